@@ -194,7 +194,7 @@ export interface CheckedProperty extends PropertyVerdict {
 /** One search of a design. If it resumes a paused one, its counts include that one's. */
 export interface SearchReport {
   readonly purpose: string;
-  readonly engine: 'explicit' | 'zones' | 'symbolic';
+  readonly engine: 'explicit' | 'zones' | 'hulls' | 'symbolic';
   readonly precision: string;
   readonly timeouts: number | 'any' | 'default';
   readonly crashes: number;

@@ -54,7 +54,7 @@ describe.each(Object.entries(engines))('the engine %s', (_, engine) => {
         const isHome = (view: unknown) => (view as { a: { n: number } }).a.n === 0;
         const properties = [infinitelyOften('home', isHome), invariant<unknown>('any', () => true)];
         const problem = { ...goal, properties };
-        return engine === engines.zones ? timed(problem) : problem;
+        return engine.whyNot(problem) ? timed(problem) : problem;
       };
       const whole = start(engine, problemOf())({ states: 3000 });
       if (whole.ending !== 'finished') continue;
@@ -73,6 +73,7 @@ test('no engine without clocks accepts durations, and sets accept no deadline', 
   const [ordered, deadline] = problemsOf(timedDesign) as [Problem, Problem];
   expect(Object.values(engines).filter((engine) => !engine.whyNot(ordered))).toEqual([
     engines.zones,
+    engines.hulls,
   ]);
   const untimed = { ...deadline, faults: { ...deadline.faults, durations: undefined } };
   expect(engines.symbolic.whyNot(untimed)).toContain('deadline');

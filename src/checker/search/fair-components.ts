@@ -18,16 +18,17 @@ export function* fairComponents<L>(
   inRegion: Uint8Array,
   classes: FairnessClasses<L>,
 ): Generator<readonly number[]> {
-  const pending: Uint8Array[] = [inRegion];
-  for (let region = pending.pop(); region !== undefined; region = pending.pop()) {
+  for (let region: Uint8Array | undefined = inRegion; region !== undefined; ) {
+    // No cycle joins two components, so what is left of all of them is searched in one round.
+    let left: Uint8Array | undefined;
     for (const component of stronglyConnectedComponents(steps, region)) {
       const classification = classifyComponent(steps, component, region, classes);
       if (classification === 'fair') yield component;
       if (classification === 'fair' || classification === 'unfair') continue;
-      const subregion = new Uint8Array(region.length);
-      for (const state of component) if (!classification.has(state)) subregion[state] = 1;
-      if (classification.size < component.length) pending.push(subregion);
+      left ??= new Uint8Array(region.length);
+      for (const state of component) if (!classification.has(state)) left[state] = 1;
     }
+    region = left;
   }
 }
 

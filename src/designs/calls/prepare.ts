@@ -93,6 +93,7 @@ export function prepareCheck(system: AnySystem, design: Design, options: Validat
         const instance = instanceWithin(bounds.durations?.startsWithinMs, true);
         return { instance, monitor: boundsMonitor(instance, parts, bounds) };
       },
+      isCoveredUntimed: model.constraint === undefined && !hasFreeFailures(parts, crashes),
       durationsWithin: (callsWithinMs) =>
         slowerThan(parts, callsWithinMs)
           ? undefined
@@ -107,6 +108,21 @@ const hasFreeChoices = ({ stacks }: Parts): boolean =>
   Object.values(stacks)
     .flatMap(({ policies }) => policies)
     .some((policy) => policy.kind === 'failover' || replacementOf(policy)?.kind === 'cached');
+
+/**
+ * Whether durations can let a call or job end in a way that takes more faults without them: a backoff outlasts a timeout
+ * around it, a handler that is down loses every request, or a node crashes before its job has started.
+ */
+function hasFreeFailures({ stacks, processes }: Parts, crashes: number): boolean {
+  const limitsRetry = Object.values(stacks).some(({ policies }) => {
+    const kinds = policies.map(({ kind }) => kind);
+    return kinds.includes('timeout') && kinds.indexOf('timeout') < kinds.lastIndexOf('retry');
+  });
+  const feelsDowntime = Object.values(processes).some(
+    (one) => one.kind === 'handler' || ('restarts' in one && 'node' in one),
+  );
+  return limitsRetry || (crashes > 0 && feelsDowntime);
+}
 
 function timeoutsOf(value: unknown): number | undefined {
   const timeouts = typeof value === 'string' && value.trim() !== '' ? Number(value) : value;

@@ -22,6 +22,16 @@ export const isPairWithin = (
   maxCrashes: number,
 ): boolean => timeouts <= maxTimeouts && crashes <= maxCrashes;
 
+/** The counts that are within no other, each once. */
+export const maximalOf = <Counts extends FaultCounts>(list: readonly Counts[]): readonly Counts[] =>
+  list.reduce<readonly Counts[]>(
+    (kept, one) =>
+      kept.some((other) => isWithin(one, other))
+        ? kept
+        : [...kept.filter((other) => !isWithin(other, one)), one],
+    [],
+  );
+
 export const isSameCounts = (one: FaultCounts, other: FaultCounts): boolean =>
   isWithin(one, other) && isWithin(other, one);
 

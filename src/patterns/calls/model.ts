@@ -217,6 +217,8 @@ export interface CallFaults {
   readonly failover: boolean;
   /** Whether the timers of services and of waiting calls count as steps out of bounds. */
   readonly nothingExpires?: boolean;
+  /** Whether the default bound on timeouts is that of a search with durations, in which every call can be lost. */
+  readonly countsLosses?: boolean;
   /** Without these, any time can pass between two steps. */
   readonly durations?: Durations | undefined;
 }

@@ -134,7 +134,8 @@ export function createTables(
     const states = new Interner<CallerState>();
     const outcomes = dataTable<unknown>();
     outcomes.idOf(undefined);
-    const mayRepeat = (call: Call): boolean => rules.mayRepeat(call) || faults.failover;
+    const mayRepeat = (call: Call): boolean =>
+      rules.mayRepeat(call) || faults.failover || faults.countsLosses === true;
     const idOf = (state: CallerState): number => {
       needs.noteState(caller, state, mayRepeat);
       return states.of(callerKey(state), state);

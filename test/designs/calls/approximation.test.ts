@@ -41,7 +41,7 @@ const every = (ms: number, work: () => Steps<unknown>) =>
     yield* work();
   });
 
-describe('coarse zones', () => {
+describe('approximations', () => {
   test('that never end leave the proof to finer ones', () => {
     const system = defineDesign({
       name: 'flush',
@@ -301,7 +301,7 @@ describe('beside a worker that the constraint bounds', () => {
 
   test.each(Object.entries(engines))('%s tells it from a wait that ends later', (name, engine) => {
     const verdicts = (['cell', 'rounds'] as const).map((awaited) => {
-      const goal = goalOf(waiting(awaited), name === 'zones' ? { scope } : {});
+      const goal = goalOf(waiting(awaited), name === 'zones' || name === 'hulls' ? { scope } : {});
       const properties = goal.design?.termination ?? [];
       return searchWith({ ...goal, properties, isTermination: true }, engine).verdicts[0]?.verdict;
     });

@@ -100,7 +100,8 @@ function planned(script: Scripted, options: CheckOptions = {}, looksBeyondBounds
   }
   const result = { ...verdictOf(goal, attempts), skipped: [], notAsked: [] };
   const searches = attempts.map((one) => {
-    const method = one.engine === 'symbolic' ? 'sets' : one.precision;
+    const method =
+      one.engine === 'symbolic' ? 'sets' : one.engine === 'hulls' ? 'hulls' : one.precision;
     return `${boundsOf(one)} ${one.task.isExact ? 'witness ' : ''}${method} ${one.budget.states / 1000}k`;
   });
   return { ...result, ...withFindingsBeyondBounds(result, goal, attempts), attempts, searches };
@@ -145,20 +146,6 @@ test.each<[string, Scripted, string[], Verdict, CheckOptions?]>([
     ['no-expiry exact 20k', '0/0 exact 80k', '0/1 coarse 40k', '1/0 coarse 40k'],
     'violated',
     { properties: ['step'], counterexamples: 2, stopAtViolation: true },
-  ],
-  [
-    'a spurious witness is refined away',
-    ({ precision }) => (precision === 'exact' ? {} : { ending: 'too coarse' }),
-    ['full widened 20k', 'full exact 20k'],
-    'holds',
-    { scope: { callsWithinMs: 10 } },
-  ],
-  [
-    'coarse zones that do not end give the exact ones a turn',
-    ({ precision }) => (precision === 'exact' ? {} : huge),
-    ['full widened 2.5k', 'full exact 2.5k'],
-    'holds',
-    { scope: { callsWithinMs: 10 } },
   ],
   [
     'an interruption leaves a spurious witness unknown',
@@ -239,6 +226,68 @@ test.each<[CheckOptions, string]>([
 ])('with %j, an unfinished check says what kept it from the sets', (options, reason) => {
   const script: Scripted = ({ engine }) => (engine === 'symbolic' ? { ending: 'gave up' } : huge);
   expect(planned(script, options).whyNoSets).toContain(reason);
+});
+
+describe('with durations', () => {
+  const isUntimed = ({ task }: Search) => task.purpose === 'untimed';
+  const small = ['full widened 2k', 'full exact 0.25k'];
+
+  test.each<[string, Scripted, string[], string[]]>([
+    [
+      'a spurious witness is refined away',
+      ({ precision }) => (precision === 'exact' ? {} : { ending: 'too coarse' }),
+      ['safe'],
+      ['full widened 2k', 'full exact 2k'],
+    ],
+    [
+      'widened zones that do not end give the exact ones a turn',
+      ({ precision }) => (precision === 'exact' ? {} : huge),
+      ['safe'],
+      small,
+    ],
+    [
+      'an invariant is first tried without them',
+      (one) => (isUntimed(one) ? {} : huge),
+      ['safe'],
+      [...small, 'full coarse 20k'],
+    ],
+    [
+      'a violation without them decides nothing',
+      (one) => (isUntimed(one) ? { violates: 'safe' } : one.engine === 'hulls' ? {} : huge),
+      ['safe'],
+      [...small, 'full coarse 20k', 'full hulls 80k'],
+    ],
+    [
+      'liveness goes to the hulls, which need no stages',
+      ({ engine }) => (engine === 'hulls' ? { states: 100_000 } : huge),
+      ['safe', 'live'],
+      [...small, 'full hulls 80k', 'full hulls 320k'],
+    ],
+    [
+      'zones go on where hulls are too coarse',
+      ({ engine }) => (engine === 'hulls' ? { ending: 'too coarse' } : { states: 9000 }),
+      ['live'],
+      [...small, 'full hulls 80k', 'full widened 20k'],
+    ],
+  ])('%s', (_, script, properties, searches) => {
+    expect(planned(script, { properties, scope: { callsWithinMs: 10 } })).toMatchObject({
+      searches,
+      verdict: 'holds',
+      complete: true,
+    });
+  });
+
+  test('a proof without them leaves the other properties open', () => {
+    const { verdict, properties } = planned((one) => (isUntimed(one) ? {} : huge), {
+      properties: ['safe', 'live'],
+      scope: { callsWithinMs: 10 },
+    });
+    expect([verdict, ...properties.map((one) => one.verdict)]).toEqual([
+      'unknown',
+      'holds',
+      'unknown',
+    ]);
+  });
 });
 
 describe('beyond the default bound on timeouts', () => {

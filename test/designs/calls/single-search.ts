@@ -12,14 +12,15 @@ import type { Goal } from '../../../src/patterns/calls/plan/task.ts';
 export const goalOf = (system: AnySystem, options: CheckOptions = {}): Goal =>
   prepareCheck(system, designOf(system) as Design, validateCheckOptions(options)).request;
 
-/** The outcome at the first precision that is not too coarse. */
+/** The outcome at the first precision that is not too coarse, or else at the last. */
 export function searchWith(
   problem: Problem,
   engine: Engine = problem.faults.durations ? engines.zones : engines.explicit,
 ): Outcome {
-  for (const precision of engine.precisions(problem)) {
+  const precisions = engine.precisions(problem);
+  for (const precision of precisions) {
     const outcome = engine.start(problem, precision)({ states: problem.options.maxStates });
-    if (outcome.ending !== 'too coarse') return outcome;
+    if (outcome.ending !== 'too coarse' || precision === precisions.at(-1)) return outcome;
   }
-  throw new Error('the last precision is exact');
+  throw new Error('an engine has a precision');
 }

@@ -1,6 +1,6 @@
 /** What the planner asks of an engine, and what it gets back. */
 
-import type { ValidatedOptions } from '../../../checker/check-contract.ts';
+import type { CheckedProperty, ValidatedOptions } from '../../../checker/check-contract.ts';
 import type { Growth } from '../../../checker/growth.ts';
 import type { SearchResult } from '../../../checker/search/search.ts';
 import type { VerdictWithWitness } from '../../../checker/search/verdicts.ts';
@@ -10,12 +10,17 @@ import type { CutOutage } from '../needs.ts';
 import type { Reduction } from '../reduction.ts';
 import type { largestPart } from '../tables.ts';
 import type { PathStep } from './explicit/space.ts';
-import type { Precision } from './zones/automaton.ts';
+
+/**
+ * The first two add executions. What `coarse` omits is up to the engine. `widened`: a cycle that only lets time pass is
+ * followed to its limit at once, so the cost does not depend on how many rounds of an idle worker fit into a long timer.
+ */
+export type Precision = 'coarse' | 'widened' | 'exact';
 
 export interface Engine {
   /** Why the engine cannot decide the problem soundly, as a clause after "because". */
   whyNot(problem: Problem): string | undefined;
-  /** The precisions for the problem, cheapest first. All but the last add executions. */
+  /** The precisions for the problem, cheapest first. All but `exact` add executions. */
   precisions(problem: Problem): readonly Precision[];
   /** `previous` is the outcome of the last search of the same problem, by any engine. */
   start(problem: Problem, precision: Precision, previous?: Outcome): ResumableSearch;
@@ -67,7 +72,8 @@ export interface Outcome {
 }
 
 /** `cutWait` describes a call that may wait forever where the constraint ends the search. */
-export type EngineVerdict = VerdictWithWitness<PathStep> & { readonly cutWait?: string };
+export type EngineVerdict = VerdictWithWitness<PathStep> &
+  Pick<CheckedProperty, 'provedWithin' | 'foundWithin'> & { readonly cutWait?: string };
 
 /** What a search has learnt about the state space. */
 export interface Summary extends Omit<SearchResult<PathStep>, 'verdicts' | 'trail'> {

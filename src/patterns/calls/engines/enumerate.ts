@@ -9,11 +9,10 @@ import {
 } from '../../../checker/search/search.ts';
 import { labelShape } from '../../../checker/search/shapes.ts';
 import { isUserError } from '../../../model/data/errors.ts';
-import { withPredicates } from '../../../model/system/predicates.ts';
 import type { Property } from '../../../model/system/property.ts';
 import { describeStep } from '../describe.ts';
 import type { Visible } from '../model.ts';
-import { byIndex, createTables, largestPart, type Step, type Tables } from '../tables.ts';
+import { createTables, largestPart, type Step, type Tables } from '../tables.ts';
 import {
   isSoundAtLowerPrecision,
   undecided,
@@ -26,12 +25,13 @@ import {
   type EngineVerdict,
   isViolated,
   type Outcome,
+  type Precision,
   type Problem,
   type Summary,
   stopsAtViolation,
 } from './engine.ts';
 import { CallSpace, isApproximate, type PathStep } from './explicit/space.ts';
-import type { Precision } from './zones/automaton.ts';
+import { indexedViews } from './views.ts';
 import { needsCycles, timedSpace } from './zones/deadlines.ts';
 import type { TimedSpace } from './zones/space.ts';
 
@@ -43,9 +43,11 @@ export interface CallGraph {
 }
 
 /** Confines a search to some rows, which these tables number. */
-interface Corridor {
+export interface Corridor {
   readonly tables: Tables;
   has(values: Int32Array): boolean;
+  /** Whether the goal of the liveness property can never be reached from a row without a further fault. */
+  readonly isTrap?: ((values: Int32Array) => boolean) | undefined;
 }
 
 export function enumerate(problem: Problem, precision: Precision, corridor?: Corridor) {
@@ -59,7 +61,7 @@ export function enumerate(problem: Problem, precision: Precision, corridor?: Cor
   let current = start();
 
   const isTimed = faults.durations !== undefined;
-  /** Unlike the subsumption of fault counts, coarse zones reach states that the design does not. */
+  /** Unlike the subsumption of fault counts, widened zones reach states that the design does not. */
   const addsStates = isTimed && precision !== 'exact';
 
   /** Undefined if the user's code throws in a state that may be one of those. */
@@ -92,6 +94,15 @@ export function enumerate(problem: Problem, precision: Precision, corridor?: Cor
     );
   }
 
+  /** Each real path has a fair continuation without faults. In a trap that misses the goal, whichever cycle it takes. */
+  function ifTrapped(verdict: EngineVerdict): EngineVerdict | undefined {
+    const lasso =
+      corridor?.isTrap && verdict.witness && current.timed?.space.unrolled(verdict.witness);
+    return lasso && corridor.isTrap?.(lasso.end)
+      ? { ...verdict, witness: lasso.witness }
+      : undefined;
+  }
+
   function search({ states }: Budget): Outcome & { readonly summary: Summary } {
     const result = resume(states);
     const {
@@ -111,7 +122,9 @@ export function enumerate(problem: Problem, precision: Precision, corridor?: Cor
       .map((one) => withCutWaits(one, { distinct, generated, depth, queued: 0 }));
     const isSound = (one: EngineVerdict) =>
       precision === 'exact' || isSoundAtLowerPrecision(one, isTimed);
-    const verdicts = found.map((one) => (isSound(one) ? one : undecided(one, 'unfinished')));
+    const verdicts = found.map((one) =>
+      isSound(one) ? one : (ifTrapped(one) ?? undecided(one, 'unfinished')),
+    );
     const isRefuted = !complete && stopsAtViolation(options) && verdicts.some(isViolated);
     const isTooCoarse =
       !isRefuted &&
@@ -137,7 +150,7 @@ export function enumerate(problem: Problem, precision: Precision, corridor?: Cor
   return { search, graph: () => current.graph };
 }
 
-const noResult: SearchResult<PathStep> = {
+export const noResult: SearchResult<PathStep> = {
   complete: false,
   distinct: 0,
   generated: 0,
@@ -152,29 +165,24 @@ const noResult: SearchResult<PathStep> = {
 };
 
 function startWithCurrentBound(
-  { model, faults, options, properties }: Problem,
+  problem: Problem,
   precision: Precision,
   tables: Tables,
   corridor: Corridor | undefined,
 ) {
+  const { faults, options, properties } = problem;
   const { fairness, needs } = tables;
   const isTimed = faults.durations !== undefined;
   const timeouts = faults.timeouts ?? needs.timeouts;
   const needsRestart = () => (faults.timeouts ?? needs.timeouts) > timeouts;
-  const viewAt = lastValue((view: number) => model.view(space.visible(view)));
+  const { properties: ofViews, ...views } = indexedViews(problem, (view) => space.visible(view));
   const spaceOptions = {
     precision,
     // Zone inclusion is exact for everything but cycles.
     subsumes: precision !== 'exact' || (isTimed && !properties.some(needsCycles)),
     within: corridor?.has,
-    stutters: properties.some(({ kind }) => kind === 'transition'),
-    admits: byIndex((view) => {
-      // Coverage needs every view, also once no property is left to evaluate.
-      const visible = viewAt(view);
-      return model.constraint?.(visible) !== false;
-    }),
+    ...views,
   };
-  const ofViews = properties.map((property) => onViewIndices(property, viewAt));
   const bounds = { ...faults, timeouts };
   const timed = isTimed ? timedSpace(tables, bounds, spaceOptions, ofViews) : undefined;
   const space: CallSpace | TimedSpace = timed?.space ?? new CallSpace(tables, bounds, spaceOptions);
@@ -191,29 +199,4 @@ function startWithCurrentBound(
   const visibleOf = (view: number) => space.visible(timed?.space.partsOf(view)[0] ?? view);
   const graph: CallGraph = { space, fairness, visibleOf };
   return { timeouts, resume, needsRestart, growthOf, graph, timed };
-}
-
-/** The property with predicates that take the index of a view, and run once for each. */
-function onViewIndices(property: Property<unknown>, viewAt: (view: number) => unknown) {
-  return withPredicates<unknown, number>(property, {
-    toOriginal: viewAt,
-    ofState: (predicate) => byIndex((view) => predicate(viewAt(view))),
-    ofStep(allows) {
-      const from = byIndex(() => new Map<number, boolean>());
-      return (before, after) => {
-        const known = from(before);
-        if (!known.has(after)) known.set(after, allows(viewAt(before), viewAt(after)));
-        return known.get(after) as boolean;
-      };
-    },
-  });
-}
-
-/** Remembers the last result, since all properties are evaluated in a state before the next one. */
-function lastValue<T>(compute: (index: number) => T): (index: number) => T {
-  let last: { readonly index: number; readonly value: T } | undefined;
-  return (index) => {
-    if (last?.index !== index) last = { index, value: compute(index) };
-    return last.value;
-  };
 }

@@ -4,6 +4,7 @@
  */
 import type { Engine } from './engine.ts';
 import { enumerate } from './enumerate.ts';
+import { HullSearch } from './hulls/search.ts';
 import { symbolic } from './symbolic/engine.ts';
 
 /** Its coarse precision is the subsumption of fault counts; see explicit/space.ts. */
@@ -22,11 +23,21 @@ const zones: Engine = {
     const property = properties.find(isAlwaysPossible);
     return property && `"${property.name}" asks what stays possible`;
   },
-  precisions: () => ['coarse', 'widened', 'exact'],
+  precisions: () => ['widened', 'exact'],
   start: explicit.start,
 };
 
-export const engines = { explicit, zones, symbolic };
+const hulls: Engine = {
+  whyNot: (problem) =>
+    zones.whyNot(problem) ?? (problem.faults.nothingExpires ? 'expiries are left out' : undefined),
+  precisions: () => ['coarse'],
+  start(problem, _, previous) {
+    const search = new HullSearch(problem, previous);
+    return (budget) => search.resume(budget);
+  },
+};
+
+export const engines = { explicit, zones, hulls, symbolic };
 
 export type EngineName = keyof typeof engines;
 

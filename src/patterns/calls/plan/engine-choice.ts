@@ -56,6 +56,17 @@ function continuation(goal: Goal, turn: Turn, attempts: readonly Attempt[]): Sea
   if (own.some(hasDecided)) return undefined;
   const enumerateUpTo = (limit: number) =>
     enumeration(goal, task, Math.min(limit, turn.states, goal.options.maxStates), own);
+  if (hasHulls(goal, task, attempts)) {
+    const { beforeHulls, shareBesideHulls } = thresholds;
+    const states = Math.min(turn.states, goal.options.maxStates);
+    const used = own.findLast(({ engine }) => engine === 'hulls')?.budget.states ?? 0;
+    return (
+      enumerateUpTo(beforeHulls) ??
+      (used < states && turn.states > beforeHulls
+        ? { task, engine: 'hulls', precision: 'coarse', budget: { states } }
+        : enumerateUpTo(Math.floor(shareBesideHulls * states)))
+    );
+  }
   const isDue =
     sets === undefined ||
     sets.ending === 'too coarse' ||
@@ -73,6 +84,14 @@ function continuation(goal: Goal, turn: Turn, attempts: readonly Attempt[]): Sea
     }
   );
 }
+
+/** Whether hulls lead the search of a task. Once they have been too coarse, its stages do without them too. */
+export const hasHulls = (goal: Goal, task: Task, attempts: readonly Attempt[]): boolean =>
+  task.stage === undefined &&
+  engines.hulls.whyNot(problemOf(goal, task)) === undefined &&
+  !attemptsOn(task, attempts).some(
+    ({ engine, ending }) => engine === 'hulls' && ending === 'too coarse',
+  );
 
 /** A reduction that has failed once is not used again in the check. */
 function precisionOfSets(

@@ -14,7 +14,8 @@ import type { Counterexample, Finding, Goal, Task } from './task.ts';
 
 export function findingOf(goal: Goal, task: Task, found: EngineVerdict): Finding {
   const { witness: whole, others = [], livelocks: _, cutWait, ...property } = found;
-  if (whole === undefined) return { property, cutWait };
+  // Only the proofs of an untimed task count, so its witnesses need no replay.
+  if (whole === undefined || task.purpose === 'untimed') return { property, cutWait };
   const witness = withoutIdling(whole);
   // A cycle may be fair only through an idle step with a cached response, which the replay would not test.
   const mayNeedCache = !task.isExact && !isSafety(property.kind) && cacheSize(goal.model) > 0;

@@ -2,7 +2,7 @@
 import type { FaultBounds } from '../../../checker/check-contract.ts';
 import { isUnfinished, isViolated, stopsAtViolation } from '../engines/engine.ts';
 import { isWithin } from '../fault-counts.ts';
-import { searchInTurn, type Turn, whyNoSets } from './engine-choice.ts';
+import { hasHulls, searchInTurn, type Turn, whyNoSets } from './engine-choice.ts';
 import { anyTimeoutsTask, moreTimeoutsTask, stuckTask, tasksWithoutStall } from './follow-ups.ts';
 import { boundsBelow, carriesOverToMoreFaults, noFault, resultWithStages } from './stages.ts';
 import {
@@ -17,6 +17,7 @@ import {
 } from './task.ts';
 import { resultOf, type TaskResult, timeoutsOf } from './task-result.ts';
 import { thresholds } from './thresholds.ts';
+import { isInvariant, resultWithUntimed, untimedTask } from './untimed.ts';
 
 /** A pure function. Undefined if the check is over. */
 export function nextSearch(goal: Goal, attempts: readonly Attempt[]): Search | undefined {
@@ -82,6 +83,8 @@ class Schedule {
   }
 
   *toFullBounds(): Turns {
+    if (hasHulls(this.#goal, this.#full, this.#attempts)) return yield* this.#withHulls();
+    yield* this.#untimedTurn(thresholds.turns[0]);
     const first = yield* this.#turn(this.#full, thresholds.smallSearch);
     const tooLarge: FaultBounds[] = [];
     if (first?.properties.some(isUnfinished)) {
@@ -100,6 +103,29 @@ class Schedule {
     if (hasSets || this.#full.faults.durations !== undefined)
       for (const states of this.#budgets()) yield* this.#turn(this.#full, states, allowsSets);
     yield* this.#turn(this.#full, Infinity, allowsSets);
+  }
+
+  /** Hulls go through the stages by themselves. */
+  *#withHulls(): Turns {
+    yield* this.#turn(this.#full, thresholds.beforeHulls);
+    yield* this.#untimedTurn(thresholds.smallSearch);
+    for (const states of [...this.#budgets(), Infinity]) {
+      yield* this.#turn(this.#full, states);
+      yield* this.#untimedTurn(states);
+    }
+  }
+
+  /** If another property needs the timed search anyway, this turn only adds to an unfinished check, and so comes late. */
+  *#untimedTurn(states: number): Turns {
+    const task = untimedTask(this.#goal, this.#full);
+    if (task === undefined) return;
+    const { properties, summary } = resultWithUntimed(this.#goal, this.#full, this.#attempts);
+    const open = properties.filter(isUnfinished);
+    const isWanted = open.some(isInvariant) && !properties.some(isViolated);
+    if (isWanted && (open.every(isInvariant) || states > thresholds.turns[1]))
+      yield { task, states, allowsSets: states > thresholds.smallSearch };
+    this.#hasEnded ||=
+      summary?.complete === true && properties.every(({ verdict }) => verdict === 'holds');
   }
 
   /** Only small searches for a violation. */

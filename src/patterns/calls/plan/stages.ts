@@ -8,9 +8,10 @@
  */
 import type { CheckedProperty, FaultBounds } from '../../../checker/check-contract.ts';
 import { isUnfinished, isViolated, stopsAtViolation } from '../engines/engine.ts';
-import { isWithin } from '../fault-counts.ts';
+import { isWithin, maximalOf } from '../fault-counts.ts';
 import { type Attempt, type Goal, stagesOf, type Task } from './task.ts';
-import { resultOf, type TaskResult, timeoutsOf } from './task-result.ts';
+import { assumptionsOf, resultOf, type TaskResult, timeoutsOf } from './task-result.ts';
+import { resultWithUntimed } from './untimed.ts';
 
 export const noFault: FaultBounds = { timeouts: 0, crashes: 0 };
 
@@ -37,7 +38,7 @@ type StageResult = TaskResult & { readonly bounds: FaultBounds };
 
 /** The result of a task, with what its stages have shown about the properties that it leaves open. */
 export function resultWithStages(goal: Goal, task: Task, attempts: readonly Attempt[]): TaskResult {
-  const full = resultOf(goal, task, attempts);
+  const full = resultWithUntimed(goal, task, attempts);
   const stages = stagesOf(task, attempts).map(
     (one): StageResult => ({ ...resultOf(goal, one, attempts), bounds: one.stage }),
   );
@@ -61,19 +62,13 @@ export function resultWithStages(goal: Goal, task: Task, attempts: readonly Atte
 }
 
 function inStages(property: CheckedProperty, stages: readonly StageResult[]): CheckedProperty {
-  let provedWithin: readonly FaultBounds[] = [];
+  let { provedWithin = [] } = property;
   for (const { properties, bounds } of stages) {
     const found = properties.find(({ name }) => name === property.name);
     if (found && carriesOverToMoreFaults(found)) return { ...found, foundWithin: bounds };
-    if (found?.verdict === 'holds')
-      provedWithin = [...provedWithin.filter((one) => !isWithin(one, bounds)), bounds];
+    if (found?.verdict === 'holds') provedWithin = maximalOf([...provedWithin, bounds]);
   }
   return { ...property, provedWithin };
-}
-
-function assumptionsOf({ model }: Goal, { assumptions, summary }: TaskResult): readonly string[] {
-  const isCut = model.constraint !== undefined && (summary?.outside ?? 0) > 0;
-  return isCut ? [...assumptions, 'no execution leaves the constraint'] : assumptions;
 }
 
 /** An unfinished check has the counts of its largest search, whose states are all reachable within its bounds. */

@@ -33,13 +33,28 @@ export function resultOf(goal: Goal, task: Task, attempts: readonly Attempt[]): 
   const own = attemptsOn(task, attempts);
   const deciding = task.properties.flatMap(({ name }) => findingOn(name, own)?.attempt ?? []);
   const last = own.at(-1);
+  const hasPartialProof = properties.some(({ provedWithin }) => provedWithin?.length);
+  const hulls = hasPartialProof ? own.findLast(({ engine }) => engine === 'hulls') : undefined;
+  const assumed = [
+    ...deciding.flatMap(({ assumptions }) => assumptions),
+    ...(hulls ? assumptionsOf(goal, hulls) : []),
+  ];
   return {
     properties,
     summary: summaryOf(own),
     largest: (last?.engine === 'symbolic' && last.largest) || furthest(own)?.largest,
-    assumptions: [...new Set(deciding.flatMap(({ assumptions }) => assumptions))],
+    assumptions: [...new Set(assumed)],
     isPaused: own.some(({ ending }) => ending === 'paused') && last?.ending !== 'finished',
   };
+}
+
+/** What a proof for smaller bounds assumes. */
+export function assumptionsOf(
+  { model }: Goal,
+  { assumptions, summary }: Pick<Attempt, 'assumptions' | 'summary'>,
+): readonly string[] {
+  const isCut = model.constraint !== undefined && (summary?.outside ?? 0) > 0;
+  return isCut ? [...assumptions, 'no execution leaves the constraint'] : assumptions;
 }
 
 /** The attempt that has got furthest. Sets that have a count have every reachable state. */
@@ -134,7 +149,15 @@ function confirmed(
   if (found === undefined) {
     const seen = own.flatMap(({ findings }) => findings.map(({ property }) => property));
     const exercised = seen.findLast((one) => one.name === name)?.exercised ?? false;
-    return { name, kind, exercised, verdict: 'unknown', reason: 'unfinished' };
+    const { provedWithin } = seen.findLast((one) => one.name === name && one.provedWithin) ?? {};
+    return {
+      name,
+      kind,
+      exercised,
+      verdict: 'unknown',
+      reason: 'unfinished',
+      ...(provedWithin && { provedWithin }),
+    };
   }
   const { property, witness, attempt } = found;
   if (witness === undefined) return property;

@@ -4,9 +4,8 @@ import type { CheckedProperty, FaultBounds } from '../../../checker/check-contra
 import type { CheckConfig } from '../../../checker/config.ts';
 import type { Instance } from '../../../model/system/instance.ts';
 import type { Property } from '../../../model/system/property.ts';
-import type { Budget, CallSearch, Outcome, Problem } from '../engines/engine.ts';
+import type { Budget, CallSearch, Outcome, Precision, Problem } from '../engines/engine.ts';
 import type { EngineName } from '../engines/index.ts';
-import type { Precision } from '../engines/zones/automaton.ts';
 import type { Durations } from '../model.ts';
 import type { BoundsMonitor, RunBounds } from '../replay/bounds-monitor.ts';
 
@@ -28,6 +27,8 @@ export interface Goal extends CallSearch {
       readonly instance: Instance;
       readonly monitor: BoundsMonitor;
     };
+    /** Whether each execution with durations is one without them, with no more faults; see untimed.ts. */
+    readonly isCoveredUntimed?: boolean;
     /** The durations for this bound on calls. Undefined if the design contradicts it. */
     durationsWithin(callsWithinMs: number): Durations | undefined;
   };
@@ -37,8 +38,8 @@ export interface Goal extends CallSearch {
 
 /** Some properties, to be decided within some bounds. */
 export interface Task {
-  /** The last two only add remarks or replace a counterexample, so their errors end no check. */
-  readonly purpose: 'properties' | 'stuck' | 'no stall' | 'more timeouts';
+  /** The check can do without all but the first two, so their errors end no check. */
+  readonly purpose: 'properties' | 'stuck' | 'untimed' | 'no stall' | 'more timeouts';
   readonly properties: Properties;
   readonly faults: CallSearch['faults'];
   /** Present if the task has fewer faults than the goal: its bounds. */
@@ -86,7 +87,7 @@ export type Counterexample = Required<Pick<CheckedProperty, 'counterexample'>> &
   Pick<CheckedProperty, 'calls'>;
 
 export const isOptional = ({ purpose }: Task): boolean =>
-  purpose === 'no stall' || purpose === 'more timeouts';
+  purpose !== 'properties' && purpose !== 'stuck';
 
 export const mainTask = ({ properties, faults }: Goal): Task => ({
   purpose: 'properties',

@@ -13,7 +13,11 @@ export const thresholds = {
   turns: [80_000, 320_000, 1_280_000],
   /** Sets give up at this many states of single services and callers, about a gigabyte. */
   localStates: { count: 300_000, depth: 300 },
-  /** Coarse zones can be infinite where exact ones are few, so each higher precision gets this share of a turn. */
+  /** Hulls take over after this many zones. Until then, counterexamples are shortest. */
+  beforeHulls: 2000,
+  /** Hulls may never get past a few faults, so zones with all faults get this share of each turn. */
+  shareBesideHulls: 1 / 64,
+  /** Widened zones can be infinite where exact ones are few, so those get this share of a turn. */
   shareOfFinerZones: 1 / 8,
   /** The budget of each search for a counterexample without a stall. */
   withoutStall: 3000,

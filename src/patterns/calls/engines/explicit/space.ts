@@ -125,6 +125,20 @@ export class CallSpace implements Space<Step, number> {
 
   readonly again = (source: number, visit: SuccessorVisitor<Step>) => this.expand(source, visit);
 
+  /** Reports each step of a state, and stores nothing. */
+  stepsOf(state: number, visit: (step: Step) => void): void {
+    this.#successors(state, visit);
+  }
+
+  /** Within {@link stepsOf}: the state after the reported step, without any count of faults. */
+  addTarget(): number {
+    return this.#isInCorridor() ? this.#add(0, 0) : outsideConstraint;
+  }
+
+  unpack(state: number, values: Int32Array): void {
+    this.#rows.unpack(this.#rowOf.at(state), values);
+  }
+
   /** Adds a state with these values of the columns, and no fault behind it. */
   addState(values: readonly number[]): number {
     for (const [column, value] of values.entries()) this.#rows.set(column, value);

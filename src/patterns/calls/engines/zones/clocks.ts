@@ -6,7 +6,6 @@ import type { Policy } from '../../../resilience/policy.ts';
 import type { ResolvedRetryOptions } from '../../../resilience/retry-machine.ts';
 import type { TimeoutOptions } from '../../../resilience/timeout.ts';
 import {
-  actorOf,
   type Call,
   type CallerModel,
   type Durations,
@@ -155,21 +154,6 @@ function waitsForResend(open: OpenCall, resendAfter: Distribution): Wait[] {
   if (isLoss(idle)) return limitsOf(open).length === 0 ? [resend] : [];
   const mayJoin = call.halves !== undefined && idle === undefined && !isRepeated;
   return mayJoin ? [wait('attempt', call.key, minMs, Infinity)] : [];
-}
-
-/**
- * Whether the wait is a sleep of a worker that waits for nothing else. A sleep beside another wait can be all that ends a
- * loop, as with a heartbeat in a race with the work.
- */
-export function isIdleSleep(caller: CallerModel, state: CallerState, name: string): boolean {
-  const { position, open } = state;
-  const actor = actorOf(
-    caller,
-    position.sleeps.find(({ key }) => name === clockName('sleep', key))?.key,
-  );
-  const waits = [...position.sleeps, ...open.map(({ call }) => call)];
-  const own = waits.filter(({ key }) => actorOf(caller, key) === actor);
-  return actor.kind === 'worker' && own.length === 1;
 }
 
 /** The wait that must be over for the step. */

@@ -27,7 +27,12 @@ export function concretized(
     allRounds.flatMap(({ edges, min }) => edges.map(({ step }) => [step, min] as const)),
   );
   if (!allRounds.some(({ writes }) => writes === mayWrite)) return undefined;
-  const essential = path.filter(({ step }, at) => !periods.has(step) || at === path.length - 1);
+  // A cycle keeps its idle steps if it has no others.
+  const isCycleIdle = path.every(({ step, isInCycle }) => !isInCycle || periods.has(step));
+  const essential = path.filter(
+    ({ step, isInCycle }, at) =>
+      !periods.has(step) || (isInCycle ? isCycleIdle : at === path.length - 1),
+  );
   const viewAfter = ({ to }: Edge) => `${automaton.rows.view(to.row)} ${to.missed}`;
   const cost = { systems: 0 };
 
@@ -51,7 +56,7 @@ export function concretized(
       const from = edges.at(-1)?.to ?? (path[0] as Edge).from;
       const [next] = edgesFrom(automaton, from, ({ step }) => isSameStep(step, wanted.step))
         .filter((edge) => viewAfter(edge) === viewAfter(wanted))
-        .flatMap((edge) => timed([...edges, edge]));
+        .flatMap((edge) => timed([...edges, { ...edge, isInCycle: wanted.isInCycle }]));
       const whole = next && extended(next, done + 1);
       if (whole !== undefined) return whole;
       if (orders.length < maxOrders)

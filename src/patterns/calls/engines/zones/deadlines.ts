@@ -5,8 +5,9 @@ import { withPredicates } from '../../../../model/system/predicates.ts';
 import { invariant, isTemporal, type Property } from '../../../../model/system/property.ts';
 import type { CallFaults } from '../../model.ts';
 import type { Tables } from '../../tables.ts';
+import type { Precision } from '../engine.ts';
 import type { SpaceOptions } from '../explicit/space.ts';
-import type { Precision } from './automaton.ts';
+import type { Deadline } from './automaton.ts';
 import { TimedSpace } from './space.ts';
 
 /** The zone graph, and the properties on its views. A deadline becomes the invariant that it has not been missed. */
@@ -20,10 +21,7 @@ export function timedSpace(
   const space = new TimedSpace(tables, faults, {
     ...options,
     hasLiveness: properties.some(needsCycles),
-    deadlines: timed.map((property) => ({
-      withinMs: property.withinMs,
-      openIn: (view, before) => openObligations(property, before, view),
-    })),
+    deadlines: deadlinesOf(properties),
   });
   const rowsOf = (view: number): number => space.partsOf(view)[0];
   const lift = (property: Property<number>): Property<number> => {
@@ -39,6 +37,12 @@ export function timedSpace(
     timed.some((one, at) => one.name === name && space.cutDeadlines.has(at));
   return { space, properties: properties.map(lift), isCut };
 }
+
+export const deadlinesOf = (properties: readonly Property<number>[]): readonly Deadline[] =>
+  properties.filter(hasDeadline).map((property) => ({
+    withinMs: property.withinMs,
+    openIn: (view, before) => openObligations(property, before, view),
+  }));
 
 export const needsCycles = <V>(property: Property<V>): boolean =>
   isTemporal(property) && !hasDeadline(property);

@@ -20,6 +20,8 @@ export interface Edge extends TimedStep {
   readonly step: Transition['step'];
   readonly from: Location;
   readonly to: Location;
+  /** Whether it belongs to the cycle of a lasso. */
+  readonly isInCycle?: boolean | undefined;
 }
 
 export interface IdleRound extends Repetition {
@@ -36,7 +38,7 @@ export function edgeOf(from: Location, transition: Transition): Edge {
   if (resolve === undefined) throw new Error('invariant broken: a path leaves the bounds');
   transition.target ??= resolve();
   const { location, sources } = transition.target;
-  return { step, guard, sources, clocks: from.clocks, from, to: location };
+  return { step, guard, sources, clocks: from.shape.clocks, from, to: location };
 }
 
 type Round = Omit<IdleRound, 'after' | 'before'>;
@@ -62,7 +64,7 @@ export class IdleRounds {
       return round ? [[caller, round] as const] : [];
     });
     // Two rounds that write could meet a deadline together.
-    const hasDeadline = location.clocks.some(({ kind }) => kind === 'deadline');
+    const hasDeadline = location.shape.clocks.some(({ kind }) => kind === 'deadline');
     const disturbs = (other: Round, round: Round) =>
       (hasDeadline && other.writes && round.writes) ||
       other.edges.some((edge) => conflicts(edge, round));

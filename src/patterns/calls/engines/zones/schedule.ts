@@ -1,5 +1,5 @@
 /** The times of the steps of a path. They come from its constraints alone, so they also test what the zones claim. */
-import type { Clock } from './automaton.ts';
+import type { Clock } from './local-clocks.ts';
 import { fromAny, fromZero } from './zone.ts';
 
 /** Step i is event i + 1, and the start is event 0. */

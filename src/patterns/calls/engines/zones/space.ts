@@ -1,5 +1,6 @@
 /** The zone graph of the timed automaton: a state is a location, the faults so far, and a zone of clock values. */
 import { Interner } from '../../../../checker/rows/interner.ts';
+import type { Witness } from '../../../../checker/search/paths.ts';
 import {
   outsideConstraint,
   type Space,
@@ -17,20 +18,20 @@ import {
 } from '../../fault-counts.ts';
 import type { CallerModel, CallFaults, Visible } from '../../model.ts';
 import type { Step, Tables } from '../../tables.ts';
+import type { Precision } from '../engine.ts';
 import { isApproximate, type PathStep } from '../explicit/space.ts';
 import {
   Automaton,
   type AutomatonOptions,
-  type Clock,
   exit,
   type Location,
   type Transition,
 } from './automaton.ts';
-import { isAge } from './clocks.ts';
 import { concretized } from './concretize.ts';
 import { type Edge, edgeOf } from './idle-rounds.ts';
 import { earliestTimes } from './schedule.ts';
-import { withTimes } from './timed-path.ts';
+import { TimedFairness } from './timed-fairness.ts';
+import { type TimedPath, withTimes } from './timed-path.ts';
 import {
   constrained,
   delayed,
@@ -44,6 +45,7 @@ import {
 } from './zone.ts';
 
 export interface TimedOptions extends AutomatonOptions {
+  readonly precision: Precision;
   readonly hasLiveness: boolean;
 }
 
@@ -56,7 +58,7 @@ interface State {
 }
 
 /** A deadline is followed for this many steps. A worker without a sleep can take any number in no time. */
-const maxStepsBeyondConstraint = 1000;
+export const maxStepsBeyondConstraint = 1000;
 
 export class TimedSpace implements Space<Step, number> {
   readonly representations = { hasAlternatives: false, isExhaustive: true };
@@ -66,7 +68,7 @@ export class TimedSpace implements Space<Step, number> {
   #isResolving = false;
   readonly #callers: readonly CallerModel[];
   readonly #automaton: Automaton;
-  readonly #fairness: Tables['fairness'];
+  readonly #fairness: TimedFairness;
   readonly #options: TimedOptions;
   readonly #bounds: FaultCounts;
   readonly #states: State[] = [];
@@ -75,13 +77,13 @@ export class TimedSpace implements Space<Step, number> {
   readonly #exact = new Map<string, number>();
   readonly #views = new Interner<readonly [view: number, missed: number]>();
   readonly #viewOfLocation: number[] = [];
+  readonly #edgesOf = new WeakMap<readonly PathStep[], readonly Edge[]>();
   readonly #labels = new Map<Transition, Step>();
-  readonly #waiting: (readonly Step[])[] = [];
 
   constructor(tables: Tables, faults: CallFaults, options: TimedOptions) {
     this.#automaton = new Automaton(tables, faults, options);
     this.#callers = tables.callers.map(({ caller }) => caller);
-    this.#fairness = tables.fairness;
+    this.#fairness = new TimedFairness(tables.fairness, options.precision === 'exact');
     this.#options = options;
     const { timeouts, crashes, durations } = faults;
     this.#bounds = { timeouts, crashes, pauses: durations?.pauses ?? 0 };
@@ -117,7 +119,7 @@ export class TimedSpace implements Space<Step, number> {
       visit(target, target === size, this.#labelOf(from.location, transition));
     });
     if (this.#options.hasLiveness)
-      for (const step of this.#waitingIn(from.location)) visit(source, false, step);
+      for (const step of this.#fairness.waitingIn(from.location)) visit(source, false, step);
   }
 
   readonly again = (source: number, visit: SuccessorVisitor<Step>) => this.expand(source, visit);
@@ -159,31 +161,61 @@ export class TimedSpace implements Space<Step, number> {
     return path;
   }
 
+  /**
+   * A lasso of this space with times for its stem and one turn of its cycle, and its last row. The cycle is then closed
+   * only up to the phases of idle workers, and nothing here shows that it can repeat.
+   */
+  unrolled({ path, from, loopsFrom = path.length }: Witness<PathStep>) {
+    const edges = (this.#edgesOf.get(path) ?? []).map((edge, at) => ({
+      ...edge,
+      isInCycle: at >= loopsFrom,
+    }));
+    const times = earliestTimes(edges);
+    const timed = times
+      ? { edges, rounds: [], times }
+      : concretized(this.#automaton, this.#callers, edges, false);
+    const [steps, last] = [timed && this.#withRounds(timed), timed?.edges.at(-1)];
+    if (steps === undefined || last === undefined) return undefined;
+    const first = steps.findIndex((step) => 'isInCycle' in step);
+    const witness = { path: steps, from, loopsFrom: first < 0 ? steps.length : first };
+    return { witness, end: this.#automaton.rows.values(last.to.row) };
+  }
+
   #pathAlong(indices: readonly number[]): readonly PathStep[] {
     const states = indices.map((index) => this.#at(index));
     const edges = states.slice(1).map((to, at) => {
       const from = states[at] as State;
       return edgeOf(from.location, this.#transitionBetween(from, to));
     });
-    const visibleAt = ({ row }: Location) => this.visible(this.#automaton.rows.view(row));
-    const stepOf = ({ step, to }: Edge, isIdle: boolean) => ({
-      ...step,
-      after: visibleAt(to),
-      isIdle,
-    });
-    const steps = edges.map((edge, at) => stepOf(edge, indices[at] === indices[at + 1]));
-    const initial = visibleAt(this.#at(0).location);
     const times = earliestTimes(edges);
-    if (times !== undefined)
-      return withTimes(steps, { edges, rounds: [], times }, initial) ?? steps;
+    const steps = edges.map(({ step, to }, at) => ({
+      ...step,
+      after: this.#visibleAt(to),
+      isIdle: indices[at] === indices[at + 1],
+      ...(times && { atMs: (times[at + 1] as number) / 1000 }),
+    }));
+    this.#edgesOf.set(steps, edges);
     const isLasso = new Set(indices).size < indices.length;
-    if (isLasso || this.#options.precision !== 'widened') return steps;
+    if (times || isLasso || this.#options.precision !== 'widened') return steps;
     const path =
       concretized(this.#automaton, this.#callers, edges, false) ??
       concretized(this.#automaton, this.#callers, edges, true);
-    if (path === undefined) return steps;
-    const ownSteps = path.edges.map((edge) => ({ ...stepOf(edge, false), idleRounds: [] }));
-    return withTimes(ownSteps, path, initial) ?? steps;
+    return (path && this.#withRounds(path)) ?? steps;
+  }
+
+  #withRounds(path: TimedPath): readonly PathStep[] | undefined {
+    const steps = path.edges.map(({ step, to, isInCycle }) => ({
+      ...step,
+      after: this.#visibleAt(to),
+      isIdle: false,
+      idleRounds: [],
+      ...(isInCycle && { isInCycle }),
+    }));
+    return withTimes(steps, path, this.#visibleAt(this.#at(0).location));
+  }
+
+  #visibleAt({ row }: Location): Visible {
+    return this.visible(this.#automaton.rows.view(row));
   }
 
   /** Prefers a transition whose successor was not subsumed, and then one that is not approximate. */
@@ -207,7 +239,8 @@ export class TimedSpace implements Space<Step, number> {
   }
 
   #successors(from: State, emit: (transition: Transition, next: State | undefined) => void): void {
-    const { guards, limits, clocks, cutView } = from.location;
+    const { shape, cutView } = from.location;
+    const { guards, limits, clocks } = shape;
     const stepsBeyondConstraint = cutView === undefined ? 0 : from.stepsBeyondConstraint + 1;
     const stopFollowing = () => {
       for (const { kind, owner } of clocks)
@@ -292,45 +325,20 @@ export class TimedSpace implements Space<Step, number> {
     return this.#states.push(state) - 1;
   }
 
-  /**
-   * Time can pass without limit in a cycle exactly if each wait in it ends or starts again, since no wait has to end at
-   * once (Herbreteau, Srivathsan and Walukiewicz 2012). So each wait is a weakly fair class, which an idle step enables.
-   */
-  #waitingIn({ id, clocks, missed }: Location): readonly Step[] {
-    const names = missed >= 0 ? ['missed'] : clocks.filter(({ kind }) => !isAge(kind)).map(nameOf);
-    this.#waiting[id] ??= names.map((name) => ({
-      of: 'nobody',
-      kind: this.#fairness.ofWait(name),
-    }));
-    return this.#waiting[id];
-  }
-
-  /**
-   * A lower precision enables steps that a real cycle does not, and fairness must not exclude that cycle
-   * for ignoring them. Only a step with a guard can be one. If it is weakly fair, its wait is running,
-   * which no real cycle ignores either. If it is strongly fair, it has no fairness at such a precision.
-   */
   #labelOf(from: Location, transition: Transition): Step {
     const { step, target } = transition;
     if (!this.#options.hasLiveness || target === undefined) return step;
-    if (!this.#labels.has(transition)) {
-      const restarted = target.location.clocks.filter((clock, at) => {
-        const source = from.clocks[(target.sources[at] as number) - 1];
-        return source === undefined || nameOf(source) !== nameOf(clock);
+    if (!this.#labels.has(transition))
+      this.#labels.set(transition, {
+        ...step,
+        kind: this.#fairness.kindOf(from, transition, target),
       });
-      const mayBeDisabled = transition.guard > 0 && this.#options.precision !== 'exact';
-      const own = mayBeDisabled ? this.#fairness.withoutStrongClass(step.kind) : step.kind;
-      const kind = this.#fairness.restarting(own, restarted.map(nameOf));
-      this.#labels.set(transition, { ...step, kind });
-    }
     return this.#labels.get(transition) as Step;
   }
 }
 
-const nameOf = ({ owner, name }: Clock): string => `${owner} ${name}`;
-
 /** The values that a location can have if it is entered with these. */
-function afterDelay(entered: Zone, { guards, limits }: Location): Zone | undefined {
+function afterDelay(entered: Zone, { shape: { guards, limits } }: Location): Zone | undefined {
   const within = limited(entered, limits);
   return within && extrapolated(nonEmpty(limited(delayed(within), limits)), guards, limits);
 }

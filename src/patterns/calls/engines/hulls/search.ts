@@ -1,0 +1,307 @@
+/** One pass of hulls through the fault bounds, which starts again whenever a spurious suspect has refined it. */
+import { type FaultBounds, searchOptions } from '../../../../checker/check-contract.ts';
+import { pollBudget, withBudget } from '../../../../checker/search/budget.ts';
+import { search } from '../../../../checker/search/search.ts';
+import { isUserError } from '../../../../model/data/errors.ts';
+import type { Property } from '../../../../model/system/property.ts';
+import { type FaultCounts, maximalOf } from '../../fault-counts.ts';
+import { createTables, largestPart, type Tables } from '../../tables.ts';
+import { undecided } from '../approximation.ts';
+import { withCutWaitsFollowed } from '../cut-waits.ts';
+import {
+  type Budget,
+  type EngineVerdict,
+  isUnfinished,
+  isViolated,
+  type Outcome,
+  type Problem,
+  stopsAtViolation,
+} from '../engine.ts';
+import { noResult } from '../enumerate.ts';
+import { indexedViews } from '../views.ts';
+import { Automaton } from '../zones/automaton.ts';
+import { deadlinesOf, needsCycles } from '../zones/deadlines.ts';
+import { TimedFairness } from '../zones/timed-fairness.ts';
+import { Examiner, type Suspect } from './examiner.ts';
+import { Fixpoint } from './fixpoint.ts';
+import { type GraphStep, LocationGraph } from './location-graph.ts';
+import type { Arrival } from './nodes.ts';
+import { Observations } from './observations.ts';
+
+/** After a level, cycles are sought if the hulls are few, or have grown by this factor since the last time. */
+const [fewHulls, growthBetweenCycleSearches] = [1000, 4];
+
+/** A budget counts this many transitions as a state, since hulls can grow for long without becoming more. */
+const transitionsPerState = 50;
+
+type Ending = 'finished' | 'too coarse' | 'refined';
+
+export class HullSearch {
+  readonly #problem: Problem;
+  readonly #tables: Tables;
+  readonly #automaton: Automaton;
+  readonly #properties: readonly Property<number>[];
+  readonly #examiner: Examiner;
+  readonly #verdicts = new Map<string, EngineVerdict>();
+  /** The properties that another search has decided. */
+  readonly #known: readonly string[];
+  readonly #provedWithin = new Map<string, readonly FaultBounds[]>();
+  readonly #livelocks = new Map<string, EngineVerdict['livelocks']>();
+  #pass: { readonly fixpoint: Fixpoint; readonly seen: Observations };
+  readonly #steps = this.#passes();
+  #earlierWork = 0;
+  #budget = 0;
+  #isComplete = false;
+  /** The bound at the end of the last level. A search for a witness can raise the default after that. */
+  #lastTimeouts: number | undefined;
+
+  constructor(problem: Problem, previous: Outcome | undefined) {
+    const { model, faults, isExact = false } = problem;
+    const bounds = { ...faults, timeouts: faults.timeouts ?? 0 };
+    const { properties, ...options } = indexedViews(problem, (view) =>
+      this.#automaton.rows.visible(view),
+    );
+    this.#problem = problem;
+    this.#properties = properties;
+    this.#known =
+      previous?.verdicts.filter((one) => !isUnfinished(one)).map(({ name }) => name) ?? [];
+    this.#tables = createTables(model, bounds, { hasLosses: true, isExact });
+    this.#automaton = new Automaton(this.#tables, bounds, {
+      ...options,
+      subsumes: true,
+      deadlines: deadlinesOf(properties),
+    });
+    const withOwnProgress = {
+      ...problem,
+      options: { ...problem.options, onProgress: this.#mayContinue },
+    };
+    this.#examiner = new Examiner(withOwnProgress, this.#tables, this.#automaton);
+    this.#pass = this.#newPass();
+  }
+
+  resume({ states }: Budget): Outcome {
+    this.#budget = states;
+    const ending = withBudget(this.#mayContinue, () => {
+      while (
+        this.#pass.fixpoint.nodes.size <= states &&
+        this.#work <= transitionsPerState * states
+      ) {
+        const { done, value } = this.#steps.next();
+        if (done) return value;
+        pollBudget(4);
+      }
+      return undefined;
+    });
+    return this.#outcome(ending ?? 'paused');
+  }
+
+  get #work(): number {
+    return this.#earlierWork + this.#pass.fixpoint.generated;
+  }
+
+  /** The default bound on timeouts can grow, which only adds levels. */
+  get #bounds(): FaultCounts {
+    const { timeouts = this.#tables.needs.timeouts, crashes, durations } = this.#problem.faults;
+    return { timeouts, crashes, pauses: durations?.pauses };
+  }
+
+  readonly #mayContinue = (): boolean => {
+    const {
+      nodes,
+      depth,
+      queued,
+      faults: { timeouts, crashes },
+    } = this.#pass.fixpoint;
+    const progress = {
+      distinct: nodes.size,
+      generated: this.#work,
+      depth,
+      queued,
+      bounds: { timeouts, crashes },
+    };
+    return this.#problem.options.onProgress?.(progress) !== false;
+  };
+
+  #newPass() {
+    const isDecided = ({ name }: Property<number>) =>
+      this.#verdicts.has(name) || this.#known.includes(name);
+    const graph = this.#properties.some((one) => needsCycles(one) && !isDecided(one))
+      ? new LocationGraph(new TimedFairness(this.#tables.fairness, false))
+      : undefined;
+    const seen = new Observations(this.#automaton, this.#properties, graph);
+    for (const property of this.#properties.filter(isDecided)) seen.open.delete(property);
+    return { seen, fixpoint: new Fixpoint(this.#automaton, this.#examiner.tracked, seen) };
+  }
+
+  *#passes(): Generator<void, Outcome['ending']> {
+    for (; ; this.#pass = this.#newPass()) {
+      const ending = yield* this.#levels();
+      if (ending !== 'refined') return ending;
+      this.#earlierWork = this.#work;
+    }
+  }
+
+  *#levels(): Generator<void, Ending> {
+    const { fixpoint, seen } = this.#pass;
+    const initial = this.#automaton.initial();
+    if (initial === undefined) return 'too coarse';
+    let sizeAtCycleSearch = 0;
+    for (let faults = fixpoint.nextLevel(this.#bounds); faults !== undefined; ) {
+      for (const _ of fixpoint.computeLevel(faults, initial)) {
+        const ending = seen.suspects.length > 0 ? this.#examineSuspects() : undefined;
+        if (ending !== undefined) return ending;
+        yield;
+      }
+      for (const property of seen.open)
+        if (
+          property.kind !== 'reachable' &&
+          !needsCycles(property) &&
+          !seen.cutDeadlines.has(property)
+        )
+          this.#noteProved(property);
+      const isLast = fixpoint.nextLevel(this.#bounds) === undefined;
+      this.#lastTimeouts = isLast ? this.#bounds.timeouts : undefined;
+      if (isLast || fixpoint.nodes.size >= growthBetweenCycleSearches * sizeAtCycleSearch) {
+        sizeAtCycleSearch = fixpoint.nodes.size < fewHulls ? 0 : fixpoint.nodes.size;
+        const ending = this.#searchCycles(isLast);
+        if (ending !== undefined) return ending;
+      }
+      faults = isLast ? undefined : fixpoint.nextLevel(this.#bounds);
+    }
+    return this.#conclude();
+  }
+
+  /** Undefined if the pass goes on. */
+  #examineSuspects(): Ending | undefined {
+    for (const suspect of this.#pass.seen.suspects.splice(0)) {
+      const ending = this.#examine(suspect, [this.#pass.fixpoint.faults]);
+      if (ending !== undefined) return ending;
+    }
+    return undefined;
+  }
+
+  #examine(suspect: Suspect, levels: readonly FaultCounts[]): Ending | undefined {
+    const result = this.#examiner.examine(suspect, levels, this.#budget);
+    if (typeof result === 'string') return result;
+    this.#verdicts.set(result.name, result);
+    return isViolated(result) && stopsAtViolation(this.#problem.options) ? 'finished' : undefined;
+  }
+
+  #searchCycles(isLast: boolean): Ending | undefined {
+    const { seen, fixpoint } = this.#pass;
+    const properties = [...seen.open].filter(needsCycles);
+    const { graph } = seen;
+    if (graph === undefined || properties.length === 0) return undefined;
+    const verdicts = this.#verdictsOnGraph(graph, properties);
+    if (verdicts === undefined) return 'too coarse';
+    for (const [at, { witness, others: _, ...verdict }] of verdicts.entries()) {
+      const property = properties[at] as Property<number>;
+      if (witness === undefined) {
+        if (verdict.verdict === 'holds') this.#noteProved(property, verdict.livelocks);
+        if (isLast) this.#verdicts.set(property.name, verdict);
+        continue;
+      }
+      seen.open.delete(property);
+      const locations = witness.path.flatMap(({ to }) => to ?? []);
+      const arrival = seen.arrivals[locations.at(-1)?.id ?? 0] as Arrival;
+      const ending = this.#examine(
+        { property, arrival, lasso: { locations, graph } },
+        maximalOf(fixpoint.finished.map(({ faults }) => faults)),
+      );
+      if (ending !== undefined) return ending;
+    }
+    return undefined;
+  }
+
+  /** Undefined if a predicate throws, which it may do in a location that no execution reaches. */
+  #verdictsOnGraph(graph: LocationGraph, properties: readonly Property<number>[]) {
+    try {
+      return search<GraphStep, number>(graph.space(this.#automaton), properties, {
+        ...searchOptions<GraphStep>(this.#problem.options, String, String),
+        maxStates: Infinity,
+        pulse: this.#mayContinue,
+        forbids: () => false,
+        fairness: this.#tables.fairness,
+      }).verdicts;
+    } catch (error) {
+      if (!isUserError(error)) throw error;
+      return undefined;
+    }
+  }
+
+  #noteProved({ name }: Property<number>, livelocks?: EngineVerdict['livelocks']): void {
+    const { fixpoint } = this.#pass;
+    const closed = fixpoint.finished
+      .map(({ faults: { timeouts, crashes } }) => ({ timeouts, crashes }))
+      .filter((one) => fixpoint.nextLevel({ ...this.#bounds, ...one }) === undefined);
+    this.#provedWithin.set(name, maximalOf([...(this.#provedWithin.get(name) ?? []), ...closed]));
+    this.#livelocks.set(name, livelocks);
+  }
+
+  /** The execution that leaves the constraint may be one that the durations exclude, so `bounds` is left to the zones. */
+  #conclude(): Ending {
+    const { open, cut, cutDeadlines, unexercised } = this.#pass.seen;
+    const { isTermination, faults } = this.#problem;
+    for (const property of open) {
+      const { name, kind } = property;
+      const isCut = kind === 'reachable' ? cut.length > 0 : cutDeadlines.has(property);
+      const withoutSuspect = {
+        name,
+        kind,
+        exercised: !unexercised.has(property),
+        verdict: kind === 'reachable' ? 'violated' : 'holds',
+      } as const;
+      let verdict: EngineVerdict =
+        this.#verdicts.get(name) ?? (isCut ? undecided(withoutSuspect, 'bounds') : withoutSuspect);
+      this.#verdicts.delete(name);
+      if (isTermination && verdict.reason === 'bounds')
+        verdict = withCutWaitsFollowed(
+          verdict,
+          this.#tables,
+          { ...faults, timeouts: 0 },
+          cut.map(({ row }) => this.#automaton.rows.values(row)),
+        );
+      if (verdict.verdict !== 'unknown') this.#verdicts.set(name, verdict);
+    }
+    this.#isComplete = [...open].every(({ name }) => this.#verdicts.has(name));
+    return this.#isComplete ? 'finished' : 'too coarse';
+  }
+
+  #outcome(ending: Outcome['ending']): Outcome {
+    const { fixpoint, seen } = this.#pass;
+    const { needs, fairness } = this.#tables;
+    const { verdicts: _, trail: __, ...nothing } = noResult;
+    const verdicts = this.#properties.map((property): EngineVerdict => {
+      const { name, kind } = property;
+      const found = this.#verdicts.get(name);
+      if (found !== undefined && found.verdict !== 'unknown') return found;
+      const [exercised, provedWithin] = [
+        !seen.unexercised.has(property),
+        this.#provedWithin.get(name) ?? [],
+      ];
+      return { name, kind, exercised, verdict: 'unknown', reason: 'unfinished', provedWithin };
+    });
+    return {
+      ending,
+      verdicts,
+      summary: {
+        ...nothing,
+        complete: this.#isComplete,
+        distinct: fixpoint.nodes.size,
+        generated: fixpoint.generated,
+        depth: fixpoint.depth,
+        outside: seen.cut.length,
+        bounds: seen.cut.length > 0 ? ['constraint'] : [],
+        timeouts: this.#lastTimeouts ?? this.#bounds.timeouts,
+        mayWaitForever: needs.mayWaitForever,
+        cutOutages: needs.cutOutages,
+        growth: undefined,
+      },
+      largest: this.#isComplete ? undefined : largestPart(this.#tables),
+      assumptions: fairness.assumptionsAbout(
+        [...this.#livelocks.values()].flatMap((one) => one ?? []),
+      ),
+      work: this.#work,
+    };
+  }
+}
