@@ -175,8 +175,11 @@ function confirmed(
     shown.witness.length > witness.length;
   return {
     ...replayed,
-    ...(isDetour && {
-      foundWithin: { timeouts: timeoutsOf(attempt), crashes: task.faults.crashes },
+    ...((isDetour || property.foundWithin) && {
+      foundWithin: shown.property.foundWithin ?? {
+        timeouts: timeoutsOf(attempt),
+        crashes: task.faults.crashes,
+      },
     }),
     ...(goal.options.counterexamples > 1 && {
       counterexamples: [replay.counterexample, ...witness.otherCounterexamples()],
