@@ -14,6 +14,7 @@ import type {
   Position,
   ServiceModel,
 } from '../../patterns/calls/model.ts';
+import type { PolicyState } from '../../patterns/calls/policy-state.ts';
 import { dataKey } from '../../patterns/calls/semantics/caller-state.ts';
 import { hasUnlimitedFallback, Unsupported } from '../../patterns/calls/semantics/policies.ts';
 import { shortened } from '../continuations.ts';
@@ -45,11 +46,12 @@ import { handlerCall, poolModel } from './pool.ts';
 import { serviceModel } from './service-model.ts';
 import { Targets } from './targets.ts';
 
-/** `graph` receives each call that a search of the model comes to. */
+/** `graph` receives each call that a search of the model comes to. Without `policies`, their state is omitted. */
 export function designModel(
   design: Design,
   parameters: Parameters,
   graph = new CallGraph(),
+  policies?: PolicyState,
 ): CallModel<AnyDesignView> {
   const parts = design.build(parameters);
   const names = Object.keys(parts.services);
@@ -57,11 +59,11 @@ export function designModel(
   const pools = hosts.map(({ name, handler }) => handler && poolModel(name, handler));
   const services = [
     ...Object.values(parts.services).map(serviceModel),
-    ...pools.filter((pool) => pool !== undefined),
+    ...[...pools, policies?.service].filter((hidden) => hidden !== undefined),
   ];
   const targets = new Targets(parts);
   const callsOf = (id: string, node: string) =>
-    callBuilder(id, node, parts, services, targets, graph);
+    callBuilder(id, node, parts, services, targets, graph, policies);
   const members = [
     ...programs.map(({ name }) => [name]),
     ...hosts.map(({ processes }) => Object.keys(processes)),
@@ -99,21 +101,24 @@ export function designModel(
         (_, index) => outcomes[index] as Outcome | undefined,
         (_, index) => outcomes[programs.length + index] as HostView,
       ),
-    sources: new Map([
-      ['parameters', []],
-      ...names.map((name, at): [string, number[]] => [name, [at]]),
-      ...Object.keys(parts.processes).map((name): [string, number[]] => [
-        name,
-        members.flatMap((own, at) => (own.includes(name) ? services.length + at : [])),
-      ]),
-    ]),
+    // A step that also changes the policies has three columns, and the sets relate only two.
+    sources: policies
+      ? undefined
+      : new Map([
+          ['parameters', []],
+          ...names.map((name, at): [string, number[]] => [name, [at]]),
+          ...Object.keys(parts.processes).map((name): [string, number[]] => [
+            name,
+            members.flatMap((own, at) => (own.includes(name) ? services.length + at : [])),
+          ]),
+        ]),
     project(messageView) {
       const view = designView(design, messageView);
       const outcomes = [...new Set(programs.map(({ name }) => name))].flatMap((name) =>
         view[name] === undefined ? [undefined] : [view[name] as Execution].flat().map(outcomeOf),
       );
       return {
-        states: services.map(({ id, isPool }) => (isPool ? null : view[id])),
+        states: services.map(({ id }) => (names.includes(id) ? view[id] : null)),
         outcomes: [...outcomes, ...hosts.map((host) => hostView(messageView, host))],
       };
     },
@@ -138,6 +143,7 @@ function callBuilder(
   services: readonly ServiceModel[],
   targets: Targets,
   graph: CallGraph,
+  state: PolicyState | undefined,
 ) {
   const isDurable = node === '';
 
@@ -147,7 +153,8 @@ function callBuilder(
     // Nothing sends the request again, and its loss is no step of the call level.
     if (!isDurable && hasUnlimitedFallback(policies))
       throw new Unsupported(`${id} has a fallback to a service without a time limit`);
-    return targets.callOf(node, step, (sent) => plainCall(key, sent));
+    const gates = state?.gatesOf(node, step.stack as string, policies);
+    return targets.callOf(node, step, (sent) => ({ ...plainCall(key, sent), gates }));
   }
 
   function plainCall(

@@ -5,9 +5,9 @@ import type { Search } from '../../checker/own-search.ts';
 import type { HasCallReader } from '../../model/calls/reader.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import { longestOutage } from '../../patterns/calls/needs.ts';
-import { reportOf, runSearches } from '../../patterns/calls/plan/run.ts';
+import { runSearches } from '../../patterns/calls/plan/run.ts';
 import type { Attempt } from '../../patterns/calls/plan/task.ts';
-import { verdictOf, withFindingsBeyondBounds } from '../../patterns/calls/plan/verdict.ts';
+import { withFindingsBeyondBounds } from '../../patterns/calls/plan/verdict.ts';
 import {
   asksForMessages,
   type CallOutcome,
@@ -23,10 +23,10 @@ import type { Design } from '../design.ts';
 import { type DesignOrigin, recoverDesign } from '../origin.ts';
 import { designReaderOf } from '../trace/trace.ts';
 import { crossChecked } from './cross-check.ts';
+import { decide } from './decide.ts';
 import { withDurationsStated, withoutDurations } from './durations.ts';
 import { endStates, type HasEndStates } from './end-states.ts';
 import { checkMessages } from './message-level.ts';
-import { prepareCheck } from './prepare.ts';
 
 /** The search that `original`, the message level of the design, carries. */
 export function searchOfDesign(
@@ -68,17 +68,11 @@ const callAssumption =
   'call level: each operation is atomic and durable, and a crashed process restarts';
 
 function checkDesign(system: AnySystem, design: Design, options: ValidatedOptions): CheckResult {
-  const {
-    request: goal,
-    coverage,
-    graph,
-    hasWorkflows,
-    instanceWithin,
-  } = prepareCheck(system, design, options);
+  const { check, attempts, result: found, searchesOf } = decide(system, design, options);
+  const { request: goal, coverage, graph, hasWorkflows, instanceWithin } = check;
   const { model, faults, config } = goal;
   const [{ durations }, { parameters }] = [faults, config.instance];
-  const attempts = runSearches(goal);
-  const decided = { ...verdictOf(goal, attempts), searches: attempts.map(reportOf) };
+  const decided = { ...found, searches: searchesOf(attempts) };
   const assumption = hasWorkflows ? orchestratorAssumption : callAssumption;
   const ofComponents = model.services.flatMap(({ id, assumptions = [] }) =>
     Array.from(assumptions, (text) => `${id}: ${text}`).sort(),
@@ -107,7 +101,7 @@ function checkDesign(system: AnySystem, design: Design, options: ValidatedOption
   if (tested.verdict !== 'holds') return tested;
   // These searches come last, since coverage and the call graph describe only what is within the bounds.
   const all = runSearches({ ...goal, looksBeyondBounds: true }, attempts);
-  const beyond = { ...withFindingsBeyondBounds(tested, goal, all), searches: all.map(reportOf) };
+  const beyond = { ...withFindingsBeyondBounds(tested, goal, all), searches: searchesOf(all) };
   return faults.timeouts === undefined ? withOutageRemark(beyond, attempts) : beyond;
 }
 

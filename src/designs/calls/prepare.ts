@@ -5,7 +5,9 @@ import { initialState } from '../../model/relation/relation.ts';
 import { instantiate } from '../../model/system/instance.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import type { CallModel } from '../../patterns/calls/model.ts';
+import { isRefinable } from '../../patterns/calls/plan/policy-refinement.ts';
 import type { Goal } from '../../patterns/calls/plan/task.ts';
+import { policyState } from '../../patterns/calls/policy-state.ts';
 import { Unsupported } from '../../patterns/calls/semantics/policies.ts';
 import { replacementOf } from '../../patterns/calls/semantics/routes.ts';
 import { applicable, configOf, copiesOf, mayDuplicate } from '../../patterns/calls/setup.ts';
@@ -26,7 +28,12 @@ import {
 import { asStuck, terminationProperties } from './stuck.ts';
 
 /** The model of the design, with the bounds and the properties that the options select. */
-export function prepareCheck(system: AnySystem, design: Design, options: ValidatedOptions) {
+export function prepareCheck(
+  system: AnySystem,
+  design: Design,
+  options: ValidatedOptions,
+  hasPolicyState = false,
+) {
   const { timeouts: givenTimeouts, ...scope } = withoutDurations(options.scope);
   const durations = durationsOf(design, options.scope);
   const config = configOf(system, { ...options, scope });
@@ -43,10 +50,15 @@ export function prepareCheck(system: AnySystem, design: Design, options: Validat
     );
   const parts = design.build(parameters);
   const graph = new CallGraph();
-  const coverage = new Coverage(design, parameters, designModel(design, parameters, graph));
-  const model = coverage.model as CallModel;
-  const hasWorkflows = model.callers.some(({ kind }) => kind === 'workflow');
+  const hasWorkflows = parts.programs.some(({ process }) => process.kind === 'workflow');
   const failover = hasWorkflows && parameters.engine !== 'central';
+  const policies = hasPolicyState ? policyState({ durations, failover }) : undefined;
+  const coverage = new Coverage(
+    design,
+    parameters,
+    designModel(design, parameters, graph, policies),
+  );
+  const model = coverage.model as CallModel;
   const faults = {
     crashes,
     duplication: mayDuplicate(config),
@@ -54,7 +66,7 @@ export function prepareCheck(system: AnySystem, design: Design, options: Validat
     durations: durations && { ...durations, hasFailover: failover },
     timeouts: timeoutsOf(givenTimeouts ?? design.scope.timeouts),
   };
-  const properties = applicable(config, model);
+  const properties = applicable(config, model).filter((one) => !hasPolicyState || isRefinable(one));
   if (durations !== undefined) {
     validateTimedProperties(properties);
     validateServiceTimes(parts, durations);
@@ -81,7 +93,7 @@ export function prepareCheck(system: AnySystem, design: Design, options: Validat
   const request: Goal = {
     properties,
     model,
-    reduction: hasFreeChoices(parts) ? undefined : reductionOf(model, parts),
+    reduction: policies || hasFreeChoices(parts) ? undefined : reductionOf(model, parts),
     faults,
     options,
     config,
@@ -100,7 +112,7 @@ export function prepareCheck(system: AnySystem, design: Design, options: Validat
           : durationsOf({ ...design, scope: { crashes: 0, callsWithinMs } }),
     },
   };
-  return { request, coverage, graph, hasWorkflows, instanceWithin };
+  return { request, coverage, graph, policies, hasWorkflows, instanceWithin };
 }
 
 /** The call level lets these policies choose freely, which can make a goal seem possible that is not. */

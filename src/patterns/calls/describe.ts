@@ -89,7 +89,10 @@ function describeCallerStep({ from: { position, delay, open }, step }: CallerEdg
       return delay === undefined ? `the backoff of ${call} ends` : afterDelay[delay];
     case 'timeout':
       return `${call} times out${step.whileBlocked === true ? ' while it waits' : ''}${describeContinuation(step)}`;
+    case 'admit':
+      return `${call} ${step.isRefused ? 'is stopped by' : 'passes'} the ${step.gate.policy.kind.replace('-', ' ')}`;
     case 'reject':
+      if (step.gate) return `${call} ${result}${describeContinuation(step)}`;
       return `a policy rejects ${call} with ${step.result.error}${describeContinuation(step)}`;
     case 'resend':
       return `${call} has no response yet, and is sent again`;

@@ -20,6 +20,8 @@ export interface Call {
   readonly isWrapped?: boolean;
   /** The resilience policies, outermost first. */
   readonly policies: readonly Policy[];
+  /** Those of them that have state in this search. */
+  readonly gates?: readonly Gate[] | undefined;
   /** Whether a repeated request gets the stored response: never, always, or until its key expires. */
   readonly keys: 'none' | 'kept' | 'expiring';
   /** How long a key is kept, if it expires. */
@@ -54,6 +56,14 @@ export interface Call {
   readonly closesWithinMs?: number;
   /** Whether fairness takes every success for one with an effect, and so does not assume that a better one comes. */
   readonly countsAsEffect?: boolean;
+}
+
+/** A breaker or rate limit whose state `service` keeps under this name; see policy-state.ts. */
+export interface Gate {
+  readonly name: string;
+  readonly layer: number;
+  readonly policy: Policy;
+  readonly service: ServiceModel;
 }
 
 /** How a call uses a connection of its caller; see semantics/handovers.ts. */
@@ -91,6 +101,8 @@ export interface ServiceModel {
   readonly initial: unknown;
   /** Whether it is the pool of a handler, whose node is also a caller. */
   readonly isPool?: boolean;
+  /** Whether it is the state of the policies, which has no node. */
+  readonly isOfPolicies?: boolean;
   /** The possible executions of a request. There are none if it has to wait. */
   execute(state: unknown, request: unknown): readonly { state: unknown; result: Result }[];
   /** The errors with which any attempt can fail without an effect. */

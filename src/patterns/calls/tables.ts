@@ -7,7 +7,9 @@ import { Interner } from '../../checker/rows/interner.ts';
 import type { Result } from '../../model/data/call-data.ts';
 import type { Call, CallerModel, CallFaults, CallModel, ServiceModel } from './model.ts';
 import { Needs } from './needs.ts';
+import type { PolicyEvent } from './policy-state.ts';
 import type { ReducedCaller } from './reduction.ts';
+import { policyCall, policyEventsOf } from './semantics/admissions.ts';
 import type { Arrival } from './semantics/arrivals.ts';
 import { type CallerState, callerKey, requestKey } from './semantics/caller-state.ts';
 import { callerRules } from './semantics/caller-steps.ts';
@@ -48,6 +50,8 @@ export interface CallerEdge {
   readonly crashes: number;
   /** The request that must be unable to execute. */
   readonly blocked: Request | undefined;
+  /** What the step tells the state of the policies. It has exactly one execution. */
+  readonly notice: Request | undefined;
 }
 
 /** A distinct request, with its executions in each state of its service. */
@@ -127,6 +131,11 @@ export function createTables(
 
   const waitOf = (call: Call): Request => requestOf(call.waitProbe ?? call);
 
+  const policies = model.services.find(({ isOfPolicies }) => isOfPolicies);
+  const noticeOf = (events: readonly PolicyEvent[]) =>
+    policies && events.length > 0 ? requestOf(policyCall(policies, events)) : undefined;
+  const restartNotice = noticeOf([{ type: 'crash', node: '' }]);
+
   const callers = model.callers.map((caller: ReducedCaller) => {
     const untimed = callerRules(caller, faults);
     const rules =
@@ -158,6 +167,7 @@ export function createTables(
           timeouts: step.cost === 'timeouts' ? 1 : 0,
           crashes: step.cost === 'crashes' ? 1 : 0,
           blocked: step.whileBlocked === true ? waitOf(step.awaited ?? step.call) : undefined,
+          notice: policies && noticeOf(policyEventsOf(caller, from, step)),
         }));
     };
     const moves = byIndex((id): CallerMoves => {
@@ -193,5 +203,5 @@ export function createTables(
     };
   });
 
-  return { services, callers, fairness, needs };
+  return { services, callers, fairness, needs, restartNotice };
 }

@@ -145,7 +145,7 @@ describe('a replay', () => {
         invariant('succeeds', ({ main }) => main.status !== 'failed'),
       ],
     });
-    expect(verify(system, { scope: none }).verdict).toBe('unknown');
+    expect(verify(system, { scope: none }).verdict).toBe('holds');
     expect(verify(system, { scope: { ...none, timeouts: 1 } }).verdict).toBe('violated');
   });
 
@@ -176,7 +176,7 @@ describe('a replay', () => {
     [10_000, 1, 3],
     [50, 3, 1],
   ])('refills a rate limit on time, every %d ms', (everyMs, right, wrong) => {
-    expect(verify(limited(everyMs, right)).verdict).not.toBe('violated');
+    expect(verify(limited(everyMs, right)).verdict).toBe('holds');
     expect(verify(limited(everyMs, wrong), { randomWalks: false }).verdict).toBe('violated');
   });
 });

@@ -34,7 +34,7 @@ import type { CallerModel } from '../../../src/patterns/calls/model.ts';
 import type { CallerState } from '../../../src/patterns/calls/semantics/caller-state.ts';
 import { callerRules } from '../../../src/patterns/calls/semantics/caller-steps.ts';
 import type { CallerStep } from '../../../src/patterns/calls/semantics/step.ts';
-import { circuitBreaker, fallback, hedge, retry, timeout } from '../../../src/patterns/index.ts';
+import { bulkhead, fallback, hedge, retry, timeout } from '../../../src/patterns/index.ts';
 import { blocksOf } from '../../examples/pages.ts';
 
 const limit = timeout({ after: constant(100) });
@@ -304,14 +304,14 @@ describe('the attempts of a call', () => {
   });
 });
 
-describe('a breaker may reject any call', () => {
+describe('a bulkhead may reject any call', () => {
   const guarded = (inner: (typeof limit)[]) => (append: Append) => {
-    const call = withPolicies(append, [circuitBreaker(), ...inner]);
+    const call = withPolicies(append, [bulkhead({ limit: 1 }), ...inner]);
     return workflow([0], () => call('a'));
   };
   const neverFails = (_: string, status: string) => status !== 'failed';
 
-  test('so a counterexample that the real breaker prevents is unknown', () => {
+  test('so a counterexample that the real bulkhead prevents is unknown', () => {
     const result = checked(design(guarded([]) as never, neverFails));
     const { verdict, properties } = result;
     expect(verdict).toBe('unknown');
@@ -325,7 +325,7 @@ describe('a breaker may reject any call', () => {
       name: 'lost',
       services: { log: journal() },
       processes({ log }) {
-        const append = withPolicies(log.append, [circuitBreaker()]);
+        const append = withPolicies(log.append, [bulkhead({ limit: 1 })]);
         return {
           main: workflow([0], function* () {
             yield* tolerating(append('a'));

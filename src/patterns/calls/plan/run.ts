@@ -19,10 +19,14 @@ import {
 } from './task.ts';
 
 /** All attempts of the check, beginning with the `earlier` ones. */
-export function runSearches(goal: Goal, earlier: readonly Attempt[] = []): readonly Attempt[] {
+export function runSearches(
+  goal: Goal,
+  earlier: readonly Attempt[] = [],
+  choose = nextSearch,
+): readonly Attempt[] {
   const runner = new Runner(goal);
   const attempts = [...earlier];
-  for (let next = nextSearch(goal, attempts); next; next = nextSearch(goal, attempts))
+  for (let next = choose(goal, attempts); next; next = choose(goal, attempts))
     attempts.push(runner.attempt(next));
   return attempts;
 }

@@ -6,10 +6,10 @@ import type { Message } from '../../../model/machine/effects.ts';
 import type { Decision } from '../../../model/relation/decision.ts';
 import type { Failed, Reply } from '../../services/messages.ts';
 import type { PathStep } from '../engines/explicit/space.ts';
-import { type Actor, actorOf, type CallerModel } from '../model.ts';
+import { type Actor, actorOf, type CallerModel, type CallModel } from '../model.ts';
 import { reachesService } from '../semantics/step.ts';
 import type { CallerEdge } from '../tables.ts';
-import type { Move, MoveKind } from './moves.ts';
+import { isStartOf, type Move, type MoveKind } from './moves.ts';
 import { isLimit } from './policy-timers.ts';
 
 export interface Hint {
@@ -28,11 +28,15 @@ export interface Hint {
 }
 
 /** With `hasDowntime`, a restart is a move of its own. */
-export function hintsFor(path: readonly PathStep[], hasDowntime: boolean): readonly Hint[] {
+export function hintsFor(
+  path: readonly PathStep[],
+  hasDowntime: boolean,
+  heldBack: readonly Actor[],
+): readonly Hint[] {
   /** The move that ends a program makes its outcome visible, so it waits for the step `end`. */
   const endings = new Map<CallerModel, Hint>();
   const restarts = new Map<PathStep | undefined, Hint>();
-  return path.flatMap((step, at) =>
+  const byStep = path.map((step, at) =>
     [restarts.get(step) ?? [], hintsOfStep(step, endings)].flat().map((hint) => {
       if (hint.kind !== 'crash') return { ...hint, atMs: step.atMs };
       const restart = restartAfter(step, path.slice(at + 1));
@@ -40,10 +44,49 @@ export function hintsFor(path: readonly PathStep[], hasDowntime: boolean): reado
       return { ...hint, atMs: step.atMs, restartAtMs: (restart ?? path.at(-1))?.atMs };
     }),
   );
+  return inOrderOfAdmission(path, byStep, new Set(heldBack));
+}
+
+/**
+ * The workflows that start only with their first step, since the state of their policies depends on that. If a replay
+ * may not skip anything, one without a step has started, and waits.
+ */
+export const heldBackWorkflows = (
+  { services, callers }: CallModel,
+  path: readonly PathStep[],
+  maySkip: boolean,
+) =>
+  callers.filter(
+    (caller) =>
+      caller.kind === 'workflow' &&
+      services.some(({ isOfPolicies }) => isOfPolicies) &&
+      (maySkip || path.some((step) => step.of === 'caller' && step.caller === caller)),
+  );
+
+/** A policy decides within the move that sends the call. So that move waits for the step `admit`, unless time passes. */
+function inOrderOfAdmission(
+  path: readonly PathStep[],
+  byStep: readonly (readonly Hint[])[],
+  unstarted: Set<Actor>,
+) {
+  const hints: Hint[] = [];
+  for (const [at, step] of path.entries()) {
+    if (step.of === 'caller' && unstarted.delete(step.caller))
+      hints.push({ kind: 'start', caller: step.caller, atMs: step.atMs });
+    hints.push(...(byStep[at] ?? []));
+    if (step.of !== 'caller' || step.step.type !== 'admit') continue;
+    const actor = actorOf(step.caller, step.step.key);
+    const sending = hints.findLastIndex(({ caller }) => caller === actor);
+    const { kind = '', atMs } = hints[sending] ?? {};
+    if (['start', 'response', 'timer', 'backoff'].includes(kind) && atMs === step.atMs)
+      hints.push(...hints.splice(sending, 1));
+  }
+  return hints;
 }
 
 function hintsOfStep(step: PathStep, endings: Map<CallerModel, Hint>): readonly Hint[] {
   const { states } = step.after;
+  if (step.of === 'service' && step.service.isOfPolicies) return [{ kind: 'policy timer' }];
   if (step.of === 'service')
     return [{ kind: step.isAlert ? 'alert' : 'service timer', service: step.service.id, states }];
   if (step.of === 'orchestrator') return [{ kind: step.cost === 'crashes' ? 'crash' : 'timer' }];
@@ -114,6 +157,7 @@ export function mayOpen({ caller, service, result, isSleep }: Hint, decision: De
   if (decision.type === 'choose')
     return decision.event.type === 'CANCEL' && decision.process.endsWith(`/${caller?.id}`);
   if (decision.type !== 'deliver') return false;
+  if (caller !== undefined && isStartOf(caller, decision)) return true;
   const { from, to, message } = decision;
   const [atCaller, atService] = message.type === 'call' ? [from, to] : [to, from];
   return (

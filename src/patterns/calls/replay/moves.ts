@@ -12,10 +12,11 @@ import type { Instance } from '../../../model/system/instance.ts';
 import { isQueue } from '../../../model/system/network.ts';
 import type { FullScope } from '../../../model/system/scope.ts';
 import { nodeAt, type State } from '../../../model/system/state.ts';
-import type { ServiceModel } from '../model.ts';
+import type { Actor, ServiceModel } from '../model.ts';
 import { changesPolicy } from './policy-timers.ts';
 
 export type MoveKind =
+  | 'start'
   | 'request'
   | 'response'
   | 'timer'
@@ -46,6 +47,7 @@ export function messageMoves(
   scope: FullScope,
   models: readonly ServiceModel[],
   { isTimed, hasDowntime }: Readonly<Record<'isTimed' | 'hasDowntime', boolean>>,
+  heldBack: readonly Actor[],
 ) {
   const { copies } = scope;
   // Only a queue needs losses. Elsewhere a lost message can just stay in flight.
@@ -66,6 +68,7 @@ export function messageMoves(
   function kindOf(state: State, decision: Decision): MoveKind | undefined {
     switch (decision.type) {
       case 'deliver':
+        if (heldBack.some((workflow) => isStartOf(workflow, decision))) return 'start';
         if (isService(decision.from) && ['reply', 'failed'].includes(decision.message.type))
           return 'response';
         return isService(decision.to) && decision.message.type === 'call' ? 'request' : undefined;
@@ -140,6 +143,11 @@ export function messageMoves(
     take: (state: State, decision: Decision) => settle(extend(empty(state), decision)),
   };
 }
+
+export const isStartOf = ({ id }: Actor, decision: Decision): boolean =>
+  decision.type === 'deliver' &&
+  decision.message.type === 'call' &&
+  decision.from === `client/request/${id}`;
 
 export const lastState = ({ states }: Move): State => states.at(-1) as State;
 

@@ -8,4 +8,5 @@ export const isLimit = (process: string): boolean =>
 export const changesPolicy = (process: string, delay: string): boolean =>
   delay === 'refill' ||
   delay === 'open' ||
+  (delay === 'probe' && /circuit-breaker\d*$/.test(process)) ||
   /(failover\d*-(ejection|forgiveness)|fallback\d*-age)\//.test(process);

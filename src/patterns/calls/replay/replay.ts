@@ -19,7 +19,7 @@ import type { Call } from '../../services/messages.ts';
 import { isApproximate, type PathStep } from '../engines/explicit/space.ts';
 import type { CallModel, Durations, Visible } from '../model.ts';
 import type { BoundsMonitor } from './bounds-monitor.ts';
-import { fulfils, type Hint, hintsFor, mayOpen } from './hints.ts';
+import { fulfils, type Hint, heldBackWorkflows, hintsFor, mayOpen } from './hints.ts';
 import { lastState, type Move, messageMoves } from './moves.ts';
 import { type Clock, clockAfter, missedAtUs, startClock } from './run-times.ts';
 
@@ -76,11 +76,18 @@ export function replayPath(
   if (!maySkip && path.some(isApproximate)) return undefined;
   const endMs = path.at(-1)?.atMs;
   const hasDowntime = Boolean(durations?.restartsAfterMs) && !durations?.hasFailover;
-  const moves = messageMoves(instance, scope, model.services, {
-    isTimed: endMs !== undefined,
-    hasDowntime,
-  });
-  const hints = hintsFor(path, hasDowntime);
+  const heldBack = heldBackWorkflows(model, path, maySkip);
+  const moves = messageMoves(
+    instance,
+    scope,
+    model.services,
+    {
+      isTimed: endMs !== undefined,
+      hasDowntime,
+    },
+    heldBack,
+  );
+  const hints = hintsFor(path, hasDowntime, heldBack);
   const admitsAll = endMs === undefined && !path.some(isApproximate);
   const project = (state: State) => model.project(viewOf(instance, state));
   const queue = new PriorityStack<Candidate>();
@@ -124,7 +131,7 @@ export function replayPath(
       { ...last, move: { ...last.move, decisions: last.move.decisions.slice(0, count) } },
     ] as Candidate[];
     for (let at = last.parent; at !== undefined; at = at.parent) taken.unshift(at);
-    const prefixHints = hintsFor(path.slice(0, loopsFrom), hasDowntime).length;
+    const prefixHints = hintsFor(path.slice(0, loopsFrom), hasDowntime, heldBack).length;
     const decisionsOf = ({ move }: Candidate) => move.decisions;
     const prefix = taken.filter(({ progress }) => progress <= prefixHints).flatMap(decisionsOf);
     const times = last.clock && {

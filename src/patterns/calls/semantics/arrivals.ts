@@ -3,6 +3,7 @@
 import { fateOf, type Result } from '../../../model/data/call-data.ts';
 import { reportedError } from '../../orchestrators/failures.ts';
 import type { Call } from '../model.ts';
+import { admissions } from './admissions.ts';
 import {
   atTarget,
   eachAttempt,
@@ -39,6 +40,7 @@ export interface Arrival {
 export function arrivals(context: CallerContext, state: CallerState): readonly Arrival[] {
   const found: Arrival[] = [];
   for (const open of state.open) {
+    found.push(...admissions(context, state, open));
     for (const attempt of eachAttempt(open)) {
       const halves = halvesOf(attempt, context.isDurable);
       if (halves !== undefined && fateOf(attempt.response) === 'admitted')

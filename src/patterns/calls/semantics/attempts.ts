@@ -3,7 +3,7 @@
  * target, so the rules for a plain call apply once another attempt or target has been brought there.
  */
 import { fateOf } from '../../../model/data/call-data.ts';
-import type { Call } from '../model.ts';
+import type { Call, Gate } from '../model.ts';
 import {
   type CallerState,
   type LateRequest,
@@ -13,7 +13,7 @@ import {
   withCopies,
   withLate,
 } from './caller-state.ts';
-import { callAt, choosingLayer, hedgeLayer, type Route } from './routes.ts';
+import { callAt, choosingLayer, depthOf, hedgeLayer, type Route } from './routes.ts';
 
 /** The same call, with `copies` and `stored` describing this target. */
 export function atTarget(open: OpenCall, call: Call): OpenCall {
@@ -75,9 +75,22 @@ function ordered(open: OpenCall): OpenCall {
   return withAttempt({ ...open, siblings }, first as Sibling);
 }
 
+/** The gate that has yet to admit the current attempt. */
+export function gateOf({ written, route, passed }: OpenCall): Gate | undefined {
+  const gate = written.gates?.[passed];
+  return gate && gate.layer < depthOf(route) ? gate : undefined;
+}
+
+export const gatesAbove = ({ gates }: Call, layer: number): number =>
+  gates?.filter((gate) => gate.layer < layer).length ?? 0;
+
+/** Whether the current attempt has passed all its policies. */
+export const isSent = (open: OpenCall): boolean =>
+  choosingLayer(open.written, open.route) < 0 && gateOf(open) === undefined;
+
 /** Whether the request of the current attempt is on its way to the service. */
-export const isUnderWay = ({ written, route, response, idle }: OpenCall): boolean =>
-  response === undefined && idle === undefined && choosingLayer(written, route) < 0;
+export const isUnderWay = (open: OpenCall): boolean =>
+  open.response === undefined && open.idle === undefined && isSent(open);
 
 /**
  * The two requests of the current attempt, if it goes to a handler. Attempts are told apart only if an earlier one can
@@ -112,7 +125,11 @@ export function withNextAttempt(
 ): OpenCall {
   const hedge = hedgeLayer(open.written);
   if (layer < hedge) return withAttempt({ ...withoutSiblings(open), hedges: 0 }, { route });
-  return withAttempt(layer === hedge ? { ...open, hedges: open.hedges + 1 } : open, { route });
+  if (layer === hedge) return withAttempt({ ...open, hedges: open.hedges + 1 }, { route });
+  return withAttempt(
+    { ...open, passed: gatesAbove(open.written, layer), isRefused: false },
+    { route },
+  );
 }
 
 /** Adds the earlier requests of a call to the late ones. */

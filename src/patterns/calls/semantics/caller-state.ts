@@ -12,6 +12,9 @@ export interface OpenCall {
   readonly written: Call;
   readonly call: Call;
   readonly route: Route;
+  /** The number of gates that have admitted the attempt, and whether the next has refused it. */
+  readonly passed: number;
+  readonly isRefused: boolean;
   /** The number of further copies that a hedge has sent, and the other attempts that it still waits for. */
   readonly hedges: number;
   readonly siblings: readonly Sibling[];
@@ -58,6 +61,8 @@ export interface CallerState {
   readonly hasEnded: boolean;
   readonly open: readonly OpenCall[];
   readonly late: readonly LateRequest[];
+  /** With declared durations: how many of the program's latest results in a row come from refusals. */
+  readonly rejections?: number;
   readonly delay?: Delay | undefined;
 }
 
@@ -79,9 +84,17 @@ export function requestKey(call: Call): string {
 }
 
 /** Equal for two states of a caller that behave alike. A caller that has ended forgets how it got there. */
-export function callerKey({ position, hasEnded, open, late, delay }: CallerState): string {
+export function callerKey({
+  position,
+  hasEnded,
+  open,
+  late,
+  delay,
+  rejections,
+}: CallerState): string {
   return dataKey([
     delay ?? hasEnded,
+    open.length > 0 ? (rejections ?? 0) : 0,
     position.outcome === undefined ? position.key : [position.outcome.data],
     open.map(({ call: _, written: __, copies, elsewhere, ...progress }) => [
       String(copies),
@@ -118,6 +131,8 @@ export function openCall(call: Call): OpenCall {
     written: call,
     call,
     route: call.policies.map(() => 0),
+    passed: 0,
+    isRefused: false,
     hedges: 0,
     siblings: [],
     elsewhere: [],

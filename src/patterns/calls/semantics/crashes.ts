@@ -28,6 +28,8 @@ export function afterRestart(context: CallerContext, state: CallerState): Caller
     return {
       ...withAttempt(left, { route: open.route.map(() => 0) }),
       earlier: isStored ? [] : responses.length > 0 ? responses : open.earlier,
+      passed: 0,
+      isRefused: false,
       hedges: 0,
       hasTimedOut: false,
       isRepeated: false,

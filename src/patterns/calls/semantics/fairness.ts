@@ -141,8 +141,13 @@ export class CallFairness implements FairnessClasses<Labelled> {
     const name = actionOf(step, hasEffect || step.call?.countsAsEffect === true);
     if (name === undefined) return this.#kind({ action: 0, discharged: ended });
     const text = name === 'route' ? '' : (step.call?.text ?? '');
+    const subject = step.gate?.name ?? text;
     const classOf = (action: string) =>
-      this.#class(action, caller.id, action === 'expiry' ? `${step.key}` : `${step.key} ${text}`);
+      this.#class(
+        action,
+        caller.id,
+        action === 'expiry' ? `${step.key}` : `${step.key} ${subject}`,
+      );
     const rank = (ranks as readonly string[]).indexOf(name);
     // A timeout while a handler works is bad luck, like an early timer.
     const early = step.awaited && { timer: `${text} times out` };
@@ -157,7 +162,10 @@ export class CallFairness implements FairnessClasses<Labelled> {
         text,
         response: executions[0] as number,
         better: executions.slice(rank),
-        isSilent: name === 'success' && (step.result as { output?: unknown }).output === undefined,
+        isSilent:
+          name === 'success' &&
+          step.type !== 'admit' &&
+          (step.result as { output?: unknown }).output === undefined,
       },
     });
   }
@@ -191,6 +199,8 @@ const operationOf = (text: string): string => text.split('(')[0] as string;
 
 function actionOf(step: CallerStep, hasEffect: boolean): string | undefined {
   const { type, result, isFailure, isStale, isApproximate, whileBlocked } = step;
+  if (type === 'admit') return isApproximate ? 'failure' : step.isRefused ? 'rejection' : 'success';
+  if (step.gate !== undefined) return 'respond';
   if (isFailure === true || type === 'reject') return 'failure';
   // A failover may make the same choice every time, so its choices share a class.
   if (type === 'route') return type;

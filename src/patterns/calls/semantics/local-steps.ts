@@ -2,7 +2,15 @@
 
 import { fateOf } from '../../../model/data/call-data.ts';
 import type { Call } from '../model.ts';
-import { atTarget, eachAttempt, eachLateTarget, withOpen, withoutAttempt } from './attempts.ts';
+import { refusals } from './admissions.ts';
+import {
+  atTarget,
+  eachAttempt,
+  eachLateTarget,
+  gateOf,
+  withOpen,
+  withoutAttempt,
+} from './attempts.ts';
 import type { CallerContext } from './caller-context.ts';
 import {
   type CallerState,
@@ -58,6 +66,16 @@ function* stepsOfAttempt(
 ): Generator<CallerStep> {
   const { call, written, route, response, stored } = open;
   const choosing = choosingLayer(written, route);
+  const gate = gateOf(open);
+  if (gate !== undefined && open.isRefused) return yield* refusals(context, state, open, gate);
+  if (gate !== undefined) {
+    // Without durations, a backoff can still be running.
+    for (let layer = 0; layer < gate.layer; layer++) {
+      yield* rejections(context, state, open, layer);
+      yield* timeouts(context, state, open, layer, call.waitsBriefly !== true);
+    }
+    return;
+  }
   if (choosing >= 0) {
     yield* routeChoices(context, state, open, choosing);
     return;

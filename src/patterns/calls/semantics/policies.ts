@@ -1,7 +1,7 @@
 /**
  * Resilience policies at the call level. What depends only on the call itself is exact. State that is shared by calls is
  * over-approximated: a breaker, bulkhead or rate limit may reject any call, a budget may end any retry or hedge, a
- * failover may skip any target, and a cache may hold any response to an equal call.
+ * failover may skip any target, and a cache may hold any response to an equal call. admissions.ts refines that.
  */
 
 import type { Result } from '../../../model/data/call-data.ts';

@@ -7,6 +7,7 @@ import { actorOf } from '../model.ts';
 import {
   awaitedOf,
   currentAttempt,
+  gatesAbove,
   withAttempt,
   withNextAttempt,
   withOpen,
@@ -44,6 +45,8 @@ export function* rejections(
   const { call, route, response } = open;
   const isUnsent = response === undefined && route.slice(layer).every((n) => n === 0);
   if (!isUnsent || (open.hedges > 0 && layer <= hedgeLayer(call))) return;
+  if (open.passed !== gatesAbove(call, layer) || open.passed !== gatesAbove(call, layer + 1))
+    return;
   for (const error of rejectionsOf(call.policies[layer] as Policy))
     yield* conclude(context, state, open, layer, {
       type: 'reject',

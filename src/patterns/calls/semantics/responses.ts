@@ -32,7 +32,7 @@ export function respond(
 
 /**
  * Whether something can come between an execution and its response, and make a difference:
- * another response, a sleep, a restart of the orchestrator, or a declared duration.
+ * another response, a sleep, a restart of the orchestrator, a declared duration, or another call through its breaker.
  *
  * Reduction: otherwise the two are merged, and the state between them is omitted. The response
  * then commutes with every step that could precede it, so it can be moved back to its execution
@@ -56,5 +56,6 @@ function mayBeOvertaken(
     [...atOnce, ...(isWatched ? allTimeouts(context, state, open) : [])].every(({ continuation }) =>
       isIndependent(call.key, typeof continuation === 'object' ? continuation : undefined),
     );
-  return !isAlone || context.isTimed || isAffectedByRestart(context, call);
+  const hasBreaker = call.gates?.some(({ policy }) => policy.kind === 'circuit-breaker');
+  return !isAlone || hasBreaker || context.isTimed || isAffectedByRestart(context, call);
 }

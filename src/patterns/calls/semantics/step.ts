@@ -1,6 +1,6 @@
 /** A step of one caller at the call level. */
 import { type Handover, type Result, unwrap } from '../../../model/data/call-data.ts';
-import type { Call, CallerModel } from '../model.ts';
+import type { Call, CallerModel, Gate } from '../model.ts';
 import type { CallerState } from './caller-state.ts';
 
 /** A step, discriminated by `type`. A field that its type does not have reads as undefined. */
@@ -20,6 +20,8 @@ type Action =
   | ({ readonly type: 'lose' | 'resend'; readonly call: Call; readonly key?: string } & Loss)
   // The resend only joins a request that a handler has had for longer than `resendAfter`.
   | ({ readonly type: 'resend'; readonly isJoined: true } & OfOpenCall)
+  // A breaker or rate limit with state decides. A refusal ends the attempt in a step of its own.
+  | ({ readonly type: 'admit'; readonly gate: Gate; readonly isRefused: boolean } & OfOpenCall)
   // A failover chooses a target.
   | ({ readonly type: 'route' } & OfOpenCall)
   | ({ readonly type: 'hedge' } & OfOpenCall & Blocking)
@@ -37,7 +39,7 @@ export type AttemptEnd = Approximation &
     | ({ readonly type: 'call' } & ServiceResponse)
     // The second half of `call`. A stale response was sent before a restart of the orchestrator.
     | { readonly type: 'respond'; readonly result: Result; readonly isStale?: boolean }
-    | { readonly type: 'reject'; readonly result: { readonly error: string } }
+    | { readonly type: 'reject'; readonly result: { readonly error: string }; readonly gate?: Gate }
     | ({
         readonly type: 'timeout';
         readonly result: Result;

@@ -7,6 +7,7 @@ import { UserError } from '../../../model/data/errors.ts';
 import type { ResolvedRetryOptions } from '../../resilience/retry-machine.ts';
 import { type Call, type CallerModel, type Durations, downtimeMsOf } from '../model.ts';
 import type { Arrival } from './arrivals.ts';
+import { isSent } from './attempts.ts';
 import {
   awaitsStart,
   type CallerState,
@@ -16,7 +17,6 @@ import {
 } from './caller-state.ts';
 import type { CallerRules } from './caller-steps.ts';
 import { rejectionsOf } from './policies.ts';
-import { choosingLayer } from './routes.ts';
 import type { CallerStep } from './step.ts';
 
 export function withDurations(
@@ -71,11 +71,11 @@ export function withDurations(
   }
 
   function* stepsOfCall(state: CallerState, open: OpenCall): Generator<CallerStep> {
-    const { call, written, route, idle } = open;
+    const { call, idle } = open;
     const { key } = call;
     if (typeof idle === 'number')
       yield { type: 'ready', call, key, next: withCall(state, key, { idle: undefined }) };
-    if (idle === undefined && call.isLocal !== true && choosingLayer(written, route) < 0) {
+    if (idle === undefined && call.isLocal !== true && isSent(open)) {
       const asksAgain = isDurable || call.isUnlimited === true;
       const loss = asksAgain && fateOf(open.response) === 'admitted' ? 'unanswered' : 'lost';
       const next = withCall(state, key, { idle: loss, response: undefined });

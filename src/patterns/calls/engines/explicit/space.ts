@@ -15,7 +15,7 @@ import { StateError } from '../../../../model/data/state-error.ts';
 import { isPairWithin } from '../../fault-counts.ts';
 import type { CallFaults, Visible } from '../../model.ts';
 import { beyondConstraint } from '../../semantics/fairness.ts';
-import type { CallerEdge, Step, Tables } from '../../tables.ts';
+import type { CallerEdge, Request, Step, Tables } from '../../tables.ts';
 
 /** A step of a path, and what is visible after it. */
 export type PathStep = Step & {
@@ -323,11 +323,16 @@ export class CallSpace implements Space<Step, number> {
 
   #take(edge: CallerEdge, column: number, timeouts: number, crashes: number, emit: Emit): void {
     this.#rows.set(column, edge.target);
+    if (edge.notice !== undefined) this.#notify(edge.notice);
     emit(edge, timeouts + this.#perTimeout * edge.timeouts, crashes + edge.crashes);
     this.#rows.reset();
   }
 
-  /** The crash and the failover of the orchestrator. One that changes no caller only wastes a fault. */
+  #notify({ service, executionsIn }: Request): void {
+    for (const { state } of executionsIn(this.#rows.get(service))) this.#rows.set(service, state);
+  }
+
+  /** The crash and the failover of the orchestrator. One that changes nothing only wastes a fault. */
   #restarts(timeouts: number, crashes: number, emit: Emit): void {
     const { services, callers } = this.#tables;
     const rows = this.#rows;
@@ -342,6 +347,7 @@ export class CallSpace implements Space<Step, number> {
         (callers[at] as Tables['callers'][number]).afterRestart(source[column] as number),
       );
     }
+    if (this.#tables.restartNotice !== undefined) this.#notify(this.#tables.restartNotice);
     if (!rows.changed) return;
     if (mayCrash) emit(crash, timeouts, crashes + 1);
     if (mayFailOver) emit(failover, timeouts + this.#perTimeout, crashes);

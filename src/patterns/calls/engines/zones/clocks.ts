@@ -12,6 +12,7 @@ import {
   downtimeMsOf,
   graceMsOf,
 } from '../../model.ts';
+import { isInstant } from '../../semantics/admissions.ts';
 import { awaitedOf, halvesOf, isUnderWay } from '../../semantics/attempts.ts';
 import {
   type CallerState,
@@ -32,6 +33,7 @@ export type ClockKind =
   | 'end' // The time until the outcome of a program is visible.
   | 'sleep'
   | 'call' // An attempt that is under way.
+  | 'instant' // A decision of a policy, which takes no time.
   | 'timeout'
   | 'resend' // The wait until a lost request is sent again.
   | 'backoff'
@@ -68,6 +70,7 @@ export function waitsOf(caller: CallerModel, state: CallerState, durations: Dura
   const waits = waitsOfProgram(caller, state, durations);
   for (const open of state.open) {
     const { call, stored } = open;
+    if (isInstant(caller, state, open)) waits.push(wait('instant', call.key, 0, 0));
     if (stored !== undefined && call.keys === 'expiring')
       waits.push(ageOfKey('key', call.key, call));
     if (state.delay === undefined) waits.push(...waitsOfCall(caller, open, durations));

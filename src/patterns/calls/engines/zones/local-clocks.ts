@@ -68,7 +68,7 @@ export class LocalClocks {
       // A wait of no time may take as long as a call. So no loop of such waits can stop the time.
       const max = isPaused
         ? Infinity
-        : toMicroseconds(maxMs) || toMicroseconds(this.#callsWithinMs);
+        : toMicroseconds(maxMs) || (kind === 'instant' ? 0 : toMicroseconds(this.#callsWithinMs));
       const [id, min] = [this.#idOf(`${owner} ${name}`), toMicroseconds(minMs)];
       clocks.push(kept ?? { owner, kind, name, id, min, max, isPaused });
       const source = numberOf(kept === undefined ? start?.from : name);

@@ -1,0 +1,65 @@
+/** The searches within the bounds: without the state of breakers and rate limits, and with it if that leaves a verdict open. */
+import type { ValidatedOptions } from '../../checker/check-contract.ts';
+import type { Remark } from '../../checker/remarks.ts';
+import { joinWithAnd } from '../../model/data/join-with-and.ts';
+import type { AnySystem } from '../../model/system/system.ts';
+import {
+  needsPolicyState,
+  nextSearchBeforeState,
+  refinedResult,
+} from '../../patterns/calls/plan/policy-refinement.ts';
+import { reportOf, runSearches } from '../../patterns/calls/plan/run.ts';
+import type { Attempt } from '../../patterns/calls/plan/task.ts';
+import { type CallResult, verdictOf } from '../../patterns/calls/plan/verdict.ts';
+import { canHaveState } from '../../patterns/calls/policy-state.ts';
+import type { Design } from '../design.ts';
+import { prepareCheck } from './prepare.ts';
+
+/** `searchesOf` lists all searches, given the attempts of the returned check and any later ones. */
+export function decide(system: AnySystem, design: Design, options: ValidatedOptions) {
+  const plain = prepareCheck(system, design, options);
+  const goal = plain.request;
+  const { stacks } = design.build(goal.config.instance.parameters);
+  const hasState = Object.values(stacks).some(({ policies }) => policies.some(canHaveState));
+  const first = hasState
+    ? searched(plain, runSearches(goal, [], nextSearchBeforeState))
+    : undefined;
+  const second =
+    first && needsPolicyState(first.result, first.attempts)
+      ? searched(prepareCheck(system, design, options, true))
+      : undefined;
+  const result = first && second && refinedResult(goal, first.result, second.result);
+  if (first && second && result)
+    return {
+      ...second,
+      result: withIdleBreakers(result, second.check.policies?.idleBreakers()),
+      searchesOf: (all: readonly Attempt[]) => reports(first.attempts, all),
+    };
+  const isInterrupted = second?.attempts.some((attempt) => attempt.isInterrupted);
+  return {
+    ...(first && isInterrupted ? first : searched(plain, runSearches(goal, first?.attempts))),
+    searchesOf: (all: readonly Attempt[]) => reports(all, second?.attempts),
+  };
+}
+
+const searched = (
+  check: ReturnType<typeof prepareCheck>,
+  attempts = runSearches(check.request),
+) => ({
+  check,
+  attempts,
+  result: verdictOf(check.request, attempts),
+});
+
+const reports = (first: readonly Attempt[], second: readonly Attempt[] = []) => [
+  ...first.map(reportOf),
+  ...second.map(reportOf).map((one) => ({ ...one, purpose: `${one.purpose}, policy state` })),
+];
+
+/** The default bound on timeouts is usually too low to open a breaker. */
+function withIdleBreakers(result: CallResult, names: readonly string[] = []): CallResult {
+  if (result.verdict !== 'holds' || names.length === 0) return result;
+  const message = `No call is rejected by ${joinWithAnd(names)} within these bounds. To check an open breaker, allow more calls and timeouts, or lower its threshold.`;
+  const remark: Remark = { kind: 'call-level', processes: [], message };
+  return { ...result, remarks: [...(result.remarks ?? []), remark] };
+}

@@ -1,0 +1,58 @@
+/** When a check is repeated with the state of breakers and rate limits, and what the two results say together. */
+import type { CheckedProperty } from '../../../checker/check-contract.ts';
+import { isViolated } from '../engines/engine.ts';
+import { nextSearch } from './next-search.ts';
+import { type Attempt, type Goal, mainTask, type Search } from './task.ts';
+import { resultOf } from './task-result.ts';
+import type { CallResult } from './verdict.ts';
+
+/** The state still allows more than the real policies do, which could make a goal seem to stay possible. */
+export const isRefinable = ({ kind }: Pick<CheckedProperty, 'kind'>) => kind !== 'alwaysPossible';
+
+const isSuspect = (one: CheckedProperty) => one.reason === 'not replayed' && isRefinable(one);
+
+const isUnknown = ({ verdict }: CheckedProperty) => verdict === 'unknown';
+
+/** Like {@link nextSearch}, until a witness does not replay. Without its rate limit, a design can have endless states. */
+export function nextSearchBeforeState(
+  goal: Goal,
+  attempts: readonly Attempt[],
+): Search | undefined {
+  const search = nextSearch(goal, attempts);
+  if (search === undefined || !goal.properties.every(isRefinable)) return search;
+  const { properties } = resultOf(goal, mainTask(goal), attempts);
+  return !search.task.isExact && properties.some(isSuspect) ? undefined : search;
+}
+
+export const needsPolicyState = (
+  { verdict, properties, growth }: CallResult,
+  attempts: readonly Attempt[],
+): boolean =>
+  verdict === 'unknown' &&
+  (properties.some(isSuspect) || growth !== undefined) &&
+  !attempts.some(({ isInterrupted }) => isInterrupted);
+
+/** Undefined if the second result decides no more than the first, which is that of `goal`. */
+export function refinedResult(
+  goal: Goal,
+  first: CallResult,
+  second: CallResult,
+): CallResult | undefined {
+  // `stuck` is listed only if it does not hold.
+  const names = new Set([...goal.properties, ...second.properties].map(({ name }) => name));
+  const properties = [...names].flatMap((name) => {
+    const both = [...second.properties, ...first.properties].filter((one) => one.name === name);
+    return both.find((one) => !isUnknown(one)) ?? both.slice(0, 1);
+  });
+  const open = properties.filter(isUnknown).length;
+  const isRefuted = properties.some(isViolated);
+  if (!isRefuted && !(second.complete && open < first.properties.filter(isUnknown).length))
+    return undefined;
+  return {
+    ...second,
+    verdict: isRefuted ? 'violated' : open > 0 ? 'unknown' : 'holds',
+    properties,
+    assumptions: [...new Set([first, second].flatMap(({ assumptions = [] }) => assumptions))],
+    whyNoSets: 'the check needs the state of a breaker or rate limit',
+  };
+}
