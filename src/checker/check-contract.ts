@@ -170,11 +170,21 @@ export interface CheckedProperty extends PropertyVerdict {
     readonly loopsFrom?: number;
     /** With declared durations: the earliest time of each step. */
     readonly timesMs?: readonly number[];
+    /** With them: a restart within this time meets a message from before the crash. */
+    readonly quickRestart?: {
+      readonly process: string;
+      readonly request: string;
+      /** The calls that overtake the request. Absent if it is its response that arrives after the restart. */
+      readonly laterCalls?: number;
+      readonly withinMs: number;
+    };
     /** Without them: the longest stall that the steps need, and a bound on calls that excludes it. Steps count from 1. */
     readonly stall?: {
       readonly process: string;
       /** Present if this request is delayed, and not its process. */
       readonly request?: string;
+      /** The timer of a service that fires meanwhile, if one does. */
+      readonly timer?: string;
       readonly ms: number;
       readonly fromStep: number;
       readonly toStep: number;
@@ -303,6 +313,8 @@ export interface CheckResult {
       readonly restartsAfterMs?: number;
       readonly pauses: number;
     };
+    /** Present if the design can hold only if all jobs and workers start together: what a later start violates. */
+    readonly violatedWithLaterStarts?: CheckedProperty;
     /** If the search of a design did not finish: the service or process with the most states of its own. */
     readonly largest?: { readonly kind: string; readonly name: string; readonly states: number };
     /** If it did not finish: what kept it from storing its states as sets, as a clause after "because". */

@@ -22,7 +22,7 @@ export interface Remark {
   /** The operations, processes, properties or fields of a design that are meant. */
   readonly subjects?: readonly string[];
   /** The bounds with which a check shows what the remark describes. */
-  readonly scope?: Readonly<Record<string, number>>;
+  readonly scope?: Readonly<Record<string, number | 'any'>>;
   /** The remark in whole sentences. */
   readonly message: string;
 }

@@ -1,4 +1,5 @@
 /** Validates the options of `defineDesign`, and builds the design and its message level. */
+
 import { constant, validateDistribution } from '../model/data/distribution.ts';
 import { UserError } from '../model/data/errors.ts';
 import { type FieldsOf, formatValue, validateOptions } from '../model/data/fields.ts';
@@ -10,6 +11,7 @@ import { durationsOf, fuzzWithin } from './calls/durations.ts';
 import type { ServicesByName } from './clients.ts';
 import { builderOf, type Design, type DesignOptions } from './design.ts';
 import { probedPredicate } from './guards/probes.ts';
+import { startChoices } from './messages/starts.ts';
 import { messageLevel } from './messages/system.ts';
 import { type AnyDesignView, allOrNothing, endsWithin, type ProcessesByName } from './view.ts';
 
@@ -82,7 +84,9 @@ export function resolveDefinition(definition: object) {
   const system = messageLevel(design, {
     ...options,
     parameters,
-    ...(durations && { fuzz: fuzzWithin(durations, options.fuzz) }),
+    ...(durations && {
+      fuzz: fuzzWithin(durations, (values) => startChoices(design, values), options.fuzz),
+    }),
   });
   return { design, system };
 }

@@ -7,6 +7,7 @@ import type { Instance } from '../model/system/instance.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import type { Run } from '../simulator/options.ts';
 import { drawAimedRun } from './aimed-runs.ts';
+import { withAimedStarts } from './aimed-starts.ts';
 import { type Attempt, attempt } from './attempt.ts';
 import { configurationGenerator } from './configurations.ts';
 import type { CoverageRecorder } from './coverage.ts';
@@ -83,7 +84,8 @@ export function nemesisStrategy(
     for (let count = 0; count < runs; count++) {
       if (count > 0 && count % runsPerConfiguration === 0)
         configuration = drawConfiguration(random);
-      const generated = drawAimed?.(configuration, random) ?? drawNemesisRun(configuration, random);
+      const drawn = drawAimed?.(configuration, random) ?? drawNemesisRun(configuration, random);
+      const generated = withAimedStarts(configuration.instance, drawn, random);
       yield runWithCoverage(coverage, () =>
         attempt(system, configuration.instance, generated, true),
       );

@@ -4,7 +4,7 @@
  * `expect.extend(matchers); expect(system).toHold({ scope: { crashes: 1 } });`
  */
 import type {} from 'vitest';
-import { counterexampleText } from '../cli/output/check-counterexample.ts';
+import { counterexampleText, reportedProperty } from '../cli/output/check-counterexample.ts';
 import { checkSummary, remarksText } from '../cli/output/check-summary.ts';
 import { describeVerdict } from '../cli/output/fuzz-output.ts';
 import { propertyLocation } from '../cli/output/property-location.ts';
@@ -79,11 +79,8 @@ export const matchers = {
   toHold(this: MatcherContext, received: unknown, options: VerifyOptions = {}): MatcherResult {
     const system = isTransitionSystem(received) ? received : requireSystem(received, 'toHold');
     const verification = verify(system, options);
-    return resultOf(verification.verdict, this, () => {
-      const violated = verification.result.properties.filter(
-        ({ verdict }) => verdict === 'violated',
-      );
-      const path = violated.find(({ counterexample }) => counterexample)?.counterexample;
+    const message = () => {
+      const path = reportedProperty(verification.result)?.counterexample;
       const isRun = system.kind === 'system' && path !== undefined && 'header' in path;
       const explained = isRun ? explain(system, path) : undefined;
       return sections(
@@ -94,11 +91,19 @@ export const matchers = {
           locate: locatorFor(this),
           io,
         }),
-        isRun && replayText(system, path, this.testPath),
+        isRun && verification.verdict !== 'holds' && replayText(system, path, this.testPath),
         remarksText(verification.result, io),
         checkSummary(verification, system, io),
       );
-    });
+    };
+    // Vitest prints no message of a matcher that passes.
+    if (
+      verification.result.calls?.violatedWithLaterStarts &&
+      verification.verdict === 'holds' &&
+      !this.isNot
+    )
+      console.warn(message());
+    return resultOf(verification.verdict, this, message);
   },
 
   async toHoldInFuzzing(

@@ -46,7 +46,8 @@ export const system = defineDesign({
       late: job(() => report(2000), { restarts }),
     };
   },
-  scope: { callsWithinMs: 500, restartsWithinMs: 600_000 },
+  // One tick of the schedule starts both.
+  scope: { callsWithinMs: 500, startsWithinMs: 0, restartsWithinMs: 600_000 },
   properties: ({ invariant, reachable }) => [
     invariant('at most one report', ({ mail }) => mail.sent <= 1),
     reachable('a report is sent', ({ mail }) => mail.sent === 1),

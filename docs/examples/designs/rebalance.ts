@@ -54,7 +54,8 @@ export const system = defineDesign({
       }),
     };
   },
-  scope: { callsWithinMs: 50, timeouts: 1 },
+  // The sleeps are the times of one incident, so they count from a common start.
+  scope: { callsWithinMs: 50, startsWithinMs: 0, timeouts: 1 },
   properties: ({ transition, reachable }) => [
     transition('the offset never goes back', (x, y) => y.group.committed >= x.group.committed),
     reachable('all is committed', ({ group }) => group.committed === 2),

@@ -40,7 +40,7 @@ export const system = defineDesign({
       { memory: { expected: null as number | null } },
     ),
   }),
-  scope: { callsWithinMs: 200 },
+  scope: { callsWithinMs: 200, startsWithinMs: 'any' },
   properties: ({ invariant, eventually }) => [
     invariant('no surplus pod', ({ cluster }) => cluster.pods <= replicas),
     invariant(

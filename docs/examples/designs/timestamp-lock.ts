@@ -50,7 +50,7 @@ export const system = defineDesign({
       });
     return { first: depositAfter(100), second: depositAfter(1500) };
   },
-  scope: { callsWithinMs: 500, timeouts: 1 },
+  scope: { callsWithinMs: 500, startsWithinMs: 'any', timeouts: 1 },
   properties: ({ invariant }) => [
     invariant('no lost deposit', ({ account }) => account.balance === account.deposits),
   ],

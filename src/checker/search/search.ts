@@ -121,7 +121,7 @@ export function resumableSearch<L, V>(
   const timed = properties.find(hasDeadline);
   if (timed !== undefined)
     throw new UserError(
-      `"${timed.name}" has a deadline, which a check proves only at the call level of a design with declared durations; add --scope callsWithinMs=1000 there, or skip the property`,
+      `"${timed.name}" has a deadline, which a check proves only at the call level of a design with declared durations; add --scope callsWithinMs=1000 startsWithinMs=any there, or skip the property`,
       'invalid-property',
     );
   const evaluator = createPropertyEvaluator(space, properties, options.distinct);

@@ -37,7 +37,8 @@ export function declareChecking({ add, io, finish }: Declarations): void {
     .option(
       '--scope <bound=value...>',
       'crashes, restarts, partitions, diskLosses, lostForces, failedWrites, copies, loss, duplication; with ' +
-        'timed timing also tickMs, latency, forceLatency, drift, skew, ticks',
+        'timed timing also tickMs, latency, forceLatency, drift, skew, ticks; for a design also timeouts, ' +
+        'callsWithinMs, startsWithinMs, restartsAfterMs, restartsWithinMs, pauses',
       collectPairs('--scope'),
     )
     .option(

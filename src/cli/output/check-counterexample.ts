@@ -13,9 +13,13 @@ import { failureText } from './trace-text.ts';
 const maxShortPathLines = 40;
 
 /** The violated property whose counterexample is printed. */
-function reportedProperty({ properties }: CheckResult): CheckedProperty | undefined {
+export function reportedProperty({ properties, calls }: CheckResult): CheckedProperty | undefined {
   const violated = properties.filter(({ verdict }) => verdict === 'violated');
-  return violated.find(({ counterexample }) => counterexample !== undefined) ?? violated[0];
+  return (
+    violated.find(({ counterexample }) => counterexample !== undefined) ??
+    violated[0] ??
+    calls?.violatedWithLaterStarts
+  );
 }
 
 type Details = Pick<CheckDetails, 'explained' | 'system' | 'showsAllSteps' | 'locate'> & {
@@ -37,7 +41,7 @@ export function counterexampleText(
   const title =
     isShortest && ((result.complete && result.symbolic !== true) || isSafety(kind))
       ? 'Shortest counterexample'
-      : 'Counterexample';
+      : `Counterexample${property === result.calls?.violatedWithLaterStarts ? ' with a later start' : ''}`;
   if (explained !== undefined) return failureText(explained, { title, locate, showsAllSteps }, io);
   const declared = (system.properties ?? []) as readonly { name: string; description?: string }[];
   const meaning = declared.flatMap((each) => (each.name === name ? (each.description ?? []) : []));

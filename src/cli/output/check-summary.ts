@@ -8,6 +8,7 @@ import {
   describeAssumptions,
   describeBounds,
   describeCheckScope,
+  describeHolds,
   describeTiming,
   describeUnknown,
   formatSettings,
@@ -83,8 +84,7 @@ function describeVerdict({ result, stop, stage, stages = [] }: Evidence): string
   const { verdict, properties, distinct } = result;
   const namesOf = (wanted: string) =>
     properties.filter((each) => each.verdict === wanted).map(({ name }) => name);
-  if (verdict === 'holds')
-    return `holds in every reachable state (${pluralize(distinct, 'state')})`;
+  if (verdict === 'holds') return `${describeHolds(result)} (${pluralize(distinct, 'state')})`;
   if (verdict === 'unknown')
     return `unknown: ${describeUnknown(result, stop && stopReasonText[stop], stage === undefined ? undefined : stages[stage])}`;
   const others = [

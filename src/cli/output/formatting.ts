@@ -66,7 +66,7 @@ export function describeCheckVerdict(
   const assumptions = describeAssumptions(result);
   const vacuous = properties.filter(({ exercised }) => !exercised);
   return [
-    `holds in every reachable state${bounds}`,
+    `${describeHolds(result)}${bounds}`,
     fairness !== undefined && `fairness: ${fairness}`,
     assumptions.length > 0 && `assuming that ${assumptions.join(' and that ')}`,
     safetyOnly && 'safety properties only',
@@ -75,6 +75,11 @@ export function describeCheckVerdict(
     .filter(Boolean)
     .join('; ');
 }
+
+export const onlyWithCommonStart = 'only if all start together';
+
+export const describeHolds = ({ calls }: CheckResult): string =>
+  `holds ${calls?.violatedWithLaterStarts ? onlyWithCommonStart : 'in every reachable state'}`;
 
 export function describeCheckScope({ scope }: CheckResult): string | undefined {
   return (
@@ -113,7 +118,10 @@ export function describeUnknown(
     return 'nothing was violated, but the system makes no progress within these bounds';
   if (complete && properties.length === 0)
     return 'no property was evaluated, so the states were only counted';
-  return `${stoppedBy ?? describeUnknownReason(result)}, and no violation was found in the explored states`;
+  const finding = result.calls?.violatedWithLaterStarts
+    ? `it can hold ${onlyWithCommonStart}`
+    : 'no violation was found in the explored states';
+  return `${stoppedBy ?? describeUnknownReason(result)}, and ${finding}`;
 }
 
 /** Explains why a check that was not interrupted has the verdict `unknown`. */

@@ -9,6 +9,7 @@ import {
   describeTiming,
   describeUnknown,
   formatSettings,
+  onlyWithCommonStart,
   propertyNote,
 } from '../output/formatting.ts';
 import { describeFaults } from '../output/proved-bounds.ts';
@@ -97,7 +98,17 @@ export function verdictClauses({ variants, scopes, properties }: Guarantees) {
         ({ guarantees }, at) => scopes[at] && properties.some((name) => !guarantees.has(name)),
       ),
     );
-    const extent = wanted === 'holds' && isPartial ? ', as far as it was checked' : '';
+    const needsCommonStart = own.some(({ columns }) =>
+      columns.some(({ searches }) =>
+        searches.some(({ response }) => response.result.calls?.violatedWithLaterStarts),
+      ),
+    );
+    const limits = [
+      needsCommonStart && `${own.length > 1 ? 'in part ' : ''}${onlyWithCommonStart}`,
+      isPartial && 'as far as it was checked',
+    ];
+    const extent =
+      wanted === 'holds' ? limits.map((limit) => (limit ? `, ${limit}` : '')).join('') : '';
     return own.length === 0
       ? []
       : { verdict: wanted, text: `${wanted}${labels && ` with ${labels}`}${extent}` };

@@ -37,7 +37,7 @@ export function durationsOf(
     const other = durationKeys.findLast((key) => declared(key) !== undefined);
     if (other === undefined) return undefined;
     throw new UserError(
-      `the scope has ${other}, but any call may still take any time; add callsWithinMs, such as callsWithinMs=1000`,
+      `the scope has ${other}, but any call may still take any time; add callsWithinMs, such as callsWithinMs=1000 startsWithinMs=any`,
       'invalid-scope',
     );
   }
@@ -133,12 +133,22 @@ const faultsOfTime = [
   'clock-strobe',
 ] as const;
 
-export function fuzzWithin(durations: Durations, fuzz: FuzzSpace = {}): FuzzSpace {
+export function fuzzWithin(
+  durations: Durations,
+  starts: NonNullable<FuzzSpace['durations']>['startsOf'],
+  fuzz: FuzzSpace = {},
+): FuzzSpace {
   const { restartsAfterMs = 0, restartsWithinMs, pauses } = durations;
   return {
     ...fuzz,
     excludedFaults: [fuzz.excludedFaults ?? [], faultsOfTime].flat(),
-    durations: { restartsAfterMs, restartsWithinMs, pauses, ...speedWithin(durations) },
+    durations: {
+      restartsAfterMs,
+      startsOf: starts,
+      restartsWithinMs,
+      pauses,
+      ...speedWithin(durations),
+    },
   };
 }
 

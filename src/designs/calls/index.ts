@@ -1,10 +1,12 @@
 /** The search of a design, on the call level of `patterns/calls`. docs/call-level.md describes it for users. */
+
 import { validateCheckOptions } from '../../checker/check.ts';
 import type { CheckOptions, CheckResult, ValidatedOptions } from '../../checker/check-contract.ts';
 import type { Search } from '../../checker/own-search.ts';
 import type { HasCallReader } from '../../model/calls/reader.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import { longestOutage } from '../../patterns/calls/needs.ts';
+import { withLaterStarts } from '../../patterns/calls/plan/later-starts.ts';
 import { runSearches } from '../../patterns/calls/plan/run.ts';
 import type { Attempt } from '../../patterns/calls/plan/task.ts';
 import { withFindingsBeyondBounds } from '../../patterns/calls/plan/verdict.ts';
@@ -91,17 +93,22 @@ function checkDesign(system: AnySystem, design: Design, options: ValidatedOption
   const isSuspect =
     result.verdict === 'unknown' &&
     result.properties.some(({ reason }) => reason === 'not replayed');
-  if ((result.verdict !== 'holds' && !isSuspect) || options.randomWalks !== true) return result;
-  const tested = crossChecked(
-    instanceWithin(durations?.startsWithinMs),
-    design.build(parameters),
-    result,
-    options.onProgress,
-  );
-  if (tested.verdict !== 'holds') return tested;
+  if (result.verdict !== 'holds' && !isSuspect) return withLaterStarts(result, goal, attempts);
+  const looksBeyondBounds = options.randomWalks === true;
+  const tested = !looksBeyondBounds
+    ? result
+    : crossChecked(
+        instanceWithin(durations?.startsWithinMs),
+        design.build(parameters),
+        result,
+        options.onProgress,
+      );
+  if (tested.verdict !== 'holds') return withLaterStarts(tested, goal, attempts);
   // These searches come last, since coverage and the call graph describe only what is within the bounds.
-  const all = runSearches({ ...goal, looksBeyondBounds: true }, attempts);
-  const beyond = { ...withFindingsBeyondBounds(tested, goal, all), searches: searchesOf(all) };
+  const all = runSearches({ ...goal, looksBeyondBounds, triesLaterStarts: true }, attempts);
+  const qualified = { ...withLaterStarts(tested, goal, all), searches: searchesOf(all) };
+  if (!looksBeyondBounds) return qualified;
+  const beyond = withFindingsBeyondBounds(qualified, goal, all);
   return faults.timeouts === undefined ? withOutageRemark(beyond, attempts) : beyond;
 }
 

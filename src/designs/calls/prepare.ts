@@ -14,7 +14,7 @@ import { applicable, configOf, copiesOf, mayDuplicate } from '../../patterns/cal
 import { boundsMonitor } from '../bounds/monitor.ts';
 import { Coverage } from '../coverage/coverage.ts';
 import type { Design, Parts } from '../design.ts';
-import { startParameter, withStartBound } from '../messages/starts.ts';
+import { jobsAndWorkers, startParameter, withStartBound } from '../messages/starts.ts';
 import { reductionOf } from '../reductions/index.ts';
 import { CallGraph } from './call-graph.ts';
 import { designModel } from './design-model.ts';
@@ -105,11 +105,21 @@ export function prepareCheck(
         const instance = instanceWithin(bounds.durations?.startsWithinMs, true);
         return { instance, monitor: boundsMonitor(instance, parts, bounds) };
       },
+      ...(durations &&
+        durations.startsWithinMs === undefined &&
+        jobsAndWorkers(parts).length > 0 && {
+          modelForLaterStarts: designModel(
+            design,
+            parameters,
+            undefined,
+            policies && policyState({ durations, failover }),
+          ) as CallModel,
+        }),
       isCoveredUntimed: model.constraint === undefined && !hasFreeFailures(parts, crashes),
       durationsWithin: (callsWithinMs) =>
         slowerThan(parts, callsWithinMs)
           ? undefined
-          : durationsOf({ ...design, scope: { crashes: 0, callsWithinMs } }),
+          : durationsOf({ ...design, scope: { crashes: 0, callsWithinMs, startsWithinMs: 'any' } }),
     },
   };
   return { request, coverage, graph, policies, hasWorkflows, instanceWithin };

@@ -62,12 +62,16 @@ export const jobsAndWorkers = ({ processes }: Parts): readonly string[] =>
     kind === 'job' || kind === 'worker' ? name : [],
   );
 
+export const startChoices = (design: Design, values: Parameters) => ({
+  withinMs: startBoundOf(design, values),
+  parameters: jobsAndWorkers(design.build(values)).map(timeParameter),
+});
+
 /** Most races need processes that overlap, so 99 % of these starts are in the first second. */
 const anyTime = logNormal(10, 2);
 
 export function startDelays(design: Design, parameters: Parameters): StartDelays {
-  const withinMs = startBoundOf(design, parameters);
-  const valid = jobsAndWorkers(design.build(parameters)).map(timeParameter);
+  const { withinMs, parameters: valid } = startChoices(design, parameters);
   for (const [name, ms] of Object.entries(parameters)) {
     if (startParameter(name)?.default !== 0) continue;
     if (!valid.includes(name))

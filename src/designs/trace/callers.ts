@@ -15,6 +15,7 @@ export interface Awaited {
   readonly key: string;
   readonly node: string;
   readonly step: PendingStep;
+  readonly isUnstarted?: true | undefined;
   readonly locate: () => SourceLine | undefined;
 }
 
@@ -69,9 +70,10 @@ export class Callers {
     };
     const host = this.#parts.hosts.find(({ name }) => address === `${name}/main`);
     if (host !== undefined)
-      return Array.from(stepsOf(snapshot.context as HostContext), ([key, [task, step]]) =>
-        awaited(key, step, programOf(host, task), task),
-      );
+      return Array.from(stepsOf(snapshot.context as HostContext), ([key, [task, step]]) => ({
+        ...awaited(key, step, programOf(host, task), task),
+        isUnstarted: task.isUnstarted,
+      }));
     const context: Partial<CallerContext> = Object(snapshot.context);
     if (context.history === undefined) return [];
     const [name = node] = context.key?.split(':') ?? [];

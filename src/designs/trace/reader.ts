@@ -137,7 +137,7 @@ export class DesignReader {
           ? timer.replace(/@\d+$/, '') === key
           : timer === name || timer === `${laneOf(key)}: ${name}`;
       if (!isOwn) continue;
-      if (!isInCode && !changesMemory) return undefined;
+      if (!isInCode && !changesMemory && !awaited.isUnstarted) return undefined;
       const text = isInCode ? `sleep(${step.ms}) ends` : 'starts';
       const draft = this.drafts.add({
         kind: 'event',

@@ -172,6 +172,11 @@ export interface FuzzSpace {
   readonly durations?: {
     readonly restartsWithinMs: number;
     readonly restartsAfterMs: number;
+    /** The bound on starts, and for each job and worker the parameter that sets its time. */
+    startsOf(values: Readonly<Record<string, unknown>>): {
+      readonly withinMs: number;
+      readonly parameters: readonly string[];
+    };
     readonly pauses: number;
     readonly latency: Distribution;
     readonly forceLatency: Distribution;

@@ -131,7 +131,10 @@ test('a counterexample without a stall is preferred to a shorter one with', () =
     properties: ({ invariant }) => [invariant('intact', ({ flag }) => !flag.isBroken)],
   });
   const { properties, remarks } = checked(system);
-  expect(properties[0]?.calls?.steps).toEqual(Array(4).fill('steps: flag.step() succeeds'));
+  expect(properties[0]?.calls?.steps).toEqual([
+    'steps: starts',
+    ...Array(4).fill('steps: flag.step() succeeds'),
+  ]);
   expect(remarks).toBeUndefined();
 });
 

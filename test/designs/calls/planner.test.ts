@@ -270,7 +270,9 @@ describe('with durations', () => {
       [...small, 'full hulls 80k', 'full widened 20k'],
     ],
   ])('%s', (_, script, properties, searches) => {
-    expect(planned(script, { properties, scope: { callsWithinMs: 10 } })).toMatchObject({
+    expect(
+      planned(script, { properties, scope: { callsWithinMs: 10, startsWithinMs: 'any' } }),
+    ).toMatchObject({
       searches,
       verdict: 'holds',
       complete: true,

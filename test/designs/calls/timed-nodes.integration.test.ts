@@ -70,13 +70,15 @@ describe('on a shared node', () => {
         name: 'overtaken',
         services: { peer: service({ operations: { ping() {} } }) },
         processes({ peer }) {
-          const options = { node: 'a', memory: { isLate: false } };
+          const options = { node: 'a', memory: { hasBegun: false, isLate: false } };
           return {
             pinger: job(function* (_, memory) {
+              memory.hasBegun = true;
               yield* peer.ping();
               return memory.isLate;
             }, options),
             timer: job(function* (_, memory) {
+              if (!memory.hasBegun) return;
               yield* sleep(60_000);
               memory.isLate = true;
             }, options),

@@ -1,4 +1,5 @@
 /** Turns the verdict of an engine into a finding, whose witness can be replayed at the message level. */
+
 import type { CheckedProperty } from '../../../checker/check-contract.ts';
 import { isSafety } from '../../../checker/config.ts';
 import { toRunFile } from '../../../checker/counterexample.ts';
@@ -8,11 +9,13 @@ import { cacheSize } from '../caches.ts';
 import { describeStep, describeWaits } from '../describe.ts';
 import type { EngineVerdict } from '../engines/engine.ts';
 import { isApproximate, type PathStep } from '../engines/explicit/space.ts';
+import { quickRestartOf } from '../engines/zones/quick-restarts.ts';
 import { stallOf } from '../engines/zones/stalls.ts';
 import { replayPath } from '../replay/replay.ts';
-import type { Counterexample, Finding, Goal, Task } from './task.ts';
+import { type Counterexample, type Finding, type Goal, modelOf, type Task } from './task.ts';
 
-export function findingOf(goal: Goal, task: Task, found: EngineVerdict): Finding {
+export function findingOf(given: Goal, task: Task, found: EngineVerdict): Finding {
+  const goal = { ...given, model: modelOf(given, task) };
   const { witness: whole, others = [], livelocks: _, cutWait, ...property } = found;
   // Only the proofs of an untimed task count, so its witnesses need no replay.
   if (whole === undefined || task.purpose === 'untimed') return { property, cutWait };
@@ -108,7 +111,12 @@ function callsOf(
   const timesMs = path.flatMap(({ atMs }) => atMs ?? []);
   // A cycle takes the sleeps of idle workers in any order, and by fairness it does not depend on a timer that is early.
   const stall = faults.durations ? undefined : stallOf(model, path.slice(0, loopsFrom));
-  const times = { ...(timesMs.length > 0 && { timesMs }), ...(stall && { stall }) };
+  const quickRestart = faults.durations && quickRestartOf(model, path, faults.durations);
+  const times = {
+    ...(timesMs.length > 0 && { timesMs }),
+    ...(stall && { stall }),
+    ...(quickRestart && { quickRestart }),
+  };
   if (loopsFrom === undefined) return { steps, ...times };
   return {
     steps: [...steps, ...describeWaits(model.callers, path, loopsFrom)],

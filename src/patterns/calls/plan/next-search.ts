@@ -1,9 +1,11 @@
 /** Chooses the next search of a check, from its goal and the attempts so far. */
+
 import type { FaultBounds } from '../../../checker/check-contract.ts';
 import { isUnfinished, isViolated, stopsAtViolation } from '../engines/engine.ts';
 import { isWithin } from '../fault-counts.ts';
 import { hasHulls, searchInTurn, type Turn, whyNoSets } from './engine-choice.ts';
 import { anyTimeoutsTask, moreTimeoutsTask, stuckTask, tasksWithoutStall } from './follow-ups.ts';
+import { turnsWithLaterStarts } from './later-starts.ts';
 import { boundsBelow, carriesOverToMoreFaults, noFault, resultWithStages } from './stages.ts';
 import {
   type Attempt,
@@ -35,7 +37,15 @@ type Turns = Generator<Turn, void>;
 function* turnsOfCheck(goal: Goal, attempts: readonly Attempt[]): Turns {
   const task = mainTask(goal);
   if (goal.design === undefined) return yield { task, states: Infinity };
-  yield* new Schedule(goal, task, attempts).toFullBounds();
+  for (const turn of new Schedule(goal, task, attempts).toFullBounds()) {
+    // A long search may be interrupted, so the race is looked for before it.
+    if (turn.states > thresholds.turns[0] && goal.design.modelForLaterStarts) {
+      const result = resultWithStages(goal, task, attempts);
+      if (result.properties.some(isUnfinished))
+        yield* turnsWithLaterStarts(goal, timeoutsOf(result), attempts);
+    }
+    yield turn;
+  }
   const main = resultWithStages(goal, task, attempts);
   const stuck = stuckTask(goal, main);
   if (stuck !== undefined) {
@@ -48,6 +58,7 @@ function* turnsOfCheck(goal: Goal, attempts: readonly Attempt[]): Turns {
       const { properties, summary } = resultOf(goal, timed, attempts);
       if (summary === undefined || properties.some(isViolated)) break;
     }
+  if (goal.triesLaterStarts) yield* turnsWithLaterStarts(goal, timeoutsOf(main), attempts);
   if (goal.looksBeyondBounds) yield* turnsBeyondBounds(goal, main, attempts);
 }
 

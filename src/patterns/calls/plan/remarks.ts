@@ -1,9 +1,12 @@
 /** The sentences of the remarks that the planner adds to a result. */
+
 import type { Growth } from '../../../checker/growth.ts';
 import type { Remark } from '../../../checker/remarks.ts';
 import { formatRoughly } from '../../../model/data/format-duration.ts';
 import { historyPrefix } from '../engines/explicit/space.ts';
+import type { QuickRestart } from '../engines/zones/quick-restarts.ts';
 import type { Stall } from '../engines/zones/stalls.ts';
+import type { Durations } from '../model.ts';
 
 const remark = (message: string, scope?: Remark['scope']): Remark => ({
   kind: 'call-level',
@@ -28,7 +31,7 @@ export function stallRemark(
   steps: readonly string[],
   isNeeded: boolean,
 ): Remark {
-  const { process, request, ms, fromStep, toStep, callsWithinMs } = stall;
+  const { process, request, timer, ms, fromStep, toStep, callsWithinMs } = stall;
   const subject = request
     ? `the request ${request} of ${process} must be delayed`
     : `${process} must stall`;
@@ -37,10 +40,45 @@ export function stallRemark(
   const when = fromStep === 0 ? `before ${to}` : `between ${from} and ${to}`;
   const others = isNeeded ? '' : ' (another way may need no stall)';
   return remark(
-    `To violate "${name}" in this way, ${subject} for ${formatRoughly(ms)} ${when}${others}. If that cannot happen, declare how long a call takes at most, as in scope: { callsWithinMs: ${callsWithinMs} }, or:`,
-    { callsWithinMs },
+    `To violate "${name}" in this way, ${subject} for ${formatRoughly(ms)} ${when}${timer ? `, long enough for “${timer}”` : ''}${others}. If that cannot happen, declare how long a call takes at most, as in scope: { callsWithinMs: ${callsWithinMs}, startsWithinMs: 'any' }, or:`,
+    { callsWithinMs, startsWithinMs: 'any' },
   );
 }
+
+export function quickRestartRemark(
+  name: string,
+  { process, request, laterCalls, withinMs }: QuickRestart,
+  durations: Durations | undefined,
+): Remark {
+  const cause =
+    laterCalls === undefined
+      ? `it still receives the response to ${request} from before the crash`
+      : `its request ${request} from before the crash arrives after ${laterCalls} later call${laterCalls === 1 ? '' : 's'}`;
+  const restartsAfterMs = 2 * withinMs;
+  const isTooShort = (durations?.restartsWithinMs ?? 0) < restartsAfterMs;
+  const scope = {
+    restartsAfterMs,
+    ...(isTooShort && { restartsWithinMs: restartsAfterMs + withinMs }),
+  };
+  const declaration = Object.entries(scope)
+    .map(([key, ms]) => `${key}: ${ms}`)
+    .join(', ');
+  return remark(
+    `To violate "${name}" in this way, ${process} must restart within ${formatRoughly(withinMs)}: ${cause}. If a restart takes longer than a call, declare that, as in scope: { ${declaration} }, or:`,
+    scope,
+  );
+}
+
+export const laterStartsRemark = (name: string): Remark =>
+  remark(
+    `"${name}" is violated if a job or worker starts later than another. If they do start together, declare scope: { startsWithinMs: 0 }. If a request can come at any moment, declare scope: { startsWithinMs: 'any' }.`,
+    { startsWithinMs: 'any' },
+  );
+
+export const errorWithLaterStarts: Remark = remark(
+  'The code of the design throws an error if a job or worker starts later than another, which is beyond the bounds.',
+  { startsWithinMs: 'any' },
+);
 
 export const cutWaitRemark = (wait: string): Remark =>
   remark(

@@ -27,19 +27,29 @@ export interface Goal extends CallSearch {
       readonly instance: Instance;
       readonly monitor: BoundsMonitor;
     };
+    /** Present if later starts are tried. They have a model of their own, since `model` records what is covered. */
+    readonly modelForLaterStarts?: Goal['model'];
     /** Whether each execution with durations is one without them, with no more faults; see untimed.ts. */
     readonly isCoveredUntimed?: boolean;
-    /** The durations for this bound on calls. Undefined if the design contradicts it. */
+    /** The durations for this bound on calls, with starts at any time. Undefined if the design contradicts it. */
     durationsWithin(callsWithinMs: number): Durations | undefined;
   };
   /** Whether a `holds` is followed by searches with more than the default number of timeouts. */
   readonly looksBeyondBounds?: boolean;
+  /** Whether it is followed by searches with later starts. */
+  readonly triesLaterStarts?: boolean;
 }
 
 /** Some properties, to be decided within some bounds. */
 export interface Task {
   /** The check can do without all but the first two, so their errors end no check. */
-  readonly purpose: 'properties' | 'stuck' | 'untimed' | 'no stall' | 'more timeouts';
+  readonly purpose:
+    | 'properties'
+    | 'stuck'
+    | 'untimed'
+    | 'no stall'
+    | 'more timeouts'
+    | 'later starts';
   readonly properties: Properties;
   readonly faults: CallSearch['faults'];
   /** Present if the task has fewer faults than the goal: its bounds. */
@@ -100,13 +110,13 @@ export const withFaults = (task: Task, faults: Partial<Task['faults']>): Task =>
   faults: { ...task.faults, ...faults },
 });
 
-export const problemOf = (
-  { model, reduction, options }: Goal,
-  { purpose, properties, faults, isExact }: Task,
-): Problem => ({
-  model,
-  reduction,
-  options,
+export const modelOf = ({ model, design }: Goal, { purpose }: Pick<Task, 'purpose'>) =>
+  (purpose === 'later starts' && design?.modelForLaterStarts) || model;
+
+export const problemOf = (goal: Goal, { purpose, properties, faults, isExact }: Task): Problem => ({
+  model: modelOf(goal, { purpose }),
+  reduction: goal.reduction,
+  options: goal.options,
   properties,
   faults,
   isExact,

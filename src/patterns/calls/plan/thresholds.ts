@@ -21,6 +21,8 @@ export const thresholds = {
   shareOfFinerZones: 1 / 8,
   /** The budget of each search for a counterexample without a stall. */
   withoutStall: 3000,
+  /** The budgets of the searches with later starts. */
+  laterStarts: { first: 20_000, others: 5000 },
   /** Only a `holds` in at most this many states is followed by searches with more timeouts. */
   quickProof: 5000,
   /** Those get twice its states, and the search for a violation this many more. */

@@ -19,6 +19,7 @@ import {
   cutWaitRemark,
   errorBeyondBounds,
   loopRemark,
+  quickRestartRemark,
   stallRemark,
   violationBeyondBounds,
 } from './remarks.ts';
@@ -40,7 +41,7 @@ export function verdictOf(goal: Goal, attempts: readonly Attempt[]): CallResult 
   const { timeouts, growth, symbolic } = main.summary;
   const stuck = verdictOnStuck(goal, main, attempts);
   const explained = [...main.properties, ...(stuck?.properties ?? [])].map((property) =>
-    withStallExplained(goal, main, property, attempts),
+    withTimingExplained(goal, main, property, attempts),
   );
   const properties = explained.map(({ property }) => property);
   const loop = growth && loopRemark(growth);
@@ -92,14 +93,19 @@ function verdictOnStuck(goal: Goal, main: TaskResult, attempts: readonly Attempt
   return { properties: found ? [goal.design.asStuck(found)] : [], assumptions, remark };
 }
 
-/** Prefers a counterexample in which no process stalls, and otherwise says how to exclude the stall. */
-function withStallExplained(
+/** Prefers a counterexample in which no process stalls, and otherwise says how to exclude the timing that it needs. */
+function withTimingExplained(
   goal: Goal,
   main: TaskResult,
   property: CheckedProperty,
   attempts: readonly Attempt[],
 ): { readonly property: CheckedProperty; readonly remark?: Remark } {
-  const { stall, steps = [] } = property.calls ?? {};
+  const { stall, quickRestart, steps = [] } = property.calls ?? {};
+  if (isViolated(property) && quickRestart)
+    return {
+      property,
+      remark: quickRestartRemark(property.name, quickRestart, goal.faults.durations),
+    };
   // The stall can be the work of a slow service, which no declaration may exclude.
   if (!isViolated(property) || !stall || !goal.design?.durationsWithin(stall.callsWithinMs))
     return { property };

@@ -34,6 +34,17 @@ export function withDurations(
     return position ? { ...rules.initial, position } : withDelay(rules.initial, 'start');
   }
 
+  /** The responses that are under way arrive during a long downtime, and are lost. A handler may still be at work. */
+  function afterDowntime(state: CallerState): CallerState {
+    if (durations.pauses > 0 || downtimeMsOf(caller, durations) <= durations.callsWithinMs)
+      return state;
+    const open = state.open.map((one) => ({
+      ...one,
+      earlier: one.earlier.filter((response) => fateOf(response) === 'admitted'),
+    }));
+    return { ...state, open };
+  }
+
   /** The step with the wait that follows it. */
   function withWait(from: CallerState, step: CallerStep): CallerStep {
     const { type, key, continuation, attemptLayer, next } = step;
@@ -109,7 +120,8 @@ export function withDurations(
       })),
     afterRestart(state) {
       if (!isDurable || state.hasEnded) return state;
-      if (state.delay === undefined) return withDelay(rules.afterRestart(state), 'restart');
+      if (state.delay === undefined)
+        return withDelay(afterDowntime(rules.afterRestart(state)), 'restart');
       const mustWait = awaitsStart(state) && downtimeMsOf(caller, durations) > 0;
       return mustWait ? withDelay(state, 'start after restart') : state;
     },

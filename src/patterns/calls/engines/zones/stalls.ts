@@ -1,6 +1,8 @@
 /** How much time a path without declared durations needs: the longest that a process or a request has to be held up. */
+
 import type { CheckedProperty } from '../../../../checker/check-contract.ts';
 import { boundsOf } from '../../../../model/system/ticks.ts';
+import { describeStep } from '../../describe.ts';
 import { type Actor, actorOf, type Call, type CallerModel, type CallModel } from '../../model.ts';
 import { awaitedOf, isUnderWay } from '../../semantics/attempts.ts';
 import { type CallerState, type OpenCall, requestKey } from '../../semantics/caller-state.ts';
@@ -54,11 +56,12 @@ export function stallOf(model: CallModel, path: readonly PathStep[]): Stall | un
     const waits = [...spans.filter(({ owner }) => owner === actor), ...policyWaits(own)];
     const active = own.filter(({ step }) => step.type !== 'late' && step.type !== 'crash');
     const isDurable = caller.kind === 'workflow';
+    // Up to its first step that others can notice, a process may just have started later.
+    const first = own.find((edge) => actor.isExecution || !isUnnoticed(edge))?.at ?? Infinity;
     const isReady = (index: number): boolean => {
       const later = ofNode.find(({ at }) => at > index);
       const state = later?.from ?? ofNode.at(-1)?.step.next;
-      // A workflow can be requested at any time.
-      if (state === undefined || (isDurable && !own.some(({ at }) => at <= index))) return false;
+      if (state === undefined || index < first) return false;
       const open = state.open.filter(({ call }) => isOwn(call));
       const isSleeping = state.position.sleeps.some(isOwn);
       if (open.length === 0 && (!later || (actor.isExecution && !isSleeping))) return false;
@@ -89,7 +92,12 @@ export function stallOf(model: CallModel, path: readonly PathStep[]): Stall | un
     const step = path[fromStep - 1];
     return Number(step?.of === 'caller' && actorIn(step).id === process);
   };
-  return stalls.sort((a, b) => b.ms - a.ms || isStarter(b) - isStarter(a))[0];
+  const [longest] = stalls.sort((a, b) => b.ms - a.ms || isStarter(b) - isStarter(a));
+  if (longest === undefined) return undefined;
+  const timer = path
+    .slice(longest.fromStep, longest.toStep - 1)
+    .findLast((step) => step.of === 'service' && !step.isAlert);
+  return timer ? { ...longest, timer: describeStep(timer) } : longest;
 }
 
 /** The stall, with a bound under which so many calls take less time. A stall too short for any bound is none. */
@@ -97,6 +105,11 @@ function stall({ id }: Actor, { from, to, ms }: Span, calls: number): Stall[] {
   const callsWithinMs = suggestionsMs.find((bound) => bound * calls < ms);
   return callsWithinMs ? [{ process: id, ms, fromStep: from, toStep: to, callsWithinMs }] : [];
 }
+
+/** A start or the end of a sleep, in which no shared memory is used. */
+const isUnnoticed = ({ from, step }: CallerEdge): boolean =>
+  step.type === 'wake' &&
+  from.position.isIndependent?.(step.key as string, { output: null }) !== false;
 
 const actorIn = ({ caller, step }: CallerEdge): Actor =>
   actorOf(caller, step.key ?? step.call?.key);
@@ -121,14 +134,18 @@ function spanOfCaller(path: readonly PathStep[], edge: CallerEdge, to: number): 
     return stored ? [{ from: stored.at, to, ms: boundsOf(step.call.retention)[0] }] : [];
   }
   const sleep = step.type === 'wake' && from.position.sleeps.find(({ key }) => key === step.key);
-  if (!sleep) return [];
+  // A process that begins with a sleep may have started that much earlier.
+  const actor = actorIn(edge);
+  const isFirst =
+    !actor.isExecution && earlier.every((one) => actorIn(one) !== actor || isUnnoticed(one));
+  if (!sleep || isFirst) return [];
   const start = earlier.findLast(
     (other) =>
       other.step.type === 'crash' ||
       other.step.key === step.key ||
       !other.from.position.sleeps.some(({ key }) => key === step.key),
   );
-  return [{ from: start?.at ?? 0, to, ms: sleep.ms ?? 0, owner: actorIn(edge) }];
+  return [{ from: start?.at ?? 0, to, ms: sleep.ms ?? 0, owner: actor }];
 }
 
 /** The longest that the timeouts and backoffs of a caller can last. */

@@ -1,0 +1,78 @@
+/** With durations and no declared start: the bounded searches in which jobs and workers start at any time. */
+import type { CheckResult } from '../../../checker/check-contract.ts';
+import { isSafety } from '../../../checker/config.ts';
+import { hasDeadline } from '../../../model/system/deadlines.ts';
+import { isViolated } from '../engines/engine.ts';
+import type { Turn } from './engine-choice.ts';
+import { errorWithLaterStarts, laterStartsRemark } from './remarks.ts';
+import type { Attempt, Goal, Properties, Task } from './task.ts';
+import { resultOf } from './task-result.ts';
+import { thresholds } from './thresholds.ts';
+
+/** Safety comes first, then liveness, and then `stuck`. */
+export function* turnsWithLaterStarts(
+  goal: Goal,
+  timeouts: number,
+  attempts: readonly Attempt[],
+): Generator<Turn, void> {
+  const {
+    design,
+    options,
+    faults: { durations },
+  } = goal;
+  if (design?.modelForLaterStarts === undefined || durations === undefined) return;
+  // The default bound on timeouts can grow after these searches.
+  const faults = attempts.find(({ task }) => task.purpose === 'later starts')?.task.faults ?? {
+    ...goal.faults,
+    timeouts,
+    durations: { ...durations, startsWithinMs: Infinity },
+  };
+  const open = goal.properties.filter(mayDependOnStarts);
+  const groups = [true, false].map((wanted) =>
+    open.filter(({ kind }) => isSafety(kind) === wanted),
+  );
+  let mayWaitForever = open.length === 0;
+  for (const [at, properties] of [...groups, design.termination]
+    .filter(({ length }) => length > 0)
+    .entries()) {
+    if (properties === design.termination && (!mayWaitForever || options.safetyOnly)) return;
+    const task: Task = { purpose: 'later starts', properties, faults };
+    yield { task, states: thresholds.laterStarts[at === 0 ? 'first' : 'others'] };
+    const result = resultOf(goal, task, attempts);
+    if (result.properties.some(isViolated)) return;
+    mayWaitForever ||= result.summary?.mayWaitForever === true;
+  }
+}
+
+/** A goal stays reachable, and a deadline from time 0 is about a common start by its definition. */
+const mayDependOnStarts = (property: Properties[number]): boolean =>
+  property.kind !== 'reachable' &&
+  !(property.kind === 'eventually' && hasDeadline(property) && !property.running);
+
+/** Adds the violation that these searches have found. The verdict stays, since it is about a common start. */
+export function withLaterStarts(
+  result: CheckResult,
+  goal: Goal,
+  attempts: readonly Attempt[],
+): CheckResult {
+  if (result.verdict === 'violated') return result;
+  const { calls, remarks = [] } = result;
+  const own = attempts.filter(({ task }) => task.purpose === 'later starts' && !task.isExact);
+  for (const { task } of own) {
+    const found = resultOf(goal, task, attempts).properties.find(isViolated);
+    if (found === undefined || calls === undefined || goal.design === undefined) continue;
+    const isDeclared = task.properties.some((one) => goal.properties.includes(one));
+    const { timeouts = 0, crashes } = task.faults;
+    const violation = {
+      ...(isDeclared ? found : goal.design.asStuck(found)),
+      foundWithin: found.foundWithin ?? { timeouts, crashes },
+    };
+    return {
+      ...result,
+      calls: { ...calls, violatedWithLaterStarts: violation },
+      remarks: [...remarks, laterStartsRemark(violation.name)],
+    };
+  }
+  const hasThrown = own.some(({ ending }) => ending === 'failed');
+  return hasThrown ? { ...result, remarks: [...remarks, errorWithLaterStarts] } : result;
+}
