@@ -62,7 +62,13 @@ export function generatedTimed(seed: number): AnySystem {
   return defineDesign({
     name: `timed-${seed}`,
     services: { dial },
-    scope: { callsWithinMs: pick(1, 1, 2), timeouts: 0, crashes: 0, ...faults },
+    scope: {
+      callsWithinMs: pick(1, 1, 2),
+      timeouts: 0,
+      crashes: 0,
+      ...faults,
+      ...(seed % 4 === 1 && { startsWithinMs: pick<number | 'any'>('any', 3) }),
+    },
     processes({ dial }) {
       const draw = drawFor(2);
       const pick = pickWith(draw);
