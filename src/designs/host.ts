@@ -15,6 +15,15 @@ export interface Host {
   readonly memory: object;
   readonly processes: Readonly<Record<string, DesignProcess>>;
   readonly handler: Handler | undefined;
+  /** Remembers the steps of tasks, by the data on which each depends. */
+  readonly memoized?: (inputs: readonly unknown[], compute: () => TaskStep) => TaskStep;
+}
+
+/** A task after it has run, the memory if it has used that, and the paths of the objects that it has replaced there. */
+export interface TaskStep {
+  readonly task: Task;
+  readonly memory: unknown;
+  readonly replaced: readonly string[];
 }
 
 export interface Task {
@@ -111,9 +120,7 @@ export function resumeTask(
   step: string,
   result: Result,
 ): HostState {
-  if (task.isUnstarted) return run(host, state, waitingFor('start', task.id));
-  if (step === 'start' || step === 'pause') return run(host, state, task);
-  if (step !== 'end') return run(host, state, task, { id: step, ...result });
+  if (step !== 'end') return run(host, state, ...resumed(task, step, result));
   const tasks = state.tasks.filter(({ id }) => id !== task.id);
   if (slotOf(task.id) !== undefined) return { ...state, tasks };
   const outcomes = Object.entries({ ...state.outcomes, [task.id]: task.outcome as Outcome });
@@ -139,8 +146,38 @@ function withReplaced(task: Task, paths: readonly string[]): Task {
 
 /** Runs a task until it waits. Without an event, its round begins. */
 function run(host: Host, state: HostState, task: Task, event?: HistoryEvent): HostState {
+  const step = knownStep(host, state, task, event);
+  const others = state.tasks.filter(({ id }) => id !== task.id);
+  return {
+    memory: step.memory ?? state.memory,
+    tasks: byId([...others.map((other) => withReplaced(other, step.replaced)), step.task]),
+    outcomes: state.outcomes,
+  };
+}
+
+/** Whether the task reads or writes the memory when a pending step gets its result. */
+export const usesMemory = (
+  host: Host,
+  state: HostState,
+  task: Task,
+  step: string,
+  result: Result,
+): boolean =>
+  step !== 'end' && knownStep(host, state, ...resumed(task, step, result)).memory !== undefined;
+
+function resumed(task: Task, step: string, result: Result): [Task, HistoryEvent?] {
+  if (task.isUnstarted) return [waitingFor('start', task.id)];
+  return step === 'start' || step === 'pause' ? [task] : [task, { id: step, ...result }];
+}
+
+function knownStep(host: Host, { memory }: HostState, task: Task, event?: HistoryEvent): TaskStep {
+  const compute = () => stepOf(host, memory, task, event);
+  return host.memoized?.([memory, task, event], compute) ?? compute();
+}
+
+function stepOf(host: Host, before: unknown, task: Task, event?: HistoryEvent): TaskStep {
   const { id, round } = task;
-  const found = { memory: state.memory, ...(task.replaced && { replaced: task.replaced }) };
+  const found = { memory: before, ...(task.replaced && { replaced: task.replaced }) };
   const extended = (used: object) =>
     event === undefined
       ? { ...task, ...used }
@@ -154,12 +191,7 @@ function run(host: Host, state: HostState, task: Task, event?: HistoryEvent): Ho
   const { replaced: _, ...attempted } = extended(found);
   const program = programOf(host, attempted);
   const { pending, outcome, memory, replaced = [] } = replay(program, attempted.history);
-  const others = state.tasks.filter((other) => other.id !== id);
-  const withTask = (next: Task): HostState => ({
-    memory: memory ?? state.memory,
-    tasks: byId([...others.map((other) => withReplaced(other, replaced)), next]),
-    outcomes: state.outcomes,
-  });
+  const withTask = (next: Task): TaskStep => ({ task: next, memory, replaced });
   if (outcome === undefined)
     return withTask({ ...(memory === undefined ? extended({}) : attempted), pending });
   if (program.process.kind !== 'worker')
@@ -167,8 +199,12 @@ function run(host: Host, state: HostState, task: Task, event?: HistoryEvent): Ho
   if (outcome.status === 'failed')
     return withTask(waitingFor('pause', id, round + 1, pauseAfterFailureMs));
   if (event === undefined) throw endlessWorker(id);
-  const next = waitingFor('start', id, round + 1);
-  return run(host, withTask(next), next);
+  const next = stepOf(host, memory ?? before, waitingFor('start', id, round + 1));
+  return {
+    task: next.task,
+    memory: next.memory ?? memory,
+    replaced: [...replaced, ...next.replaced],
+  };
 }
 
 export const endlessWorker = (name: string): UserError =>

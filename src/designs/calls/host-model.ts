@@ -20,7 +20,9 @@ import {
   startExecution,
   startHost,
   type Task,
+  type TaskStep,
   unstartedIn,
+  usesMemory,
   viewOfHost,
 } from '../host.ts';
 import type { PendingStep } from '../stepper.ts';
@@ -45,7 +47,33 @@ const mayHoldObject = (task: Task, state: HostState): boolean =>
     Object.values(memory ?? {}).some((value) => typeof value === 'object' && value !== null),
   );
 
-export function hostModel(host: Host, pool: ServiceModel | undefined, callOf: CallOf): CallerModel {
+function cached<T>(table: Map<string, T>, key: string, compute: () => T): T {
+  if (!table.has(key)) table.set(key, compute());
+  return table.get(key) as T;
+}
+
+/** Numbers immutable data, and encodes each object only once. */
+function dataIds(): (data: unknown) => number {
+  const [byKey, byObject] = [new Map<string, number>(), new WeakMap<object, number>()];
+  return (data) => {
+    const id = byObject.get(data as object) ?? cached(byKey, dataKey(data), () => byKey.size);
+    if (typeof data === 'object' && data !== null) byObject.set(data, id);
+    return id;
+  };
+}
+
+export function hostModel(
+  declared: Host,
+  pool: ServiceModel | undefined,
+  callOf: CallOf,
+): CallerModel {
+  const idOf = dataIds();
+  const [taskSteps, builtCalls] = [new Map<string, TaskStep>(), new Map<string, Call>()];
+  // A node has about the product of its tasks' states, and each of those runs only once.
+  const host: Host = {
+    ...declared,
+    memoized: (inputs, compute) => cached(taskSteps, inputs.map(idOf).join(), compute),
+  };
   const positions = new Map<string, Position>();
   const local = (...call: [key: string, request: Parameters<typeof poolCall>[2]]): Call[] =>
     pool === undefined ? [] : [{ ...poolCall(pool, ...call, ''), isLocal: true }];
@@ -70,14 +98,15 @@ export function hostModel(host: Host, pool: ServiceModel | undefined, callOf: Ca
   }
 
   function positionOf(state: HostState, timedOut: readonly Call[]): Position {
-    const name = dataKey(state);
+    const name = [state.memory, state.outcomes, ...state.tasks].map(idOf).join();
     const known = positions.get(name);
     if (known !== undefined) return known;
     const steps = state.tasks.flatMap((task) =>
       task.pending.map((step) => ({ key: keyOf(task, step), task, step, slot: slotOf(task.id) })),
     );
     const calls = steps.flatMap(({ key, task, step, slot }) => {
-      if (step.kind === 'call') return callOf(task.id, key, step);
+      if (step.kind === 'call')
+        return cached(builtCalls, `${idOf(step)} ${key}`, () => callOf(task.id, key, step));
       if (slot === undefined || task.outcome === undefined) return [];
       return local(key, { action: 'respond', slot, result: resultOf(task.outcome) });
     });
@@ -94,6 +123,7 @@ export function hostModel(host: Host, pool: ServiceModel | undefined, callOf: Ca
       return startExecution(host, state, { ...request, round: 0 });
     };
     const successors = new Map<string, Position>();
+    let afterCrash: Position | undefined;
     const position: Position = {
       key: String(positions.size),
       history: state.tasks.flatMap(({ history }) => history),
@@ -119,15 +149,14 @@ export function hostModel(host: Host, pool: ServiceModel | undefined, callOf: Ca
         return successors.get(event) as Position;
       },
       isIndependent(key, result) {
-        const { task } = steps.find((one) => one.key === key) ?? {};
-        if (task?.pending.length !== 1 || mayHoldObject(task, state)) return false;
-        // The memory is the same object only if the task has not used it.
-        return !result || next(key, result).memory === state.memory;
+        const { task, step } = steps.find((one) => one.key === key) ?? {};
+        if (!step || task?.pending.length !== 1 || mayHoldObject(task, state)) return false;
+        return !result || !usesMemory(host, state, task, step.id, result);
       },
-      crash: () => ({
-        position: positionOf(startHost(host, state.outcomes, unstartedIn(state)), []),
-        pool: poolCrash,
-      }),
+      crash() {
+        afterCrash ??= positionOf(startHost(host, state.outcomes, unstartedIn(state)), []);
+        return { position: afterCrash, pool: poolCrash };
+      },
       describe(key, result) {
         if (taking.some((call) => call.key === key)) {
           const { slot, input } = (result as { output: { slot: string; input: unknown } }).output;

@@ -12,7 +12,7 @@ import { isUserError } from '../../../model/data/errors.ts';
 import type { Property } from '../../../model/system/property.ts';
 import { describeStep } from '../describe.ts';
 import type { Visible } from '../model.ts';
-import { createTables, largestPart, type Step, type Tables } from '../tables.ts';
+import { largestPart, type Step, type Tables } from '../tables.ts';
 import {
   isSoundAtLowerPrecision,
   undecided,
@@ -31,6 +31,7 @@ import {
   stopsAtViolation,
 } from './engine.ts';
 import { CallSpace, isApproximate, type PathStep } from './explicit/space.ts';
+import { tablesOf } from './shared-tables.ts';
 import { indexedViews } from './views.ts';
 import { needsCycles, timedSpace } from './zones/deadlines.ts';
 import type { TimedSpace } from './zones/space.ts';
@@ -51,12 +52,8 @@ export interface Corridor {
 }
 
 export function enumerate(problem: Problem, precision: Precision, corridor?: Corridor) {
-  const { model, faults, options, properties, isExact = false } = problem;
-  const hasLosses =
-    faults.durations !== undefined || properties.some(({ kind }) => kind === 'alwaysPossible');
-  const tables =
-    corridor?.tables ??
-    createTables(model, { ...faults, timeouts: faults.timeouts ?? 0 }, { hasLosses, isExact });
+  const { faults, options, properties } = problem;
+  const tables = corridor?.tables ?? tablesOf(problem);
   const start = () => startWithCurrentBound(problem, precision, tables, corridor);
   let current = start();
 

@@ -92,17 +92,32 @@ export function callerKey({
   delay,
   rejections,
 }: CallerState): string {
-  return dataKey([
-    delay ?? hasEnded,
-    open.length > 0 ? (rejections ?? 0) : 0,
-    position.outcome === undefined ? position.key : [position.outcome.data],
-    open.map(({ call: _, written: __, copies, elsewhere, ...progress }) => [
-      String(copies),
-      progress,
-      ...elsewhere.map((other) => [String(other.copies), requestKey(other.call), other.stored]),
-    ]),
-    late.map(({ call, copies }) => [String(copies), requestKey(call)]),
-  ]);
+  const place = position.outcome === undefined ? position.key : [position.outcome.data];
+  let key = dataKey([delay ?? hasEnded, open.length > 0 ? (rejections ?? 0) : 0, place]);
+  for (const one of open) key += progressKey(one);
+  for (const { call, copies } of late) key += `\n${copies} ${requestKey(call)}`;
+  return key;
+}
+
+/** Every open call derives from `openCall`, so it has the same fields in the same order. Most keep their first values. */
+function progressKey(open: OpenCall): string {
+  let key = '|';
+  for (const value of Object.values(open)) {
+    const isEmpty = Array.isArray(value) && value.length === 0;
+    if (
+      value === undefined ||
+      value === false ||
+      isEmpty ||
+      value === open.call ||
+      value === open.written
+    )
+      key += ',';
+    else if (typeof value === 'number') key += `${value},`;
+    else if (value !== open.elsewhere) key += `${dataKey(value)},`;
+    else
+      key += `${dataKey(open.elsewhere.map(({ call, copies, stored }) => [String(copies), requestKey(call), stored]))},`;
+  }
+  return key;
 }
 
 /**

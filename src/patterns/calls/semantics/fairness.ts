@@ -175,7 +175,7 @@ export class CallFairness implements FairnessClasses<Labelled> {
   }
 
   #class(action: string, owner: string, key: string): number {
-    const name = JSON.stringify([action, owner, key]);
+    const name = `${action.length} ${owner.length} ${action}${owner}${key}`;
     const known = this.#classIds.get(name);
     if (known !== undefined) return known;
     this.#classIds.set(name, this.#classes.length);

@@ -48,7 +48,7 @@ export function advance(
   const next = enter(context, position, open, late);
   const { kind, isExecution } = actorOf(context.caller, key);
   const runsRepeatedly = kind === 'worker' || isExecution === true;
-  if (!runsRepeatedly || cost !== undefined) return [{ next }];
+  if (!runsRepeatedly || cost !== undefined || next.late.length === 0) return [{ next }];
   const withoutRequests = enter(context, position, open, late, withEarlierRequests);
   if (callerKey(withoutRequests) === callerKey(next)) return [{ next }];
   return [{ next: withoutRequests }, { next, cost: 'timeouts' }];

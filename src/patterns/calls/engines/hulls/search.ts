@@ -5,7 +5,7 @@ import { search } from '../../../../checker/search/search.ts';
 import { isUserError } from '../../../../model/data/errors.ts';
 import type { Property } from '../../../../model/system/property.ts';
 import { type FaultCounts, maximalOf } from '../../fault-counts.ts';
-import { createTables, largestPart, type Tables } from '../../tables.ts';
+import { largestPart, type Tables } from '../../tables.ts';
 import { undecided } from '../approximation.ts';
 import { withCutWaitsFollowed } from '../cut-waits.ts';
 import {
@@ -18,6 +18,7 @@ import {
   stopsAtViolation,
 } from '../engine.ts';
 import { noResult } from '../enumerate.ts';
+import { tablesOf } from '../shared-tables.ts';
 import { indexedViews } from '../views.ts';
 import { Automaton } from '../zones/automaton.ts';
 import { deadlinesOf, needsCycles } from '../zones/deadlines.ts';
@@ -56,7 +57,7 @@ export class HullSearch {
   #lastTimeouts: number | undefined;
 
   constructor(problem: Problem, previous: Outcome | undefined) {
-    const { model, faults, isExact = false } = problem;
+    const { faults } = problem;
     const bounds = { ...faults, timeouts: faults.timeouts ?? 0 };
     const { properties, ...options } = indexedViews(problem, (view) =>
       this.#automaton.rows.visible(view),
@@ -65,7 +66,7 @@ export class HullSearch {
     this.#properties = properties;
     this.#known =
       previous?.verdicts.filter((one) => !isUnfinished(one)).map(({ name }) => name) ?? [];
-    this.#tables = createTables(model, bounds, { hasLosses: true, isExact });
+    this.#tables = tablesOf(problem);
     this.#automaton = new Automaton(this.#tables, bounds, {
       ...options,
       subsumes: true,
