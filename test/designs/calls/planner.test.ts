@@ -42,7 +42,12 @@ type Scripted = (search: Search, bounds: string, index: number) => Script;
 const defaultTimeouts = 1;
 
 function attemptOf(search: Search, script: Script): Attempt {
-  const { states = 100, violates, outside = 0, mayWaitForever = false } = script;
+  const {
+    states = 100,
+    violates,
+    outside = Number(search.task.stage?.nothingExpires === true),
+    mayWaitForever = false,
+  } = script;
   const { task, budget } = search;
   const violated = task.properties.find(({ name }) => name === violates);
   const { ending = violated || states <= budget.states ? 'finished' : 'paused' } = script;
@@ -226,6 +231,14 @@ test.each<[CheckOptions, string]>([
 ])('with %j, an unfinished check says what kept it from the sets', (options, reason) => {
   const script: Scripted = ({ engine }) => (engine === 'symbolic' ? { ending: 'gave up' } : huge);
   expect(planned(script, options).whyNoSets).toContain(reason);
+});
+
+test('the search without expiries is not repeated if it has met none', () => {
+  const { searches, properties } = planned((_, bounds) =>
+    bounds === 'no-expiry' ? { outside: 0 } : huge,
+  );
+  expect(searches.filter((one) => one.startsWith('0/0'))).toEqual([]);
+  expect(properties[0]?.provedWithin).toEqual([{ timeouts: 0, crashes: 0 }]);
 });
 
 describe('with durations', () => {

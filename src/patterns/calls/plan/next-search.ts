@@ -6,7 +6,13 @@ import { isWithin } from '../fault-counts.ts';
 import { hasHulls, searchInTurn, type Turn, whyNoSets } from './engine-choice.ts';
 import { anyTimeoutsTask, moreTimeoutsTask, stuckTask, tasksWithoutStall } from './follow-ups.ts';
 import { turnsWithLaterStarts } from './later-starts.ts';
-import { boundsBelow, carriesOverToMoreFaults, noFault, resultWithStages } from './stages.ts';
+import {
+  boundsBelow,
+  carriesOverToMoreFaults,
+  hasMetNoExpiry,
+  noFault,
+  resultWithStages,
+} from './stages.ts';
 import {
   type Attempt,
   type Goal,
@@ -99,8 +105,7 @@ class Schedule {
     const first = yield* this.#turn(this.#full, thresholds.smallSearch);
     const tooLarge: FaultBounds[] = [];
     if (first?.properties.some(isUnfinished)) {
-      yield* this.#turn(this.#stage(noExpiry), thresholds.smallSearch);
-      const stages = this.#boundsOfStages();
+      const stages = yield* this.#stagesAfterNoExpiry();
       for (const [at, bounds] of stages.entries()) {
         if (tooLarge.some((smaller) => isWithin(smaller, bounds))) continue;
         const result = yield* this.#turnsOfStage(bounds, stages.slice(at + 1));
@@ -141,8 +146,17 @@ class Schedule {
 
   /** Only small searches for a violation. */
   *withFewFaults(): Turns {
-    for (const bounds of [noExpiry, ...this.#boundsOfStages().filter(hasFewFaults)])
+    for (const bounds of (yield* this.#stagesAfterNoExpiry()).filter(hasFewFaults))
       yield* this.#turn(this.#stage(bounds), thresholds.smallSearch);
+  }
+
+  *#stagesAfterNoExpiry() {
+    const result = yield* this.#turn(this.#stage(noExpiry), thresholds.smallSearch);
+    const isCovered = ({ name }: { name: string }) =>
+      result?.properties.some((one) => one.name === name);
+    const wouldRepeat =
+      result && hasMetNoExpiry(result) && this.#stage(noFault)?.properties.every(isCovered);
+    return this.#boundsOfStages().filter((bounds) => !(wouldRepeat && bounds === noFault));
   }
 
   *#turnsOfStage(bounds: FaultBounds, later: readonly FaultBounds[]) {

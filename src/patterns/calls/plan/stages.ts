@@ -34,14 +34,22 @@ export const carriesOverToMoreFaults = ({
 }: Pick<CheckedProperty, 'kind' | 'verdict'>): boolean =>
   kind === 'reachable' ? verdict === 'holds' : kind !== 'alwaysPossible' && verdict === 'violated';
 
+/** Whether a search without expiries has met none, and so has been the whole search without faults. */
+export const hasMetNoExpiry = ({ summary }: TaskResult): boolean =>
+  summary?.complete === true && summary.outside === 0;
+
 type StageResult = TaskResult & { readonly bounds: FaultBounds };
 
 /** The result of a task, with what its stages have shown about the properties that it leaves open. */
 export function resultWithStages(goal: Goal, task: Task, attempts: readonly Attempt[]): TaskResult {
   const full = resultWithUntimed(goal, task, attempts);
-  const stages = stagesOf(task, attempts).map(
-    (one): StageResult => ({ ...resultOf(goal, one, attempts), bounds: one.stage }),
-  );
+  const stages = stagesOf(task, attempts).map((one): StageResult => {
+    const result = resultOf(goal, one, attempts);
+    return {
+      ...result,
+      bounds: one.stage.nothingExpires && hasMetNoExpiry(result) ? noFault : one.stage,
+    };
+  });
   if (stages.length === 0) return full;
   const properties = full.properties.map((one) =>
     one.verdict === 'unknown' ? inStages(one, stages) : one,
