@@ -4,6 +4,7 @@ import { validateCheckOptions } from '../../checker/check.ts';
 import type { CheckOptions, CheckResult, ValidatedOptions } from '../../checker/check-contract.ts';
 import type { Search } from '../../checker/own-search.ts';
 import type { HasCallReader } from '../../model/calls/reader.ts';
+import { hasDeadline } from '../../model/system/deadlines.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import { longestOutage } from '../../patterns/calls/needs.ts';
 import { withLaterStarts } from '../../patterns/calls/plan/later-starts.ts';
@@ -79,13 +80,19 @@ function checkDesign(system: AnySystem, design: Design, options: ValidatedOption
   const ofComponents = model.services.flatMap(({ id, assumptions = [] }) =>
     Array.from(assumptions, (text) => `${id}: ${text}`).sort(),
   );
-  const { services, stacks } = design.build(parameters);
+  const { services, stacks, processes } = design.build(parameters);
   const ofRetries = Object.values(stacks)
     .filter(({ service }) => isDatabase(services[service]))
     .flatMap(({ service, policies }) =>
       retryAssumptions(policies, durations !== undefined).map((text) => `${service}: ${text}`),
     );
   const assumptions = [...(decided.assumptions ?? []), ...ofComponents, ...new Set(ofRetries)];
+  if (
+    durations?.startsWithinMs === Infinity &&
+    goal.properties.some(hasDeadline) &&
+    Object.values(processes).some(({ kind }) => kind === 'worker')
+  )
+    assumptions.push('no deadline runs before all workers have started');
   const callGraph = graph.edges();
   const untimed = published({ ...decided, assumptions, callGraph }, config, true, assumption);
   const result = coverage.annotate(durations ? withDurationsStated(untimed, durations) : untimed);

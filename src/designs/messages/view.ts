@@ -1,6 +1,7 @@
 /** The view of a design at the message level, from the disks of services and jobs and the marks of workflows. */
 
 import { memoize } from '../../model/data/memoize.ts';
+import { hasDeadline } from '../../model/system/deadlines.ts';
 import type { Eventually, Property } from '../../model/system/property.ts';
 import type { View } from '../../model/system/view.ts';
 import {
@@ -81,7 +82,15 @@ function unstarted(design: Design, view: View): readonly string[] {
 
 /** A property of the design as one of the message level. The deadline of a workflow or job runs once it has started. */
 export function messageProperty(design: Design, property: Property<AnyDesignView>): Property {
-  const lifted = liftProperty(property, (view: View) => designView(design, view));
+  const isSuspended = (view: View) =>
+    startBoundOf(design, view.parameters) === Infinity &&
+    unstarted(design, view).some(
+      (name) => design.build(view.parameters).processes[name]?.kind === 'worker',
+    );
+  const lifted = {
+    ...liftProperty(property, (view: View) => designView(design, view)),
+    ...(hasDeadline(property) && { isSuspended }),
+  };
   const running = property.kind === 'eventually' && property.running;
   if (!running) return lifted;
   const { goal } = lifted as Eventually<View>;

@@ -1,7 +1,11 @@
 /** Deadlines: `eventually` and `leadsTo` with `withinMs`. Runs and checks share what is open in a state. */
 import type { Eventually, LeadsTo, Property } from './property.ts';
 
-export type DeadlineProperty<V> = (Eventually<V> | LeadsTo<V>) & { readonly withinMs: number };
+export type DeadlineProperty<V> = (Eventually<V> | LeadsTo<V>) & {
+  readonly withinMs: number;
+  /** For the runs of a design: whether the time that follows this state does not count. */
+  readonly isSuspended?: (view: V) => boolean;
+};
 
 export const hasDeadline = <V>(property: Property<V>): property is DeadlineProperty<V> =>
   'withinMs' in property && property.withinMs !== undefined;

@@ -29,9 +29,11 @@ export class DeadlineMonitor {
     const [property, due] = [this.#property, this.#due];
     this.#missed ??= this.#dueBefore(this.#clock.now);
     this.#isExercised ||= isExercisedIn(property, view);
-    const next = this.#clock.now + toMicroseconds(property.withinMs);
+    const next = property.isSuspended?.(view)
+      ? Infinity
+      : this.#clock.now + toMicroseconds(property.withinMs);
     const open = openObligations(property, due && [...due.keys()], view);
-    this.#due = new Map(open.map((name) => [name, due?.get(name) ?? next]));
+    this.#due = new Map(open.map((name) => [name, Math.min(due?.get(name) ?? next, next)]));
     return this.#missed === undefined;
   }
 

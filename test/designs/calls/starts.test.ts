@@ -196,6 +196,40 @@ test.for([{}, { memory: {} }])(
   },
 );
 
+test.for([{}, { memory: {} }])(
+  'no deadline runs before a worker with %j has started',
+  (options) => {
+    const within = (withinMs: number): AnySystem =>
+      defineDesign({
+        name: 'poller',
+        services: { order },
+        scope: { ...timed, startsWithinMs: 'any' },
+        processes: ({ order }) => ({
+          pay: job(() => order.pay()),
+          poll: worker(function* () {
+            yield* sleep(1000);
+            yield* order.cancel();
+          }, options),
+        }),
+        properties: ({ leadsTo }) => [
+          leadsTo(
+            'soon',
+            ({ order }) => order.isPaid,
+            ({ order }) => order.isCancelled,
+            { withinMs },
+          ),
+        ],
+      });
+    expect(checked(within(1100)).verdict).toBe('holds');
+    expect(checked(within(1100), { startsWithinMs: 1 }).verdict).toBe('violated');
+    expect(violatedIn(within(1099), checked(within(1099)).properties[0]?.counterexample)).toEqual([
+      'soon',
+    ]);
+    const late = { seed: 1, parameters: { 'start.poll.atMs': 5000 } };
+    expect([1100, 900].map((ms) => run(within(ms), late).verdict)).toEqual(['holds', 'violated']);
+  },
+);
+
 test('a crash spares a job that has yet to start, and does not extend its bound', () => {
   const system = defineDesign({
     name: 'spared',

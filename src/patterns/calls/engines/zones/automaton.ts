@@ -13,7 +13,7 @@ import { guardOf, type Wait } from './clocks.ts';
 import { columnWaits } from './column-waits.ts';
 import { type Clock, type ClockChange, type ClockSet, LocalClocks } from './local-clocks.ts';
 import { Trie } from './trie.ts';
-import { unstartedOf } from './unstarted.ts';
+import { suspendsDeadlines, unstartedOf } from './unstarted.ts';
 
 /** A property that limits how long its obligations stay open. */
 export interface Deadline {
@@ -92,6 +92,8 @@ export class Automaton {
   readonly #mayPause: boolean;
   readonly #clocks: LocalClocks;
   readonly #waits: ReturnType<typeof columnWaits>;
+  /** Whether the time in this row counts for no deadline. */
+  readonly #isSuspended: (row: number) => boolean;
   readonly #unstartedIn: readonly ((state: number) => readonly string[])[];
   readonly #shapes = new Trie<Shape>();
   readonly #actions = new Map<Step, Action>();
@@ -121,6 +123,12 @@ export class Automaton {
     this.#unstartedIn = tables.callers.map(({ caller, states }) =>
       byIndex((state) => unstartedOf(caller, states[state] as CallerState)),
     );
+    this.#isSuspended = byIndex((row) => {
+      const values = this.rows.values(row).subarray(tables.services.length);
+      return tables.callers.some(({ caller, states }, at) =>
+        suspendsDeadlines(caller, states[values[at] as number] as CallerState, durations),
+      );
+    });
     this.#after = new Int32Array(this.#waits.length);
     this.#before = { row: -1, values: this.#after.slice(), waits: [] };
   }
@@ -191,7 +199,7 @@ export class Automaton {
         resolve: to < 0 ? undefined : () => this.#target(from, to, action),
       });
     });
-    if (this.#options.deadlines.length > 0 && hasCost(noFaults))
+    if (this.#options.deadlines.length > 0 && hasCost(noFaults) && !this.#isSuspended(from.row))
       found.push(...this.#misses(from, mayBeDue));
     if (this.#mayPause && hasCost(oneFault.pauses)) found.push(...this.#pauses(from));
     return found;
@@ -317,9 +325,10 @@ export class Automaton {
         ? !this.#unstarted(values).includes(name)
         : before?.includes(name),
     );
-    const entry = names.reduce((trie, name) => trie.at(name), set.changes.at(index));
+    const running = from && this.#isSuspended(from.row) ? this.#clocks.none : set;
+    const entry = names.reduce((trie, name) => trie.at(name), running.changes.at(index));
     entry.value ??= this.#clocks.changed(
-      set,
+      running,
       -1 - index,
       names.map((name) => ({ kind: 'deadline', name, minMs: withinMs + 0.001, maxMs: Infinity })),
     );
