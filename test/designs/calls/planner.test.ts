@@ -235,7 +235,7 @@ test.each<[CheckOptions, string]>([
 
 test('the search without expiries is not repeated if it has met none', () => {
   const { searches, properties } = planned((_, bounds) =>
-    bounds === 'no-expiry' ? { outside: 0 } : huge,
+    bounds === 'no-expiry' ? { outside: 0 } : { ...huge, isInterrupted: bounds === '0/1' },
   );
   expect(searches.filter((one) => one.startsWith('0/0'))).toEqual([]);
   expect(properties[0]?.provedWithin).toEqual([{ timeouts: 0, crashes: 0 }]);
