@@ -191,6 +191,26 @@ test('the executions of a workflow may share a lazy constant, but no flag', () =
 });
 
 test.each([
+  'let is = false; function closed(now) { if (!is && now) is = true; return is; }',
+  'const a = {}; function closed(now) { if (now) a.is ??= true; return a.is; }',
+  'let is; const set = () => { is = 1; }, get = () => is; function closed(now) { if (!get() && now) set(); return get(); }',
+])('a flag is rejected although it is set before any other job reads it: %s', (outside) => {
+  const other = 'yield* sleep(1); if (!closed(false)) yield* log.write(1);';
+  expect(() => verdictOf('closed(true);', { outside, other })).toThrow(
+    'the job other depends on whether the outer variable',
+  );
+});
+
+test.each([
+  'let n; function use() { if (!n) n = 5; return n; }',
+  'let is; const rows = []; function use() { if (!is) { is = true; rows.push(1); } return rows.length; }',
+  'let is; const rows = [], set = () => { is = true; }; function use() { if (!is) { rows.push(1); set(); } return rows.length; }',
+])('a result may depend on lazy initialisation: %s', (outside) => {
+  const body = 'yield* log.write(use());';
+  expect(verdictOf(body, { outside, other: body })).toBe('holds');
+});
+
+test.each([
   'const of = (given) => given.limit, get = () => of(a);',
   'function get() { const { limit } = a; return limit; }',
   'const get = () => ({ ...a }).limit;',

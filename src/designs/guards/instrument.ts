@@ -1,6 +1,7 @@
 /** Finds the places in a module of a design at which the loader inserts calls of `probes.ts`. */
 import { type AnyNode, type CallExpression, parse } from 'acorn';
 import { calleeName, fieldOf, isMapping, usageOf } from './escapes.ts';
+import { flagProbes } from './flags.ts';
 import { type Insertion, isInstrumented, marked, type Probe, probesName } from './markers.ts';
 import { isNameKeeper, Scopes } from './scopes.ts';
 import { fieldProbes, variableProbes } from './shared-data.ts';
@@ -14,6 +15,7 @@ export function insertionsFor(code: string): readonly Insertion[] {
   const variables = variableProbes(inFunctions, scopes);
   const innermostFirst = [
     ...variables.probes,
+    ...flagProbes(inFunctions, scopes),
     ...fieldProbes(inFunctions, scopes),
     ...inFunctions.flatMap((node) => resultProbes(node, scopes)),
     ...inFunctions.flatMap((node) =>

@@ -7,14 +7,14 @@ import { dataParametersOf } from './call-sites.ts';
 import { probesName } from './markers.ts';
 import { overlap } from './outer-names.ts';
 import { watchStored } from './stored-steps.ts';
-import { mistake, outerVariableAdvice, runningInput, runningOwner } from './user-code.ts';
+import { flagged, mistake, outerVariableAdvice, runningInput, runningOwner } from './user-code.ts';
 
 /** Lets instrumented code report to this copy of the package. */
 export function installProbes(): void {
   Object.defineProperty(globalThis, probesName, { value: probes, configurable: true });
 }
 
-const probes = { kept, lent, counted, dropped, dropping, accessed };
+const probes = { kept, lent, counted, dropped, dropping, accessed, flagged };
 
 /** Code may drop steps that it has stored before, as `compensations.pop()` does. */
 const stored = new WeakSet<object>();

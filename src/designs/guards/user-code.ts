@@ -60,6 +60,29 @@ export function dependsOnOutside(observation: string): UserError {
   );
 }
 
+/** The flags that running code has set, by name; see `flags.ts`. `swap` assigns a value and returns the previous one. */
+const flags = new Map<string, { readonly unset: unknown; swap(value: unknown): unknown }>();
+
+/** The probe for a value that is about to be assigned to a flag. */
+export function flagged<T>(value: T, name: string, unset: T, swap: (value: unknown) => unknown): T {
+  if (running !== undefined && value !== unset) flags.set(name, { unset, swap });
+  return value;
+}
+
+function rejectFlags(owner: string, hasSameResult: () => boolean): void {
+  for (const [name, { unset, swap }] of flags) {
+    const value = swap(unset);
+    try {
+      if (!hasSameResult())
+        throw mistakeInDefinition(
+          `${owner} depends on whether the outer variable ${name} has been set; ${outerVariableAdvice}`,
+        );
+    } finally {
+      swap(value);
+    }
+  }
+}
+
 /** The first evaluations of a function are all repeated, and after them one in `repeatEvery`. */
 const alwaysRepeated = 500;
 const repeatEvery = 32;
@@ -94,6 +117,10 @@ export function runUserCode<T>(
           );
       };
       repeat();
+      rejectFlags(
+        owner,
+        () => describeDifference('', expected, serialize(observe(evaluate()))) === undefined,
+      );
       if ((count & (count - 1)) === 0) history.repeatFirst?.();
       history.repeatFirst ??= repeat;
       return result;
