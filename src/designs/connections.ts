@@ -19,9 +19,7 @@ export interface ConnectionUse {
   /** Whether its copies count as one, although those of other requests of its operation do not. */
   readonly isDeliveredOnce?: boolean;
   readonly closing?: Closing;
-  /** Whether it is never blocked for long enough to time out. */
-  readonly waitsBriefly?: boolean;
-  /** An input with which the operation is blocked only if the request can wait for long. A check asks that before a timeout. */
+  /** An input with which the operation is blocked only if the request can wait for long, or null if it never can. A check asks that before a timeout. */
   readonly waitProbe?: unknown;
 }
 

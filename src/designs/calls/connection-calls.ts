@@ -18,9 +18,11 @@ export function connectedCall(plain: Call, use: ConnectionUse): Call {
     ...plain,
     connection: { id, opens, closes, overtaken, closing: closingCall(plain, use) },
     ...(waitProbe !== undefined && {
-      waitProbe: { ...plain, request: { ...(plain.request as Request), input: waitProbe } },
+      waitProbe:
+        waitProbe === null
+          ? null
+          : { ...plain, request: { ...(plain.request as Request), input: waitProbe } },
     }),
-    waitsBriefly: use.waitsBriefly === true,
     countsAsEffect: ifOvertaken !== 'is executed',
   };
 }

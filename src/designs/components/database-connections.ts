@@ -65,7 +65,7 @@ export function connectionUse(
         name,
         opens: true,
         ifOvertaken: 'is executed',
-        waitsBriefly: !('isAtomic' in input),
+        waitProbe: 'isAtomic' in input ? undefined : null,
       };
     case 'commit':
       return { name, ifOvertaken: 'goes to the orphan', isDeliveredOnce: !input.mayRepeat };

@@ -205,8 +205,8 @@ export const databaseTimers = (state: State, schema: Schema, afterMs: number) =>
 
 /**
  * Reduction: a statement on its own is not stored while it waits for another that is running, if it has no lock or
- * snapshot, and names its row by a unique key. It finds the same row if it arrives when that wait is over, unless the
- * other moves the key. `database.test.ts` has "a write by key waits for a paused statement".
+ * snapshot, and names its row by a unique key alone. It finds the same row if it arrives when that wait is over, unless
+ * the other moves the key. `late-arrivals.integration.test.ts` compares with the unreduced model.
  */
 function canArriveLater(own: Transaction, { schema, others }: Surroundings): boolean {
   if (own.waiting === undefined || own.snapshot !== undefined || own.claims.length > 0)
@@ -216,7 +216,9 @@ function canArriveLater(own: Transaction, { schema, others }: Surroundings): boo
     ['string', 'number'].includes(typeof where[column]) &&
     !others.some(({ waiting }) => column in (waiting?.statement.values ?? {}));
   return (
-    schema.keys[table]?.some((key) => key.every(isFixed)) === true &&
+    schema.keys[table]?.some(
+      (key) => key.length === Object.keys(where).length && key.every(isFixed),
+    ) === true &&
     blockersOf(own, others, schema).every(({ isAlone }) => isAlone) &&
     waitsBriefly(own, others, schema)
   );

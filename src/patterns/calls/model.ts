@@ -46,10 +46,8 @@ export interface Call {
   /** Called when a search comes to the call. A look ahead also builds calls that no execution makes. */
   onSent?(): void;
   readonly connection?: Connection;
-  /** Whether it is never blocked for long enough to time out. */
-  readonly waitsBriefly?: boolean;
-  /** The request that must be blocked for this one to time out without a fault, if some of its waits are too short for that. */
-  readonly waitProbe?: Call;
+  /** The request that must be blocked for this one to time out without a fault, if some of its waits are too short for that. Null if all are. */
+  readonly waitProbe?: Call | null;
   /** Whether it only continues a request that has stopped before its end. The `errorRate` of its service spares it. */
   readonly isContinuation?: boolean;
   /** Set for the `closing` of a connection: how long its service can take to notice that a caller which is up has left. */

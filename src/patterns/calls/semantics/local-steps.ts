@@ -72,7 +72,7 @@ function* stepsOfAttempt(
     // Without durations, a backoff can still be running.
     for (let layer = 0; layer < gate.layer; layer++) {
       yield* rejections(context, state, open, layer);
-      yield* timeouts(context, state, open, layer, call.waitsBriefly !== true);
+      yield* timeouts(context, state, open, layer, call.waitProbe !== null);
     }
     return;
   }
@@ -91,7 +91,7 @@ function* stepsOfAttempt(
   for (const { error, isApproximate } of isPending ? call.service.failures : [])
     if (!(call.isContinuation && error === 'error'))
       yield* respond(context, state, open, { result: { error }, isFailure: true, isApproximate });
-  const mayWait = isPending && call.waitsBriefly !== true;
+  const mayWait = isPending && call.waitProbe !== null;
   for (let layer = 0; layer < depth; layer++) {
     yield* rejections(context, state, open, layer);
     if (!isAdmitted) yield* timeouts(context, state, open, layer, mayWait);
