@@ -188,7 +188,9 @@ export class Attempts {
       if (isLost) this.#begin(envelope, atUs ?? 0, arrivals + 1);
       else if (!isHarmless && requests.isService(callee) && !this.#isWaiting(before, attempt)) {
         attempt.arrivals++;
-        counted = attempt;
+        // Every run has a resend that comes before the least time of its service.
+        const waitedUs = (atUs ?? Infinity) - attempt.sinceUs;
+        if (waitedUs === 0 || waitedUs > 1000 * requests.minServiceMs(call)) counted = attempt;
       }
     }
     if (counted !== undefined) this.#count(counted, atUs);

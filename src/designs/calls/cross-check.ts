@@ -178,7 +178,7 @@ function refuted(
   };
   if (result.verdict !== 'holds') return refutation;
   const cause = isSafety(found.kind)
-    ? 'Look for a backoff that outlasts a timeout, or a dependence on something outside the state. Otherwise this is a bug in Counterpoint: please report it.'
+    ? 'Look for a service whose time exceeds resendAfter, a backoff that outlasts a timeout, or a dependence on something outside the state. Otherwise this is a bug in Counterpoint: please report it.'
     : 'With the declared durations, what fairness assumes does not happen: look for work that outlasts its lease or timeout.';
   return withRemark(refutation, `The search found no violation, but a simulated run did. ${cause}`);
 }
