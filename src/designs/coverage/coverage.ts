@@ -1,10 +1,12 @@
 /** What a complete search of a design never exercised. A correct design can have all of these, so they are remarks. */
+
 import type { CheckResult } from '../../checker/check-contract.ts';
 import type { Remark } from '../../checker/remarks.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import { isEqualData } from '../../model/data/plain-data.ts';
 import { withPredicates } from '../../model/system/predicates.ts';
 import type { Property } from '../../model/system/property.ts';
+import { isInContinuation } from '../../patterns/calls/engines/cut-waits.ts';
 import type { CallModel, ServiceModel } from '../../patterns/calls/model.ts';
 import type { PoolRequest } from '../calls/pool.ts';
 import { stuck } from '../calls/stuck.ts';
@@ -111,6 +113,7 @@ export class Coverage {
     const { execute } = service;
     service.execute = (state, request) => {
       const executions = execute(state, request);
+      if (isInContinuation()) return executions;
       // A handler counts by the responses that its body gives.
       const response = service.isPool ? (request as PoolRequest) : undefined;
       if (response !== undefined && response.action !== 'admit' && response.action !== 'respond')

@@ -45,6 +45,13 @@ export class Needs {
   readonly #blocked = new Set<string>();
   readonly #awaited = new Set<string>();
 
+  /** With durations, a constraint can end the time during any wait, and hide the calls after it. */
+  readonly #mayCutWaits: boolean;
+
+  constructor(mayCutWaits: boolean) {
+    this.#mayCutWaits = mayCutWaits;
+  }
+
   noteBlocked(call: Call): void {
     this.#blocked.add(requestKey(call));
     this.mayWaitForever ||= this.#awaited.has(requestKey(call));
@@ -54,6 +61,9 @@ export class Needs {
   noteState(caller: CallerModel, { position }: CallerState, mayRepeat: (call: Call) => boolean) {
     if (this.#seen.has(position)) return;
     this.#seen.add(position);
+    this.mayWaitForever ||=
+      this.#mayCutWaits &&
+      position.sleeps.some(({ key, ms }) => ms !== 0 && actorOf(caller, key).kind !== 'worker');
     for (const call of position.calls) {
       if (call.isLocal === true) continue;
       const actor = actorOf(caller, call.key);
@@ -67,12 +77,14 @@ export class Needs {
       if (toExhaust > 0)
         needed.outage = Math.max(needed.outage, this.#outage(actor.id, position, call));
       if (actor.kind === 'worker') continue;
-      if (toExhaust === 0) this.#awaited.add(requestKey(call));
+      const isAwaited = toExhaust === 0 || this.#mayCutWaits;
+      if (isAwaited) this.#awaited.add(requestKey(call));
       this.mayWaitForever ||=
         call.halves !== undefined ||
         hasUnlimitedAttempts(call.policies) ||
         hasUnlimitedFallback(call.policies) ||
-        (toExhaust === 0 && (this.#blocked.has(requestKey(call)) || call.policies.some(reroutes)));
+        (isAwaited && this.#blocked.has(requestKey(call))) ||
+        (toExhaust === 0 && call.policies.some(reroutes));
     }
     let [sum, ofWorkers, extra] = [0, 0, 0];
     for (const [{ kind }, { oneCall, outage }] of this.#callers)

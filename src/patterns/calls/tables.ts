@@ -96,7 +96,7 @@ export function createTables(
   { hasLosses, isExact }: { readonly hasLosses: boolean; readonly isExact: boolean },
 ) {
   const fairness = new CallFairness();
-  const needs = new Needs();
+  const needs = new Needs(faults.durations !== undefined && model.constraint !== undefined);
   const shared = model.services.map(serviceTable);
   const tableOf = (call: Call) =>
     shared.find(({ service }) => service.id === call.service.id) as ServiceTable;

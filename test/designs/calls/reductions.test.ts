@@ -5,6 +5,7 @@ import {
   all,
   block,
   CallError,
+  choose,
   database,
   defineDesign,
   job,
@@ -267,4 +268,37 @@ test.each([
       expect(verdicts).toMatchObject([expected]);
     }
   }
+});
+
+test.each([
+  [4, 'unknown'],
+  [99, 'holds'],
+])('sets find the one combination beyond the constraint that waits later: %i', (rare, verdict) => {
+  const dial = () =>
+    service({
+      state: { n: 0 },
+      operations: {
+        turn: (state) => void Object.assign(state, { n: choose([1, 2, 3, 4, 5, 6, 7]) }),
+        get: ({ n }) => n,
+      },
+    });
+  const goal = goalOf(
+    defineDesign({
+      name: 'dials',
+      services: { ...cells, a: dial(), b: dial(), c: dial(), d: dial(), e: dial() },
+      processes: ({ cell, other, db: _, ...dials }) => ({
+        order: workflow(['a'], function* () {
+          for (const { turn } of Object.values(dials)) yield* turn();
+          yield* cell.add(1);
+          if ((yield* dials.a.get()) === rare && (yield* dials.e.get()) === rare + 1)
+            yield* other.await(1);
+        }),
+      }),
+      scope: { timeouts: 0, crashes: 0 },
+      constraint: ({ cell }) => cell.n < 1,
+    }),
+  );
+  const problem = { ...goal, properties: goal.design?.termination ?? [], isTermination: true };
+  const { verdicts } = engines.symbolic.start(problem, 'exact')({ states: Infinity });
+  expect(verdicts).toMatchObject([{ verdict }]);
 });

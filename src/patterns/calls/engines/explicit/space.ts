@@ -130,6 +130,17 @@ export class CallSpace implements Space<Step, number> {
     this.#successors(state, visit);
   }
 
+  /** The steps of the caller in a column, from a row with no fault behind it. */
+  stepsOfCaller(row: readonly number[], column: number) {
+    const steps: { readonly edge: CallerEdge; readonly to: readonly number[] }[] = [];
+    this.#rows.load(this.#rowOf.at(this.addState(row)));
+    this.#source.set(row);
+    this.#callerSteps(column - this.#tables.services.length, 0, 0, (edge) => {
+      steps.push({ edge: edge as CallerEdge, to: row.map((_, at) => this.#rows.get(at)) });
+    });
+    return steps;
+  }
+
   /** Within {@link stepsOf}: the state after the reported step, without any count of faults. */
   addTarget(): number {
     return this.#isInCorridor() ? this.#add(0, 0) : outsideConstraint;
