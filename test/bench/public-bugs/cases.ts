@@ -14,6 +14,8 @@ export interface PublicBug {
   readonly report: string;
   /** The parameters that bring the bug back. The defaults are the fix. */
   readonly bug: Readonly<Record<string, string | number | boolean>>;
+  /** The fix is rightly violated too. The design's first comment says how. */
+  readonly isFixPartial?: true;
 }
 
 const here = new URL('designs/', import.meta.url);
@@ -62,6 +64,49 @@ export const publicBugs: readonly PublicBug[] = [
     bug: { expects: false },
   },
   { name: 'nested-calls', folder: cookbook, report: 'grpc/grpc#8603', bug: { queues: true } },
+  {
+    name: 'stalled-jobs',
+    folder: here,
+    report: 'rafidahmed870/queue-jobs-worker#6, #10',
+    bug: { fixed: false },
+  },
+  {
+    name: 'local-lock',
+    folder: here,
+    report: 'SandeepVashishtha/Eventra#9484, #9485',
+    bug: { fixed: false },
+  },
+  { name: 'overdue-tasks', folder: here, report: 'shopware5/shopware#1665', bug: { fixed: false } },
+  { name: 'double-submit', folder: here, report: 'furthemore/APIS#193', bug: { fixed: false } },
+  {
+    name: 'event-payload',
+    folder: here,
+    report: 'TryGhost/Members#240',
+    bug: { fixed: false },
+    isFixPartial: true,
+  },
+  { name: 'write-back', folder: here, report: 'logto-io/logto#9428', bug: { fixed: false } },
+  {
+    name: 'token-rotation',
+    folder: here,
+    report: 'nightscout/nocturne#391',
+    bug: { fixed: false },
+    isFixPartial: true,
+  },
+  {
+    name: 'saga-replies',
+    folder: here,
+    report: 'eventuate-tram/eventuate-tram-sagas#40',
+    bug: { fixed: false },
+  },
+  {
+    name: 'claimed-jobs',
+    folder: here,
+    report: 'digitalmethodsinitiative/4cat#602',
+    bug: { fixed: false },
+    isFixPartial: true,
+  },
+  { name: 'campaign', folder: here, report: 'cloudamqp/lavinmq#906', bug: { fixed: false } },
 ];
 
 export const fileOf = ({ name, folder }: PublicBug): string =>

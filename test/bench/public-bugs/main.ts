@@ -22,7 +22,9 @@ export function checkPublicBugs(names: readonly string[]): void {
   runCommand(['--version']);
   console.log(`public bugs, checked with default options for at most ${limitSeconds} CPU seconds`);
   const verdicts = chosen.map((design) => {
-    console.log(`${design.name} (${design.report})`);
+    console.log(
+      `${design.name} (${design.report})${design.isFixPartial ? ', with a partial fix' : ''}`,
+    );
     return { bug: checkVariant(design, 'bug'), fix: checkVariant(design, 'fix') };
   });
   const count = (variant: 'bug' | 'fix', verdict: Verdict): string =>
