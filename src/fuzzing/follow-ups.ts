@@ -9,6 +9,7 @@ import { fuzzProfileOf } from '../model/system/fuzz-profile.ts';
 import type { Instance } from '../model/system/instance.ts';
 import type { Run } from '../simulator/options.ts';
 import { situationOf } from '../simulator/run-settings.ts';
+import { drawLateRun } from './late-work.ts';
 import { withinLimits } from './limits.ts';
 import { faultAt, type Request, requestsIn } from './requests.ts';
 import type { GeneratedRun, ScenarioOptions } from './scenarios.ts';
@@ -19,7 +20,7 @@ import { failsByStart, type Survey } from './survey.ts';
 export const batchParts = { drawn: 10, followUps: 5 };
 
 /** How many runs of a batch may be of each sort. Long runs are costly if a program polls. */
-const maxPerBatch = { newRequest: 2, longerOutage: 2, longerRun: 1 };
+const maxPerBatch = { newRequest: 2, longerOutage: 2, longerRun: 1, lateWork: 2 };
 
 /** The share of the batches that may have a longer run. */
 const longerRunShare = 0.2;
@@ -65,7 +66,10 @@ export class FollowUps {
 
   /** The run to make at this index of the batch in place of a drawn one, if any. Spare places go to races. */
   at(index: number): GeneratedRun | undefined {
-    const next = index < batchParts.drawn ? undefined : (this.#queue.shift() ?? this.#withRace());
+    const next =
+      index < batchParts.drawn
+        ? undefined
+        : (this.#inLateWork() ?? this.#queue.shift() ?? this.#withRace());
     this.#isFollowUp = next !== undefined;
     return next;
   }
@@ -112,6 +116,22 @@ export class FollowUps {
     });
   }
 
+  #inLateWork(): GeneratedRun | undefined {
+    const { atMost, crashPoints, beginsBeforeMs, workload } = this.#options;
+    const isExcluded =
+      atMost === 0 || crashPoints === false || (beginsBeforeMs ?? workload) !== undefined;
+    if (isExcluded || this.#left.lateWork-- <= 0) return undefined;
+    return drawLateRun(this.#instance, this.#options, this.#survey, this.#bounds(), this.#random);
+  }
+
+  #bounds() {
+    const { lastsAtMostMs } = fuzzProfileOf(this.#instance.system).faultBounds(() => []);
+    return {
+      kinds: kindsOf(this.#instance, this.#options),
+      lastsAtMostMs: this.#options.lastsAtMostMs ?? lastsAtMostMs,
+    };
+  }
+
   #withRace(): GeneratedRun | undefined {
     if (this.#earlier.length === 0) return undefined;
     const { run, requests } = pick(this.#earlier, this.#random);
@@ -119,16 +139,10 @@ export class FollowUps {
   }
 
   #withFault(run: GeneratedRun, requests: readonly Request[], aim: 'doubt' | 'race') {
-    const [instance, options] = [this.#instance, this.#options];
     const weighted = requests.map((request) => ({ ...request, weight: request.isWrite ? 5 : 1 }));
     const request = pickWeighted(weighted, this.#random) as Request;
-    const { lastsAtMostMs } = fuzzProfileOf(instance.system).faultBounds(() => []);
-    const bounds = {
-      kinds: kindsOf(instance, options),
-      lastsAtMostMs: options.lastsAtMostMs ?? lastsAtMostMs,
-    };
-    const fault = faultAt(request, aim, bounds, this.#random);
-    return fault && { ...run, faults: withinLimits(instance, [...run.faults, fault]) };
+    const fault = faultAt(request, aim, this.#bounds(), this.#random);
+    return fault && { ...run, faults: withinLimits(this.#instance, [...run.faults, fault]) };
   }
 
   #withLongerOutage(run: GeneratedRun): GeneratedRun | undefined {

@@ -7,22 +7,32 @@ import type { RunOptions } from '../simulator/options.ts';
 import { simulate } from '../simulator/run.ts';
 import { situationOf } from '../simulator/run-settings.ts';
 
-const paces = new WeakMap<AnySystem, Map<string, Pace>>();
+interface Calibration {
+  readonly pace: Pace;
+  /** When that run had new work after its recorded part. */
+  readonly lateWorkMs: readonly number[];
+}
+
+const calibrations = new WeakMap<AnySystem, Map<string, Calibration>>();
 
 /** Undefined for a model. The pace depends on no other run, so it is the same in every thread. */
 export function lookAheadOf(system: AnySystem, options: RunOptions): LookAheadRequest | undefined {
-  if (system.execution === undefined) return undefined;
+  return system.execution && { pace: calibrationOf(system, options).pace };
+}
+
+export function calibrationOf(system: AnySystem, options: RunOptions): Calibration {
   const { named, instance } = situationOf(system, options);
   const situation = { parameters: instance.parameters, ...(named && { scenario: named.name }) };
   const key = JSON.stringify(situation);
-  const known = paces.get(system) ?? new Map<string, Pace>();
-  paces.set(system, known);
+  const known = calibrations.get(system) ?? new Map<string, Calibration>();
+  calibrations.set(system, known);
   if (!known.has(key)) {
-    known.set(key, defaultPace);
+    known.set(key, { pace: defaultPace, lateWorkMs: [] });
     simulate(system, { ...situation, seed: 1, faults: [{ fault: 'heal' }] }, true, undefined, {
       pace: defaultPace,
-      onOutlook: (outlook) => known.set(key, calibratedPace(outlook)),
+      onOutlook: (outlook) =>
+        known.set(key, { pace: calibratedPace(outlook), lateWorkMs: outlook.lateWorkMs }),
     });
   }
-  return { pace: known.get(key) as Pace };
+  return known.get(key) as Calibration;
 }

@@ -12,7 +12,21 @@ import { passesInStart, type Survey } from './survey.ts';
 const recordOptions = { noNullPrototype: true } as const;
 
 /** Each kind, as a share of the weight of the faults that models get too. */
-export const processFaultShares = { stall: 0.6, kill: 0.4, reset: 0.25, terminate: 0.2 } as const;
+export const processFaultShares = {
+  stall: 0.6,
+  kill: 0.4,
+  reset: 0.25,
+  terminate: 0.2,
+  error: 0.6,
+} as const;
+
+/** The modelled services with an error rate that are called in the trace. */
+export const failingModels = (trace: readonly TraceEntry[]): string[] =>
+  trace.flatMap(({ decision }) =>
+    decision.type === 'choose' && ['SUCCEED', 'FAIL'].includes(decision.event.type)
+      ? nodeOfAddress(decision.process)
+      : [],
+  );
 
 /** An arbitrary for a fault next to a request, statement or response of the trace; undefined if no node can get it. */
 export function processFaultArbitrary(
@@ -24,7 +38,10 @@ export function processFaultArbitrary(
 ): fc.Arbitrary<Fault> | undefined {
   if (system.execution === undefined) return undefined;
   const roles = system.execution.rolesOf(parameters);
-  const nodes = Object.keys(roles).filter((node) => canSuffer(kind, roles[node]));
+  const nodes = Object.keys(roles).filter(
+    (node) =>
+      canSuffer(kind, roles[node]) && (kind !== 'error' || failingModels(trace).includes(node)),
+  );
   const moment = kind === 'stall' ? fc.constant('before') : fc.constantFrom('before', 'after');
   const byNode = (usesPoints ? nodes : []).flatMap((node) => {
     // A process that dies before it responds has already done the work.
@@ -53,7 +70,10 @@ export function processFaultArbitrary(
   const forMs = fc.integer({ min: 1, max: lastsAtMostMs });
   // A short grace period cuts the shutdown off.
   const graceMs = fc.oneof(fc.constant(10_000), fc.integer({ min: 1, max: 100 }));
-  const fields = { ...(kind === 'terminate' && { graceMs }), ...(kind !== 'reset' && { forMs }) };
+  const fields = {
+    ...(kind === 'terminate' && { graceMs }),
+    ...(kind !== 'reset' && kind !== 'error' && { forMs }),
+  };
   return fc
     .tuple(fc.oneof(...triggers), fc.record(fields, recordOptions))
     .map(([trigger, times]) => ({ fault: kind, ...trigger, ...times }) as Fault);

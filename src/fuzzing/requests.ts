@@ -18,6 +18,7 @@ interface Arrival {
 /** The requests that one node sends to another from the same code. A poller has one, however often it polls. */
 export interface Request {
   readonly key: string;
+  readonly sender: string;
   readonly node: string;
   readonly message: string;
   readonly isWrite: boolean;
@@ -54,7 +55,14 @@ export function requestsIn(
     if (described === undefined) return;
     const { name, isWrite } = described;
     const key = `${sender} ${node} ${name}`;
-    const request = requests.get(key) ?? { key, node, message: type, isWrite, arrivals: [] };
+    const request = requests.get(key) ?? {
+      key,
+      sender,
+      node,
+      message: type,
+      isWrite,
+      arrivals: [],
+    };
     request.arrivals.push({ atMs, nth, nthEvent });
     requests.set(key, request);
   };

@@ -1,5 +1,5 @@
 /** The work and the writes of one run, from which a look-ahead tells idle time and clean-ups. */
-import type { Change } from '../model/system/opaque-execution.ts';
+import type { Change, Purge } from '../model/system/opaque-execution.ts';
 import type { StoreCall } from './attempt-log.ts';
 import type { Observed } from './conditions.ts';
 import type { RealNode } from './node/machine.ts';
@@ -13,6 +13,7 @@ interface StoreMark extends StoreCall {
   readonly isEmpty?: boolean;
   readonly parameters?: unknown;
   readonly arguments?: unknown;
+  readonly script?: string;
   readonly key?: string;
   readonly condition?: string;
 }
@@ -24,6 +25,8 @@ interface Write {
   readonly updates?: readonly string[];
   /** Its text without values, if it deletes or is a soft delete. */
   readonly purge?: string | false;
+  /** Otherwise, if it sets rows or keys: its text with the values that are no ids or times. */
+  readonly overwrite?: string | false;
 }
 
 const maxTextLength = 160;
@@ -44,7 +47,7 @@ export class ChangeLog {
   /** By query: the tables that it reads. */
   readonly #tables = new Map<string, readonly string[]>();
   #lastCall: Change | undefined;
-  readonly #purges = new Set<string>();
+  readonly #purges = new Map<string, Purge>();
 
   record({ name, kind }: RealNode, { now }: Input, output: Output): void {
     const { actions, writes = [], reads = {} } = output;
@@ -54,7 +57,10 @@ export class ChangeLog {
     for (const action of actions) {
       if (action.type === 'mark' && (kind === 'postgres' || kind === 'redis'))
         marks.push({ ...(action.data as StoreMark), name: action.name });
-      if (action.type === 'call') this.#lastCall = { text: `${name}: ${action.operation}` };
+      if (action.type === 'call') {
+        this.#lastCall = { text: `${name}: ${action.operation}` };
+        this.digest.addCall(JSON.stringify([name, action.operation, action.input]));
+      }
       if (action.type === 'work' && action.file?.isWrite) this.changedAt = now;
       if (action.type !== 'write') continue;
       const message = classifyData(action.label, action.data);
@@ -77,11 +83,18 @@ export class ChangeLog {
       this.digest.add(JSON.stringify([name, statement ?? command, parameters ?? words]));
     const all = kind === 'postgres' ? sqlWrites(committed) : redisWrites(marks, writes);
     const purgesOf = (some: readonly Write[]) =>
-      some.flatMap(({ purge }) => (purge ? `${name}: ${shortened(purge)}` : []));
-    for (const purge of purgesOf(all)) this.#purges.add(purge);
+      some.flatMap(({ purge, overwrite }) => {
+        const text = purge ? shortened(purge) : overwrite;
+        return text ? { text: `${name}: ${text}`, isOverwrite: !purge } : [];
+      });
+    for (const purge of purgesOf(all)) this.#purges.set(purge.text, purge);
     for (const { condition = '' } of marks.filter((mark) => mark.name === 'rows')) {
       const write = causeAmong(all, this.#tables.get(condition) ?? []);
-      const purges = write && purgesOf(write.deletes ? all : [write]);
+      const purges =
+        write &&
+        purgesOf(write.deletes ? all.filter(({ purge }) => purge) : [write]).map(
+          ({ text }) => text,
+        );
       this.#causes.set(
         condition,
         write && { ...write, purges, text: `${name}: ${shortened(write.text)}` },
@@ -95,8 +108,8 @@ export class ChangeLog {
   }
 
   /** The deletions, expiries and soft deletes since the last call, without their values. */
-  takePurges(): readonly string[] {
-    const purges = [...this.#purges];
+  takePurges(): readonly Purge[] {
+    const purges = [...this.#purges.values()];
     this.#purges.clear();
     return purges;
   }
@@ -163,13 +176,16 @@ const mayWrite = ({ statement = '' }: StoreMark, at: number, all: readonly Store
 
 /** A function can write without saying so, and is then the last statement. */
 function sqlWrites(marks: readonly StoreMark[]): Write[] {
-  const statements = marks.flatMap(({ statement = '' }) => splitStatements(statement));
+  const statements = marks.flatMap(({ statement = '', parameters }) =>
+    splitStatements(statement).map((one) => ({ ...one, parameters })),
+  );
   const writing = statements.filter(({ writes, verb }) => writes || verb === 'truncate');
-  return (writing.length > 0 ? writing : statements.slice(-1)).map(({ text, verb }) => {
+  return (writing.length > 0 ? writing : statements.slice(-1)).map(({ text, verb, parameters }) => {
     const deletes = verb === 'truncate' || /\bdelete\s+from\b/i.test(text);
     const shape = text.replaceAll(/'[^']*'|\$?\b\d+/g, '?').replaceAll(/\?(\s*,\s*\?)+/g, '?');
     const updates = [...text.matchAll(sqlUpdate)].map(([, table = '']) => bareName(table));
-    return { text, deletes, updates, purge: (deletes || isSoftDelete(shape)) && shape };
+    const overwrite = verb !== 'insert' && withValues(text, parameters);
+    return { text, deletes, updates, overwrite, purge: (deletes || isSoftDelete(shape)) && shape };
   });
 }
 
@@ -183,19 +199,41 @@ function isSoftDelete(text: string): boolean {
 
 /** `changed` are the keys that the step has changed. */
 function redisWrites(marks: readonly StoreMark[], changed: readonly string[]): Write[] {
-  const calls = marks.flatMap(({ command, keys = [], key }) => {
-    if (key !== undefined) return { text: `${key} expires`, keys: [key], deletes: true };
+  const calls = marks.flatMap(({ command, keys = [], key, arguments: words, script }) => {
+    if (key !== undefined)
+      return { text: `${key} expires`, keys: [key], deletes: true, overwrite: '' };
     if (command === undefined) return [];
-    return { text: [command, ...keys].join(' '), keys, deletes: redisDeletion.test(command) };
+    // A script need not declare its keys, and is sent as text or by its hash.
+    const isScript = command.startsWith('EVAL');
+    const mayWrite = isScript || keys.some((one) => changed.includes(one));
+    const overwrite = mayWrite ? withValues(isScript ? `EVAL ${script}` : command, words) : '';
+    return {
+      text: [command, ...keys].join(' '),
+      keys,
+      deletes: redisDeletion.test(command),
+      overwrite,
+    };
   });
   const deleted = calls.flatMap(({ keys, deletes }) => (deletes ? keys : []));
-  return calls.map(({ text, keys, deletes }) => ({
+  return calls.map(({ text, keys, deletes, overwrite }) => ({
+    overwrite,
     text,
     deletes,
     updates: keys.filter((key) => changed.includes(key) && !deleted.includes(key)),
-    purge: deletes && text.replaceAll(/[\w-]+/g, (word) => (/\d/.test(word) ? '?' : word)),
+    purge: deletes && withoutIds(text),
   }));
 }
+
+const withoutIds = (text: string): string =>
+  text
+    .replaceAll(/[\w-]+/g, (word) => (/\d/.test(word) ? '?' : word))
+    .replaceAll(/\?(\W+\?)+/g, '?');
+
+const withValues = (text: string, values: unknown): string =>
+  [text, [values ?? []].flat().join(' ')]
+    .map((part) => shortened(withoutIds(part)))
+    .join(' ')
+    .trim();
 
 function shortened(text: string): string {
   const line = text.replaceAll(/\s+/g, ' ').trim();

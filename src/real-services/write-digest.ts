@@ -1,4 +1,4 @@
-/** Equal for two runs that have committed the same writes, in any order and apart from times and ids. */
+/** Equal for two runs that have committed the same writes and calls of models, in any order and apart from times and ids. */
 import { hash } from 'node:crypto';
 
 /** Times, long numbers and ids, and the length fields of PostgreSQL's protocol, which vary with them. */
@@ -9,14 +9,24 @@ export const withoutTimesAndIds = (data: string): string => data.replaceAll(vary
 const hashOf = (text: string): number => Number.parseInt(hash('sha1', text).slice(0, 12), 16);
 
 export class WriteDigest {
-  /** Undefined before the first write. */
-  value: number | undefined;
+  #sum = 0;
+  #hasWrites = false;
   readonly #seen = new Set<number>();
 
-  /** An exact repetition, such as a retry or a heartbeat, counts once. */
+  /** Undefined before the first write to a store, since programs without one keep their work in memory. */
+  get value(): number | undefined {
+    return this.#hasWrites ? this.#sum : undefined;
+  }
+
   add(write: string): void {
+    this.#hasWrites = true;
+    this.addCall(write);
+  }
+
+  /** An exact repetition, such as a retry or a heartbeat, counts once. */
+  addCall(write: string): void {
     const { size } = this.#seen;
     if (this.#seen.add(hashOf(write)).size > size)
-      this.value = ((this.value ?? 0) + hashOf(withoutTimesAndIds(write))) % 2 ** 48;
+      this.#sum = (this.#sum + hashOf(withoutTimesAndIds(write))) % 2 ** 48;
   }
 }

@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { describeGaps, describeLimits } from '../../src/cli/output/activity-text.ts';
 import { defineDesign, job, service as model } from '../../src/designs/index.ts';
 import { attempt } from '../../src/fuzzing/attempt.ts';
+import { fuzz } from '../../src/fuzzing/index.ts';
 import { type AnySystem, type Fault, type Run, type RunFile, run } from '../../src/index.ts';
 import { instantiate } from '../../src/model/system/instance.ts';
 import { defineRealServices, program, redis } from '../../src/real-services/index.ts';
@@ -18,8 +19,8 @@ const lostResponse: Fault[] = [{ fault: 'reset', node: 'app', point }];
 const fuzzOnce = (system: AnySystem, faults: Fault[] = []) =>
   attempt(system, instantiate(system, {}), { seed: 1, faults }).done as Run;
 
-const limitsOf = (system: AnySystem) => {
-  const { verdict, audit } = fuzzOnce(system);
+const limitsOf = (system: AnySystem, faults: Fault[] = []) => {
+  const { verdict, audit } = fuzzOnce(system, faults);
   return `${verdict}: ${describeLimits(system.execution, audit?.activity)} ${describeGaps(audit?.activity)}`;
 };
 
@@ -65,6 +66,22 @@ describe.runIf(hasTool('postgres'))('a lease', () => {
     });
   });
 
+  test('runs out under a slow holder in check', () => {
+    const { verdict, schedules } = explore(
+      office('unfenced', { ...slowly, deadlineSeconds: 100 }, { lookAheadMs: 300_000 }),
+    );
+    expect([verdict, schedules?.foundIn]).toEqual(['violated', 'late message']);
+  });
+
+  deep.test('that nobody takes over from a slow holder holds', () => {
+    const system = office('lease', { ...slowly, fixed: true }, { lookAheadMs: 10_000_000 });
+    expect(explore(system).verdict).toBe('holds');
+  });
+
+  deep.test('does no harm to a slow holder whose write is conditional', () => {
+    expect(explore(office('unfenced', { fixed: true })).verdict).toBe('holds');
+  });
+
   test('that only a jump lets lapse is no recovery', () => {
     const system = office('zombie', { deadlineSeconds: 10 });
     expect(run(system, { seed: 1, faults: lostResponse }).outcome).toBe('stuck');
@@ -90,10 +107,48 @@ describe.runIf(hasTool('postgres'))('a second payment', () => {
     },
   );
 
+  test.each([
+    ['minute', 20_000],
+    ['counted', 1900],
+  ] as const)('that long jumps miss is found by check: %s', (service, pollMs) => {
+    const system = office(service, { pollMs }, { lookAheadMs: 1_500_000 });
+    expect(explore(system, {}, { denseRuns: 8 }).verdict).toBe('violated');
+  });
+
+  deep.test('of a job that is first due after minutes is found by fuzz', () => {
+    const system = office(
+      'schedule',
+      { pollMs: 60_000, deadlineSeconds: 600 },
+      { lookAheadMs: 1_000_000 },
+    );
+    const { violations } = fuzz(system, { kinds: ['reset'] });
+    expect(violations[0]?.faults.map(({ fault }) => fault).sort()).toEqual(['heal', 'reset']);
+  });
+
+  test('by the next poll in the same minute is found', () => {
+    expect(fuzzOnce(office('window', slowly, { lookAheadMs: 7_200_000 })).verdict).toBe('violated');
+  });
+
   test('by the round of a daily job that follows a fault is found', () => {
     const verdicts = [false, true].map((fixed) => explore(office('daily', { fixed })).verdict);
     expect(verdicts).toEqual(['violated', 'holds']);
   });
+});
+
+test.runIf(hasTool('postgres'))('a recovery at the 200th poll is not stuck', () => {
+  const system = office('counted', { fixed: true }, { endConditions: isDone });
+  expect(run(system, { seed: 1, faults: lostResponse }).verdict).toBe('holds');
+});
+
+test.runIf(hasTool('postgres'))('fuzz forces the rare error of a model', () => {
+  const { violations } = fuzz(office('status'), { kinds: ['error'] });
+  expect(violations[0]?.faults).toMatchObject([{ fault: 'error', node: 'bank' }]);
+  const faults: Fault[] = [{ fault: 'error', node: 'bank', atMs: 0 }];
+  expect(run(office('status', { fixed: true }), { seed: 1, faults })).toMatchObject({
+    verdict: 'holds',
+    unreached: [],
+  });
+  expect(run(office('lease'), { seed: 1, faults }).unreached).toEqual(faults);
 });
 
 describe.runIf(hasTool('redis'))('in Redis', () => {
@@ -119,6 +174,17 @@ describe.runIf(hasTool('redis'))('in Redis', () => {
         verdict === 'unknown',
       ]);
   });
+
+  test.each(['SET', 'EVAL'])(
+    'a late %s that archives unfinished work is no recovery',
+    (command) => {
+      const ends = { keys: 'job:*', holds: ([job]: { value: string }[]) => job?.value !== 'open' };
+      expect(fuzzOnce(system(command, { endConditions: { ends } }), lostReply)).toMatchObject({
+        verdict: 'unknown',
+        reason: expect.stringContaining(`cache: ${command}`),
+      });
+    },
+  );
 
   test('a deletion is no excuse for a write in the same transaction', () => {
     const invariants = { 'no credit': { keys: 'credit:*' } };
@@ -161,13 +227,37 @@ describe.runIf(hasTool('postgres'))('a clean-up', () => {
     expect(runWith({ settleWithinMs: 400_000 }).verdict).toBe('holds');
   });
 
-  test.each(['abandon', 'shelve'] as const)('is no recovery in a single run of %s', (service) => {
-    const endConditions = { ends: `select from jobs where state = 'new'` };
+  test.each(['abandon', 'shelve', 'shelveById'] as const)(
+    'is no recovery in a single run of %s',
+    (service) => {
+      const endConditions = { ends: `select from jobs where state = 'new'` };
+      expect(
+        run(office(service, slowly, { endConditions }), { seed: 1, faults: lostResponse }),
+      ).toMatchObject({
+        verdict: 'unknown',
+        reason: expect.stringMatching(/"ends" is false until a clean-up.* jobs /),
+      });
+    },
+  );
+
+  test.each([
+    ['discard', 'delete from jobs'],
+    ['reconcile', 'update jobs'],
+  ] as const)('differs from the recovery of %s, which is named', (service, write) => {
+    expect(limitsOf(office(service, slowly, { endConditions: isDone }), lostResponse)).toMatch(
+      new RegExp(`^holds.*counts as a recovery .db: ${write}`),
+    );
+  });
+
+  test('is no excuse for a property that it breaks only after a fault', () => {
+    const holds = (rows: unknown[], { services }: { services: { bank: { payments: number } } }) =>
+      rows.length + services.bank.payments > 0;
+    const system = office('abandon', slowly, { invariants: { 'stored or paid': { sql, holds } } });
     expect(
-      run(office(service, slowly, { endConditions }), { seed: 1, faults: lostResponse }),
+      fuzzOnce(system, [{ fault: 'kill', node: 'bank', atMs: 50, forMs: 1000 }]),
     ).toMatchObject({
       verdict: 'unknown',
-      reason: expect.stringMatching(/"ends" is false until a clean-up.* jobs /),
+      reason: expect.stringMatching(/only after a fault.*delete from jobs/),
     });
   });
 

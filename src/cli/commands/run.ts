@@ -16,6 +16,7 @@ import {
   UserError,
 } from '../../index.ts';
 import { explain } from '../../reports/explanation/explain.ts';
+import { unreachedSentence } from '../../reports/story/framing.ts';
 import { crashPointsOf } from '../../simulator/faults/crash-points.ts';
 import { combineListeners } from '../../simulator/listeners.ts';
 import { hdrHistograms } from '../../statistics/index.ts';
@@ -260,10 +261,12 @@ function assertCrashPointsReached(
   faults: Schedule,
 ): void {
   const [missed] = result.unreached;
-  if (missed?.point === undefined) return;
+  if (missed === undefined) return;
   // A violation ends the run early, so the crash point might have been reached had the run continued.
   if (result.properties.some(({ verdict }) => verdict === 'violated')) return;
+  if (missed.fault === 'error') throw new UserError(unreachedSentence(missed), 'invalid-usage');
   const { node, point } = missed;
+  if (point === undefined) return;
   const requestedMessage = point.message ?? point.any ?? '';
   const isMissed = (fault: Fault): boolean => fault === missed;
   const remainingFaults = faults.filter((fault) => !isMissed(fault));

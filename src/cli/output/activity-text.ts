@@ -148,14 +148,18 @@ export function describeLimits(
 }
 
 function lookAheadText(
-  { ms, settledAfterMs }: LookAheadActivity,
+  { ms, settledAfterMs, settledBy = {} }: LookAheadActivity,
   { settleWithinMs, timersUpToMs }: OpaqueExecution,
 ): string {
   const recovery =
     settledAfterMs > settleWithinMs
       ? ` The end conditions took up to ${formatMeasured(settledAfterMs)} to hold; settleWithinMs sets a deadline.`
       : '';
-  return `Runs went on for ${formatMeasured(ms)} after their last operation or fault (lookAheadMs), skipping idle polls, so they can miss late work that counts polls, and work or a condition that needs a narrow window of time.${recovery} Delays and outages outlast timers of up to ${formatMeasured(timersUpToMs)} (timersUpToMs). To test a slow holder of a lease in a row, shorten the lease to 2 s.`;
+  const writes = Object.entries(settledBy).map(
+    ([property, write]) =>
+      ` A late write made "${property}" hold, and counts as a recovery (${write}).`,
+  );
+  return `Runs went on for ${formatMeasured(ms)} after their last operation or fault (lookAheadMs), skipping idle polls.${recovery}${writes.join('')} Delays and outages outlast timers of up to ${formatMeasured(timersUpToMs)} (timersUpToMs).`;
 }
 
 const seconds = (ms: number): string => `${Number((ms / 1000).toFixed(2)).toLocaleString('en')} s`;

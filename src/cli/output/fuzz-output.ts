@@ -22,7 +22,7 @@ import { commandsText, sections, summaryText } from './summary.ts';
 import { failureText } from './trace-text.ts';
 
 const leftToCheck =
-  '; work that is due after skipped time gets no faults, and models fail only at their errorRate (check tries both)';
+  '; only check tries a slow holder of a long lease, work that counts polls or waits for a particular minute, and faults after thousands of polls';
 
 /** A violation and the path of its run file. */
 export interface SavedViolation extends Violation {

@@ -226,8 +226,11 @@ export interface StallFault extends TriggeredFault<'stall'> {
   readonly forMs: number;
 }
 
+/** The call at `point`, or the first after `atMs`, fails at a modelled service with an `errorRate`. */
+type ErrorFault = TriggeredFault<'error'>;
+
 /** The faults that only real services have. */
-export type ProcessFault = KillFault | TerminateFault | ResetFault | StallFault;
+export type ProcessFault = KillFault | TerminateFault | ResetFault | StallFault | ErrorFault;
 
 /** The events by which such faults reach a real process. Each is a decision `choose`, so it replays. */
 export type FaultEvent =

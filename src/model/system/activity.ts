@@ -61,6 +61,8 @@ export interface LookAheadActivity {
   readonly ms: number;
   /** The longest that the end conditions took to hold, up to the length of a jump. */
   readonly settledAfterMs: number;
+  /** For each end condition that took longer than `settleWithinMs`: an update or deletion that made it hold. */
+  readonly settledBy?: Readonly<Record<string, string>>;
   /**
    * The properties that some run judged only until `atMs`: because of this clean-up, or else
    * because longer jumps made them fail falsely.
@@ -163,6 +165,7 @@ function mergeLookAheads(a?: LookAheadActivity, b?: LookAheadActivity) {
   return {
     ms: Math.min(a.ms, b.ms),
     settledAfterMs: Math.max(a.settledAfterMs, b.settledAfterMs),
+    ...((a.settledBy ?? b.settledBy) && { settledBy: { ...b.settledBy, ...a.settledBy } }),
     cutShort: mergeRecords(a.cutShort, b.cutShort, (x, y) => (x.atMs <= y.atMs ? x : y)),
   };
 }

@@ -47,6 +47,13 @@ export interface Change {
   readonly purges?: readonly string[] | undefined;
 }
 
+/** A write that may remove data, without its ids. */
+export interface Purge {
+  readonly text: string;
+  /** Whether it only sets rows or keys, as a soft delete by id does, but also most work. */
+  readonly isOverwrite: boolean;
+}
+
 /** What the simulator asks about the programs during a run. */
 export interface RunWatch {
   /** Whether clients may start operations. */
@@ -68,7 +75,7 @@ export interface RunWatch {
   /** The kinds of messages and writes since the last call, each with its last time. */
   readonly takeWork: () => readonly (readonly [kind: string, atMs: number])[];
   /** The deletions, expiries and soft deletes since the last call. */
-  readonly takePurges: () => readonly string[];
+  readonly takePurges: () => readonly Purge[];
   /** Equal for runs that have committed the same writes. Undefined before the first. */
   readonly writeDigest: () => number | undefined;
   /** When the data of some node may last have changed. */

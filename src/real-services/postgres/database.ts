@@ -40,6 +40,8 @@ export class Database {
   highestTypeOid = 0;
   /** Whether any SQL so far mentions a timeout, so that a statement may change one. */
   usesTimeouts = false;
+  /** Whether any SQL so far may define a function that catches errors. */
+  catchesErrors = false;
   /** A backend cannot forget a setting such as `app.tenant`: it would read as empty instead of missing. */
   #reusesBackends = true;
   #usesOrderedIds = false;
@@ -82,6 +84,7 @@ export class Database {
   /** Notes what a text that the server has been given may do to its sessions. */
   notice(sql: string): void {
     this.usesTimeouts ||= /_timeout\b/i.test(sql);
+    this.catchesErrors ||= /\b(exception|plv8|plpython3u|plperlu?|pltclu?)\b/i.test(sql);
     this.#usesOrderedIds ||= /\buuidv7\b/i.test(sql);
     this.#reusesBackends &&= !mayDefineSetting(sql);
   }

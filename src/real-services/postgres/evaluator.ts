@@ -74,7 +74,7 @@ export class Evaluator {
   /** Makes up for the evaluation that has thrown. All sessions must have ended since. */
   async evaluateUnlocked(now: number): Promise<void> {
     const { control } = this.#database;
-    const evaluation = await this.#queries.evaluate(control, now, this.#committedAt);
+    const evaluation = await this.#queries.evaluate(this.#database, now, this.#committedAt);
     const tables = evaluation.results.every(hasRows) && (await this.#queries.tables(control, now));
     this.#saved.set(this.#position, { ...evaluation, ...(tables && { tables }) });
   }
@@ -83,7 +83,7 @@ export class Evaluator {
     this.#position += '.';
     this.#last =
       this.#saved.get(this.#position) ??
-      (await this.#queries.evaluate(this.#database.control, output.now, this.#committedAt));
+      (await this.#queries.evaluate(this.#database, output.now, this.#committedAt));
     output.actions.push(...this.#queries.report(this.#last));
     output.reads = { ...output.reads, ...this.#last.reads };
   }

@@ -2,6 +2,7 @@
 import type { Action, PendingTimer } from '../node/protocol.ts';
 import { timestampAt } from './catalog.ts';
 import { type Connection, SqlError } from './connection.ts';
+import type { Database } from './database.ts';
 import { nextChangeSql } from './look-ahead.ts';
 import { splitStatements } from './sql-text.ts';
 
@@ -54,26 +55,36 @@ export class Queries {
   }
 
   /** Throws {@link TableLocked}. */
-  async evaluate(control: Connection, now: number, committedAt: number): Promise<Evaluation> {
+  async evaluate(database: Database, now: number, committedAt: number): Promise<Evaluation> {
+    const { control } = database;
     const time = timestampAt(now);
-    const results = await resultsAt(control, time, this.#queries);
+    const results = await this.#resultsAt(database, time);
     const resultOf = (query: PreparedQuery) => results[this.#queries.indexOf(query)];
     const valid = this.#queries.filter((query) => hasRows(resultOf(query)));
     const reads: [string, readonly string[]][] = [];
     for (const query of valid.filter(({ name }) => !this.#known.has(name)))
       reads.push([query.name, await tablesOf(control, time, [query])]);
 
-    // Reading an invalid time fails, also in a view or a function.
-    const others = valid.filter((query) => !this.#clockReaders.has(query));
-    const withoutClock = await resultsAt(control, 'invalid', others);
-    for (const [index, query] of others.entries())
-      if (withoutClock[index] !== resultOf(query)) this.#clockReaders.add(query);
     const lookAheads = valid
       .filter((query) => this.#clockReaders.has(query))
       .map(({ decisiveSql }) => nextChangeSql(decisiveSql, now, committedAt));
     const ms = Math.min(...(await selectAt(control, time, lookAheads)).filter(Boolean).map(Number));
     const timer = ms < Infinity ? { ms, dueAt: now + ms, isCondition: true } : undefined;
     return { results, reads: Object.fromEntries(reads), timer };
+  }
+
+  /** Reading an invalid time fails, also in a view or a function. So most queries run only once. */
+  async #resultsAt({ control, catchesErrors }: Database, time: string): Promise<string[]> {
+    const others = this.#queries.filter((query) => !this.#clockReaders.has(query));
+    const withoutClock = await resultsAt(control, 'invalid', others);
+    const results = new Map(others.map((query, index) => [query, withoutClock[index]]));
+    const open = this.#queries.filter((query) => catchesErrors || !hasRows(results.get(query)));
+    for (const [index, result] of (await resultsAt(control, time, open)).entries()) {
+      const query = open[index] as PreparedQuery;
+      if (hasRows(result) && result !== results.get(query)) this.#clockReaders.add(query);
+      results.set(query, result);
+    }
+    return this.#queries.map((query) => results.get(query) as string);
   }
 
   /** The tables that the queries read in the present state. None of them may fail. */

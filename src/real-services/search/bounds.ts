@@ -1,10 +1,13 @@
 /** The bounds and assumptions of a search, in words. */
 import { formatMeasured } from '../../model/data/format-duration.ts';
 import { quietMs } from '../../simulator/look-ahead/fast-forward.ts';
+import { maxDenseSteps } from '../../simulator/look-ahead/pace.ts';
+import { maxDenseRuns } from './dense-runs.ts';
 import { describeOrders } from './orders.ts';
 import { shortOutageMs, type Timing } from './plan.ts';
 import type { Subject } from './runner.ts';
 import { maxAlternatives } from './successors.ts';
+import { longestLeaseMs } from './takeovers.ts';
 
 export function boundsOf({ operations }: Subject, { longMs }: Timing): string[] {
   const long = formatMeasured(longMs);
@@ -13,13 +16,14 @@ export function boundsOf({ operations }: Subject, { longMs }: Timing): string[] 
     ...(operations.length > 0 ? [`one operation may follow a pause of up to ${long}`] : []),
     `a fault is a reset, SIGTERM, an error of a model with an errorRate, or a kill for ${shortOutageMs} ms or ${long}`,
     `a message, commit or file call is up to ${long} late, and arrives when other work has ended or waits`,
+    `one message, but no whole program, is late until a poller takes over its lease of up to ${formatMeasured(longestLeaseMs)}`,
   ];
 }
 
 export const assumptionsOf = (hasChoices: boolean): string[] => [
   'fixed random inputs',
   'a poll that repeats itself is idle, and is not disturbed',
-  `after ${formatMeasured(quietMs)} without new work, only the clock matters, and not the number of idle polls`,
+  `after ${formatMeasured(quietMs)} without new work, polls may be skipped; up to ${maxDenseRuns} runs with different writes poll in every minute, for ${maxDenseSteps.toLocaleString('en')} steps`,
   'a run with the writes of an undisturbed one has no work left for a particular hour',
   'the opening of connections is not disturbed',
   ...(hasChoices

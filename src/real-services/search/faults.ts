@@ -9,12 +9,14 @@ type FaultsAt = (points: readonly Point[], at: number, rules: Rules) => Action[]
 /** A stall is a held message, which has its own stages. A new kind does not compile without an entry. */
 const byKind: Readonly<Record<Exclude<ProcessFault['fault'], 'stall'>, FaultsAt>> = {
   reset: (points, at) => (points[at]?.kind === 'message' ? [{ kind: 'reset' }] : []),
+  error: (points, at) => (points[at]?.kind === 'call' ? [{ kind: 'fail' }] : []),
   kill(points, at, { roles, timing, prunes }) {
     const { kind, from, to } = points[at] as Step;
     const outages = (victim: 'kill receiver' | 'kill sender', node: NodeId): Action[] =>
       canSuffer('kill', roles[node])
         ? [shortOutageMs, timing.longMs].map((forMs) => ({ kind: victim, forMs }))
         : [];
+    if (kind === 'call') return [];
     if (kind !== 'message') return outages('kill receiver', to);
     return [
       ...outages('kill receiver', to),
@@ -29,9 +31,7 @@ const byKind: Readonly<Record<Exclude<ProcessFault['fault'], 'stall'>, FaultsAt>
 };
 
 export const faultsAt: FaultsAt = (points, at, rules) =>
-  points[at]?.kind === 'call'
-    ? [{ kind: 'fail' }]
-    : Object.values(byKind).flatMap((faults) => faults(points, at, rules));
+  Object.values(byKind).flatMap((faults) => faults(points, at, rules));
 
 /** If the response follows at once, to die after the message is to die before the response. */
 function isAnswered(points: readonly Point[], at: number): boolean {

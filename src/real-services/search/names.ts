@@ -1,7 +1,7 @@
 /** What makes points and actions alike, within one run or across runs. */
 
 import { withoutTimesAndIds } from '../write-digest.ts';
-import type { Action, Point, Step } from './plan.ts';
+import { type Action, kindOf, type Point, type Step } from './plan.ts';
 
 export const nameOfAction = (action: Action): string =>
   `${action.kind} ${'forMs' in action ? action.forMs : ''} ${'node' in action ? action.node : ''}`;
@@ -14,6 +14,18 @@ export function nameOfPoint(points: readonly Point[], at: number): string {
   if (point.kind !== 'quiescent' && point.kind !== 'commit' && point.role !== 'response')
     return nameOf(point);
   return `${nameOf(point)} ${nameOf(points[points[at - 1]?.kind === 'commit' ? at - 2 : at - 1])}`;
+}
+
+/** No row of PostgreSQL, or a nil, zero or empty list of Redis. */
+const emptyResponse = /[A-Z] (0 )?0\0|^([$*]-1|[*:]0|_)\r\n$/;
+
+/** Equal for requests of the same code, whichever program runs it, and for its writes that find data. */
+export function keyOfWork(points: readonly Point[], at: number): string | undefined {
+  const { role, data } = points[at] as Step;
+  if (role === 'request') return kindOf(nameOfPoint(points, at));
+  const request = points[at - 1]?.kind === 'commit' ? at - 2 : at - 1;
+  if (role !== 'response' || !(points[request] as Step | undefined)?.isWrite) return undefined;
+  return emptyResponse.test(data) ? undefined : kindOf(nameOfPoint(points, request), role);
 }
 
 /** The name with the sender and the data. */

@@ -12,13 +12,14 @@ import {
   type Step,
 } from './plan.ts';
 import type { PlannedRun } from './runner.ts';
+import { awaitsTakeover } from './takeovers.ts';
 
 const proposalsPerRun = { again: 2, random: 6 };
 
 /** The promising ones repeat the disturbance at the next messages of the same kind, which are often retries. */
 export function proposePairs({ plan, points, bursts }: PlannedRun, rules: Rules): Job[] {
   const first = plan.deviations.find(({ kind }) => kind !== 'choose');
-  if (first === undefined || plan.pause !== undefined) return [];
+  if (first === undefined || plan.pause !== undefined || awaitsTakeover(plan)) return [];
   const later = [...points.keys()].filter(
     (at) =>
       at > (plan.deviations.at(-1)?.at ?? 0) &&

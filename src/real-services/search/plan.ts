@@ -50,11 +50,18 @@ export type Point = (Step | QuiescentPoint) & {
   readonly isDuringStart: boolean;
   /** Whether any idle time before it was skipped. */
   readonly followsJump: boolean;
+  /** Whether a held message has waited for it. */
+  readonly isTakeover?: boolean;
 };
 
 export type Action =
   /** Holds a commit, a file call, or a message with the rest of its connection. */
-  | { readonly kind: 'hold'; readonly untilMs: number }
+  | {
+      readonly kind: 'hold';
+      readonly untilMs: number;
+      /** It then goes on until this work occurs, and for its own length after that. */
+      readonly outlasts?: string;
+    }
   | { readonly kind: 'release' | 'reset' | 'fail' }
   /** The program gets SIGTERM before the step. */
   | { readonly kind: 'terminate'; readonly node: NodeId; readonly forMs: number }
@@ -102,6 +109,8 @@ export interface Job {
   /** Whether its point is next to an effect, where most bugs show. */
   readonly isPromising: boolean;
   readonly isDuringStart?: boolean;
+  /** The work of the run that it varies. For a fault, it is only what comes long after its point. */
+  readonly knownWork?: readonly string[];
 }
 
 /** A hash, since many jobs wait and the statements of an ORM are long. */

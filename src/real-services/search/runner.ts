@@ -24,6 +24,7 @@ import type { TestBed } from '../test-bed.ts';
 import type { Bursts } from './bursts.ts';
 import { startMsOf } from './pauses.ts';
 import type { Plan, Point, Timing } from './plan.ts';
+import { isMoot } from './takeovers.ts';
 import { PlannedTimeline } from './timeline.ts';
 import { translate } from './translation.ts';
 
@@ -44,6 +45,8 @@ export interface PlannedRun {
   readonly bursts: Bursts;
   readonly audit: AuditResult;
   readonly end: View;
+  /** Whether it has left the bounds, and so decides nothing. */
+  readonly isMoot?: boolean;
   /** The ordinary run, if it has violated a property. */
   readonly failure?: Run;
 }
@@ -82,7 +85,12 @@ export class Runner {
   }
 
   run(plan: Plan, times: Times): PlannedRun {
-    const quickly = (each: Plan) => this.#runQuickly(each, times);
+    const exactUntilMs = (each: Plan) => (each.pace ?? times.pace).exactUntilMs;
+    const quickly = (each: Plan): PlannedRun => {
+      const done = this.#runQuickly(each, times);
+      if (!isMoot(each, done.points, exactUntilMs(each) > exactUntilMs(plan))) return done;
+      return { ...done, isMoot: true, outlook: { ...done.outlook, result: { kind: 'passed' } } };
+    };
     const { last, failure, doubt } = conclude(quickly(plan), (pace, previous) =>
       quickly(translate(previous.plan, previous.points, pace, (each) => quickly(each).points)),
     );

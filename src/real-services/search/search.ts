@@ -5,6 +5,7 @@
 import type { CheckResult } from '../../checker/check-contract.ts';
 import type { DividedSearch } from '../../checker/own-search.ts';
 import { mergeActivities } from '../../model/system/activity.ts';
+import { DenseRuns, maxDenseRuns } from './dense-runs.ts';
 import { Frontier } from './frontier.ts';
 import { selectPairs } from './pairs.ts';
 import type { Job, Timing } from './plan.ts';
@@ -16,6 +17,7 @@ import { type Outcome, type Reductions, type Task, TaskRunner } from './tasks.ts
 export interface Settings extends Reductions {
   /** The budget. */
   readonly maxRuns: number;
+  readonly denseRuns: number;
   readonly pairs: number;
   /** The batches of `fuzz`. */
   readonly randomBatches: number;
@@ -23,6 +25,7 @@ export interface Settings extends Reductions {
 
 export const defaultSettings: Settings = {
   maxRuns: 20_000,
+  denseRuns: maxDenseRuns,
   pairs: 200,
   randomBatches: 3,
   prunes: true,
@@ -44,12 +47,15 @@ export class ScheduleSearch implements DividedSearch<Task, Outcome> {
   readonly #proposals: Job[] = [];
   /** The behaviours of the orders that have got faults. */
   readonly #behaviours = new Set<string>();
+  readonly #slowHolders = new Set<string>();
+  readonly #dense: DenseRuns;
   /** The tasks of the sampling stages that have not been handed out. */
   #samples: Task[] | undefined;
 
   constructor(subject: Subject, settings: Settings) {
     this.#subject = subject;
     this.#settings = settings;
+    this.#dense = new DenseRuns(settings.denseRuns);
     this.runner = new TaskRunner(subject, settings);
     this.#findings.stages.orders.open = 1;
   }
@@ -78,10 +84,7 @@ export class ScheduleSearch implements DividedSearch<Task, Outcome> {
     if (doubt !== undefined || violation !== undefined || isCutShort) return this.#stop();
     findings.stages[task.stage].open--;
     this.#enqueue({ jobs, points });
-    if (outcome.faults !== undefined && !this.#behaviours.has(outcome.faults.behaviour)) {
-      this.#behaviours.add(outcome.faults.behaviour);
-      this.#enqueue(outcome.faults);
-    }
+    this.#enqueueIfNew(outcome);
     this.#proposals.push(...pairs);
     // Without latencies, programs may fail in a way that the survey has not seen.
     if (task.stage === 'orders' && findings.stages.orders.open === 0 && findings.activity)
@@ -104,6 +107,15 @@ export class ScheduleSearch implements DividedSearch<Task, Outcome> {
     return resultOf(this.#subject, this.#findings);
   }
 
+  #enqueueIfNew({ faults, slowHolders = [], dense, denseBaseline }: Outcome): void {
+    const isNew = (known: Set<string>, key: string) => known.size < known.add(key).size;
+    if (faults !== undefined && isNew(this.#behaviours, faults.behaviour)) this.#enqueue(faults);
+    const jobs = slowHolders.filter(({ plan }) => isNew(this.#slowHolders, JSON.stringify(plan)));
+    this.#enqueue({ jobs, points: {} });
+    if (dense !== undefined) this.#dense.propose(dense);
+    this.#dense.baseline ??= denseBaseline;
+  }
+
   #enqueue({ jobs, points }: Successors): void {
     const { stages } = this.#findings;
     for (const [stage, count] of Object.entries(points))
@@ -116,6 +128,8 @@ export class ScheduleSearch implements DividedSearch<Task, Outcome> {
 
   #handOut(): void {
     const timing = this.#findings.timing as Timing;
+    if (this.tasks.length + this.#frontier.size === 0)
+      this.#enqueue({ jobs: this.#dense.take(), points: {} });
     while (this.tasks.length < lookahead) {
       const job = this.#frontier.take();
       if (job === undefined && this.tasks.length === 0) this.#samples ??= this.#sample(timing);

@@ -3,7 +3,7 @@
  * after its last deviation. One function for each stage says what that stage does at a point.
  */
 import { faultsAt } from './faults.ts';
-import { nameOfAction, nameOfPoint } from './names.ts';
+import { keyOfWork, nameOfAction, nameOfPoint } from './names.ts';
 import { getsPreemptions, isDeclared } from './orders.ts';
 import { overtakings } from './pauses.ts';
 import {
@@ -19,6 +19,7 @@ import {
   shortOutageMs,
 } from './plan.ts';
 import type { PlannedRun } from './runner.ts';
+import { awaitsTakeover } from './takeovers.ts';
 
 /** In one run, so many choices of modelled services take another alternative than their first. */
 export const maxAlternatives = 2;
@@ -65,6 +66,7 @@ function expand(
 ): Successors {
   const jobs: Job[] = [];
   const counts: Successors['points'] = {};
+  const workAfter = workIn(points);
   let route = '';
   for (let at = (plan.deviations.at(-1)?.at ?? -1) + 1; at < points.length; at++) {
     if (bursts.isIdle[at]) continue;
@@ -82,10 +84,21 @@ function expand(
           kind: kindOf(kind, branch.stage, nameOfAction(action), nameOfPoint(points, at), route),
           isPromising: isPromising(site, action),
           isDuringStart: point.isDuringStart,
+          ...(branch.stage === 'fault' &&
+            isShort(action) &&
+            plan.pause === undefined && { knownWork: workAfter(point.atMs + rules.timing.longMs) }),
         });
     }
   }
   return { jobs, points: counts };
+}
+
+function workIn(points: readonly Point[]): (afterMs: number) => string[] {
+  let lastMs: ReadonlyMap<string | undefined, number> | undefined;
+  return (afterMs) => {
+    lastMs ??= new Map(points.map(({ atMs }, at) => [keyOfWork(points, at), atMs]));
+    return [...lastMs].flatMap(([work, ms]) => (work !== undefined && ms > afterMs ? work : []));
+  };
 }
 
 const alternatives: Expansion = ({ stage, plan, point }) => {
@@ -100,9 +113,10 @@ const alternatives: Expansion = ({ stage, plan, point }) => {
  * could arrive. Two kinds of release are pruned, since another plan has the same events at the same
  * times: one before anything else has happened, and one that the preemption stage makes.
  */
-const releases: Expansion = ({ stage, plan, at, point, rules }) => {
+const releases: Expansion = ({ stage, plan, points, at, point, rules }) => {
   const hold = plan.deviations.find(({ kind }) => kind === 'hold');
   if (point.kind !== 'quiescent' || !point.isHolding || hold === undefined) return [];
+  if (awaitsTakeover(plan) && at < points.findIndex(({ isTakeover }) => isTakeover)) return [];
   const isPreemption =
     stage === 'late message' &&
     canBePreempted(plan, hold.atMs, rules) &&

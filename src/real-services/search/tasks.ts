@@ -6,16 +6,18 @@ import { sealRunFile } from '../../model/relation/run-checksum.ts';
 import type { RecordedResult, RunFile } from '../../model/relation/trace.ts';
 import type { Activity } from '../../model/system/activity.ts';
 import { calibratedPace } from '../../simulator/look-ahead/outlook.ts';
-import { slowGrowth } from '../../simulator/look-ahead/pace.ts';
+import { type Pace, slowGrowth, withCleanUps } from '../../simulator/look-ahead/pace.ts';
 import type { Run } from '../../simulator/options.ts';
 import { runFileOf } from '../../simulator/replay/run-file.ts';
 import { run } from '../../simulator/run.ts';
+import { type DenseRun, denseRunOf, pointsOfNewWork } from './dense-runs.ts';
 import { behaviourOf, getsFaults, undisturbedPlans } from './orders.ts';
 import { proposePairs } from './pairs.ts';
 import { pausedPlans } from './pauses.ts';
 import type { Job, Plan, Rules, Timing } from './plan.ts';
 import { type PlannedRun, Runner, type Subject } from './runner.ts';
 import { faultSuccessorsOf, type Successors, successorsOf } from './successors.ts';
+import { slowHolders } from './takeovers.ts';
 
 export type Task =
   | { readonly stage: 'orders'; readonly isTrial: true }
@@ -33,6 +35,10 @@ export interface Outcome {
   readonly points?: Partial<Record<Job['stage'], number>>;
   /** Further jobs, unless another order with this behaviour has got them. */
   readonly faults?: Successors & { readonly behaviour: string };
+  /** Further jobs, unless another fault has led to the same ones. */
+  readonly slowHolders?: readonly Job[];
+  readonly dense?: DenseRun | undefined;
+  readonly denseBaseline?: Pace | undefined;
   readonly pairs?: readonly Job[];
   readonly hasChoices?: boolean;
   /** Whether the run is beyond the bounds of a design, and so decides nothing about conformance. */
@@ -67,6 +73,7 @@ export class TaskRunner {
     if ('seed' in task) return this.#fuzz(task, mayContinue);
     const { execution, parameters } = this.#subject;
     const done = this.#runner.run(task.plan, task.timing);
+    if (done.isMoot) return { runs: 1 };
     const { doubt, activity, undecided } = done.audit;
     const common = { runs: 1, activity, isUndecided: undecided !== undefined };
     this.last = done;
@@ -78,11 +85,15 @@ export class TaskRunner {
       prunes: this.#prunes,
     };
     const judged = withJudgedPoints(task.stage === 'orders' ? asBaseline(done) : done);
+    if (task.plan.pace?.denseFromMs !== undefined)
+      return { ...common, ...denseSuccessorsOf(task, judged, rules) };
     const isUndisturbed = task.stage === 'orders' && getsFaults(task.plan, task.timing);
     return {
       ...common,
       ...successorsOf(task, judged, rules),
       ...(isUndisturbed && { faults: faultsOf(task, judged, rules) }),
+      ...(task.knownWork && { slowHolders: slowHolders(judged, task.knownWork, task.timing) }),
+      dense: denseRunOf(task, judged, rules),
       pairs: proposePairs(judged, rules),
       hasChoices: done.points.some(({ kind }) => kind === 'choice'),
     };
@@ -155,11 +166,22 @@ function faultsOf(job: Job, run: PlannedRun, rules: Rules) {
   return { behaviour, jobs: [...paused.map(undisturbedJob), ...jobs], points };
 }
 
+/** Only the work that long jumps have missed is disturbed. */
+function denseSuccessorsOf(job: Job, run: PlannedRun, rules: Rules) {
+  if (job.stage !== 'orders') return {};
+  const fresh = pointsOfNewWork(run, job.knownWork ?? []);
+  const { jobs } = faultSuccessorsOf(job, run, rules);
+  return {
+    denseBaseline: run.plan.pace,
+    jobs: jobs.filter(({ plan }) => fresh.has(plan.deviations.at(-1)?.at ?? -1)),
+  };
+}
+
 /** The plans that disturb this run are compared with its writes and purges. */
 function asBaseline(run: PlannedRun): PlannedRun {
-  const { pace, purges, writeDigest } = run.outlook;
-  const all = [...new Set([...(pace.purges ?? []), ...purges])];
-  return { ...run, plan: { ...run.plan, pace: { ...pace, purges: all, writeDigest } } };
+  const { pace, writeDigest } = run.outlook;
+  const learned = withCleanUps(pace, calibratedPace(run.outlook));
+  return { ...run, plan: { ...run.plan, pace: { ...learned, writeDigest } } };
 }
 
 /** Without the points that follow jumps which are known to mislead. */

@@ -12,8 +12,10 @@ import { toMicroseconds } from '../../simulator/kernel/sampling.ts';
 import { Timeline } from '../../simulator/kernel/timeline.ts';
 import type { Steering } from '../../simulator/look-ahead/look-ahead.ts';
 import { Bursts } from './bursts.ts';
+import { keyOfWork } from './names.ts';
 import type { Deviation, Point, QuiescentPoint, Step } from './plan.ts';
 import { identityOf, isPoint, linkOf, type PointEvent, stepOf } from './points.ts';
+import { longestLeaseMs } from './takeovers.ts';
 
 export interface TimelineOptions {
   readonly deviations: readonly Deviation[];
@@ -27,7 +29,9 @@ export interface TimelineOptions {
 interface Hold {
   readonly link: unknown;
   readonly events: PointEvent[];
-  readonly end: PendingEvent;
+  readonly deviation: Extract<Deviation, { readonly kind: 'hold' }>;
+  /** Undefined while it waits for a takeover. */
+  end: PendingEvent | undefined;
 }
 
 /** After so many events in one burst, as in a loop that never sleeps, each message takes a millisecond, and work takes turns. */
@@ -78,6 +82,11 @@ export class PlannedTimeline extends Timeline implements SteeringTimeline, Steer
     return this.#options.deviations.some(({ kind }, at) => at < this.#made && kind !== 'choose');
   }
 
+  get givesUpAtMs(): number | undefined {
+    const waiting = this.#holds.find(({ end }) => end === undefined);
+    return waiting && waiting.deviation.untilMs + 2 * longestLeaseMs;
+  }
+
   override get events(): readonly PendingEvent[] {
     const timed = super.events.filter((event) => !this.#cancelled.has(event));
     return [...this.#urgent, ...this.#fresh, ...this.#ready, ...timed];
@@ -88,7 +97,7 @@ export class PlannedTimeline extends Timeline implements SteeringTimeline, Steer
   }
 
   quiescence(): Bursts | undefined {
-    const queues = [this.#urgent, this.#fresh, this.#ready, this.#holds];
+    const queues = [this.#urgent, this.#fresh, this.#ready, this.#holds.filter(({ end }) => end)];
     if (queues.some(({ length }) => length > 0)) return undefined;
     this.#endBurst();
     return this.bursts;
@@ -129,8 +138,11 @@ export class PlannedTimeline extends Timeline implements SteeringTimeline, Steer
       this.#started.set(client, count + 1);
       const startMs = this.#options.startsMs.get(client)?.[count] ?? 0;
       super.schedule({ ...event, at: Math.max(this.now, toMicroseconds(startMs)) });
-    } else if (isPoint(event)) this.#fresh.push(event);
-    else if (event.at <= this.now) this.#urgent.push(event);
+    } else if (isPoint(event)) {
+      // The retransmissions of a message that waits for a takeover must not prevent jumps.
+      const hold = this.#holds.find(({ link, end }) => end === undefined && link === linkOf(event));
+      (hold?.events ?? this.#fresh).push(event);
+    } else if (event.at <= this.now) this.#urgent.push(event);
     else super.schedule(event);
   }
 
@@ -194,8 +206,8 @@ export class PlannedTimeline extends Timeline implements SteeringTimeline, Steer
     const { now: at } = this;
     this.#noteDisturbance('forMs' in deviation ? deviation.forMs : 0);
     if (deviation.kind === 'hold') {
-      const end = this.lastUntil(deviation.untilMs);
-      this.#holds.push({ link: linkOf(event), events: [event], end });
+      const end = deviation.outlasts ? undefined : this.lastUntil(deviation.untilMs);
+      this.#holds.push({ link: linkOf(event), events: [event], deviation, end });
       return false;
     }
     if (deviation.kind === 'terminate') {
@@ -259,7 +271,7 @@ export class PlannedTimeline extends Timeline implements SteeringTimeline, Steer
   #release(hold: Hold | undefined, at = this.now): void {
     if (hold === undefined) return;
     this.#holds.splice(this.#holds.indexOf(hold), 1);
-    this.#cancelled.add(hold.end);
+    if (hold.end !== undefined) this.#cancelled.add(hold.end);
     this.#ready.push(...hold.events.reverse());
     this.#noteDisturbance((at - this.now) / 1000);
   }
@@ -279,10 +291,20 @@ export class PlannedTimeline extends Timeline implements SteeringTimeline, Steer
       isDuringStart: this.#simulation.watch?.isReady(atMs) === false,
       followsJump: this.#hasJumped,
     });
+    this.#noteTakeover(at, atMs);
     const deviation = this.#options.deviations[this.#made];
     if (deviation?.at !== at || deviation.atMs !== atMs) return undefined;
     this.#made++;
     return deviation;
+  }
+
+  #noteTakeover(at: number, nowMs: number): void {
+    const [hold] = this.#holds;
+    if (hold === undefined || hold.end !== undefined) return;
+    const { atMs, untilMs, outlasts } = hold.deviation;
+    if (nowMs <= untilMs || keyOfWork(this.points, at) !== outlasts) return;
+    hold.end = this.lastUntil(nowMs + untilMs - atMs);
+    this.points[at] = { ...(this.points[at] as Point), isTakeover: true };
   }
 
   /** The simulator knows a timer by its identity, so the event is changed in place. */

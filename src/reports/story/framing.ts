@@ -37,7 +37,13 @@ export function faultSentence(fault: Fault): string {
 }
 
 /** Reports a scheduled crash that was never reached. Otherwise the run would seem to have survived it. */
-export function unreachedSentence({ node, point }: Pick<CrashFault, 'node' | 'point'>): string {
+export function unreachedSentence({
+  fault,
+  node,
+  point,
+}: Pick<CrashFault, 'node' | 'point'> & { readonly fault?: string }): string {
+  if (fault === 'error')
+    return `${node} got no such call that could fail; only a model with an errorRate has errors.`;
   const reason = point === undefined ? '' : `: there was no ${describeCrashPoint(point)}`;
   return `${node} never reached its crash point${reason}.`;
 }

@@ -230,8 +230,11 @@ export class Execution {
         ({ immediate }) => immediate === true,
       );
       if (enabled.length === 0) continue;
-      const { timeline, streams } = this.#parts;
-      const { event } = timeline.decide?.(node, enabled) ?? drawByWeight(process, enabled, streams);
+      const { timeline, streams, injector } = this.#parts;
+      const { event } =
+        timeline.decide?.(node, enabled) ??
+        injector.processes.forcedChoice(definition.id, enabled) ??
+        drawByWeight(process, enabled, streams);
       const choice: ActingDecision = { type: 'choose', process, event };
       validateChoiceCount(++this.#immediateCount, choice);
       this.act(node, choice);

@@ -375,7 +375,7 @@ export class Simulation {
 const beginsCrash = (pending: PendingEvent): boolean =>
   pending.kind === 'fault' &&
   pending.moment === 'begin' &&
-  ['crash', 'kill', 'terminate', 'reset'].includes(pending.occurrence.fault.fault);
+  ['crash', 'kill', 'terminate', 'reset', 'error'].includes(pending.occurrence.fault.fault);
 
 const readsClock = ({ processes, families }: NodeDefinition): boolean =>
   [...processes, ...families.values()].some(({ process }) => process.clock === true);

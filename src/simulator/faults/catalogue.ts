@@ -517,6 +517,14 @@ export const catalogue: {
         : arrivalProblem({ fault: 'stall', point: fault.point }),
     needs: 'real services',
   },
+  error: {
+    meaning: 'real services: the next call of a modelled service with an `errorRate` fails',
+    mapsTo: '(choose)',
+    alsoIn: 'Istio',
+    fields: { node: nodeField, atMs: crashTimeField, point: arrivalField },
+    problem: arrivalProblem,
+    needs: 'real services',
+  },
 };
 
 export const allFaultKinds = Object.keys(catalogue) as readonly Fault['fault'][];

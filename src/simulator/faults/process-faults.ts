@@ -4,6 +4,7 @@
  */
 import { UserError } from '../../model/data/errors.ts';
 import { nodeOfAddress } from '../../model/machine/effects.ts';
+import type { Choice } from '../../model/machine/process.ts';
 import type { RoutedEnvelope } from '../../model/node/node.ts';
 import type { FaultEvent, ProcessFault } from '../../model/situation/faults.ts';
 import type { Instance } from '../../model/system/instance.ts';
@@ -16,8 +17,10 @@ import type { FaultReporter } from './active-faults.ts';
 export const defaultGraceMs = 30_000;
 
 /** Clients never fail, and only a program has a handler for SIGTERM. */
-export const canSuffer = (kind: ProcessFault['fault'], role: NodeRole | undefined): boolean =>
-  kind === 'terminate' ? role === 'program' : kind !== 'kill' || role !== 'client';
+export function canSuffer(kind: ProcessFault['fault'], role: NodeRole | undefined): boolean {
+  if (kind === 'error') return role === 'model';
+  return kind === 'terminate' ? role === 'program' : kind !== 'kill' || role !== 'client';
+}
 
 export function validateProcessFault(
   { system, parameters }: Instance,
@@ -31,7 +34,7 @@ export function validateProcessFault(
       ? `"${system.name}" runs no real services; use crash, partition or hold`
       : role === 'client'
         ? `${node} is a client, and clients never fail; use reset`
-        : `${node} is no program; use kill`;
+        : `${node} is no ${fault === 'error' ? 'modelled service' : 'program'}; use kill`;
   throw new UserError(`${label}: ${problem}`, 'invalid-faults');
 }
 
@@ -44,6 +47,8 @@ export class ProcessFaults {
   /** A retransmission does not count again. */
   readonly #arrived = new Set<string>();
   readonly #stalledUntil = new Map<string, number>();
+  /** The errors that wait for a call that can fail. */
+  readonly #errors = new Set<ProcessFault>();
 
   constructor(instance: Instance, timeline: Timeline, report: FaultReporter) {
     this.#report = report;
@@ -52,7 +57,7 @@ export class ProcessFaults {
   }
 
   get unreached(): readonly ProcessFault[] {
-    return [...this.#awaiting.keys()];
+    return [...this.#awaiting.keys(), ...this.#errors];
   }
 
   awaitArrival(fault: ProcessFault): void {
@@ -61,6 +66,18 @@ export class ProcessFaults {
 
   forget(): void {
     this.#awaiting.clear();
+    this.#errors.clear();
+  }
+
+  /** The failure among the choices of a call, if the node is to have an error. */
+  forcedChoice(node: string, enabled: readonly Choice[]): Choice | undefined {
+    for (const fault of this.#errors) {
+      const failure = enabled.find(({ event }) => event.type === 'FAIL');
+      if (fault.node !== node || failure === undefined) continue;
+      this.#errors.delete(fault);
+      return failure;
+    }
+    return undefined;
   }
 
   /** Call it just before a delivery. Returns true if the arrival has been put off. */
@@ -93,10 +110,11 @@ export class ProcessFaults {
     return true;
   }
 
-  /** Begins a termination or a reset, or the count of a stall. */
+  /** Begins a termination, a reset or an error, or the count of a stall. */
   begin(fault: ProcessFault, target?: { peer: string; connection: string }): void {
     if (fault.fault === 'stall') this.awaitArrival(fault);
     else for (const isActive of [true, false]) this.#report(fault, isActive);
+    if (fault.fault === 'error') this.#errors.add(fault);
     if (fault.fault === 'reset') this.signal(fault.node, { type: 'fault.reset', ...target });
     if (fault.fault !== 'terminate') return;
     const { node, graceMs = defaultGraceMs, forMs } = fault;

@@ -14,7 +14,8 @@ export const quietMs = 2000;
 /** Postponed timers keep their order, and the work of one can end before the next fires. */
 const spacingMs = 20;
 
-const [hourMs, dayMs] = [3_600_000, 86_400_000];
+export const [minuteMs, hourMs] = [60_000, 3_600_000];
+const dayMs = 24 * hourMs;
 
 /** Jumps end on round times of day, for schedulers that compare the clock with a cron pattern. */
 const roundTimesMs = [hourMs, 900_000, 300_000, 60_000, 10_000, 1000];
@@ -29,12 +30,14 @@ const novelty = { timesPerKind: 2, kinds: 200 };
 
 export interface Stride {
   readonly growth: Pace['growth'];
-  /** Whether no jump of the first day passes a full hour, since work may be confined to one. */
-  readonly isHourly: boolean;
+  /** No jump of the first day passes a multiple of this time, since work may be confined to one. */
+  readonly stopsEveryMs?: number;
 }
 
 export class FastForward {
   readonly jumps: { readonly fromMs: number; readonly ms: number }[] = [];
+  /** When there was new work that may have changed data. */
+  readonly newWorkMs: number[] = [];
   /** The number of jumps before the last disturbance. */
   jumpsBeforeDisturbance = 0;
   disturbedUntilMs = 0;
@@ -45,6 +48,7 @@ export class FastForward {
   readonly #pace: Pace;
   #exactUntilMs: number;
   #limitedJumps = 0;
+  #lateWorkAtMs = 0;
   /** Since the last disturbance: the kinds of work, and the timers before which a jump has ended. */
   readonly #work = new Map<string, { readonly jumps: number; readonly timesNew: number }>();
   readonly #awaitedTimers = new Set<string>();
@@ -80,7 +84,14 @@ export class FastForward {
       const isNew =
         known === undefined || (known.jumps < jumps - 1 && known.timesNew < novelty.timesPerKind);
       this.#work.set(kind, { jumps, timesNew: (known?.timesNew ?? 0) + (isNew ? 1 : 0) });
-      if (isNew) this.stayExactUntil(atMs + quietMs);
+      if (!isNew) continue;
+      this.stayExactUntil(atMs + quietMs);
+      if (this.#watch.changedAtMs() < atMs) continue;
+      this.newWorkMs.push(atMs);
+      // The next poll is on time, since it may repeat the work within the same window.
+      if (jumps === 0) continue;
+      this.#awaitedTimers.clear();
+      this.#lateWorkAtMs = atMs;
     }
   }
 
@@ -93,18 +104,27 @@ export class FastForward {
   }
 
   /** Postpones the events, which are sorted, at most to `latestMs`. Returns whether any has moved. */
-  jump(pending: readonly PendingEvent[], { growth, isHourly }: Stride, latestMs: number): boolean {
+  jump(
+    pending: readonly PendingEvent[],
+    { growth, stopsEveryMs }: Stride,
+    latestMs: number,
+  ): boolean {
     const nowMs = this.#simulation.now / 1000;
     const leadMs = spacingMs * pending.length;
     const wantedMs = growth * Math.max(quietMs, nowMs - this.disturbedUntilMs);
     const lengthMs = Math.min(wantedMs, this.#limitMs(nowMs));
-    const hourStartMs = Math.round(nowMs - ((this.#watch.clockOffsetMs + nowMs) % hourMs));
+    const lastStopMs = Math.round(
+      nowMs - ((this.#watch.clockOffsetMs + nowMs) % (stopsEveryMs ?? 1)),
+    );
     const stopMs =
-      isHourly && nowMs - this.disturbedUntilMs < dayMs ? hourStartMs + hourMs : Infinity;
+      stopsEveryMs && nowMs - this.disturbedUntilMs < dayMs ? lastStopMs + stopsEveryMs : Infinity;
     let toMs = Math.min(this.#rounded(nowMs + lengthMs, lengthMs), stopMs, latestMs - leadMs);
-    // The first timer of each length fires on time, since it may be no poll. So does one from an earlier hour.
+    // The first timer of each length fires on time, since it may be no poll. So does one from before the last stop.
     const awaited = this.#watch
-      .timersUnfiredSince(this.disturbedUntilMs, stopMs < Infinity ? hourStartMs : -Infinity)
+      .timersUnfiredSince(
+        Math.max(this.disturbedUntilMs, this.#lateWorkAtMs),
+        stopMs < Infinity ? lastStopMs : -Infinity,
+      )
       .filter(({ key, dueAtMs }) => dueAtMs > nowMs && !this.#awaitedTimers.has(key))
       .sort((a, b) => a.dueAtMs - b.dueAtMs)[0];
     if (awaited !== undefined && awaited.dueAtMs - leadMs <= toMs) {

@@ -9,9 +9,16 @@ import type { PendingEvent } from '../kernel/pending.ts';
 import { isPlanned } from '../run-length.ts';
 import { canBeDelayed } from '../verdicts/settle-deadline.ts';
 import type { Breach, BreachEvaluator } from './breaches.ts';
-import { FastForward, quietMs, type Stride } from './fast-forward.ts';
+import { FastForward, hourMs, minuteMs, quietMs, type Stride } from './fast-forward.ts';
 import { type CleanUp, maxSteps, type Outlook, type Result } from './outlook.ts';
-import { convergedGrowth, type Pace, type Suspicion, slowGrowth } from './pace.ts';
+import {
+  convergedGrowth,
+  denseGrowth,
+  maxDenseSteps,
+  type Pace,
+  type Suspicion,
+  slowGrowth,
+} from './pace.ts';
 
 /** What the timeline of a search knows better than the queue of events. */
 export interface Steering {
@@ -20,6 +27,8 @@ export interface Steering {
   readonly disturbedUntilMs: number;
   /** Whether a fault or a delay has begun. */
   readonly isDisturbed: boolean;
+  /** While a message waits for other work to take over: when to stop waiting. */
+  readonly givesUpAtMs: number | undefined;
 }
 
 export interface LookAheadOptions {
@@ -75,6 +84,7 @@ export class LookAhead {
   }
 
   run(): Outlook {
+    const startMs = this.#nowMs;
     let result = this.#judgeState();
     try {
       while (result === undefined) result = this.#step();
@@ -91,8 +101,9 @@ export class LookAhead {
       pace: this.#options.pace,
       state: ['passed', 'threw'].includes(result.kind) ? this.#settled : this.#simulation.state,
       cleanUps: [...this.#cleanUps.values()],
-      purges: this.#evaluator.purges.routine(),
+      purges: this.#evaluator.purges.routine(this.#execution.lookAheadMs),
       purged: this.#evaluator.purges.overdue(this.#forward.disturbedUntilMs),
+      lateWorkMs: this.#forward.newWorkMs.filter((ms) => ms > startMs),
       writeDigest: this.#watch.writeDigest(),
       settledAfterMs: this.#settledAfterMs,
       unlimitedFromMs: this.#forward.unlimitedFromMs,
@@ -133,7 +144,7 @@ export class LookAhead {
     const { disturbedUntilMs } = forward;
     const lateFromMs = disturbedUntilMs + settleWithinMs;
     this.#isLate ||= nextMs > lateFromMs && !this.#watch.awaitsWork(this.#nowMs, disturbedUntilMs);
-    const endMs = this.#endMs();
+    const endMs = Math.min(this.#endMs(), this.#options.steering?.givesUpAtMs ?? Infinity);
     if (nextMs > endMs) return false;
     // A recovery may count its polls, so the time to settle has no jumps.
     const isRecovering = unsettled !== undefined && this.#precedesJumps(unsettled);
@@ -152,13 +163,17 @@ export class LookAhead {
   /** The run without faults has shown, hour by hour, that nothing follows from its writes. */
   #stride(isRecovering: boolean): Stride {
     const { pace, steering } = this.#options;
+    if (this.#nowMs >= (pace.denseFromMs ?? Infinity) && this.#steps < maxDenseSteps)
+      return { growth: denseGrowth, stopsEveryMs: minuteMs };
     const hasConverged =
       this.#unsettled === undefined &&
       steering?.isDisturbed !== false &&
       pace.writeDigest !== undefined &&
       pace.writeDigest === this.#watch.writeDigest();
-    if (hasConverged) return { growth: convergedGrowth, isHourly: false };
-    return { growth: isRecovering ? slowGrowth : pace.growth, isHourly: true };
+    if (hasConverged) return { growth: convergedGrowth };
+    // Work counts as stuck only after hundreds of polls, at all the usual times of a cron job.
+    if (isRecovering) return { growth: slowGrowth, stopsEveryMs: 5 * minuteMs };
+    return { growth: pace.growth, stopsEveryMs: hourMs };
   }
 
   #endMs(): number {
@@ -233,8 +248,17 @@ export class LookAhead {
   #examine(breach: Breach): void {
     this.#examined.add(breach);
     const fromMs = breach.atMs - (this.#forward.jumps.at(-1)?.ms ?? 0);
-    if (this.#isCleanUp(breach)) this.#cleanUps.set(breach, { ...breach, fromMs });
-    else if (this.#isLate && breach.change?.removal === 'deletes') this.#ambiguous.add(breach);
+    const isCleanUp = this.#isCleanUp(breach);
+    if (isCleanUp && !this.#needsFault(breach)) this.#cleanUps.set(breach, { ...breach, fromMs });
+    else if (isCleanUp || (this.#isLate && breach.change?.removal === 'deletes'))
+      this.#ambiguous.add(breach);
+  }
+
+  /** Whether the property has survived the clean-ups of the run without faults. */
+  #needsFault({ property, atMs }: Breach): boolean {
+    const { hasFaults, pace } = this.#options;
+    const hasSurvived = pace.cleanedUp?.includes(property) === false;
+    return hasFaults && hasSurvived && atMs < this.#execution.lookAheadMs;
   }
 
   /** A late removal that needs no fault, as far as the run without faults was followed. */

@@ -33,6 +33,7 @@ export interface Outlook {
   readonly cleanUps: readonly CleanUp[];
   readonly purges: readonly string[];
   readonly purged: readonly PurgedBreach[];
+  readonly lateWorkMs: readonly number[];
   readonly writeDigest: number | undefined;
   readonly settledAfterMs: number;
   readonly unlimitedFromMs: number | undefined;
@@ -72,15 +73,12 @@ export function conclude<T extends { readonly outlook: Outlook }>(
 }
 
 /** The pace for all runs of a system, from the outlook of one without faults. */
-export function calibratedPace({
-  pace: { limit },
-  cleanUps: [first],
-  purges,
-  writeDigest,
-}: Outlook): Pace {
+export function calibratedPace({ pace: { limit }, cleanUps, purges, writeDigest }: Outlook): Pace {
+  const [first] = cleanUps;
   return {
     ...defaultPace,
     purges,
+    cleanedUp: [...new Set(cleanUps.map(({ property }) => property))],
     writeDigest,
     ...(limit && { limit }),
     ...(first && { cleanUpFromMs: first.fromMs }),
@@ -88,13 +86,19 @@ export function calibratedPace({
 }
 
 export function activityOf(outlook: Outlook, ms: number): LookAheadActivity {
-  const { pace, cleanUps, unlimitedFromMs, settledAfterMs } = outlook;
+  const { pace, cleanUps, unlimitedFromMs, settledAfterMs, purged } = outlook;
   const misled = unlimitedFromMs === undefined ? [] : (pace.limit?.properties ?? []);
   const cutShort = Object.fromEntries([
     ...misled.map((property) => [property, { atMs: unlimitedFromMs }]),
     ...cleanUps.map(({ property, atMs, change }) => [property, { atMs, cleanUp: change?.text }]),
   ]);
-  return { ms, settledAfterMs: Math.round(settledAfterMs), cutShort };
+  const settledBy = Object.fromEntries(purged.map(({ property, purge }) => [property, purge]));
+  return {
+    ms,
+    settledAfterMs: Math.round(settledAfterMs),
+    cutShort,
+    ...(purged.length > 0 && { settledBy }),
+  };
 }
 
 function whyEndless(suspicion: Suspicion | undefined): string {
@@ -107,7 +111,7 @@ function whyEndless(suspicion: Suspicion | undefined): string {
 }
 
 const whyDeleted = ({ property, atMs, change }: Breach): string =>
-  `"${property}" is violated after ${formatMeasured(atMs)}, by a deletion that a run without faults does not make (${change?.text}); raise settleWithinMs above that time to see the run, or lower lookAheadMs below it if the deletion is intended`;
+  `"${property}" is violated after ${formatMeasured(atMs)}, by a removal that breaks it only after a fault (${change?.text}); raise settleWithinMs above that time to see the run, or lower lookAheadMs below it if the removal is intended`;
 
 /** A recorded run would blame the clean-up instead. */
 function whyHidden(breach: Breach, cleanUps: readonly CleanUp[]): string | undefined {

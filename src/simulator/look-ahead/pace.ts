@@ -9,6 +9,10 @@ export interface Pace {
   readonly limit?: { readonly jumpMs: number; readonly properties: readonly string[] };
   /** From this time on, a run without faults has a clean-up that breaks a property. */
   readonly cleanUpFromMs?: number;
+  /** The properties that such clean-ups break. */
+  readonly cleanedUp?: readonly string[];
+  /** From this time on, jumps are short and pass no full minute. */
+  readonly denseFromMs?: number;
   /** The routine purges. Undefined if no run without faults has shown them. */
   readonly purges?: readonly string[];
   /** Of all the writes of a run without faults. */
@@ -23,6 +27,19 @@ export const slowGrowth = 0.25;
 
 /** For a run that has converged: it has settled, with the writes of the run without faults. */
 export const convergedGrowth = 3;
+
+export const denseGrowth = 0.02;
+
+/** After so many steps, a dense run goes on like any other. */
+export const maxDenseSteps = 30_000;
+
+/** Adds what another run without faults has shown about clean-ups. */
+export function withCleanUps(pace: Pace, other: Pace): Pace {
+  const union = (field: 'purges' | 'cleanedUp') => [
+    ...new Set([...(pace[field] ?? []), ...(other[field] ?? [])]),
+  ];
+  return { ...pace, purges: union('purges'), cleanedUp: union('cleanedUp') };
+}
 
 /** A result that jumps may have caused, since they also delay heartbeats. */
 export interface Suspicion {
@@ -51,7 +68,7 @@ export function paceAfter(pace: Pace, suspicions: readonly Suspicion[]): Pace {
   const all = [...alike, ...(pace.limit ? [pace.limit] : [])];
   const properties = [...new Set(all.flatMap((each) => each.properties))];
   const shortestMs = Math.min(...all.map(({ jumpMs }) => jumpMs));
-  if (pace.limit === undefined && last.atMs > screenedFromMs)
+  if (pace.limit === undefined && pace.denseFromMs === undefined && last.atMs > screenedFromMs)
     return { ...pace, limit: { jumpMs: shortestMs / 4, properties } };
   // One refutation may be due to work that has ended since. A second points to a heartbeat.
   if (alike.length === 1) return exactUntil(last.atMs);

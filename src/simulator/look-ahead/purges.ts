@@ -1,9 +1,11 @@
 /**
  * A purge removes data: by a deletion, an expiry or a soft delete. It is routine if a run without
  * faults makes it late, and no end condition waits for it. A routine purge is no recovery, since it
- * removes unfinished work along with the finished.
+ * removes unfinished work along with the finished. Any overwrite may be a soft delete, unless it
+ * is also part of the early work, or goes on all day as a reconciliation does.
  */
 import { formatMeasured } from '../../model/data/format-duration.ts';
+import type { Purge } from '../../model/system/opaque-execution.ts';
 
 /** An end condition that was false from `sinceMs` until a purge at `atMs`. */
 export interface PurgedBreach {
@@ -15,15 +17,16 @@ export interface PurgedBreach {
 
 export class PurgeLog {
   readonly #settleWithinMs: number;
-  readonly #late = new Set<string>();
+  readonly #seen = new Map<string, Purge & { firstMs: number; lastMs: number }>();
   readonly #breaches: PurgedBreach[] = [];
 
   constructor(settleWithinMs: number) {
     this.#settleWithinMs = settleWithinMs;
   }
 
-  add(purge: string, atMs: number): void {
-    if (atMs > this.#settleWithinMs) this.#late.add(purge);
+  add(purge: Purge, atMs: number): void {
+    const { firstMs = atMs } = this.#seen.get(purge.text) ?? {};
+    this.#seen.set(purge.text, { ...purge, firstMs, lastMs: atMs });
   }
 
   addBreach(breach: PurgedBreach): void {
@@ -31,8 +34,15 @@ export class PurgeLog {
   }
 
   /** The routine purges, if this run has no faults. */
-  routine(): string[] {
-    return [...this.#late].filter((late) => !this.#breaches.some(({ purge }) => purge === late));
+  routine(lookAheadMs: number): string[] {
+    return [...this.#seen.values()]
+      .filter(({ isOverwrite, firstMs, lastMs }) =>
+        isOverwrite
+          ? firstMs > this.#settleWithinMs && lastMs - firstMs < lookAheadMs / 4
+          : lastMs > this.#settleWithinMs,
+      )
+      .map(({ text }) => text)
+      .filter((late) => !this.#breaches.some(({ purge }) => purge === late));
   }
 
   /** The breaches that had outlasted the time to settle. */

@@ -105,6 +105,7 @@ const faultTexts: Readonly<Partial<Record<Fault['fault'], string>>> = {
   slow: 'is slow',
   terminate: 'gets SIGTERM',
   reset: 'has a connection reset',
+  error: 'fails a call',
   stall: 'gets a message late',
   hold: 'messages are held',
   loss: 'messages are lost',

@@ -55,7 +55,13 @@ export function office(
     | 'shelve'
     | 'discard'
     | 'nightly'
-    | 'daily',
+    | 'daily'
+    | 'unfenced'
+    | 'counted'
+    | 'minute'
+    | 'window'
+    | 'shelveById'
+    | 'reconcile',
   variation: Variation = {},
   options: object = {},
 ) {

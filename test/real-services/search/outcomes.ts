@@ -13,7 +13,7 @@ export function explore(
   options: VerifyOptions = {},
   settings: Partial<Settings> = {},
 ) {
-  const all = { pairs: 0, randomBatches: 0, ...settings };
+  const all = { denseRuns: 0, pairs: 0, randomBatches: 0, ...settings };
   const search = (system.search as RealServicesSearch).divide(system, options, all);
   const ends: { readonly stage: string; readonly observed: Observed }[] = [];
   for (let task = search.tasks[0]; task !== undefined; task = search.tasks[0]) {

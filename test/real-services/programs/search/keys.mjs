@@ -3,7 +3,8 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-const socket = connect(6379, 'cache').on('error', () => {});
+const open = () => connect(6379, 'cache').on('error', () => {});
+let socket = open();
 
 async function send(...commands) {
   for (const words of commands.map((command) => command.split(' '))) {
@@ -13,7 +14,16 @@ async function send(...commands) {
   }
 }
 
+async function archive(command) {
+  await send('SET job:1 open', 'SET job:1 done').catch(() => {});
+  await sleep(600_000);
+  socket = open();
+  await send(command);
+}
+
 const services = {
+  SET: () => archive('SET job:1 archived'),
+  EVAL: () => archive(`EVAL redis.call('del','job:1') 0`),
   status: () => send('SET job:1 open EX 600', 'SET job:1 done EX 600'),
   lock: () => send('SET job:1 open EX 600', 'DEL job:1'),
   scan: () => send(`MSET ${[...Array(60).keys()].join(' ')}`, 'SCAN 0'),

@@ -44,6 +44,7 @@ const tryOnce = () =>
 const payIfNew = async () =>
   (await sql(`select from jobs where state = 'new'`)).length > 0 && payAndFinish();
 
+let polls = 0;
 const starts = {
   // A job whose lease has run out is paid again.
   lease: () => poll(async () => (await claim()) && pay(isFixed && 'job').then(finish)),
@@ -105,7 +106,35 @@ const starts = {
   nightly: () => [tryOnce(), poll(() => new Date().getUTCHours() === 22 && payIfNew())],
   // Or by the next round of a daily job.
   daily: () => every(86_400_000, payIfNew),
+  // Or by every 200th poll.
+  counted: () => [tryOnce(), poll(() => ++polls % 200 === 0 && payIfNew())],
+  // Or at 00:17.
+  minute: () => [
+    tryOnce(),
+    poll(() => Math.floor(Date.now() / 60_000) % 1440 === 17 && payIfNew()),
+  ],
+  // Each poll in the minute after 01:00 pays.
+  window: () => poll(() => Math.floor(Date.now() / 60_000) % 1440 === 60 && pay()),
+  // A slow worker credits a job that the other one has taken over.
+  unfenced() {
+    const credit = `update jobs set credit = credit + 1, state = 'done' where ${isFixed ? `state = 'new'` : true}`;
+    const work = () => poll(async () => (await claim()) && sql(credit));
+    work();
+    sleep(500).then(work);
+  },
+  // A failed job is archived with the finished ones, by a statement without a range.
+  shelveById: () => [
+    tryOnce(),
+    poll(async () => {
+      if ((await sql(`select from jobs where state <> 'gone' and ${isDue}`)).length > 0)
+        await pool.query('update jobs set state = $1 where credit = $2', ['gone', 0]);
+    }),
+  ],
   // The others are correct.
+  reconcile: () => [
+    tryOnce(),
+    every(600_000, () => sql(`update jobs set state = 'done', credit = 0`)),
+  ],
   heartbeat: () =>
     poll(() =>
       sql(`update jobs set until = now() + ${deadline}, state = 'taken',
