@@ -261,6 +261,16 @@ describe.runIf(hasTool('postgres'))('a clean-up', () => {
     });
   });
 
+  test('is not the late work that an end condition waits for', () => {
+    const endConditions = { ends: `select from jobs where state = 'new' or credit = 0` };
+    const system = office(
+      'parts',
+      { pollMs: 60_000, deadlineSeconds: 50, fixed: true },
+      { endConditions },
+    );
+    expect(fuzzOnce(system, lostResponse).verdict).toBe('holds');
+  });
+
   test('after a fault must also happen without it', () => {
     const runOf = (service: 'abandon' | 'discard', options = {}) =>
       fuzzOnce(office(service, slowly, { invariants: { kept }, ...options }), lostResponse);

@@ -88,6 +88,7 @@ export class Runner {
     const exactUntilMs = (each: Plan) => (each.pace ?? times.pace).exactUntilMs;
     const quickly = (each: Plan): PlannedRun => {
       const done = this.#runQuickly(each, times);
+      if (done.outlook.result.kind === 'endless') return done;
       if (!isMoot(each, done.points, exactUntilMs(each) > exactUntilMs(plan))) return done;
       return { ...done, isMoot: true, outlook: { ...done.outlook, result: { kind: 'passed' } } };
     };

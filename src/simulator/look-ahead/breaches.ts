@@ -47,13 +47,14 @@ export function withBreaches(
     breaches,
     purges,
     evaluateState(state) {
+      for (const purge of watch.takePurges())
+        purges.add(purge, simulation.now / 1000, breaches.size > 0);
       const isSafe = evaluator.evaluateState(state);
       for (const { name, verdict } of isSafe ? [] : evaluator.verdicts())
         if (verdict === 'violated') note(name, true, state);
       for (const { property, isViolated } of evaluator.liveness)
         if (isViolated) note(property.name, false, state);
         else close(property.name, state);
-      for (const purge of watch.takePurges()) purges.add(purge, simulation.now / 1000);
       before = state;
       return isSafe;
     },

@@ -13,24 +13,31 @@ export interface PurgedBreach {
   readonly purge: string;
   readonly sinceMs: number;
   readonly atMs: number;
+  /** Whether it began late and ended with an overwrite, as when a scheduled job is delayed. */
+  readonly isLateWork?: boolean;
 }
 
 export class PurgeLog {
   readonly #settleWithinMs: number;
   readonly #seen = new Map<string, Purge & { firstMs: number; lastMs: number }>();
+  readonly #awaited = new Set<string>();
   readonly #breaches: PurgedBreach[] = [];
 
   constructor(settleWithinMs: number) {
     this.#settleWithinMs = settleWithinMs;
   }
 
-  add(purge: Purge, atMs: number): void {
+  add(purge: Purge, atMs: number, isUnsettled: boolean): void {
+    if (purge.isOverwrite && isUnsettled) this.#awaited.add(purge.text);
     const { firstMs = atMs } = this.#seen.get(purge.text) ?? {};
     this.#seen.set(purge.text, { ...purge, firstMs, lastMs: atMs });
   }
 
   addBreach(breach: PurgedBreach): void {
-    this.#breaches.push(breach);
+    const isLateWork =
+      breach.sinceMs > this.#settleWithinMs && this.#seen.get(breach.purge)?.isOverwrite === true;
+    this.#awaited.add(breach.purge);
+    this.#breaches.push({ ...breach, isLateWork });
   }
 
   /** The routine purges, if this run has no faults. */
@@ -42,7 +49,7 @@ export class PurgeLog {
           : lastMs > this.#settleWithinMs,
       )
       .map(({ text }) => text)
-      .filter((late) => !this.#breaches.some(({ purge }) => purge === late));
+      .filter((late) => !this.#awaited.has(late));
   }
 
   /** The breaches that had outlasted the time to settle. */
@@ -57,7 +64,7 @@ export function whyPurged(
   overdue: readonly PurgedBreach[],
   routine: readonly string[] = [],
 ): string | undefined {
-  const breach = overdue.find(({ purge }) => routine.includes(purge));
+  const breach = overdue.find(({ purge, isLateWork }) => !isLateWork && routine.includes(purge));
   return (
     breach &&
     `"${breach.property}" is false until a clean-up removes data after ${formatMeasured(breach.atMs)} (${breach.purge}); set a shorter settleWithinMs to see that run, or a longer one if the clean-up is the intended recovery`

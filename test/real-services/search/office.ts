@@ -59,6 +59,7 @@ export function office(
     | 'unfenced'
     | 'counted'
     | 'minute'
+    | 'parts'
     | 'window'
     | 'shelveById'
     | 'reconcile',

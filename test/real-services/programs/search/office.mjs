@@ -131,6 +131,17 @@ const starts = {
     }),
   ],
   // The others are correct.
+  // Two parts of a job are due later, and either can be the last to end.
+  parts() {
+    starts.schedule();
+    sleep(1000).then(() =>
+      poll(() =>
+        sql(`select from jobs where credit = 0 and ${isDue}`).then(
+          (rows) => rows.length > 0 && sql('update jobs set credit = 1'),
+        ),
+      ),
+    );
+  },
   reconcile: () => [
     tryOnce(),
     every(600_000, () => sql(`update jobs set state = 'done', credit = 0`)),
