@@ -3,16 +3,16 @@
  * outlast it. If a fault at a message leads to late work, that message is therefore also held until
  * this work has taken over: its sender is slow instead of dead.
  */
+import type { Bursts } from './bursts.ts';
 import { keyOfWork } from './names.ts';
 import { deviate, type Job, type Plan, type Point, type Timing } from './plan.ts';
-import type { PlannedRun } from './runner.ts';
 
 /** Later work is more likely a nightly job than the end of a lease. */
 export const longestLeaseMs = 3_600_000;
 
 /** The run has one short fault. `known` is the work that would have come late without it. */
 export function slowHolders(
-  { plan, points, bursts }: PlannedRun,
+  { plan, points, bursts }: { plan: Plan; points: readonly Point[]; bursts: Bursts },
   known: readonly string[],
   { longMs }: Timing,
 ): Job[] {
