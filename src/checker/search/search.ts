@@ -98,7 +98,7 @@ export interface SearchResult<L> {
 const statesPerBudgetCheck = 1024;
 
 /** A search is first tested for unbounded growth at this size, and again whenever it has doubled. */
-const firstGrowthCheck = 1024;
+export const firstGrowthCheck = 1024;
 /** The minimum depth at which growth ends a search. */
 const runawayDepth = 100;
 

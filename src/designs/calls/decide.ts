@@ -10,6 +10,7 @@ import {
 } from '../../patterns/calls/plan/policy-refinement.ts';
 import { reportOf, runSearches } from '../../patterns/calls/plan/run.ts';
 import type { Attempt } from '../../patterns/calls/plan/task.ts';
+import { isProvedUntimed } from '../../patterns/calls/plan/untimed.ts';
 import { type CallResult, verdictOf } from '../../patterns/calls/plan/verdict.ts';
 import { canHaveState } from '../../patterns/calls/policy-state.ts';
 import type { Design } from '../design.ts';
@@ -32,7 +33,7 @@ export function decide(system: AnySystem, design: Design, options: ValidatedOpti
   if (first && second && result)
     return {
       ...second,
-      result: withIdleBreakers(result, second.check.policies?.idleBreakers()),
+      result: withIdleBreakers(result, second.observed.policies?.idleBreakers()),
       searchesOf: (all: readonly Attempt[]) => reports(first.attempts, all),
     };
   const isInterrupted = second?.attempts.some((attempt) => attempt.isInterrupted);
@@ -48,6 +49,7 @@ const searched = (
 ) => ({
   check,
   attempts,
+  observed: (isProvedUntimed(check.request, attempts) && check.untimed) || check.observed,
   result: verdictOf(check.request, attempts),
 });
 

@@ -71,9 +71,10 @@ const callAssumption =
   'call level: each operation is atomic and durable, and a crashed process restarts';
 
 function checkDesign(system: AnySystem, design: Design, options: ValidatedOptions): CheckResult {
-  const { check, attempts, result: found, searchesOf } = decide(system, design, options);
-  const { request: goal, coverage, graph, hasWorkflows, instanceWithin } = check;
-  const { model, faults, config } = goal;
+  const { check, observed, attempts, result: found, searchesOf } = decide(system, design, options);
+  const { request: goal, hasWorkflows, instanceWithin } = check;
+  const { model, coverage, graph } = observed;
+  const { faults, config } = goal;
   const [{ durations }, { parameters }] = [faults, config.instance];
   const decided = { ...found, searches: searchesOf(attempts) };
   const assumption = hasWorkflows ? orchestratorAssumption : callAssumption;

@@ -49,16 +49,27 @@ export function prepareCheck(
       'invalid-parameter',
     );
   const parts = design.build(parameters);
-  const graph = new CallGraph();
   const hasWorkflows = parts.programs.some(({ process }) => process.kind === 'workflow');
   const failover = hasWorkflows && parameters.engine !== 'central';
-  const policies = hasPolicyState ? policyState({ durations, failover }) : undefined;
-  const coverage = new Coverage(
-    design,
-    parameters,
-    designModel(design, parameters, graph, policies),
-  );
-  const model = coverage.model as CallModel;
+  /** A model, and what its searches record. */
+  function observedModel() {
+    const graph = new CallGraph();
+    const policies = hasPolicyState ? policyState({ durations, failover }) : undefined;
+    const coverage = new Coverage(
+      design,
+      parameters,
+      designModel(design, parameters, graph, policies),
+    );
+    const model = coverage.model as CallModel;
+    const reduction = policies || hasFreeChoices(parts) ? undefined : reductionOf(model, parts);
+    return { model, reduction, coverage, graph, policies };
+  }
+  const observed = observedModel();
+  const { model, reduction, policies } = observed;
+  const untimed =
+    durations && !model.constraint && !hasFreeFailures(parts, crashes)
+      ? observedModel()
+      : undefined;
   const faults = {
     crashes,
     duplication: mayDuplicate(config),
@@ -93,7 +104,7 @@ export function prepareCheck(
   const request: Goal = {
     properties,
     model,
-    reduction: policies || hasFreeChoices(parts) ? undefined : reductionOf(model, parts),
+    reduction,
     faults,
     options,
     config,
@@ -115,14 +126,18 @@ export function prepareCheck(
             policies && policyState({ durations, failover }),
           ) as CallModel,
         }),
-      isCoveredUntimed: model.constraint === undefined && !hasFreeFailures(parts, crashes),
+      untimed: untimed && {
+        model: untimed.model,
+        reduction: untimed.reduction,
+        hasExercisedMore: () => untimed.coverage.exceeds(observed.coverage, properties),
+      },
       durationsWithin: (callsWithinMs) =>
         slowerThan(parts, callsWithinMs)
           ? undefined
           : durationsOf({ ...design, scope: { crashes: 0, callsWithinMs, startsWithinMs: 'any' } }),
     },
   };
-  return { request, coverage, graph, policies, hasWorkflows, instanceWithin };
+  return { request, observed, untimed, hasWorkflows, instanceWithin };
 }
 
 /** The call level lets these policies choose freely, which can make a goal seem possible that is not. */

@@ -80,6 +80,24 @@ export class Coverage {
     return this.#withCutOffWork({ ...result, properties, ...(remarks.length > 0 && { remarks }) });
   }
 
+  /** Whether this has exercised something that the other has not. */
+  exceeds(other: Coverage, checked: readonly { readonly name: string }[]): boolean {
+    if (this.#views.length === 0) return false;
+    const own = this.#unexercised(checked);
+    return other.#unexercised(checked).some((subject) => !own.includes(subject));
+  }
+
+  #unexercised(checked: readonly { readonly name: string }[]): readonly string[] {
+    return [
+      ...this.#neverCalled(),
+      ...this.#neverSucceeds(),
+      ...this.#neverCompletes(),
+      ...this.#design.properties
+        .filter(({ name }) => checked.some((one) => one.name === name))
+        .flatMap((property) => this.#constantData(property)),
+    ].flatMap(({ subjects = [] }) => subjects);
+  }
+
   /** With durations, a constraint on a periodic worker ends the time, and can do so before the real work. */
   #withCutOffWork(result: CheckResult): CheckResult {
     if (result.calls?.durations === undefined || result.outside === 0 || result.safetyOnly)

@@ -3,6 +3,7 @@ import {
   choose,
   defineDesign,
   job,
+  lease,
   queue,
   reject,
   service,
@@ -131,5 +132,69 @@ describe('two consumers that poll a hundred times within one visibility timeout'
       [{ timeouts: 0, crashes: 0 }],
       [oneCrash],
     ]);
+  });
+});
+
+test('a proof without durations does not hide that work outlasts its lease', () => {
+  const system = defineDesign({
+    name: 'slow',
+    services: {
+      lock: lease({ ttlMs: 1000 }),
+      book: service({ state: { paid: 0 }, operations: { pay: (state) => (state.paid = 1) } }),
+    },
+    processes({ lock, book }) {
+      const payer = job(function* () {
+        const token = yield* lock.acquire();
+        yield* sleep(5000);
+        yield* lock.renew(token);
+        yield* book.pay();
+      });
+      return { a: payer, b: payer };
+    },
+    scope: { callsWithinMs: 100, startsWithinMs: 0, timeouts: 1 },
+    properties: ({ invariant }) => [invariant('once', ({ book }) => book.paid <= 1)],
+  });
+  const { properties, remarks, searches } = verify(system).result as CheckResult;
+  expect(searches).toContainEqual(
+    expect.objectContaining({ purpose: 'untimed', ending: 'finished' }),
+  );
+  expect(properties).toMatchObject([{ verdict: 'holds', exercised: false }]);
+  expect(remarks?.map(({ message }) => message)).toContain(
+    'lock.renew never succeeds; it fails with expired.',
+  );
+});
+
+describe('a backlog that only the rates of its workers keep short', () => {
+  const system = defineDesign({
+    name: 'backlog',
+    services: {
+      backlog: service({
+        state: { items: [] as number[] },
+        operations: {
+          put: ({ items }) => void items.push(0),
+          take: ({ items }) => void items.pop(),
+        },
+      }),
+    },
+    processes({ backlog }) {
+      const every = (ms: number, operation: 'put' | 'take') =>
+        worker(function* () {
+          yield* sleep(ms);
+          yield* backlog[operation]();
+        });
+      return { a: every(1000, 'put'), b: every(1300, 'put'), c: every(400, 'take') };
+    },
+    scope: { callsWithinMs: 50, startsWithinMs: 0, timeouts: 0, crashes: 0 },
+    properties: ({ invariant }) => [
+      invariant('zeros', ({ backlog }) => !backlog.items.includes(1)),
+    ],
+  });
+
+  test('grows in the hulls, which say so', () => {
+    expect(byHulls(system, { maxStates: 1000 }).summary?.growth?.value).toContain('backlog.items');
+  });
+
+  test('is left to the zones once it is long', () => {
+    expect(byHulls(system, { maxStates: 20_000, stopAtGrowth: true }).ending).toBe('too coarse');
   });
 });

@@ -34,6 +34,7 @@ interface Script extends Partial<Pick<Attempt, 'ending' | 'isInterrupted'>> {
   readonly violates?: string | false;
   readonly witness?: 'replays' | 'approximate';
   readonly outside?: number;
+  readonly grows?: boolean;
   readonly mayWaitForever?: boolean;
 }
 
@@ -78,7 +79,7 @@ function attemptOf(search: Search, script: Script): Attempt {
     bounds: [],
     keyOrder: undefined,
     keyOrdersTested: 0,
-    growth: undefined,
+    growth: script.grows ? { value: 'n', from: 0, to: 99 } : undefined,
     distinct: Math.min(states, budget.states),
     timeouts: task.faults.timeouts ?? defaultTimeouts,
   };
@@ -277,6 +278,12 @@ describe('with durations', () => {
       [...small, 'full hulls 80k', 'full hulls 320k'],
     ],
     [
+      'zones get an equal turn if a value grows in the hulls',
+      ({ engine }) => (engine === 'hulls' ? { ...huge, grows: true } : { states: 9000 }),
+      ['live'],
+      [...small, 'full hulls 80k', 'full widened 80k'],
+    ],
+    [
       'zones go on where hulls are too coarse',
       ({ engine }) => (engine === 'hulls' ? { ending: 'too coarse' } : { states: 9000 }),
       ['live'],
@@ -290,6 +297,12 @@ describe('with durations', () => {
       verdict: 'holds',
       complete: true,
     });
+  });
+
+  test('zones get the whole budget once the hulls have used it', () => {
+    const options = { properties: ['live'], scope: { callsWithinMs: 10 }, maxStates: 10_000 };
+    const script: Scripted = ({ engine }) => (engine === 'hulls' ? huge : { states: 9000 });
+    expect(planned(script, options).verdict).toBe('holds');
   });
 
   test('a proof without them leaves the other properties open', () => {

@@ -59,12 +59,15 @@ function continuation(goal: Goal, turn: Turn, attempts: readonly Attempt[]): Sea
   if (hasHulls(goal, task, attempts)) {
     const { beforeHulls, shareBesideHulls } = thresholds;
     const states = Math.min(turn.states, goal.options.maxStates);
-    const used = own.findLast(({ engine }) => engine === 'hulls')?.budget.states ?? 0;
+    const hulls = own.findLast(({ engine }) => engine === 'hulls');
+    const used = hulls?.budget.states ?? 0;
+    // Hulls can be endless where zones are not, and then never get to a fault or a cycle.
+    const share = hulls?.summary?.growth || turn.states === Infinity ? 1 : shareBesideHulls;
     return (
       enumerateUpTo(beforeHulls) ??
       (used < states && turn.states > beforeHulls
         ? { task, engine: 'hulls', precision: 'coarse', budget: { states } }
-        : enumerateUpTo(Math.floor(shareBesideHulls * states)))
+        : enumerateUpTo(Math.floor(share * states)))
     );
   }
   const isDue =

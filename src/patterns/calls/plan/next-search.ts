@@ -25,7 +25,7 @@ import {
 } from './task.ts';
 import { resultOf, type TaskResult, timeoutsOf } from './task-result.ts';
 import { thresholds } from './thresholds.ts';
-import { isInvariant, resultWithUntimed, untimedTask } from './untimed.ts';
+import { isInvariant, mayBeVacuous, resultWithUntimed, untimedTask } from './untimed.ts';
 
 /** A pure function. Undefined if the check is over. */
 export function nextSearch(goal: Goal, attempts: readonly Attempt[]): Search | undefined {
@@ -140,6 +140,8 @@ class Schedule {
     const isWanted = open.some(isInvariant) && !properties.some(isViolated);
     if (isWanted && (open.every(isInvariant) || states > thresholds.turns[1]))
       yield { task, states, allowsSets: states > thresholds.smallSearch };
+    if (mayBeVacuous(this.#goal, this.#attempts))
+      for (const budget of thresholds.forCoverage) yield { task: this.#full, states: budget };
     this.#hasEnded ||=
       summary?.complete === true && properties.every(({ verdict }) => verdict === 'holds');
   }

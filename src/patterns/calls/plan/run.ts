@@ -13,6 +13,7 @@ import {
   type Goal,
   isOptional,
   keyOf,
+  modelOf,
   problemOf,
   type Search,
   withFaults,
@@ -65,7 +66,8 @@ class Runner {
     const { stage } = search.task;
     try {
       const outcome = stage ? withAnyPath(() => this.#run(search)) : this.#run(search);
-      return { ...search, ...outcome, isInterrupted: this.#isInterrupted };
+      const lacksTimedCoverage = this.#goal.design?.untimed?.hasExercisedMore();
+      return { ...search, ...outcome, lacksTimedCoverage, isInterrupted: this.#isInterrupted };
     } catch (error) {
       if (!isOptional(search.task) || !(isUserError(error) || error instanceof Unsupported))
         throw error;
@@ -76,7 +78,8 @@ class Runner {
 
   #run(search: Search): Omit<Attempt, keyof Search | 'isInterrupted'> {
     const { task, engine, precision, budget } = search;
-    const { model, options } = this.#goal;
+    const { options } = this.#goal;
+    const model = modelOf(this.#goal, task);
     const key = [engine, precision, keyOf(task)].join();
     if (this.#finished.has(key))
       throw new Error(`invariant broken: the search ${key} has finished`);

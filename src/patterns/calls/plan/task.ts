@@ -29,8 +29,10 @@ export interface Goal extends CallSearch {
     };
     /** Present if later starts are tried. They have a model of their own, since `model` records what is covered. */
     readonly modelForLaterStarts?: Goal['model'];
-    /** Whether each execution with durations is one without them, with no more faults; see untimed.ts. */
-    readonly isCoveredUntimed?: boolean;
+    /** Present if each execution with durations is one without them, with no more faults; see untimed.ts. */
+    readonly untimed?:
+      | (Pick<CallSearch, 'model' | 'reduction'> & { hasExercisedMore(): boolean })
+      | undefined;
     /** The durations for this bound on calls, with starts at any time. Undefined if the design contradicts it. */
     durationsWithin(callsWithinMs: number): Durations | undefined;
   };
@@ -71,6 +73,8 @@ export interface Attempt extends Search, Omit<Outcome, 'ending' | 'verdicts'> {
   readonly findings: readonly Finding[];
   /** Whether `onProgress` has returned false. */
   readonly isInterrupted: boolean;
+  /** Whether, after this attempt, only the search without durations has exercised some part of the design. */
+  readonly lacksTimedCoverage?: boolean | undefined;
 }
 
 /** What one attempt says about a property. With a witness, it counts only once that has been replayed. */
@@ -111,11 +115,13 @@ export const withFaults = (task: Task, faults: Partial<Task['faults']>): Task =>
 });
 
 export const modelOf = ({ model, design }: Goal, { purpose }: Pick<Task, 'purpose'>) =>
-  (purpose === 'later starts' && design?.modelForLaterStarts) || model;
+  (purpose === 'later starts' && design?.modelForLaterStarts) ||
+  (purpose === 'untimed' && design?.untimed?.model) ||
+  model;
 
 export const problemOf = (goal: Goal, { purpose, properties, faults, isExact }: Task): Problem => ({
   model: modelOf(goal, { purpose }),
-  reduction: goal.reduction,
+  reduction: (purpose === 'untimed' ? goal.design?.untimed : goal)?.reduction,
   options: goal.options,
   properties,
   faults,

@@ -17,6 +17,8 @@ export const thresholds = {
   beforeHulls: 2000,
   /** Hulls may never get past a few faults, so zones with all faults get this share of each turn. */
   shareBesideHulls: 1 / 64,
+  /** After a proof without durations, the timed search gets these turns until it has exercised as much. */
+  forCoverage: [5000, 20_000, 80_000],
   /** Widened zones can be infinite where exact ones are few, so those get this share of a turn. */
   shareOfFinerZones: 1 / 8,
   /** The budget of each search for a counterexample without a stall. */

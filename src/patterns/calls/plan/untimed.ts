@@ -2,10 +2,10 @@
  * Many invariants of a timed design need no duration, and the search without them has far fewer states and can use sets.
  *
  * Reduction: the clocks are omitted, and the states between a loss and its timeout. Durations only exclude orders of
- * steps, and a loss costs what its timeout or resend costs without them. `Goal.design.isCoveredUntimed` excludes the
+ * steps, and a loss costs what its timeout or resend costs without them. `Goal.design.untimed` excludes the
  * designs of which that is not true. Only a `holds` carries over. `hulls.integration.test.ts` compares the views.
  */
-import { type Attempt, type Goal, type Task, withFaults } from './task.ts';
+import { type Attempt, type Goal, mainTask, type Task, withFaults } from './task.ts';
 import { resultOf, type TaskResult } from './task-result.ts';
 
 export const isInvariant = ({ kind }: { readonly kind: string }): boolean =>
@@ -13,8 +13,7 @@ export const isInvariant = ({ kind }: { readonly kind: string }): boolean =>
 
 export function untimedTask({ design }: Goal, task: Task): Task | undefined {
   const properties = task.properties.filter(isInvariant);
-  const applies =
-    task.purpose === 'properties' && task.faults.durations && design?.isCoveredUntimed;
+  const applies = task.purpose === 'properties' && task.faults.durations && design?.untimed;
   return applies && properties.length > 0
     ? {
         ...withFaults(task, { durations: undefined, countsLosses: true }),
@@ -22,6 +21,25 @@ export function untimedTask({ design }: Goal, task: Task): Task | undefined {
         properties,
       }
     : undefined;
+}
+
+/** Whether only the search without durations has completed the check. */
+export const isProvedUntimed = (goal: Goal, attempts: readonly Attempt[]): boolean =>
+  resultOf(goal, mainTask(goal), attempts).summary?.complete === false &&
+  resultWithUntimed(goal, mainTask(goal), attempts).summary?.complete === true;
+
+/** Whether the durations may exclude a premise, an operation or an outcome that a proof without them has met. */
+export function mayBeVacuous(goal: Goal, attempts: readonly Attempt[]): boolean {
+  const exercisedFor = (purpose: Task['purpose']) =>
+    attempts
+      .flatMap(({ task, findings }) => (task.purpose === purpose ? findings : []))
+      .flatMap(({ property }) => (property.exercised ? property.name : []));
+  const timed = exercisedFor('properties');
+  return (
+    isProvedUntimed(goal, attempts) &&
+    (attempts.at(-1)?.lacksTimedCoverage === true ||
+      exercisedFor('untimed').some((name) => !timed.includes(name)))
+  );
 }
 
 /** The result of a timed task, with the invariants that were proved without durations. */

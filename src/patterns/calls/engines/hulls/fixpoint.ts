@@ -58,6 +58,11 @@ export class Fixpoint {
     this.nodes = new Nodes(tracked);
   }
 
+  /** The latest node of this level, whose path is one of the longest. */
+  get newest(): Node | undefined {
+    return this.#created.at(-1);
+  }
+
   get queued(): number {
     return this.#created.length - this.#expanded + this.#grown.length;
   }

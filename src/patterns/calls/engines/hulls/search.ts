@@ -1,7 +1,8 @@
 /** One pass of hulls through the fault bounds, which starts again whenever a spurious suspect has refined it. */
 import { type FaultBounds, searchOptions } from '../../../../checker/check-contract.ts';
+import { type Growth, growthAlong, isRunaway } from '../../../../checker/growth.ts';
 import { pollBudget, withBudget } from '../../../../checker/search/budget.ts';
-import { search } from '../../../../checker/search/search.ts';
+import { firstGrowthCheck, search } from '../../../../checker/search/search.ts';
 import { isUserError } from '../../../../model/data/errors.ts';
 import type { Property } from '../../../../model/system/property.ts';
 import { type FaultCounts, maximalOf } from '../../fault-counts.ts';
@@ -26,7 +27,7 @@ import { TimedFairness } from '../zones/timed-fairness.ts';
 import { Examiner, type Suspect } from './examiner.ts';
 import { Fixpoint } from './fixpoint.ts';
 import { type GraphStep, LocationGraph } from './location-graph.ts';
-import type { Arrival } from './nodes.ts';
+import { type Arrival, pathTo } from './nodes.ts';
 import { Observations } from './observations.ts';
 
 /** After a level, cycles are sought if the hulls are few, or have grown by this factor since the last time. */
@@ -34,6 +35,9 @@ const [fewHulls, growthBetweenCycleSearches] = [1000, 4];
 
 /** A budget counts this many transitions as a state, since hulls can grow for long without becoming more. */
 const transitionsPerState = 50;
+
+/** So few that a backlog which rises and falls in each round still rises from one to the next. */
+const growthSamples = 12;
 
 type Ending = 'finished' | 'too coarse' | 'refined';
 
@@ -52,6 +56,7 @@ export class HullSearch {
   readonly #steps = this.#passes();
   #earlierWork = 0;
   #budget = 0;
+  #nextGrowthCheck = firstGrowthCheck;
   #isComplete = false;
   /** The bound at the end of the last level. A search for a witness can raise the default after that. */
   #lastTimeouts: number | undefined;
@@ -89,11 +94,29 @@ export class HullSearch {
       ) {
         const { done, value } = this.#steps.next();
         if (done) return value;
+        if (this.#runsAway()) return 'too coarse';
         pollBudget(4);
       }
       return undefined;
     });
     return this.#outcome(ending ?? 'paused');
+  }
+
+  #growth(): Growth | undefined {
+    const { newest } = this.#pass.fixpoint;
+    const path = newest ? pathTo(newest.arrival) : [];
+    const stride = Math.ceil(path.length / growthSamples);
+    const sample = path.filter((_, at) => (path.length - 1 - at) % stride === 0);
+    return growthAlong(sample.map(({ location }) => this.#automaton.rows.growing(location.row)));
+  }
+
+  /** Only exact zones can tell whether the value really grows that far. */
+  #runsAway(): boolean {
+    const { nodes, depth } = this.#pass.fixpoint;
+    if (!this.#problem.options.stopAtGrowth || nodes.size < this.#nextGrowthCheck) return false;
+    this.#nextGrowthCheck = 2 * nodes.size;
+    const growth = this.#growth();
+    return growth !== undefined && isRunaway(growth, depth);
   }
 
   get #work(): number {
@@ -139,6 +162,8 @@ export class HullSearch {
       const ending = yield* this.#levels();
       if (ending !== 'refined') return ending;
       this.#earlierWork = this.#work;
+      // The next pass may have a higher default bound, or stay within the constraint.
+      for (const [name, { witness }] of this.#verdicts) if (!witness) this.#verdicts.delete(name);
     }
   }
 
@@ -296,7 +321,7 @@ export class HullSearch {
         timeouts: this.#lastTimeouts ?? this.#bounds.timeouts,
         mayWaitForever: needs.mayWaitForever,
         cutOutages: needs.cutOutages,
-        growth: undefined,
+        growth: ending === 'paused' ? this.#growth() : undefined,
       },
       largest: this.#isComplete ? undefined : largestPart(this.#tables),
       assumptions: fairness.assumptionsAbout(
