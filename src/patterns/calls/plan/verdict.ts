@@ -4,6 +4,7 @@ import {
   type CheckResult,
   summarizeSearch,
 } from '../../../checker/check-contract.ts';
+import { isSafety } from '../../../checker/config.ts';
 import type { Remark } from '../../../checker/remarks.ts';
 import { isViolated } from '../engines/engine.ts';
 import { needsCycles } from '../engines/zones/deadlines.ts';
@@ -45,9 +46,13 @@ export function verdictOf(goal: Goal, attempts: readonly Attempt[]): CallResult 
   );
   const properties = explained.map(({ property }) => property);
   const loop = growth && loopRemark(growth);
-  const remarks = [loop, stuck?.remark, ...explained.map(({ remark }) => remark)].flatMap(
-    (one) => one ?? [],
-  );
+  // The path to a violation has a long history too, without any loop.
+  const isRefuted = properties.some((one) => isViolated(one) && isSafety(one.kind));
+  const remarks = [
+    isRefuted ? undefined : loop,
+    stuck?.remark,
+    ...explained.map(({ remark }) => remark),
+  ].flatMap((one) => one ?? []);
   const summary = summarizeSearch({ ...main.summary, trail: [], verdicts: properties });
   const hasLiveness = goal.properties.some(needsCycles) || stuck !== undefined;
   return {
