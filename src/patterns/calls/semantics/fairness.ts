@@ -111,10 +111,9 @@ export class CallFairness implements FairnessClasses<Labelled> {
     return this.#kind({ action: this.#class('timer', '', name), discharged: [] });
   }
 
-  /** A kind that discharges the same classes, but enables no strongly fair one. */
-  withoutStrongClass(kind: number): number {
-    const { action, discharged } = this.#at(kind);
-    return this.isStrong(action) ? this.#kind({ action: 0, discharged }) : kind;
+  /** A kind that discharges the same classes, but enables none. */
+  withoutClass(kind: number): number {
+    return this.#kind({ action: 0, discharged: this.#at(kind).discharged });
   }
 
   /** A kind that also starts these waits again. With declared durations, no timer is assumed to let others go first. */

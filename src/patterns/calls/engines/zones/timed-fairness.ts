@@ -28,21 +28,21 @@ export class TimedFairness {
 
   /**
    * A lower precision enables steps that a real cycle does not, and fairness must not exclude that cycle
-   * for ignoring them. Only a step with a guard can be one. If it is weakly fair, its wait is running,
-   * which no real cycle ignores either. If it is strongly fair, it has no fairness at such a precision.
+   * for ignoring them. Only a step with a guard can be one, so it has no fairness beyond that of its wait.
+   * Nor has the timer of a service at any precision, since another step can start it again.
    */
   kindOf(from: Location, { step, guard }: Transition, { location, sources }: Target): number {
     const restarted = location.shape.clocks.filter(({ id }, at) => {
       const source = sources[at] as number;
       return source <= 0 || from.shape.clocks[source - 1]?.id !== id;
     });
-    const mayBeDisabled = guard > 0 && !this.#isExact;
+    const mayBeDisabled = guard > 0 && (!this.#isExact || step.of === 'service');
     const entry = restarted.reduce(
       (trie, { id }) => trie.at(id),
       this.#kinds.at(2 * step.kind + Number(mayBeDisabled)),
     );
     entry.value ??= this.#fairness.restarting(
-      mayBeDisabled ? this.#fairness.withoutStrongClass(step.kind) : step.kind,
+      mayBeDisabled ? this.#fairness.withoutClass(step.kind) : step.kind,
       restarted.map(({ id }) => String(id)),
     );
     return entry.value;
