@@ -61,7 +61,7 @@ export const system = defineDesign({
     });
     return { publisher1: publish, publisher2: publish, subscriber };
   },
-  scope: { callsWithinMs: 100 },
+  scope: { callsWithinMs: 100, startsWithinMs: 'any' },
   properties: ({ invariant, eventuallyAlways }) => [
     invariant('no message is skipped', ({ db, sink }) =>
       db.messages.every(({ id }) => id > db.offsets[0]!.acked || sink.seen[id]),
