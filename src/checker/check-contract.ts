@@ -178,6 +178,12 @@ export interface CheckedProperty extends PropertyVerdict {
       readonly laterCalls?: number;
       readonly withinMs: number;
     };
+    /** With them: an orchestrator resends a request within this time, and later calls overtake one of the copies. */
+    readonly quickResend?: {
+      readonly request: string;
+      readonly laterCalls: number;
+      readonly withinMs: number;
+    };
     /** Without them: the longest stall that the steps need, and a bound on calls that excludes it. Steps count from 1. */
     readonly stall?: {
       readonly process: string;

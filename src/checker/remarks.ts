@@ -22,7 +22,9 @@ export interface Remark {
   /** The operations, processes, properties or fields of a design that are meant. */
   readonly subjects?: readonly string[];
   /** The bounds with which a check shows what the remark describes. */
-  readonly scope?: Readonly<Record<string, number | 'any'>>;
+  readonly scope?: Readonly<Record<string, number>>;
+  /** Present if those bounds also include `startsWithinMs: 'any'`. */
+  readonly startsWithinMs?: 'any';
   /** The remark in whole sentences. */
   readonly message: string;
 }

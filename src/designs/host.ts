@@ -77,6 +77,14 @@ const byId = (tasks: readonly Task[]) => tasks.toSorted((a, b) => (a.id < b.id ?
 export const allUnstarted = (host: Host): readonly string[] =>
   startHost(host).tasks.map(({ id }) => id);
 
+/** The jobs for which it matters whether they start before or after a crash, even without durations. */
+export function oneTimeJobsOf({ processes }: Host): readonly string[] {
+  const all = Object.entries(processes);
+  return all.flatMap(([name, process]) => (all.length > 1 && runsOnce(process) ? name : []));
+}
+
+const runsOnce = (process: DesignProcess) => process.kind === 'job' && process.restarts === false;
+
 /** A crash leaves these tasks as they are. */
 export const unstartedIn = ({ tasks }: HostState): readonly string[] =>
   tasks.flatMap(({ id, isUnstarted }) => (isUnstarted ? id : []));
@@ -90,7 +98,7 @@ export function startHost(
   const tasks = Object.entries(host.processes).flatMap(([name, process]): Task[] => {
     if (process.kind === 'handler' || Object.hasOwn(outcomes ?? {}, name)) return [];
     if (unstarted.includes(name)) return [{ ...waitingFor('start', name), isUnstarted: true }];
-    const isLost = outcomes !== undefined && process.kind === 'job' && process.restarts === false;
+    const isLost = outcomes !== undefined && runsOnce(process);
     return isLost
       ? [{ ...waitingFor('end', name), outcome: { status: 'failed', error: 'crashed' } }]
       : [waitingFor('start', name)];

@@ -13,6 +13,7 @@ import {
   describeUnknown,
   formatSettings,
   pluralize,
+  scopeOptionOf,
 } from './formatting.ts';
 import { wrapText } from './layout.ts';
 import { describeLargest, describeProved } from './proved-bounds.ts';
@@ -71,11 +72,11 @@ export function remarksText(
   command?: string,
 ): string {
   return remarks
-    .map(({ message, scope }) => {
-      const note = wrapText(`Note: ${message}`, width, 0, 6);
-      if (scope === undefined || command === undefined) return note;
-      const bounds = Object.entries(scope).map(([name, value]) => `${name}=${value}`);
-      return `${note}      ${command} --scope ${bounds.join(' ')}\n`;
+    .map((remark) => {
+      const note = wrapText(`Note: ${remark.message}`, width, 0, 6);
+      const option = scopeOptionOf(remark);
+      if (option === undefined || command === undefined) return note;
+      return `${note}      ${command} ${option}\n`;
     })
     .join('');
 }

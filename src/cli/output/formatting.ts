@@ -1,5 +1,6 @@
 /** Sentences that several commands print: verdicts, scopes, notes. */
 
+import type { Remark } from '../../checker/remarks.ts';
 import type {
   AnySystem,
   CheckResult,
@@ -75,6 +76,11 @@ export function describeCheckVerdict(
     .filter(Boolean)
     .join('; ');
 }
+
+/** The option that shows what a remark describes. */
+export const scopeOptionOf = ({ scope, startsWithinMs }: Remark): string | undefined =>
+  (scope ?? startsWithinMs) &&
+  `--scope ${formatSettings({ ...scope, ...(startsWithinMs && { startsWithinMs }) })}`;
 
 export const onlyWithCommonStart = 'only if all start together';
 

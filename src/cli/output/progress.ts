@@ -89,7 +89,7 @@ function formatDuration(seconds: number): string {
 
 /** The progress of a check. The most important number comes first, since a narrow terminal cuts the end off. */
 export function checkProgress(
-  { distinct, queued, depth, phase, bounds }: Progress,
+  { distinct, queued, depth, phase, bounds, needsCommonStart }: Progress,
   seconds: number,
   { maxStates, maxSeconds }: Pick<VerifyOptions, 'maxStates' | 'maxSeconds'>,
 ): string {
@@ -100,7 +100,8 @@ export function checkProgress(
   if (phase !== undefined)
     return `${formatCount(distinct)} states, cross-check: ${phase}, ${Math.round(seconds)} s${timeLeftNote}`;
   const stage = bounds === undefined ? '' : ` with ${describeFaults(bounds)}`;
-  return `${formatCount(distinct)} states${stage}, ${budget}${formatCount(queued)} to expand, depth ${depth}, ${Math.round(seconds)} s${timeLeftNote}, ${formatCount(Math.round(distinct / seconds))}/s`;
+  const race = needsCommonStart ? 'violated with a later start (Ctrl-C shows how); ' : '';
+  return `${race}${formatCount(distinct)} states${stage}, ${budget}${formatCount(queued)} to expand, depth ${depth}, ${Math.round(seconds)} s${timeLeftNote}, ${formatCount(Math.round(distinct / seconds))}/s`;
 }
 
 /** A progress bar: `[#####-----] 50 %`. */

@@ -5,7 +5,7 @@ import type { Property } from '../../model/system/property.ts';
 import type { NamedSystem } from '../arguments/system-argument.ts';
 import { withConstantData } from '../output/check-output.ts';
 import { limitsOf } from '../output/check-summary.ts';
-import { describeAssumptions, formatSettings } from '../output/formatting.ts';
+import { describeAssumptions, formatSettings, scopeOptionOf } from '../output/formatting.ts';
 import type { Search } from './column.ts';
 import type { Guarantees } from './guarantees.ts';
 
@@ -93,10 +93,12 @@ function vacuous({ response: { result } }: Search): readonly string[] {
 }
 
 /** A remark, with the option that shows what it describes. */
-export const describe = ({ message, scope }: Remark): string =>
-  scope === undefined
+export function describe(remark: Remark): string {
+  const [{ message }, option] = [remark, scopeOptionOf(remark)];
+  return option === undefined
     ? message
-    : `${message}${message.endsWith(':') ? ' add' : ' To see it, add'} --scope ${formatSettings(scope)}.`;
+    : `${message}${message.endsWith(':') ? ' add' : ' To see it, add'} ${option}.`;
+}
 
 function labelled(cases: readonly Case[], textsOf: (search: Search) => readonly string[]) {
   const labels = new Map<string, Set<string>>();

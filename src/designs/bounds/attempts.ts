@@ -20,6 +20,10 @@ interface Attempt {
   /** Whether its loss is counted already, as a timeout or as the crash of its handler. */
   isLost: boolean;
   isOverdue?: boolean;
+  /** The last deadline that it was found to have missed. */
+  missedUs?: number;
+  /** After an overdue copy of its request, which looks like the later ones: how many of those have yet to arrive. */
+  timelyCopies?: number | undefined;
   hasWaited?: boolean;
   /** Whether a free timeout has not cancelled it, so that its arrival is no fault either. */
   isLeftWaiting?: boolean;
@@ -50,13 +54,15 @@ export class Attempts {
   }
 
   /** Lets time pass. An attempt that exceeds its time is lost, or else its slow service is returned. */
-  advance(state: State, fromUs: number, toUs: number, withinUs: number): readonly string[] {
+  advance(state: State, toUs: number, withinUs: number): readonly string[] {
     const slow = new Set<string>();
     for (const attempt of this.#open.values()) {
       const deadlineUs = attempt.sinceUs + withinUs;
-      if (this.#isWaiting(state, attempt)) [attempt.sinceUs, attempt.hasWaited] = [toUs, true];
-      else if (deadlineUs < fromUs || deadlineUs >= toUs) continue;
-      else if (attempt.phase === 'service' && !attempt.isLost) slow.add(attempt.callee);
+      const isWaiting = this.#isWaiting(state, attempt);
+      if (isWaiting) [attempt.sinceUs, attempt.hasWaited] = [toUs, true];
+      if (isWaiting || deadlineUs >= toUs || deadlineUs === attempt.missedUs) continue;
+      attempt.missedUs = deadlineUs;
+      if (attempt.phase === 'service' && !attempt.isLost) slow.add(attempt.callee);
       else {
         if (attempt.isAwaited && !attempt.isLost) this.timeouts++;
         [attempt.isLost, attempt.isOverdue] = [true, true];
@@ -68,6 +74,7 @@ export class Attempts {
   /** The callee, if this message belongs to an attempt that has exceeded its time. */
   overdueAt(envelope: Envelope): string | undefined {
     const attempt = this.#open.get(idOf(envelope));
+    if (attempt?.timelyCopies === 0 && this.#isRequest(envelope)) return attempt.callee;
     return attempt?.isOverdue && envelope.message.type !== 'cancel' ? attempt.callee : undefined;
   }
 
@@ -123,7 +130,10 @@ export class Attempts {
 
   #begin(envelope: Envelope, sinceUs: number, arrivals: number): void {
     const callee = nodeOf(envelope.to);
+    const earlier = this.#open.get(idOf(envelope));
+    const timely = earlier?.isOverdue && earlier.phase === 'request' ? 0 : earlier?.timelyCopies;
     this.#open.set(idOf(envelope), {
+      timelyCopies: timely === undefined ? undefined : timely + 1,
       caller: nodeOf(envelope.from),
       callee,
       call: envelope.message as Call,
@@ -143,6 +153,7 @@ export class Attempts {
     }
     if (!this.#isRequest(envelope)) return;
     const [requests, call] = [this.#requests, envelope.message as Call];
+    if (attempt?.timelyCopies) attempt.timelyCopies--;
     const isFirst = attempt?.phase === 'request';
     if (isFirst) [attempt.phase, attempt.isLost] = ['service', false];
     const isJoined =
@@ -185,6 +196,7 @@ export class Attempts {
       if (attempt === undefined) continue;
       const { call, callee, isLost, arrivals } = attempt;
       const isHarmless = requests.isDeduplicated(call) || requests.isReadOnly(call);
+      if (!isLost && attempt.timelyCopies !== undefined) attempt.timelyCopies++;
       if (isLost) this.#begin(envelope, atUs ?? 0, arrivals + 1);
       else if (!isHarmless && requests.isService(callee) && !this.#isWaiting(before, attempt)) {
         attempt.arrivals++;

@@ -78,7 +78,7 @@ export function boundsMonitor(instance: Instance, parts: Parts, bounds: RunBound
     past.isOnSchedule &&= isPlanned === true || isElection;
     const withinMs = past.isOnSchedule ? Infinity : (durations?.callsWithinMs ?? Infinity);
     const stalls = new Map<string, string>();
-    for (const callee of past.attempts.advance(before, past.nowUs, toUs, 1000 * withinMs))
+    for (const callee of past.attempts.advance(before, toUs, 1000 * withinMs))
       stalls.set(callee, slowCall(callee));
     const passed = [...past.timers.values()].filter(({ atUs }) => atUs < toUs);
     for (const { fire, isOfPolicy } of passed.sort((a, b) => a.atUs - b.atUs)) {
@@ -125,8 +125,16 @@ export function boundsMonitor(instance: Instance, parts: Parts, bounds: RunBound
       }
   }
 
+  /** Whether the times of a process depend on when this step is taken, even if it takes no time. */
+  const shiftsProcess = ({ decision, before }: RunStep): boolean =>
+    durations !== undefined &&
+    (decision.type === 'crash' ||
+      decision.type === 'restart' ||
+      (decision.type === 'fire' && isFirstStart(instance, before, decision.process)));
+
   function take(past: Past, step: RunStep): void {
     const { decision, effects, before, after, atUs = 0 } = step;
+    if (step.isPlanned !== true && shiftsProcess(step)) past.isOnSchedule = false;
     if (atUs > past.nowUs) passTime(past, step, atUs);
     const overdue = decision.type === 'deliver' && past.attempts.overdueAt(decision);
     if (overdue) past.stalls = [...past.stalls, slowCall(overdue)];

@@ -12,7 +12,7 @@ import { reportOf, runSearches } from '../../patterns/calls/plan/run.ts';
 import type { Attempt } from '../../patterns/calls/plan/task.ts';
 import { isProvedUntimed } from '../../patterns/calls/plan/untimed.ts';
 import { type CallResult, verdictOf } from '../../patterns/calls/plan/verdict.ts';
-import { canHaveState } from '../../patterns/calls/policy-state.ts';
+import { canHaveState, type PolicyState } from '../../patterns/calls/policy-state.ts';
 import type { Design } from '../design.ts';
 import { prepareCheck } from './prepare.ts';
 
@@ -59,9 +59,22 @@ const reports = (first: readonly Attempt[], second: readonly Attempt[] = []) => 
 ];
 
 /** The default bound on timeouts is usually too low to open a breaker. */
-function withIdleBreakers(result: CallResult, names: readonly string[] = []): CallResult {
-  if (result.verdict !== 'holds' || names.length === 0) return result;
-  const message = `No call is rejected by ${joinWithAnd(names)} within these bounds. To check an open breaker, allow more calls and timeouts, or lower its threshold.`;
-  const remark: Remark = { kind: 'call-level', processes: [], message };
+function withIdleBreakers(
+  result: CallResult,
+  idle: ReturnType<PolicyState['idleBreakers']> = [],
+): CallResult {
+  if (result.verdict !== 'holds' || idle.length === 0) return result;
+  const timeouts = Math.max(...idle.map(({ results }) => results));
+  const hasTooFew = result.timeouts < timeouts;
+  const advice = hasTooFew
+    ? `Opening can take ${timeouts} failed call${timeouts === 1 ? '' : 's'}, and the bound on timeouts is ${result.timeouts}. Lower the threshold, or make enough calls and allow more timeouts:`
+    : 'To check that, make more calls, or lower the threshold.';
+  const message = `No call is rejected by ${joinWithAnd(idle.map(({ name }) => name))} within these bounds, so what happens with an open breaker is not checked. ${advice}`;
+  const remark: Remark = {
+    kind: 'call-level',
+    processes: [],
+    message,
+    ...(hasTooFew && { scope: { timeouts } }),
+  };
   return { ...result, remarks: [...(result.remarks ?? []), remark] };
 }

@@ -13,6 +13,7 @@ import {
   type Host,
   type HostState,
   hasUsedMemory,
+  oneTimeJobsOf,
   processOf,
   resultOf,
   resumeTask,
@@ -177,8 +178,9 @@ export function hostModel(
   const actors = new Map<string, Actor>([[take, node]]);
   return {
     ...node,
-    start: positionOf(startHost(host), []),
-    beforeStarts: () => positionOf(startHost(host, undefined, allUnstarted(host)), []),
+    start: positionOf(startHost(host, undefined, oneTimeJobsOf(host)), []),
+    timedStart: (isCommon) =>
+      positionOf(startHost(host, undefined, isCommon ? [] : allUnstarted(host)), []),
     actorOf(step) {
       const id = step.split(':')[0] as string;
       const actor = actors.get(id) ?? {

@@ -8,6 +8,7 @@ import { TickTooLong } from '../../model/system/ticks.ts';
 import { runSearches } from '../../patterns/calls/plan/run.ts';
 import { verdictOf } from '../../patterns/calls/plan/verdict.ts';
 import { Unsupported } from '../../patterns/calls/semantics/routes.ts';
+import { withStartsAfterCrashes } from '../messages/starts.ts';
 import { type DesignOrigin, recoverDesign } from '../origin.ts';
 import { prepareCheck } from './prepare.ts';
 import { withStuckMessages } from './stuck.ts';
@@ -16,7 +17,7 @@ import { withStuckMessages } from './stuck.ts';
 export function checkMessages(system: AnySystem, given: CheckOptions): CheckResult {
   for (let options = given; ; ) {
     try {
-      const result = check(admittingViolations(system, options), options);
+      const result = checkWithAllStarts(admittingViolations(system, options), options);
       const ends = () => endsAtCallLevel(system, options);
       return withCaveats(system, withStuckMessages(system, options, result, ends));
     } catch (error) {
@@ -24,6 +25,15 @@ export function checkMessages(system: AnySystem, given: CheckOptions): CheckResu
       options = { ...given, scope: { ...given.scope, tickMs: error.shorterTickMs } };
     }
   }
+}
+
+function checkWithAllStarts(system: AnySystem, options: CheckOptions): CheckResult {
+  const design = (system.search as Partial<DesignOrigin> | undefined)?.design;
+  const { instance, scope } = resolveConfig(system, options);
+  const { parameters } = instance;
+  if (design === undefined || scope.crashes === 0) return check(system, options);
+  const own = withStartsAfterCrashes(design.build(parameters), options.parameters ?? {});
+  return { ...check(system, { ...options, parameters: own }), parameters };
 }
 
 /** Whether the call level shows that nothing is stuck without a fault. */

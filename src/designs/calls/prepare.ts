@@ -13,8 +13,13 @@ import { replacementOf } from '../../patterns/calls/semantics/routes.ts';
 import { applicable, configOf, copiesOf, mayDuplicate } from '../../patterns/calls/setup.ts';
 import { boundsMonitor } from '../bounds/monitor.ts';
 import { Coverage } from '../coverage/coverage.ts';
-import type { Design, Parts } from '../design.ts';
-import { jobsAndWorkers, startParameter, withStartBound } from '../messages/starts.ts';
+import type { Design, Parameters, Parts } from '../design.ts';
+import {
+  jobsAndWorkers,
+  startParameter,
+  withStartBound,
+  withStartsAfterCrashes,
+} from '../messages/starts.ts';
 import { reductionOf } from '../reductions/index.ts';
 import { CallGraph } from './call-graph.ts';
 import { designModel } from './design-model.ts';
@@ -50,7 +55,7 @@ export function prepareCheck(
     );
   const parts = design.build(parameters);
   const hasWorkflows = parts.programs.some(({ process }) => process.kind === 'workflow');
-  const failover = hasWorkflows && parameters.engine !== 'central';
+  const failover = hasWorkflows && (parameters.engine ?? 'central') !== 'central';
   /** A model, and what its searches record. */
   function observedModel() {
     const graph = new CallGraph();
@@ -94,13 +99,10 @@ export function prepareCheck(
     throw new Unsupported(
       `"${possible.name}" depends on what a failover or a cached fallback really does`,
     );
+  const instanceWith = (own: Parameters) =>
+    isEqualData(own, parameters) ? config.instance : instantiate(config.instance.system, own);
   /** The message level whose jobs and workers start within this time. */
-  function instanceWithin(ms = 0, isReplay = false) {
-    const own = withStartBound(design, parameters, ms, isReplay);
-    return isEqualData(own, parameters)
-      ? config.instance
-      : instantiate(config.instance.system, own);
-  }
+  const instanceWithin = (ms = 0) => instanceWith(withStartBound(design, parameters, ms, false));
   const request: Goal = {
     properties,
     model,
@@ -113,7 +115,10 @@ export function prepareCheck(
       termination: terminationProperties(model, parts),
       asStuck: (property) => asStuck(config.instance.system, property),
       messageLevel(bounds) {
-        const instance = instanceWithin(bounds.durations?.startsWithinMs, true);
+        const own = withStartBound(design, parameters, bounds.durations?.startsWithinMs ?? 0, true);
+        const instance = instanceWith(
+          bounds.durations || bounds.crashes === 0 ? own : withStartsAfterCrashes(parts, own),
+        );
         return { instance, monitor: boundsMonitor(instance, parts, bounds) };
       },
       ...(durations &&

@@ -8,6 +8,7 @@ import { suggestion, UserError } from '../../model/data/errors.ts';
 import type { Parameter } from '../../model/data/parameters.ts';
 import { startsOf } from '../calls/durations.ts';
 import type { Design, Parameters, Parts } from '../design.ts';
+import { type Host, oneTimeJobsOf } from '../host.ts';
 
 /** The waits before the starts. Undefined if all start together. */
 export type StartDelays =
@@ -56,6 +57,18 @@ export function withStartBound(
       ms < Infinity && { [crashParameter]: true }),
   };
 }
+
+/** The parameters for a search without durations, in which a job can start after a crash of its node. */
+export const withStartsAfterCrashes = <P extends Parameters>({ hosts }: Parts, parameters: P): P =>
+  hosts.some((host) => oneTimeJobsOf(host).length > 0)
+    ? { ...parameters, [crashParameter]: true }
+    : parameters;
+
+/** The waits on a node in such a search. */
+export const untimedStarts = (host: Host, parameters: Parameters): StartDelays =>
+  parameters[crashParameter] === true && oneTimeJobsOf(host).length > 0
+    ? { of: () => constant(0), outlastCrashes: true }
+    : undefined;
 
 export const jobsAndWorkers = ({ processes }: Parts): readonly string[] =>
   Object.entries(processes).flatMap(([name, { kind }]) =>

@@ -1,6 +1,5 @@
 /** The message level of a design: its services and processes as the nodes of a system. */
 
-import type { Distribution } from '../../model/data/distribution.ts';
 import type { ParameterSpecs } from '../../model/data/parameters.ts';
 import { needsAllNodes } from '../../model/system/needs-all-nodes.ts';
 import { type AnySystem, defineSystem } from '../../model/system/system.ts';
@@ -14,7 +13,7 @@ import {
 import type { Services } from '../../patterns/services/services.ts';
 import type { ServicesByName } from '../clients.ts';
 import { mapValues } from '../data.ts';
-import type { Design, DesignOptions, Parts } from '../design.ts';
+import type { Design, DesignOptions, Parameters } from '../design.ts';
 import type { ProcessesByName } from '../view.ts';
 import { clientNode } from './client-node.ts';
 import { designDisplay } from './display.ts';
@@ -24,7 +23,7 @@ import { jobNode } from './job-node.ts';
 import { DesignMeter } from './meter.ts';
 import { stepsTaken } from './progress.ts';
 import { registry } from './registry.ts';
-import { type StartDelays, startDelays, startParameter } from './starts.ts';
+import { startDelays, startParameter, untimedStarts } from './starts.ts';
 import { designView, isSettled, messageProperty, outcomeObserver } from './view.ts';
 import { engineWorkflow } from './workflow-family.ts';
 
@@ -33,14 +32,13 @@ export function messageLevel(
   options: DesignOptions<ParameterSpecs, ServicesByName, ProcessesByName>,
 ): AnySystem {
   const { name, description, parameters = {}, scenarios } = options;
-  const { constraint, resendAfter } = design;
+  const { constraint } = design;
   const { fuzz, sweeps } = options;
   const toDesignView = (view: View) => designView(design, view);
   return defineSystem({
     name,
     parameters,
-    nodes: (values): Nodes =>
-      nodesOf(design.build(values), resendAfter, startDelays(design, values)),
+    nodes: (values): Nodes => nodesOf(design, values),
     optionalParameter: startParameter,
     network: { order: 'unordered', loss: true },
     scope: { crashes: design.scope.crashes },
@@ -66,7 +64,9 @@ export function messageLevel(
   });
 }
 
-function nodesOf(parts: Parts, resendAfter: Distribution, starts: StartDelays): Nodes {
+function nodesOf(design: Design, values: Parameters): Nodes {
+  const { resendAfter } = design;
+  const [parts, starts] = [design.build(values), startDelays(design, values)];
   const services = withHandlers(registry(parts.services) as Services<string>, parts);
   const jobs: Nodes = Object.fromEntries([
     ...parts.programs
@@ -77,7 +77,13 @@ function nodesOf(parts: Parts, resendAfter: Distribution, starts: StartDelays): 
       ]),
     ...parts.hosts.map((host) => [
       host.name,
-      hostNode(host, parts, services, graceMsOf(resendAfter), starts),
+      hostNode(
+        host,
+        parts,
+        services,
+        graceMsOf(resendAfter),
+        starts ?? untimedStarts(host, values),
+      ),
     ]),
   ]);
   const workflows = Object.fromEntries(

@@ -169,8 +169,8 @@ type PoolCrash = Readonly<Record<'reset' | 'stop' | 'start', Call>>;
 
 export interface CallerModel extends Actor {
   readonly start: Position;
-  /** For a node with several tasks: its first position if they need not start together. */
-  beforeStarts?(): Position;
+  /** For a node with several tasks: its first position with durations, by whether they start together. */
+  timedStart?(isCommon: boolean): Position;
   /** For a node with several tasks: the one that has the call or sleep with this key. */
   actorOf?(key: string): Actor;
 }

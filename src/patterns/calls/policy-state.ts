@@ -139,9 +139,11 @@ export function policyState(setting: Setting) {
     });
   }
 
-  /** The breakers that have rejected no call in any search so far. */
+  /** The breakers that have rejected no call in any search so far, each with the results that it needs to open. */
   const idleBreakers = () =>
-    [...instances].flatMap(([name, { breaker }]) => (breaker && !refusing.has(name) ? name : []));
+    [...instances].flatMap(([name, { breaker }]) =>
+      breaker && !refusing.has(name) ? { name, results: neededBy(breaker) } : [],
+    );
 
   return { service, gatesOf, idleBreakers };
 }

@@ -227,3 +227,70 @@ test('an order that only a rejection loses is lost exactly if the breaker is ope
       'holds',
     ]);
 });
+
+test('the note on a breaker that stays closed has the bound that opens it', () => {
+  const policies = [
+    circuitBreaker({ window: { kind: 'consecutive', failures: 2 } }),
+    timeout({ after: constant(50) }),
+  ];
+  const system = scripted('job', policies, '+++', (output) => !output.includes('x'));
+  const { scope } = checked(system).remarks?.[0] ?? {};
+  expect([scope, checked(system, scope).verdict]).toEqual([{ timeouts: 2 }, 'violated']);
+});
+
+describe('one token in ten seconds, and a quota of one call in a second', () => {
+  const quota = service({
+    state: { used: 0 },
+    operations: { use: (state) => void state.used++ },
+    timers: ({ used }) =>
+      used > 0
+        ? [
+            {
+              name: 'is reset',
+              afterMs: 1000,
+              fire(state) {
+                state.used = 0;
+              },
+            },
+          ]
+        : [],
+  });
+  const limited = (kind: 'job' | 'worker' | 'workflow') =>
+    defineDesign({
+      name: 'quota',
+      services: { quota },
+      processes({ quota }) {
+        const use = withPolicies(quota.use, [rateLimit({ every: constant(10_000) })]);
+        const request = job(() => use(), { node: 'app', restarts: false });
+        const sync = worker(
+          function* () {
+            yield* sleep(3000);
+            yield* use();
+          },
+          { node: 'app' },
+        );
+        if (kind === 'workflow') return { requests: workflow([1, 2], () => use()) } as never;
+        return { request, other: kind === 'job' ? request : sync };
+      },
+      scope: { callsWithinMs: 50, startsWithinMs: 'any', timeouts: 0 },
+      properties: ({ invariant }) => [invariant('kept', ({ quota }) => quota.used <= 1)],
+    });
+
+  test('a crash refills the bucket, and no list of steps omits it', () => {
+    const { verdict, properties } = checked(limited('job'));
+    expect(verdict).toBe('violated');
+    expect(properties[0]?.calls?.steps.some((step) => step.includes('crashes'))).not.toBe(false);
+  });
+
+  full.test('a replay adds no restart that is quicker than declared', () => {
+    expect(checked(limited('job'), { restartsAfterMs: 2000 }).verdict).toBe('holds');
+  });
+
+  full.test('a replay does not deliver a request from before a long downtime', () => {
+    expect(checked(limited('workflow'), { restartsAfterMs: 2000 }).verdict).toBe('holds');
+  });
+
+  full.test('a replay does not start a job early and hold its request', () => {
+    expect(checked(limited('worker'), { crashes: 0 }).verdict).toBe('holds');
+  });
+});

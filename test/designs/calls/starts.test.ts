@@ -4,6 +4,7 @@ import { excessOf } from '../../../src/designs/bounds/monitor.ts';
 import type { Design } from '../../../src/designs/design.ts';
 import {
   block,
+  database,
   defineDesign,
   job,
   service,
@@ -15,6 +16,7 @@ import { designOf } from '../../../src/designs/origin.ts';
 import { fuzz } from '../../../src/fuzzing/index.ts';
 import {
   type AnySystem,
+  constant,
   instantiate,
   type RunFile,
   replay,
@@ -355,4 +357,143 @@ test.for([
 ] as const)('the scope %j is rejected', ([scope, message]) => {
   expect(() => sweeper(scope as Scope)).toThrow(message);
   expect(() => checked(sweeper({}), scope)).toThrow(message);
+});
+
+describe('deduplication in the memory of a node', () => {
+  const system: AnySystem = defineDesign({
+    name: 'deduplication',
+    services: {
+      bank: service({
+        state: { charges: 0 },
+        operations: { charge: (state) => void state.charges++ },
+      }),
+    },
+    processes({ bank }) {
+      const request = job(
+        function* (_, memory) {
+          if (memory.isSeen) return;
+          memory.isSeen = true;
+          yield* bank.charge();
+        },
+        { node: 'app', memory: { isSeen: false }, restarts: false },
+      );
+      return { first: request, second: request };
+    },
+    properties: ({ invariant }) => [invariant('once', ({ bank }) => bank.charges <= 1)],
+  });
+
+  test.for([{}, { callsWithinMs: 100, startsWithinMs: 'any' }])(
+    'fails for a request after a crash, with %j',
+    (scope) => {
+      const bounds = scope as Record<string, number | string>;
+      expect(violatedIn(system, checked(system, bounds).properties[0]?.counterexample)).toEqual([
+        'once',
+      ]);
+      expect(checked(system, { ...bounds, crashes: 0 }).verdict).toBe('holds');
+    },
+  );
+
+  full.test('fails at the message level too', () => {
+    const { properties } = verify(system, { reduce: false }).result;
+    expect(violatedIn(system, properties[0]?.counterexample)).toEqual(['once']);
+  });
+});
+
+describe('the resend of a request that is under way', () => {
+  /** The insert waits until the row is unlocked. */
+  const resent = (resendMs: number, lockedMs = 0): AnySystem =>
+    defineDesign({
+      name: 'resent',
+      resendAfter: constant(resendMs),
+      scope: { ...timed, timeouts: 1 },
+      services: {
+        row: service({
+          state: { exists: false, isLocked: lockedMs > 0 },
+          operations: {
+            insert(state) {
+              if (state.isLocked) block();
+              state.exists = true;
+            },
+            remove(state) {
+              state.exists = false;
+            },
+          },
+          timers: ({ isLocked }) =>
+            isLocked
+              ? [
+                  {
+                    name: 'is unlocked',
+                    afterMs: lockedMs,
+                    fire(state) {
+                      state.isLocked = false;
+                    },
+                  },
+                ]
+              : [],
+        }),
+      },
+      processes: ({ row }) => ({
+        main: workflow(['a'], function* () {
+          yield* row.insert();
+          yield* row.remove();
+        }),
+      }),
+      properties: ({ invariant }) => [
+        invariant('removed', ({ main, row }) => main[0]?.status !== 'completed' || !row.exists),
+      ],
+    });
+
+  test('is named with the declaration that excludes it', () => {
+    expect(checked(resent(100)).remarks?.[0]?.message).toMatch(
+      /resend row.insert\(\) within 100 ms.*resendAfter: constant\(200\)/,
+    );
+    expect(checked(resent(101)).verdict).toBe('holds');
+  });
+
+  test('still comes if the request waits long enough, or in a pause', () => {
+    expect([399, 400].map((ms) => checked(resent(500, ms)).verdict)).toEqual(['holds', 'violated']);
+    expect(checked(resent(500), { pauses: 1 }).verdict).toBe('violated');
+  });
+});
+
+test('the advice on a stall also excludes the longer paths to the same timeout', () => {
+  const system = defineDesign({
+    name: 'statements',
+    services: { db: database<{ rows: { id: number } }>({ rows: {} }) },
+    scope: { crashes: 0, timeouts: 0 },
+    processes: ({ db }) => ({
+      main: job(() =>
+        db.transaction(function* (tx) {
+          for (const id of [1, 2, 3, 4, 5]) yield* tx.insert('rows', { id });
+        }),
+      ),
+    }),
+    properties: ({ invariant }) => [invariant('commits', ({ main }) => main.status !== 'failed')],
+  });
+  const [note] = checked(system).remarks ?? [];
+  expect(note?.message).toContain('the transaction of main times out');
+  const scope: Readonly<Record<string, number>> | undefined = note?.scope;
+  expect([
+    note?.startsWithinMs,
+    checked(system, { ...scope, startsWithinMs: 'any' }).verdict,
+  ]).toEqual(['any', 'holds']);
+});
+
+test('a holds says if the search of later starts was not conclusive', () => {
+  const system = defineDesign({
+    name: 'naps',
+    services: {},
+    scope: timed,
+    processes: () =>
+      Object.fromEntries([1, 2, 3, 4].map((at) => [`nap${at}`, job(() => sleep(1000 * at))])),
+    properties: ({ eventually }) => [
+      eventually('ends', ({ nap4 }) => nap4?.status === 'completed'),
+    ],
+  });
+  const { verdict, remarks } = verify(system, { maxStates: 50 }).result;
+  expect([verdict, remarks?.[0]?.message]).toEqual([
+    'holds',
+    expect.stringContaining('not conclusive'),
+  ]);
+  expect(checked(system).remarks).toBeUndefined();
 });

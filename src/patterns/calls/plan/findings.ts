@@ -9,7 +9,7 @@ import { cacheSize } from '../caches.ts';
 import { describeStep, describeWaits } from '../describe.ts';
 import type { EngineVerdict } from '../engines/engine.ts';
 import { isApproximate, type PathStep } from '../engines/explicit/space.ts';
-import { quickRestartOf } from '../engines/zones/quick-restarts.ts';
+import { quickResendOf, quickRestartOf } from '../engines/zones/quick-restarts.ts';
 import { stallOf } from '../engines/zones/stalls.ts';
 import { replayPath } from '../replay/replay.ts';
 import { type Counterexample, type Finding, type Goal, modelOf, type Task } from './task.ts';
@@ -112,10 +112,12 @@ function callsOf(
   // A cycle takes the sleeps of idle workers in any order, and by fairness it does not depend on a timer that is early.
   const stall = faults.durations ? undefined : stallOf(model, path.slice(0, loopsFrom));
   const quickRestart = faults.durations && quickRestartOf(model, path, faults.durations);
+  const quickResend = faults.durations && quickResendOf(model, path, faults.durations);
   const times = {
     ...(timesMs.length > 0 && { timesMs }),
     ...(stall && { stall }),
     ...(quickRestart && { quickRestart }),
+    ...(quickResend && { quickResend }),
   };
   if (loopsFrom === undefined) return { steps, ...times };
   return {

@@ -42,6 +42,28 @@ export function tasksWithoutStall(
   );
 }
 
+/**
+ * The bound on calls excludes the stall of one path, but a longer path may outlast the same timer, as a transaction with
+ * more statements does. If those tasks have found one: the property with a tenth of the bound.
+ */
+export function withTighterStall(
+  goal: Goal,
+  main: TaskResult,
+  property: CheckedProperty,
+  attempts: readonly Attempt[],
+): CheckedProperty | undefined {
+  const { calls } = property;
+  const { stall } = calls ?? {};
+  if (calls === undefined || stall?.timer === undefined) return undefined;
+  const firesAgain = tasksWithoutStall(goal, main, property)
+    .flatMap((task) => resultOf(goal, task, attempts).properties.filter(isViolated))
+    .some((found) => found.calls?.steps.includes(stall.timer as string));
+  const callsWithinMs = Math.ceil(stall.callsWithinMs / 10);
+  return firesAgain && goal.design?.durationsWithin(callsWithinMs)
+    ? { ...property, calls: { ...calls, stall: { ...stall, callsWithinMs } } }
+    : undefined;
+}
+
 /** Timeouts are then not counted, so the states of a complete search are closed under them. */
 export function anyTimeoutsTask(goal: Goal): Task {
   const invariants = goal.properties.filter(({ kind }) => kind === 'invariant');

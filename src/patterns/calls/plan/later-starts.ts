@@ -4,7 +4,7 @@ import { isSafety } from '../../../checker/config.ts';
 import { hasDeadline } from '../../../model/system/deadlines.ts';
 import { isViolated } from '../engines/engine.ts';
 import type { Turn } from './engine-choice.ts';
-import { errorWithLaterStarts, laterStartsRemark } from './remarks.ts';
+import { errorWithLaterStarts, laterStartsRemark, undecidedLaterStarts } from './remarks.ts';
 import type { Attempt, Goal, Properties, Task } from './task.ts';
 import { resultOf } from './task-result.ts';
 import { thresholds } from './thresholds.ts';
@@ -74,5 +74,13 @@ export function withLaterStarts(
     };
   }
   const hasThrown = own.some(({ ending }) => ending === 'failed');
-  return hasThrown ? { ...result, remarks: [...remarks, errorWithLaterStarts] } : result;
+  if (hasThrown) return { ...result, remarks: [...remarks, errorWithLaterStarts] };
+  const isProved = ({ task }: Attempt) => {
+    const { summary, properties } = resultOf(goal, task, attempts);
+    const hasAllTimeouts = (task.faults.timeouts ?? 0) >= (calls?.timeouts ?? 0);
+    return summary && hasAllTimeouts && properties.every(({ verdict }) => verdict === 'holds');
+  };
+  return result.verdict !== 'holds' || own.every(isProved)
+    ? result
+    : { ...result, remarks: [...remarks, undecidedLaterStarts] };
 }

@@ -1,10 +1,16 @@
 /** Chooses the next search of a check, from its goal and the attempts so far. */
 
-import type { FaultBounds } from '../../../checker/check-contract.ts';
+import type { CheckedProperty, FaultBounds } from '../../../checker/check-contract.ts';
 import { isUnfinished, isViolated, stopsAtViolation } from '../engines/engine.ts';
 import { isWithin } from '../fault-counts.ts';
 import { hasHulls, searchInTurn, type Turn, whyNoSets } from './engine-choice.ts';
-import { anyTimeoutsTask, moreTimeoutsTask, stuckTask, tasksWithoutStall } from './follow-ups.ts';
+import {
+  anyTimeoutsTask,
+  moreTimeoutsTask,
+  stuckTask,
+  tasksWithoutStall,
+  withTighterStall,
+} from './follow-ups.ts';
 import { turnsWithLaterStarts } from './later-starts.ts';
 import {
   boundsBelow,
@@ -58,14 +64,26 @@ function* turnsOfCheck(goal: Goal, attempts: readonly Attempt[]): Turns {
     const schedule = new Schedule(goal, stuck, attempts);
     yield* main.summary?.complete ? schedule.toFullBounds() : schedule.withFewFaults();
   }
-  for (const property of main.properties)
-    for (const timed of tasksWithoutStall(goal, main, property)) {
-      yield { task: timed, states: thresholds.withoutStall };
-      const { properties, summary } = resultOf(goal, timed, attempts);
-      if (summary === undefined || properties.some(isViolated)) break;
-    }
+  for (const property of main.properties) {
+    yield* turnsWithoutStall(goal, main, property, attempts);
+    const tighter = withTighterStall(goal, main, property, attempts);
+    if (tighter !== undefined) yield* turnsWithoutStall(goal, main, tighter, attempts);
+  }
   if (goal.triesLaterStarts) yield* turnsWithLaterStarts(goal, timeoutsOf(main), attempts);
   if (goal.looksBeyondBounds) yield* turnsBeyondBounds(goal, main, attempts);
+}
+
+function* turnsWithoutStall(
+  goal: Goal,
+  main: TaskResult,
+  property: CheckedProperty,
+  attempts: readonly Attempt[],
+): Turns {
+  for (const timed of tasksWithoutStall(goal, main, property)) {
+    yield { task: timed, states: thresholds.withoutStall };
+    const { properties, summary } = resultOf(goal, timed, attempts);
+    if (summary === undefined || properties.some(isViolated)) break;
+  }
 }
 
 function* turnsBeyondBounds(goal: Goal, main: TaskResult, attempts: readonly Attempt[]): Turns {

@@ -4,7 +4,7 @@ import type { Growth } from '../../../checker/growth.ts';
 import type { Remark } from '../../../checker/remarks.ts';
 import { formatRoughly } from '../../../model/data/format-duration.ts';
 import { historyPrefix } from '../engines/explicit/space.ts';
-import type { QuickRestart } from '../engines/zones/quick-restarts.ts';
+import type { QuickResend, QuickRestart } from '../engines/zones/quick-restarts.ts';
 import type { Stall } from '../engines/zones/stalls.ts';
 import type { Durations } from '../model.ts';
 
@@ -39,9 +39,9 @@ export function stallRemark(
   const [from, to] = [fromStep, toStep].map((step) => `“${steps[step - 1]}”`);
   const when = fromStep === 0 ? `before ${to}` : `between ${from} and ${to}`;
   const others = isNeeded ? '' : ' (another way may need no stall)';
-  return remark(
+  return withAnyStart(
     `To violate "${name}" in this way, ${subject} for ${formatRoughly(ms)} ${when}${timer ? `, long enough for “${timer}”` : ''}${others}. If that cannot happen, declare how long a call takes at most, as in scope: { callsWithinMs: ${callsWithinMs}, startsWithinMs: 'any' }, or:`,
-    { callsWithinMs, startsWithinMs: 'any' },
+    { callsWithinMs },
   );
 }
 
@@ -69,15 +69,30 @@ export function quickRestartRemark(
   );
 }
 
-export const laterStartsRemark = (name: string): Remark =>
+export const quickResendRemark = (
+  name: string,
+  { request, laterCalls, withinMs }: QuickResend,
+): Remark =>
   remark(
-    `"${name}" is violated if a job or worker starts later than another. If they do start together, declare scope: { startsWithinMs: 0 }. If a request can come at any moment, declare scope: { startsWithinMs: 'any' }.`,
-    { startsWithinMs: 'any' },
+    `To violate "${name}" in this way, the orchestrator must resend ${request} within ${formatRoughly(withinMs)}, while it is still under way: one copy arrives after ${laterCalls} later call${laterCalls === 1 ? '' : 's'}. If it waits longer than a call takes, declare that in the design, as in resendAfter: constant(${2 * withinMs}).`,
   );
 
-export const errorWithLaterStarts: Remark = remark(
+const withAnyStart = (message: string, scope?: Remark['scope']): Remark => ({
+  ...remark(message, scope),
+  startsWithinMs: 'any',
+});
+
+export const laterStartsRemark = (name: string): Remark =>
+  withAnyStart(
+    `"${name}" is violated if a job or worker starts later than another. If they do start together, declare scope: { startsWithinMs: 0 }. If a request can come at any moment, declare scope: { startsWithinMs: 'any' }.`,
+  );
+
+export const errorWithLaterStarts: Remark = withAnyStart(
   'The code of the design throws an error if a job or worker starts later than another, which is beyond the bounds.',
-  { startsWithinMs: 'any' },
+);
+
+export const undecidedLaterStarts: Remark = withAnyStart(
+  'This verdict is for jobs and workers that start together. A short search of later starts found no violation, but was not conclusive. If they do start together, declare scope: { startsWithinMs: 0 }. Otherwise:',
 );
 
 export const cutWaitRemark = (wait: string): Remark =>

@@ -3,7 +3,7 @@ import type { SearchReport } from '../../../checker/check-contract.ts';
 import { type Progress, withAnyPath } from '../../../checker/search/search.ts';
 import { isUserError } from '../../../model/data/errors.ts';
 import { cacheSize } from '../caches.ts';
-import type { Outcome, ResumableSearch } from '../engines/engine.ts';
+import { isViolated, type Outcome, type ResumableSearch } from '../engines/engine.ts';
 import { engines } from '../engines/index.ts';
 import { Unsupported } from '../semantics/routes.ts';
 import { findingOf } from './findings.ts';
@@ -18,6 +18,7 @@ import {
   type Search,
   withFaults,
 } from './task.ts';
+import { resultOf } from './task-result.ts';
 
 /** All attempts of the check, beginning with the `earlier` ones. */
 export function runSearches(
@@ -27,8 +28,11 @@ export function runSearches(
 ): readonly Attempt[] {
   const runner = new Runner(goal);
   const attempts = [...earlier];
-  for (let next = choose(goal, attempts); next; next = choose(goal, attempts))
+  for (let next = choose(goal, attempts); next; next = choose(goal, attempts)) {
     attempts.push(runner.attempt(next));
+    if (next.task.purpose === 'later starts')
+      runner.needsCommonStart ||= resultOf(goal, next.task, attempts).properties.some(isViolated);
+  }
   return attempts;
 }
 
@@ -50,6 +54,8 @@ export function reportOf(attempt: Attempt): SearchReport {
 }
 
 class Runner {
+  /** Whether a later start is known to violate a property. */
+  needsCommonStart = false;
   readonly #goal: Goal;
   /** By task, engine and precision. */
   readonly #paused = new Map<string, ResumableSearch>();
@@ -109,7 +115,11 @@ class Runner {
   #start({ task, engine, precision }: Search): ResumableSearch {
     const { options } = this.#goal;
     const onProgress = (progress: Progress): boolean => {
-      const shown = task.stage ? { ...progress, bounds: task.stage } : progress;
+      const shown = {
+        ...progress,
+        ...(task.stage && { bounds: task.stage }),
+        ...(this.needsCommonStart && { needsCommonStart: true }),
+      };
       this.#isInterrupted ||= options.onProgress?.(shown) === false;
       return !this.#isInterrupted;
     };

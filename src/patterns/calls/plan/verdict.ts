@@ -15,11 +15,13 @@ import {
   provedForAnyTimeouts,
   stuckTask,
   tasksWithoutStall,
+  withTighterStall,
 } from './follow-ups.ts';
 import {
   cutWaitRemark,
   errorBeyondBounds,
   loopRemark,
+  quickResendRemark,
   quickRestartRemark,
   stallRemark,
   violationBeyondBounds,
@@ -42,7 +44,12 @@ export function verdictOf(goal: Goal, attempts: readonly Attempt[]): CallResult 
   const { timeouts, growth, symbolic } = main.summary;
   const stuck = verdictOnStuck(goal, main, attempts);
   const explained = [...main.properties, ...(stuck?.properties ?? [])].map((property) =>
-    withTimingExplained(goal, main, property, attempts),
+    withTimingExplained(
+      goal,
+      main,
+      withTighterStall(goal, main, property, attempts) ?? property,
+      attempts,
+    ),
   );
   const properties = explained.map(({ property }) => property);
   const loop = growth && loopRemark(growth);
@@ -105,12 +112,14 @@ function withTimingExplained(
   property: CheckedProperty,
   attempts: readonly Attempt[],
 ): { readonly property: CheckedProperty; readonly remark?: Remark } {
-  const { stall, quickRestart, steps = [] } = property.calls ?? {};
+  const { stall, quickRestart, quickResend, steps = [] } = property.calls ?? {};
   if (isViolated(property) && quickRestart)
     return {
       property,
       remark: quickRestartRemark(property.name, quickRestart, goal.faults.durations),
     };
+  if (isViolated(property) && quickResend)
+    return { property, remark: quickResendRemark(property.name, quickResend) };
   // The stall can be the work of a slow service, which no declaration may exclude.
   if (!isViolated(property) || !stall || !goal.design?.durationsWithin(stall.callsWithinMs))
     return { property };

@@ -62,7 +62,7 @@ const deviationCost = 3;
 
 /**
  * The decisions of an execution that decides the property as the path does, or undefined if none was found. It is
- * faithful if it ends with the same states and outcomes. No finite execution shows a violation of the other kinds of
+ * faithful if it ends with the same states and outcomes, and needs no further crash. No finite execution shows a violation of the other kinds of
  * properties, so for those the replay must take every step of the path.
  */
 export function replayPath(
@@ -88,6 +88,7 @@ export function replayPath(
     heldBack,
   );
   const hints = hintsFor(path, hasDowntime, heldBack);
+  const crashes = hints.filter(({ kind }) => kind === 'crash').length;
   const admitsAll = endMs === undefined && !path.some(isApproximate);
   const project = (state: State) => model.project(viewOf(instance, state));
   const queue = new PriorityStack<Candidate>();
@@ -196,7 +197,9 @@ export function replayPath(
       continue;
     }
     const index = decidingIndex?.(at.move.states) ?? -1;
-    if (index >= 0) return replayed(at, index, isEnd(at.move.states[index] as State));
+    const deciding = at.move.states[index];
+    if (deciding !== undefined)
+      return replayed(at, index, isEnd(deciding) && deciding.faults.crashes <= crashes);
     if (!maySkip && hint === undefined && isEqualData(visible, end))
       return replayed(at, at.move.decisions.length, true);
     const key = `${at.progress} ${at.monitor?.key} ${stateKey(instance, state)}`;

@@ -97,7 +97,9 @@ function* stepsOfAttempt(
     if (!isAdmitted) yield* timeouts(context, state, open, layer, mayWait);
   }
   yield* hedges(context, state, open, mayWait);
-  if (response === undefined || isAdmitted) yield* resends(context, state, open);
+  // Without durations, a resend after the execution is like one before it.
+  if (response === undefined || isAdmitted || (context.isTimed && context.isDurable))
+    yield* resends(context, state, open);
 }
 
 /** The call accepts a response that was sent before a restart of the orchestrator. */

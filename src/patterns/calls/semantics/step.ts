@@ -20,6 +20,8 @@ type Action =
   | ({ readonly type: 'lose' | 'resend'; readonly call: Call; readonly key?: string } & Loss)
   // The resend only joins a request that a handler has had for longer than `resendAfter`.
   | ({ readonly type: 'resend'; readonly isJoined: true } & OfOpenCall)
+  // With declared durations: the resend adds a late request once the attempt is as old as `resendAfter`.
+  | { readonly type: 'resend'; readonly call: Call; readonly isOnTimer: true }
   // A breaker or rate limit with state decides. A refusal ends the attempt in a step of its own.
   | ({ readonly type: 'admit'; readonly gate: Gate; readonly isRefused: boolean } & OfOpenCall)
   // A failover chooses a target.

@@ -4,7 +4,9 @@
  */
 import { fateOf } from '../../../model/data/call-data.ts';
 import { UserError } from '../../../model/data/errors.ts';
+import { boundsOf } from '../../../model/system/ticks.ts';
 import type { ResolvedRetryOptions } from '../../resilience/retry-machine.ts';
+import type { TimeoutOptions } from '../../resilience/timeout.ts';
 import { type Call, type CallerModel, type Durations, downtimeMsOf } from '../model.ts';
 import type { Arrival } from './arrivals.ts';
 import { isSent } from './attempts.ts';
@@ -17,6 +19,7 @@ import {
 } from './caller-state.ts';
 import type { CallerRules } from './caller-steps.ts';
 import { rejectionsOf } from './policies.ts';
+import { reroutes } from './routes.ts';
 import type { CallerStep } from './step.ts';
 
 export function withDurations(
@@ -28,10 +31,10 @@ export function withDurations(
   const isDurable = caller.kind === 'workflow';
 
   function initial(): CallerState {
+    const position = caller.timedStart?.(startsWithinMs === 0);
+    if (position !== undefined) return { ...rules.initial, position };
     // A workflow can be requested at any time.
-    if (!isDurable && startsWithinMs === 0) return rules.initial;
-    const position = caller.beforeStarts?.();
-    return position ? { ...rules.initial, position } : withDelay(rules.initial, 'start');
+    return isDurable || startsWithinMs > 0 ? withDelay(rules.initial, 'start') : rules.initial;
   }
 
   /** The responses that are under way arrive during a long downtime, and are lost. A handler may still be at work. */
@@ -75,7 +78,10 @@ export function withDurations(
     if (step.type === 'crash') return delay === 'restart' || delay === 'start' ? undefined : step;
     if (delay !== undefined)
       return step.type === 'wake' && isDurable && delay === 'restart' ? step : undefined;
-    const idle = open.find(({ call }) => call.key === step.call?.key)?.idle;
+    const own = open.find(({ call }) => call.key === step.call?.key);
+    if (step.type === 'resend' && isDurable && own && awaitsResendTimer(own, durations))
+      return { type: 'resend', call: step.call, cost: step.cost, next: step.next, isOnTimer: true };
+    const idle = own?.idle;
     if (idle === undefined) return step;
     // The loss has been counted, and the end of a backoff is no fault.
     return isTimeoutWhile(idle, step) ? { ...step, cost: undefined } : undefined;
@@ -127,6 +133,23 @@ export function withDurations(
     },
   };
 }
+
+/**
+ * Whether an orchestrator repeats this request only once its attempt is as old as `resendAfter`. If any call can take that
+ * long, the clock is saved, and a resend can come at any time.
+ */
+export const awaitsResendTimer = (open: OpenCall, { resendAfter, callsWithinMs }: Durations) =>
+  boundsOf(resendAfter)[0] > callsWithinMs &&
+  open.idle === undefined &&
+  open.call.keys !== 'kept' &&
+  hasOwnResendTimer(open);
+
+/** Attempts that overlap share one timer. */
+export const hasOwnResendTimer = ({ written, route }: OpenCall): boolean =>
+  route.every((attempts) => attempts === 0) ||
+  !written.policies.some(
+    (policy) => reroutes(policy) || (policy.options as TimeoutOptions).cancelLosers === false,
+  );
 
 const ready = (state: CallerState): CallerStep => ({
   type: 'ready',

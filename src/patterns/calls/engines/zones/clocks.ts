@@ -26,6 +26,7 @@ import { isHeldBack } from '../../semantics/handovers.ts';
 import { passUp } from '../../semantics/policies.ts';
 import { depthOf, replacementOf, reroutes } from '../../semantics/routes.ts';
 import type { CallerStep } from '../../semantics/step.ts';
+import { awaitsResendTimer } from '../../semantics/timed-steps.ts';
 
 /** What a clock measures. */
 export type ClockKind =
@@ -38,7 +39,7 @@ export type ClockKind =
   | 'resend' // The wait until a lost request is sent again.
   | 'backoff'
   | 'late' // A late request that is under way.
-  | 'attempt' // The age of a workflow's request to a handler, which decides whether it was resent.
+  | 'attempt' // The age of a workflow's request, which decides whether it can be resent.
   | 'key' // The age of an open call's idempotency key.
   | 'late key' // The same for an abandoned call.
   | 'timer' // A timer of a service.
@@ -142,21 +143,23 @@ function waitsOfCall(caller: CallerModel, open: OpenCall, durations: Durations):
   const unlessBlocked = mayBlock ? call : awaitedOf(open, isDurable);
   if (idle === undefined)
     waits.push({ ...wait('call', call.key, 0, callsWithinMs), unlessBlocked });
-  if (isDurable) waits.push(...waitsForResend(open, resendAfter));
+  if (isDurable) waits.push(...waitsForResend(open, durations));
   if (typeof idle === 'number') waits.push(wait('backoff', call.key, ...backoffOf(open, idle)));
   return waits;
 }
 
-function waitsForResend(open: OpenCall, resendAfter: Distribution): Wait[] {
+function waitsForResend(open: OpenCall, durations: Durations): Wait[] {
   const { call, idle, isRepeated } = open;
-  const [minMs, maxMs] = boundsOf(resendAfter);
+  const [minMs, maxMs] = boundsOf(durations.resendAfter);
   const resend = wait('resend', call.key, 0, maxMs);
   // The resends to a handler that is down change nothing, so only the first after its restart is due.
   if (idle === 'dropped') return [{ ...resend, unlessBlocked: halvesOf(open, true)?.probe }];
   // One timeout stands for the loss of all resends before it.
   if (isLoss(idle)) return limitsOf(open).length === 0 ? [resend] : [];
   const mayJoin = call.halves !== undefined && idle === undefined && !isRepeated;
-  return mayJoin ? [wait('attempt', call.key, minMs, Infinity)] : [];
+  return mayJoin || awaitsResendTimer(open, durations)
+    ? [wait('attempt', call.key, minMs, Infinity)]
+    : [];
 }
 
 /** The wait that must be over for the step. */
@@ -164,7 +167,7 @@ export function guardOf(from: CallerState, step: CallerStep): string | undefined
   const { type, key, call } = step;
   if (type === 'wake') return clockName('sleep', key);
   if (step.type === 'timeout') return clockName('timeout', timeoutKey(step.key, step.timeoutLayer));
-  if (step.isJoined === true) return clockName('attempt', key);
+  if (step.isJoined === true || step.isOnTimer === true) return clockName('attempt', call?.key);
   if (type === 'ready') return key === undefined ? clockName('delay') : clockName('backoff', key);
   // A call has only one clock for its key, so with several targets a key may expire at any time.
   if (call?.keys !== 'expiring' || call.policies.some(reroutes)) return undefined;

@@ -1,9 +1,11 @@
-/** Finds where a path with declared durations needs a restart that is quicker than a request. */
+/** Finds where a path with declared durations needs a restart or resend that is quicker than a request. */
 import type { CheckedProperty } from '../../../../checker/check-contract.ts';
 import { isEqualData } from '../../../../model/data/plain-data.ts';
+import { boundsOf } from '../../../../model/system/ticks.ts';
 import type { Call, CallModel, Durations } from '../../model.ts';
 import { requestKey } from '../../semantics/caller-state.ts';
 import { reachesService } from '../../semantics/step.ts';
+import { hasOwnResendTimer } from '../../semantics/timed-steps.ts';
 import type { PathStep } from '../explicit/space.ts';
 import { lateOf } from './clocks.ts';
 
@@ -61,6 +63,44 @@ export function quickRestartOf(
     .find(({ step }) => step.isStale && !step.call?.service.isPool)?.step.call;
   if (stale === undefined || hasFailover) return undefined;
   return { process: 'the orchestrator', request: stale.text, withinMs: callsWithinMs };
+}
+
+export type QuickResend = NonNullable<NonNullable<CheckedProperty['calls']>['quickResend']>;
+
+/** A copy of a workflow's request that later calls overtake, if a longer `resendAfter` excludes that. */
+export function quickResendOf(
+  model: CallModel,
+  path: readonly PathStep[],
+  { callsWithinMs, pauses, resendAfter }: Durations,
+): QuickResend | undefined {
+  if (pauses > 0 || boundsOf(resendAfter)[0] > callsWithinMs) return undefined;
+  for (const [at, resend] of path.entries()) {
+    if (resend.of !== 'caller' || resend.caller.kind !== 'workflow') continue;
+    const { caller, from, step } = resend;
+    // The resend after a loss has no cost of its own, and leaves no second copy.
+    if (step.type !== 'resend' || step.cost === undefined || step.call.service.isPool) continue;
+    const { call } = step;
+    const own = path.map((one) =>
+      one.of === 'caller' && one.caller === caller ? one.step : undefined,
+    );
+    const arrival = own.findIndex(
+      (one, index) =>
+        index > at && one?.type === 'late' && requestKey(one.call) === requestKey(call),
+    );
+    const laterCalls = own
+      .slice(at, Math.max(at, arrival))
+      .filter(
+        (one) => one && one.type !== 'late' && reachesService(one) && one.call?.key !== call.key,
+      ).length;
+    const sent = own.findIndex((one) => one?.next.open.some((open) => open.call.key === call.key));
+    if (
+      laterCalls > 0 &&
+      from.open.every(hasOwnResendTimer) &&
+      !mayWait(model, path.slice(0, at), sent, call)
+    )
+      return { request: call.text, laterCalls, withinMs: callsWithinMs };
+  }
+  return undefined;
 }
 
 /** Whether the request may be blocked after this step or a later one. No bound limits that time. */
