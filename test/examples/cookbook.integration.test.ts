@@ -1,5 +1,4 @@
 // docs/cookbook.md and docs/designs.md: each design holds, and `check` and `fuzz` find each bug of the table.
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type AnySystem, check, verify } from 'counterpoint';
 import { fuzz } from 'counterpoint/fuzzing';
@@ -8,21 +7,13 @@ import { hasTool } from '../prerequisites.ts';
 import { parseMermaid } from '../reports/mermaid-parser.ts';
 import { expectSameCalls } from '../reports/same-calls.ts';
 import { deep, deepSized, isDeep } from '../sizes.ts';
+import { bugs } from './cookbook-bugs.ts';
 import { blocksOf, createUserFolder, expectExcerpt, root } from './pages.ts';
 import '../../docs/examples/outbox.test.ts';
 
 const load = async (path: string): Promise<AnySystem> => (await import(join(root, path))).system;
 const folder = createUserFolder();
 afterAll(() => folder.remove());
-
-const page = readFileSync(join(root, 'docs/cookbook.md'), 'utf8');
-const bugs = Array.from(
-  page.matchAll(/^\| \[.*?\]\((.*?)\) \| `(\w+)=(.*?)`/gm),
-  ([, file, name = '', value = '']) => ({
-    file: `docs/${file}`,
-    parameters: { [name]: value },
-  }),
-);
 
 /** Only the deep tier checks these designs with their faults, which takes several seconds each. */
 const boundsOf = (file: string) =>
