@@ -277,7 +277,7 @@ Exit codes: 0 the rules were evaluated, 1 an expectation or a promtool test fail
       '"NAME<=VALUE", for requests, availability, errorRate, degradedRate, meanMs, p50Ms, p95Ms, p99Ms or ' +
       'messagesPerRequest; a numeric parameter can also be lowest or highest. In designs and real services, endToEnd.availability and ' +
       'endToEnd.errorRate leave business rejections out, and SERVICE.METRIC or SERVICE.OPERATION.METRIC names a metric of a ' +
-      'service, also rejectionRate, utilisation or meanQueueLength. Exit code 1 means that a run violates a ' +
+      'service, also rejectionRate, utilisation or meanQueueLength, and of a queue peakBacklog, peakAgeMs or deadLetterRate. Exit code 1 means that a run violates a ' +
       'property, that no setting meets the objectives, or that the winner fails on fresh seeds.' +
       `\n\nExamples:\n  ${command} compare --quick\n  ${command} compare service --set concurrency=1,2,4 --quick\n  ${command} compare ` +
       `deployment --set regions=us-east-1,us-west-2,eu-west-1 fsyncMs=1\n  ${command} compare three-phase-commit ` +

@@ -100,7 +100,7 @@ export interface Service<S = unknown, C = unknown, TOperation = string> {
   readonly options: ServiceOptions;
   readonly notation?: (operation: string, input: unknown) => Notation | undefined;
   /** @internal Set by the ready-made services, of which a design needs only some operations. */
-  readonly isComponent?: true;
+  readonly component?: 'cache' | 'database' | 'lease' | 'monitor' | 'queue';
   /** @internal Whether it is a queue that can deliver any message next. */
   readonly isStandardQueue?: boolean;
   /** @internal The operations that get their input as a {@link FromCaller}, as a server knows its connections. */

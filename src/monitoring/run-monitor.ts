@@ -10,6 +10,7 @@ import {
 } from './promql/describe.ts';
 import { describeDuration } from './promql/duration.ts';
 import type { Expression } from './promql/expression.ts';
+import { ageThresholdMs } from './rules/age-threshold.ts';
 import { RuleEvaluator } from './rules/evaluate-rules.ts';
 import type { Rule, RuleGroup } from './rules/rule-file.ts';
 import { Scraper } from './scrape/scraper.ts';
@@ -28,7 +29,12 @@ export function runMonitor(groups: readonly RuleGroup[], everyMs: number): Alert
   const windowMsOf = (name: string): number =>
     rulesOf(name).reduce((ms, rule) => ms + windowMs(rule.expression), 0);
   const lagsMs = rules.map((rule) =>
-    rule.kind === 'alert' ? windowMsOf(rule.name) + rule.forMs + rule.keepFiringForMs : 0,
+    rule.kind === 'alert'
+      ? ageThresholdMs(rulesOf(rule.name)) +
+        windowMsOf(rule.name) +
+        rule.forMs +
+        rule.keepFiringForMs
+      : 0,
   );
   const intervalsMs = groups.map(({ intervalMs = 0 }) => intervalMs);
   return {

@@ -1,5 +1,6 @@
 /** Turns the declarations of real nodes into the nodes of a system. */
 
+import type { ServicesByName } from '../designs/clients.ts';
 import { registry } from '../designs/messages/registry.ts';
 import { threadEntry } from '../files/installation.ts';
 import { suggestion, UserError } from '../model/data/errors.ts';
@@ -21,6 +22,8 @@ import type { RedisSettings } from './redis/lockstep.ts';
 export interface Deployment {
   readonly real: readonly RealNode[];
   readonly roles: Readonly<Record<string, NodeRole>>;
+  /** The modelled services. */
+  readonly services: ServicesByName;
   /** The programs, and the modelled services with their numbers of workers. */
   readonly capacities: Readonly<Record<string, number | null>>;
   /** `key` is the same for deployments whose stores hold the same data after it. */
@@ -140,6 +143,7 @@ export function deploy<V>(
   return {
     real,
     roles: Object.fromEntries(entries.map(([name, { kind }]) => [name, roles[kind]])),
+    services: Object.fromEntries(services),
     capacities: Object.fromEntries([
       ...entries.flatMap(([name, { kind }]) => (kind === 'program' ? [[name, null]] : [])),
       ...services.map(([name, { options }]) => [name, options.concurrency ?? 1]),

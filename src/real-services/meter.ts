@@ -3,6 +3,7 @@ import { DeskLoads } from '../designs/messages/desk-loads.ts';
 import type { Executed } from '../model/node/node.ts';
 import type { Decision } from '../model/relation/decision.ts';
 import type {
+  Backlog,
   Meter,
   MeteredInstance,
   MeterOutput,
@@ -39,6 +40,7 @@ function outcomeOfStatus(status: number): RequestOutcome {
 
 export class HttpMeter implements Meter {
   readonly capacities: Deployment['capacities'];
+  readonly backlogs: ReadonlyMap<string, Backlog>;
   readonly #output: MeterOutput;
   readonly #loads: DeskLoads;
   readonly #callers = new Map<string, Caller>();
@@ -46,11 +48,16 @@ export class HttpMeter implements Meter {
   readonly #causes = new Set<RequestOutcome | undefined>();
   #nowUs = 0;
 
-  constructor({ capacities, roles }: Deployment, instance: MeteredInstance, output: MeterOutput) {
+  constructor(
+    { capacities, roles, services }: Deployment,
+    instance: MeteredInstance,
+    output: MeterOutput,
+  ) {
     this.capacities = capacities;
     this.#output = output;
     const models = Object.keys(roles).filter((name) => roles[name] === 'model');
-    this.#loads = new DeskLoads(instance, models, output);
+    this.#loads = new DeskLoads(instance, models, services, output);
+    this.backlogs = this.#loads.backlogs;
     for (const { id: name, index } of instance.nodes)
       if (roles[name] === 'program' || roles[name] === 'client')
         this.#callers.set(name, { name, index, connections: new Map() });

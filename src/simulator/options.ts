@@ -88,7 +88,7 @@ export interface RunListener {
   readonly fault?: (fault: LastingFault | ProcessFault, isActive: boolean, atUs: number) => void;
   /** An operation of a client has ended, or a request of a service of a design or of real services. */
   readonly request?: (observation: RequestObservation) => void;
-  /** The queue length or the number of busy workers of such a service has changed. Both start at 0. */
+  /** The queued requests, the busy workers or the backlog of such a service have changed. The first two start at 0. */
   readonly load?: (observation: LoadObservation) => void;
 }
 

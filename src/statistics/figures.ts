@@ -61,6 +61,9 @@ export function figuresOf({ metrics, virtualMs }: Run): Figures {
   for (const [name, service] of Object.entries(metrics.services ?? {})) {
     addRequests(`services.${name}`, service);
     figures[`services.${name}.latency.meanMs`] = service.latency.meanMs;
+    if (service.backlog !== undefined)
+      for (const figure of ['peak', 'peakAgeMs', 'left', 'deadLetters'] as const)
+        figures[`services.${name}.backlog.${figure}`] = service.backlog[figure];
     if (service.load === null) continue;
     figures[`services.${name}.load.utilisation`] = service.load.utilisation;
     figures[`services.${name}.load.meanQueueLength`] = service.load.meanQueueLength;

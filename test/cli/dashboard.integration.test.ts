@@ -14,6 +14,15 @@ const from = (file: string): string =>
   JSON.stringify(new URL(`../../dist/${file}`, import.meta.url).href);
 
 const folder = folderWith({
+  'inbox.mts': `
+    import { defineDesign, job, queue, sleep } from ${from('designs/index.js')};
+    export const system = defineDesign({
+      name: 'inbox',
+      services: { inbox: queue() },
+      processes: ({ inbox }) => ({
+        producer: job(function* () { for (let id = 0; id < 9; id++) yield* inbox.send(id); yield* sleep(3000); }),
+      }),
+    });`,
   'shop.mts': `
     import { constant } from ${from('index.js')};
     import { defineDesign, service, withPolicies, workflow } from ${from('designs/index.js')};
@@ -49,6 +58,15 @@ test('the dashboard of an outage names the service, its recovery, the fault and 
   // So many requests are too long for a diagram.
   expect(read('picture.html')).toBe(html);
   if (hasBrowser) await inspectPage(html, [['dark', 400]]);
+});
+
+test('a backlog is printed, named and drawn, although every request succeeds', async () => {
+  const { out } = await command('run inbox.mts --dashboard inbox.html');
+  expect(out).toMatch(/inbox +9 +9 +3,\d{3} +9 +0\n/);
+  const html = read('inbox.html');
+  expect(html).toMatch(/inbox: backlog growing from .*?, not drained/);
+  expect(html).toContain(': backlog 9</title>');
+  expect(html).not.toContain('No incident');
 });
 
 test('the intervals add up to the metrics of the run, and an alert is pending before it fires', () => {

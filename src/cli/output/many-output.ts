@@ -216,9 +216,9 @@ function describeShare({ count, of, share, low, high }: Share): string {
   return `${formatCount(count)} of ${pluralize(of, 'run')} (${percent(share)}, ${percent(low)} to ${percent(high)})`;
 }
 
-/** The metrics of nodes appear only in `--json`, and so do those of services, except their error rates. */
+/** The metrics of nodes appear only in `--json`, and so do those of services, except error rates and backlogs. */
 const isPrinted = (name: string): boolean =>
-  !/^(nodes|services)\./.test(name) || name.endsWith('.errorRate');
+  !/^(nodes|services)\./.test(name) || /\.errorRate$|^services\..+\.backlog\./.test(name);
 
 /** Formats the table of metrics. Constant ones get no interval. */
 function figureTable(figures: ManyRuns['figures'], io: Io): string {

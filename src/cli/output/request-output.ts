@@ -62,6 +62,24 @@ export function serviceTable({ services = {}, endToEnd }: Metrics, io: Io): stri
   return table(head, rows, io) + notes.join('');
 }
 
+/** Each message queue that has had a message. */
+export function backlogTable({ services = {} }: Metrics, io: Io): string | false {
+  const rows = Object.entries(services).flatMap(([name, { backlog }]) => {
+    if (backlog === undefined || backlog.peak === 0) return [];
+    const { sent, peak, peakAgeMs, left, deadLetters } = backlog;
+    return [
+      [
+        name,
+        ...[sent, peak, Math.round(peakAgeMs), left, deadLetters].map((value) =>
+          formatCount(value),
+        ),
+      ],
+    ];
+  });
+  const head = ['queue', 'messages', 'peak backlog', 'peak age ms', 'left', 'dead letters'];
+  return rows.length > 0 && table(head, rows, io);
+}
+
 function rowsOf(name: string, group: GroupedRequestMetrics, load: LoadMetrics | null): string[][] {
   const operations = Object.entries(group.operations).sort(([a], [b]) => (a < b ? -1 : 1));
   const { utilisation = null, meanQueueLength = null } = load ?? {};

@@ -24,7 +24,7 @@ import {
 import { inspectionHints } from './inspection-hints.ts';
 import { table, wrapText } from './layout.ts';
 import { propertyTable } from './property-table.ts';
-import { outcomeRows, serviceTable } from './request-output.ts';
+import { backlogTable, outcomeRows, serviceTable } from './request-output.ts';
 import { describeRunVerdict, violatedNames } from './run-verdict.ts';
 import { commandsText, failureHeading, sections, summaryText } from './summary.ts';
 import { failureText, fullTraceText } from './trace-text.ts';
@@ -99,6 +99,7 @@ export function runText(result: Run, output: OutputOptions, io: Io): string {
     violated === undefined && result.audit && activityText(result.audit.activity, io),
     table(undefined, metricRows(result, output.alerts), io),
     violated === undefined && serviceTable(metrics, io),
+    backlogTable(metrics, io),
     output.notes,
     trace !== undefined || verdict === 'violated'
       ? inspectionHints({ file: trace, command, showsAllSteps }, io)

@@ -73,7 +73,7 @@ function provedEndStates(system: AnySystem, options: CheckOptions): EndStates | 
   if (open !== undefined) return { whyUnknown: `is not proved: "${open.name}" is unknown` };
   if (found.views.length === 0) return { whyUnknown: 'has no end state' };
   const databases = Object.values(design.build(parameters).services)
-    .filter(({ isComponent, state }) => isComponent && 'openTransactions' in (state as object))
+    .filter(({ component }) => component === 'database')
     .map(({ name }) => name);
   const withBounds: EndStates['withBounds'] = (bounds, maxStates = Infinity) => {
     try {

@@ -88,7 +88,7 @@ export function cache<V>(options: CacheOptions<V> = {}) {
       : ['no entry is evicted, or lost in a restart (declare that with evictAfterMs)'];
   return {
     ...server,
-    isComponent: true,
+    component: 'cache',
     assumptions,
     allAssumptions: assumptions(),
   } as typeof server;

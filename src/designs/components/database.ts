@@ -77,7 +77,7 @@ export function database<T extends object>(
   });
   return {
     ...server,
-    isComponent: true,
+    component: 'database',
     draftOf: draftOfDatabase,
     notation: databaseNotation,
     lockHolders: (state: State, caller: string) => lockHolders(state, schema, caller),

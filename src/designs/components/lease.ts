@@ -50,5 +50,5 @@ export function lease({ ttlMs = 500, ...capacity }: LeaseOptions = {}) {
         fire: (state) => release(state, token),
       })),
   });
-  return { ...server, isComponent: true } as typeof server;
+  return { ...server, component: 'lease' } as typeof server;
 }

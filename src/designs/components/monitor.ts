@@ -58,7 +58,7 @@ export function monitor<TName extends string = string>(options: MonitorOptions<T
   );
   return {
     ...server,
-    isComponent: true,
+    component: 'monitor',
     allAssumptions: [assumption],
     alerts: { changes, watch },
   } as typeof server;

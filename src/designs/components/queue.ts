@@ -147,7 +147,7 @@ export function queue<M>(options: QueueOptions<M> = {}) {
   };
   return {
     ...server,
-    isComponent: true,
+    component: 'queue',
     readsCaller: ['receive', 'ack'],
     readsBranch: isFifo,
     isStandardQueue: !isFifo,

@@ -151,7 +151,7 @@ export class Coverage {
       const names = service.operations.map((operation) => `${service.name}.${operation}`);
       const unused = names.filter((name) => !this.#errors.has(name));
       // No design needs every operation of a component.
-      if (service.isComponent !== true) return unused;
+      if (service.component === undefined) return unused;
       return unused.length === names.length ? service.name : [];
     });
     for (const { name, handler } of this.#parts.hosts)

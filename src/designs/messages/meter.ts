@@ -7,6 +7,7 @@ import { type Address, type Message, nodeOfAddress } from '../../model/machine/e
 import type { Envelope, Executed } from '../../model/node/node.ts';
 import type { Decision } from '../../model/relation/decision.ts';
 import type {
+  Backlog,
   Meter,
   MeteredInstance,
   MeterOutput,
@@ -48,6 +49,7 @@ const isResponse = (message: Message): message is Response =>
 
 export class DesignMeter implements Meter {
   readonly capacities: Readonly<Record<string, number>>;
+  readonly backlogs: ReadonlyMap<string, Backlog>;
   readonly #parts: Parts;
   readonly #output: MeterOutput;
   readonly #loads: DeskLoads;
@@ -72,9 +74,14 @@ export class DesignMeter implements Meter {
     this.#parts = parts;
     this.#executions = new ExecutionOutcomes(parts);
     this.#output = output;
-    this.#loads = new DeskLoads(instance, Object.keys(this.capacities), output, (service, key) =>
-      this.#blocked(service, key),
+    this.#loads = new DeskLoads(
+      instance,
+      Object.keys(this.capacities),
+      parts.services,
+      output,
+      (service, key) => this.#blocked(service, key),
     );
+    this.backlogs = this.#loads.backlogs;
   }
 
   operationsOf(name: string): readonly string[] {

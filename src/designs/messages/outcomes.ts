@@ -74,7 +74,7 @@ export class CallOutcomes {
 
 export function isDatabase({ services }: Parts, name: string): boolean {
   const service = services[name];
-  return service?.isComponent === true && service.operations.includes('rollback');
+  return service?.component === 'database';
 }
 
 /** The outcomes of the calls of all executions in a run. */

@@ -23,15 +23,30 @@ export interface OpenRequest {
   readonly isIdle?: boolean;
 }
 
+/** The messages of a message queue at one moment. */
+export interface Backlog {
+  /** Those that are neither acknowledged nor dead letters. */
+  readonly messages: number;
+  /** Those of them that a consumer has received. */
+  readonly inFlight: number;
+  /** When the oldest of them was stored. */
+  readonly oldestSinceUs: number | null;
+  /** Totals since the start. */
+  readonly sent: number;
+  readonly deadLetters: number;
+}
+
 export interface MeterOutput {
   ended(request: OpenRequest, outcome: RequestOutcome, code: string, atUs: number): void;
   /** The numbers of queued requests and of busy workers. They need not have changed. */
-  load(service: string, queued: number, busy: number, atUs: number): void;
+  load(service: string, queued: number, busy: number, atUs: number, backlog?: Backlog): void;
 }
 
 export interface Meter {
   /** The number of workers of each service; null if it has no queue and workers. */
   readonly capacities: Readonly<Record<string, number | null>>;
+  /** The backlog of each message queue at the start. */
+  readonly backlogs?: ReadonlyMap<string, Backlog>;
   /** The operations of a service, or the workflows for `endToEnd`. Absent if only runs can tell them. */
   operationsOf?(name: string): readonly string[];
   /** Called before the effects of the decision. */

@@ -112,11 +112,11 @@ export function trafficListener(
       }
     },
     load: (load) => {
-      const { service: node, atUs, queued, busy, capacity } = load;
+      const { service: node, ...levels } = load;
       const last = loads.get(node) ?? load;
       loads.set(node, load);
-      const count = (last.busy * (atUs - last.atUs)) / 1e6;
-      emit({ type: 'load', node, atUs, count, queued, busy, capacity });
+      const count = (last.busy * (load.atUs - last.atUs)) / 1e6;
+      emit({ type: 'load', node, count, ...levels });
     },
   };
 }
@@ -160,6 +160,15 @@ export function eventsFrom(
   const fromUs = fromMs * 1000;
   return events.flatMap((event): readonly TrafficEvent[] => {
     const atUs = event.atUs - fromUs;
+    if (event.type === 'load' && event.backlog !== undefined) {
+      // The messages of an earlier event are still there at time 0.
+      const { oldestSinceUs: sinceUs } = event.backlog;
+      const backlog = {
+        ...event.backlog,
+        oldestSinceUs: sinceUs === null ? null : sinceUs - fromUs,
+      };
+      return [{ ...event, backlog, ...(atUs < 0 ? { atUs: 0, count: 0 } : { atUs }) }];
+    }
     if (!('request' in event)) return atUs < 0 ? [] : [{ ...event, atUs }];
     const startedUs = event.request.startedUs - fromUs;
     return startedUs < 0 ? [] : [{ ...event, atUs, request: { startedUs } }];

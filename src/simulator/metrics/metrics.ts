@@ -6,6 +6,7 @@
 import type { Address, NodeId } from '../../model/machine/effects.ts';
 import type { DropCause } from '../../model/relation/decision.ts';
 import type { AlertMetrics } from './alerts.ts';
+import type { BacklogMetrics } from './backlog.ts';
 import type { Durations } from './durations.ts';
 import type { RequestMetrics } from './requests.ts';
 
@@ -120,6 +121,8 @@ export interface LoadMetrics {
 export interface ServiceMetrics extends GroupedRequestMetrics {
   /** Null for a real program. */
   readonly load: LoadMetrics | null;
+  /** Only for a message queue. */
+  readonly backlog?: BacklogMetrics;
 }
 
 export interface Metrics {

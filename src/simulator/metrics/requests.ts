@@ -1,6 +1,6 @@
 /** The outcomes of requests, and the metrics that are counted from them. Runs, sweeps and alerts share them. */
 import type { NodeId } from '../../model/machine/effects.ts';
-import type { RequestOutcome } from '../../model/system/meter.ts';
+import type { Backlog, RequestOutcome } from '../../model/system/meter.ts';
 import { DurationRecorder, type Durations, type Histogram } from './durations.ts';
 
 export interface RequestResult {
@@ -28,6 +28,8 @@ export interface LoadObservation {
   readonly queued: number;
   readonly busy: number;
   readonly capacity: number;
+  /** Only for a message queue. */
+  readonly backlog?: Backlog;
 }
 
 /** Metrics of a group of requests. A rejection is a response, so it is no error and no downtime. */

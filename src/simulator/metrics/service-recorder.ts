@@ -1,6 +1,7 @@
 /** Records the requests and the load of each service, as the system's meter reports them. */
 import type { Instance } from '../../model/system/instance.ts';
 import type {
+  Backlog,
   Meter,
   MeterFactory,
   MeterOutput,
@@ -9,6 +10,7 @@ import type {
 } from '../../model/system/meter.ts';
 import { endToEnd } from '../../model/system/meter.ts';
 import type { RunListener } from '../options.ts';
+import { BacklogRecorder, waitingIn } from './backlog.ts';
 import type { Histograms } from './durations.ts';
 import type { GroupedRequestMetrics, LoadMetrics, Metrics } from './metrics.ts';
 import { noResponse, RequestCounter, type RequestObservation } from './requests.ts';
@@ -29,6 +31,7 @@ export class ServiceRecorder implements MeterOutput {
   readonly #endToEnd: Requests;
   readonly #services = new Map<string, Requests>();
   readonly #loads = new Map<string, Load>();
+  readonly #backlogs = new Map<string, BacklogRecorder>();
   readonly #down = new Set<string>();
 
   constructor(createMeter: MeterFactory, instance: Instance, options: RecorderOptions) {
@@ -39,6 +42,10 @@ export class ServiceRecorder implements MeterOutput {
     for (const [service, capacity] of Object.entries(this.meter.capacities)) {
       this.#services.set(service, new Requests(service, options.histograms));
       if (capacity !== null) this.#loads.set(service, new Load(capacity));
+    }
+    for (const [service, backlog] of this.meter.backlogs ?? []) {
+      this.#backlogs.set(service, new BacklogRecorder());
+      this.load(service, 0, 0, 0, backlog);
     }
   }
 
@@ -65,11 +72,22 @@ export class ServiceRecorder implements MeterOutput {
     this.#options.listener?.request?.(observation);
   }
 
-  load(service: string, queued: number, busy: number, atUs: number): void {
+  load(service: string, queued: number, busy: number, atUs: number, backlog?: Backlog): void {
     const load = this.#loads.get(service);
-    if (load === undefined || (load.queued === queued && load.busy === busy)) return;
-    load.set(queued, busy, atUs);
-    this.#options.listener?.load?.({ service, atUs, queued, busy, capacity: load.capacity });
+    if (load === undefined) return;
+    const messages = this.#backlogs.get(service);
+    const length = queued + waitingIn(backlog);
+    if (load.queued === length && load.busy === busy && messages?.current === backlog) return;
+    load.set(length, busy, atUs);
+    if (backlog !== undefined) messages?.set(backlog, atUs);
+    this.#options.listener?.load?.({
+      service,
+      atUs,
+      queued,
+      busy,
+      capacity: load.capacity,
+      ...(backlog && { backlog }),
+    });
   }
 
   /** `isOver`: no event is left, so open requests will never get a response. `pendingUs` has the starts of the clients' open ones. */
@@ -87,10 +105,13 @@ export class ServiceRecorder implements MeterOutput {
         this.#services.get(request.service)?.addPending(request.startedUs);
         this.#measureUntil(request.service, atUs);
       }
-    const services = [...this.#services].map(([name, requests]) => [
-      name,
-      { ...requests.metrics(), load: this.#loads.get(name)?.metrics() ?? null },
-    ]);
+    const services = [...this.#services].map(([name, requests]) => {
+      const backlog = this.#backlogs.get(name)?.metrics(atUs);
+      // Messages that are left are open work, as pending requests are.
+      if (backlog !== undefined && backlog.left > 0) this.#measureUntil(name, atUs);
+      const load = this.#loads.get(name)?.metrics() ?? null;
+      return [name, { ...requests.metrics(), load, ...(backlog && { backlog }) }];
+    });
     return { endToEnd: this.#endToEnd.metrics(), services: Object.fromEntries(services) };
   }
 

@@ -136,6 +136,30 @@ function timeAverage(
   return { label, unit, value, observations, minObservations: 1 };
 }
 
+/** The mean of the peaks of the runs. The highest of all would grow with their number. */
+const meanPeak = (label: string, unit: Metric['unit'], of: 'peak' | 'peakAgeMs') =>
+  ratio<ScopeSample>(
+    label,
+    unit,
+    ({ backlog }) => backlog?.[of] ?? 0,
+    ({ backlog }) => (backlog ? 1 : 0),
+  );
+
+const backlogMetrics = {
+  peakBacklog: meanPeak('mean peak backlog', 'number', 'peak'),
+  peakAgeMs: meanPeak('mean peak message age', 'ms', 'peakAgeMs'),
+  deadLetterRate: ratio<ScopeSample>(
+    'share of dead letters',
+    'share',
+    ({ backlog }) => backlog?.deadLetters ?? 0,
+    ({ backlog }) => backlog?.sent ?? 0,
+  ),
+} as const;
+
+/** Whether only a message queue has the metric. */
+export const isBacklogMetric = (name: string): boolean =>
+  Object.hasOwn(backlogMetrics, splitMetric(name)?.metric ?? '');
+
 /** The metrics that follow a scope and a dot, as in `bank.charge.p99Ms`. */
 const scopeMetrics = {
   ...requestMetrics,
@@ -147,6 +171,7 @@ const scopeMetrics = {
   ),
   utilisation: timeAverage('utilisation', 'share', 'busyMs'),
   meanQueueLength: timeAverage('mean queue length', 'number', 'queuedMs'),
+  ...backlogMetrics,
 } as const satisfies Readonly<Record<string, Metric<ScopeSample>>>;
 
 export type SystemMetricName = keyof typeof metrics;

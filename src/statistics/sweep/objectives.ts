@@ -4,6 +4,7 @@ import type { ParameterValue } from '../../model/data/parameters.ts';
 import { endToEnd } from '../../model/system/meter.ts';
 import type { Objective } from '../../model/system/sweep.ts';
 import {
+  isBacklogMetric,
   isMetric,
   type MetricName,
   metricNames,
@@ -71,6 +72,7 @@ export function resolveObjectives(
     ([name]) =>
       isMetric(name) &&
       metricOf(name).unit === 'ms' &&
+      !isBacklogMetric(name) &&
       !availabilitiesFor(name).some((availability) => raised.includes(availability)),
   );
   if (latency !== undefined)

@@ -2,8 +2,9 @@
 
 import { endToEnd } from '../../model/system/meter.ts';
 import type { AnySystem } from '../../model/system/system.ts';
+import type { BacklogMetrics } from '../../simulator/metrics/backlog.ts';
 import type { Durations, Histograms } from '../../simulator/metrics/durations.ts';
-import type { LoadMetrics } from '../../simulator/metrics/metrics.ts';
+import type { ServiceMetrics } from '../../simulator/metrics/metrics.ts';
 import type { RequestMetrics } from '../../simulator/metrics/requests.ts';
 import { responseTimeOf } from '../../simulator/metrics/service-recorder.ts';
 import type { Run } from '../../simulator/options.ts';
@@ -30,6 +31,7 @@ export interface ScopeSample extends RequestSample {
   readonly rejected: number;
   /** The measured time of the run, and the integrals of the utilisation and of the queue length over it. */
   readonly load?: { readonly ms: number; readonly busyMs: number; readonly queuedMs: number };
+  readonly backlog?: BacklogMetrics;
 }
 
 export interface RunSample extends RequestSample {
@@ -107,13 +109,21 @@ type Responses = (
 
 function scopesOf({ metrics }: Run, responsesOf: Responses) {
   const scopes: [string, ScopeSample][] = [];
-  const add = (scope: string, group: RequestMetrics, load?: LoadMetrics | null): void => {
+  const add = (scope: string, group: RequestMetrics, service?: ServiceMetrics): void => {
+    const { load, backlog } = service ?? {};
     const { requests, failed, late, degraded, rejected, latency } = group;
     const ms = load?.measuredMs ?? 0;
     const [busyMs, queuedMs] = [ms * (load?.utilisation ?? 0), ms * (load?.meanQueueLength ?? 0)];
     const counts = { requests, decided: requests, inTime: requests - failed - late };
     const responses = responsesOf(responseTimeOf(scope), latency);
-    const sample = { ...counts, errors: failed, degraded, rejected, ...responses };
+    const sample = {
+      ...counts,
+      errors: failed,
+      degraded,
+      rejected,
+      ...responses,
+      ...(backlog && { backlog }),
+    };
     scopes.push([scope, load ? { ...sample, load: { ms, busyMs, queuedMs } } : sample]);
   };
   for (const [name, group] of Object.entries({
@@ -121,7 +131,7 @@ function scopesOf({ metrics }: Run, responsesOf: Responses) {
     [endToEnd]: metrics.endToEnd,
   })) {
     if (group === undefined) continue;
-    add(name, group, metrics.services?.[name]?.load);
+    add(name, group, metrics.services?.[name]);
     for (const [operation, one] of Object.entries(group.operations))
       add(`${name}.${operation}`, one);
   }

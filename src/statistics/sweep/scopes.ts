@@ -2,7 +2,7 @@
 import { suggestion, UserError } from '../../model/data/errors.ts';
 import type { Instance } from '../../model/system/instance.ts';
 import { endToEnd, type Meter } from '../../model/system/meter.ts';
-import { splitMetric } from './metrics.ts';
+import { isBacklogMetric, splitMetric } from './metrics.ts';
 
 /** `instances` has the system with each setting, since parameters can change its services. */
 export function validateScopes(names: readonly string[], instances: readonly Instance[]): void {
@@ -27,6 +27,11 @@ export function validateScopes(names: readonly string[], instances: readonly Ins
     if (operation !== '' && !known.includes(operation))
       reject(
         `${owner} has no operation "${operation}"${suggestion(operation, [...new Set(known)])}`,
+      );
+    const queues = [...new Set(meters.flatMap(({ backlogs }) => [...(backlogs?.keys() ?? [])]))];
+    if (isBacklogMetric(`${scope}.${metric}`) && !queues.includes(scope))
+      reject(
+        `${scope} is not a message queue; ${queues.length > 0 ? `name ${queues.join(' or ')}` : 'for waiting requests, use meanQueueLength'}`,
       );
     const hasLoad = meters.some(({ capacities }) => typeof capacities[scope] === 'number');
     if ((metric === 'utilisation' || metric === 'meanQueueLength') && !hasLoad)

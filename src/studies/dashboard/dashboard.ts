@@ -1,6 +1,8 @@
 /** The data of a dashboard: a row for the clients and for each service, on one time axis. */
+import type { BacklogMetrics } from '../../simulator/metrics/backlog.ts';
 import type { RequestMetrics } from '../../simulator/metrics/requests.ts';
 import type { Run } from '../../simulator/options.ts';
+import { type BacklogIncident, backlogIncidents } from './backlogs.ts';
 import { type Anomaly, anomaliesOf, type Incident, incidentsOf } from './incidents.ts';
 import { alertLane, joinPeriods, type Period, type Recording, type Track } from './recording.ts';
 import { type Interval, metricsOf, seriesOf, type TimeAxis, timeAxis } from './series.ts';
@@ -25,6 +27,9 @@ export interface Row {
   readonly intervals: readonly Interval[];
   /** The largest first. */
   readonly incidents: readonly Incident[];
+  /** Only for a message queue that has had a message. */
+  readonly backlog: BacklogMetrics | undefined;
+  readonly backlogIncidents: readonly BacklogIncident[];
   readonly anomalies: readonly Anomaly[] | undefined;
 }
 
@@ -32,7 +37,7 @@ export interface Row {
 const resolution = 1 / 300;
 
 export function dashboardOf(run: Run, recording: Recording): Dashboard {
-  const { endToEnd, services = {} } = run.metrics;
+  const { endToEnd, services = {}, availability } = run.metrics;
   const recorded = [...recording.tracks(), ...pendingAlerts(run)];
   const endMs = endOf(run, recording, recorded);
   const tracks = recorded
@@ -66,6 +71,13 @@ export function dashboardOf(run: Run, recording: Recording): Dashboard {
       pending: pendingSinceMs === null ? undefined : { count: pending, sinceMs: pendingSinceMs },
       intervals,
       incidents,
+      backlog: measured?.backlog?.peak ? measured.backlog : undefined,
+      backlogIncidents: backlogIncidents(
+        loads,
+        requests,
+        run.virtualMs,
+        availability.answerWithinMs,
+      ),
       anomalies: anomaliesOf(intervals, faults, incidents),
     };
   });
@@ -85,12 +97,14 @@ const pendingAlerts = ({ metrics: { alerts = {} } }: Run): readonly Track[] =>
 /** A run can go on for its timers long after its last request. The axis leaves that out. */
 function endOf(
   { virtualMs, metrics }: Run,
-  { requests }: Recording,
+  { requests, loads }: Recording,
   tracks: readonly Track[],
 ): number {
-  if (metrics.endToEnd?.pending) return Math.max(1, virtualMs);
+  const hasMessages = Object.values(metrics.services ?? {}).some(({ backlog }) => backlog?.left);
+  if (metrics.endToEnd?.pending || hasMessages) return Math.max(1, virtualMs);
   const lastMs = [
     ...requests.map(({ atUs }) => atUs / 1000),
+    ...loads.flatMap(({ atUs, backlog }) => (backlog?.deadLetters ? atUs / 1000 : [])),
     ...tracks.flatMap(({ periods }) => periods.flatMap(({ fromMs, toMs }) => [fromMs, toMs])),
   ].reduce((latest, ms) => (ms <= virtualMs ? Math.max(latest, ms) : latest), 0);
   return Math.max(1, lastMs > 0 && lastMs < 0.8 * virtualMs ? 1.05 * lastMs : virtualMs);

@@ -15,12 +15,23 @@ import {
 import { htmlOf } from '../../reports/page/html.ts';
 import type { RequestMetrics } from '../../simulator/metrics/requests.ts';
 import type { Run } from '../../simulator/options.ts';
+import { minGrowth } from './backlogs.ts';
 import { type Dashboard, dashboardOf, type Row } from './dashboard.ts';
 import { baselineIntervals, impairment } from './incidents.ts';
 import { panelPlots } from './panels.ts';
 import { stackedChart } from './plots.ts';
 import type { Recording, Track } from './recording.ts';
-import { incidentCounts, incidentsText, kindOf, msText, percentText, timeText } from './text.ts';
+import {
+  backlogFigures,
+  backlogText,
+  countText,
+  incidentCounts,
+  incidentsText,
+  kindOf,
+  msText,
+  percentText,
+  timeText,
+} from './text.ts';
 import { timelinePlot } from './timeline.ts';
 
 /** Further services are only in the overview and the table. */
@@ -35,7 +46,7 @@ export async function dashboardPage(
 ): Promise<string> {
   const dashboard = dashboardOf(run, recording);
   const { rows, tracks } = dashboard;
-  const active = rows.filter(({ total }) => total.requests > 0);
+  const active = rows.filter(isActive);
   const detailed = active.toSorted((a, b) => severity(b) - severity(a)).slice(0, maxSections);
   const parameters = Object.entries(run.parameters).map(([name, value]) => `${name}=${value}`);
   const blocks = [
@@ -61,9 +72,17 @@ export async function dashboardPage(
   });
 }
 
-/** The clients come first, and then the services with the most impaired requests. */
-const severity = ({ service, incidents }: Row): number =>
-  service === undefined ? Number.MAX_SAFE_INTEGER : (incidents[0]?.impaired ?? 0);
+const isActive = ({ total, backlog }: Row): boolean => total.requests > 0 || backlog !== undefined;
+
+/** The clients come first, and then the services with the most impaired requests or messages. */
+const severity = ({ service, incidents, backlog, backlogIncidents }: Row): number =>
+  service === undefined
+    ? Number.MAX_SAFE_INTEGER
+    : Math.max(
+        incidents[0]?.impaired ?? 0,
+        backlogIncidents[0]?.metrics.peak ?? 0,
+        backlog?.deadLetters ?? 0,
+      );
 
 function summary(run: Run): Text {
   const { scenario, seed, virtualMs, verdict, properties, outcome, reason } = run;
@@ -83,7 +102,7 @@ function summary(run: Run): Text {
 }
 
 function findings({ rows, endMs }: Dashboard): readonly Text[] {
-  if (rows.every(({ total }) => total.requests === 0))
+  if (!rows.some(isActive))
     return ['No request ended in this run, so there are no metrics to draw.'];
   // The services come first, since they are the cause of what the clients see.
   const ordered = [
@@ -103,17 +122,36 @@ function findings({ rows, endMs }: Dashboard): readonly Text[] {
       ],
     ];
   });
+  const backlogs = ordered.flatMap((row): Text[] => {
+    const text = backlogText(row, endMs);
+    if (text === '') return [];
+    const { length } = row.backlogIncidents;
+    return [
+      [
+        withTone('violated', `${row.name}: ${text}.`),
+        length > 1 ? ` There were ${length} incidents.` : '',
+        ` It had ${backlogFigures(row).join(', ')}.`,
+      ],
+    ];
+  });
   const calm = ordered
-    .filter(({ total, incidents }) => total.requests > 0 && incidents.length === 0)
-    .map(({ name, total, pending }) => {
+    .filter((row) => isActive(row) && row.incidents.length === 0 && backlogText(row, endMs) === '')
+    .map((row) => {
+      const { name, total, pending } = row;
       // A healthy service has open requests too, but only recent ones.
       const isHanging = pending !== undefined && pending.sinceMs < 0.9 * endMs;
       const open = isHanging
         ? `, not counting ${formatCount(pending.count)} still open since ${timeText(pending.sinceMs, endMs)} or later`
         : '';
-      return `${name} (${percentText(total.availability)} available${open})`;
+      const available =
+        total.requests > 0 ? [`${percentText(total.availability)} available${open}`] : [];
+      return `${name} (${[...available, ...backlogFigures(row)].join(', ')})`;
     });
-  return [...found, ...(calm.length === 0 ? [] : [`No incident: ${calm.join(', ')}.`])];
+  return [
+    ...found,
+    ...backlogs,
+    ...(calm.length === 0 ? [] : [`No incident: ${calm.join(', ')}.`]),
+  ];
 }
 
 function alertFindings({ metrics: { alerts = {} } }: Run, { endMs }: Dashboard): readonly Text[] {
@@ -127,11 +165,14 @@ function alertFindings({ metrics: { alerts = {} } }: Run, { endMs }: Dashboard):
   });
 }
 
-function key({ faults, tracks, rows }: Dashboard): string {
+function key({ faults, tracks, rows, endMs }: Dashboard): string {
   const has = (state: Track['state']): boolean => tracks.some((track) => track.state === state);
   return [
     'Requests are good where a lane is faint green, fail or are late where it is red, and are degraded where it is amber. In a gap, no request has a result.',
-    rows.some(({ incidents }) => incidents.length > 0) && 'A green line marks a recovery.',
+    rows.some((row) => backlogText(row, endMs) !== '') &&
+      'The second lane of a queue is red during a backlog, and solid at a dead letter.',
+    rows.some((row) => row.incidents.length + row.backlogIncidents.length > 0) &&
+      'A green line marks a recovery.',
     faults.length > 0 && 'The grey band is the time of a fault.',
     has('half-open') && 'A breaker is half-open where its lane is faint.',
     has('firing') && 'An alert fires at a dashed pink line.',
@@ -150,7 +191,7 @@ async function section(dashboard: Dashboard, row: Row): Promise<readonly Block[]
     ...panelPlots(dashboard, row, size),
   ]);
   const figures = [
-    `${formatCount(total.requests)} request${total.requests === 1 ? '' : 's'}`,
+    countText(total.requests, 'request'),
     `availability ${percentText(total.availability)}`,
     `error rate ${percentText(total.errorRate)}`,
     `p50 ${msText(total.latency.percentilesMs?.p50)}`,
@@ -200,12 +241,17 @@ function totals(rows: readonly Row[]): Block {
   });
 }
 
-function method({ metrics, virtualMs }: Run, { stepMs, endMs }: Dashboard): readonly Text[] {
+function method({ metrics, virtualMs }: Run, { stepMs, endMs, rows }: Dashboard): readonly Text[] {
   const idle = endMs < virtualMs ? ` No request ended after ${timeText(endMs, endMs)}.` : '';
   return [
     `A request counts in the interval of ${formatDuration(stepMs)} in which it began. The requests of a service are the attempts that its callers made, so a call that an open breaker rejects is none.${idle}`,
     `A request is available unless it fails or is late, which is after ${formatDuration(metrics.availability.answerWithinMs)}. A rejection by a business rule is a response. Response times omit failed requests.`,
     `In an incident, at least ${100 * impairment.share} % of an interval's requests, or ${impairment.streak} in a row, fail, are late or are degraded. The recovery is the start of the first good request after them, so it can come later than the end of the fault.`,
+    ...(rows.some(({ backlog }) => backlog)
+      ? [
+          `A backlog is the messages that are not acknowledged, and its charts have the peak of each interval. All of them count as waiting, except one in flight for each node that receives. It is an incident if these grow by ${minGrowth} or more and one gets older than ${formatDuration(metrics.availability.answerWithinMs)}, or if consumers have stopped taking them at the end. It is drained once none waits. A dead letter is an incident too.`,
+        ]
+      : []),
     `An anomaly is a request count, an error rate, a median response time or a queue length more than four standard deviations from its baseline, which is the first ${baselineIntervals.min} to ${baselineIntervals.max} intervals without a fault.`,
   ];
 }

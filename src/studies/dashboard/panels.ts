@@ -46,7 +46,24 @@ const outcomeHues = {
 
 const percent = (share: number | null): number | null => (share === null ? null : 100 * share);
 
-function panelsOf({ total, capacity, intervals }: Row): readonly Panel[] {
+function backlogPanels({ backlog: total }: Row): readonly Panel[] {
+  if (total === undefined) return [];
+  const messages: Series[] = [{ name: 'backlog', hue: 'teal', of: ({ backlog }) => backlog.peak }];
+  if (total.deadLetters > 0)
+    messages.push({ name: 'dead letters', hue: 'red', of: ({ backlog }) => backlog.deadLetters });
+  const age: Series = {
+    name: 'oldest message',
+    hue: 'amber',
+    of: ({ backlog }) => backlog.peakAgeMs / 1000,
+  };
+  return [
+    { title: 'Messages', series: messages, height: 64 },
+    { title: 'Age (s)', series: [age], height: 56 },
+  ];
+}
+
+function panelsOf({ total, capacity, intervals, backlog }: Row): readonly Panel[] {
+  if (total.requests === 0) return [];
   const outcomes = (Object.keys(outcomeHues) as (keyof typeof outcomeHues)[])
     .filter((outcome) => total[outcome] > 0)
     .map(
@@ -88,7 +105,7 @@ function panelsOf({ total, capacity, intervals }: Row): readonly Panel[] {
       height: 40,
     },
     intervals.some(({ queued }) => queued > 0) && {
-      title: 'Queue length',
+      title: backlog ? 'Queued requests' : 'Queue length',
       series: [{ name: 'mean', hue: 'teal', of: ({ queued }) => queued }],
       height: 40,
       signal: 'queue',
@@ -98,7 +115,7 @@ function panelsOf({ total, capacity, intervals }: Row): readonly Panel[] {
 }
 
 export function panelPlots(dashboard: Dashboard, row: Row, size: ChartSize): readonly Plot[] {
-  return panelsOf(row).map((panel) => {
+  return [...backlogPanels(row), ...panelsOf(row)].map((panel) => {
     const { series, isStacked, isPercent, height, signal } = panel;
     const y = (field: string) => ({
       field,

@@ -43,7 +43,7 @@ export const faultBands = ({ faults, endMs }: Dashboard) =>
   );
 
 /** A line where an alert fires, and where the row recovers from its largest incident. */
-export function eventLines({ tracks }: Dashboard, { incidents }: Row) {
+export function eventLines({ tracks }: Dashboard, { incidents, backlogIncidents }: Row) {
   const rules = (times: readonly number[], mark: object) =>
     layerOf(
       times.map((atMs) => ({ atMs })),
@@ -57,7 +57,7 @@ export function eventLines({ tracks }: Dashboard, { incidents }: Row) {
       { color: colour('pink'), strokeDash: [4, 3] },
     ),
     ...rules(
-      incidents.slice(0, 1).flatMap(({ recoveredMs }) => recoveredMs ?? []),
+      [incidents[0], backlogIncidents[0]].flatMap((incident) => incident?.recoveredMs ?? []),
       { color: colour('green') },
     ),
   ];

@@ -1,4 +1,5 @@
 /** Divides a run into a bounded number of intervals, and computes the metrics of a service in each. */
+import { type BacklogMetrics, BacklogRecorder } from '../../simulator/metrics/backlog.ts';
 import type { Histogram } from '../../simulator/metrics/durations.ts';
 import {
   type LoadObservation,
@@ -25,6 +26,8 @@ export interface Interval extends Period {
   /** Means over time. */
   readonly queued: number;
   readonly busy: number;
+  /** Its peaks are those within the interval. */
+  readonly backlog: BacklogMetrics;
 }
 
 const [minIntervals, maxIntervals] = [30, 80];
@@ -57,17 +60,28 @@ export function seriesOf(
   let next = 0;
   return intervals.map(({ fromMs, toMs }, index) => {
     let [queued, busy] = [0, 0];
+    const messages = new BacklogRecorder();
     for (let atMs = fromMs; atMs < toMs; ) {
       while ((loads[next]?.atUs ?? Infinity) / 1000 <= atMs) next++;
       const untilMs = Math.min(toMs, (loads[next]?.atUs ?? Infinity) / 1000);
       const weight = (untilMs - atMs) / (toMs - fromMs);
       queued += weight * (loads[next - 1]?.queued ?? 0);
       busy += weight * (loads[next - 1]?.busy ?? 0);
+      const { backlog } = loads[next - 1] ?? {};
+      if (backlog !== undefined) messages.set(backlog, 1000 * atMs);
       atMs = untilMs;
     }
     const own = groups[index] ?? [];
     const ended = own.filter(({ outcome }) => outcome !== 'cancelled');
-    return { fromMs, toMs, requests: ended, metrics: metricsOf(own, toMs - fromMs), queued, busy };
+    return {
+      fromMs,
+      toMs,
+      requests: ended,
+      metrics: metricsOf(own, toMs - fromMs),
+      queued,
+      busy,
+      backlog: messages.metrics(1000 * toMs),
+    };
   });
 }
 

@@ -1,5 +1,6 @@
 /** The numbers and the incidents of a dashboard in words. */
 import { formatCount } from '../../reports/page/cells.ts';
+import type { Row } from './dashboard.ts';
 import type { Incident } from './incidents.ts';
 import type { Period } from './recording.ts';
 
@@ -42,11 +43,14 @@ export function kindOf({ metrics: { failed, late, degraded } }: Incident) {
 }
 
 /** The first incident, and any other that has not ended, so that a recovery is never the last word on a failing service. */
-export const incidentsText = (incidents: readonly Incident[], endMs: number): string =>
+const notable = <T extends Pick<Incident, 'fromMs' | 'recoveredMs'>>(incidents: readonly T[]) =>
   incidents
     .filter(({ recoveredMs }, index) => index === 0 || recoveredMs === undefined)
     .slice(0, 2)
-    .toSorted((a, b) => a.fromMs - b.fromMs)
+    .toSorted((a, b) => a.fromMs - b.fromMs);
+
+export const incidentsText = (incidents: readonly Incident[], endMs: number): string =>
+  notable(incidents)
     .map((incident) => incidentText(incident, endMs))
     .join('; ');
 
@@ -77,4 +81,30 @@ export function incidentCounts({ metrics }: Incident, isOnly: boolean): string {
     degraded > 0 && `${were(degraded)} degraded`,
   ];
   return `Of ${formatCount(requests)} requests in ${isOnly ? 'that time' : 'the largest incident'}, ${parts.filter(Boolean).join(' and ')}.`;
+}
+
+export const countText = (count: number, noun: string): string =>
+  `${formatCount(count)} ${noun}${count === 1 ? '' : 's'}`;
+
+/** `backlog growing from 18 s, drained at 33 s; 2 dead letters`. Empty if the messages have had no incident. */
+export function backlogText({ backlog, backlogIncidents }: Row, endMs: number): string {
+  const texts = notable(backlogIncidents).map(({ kind, fromMs, recoveredMs }) => {
+    const end =
+      recoveredMs === undefined ? 'not drained' : `drained at ${timeText(recoveredMs, endMs)}`;
+    return `backlog ${kind} from ${timeText(fromMs, endMs)}, ${end}`;
+  });
+  if (backlog?.deadLetters) texts.push(countText(backlog.deadLetters, 'dead letter'));
+  return texts.join('; ');
+}
+
+/** The peaks of a message queue, and what is left in it. */
+export function backlogFigures({ backlog }: Row): readonly string[] {
+  if (backlog === undefined) return [];
+  const { peak, peakAgeMs, left } = backlog;
+  const age = peakAgeMs < 1000 ? msText(peakAgeMs) : `${numberText(peakAgeMs / 1000)}\u00a0s`;
+  return [
+    `a backlog of up to ${countText(peak, 'message')}`,
+    `up to ${age} old`,
+    ...(left > 0 ? [`${formatCount(left)} left at the end`] : []),
+  ];
 }

@@ -15,9 +15,9 @@ import {
   time,
   visible,
 } from './plots.ts';
-import type { Period, Track } from './recording.ts';
+import { joinPeriods, type Period, type Track } from './recording.ts';
 import type { Interval } from './series.ts';
-import { incidentsText, kindOf, periodText } from './text.ts';
+import { backlogText, incidentsText, kindOf, periodText } from './text.ts';
 
 interface Lane {
   readonly label: string;
@@ -37,14 +37,15 @@ export function timelinePlot(
 ): Plot {
   const { endMs } = dashboard;
   let height = 0;
-  const lanes = [...rows.map((row) => healthLane(row, endMs)), ...trackLanes(tracks, endMs)].map(
-    (lane) => {
-      const lines = breakIntoLines(lane.label, 12, width - axisWidth - 12);
-      const [labelTop, top] = [height, height + lineHeight * lines.length];
-      height = top + barHeight + gap;
-      return { ...lane, lines, labelTop, top, bottom: top + barHeight };
-    },
-  );
+  const lanes = [
+    ...rows.flatMap((row) => [healthLane(row, endMs), ...backlogLane(row, endMs)]),
+    ...trackLanes(tracks, endMs),
+  ].map((lane) => {
+    const lines = breakIntoLines(lane.label, 12, width - axisWidth - 12);
+    const [labelTop, top] = [height, height + lineHeight * lines.length];
+    height = top + barHeight + gap;
+    return { ...lane, lines, labelTop, top, bottom: top + barHeight };
+  });
   const symbols = lanes.flatMap(({ symbols = [], top, bottom }) =>
     symbols.map((symbol) => ({ ...symbol, top: top - 1, bottom: bottom + 4 })),
   );
@@ -122,6 +123,31 @@ function healthLane({ name, total, intervals, incidents, anomalies = [] }: Row, 
       ...recoveries.map((atMs) => ({ atMs, isRecovery: true })),
     ],
   } satisfies Lane;
+}
+
+function backlogLane(row: Row, endMs: number): readonly Lane[] {
+  const { name, intervals, backlogIncidents } = row;
+  const text = backlogText(row, endMs);
+  if (text === '') return [];
+  const withDeadLetters = intervals.filter(
+    ({ backlog }, at) => backlog.deadLetters > (intervals[at - 1]?.backlog.deadLetters ?? 0),
+  );
+  const bars = (periods: readonly Period[], opacity: number) =>
+    joinPeriods(periods, endMs, endMs / 300).map((period) => ({
+      ...visible(period, endMs),
+      colour: colour('red'),
+      opacity,
+    }));
+  const recoveredMs = backlogIncidents[0]?.recoveredMs;
+  return [
+    {
+      label: `${name}: ${text}`,
+      colour: colour('red'),
+      isBold: true,
+      bars: [...bars(backlogIncidents, 0.55), ...bars(withDeadLetters, 1)],
+      symbols: recoveredMs === undefined ? [] : [{ atMs: recoveredMs, isRecovery: true }],
+    },
+  ];
 }
 
 /** Good intervals are pale, so that the others stand out without their hue too. */
