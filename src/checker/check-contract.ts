@@ -333,6 +333,12 @@ export interface CheckResult {
     readonly caller: string;
     readonly callee: string;
     readonly operations: readonly string[];
+    /** Each way in which an operation is called. The operation of a handler is ''. */
+    readonly calls?: readonly {
+      readonly operation: string;
+      /** In words: the declared policies, the outermost first, and then what the callee does with a repeated request. */
+      readonly notes: readonly string[];
+    }[];
   }[];
   /** Present for real services, whose search counts runs and no states. */
   readonly schedules?: ScheduleReport;

@@ -1,5 +1,6 @@
 /** Small designs for the table of guarantees and the review, as the modules of a user. */
 const designs = JSON.stringify(new URL('../../dist/designs/index.js', import.meta.url).href);
+const patterns = JSON.stringify(new URL('../../dist/patterns/index.js', import.meta.url).href);
 const main = JSON.stringify(new URL('../../dist/index.js', import.meta.url).href);
 
 /** Text that HTML, Markdown or Mermaid would read as markup. */
@@ -31,6 +32,29 @@ export const reviewDesigns = {
         reachable('support is called', ({ support }) => support.isCalled),
         eventually('it ends', ({ pay }) => pay.status !== 'running'),
       ],
+    });`,
+  /** Two jobs call one operation, and only the first has policies. */
+  'guarded.mjs': `
+    import { constant } from ${main};
+    import { database, defineDesign, job, queue, service, withPolicies } from ${designs};
+    import { retry, timeout } from ${patterns};
+    export const system = defineDesign({
+      name: 'guarded',
+      parameters: { keyed: true },
+      services: ({ keyed }) => ({
+        prices: service({ operations: { quote: () => 1 }, readOnly: ['quote'] }),
+        outbox: queue(keyed ? { deduplicationKey: String } : {}),
+        db: database({ orders: {} }),
+      }),
+      processes({ prices, outbox, db }) {
+        const quote = withPolicies(prices.quote, [retry({ attempts: 2 }), timeout({ after: constant(150) })]);
+        return {
+          careful: job(function* () { yield* outbox.send(yield* quote()); }),
+          hasty: job(function* () { yield* db.insert('orders', { id: yield* prices.quote() }); }),
+        };
+      },
+      scope: { crashes: 0, timeouts: 0 },
+      properties: ({ invariant }) => [invariant('one message', ({ outbox }) => outbox.messages.length <= 1)],
     });`,
   /** The second workflow waits forever unless the first frees the lock. */
   'lock.mjs': `

@@ -69,6 +69,22 @@ describe('a review', () => {
     ).toHaveLength(2);
   });
 
+  test('has the kind of each box, and the policies and the idempotency of each call', async () => {
+    await command('check', 'guarded.mjs', '--set', 'keyed=true,false', '--out', 'guarded.md');
+    const [graph = ''] = opened('guarded.md').diagrams;
+    expect(graph.replaceAll('<br/>', ' ').trim().split('\n  ').slice(1)).toEqual([
+      'n1["careful (job)"]',
+      'n2["hasty (job)"]',
+      'n3["prices (service)"]',
+      'n4["outbox (queue)"]',
+      'n5["db (database)"]',
+      'n1 -->|"send (keyed=false) · not deduplicated send (keyed=true) · idempotent by key"| n4',
+      'n1 -->|"quote · retry, 2 attempts · timeout 150 ms · read-only"| n3',
+      'n2 -->|"insert · not deduplicated"| n5',
+      'n2 -->|"quote · read-only"| n3',
+    ]);
+  });
+
   test('from compare has the four calls of the race, in HTML and in Markdown', () => {
     for (const name of ['report/index.html', 'report/index.md']) {
       const { texts, text } = opened(name);
@@ -110,7 +126,9 @@ describe('a review', () => {
       diagrams.flatMap(() => ['flowchart-v2', 'sequence', 'sequence']),
     );
     // Only a timeout leads to this call, so no simulated run has it.
-    expect(diagrams[0]?.[0]).toMatch(/n1\["pay.*n3\["support.*n1 -->\|"call"\| n3/s);
+    expect(diagrams[0]?.[0]).toMatch(
+      /n1\["pay.*n3\["support.*n1 -->\|"call<br\/>· not deduplicated"\| n3/s,
+    );
     expect(parsed[4]?.messages.flatMap(({ lines }) => lines)).toContain(
       `end.graph(${JSON.stringify(markup)})`,
     );

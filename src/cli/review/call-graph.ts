@@ -1,15 +1,17 @@
 /** The section "Who calls whom" of a review. */
-import { CallGraph } from '../../designs/calls/call-graph.ts';
+
 import type { DesignOrigin } from '../../designs/origin.ts';
+import type { Service } from '../../designs/service.ts';
 import { type AnySystem, instantiate } from '../../index.ts';
 import type { CallTrace } from '../../model/calls/call-trace.ts';
+import { groupBy } from '../../model/data/group-by.ts';
 import { escapeMermaid } from '../../reports/diagrams/mermaid-text.ts';
 import { statechart } from '../../reports/diagrams/statechart.ts';
 import { type Block, figure, picture } from '../../reports/page/document.ts';
+import { arrowsOf } from './arrows.ts';
 import type { Guarantees } from './guarantees.ts';
 import type { Settings } from './value-lists.ts';
 
-/** The graph has the calls of the searches, and those of `traces`, since a search ends at a violation. */
 export async function callGraphFigure(
   system: AnySystem,
   { variants }: Guarantees,
@@ -17,44 +19,38 @@ export async function callGraphFigure(
   traces: readonly CallTrace[],
 ): Promise<Block> {
   const { design } = system.search as unknown as DesignOrigin;
+  const calls = variants.map(({ settings, columns }) => ({
+    settings,
+    parts: design.build(instantiate(system, { ...set, ...settings }).parameters),
+    edges: columns.flatMap(({ searches }) =>
+      searches.flatMap(({ response }) => response.result.callGraph ?? []),
+    ),
+  }));
+  const boxes = calls.flatMap(({ parts: { processes, services } }) => [
+    ...Object.entries(processes).map(([name, { kind }]) => ({ name, kind })),
+    ...Object.values(services).map((service) => ({ name: service.name, kind: kindOf(service) })),
+  ]);
   const kinds = new Map(
-    variants.flatMap(({ settings }) => {
-      const { processes, services } = design.build(
-        instantiate(system, { ...set, ...settings }).parameters,
-      );
-      return [
-        ...Object.entries(processes).map(([name, { kind }]): [string, string] => [name, kind]),
-        ...Object.keys(services).map((name): [string, string] => [name, 'service']),
-      ];
-    }),
+    Array.from(
+      groupBy(boxes, ({ name }) => name),
+      ([name, own]) => [name, [...new Set(own.map(({ kind }) => kind))].join(' or ')],
+    ),
   );
-  const results = variants.map(({ columns }) =>
-    columns.flatMap(({ searches }) => searches.map(({ response }) => response.result)),
+  const edges = arrowsOf(calls, traces).filter(
+    ({ caller, callee }) => kinds.has(caller) && kinds.has(callee),
   );
-  const graph = new CallGraph();
-  for (const { caller, callee, operations } of results.flat().flatMap((one) => one.callGraph ?? []))
-    graph.add(caller, callee, ...operations);
-  for (const { kind, lane, target, call } of traces.flatMap(({ steps }) => steps))
-    if ((kind === 'call' || kind === 'request') && lane && target && call)
-      graph.add(
-        lane,
-        target.split('#')[0] as string,
-        ...(/^[^.(]+\.([^(]+)\(/.exec(call)?.slice(1) ?? []),
-      );
-  const edges = graph
-    .edges()
-    .filter(({ caller, callee }) => kinds.has(caller) && kinds.has(callee));
   const names = [...kinds.keys()];
   // A name could be a keyword of Mermaid, or the id of the chart.
   const idOf = (name: string) => `n${names.indexOf(name) + 1}`;
   const title = `Who calls whom: ${edges.map(({ caller, callee }) => `${caller} calls ${callee}`).join(', ') || 'no calls'}`;
   const svg = await statechart({
     title,
+    hasInlineLabels: true,
     states: [...kinds].map(([name, note]) => ({ id: idOf(name), name, note })),
-    ways: edges.map(({ caller, callee, operations }) => ({
+    ways: edges.map(({ caller, callee, lines }) => ({
       from: idOf(caller),
       to: idOf(callee),
-      label: operations.join('\n'),
+      label: lines.join('\n'),
     })),
   });
   const label = (lines: readonly string[]) =>
@@ -62,8 +58,8 @@ export async function callGraphFigure(
   const lines = [
     ...[...kinds].map(([name, kind]) => `${idOf(name)}[${label([name, `(${kind})`])}]`),
     ...edges.map(
-      ({ caller, callee, operations }) =>
-        `${idOf(caller)} -->${operations.length === 0 ? '' : `|${label(operations)}|`} ${idOf(callee)}`,
+      ({ caller, callee, lines: own }) =>
+        `${idOf(caller)} -->${own.length === 0 ? '' : `|${label(own)}|`} ${idOf(callee)}`,
     ),
   ];
   const mermaid = `flowchart TD\n${lines.map((line) => `  ${line}\n`).join('')}`;
@@ -74,6 +70,9 @@ export async function callGraphFigure(
   );
   return figure(
     [{ ...picture(svg, 'Call graph'), mermaid }],
-    `An arrow has the operations that are called${variants.length > 1 ? ' in some variant' : ''}.${isComplete ? '' : ' Not every execution was searched, so a call can be missing.'}`,
+    `An arrow has the operations that are called${variants.length > 1 ? ' in some variant' : ''}. Below them are their declared policies, the outermost first, and what the callee does with a repeated request. One that is not deduplicated is executed again, which may be harmless.${isComplete ? '' : ' Not every execution was searched, so a call can be missing.'}`,
   );
 }
+
+const kindOf = ({ component, isStandardQueue }: Service): string =>
+  component === 'queue' && !isStandardQueue ? 'FIFO queue' : (component ?? 'service');

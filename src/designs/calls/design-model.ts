@@ -39,7 +39,7 @@ import {
   type Request,
 } from '../store.ts';
 import type { AnyDesignView, Execution } from '../view.ts';
-import { CallGraph } from './call-graph.ts';
+import { CallGraph, notesOf } from './call-graph.ts';
 import { connectedCall } from './connection-calls.ts';
 import { hostModel } from './host-model.ts';
 import { handlerCall, poolModel } from './pool.ts';
@@ -157,16 +157,14 @@ function callBuilder(
     return targets.callOf(node, step, (sent) => ({ ...plainCall(key, sent), gates }));
   }
 
-  function plainCall(
-    key: string,
-    { service: name, operation, input, stack }: CallInstruction,
-  ): Call {
+  function plainCall(key: string, step: CallInstruction): Call {
+    const { service: name, operation, input, stack } = step;
     const service = services.find((service) => service.id === name) as ServiceModel;
     const own = parts.stacks[stack ?? '']?.policies ?? [];
     const needsTimeout = !isDurable && !own.some(({ kind }) => kind === 'timeout');
     const policies = needsTimeout ? [...own, defaultTimeout] : own;
     if (service.isPool === true) {
-      graph.add(id, name);
+      graph.add(id, name, '', notesOf(parts, step));
       return handlerCall(service, { id, isDurable }, { key, input, policies });
     }
     const named = parts.services[name] as NamedService;
@@ -185,6 +183,7 @@ function callBuilder(
     const isReadOnly = readOnly.includes(operation);
     // A key that is computed from the input is shared by calls, so the service's own state has it, and its expiry.
     const expiringKeys = keyOf === true ? 'expiring' : 'none';
+    let isInGraph = false;
     const call: Call = {
       key,
       service,
@@ -196,7 +195,10 @@ function callBuilder(
       retention,
       executesDuplicates: keyOf === undefined && !isReadOnly,
       isReadOnly,
-      onSent: () => graph.add(id, name, written?.operation ?? operation),
+      onSent() {
+        if (!isInGraph) graph.add(id, name, written?.operation ?? operation, notesOf(parts, step));
+        isInGraph = true;
+      },
       ...(operation === named.continuesWith && { isContinuation: true }),
     };
     const use = connectionUseOf(named, request);

@@ -32,6 +32,8 @@ export interface Chart {
   readonly ways: readonly ChartWay[];
   /** States to highlight: the active ones, or those on a path. */
   readonly marked?: readonly string[];
+  /** Puts each label on its arrow. Beside it, a wide label is as near to the next arrow. */
+  readonly hasInlineLabels?: boolean;
 }
 
 // The type declarations of `elkjs` describe its default export as a module, although it is a constructor.
@@ -47,14 +49,16 @@ export async function statechart(chart: Chart): Promise<string> {
   return drawChart(chart, laidOut);
 }
 
-function graphOf({ states, ways, initial }: Chart): ElkNode {
+function graphOf({ states, ways, initial, hasInlineLabels }: Chart): ElkNode {
+  const placement = hasInlineLabels && { layoutOptions: { 'elk.edgeLabels.inline': 'true' } };
   const starts = initialsOf(states, initial);
   const edges = [
     ...starts.map(({ id, to }) => ({ id: `e ${id}`, sources: [id], targets: [to] })),
     ...mergeTransitions(ways).map(({ from, to, label = '' }, index) => {
       const lines = label.split('\n');
       const width = Math.max(...lines.map((line) => textWidth(line, smallFontSize))) + 8;
-      const labels = label === '' ? [] : [{ text: label, width, height: 15 * lines.length }];
+      const labels =
+        label === '' ? [] : [{ text: label, width, height: 15 * lines.length, ...placement }];
       return { id: `transition ${index}`, sources: [from], targets: [to], labels };
     }),
   ];
@@ -171,6 +175,9 @@ function drawChart(chart: Chart, root: ElkNode): string {
           }),
         );
       }
+      if (chart.hasInlineLabels)
+        for (const { x, y, width, height } of edge.labels ?? [])
+          labels.push(element('rect', { x, y, width, height, rx: 4, fill: colour('paper') }));
       for (const { text = '', x: left = 0, y: top = 0 } of edge.labels ?? [])
         for (const [index, line] of text.split('\n').entries())
           labels.push(
