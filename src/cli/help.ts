@@ -5,7 +5,7 @@ import { wrapText } from './output/layout.ts';
 
 export const commandSummaries = {
   counterpoint:
-    'Simulate coordination protocols written as XState machines, inject faults, and model-check them.',
+    'Find what crashes, timeouts and races do to a design, to real Node services, or to a protocol.',
   demo: 'Show in a few seconds what a crash does to an order: a trace, and a page with a diagram.',
   init: 'Create a small example system and its test.',
   list: 'List the systems, or print the details of one.',
@@ -92,10 +92,14 @@ function wrapHelpBlock(block: string, width: number): string {
 const epilogues: Readonly<Record<keyof typeof commandSummaries, (commandName: string) => string>> =
   {
     counterpoint: (command) => `
-SYSTEM is a built-in name, the path of a module (.ts, .mts, .js, .mjs) that exports \`system\`, a workflow
-file (.json, .yaml, .bpmn), or your own code as FILE.ts#NAME.
+SYSTEM is a module (.ts, .mts, .js, .mjs) that exports \`system\`: a design, real services, or XState machines. It can
+also be a built-in name, a workflow file (.json, .yaml, .bpmn), or your own code as FILE.ts#NAME.
+
+To start, \`init saga\` writes a design, and \`init real-services\` a Node backend with its test.
 
 Examples:
+  ${command} init saga
+  ${command} check saga.ts
   ${command} list
   ${command} run two-phase-commit --seed 1 --scenario coordinator-crash --story
   ${command} check two-phase-commit --set participants=2
@@ -179,6 +183,22 @@ ${exitCodesHelp}`,
       `two-phase-commit --runs 50\n  ${command} fuzz two-phase-commit --runs 20 --seed 7 --faults chaos ` +
       `--json\n${exitCodesHelp}`,
     check: (command) => `
+The bounds of a design, for --scope:
+  crashes           crashes of processes; default 1
+  timeouts          calls that time out; default: enough to use up retries
+  callsWithinMs     the longest call, as 200ms or 1.5s; default any
+and with callsWithinMs:
+  startsWithinMs    the latest start of a job or worker, or any; default 0
+  restartsAfterMs   the shortest time until a restart; default 0
+  restartsWithinMs  the longest; default restartsAfterMs + callsWithinMs
+  pauses            pauses of a process, of any length; default 0
+
+Real services have no scope. The check tries a fault and a delay at every request and statement, and then samples pairs and
+random schedules, within --max-states and --max-seconds. That is no proof; docs/real-services.md has the stages and their assumptions.
+
+Machines and built-in protocols have the bounds crashes, restarts, partitions, diskLosses, lostForces, failedWrites, copies, loss and
+duplication; with --timing timed also tickMs, latency, forceLatency, drift, skew and ticks.
+
 The verdict is about the scope that is printed with it. If the budget runs out, the verdict is \`unknown\`.
 Ctrl-C ends a check in the same way; a second Ctrl-C ends it at once.
 
@@ -186,9 +206,6 @@ Without options, a system that is too large is searched within increasing bounds
 docs/run-and-check.md and docs/verdicts.md explain the search methods and the remarks of --verbose.
 
 A list in --set or --scope, such as fix=a,b, gives a table of guarantees: a check of each combination.
-
-For real services, it tries a fault and a delay at every request and statement, and then samples pairs and
-random schedules. That is no proof; docs/real-services.md has the stages and their assumptions.
 
 Examples:
   ${command} check two-phase-commit --set participants=2 --scope crashes=0

@@ -48,7 +48,7 @@ test('an unfinished check says what it has proved, and what grows', async () => 
   const outcome = await runJob({ action: 'check', source, file: 'clock.ts', settings }, () => {});
   const notes = expect.arrayContaining([
     'Proved: "natural" with no fault and no expiry.',
-    expect.stringContaining('Cause: the service clock grows most'),
+    expect.stringContaining('Cause: the service clock has the most states'),
   ]);
   expect(outcome).toMatchObject({ report: { verdict: 'unknown', notes } });
 });

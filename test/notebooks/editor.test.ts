@@ -34,7 +34,9 @@ test('a check with durations names them, and the times of its steps', async () =
   );
   const { scope, findings } = (await outcomeOf(source)) as Report;
   expect(scope).toContain('calls within 200 ms');
-  expect(findings[0]?.calls?.steps[0]).toMatchObject({ atMs: 2000, text: 'sleep(2000) ends' });
+  expect(findings[0]?.calls?.steps).toContainEqual(
+    expect.objectContaining({ atMs: 2000, text: 'sleep(2000) ends' }),
+  );
 });
 
 describe('the outline', () => {

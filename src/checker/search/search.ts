@@ -39,6 +39,15 @@ export interface Progress {
     /** Present if no timer of a service fires either, and no call times out while it waits for a lock. */
     readonly nothingExpires?: true;
   };
+  /** @internal Present while states are stored as sets. Until they are counted, the other numbers stand still. */
+  readonly sets?: { readonly operations: number; readonly areCounted: boolean };
+  /** @internal For a design: what this search is for, and in which configuration. */
+  readonly task?: {
+    readonly purpose: string;
+    readonly parameters: Readonly<Record<string, string | number | boolean>>;
+  };
+  /** @internal For a design: the largest bounds within which each property holds so far. */
+  readonly proved?: ReadonlyMap<string, readonly NonNullable<Progress['bounds']>[]>;
 }
 
 export interface SearchOptions<L, V> {

@@ -1,6 +1,7 @@
 /** Parses option values: `name=value` pairs, numbers, seeds and crash points. */
 import type { CrashFault } from '../../index.ts';
 import { UserError } from '../../model/data/errors.ts';
+import { typedNumber } from '../../model/data/typed-number.ts';
 
 export { shellCommand } from '../../reports/page/shell-command.ts';
 
@@ -23,9 +24,8 @@ export function collectPairs(option: string) {
 /** Parses a positive integer up to the given maximum. */
 export function positiveIntegerParser(option: string, unit: string, max = Number.MAX_SAFE_INTEGER) {
   return (text: string): number => {
-    const value = Number(text);
-    if (text.trim() !== '' && Number.isSafeInteger(value) && value > 0 && value <= max)
-      return value;
+    const value = typedNumber(text);
+    if (Number.isSafeInteger(value) && value > 0 && value <= max) return value;
     throw new UserError(
       `${option} is "${text}"; it must be a whole number of ${unit}, ${max === Number.MAX_SAFE_INTEGER ? '1 or more' : `from 1 to ${max}`}`,
       'invalid-usage',
@@ -59,6 +59,18 @@ export function parseShard(text: string): { readonly index: number; readonly of:
     `--shard is "${text}"; it must be I/N with I from 1 to N, such as 3/200 for the third of 200 shards`,
     'invalid-usage',
   );
+}
+
+/** Parses a positive duration. A bare number is in `unit`, and so is the result. */
+export function durationParser(option: string, unit: 'milliseconds' | 'seconds') {
+  return (text: string): number => {
+    const value = typedNumber(text, unit === 'seconds' ? 's' : 'ms');
+    if (Number.isFinite(value) && value > 0) return value;
+    throw new UserError(
+      `${option} is "${text}"; it must be a number of ${unit} above zero, or a duration such as 1.5s or 5m`,
+      'invalid-usage',
+    );
+  };
 }
 
 /** Parses a positive number. */

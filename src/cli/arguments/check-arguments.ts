@@ -128,6 +128,34 @@ export function isPlainSearch({
   );
 }
 
+/** How a recommended check differs from the one that was run. */
+export interface CheckChanges extends Pick<CheckArguments, 'skip' | 'safetyOnly'> {
+  readonly scope: { readonly crashes: number; readonly timeouts: number };
+}
+
+/** A new bound replaces the given one, since none may be given twice. The time limit was meant for the other check. */
+export function withChanges(
+  { maxSeconds: _, ...flags }: CheckArguments,
+  { scope, skip = [], safetyOnly }: CheckChanges,
+): CheckArguments {
+  const bounds = Object.entries(scope).map(([name, value]) => [name, String(value)]);
+  return {
+    ...flags,
+    scope: { ...flags.scope, ...Object.fromEntries(bounds) },
+    ...(skip.length > 0 && { skip: [...(flags.skip ?? []), ...skip] }),
+    ...(safetyOnly && { safetyOnly }),
+  };
+}
+
+export function fuzzCommandFor(
+  { typed }: NamedSystem,
+  { set = {} }: CheckArguments,
+  io: Io,
+): string {
+  const settings = Object.entries(set).flatMap(([name, value]) => ['--set', `${name}=${value}`]);
+  return `${io.commandName} ${shellCommand(['fuzz', typed, ...settings])}`;
+}
+
 export function reproduceCommand({ typed }: NamedSystem, flags: CheckArguments, io: Io): string {
   const args = ['check', typed];
   for (const [name, value] of Object.entries(flags.set ?? {}))

@@ -5,8 +5,8 @@ import type { Objective, Sweep } from '../../model/system/sweep.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import { situationOf } from '../../simulator/run-settings.ts';
 import type { SweepRequest } from '../../statistics/sweep/plan.ts';
+import { rejectFalseList } from './false-lists.ts';
 import type { RunArguments } from './run-arguments.ts';
-import { rejectThousandsSeparator } from './thousands-separator.ts';
 
 /** The options of `compare` that only a sweep has. */
 export const sweepOptions = [
@@ -105,7 +105,7 @@ function splitValues(
   const isNumber =
     Object.hasOwn(parameters, name) &&
     typeof specificationOf(parameters[name]).default === 'number';
-  if (isNumber) rejectThousandsSeparator('--set', name, text);
+  if (isNumber) rejectFalseList('--set', name, text);
   return text.includes(',') ? text.split(',').map((value) => value.trim()) : [text];
 }
 

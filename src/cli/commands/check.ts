@@ -7,11 +7,14 @@ import { stagesOf } from '../../model/system/stage.ts';
 import {
   type CheckArguments,
   checkRequestOf,
+  fuzzCommandFor,
   isPlainSearch,
   reproduceCommand,
   validateCheckArguments,
+  withChanges,
 } from '../arguments/check-arguments.ts';
 import type { CheckRequest } from '../arguments/check-request.ts';
+import { listNotes } from '../arguments/false-lists.ts';
 import { type NamedSystem, namedSystem } from '../arguments/system-argument.ts';
 import type { ExitCode, Io } from '../io.ts';
 import { checkJson, checkText } from '../output/check-output.ts';
@@ -38,7 +41,8 @@ export async function checkCommand(
   validateCheckArguments(subject, flags);
   for (const file of [trace, flags.save]) if (file !== undefined) await assertWritable(file, io);
   const lists = valueLists(subject, flags);
-  for (const note of unsplitNotes(subject, lists, flags)) io.err(wrapText(note, io.width));
+  for (const note of [...unsplitNotes(subject, lists, flags), ...listNotes(flags, lists.unsplit)])
+    io.err(wrapText(note, io.width));
   if (lists.variants.length * lists.scopes.length > 1 || flags.out !== undefined)
     return (await import('./check-table.ts')).checkTable(subject, lists, flags, io);
   const request = await checkRequestOf(subject, flags, io);
@@ -79,6 +83,8 @@ export async function checkCommand(
       checkText(checked, {
         typed: specifier,
         command: reproduceCommand(subject, flags, io),
+        commandWith: (changes) => reproduceCommand(subject, withChanges(flags, changes), io),
+        fuzzCommand: fuzzCommandFor(subject, flags, io),
         explained: explainCounterexample(subject, firstCounterexample),
         locate: propertyLocator(subject, io.cwd),
         isVerbose: flags.verbose === true,

@@ -6,6 +6,8 @@ import {
   type Progress,
   scopeUnder,
 } from '../../index.ts';
+import { parameterValues } from '../../model/data/parameters.ts';
+import { designBounds } from '../../model/system/scope.ts';
 import {
   type CheckRequest,
   type CheckResponse,
@@ -15,8 +17,9 @@ import {
 } from '../arguments/check-request.ts';
 import type { NamedSystem } from '../arguments/system-argument.ts';
 import type { Io } from '../io.ts';
+import { checkProgress } from '../output/check-progress.ts';
 import { formatCount, pluralize } from '../output/formatting.ts';
-import { checkProgress, statusLine } from '../output/progress.ts';
+import { statusLine } from '../output/progress.ts';
 import { stageSummary } from '../output/stages-output.ts';
 
 /** Runs the check in this thread. `label` tells its progress from that of others. */
@@ -30,17 +33,21 @@ export async function runCheck(
   const line = statusLine(io, json);
   const startedAt = performance.now();
   const seconds = (): number => (performance.now() - startedAt) / 1000;
-  const show = (progress: Progress): void =>
-    line.show(() => checkProgress(progress, seconds(), request.options) + (label && `; ${label}`));
+  const { parameters = {}, name } = subject.system;
+  const statusOf = checkProgress(request.options, label, () =>
+    parameterValues(parameters, request.options.parameters ?? {}, name),
+  );
+  const show = (progress: Progress): void => line.show(() => statusOf(progress, seconds()));
   try {
     const divided = dividedSearchOf(subject, request.options);
     if (divided !== undefined) {
       const { runTasks } = await import('../threads/search-pool.ts');
-      const text = (): string => {
+      const status = () => {
         const { stage, runs, queued } = divided.progress();
-        return `${pluralize(runs, 'run')}, ${formatCount(queued)} queued, ${Math.round(seconds())} s: ${stage}`;
+        const text = `${pluralize(runs, 'run')}, ${formatCount(queued)} queued, ${Math.round(seconds())} s: ${stage}`;
+        return { text, phase: stage };
       };
-      const stop = await runTasks(divided, request, () => line.show(text), io);
+      const stop = await runTasks(divided, request, () => line.show(status), io);
       const result = divided.result();
       const elapsed = Math.round(seconds() * 1000) / 1000;
       return { verdict: result.verdict, result, seconds: elapsed, ...(stop && { stop }) };
@@ -115,6 +122,9 @@ function outOfMemoryResult(
   const isAbstract = system.kind === 'transition-system';
   const instance = isAbstract ? undefined : instantiate(system, options.parameters);
   const timing = instance && (options.timing ?? instance.timing);
+  const bounds = Object.entries(options.scope ?? {}).filter(
+    ([name]) => !designBounds.includes(name),
+  );
   const properties = (system.properties ?? []) as readonly Pick<
     CheckResult['properties'][number],
     'name' | 'kind'
@@ -123,7 +133,7 @@ function outOfMemoryResult(
     system: system.name,
     parameters: instance?.parameters ?? {},
     timing,
-    scope: instance && timing && scopeUnder(timing, options.scope ?? {}, instance).scope,
+    scope: instance && timing && scopeUnder(timing, Object.fromEntries(bounds), instance).scope,
     verdict: 'unknown',
     complete: false,
     distinct: lastProgress.distinct,

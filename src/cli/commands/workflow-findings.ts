@@ -131,7 +131,7 @@ export async function findingsCommand(
     },
     onProgress({ file, index, count, states, partialResult }) {
       const prefix = count > 1 ? `${progressBar(index / count)} ` : '';
-      line.show(() => `${prefix}${formatCount(states)} states: ${file}`);
+      line.show(() => ({ text: `${prefix}${formatCount(states)} states: ${file}`, phase: file }));
       const startedAt = performance.now();
       if (io.setPartialResult === undefined || startedAt < nextPartialAt) return;
       setPartialResult(partialResult());

@@ -1,10 +1,6 @@
 /** Declares the commands that check and inspect executions: `check`, `explore`, `replay` and `history`. */
 
-import {
-  collectPairs,
-  parsePositiveNumber,
-  positiveIntegerParser,
-} from '../arguments/arguments.ts';
+import { collectPairs, durationParser, positiveIntegerParser } from '../arguments/arguments.ts';
 import type { CheckArguments } from '../arguments/check-arguments.ts';
 import type { ExploreArguments } from '../commands/explore.ts';
 import type { HistoryArguments } from '../commands/history.ts';
@@ -27,7 +23,7 @@ const maxSearchThreads = 64;
 
 export function declareChecking({ add, io, finish }: Declarations): void {
   add('check', 'SYSTEM [options]')
-    .argument('<system>', 'a built-in name, a module that exports `system`, or a workflow file')
+    .argument('<system>', 'a module that exports `system`, a built-in name, or a workflow file')
     .addOption(setOption)
     .addOption(workloadOption)
     .option(
@@ -36,9 +32,7 @@ export function declareChecking({ add, io, finish }: Declarations): void {
     )
     .option(
       '--scope <bound=value...>',
-      'crashes, restarts, partitions, diskLosses, lostForces, failedWrites, copies, loss, duplication; with ' +
-        'timed timing also tickMs, latency, forceLatency, drift, skew, ticks; for a design also timeouts, ' +
-        'callsWithinMs, startsWithinMs, restartsAfterMs, restartsWithinMs, pauses',
+      'the faults and durations to cover; see the bounds below',
       collectPairs('--scope'),
     )
     .option(
@@ -48,8 +42,8 @@ export function declareChecking({ add, io, finish }: Declarations): void {
     )
     .option(
       '--max-seconds <n>',
-      'the time limit; default none',
-      parsePositiveNumber('--max-seconds', 'seconds'),
+      'the time limit, such as 90 or 5m; default none',
+      durationParser('--max-seconds', 'seconds'),
     )
     .option(
       '--no-stages',
@@ -81,7 +75,7 @@ export function declareChecking({ add, io, finish }: Declarations): void {
     .option('--skip <property...>', 'do not check these properties')
     .option(
       '--symmetry',
-      'symmetry reduction: merge states that differ only by a permutation of symmetric nodes',
+      'for machines: merge states that differ only by a permutation of symmetric nodes',
     )
     .option('--exact-key-order', 'distinguish states that differ only in the order of object keys')
     .option(

@@ -2,7 +2,7 @@
 import { Option } from 'commander';
 import {
   collectPairs,
-  parsePositiveNumber,
+  durationParser,
   parseSeed,
   positiveIntegerParser,
 } from '../arguments/arguments.ts';
@@ -47,7 +47,7 @@ export function declarePublishing({ add, io, finish, finishLong }: Declarations)
     .option(
       '--horizon <ms>',
       'time limit of each run of a sweep, in virtual time',
-      parsePositiveNumber('--horizon', 'milliseconds'),
+      durationParser('--horizon', 'milliseconds'),
     )
     .option(
       '--runs <n>',
@@ -80,7 +80,7 @@ export function declarePublishing({ add, io, finish, finishLong }: Declarations)
     .option(
       '--timeout <seconds>',
       'time limit for one call of a rule; default 10',
-      parsePositiveNumber('--timeout', 'seconds'),
+      durationParser('--timeout', 'seconds'),
     )
     .addOption(jsonOption)
     .action((lab: string, files: readonly string[], flags: LabArguments) =>

@@ -1,8 +1,8 @@
 /** Declares the commands that simulate a system: `run`, `merge` and `fuzz`. */
 import {
+  durationParser,
   parseDashboardPath,
   parsePicturePath,
-  parsePositiveNumber,
   parseSeed,
   positiveIntegerParser,
 } from '../arguments/arguments.ts';
@@ -56,12 +56,12 @@ export function declareSimulation({ add, io, finish }: Declarations): void {
     .option(
       '--for <ms>',
       'how long nodes crashed by --crash are down',
-      parsePositiveNumber('--for', 'milliseconds'),
+      durationParser('--for', 'milliseconds'),
     )
     .option(
       '--horizon <ms>',
       'time limit of the run, in virtual time; default: that of the scenario, or 10000',
-      parsePositiveNumber('--horizon', 'milliseconds'),
+      durationParser('--horizon', 'milliseconds'),
     )
     .option('--trace <file>', 'write the run file, which `replay` reads')
     .option(

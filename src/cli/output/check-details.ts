@@ -1,6 +1,7 @@
 /** What the text output of `check` needs in addition to the result. */
 import type { AnySystem, AnyTransitionSystem } from '../../index.ts';
 import type { ExplainedReplay } from '../../reports/story/causes.ts';
+import type { CheckChanges } from '../arguments/check-arguments.ts';
 import type { Confirmation } from '../commands/confirm.ts';
 import type { Io } from '../io.ts';
 
@@ -8,6 +9,9 @@ export interface CheckDetails {
   /** The system as named on the command line. */
   readonly typed: string;
   readonly command: string;
+  readonly commandWith: (changes: CheckChanges) => string;
+  /** The command that samples the same system. */
+  readonly fuzzCommand: string;
   /** The first counterexample, if it is a run. */
   readonly explained: ExplainedReplay | undefined;
   /** Gives the file and line of a property. */

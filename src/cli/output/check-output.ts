@@ -26,7 +26,7 @@ import {
 import { wrapText } from './layout.ts';
 import { propertyTable } from './property-table.ts';
 import { searchTable } from './search-table.ts';
-import { ranOutOfBudget, smallerScopeHint } from './smaller-scope.ts';
+import { nextCommands, ranOutOfBudget, smallerScopeHint } from './smaller-scope.ts';
 import { stagesText } from './stages-output.ts';
 import { sections } from './summary.ts';
 import { unhandledField, unhandledWarning } from './unhandled.ts';
@@ -121,7 +121,9 @@ export function checkText(response: CheckResponse, details: CheckDetails): strin
   }
   // The search stops at a violation, so the table would only say that the other properties are undecided.
   const showsProperties = isVerbose || counterexample === '' || result.complete;
-  const showsFairness = result.fairness !== undefined && (isVerbose || restsOnFairness(result));
+  const showsFairness =
+    result.fairness !== undefined &&
+    (isVerbose || (restsOnFairness(result) && !result.calls?.isDesign));
   const verboseNotes = [
     ...undecidedNote(result, details),
     ...keyOrderNote(response, details),
@@ -149,7 +151,7 @@ export function checkText(response: CheckResponse, details: CheckDetails): strin
     remarksText(result, io, details.command),
     details.notes.map((note) => wrapText(note, width)).join(''),
     counterexampleCommands(result, details),
-    checkSummary(response, details.system, io),
+    checkSummary(response, details.system, io, nextCommands(result, details)),
   );
 }
 
@@ -206,9 +208,12 @@ function crossCheckNote({ keyOrdersTested, randomWalks, calls }: CheckResult): r
 const maxListedParameters = 4;
 
 function describeSystem(
-  { system: name, parameters }: CheckResult,
+  { system: name, parameters: all, calls }: CheckResult,
   system: CheckDetails['system'],
 ): string {
+  // Every design with a workflow has these two parameters, which matter only with another engine.
+  const { engine, orchestrators, ...own } = all;
+  const parameters = calls?.isDesign && engine === 'central' && orchestrators ? own : all;
   const entries = Object.entries(parameters);
   if (entries.length <= maxListedParameters)
     return entries.length === 0 ? name : `${name}, ${formatSettings(parameters)}`;

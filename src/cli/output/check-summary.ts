@@ -3,6 +3,7 @@ import type { Remark } from '../../checker/remarks.ts';
 import type { AnySystem, AnyTransitionSystem, CheckResult, Property } from '../../index.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import type { CheckResponse } from '../arguments/check-request.ts';
+import { blindSpots, describeDesignBounds, processKinds } from './design-bounds.ts';
 import { stopReasonText } from './endings.ts';
 import {
   describeAssumptions,
@@ -16,53 +17,80 @@ import {
   scopeOptionOf,
 } from './formatting.ts';
 import { wrapText } from './layout.ts';
-import { describeLargest, describeProved } from './proved-bounds.ts';
+import { describeLargest, describeProved, describeUnproved } from './proved-bounds.ts';
 import { schedulesSummary } from './schedules-output.ts';
-import { summaryText, type Terminal } from './summary.ts';
+import { type Entry, summaryText, type Terminal } from './summary.ts';
 
 type Evidence = Pick<
   CheckResponse,
   'result' | 'stage' | 'stages' | 'chosenParameters' | 'stop' | 'omitted'
 >;
 
+/** `nextCommands` follow what an unfinished check of a design has left open. */
 export function checkSummary(
   evidence: Evidence,
   system: AnySystem | AnyTransitionSystem,
   io: Terminal,
+  nextCommands: readonly Entry[] = [],
 ): string {
   const { result, stage, stages = [], chosenParameters } = evidence;
   if (result.schedules) return schedulesSummary(evidence, result.schedules, system, io);
-  const { verdict, fairness, complete, calls } = result;
+  const { verdict, fairness, calls } = result;
   const bounds = [
     stage === undefined ? undefined : stages[stage]?.description,
     chosenParameters && formatSettings(chosenParameters),
-    calls && 'call level',
-    calls?.timeouts !== undefined && `timeouts <= ${calls.timeouts}`,
-    describeCheckScope(result),
-    describeTiming(result),
+    ...(calls?.isDesign
+      ? [describeDesignBounds(result)]
+      : [
+          calls && 'call level',
+          calls?.timeouts !== undefined && `timeouts <= ${calls.timeouts}`,
+          describeCheckScope(result),
+          describeTiming(result),
+        ]),
   ];
-  // A counterexample is real whatever was assumed.
-  const isClaim =
-    verdict === 'holds' ||
-    (complete && result.properties.some((each) => each.verdict === 'holds')) ||
-    (verdict === 'unknown' && result.properties.some((each) => each.provedWithin?.length));
+  const ofBounds: Entry = ['Bounds', bounds.filter(Boolean).join(', ')];
+  const limits: Entry = ['Limits', verdict === 'holds' && limitsOf(evidence, system).join('; ')];
   const assumptions = [
     ...(fairness === undefined ? [] : ['fair scheduling']),
     ...describeAssumptions(result),
   ];
-  return summaryText(
-    verdict,
-    describeVerdict(evidence),
-    [
-      ['Bounds', bounds.filter(Boolean).join(', ')],
-      ['Assumes', isClaim && assumptions.join('; ')],
-      verdict === 'holds'
-        ? ['Limits', limitsOf(evidence, system).join('; ')]
-        : ['Proved', describeProved(result)],
-      ['Cause', describeLargest(result)],
-    ],
-    io,
-  );
+  const entries: readonly Entry[] = calls?.isDesign
+    ? designEntries(result, processKinds(system, result), [...nextCommands, ofBounds, limits])
+    : [ofBounds, ['Assumes', isClaim(result) && assumptions.join('; ')], limits];
+  return summaryText(verdict, describeVerdict(evidence), entries, io);
+}
+
+/** A counterexample is real whatever was assumed. */
+const isClaim = ({ verdict, complete, properties, calls }: CheckResult): boolean =>
+  verdict === 'holds' ||
+  ((complete || (verdict === 'unknown' && calls?.isDesign === true)) &&
+    properties.some((each) => each.verdict === 'holds' || each.provedWithin?.length));
+
+/** What is proved comes first, then what is not, and what a proof can miss comes last. */
+function designEntries(
+  result: CheckResult,
+  kinds: ReadonlySet<string>,
+  middle: readonly Entry[],
+): readonly Entry[] {
+  const { verdict, complete, safetyOnly } = result;
+  const mayBeStuck = !complete && !safetyOnly && (kinds.has('workflow') || kinds.has('job'));
+  const unproved = [
+    ...describeUnproved(result),
+    ...(mayBeStuck ? ['that nothing gets stuck'] : []),
+  ];
+  const { missed, others } = blindSpots(result, kinds);
+  const caveats: readonly Entry[] = [
+    ['Can miss', 'a bug that needs'],
+    ...missed.map((text): Entry => ['', text, 'item']),
+    ['Assumes', others.join('; ')],
+  ];
+  return [
+    ['Proved', describeProved(result)],
+    ['Unproved', verdict === 'unknown' && unproved.join('; ')],
+    ...middle,
+    ['Size', describeLargest(result)],
+    ...(isClaim(result) ? caveats : []),
+  ];
 }
 
 /** What the search never exercised, such as a timeout that never fired. */
@@ -76,7 +104,11 @@ export function remarksText(
       const note = wrapText(`Note: ${remark.message}`, width, 0, 6);
       const option = scopeOptionOf(remark);
       if (option === undefined || command === undefined) return note;
-      return `${note}      ${command} ${option}\n`;
+      // No bound may be given twice.
+      const rest = command.replace(/ --scope( \w+=)\S+/g, (given, bound) =>
+        option.includes(bound) ? '' : given,
+      );
+      return `${note}      ${rest} ${option}\n`;
     })
     .join('');
 }

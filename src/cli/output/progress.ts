@@ -1,36 +1,60 @@
 /** Shows progress on standard error: one line that is rewritten on a terminal, separate lines elsewhere. */
-import type { Progress } from '../../index.ts';
-import type { VerifyOptions } from '../../verify/index.ts';
 import type { Io } from '../io.ts';
-import { formatCount } from './formatting.ts';
-import { describeFaults } from './proved-bounds.ts';
+
+export interface Status {
+  readonly text: string;
+  /** A log gets one line for each phase. */
+  readonly phase?: string;
+  /** Lines that stay, also on a terminal. */
+  readonly results?: readonly string[];
+}
 
 export interface StatusLine {
-  /** Shows the text, at most once a second unless `isForced` is true. */
-  show(text: () => string, isForced?: boolean): void;
+  /** Asks for the status and shows it, at most once a second unless `isForced` is true. */
+  show(status: () => string | Status, isForced?: boolean): void;
   /** Removes an unfinished line. */
   end(): void;
 }
 
+/** The time between two lines of a log within one phase. */
+const signOfLifeMs = 30_000;
+
 /** Creates a status line. It stays silent if `json` is set and standard error is not a terminal. */
-export function statusLine(io: Io, json: boolean): StatusLine {
+export function statusLine(io: Pick<Io, 'err' | 'isLive' | 'width'>, json: boolean): StatusLine {
   const isQuiet = json && !io.isLive;
-  let shownAt = performance.now();
+  const loggedPhases = new Set<string | undefined>();
+  let askedAt = performance.now();
+  let loggedAt = askedAt;
   let hasUnfinishedLine = false;
+  const end = (): void => {
+    if (hasUnfinishedLine) io.err('\r\u001b[K');
+    hasUnfinishedLine = false;
+  };
   return {
-    show(text, isForced = false) {
+    show(status, isForced = false) {
       const now = performance.now();
-      if (isQuiet || (!isForced && now - shownAt < 1000)) return;
-      shownAt = now;
+      if (isQuiet || (!isForced && now - askedAt < 1000)) return;
+      askedAt = now;
+      const given = status();
+      const {
+        text,
+        phase,
+        results = [],
+      }: Status = typeof given === 'string' ? { text: given } : given;
+      for (const result of results) {
+        end();
+        io.err(`${result}\n`);
+      }
       if (io.isLive) {
-        io.err(`\r\u001b[K${text().slice(0, Math.max(10, io.width - 1))}`);
+        io.err(`\r\u001b[K${text.slice(0, Math.max(10, io.width - 1))}`);
         hasUnfinishedLine = true;
-      } else io.err(`${text()}\n`);
+      } else if (isForced || !loggedPhases.has(phase) || now - loggedAt >= signOfLifeMs) {
+        io.err(`${text}\n`);
+        loggedPhases.add(phase);
+        loggedAt = now;
+      }
     },
-    end() {
-      if (hasUnfinishedLine) io.err('\r\u001b[K');
-      hasUnfinishedLine = false;
-    },
+    end,
   };
 }
 
@@ -44,14 +68,14 @@ interface TaskProgress {
   readonly of: number;
 }
 
-/** Shows the progress and the estimated time left. In a log, it prints at most one line every ten seconds. */
+/** Shows the progress and the estimated time left. */
 export function taskProgressLine(
   io: Io,
   json: boolean,
 ): { readonly show: (task: TaskProgress) => void; readonly end: () => void } {
   const line = statusLine(io, json);
   const startedAt = performance.now();
-  const everyMs = io.isLive ? 1000 : 10_000;
+  const everyMs = io.isLive ? 1000 : signOfLifeMs;
   let [lastTask, shownAt] = [undefined as TaskProgress | undefined, Number.NEGATIVE_INFINITY];
   const show = (task: TaskProgress): void => {
     const isForced = task.what !== lastTask?.what && io.isLive;
@@ -85,23 +109,6 @@ export function formatTaskProgress({ what, done, of }: TaskProgress, seconds: nu
 function formatDuration(seconds: number): string {
   if (seconds >= 90) return `about ${Math.round(seconds / 60)} min`;
   return seconds >= 10 ? `about ${10 * Math.round(seconds / 10)} s` : 'a few seconds';
-}
-
-/** The progress of a check. The most important number comes first, since a narrow terminal cuts the end off. */
-export function checkProgress(
-  { distinct, queued, depth, phase, bounds, needsCommonStart }: Progress,
-  seconds: number,
-  { maxStates, maxSeconds }: Pick<VerifyOptions, 'maxStates' | 'maxSeconds'>,
-): string {
-  const budget =
-    maxStates === undefined ? '' : `${progressBar(distinct / maxStates)} of the budget, `;
-  const timeLeftNote =
-    maxSeconds === undefined ? '' : `, ${Math.max(0, Math.round(maxSeconds - seconds))} s left`;
-  if (phase !== undefined)
-    return `${formatCount(distinct)} states, cross-check: ${phase}, ${Math.round(seconds)} s${timeLeftNote}`;
-  const stage = bounds === undefined ? '' : ` with ${describeFaults(bounds)}`;
-  const race = needsCommonStart ? 'violated with a later start (Ctrl-C shows how); ' : '';
-  return `${race}${formatCount(distinct)} states${stage}, ${budget}${formatCount(queued)} to expand, depth ${depth}, ${Math.round(seconds)} s${timeLeftNote}, ${formatCount(Math.round(distinct / seconds))}/s`;
 }
 
 /** A progress bar: `[#####-----] 50 %`. */

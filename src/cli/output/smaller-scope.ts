@@ -1,8 +1,13 @@
 /** The hint after a check that has exhausted its budget. */
+import type { CheckedProperty, FaultBounds } from '../../checker/check-contract.ts';
+import { isSafety } from '../../checker/config.ts';
 import type { CheckResult } from '../../index.ts';
 import { shellCommand } from '../arguments/arguments.ts';
+import type { CheckChanges } from '../arguments/check-arguments.ts';
 import type { Io } from '../io.ts';
+import type { CheckDetails } from './check-details.ts';
 import { wrapText } from './layout.ts';
+import type { Entry } from './summary.ts';
 
 /** Whether the budget ran out before there was a verdict. */
 export function ranOutOfBudget({ verdict, complete }: CheckResult): boolean {
@@ -21,8 +26,7 @@ export function smallerScopeHint(
       `\nWithout options, the check uses a series of smaller bounds that it can complete:\n  ${commandName} ` +
       `${shellCommand(['check', typed])}\n`
     );
-  if (result.calls?.isDesign === true)
-    return `\n${wrapText('A smaller design may finish: fewer processes or inputs, or fewer faults (--scope timeouts=N crashes=N). For more faults than were proved, use fuzz.', width)}`;
+  if (result.calls?.isDesign === true) return '';
   const faults = Object.entries(scope ?? {}).flatMap(([name, value]) => {
     if (value === true) return `${name}=false`;
     return faultBounds.has(name) && value !== 0 ? `${name}=0` : [];
@@ -30,6 +34,52 @@ export function smallerScopeHint(
   const faultsHint = faults.length === 0 ? '' : `, or fewer faults (--scope ${faults.join(' ')})`;
   const sizeHint = `A smaller configuration may finish: fewer nodes or operations${faultsHint}.`;
   return `\n${wrapText(`${sizeHint} If it is still too large, use fuzz.`, width)}`;
+}
+
+/** The commands that are likely to finish, after the check of a design has not. */
+export function nextCommands(
+  result: CheckResult,
+  { commandWith, fuzzCommand }: CheckDetails,
+): readonly Entry[] {
+  if (!ranOutOfBudget(result) || !result.calls?.isDesign) return [];
+  const smaller = smallerCheck(result);
+  return [
+    ['Try', smaller && commandWith(smaller), 'command'],
+    [smaller ? 'or' : 'Try', fuzzCommand, 'command'],
+  ];
+}
+
+/** The largest bounds within which all properties were proved, or else all safety properties. */
+function smallerCheck({ properties, scope, calls }: CheckResult): CheckChanges | undefined {
+  const full = { crashes: scope?.crashes ?? 0, timeouts: calls?.timeouts ?? 0 };
+  // With fewer faults, a goal may be out of reach.
+  const skip = properties.filter(({ kind }) => kind === 'reachable').map(({ name }) => name);
+  const claims = properties.filter(({ name }) => !skip.includes(name));
+  const ofAll = commonBounds(claims, full);
+  if (ofAll && (skip.length > 0 || claims.some(({ verdict }) => verdict !== 'holds')))
+    return { scope: ofAll, skip };
+  const ofSafety = commonBounds(
+    claims.filter(({ kind }) => isSafety(kind)),
+    full,
+  );
+  return ofSafety && { scope: ofSafety, skip, safetyOnly: true };
+}
+
+function commonBounds(properties: readonly CheckedProperty[], full: FaultBounds) {
+  let common = properties.length === 0 ? [] : [full];
+  for (const { verdict, provedWithin = [] } of properties) {
+    if (verdict === 'holds') continue;
+    const met = provedWithin
+      .filter(({ nothingExpires }) => !nothingExpires)
+      .flatMap((one) =>
+        common.map(({ crashes, timeouts }) => ({
+          crashes: Math.min(crashes, one.crashes),
+          timeouts: Math.min(timeouts, one.timeouts),
+        })),
+      );
+    common = [...new Map(met.map((one) => [JSON.stringify(one), one])).values()];
+  }
+  return common.sort((a, b) => b.crashes - a.crashes || b.timeouts - a.timeouts)[0];
 }
 
 /** The bounds of a scope that can be set to zero. */

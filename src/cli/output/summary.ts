@@ -8,13 +8,17 @@ import { paint, paintVerdict, wrapText } from './layout.ts';
 
 export type Terminal = Pick<Io, 'width' | 'hasColour'>;
 
-/** A label of at most nine letters, and its text. An entry without a text is left out. */
-type Entry = readonly [label: string, text: string | false | undefined];
+/** A label of at most nine letters, and its text. An entry without a text is left out. A command is not wrapped. */
+export type Entry = readonly [
+  label: string,
+  text: string | false | undefined,
+  form?: 'command' | 'item' | undefined,
+];
 
 const labelWidth = 9;
 const textColumn = labelWidth + 2;
 
-const isPresent = (entry: Entry): entry is readonly [string, string] => Boolean(entry[1]);
+const isPresent = (entry: Entry): entry is readonly [string, string, Entry[2]] => Boolean(entry[1]);
 
 /** `FAIL  charged once  payment.ts:34`, and below it what the property means. */
 export function failureHeading(
@@ -45,11 +49,11 @@ export function commandsText(commands: readonly Entry[], { hasColour }: Terminal
     .join('');
 }
 
-/** The last lines of the output: the verdict, and up to five entries on its bounds and assumptions. */
+/** The last lines of the output: the verdict, and entries on its bounds and assumptions. */
 export function summaryText(
   verdict: Verdict,
   sentence: string,
-  entries: readonly [Entry?, Entry?, Entry?, Entry?, Entry?],
+  entries: readonly (Entry | undefined)[],
   { width, hasColour }: Terminal,
 ): string {
   const all: readonly Entry[] = [
@@ -58,8 +62,11 @@ export function summaryText(
   ];
   return all
     .filter(isPresent)
-    .map(([label, text]) => {
-      const wrapped = wrapText(text, width, textColumn).slice(textColumn);
+    .map(([label, text, form]) => {
+      if (form === 'command') return commandsText([[label, text]], { width, hasColour });
+      const bullet = form === 'item' ? '- ' : '';
+      const indent = textColumn + bullet.length;
+      const wrapped = bullet + wrapText(text, width, indent).slice(indent);
       return `${paint('dim', label.padStart(labelWidth), hasColour)}  ${wrapped}`;
     })
     .join('');

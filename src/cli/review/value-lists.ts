@@ -1,8 +1,8 @@
 /** Reads the lists in `--set fix=a,b` and `--scope crashes=0,1`. A text that is valid as one value is no list. */
 import { UserError } from '../../model/data/errors.ts';
 import { type ParameterSpecs, specificationOf } from '../../model/data/parameters.ts';
+import { rejectFalseList } from '../arguments/false-lists.ts';
 import type { NamedSystem } from '../arguments/system-argument.ts';
-import { rejectThousandsSeparator } from '../arguments/thousands-separator.ts';
 
 export type Settings = Readonly<Record<string, string>>;
 
@@ -63,7 +63,7 @@ export const isDesign = ({ system }: NamedSystem): boolean =>
 function split(option: string, name: string, text: string, mayBeNumber: boolean): Settings[] {
   const values = text.split(',').map((value) => value.trim());
   const repeated = values.find((value, at) => values.indexOf(value) !== at);
-  if (mayBeNumber) rejectThousandsSeparator(option, name, text);
+  if (mayBeNumber) rejectFalseList(option, name, text);
   if (repeated !== undefined)
     throw new UserError(
       `${option} ${name}=${text} lists "${repeated}" twice; list each value once`,

@@ -4,20 +4,14 @@ import { constant, uniform } from '../../model/data/distribution.ts';
 import { UserError } from '../../model/data/errors.ts';
 import { formatValue } from '../../model/data/fields.ts';
 import { formatDuration } from '../../model/data/format-duration.ts';
+import { numericSetting, unitsHint } from '../../model/data/typed-number.ts';
 import type { Property } from '../../model/system/property.ts';
+import { durationKeys } from '../../model/system/scope.ts';
 import type { FuzzSpace } from '../../model/system/system.ts';
 import { boundsOf } from '../../model/system/ticks.ts';
 import type { Durations } from '../../patterns/calls/model.ts';
 import type { Design, Parts } from '../design.ts';
 import { pauseAfterFailureMs } from '../host.ts';
-
-const durationKeys = [
-  'callsWithinMs',
-  'startsWithinMs',
-  'restartsAfterMs',
-  'restartsWithinMs',
-  'pauses',
-] as const;
 
 type DurationKey = (typeof durationKeys)[number];
 
@@ -64,12 +58,12 @@ export const startsOf = (value: unknown): number | undefined =>
   value === 'any' ? Infinity : wholeNumber('startsWithinMs', value);
 
 function wholeNumber(key: DurationKey, value: unknown): number | undefined {
-  const number = typeof value === 'string' && value.trim() !== '' ? Number(value) : value;
+  const number = numericSetting(key, value);
   const least = key === 'callsWithinMs' || key === 'restartsWithinMs' ? 1 : 0;
   const isValid = Number.isInteger(number) && Number(number) >= least && Number(number) <= maxMs;
   if (value === undefined || isValid) return number as number | undefined;
   throw new UserError(
-    `the scope's ${key} is ${formatValue(value)}; it must be ${key === 'startsWithinMs' ? '"any" or ' : ''}a whole number from ${least} to ${maxMs}`,
+    `the scope's ${key} is ${formatValue(value)}; it must be ${key === 'startsWithinMs' ? '"any" or ' : ''}a whole number from ${least} to ${maxMs}${unitsHint(key, value)}`,
     'invalid-scope',
   );
 }

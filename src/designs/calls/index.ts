@@ -30,6 +30,7 @@ import { decide } from './decide.ts';
 import { withDurationsStated, withoutDurations } from './durations.ts';
 import { endStates, type HasEndStates } from './end-states.ts';
 import { checkMessages } from './message-level.ts';
+import { validateDesignOptions } from './options.ts';
 
 /** The search that `original`, the message level of the design, carries. */
 export function searchOfDesign(
@@ -52,6 +53,7 @@ export function searchOfDesign(
 }
 
 function checkLevels(system: AnySystem, options: CheckOptions): CheckResult {
+  validateDesignOptions(system, options);
   const calls = checkCalls(system, options);
   if (calls === undefined) return checkMessages(system, options);
   if ('result' in calls) return calls.result;

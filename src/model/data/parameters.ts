@@ -2,6 +2,7 @@
 
 import { suggestion, UserError } from './errors.ts';
 import { validateOptions } from './fields.ts';
+import { numericSetting, unitsHint } from './typed-number.ts';
 
 /** A parameter with its valid values. A bare number, string or boolean is a parameter without a range. */
 export interface Parameter<T extends ParameterValue = ParameterValue> {
@@ -71,27 +72,32 @@ export function parameterValues(
         `system "${system}" has no parameter "${name}"${suggestion(name, Object.keys(specs))}`,
         'invalid-parameter',
       );
-    values[name] = validateValue(specificationOf(spec), value, `parameter ${name} of "${system}"`);
+    values[name] = validateValue(specificationOf(spec), value, name, system);
   }
   return values;
 }
 
-function validateValue(spec: Parameter, value: unknown, label: string): ParameterValue {
+function validateValue(
+  spec: Parameter,
+  value: unknown,
+  name: string,
+  system: string,
+): ParameterValue {
   const reject = (expected: string): never => {
     throw new UserError(
-      `${label} is ${JSON.stringify(value)}; it must be ${expected}`,
+      `parameter ${name} of "${system}" is ${JSON.stringify(value)}; it must be ${expected}`,
       'invalid-parameter',
     );
   };
   if (typeof spec.default === 'number') {
-    const number = typeof value === 'string' && value.trim() !== '' ? Number(value) : value;
+    const number = numericSetting(name, value);
     const { min = 0, max = Number.MAX_SAFE_INTEGER } = spec;
     const range =
       spec.max === undefined
         ? `a whole number, ${min} or more`
         : `a whole number from ${min} to ${max}`;
     if (typeof number !== 'number' || !Number.isInteger(number) || number < min || number > max)
-      return reject(range);
+      return reject(range + unitsHint(name, value));
     return number;
   }
   if (typeof spec.default === 'boolean') {

@@ -76,11 +76,23 @@ export const timedKeys: readonly string[] = [
   'ticks',
 ];
 
+export const durationKeys = [
+  'callsWithinMs',
+  'startsWithinMs',
+  'restartsAfterMs',
+  'restartsWithinMs',
+  'pauses',
+] as const;
+
+/** Bounds that only the call level of a design has. */
+export const designBounds: readonly string[] = ['timeouts', ...durationKeys];
+
+/** The bounds of the message level. */
+export const messageBounds: readonly string[] = [...numericBounds, ...booleanBounds, ...timedKeys];
+
 /** Rejects unknown bounds. Whether the bounds fit the timing is validated later. */
 export function validateBoundNames(provided: unknown, label: string): void {
-  const validBounds = [...numericBounds, ...booleanBounds, ...timedKeys].map(
-    (key) => [key, true] as const,
-  );
+  const validBounds = messageBounds.map((key) => [key, true] as const);
   rejectUnknownFields(provided, Object.fromEntries(validBounds), label);
 }
 
@@ -93,7 +105,6 @@ export function fullScope(
   defaults: Scope,
   network: NetworkSemantics,
 ): FullScope {
-  const validBounds = [...numericBounds, ...booleanBounds] as readonly string[];
   const boundValues: Record<string, unknown> = { ...defaults };
   for (const [key, value] of Object.entries(provided)) {
     if (timedKeys.includes(key) && value !== undefined)
@@ -101,9 +112,14 @@ export function fullScope(
         `the scope's ${key} is a time bound, which requires timed timing; use timed timing, or leave it out`,
         'invalid-scope',
       );
-    if (!validBounds.includes(key) && !timedKeys.includes(key))
+    if (designBounds.includes(key))
       throw new UserError(
-        `a scope has no bound "${key}"${suggestion(key, [...validBounds, ...timedKeys])}`,
+        `a scope has no bound "${key}" at the message level; it is for the check of a design, without options such as --timing, --workload or --save`,
+        'invalid-scope',
+      );
+    if (!messageBounds.includes(key))
+      throw new UserError(
+        `a scope has no bound "${key}"${suggestion(key, messageBounds)}`,
         'invalid-scope',
       );
     if (value !== undefined) boundValues[key] = value;

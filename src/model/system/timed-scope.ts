@@ -2,6 +2,7 @@
  * The bounds that a timed check adds to its scope: tick length, latencies, clock drift and skew, and the time limit.
  */
 import { UserError } from '../data/errors.ts';
+import { typedNumber } from '../data/typed-number.ts';
 import type { Instance } from './instance.ts';
 import type { Timing } from './property.ts';
 import { type FullScope, fullScope, timedKeys } from './scope.ts';
@@ -84,7 +85,7 @@ function parseNumber(value: unknown): number {
 }
 
 function parseTick(value: unknown): number {
-  const ms = parseNumber(value);
+  const ms = typeof value === 'string' ? typedNumber(value, 'ms') : parseNumber(value);
   // Virtual time is a whole number of microseconds, and so is a tick.
   return ms > 0 && Number.isFinite(ms) && Math.round(ms * 1000) / 1000 === ms
     ? ms

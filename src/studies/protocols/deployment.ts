@@ -1,6 +1,7 @@
 /** The deployment that the protocols are compared in: `compare deployment --set nodes=5 fsyncMs=0.5`. */
 import { constant, logNormal } from '../../model/data/distribution.ts';
 import { isUserError, suggestion, UserError } from '../../model/data/errors.ts';
+import { numericSetting } from '../../model/data/typed-number.ts';
 import type { NodeId } from '../../model/machine/effects.ts';
 import { type Latency, regionalDistribution, regions } from '../../model/situation/latency.ts';
 
@@ -102,7 +103,7 @@ export function deploymentFrom(input: Readonly<Record<string, unknown>>): Deploy
 function numberFrom(name: NumberName, value: unknown): number {
   const [min, max] = ranges[name];
   const isInteger = integerSettings.includes(name);
-  const number = typeof value === 'string' && value.trim() !== '' ? Number(value) : value;
+  const number = numericSetting(name, value);
   if (typeof number === 'number' && number >= min && number <= max)
     if (!isInteger || Number.isInteger(number)) return number;
   throw new UserError(

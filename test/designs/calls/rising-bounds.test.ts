@@ -123,7 +123,7 @@ test('an unfinished check states the largest bounds that hold, and the part that
     expect(checked(system, { scope: larger, maxStates: 300 }).verdict).toBe('unknown');
   }
   expect(checkSummary(verification, system, io)).toMatch(
-    /Proved {2}every property with 1 crash and \d+ timeouts\n +Cause {2}the job adder/,
+    /Proved {2}every property with up to 1 crash and \d+ timeouts\n.*Size {2}the job adder/s,
   );
 });
 
@@ -147,13 +147,19 @@ test('a property that reads a copy of the view is exercised', () => {
   expect(checked(system, {}).properties).toMatchObject([{ verdict: 'holds', exercised: true }]);
 });
 
-test('an interrupted check keeps what it has proved', () => {
+test('an interrupted check keeps what it has proved, as its progress has said', () => {
+  let announced: Progress['proved'];
   const { result, stop } = verify(counter(1000, 1000, { timeouts: 1000 }), {
     maxStates: 2000,
-    onProgress: ({ bounds }) => (bounds?.timeouts ?? 0) < 4,
+    onProgress: ({ bounds, proved }) => {
+      announced = proved;
+      return (bounds?.timeouts ?? 0) < 4;
+    },
   });
   expect([result.verdict, stop]).toEqual(['unknown', 'interrupt']);
   expect(result.properties[0]?.provedWithin).toMatchObject([{ crashes: 1 }]);
+  for (const { name, provedWithin } of result.properties)
+    expect(announced?.get(name)).toEqual(provedWithin);
 });
 
 test('a violation with more timeouts than the default is a remark, unless a bound is declared', () => {

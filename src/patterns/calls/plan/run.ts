@@ -8,6 +8,7 @@ import { engines } from '../engines/index.ts';
 import { Unsupported } from '../semantics/routes.ts';
 import { findingOf } from './findings.ts';
 import { nextSearch } from './next-search.ts';
+import { ProgressOfCheck } from './progress.ts';
 import {
   type Attempt,
   type Goal,
@@ -62,10 +63,12 @@ class Runner {
   readonly #finished = new Set<string>();
   /** By task. */
   readonly #outcomes = new Map<string, Outcome>();
+  readonly #progress: ProgressOfCheck;
   #isInterrupted = false;
 
   constructor(goal: Goal) {
     this.#goal = goal;
+    this.#progress = new ProgressOfCheck(goal);
   }
 
   attempt(search: Search): Attempt {
@@ -73,7 +76,14 @@ class Runner {
     try {
       const outcome = stage ? withAnyPath(() => this.#run(search)) : this.#run(search);
       const lacksTimedCoverage = this.#goal.design?.untimed?.hasExercisedMore();
-      return { ...search, ...outcome, lacksTimedCoverage, isInterrupted: this.#isInterrupted };
+      const attempt = {
+        ...search,
+        ...outcome,
+        lacksTimedCoverage,
+        isInterrupted: this.#isInterrupted,
+      };
+      this.#progress.record(attempt);
+      return attempt;
     } catch (error) {
       if (!isOptional(search.task) || !(isUserError(error) || error instanceof Unsupported))
         throw error;
@@ -116,8 +126,7 @@ class Runner {
     const { options } = this.#goal;
     const onProgress = (progress: Progress): boolean => {
       const shown = {
-        ...progress,
-        ...(task.stage && { bounds: task.stage }),
+        ...this.#progress.of(task, progress),
         ...(this.needsCommonStart && { needsCommonStart: true }),
       };
       this.#isInterrupted ||= options.onProgress?.(shown) === false;

@@ -142,6 +142,7 @@ export class HullSearch {
       depth,
       queued,
       bounds: { timeouts, crashes },
+      proved: this.#provedWithin,
     };
     return this.#problem.options.onProgress?.(progress) !== false;
   };

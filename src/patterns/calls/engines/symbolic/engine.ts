@@ -102,8 +102,10 @@ class SymbolicSearch {
         generated = 0,
         depth = 0,
       } = this.#summary ?? this.#previous?.summary ?? {};
+      const sets = { operations: this.#work, areCounted: this.#summary !== undefined };
       return (
-        this.#problem.options.onProgress?.({ distinct, generated, depth, queued: 0 }) !== false
+        this.#problem.options.onProgress?.({ distinct, generated, depth, queued: 0, sets }) !==
+        false
       );
     };
     try {

@@ -1,0 +1,75 @@
+/** The progress of a check: its phase, how far that has come, and each bound as it is proved. */
+import type { Progress } from '../../index.ts';
+import { joinWithAnd } from '../../model/data/join-with-and.ts';
+import type { VerifyOptions } from '../../verify/index.ts';
+import { formatCount, formatSettings, pluralize } from './formatting.ts';
+import { progressBar, type Status } from './progress.ts';
+import { describeUpTo } from './proved-bounds.ts';
+
+type Budget = Pick<VerifyOptions, 'maxStates' | 'maxSeconds'>;
+
+/** `label` tells this check from others. A search with other parameters than the `requested` ones names them. */
+export function checkProgress(
+  budget: Budget,
+  label: string,
+  requested: () => Readonly<Record<string, unknown>>,
+): (progress: Progress, seconds: number) => Status {
+  const announced = new Set<string>();
+  return (progress, seconds) => {
+    const { task, proved = [], needsCommonStart } = progress;
+    const other = Object.entries(task?.parameters ?? {}).filter(
+      ([name, value]) => value !== requested()[name],
+    );
+    const suffix = [label, other.length > 0 && formatSettings(Object.fromEntries(other))]
+      .map((text) => (text ? `; ${text}` : ''))
+      .join('');
+    const news = new Map<string, string[]>();
+    for (const [name, largest] of proved)
+      for (const bounds of largest.map(describeUpTo)) {
+        const key = JSON.stringify([name, bounds, suffix]);
+        if (!announced.has(key)) news.set(bounds, [...(news.get(bounds) ?? []), `"${name}"`]);
+        announced.add(key);
+      }
+    const race = needsCommonStart ? 'Violated with a later start (Ctrl-C shows how). ' : '';
+    const condition = needsCommonStart ? ', if all start together' : '';
+    return {
+      text: race + describeProgress(progress, seconds, budget) + suffix,
+      phase: [progress.phase, task?.purpose, progress.sets !== undefined, race, suffix].join(),
+      results: Array.from(
+        news,
+        ([bounds, names]) => `Proved with ${bounds}${condition}: ${joinWithAnd(names)}${suffix}`,
+      ),
+    };
+  };
+}
+
+const purposes: Readonly<Record<string, string>> = {
+  stuck: ' for a stuck process',
+  untimed: ' without durations',
+  'no stall': ' for a counterexample without a stall',
+  'better witness': ' for a better counterexample',
+  'more timeouts': ' beyond the bound on timeouts',
+  'later starts': ' later starts',
+};
+
+/** What matters most comes first, since a narrow terminal cuts the end off. */
+function describeProgress(
+  { distinct, queued, depth, phase, bounds, task, sets }: Progress,
+  seconds: number,
+  { maxStates, maxSeconds }: Budget,
+): string {
+  const states = `${formatCount(distinct)} states`;
+  const left =
+    maxSeconds === undefined ? '' : `, ${Math.max(0, Math.round(maxSeconds - seconds))} s left`;
+  const time = `${Math.round(seconds)} s${left}`;
+  if (phase !== undefined) return `${states}, cross-check: ${phase}, ${time}`;
+  if (task !== undefined) {
+    const advance = sets
+      ? `${pluralize(sets.operations, 'operation')} on sets of ${sets.areCounted ? states : 'states'}`
+      : `${states}${queued > 0 ? `, ${formatCount(queued)} to expand` : ''}`;
+    return `Searching${purposes[task.purpose] ?? ''}${bounds ? ` with ${describeUpTo(bounds)}` : ''}: ${advance}, ${time}`;
+  }
+  const budget =
+    maxStates === undefined ? '' : `${progressBar(distinct / maxStates)} of the budget, `;
+  return `${states}, ${budget}${formatCount(queued)} to expand, depth ${depth}, ${time}, ${formatCount(Math.round(distinct / seconds))}/s`;
+}

@@ -1,0 +1,113 @@
+/** What the command says about a design, and whether its advice can be followed. */
+import { afterAll, expect, test } from 'vitest';
+import { describeUnproved } from '../../src/cli/output/proved-bounds.ts';
+import { typedNumber } from '../../src/model/data/typed-number.ts';
+import { counterpoint, folderWith, splitArguments } from './terminal.ts';
+
+const imports = `import { defineDesign, job, queue, service, sleep, worker } from ${JSON.stringify(new URL('../../dist/designs/index.js', import.meta.url).href)};
+  const bank = service({ state: { paid: 0 }, operations: { charge: (state) => void state.paid++ } });`;
+const folder = folderWith({
+  'timed.mjs': `${imports}
+    export const system = defineDesign({
+      name: 'timed', parameters: { waitMs: 100 }, services: { bank },
+      processes: ({ bank }, { waitMs }) => ({ order: job(function* () { yield* sleep(waitMs); yield* bank.charge(); }) }),
+      scope: { crashes: 0, timeouts: 0, callsWithinMs: 50 },
+      properties: ({ endsWithin }) => [endsWithin('in time', 'order', 1400)],
+    });`,
+  'large.mjs': `${imports}
+    export const system = defineDesign({
+      name: 'large', services: { bank },
+      processes: ({ bank }) => ({ order: job(function* () { for (;;) try { return yield* bank.charge(); } catch {} }) }),
+      properties: ({ invariant }) => [invariant('small', ({ bank }) => bank.paid < 1000)],
+    });`,
+  'stall.mjs': `${imports}
+    export const system = defineDesign({
+      name: 'stall', services: { bank, inbox: queue({ messages: ['a'], visibilityMs: 60000 }) },
+      processes({ bank, inbox }) {
+        const consume = worker(function* () { const { id } = yield* inbox.receive(); yield* bank.charge(); yield* inbox.ack(id); });
+        return { one: consume, two: consume };
+      },
+      scope: { crashes: 0, timeouts: 0 },
+      properties: ({ invariant }) => [invariant('once', ({ bank }) => bank.paid < 2)],
+    });`,
+});
+afterAll(() => folder.remove());
+
+const command = (line: string) =>
+  counterpoint(splitArguments(line), { cwd: folder.path, width: 200 });
+
+test('a proof has only the bounds of its design, and says what it can miss', async () => {
+  const { out } = await command('check timed.mjs');
+  expect(out).toContain('Bounds  no fault; calls take at most 50 ms\n');
+  expect(out).toMatch(
+    /Can miss {2}a bug that needs\n +- a request .* 50 ms.*start at different times.*- a service that is down/s,
+  );
+  expect(out).not.toMatch(/Assumes|partitions|pauses/);
+});
+
+test('an unfinished check says what is proved, what is not, and gives a command that finishes', async () => {
+  const { out, code } = await command(
+    'check large.mjs --scope timeouts=40 --max-states 300 --no-stages',
+  );
+  const [, line = ''] =
+    /Verdict {2}unknown.*\n +Proved {2}"small" with up to 1 crash.*\n +Unproved {2}"small" with \d+ timeouts.*stuck\n +Try {2}counterpoint (check.*)/.exec(
+      out,
+    ) ?? [];
+  expect([code, (await command(line)).code], out).toEqual([3, 0]);
+});
+
+test('proofs for a crash and for a timeout leave both together unproved', () => {
+  const provedWithin = [
+    { crashes: 1, timeouts: 0 },
+    { crashes: 0, timeouts: 1 },
+  ];
+  const properties = [{ name: 'p', verdict: 'unknown', provedWithin }];
+  expect(
+    describeUnproved({ properties, scope: { crashes: 1 }, calls: { timeouts: 2 } } as never),
+  ).toEqual(['"p" with 2 timeouts, with 1 crash and 1 timeout together, or with more faults']);
+});
+
+test('the command of a note replaces a bound that was given', async () => {
+  const { out } = await command('check stall.mjs --scope callsWithinMs=any');
+  const [, line = ''] = /^ {6}counterpoint (check.*)/m.exec(out) ?? [];
+  expect(line.match(/callsWithinMs=\w/g), out).toEqual([expect.stringMatching(/\d$/)]);
+});
+
+test.each([
+  ['--scope callsWithinMs=1.5s', 1, 'calls take at most 1.5 s'],
+  ['--set waitMs=1_500 --max-seconds 5m', 1, 'waitMs=1500'],
+  ['--set waitMs=2s,1m', 1, 'violated'],
+  ['--set waitMs=50,100', 0, 'is read as two values'],
+  ['--set waitMs=12,500', 2, '12500 for one number, or 500,12 for two'],
+  ['--set waitMs=1,500ms', 2, 'thousands separator'],
+  ['--scope callsWithinMs=5sec', 2, 'as in 50ms, 1.5s'],
+  ['--scope crashes=1,timeouts=1', 2, 'write --scope crashes=1 timeouts=1'],
+  [
+    '--scope timeout=1',
+    2,
+    'did you mean "timeouts"? A design has crashes, timeouts, callsWithinMs',
+  ],
+  ['--scope callsWithin=50', 2, 'did you mean "callsWithinMs"?'],
+  ['--scope timeouts=1 --timing asynchronous', 2, 'without options such as --timing'],
+  ['--symmetry', 2, 'is a design, which cannot use symmetry reduction; leave out'],
+])('check %s', async (options, exitCode, text) => {
+  const { code, out, err } = await command(`check timed.mjs ${options}`);
+  expect(out + err).toContain(text);
+  expect(code).toBe(exitCode);
+});
+
+test('a duration is converted exactly, and only where one is expected', () => {
+  const texts = ['50ms', '1.001s', '1h30m', '2d', '1e3', '', 's', '1s5', '-1s'];
+  expect(texts.map((text) => typedNumber(text, 'ms'))).toEqual([
+    50,
+    1001,
+    5_400_000,
+    172_800_000,
+    1000,
+    NaN,
+    NaN,
+    NaN,
+    NaN,
+  ]);
+  expect([typedNumber('2m', 's'), typedNumber('2m')]).toEqual([120, NaN]);
+});
