@@ -99,6 +99,10 @@ export interface Service<S = unknown, C = unknown, TOperation = string> {
   /** The options of its dispatcher. */
   readonly options: ServiceOptions;
   readonly notation?: (operation: string, input: unknown) => Notation | undefined;
+  /** @internal The state without the bookkeeping that a trace leaves out. */
+  readonly visibleState?: (state: never) => unknown;
+  /** @internal Whether a call of this operation only waits for work, of which there is none. */
+  readonly isIdlePoll?: (operation: string, state: never) => boolean;
   /** @internal Set by the ready-made services, of which a design needs only some operations. */
   readonly component?: 'cache' | 'database' | 'lease' | 'monitor' | 'queue';
   /** @internal Whether it is a queue that can deliver any message next. */

@@ -20,6 +20,7 @@ const bugs = [
 /** The steps in which a service executes a call, up to their results. */
 const executedIn = (steps: readonly string[] = []) =>
   steps
+    .map((step) => step.replace('finds nothing', 'succeeds'))
     .filter((step) => / (succeeds|returns|fails)\b/.test(step))
     .map((step) => step.replace(/, after its key has expired,|, but .*/g, ''));
 

@@ -4,7 +4,7 @@ import { describeUnproved } from '../../src/cli/output/proved-bounds.ts';
 import { typedNumber } from '../../src/model/data/typed-number.ts';
 import { counterpoint, folderWith, splitArguments } from './terminal.ts';
 
-const imports = `import { defineDesign, job, queue, service, sleep, worker } from ${JSON.stringify(new URL('../../dist/designs/index.js', import.meta.url).href)};
+const imports = `import { cache, database, defineDesign, job, lease, queue, service, sleep, worker } from ${JSON.stringify(new URL('../../dist/designs/index.js', import.meta.url).href)};
   const bank = service({ state: { paid: 0 }, operations: { charge: (state) => void state.paid++ } });`;
 const folder = folderWith({
   'timed.mjs': `${imports}
@@ -19,6 +19,26 @@ const folder = folderWith({
       name: 'large', services: { bank },
       processes: ({ bank }) => ({ order: job(function* () { for (;;) try { return yield* bank.charge(); } catch {} }) }),
       properties: ({ invariant }) => [invariant('small', ({ bank }) => bank.paid < 1000)],
+    });`,
+  'rows.mjs': `${imports}
+    export const system = defineDesign({
+      name: 'rows',
+      services: { lock: lease(), seen: cache({ ttlMs: 1000 }), db: database({ jobs: { rows: [1, 2].map((id) => ({ attempt: 0, id })) } }) },
+      processes: ({ lock, seen, db }) => ({ order: job(function* () {
+        yield* lock.renew(yield* lock.acquire());
+        yield* seen.get('k');
+        for (const value of [1, 2]) yield* seen.set({ key: 'k', value });
+        yield* db.update('jobs', { id: 1 }, { attempt: 1 });
+      }) }),
+      scope: { crashes: 0, timeouts: 0 },
+      properties: ({ invariant }) => [invariant('untried', ({ db }) => db.jobs[1].attempt === 0)],
+    });`,
+  'poison.mjs': `${imports}
+    export const system = defineDesign({
+      name: 'poison', services: { inbox: queue({ messages: ['a'], visibilityMs: 3000, maxReceives: 5 }) },
+      processes: ({ inbox }) => ({ reader: worker(function* () { yield* inbox.receive(); }) }),
+      scope: { crashes: 0, timeouts: 0, callsWithinMs: 50 },
+      properties: ({ invariant }) => [invariant('none dead', ({ inbox }) => inbox.deadLetters.length === 0)],
     });`,
   'stall.mjs': `${imports}
     export const system = defineDesign({
@@ -71,6 +91,20 @@ test('the command of a note replaces a bound that was given', async () => {
   const { out } = await command('check stall.mjs --scope callsWithinMs=any');
   const [, line = ''] = /^ {6}counterpoint (check.*)/m.exec(out) ?? [];
   expect(line.match(/callsWithinMs=\w/g), out).toEqual([expect.stringMatching(/\d$/)]);
+});
+
+test('a trace names rows by their key, and shows no bookkeeping of components', async () => {
+  const { out } = await command('check rows.mjs');
+  expect(out).toContain('seen.get("k") finds nothing');
+  expect(out).toContain('↳ db.jobs[id=1].attempt: 0 -> 1\n');
+  expect(out).toContain('db.jobs[id=1].attempt = 1');
+  expect(out).not.toMatch(/isRenewed|isOverwritten/);
+});
+
+test('a trace has no idle polls, and folds repeated deliveries', async () => {
+  const { out } = await command('check poison.mjs');
+  expect(out).toMatch(/3-8\. +Steps 1 to 2 happen 3 more times, until .*\n.*failures: 1 -> 4\n/);
+  expect(out).not.toContain('times out');
 });
 
 test.each([

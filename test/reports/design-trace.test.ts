@@ -61,7 +61,7 @@ test('the changes between two values turn one into the other', () => {
 
 test('a row that is inserted into a table changes no other', () => {
   expect(changesBetween(['t'], [{ id: 2 }, { id: 3 }], [{ id: 1 }, { id: 2 }, { id: 3 }])).toEqual([
-    { path: ['t', 0], after: { id: 1 } },
+    { path: ['t', 0], after: { id: 1 }, name: 't[id=1]' },
   ]);
 });
 

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { changesBetween, changeText, stateAfter } from '../../src/model/calls/state.ts';
+import { changesBetween, stateAfter } from '../../src/model/calls/state.ts';
+import { changeTexts } from '../../src/reports/trace/text.ts';
 
 test.each([
   ['one counter grows', [0, 0], [1, 0], ['t[0]: 0 -> 1']],
@@ -13,7 +14,14 @@ test.each([
       { id: 2, n: 0 },
     ],
     [{ id: 2, n: 1 }],
-    ['t loses { id: 1, n: 0 }', 't[0].n: 0 -> 1'],
+    ['t loses { id: 1, n: 0 }', 't[id=2].n: 0 -> 1'],
+  ],
+  ['a key has brackets', [{ id: 'a["]' }], [], ['t loses { id: "a[\\"]" }']],
+  [
+    'a list in a row grows',
+    [{ id: 7, tags: [] }],
+    [{ id: 7, tags: [1] }],
+    ['t[id=7].tags gains 1'],
   ],
   ['a row replaces another', [{ id: 1 }], [{ id: 2 }], ['t loses { id: 1 }', 't gains { id: 2 }']],
   [
@@ -26,14 +34,10 @@ test.each([
       { balance: 1, owner: 'b' },
       { balance: 9, owner: 'a' },
     ],
-    [
-      't loses { balance: 5, owner: "a" }',
-      't[0].balance: 5 -> 1',
-      't gains { balance: 9, owner: "a" }',
-    ],
+    ['t[owner="a"].balance: 5 -> 9', 't[owner="b"].balance: 5 -> 1'],
   ],
 ])('the changes when %s', (_, before, after, texts) => {
-  expect(changesBetween(['t'], before, after).map(changeText)).toEqual(texts);
+  expect(changeTexts({ changes: changesBetween(['t'], before, after) })).toEqual(texts);
 });
 
 test('the changes of a table lead to its new rows, and change no id', () => {

@@ -89,6 +89,7 @@ export function cache<V>(options: CacheOptions<V> = {}) {
   return {
     ...server,
     component: 'cache',
+    visibleState: (state: CacheState<V>) => ({ entries: state.entries }),
     assumptions,
     allAssumptions: assumptions(),
   } as typeof server;

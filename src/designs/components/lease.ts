@@ -50,5 +50,12 @@ export function lease({ ttlMs = 500, ...capacity }: LeaseOptions = {}) {
         fire: (state) => release(state, token),
       })),
   });
-  return { ...server, component: 'lease' } as typeof server;
+  return {
+    ...server,
+    component: 'lease',
+    visibleState: (state: { held: Held[] }) => ({
+      ...state,
+      held: state.held.map(({ resource, token }) => ({ resource, token })),
+    }),
+  } as typeof server;
 }

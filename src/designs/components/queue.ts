@@ -148,6 +148,9 @@ export function queue<M>(options: QueueOptions<M> = {}) {
   return {
     ...server,
     component: 'queue',
+    visibleState: ({ expiredReceipts: _, branches: __, ...state }: AnyQueueState) => state,
+    isIdlePoll: (operation: string, state: AnyQueueState) =>
+      operation === 'receive' && state.messages.every(({ isHidden }) => isHidden),
     readsCaller: ['receive', 'ack'],
     readsBranch: isFifo,
     isStandardQueue: !isFifo,

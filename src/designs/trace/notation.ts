@@ -53,6 +53,12 @@ export class Notation {
       ...resultFields(result),
       text: describeResult(result),
     });
+    const isMiss =
+      service?.component === 'cache' &&
+      operation === 'get' &&
+      'output' in result &&
+      result.output === undefined;
+    if (isMiss) return { kind: 'call', result: 'nothing', text: 'finds nothing' } as const;
     if (!isDatabase(service)) return outcome('call');
     if ('waits' in result) {
       this.#waiting.set(transaction, this.callOf(lane, request).call);

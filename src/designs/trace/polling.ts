@@ -7,6 +7,26 @@ const maxPeriod = 16;
 /** For each step that is folded, the step that stands for it. */
 type Folds = Map<Draft, Draft>;
 
+export const roundFailure = (error: string): string => `ends its round with the error ${error}`;
+
+/** Leaves out each round of a worker in which it has only waited for work, until its call timed out. */
+export function withoutIdleRounds(
+  drafts: readonly Draft[],
+  idlePolls: ReadonlySet<Draft>,
+): readonly Draft[] {
+  const isIdle = (draft: Draft) => idlePolls.has(draft) && draft.changes.length === 0;
+  const busy = new Set(drafts.filter((draft) => !isIdle(draft)).map(({ execution }) => execution));
+  const polls = new Map<string | undefined, readonly Draft[]>();
+  const omitted = new Set<Draft>();
+  for (const draft of drafts) {
+    const earlier = polls.get(draft.lane) ?? [];
+    polls.set(draft.lane, busy.has(draft.execution) ? [] : [...earlier, draft]);
+    if (earlier.length > 0 && draft.text === roundFailure('timeout') && draft.changes.length === 0)
+      for (const one of [...earlier, draft]) omitted.add(one);
+  }
+  return omitted.size === drafts.length ? drafts : drafts.filter((draft) => !omitted.has(draft));
+}
+
 /** Keeps the last round, since that is the one whose reads can be stale when the lane acts. */
 export function withoutIdlePolling(drafts: readonly Draft[]): readonly Draft[] {
   // A handler polls only if its callers do, and those can be handlers too.

@@ -19,6 +19,7 @@ import type { Outcome } from '../stepper.ts';
 import { type Awaited, Callers, laneOf } from './callers.ts';
 import { Calls } from './calls.ts';
 import { Notation } from './notation.ts';
+import { roundFailure } from './polling.ts';
 import { asResponse, deskOf, Services } from './services.ts';
 
 export type NodeAt = (name: string) => NodeState;
@@ -35,6 +36,8 @@ export class DesignReader {
   readonly notation: Notation;
   readonly calls: Calls;
   readonly services: Services;
+  /** The timeouts of calls that have waited for work in vain. */
+  readonly idlePolls = new Set<Draft>();
   readonly #faults = new Faults(this.drafts);
   readonly #parts: Parts;
   readonly #memories = new Map<string, unknown>();
@@ -202,7 +205,10 @@ export class DesignReader {
     if (cause?.type === 'FINISHED' && /(timeout|fallback)\d*-limit$/.test(cause.family ?? '')) {
       const isWaiting = this.#isWaiting(key);
       const say = (call: string) => `${call} times out${isWaiting ? ' while it waits' : ''}`;
-      calls.fail(message as Call, 'timeout', say, isWaiting);
+      const draft = calls.fail(message as Call, 'timeout', say, isWaiting);
+      const { step } = this.callers.awaited.get(key) ?? {};
+      if (draft && step?.kind === 'call' && this.services.isIdlePoll(step.service, step.operation))
+        this.idlePolls.add(draft);
       this.#lastEvents.set(from, { type: 'failed' });
     } else if (
       isPolicy &&
@@ -231,7 +237,7 @@ export class DesignReader {
     else if (name === 'flow-ended')
       this.#addOnce(this.#ended, key, describeOutcome(Object(data.outcome) as Outcome));
     else if (name === 'round-failed')
-      drafts.add({ kind: 'event', lane: node, text: `ends its round with the error ${error}` });
+      drafts.add({ kind: 'event', lane: node, text: roundFailure(error) });
     else if (name === 'job-completed' || name === 'job-failed')
       drafts.add({
         kind: 'event',

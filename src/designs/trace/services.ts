@@ -17,9 +17,9 @@ import { initialStore, type NamedService, type Store, storedResult, timersOf } f
 import { laneOf } from './callers.ts';
 import type { Calls } from './calls.ts';
 
-/** The state without the bookkeeping of a database. */
+/** The state without the bookkeeping of a component. */
 export function visibleState(service: NamedService, state: unknown): unknown {
-  if (!isDatabase(service)) return state;
+  if (!isDatabase(service)) return service.visibleState?.(state as never) ?? state;
   const { openTransactions: _, [outcomesField]: __, ...tables } = state as Record<string, unknown>;
   return tables;
 }
@@ -56,6 +56,19 @@ export class Services {
   lockHolders(name: string, lane: string): readonly string[] {
     const service = this.#parts.services[name];
     return isDatabase(service) ? service.lockHolders(this.#storeOf(service).state, lane) : [];
+  }
+
+  /** Whether the call asks for work while there is none. With a breaker or a limit, such a call affects later ones. */
+  isIdlePoll(name: string, operation: string): boolean {
+    const service = this.#parts.services[name];
+    const hasEffect = Object.values(this.#parts.stacks).some(
+      (stack) =>
+        stack.service === name &&
+        stack.policies.some(({ kind }) => kind !== 'timeout' && kind !== 'retry'),
+    );
+    return (
+      !hasEffect && service?.isIdlePoll?.(operation, this.#storeOf(service).state as never) === true
+    );
   }
 
   /** Reads a decision of a service's node, given its effects and the state after it. */

@@ -11,7 +11,7 @@ import type { Design, Parts } from '../design.ts';
 import { type DesignOrigin, designOf } from '../origin.ts';
 import type { Handler } from '../process.ts';
 import { markMinor } from './minor-steps.ts';
-import { withoutIdlePolling } from './polling.ts';
+import { withoutIdlePolling, withoutIdleRounds } from './polling.ts';
 import { DesignReader, type NodeAt } from './reader.ts';
 import { deskOf, visibleState } from './services.ts';
 
@@ -35,7 +35,12 @@ function designTrace(design: Design, instance: Instance, path: Path, failure: Fa
     reader.read(entry, nodesAt(index + 1), () => path.viewAt(index + 1));
   const { loopsFrom = Infinity, isAboutProgress, causes } = failure;
   const { all } = reader.drafts;
-  const prefix = withoutIdlePolling(all.filter(({ decisions }) => decisions <= loopsFrom));
+  const prefix = withoutIdlePolling(
+    withoutIdleRounds(
+      all.filter(({ decisions }) => decisions <= loopsFrom),
+      reader.idlePolls,
+    ),
+  );
   const cycle = all.filter(({ decisions }) => decisions > loopsFrom);
   const drafts = [...prefix, ...cycle];
   const busy = new Set(cycle.map(({ lane }) => lane));

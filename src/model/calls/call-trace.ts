@@ -83,6 +83,8 @@ export interface Change {
   readonly path: readonly (string | number)[];
   readonly before?: unknown;
   readonly after?: unknown;
+  /** If the path leads to a row that has a key, or into one: the path with that key, `db.orders[id="a"].status`. */
+  readonly name?: string;
 }
 
 export interface Wait {

@@ -26,24 +26,41 @@ function changed(value: unknown, [key, ...rest]: Path, change: Change): unknown 
   return inner === undefined ? others : { ...(value as object), [key]: inner };
 }
 
-/** The innermost values that differ. */
-export function changesBetween(path: Path, before: unknown, after: unknown): Change[] {
+/** The innermost values that differ. `name` is the path as text, with keys in place of the indices of rows. */
+export function changesBetween(
+  path: Path,
+  before: unknown,
+  after: unknown,
+  name = pathText(path),
+): Change[] {
   if (before === after) return [];
-  if (Array.isArray(before) && Array.isArray(after)) return listChanges(path, before, after);
+  if (Array.isArray(before) && Array.isArray(after)) return listChanges(path, before, after, name);
   if (!isContainer(before) || !isContainer(after) || Array.isArray(before) || Array.isArray(after))
     return [
-      { path, ...(before !== undefined && { before }), ...(after !== undefined && { after }) },
+      {
+        path,
+        ...(before !== undefined && { before }),
+        ...(after !== undefined && { after }),
+        ...(name !== pathText(path) && { name }),
+      },
     ];
   const own = (object: typeof before, key: string) =>
     Object.hasOwn(object, key) ? object[key] : undefined;
   return Object.keys({ ...before, ...after }).flatMap((key) =>
-    changesBetween([...path, key], own(before, key), own(after, key)),
+    changesBetween([...path, key], own(before, key), own(after, key), childPath(name, key)),
   );
 }
 
 /** Items are matched, so that a row that is inserted into a table, or that moves in it, does not seem to change others. */
-function listChanges(path: Path, before: readonly unknown[], after: readonly unknown[]): Change[] {
+function listChanges(
+  path: Path,
+  before: readonly unknown[],
+  after: readonly unknown[],
+  name: string,
+): Change[] {
   const key = keyField(before, after);
+  const changesAt = (at: number, from: unknown, to: unknown) =>
+    changesBetween([...path, at], from, to, rowName(name, at, from ?? to, key));
   const [old, next] = [before, after].map((list) =>
     list.map((item) => canonical(key === undefined ? item : (item as Row)[key])),
   ) as [string[], string[]];
@@ -51,29 +68,60 @@ function listChanges(path: Path, before: readonly unknown[], after: readonly unk
   const changes: Change[] = [];
   let edits = 0;
   for (let from = 0, to = 0; from < old.length || to < next.length; ) {
-    const [item, nextItem, at] = [old[from], next[to], [...path, to]];
+    const [item, nextItem] = [old[from], next[to]];
     const isKept = item !== undefined && nextItems.has(item);
     const isKnown = nextItem !== undefined && oldItems.has(nextItem);
     if (item !== nextItem) edits++;
-    if (item === nextItem) changes.push(...changesBetween(at, before[from++], after[to++]));
+    if (item === nextItem) changes.push(...changesAt(to, before[from++], after[to++]));
     else if (nextItem === undefined || (item !== undefined && !isKept && isKnown))
-      changes.push({ path: at, before: before[from++] });
+      changes.push(...changesAt(to, before[from++], undefined));
     else if (item === undefined || (isKept && !isKnown))
-      changes.push({ path: at, after: after[to++] });
-    else if (key !== undefined) changes.push({ path: at, before: before[from++] });
-    else changes.push(...changesBetween(at, before[from++], after[to++]));
+      changes.push(...changesAt(to, undefined, after[to++]));
+    else if (key !== undefined) changes.push(...changesAt(to, before[from++], undefined));
+    else changes.push(...changesAt(to, before[from++], after[to++]));
   }
   // From `[0, 0]` to `[1, 0]`, no item has been inserted.
   const isInPlace =
     key === undefined &&
     old.length === next.length &&
     old.filter((item, at) => item !== next[at]).length < edits;
-  return isInPlace
-    ? before.flatMap((item, at) => changesBetween([...path, at], item, after[at]))
-    : changes;
+  return isInPlace ? before.flatMap((item, at) => changesAt(at, item, after[at])) : changes;
 }
 
 type Row = Readonly<Record<string, unknown>>;
+
+const rowName = (list: string, at: number, row: unknown, key: string | undefined): string =>
+  `${list}[${key === undefined ? at : `${key}=${describeValue((row as Row)[key])}`}]`;
+
+/** For the rows that have a key, and the same place in both values: `db.jobs[0]` and `db.jobs[id=2]`. */
+export function rowNames(path: string, before: unknown, after: unknown): [string, string][] {
+  if (!isContainer(before) || !isContainer(after)) return [];
+  if (!Array.isArray(before) || !Array.isArray(after))
+    return Object.keys(after).flatMap((key) =>
+      rowNames(childPath(path, key), before[key], after[key]),
+    );
+  const key = keyField(before, after);
+  return after.flatMap((row, at): [string, string][] =>
+    key !== undefined && before[at]?.[key] === row[key]
+      ? [[`${path}[${at}]`, rowName(path, at, row, key)]]
+      : [],
+  );
+}
+
+/** A row that has moved in its list was removed and added. A reader needs only the columns that have changed. */
+export function withoutMoves(changes: readonly Change[]): readonly Change[] {
+  const rowsWithout = (side: 'before' | 'after') =>
+    new Map(
+      changes.filter((one) => one.name && one[side] === undefined).map((one) => [one.name, one]),
+    );
+  const [added, removed] = [rowsWithout('before'), rowsWithout('after')];
+  return changes.flatMap((change) => {
+    const { path, name = '' } = change;
+    const [from, to] = [removed.get(name), added.get(name)];
+    if (!from || !to || /\[\d+\]$/.test(name)) return change;
+    return change === from ? changesBetween(path, from.before, to.after, name) : [];
+  });
+}
 
 /** The field that tells the rows of both lists apart: `id`, or else the text or name of a key that most rows keep. */
 function keyField(before: readonly unknown[], after: readonly unknown[]): string | undefined {
@@ -100,10 +148,12 @@ export const pathText = ([root, ...keys]: Path): string =>
   keys.reduce<string>((name, key) => childPath(name, String(key)), String(root));
 
 /** `seats.free: 1 -> 0`, `bank.paid.a = 5`, `db.orders gains { id: "a" }`. */
-export function changeText({ path, before, after }: Change): string {
+export function changeText({ path, before, after, name = pathText(path) }: Change): string {
   if (before !== undefined && after !== undefined)
-    return `${pathText(path)}: ${describeValue(before)} -> ${describeValue(after)}`;
+    return `${name}: ${describeValue(before)} -> ${describeValue(after)}`;
   if (typeof path.at(-1) === 'number')
-    return `${pathText(path.slice(0, -1))} ${after === undefined ? `loses ${describeValue(before)}` : `gains ${describeValue(after)}`}`;
-  return `${pathText(path)} ${after === undefined ? 'is removed' : `= ${describeValue(after)}`}`;
+    return `${name.replace(lastSubscript, '')} ${after === undefined ? `loses ${describeValue(before)}` : `gains ${describeValue(after)}`}`;
+  return `${name} ${after === undefined ? 'is removed' : `= ${describeValue(after)}`}`;
 }
+
+const lastSubscript = /\[[^[\]"]*("([^"\\]|\\.)*")?\]$/;

@@ -1,10 +1,11 @@
 /** A trace in the user's terms as lines of text. */
 
 import type { CallTrace, TraceStep, Wait } from '../../model/calls/call-trace.ts';
-import { changeText } from '../../model/calls/state.ts';
+import { changesBetween, changeText, stateAfter, withoutMoves } from '../../model/calls/state.ts';
 import { formatDuration } from '../../model/data/format-duration.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import { shortLine } from '../../model/data/source-line.ts';
+import { type Repetition, repetitionsOf } from './repetitions.ts';
 
 export interface TraceRow {
   /** `3.`; empty for a line that is no step. */
@@ -34,7 +35,8 @@ export const waitText = ({ lane, call, waitsFor }: Wait): string =>
     `${lane} waits in ${call}${waitsFor.length === 0 ? '' : `, for ${joinWithAnd(waitsFor)}`}`,
   );
 
-export function changeTexts({ changes }: TraceStep): readonly string[] {
+export function changeTexts(step: Pick<TraceStep, 'changes'>): readonly string[] {
+  const changes = withoutMoves(step.changes);
   const count = changes.length > maxChanges + 1 ? maxChanges : changes.length;
   const texts = changes.slice(0, count).map((change) => printable(changeText(change)));
   return count < changes.length ? [...texts, `${changes.length - count} more values`] : texts;
@@ -47,19 +49,42 @@ export function timeTexts(steps: readonly TraceStep[]): readonly string[] {
 }
 
 /** The steps that a short rendering shows. They keep the numbers that they have among all steps. */
-export function traceRows({ steps, loopsFrom }: CallTrace): readonly TraceRow[] {
+export function traceRows(trace: CallTrace): readonly TraceRow[] {
+  const { steps, loopsFrom } = trace;
+  const repetitions = repetitionsOf(trace);
   const shown = [...steps.entries()].filter(([, { isMinor }]) => !isMinor);
   const times = timeTexts(shown.map(([, step]) => step));
-  return shown.flatMap(([index, step], at): TraceRow[] => [
-    ...(index === loopsFrom ? [{ when: '', text: 'The rest repeats forever:', changes: [] }] : []),
-    {
-      when: `${index + 1}.`,
-      text: times[at] + stepText(step),
-      changes: changeTexts(step),
-      ...(step.source && { source: shortLine(step.source) }),
-      step,
-    },
-  ]);
+  return shown.flatMap(([index, step], at): TraceRow[] => {
+    const repetition = repetitions.find(({ from, to }) => index >= from && index < to);
+    if (repetition) return index === repetition.from ? [repetitionRow(trace, repetition)] : [];
+    return [
+      ...(index === loopsFrom
+        ? [{ when: '', text: 'The rest repeats forever:', changes: [] }]
+        : []),
+      {
+        when: `${index + 1}.`,
+        text: times[at] + stepText(step),
+        changes: changeTexts(step),
+        ...(step.source && { source: shortLine(step.source) }),
+        step,
+      },
+    ];
+  });
+}
+
+function repetitionRow(trace: CallTrace, { from, to, period }: Repetition): TraceRow {
+  const [before, after] = [stateAfter(trace, from), stateAfter(trace, to)];
+  const changes = Object.keys(after).flatMap((name) =>
+    changesBetween([name], before[name], after[name]),
+  );
+  const step = trace.steps[to - 1] as TraceStep;
+  const until = step.atMs ? `, until ${formatDuration(Math.round(step.atMs))}` : '';
+  return {
+    when: `${from + 1}-${to}.`,
+    text: `Steps ${from - period + 1} to ${from} happen ${(to - from) / period} more times${until}`,
+    changes: changeTexts({ changes }),
+    step,
+  };
 }
 
 /** `4 steps`, or `12 of 90 steps: the faults and the nearest causes`. */

@@ -1,6 +1,7 @@
 /** Adds to a trace in the user's terms what its run violates. */
 
 import type { CallTrace, Wait } from '../../model/calls/call-trace.ts';
+import { rowNames, stateAfter } from '../../model/calls/state.ts';
 import { formatDuration } from '../../model/data/format-duration.ts';
 import type { RunFile } from '../../model/relation/trace.ts';
 import { isTemporalKind } from '../../model/system/property.ts';
@@ -19,14 +20,29 @@ export function withCalls(
   file?: RunFile,
 ): ExplainedReplay {
   if (!isFailure(explained)) return { ...explained, calls };
-  const { property, facts } = explained.causes;
+  const { property } = explained.causes;
+  const facts = withRowKeys(explained.causes.facts, calls, property?.kind === 'transition');
   const violation = {
     ...(property && { property: property.name }),
     ...(property?.description !== undefined && { description: property.description }),
     facts,
     conclusion: conclusionOf(explained, calls, file),
   };
-  return { ...explained, calls: { ...calls, violation } };
+  return { ...explained, causes: { ...explained.causes, facts }, calls: { ...calls, violation } };
+}
+
+/** Names the rows as the steps do. If a step is judged, a row that it has moved keeps its index. */
+function withRowKeys(facts: readonly string[], calls: CallTrace, isAboutStep: boolean) {
+  if (!facts.some((fact) => /^\S+\[\d/.test(fact))) return facts;
+  const { steps } = calls;
+  const end = stateAfter(calls, steps.length);
+  const last = steps.findLastIndex(({ changes }) => changes.length > 0);
+  const before = isAboutStep ? stateAfter(calls, last) : end;
+  const names = Object.keys(end).flatMap((name) => rowNames(name, before[name], end[name]));
+  return facts.map((fact) => {
+    const [index = '', key = ''] = names.find(([one]) => fact.startsWith(one)) ?? [];
+    return key + fact.slice(index.length);
+  });
 }
 
 function conclusionOf(
