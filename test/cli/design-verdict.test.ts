@@ -60,7 +60,7 @@ test('a proof has only the bounds of its design, and says what it can miss', asy
   const { out } = await command('check timed.mjs');
   expect(out).toContain('Bounds  no fault; calls take at most 50 ms\n');
   expect(out).toMatch(
-    /Can miss {2}a bug that needs\n +- a request .* 50 ms.*start at different times.*- a service that is down/s,
+    /Can miss {2}a bug that needs one of these:\n +- a request .* 50 ms.*start at different times.*- a service that is down/s,
   );
   expect(out).not.toMatch(/Assumes|partitions|pauses/);
 });

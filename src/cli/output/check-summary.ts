@@ -80,7 +80,7 @@ function designEntries(
   ];
   const { missed, others } = blindSpots(result, kinds);
   const caveats: readonly Entry[] = [
-    ['Can miss', 'a bug that needs'],
+    ['Can miss', 'a bug that needs one of these:'],
     ...missed.map((text): Entry => ['', text, 'item']),
     ['Assumes', others.join('; ')],
   ];

@@ -77,6 +77,9 @@ function describeCombination(bounds: FaultBounds): string {
 export function describeLargest({ verdict, calls }: CheckResult): string {
   if (verdict !== 'unknown' || calls?.largest === undefined) return '';
   const { kind, name, states } = calls.largest;
-  const sets = calls.whyNoSets ? `; sets of states do not apply, because ${calls.whyNoSets}` : '';
+  const sets =
+    calls.whyNoSets && !calls.durations
+      ? `; sets of states do not apply, because ${calls.whyNoSets}`
+      : '';
   return `the ${kind} ${name} has the most states (${formatCount(states)}), so simplify it or use fewer inputs${sets}`;
 }
