@@ -21,7 +21,7 @@ export function withCalls(
 ): ExplainedReplay {
   if (!isFailure(explained)) return { ...explained, calls };
   const { property } = explained.causes;
-  const facts = withRowKeys(explained.causes.facts, calls, property?.kind === 'transition');
+  const facts = withRowKeys(explained.causes.facts, calls);
   const violation = {
     ...(property && { property: property.name }),
     ...(property?.description !== undefined && { description: property.description }),
@@ -31,13 +31,13 @@ export function withCalls(
   return { ...explained, causes: { ...explained.causes, facts }, calls: { ...calls, violation } };
 }
 
-/** Names the rows as the steps do. If a step is judged, a row that it has moved keeps its index. */
-function withRowKeys(facts: readonly string[], calls: CallTrace, isAboutStep: boolean) {
+/** Names the rows as the steps do. If the facts compare two states, a row that has moved between them keeps its index. */
+function withRowKeys(facts: readonly string[], calls: CallTrace) {
   if (!facts.some((fact) => /^\S+\[\d/.test(fact))) return facts;
   const { steps } = calls;
   const end = stateAfter(calls, steps.length);
   const last = steps.findLastIndex(({ changes }) => changes.length > 0);
-  const before = isAboutStep ? stateAfter(calls, last) : end;
+  const before = facts.some((fact) => fact.includes(' (before: ')) ? stateAfter(calls, last) : end;
   const names = Object.keys(end).flatMap((name) => rowNames(name, before[name], end[name]));
   return facts.map((fact) => {
     const [index = '', key = ''] = names.find(([one]) => fact.startsWith(one)) ?? [];
