@@ -1,8 +1,8 @@
 /** The examples in the help text work unchanged. */
-import { readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import type { Comparison, compare } from '../../src/studies/index.ts';
-import { counterpoint, folderWith, splitArguments } from './terminal.ts';
+import { counterpoint, folderWith, root, splitArguments } from './terminal.ts';
 
 // Full comparisons are tested in cli/compare and reports. Here one small comparison replaces them all.
 vi.mock('../../src/studies/index.ts', async (original) => {
@@ -30,6 +30,9 @@ async function examplesOf(argv: readonly string[]): Promise<readonly string[]> {
 }
 
 beforeAll(async () => {
+  // What `init` writes imports the package.
+  mkdirSync(folder.file('node_modules'));
+  symlinkSync(root, folder.file('node_modules/counterpoint'), 'junction');
   for (const file of ['run.jsonl', 'other.jsonl']) {
     const line = `run two-phase-commit --seed 1 --trace ${file}`;
     expect((await counterpoint(splitArguments(line), { cwd: folder.path })).code).toBe(0);
