@@ -21,7 +21,7 @@ export function describeUpTo(bounds: FaultBounds): string {
 }
 
 /** Names some of `total` properties. */
-export const describeProperties = (names: readonly string[], total: number): string =>
+const describeProperties = (names: readonly string[], total: number): string =>
   names.length > 1 && names.length === total
     ? 'every property'
     : joinWithAnd(names.map((name) => `"${name}"`));
