@@ -1,6 +1,7 @@
 /** What the command says about a design, and whether its advice can be followed. */
 import { afterAll, expect, test } from 'vitest';
 import { describeUnproved } from '../../src/cli/output/proved-bounds.ts';
+import { nextCommands } from '../../src/cli/output/smaller-scope.ts';
 import { typedNumber } from '../../src/model/data/typed-number.ts';
 import { counterpoint, folderWith, splitArguments } from './terminal.ts';
 
@@ -85,6 +86,15 @@ test('proofs for a crash and for a timeout leave both together unproved', () => 
   expect(
     describeUnproved({ properties, scope: { crashes: 1 }, calls: { timeouts: 2 } } as never),
   ).toEqual(['"p" with 2 timeouts, with 1 crash and 1 timeout together, or with more faults']);
+});
+
+test('a check that ends during its cross-check says so, and is to be repeated whole', () => {
+  const properties = [{ name: 'p', kind: 'eventually', verdict: 'holds' }];
+  const calls = { isDesign: true, timeouts: 2 };
+  const result = { verdict: 'unknown', properties, scope: { crashes: 1 }, calls } as never;
+  expect(describeUnproved(result).join()).toContain('simulated runs');
+  const [first] = nextCommands(result, { commandWith: JSON.stringify } as never);
+  expect(first?.[1]).toBe('{"scope":{"crashes":1,"timeouts":2}}');
 });
 
 test('the command of a note replaces a bound that was given', async () => {

@@ -48,8 +48,15 @@ export function describeProved({ verdict, properties, calls }: CheckResult): str
   return clauses.join('; ') || (calls.largest ? 'nothing, not even without faults' : '');
 }
 
+/** Whether the search has proved every property. Goals can be reached long before it ends. */
+export const hasOnlyProofs = (properties: readonly CheckedProperty[]): boolean =>
+  properties.every(({ verdict }) => verdict === 'holds') &&
+  properties.some(({ kind }) => kind !== 'reachable');
+
 /** For each undecided property, the fewest faults that its proofs do not cover. */
 export function describeUnproved({ properties, calls, scope }: CheckResult): readonly string[] {
+  if (hasOnlyProofs(properties))
+    return ['the checks that follow a proof, such as simulated runs, did not finish'];
   return clausesOf(properties, ({ verdict, provedWithin = [] }) => {
     if (verdict !== 'unknown') return '';
     const proved = provedWithin.filter(({ nothingExpires }) => !nothingExpires);

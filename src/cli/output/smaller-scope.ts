@@ -7,6 +7,7 @@ import type { CheckChanges } from '../arguments/check-arguments.ts';
 import type { Io } from '../io.ts';
 import type { CheckDetails } from './check-details.ts';
 import { wrapText } from './layout.ts';
+import { hasOnlyProofs } from './proved-bounds.ts';
 import type { Entry } from './summary.ts';
 
 /** Whether the budget ran out before there was a verdict. */
@@ -55,9 +56,9 @@ function smallerCheck({ properties, scope, calls }: CheckResult): CheckChanges |
   // With fewer faults, a goal may be out of reach.
   const skip = properties.filter(({ kind }) => kind === 'reachable').map(({ name }) => name);
   const claims = properties.filter(({ name }) => !skip.includes(name));
+  if (hasOnlyProofs(properties)) return { scope: full };
   const ofAll = commonBounds(claims, full);
-  if (ofAll && (skip.length > 0 || claims.some(({ verdict }) => verdict !== 'holds')))
-    return { scope: ofAll, skip };
+  if (ofAll) return { scope: ofAll, skip };
   const ofSafety = commonBounds(
     claims.filter(({ kind }) => isSafety(kind)),
     full,
