@@ -6,7 +6,7 @@ import { stepText, waitText } from '../../src/reports/trace/text.ts';
 const traceOf = (trace: readonly ApplicationEntry[], context = {}) =>
   serviceTrace(trace, {
     ...{ writes: [], lockWaits: [], initial: {}, roles: { db: 'store' }, tables: ['orders'] },
-    ...{ isWhole: false, isAboutProgress: false, ...context },
+    ...{ stores: [], hasLatency: true, isWhole: false, isAboutProgress: false, ...context },
   });
 
 const sql = (statement: string, mark: Partial<SqlMark> = {}, atMs = 0): ApplicationEntry => ({
@@ -167,4 +167,37 @@ test('parameters become literals, except in quoted text', () => {
   expect(traceOf([insert]).calls.steps[0]?.call).toBe(
     "insert into orders values ('O''Brien', 'from $1')",
   );
+});
+
+test.each([
+  [
+    `SELECT "W"."a" AS "W_a", "W"."b" AS "W_b", "W"."c" AS "W_c", "W"."d" AS "W_d" FROM "orders" "W" WHERE "W"."a" = '"W"."a"'`,
+    `SELECT … FROM orders WHERE a = '"W"."a"'`,
+  ],
+  [
+    'SELECT "public"."orders"."id" FROM "public"."orders" WHERE "public"."orders"."id" = 1',
+    'SELECT id FROM orders WHERE id = 1',
+  ],
+  [
+    'SELECT "a"."id", "b"."my name" FROM "orders" "a" JOIN "users" "b" ON "a"."id" = "b"."id"',
+    'SELECT a.id, b."my name" FROM orders a JOIN users b ON a.id = b.id',
+  ],
+])('the statement of a mapper is folded: %s', (call, short) => {
+  expect(traceOf([sql(call)]).calls.steps[0]).toMatchObject({ call, text: `${short} → 1 row` });
+});
+
+test('a delay of a check is shown however short it is, and logs give way to reads', () => {
+  const log = {
+    decision: { type: 'durable', node: 'shop' },
+    effects: [{ type: 'mark', process: 'shop', name: 'log', data: 'detail' }],
+  } as const;
+  const first = (trace: readonly ApplicationEntry[]) =>
+    traceOf(trace, { hasLatency: false }).rows[0]?.sentence;
+  expect(
+    first([
+      sql('commit', { commitMs: 2, result: 'COMMIT' }),
+      ...Array(30).fill(sql('delete from orders')),
+    ]),
+  ).toBe('shop #1: commit (2 ms late)');
+  expect(first([sql('select 1'), ...Array(30).fill(log)])).toBe('shop #1: select 1 → 1 row');
 });

@@ -9,7 +9,7 @@ export type { SourceLine };
 export interface CallTrace {
   /** The callers and the services that take part, in the order of their first steps. */
   readonly lanes: readonly Lane[];
-  /** The first state of each service, and the memory of each node, by name. Absent for a real database. */
+  /** The first state of each service, and the memory of each node, by name. Of a real store, the tables or keys that matter. */
   readonly initial: Readonly<Record<string, unknown>>;
   readonly steps: readonly TraceStep[];
   /** The steps from this index on repeat forever. */
@@ -62,6 +62,8 @@ export interface TraceStep {
   readonly changes: readonly Change[];
   /** For a `wait`: the lanes that hold the lock, if they are known. */
   readonly waitsFor?: readonly string[];
+  /** For a stale read of a real store: the index of the step that changes its result before the reader acts. */
+  readonly misses?: number;
   /** Where the caller makes the call. */
   readonly source?: SourceLine;
   /** Absent if the run has no clock. */

@@ -88,14 +88,32 @@ export interface RunWatch {
   readonly clockOffsetMs: number;
 }
 
+/** What a store knows of a statement, a command or its own start. */
+export interface StoreDetail {
+  /** The data of the mark to which it belongs. Absent for a start. */
+  readonly mark?: unknown;
+  /** The first rows of the result, with each value as a literal. */
+  readonly rows?: readonly (readonly (readonly [column: string, value: string])[])[];
+  /** The committed tables or keys afterwards. One that is too large, or locked, is null. */
+  readonly values?: readonly (readonly [name: string, value: unknown])[];
+  /** Whether `values` has all of them, and not just the written ones. It is absent if they are too many. */
+  readonly isWhole?: boolean;
+  /** The queries that it executes, and the earlier ones whose results it changes. */
+  readonly reads?: readonly string[];
+  readonly outdates?: readonly string[];
+}
+
 /** What the nodes know of a run besides its effects, which stored digests fix. Each list is in the order of the run. */
 export interface RunDetails {
   readonly writes: readonly {
     readonly node: NodeId;
     readonly socket: string;
     readonly data: string;
-    readonly source?: SourceLine;
+    readonly source?: SourceLine | undefined;
+    /** Equal for the writes of a program on behalf of one HTTP request. */
+    readonly request?: number | undefined;
   }[];
+  readonly stores: readonly (StoreDetail & { readonly node: NodeId })[];
   readonly lockWaits: readonly {
     readonly node: NodeId;
     readonly session: number;

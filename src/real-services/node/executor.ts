@@ -108,15 +108,15 @@ export class Executor {
     }
   }
 
-  /** The outputs of recorded steps. With `isLocating`, they are executed again, and their writes have source lines. */
-  outputsOf(histories: Iterable<string>, isLocating: boolean): Output[] {
-    if (isLocating) this.#liveHistory = undefined;
+  /** The outputs of recorded steps. With `isDetailed`, they are executed again for a trace. */
+  outputsOf(histories: Iterable<string>, isDetailed: boolean): Output[] {
+    if (isDetailed) this.#liveHistory = undefined;
     return [...histories].flatMap((history) => {
       const step = this.#steps.get(history);
       if (step === undefined) return [];
-      if (!isLocating) return JSON.parse(step.output) as Output;
+      if (!isDetailed) return JSON.parse(step.output) as Output;
       this.#moveTo(step.parent);
-      const input = JSON.stringify({ ...JSON.parse(step.input), isLocating });
+      const input = JSON.stringify({ ...JSON.parse(step.input), isDetailed });
       return JSON.parse(this.#execute(step.parent, input, history)) as Output;
     });
   }

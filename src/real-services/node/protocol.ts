@@ -1,6 +1,7 @@
 /** What the simulator and the worker thread of a real node say to each other. Bytes are Latin-1 strings. */
 import type { SourceLine } from '../../model/data/source-line.ts';
 import type { NodeId } from '../../model/machine/effects.ts';
+import type { StoreDetail } from '../../model/system/opaque-execution.ts';
 
 /** The wall-clock time at which every run starts. */
 export const epochMs = Date.UTC(2030, 0, 1);
@@ -35,8 +36,9 @@ export type SocketAction =
       readonly expectsSuccess?: true;
       /** The operation to which it belongs, counted from 0 in the order in which they began. */
       readonly operation?: number;
-      /** The line of the user's code that has caused it, if the step was asked for that. */
-      readonly source?: SourceLine;
+      /** In a detailed step: the user's frames that have caused it, innermost first, and the HTTP request that they serve. */
+      readonly frames?: readonly SourceLine[];
+      readonly request?: number | undefined;
     };
 
 /** An operation of a client: the name of an exported function, and its argument. */
@@ -92,8 +94,8 @@ export interface Input<TSettings = unknown> {
   /** The node's clock, in ms. */
   readonly now: number;
   readonly events: readonly NodeEvent<TSettings>[];
-  /** Whether a program notes the source line of each write, which makes it slow. */
-  readonly isLocating?: true;
+  /** Whether the node notes what only a trace needs, which makes it slow. */
+  readonly isDetailed?: true;
 }
 
 export interface Output {
@@ -109,6 +111,8 @@ export interface Output {
   readonly reads?: Readonly<Record<string, readonly string[]>>;
   /** For each statement that has begun to wait: its session, and those that hold the lock. */
   readonly lockWaits?: readonly { readonly session: number; readonly holders: readonly number[] }[];
+  /** Only in a detailed step of a store. */
+  readonly details?: readonly StoreDetail[];
   /** The ports on which a program listens. */
   readonly ports?: readonly number[];
   /** Whether a program listens for SIGTERM. */

@@ -5,6 +5,7 @@
 import type { Connection } from './connection.ts';
 import type { Database } from './database.ts';
 import { type Batch, endsTransaction } from './frontend.ts';
+import type { Inspector } from './inspector.ts';
 import type { LockWaits } from './lock-waits.ts';
 import { summarise } from './responses.ts';
 import { isDataChange, type Running, type Session } from './session.ts';
@@ -13,6 +14,7 @@ import { countOf, syncMessage, type WireMessage } from './wire.ts';
 
 export interface BatchHost {
   output(): StepOutput;
+  inspector(): Inspector | undefined;
   /** Whether another session has an open transaction, and so is likely to hold locks. */
   isContended(session: Session): boolean;
   /** The numbers of the sessions that these backends serve, in order. */
@@ -62,6 +64,9 @@ export class BatchRunner {
     }
     const response = await session.finish(backend);
     output.markStatement(session, batch, summarise(response));
+    const inspector = this.#host.inspector();
+    if (inspector && batch.executions.length > 0)
+      output.addDetail(await inspector.afterStatement(batch, response, output.now));
     session.listens ||= response.some(({ type, body }) => type === 'C' && body === 'LISTEN\0');
     await this.#continuations.get(session)?.(response, ending);
   }

@@ -8,6 +8,7 @@ import { SqlError } from './connection.ts';
 import type { Database } from './database.ts';
 import { Evaluator } from './evaluator.ts';
 import type { Batch, ClientRequest, Login } from './frontend.ts';
+import { Inspector } from './inspector.ts';
 import { LockWaits } from './lock-waits.ts';
 import { type ConditionQuery, TableLocked } from './queries.ts';
 import { signalCodes } from './replacements.ts';
@@ -39,6 +40,8 @@ export class Lockstep implements Engine<DatabaseSettings> {
   /** The inputs of the completed steps of this run. */
   #inputs: Input<DatabaseSettings>[] = [];
   #output = new StepOutput(0);
+  /** Only while a run is repeated for its trace. */
+  #inspector: Inspector | undefined;
   #sessionCount = 0;
   #snapshot = '';
 
@@ -48,6 +51,7 @@ export class Lockstep implements Engine<DatabaseSettings> {
     this.#waits = new LockWaits(database);
     this.#runner = new BatchRunner(database, this.#waits, {
       output: () => this.#output,
+      inspector: () => this.#inspector,
       isContended: (session) =>
         [...this.#sessions.values()].some((other) => other !== session && other.isInTransaction),
       sessionsOf: (pids) =>
@@ -94,8 +98,10 @@ export class Lockstep implements Engine<DatabaseSettings> {
     }
   }
 
-  async #step({ now, events }: Input<DatabaseSettings>): Promise<Output> {
+  async #step({ now, events, isDetailed }: Input<DatabaseSettings>): Promise<Output> {
     this.#output = new StepOutput(now);
+    if (!isDetailed || events[0]?.type === 'start')
+      this.#inspector = isDetailed && new Inspector(this.#database);
     if (events[0]?.type !== 'start') await this.#evaluator.passTime(this.#output);
     for (const event of events) await this.#handle(event);
     // The last step has freed every waiter that it could, and bytes that only arrive release no lock.
@@ -106,7 +112,7 @@ export class Lockstep implements Engine<DatabaseSettings> {
       ...this.#evaluator.timers,
     ];
     const wakeAt = timers.length === 0 ? null : Math.min(...timers.map(({ dueAt }) => dueAt));
-    const { actions, writes, reads, lockWaits } = this.#output;
+    const { actions, writes, reads, lockWaits, details } = this.#output;
     return {
       actions,
       wakeAt,
@@ -114,6 +120,7 @@ export class Lockstep implements Engine<DatabaseSettings> {
       writes: [...writes],
       reads,
       ...(lockWaits.length > 0 && { lockWaits }),
+      ...(isDetailed && { details }),
     };
   }
 
@@ -143,6 +150,7 @@ export class Lockstep implements Engine<DatabaseSettings> {
     this.#sessionCount = 0;
     await this.#hasCommitted();
     await this.#evaluator.start(queries, this.#output);
+    if (this.#inspector) this.#output.details.push(await this.#inspector.atStart(this.#output.now));
   }
 
   /** Open transactions are rolled back, and committed rows stay. */
@@ -217,6 +225,9 @@ export class Lockstep implements Engine<DatabaseSettings> {
     if (!(await this.#hasCommitted())) return respond();
     this.#output.actions.push({ type: 'sync' });
     await this.#evaluator.afterCommit(this.#output);
+    const { writes, now } = this.#output;
+    if (this.#inspector)
+      this.#output.addDetail(await this.#inspector.afterCommit([...writes], now));
     await respond();
     for (const other of this.#sessions.values())
       if (other.listens && other.backend?.status === 'I' && !other.running && !other.isInPipeline)

@@ -136,7 +136,7 @@ async function tablesOf(control: Connection, time: string, queries: readonly Pre
  * Nothing else runs, so a lock that is held now would be held forever. A view has the row security of its owner, which
  * must fail rather than hide an offending row.
  */
-async function selectAt(control: Connection, time: string, queries: readonly string[]) {
+export async function selectAt(control: Connection, time: string, queries: readonly string[]) {
   if (queries.length === 0) return [];
   try {
     return await control.column(

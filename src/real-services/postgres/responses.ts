@@ -1,5 +1,5 @@
 /** Removes what differs between executions from the server's responses, and summarises them for traces. */
-import { errorOf, int32, Reader, rowsOf, type WireMessage } from './wire.ts';
+import { errorOf, int32, Reader, rowsOf, toText, type WireMessage } from './wire.ts';
 
 const textOid = 25;
 const sourceLocation = /(?<=\0)[FL][^\0]*\0/g;
@@ -43,6 +43,30 @@ export interface ResultSummary {
 }
 
 const shownRows = 3;
+
+const booleanOid = 16;
+/** Numbers and JSON. */
+const unquotedOids = [20, 21, 23, 700, 701, 1700, 114, 3802];
+
+/** The first rows with the names of their columns. None unless the response describes one result, in text format. */
+export function namedRows(messages: readonly WireMessage[]): [string, string][][] {
+  const [description, ...others] = messages.filter(({ type }) => type === 'T');
+  if (description === undefined || others.length > 0) return [];
+  const reader = new Reader(description.body);
+  const columns = Array.from({ length: reader.int16() }, () => {
+    const [name, , oid] = [reader.string(), reader.bytes(6), reader.int32(), reader.bytes(6)];
+    return { name: toText(name), oid, isBinary: reader.int16() === 1 };
+  });
+  if (columns.length === 0 || columns.some(({ isBinary }) => isBinary)) return [];
+  return rowsOf(messages.filter(({ type }) => type === 'D').slice(0, shownRows)).map((row) =>
+    columns.map(({ name, oid }, at) => [name, literalOf(row[at] ?? null, oid)]),
+  );
+}
+
+function literalOf(value: string | null, oid: number): string {
+  if (value === null || unquotedOids.includes(oid)) return String(value);
+  return JSON.stringify(oid === booleanOid ? value === 't' : value);
+}
 
 export function summarise(messages: readonly WireMessage[]): ResultSummary {
   const error = messages.find(({ type }) => type === 'E');

@@ -1,4 +1,5 @@
 /** Collects what a step of a PostgreSQL node sends and reports. */
+import type { StoreDetail } from '../../model/system/opaque-execution.ts';
 import type { Action, Output } from '../node/protocol.ts';
 import type { Batch } from './frontend.ts';
 import type { Session } from './session.ts';
@@ -8,6 +9,7 @@ export class StepOutput {
   readonly actions: Action[] = [];
   readonly writes = new Set<string>();
   readonly lockWaits: NonNullable<Output['lockWaits']>[number][] = [];
+  readonly details: StoreDetail[] = [];
   reads: Readonly<Record<string, readonly string[]>> = {};
 
   constructor(now: number) {
@@ -23,6 +25,14 @@ export class StepOutput {
     const statement = executions.map((execution) => execution.statement.text).join('; ');
     const parameters = executions.flatMap((execution) => execution.parameters);
     this.markSql(session, { statement, parameters, ...outcome });
+  }
+
+  /** Adds to what is known of the latest statement. */
+  addDetail(detail: StoreDetail): void {
+    const action = this.actions.findLast((one) => one.type === 'mark' && one.name === 'sql');
+    if (action?.type !== 'mark') return;
+    const known = this.details.at(-1)?.mark === action.data ? this.details.pop() : undefined;
+    this.details.push({ ...known, ...detail, mark: action.data });
   }
 
   markSql({ client, number, commit }: Session, fields: object): void {

@@ -92,8 +92,8 @@ export class ProgramEngine implements Engine<ProgramSettings> {
     return [...current().suspects, ...permanentProperties()];
   }
 
-  async step({ now, events, isLocating }: Input<ProgramSettings>): Promise<Output> {
-    trackCallSites(isLocating && this.#loader);
+  async step({ now, events, isDetailed }: Input<ProgramSettings>): Promise<Output> {
+    trackCallSites(isDetailed && this.#loader);
     current().actions = [];
     // Timers need a monotonic clock.
     current().now = Math.max(now, current().now);

@@ -1,6 +1,5 @@
 /** `net.Socket` on the simulator's TCP. Node's HTTP code and database drivers run unchanged above them. */
 import net from 'node:net';
-import type { SourceLine } from '../../model/data/source-line.ts';
 import type { NodeId } from '../../model/machine/effects.ts';
 import type { SocketEvent } from '../node/protocol.ts';
 import { callSite } from './call-sites.ts';
@@ -34,6 +33,8 @@ interface Endpoint {
   readonly port: number;
   /** What the socket has learnt: that the peer has closed, and then that it has refused data. */
   peerState?: 'ended' | 'gone';
+  /** Who has connected it, until its first statement. A pool sends that for the same caller, after the login. */
+  opener?: Origin['site'];
 }
 
 const endpoints = new WeakMap<net.Socket, Endpoint>();
@@ -61,7 +62,7 @@ export const socketsOf = (server: net.Server): Socket[] =>
 
 export function attach(socket: Socket, id: string, peer: NodeId, port: number): void {
   const owner = current();
-  endpoints.set(socket, { id, peer, owner, port });
+  endpoints.set(socket, { id, peer, owner, port, opener: callSite() });
   openSockets.add(socket);
   owner.sockets.set(id, (event) => handle(socket, event));
 }
@@ -107,14 +108,15 @@ function handle(socket: Socket, event: SocketEvent): void {
 /** On whose behalf a write is made. It is read at once, since the write can have to wait for the connection. */
 interface Origin {
   readonly operation: OpenOperation | undefined;
-  readonly source: SourceLine | undefined;
+  readonly site: ReturnType<typeof callSite>;
 }
 
-const currentOrigin = (): Origin => ({ operation: openOperation.getStore(), source: callSite() });
+const currentOrigin = (): Origin => ({ operation: openOperation.getStore(), site: callSite() });
 
 /** Writes within one step share a segment, so that a crash cannot split a request from its body. */
-function write(socket: Socket, { chunk, encoding }: Chunk, { operation, source }: Origin): void {
-  const { id, peer, owner } = endpoints.get(socket) as Endpoint;
+function write(socket: Socket, { chunk, encoding }: Chunk, { operation, site }: Origin): void {
+  const endpoint = endpoints.get(socket) as Endpoint;
+  const { id, peer, owner, opener } = endpoint;
   const bytes = typeof chunk === 'string' ? Buffer.from(chunk, encoding) : Buffer.from(chunk);
   const data = bytes.toString('latin1');
   const last = owner.actions.at(-1);
@@ -124,6 +126,8 @@ function write(socket: Socket, { chunk, encoding }: Chunk, { operation, source }
   if (last?.type === 'write' && last.socket === id) last.data += data;
   else {
     const label = labelOf(data, owner.settings.databases.includes(peer));
+    const isFirstStatement = opener !== undefined && /^SQL (?!session)/.test(label);
+    if (isFirstStatement) endpoint.opener = undefined;
     const expectsSuccess = operation !== undefined && operation.expectsRejection !== true;
     owner.act({
       type: 'write',
@@ -132,7 +136,7 @@ function write(socket: Socket, { chunk, encoding }: Chunk, { operation, source }
       label,
       ...(expectsSuccess && { expectsSuccess }),
       ...(operation && { operation: operation.index }),
-      ...(source && { source }),
+      ...(isFirstStatement && site?.frames.length === 0 ? opener : site),
     });
   }
 }

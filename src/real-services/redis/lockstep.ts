@@ -2,12 +2,13 @@
  * The engine of a Redis node. Each simulated connection is a connection to the real server, which never reaches an expiry
  * or a timeout by itself. So the inputs determine the outputs.
  */
+import type { StoreDetail } from '../../model/system/opaque-execution.ts';
 import type { ExpiryMark, RedisMark } from '../../reports/story/redis-marks.ts';
 import type { Action, Engine, Input, NodeEvent, Output, PendingTimer } from '../node/protocol.ts';
 import { nameOf, sessionCommands } from './commands.ts';
 import type { Keyspace } from './keyspace.ts';
 import { describeCommand, describeReply, readable } from './marks.ts';
-import { KeyQueries, type KeyQuery } from './queries.ts';
+import { allValues, KeyQueries, type KeyQuery } from './queries.ts';
 import { encode, error, fromUtf8, isError, type Reply, textOf } from './resp.ts';
 import type { Session } from './session.ts';
 import { type Outcome, Sessions } from './sessions.ts';
@@ -31,6 +32,8 @@ class Step {
   readonly closed: string[] = [];
   readonly writes = new Set<string>();
   hasChanged = false;
+  /** Only while a run is repeated for its trace. */
+  details: StoreDetail[] | undefined;
 }
 
 export class Lockstep implements Engine<RedisSettings> {
@@ -64,9 +67,10 @@ export class Lockstep implements Engine<RedisSettings> {
     return [];
   }
 
-  async step({ now, events }: Input<RedisSettings>): Promise<Output> {
+  async step({ now, events, isDetailed }: Input<RedisSettings>): Promise<Output> {
     const step = new Step();
     [this.#now, this.#step] = [now, step];
+    step.details = isDetailed && [];
     const start = events.find((event) => event.type === 'start');
     if (start !== undefined) await this.#start(start.settings);
     await this.#passTime();
@@ -91,6 +95,7 @@ export class Lockstep implements Engine<RedisSettings> {
       wakeAt: wakeAt === Infinity ? null : wakeAt,
       timers,
       writes: [...step.writes],
+      ...(step.details && { details: step.details }),
       ...(start && { reads: Object.fromEntries(queries.map(readsOf)) }),
     };
   }
@@ -107,6 +112,14 @@ export class Lockstep implements Engine<RedisSettings> {
     this.#settings = settings;
     this.#queries = new KeyQueries(settings.queries);
     this.#syncAt = isRestart ? Infinity : this.#now;
+    if (this.#step.details) await this.#inspect(undefined);
+  }
+
+  /** Notes the keys after a mark, or after the start. */
+  async #inspect(action: Action | undefined): Promise<void> {
+    const values = await allValues(this.#keyspace.control);
+    const mark = action?.type === 'mark' ? action.data : undefined;
+    this.#step.details?.push({ mark, isWhole: true, ...(values && { values }) });
   }
 
   async #passTime(): Promise<void> {
@@ -153,6 +166,7 @@ export class Lockstep implements Engine<RedisSettings> {
     this.#step.hasChanged ||= hasChanged;
     for (const key of keys) this.#step.writes.add(fromUtf8(key));
     if (outcome !== undefined) await this.#report(outcome, keys);
+    if (hasChanged && this.#step.details) await this.#inspect(this.#step.marks.at(-1));
     for (const other of served) await this.#report(other, []);
     for (const session of this.#sessions.open.values())
       this.#send(session, await this.#sessions.messagesFor(session), 'Redis message');

@@ -57,6 +57,15 @@ export class KeyQueries {
   }
 }
 
+/** All keys with their values, for a trace. Undefined if they are too many. */
+export async function allValues(control: Connection): Promise<[string, unknown][] | undefined> {
+  const rows = itemsOf(await control.call('EVAL', readKeys, '0', '*', String(keyLimits.all + 1)));
+  if (rows.length > keyLimits.all) return undefined;
+  return rows
+    .map(rowOf)
+    .map(({ key, value, database }) => [database ? `${key} (database ${database})` : key, value]);
+}
+
 const stringOf = (reply: Reply | undefined): string => fromUtf8(textOf(reply));
 
 function pairsOf(reply: Reply | undefined): [string, string][] {

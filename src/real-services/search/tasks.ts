@@ -16,6 +16,7 @@ import { proposePairs } from './pairs.ts';
 import { pausedPlans } from './pauses.ts';
 import type { Job, Plan, Rules, Timing } from './plan.ts';
 import { type PlannedRun, Runner, type Subject } from './runner.ts';
+import { milderPlans } from './shrink.ts';
 import { faultSuccessorsOf, type Successors, successorsOf } from './successors.ts';
 import { slowHolders } from './takeovers.ts';
 
@@ -78,7 +79,7 @@ export class TaskRunner {
     const common = { runs: 1, activity, isUndecided: undecided !== undefined };
     this.last = done;
     if (doubt !== undefined || done.failure !== undefined || task.stage === 'pairs')
-      return { ...common, doubt, violation: violationOf(done) };
+      return { ...common, doubt, violation: violationOf(this.#shrink(done, task.timing)) };
     const rules = {
       timing: task.timing,
       roles: execution.rolesOf(parameters),
@@ -97,6 +98,22 @@ export class TaskRunner {
       pairs: proposePairs(judged, rules),
       hasChoices: done.points.some(({ kind }) => kind === 'choice'),
     };
+  }
+
+  /** The mildest run that violates the same property. These runs are no part of the search, and are not counted. */
+  #shrink(found: PlannedRun, timing: Timing): PlannedRun {
+    if (found.failure === undefined || found.audit.doubt !== undefined) return found;
+    try {
+      for (const plan of milderPlans(found.plan, timing)) {
+        const milder = this.#runner.run(plan, timing);
+        const isSame = milder.failure && nameOf(milder.failure) === nameOf(found.failure);
+        if (isSame && milder.audit.doubt === undefined) return milder;
+      }
+    } catch (error) {
+      // A program that hangs in another schedule must not hide the violation.
+      if (!(error instanceof UserError)) throw error;
+    }
+    return found;
   }
 
   /** The survey of `fuzz` judges vacuity. Then one run with short jumps measures the deadlines. */

@@ -59,6 +59,7 @@ function explainOpaque(
   const { calls, rows } = serviceTrace(projected.trace, {
     ...details,
     isWhole: !isShortened(replayed, file),
+    hasLatency: file.header.origin !== 'check',
     roles: execution.rolesOf(parameters),
     tables: execution.tablesOf(name ?? ''),
     isAboutProgress: replayed.violated.length === 0 && isFailure(replayed),

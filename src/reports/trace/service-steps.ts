@@ -1,14 +1,15 @@
 /** The steps of a trace of real services, each with the rank by which a short rendering selects it. */
 
-import type { SourceLine } from '../../model/calls/call-trace.ts';
+import type { Change } from '../../model/calls/call-trace.ts';
 import type { NewDraft } from '../../model/calls/drafts.ts';
 import { cutText } from '../../model/calls/faults.ts';
 import type { Executed } from '../../model/node/node.ts';
 import { isFaultEvent } from '../../model/situation/faults.ts';
 import { type ApplicationEntry, describeFaultEvent, oneLine } from '../story/application-trace.ts';
 import type { ExpiryMark } from '../story/redis-marks.ts';
+import type { Origin } from './service-connections.ts';
 
-/** A message or commit that takes longer than this was delayed by a fault. */
+/** In a run with latencies, a message or commit that takes longer than this was delayed by a fault. */
 export const delayMs = 50;
 
 export const ranks = {
@@ -19,8 +20,11 @@ export const ranks = {
   request: 4,
   write: 5,
   other: 6,
+  log: 7,
+  /** Only a whole trace has it. */
+  surplus: 8,
   /** Never selected: `BEGIN`, and the commit of what does not concern the property. */
-  routine: 7,
+  routine: 9,
 } as const;
 
 export interface Ranked {
@@ -28,11 +32,21 @@ export interface Ranked {
   readonly rank: number;
   /** For something that was delayed: for how long. */
   readonly lateMs?: number | undefined;
+  readonly request?: Origin['request'];
   /** For a statement or command: its program, and whether it has written, or has found nothing to do. */
   readonly access?: {
     readonly client: string;
     readonly isWrite: boolean;
     readonly poll?: string | undefined;
+    /** Whether it makes writes visible to others. */
+    readonly isCommitted: boolean;
+    /** For a commit: the start and the writes of its transaction. */
+    readonly transaction?: readonly NewDraft[] | undefined;
+    /** The call without its values. */
+    readonly template: string;
+    /** The queries or keys that it reads, and those whose results it changes. */
+    readonly reads: readonly string[] | undefined;
+    readonly outdates: readonly string[] | undefined;
   };
 }
 
@@ -42,8 +56,8 @@ export const clip = (text: string, length: number): string =>
 /** The length to which the text of a step cuts a statement or a body. Its fields keep them whole. */
 export const maxLength = 120;
 
-export const lateness = (ms: number): string | undefined =>
-  ms > delayMs ? `${Math.round(ms)} ms late` : undefined;
+export const lateness = (ms: number, usualMs: number): string | undefined =>
+  ms > usualMs ? `${Math.round(ms)} ms late` : undefined;
 
 export const inParentheses = (remark: string | undefined): string =>
   remark === undefined ? '' : ` (${remark})`;
@@ -62,8 +76,12 @@ export const nodeStep = (
 export const faultStep = (lane: string, text: string): Ranked =>
   nodeStep('fault', lane, text, ranks.fault);
 
-export function stepsOfDecision(entry: ApplicationEntry, source: SourceLine | undefined): Ranked[] {
-  const { decision, transit, commands = [] } = entry;
+export function stepsOfDecision(
+  entry: ApplicationEntry,
+  { source, request }: Origin,
+  usualMs: number,
+): Ranked[] {
+  const { decision, transit, commands = [], statements = [] } = entry;
   const ofNetwork = (text: string): Ranked[] => [
     { step: { kind: 'fault', text }, rank: ranks.fault },
   ];
@@ -75,9 +93,10 @@ export function stepsOfDecision(entry: ApplicationEntry, source: SourceLine | un
   if (decision.type === 'cut') return ofNetwork(cutText(decision.links));
   if (transit === undefined || !('message' in decision)) return [];
   const { from, to, message, type } = decision;
-  const late = lateness(transit.ms);
+  const late = lateness(transit.ms, usualMs);
   const isShownByServer =
-    transit.protocol === 'sql' || (transit.protocol === 'redis' && (!late || commands.length > 0));
+    ['sql', 'redis'].includes(transit.protocol) &&
+    (!late || commands.length + statements.length > 0);
   if (isShownByServer && type === 'deliver') return [];
   const remark = type === 'drop' ? 'the connection is gone' : late;
   const status = transit.protocol === 'http' ? /^\d{3}\b/.exec(message.type)?.[0] : undefined;
@@ -91,22 +110,32 @@ export function stepsOfDecision(entry: ApplicationEntry, source: SourceLine | un
         result: message.type,
         isError: Number(status) >= 400 || undefined,
       } as const);
-  const text = clip(message.type, maxLength) + inParentheses(remark);
-  const rank = remark ? ranks.error : transit.protocol === 'http' ? ranks.request : ranks.other;
+  const isResult = direction.kind === 'response' && transit.protocol === 'sql';
+  const text =
+    (isResult ? `the result ${clip(message.type, maxLength / 2)}` : clip(message.type, maxLength)) +
+    inParentheses(remark);
+  // A slow link delays many results, which must not displace their statements.
+  const isUrgent = remark && (transit.protocol !== 'sql' || type === 'drop');
+  const rank = isUrgent ? ranks.error : transit.protocol === 'http' ? ranks.request : ranks.other;
   const step = { ...direction, subject: `${from} → ${to}:`, text, remark, locate: () => source };
-  return [{ step, rank, lateMs: late ? transit.ms : undefined }];
+  return [{ step, rank, request, lateMs: late ? transit.ms : undefined }];
 }
 
 /** A program that logs a whole object must not push the requests out of the trace. */
 const maxLogLinesPerStep = 2;
 
-export function stepsOfMarks(effects: readonly Executed[]): Ranked[] {
+export function stepsOfMarks(
+  effects: readonly Executed[],
+  changesOf: (mark: unknown) => Change[],
+): Ranked[] {
   let logLines = 0;
   return effects.flatMap((effect) => {
     if (effect.type !== 'mark' || effect.name === 'state') return [];
     const ranked = stepOfMark(effect.process, effect.name, effect.data);
+    if (effect.name === 'expired')
+      return { ...ranked, step: { ...ranked.step, changes: changesOf(effect.data) } };
     const isSurplus = effect.name === 'log' && ++logLines > maxLogLinesPerStep;
-    return isSurplus ? { ...ranked, rank: ranks.other } : ranked;
+    return isSurplus ? { ...ranked, rank: ranks.surplus } : ranked;
   });
 }
 
@@ -117,7 +146,13 @@ function stepOfMark(lane: string, name: string, data: unknown): Ranked {
   });
   if (name === 'log') {
     const withoutColours = String(data).replaceAll(/\p{Cc}\[[\d;]*m/gu, '');
-    return nodeStep('event', lane, `logs: ${withoutColours}`, ranks.request);
+    const isAlarming = /error|fail|fatal|warn|stalled|restarted/i.test(withoutColours);
+    return nodeStep(
+      'event',
+      lane,
+      `logs: ${withoutColours}`,
+      isAlarming ? ranks.request : ranks.log,
+    );
   }
   if (name === 'expired') {
     const { key, ms } = data as ExpiryMark;

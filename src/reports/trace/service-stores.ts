@@ -1,18 +1,23 @@
 /** The steps for SQL statements and Redis commands. Those on the data of the violated property rank first. */
 
-import type { NewDraft } from '../../model/calls/drafts.ts';
 import { type ApplicationEntry, oneLine, type SqlMark } from '../story/application-trace.ts';
 import { commandText, type RedisMark } from '../story/redis-marks.ts';
+import type { Connection } from './service-connections.ts';
+import type { StoreData } from './service-data.ts';
+import { foldStatement, rowsText } from './service-sql.ts';
 import { clip, inParentheses, lateness, maxLength, type Ranked, ranks } from './service-steps.ts';
 
-/** The lane of a connection, its store, and the line that has sent its latest request. */
-export type Connection = Pick<NewDraft, 'lane' | 'target' | 'locate'>;
-
-function callFields(call: string, given: string, isError: boolean | undefined, lateMs: number) {
-  const [result, remark] = [oneLine(given), lateness(lateMs)];
+function callFields(
+  call: string,
+  given: string,
+  isError: boolean | undefined,
+  remark: string | undefined,
+  short: { readonly call?: string; readonly result?: string | undefined } = {},
+) {
+  const result = oneLine(given);
   // The result of `commit` is `COMMIT`.
   const isEcho = /^[A-Z]+$/.test(result) && call.toUpperCase().startsWith(result);
-  const text = `${clip(call, maxLength)}${isEcho ? '' : ` → ${clip(result, maxLength / 2)}`}`;
+  const text = `${clip(short.call ?? call, maxLength)}${isEcho ? '' : ` → ${short.result ?? clip(result, maxLength / 2)}`}`;
   return {
     call,
     result,
@@ -30,20 +35,27 @@ const withValues = (statement: string, parameters: readonly (string | null)[]): 
     return value === null ? 'null' : `'${clip(value, 40).replaceAll("'", "''")}'`;
   });
 
+const maxResultLength = 2000;
+
 export class Statements {
   readonly #tables: RegExp;
   /** The connections whose transaction has touched one of the tables. */
   readonly #related = new Set<string | undefined>();
+  /** By connection: the start and the writes of its open transaction. */
+  readonly #transactions = new Map<string | undefined, Ranked[]>();
+  readonly #data: StoreData;
+  readonly #usualMs: number;
 
-  constructor(tables: readonly string[]) {
+  constructor(tables: readonly string[], data: StoreData, usualMs: number) {
+    [this.#data, this.#usualMs] = [data, usualMs];
     const names = tables.filter((name) => /^\w+$/.test(name));
     this.#tables = new RegExp(`\\b(${names.join('|') || '$^'})\\b`, 'i');
   }
 
   stepOf(
     mark: SqlMark,
-    { transit }: ApplicationEntry,
-    connection: Connection,
+    { transit, statements = [] }: ApplicationEntry,
+    { request, ...connection }: Connection,
     holders: readonly string[],
   ): Ranked {
     const { client, statement, parameters = [], isEmpty, isError, isWaiting } = mark;
@@ -51,13 +63,25 @@ export class Statements {
     const ending = /^(commit|rollback)\b(?!.*(;|\bto\b))/is.exec(statement)?.[1]?.toLowerCase();
     const isRelated = ending ? this.#related.delete(connection.lane) : this.#tables.test(statement);
     if (isRelated && !ending && !isEmpty) this.#related.add(connection.lane);
-    const lateMs = transit?.protocol === 'sql' ? transit.ms : mark.commitMs;
-    const isLate = lateness(lateMs) !== undefined;
+    const { rows = [], changes, reads, outdates } = this.#data.take(connection.target ?? '', mark);
+    // The statements that a late one frees are not late themselves.
+    const lateMs =
+      transit?.protocol === 'sql' && mark === statements[0] ? transit.ms : mark.commitMs;
+    const remark = lateness(lateMs, this.#usualMs);
+    const isLate = remark !== undefined;
+    const isBegin = /^(begin|start transaction)\b[^;]*;?$/i.test(statement);
     const isRoutine =
-      mark.isImplicit || /^begin\b[^;]*$/i.test(statement) || (ending && !isRelated);
+      changes.length === 0 && (mark.isImplicit || isBegin || (ending && !isRelated));
+    const named = (length: number): string | undefined =>
+      rows.length === 0 || isError
+        ? undefined
+        : oneLine(rowsText(rows, this.#data.updatedColumns, length)) +
+          (/ and \d+ more$/.exec(mark.result)?.[0] ?? '');
     const call = oneLine(withValues(statement, parameters));
     const result =
-      holders.length === 0 ? mark.result : `${mark.result} of ${holders.join(' and ')}`;
+      holders.length === 0
+        ? (named(maxResultLength) ?? mark.result)
+        : `${mark.result} of ${holders.join(' and ')}`;
     const isWrite = /^(insert|update|delete|with)/i.test(call) && !isEmpty;
     // The server answers the commit of a failed transaction with ROLLBACK.
     const endKind =
@@ -65,35 +89,76 @@ export class Statements {
     const rank = (): number => {
       if (isError || (isLate && isRelated)) return ranks.error;
       if (isRoutine && !isLate) return ranks.routine;
-      return isRelated ? ranks.related : isWrite || isWaiting ? ranks.write : ranks.other;
+      return isRelated
+        ? ranks.related
+        : isWrite || isWaiting || changes.length > 0
+          ? ranks.write
+          : ranks.other;
     };
-    return {
+    const whole = mark.isImplicit ? `${call} (implicit)` : call;
+    const transaction = (!isBegin && this.#transactions.get(connection.lane)) || [];
+    const hasWritten = changes.length > 0 || transaction.some(({ access }) => access?.isWrite);
+    const ranked: Ranked = {
       step: {
         kind: isWaiting ? 'wait' : ending ? endKind : 'call',
         ...connection,
-        ...callFields(mark.isImplicit ? `${call} (implicit)` : call, result, isError, lateMs),
+        ...callFields(whole, result, isError, remark, {
+          call: foldStatement(whole),
+          result: named(maxLength / 2),
+        }),
+        changes,
         waitsFor: holders.length === 0 ? undefined : holders,
       },
       rank: rank(),
       lateMs: isLate ? lateMs : undefined,
-      access: { client, isWrite, poll: isEmpty ? call : undefined },
+      request,
+      access: {
+        client,
+        isWrite,
+        poll: isEmpty ? call : undefined,
+        isCommitted: endKind === 'commit' && hasWritten,
+        transaction: ending ? transaction.map(({ step }) => step) : undefined,
+        template: statement,
+        reads,
+        outdates,
+      },
     };
+    if (ending) this.#transactions.delete(connection.lane);
+    else if (isBegin || (isWrite && !isWaiting && !isError))
+      this.#transactions.set(connection.lane, [...transaction, ranked]);
+    return ranked;
   }
 }
 
+/** Every wildcard counts as `*`, which is close enough for a ranking. */
+export function patternOf(patterns: readonly string[]): RegExp {
+  const sources = patterns.map((pattern) => pattern.replaceAll(/\[.*?\]|[^\w:-]/g, '.*'));
+  return new RegExp(`^(${sources.join('|')})$`);
+}
+
+/** The commands whose result is the value of a key, or a part of it. */
+const readCommands =
+  /^(M?GET|EXISTS|H(M?GET|GETALL|EXISTS|LEN)|L(LEN|RANGE|INDEX)|S(CARD|ISMEMBER|MEMBERS)|Z(CARD|COUNT|SCORE|RANGE\w*))$/;
+
 export class Commands {
   readonly #keys: RegExp;
+  readonly #data: StoreData;
+  readonly #usualMs: number;
 
-  /** Every wildcard counts as `*`, which is close enough for a ranking. */
-  constructor(patterns: readonly string[]) {
-    const sources = patterns.map((pattern) => pattern.replaceAll(/\[.*?\]|[^\w:-]/g, '.*'));
-    this.#keys = new RegExp(`^(${sources.join('|')})$`);
+  constructor(patterns: readonly string[], data: StoreData, usualMs: number) {
+    [this.#keys, this.#data, this.#usualMs] = [patternOf(patterns), data, usualMs];
   }
 
-  stepOf(mark: RedisMark, { transit }: ApplicationEntry, connection: Connection): Ranked {
+  stepOf(
+    mark: RedisMark,
+    { transit, commands = [] }: ApplicationEntry,
+    { request, ...connection }: Connection,
+  ): Ranked {
     const { client, command, keys, changed, result, script } = mark;
-    const lateMs = transit?.protocol === 'redis' ? transit.ms : 0;
-    const isLate = lateness(lateMs) !== undefined;
+    const lateMs =
+      transit?.protocol === 'redis' && mark.session === commands[0]?.session ? transit.ms : 0;
+    const remark = lateness(lateMs, this.#usualMs);
+    const isLate = remark !== undefined;
     const isRelated = [...(script === undefined ? keys : []), ...changed].some((key) =>
       this.#keys.test(key),
     );
@@ -109,14 +174,20 @@ export class Commands {
       step: {
         kind: mark.isWaiting ? 'wait' : command === 'EXEC' && isWrite ? 'commit' : 'call',
         ...connection,
-        ...callFields(oneLine(commandText(mark)), result, mark.isError, lateMs),
+        ...callFields(oneLine(commandText(mark)), result, mark.isError, remark),
+        changes: this.#data.take(connection.target ?? '', mark).changes,
       },
       rank: rank(),
       lateMs: isLate ? lateMs : undefined,
+      request,
       access: {
         client,
         isWrite,
         poll: isWrite ? undefined : `${script ?? command} ${keys} ${result}`,
+        isCommitted: isWrite,
+        template: `${command} ${keys}`,
+        reads: readCommands.test(command) ? keys : undefined,
+        outdates: changed,
       },
     };
   }

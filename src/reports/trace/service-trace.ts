@@ -1,18 +1,23 @@
 /**
  * The trace of real services. What a program has read is unknown, so there is no causal slice. A short rendering has the
- * faults, then the statements on the tables that the violated query names, then requests.
+ * faults, the longest delays and the stale reads, then the statements on the tables that the violated query names, then requests.
  */
 
-import type { CallTrace, Lane, TraceStep, Wait } from '../../model/calls/call-trace.ts';
+import type { CallTrace, Change, Lane, TraceStep, Wait } from '../../model/calls/call-trace.ts';
 import { finish } from '../../model/calls/drafts.ts';
 import { changesBetween } from '../../model/calls/state.ts';
 import type { NodeRole, RunDetails } from '../../model/system/opaque-execution.ts';
 import type { ApplicationEntry } from '../story/application-trace.ts';
 import type { Causes } from '../story/causes.ts';
 import { Connections } from './service-connections.ts';
+import { StoreData } from './service-data.ts';
+import { racesIn, stepsOfRace } from './service-races.ts';
+import { foldStatement } from './service-sql.ts';
 import {
+  clip,
   delayMs,
   faultStep,
+  inParentheses,
   maxLength,
   nodeStep,
   type Ranked,
@@ -20,16 +25,20 @@ import {
   stepsOfDecision,
   stepsOfMarks,
 } from './service-steps.ts';
-import { Commands, Statements } from './service-stores.ts';
+import { Commands, patternOf, Statements } from './service-stores.ts';
 import { changeTexts, stepText } from './text.ts';
 
 /** The number of steps in a short rendering. */
 const maxShown = 20;
+/** So many of the longest delays, and of the last races, are always among them. */
+const maxCauses = 2;
 
 interface Context extends RunDetails {
   readonly roles: Readonly<Record<string, NodeRole>>;
   /** The tables that the violated property reads, and its patterns of Redis keys. */
   readonly tables: readonly string[];
+  /** In the schedules of a check, only what is held back takes time. */
+  readonly hasLatency: boolean;
   /** Whether only routine steps are minor. */
   readonly isWhole: boolean;
   /** Whether something should happen and does not. */
@@ -50,8 +59,12 @@ export function serviceTrace(
   context: Context,
 ): { readonly calls: CallTrace; readonly rows: Causes['rows'] } {
   const connections = new Connections(context);
-  const candidates = withoutIdlePolls(withOpenRequests(candidatesOf(trace, context, connections)));
-  const shown = selected(candidates, context.isWhole ? Infinity : maxShown);
+  const related = patternOf(context.tables);
+  const data = new StoreData(context.stores, (name) => related.test(name));
+  const all = withImplicitCommits(candidatesOf(trace, context, connections, data));
+  const candidates = withoutIdlePolls(withOpenRequests(all));
+  const causes = new Set([...longestDelays(candidates), ...markRaces(candidates)]);
+  const shown = selected(candidates, causes, context.isWhole ? Infinity : maxShown);
   const steps = candidates.map((candidate) => {
     const { step, index, atMs } = candidate;
     const decisions = trace[index]?.decisions ?? index + 1;
@@ -71,21 +84,71 @@ export function serviceTrace(
   const names = steps.flatMap(({ lane, target }) => [lane ?? [], target ?? []].flat());
   const waits = context.isAboutProgress ? lockWaitsIn(steps) : [];
   return {
-    calls: { lanes: [...new Set(names)].map(laneNamed), initial: context.initial, steps, waits },
+    calls: {
+      lanes: [...new Set(names)].map(laneNamed),
+      initial: { ...context.initial, ...data.initial },
+      steps,
+      waits,
+    },
     rows: steps.flatMap((step, at) =>
       step.isMinor ? [] : rowOf(step, (candidates[at] as Candidate).index),
     ),
   };
 }
 
+const longestDelays = (candidates: readonly Candidate[]): readonly Ranked[] =>
+  candidates
+    .filter(({ lateMs }) => lateMs !== undefined)
+    .sort((a, b) => (b.lateMs ?? 0) - (a.lateMs ?? 0))
+    .slice(0, maxCauses);
+
+/** Returns the steps that tell the races. */
+function markRaces(candidates: readonly Candidate[]): readonly Ranked[] {
+  const note = (at: number, remark: string): void => {
+    const { step } = candidates[at] as Candidate;
+    step.text += inParentheses(remark);
+    step.remark = step.remark === undefined ? remark : `${step.remark}; ${remark}`;
+  };
+  return racesIn(candidates)
+    .slice(-maxCauses)
+    .flatMap((race) => {
+      const { read, missed } = race;
+      (candidates[read] as Candidate).step.misses = missed;
+      note(read, `stale read: misses step ${missed + 1}`);
+      note(missed, `missed by step ${read + 1}`);
+      return stepsOfRace(candidates, race);
+    });
+}
+
+/** A statement outside a transaction stands for its commit too, unless that is late or the store does something between them. */
+function withImplicitCommits(candidates: Candidate[]): readonly Candidate[] {
+  const latest = new Map<string | undefined, number>();
+  for (const [at, { access, ...commit }] of candidates.entries()) {
+    if (access === undefined) continue;
+    const { target, lane, kind, call, changes = [] } = commit.step;
+    const before = latest.get(target) ?? -1;
+    const statement = candidates[before];
+    latest.set(target, at);
+    const isPrompt = kind === 'commit' && call === 'commit (implicit)' && !commit.lateMs;
+    if (!isPrompt || !statement?.access || statement.step.lane !== lane) continue;
+    const { isCommitted, outdates } = access;
+    statement.step.changes?.push(...changes.splice(0));
+    candidates[before] = { ...statement, access: { ...statement.access, isCommitted, outdates } };
+    candidates[at] = { ...commit, rank: ranks.routine };
+  }
+  return candidates;
+}
+
 function rowOf(step: TraceStep, index: number): Causes['rows'][number] {
   const sentence = stepText(step);
   const whole = step.call ?? step.result ?? '';
-  const fullSentence = sentence.replace(`${whole.slice(0, maxLength - 1)}…`, () => whole);
+  const fullSentence = [foldStatement(whole), whole]
+    .map((short) => sentence.replace(clip(short, maxLength), () => whole))
+    .find((full) => full !== sentence);
   return {
     steps: [index],
     sentence,
-    ...(fullSentence !== sentence && { fullSentence }),
+    ...(fullSentence !== undefined && { fullSentence }),
     changes: changeTexts(step),
   };
 }
@@ -94,8 +157,11 @@ function candidatesOf(
   trace: readonly ApplicationEntry[],
   context: Context,
   connections: Connections,
+  data: StoreData,
 ): Candidate[] {
-  const [statements, commands] = [new Statements(context.tables), new Commands(context.tables)];
+  const usualMs = context.hasLatency ? delayMs : 0.5;
+  const statements = new Statements(context.tables, data, usualMs);
+  const commands = new Commands(context.tables, data, usualMs);
   const states = new Map(Object.entries(context.initial));
   const killedAt = new Set(
     trace
@@ -105,7 +171,7 @@ function candidatesOf(
   return trace.flatMap((entry, index) => {
     const { decision, effects, atUs = 0 } = entry;
     const actor = actorOf(entry);
-    const source = connections.sourceOf(entry);
+    const origin = connections.originOf(entry);
     // The crash and the restart of the host are how a kill is done, and no events of their own.
     const isPartOfKill = killedAt.has(`${actor} ${entry.atUs}`);
     const isHidden = isPartOfKill && ['crash', 'restart'].includes(decision.type);
@@ -115,23 +181,29 @@ function candidatesOf(
       if (effect.type !== 'mark' || effect.name !== 'state') return [];
       const changes = changesBetween([actor], states.get(actor), effect.data);
       states.set(actor, effect.data);
-      const { step, rank } = nodeStep('event', actor, 'changes its state', ranks.request);
-      return changes.length === 0 ? [] : [{ step: { ...step, changes }, rank }];
+      return changeSteps(actor, 'changes its state', changes);
     });
+    const lost = decision.type === 'restart' ? data.take(actor, undefined).changes : [];
     return [
-      ...(isHidden ? [] : stepsOfDecision(entry, source)),
+      ...(isHidden ? [] : stepsOfDecision(entry, origin, usualMs)),
+      ...changeSteps(actor, 'loses data', lost),
       ...(entry.statements ?? []).map((mark) => {
         const holders = mark.isWaiting ? connections.lockHolders(actor, mark) : [];
         return statements.stepOf(mark, entry, connections.of(actor, mark), holders);
       }),
       ...stores,
-      ...stepsOfMarks(effects),
+      ...stepsOfMarks(effects, (mark) => data.take(actor, mark).changes),
       ...(entry.commands ?? []).map((mark) =>
         commands.stepOf(mark, entry, connections.of(actor, mark)),
       ),
       ...(hasCrashed ? [faultStep(actor, 'crashes before it sends its next message')] : []),
     ].map((ranked) => ({ ...ranked, index, atMs: atUs / 1000 }));
   });
+}
+
+function changeSteps(node: string, text: string, changes: Change[]): Ranked[] {
+  const { step, rank } = nodeStep('event', node, text, ranks.request);
+  return changes.length === 0 ? [] : [{ step: { ...step, changes }, rank }];
 }
 
 function actorOf({ decision }: ApplicationEntry): string {
@@ -165,9 +237,9 @@ function withoutIdlePolls(candidates: readonly Candidate[]): readonly Candidate[
   const runs: Candidate[][] = [];
   const open = new Map<string, Map<string, Candidate[]>>();
   for (const candidate of candidates) {
-    const { access, atMs, lateMs } = candidate;
+    const { access, atMs, lateMs, step } = candidate;
     if (access?.isWrite) open.delete(access.client);
-    if (access?.poll === undefined || lateMs !== undefined) continue;
+    if (access?.poll === undefined || lateMs !== undefined || step.changes?.length) continue;
     const polls = open.get(access.client) ?? new Map<string, Candidate[]>();
     const run = polls.get(access.poll) ?? [];
     if (atMs - (run.at(-1)?.atMs ?? -Infinity) < minPollIntervalMs) continue;
@@ -182,8 +254,13 @@ function withoutIdlePolls(candidates: readonly Candidate[]): readonly Candidate[
   return candidates.filter((candidate) => !folded.has(candidate));
 }
 
-function selected(all: readonly Candidate[], count: number): ReadonlySet<Candidate> {
-  const candidates = all.filter(({ rank }) => rank !== ranks.routine);
+function selected(
+  all: readonly Candidate[],
+  causes: ReadonlySet<Ranked>,
+  count: number,
+): ReadonlySet<Candidate> {
+  const hiddenFrom = count === Infinity ? ranks.routine : ranks.surplus;
+  const candidates = all.filter((one) => one.rank < hiddenFrom || causes.has(one));
   const delays = candidates.filter(({ lateMs }) => lateMs !== undefined);
   const isDuringDelay = (atMs: number): boolean =>
     delays.some(
@@ -192,6 +269,7 @@ function selected(all: readonly Candidate[], count: number): ReadonlySet<Candida
   const pollsLeft = new Map<string, number>();
   const ranked = [...candidates.entries()].reverse().map(([at, candidate]) => {
     const { access, atMs, openRequests = 0 } = candidate;
+    if (causes.has(candidate)) return { candidate, at, rank: ranks.fault };
     let { rank } = candidate;
     if (rank === ranks.related && isDuringDelay(atMs)) rank = ranks.duringDelay;
     // Between the writes of a busy program the same poll comes again and again. The last ones can be stale.

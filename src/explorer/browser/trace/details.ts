@@ -34,12 +34,12 @@ export class StepDetails {
     const hasRealStore = trace.lanes.some(({ kind }) => kind === 'connection');
     const unchanged = step && changed.length === 0 ? 'unchanged' : '';
     const parts = [
-      step && summaryOf(step, index),
+      step && summaryOf(step, index, hasRealStore),
       source && this.#sourceView(source),
       tables.length > 0 &&
         section(
           heading,
-          hasRealStore ? 'without the real databases' : unchanged,
+          hasRealStore ? 'committed data that the run writes or the property reads' : unchanged,
           [...changed, ...tables.filter((table) => !changed.includes(table))].map(tableView),
         ),
     ];
@@ -79,12 +79,12 @@ function section(title: string, note: string, children: readonly Child[]): HTMLE
   ]);
 }
 
-function summaryOf(step: TraceStep, index: number): HTMLElement {
+function summaryOf(step: TraceStep, index: number, isOfStore: boolean): HTMLElement {
   const { atMs, call, result, text, waitsFor = [] } = step;
   // The sentence shortens a long statement or result.
   const whole = (value: string | undefined, label: string): Child =>
     value !== undefined &&
-    text.includes('…') &&
+    (text.includes('…') || (isOfStore && !text.toLowerCase().includes(value.toLowerCase()))) &&
     el('p', { class: 'summary' }, [`${label}: `, el('code', {}, [value])]);
   const time = atMs === undefined ? '' : `at ${atMs.toLocaleString('en')} ms`;
   return section(`Step ${index + 1}`, time, [

@@ -102,6 +102,7 @@ export class StepList {
     const indexes = steps.flatMap(({ isMinor }, index) => (isMinor && !showsAll ? [] : index));
     const active = new Set(indexes.map((index) => steps[index]?.lane));
     const columns = lanes.map(({ name }) => name).filter((name) => active.has(name));
+    const racing = steps.flatMap(({ misses }, at) => (misses === undefined ? [] : [at, misses]));
     const waiting = waitingLanes(trace);
     const inColumn = (lane: string, className: string, children: readonly Child[]) => {
       const column = columns.indexOf(lane);
@@ -114,7 +115,7 @@ export class StepList {
     let shownMs = 0;
     for (const index of indexes) {
       const step = steps[index] as TraceStep;
-      const className = `cell ${step.kind}${step.isError ? ' error' : ''}`;
+      const className = `cell ${step.kind}${step.isError ? ' error' : ''}${racing.includes(index) ? ' race' : ''}`;
       const atMs = Math.round(step.atMs ?? 0);
       const parts = stepParts(step, atMs > shownMs ? formatDuration(atMs) : '');
       shownMs = atMs;

@@ -50,8 +50,9 @@ h2{font-size:var(--cp-text-l)}
 .line,.time{float:right;margin:.1rem 0 0 .8rem;color:var(--cp-faint);font-size:.6875rem;font-weight:400}
 .cell:is(.commit,.rollback){border-bottom:2px solid var(--hue);font-weight:650}
 .cell:is(.wait,.timeout){--hue:var(--cp-amber);outline:1px dashed var(--cp-amber);outline-offset:-1px}
+.cell.race{outline:2px solid var(--cp-red);outline-offset:-1px}
 .cell:is(.fault,.end){--hue:var(--cp-red);color:var(--cp-red);font-weight:600}
-.blocked{position:absolute;inset-block:0;left:calc(var(--pitch)*var(--column));width:7px;background:repeating-linear-gradient(135deg,var(--cp-amber) 0 2px,transparent 2px 5px);z-index:1}
+.blocked{position:absolute;inset-block:0;left:calc(var(--pitch)*var(--column));width:7px;background:repeating-linear-gradient(135deg,var(--cp-amber) 0 2px,transparent 2px 5px)}
 .cycle{margin:.2rem 0;border-top:2px dashed var(--cp-violet);color:var(--cp-violet);font-weight:600}
 .caller{position:absolute;clip-path:inset(50%);white-space:nowrap;width:1px;overflow:hidden;font-weight:650}
 .crowded .caller{position:static;clip-path:none;white-space:normal}

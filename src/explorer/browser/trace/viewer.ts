@@ -76,9 +76,11 @@ export function mountTraceViewer(shown: TraceDocument, options: ViewerOptions = 
   });
 }
 
-/** The step that brings the violation about, or else the index after the last step, which stands for the violation. */
+/** The stale read, or the step that brings the violation about, or else the index after the last step, which stands for the violation. */
 function openingStep({ steps, lanes, violation }: CallTrace): number {
   const last = steps.length - 1;
+  const stale = steps.findLastIndex(({ misses }) => misses !== undefined);
+  if (violation !== undefined && stale >= 0) return stale;
   if (violation === undefined || (steps[last]?.changes.length ?? 0) > 0) return last;
   // A condition on a real database is evaluated long after the statement that has broken it.
   const connections = lanes.flatMap(({ name, kind }) => (kind === 'connection' ? name : []));

@@ -1,0 +1,66 @@
+/** The rows and keys of real stores along a trace. */
+
+import type { Change } from '../../model/calls/call-trace.ts';
+import { changesBetween } from '../../model/calls/state.ts';
+import { canonical } from '../../model/data/plain-data.ts';
+import type { RunDetails, StoreDetail } from '../../model/system/opaque-execution.ts';
+import type { RedisMark } from '../story/redis-marks.ts';
+import { queuesOf } from './service-connections.ts';
+
+export interface Observation extends StoreDetail {
+  readonly changes: Change[];
+}
+
+type Data = Readonly<Record<string, unknown>>;
+
+const keyOf = (node: string, mark: unknown): string => `${node} ${canonical(mark ?? null)}`;
+
+export class StoreData {
+  readonly initial: Record<string, Data> = {};
+  /** The columns that are updated at any time of the run. */
+  readonly updatedColumns = new Set<string>();
+  readonly #observations: Map<string, Observation[]>;
+
+  constructor(details: RunDetails['stores'], isRelated: (name: string) => boolean) {
+    const shown = shownNames(details, isRelated);
+    const states = new Map<string, Data>();
+    const observations = details.map((detail) => {
+      const { node, values = [], isWhole } = detail;
+      if (values.length === 0 && !isWhole) return { ...detail, changes: [] };
+      const before = states.get(node);
+      const after = Object.fromEntries(
+        [...new Map([...Object.entries((!isWhole && before) || {}), ...values])].filter(([name]) =>
+          shown.get(node)?.has(name),
+        ),
+      );
+      states.set(node, after);
+      if (before === undefined && shown.get(node)?.size) this.initial[node] = after;
+      return { ...detail, changes: changesBetween([node], before ?? after, after) };
+    });
+    for (const { path } of observations.flatMap(({ changes }): Change[] => changes))
+      if (typeof path[3] === 'string') this.updatedColumns.add(path[3]);
+    this.#observations = queuesOf(observations, ({ node, mark }) => keyOf(node, mark));
+    for (const node of states.keys()) this.take(node, undefined);
+  }
+
+  /** What belongs to a mark, or without one, to a restart. Call it once for each, in the order of the run. */
+  take(node: string, mark: unknown): Observation {
+    return this.#observations.get(keyOf(node, mark))?.shift() ?? { changes: [] };
+  }
+}
+
+/** By store, what the property reads or the run writes. The keys that only scripts write are the internals of a library. */
+function shownNames(details: RunDetails['stores'], isRelated: (name: string) => boolean) {
+  const shown = new Map(details.map(({ node }) => [node, new Set<string>()]));
+  for (const { node, mark, values = [], isWhole } of details) {
+    const { script, keys = [], changed = [], command = '' } = (mark ?? {}) as Partial<RedisMark>;
+    const isPlain = script === undefined && !command.startsWith('BZ');
+    for (const [name] of values)
+      if (isRelated(name) || !isWhole || (isPlain && [...keys, ...changed].includes(name)))
+        shown.get(node)?.add(name);
+  }
+  for (const { node, values = [] } of details)
+    for (const [name, value] of values) if (value === null) shown.get(node)?.delete(name);
+  for (const { node, values, isWhole } of details) if (isWhole && !values) shown.delete(node);
+  return shown;
+}

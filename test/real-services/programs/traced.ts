@@ -1,0 +1,47 @@
+/** The programs whose traces are tested. */
+
+export const payer = `export const pay = async () => (await fetch('http://api:3000')).status;`;
+
+export const poolWrapper = `import pg from 'pg';
+      export function connect() {
+        const pool = new pg.Pool({ host: 'db', user: 'u' }).on('error', () => {});
+        return async (text, values) => (await pool.query(text, values)).rows;
+      }`;
+
+export const wallet = `import { createServer } from 'node:http';
+      const query = (await import('./db.mjs')).connect();
+      async function pay() {
+        const [{ balance }] = await query('select balance from wallets where id = $1', [1]);
+        if (balance >= 70) await query('update wallets set balance = balance - 70 where id = 1');
+      }
+      let count = 0;
+      // The second request is slower, so that the two meet only if one is held back.
+      createServer(async (_, response) => {
+        await new Promise((resolve) => setTimeout(resolve, 60 * count++));
+        await pay().catch(() => {});
+        response.end();
+      }).listen(3000);`;
+
+export const sqlReaders = `import { connect } from './db.mjs';
+      export async function main() {
+        const [reader, writer, optimist] = [connect(), connect(), connect()];
+        await reader('select balance from wallets where id = 1');
+        await reader('select id from wallets where id = $1', [3]);
+        await reader('select count(*) from wallets');
+        await reader('select pg_try_advisory_lock(1), max(id) from wallets');
+        await optimist('select sum(id) from wallets');
+        await writer('insert into wallets values (3, 0)');
+        await optimist('update wallets set balance = 0 where id = 4');
+        await reader('select count(*) from wallets');
+        await reader('update large set n = 0 where n = 1');
+      }`;
+
+export const redisReaders = `import Redis from 'ioredis';
+    export async function main() {
+      const [reader, writer] = [new Redis('redis://db'), new Redis('redis://db')];
+      await reader.get('other');
+      await reader.get('n');
+      await writer.set('n', 1);
+      await reader.set('n', 2, 'PX', 10);
+      await new Promise((resolve) => setTimeout(resolve, 50));
+    }`;

@@ -1,0 +1,102 @@
+/** What the trace of a failure shows of real stores: the mildest schedule, the stale read, the data and the user's lines. */
+import { symlinkSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
+import { run, verify } from '../../src/index.ts';
+import type { CallTrace } from '../../src/model/calls/call-trace.ts';
+import { stateAfter } from '../../src/model/calls/state.ts';
+import type { RunFile } from '../../src/model/relation/trace.ts';
+import {
+  client,
+  defineRealServices,
+  postgres,
+  program,
+  redis,
+} from '../../src/real-services/index.ts';
+import { callTrace } from '../../src/reports/trace/build.ts';
+import { traceRows } from '../../src/reports/trace/text.ts';
+import { runFileOf } from '../../src/simulator/replay/run-file.ts';
+import { frameworkPackages, hasTool } from '../prerequisites.ts';
+import { payer, poolWrapper, redisReaders, sqlReaders, wallet } from './programs/traced.ts';
+import { projects } from './projects.ts';
+
+const project = projects();
+
+function folderOf(app: string) {
+  const folder = project({
+    'app.mjs': app,
+    'user.mjs': payer,
+    'db.mjs': poolWrapper,
+  });
+  symlinkSync(frameworkPackages, folder.file('node_modules'));
+  return folder;
+}
+
+function traceOfMain(app: string, db: ReturnType<typeof postgres | typeof redis>): CallTrace {
+  const user = client(folderOf(app).url('app.mjs'), { operations: [{ type: 'main' }] });
+  const system = defineRealServices({ name: 'main', nodes: { db, user } });
+  return callTrace(system, runFileOf(run(system, { seed: 1, trace: true }))) as CallTrace;
+}
+
+const racesOf = ({ steps }: CallTrace) =>
+  steps.flatMap(({ call, misses }) => (misses === undefined ? [] : [[call, steps[misses]?.call]]));
+
+describe.runIf(hasTool('postgres') && hasTool('frameworks'))('the trace of PostgreSQL', () => {
+  const db = postgres(`create table wallets (id int primary key, balance bigint);
+    insert into wallets values (1, 100), (2, 9007199254740993);
+    create table large as select generate_series(1, 1001) n`);
+
+  test('tells a race with a short delay', () => {
+    const folder = folderOf(wallet);
+    const user = client(folder.url('user.mjs'), { operations: [{ type: 'pay' }, { type: 'pay' }] });
+    const system = defineRealServices({
+      name: 'wallet',
+      nodes: { db, api: program(folder.url('app.mjs')), user },
+      invariants: { covered: 'select from wallets where balance < 0' },
+    });
+    const file = verify(system).result.properties[0]?.counterexample as RunFile;
+    const rows = traceRows(callTrace(system, file) as CallTrace).filter(
+      ({ step }) => step?.target === 'db',
+    );
+    expect(
+      rows.map(({ text, changes, source }) =>
+        [text, ...changes.map((one) => one.split('.').at(-1)), source].join(' | '),
+      ),
+    ).toMatchInlineSnapshot(`
+      [
+        "[at 101 ms] api #1: select balance from wallets where id = '1' → { balance: 100 } (stale read: misses step 5) | app.mjs:4",
+        "[at 282 ms] api #2: select balance from wallets where id = '1' → { balance: 100 } | app.mjs:4",
+        "api #2: update wallets set balance = balance - 70 where id = 1 → 1 row (missed by step 2) | balance: 100 -> 30 | app.mjs:5",
+        "[at 344 ms] api #1: update wallets set balance = balance - 70 where id = 1 → 1 row (243 ms late) | balance: 30 -> -40 | app.mjs:5",
+      ]
+    `);
+  });
+
+  test('calls a read stale only if its own result has changed, and the reader then writes', () => {
+    const trace = traceOfMain(sqlReaders, db);
+    expect(racesOf(trace)).toEqual([
+      ["select id from wallets where id = '3'", 'insert into wallets values (3, 0)'],
+    ]);
+    expect(stateAfter(trace, trace.steps.length)).toEqual({
+      db: {
+        wallets: [
+          { id: 1, balance: 100 },
+          { id: 2, balance: '9007199254740993' },
+          { id: 3, balance: 0 },
+        ],
+      },
+    });
+  });
+});
+
+test.runIf(hasTool('redis') && hasTool('frameworks'))(
+  'the trace of Redis has keys and stale reads',
+  () => {
+    const trace = traceOfMain(redisReaders, redis());
+    expect(racesOf(trace)).toEqual([['GET n', 'SET n 1']]);
+    expect(traceRows(trace).flatMap(({ changes }) => changes)).toEqual([
+      'db.n = "1"',
+      'db.n: "1" -> "2"',
+      'db.n is removed',
+    ]);
+  },
+);
