@@ -140,6 +140,15 @@ test.runIf(hasTool('postgres'))('a recovery at the 200th poll is not stuck', () 
   expect(run(system, { seed: 1, faults: lostResponse }).verdict).toBe('holds');
 });
 
+test.runIf(hasTool('postgres')).each([
+  ['seldom', { pollMs: 1000 }],
+  ['cron', { pollMs: 1000 }],
+  ['long', { pollMs: 4000, deadlineSeconds: 6 }],
+] as const)('work that only jumps leave unfinished is not stuck: %s', (service, variation) => {
+  const system = office(service, { ...variation, fixed: true }, { endConditions: isDone });
+  expect(run(system, { seed: 1, faults: lostResponse }).verdict).toBe('holds');
+});
+
 test.runIf(hasTool('postgres'))('fuzz forces the rare error of a model', () => {
   const { violations } = fuzz(office('status'), { kinds: ['error'] });
   expect(violations[0]?.faults).toMatchObject([{ fault: 'error', node: 'bank' }]);
@@ -248,6 +257,22 @@ describe.runIf(hasTool('postgres'))('a clean-up', () => {
       new RegExp(`^holds.*counts as a recovery .db: ${write}`),
     );
   });
+
+  test.each([
+    ['shelveById', 1000, 'unknown'],
+    ['schedule', 50, 'holds'],
+  ] as const)(
+    'differs from delayed work if a job is overdue late: %s',
+    (service, deadlineSeconds, verdict) => {
+      const ends = `select from jobs where state = 'new' and created < now() - interval '70 s'`;
+      const variation = { pollMs: 60_000, deadlineSeconds, fixed: true };
+      const done = fuzzOnce(office(service, variation, { endConditions: { ends } }), lostResponse);
+      expect([done.verdict, /until a clean-up/.test(done.reason ?? '')]).toEqual([
+        verdict,
+        verdict === 'unknown',
+      ]);
+    },
+  );
 
   test('is no excuse for a property that it breaks only after a fault', () => {
     const holds = (rows: unknown[], { services }: { services: { bank: { payments: number } } }) =>

@@ -16,7 +16,7 @@ export function boundsOf({ operations }: Subject, { longMs }: Timing): string[] 
     ...(operations.length > 0 ? [`one operation may follow a pause of up to ${long}`] : []),
     `a fault is a reset, SIGTERM, an error of a model with an errorRate, or a kill for ${shortOutageMs} ms or ${long}`,
     `a message, commit or file call is up to ${long} late, and arrives when other work has ended or waits`,
-    `one message, but no whole program, is late until a poller takes over its lease of up to ${formatMeasured(longestLeaseMs)}`,
+    `a message is later than that only until a poller takes over a lease of up to ${formatMeasured(longestLeaseMs)} (not tried: a longer lease, a takeover by a later request, a program that pauses with its heartbeat)`,
   ];
 }
 

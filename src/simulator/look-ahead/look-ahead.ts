@@ -12,6 +12,7 @@ import type { Breach, BreachEvaluator } from './breaches.ts';
 import { FastForward, hourMs, minuteMs, quietMs, type Stride } from './fast-forward.ts';
 import { type CleanUp, maxSteps, type Outlook, type Result } from './outlook.ts';
 import {
+  confirmingSteps,
   convergedGrowth,
   denseGrowth,
   maxDenseSteps,
@@ -71,6 +72,7 @@ export class LookAhead {
   #isLate = false;
   #steps = 0;
   #stepsInFlight = 0;
+  #confirmsFromStep: number | undefined;
 
   constructor(simulation: Simulation, evaluator: BreachEvaluator, options: LookAheadOptions) {
     this.#simulation = simulation;
@@ -98,10 +100,11 @@ export class LookAhead {
     return {
       result,
       steps: this.#steps,
+      hasJumped: this.#forward.jumps.length > 0,
       pace: this.#options.pace,
       state: ['passed', 'threw'].includes(result.kind) ? this.#settled : this.#simulation.state,
       cleanUps: [...this.#cleanUps.values()],
-      purges: this.#evaluator.purges.routine(this.#execution.lookAheadMs),
+      purges: this.#evaluator.purges.routine(this.#execution.lookAheadMs, this.#forward.jumps),
       purged: this.#evaluator.purges.overdue(this.#forward.disturbedUntilMs),
       lateWorkMs: this.#forward.newWorkMs.filter((ms) => ms > startMs),
       writeDigest: this.#watch.writeDigest(),
@@ -146,9 +149,8 @@ export class LookAhead {
     this.#isLate ||= nextMs > lateFromMs && !this.#watch.awaitsWork(this.#nowMs, disturbedUntilMs);
     const endMs = Math.min(this.#endMs(), this.#options.steering?.givesUpAtMs ?? Infinity);
     if (nextMs > endMs) return false;
-    // A recovery may count its polls, so the time to settle has no jumps.
     const isRecovering = unsettled !== undefined && this.#precedesJumps(unsettled);
-    if (!forward.isIdleAt(nextMs) || (isRecovering && nextMs <= this.#dueMs(unsettled)))
+    if (!forward.isIdleAt(nextMs) || (isRecovering && this.#getsEveryPoll(unsettled, nextMs)))
       return true;
     const isInFlight = pending.some((event) => canBeDelayed(event, this.#simulation));
     if (isInFlight && ++this.#stepsInFlight < maxStepsInFlight) return true;
@@ -158,6 +160,14 @@ export class LookAhead {
       unsettled.skipsWrites ||=
         this.#watch.changedAtMs() > this.#dueMs(unsettled) - settleWithinMs / 2;
     return true;
+  }
+
+  /** A recovery may count its polls, so the time to settle has no jumps. */
+  #getsEveryPoll(unsettled: Unsettled, nextMs: number): boolean {
+    if (nextMs <= this.#dueMs(unsettled)) return true;
+    if (!this.#options.pace.confirmsStuck) return false;
+    this.#confirmsFromStep ??= this.#steps;
+    return this.#steps < this.#confirmsFromStep + confirmingSteps;
   }
 
   /** The run without faults has shown, hour by hour, that nothing follows from its writes. */
@@ -171,8 +181,9 @@ export class LookAhead {
       pace.writeDigest !== undefined &&
       pace.writeDigest === this.#watch.writeDigest();
     if (hasConverged) return { growth: convergedGrowth };
-    // Work counts as stuck only after hundreds of polls, at all the usual times of a cron job.
-    if (isRecovering) return { growth: slowGrowth, stopsEveryMs: 5 * minuteMs };
+    // Most cron jobs run at multiples of five minutes.
+    if (isRecovering)
+      return { growth: slowGrowth, stopsEveryMs: (pace.confirmsStuck ? 1 : 5) * minuteMs };
     return { growth: pace.growth, stopsEveryMs: hourMs };
   }
 
@@ -265,7 +276,8 @@ export class LookAhead {
   #isCleanUp({ change, atMs }: Breach): boolean {
     const { cleanUpFromMs = this.#execution.lookAheadMs, purges } = this.#options.pace;
     if (change?.removal === undefined) return false;
-    const isRoutine = change.purges?.some((purge) => purges?.includes(purge) ?? true) === true;
+    const isRoutine =
+      change.purges?.some((purge) => purges === undefined || purge in purges) === true;
     return atMs >= cleanUpFromMs || (this.#isLate && (isRoutine || !this.#options.hasFaults));
   }
 }

@@ -8,8 +8,8 @@ import type { Progress } from '../verdicts/progress.ts';
 import type { BreachEvaluator } from './breaches.ts';
 import { LookAhead } from './look-ahead.ts';
 import { activityOf, conclude, type Outlook } from './outlook.ts';
-import { defaultPace, type Pace } from './pace.ts';
-import { whyPurged } from './purges.ts';
+import { confirmingSteps, defaultPace, type Pace } from './pace.ts';
+import { type RoutinePurges, whyPurged } from './purges.ts';
 
 /** Asks a run to look ahead even if its end conditions hold. */
 export interface LookAheadRequest {
@@ -75,7 +75,12 @@ export function lookPastEnd(
   if (doubt !== undefined) return undecided(doubt, 'budget', untilMs);
   if (failure !== undefined) {
     const { atMs, breach } = failure;
-    if (isStuck && (breach === undefined || atMs <= endMs)) return { ...progress, state };
+    if (isStuck && (breach === undefined || atMs <= endMs))
+      return {
+        ...progress,
+        state,
+        ...(continuation && { continuation: { ...continuation, steps } }),
+      };
     const what = breach ? `"${breach.property}"` : 'an end condition';
     const reason = `${what} is violated at ${atMs} ms, after the run has ended; a later horizon shows it`;
     return undecided(reason, 'failure', atMs);
@@ -105,9 +110,9 @@ export function doubtAboutRecovery(
   const overdue = evaluator.purges.overdue(
     Math.max(simulation.lastFaultAt / 1000, simulation.watch?.operatedAtMs() ?? 0),
   );
-  const routine: string[] = [];
+  const routine: RoutinePurges = {};
   if (overdue.length > 0)
-    withoutFaults({ pace: defaultPace, onOutlook: ({ purges }) => routine.push(...purges) });
+    withoutFaults({ pace: defaultPace, onOutlook: ({ purges }) => Object.assign(routine, purges) });
   return whyPurged(overdue, routine);
 }
 
@@ -121,5 +126,5 @@ export function whyStuck({ simulation, evaluator }: EndedRun): string {
     return `"${first.property}" held until a change after ${formatMeasured(first.atMs)} (${first.change.text}); if that is intended, end the runs before it with lookAheadMs`;
   return mustSettleInTime || lookAheadMs < settleWithinMs
     ? `the work is unfinished ${settleWithinMs / 1000} s after the last fault and the end of the run (settleWithinMs)`
-    : `the work is unfinished ${formatMeasured(lookAheadMs)} after the last operation or fault (lookAheadMs)`;
+    : `the work is unfinished ${formatMeasured(lookAheadMs)} after the last operation or fault (lookAheadMs); polls are skipped after ${confirmingSteps.toLocaleString('en')} steps, so raise settleWithinMs if a recovery needs more`;
 }

@@ -4,7 +4,7 @@ import type { LookAheadActivity } from '../../model/system/activity.ts';
 import type { State } from '../../model/system/state.ts';
 import type { Breach } from './breaches.ts';
 import { defaultPace, type Pace, paceAfter, type Suspicion } from './pace.ts';
-import { type PurgedBreach, whyPurged } from './purges.ts';
+import { type PurgedBreach, type RoutinePurges, whyPurged } from './purges.ts';
 
 export const maxSteps = 200_000;
 
@@ -28,10 +28,11 @@ export interface Outlook {
   readonly result: Result;
   readonly pace: Pace;
   readonly steps: number;
+  readonly hasJumped: boolean;
   /** The last state; if the run has passed or thrown, the last one in which all properties held. */
   readonly state: State;
   readonly cleanUps: readonly CleanUp[];
-  readonly purges: readonly string[];
+  readonly purges: RoutinePurges;
   readonly purged: readonly PurgedBreach[];
   readonly lateWorkMs: readonly number[];
   readonly writeDigest: number | undefined;
@@ -45,12 +46,29 @@ export interface Conclusion<T> {
   readonly doubt?: string | undefined;
 }
 
-/** Repeats a run with ever fewer jumps, until its result no longer depends on them. */
+/** Resolves the suspicions of a run. If it then is stuck, a skipped poll may have been its recovery. */
 export function conclude<T extends { readonly outlook: Outlook }>(
   first: T,
   repeat: (pace: Pace, previous: T) => T,
 ): Conclusion<T> {
   const suspicions: Suspicion[] = [];
+  const conclusion = resolve(first, repeat, suspicions);
+  const { last, failure } = conclusion;
+  const { pace, hasJumped } = last.outlook;
+  if (failure === undefined || !hasJumped || pace.confirmsStuck) return conclusion;
+  const confirmation = repeat({ ...pace, confirmsStuck: true }, last);
+  if (confirmation.outlook.result.kind !== 'endless')
+    return resolve(confirmation, repeat, suspicions);
+  const doubt = `with idle time skipped, the work stays unfinished, but confirming that takes over ${maxSteps.toLocaleString('en')} steps; set settleWithinMs or lower lookAheadMs to see that run`;
+  return { last: confirmation, doubt };
+}
+
+/** Repeats a run with ever fewer jumps, until no jump has caused its result. Adds to `suspicions`. */
+function resolve<T extends { readonly outlook: Outlook }>(
+  first: T,
+  repeat: (pace: Pace, previous: T) => T,
+  suspicions: Suspicion[],
+): Conclusion<T> {
   for (let last = first; ; ) {
     const { result, pace, cleanUps, purged } = last.outlook;
     if (result.kind === 'passed') return { last, doubt: whyPurged(purged, pace.purges) };
@@ -66,7 +84,7 @@ export function conclude<T extends { readonly outlook: Outlook }>(
     }
     suspicions.push(result);
     const recoveries = suspicions.filter(({ of }) => of === 'recovery');
-    if (recoveries.length > maxRefutedRecoveries)
+    if (result.of === 'recovery' && recoveries.length > maxRefutedRecoveries)
       return { last, failure: { kind: 'failed', atMs: recoveries[0]?.atMs ?? 0 } };
     last = repeat(paceAfter(pace, suspicions), last);
   }

@@ -1,4 +1,5 @@
 /** How boldly a run jumps over idle time. It becomes more careful when jumps may have misled. */
+import type { RoutinePurges } from './purges.ts';
 
 export interface Pace {
   /** No jump begins before this time. */
@@ -13,8 +14,10 @@ export interface Pace {
   readonly cleanedUp?: readonly string[];
   /** From this time on, jumps are short and pass no full minute. */
   readonly denseFromMs?: number;
-  /** The routine purges. Undefined if no run without faults has shown them. */
-  readonly purges?: readonly string[];
+  /** Whether unfinished work gets every poll for `confirmingSteps`, and then one in every minute. */
+  readonly confirmsStuck?: boolean;
+  /** Undefined if no run without faults has shown them. */
+  readonly purges?: RoutinePurges;
   /** Of all the writes of a run without faults. */
   readonly writeDigest?: number | undefined;
 }
@@ -33,12 +36,16 @@ export const denseGrowth = 0.02;
 /** After so many steps, a dense run goes on like any other. */
 export const maxDenseSteps = 30_000;
 
+/** Every poll of a day would take minutes to execute. */
+export const confirmingSteps = 10_000;
+
 /** Adds what another run without faults has shown about clean-ups. */
 export function withCleanUps(pace: Pace, other: Pace): Pace {
-  const union = (field: 'purges' | 'cleanedUp') => [
-    ...new Set([...(pace[field] ?? []), ...(other[field] ?? [])]),
-  ];
-  return { ...pace, purges: union('purges'), cleanedUp: union('cleanedUp') };
+  const purges = { ...pace.purges };
+  for (const [text, ms] of Object.entries(other.purges ?? {}))
+    purges[text] = Math.max(ms, purges[text] ?? 0);
+  const cleanedUp = [...new Set([...(pace.cleanedUp ?? []), ...(other.cleanedUp ?? [])])];
+  return { ...pace, purges, cleanedUp };
 }
 
 /** A result that jumps may have caused, since they also delay heartbeats. */

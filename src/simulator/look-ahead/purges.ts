@@ -7,6 +7,9 @@
 import { formatMeasured } from '../../model/data/format-duration.ts';
 import type { Purge } from '../../model/system/opaque-execution.ts';
 
+/** For each routine purge: the earliest time at which it may be due. */
+export type RoutinePurges = Readonly<Record<string, number>>;
+
 /** An end condition that was false from `sinceMs` until a purge at `atMs`. */
 export interface PurgedBreach {
   readonly property: string;
@@ -16,6 +19,9 @@ export interface PurgedBreach {
   /** Whether it began late and ended with an overwrite, as when a scheduled job is delayed. */
   readonly isLateWork?: boolean;
 }
+
+/** The latencies of two runs differ, and so do the times of their work. */
+const slackMs = 1000;
 
 export class PurgeLog {
   readonly #settleWithinMs: number;
@@ -41,15 +47,16 @@ export class PurgeLog {
   }
 
   /** The routine purges, if this run has no faults. */
-  routine(lookAheadMs: number): string[] {
-    return [...this.#seen.values()]
+  routine(lookAheadMs: number, jumps: readonly { readonly fromMs: number }[]): RoutinePurges {
+    const earliest = (ms: number) => jumps.findLast(({ fromMs }) => fromMs < ms)?.fromMs ?? ms;
+    const routine = [...this.#seen.values()]
       .filter(({ isOverwrite, firstMs, lastMs }) =>
         isOverwrite
           ? firstMs > this.#settleWithinMs && lastMs - firstMs < lookAheadMs / 4
           : lastMs > this.#settleWithinMs,
       )
-      .map(({ text }) => text)
-      .filter((late) => !this.#awaited.has(late));
+      .filter(({ text }) => !this.#awaited.has(text));
+    return Object.fromEntries(routine.map(({ text, firstMs }) => [text, earliest(firstMs)]));
   }
 
   /** The breaches that had outlasted the time to settle. */
@@ -62,9 +69,13 @@ export class PurgeLog {
 
 export function whyPurged(
   overdue: readonly PurgedBreach[],
-  routine: readonly string[] = [],
+  routine: RoutinePurges = {},
 ): string | undefined {
-  const breach = overdue.find(({ purge, isLateWork }) => !isLateWork && routine.includes(purge));
+  const breach = overdue.find(({ purge, sinceMs, isLateWork }) => {
+    const dueMs = routine[purge];
+    // A write that was due when the breach began is the delayed work itself.
+    return dueMs !== undefined && !(isLateWork && dueMs <= sinceMs + slackMs);
+  });
   return (
     breach &&
     `"${breach.property}" is false until a clean-up removes data after ${formatMeasured(breach.atMs)} (${breach.purge}); set a shorter settleWithinMs to see that run, or a longer one if the clean-up is the intended recovery`

@@ -131,6 +131,19 @@ const starts = {
     }),
   ],
   // The others are correct.
+  // A failed job is paid by every 1,000th poll.
+  seldom: () => [tryOnce(), poll(() => ++polls % 1000 === 0 && payIfNew())],
+  // Or at 03:17.
+  cron: () => [tryOnce(), poll(() => Math.floor(Date.now() / 60_000) % 1440 === 197 && payIfNew())],
+  // A job takes ten minutes, in which a heartbeat keeps a reaper away.
+  async long() {
+    await claim();
+    poll(() =>
+      sql(`update jobs set until = now() + ${deadline},
+        state = case when until < now() then 'done' else state end`),
+    );
+    await sleep(600_000).then(finish);
+  },
   // Two parts of a job are due later, and either can be the last to end.
   parts() {
     starts.schedule();
