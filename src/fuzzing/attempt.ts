@@ -35,18 +35,19 @@ export interface TracedAttempt {
 
 /**
  * Executes the run. It is repeated with a later horizon (time limit) if that ended before its faults and operations did,
- * or if its continuation shows a failure.
+ * or if its continuation shows a failure. A tentative run of real services may only seem stuck.
  */
 export function attempt(
   system: AnySystem,
   instance: Instance,
   generated: GeneratedRun,
   trace = false,
+  { isTentative = false } = {},
 ): Attempt {
   let candidate = generated;
   const execute = (horizonMs?: number) => {
     if (horizonMs !== undefined) candidate = { ...generated, horizonMs };
-    const { done, stormAtMs } = runUntilStorm(system, { ...candidate, trace }, true);
+    const { done, stormAtMs } = runUntilStorm(system, { ...candidate, trace }, { isTentative });
     const isStorm = stormAtMs !== undefined;
     const actualRun = isStorm ? { ...candidate, horizonMs: stormAtMs } : candidate;
     return { generated: actualRun, done, broken: violationsOf(done), isStorm };

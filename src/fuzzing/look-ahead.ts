@@ -16,8 +16,12 @@ interface Calibration {
 const calibrations = new WeakMap<AnySystem, Map<string, Calibration>>();
 
 /** Undefined for a model. The pace depends on no other run, so it is the same in every thread. */
-export function lookAheadOf(system: AnySystem, options: RunOptions): LookAheadRequest | undefined {
-  return system.execution && { pace: calibrationOf(system, options).pace };
+export function lookAheadOf(
+  system: AnySystem,
+  options: RunOptions,
+  isTentative: boolean,
+): LookAheadRequest | undefined {
+  return system.execution && { pace: { ...calibrationOf(system, options).pace, isTentative } };
 }
 
 export function calibrationOf(system: AnySystem, options: RunOptions): Calibration {

@@ -36,16 +36,16 @@ export function shrinkFailure(
   if ('walk' in failure) return shrinkWalk(system, failure.walk, property);
   const { generated } = failure;
   const { instance } = situationOf(system, generated);
-  const traced = (candidate: GeneratedRun) =>
-    tracedAttempt(system, attempt(system, instance, candidate, true));
-  const original = traced(generated);
+  // To confirm that real services are stuck is slow, so only the smallest run is confirmed.
+  const tentatively = { isTentative: true };
+  const original = tracedAttempt(system, attempt(system, instance, generated, true, tentatively));
   /** A test for candidates with a budget of its own. When that is spent, no candidate fails. */
   const budgetedTest = () => {
     let messages = 0;
     let continuedSteps = 0;
     return (candidate: GeneratedRun): boolean => {
       if (messages > maxMessages || continuedSteps > maxContinuedSteps) return false;
-      const { done, broken } = attempt(system, instance, candidate);
+      const { done, broken } = attempt(system, instance, candidate, false, tentatively);
       messages += done?.metrics.messages.sent ?? 0;
       continuedSteps += done?.continuation?.steps ?? 0;
       return broken.includes(property);
@@ -72,7 +72,9 @@ export function shrinkFailure(
       maxTries.nemesis,
     );
   }
-  return counterexampleOfRun(system, property, traced(smallest), original.done);
+  const last = smallest === generated ? undefined : attempt(system, instance, smallest, true);
+  const confirmed = last?.broken.includes(property) ? tracedAttempt(system, last) : original;
+  return counterexampleOfRun(system, property, confirmed, original.done);
 }
 
 /**

@@ -31,14 +31,14 @@ export interface WatchedRun {
 export function runUntilStorm(
   system: AnySystem,
   options: RunOptions,
-  looksAhead = false,
+  looksAhead?: { readonly isTentative: boolean },
 ): WatchedRun {
   // Exponential growth ends a run only if messages are duplicated. Otherwise it may be a finite broadcast, and stopping
   // could miss a later violation.
   const { faults } = options;
   const hasDuplicates =
     Array.isArray(faults) && faults.some(({ fault }) => fault === 'duplication');
-  const lookAhead = looksAhead ? lookAheadOf(system, options) : undefined;
+  const lookAhead = looksAhead && lookAheadOf(system, options, looksAhead.isTentative);
   for (let threshold = minMessages; ; ) {
     const watch = watchForStorm(threshold, hasDuplicates);
     try {

@@ -56,7 +56,11 @@ function makeSurvey(system: AnySystem, execution: OpaqueExecution, options: Surv
   });
   // The later runs look ahead, since the only work may be that of an hourly job.
   const runOf = (seed: number): Run =>
-    runUntilStorm(system, { ...optionsOf(seed), trace: true }, seed > 1).done;
+    runUntilStorm(
+      system,
+      { ...optionsOf(seed), trace: true },
+      seed > 1 ? { isTentative: false } : undefined,
+    ).done;
   let last = runOf(1);
   let { activity } = last.audit as AuditResult;
   const parts = divided(last.trace, activity);

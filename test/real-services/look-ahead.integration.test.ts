@@ -4,6 +4,7 @@ import { describeGaps, describeLimits } from '../../src/cli/output/activity-text
 import { defineDesign, job, service as model } from '../../src/designs/index.ts';
 import { attempt } from '../../src/fuzzing/attempt.ts';
 import { fuzz } from '../../src/fuzzing/index.ts';
+import { shrinkFailure } from '../../src/fuzzing/shrink-failure.ts';
 import { type AnySystem, type Fault, type Run, type RunFile, run } from '../../src/index.ts';
 import { instantiate } from '../../src/model/system/instance.ts';
 import { defineRealServices, program, redis } from '../../src/real-services/index.ts';
@@ -148,6 +149,28 @@ test.runIf(hasTool('postgres')).each([
   const system = office(service, { ...variation, fixed: true }, { endConditions: isDone });
   expect(run(system, { seed: 1, faults: lostResponse }).verdict).toBe('holds');
 });
+
+test.runIf(hasTool('postgres'))(
+  'shrinking keeps a fault without which work only seems stuck',
+  () => {
+    const options = { endConditions: isDone, lookAheadMs: 1_500_000 };
+    const system = office('minute', { ...slowly, fixed: true }, options);
+    const faults: Fault[] = [
+      ...lostResponse,
+      { fault: 'kill', node: 'bank', atMs: 1_000_000, forMs: 200_000 },
+    ];
+    const failure = { generated: { seed: 1, faults }, broken: [], index: 0 };
+    const goal = { property: 'the job is done', maxMessages: Infinity };
+    const shrunk = shrinkFailure(
+      system,
+      {},
+      { strategy: 'faults', seed: 1, runs: 1 },
+      failure,
+      goal,
+    );
+    expect(run(system, { seed: 1, faults: shrunk.faults }).outcome).toBe('stuck');
+  },
+);
 
 test.runIf(hasTool('postgres'))('fuzz forces the rare error of a model', () => {
   const { violations } = fuzz(office('status'), { kinds: ['error'] });

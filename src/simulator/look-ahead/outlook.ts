@@ -55,7 +55,8 @@ export function conclude<T extends { readonly outlook: Outlook }>(
   const conclusion = resolve(first, repeat, suspicions);
   const { last, failure } = conclusion;
   const { pace, hasJumped } = last.outlook;
-  if (failure === undefined || !hasJumped || pace.confirmsStuck) return conclusion;
+  if (failure === undefined || !hasJumped || pace.confirmsStuck || pace.isTentative)
+    return conclusion;
   const confirmation = repeat({ ...pace, confirmsStuck: true }, last);
   if (confirmation.outlook.result.kind !== 'endless')
     return resolve(confirmation, repeat, suspicions);
