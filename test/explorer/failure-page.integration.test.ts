@@ -139,6 +139,8 @@ describe.skipIf(!hasTool('chromium'))('the failure page', () => {
         expect(sentences).toContainEqual(expect.stringContaining(`${connection}: ${call}`));
     }
     expect(await firstScreen(page, '.cell.wait')).toHaveLength(1);
+    expect(await firstScreen(page, '.cell.race')).toHaveLength(2);
+    await selected(page, 'stale read');
     await page.locator('.cell', { hasText: 'select free from stock' }).first().click();
     const call = await page.locator('.source .current, .source .current + div').allInnerTexts();
     expect(call.join()).toMatch(/db\.query\(.*select free from stock/s);

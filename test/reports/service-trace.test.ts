@@ -201,3 +201,10 @@ test('a delay of a check is shown however short it is, and logs give way to read
   ).toBe('shop #1: commit (2 ms late)');
   expect(first([sql('select 1'), ...Array(30).fill(log)])).toBe('shop #1: select 1 → 1 row');
 });
+
+test('a short rendering has neither the set-up of a mapper nor its log of statements', () => {
+  const data = 'Executing (default): select 1';
+  const effects = [{ type: 'mark', process: 'shop', name: 'log', data }] as const;
+  const { rows } = traceOf([sql('SELECT version()'), { ...sql('select 1'), effects }]);
+  expect(rows.map(({ sentence }) => sentence)).toEqual(['shop #1: select 1 → 1 row']);
+});

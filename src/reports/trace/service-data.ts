@@ -7,7 +7,7 @@ import type { RunDetails, StoreDetail } from '../../model/system/opaque-executio
 import type { RedisMark } from '../story/redis-marks.ts';
 import { queuesOf } from './service-connections.ts';
 
-export interface Observation extends StoreDetail {
+interface Observation extends StoreDetail {
   readonly changes: Change[];
 }
 

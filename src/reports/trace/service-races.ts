@@ -3,7 +3,7 @@
 import type { Ranked } from './service-steps.ts';
 
 /** Indices of steps. */
-export interface Race {
+interface Race {
   readonly read: number;
   readonly missed: number;
   readonly action: number;

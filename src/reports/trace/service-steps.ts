@@ -146,12 +146,13 @@ function stepOfMark(lane: string, name: string, data: unknown): Ranked {
   });
   if (name === 'log') {
     const withoutColours = String(data).replaceAll(/\p{Cc}\[[\d;]*m/gu, '');
+    const repeatsSql = /^(Executing \(.*?\):|query:|prisma:query) /.test(withoutColours);
     const isAlarming = /error|fail|fatal|warn|stalled|restarted/i.test(withoutColours);
     return nodeStep(
       'event',
       lane,
       `logs: ${withoutColours}`,
-      isAlarming ? ranks.request : ranks.log,
+      repeatsSql ? ranks.surplus : isAlarming ? ranks.request : ranks.log,
     );
   }
   if (name === 'expired') {

@@ -16,7 +16,7 @@ function callFields(
 ) {
   const result = oneLine(given);
   // The result of `commit` is `COMMIT`.
-  const isEcho = /^[A-Z]+$/.test(result) && call.toUpperCase().startsWith(result);
+  const isEcho = /^[A-Z ]+$/.test(result) && call.toUpperCase().startsWith(result);
   const text = `${clip(short.call ?? call, maxLength)}${isEcho ? '' : ` → ${short.result ?? clip(result, maxLength / 2)}`}`;
   return {
     call,
@@ -34,6 +34,9 @@ const withValues = (statement: string, parameters: readonly (string | null)[]): 
     if (value === undefined) return text;
     return value === null ? 'null' : `'${clip(value, 40).replaceAll("'", "''")}'`;
   });
+
+/** What a mapper sends when it connects. */
+const sessionSetUp = /^set (client_|time zone)|\b(pg_type\b|version\(\)|current_schema\(\))/i;
 
 const maxResultLength = 2000;
 
@@ -89,6 +92,7 @@ export class Statements {
     const rank = (): number => {
       if (isError || (isLate && isRelated)) return ranks.error;
       if (isRoutine && !isLate) return ranks.routine;
+      if (!isRelated && sessionSetUp.test(statement)) return ranks.surplus;
       return isRelated
         ? ranks.related
         : isWrite || isWaiting || changes.length > 0

@@ -70,7 +70,9 @@ export class StepList {
     const next = (row?.nextElementSibling as HTMLElement | null) ?? row;
     const bottom = next === undefined ? 0 : next.offsetTop + next.offsetHeight;
     const lowest = Math.max(list.scrollTop, bottom - list.clientHeight);
-    list.scrollTop = Math.min(lowest, row?.offsetTop ?? 0);
+    // A race begins at its stale read, so that goes to the top.
+    const isStale = this.#shown.trace.steps[this.selected]?.misses !== undefined;
+    list.scrollTop = Math.min(isStale ? Infinity : lowest, row?.offsetTop ?? 0);
   }
 
   focus(): void {
