@@ -46,12 +46,16 @@ import { handlerCall, poolModel } from './pool.ts';
 import { serviceModel } from './service-model.ts';
 import { Targets } from './targets.ts';
 
-/** `graph` receives each call that a search of the model comes to. Without `policies`, their state is omitted. */
+/**
+ * `graph` receives each call that a search of the model comes to. Without `policies`, their state is omitted.
+ * With `hasLaterStarts`, a search without durations lets a job start after a crash of its node.
+ */
 export function designModel(
   design: Design,
   parameters: Parameters,
   graph = new CallGraph(),
   policies?: PolicyState,
+  hasLaterStarts = false,
 ): CallModel<AnyDesignView> {
   const parts = design.build(parameters);
   const names = Object.keys(parts.services);
@@ -79,10 +83,15 @@ export function designModel(
         ),
       ),
       ...hosts.map((host, at) =>
-        hostModel(host, pools[at], (task, key, step) => ({
-          ...callsOf(task, host.name)(key, step),
-          ...(isUnlimited(parts, task, step) && { isUnlimited: true }),
-        })),
+        hostModel(
+          host,
+          pools[at],
+          (task, key, step) => ({
+            ...callsOf(task, host.name)(key, step),
+            ...(isUnlimited(parts, task, step) && { isUnlimited: true }),
+          }),
+          hasLaterStarts,
+        ),
       ),
     ],
     properties: design.properties.map((property) =>

@@ -28,7 +28,10 @@ export function durationsOf(
   const numberAt = (key: DurationKey) => wholeNumber(key, declared(key));
   const callsWithinMs = numberAt('callsWithinMs');
   if (callsWithinMs === undefined) {
-    const other = durationKeys.findLast((key) => declared(key) !== undefined);
+    const needsNoClock = [0, Infinity].includes(declaredStart({ scope }, given) ?? 0);
+    const other = durationKeys.findLast(
+      (key) => declared(key) !== undefined && !(key === 'startsWithinMs' && needsNoClock),
+    );
     if (other === undefined) return undefined;
     throw new UserError(
       `the scope has ${other}, but any call may still take any time; add callsWithinMs, such as callsWithinMs=1000 startsWithinMs=any`,
@@ -44,7 +47,7 @@ export function durationsOf(
     );
   return {
     callsWithinMs,
-    startsWithinMs: startsOf(declared('startsWithinMs')),
+    startsWithinMs: declaredStart({ scope }, given),
     restartsAfterMs,
     restartsWithinMs,
     pauses: numberAt('pauses') ?? 0,
@@ -52,6 +55,11 @@ export function durationsOf(
     pauseAfterFailureMs,
   };
 }
+
+export const declaredStart = (
+  { scope }: Pick<Design, 'scope'>,
+  given: CheckOptions['scope'] = {},
+) => startsOf(given.startsWithinMs ?? scope.startsWithinMs);
 
 /** The value of `startsWithinMs` as a number. */
 export const startsOf = (value: unknown): number | undefined =>

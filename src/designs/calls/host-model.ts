@@ -67,6 +67,7 @@ export function hostModel(
   declared: Host,
   pool: ServiceModel | undefined,
   callOf: CallOf,
+  hasLaterStarts: boolean,
 ): CallerModel {
   const idOf = dataIds();
   const [taskSteps, builtCalls] = [new Map<string, TaskStep>(), new Map<string, Call>()];
@@ -178,7 +179,7 @@ export function hostModel(
   const actors = new Map<string, Actor>([[take, node]]);
   return {
     ...node,
-    start: positionOf(startHost(host, undefined, oneTimeJobsOf(host)), []),
+    start: positionOf(startHost(host, undefined, hasLaterStarts ? oneTimeJobsOf(host) : []), []),
     timedStart: (isCommon) =>
       positionOf(startHost(host, undefined, isCommon ? [] : allUnstarted(host)), []),
     actorOf(step) {

@@ -59,7 +59,10 @@ function checkLevels(system: AnySystem, options: CheckOptions): CheckResult {
   if ('result' in calls) return calls.result;
   // The message level has no bound on timeouts or durations, so it covers every one.
   const { timeouts: _, ...scope } = withoutDurations(options.scope);
-  return withoutCallLevel(checkMessages(system, { ...options, scope }), calls.whyNot);
+  return withoutCallLevel(
+    checkMessages(system, { ...options, scope }, options.scope),
+    calls.whyNot,
+  );
 }
 
 /** Checks a design at the call level alone. Undefined if the system has none, or the options ask for the message level. */

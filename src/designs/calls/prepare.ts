@@ -15,6 +15,7 @@ import { boundsMonitor } from '../bounds/monitor.ts';
 import { Coverage } from '../coverage/coverage.ts';
 import type { Design, Parameters, Parts } from '../design.ts';
 import {
+  hasOneTimeJobs,
   jobsAndWorkers,
   startParameter,
   withStartBound,
@@ -24,6 +25,7 @@ import { reductionOf } from '../reductions/index.ts';
 import { CallGraph } from './call-graph.ts';
 import { designModel } from './design-model.ts';
 import {
+  declaredStart,
   durationsOf,
   slowerThan,
   validateServiceTimes,
@@ -56,6 +58,11 @@ export function prepareCheck(
   const parts = design.build(parameters);
   const hasWorkflows = parts.programs.some(({ process }) => process.kind === 'workflow');
   const failover = hasWorkflows && (parameters.engine ?? 'central') !== 'central';
+  const startsWithinMs = declaredStart(design, options.scope);
+  const hasLaterStarts = (startsWithinMs ?? 0) > 0;
+  const dependsOnStarts = durations
+    ? jobsAndWorkers(parts).length > 0
+    : crashes > 0 && hasOneTimeJobs(parts);
   /** A model, and what its searches record. */
   function observedModel() {
     const graph = new CallGraph();
@@ -63,7 +70,7 @@ export function prepareCheck(
     const coverage = new Coverage(
       design,
       parameters,
-      designModel(design, parameters, graph, policies),
+      designModel(design, parameters, graph, policies, hasLaterStarts),
     );
     const model = coverage.model as CallModel;
     const reduction = policies || hasFreeChoices(parts) ? undefined : reductionOf(model, parts);
@@ -114,21 +121,24 @@ export function prepareCheck(
     design: {
       termination: terminationProperties(model, parts),
       asStuck: (property) => asStuck(config.instance.system, property),
-      messageLevel(bounds) {
+      messageLevel(bounds, purpose) {
         const own = withStartBound(design, parameters, bounds.durations?.startsWithinMs ?? 0, true);
+        const isLater = hasLaterStarts || purpose === 'later starts';
         const instance = instanceWith(
-          bounds.durations || bounds.crashes === 0 ? own : withStartsAfterCrashes(parts, own),
+          isLater && !bounds.durations && bounds.crashes > 0
+            ? withStartsAfterCrashes(parts, own)
+            : own,
         );
         return { instance, monitor: boundsMonitor(instance, parts, bounds) };
       },
-      ...(durations &&
-        durations.startsWithinMs === undefined &&
-        jobsAndWorkers(parts).length > 0 && {
+      ...(startsWithinMs === undefined &&
+        dependsOnStarts && {
           modelForLaterStarts: designModel(
             design,
             parameters,
             undefined,
             policies && policyState({ durations, failover }),
+            true,
           ) as CallModel,
         }),
       untimed: untimed && {

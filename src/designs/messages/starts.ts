@@ -58,11 +58,13 @@ export function withStartBound(
   };
 }
 
-/** The parameters for a search without durations, in which a job can start after a crash of its node. */
-export const withStartsAfterCrashes = <P extends Parameters>({ hosts }: Parts, parameters: P): P =>
-  hosts.some((host) => oneTimeJobsOf(host).length > 0)
-    ? { ...parameters, [crashParameter]: true }
-    : parameters;
+/** Whether the starts matter even without durations, given a crash. */
+export const hasOneTimeJobs = ({ hosts }: Parts): boolean =>
+  hosts.some((host) => oneTimeJobsOf(host).length > 0);
+
+/** The parameters for a search without durations in which a job can start after a crash of its node. */
+export const withStartsAfterCrashes = <P extends Parameters>(parts: Parts, parameters: P): P =>
+  hasOneTimeJobs(parts) ? { ...parameters, [crashParameter]: true } : parameters;
 
 /** The waits on a node in such a search. */
 export const untimedStarts = (host: Host, parameters: Parameters): StartDelays =>

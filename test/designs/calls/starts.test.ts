@@ -351,7 +351,7 @@ describe.for(['job', 'workflow'] as const)('a request from before the crash of a
 });
 
 test.for([
-  [{ startsWithinMs: 'any' }, /add callsWithinMs/],
+  [{ startsWithinMs: 500 }, /add callsWithinMs/],
   [{ ...timed, startsWithinMs: 'soon' }, /is "soon"; it must be "any" or a whole number/],
   [{ ...timed, restartsAfterMs: 9, restartsWithinMs: 8 }, /restartsWithinMs is only 8/],
 ] as const)('the scope %j is rejected', ([scope, message]) => {
@@ -360,29 +360,41 @@ test.for([
 });
 
 describe('deduplication in the memory of a node', () => {
-  const system: AnySystem = defineDesign({
-    name: 'deduplication',
-    services: {
-      bank: service({
-        state: { charges: 0 },
-        operations: { charge: (state) => void state.charges++ },
-      }),
-    },
-    processes({ bank }) {
-      const request = job(
-        function* (_, memory) {
-          if (memory.isSeen) return;
-          memory.isSeen = true;
-          yield* bank.charge();
-        },
-        { node: 'app', memory: { isSeen: false }, restarts: false },
-      );
-      return { first: request, second: request };
-    },
-    properties: ({ invariant }) => [invariant('once', ({ bank }) => bank.charges <= 1)],
+  const deduplication = (scope: Scope): AnySystem =>
+    defineDesign({
+      name: 'deduplication',
+      scope,
+      services: {
+        bank: service({
+          state: { charges: 0 },
+          operations: { charge: (state) => void state.charges++ },
+        }),
+      },
+      processes({ bank }) {
+        const request = job(
+          function* (_, memory) {
+            if (memory.isSeen) return;
+            memory.isSeen = true;
+            yield* bank.charge();
+          },
+          { node: 'app', memory: { isSeen: false }, restarts: false },
+        );
+        return { first: request, second: request };
+      },
+      properties: ({ invariant }) => [invariant('once', ({ bank }) => bank.charges <= 1)],
+    });
+
+  const system = deduplication({});
+
+  test('holds only if all start together, unless that is declared', () => {
+    const { verdict, calls } = checked(system);
+    expect(verdict).toBe('holds');
+    expect(violatedIn(system, calls?.violatedWithLaterStarts?.counterexample)).toEqual(['once']);
+    const declared = checked(system, { startsWithinMs: 0 });
+    expect([declared.verdict, declared.remarks]).toEqual(['holds', undefined]);
   });
 
-  test.for([{}, { callsWithinMs: 100, startsWithinMs: 'any' }])(
+  test.for([{ startsWithinMs: 'any' }, { callsWithinMs: 100, startsWithinMs: 'any' }])(
     'fails for a request after a crash, with %j',
     (scope) => {
       const bounds = scope as Record<string, number | string>;
@@ -393,9 +405,10 @@ describe('deduplication in the memory of a node', () => {
     },
   );
 
-  full.test('fails at the message level too', () => {
-    const { properties } = verify(system, { reduce: false }).result;
-    expect(violatedIn(system, properties[0]?.counterexample)).toEqual(['once']);
+  full.test.for([true, false])('fails if the design declares it, with reduce=%s', (reduce) => {
+    const free = deduplication({ startsWithinMs: 'any' });
+    const { properties } = verify(free, { reduce }).result;
+    expect(violatedIn(free, properties[0]?.counterexample)).toEqual(['once']);
   });
 });
 

@@ -64,7 +64,8 @@ function replayed(
 ): Counterexample | undefined {
   const { config, model, copies } = goal;
   const bounds = { ...task.faults, timeouts: task.faults.timeouts ?? Infinity };
-  const { instance = config.instance, monitor } = goal.design?.messageLevel(bounds) ?? {};
+  const { instance = config.instance, monitor } =
+    goal.design?.messageLevel(bounds, task.purpose) ?? {};
   const scope = { ...config.scope, copies };
   // The replay evaluates only a property that a finite execution decides.
   const { properties } = isSafety(kind) ? instance : task;

@@ -1,4 +1,4 @@
-/** With durations and no declared start: the bounded searches in which jobs and workers start at any time. */
+/** Without a declared start: the bounded searches in which jobs and workers start at any time. */
 import type { CheckResult } from '../../../checker/check-contract.ts';
 import { isSafety } from '../../../checker/config.ts';
 import { hasDeadline } from '../../../model/system/deadlines.ts';
@@ -20,12 +20,12 @@ export function* turnsWithLaterStarts(
     options,
     faults: { durations },
   } = goal;
-  if (design?.modelForLaterStarts === undefined || durations === undefined) return;
+  if (design?.modelForLaterStarts === undefined) return;
   // The default bound on timeouts can grow after these searches.
   const faults = attempts.find(({ task }) => task.purpose === 'later starts')?.task.faults ?? {
     ...goal.faults,
     timeouts,
-    durations: { ...durations, startsWithinMs: Infinity },
+    durations: durations && { ...durations, startsWithinMs: Infinity },
   };
   const open = goal.properties.filter(mayDependOnStarts);
   const groups = [true, false].map((wanted) =>

@@ -23,7 +23,10 @@ export interface Goal extends CallSearch {
     /** Turns the verdict on one of those into the verdict `stuck`. */
     asStuck(property: CheckedProperty): CheckedProperty;
     /** The message level with the starts of these bounds, and what keeps a replay within them. */
-    messageLevel(bounds: RunBounds): {
+    messageLevel(
+      bounds: RunBounds,
+      purpose: Task['purpose'],
+    ): {
       readonly instance: Instance;
       readonly monitor: BoundsMonitor;
     };
