@@ -51,10 +51,17 @@ test('a cell links to the check with the same fault, if the protocol has one', (
   expect(checkLinks('Raft')).toEqual({});
 });
 
+test('a duration can have a unit', () => {
+  expect(deploymentFrom({ fsyncMs: '3ms', timeoutMs: '2s' })).toMatchObject({
+    fsyncMs: 3,
+    timeoutMs: 2000,
+  });
+});
+
 test.each([
   [{ node: 5 }, 'did you mean "nodes"'],
   [{ nodes: '4.5' }, 'nodes is "4.5"; it must be a whole number from 3 to 9'],
-  [{ fsyncMs: '2ms' }, 'fsyncMs is "2ms"; it must be a number from 0 to 1000'],
+  [{ fsyncMs: 'slow' }, 'fsyncMs is "slow"; it must be a number from 0 to 1000'],
   [{ fsyncMs: '' }, 'it must be a number'],
   [{ p50Ms: 5 }, 'give both p50Ms and p99Ms'],
   [{ p50Ms: 5, p99Ms: 4 }, 'cannot be lower than p50Ms'],

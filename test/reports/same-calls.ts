@@ -22,7 +22,7 @@ function rowsIn(output: string): readonly string[] {
 /** `lane: call`, for each row in which a call reaches its callee. */
 function callsInRows(rows: readonly string[]): readonly string[] {
   const arrival =
-    /^\d+\. (?:\[at .*?\] )?(\S+): (?:the late request )?([\w.]+\(.*?\)(?: in its transaction| in its session| in transaction [\d.]+)?)(?:,| arrives| is deduplicated| succeeds| returns| fails| must wait| has yet| has its number| takes its rows| starts as)/;
+    /^\d+\. (?:\[at .*?\] )?(\S+): (?:the late request )?([\w.]+\(.*?\)(?: in its transaction| in its session| in transaction [\d.]+)?)(?:,| arrives| is deduplicated| succeeds| returns| finds nothing| fails| must wait| has yet| has its number| takes its rows| starts as)/;
   const handlers = rows.flatMap((row) => / starts as (\w+)#/.exec(row)?.[1] ?? []);
   return rows.flatMap((row) => {
     const [, lane, call = ''] = arrival.exec(row) ?? [];
