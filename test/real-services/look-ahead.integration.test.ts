@@ -88,6 +88,14 @@ describe.runIf(hasTool('postgres'))('a lease', () => {
     expect(run(system, { seed: 1, faults: lostResponse }).outcome).toBe('stuck');
   });
 
+  test('that a job keeps for hours leaves the run undecided', () => {
+    const system = office('long', { pollMs: 4000, deadlineSeconds: 6 }, { endConditions: isDone });
+    expect(run(system, { seed: 1, faults: lostResponse })).toMatchObject({
+      verdict: 'unknown',
+      reason: expect.stringMatching(/timer is due after .*10 hours.*settleWithinMs/),
+    });
+  });
+
   test('that only a jump lets lapse is no violation, and the verdict says how far it looked', () => {
     expect(limitsOf(office('heartbeat', { ...slowly, deadlineSeconds: 100 }))).toMatch(
       /^holds.*25 hours.*"credited at most once" was judged for only .* minutes, since skipping/,

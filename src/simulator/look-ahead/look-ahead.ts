@@ -73,6 +73,7 @@ export class LookAhead {
   #steps = 0;
   #stepsInFlight = 0;
   #confirmsFromStep: number | undefined;
+  #pendingTimersMs: readonly number[] | undefined;
 
   constructor(simulation: Simulation, evaluator: BreachEvaluator, options: LookAheadOptions) {
     this.#simulation = simulation;
@@ -167,7 +168,12 @@ export class LookAhead {
     if (nextMs <= this.#dueMs(unsettled)) return true;
     if (!this.#options.pace.confirmsStuck) return false;
     this.#confirmsFromStep ??= this.#steps;
-    return this.#steps < this.#confirmsFromStep + confirmingSteps;
+    if (this.#steps < this.#confirmsFromStep + confirmingSteps) return true;
+    this.#pendingTimersMs ??= this.#watch
+      .timersUnfiredSince(this.#dueMs(unsettled), -Infinity)
+      .map(({ dueAtMs }) => dueAtMs)
+      .filter((ms) => ms > nextMs && ms <= this.#endMs());
+    return false;
   }
 
   /** The run without faults has shown, hour by hour, that nothing follows from its writes. */
@@ -242,7 +248,9 @@ export class LookAhead {
 
   #suspicion(of: Suspicion['of'], breaches: readonly Breach[], atMs: number): Result {
     const properties = breaches.map(({ property }) => property);
-    return { kind: 'suspected', of, properties, atMs, jumpMs: this.#forward.longestJumpMs(atMs) };
+    const jumpMs = this.#forward.longestJumpMs(atMs);
+    const pendingTimerMs = this.#pendingTimersMs?.toSorted((a, b) => b - a)[0];
+    return { kind: 'suspected', of, properties, atMs, jumpMs, pendingTimerMs };
   }
 
   /** Without those that a clean-up has caused, or jumps that are known to be too long for them. */

@@ -86,10 +86,15 @@ function resolve<T extends { readonly outlook: Outlook }>(
     suspicions.push(result);
     const recoveries = suspicions.filter(({ of }) => of === 'recovery');
     if (result.of === 'recovery' && recoveries.length > maxRefutedRecoveries)
-      return { last, failure: { kind: 'failed', atMs: recoveries[0]?.atMs ?? 0 } };
+      return result.pendingTimerMs === undefined
+        ? { last, failure: { kind: 'failed', atMs: recoveries[0]?.atMs ?? 0 } }
+        : { last, doubt: whyPending(result.pendingTimerMs) };
     last = repeat(paceAfter(pace, suspicions), last);
   }
 }
+
+const whyPending = (dueMs: number): string =>
+  `the work is unfinished while a timer is due after ${formatMeasured(dueMs)}, and skipping the time until then lets a lease lapse; set settleWithinMs to the time that the work may take`;
 
 /** The pace for all runs of a system, from the outlook of one without faults. */
 export function calibratedPace({ pace: { limit }, cleanUps, purges, writeDigest }: Outlook): Pace {

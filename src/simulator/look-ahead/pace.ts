@@ -57,6 +57,8 @@ export interface Suspicion {
   readonly atMs: number;
   /** The longest jump before it. */
   readonly jumpMs: number;
+  /** When the last timer is due that had yet to fire after `confirmingSteps`. It may end the work. */
+  readonly pendingTimerMs?: number | undefined;
 }
 
 /** A later violation is costly to confirm, so it must first survive shorter jumps. */

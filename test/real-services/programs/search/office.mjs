@@ -135,14 +135,14 @@ const starts = {
   seldom: () => [tryOnce(), poll(() => ++polls % 1000 === 0 && payIfNew())],
   // Or at 03:17.
   cron: () => [tryOnce(), poll(() => Math.floor(Date.now() / 60_000) % 1440 === 197 && payIfNew())],
-  // A job takes ten minutes, in which a heartbeat keeps a reaper away.
+  // A job takes ten minutes or ten hours, in which a heartbeat keeps a reaper away.
   async long() {
     await claim();
     poll(() =>
       sql(`update jobs set until = now() + ${deadline},
         state = case when until < now() then 'done' else state end`),
     );
-    await sleep(600_000).then(finish);
+    await sleep(isFixed ? 600_000 : 36_000_000).then(finish);
   },
   // Two parts of a job are due later, and either can be the last to end.
   parts() {
