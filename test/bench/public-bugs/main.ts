@@ -1,6 +1,7 @@
 /** `npm run bench -- public-bugs [NAME...]`: `check` with default options, on each bug and its fix. */
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
+import { onlyWithCommonStart } from '../../../src/cli/output/formatting.ts';
 import { describeFaults, describeProved } from '../../../src/cli/output/proved-bounds.ts';
 import type { CheckResult, Verdict } from '../../../src/index.ts';
 import { suggestion } from '../../../src/model/data/errors.ts';
@@ -57,7 +58,8 @@ function describeFinding(result: CheckResult): string {
       .join(', ');
   if (verdict === 'unknown') return `proved: ${describeProved(result) || 'no data'}`;
   const bounds = { crashes: scope?.crashes ?? 0, timeouts: calls?.timeouts ?? Infinity };
-  return `proved: every property with ${describeFaults(bounds)}`;
+  const condition = calls?.violatedWithLaterStarts ? `, ${onlyWithCommonStart}` : '';
+  return `proved: every property with ${describeFaults(bounds)}${condition}`;
 }
 
 function runCommand(argv: readonly string[]) {
