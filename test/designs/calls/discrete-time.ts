@@ -176,6 +176,7 @@ export function logsInDiscreteTime({ programs, ttlMs, timeoutMs, scope }: Case):
     add(state, pause, 'pauses');
     if (phase === 'down' && age < restartsAfterMs) return;
     if (phase === 'down' || phase === 'unstarted') return add(state, set(begin(0)));
+    if (at === 3 && age > scope.callsWithinMs) return;
     if (at === 3) return add(state, set(begin(0, 'down')), 'crashes');
     add(state, abandon(begin(0, 'down')), 'crashes');
     const isDue = age >= limitOf(own, job);
@@ -203,6 +204,9 @@ export function logsInDiscreteTime({ programs, ttlMs, timeoutMs, scope }: Case):
     for (const [job, one] of next.jobs.entries()) {
       if (one.phase === 'unstarted' && startsWithinMs === 'any') continue;
       if (one.at < 3) one.age = advanced(one.age, limitOf(one, job), one.isPaused);
+      // Until its outcome is visible, a crash starts a job again.
+      else if (next.left.crashes > 0 && !one.isPaused)
+        one.age = Math.min(one.age + 1, scope.callsWithinMs + 1);
       if (isCalling(one, job) && one.phase !== 'lost')
         one.transit = advanced(one.transit, scope.callsWithinMs, one.isTransitPaused);
     }
