@@ -155,6 +155,7 @@ function partsOf(system: AnySystem, options: ScheduleOptions): Parts {
       fault?.map((one) => afterStart(survey, one)),
       atMost,
     );
+    if (survey.activity.preparations) return { mixed: later, crashAtWrite: undefined };
     const early = atMost > 0 && duringStart ? duringStart.map((one): Schedule => [one]) : later;
     return { mixed: fc.oneof({ arbitrary: later, weight: 9 }, early), crashAtWrite: undefined };
   }

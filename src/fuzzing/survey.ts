@@ -21,7 +21,7 @@ export interface Survey {
   readonly activity: Activity;
   /** The options of a run that violates a property without any fault, if one did. */
   readonly failing?: SurveyOptions & { readonly seed: number; readonly faults: readonly Fault[] };
-  /** The trace of the first run, divided where the first start ends. */
+  /** The trace of the first run, divided where the first start ends, or the last preparation. */
   readonly start: readonly TraceEntry[];
   readonly work: readonly TraceEntry[];
   readonly startEndsMs: number;
@@ -83,6 +83,10 @@ function divided(trace: readonly TraceEntry[], { listensAtMs }: Activity) {
     if (decision.type === 'deliver' && atUs < Math.min(firstOperationUs, endUs + burstGapUs))
       endUs = Math.max(endUs, atUs);
   endUs = Math.min(endUs, firstOperationUs || Infinity);
+  const prepared = trace.findLast(({ effects }) =>
+    effects.some((effect) => effect.type === 'mark' && effect.name === 'prepared'),
+  );
+  endUs = prepared?.atUs ?? endUs;
   const start = trace.filter(({ atUs = 0 }) => atUs <= endUs);
   // Without a message, no fault can disturb the start.
   return start.some(({ decision }) => decision.type === 'deliver')
@@ -121,6 +125,8 @@ export function failsByStart(
     (node) => Object.hasOwn(listensAtMs, node) && !failedStarts.includes(node),
   );
   return (
-    faults.length > 0 && survey.startEndsMs > 0 && (!hasStarted || faults.every(beginsInStart))
+    faults.length > 0 &&
+    survey.startEndsMs > 0 &&
+    (!hasStarted || (!survey.activity.preparations && faults.every(beginsInStart)))
   );
 }

@@ -20,6 +20,7 @@ export interface StoreCall {
 }
 
 const maxNameLength = 200;
+const portName = /^\S+ port \d+$/;
 
 /** Constraints other than NOT NULL and foreign keys, conflicts, locks, timeouts and RAISE; and what Redis clients try first. */
 const routineError = /^error (23(?!50[23])|25P02|40|55P03|57014|P0)|\b(NOSCRIPT|BUSYGROUP)\b/;
@@ -37,8 +38,12 @@ export class AttemptLog {
   /** While they start, programs probe for tables and wait for each other. A port that never opens stays a failure. */
   endStart(): void {
     this.#isStarting = false;
-    for (const [name, tally] of this.#tallies)
-      if (!/^\S+ port \d+$/.test(name)) tally.failure = undefined;
+    for (const [name, tally] of this.#tallies) if (!portName.test(name)) tally.failure = undefined;
+  }
+
+  forgetWork(): void {
+    for (const name of this.#tallies.keys())
+      if (!portName.test(name) && !this.#programs.has(name)) this.#tallies.delete(name);
   }
 
   recordExchange(node: string, exchange: Exchange, isExpected: boolean): void {

@@ -49,6 +49,8 @@ export interface Observed {
   readonly unevaluated: Readonly<Record<string, string>>;
   /** The first facility that was rejected. */
   readonly unsupported?: string;
+  /** The number of preparations that have succeeded. */
+  readonly prepared?: number;
   /** The first unexpected exit. */
   readonly exit?: string;
   /** Counted only for conformance with a design. */
@@ -68,6 +70,9 @@ export function observerOf(keepsResults: boolean): Observer<Observed> {
           const { call: _, ...result } = data as OperationResult & { readonly call?: string };
           return { ...observed, results: [...observed.results, { ...result, client: node }] };
         }
+        case 'prepared':
+          if ((data as { readonly error?: string }).error !== undefined) return observed;
+          return { ...observed, prepared: (observed.prepared ?? 0) + 1 };
         case 'rows': {
           const { condition, rows } = data as { readonly condition: string; readonly rows: Row[] };
           // A program may create the tables when it starts. A query that fails later has missed a state.

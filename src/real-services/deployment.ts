@@ -31,6 +31,10 @@ export interface Deployment {
     readonly key: string;
     readonly programs: readonly (RealNode & { readonly entry: string })[];
   };
+  /** The function with which each client prepares, in the order of their turns. */
+  readonly preparations: ReadonlyMap<string, string>;
+  /** The time of day at which the set-up begins. */
+  readonly timeOfDayMs: number;
   readonly nodesWith: (environment: Environment, hasOperations?: boolean) => Nodes;
   /** The state of each modelled service. */
   readonly statesOf: (view: View) => Readonly<Record<string, unknown>>;
@@ -57,7 +61,10 @@ export function deploy<V>(
   conditions: readonly ResolvedCondition<V>[],
   setUp: readonly ProgramNode[],
   countsDisturbances = false,
+  epochMs?: number,
 ): Deployment {
+  const executorAt = (worker: URL, definition: object) =>
+    executorOf(worker, { ...definition, epochMs });
   const entries = Object.entries(declarations ?? {});
   const names = entries.map(([name]) => name);
   for (const [name, declaration] of entries) validateNode(name, declaration, names);
@@ -94,30 +101,31 @@ export function deploy<V>(
     if (node.kind === 'postgres') {
       const definition: DatabaseDefinition = { node: name, schema: node.schema };
       const settings: DatabaseSettings = { queries: queries.get(name) ?? [] };
-      return { ...common, executor: executorOf(workers.postgres, definition), settings };
+      return { ...common, executor: executorAt(workers.postgres, definition), settings };
     }
     if (node.kind === 'redis') {
       const { persistence } = node;
       const settings: RedisSettings = { persistence, queries: keyQueries.get(name) ?? [] };
-      return { ...common, executor: executorOf(workers.redis, { node: name }), settings };
+      return { ...common, executor: executorAt(workers.redis, { node: name }), settings };
     }
     const base: ProgramSettings = { node: name, env: {}, hosts, databases };
     if (node.kind === 'gateway') {
-      const executor = executorOf(workers.program, { node: name } satisfies ProgramDefinition);
+      const executor = executorAt(workers.program, { node: name } satisfies ProgramDefinition);
       return { ...common, executor, settings: { ...base, routes: node.routes } };
     }
-    const { entry, env = {}, args, restartAfterMs, operations } = node;
+    const { entry, env = {}, args, restartAfterMs, operations, prepare } = node;
     const settings: ProgramSettings = {
       ...base,
       env: Object.fromEntries(Object.entries(env).map(([key, value]) => [key, String(value)])),
       hosts: { ...hosts, ...node.hosts },
+      ...(prepare !== undefined && { prepare }),
       ...(args !== undefined && { args }),
       ...(restartAfterMs !== undefined && { restartAfterMs }),
     };
-    const executor = executorOf(workers.program, { node: name, entry } satisfies ProgramDefinition);
+    const executor = executorAt(workers.program, { node: name, entry } satisfies ProgramDefinition);
     return { ...common, executor, settings, countsDisturbances, ...(operations && { operations }) };
   };
-  const key = setUp.length === 0 ? '' : JSON.stringify([stores, setUp]);
+  const key = setUp.length === 0 ? '' : JSON.stringify([stores, setUp, epochMs]);
   const real = entries
     .map(([name, node]) => realNodeOf(name, node))
     .map((node) => (isStore(node) ? { ...node, executor: node.executor.afterSetUp(key) } : node));
@@ -149,6 +157,12 @@ export function deploy<V>(
       ...services.map(([name, { options }]) => [name, options.concurrency ?? 1]),
     ]),
     setUp: { key, programs },
+    preparations: new Map(
+      entries.flatMap(([name, node]) =>
+        node.kind === 'client' && node.prepare ? [[name, node.prepare.type]] : [],
+      ),
+    ),
+    timeOfDayMs: (epochMs ?? 0) % 86_400_000,
     nodesWith: (environment, hasOperations = true) =>
       Object.fromEntries(
         real.map(({ operations, ...node }) => [

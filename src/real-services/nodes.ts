@@ -22,6 +22,8 @@ export interface ProgramOptions {
 export interface ClientOptions extends Pick<ProgramOptions, 'env' | 'hosts'> {
   /** The calls to make: `type` names an exported function, and `input` is its argument. They overlap. */
   readonly operations: readonly Omit<ClientOperation, 'call'>[];
+  /** A call, such as a login, that precedes all operations and faults. Each operation gets its result as a second argument. */
+  readonly prepare?: Pick<ClientOperation, 'type' | 'input'>;
 }
 
 /** The options of {@link redis}. */
@@ -37,6 +39,7 @@ export interface ProgramNode extends ProgramOptions {
   readonly kind: 'program' | 'client';
   readonly entry: string;
   readonly operations?: readonly ClientOperation[];
+  readonly prepare?: ClientOperation;
 }
 
 export interface PostgresNode {
@@ -83,7 +86,14 @@ export function program(entry: URL, options: ProgramOptions = {}): ProgramNode {
  *     customer: client(new URL('./customer.ts', import.meta.url), { operations: [{ type: 'placeOrder', input: 'a' }] })
  */
 export function client(entry: URL, options: ClientOptions): ProgramNode {
-  validateOptions('client', options, { env: true, hosts: true, operations: true });
+  validateOptions('client', options, { env: true, hosts: true, operations: true, prepare: true });
+  const { prepare } = options;
+  if (prepare !== undefined && typeof prepare?.type !== 'string')
+    throw new UserError(
+      `client: prepare is ${formatValue(prepare)}; it must name one exported function, as in { type: 'logIn', input: 'ann' }`,
+      'real-service-failed',
+    );
+  validateOptions('client: prepare', prepare ?? {}, { type: true, input: true });
   if (!Array.isArray(options.operations))
     throw new UserError(
       `client: operations is ${formatValue(options.operations)}; it must be a list, such as [{ type: 'placeOrder', input: 'a' }]`,

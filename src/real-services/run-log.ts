@@ -37,6 +37,9 @@ export class RunLog {
   readonly ports = new Map<string, { readonly node: string; readonly atMs: number }>();
   /** When an operation last began or ended. */
   operatedAt = Number.NEGATIVE_INFINITY;
+  /** The preparations that have not ended, by client. */
+  readonly unprepared: Map<string, string>;
+  readonly #preparations = new Map<string, Tally>();
   readonly #startMs: number;
   readonly #steps = new Set<string>();
   readonly #servers = new Map<string, HttpExchanges>();
@@ -54,7 +57,7 @@ export class RunLog {
   readonly #open: (ClientOperation & { readonly node: string })[] = [];
   readonly #operations = new Map<string, Tally>();
   readonly #outcomes = new Set<string>();
-  readonly #statements: Tally = { count: 0 };
+  #statements: Tally = { count: 0 };
   readonly #attempts = new AttemptLog(() => this.#expectsErrors);
   /** The programs that have got SIGTERM. */
   readonly #terminated = new Set<string>();
@@ -65,7 +68,10 @@ export class RunLog {
   #hasTraffic = false;
 
   /** The clocks of the nodes start at `startMs`. */
-  constructor(startMs = 0) {
+  constructor(startMs = 0, preparations: ReadonlyMap<string, string> = new Map()) {
+    this.unprepared = new Map(preparations);
+    for (const [client, type] of preparations)
+      this.#preparations.set(`${type} of ${client}`, { count: 0, failure: 'has not ended' });
     this.#startMs = startMs;
   }
 
@@ -140,6 +146,7 @@ export class RunLog {
       writes: Object.fromEntries(this.#writes),
       timers: this.timers.activity(),
       operations: Object.fromEntries(this.#operations),
+      ...(this.#preparations.size > 0 && { preparations: Object.fromEntries(this.#preparations) }),
       statements: this.#statements,
       attempts: this.#attempts.activity(this.hasChangedTables),
       hasTraffic: this.#hasTraffic,
@@ -171,7 +178,20 @@ export class RunLog {
     }
   }
 
+  /** What has succeeded in a preparation must not hide that the operations test nothing. */
+  #endPreparation(client: string, error: string | undefined): void {
+    const tally = error === undefined ? { count: 1 } : { count: 0, failure: error + this.#refusal };
+    this.#preparations.set(`${this.unprepared.get(client)} of ${client}`, tally);
+    this.unprepared.delete(client);
+    if (error !== undefined) return;
+    for (const log of [this.#routes, this.#writes, this.#changed]) log.clear();
+    this.#attempts.forgetWork();
+    [this.#statements, this.#hasTraffic] = [{ count: 0 }, false];
+  }
+
   #recordMark(node: string, name: string, ending: Ending, now: number): void {
+    if ((name === 'prepared' || name === 'exited') && this.unprepared.has(node))
+      this.#endPreparation(node, name === 'exited' ? 'exits' : ending.error);
     if (name === 'sql' || name === 'redis') {
       if (ending.isError && !this.#expectsErrors) this.#statements.failure ??= ending.result ?? '';
       if (!ending.isError && !ending.isWaiting && !ending.isImplicit && !ending.isSetUp)

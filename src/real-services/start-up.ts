@@ -91,7 +91,11 @@ function runPrograms({ setUp: { programs }, real }: Deployment): number {
     const isDone = () => hasEnded || nowMs > spokeAtMs + setUpLimits.silentMs;
     const hasFinished = runUntil(Object.fromEntries(nodes), setUpLimits.ms, isDone);
     const problem = hasFinished
-      ? problemOf(marks, exitCode)
+      ? problemOf(
+          marks,
+          exitCode,
+          real.filter((node) => !isStore(node)).map(({ name }) => name),
+        )
       : `has not ended after ${setUpLimits.ms / 1000} s of virtual time; it must end by itself`;
     if (problem !== undefined)
       throw new UserError(`the set-up program ${program.entry} ${problem}`, 'real-service-failed');
@@ -102,10 +106,20 @@ function runPrograms({ setUp: { programs }, real }: Deployment): number {
   return startMs;
 }
 
-function problemOf(marks: readonly { name: string; data: unknown }[], exitCode: number) {
+/** `absent` are the nodes that do not run during the set-up. */
+function problemOf(
+  marks: readonly { name: string; data: unknown }[],
+  exitCode: number,
+  absent: readonly string[],
+) {
   const dataOf = <T>(name: string) =>
     marks.filter((mark) => mark.name === name).map(({ data }) => data as T);
   const [rejected] = dataOf<{ facility: string }>('unsupported');
+  const called = absent.find((name) =>
+    rejected?.facility.toLowerCase().includes(` to ${name.toLowerCase()}:`),
+  );
+  if (called !== undefined)
+    return `calls ${called}, but only the stores run during the set-up; make that call in the preparation of a client, as in prepare: { type: 'signUp' }`;
   if (rejected !== undefined) return `uses what is not simulated: ${rejected.facility}`;
   const reason =
     dataOf<{ reason?: string }>('exited')[0]?.reason ??

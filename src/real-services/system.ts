@@ -24,6 +24,7 @@ import { deploy } from './deployment.ts';
 import { inDetail } from './details.ts';
 import { factsAbout, tablesOf } from './facts.ts';
 import { fuzzProfile } from './fuzzing.ts';
+import { parseEpoch } from './node/epoch.ts';
 import type { RealContext } from './node/machine.ts';
 import { segmentOf } from './node/tcp-state.ts';
 import type { ModelNode, NodeDeclaration, ProgramNode } from './nodes.ts';
@@ -63,6 +64,8 @@ export interface RealServicesOptions<P extends ParameterSpecs, N extends Declara
   readonly setUp?:
     | readonly ProgramNode[]
     | ((parameters: ParameterValues<P>) => readonly ProgramNode[]);
+  /** When the clocks of all nodes start, in ISO 8601 with a zone. Default: `'2030-01-01T00:00:00Z'`. */
+  readonly clockStartsAt?: string | ((parameters: ParameterValues<P>) => string);
   /** Conditions, by name, that must hold after every commit and response. */
   readonly invariants?: Conditions<NoInfer<N>, P>;
   /** Conditions, by name, that must hold once the faults have ended. */
@@ -73,7 +76,7 @@ export interface RealServicesOptions<P extends ParameterSpecs, N extends Declara
   readonly settleWithinMs?: number;
   /** How long `check` and `fuzz` follow a run after its last operation or fault, skipping idle time. Default: 25 hours. */
   readonly lookAheadMs?: number;
-  /** How long clients wait for the programs to listen. Default 30,000. */
+  /** How long clients wait for the programs to listen, and then for each preparation. Default 30,000. */
   readonly startWithinMs?: number;
   /** The longest timer of a program that generated faults and recorded runs outlast. Default 120,000. */
   readonly timersUpToMs?: number;
@@ -91,6 +94,7 @@ const knownOptions: FieldsOf<RealServicesOptions<ParameterSpecs, Declarations>> 
   invariants: true,
   endConditions: true,
   setUp: true,
+  clockStartsAt: true,
   settleWithinMs: true,
   lookAheadMs: true,
   startWithinMs: true,
@@ -137,6 +141,7 @@ export function defineRealServices<
     invariants = {},
     endConditions = {},
     setUp = [],
+    clockStartsAt,
     settleWithinMs = 30_000,
     startWithinMs = 30_000,
     timersUpToMs = 120_000,
@@ -180,11 +185,14 @@ export function defineRealServices<
   const testBedOf = (parameters: View['parameters']): TestBed => {
     const key = JSON.stringify(parameters);
     if (!testBeds.has(key)) {
+      const start =
+        typeof clockStartsAt === 'function' ? clockStartsAt(parameters as never) : clockStartsAt;
       const deployment = deploy(
         typeof nodes === 'function' ? nodes(parameters as never) : nodes,
         conditions,
         typeof setUp === 'function' ? setUp(parameters as never) : setUp,
         conformances.length > 0,
+        start === undefined ? undefined : parseEpoch(start),
       );
       testBeds.set(key, new TestBed(deployment, queries, limits));
     }
@@ -196,10 +204,13 @@ export function defineRealServices<
     services: deploymentOf(view.parameters).statesOf(view) as never,
     parameters: view.parameters as never,
   });
+  const isPrepared = ({ observed, parameters }: RunView): boolean =>
+    (observed.prepared ?? 0) === deploymentOf(parameters).preparations.size;
   // After a rejected facility, a program no longer does what it would do in production.
   const predicateOf =
     (condition: ResolvedCondition<RealServicesView<Declarations, never>>) => (view: RunView) =>
       view.observed.unsupported !== undefined ||
+      !isPrepared(view) ||
       condition.holds(view.observed, () => userViewOf(view));
   const clientsOf = (view: RunView) =>
     deploymentOf(view.parameters)
@@ -207,6 +218,7 @@ export function defineRealServices<
       .map(({ name }) => name);
   const isIdle = (view: RunView): boolean =>
     view.observed.unsupported !== undefined ||
+    !isPrepared(view) ||
     view.all.every((process) => !process.up || !(process.context as Partial<RealContext>).open);
 
   return defineSystem<ParameterSpecs, Nodes, Observed>({
@@ -282,7 +294,7 @@ export function defineRealServices<
         );
         const vacuity = hasFailed ? undefined : vacuityOf(activity, hasFaults);
         const result = { doubt, activity, vacuity };
-        if (!isJudged || conformances.length === 0) return result;
+        if (!isJudged || conformances.length === 0 || !isPrepared(end as RunView)) return result;
         return auditConformance(conformances, run, deployment.changedServices(end), result);
       },
     },

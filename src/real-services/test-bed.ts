@@ -53,12 +53,18 @@ export class TestBed {
     const { startWithinMs, timersUpToMs } = this.#limits;
     const startMs = this.#setUp();
     this.#latePorts ??= latePorts(this.deployment, startMs, startWithinMs);
-    const [ports, log] = [this.#latePorts, new RunLog(startMs)];
+    const { preparations, timeOfDayMs } = this.deployment;
+    const [ports, log] = [this.#latePorts, new RunLog(startMs, preparations)];
     this.log = log;
+    const hasStarted = (nowMs: number) =>
+      nowMs >= startWithinMs || ports.every((port) => log.ports.has(port));
     return {
-      isReady: (nowMs) => nowMs >= startWithinMs || ports.every((port) => log.ports.has(port)),
+      unprepared: () => [...log.unprepared.keys()],
+      startWithinMs,
+      hasStarted,
+      isReady: (nowMs) => log.unprepared.size === 0 && hasStarted(nowMs),
       terminationsEndAtMs: () => log.timers.faultsEndAt - startMs,
-      clockOffsetMs: startMs,
+      clockOffsetMs: timeOfDayMs + startMs,
       operatedAtMs: () => Math.max(0, log.operatedAt - startMs),
       changedAtMs: () => log.changes.changedAt - startMs,
       takeWork: () => [...log.changes.takeWork()].map(([kind, at]) => [kind, at - startMs]),
@@ -84,7 +90,11 @@ export class TestBed {
       awaitsTimer(nowMs, disturbedUntilMs) {
         const [now, busyUntil] = [startMs + nowMs, log.operatedAt + aftermathMs];
         const armedUntil = Math.max(startMs + disturbedUntilMs, busyUntil);
-        return now < busyUntil || log.timers.awaits(now, armedUntil, timersUpToMs);
+        return (
+          log.unprepared.size > 0 ||
+          now < busyUntil ||
+          log.timers.awaits(now, armedUntil, timersUpToMs)
+        );
       },
     };
   }

@@ -7,6 +7,8 @@ const hasSucceeded = ({ statuses }: RouteActivity): boolean =>
 /** Why the runs are vacuous, if so. With faults, a route may fail for good reasons, so only total failure counts. */
 export function vacuityOf(activity: Activity, hasFaults = false): string | undefined {
   const { statements, unchanged } = activity;
+  for (const [name, { count, failure }] of Object.entries(activity.preparations ?? {}))
+    if (count === 0) return `the preparation ${name} ${failure}`;
   const routes = Object.entries(activity.routes);
   const operations = Object.entries(activity.operations);
   const responses = routes.flatMap(([name, route]) =>

@@ -102,7 +102,10 @@ export function describeGaps(activity: Activity | undefined): string | undefined
     const runs = Object.values(beyond).reduce((sum, outcome) => sum + outcome.runs, 0);
     return runs > 0 ? `"${name}" is undecided in ${pluralize(runs, 'sampled run')}.` : [];
   });
-  return [describeCutShort(activity), describeUntestedRaces(activity) ?? [], undecided]
+  const unprepared = Object.entries(activity.preparations ?? {}).flatMap(([name, { failure }]) =>
+    failure ? `Some runs tested nothing, since the preparation ${name} ${failure}.` : [],
+  );
+  return [unprepared, describeCutShort(activity), describeUntestedRaces(activity) ?? [], undecided]
     .flat()
     .join(' ');
 }
@@ -135,7 +138,10 @@ export function describeLimits(
 ): string | undefined {
   if (activity === undefined || execution === undefined) return undefined;
   const unchanged = activity.unchanged.map((name) => `"${name}"`).join(', ');
-  const caveat = `${execution.caveat}${unchanged && ` Properties whose data never changed: ${unchanged}.`}`;
+  const prepared = Object.keys(activity.preparations ?? {}).join(', ');
+  const preparation =
+    prepared && ` The first start and the preparation (${prepared}) were not disturbed.`;
+  const caveat = `${execution.caveat}${preparation}${unchanged && ` Properties whose data never changed: ${unchanged}.`}`;
   const timers = Object.values(activity.timers).sort((a, b) => b.ms - a.ms);
   const unfired = timers.filter(({ hasFired }) => !hasFired);
   if (activity.lookAhead !== undefined)

@@ -22,6 +22,7 @@ import { tailLength } from '../node/storage.ts';
 import { matchOperation, possibleOperations } from '../situation/demand.ts';
 import { isFaultEvent } from '../situation/faults.ts';
 import type { Instance } from '../system/instance.ts';
+import { isPreparationEvent } from '../system/opaque-execution.ts';
 import { declaredChoices } from './choices.ts';
 import {
   type ActingDecision,
@@ -146,7 +147,8 @@ function validateChoice(
   const choice =
     choices.find((candidate) => candidate.event === event) ??
     choices.find((candidate) => canonical(candidate.event) === canonical(event));
-  const isInjected = declared.isExternal === true && isFaultEvent(event);
+  const isInjected =
+    declared.isExternal === true && (isFaultEvent(event) || isPreparationEvent(event));
   if (!isInjected && (choice === undefined || choice.weight === 0))
     rejectDecision(decision, `${process} declares no such choice`);
   if (!stepper.handles(running.state, event))

@@ -80,6 +80,8 @@ export interface Activity {
   readonly timers: Readonly<Record<string, TimerActivity>>;
   /** By type. */
   readonly operations: Readonly<Record<string, Successes>>;
+  /** By function and client, as in `logIn of ann`. A run in which one fails tests nothing. */
+  readonly preparations?: Readonly<Record<string, Successes>>;
   readonly statements: Successes;
   /**
    * The work whose failure no status shows, by node and name: each kind of request, statement and command, each port,
@@ -124,6 +126,9 @@ export function mergeActivities(first: Activity, second: Activity): Activity {
       ...((a.isRepeating || b.isRepeating) && { isRepeating: true }),
     })),
     operations: mergeRecords(first.operations, second.operations, successes),
+    ...(first.preparations && {
+      preparations: mergeRecords(first.preparations, second.preparations ?? {}, successes),
+    }),
     statements: successes(first.statements, second.statements),
     attempts: mergeRecords(first.attempts, second.attempts, successes),
     hasTraffic: first.hasTraffic || second.hasTraffic,

@@ -54,8 +54,23 @@ export interface Purge {
   readonly isOverwrite: boolean;
 }
 
+/** Tells a client to make the call that precedes all operations and faults. */
+export interface PreparationEvent {
+  readonly type: 'client.prepare';
+  readonly withinMs: number;
+}
+
+export const isPreparationEvent = (event: { readonly type: string }): event is PreparationEvent =>
+  event.type === 'client.prepare';
+
 /** What the simulator asks about the programs during a run. */
 export interface RunWatch {
+  /** The clients whose preparation has not ended. They take turns in this order. */
+  readonly unprepared: () => readonly NodeId[];
+  /** How long clients wait for the programs to listen, and then for each preparation. */
+  readonly startWithinMs: number;
+  /** Whether clients no longer wait for the programs to listen. */
+  readonly hasStarted: (nowMs: number) => boolean;
   /** Whether clients may start operations. */
   readonly isReady: (nowMs: number) => boolean;
   /** Whether the run should go on for a timer. Faults and operations have begun or ended until `disturbedUntilMs`. */

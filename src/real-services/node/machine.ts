@@ -1,4 +1,5 @@
 /** The process of a real node: TCP in the model, and everything above it in a worker thread. */
+
 import { enqueueActions, setup } from 'xstate';
 import { exponential, uniform } from '../../model/data/distribution.ts';
 import {
@@ -11,6 +12,7 @@ import {
 } from '../../model/machine/effects.ts';
 import { defineProcess, type Process } from '../../model/machine/process.ts';
 import { type FaultEvent, isFaultEvent } from '../../model/situation/faults.ts';
+import { isPreparationEvent, type PreparationEvent } from '../../model/system/opaque-execution.ts';
 import type { Failed, Reply } from '../../patterns/services/messages.ts';
 import { countDisturbances, type Requests } from './disturbances.ts';
 import { type Executor, emptyHistory } from './executor.ts';
@@ -70,6 +72,7 @@ type MachineEvent = { readonly now: number; readonly from?: string } & (
   | { readonly type: 'timer.work'; readonly socket: string }
   | ClientOperation
   | FaultEvent
+  | PreparationEvent
 );
 
 type Work = Extract<Action, { readonly type: 'work' }>;
@@ -244,6 +247,7 @@ function eventsOf(event: MachineEvent, tcp: TcpStep): readonly NodeEvent[] {
   if ('tcp' in event) return tcp.receive(event.from?.split('/')[0] ?? '', event.tcp);
   if (event.type === 'timer.retransmit') return [];
   if (event.type === 'timer.wake') return [{ type: 'wake' }];
+  if (isPreparationEvent(event)) return [{ type: event.type, withinMs: event.withinMs }];
   if (isFaultEvent(event)) {
     if (event.type === 'fault.reset') return tcp.abort(event);
     if (event.type !== 'fault.terminate') return [];

@@ -1,10 +1,7 @@
 /** What the simulator and the worker thread of a real node say to each other. Bytes are Latin-1 strings. */
 import type { SourceLine } from '../../model/data/source-line.ts';
 import type { NodeId } from '../../model/machine/effects.ts';
-import type { StoreDetail } from '../../model/system/opaque-execution.ts';
-
-/** The wall-clock time at which every run starts. */
-export const epochMs = Date.UTC(2030, 0, 1);
+import type { PreparationEvent, StoreDetail } from '../../model/system/opaque-execution.ts';
 
 export type SocketEvent =
   | {
@@ -52,6 +49,7 @@ export interface ClientOperation {
 
 export type NodeEvent<TSettings = unknown> =
   | SocketEvent
+  | PreparationEvent
   | { readonly type: 'start'; readonly settings: TSettings }
   /** The time that the last output named in `wakeAt` has come. */
   | { readonly type: 'wake' }

@@ -1,5 +1,5 @@
 /** The settings and the SQL with which the simulator controls and observes a new database. */
-import { epochMs } from '../node/protocol.ts';
+import { epochMs } from '../node/epoch.ts';
 import { extensionReplacements, privileged, procedural, replacementSql } from './replacements.ts';
 import { databaseName } from './sql-text.ts';
 import { sqlString } from './sql-tokens.ts';

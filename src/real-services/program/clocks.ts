@@ -1,6 +1,6 @@
 /** Virtual clocks and seeded random numbers. */
 import crypto from 'node:crypto';
-import { epochMs } from '../node/protocol.ts';
+import { epochMs } from '../node/epoch.ts';
 import { current, replace } from './incarnation.ts';
 import { immediately } from './timers.ts';
 

@@ -27,11 +27,12 @@ import {
 } from './incarnation.ts';
 import type { Exports } from './modules/es-modules.ts';
 import type { Loader } from './modules/loader.ts';
+import { Preparation } from './preparation.ts';
 import { Exit, framesOf, ProcessState, quoteOutput } from './process-state.ts';
 import { installServers } from './servers.ts';
 import { permanentProperties } from './snapshots.ts';
 import { discardSockets, installSockets } from './sockets.ts';
-import { installThreadPool } from './thread-pool.ts';
+import { type AnyFunction, installThreadPool } from './thread-pool.ts';
 import { installTimers } from './timers.ts';
 import { installTls } from './tls.ts';
 
@@ -52,6 +53,7 @@ export class ProgramEngine implements Engine<ProgramSettings> {
   readonly #process: ProcessState;
   #exports: Promise<Exports | undefined> = Promise.resolve(undefined);
   #gateway: ReturnType<typeof startGateway> | undefined;
+  #preparation: Preparation | undefined;
   #restart: PendingTimer | undefined;
   /** The number of starts in this run. */
   #starts = 0;
@@ -103,6 +105,7 @@ export class ProgramEngine implements Engine<ProgramSettings> {
       if (event.type === 'wake') await this.#wake();
       else await this.#run(() => this.#handle(event));
     }
+    this.#preparation?.giveUpIfDue();
     await this.#exitIfIdle();
     const mistake = this.#loader?.mistake ?? this.#mistake;
     if (mistake !== undefined) throw mistake;
@@ -112,7 +115,11 @@ export class ProgramEngine implements Engine<ProgramSettings> {
     const restart = this.#restart;
     if (owner.hasExited)
       return { actions, wakeAt: restart?.dueAt ?? null, timers: restart ? [restart] : [] };
-    const wakeAt = Math.min(owner.nextWakeup()?.at ?? Infinity, termination?.killAt ?? Infinity);
+    const wakeAt = Math.min(
+      owner.nextWakeup()?.at ?? Infinity,
+      termination?.killAt ?? Infinity,
+      this.#preparation?.givesUpAt ?? Infinity,
+    );
     const grace = termination && {
       ms: termination.graceMs,
       dueAt: termination.killAt,
@@ -139,6 +146,7 @@ export class ProgramEngine implements Engine<ProgramSettings> {
       accept?.(socket, peer);
     } else if (owner.hasExited) return;
     else if (event.type === 'operation') void this.#perform(event.operation);
+    else if (event.type === 'client.prepare') this.#prepare(event.withinMs);
     else if (event.type === 'terminate') this.#terminate(event.graceMs, event.forMs);
     else if (event.type === 'response') this.#gateway?.respond(event);
     else if (event.type === 'worked') owner.fileCalls.get(event.socket)?.();
@@ -148,6 +156,7 @@ export class ProgramEngine implements Engine<ProgramSettings> {
   #start(): void {
     const { env, args, routes = {} } = current().settings;
     this.#restart = undefined;
+    this.#preparation = undefined;
     this.#starts++;
     this.#process.renew(env, args);
     discardSockets();
@@ -191,6 +200,23 @@ export class ProgramEngine implements Engine<ProgramSettings> {
     }
   }
 
+  #prepare(withinMs: number): void {
+    const { type, input } = current().settings.prepare as ClientOperation;
+    this.#preparation = new Preparation(current(), withinMs, async () => {
+      const exports = await this.#exports;
+      return exports && this.#functionOf(exports, type)?.(input);
+    });
+  }
+
+  #functionOf(exports: Exports, name: string): AnyFunction | undefined {
+    if (typeof exports[name] === 'function') return exports[name] as AnyFunction;
+    this.#mistake = new UserError(
+      `its entry file exports no function "${name}"${suggestion(name, Object.keys(exports))}`,
+      'real-service-failed',
+    );
+    return undefined;
+  }
+
   /** Calls the function that the operation names. Its result or error ends the operation. */
   async #perform(started: ClientOperation): Promise<void> {
     const { type, input, call } = started;
@@ -198,18 +224,14 @@ export class ProgramEngine implements Engine<ProgramSettings> {
     const index = this.#operations++;
     const exports = await this.#exports;
     if (exports === undefined) return;
-    const perform = exports[type];
-    if (typeof perform !== 'function') {
-      const hint = suggestion(type, Object.keys(exports));
-      this.#mistake = new UserError(
-        `its entry file exports no function "${type}"${hint}`,
-        'real-service-failed',
-      );
-      return;
-    }
+    const perform = this.#functionOf(exports, type);
+    if (perform === undefined) return;
     const operation = { type, input, call };
     try {
-      const output = await openOperation.run({ ...started, index }, () => perform(input));
+      const prepared = this.#preparation ? [this.#preparation.result()] : [];
+      const output = await openOperation.run({ ...started, index }, () =>
+        perform(input, ...prepared),
+      );
       owner.mark('returned', {
         ...operation,
         output: JSON.parse(JSON.stringify(output) ?? 'null'),

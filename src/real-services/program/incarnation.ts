@@ -16,6 +16,7 @@ export interface ProgramSettings {
   readonly databases: readonly NodeId[];
   /** If set, a supervisor starts the program again after it has exited. */
   readonly restartAfterMs?: number;
+  readonly prepare?: ClientOperation;
   /** For the HTTP gateway of a modelled service: its operations by `METHOD /path`. */
   readonly routes?: Readonly<Record<string, string>>;
 }

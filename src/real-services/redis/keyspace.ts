@@ -1,5 +1,5 @@
 /** The data of a Redis node: which keys change, when they expire in virtual time, and the reset before each run. */
-import { epochMs } from '../node/protocol.ts';
+import { epochMs } from '../node/epoch.ts';
 import { Connection } from './connection.ts';
 import { type OptionsByCommand, uncontrolledOptions } from './options.ts';
 import { type Command, isError, itemsOf, type Reply, textOf } from './resp.ts';

@@ -1,5 +1,5 @@
 /** The part of the shim for streams: the ids of entries, and the idle times of entries that a consumer has not acknowledged. */
-import { epochMs } from '../node/protocol.ts';
+import { epochMs } from '../node/epoch.ts';
 
 /** A command of the shim that follows a client's XREADGROUP, with its arguments. That one may block, so it is no script. */
 export const stampCommand = 'stamp-deliveries';

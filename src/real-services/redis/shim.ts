@@ -3,7 +3,7 @@
  * the server lists in the order of a hash table, which differs in each process. A command of a client that needs this runs
  * as a script too, so there is one implementation.
  */
-import { epochMs } from '../node/protocol.ts';
+import { epochMs } from '../node/epoch.ts';
 import { commandGroups, dataCommands } from './commands.ts';
 import { type OptionsByCommand, optionsShim } from './options.ts';
 import { scans } from './shim-scans.ts';

@@ -46,7 +46,7 @@ export interface QuiescentPoint {
 export type Point = (Step | QuiescentPoint) & {
   readonly atMs: number;
   readonly isHolding: boolean;
-  /** Whether the clients still wait for the programs to listen. */
+  /** Whether the clients still wait for the programs to listen, or for a preparation. */
   readonly isDuringStart: boolean;
   /** Whether any idle time before it was skipped. */
   readonly followsJump: boolean;
@@ -99,6 +99,8 @@ export interface Rules {
   readonly roles: Readonly<Record<NodeId, NodeRole>>;
   /** Whether to leave out the plans whose runs differ from another's only in the order of independent steps. */
   readonly prunes: boolean;
+  /** False if the points before the clients are ready get no deviations. */
+  readonly disturbsStart: boolean;
 }
 
 export interface Job {

@@ -71,6 +71,7 @@ function expand(
   for (let at = (plan.deviations.at(-1)?.at ?? -1) + 1; at < points.length; at++) {
     if (bursts.isIdle[at]) continue;
     const point = points[at] as Point;
+    if (point.isDuringStart && !rules.disturbsStart) continue;
     // The same statement or status can serve several routes.
     if (point.kind === 'message' && point.protocol === 'http') route = point.name;
     const site = { stage, plan, points, at, point, rules };

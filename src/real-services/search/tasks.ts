@@ -84,6 +84,7 @@ export class TaskRunner {
       timing: task.timing,
       roles: execution.rolesOf(parameters),
       prunes: this.#prunes,
+      disturbsStart: this.#subject.testBed.deployment.preparations.size === 0,
     };
     const judged = withJudgedPoints(task.stage === 'orders' ? asBaseline(done) : done);
     if (task.plan.pace?.denseFromMs !== undefined)

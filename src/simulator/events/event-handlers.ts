@@ -7,10 +7,14 @@ import { nextOperation } from '../../model/relation/node-step.ts';
 import { viewOf } from '../../model/relation/state-view.ts';
 import type { FaultEvent } from '../../model/situation/faults.ts';
 import type { Instance } from '../../model/system/instance.ts';
-import type { RunWatch } from '../../model/system/opaque-execution.ts';
+import {
+  isPreparationEvent,
+  type PreparationEvent,
+  type RunWatch,
+} from '../../model/system/opaque-execution.ts';
 import type { ActiveFaults } from '../faults/active-faults.ts';
 import type { FaultAction, Injector } from '../faults/injector.ts';
-import { type PendingEvent, rescheduled } from '../kernel/pending.ts';
+import { type PendingEvent, type PendingFault, rescheduled } from '../kernel/pending.ts';
 import type { Streams } from '../kernel/random.ts';
 import type { Timeline } from '../kernel/timeline.ts';
 import type { MetricsRecorder } from '../metrics/recorder.ts';
@@ -24,6 +28,8 @@ import type { Scheduler } from './scheduler.ts';
 
 /** How often a waiting client asks again whether the programs listen. */
 const readinessPeriodUs = 50_000;
+/** By then, every node has started. */
+const firstPreparationUs = 100_000;
 
 export class EventHandlers {
   readonly #instance: Instance;
@@ -61,6 +67,17 @@ export class EventHandlers {
     this.#scheduler = parts.scheduler;
     this.#recorder = parts.recorder;
     this.#driver = parts.driver;
+  }
+
+  schedulePreparations(): void {
+    const watch = this.#watch;
+    if (watch === undefined) return;
+    this.#timeline.isPreparing = () => watch.unprepared().length > 0;
+    const event = { type: 'client.prepare', withinMs: watch.startWithinMs } as const;
+    for (const client of watch.unprepared()) {
+      const node = this.#instance.node(client).index;
+      this.#timeline.schedule({ at: firstPreparationUs, kind: 'signal', node, event });
+    }
   }
 
   /** Whether a crash, a cancellation or a newer timer has invalidated the event. */
@@ -133,6 +150,8 @@ export class EventHandlers {
         return;
       }
       case 'signal':
+        if (isPreparationEvent(pending.event) && !this.#mayPrepare(pending.node))
+          return this.#timeline.schedule(rescheduled(pending, pending.at + readinessPeriodUs));
         if (!this.#busy.mustWait(pending.node, pending)) this.#signal(pending.node, pending.event);
         return;
       case 'evaluation':
@@ -155,6 +174,8 @@ export class EventHandlers {
         return;
       }
       case 'fault': {
+        const isNew = pending.moment === 'begin' && pending.occurrence.fault.fault !== 'heal';
+        if (isNew && this.#timeline.isPreparing?.()) return this.#postponeFaults(pending);
         const view = () => viewOf(this.#instance, execution.state);
         for (const action of this.#injector.handle(pending, view)) this.#execute(action);
         for (const index of execution.schedules.keys()) execution.recordStatus(index);
@@ -163,8 +184,22 @@ export class EventHandlers {
     }
   }
 
-  /** Gives the event of a fault to the real process of a node, unless it is down or has no use for it. */
-  #signal(node: number, event: FaultEvent): void {
+  #mayPrepare(node: number): boolean {
+    const { hasStarted, unprepared } = this.#watch as RunWatch;
+    const { id } = this.#execution.scheduleOf(node).definition;
+    return hasStarted(this.#timeline.now / 1000) && unprepared().indexOf(id) <= 0;
+  }
+
+  /** The later faults move too, so that all keep their order and lengths. */
+  #postponeFaults(first: PendingFault): void {
+    const timeline = this.#timeline;
+    const others = timeline.events.filter(({ kind }) => kind === 'fault');
+    timeline.postpone(new Map(others.map((event) => [event, event.at + readinessPeriodUs])));
+    timeline.schedule(rescheduled(first, first.at + readinessPeriodUs));
+  }
+
+  /** Gives the event to the real process of a node, unless it is down or has no use for it. */
+  #signal(node: number, event: FaultEvent | PreparationEvent): void {
     const execution = this.#execution;
     for (const { address, process, stepper } of execution.scheduleOf(node).definition.processes) {
       const running = findProcess(execution.node(node), address);

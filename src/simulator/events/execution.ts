@@ -217,6 +217,7 @@ export class Execution {
       isImmediate: this.#immediateCount > 0,
       writesInProgress: this.node(node).disk.writes.length,
     });
+    if (due !== undefined && this.#parts.timeline.isPreparing?.()) return undefined;
     schedule.crashes = left;
     return due;
   }

@@ -167,6 +167,7 @@ export class Simulation {
     (timeline as Partial<SteeringTimeline>).attach?.(this);
     for (const [index, { start }] of nodes.entries()) execution.scheduleEffects(index, start);
     alerting?.start();
+    this.#handlers.schedulePreparations();
   }
 
   /** Virtual time in microseconds. */

@@ -95,7 +95,7 @@ export class ProcessFaults {
     for (const [fault, remaining] of isNew ? this.#awaiting : []) {
       if (fault.node !== node || (fault.point?.message ?? message.type) !== message.type) continue;
       this.#awaiting.set(fault, remaining - 1);
-      if (remaining > 1) continue;
+      if (remaining > 1 || this.#timeline.isPreparing?.()) continue;
       this.#awaiting.delete(fault);
       followsSignal ||= fault.point?.moment === 'before';
       if (fault.fault === 'stall') {

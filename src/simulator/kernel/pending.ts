@@ -1,10 +1,12 @@
 /** The events in a simulation's queue. Each happens unless an earlier step invalidates it. */
+
 import { mergeFields } from '../../model/data/merge-fields.ts';
 import type { Address } from '../../model/machine/effects.ts';
 import type { AlertChange } from '../../model/machine/process.ts';
 import type { Timer } from '../../model/machine/timers.ts';
 import type { RoutedEnvelope } from '../../model/node/node.ts';
 import type { Fault, FaultEvent } from '../../model/situation/faults.ts';
+import type { PreparationEvent } from '../../model/system/opaque-execution.ts';
 import type { ScheduledChoice } from '../events/choices.ts';
 import type { Occurrence } from '../faults/active-faults.ts';
 import type { WorkloadCause } from '../workload/client-state.ts';
@@ -42,7 +44,11 @@ export type PendingEvent =
       (
         | { readonly kind: 'arrival'; readonly envelope: RoutedEnvelope }
         | { readonly kind: 'durable'; readonly node: number; readonly incarnation: number }
-        | { readonly kind: 'signal'; readonly node: number; readonly event: FaultEvent }
+        | {
+            readonly kind: 'signal';
+            readonly node: number;
+            readonly event: FaultEvent | PreparationEvent;
+          }
         | { readonly kind: 'evaluation'; readonly node: number; readonly process: Address }
         | {
             readonly kind: 'alert';

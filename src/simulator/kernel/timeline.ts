@@ -10,6 +10,8 @@ export class Timeline {
   faults = 0;
   /** The time of the last event of a fault that was taken. */
   lastFaultAt = 0;
+  /** Whether clients of real services are still preparing, so that no fault may begin. */
+  isPreparing: (() => boolean) | undefined;
   readonly #queue = new EventQueue<PendingEvent>();
 
   /** The number of events that are scheduled. */

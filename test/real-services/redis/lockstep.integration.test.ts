@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import fc from 'fast-check';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { epochMs } from '../../../src/real-services/node/protocol.ts';
+import { epochMs } from '../../../src/real-services/node/epoch.ts';
 import { Keyspace } from '../../../src/real-services/redis/keyspace.ts';
 import { Lockstep } from '../../../src/real-services/redis/lockstep.ts';
 import { encode, type Reply } from '../../../src/real-services/redis/resp.ts';

@@ -1,0 +1,186 @@
+/** The preparation of clients through the service's own API, and the start of the clock. */
+import { describe, expect, test } from 'vitest';
+import { describeLimits } from '../../src/cli/output/activity-text.ts';
+import { fuzz } from '../../src/fuzzing/index.ts';
+import { type Fault, replay, run, runFileOf, verify } from '../../src/index.ts';
+import {
+  client,
+  defineRealServices,
+  postgres,
+  program,
+  redis,
+} from '../../src/real-services/index.ts';
+import { hasTool } from '../prerequisites.ts';
+import { projects } from './projects.ts';
+import { resultsOf } from './results.ts';
+
+// Sessions are in memory. A login whose connection breaks ends the process, so any fault in it shows.
+const { url } = projects()({
+  'api.mjs': `import { createServer } from 'node:http';
+    import { setTimeout as sleep } from 'node:timers/promises';
+    const sessions = new Set();
+    let balance = 100;
+    await sleep(300);
+    createServer(async ({ url, headers }, response) => {
+      if (url === '/login') {
+        response.on('close', () => response.writableEnded || process.exit(1));
+        await sleep(500 * Math.random());
+        const token = sessions.size + crypto.randomUUID();
+        sessions.add(token);
+        return response.end(token);
+      }
+      if (!sessions.has(headers.token)) return response.writeHead(401).end();
+      if (balance < 70) return response.writeHead(402).end();
+      if (process.env.RACES === 'true') await sleep(50);
+      balance -= 70;
+      response.end();
+    }).listen(80);`,
+  'user.mjs': `import { connect } from 'node:net';
+    export const logIn = async (name) => ({ name, token: await (await fetch('http://api/login')).text() });
+    export const withdraw = async (_, { token }) => (await fetch('http://api/withdraw', { headers: { token } })).status;
+    export const forget = () => withdraw(null, { token: '' });
+    export const whoAmI = async (_, session) => (await withdraw(_, session), session.name + session.token[0]);
+    export const fail = () => { throw new Error('wrong password'); };
+    export const hang = () => new Promise(() => {});
+    export const time = () => new Promise((resolve) =>
+      connect(6379, 'cache').on('data', (reply) => resolve([Date.now(), 1000 * String(reply).split('\\r\\n')[2]]))
+        .write('*1\\r\\n$4\\r\\nTIME\\r\\n'));`,
+  'seed.mjs': `await fetch('http://api/login');`,
+});
+
+const user = (prepare: string, types: readonly string[], input = 'ann') =>
+  client(url('user.mjs'), {
+    prepare: { type: prepare, input },
+    operations: types.map((type) => ({ type })),
+  });
+
+const wallet = (users: Record<string, ReturnType<typeof user>>, RACES = false) =>
+  defineRealServices({
+    name: 'wallet',
+    nodes: { api: program(url('api.mjs'), { env: { RACES } }), ...users },
+    invariants: {
+      'paid once': ({ results }) => results.filter(({ output }) => output === 200).length < 2,
+    },
+  });
+
+const ann = user('logIn', ['withdraw', 'withdraw']);
+
+test('clients prepare in turn, their operations get the results, and the run replays', () => {
+  const system = wallet({ ann: user('logIn', ['whoAmI']), bob: user('logIn', ['whoAmI'], 'bob') });
+  for (const seed of [1, 2, 3]) {
+    const done = run(system, { seed, trace: true });
+    expect([done.verdict, ...resultsOf(done).sort()]).toEqual(['holds', 'ann0', 'bob1']);
+    expect(replay(system, runFileOf(done)).same).toBe(true);
+    expect(describeLimits(system.execution, done.audit?.activity)).toContain(
+      '(logIn of ann, logIn of bob) were not disturbed',
+    );
+  }
+});
+
+test('check finds the race behind the login', () => {
+  const { properties } = verify(wallet({ ann }, true)).result;
+  expect(properties[0]).toMatchObject({ name: 'paid once', verdict: 'violated' });
+});
+
+test('no run of check disturbs the preparation', () => {
+  const { verdict, schedules } = verify(wallet({ ann })).result;
+  expect(verdict).toBe('holds');
+  expect(schedules?.activity?.preparations).toEqual({
+    'logIn of ann': { count: expect.any(Number) },
+  });
+  // A restart has lost the session.
+  expect(schedules?.activity?.routes['api GET /withdraw']?.statuses).toHaveProperty('401');
+});
+
+test('fuzz finds the race behind the login', () => {
+  expect(
+    fuzz(wallet({ ann }, true), { seed: 1 }).violations.map(({ property }) => property),
+  ).toEqual(['paid once']);
+});
+
+test.each<Fault>([
+  { fault: 'kill', node: 'api', atMs: 355, forMs: 2000 },
+  { fault: 'kill', node: 'api', point: { moment: 'before', nth: 1, any: 'receive' }, forMs: 2000 },
+  { fault: 'reset', node: 'ann', point: { moment: 'before', nth: 1, any: 'receive' } },
+])('a fault that is due in the preparation comes after it: %j', (fault) => {
+  const done = run(wallet({ ann }), { seed: 1, trace: true, faults: [fault] });
+  expect(done.audit?.activity.preparations).toEqual({ 'logIn of ann': { count: 1 } });
+  expect(
+    done.trace.some(
+      ({ decision }) =>
+        decision.type === 'choose' && decision.event.type === `fault.${fault.fault}`,
+    ),
+  ).toBe(true);
+});
+
+test.each([
+  ['fail', 'withdraw', 'the preparation fail of ann throws "wrong password"'],
+  ['hang', 'withdraw', 'the preparation hang of ann has not ended after 30 s'],
+  ['logIn', 'forget', 'every HTTP response was an error'],
+])('%s and then %s tests nothing', (prepare, type, reason) => {
+  const system = wallet({ ann: user(prepare, [type]) });
+  expect(run(system, { seed: 1 })).toMatchObject({
+    verdict: 'unknown',
+    reason: expect.stringContaining(reason),
+  });
+  expect(verify(system).result.schedules?.reason).toContain(reason);
+});
+
+test('conditions count from the end of the preparation', () => {
+  const verdicts = ['logIn', 'fail'].map((prepare) => {
+    const nodes = { api: program(url('api.mjs')), ann: user(prepare, []) };
+    return run(defineRealServices({ name: 'x', nodes, invariants: { never: () => false } }), {
+      seed: 1,
+    }).verdict;
+  });
+  expect(verdicts).toEqual(['violated', 'unknown']);
+});
+
+test('a preparation that names no function is rejected', () => {
+  expect(() => client(url('user.mjs'), { prepare: 'logIn' as never, operations: [] })).toThrow(
+    "as in { type: 'logIn'",
+  );
+  expect(() => run(wallet({ ann: user('login', []) }), { seed: 1 })).toThrow(
+    /no function "login".*logIn/,
+  );
+});
+
+test.each(['2030-06-03T09:30', '2030-02-30', '2030-06-03T25:00Z', '1999-01-01', 5])(
+  'the clock cannot start at %s',
+  (time) => {
+    const define = () =>
+      defineRealServices({ name: 'x', nodes: {}, clockStartsAt: time as string });
+    expect(() => run(define(), { seed: 1 })).toThrow(/clockStartsAt is .* with its zone/);
+  },
+);
+
+describe.runIf(hasTool('postgres') && hasTool('redis'))('with stores', () => {
+  test('programs, the schema, queries and Redis share the start of the clock', () => {
+    const clockStartsAt = '2024-02-29T09:30:00+02:00';
+    const system = defineRealServices({
+      name: 'clock',
+      clockStartsAt,
+      nodes: {
+        db: postgres('create table seeded as select now() as at'),
+        cache: redis(),
+        ann: client(url('user.mjs'), { operations: [{ type: 'time' }] }),
+      },
+      invariants: {
+        'same time': `select * from seeded where at <> '${clockStartsAt}' or now() not between at and '2024-03-31'`,
+      },
+    });
+    const done = run(system, { seed: 1, trace: true });
+    expect(done.verdict).toBe('holds');
+    const near = expect.closeTo(Date.parse(clockStartsAt), -3);
+    expect(resultsOf(done)).toEqual([[near, near]]);
+  });
+
+  test('a set-up program that calls the service is told of prepare', () => {
+    const nodes = { cache: redis(), api: program(url('api.mjs')) };
+    const define = () =>
+      defineRealServices({ name: 'x', nodes, setUp: [program(url('seed.mjs'))] });
+    expect(() => run(define(), { seed: 1 })).toThrow(
+      /calls api, but only the stores run.*prepare:/,
+    );
+  });
+});
