@@ -24,6 +24,10 @@ export const frameworkPackages = fileURLToPath(
   new URL('../.ci/frameworks/node_modules', import.meta.url),
 );
 
+/** Where .ci/run installs a major version of Prisma. */
+export const prismaPackages = (version: number): string =>
+  fileURLToPath(new URL(`../.ci/prisma-${version}/node_modules`, import.meta.url));
+
 /** Where .ci/run installs Mermaid, whose parser reads our diagrams. */
 export const mermaidPackage = fileURLToPath(
   new URL('../.ci/mermaid/node_modules/mermaid', import.meta.url),
@@ -47,6 +51,7 @@ const probes = {
     ),
   pg_dump: () => succeeds('pg_dump', '--version'),
   postgres: () => findBinaries() !== undefined,
+  prisma: () => [6, 7].every((version) => existsSync(`${prismaPackages(version)}/prisma`)),
   prometheus: () => succeeds('prometheus', '--version'),
   promtool: () => succeeds('promtool', '--version'),
   redis: () => findBinary() !== undefined,

@@ -24,6 +24,7 @@ interface Ending extends ClientOperation, StoreCall {
   readonly isExpected?: boolean;
   readonly isImplicit?: boolean;
   readonly isSetUp?: boolean;
+  readonly substitution?: string;
 }
 
 export class RunLog {
@@ -64,6 +65,7 @@ export class RunLog {
   /** The programs that have listened since they last started. */
   readonly #started = new Set<string>();
   readonly #failedStarts = new Set<string>();
+  readonly #substitutions = new Set<string>();
   #refusal = '';
   #hasTraffic = false;
 
@@ -147,6 +149,7 @@ export class RunLog {
       timers: this.timers.activity(),
       operations: Object.fromEntries(this.#operations),
       ...(this.#preparations.size > 0 && { preparations: Object.fromEntries(this.#preparations) }),
+      ...(this.#substitutions.size > 0 && { substitutions: [...this.#substitutions] }),
       statements: this.#statements,
       attempts: this.#attempts.activity(this.hasChangedTables),
       hasTraffic: this.#hasTraffic,
@@ -192,6 +195,7 @@ export class RunLog {
   #recordMark(node: string, name: string, ending: Ending, now: number): void {
     if ((name === 'prepared' || name === 'exited') && this.unprepared.has(node))
       this.#endPreparation(node, name === 'exited' ? 'exits' : ending.error);
+    if (name === 'substituted') this.#substitutions.add(`${node} ran on ${ending.substitution}`);
     if (name === 'sql' || name === 'redis') {
       if (ending.isError && !this.#expectsErrors) this.#statements.failure ??= ending.result ?? '';
       if (!ending.isError && !ending.isWaiting && !ending.isImplicit && !ending.isSetUp)

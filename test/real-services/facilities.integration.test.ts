@@ -92,3 +92,10 @@ test('an addon is not loaded, and is rejected only when it is called', () => {
       reason: expect.stringContaining('the native addon native'),
     });
 });
+
+test('a package may call its addon while it loads, but the program may use no result', () => {
+  const entry = folder.file('pictures.mjs');
+  expect(simulate(entry, 'nothing')).toEqual(['loaded']);
+  for (const use of ['resize', 'version', 'top'])
+    expect(runMain(entry, use).reason).toContain('the native addon pictures');
+});

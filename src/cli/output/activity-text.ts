@@ -131,6 +131,9 @@ function describeUntestedRaces(activity: Activity): string | undefined {
   return `No run had two requests to ${serial.join(' or to ')} at once, so no race between them was tested. Look for an operation that fails or waits before that request.`;
 }
 
+export const describeSubstitutions = (activity: Activity | undefined): string =>
+  activity?.substitutions?.map((clause) => `The program ${clause}.`).join(' ') ?? '';
+
 /** What a `holds` leaves open, including data that never changed and the code behind the timers that never fired. */
 export function describeLimits(
   execution: OpaqueExecution | undefined,
@@ -138,10 +141,11 @@ export function describeLimits(
 ): string | undefined {
   if (activity === undefined || execution === undefined) return undefined;
   const unchanged = activity.unchanged.map((name) => `"${name}"`).join(', ');
+  const substitutions = describeSubstitutions(activity);
   const prepared = Object.keys(activity.preparations ?? {}).join(', ');
   const preparation =
     prepared && ` The first start and the preparation (${prepared}) were not disturbed.`;
-  const caveat = `${execution.caveat}${preparation}${unchanged && ` Properties whose data never changed: ${unchanged}.`}`;
+  const caveat = `${execution.caveat}${substitutions && ` ${substitutions}`}${preparation}${unchanged && ` Properties whose data never changed: ${unchanged}.`}`;
   const timers = Object.values(activity.timers).sort((a, b) => b.ms - a.ms);
   const unfired = timers.filter(({ hasFired }) => !hasFired);
   if (activity.lookAhead !== undefined)

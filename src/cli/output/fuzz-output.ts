@@ -8,7 +8,12 @@ import type { ExplainedReplay } from '../../reports/story/causes.ts';
 import { faultClause } from '../../reports/story/fault-text.ts';
 import { shellCommand } from '../arguments/arguments.ts';
 import type { Io } from '../io.ts';
-import { activityText, describeGaps, describeLimits } from './activity-text.ts';
+import {
+  activityText,
+  describeGaps,
+  describeLimits,
+  describeSubstitutions,
+} from './activity-text.ts';
 import { formatCount, formatSettings, notEvaluatedNote, pluralize } from './formatting.ts';
 import { table, wrapText } from './layout.ts';
 import { propertyTable } from './property-table.ts';
@@ -135,7 +140,9 @@ export function fuzzText(
             ],
         [
           'Limits',
-          verdict === 'holds' && describeLimits(details.system.execution, result.activity),
+          verdict === 'holds'
+            ? describeLimits(details.system.execution, result.activity)
+            : describeSubstitutions(result.activity),
         ],
         ['Cut short', describeTruncation(result)],
       ],

@@ -9,7 +9,7 @@ import {
 import type { ExplainedReplay } from '../../reports/story/causes.ts';
 import { faultClause } from '../../reports/story/fault-text.ts';
 import type { Io } from '../io.ts';
-import { activityText, describeLimits } from './activity-text.ts';
+import { activityText, describeLimits, describeSubstitutions } from './activity-text.ts';
 import { alertRows, type FiredAlert } from './fired-alerts.ts';
 import {
   describeDurations,
@@ -114,7 +114,9 @@ export function runText(result: Run, output: OutputOptions, io: Io): string {
             ['Limits', describeUnstarted(result)],
             [
               'Limits',
-              verdict === 'holds' && describeLimits(system.execution, result.audit?.activity),
+              verdict === 'holds'
+                ? describeLimits(system.execution, result.audit?.activity)
+                : describeSubstitutions(result.audit?.activity),
             ],
           ]
         : [['Waiting', result.waits !== undefined && reason]],

@@ -2,7 +2,7 @@
 import type { AnySystem, AnyTransitionSystem } from '../../index.ts';
 import type { ScheduleReport, ScheduleStage } from '../../model/system/schedule-report.ts';
 import type { CheckResponse } from '../arguments/check-request.ts';
-import { describeGaps, describeLimits } from './activity-text.ts';
+import { describeGaps, describeLimits, describeSubstitutions } from './activity-text.ts';
 import { stopReasonText } from './endings.ts';
 import { formatCount, pluralize } from './formatting.ts';
 import { table } from './layout.ts';
@@ -54,7 +54,9 @@ export function schedulesSummary(
         ['Assumes', isClaim && assumptions.join('; ')],
         [
           'Limits',
-          verdict === 'holds' && describeLimits(execution && { ...execution, caveat }, activity),
+          verdict === 'holds'
+            ? describeLimits(execution && { ...execution, caveat }, activity)
+            : describeSubstitutions(activity),
         ],
       ],
       io,

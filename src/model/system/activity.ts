@@ -82,6 +82,8 @@ export interface Activity {
   readonly operations: Readonly<Record<string, Successes>>;
   /** By function and client, as in `logIn of ann`. A run in which one fails tests nothing. */
   readonly preparations?: Readonly<Record<string, Successes>>;
+  /** The parts of programs for which something else has run, each as a clause. */
+  readonly substitutions?: readonly string[];
   readonly statements: Successes;
   /**
    * The work whose failure no status shows, by node and name: each kind of request, statement and command, each port,
@@ -128,6 +130,9 @@ export function mergeActivities(first: Activity, second: Activity): Activity {
     operations: mergeRecords(first.operations, second.operations, successes),
     ...(first.preparations && {
       preparations: mergeRecords(first.preparations, second.preparations ?? {}, successes),
+    }),
+    ...((first.substitutions ?? second.substitutions) && {
+      substitutions: union(first.substitutions ?? [], second.substitutions ?? []),
     }),
     statements: successes(first.statements, second.statements),
     attempts: mergeRecords(first.attempts, second.attempts, successes),

@@ -1,6 +1,8 @@
 /** Native addons. Two password hashes are loaded, because they only compute. No other is, since it could do real I/O. */
+
 import { basename } from 'node:path';
-import { replace, unsupported } from './incarnation.ts';
+import { replace } from './incarnation.ts';
+import { packageOf, placeholderFor } from './placeholders.ts';
 import { type AnyFunction, callingBack, promising } from './thread-pool.ts';
 
 type Addon = Record<string, AnyFunction>;
@@ -57,13 +59,12 @@ export function installAddons(): void {
   const loaded = new Map<string, Addon>();
   replace(process, {
     dlopen(module: { exports: unknown }, path: string): void {
-      const folders = path.replaceAll('\\', '/');
-      const name = /.*node_modules\/((?:@[^/]+\/)?[^/]+)\//.exec(folders)?.[1] ?? basename(path);
+      const name = packageOf(path) ?? basename(path);
       if (accelerators.test(name))
         throw Object.assign(new Error(`${name} is not loaded`), { code: 'ERR_DLOPEN_FAILED' });
       const wrap = Object.hasOwn(hashes, name) ? hashes[name] : undefined;
       if (wrap === undefined) {
-        module.exports = placeholder(`the native addon ${name}`, ['call', 'apply', 'bind']);
+        module.exports = placeholderFor(name);
         return;
       }
       // A thread can load an addon only once.
@@ -76,24 +77,6 @@ export function installAddons(): void {
         );
       }
       module.exports = { ...loaded.get(path) };
-    },
-  });
-}
-
-/**
- * Stands for any function, class or object of an addon, so that a program runs which imports it but never calls it.
- * `names` are exports that would otherwise be taken for the methods of a function.
- */
-function placeholder(facility: string, names: readonly string[] = []): unknown {
-  function rejection(): never {
-    throw unsupported(facility);
-  }
-  for (const name of names) Reflect.set(rejection, name, placeholder(facility));
-  return new Proxy(rejection, {
-    get(target, key) {
-      const isProbe = typeof key === 'symbol' || key === 'then' || key === '__esModule';
-      if (!isProbe && !(key in target)) Reflect.set(target, key, placeholder(facility));
-      return Reflect.get(target, key);
     },
   });
 }

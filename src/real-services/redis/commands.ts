@@ -15,7 +15,7 @@ const plainCommands = names(`
   append decr decrby get getdel getrange getset incr incrby incrbyfloat lcs mget mset msetnx setnx setrange strlen substr
   bitcount bitfield bitfield_ro bitop bitpos getbit setbit pfadd pfcount pfmerge
   copy dbsize del exists flushall flushdb move persist rename renamenx touch type unlink
-  hdel hexists hget hgetall hincrby hincrbyfloat hkeys hlen hmget hmset hset hsetnx hstrlen hvals
+  hdel hexists hget hgetall hincrby hincrbyfloat hkeys hlen hmget hmset hset hsetnx hstrlen hvals hgetdel hpersist
   lindex linsert llen lmove lmpop lpop lpos lpush lpushx lrange lrem lset ltrim rpop rpoplpush rpush rpushx
   sadd scard sdiffstore sintercard sinterstore sismember smismember smove srem sunionstore
   zadd zcard zcount zdiff zdiffstore zincrby zinter zintercard zinterstore zlexcount zmpop zmscore zpopmax zpopmin zrange
@@ -30,6 +30,7 @@ const plainCommands = names(`
 export const shimmedCommands = names(`
   set setex psetex getex expire pexpire expireat pexpireat ttl pttl expiretime pexpiretime time info
   keys scan randomkey smembers sinter sunion sdiff sscan spop srandmember sort sort_ro pubsub|channels pubsub|shardchannels
+  hexpire hpexpire hexpireat hpexpireat httl hpttl hexpiretime hpexpiretime hgetex hsetex
   hscan zscan xadd xpending xclaim xautoclaim xinfo|stream`);
 
 /** Where each has its timeout in seconds. `XREAD` and `XREADGROUP` have one in ms, after `BLOCK`. */

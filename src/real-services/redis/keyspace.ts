@@ -24,7 +24,28 @@ export const inEachDatabase = (body: string): string => `local rows = {}
 const readExpiries = inEachDatabase(`for _, key in ipairs(ARGV) do
   local at = redis.call('PEXPIRETIME', key)
   if at >= 0 then rows[#rows + 1] = { db, key, at } end
+  -- A hash gets another encoding with its first field that expires.
+  if redis.call('TYPE', key).ok == 'hash' and redis.call('OBJECT', 'ENCODING', key) ~= 'listpack' then
+    for _, field in ipairs(redis.call('HKEYS', key)) do
+      at = redis.pcall('HPEXPIRETIME', key, 'FIELDS', 1, field)[1] or -1
+      if at >= 0 then rows[#rows + 1] = { db, key, at, field } end
+    end
+  end
 end`);
+
+/** Deletes a key, or else the given fields of it, and notifies subscribers as the server would. */
+const expireScript = `local db, key, flags = unpack(ARGV, 1, 3)
+  local function notify(class, event)
+    if not string.find(flags, '[A' .. class .. ']') then return end
+    if string.find(flags, 'K') then redis.call('PUBLISH', '__keyspace@' .. db .. '__:' .. key, event) end
+    if string.find(flags, 'E') then redis.call('PUBLISH', '__keyevent@' .. db .. '__:' .. event, key) end
+  end
+  redis.call('SELECT', db)
+  if redis.call('EXISTS', key) == 0 then return end
+  if #ARGV == 3 then redis.call('DEL', key) return notify('x', 'expired') end
+  for i = 4, #ARGV do redis.call('HDEL', key, ARGV[i]) end
+  notify('h', 'hexpired')
+  if redis.call('EXISTS', key) == 0 then notify('g', 'del') end`;
 
 const dumpKeys = inEachDatabase(`for _, key in ipairs(redis.call('KEYS', '*')) do
   rows[#rows + 1] = { db, key, math.max(0, redis.call('PEXPIRETIME', key)), redis.call('DUMP', key) }
@@ -33,6 +54,8 @@ end`);
 export interface Expiry {
   readonly database: string;
   readonly key: string;
+  /** The fields of a hash that expire together; none if the key itself does. */
+  readonly fields: string[];
   /** The first time on the node's clock at which the key is gone: Redis keeps it through its last millisecond. */
   readonly dueAt: number;
   /** How long it had to live when it got this expiry. */
@@ -52,7 +75,7 @@ export class Keyspace {
   readonly uncontrolledOptions: OptionsByCommand;
   /** Is told of every changed key. Unlike keyspace notifications, programs cannot see that. */
   readonly #tracker: Connection;
-  /** By key, with an element for each database in which the key expires. */
+  /** By key, with an element for each database and time at which the key or some of its fields expire. */
   readonly #expiries = new Map<string, Expiry[]>();
   #initial: (readonly string[])[] = [];
   #changeCount = '';
@@ -132,21 +155,23 @@ export class Keyspace {
     return textOf(itemsOf(await this.control.call('CONFIG', 'GET', notifySetting))[1]);
   }
 
-  /** Deletes the keys that are due, oldest first, and notifies subscribers as the server would. */
+  /** Deletes the keys and fields that are due, oldest first. */
   async expire(now: number): Promise<readonly Expiry[]> {
     const due = this.expiries
       .filter(({ dueAt }) => dueAt <= now)
       .sort((a, b) => a.dueAt - b.dueAt || (a.key < b.key ? -1 : Number(a.key > b.key)));
     if (due.length === 0) return due;
     const flags = await this.eventFlags();
-    const notifies = (flag: string): boolean => /[xA]/.test(flags) && flags.includes(flag);
     await this.#run([
       notifyOf(''),
-      ...due.flatMap(({ database, key }) => [
-        ['SELECT', database],
-        ['DEL', key],
-        ...(notifies('K') ? [['PUBLISH', `__keyspace@${database}__:${key}`, 'expired']] : []),
-        ...(notifies('E') ? [['PUBLISH', `__keyevent@${database}__:expired`, key]] : []),
+      ...due.map(({ database, key, fields }) => [
+        'EVAL',
+        expireScript,
+        '0',
+        database,
+        key,
+        flags,
+        ...fields,
       ]),
       notifyOf(flags),
     ]);
@@ -156,13 +181,17 @@ export class Keyspace {
   async #readExpiries(keys: readonly string[], now: number): Promise<void> {
     if (keys.length === 0) return;
     const rows = rowsOf(await this.control.call('EVAL', readExpiries, '0', ...keys));
-    const found = rows.map(([database = '', key = '', at]): Expiry => {
+    const found = new Map<string, Expiry>();
+    for (const [database = '', key = '', at, ...field] of rows) {
       const dueAt = Number(at) - expiryOffsetMs - epochMs + 1;
       const known = this.#expiries.get(key)?.find((expiry) => expiry.dueAt === dueAt);
-      return { database, key, dueAt, ms: known?.ms ?? dueAt - 1 - Math.floor(now) };
-    });
+      const ms = known?.ms ?? dueAt - 1 - Math.floor(now);
+      const id = `${database} ${at} ${field.length} ${key}`;
+      if (!found.has(id)) found.set(id, { database, key, fields: [], dueAt, ms });
+      found.get(id)?.fields.push(...field);
+    }
     for (const key of keys) this.#expiries.delete(key);
-    for (const expiry of found)
+    for (const expiry of found.values())
       this.#expiries.set(expiry.key, [...(this.#expiries.get(expiry.key) ?? []), expiry]);
   }
 

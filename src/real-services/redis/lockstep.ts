@@ -124,8 +124,10 @@ export class Lockstep implements Engine<RedisSettings> {
 
   async #passTime(): Promise<void> {
     const expired = await this.#keyspace.expire(this.#now);
-    for (const { key, ms } of expired)
-      this.#mark('expired', { key: readable(key), ms } satisfies ExpiryMark);
+    for (const { key, fields, ms } of expired) {
+      const part = fields.length > 0 && { fields: fields.map((field) => readable(field)) };
+      this.#mark('expired', { key: readable(key), ...part, ms } satisfies ExpiryMark);
+    }
     if (expired.length > 0) await this.#follow();
     for (const session of this.#sessions.open.values())
       if (session.blocked && session.blocked.dueAt <= this.#now)

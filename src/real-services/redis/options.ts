@@ -10,6 +10,8 @@ import { itemsOf, type Reply, textOf } from './resp.ts';
 const controlledOptions: Readonly<Record<string, string>> = {
   'set|getex': 'nx xx get ex px exat pxat keepttl persist ifeq ifne ifdeq ifdne',
   'p?expire(at)?': 'nx xx gt lt',
+  'hp?(expire(at|time)?|ttl)|hpersist|hgetdel': 'nx xx gt lt fields',
+  'h[gs]etex': 'fnx fxx ex px exat pxat keepttl persist fields',
   '[hsz]?scan': 'match count type novalues noscores',
   'sort(_ro)?': 'by limit get asc desc alpha store',
   'copy|flush.*': 'db replace async sync',
@@ -27,13 +29,13 @@ const controlledOptions: Readonly<Record<string, string>> = {
   'xgroup .*|xsetid|xinfo stream': '$ mkstream entriesread entriesadded maxdeletedid full count',
 };
 
-/** By the name of a command, in lower case. */
+/** By the name of a command, in lower case. The list is empty if the server lacks the command. */
 export type OptionsByCommand = ReadonlyMap<string, readonly string[]>;
 
 /** The options that this server has and that are not controlled. It rejects unknown ones itself. */
 export async function uncontrolledOptions(control: Connection): Promise<OptionsByCommand> {
   const names = dataCommands.map((name) => name.replace(' ', '|'));
-  const uncontrolled = new Map<string, readonly string[]>();
+  const uncontrolled = new Map<string, readonly string[]>(dataCommands.map((name) => [name, []]));
   for (const [key, docs] of fieldsOf(await control.call('COMMAND', 'DOCS', ...names))) {
     const name = key.replace('|', ' ');
     const controlled = Object.entries(controlledOptions).flatMap(([pattern, options]) =>
@@ -41,6 +43,7 @@ export async function uncontrolledOptions(control: Connection): Promise<OptionsB
     );
     const others = optionsIn(docs).filter((option) => !controlled.includes(option));
     if (others.length > 0) uncontrolled.set(name, others);
+    else uncontrolled.delete(name);
   }
   return uncontrolled;
 }
@@ -65,6 +68,9 @@ export const validateCommand = 'validate-options';
 export const optionsShim = (uncontrolled: OptionsByCommand): string => `
 local uncontrolled = { ${[...uncontrolled].map(([name, all]) => `['${name}'] = ' ${all.join(' ')} '`)} }
 local function validateOptions(name, a)
+  if uncontrolled[name] == '  ' then
+    reject('the Redis command ' .. string.upper(name) .. ', which the installed server lacks (put a newer one on the PATH)')
+  end
   local i = ({ set = 4, xread = 2, xreadgroup = 2 })[name] or 3
   while i <= (name == 'xadd' and idIndexOf(a) or #a) do
     local word = lower(a[i])

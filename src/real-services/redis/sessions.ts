@@ -182,7 +182,9 @@ export class Sessions {
   async #unsupportedOption(session: Session, command: Command): Promise<string | undefined> {
     const name = nameOf(command);
     const options = this.#keyspace.uncontrolledOptions.get(name);
-    if (!options || !command.some((word) => options.includes(word.toLowerCase()))) return undefined;
+    const isSuspect =
+      options?.length === 0 || command.some((word) => options?.includes(word.toLowerCase()));
+    if (!isSuspect) return undefined;
     const around = await this.#around(session, 0, 0);
     const validation = await throughShim([validateCommand, name, ...command], around);
     const [reply] = await this.#keyspace.control.exchange([validation.command]);

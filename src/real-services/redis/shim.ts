@@ -3,9 +3,11 @@
  * the server lists in the order of a hash table, which differs in each process. A command of a client that needs this runs
  * as a script too, so there is one implementation.
  */
+
 import { epochMs } from '../node/epoch.ts';
 import { commandGroups, dataCommands } from './commands.ts';
 import { type OptionsByCommand, optionsShim } from './options.ts';
+import { fieldExpiry } from './shim-fields.ts';
 import { scans } from './shim-scans.ts';
 import { streams } from './shim-streams.ts';
 
@@ -156,6 +158,7 @@ local function reject(facility)
   error(rejected)
 end
 ${expiry}
+${fieldExpiry}
 ${order}
 ${scans}
 ${streams}

@@ -125,13 +125,13 @@ export class TaskRunner {
     if (vacuity !== undefined) return { runs: 0, doubt: vacuity, activity };
     const failure = failing && run(system, { ...failing, trace: 'decisions' });
     if (failure?.verdict === 'violated')
-      return { runs: 1, violation: { name: nameOf(failure), file: runFileOf(failure) } };
+      return { runs: 1, activity, violation: { name: nameOf(failure), file: runFileOf(failure) } };
     const plan = { order: [...operations.keys()], gapMs: 1, deviations: [] };
     const pace = { exactUntilMs: execution.settleWithinMs, growth: slowGrowth };
     const done = this.#runner.run(plan, { firstOperationMs: leastMs.firstOperation, pace });
     const { doubt } = done.audit;
     if (doubt !== undefined || done.failure)
-      return { runs: 1, doubt, violation: violationOf(done) };
+      return { runs: 1, activity, doubt, violation: violationOf(done) };
     const timing = timingOf(done, this.#subject, testBed.log.operatedAt - this.#runner.startMs);
     const jobs = undisturbedPlans(operations, timing).map(undisturbedJob);
     return { runs: 0, activity: done.audit.activity, timing, jobs };

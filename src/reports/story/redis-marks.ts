@@ -24,6 +24,8 @@ export interface RedisMark {
 
 /** The mark `expired`: a key has reached its expiry, `ms` after it got it. */
 export interface ExpiryMark {
+  /** Present if only these fields of a hash expire. */
+  readonly fields?: readonly string[];
   readonly key: string;
   readonly ms: number;
 }

@@ -156,8 +156,9 @@ function stepOfMark(lane: string, name: string, data: unknown): Ranked {
     );
   }
   if (name === 'expired') {
-    const { key, ms } = data as ExpiryMark;
-    return event(`the key ${key} expires after ${ms} ms`, ranks.related);
+    const { key, fields, ms } = data as ExpiryMark;
+    const part = fields ? `the field ${fields.join(', ')} of ` : '';
+    return event(`${part}the key ${key} expires after ${ms} ms`, ranks.related);
   }
   const { type, input, output, error, reason, facility } = data as Readonly<
     Record<string, string | undefined>

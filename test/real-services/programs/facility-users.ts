@@ -67,6 +67,16 @@ export const facilityUsers = {
   'visitor.mjs': "export const signUp = async (name) => (await fetch('http://app/' + name)).text()",
   'node_modules/native/addon.node': 'not a library',
   'node_modules/bufferutil/addon.node': 'not a library',
+  'node_modules/pictures-linux/addon.node': '',
+  'node_modules/pictures-linux/index.js': `module.exports = require('./addon.node');`,
+  'node_modules/pictures/index.mjs': `import { createRequire } from 'node:module';
+    const addon = createRequire(import.meta.url)('pictures-linux');
+    addon.formats().jpeg.alias = ['jpg'];
+    export const { version } = addon.about(), resize = () => addon.resize();`,
+  'pictures.mjs': `import { resize, version } from 'pictures/index.mjs';
+    const uses = { nothing: () => 'loaded', resize, version: () => 'v' + version, top: () => import('./resize.mjs') };
+    export const main = (use) => uses[use]();`,
+  'resize.mjs': `import { resize } from 'pictures/index.mjs'; resize();`,
   'addons.cjs': `const { Base, call } = require('native/addon.node');
     class Derived extends Base {}
     const uses = { nothing: () => typeof call, call, construct: () => new Derived(), accelerator: () => require('bufferutil/addon.node') };

@@ -110,6 +110,30 @@ describe.runIf(hasTool('redis'))('the Redis node', () => {
       expect(comparable((await play(steps)).received)).toEqual(comparable(await plain.play(steps)));
   });
 
+  // The deep tier runs this file on the newest server.
+  test.each([
+    `a: hset h a 1 b 2 c 3 d 4; hpexpire h 200 fields 3 a b none; hpersist h fields 1 b; hexpire h 0 fields 1 c; copy h i; hset j a 1;
+      hpexpire j 20 fields 1 a | 600 | a: hgetall h; hgetall i; exists j`,
+    `a: hset h a 1 b 2; multi; hpexpire h 99100 fields 1 a; httl h fields 3 a b c; hexpire h 50 gt fields 2 a b; hexpire h 50 nx fields 2 a b;
+      hexpireat h 4102444800 fields 1 a; hexpiretime h fields 1 a; hpexpiretime h fields 1 a; hpexpireat h 5 fields 1 a; exec;
+      hexpire h -1 fields 1 b; hexpire h x fields 1 b; httl none fields 1 a; set k 1; httl k fields 1 a`,
+    `a: config set notify-keyspace-events KEA; psubscribe __key* | b: hset h a 1 b 2;
+      eval "return redis.call('hpexpire', 'h', 20, 'fields', 2, 'a', 'b')" 0 | 600 | b: exists h`,
+    `a: hsetex h px 20 fields 1 a 1; multi; hsetex h fnx ex 100 fields 2 ex 5 c 3; hgetex h ex 7 fields 1 c; httl h fields 2 ex c; exec;
+      hgetdel h fields 1 c | 600 | a: hgetall h`,
+  ])(
+    'expires hash fields as a plain server, or says that it lacks the command: %#',
+    async (text) => {
+      const expected = comparable(await plain.play(stepsOf(text)));
+      const { received, marks } = await play(stepsOf(text));
+      if (/unknown (redis )?command/i.test(String(expected)))
+        expect(marks('unsupported')[0]).toEqual({
+          facility: expect.stringMatching(/command H\w+, which the installed server lacks/),
+        });
+      else expect(comparable(received)).toEqual(expected);
+    },
+  );
+
   test('replies as a plain server to random commands, directly and in scripts', async () => {
     const templates = `set K V|set K V nx ex 900|set K V xx get px 900000|setex K 900 V|getex K persist|expire K 900 nx|persist K|expire K 0
       |del K|rename K K|copy K K replace|incr K|type K|sadd K V V V|srem K V|smembers K|sunion K K|sinter K K|sdiff K K|sunionstore K K K
@@ -247,7 +271,6 @@ describe.runIf(hasTool('redis'))('the Redis node', () => {
   });
 
   test.each([
-    ['hexpire h 1 fields 1 f', 'the Redis command HEXPIRE'],
     ['json.get k', 'the Redis command JSON.GET'],
     ['function load x', 'the Redis command FUNCTION LOAD'],
     ['config set port 1', 'the Redis command CONFIG SET port 1'],

@@ -15,6 +15,7 @@ export interface Host {
   /** Undefined for JSON, addons and the modules of Node. */
   compiled(file: string): CompiledFile | undefined;
   require(file: string, parent?: Module): unknown;
+  atTopLevel<T>(file: string, evaluate: () => T): T;
   /** The `module` and `require` of a file that is not loaded as CommonJS. */
   commonJsOf(file: string, parent?: Module): readonly [module: Module, require: unknown];
 }
@@ -139,8 +140,9 @@ export class EsModules {
     record.execute = () => {
       exportStars(record);
       checkImports(id, record.dependencies);
-      let result = body.next();
-      for (; requires && !result.done; result = body.next()) {
+      const resume = () => host.atTopLevel(file, () => body.next());
+      let result = resume();
+      for (; requires && !result.done; result = resume()) {
         const reached = record.dependencies[result.value as number] as Dependency;
         void this.#evaluate(reached[1]);
         if (reached[0].isStar) exportStars(record);

@@ -10,6 +10,8 @@ import { isWritten } from '../disk/disk.ts';
 import { restrictBuiltin } from '../facilities.ts';
 import { replace, unobserved, unsupported } from '../incarnation.ts';
 import { LogTransport } from '../log-transport.ts';
+import { whileLoading } from '../placeholders.ts';
+import { installPrisma, withPrismaHook } from '../prisma/client.ts';
 import { remember, rememberModule } from '../snapshots.ts';
 import { type CompiledFile, compile, originOf } from './compile.ts';
 import { EsModules, type Exports, type Host } from './es-modules.ts';
@@ -30,7 +32,10 @@ export class Loader implements Host {
   readonly entry: string;
   /** A mistake in the set-up, which the program must not be able to catch. */
   mistake: UserError | undefined;
-  readonly #files = new Map<string, CompiledFile & { readonly source: string }>();
+  readonly #files = new Map<
+    string,
+    CompiledFile & { readonly source: string; readonly isInstalled: boolean }
+  >();
   readonly #resolved = new Map<string, string>();
   readonly #builtins = new Set<string>();
   #esModules = new EsModules(this);
@@ -70,6 +75,9 @@ export class Loader implements Host {
     replace(process, {
       getBuiltinModule: (name: string) => (isBuiltin(name) ? this.require(name) : undefined),
     });
+    installPrisma((mistake) => {
+      this.mistake ??= mistake;
+    });
     remember('node:module', Module);
     remember('Module.prototype', Module.prototype);
     remember('require.extensions', internals._extensions);
@@ -107,8 +115,7 @@ export class Loader implements Host {
 
   /** Whether the file is the program's own, and no dependency. */
   isOwn(file: string): boolean {
-    const isInstalled = (): boolean => relative(dirname(this.entry), file).includes('node_modules');
-    return this.#files.has(file) && !(file.includes('node_modules') && isInstalled());
+    return this.#files.get(file)?.isInstalled === false;
   }
 
   /** The line that was written for a stack frame; undefined outside the program and its dependencies. */
@@ -156,6 +163,10 @@ export class Loader implements Host {
     return [module, requireOf(module)] as const;
   }
 
+  atTopLevel<T>(file: string, evaluate: () => T): T {
+    return whileLoading(this.#files.get(file)?.isInstalled ? file : undefined, evaluate);
+  }
+
   #onBuiltin(name: string, exports: object): void {
     if (this.#builtins.has(name)) return;
     this.#builtins.add(name);
@@ -168,7 +179,10 @@ export class Loader implements Host {
     const { run, esModule } = known?.source === source ? known : this.#compile(file, source);
     if (esModule !== undefined)
       module.exports = this.#esModules.require(file, module.parent ?? undefined);
-    else run.call(module.exports, module.exports, requireOf(module), module, file, dirname(file));
+    else
+      this.atTopLevel(file, () =>
+        run.call(module.exports, module.exports, requireOf(module), module, file, dirname(file)),
+      );
   }
 
   #compile(file: string, source: string): CompiledFile {
@@ -181,7 +195,14 @@ export class Loader implements Host {
         isNative ? undefined : moduleAt(file),
       );
     try {
-      const compiled = { ...unobserved(() => compile(file, source, load)), source };
+      const isInstalled =
+        file.includes('node_modules') &&
+        relative(dirname(this.entry), file).includes('node_modules');
+      const compiled = {
+        ...unobserved(() => compile(file, withPrismaHook(file, source), load)),
+        source,
+        isInstalled,
+      };
       this.#files.set(file, compiled);
       return compiled;
     } catch (error) {

@@ -1,0 +1,56 @@
+/** A shop on Prisma that sells its last item, and probes of the client. `db.mjs` exports `connect`. */
+
+export const prismaShop = {
+  'app.mjs': `import { createServer } from 'node:http';
+    import { connect } from './db.mjs';
+    const prisma = connect();
+    async function buy(tx) {
+      if ((await tx.item.findUnique({ where: { id: 1 } })).stock < 1) return 409;
+      await tx.item.update({ where: { id: 1 }, data: { stock: { decrement: 1 } } });
+      return 201;
+    }
+    createServer(async (_, response) =>
+      response.writeHead(await prisma.$transaction(buy, { isolationLevel: process.env.LEVEL }).catch(() => 503)).end(),
+    ).listen(80);`,
+  'buyer.mjs': `export const buy = async () => (await fetch('http://api', { method: 'POST' })).status;`,
+  'probes.mjs': `import { setTimeout as sleep } from 'node:timers/promises';
+    import { connect, PrismaClient } from './db.mjs';
+    const codeOf = (work) => work.then(() => 'ok', (error) => error.name.slice(12) + ' ' + (error.code ?? error.errorCode));
+    export async function stock() {
+      const prisma = connect().$extends({});
+      await prisma.$connect();
+      const { stock } = await prisma.item.findFirst();
+      await prisma.$disconnect();
+      return [stock, (await prisma.$queryRaw\`select stock from item\`)[0].stock];
+    }
+    export async function override() {
+      class Service extends PrismaClient {}
+      return (await new Service({ datasources: { db: { url: 'postgresql://u@db/x?schema=other' } } }).item.findFirst()).stock;
+    }
+    export async function starve() {
+      const [prisma, began] = [connect(), Date.now()];
+      return [await codeOf(prisma.$transaction(() => prisma.item.count())), Math.round((Date.now() - began) / 1000)];
+    }
+    export async function errors() {
+      const prisma = connect();
+      return [
+        await codeOf(prisma.item.create({ data: { id: 1, stock: 5 } })),
+        await codeOf(prisma.$transaction(async (tx) => { await sleep(6000); await tx.item.count(); })),
+        await prisma.$transaction((tx) => tx.item.create({ data: { id: 2, stock: 1 } })).catch(() => 'no commit'),
+        await prisma.item.count(),
+      ];
+    }
+    export async function outage() {
+      const prisma = connect();
+      const codes = [
+        await codeOf(prisma.$transaction(async (tx) => { await sleep(1500); await tx.item.count(); })),
+        await codeOf(prisma.item.count()),
+        await codeOf(connect().$connect()),
+      ];
+      await sleep(5000);
+      return [...codes, await prisma.item.count()];
+    }`,
+};
+
+export const prismaTables = `create table item (id int primary key, stock int not null unique deferrable initially deferred);
+  insert into item values (1, 1); create schema other; create table other.item as select 1 as id, 7 as stock`;
