@@ -41,6 +41,11 @@ export interface CheckOptions<TParameters = Readonly<Record<string, unknown>>> {
   /** The names of the properties to check. Default: all. */
   readonly properties?: readonly string[];
   /**
+   * For real services: known findings, past which the search goes on. Each is `'start'`, a part of a request that a fault
+   * has cut off, or the name of a property.
+   */
+  readonly setAside?: readonly string[];
+  /**
    * Skip the liveness and always-possible properties. If the network can duplicate messages and the timing is
    * asynchronous, this permits a much stronger reduction; see {@link CheckResult.saturated}. Default false.
    */
@@ -122,6 +127,7 @@ export const checkOptionFields: FieldsOf<CheckOptions> = {
   workload: true,
   after: true,
   properties: true,
+  setAside: true,
   safetyOnly: true,
   maxStates: true,
   stopAtGrowth: true,

@@ -59,6 +59,11 @@ export function check(
 export function validateCheckOptions(given: CheckOptions): ValidatedOptions {
   rejectUnknownFields(given, checkOptionFields, 'the options of a check');
   const options = withCurrentNames(given);
+  if (options.setAside !== undefined)
+    throw new UserError(
+      'only a check of real services can set a finding aside; for a model, skip its property',
+      'invalid-option',
+    );
   if (options.checkpoint !== undefined)
     validateOptions('check', options.checkpoint, { from: true, to: true }, 'checkpoint.');
   const { maxStates = 5_000_000, counterexamples = 1, threads = 1 } = options;

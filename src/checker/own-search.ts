@@ -24,6 +24,12 @@ export interface Search {
   divide?(system: AnySystem, options: CheckOptions): DividedSearch;
 }
 
+/** `--shard 3/200` gives `index` 3 (counted from 1) and `of` 200. */
+export interface Shard {
+  readonly index: number;
+  readonly of: number;
+}
+
 /** A search as tasks of plain data. Its result does not depend on where they are executed. */
 export interface DividedSearch<TTask = unknown, TOutcome = unknown> {
   /** The tasks that may be executed now, in the order in which their outcomes are needed. None are left at the end. */
@@ -32,8 +38,21 @@ export interface DividedSearch<TTask = unknown, TOutcome = unknown> {
   execute(task: TTask, mayContinue?: () => boolean): TOutcome;
   /** Takes the outcome of the first task. */
   add(outcome: TOutcome): void;
-  /** The stage of the first task, the runs so far, and the tasks that are known to remain. */
-  progress(): { readonly stage: string; readonly runs: number; readonly queued: number };
+  /** Leaves out the first task, with all that depends on it. The result can then not be `holds`. */
+  skip(): void;
+  /** From now on, leaves out the tasks of other shards, and those that depend on all shards. */
+  restrictTo(shard: Shard): void;
+  /** Whether every shard needs the task, to find its own. */
+  isShared(task: TTask): boolean;
+  /** A hash of the code that tasks execute, apart from the system's module. */
+  fingerprint(): string;
+  /** The stage of the first task, the runs so far, the tasks that are known to remain, and an estimate of all further runs. */
+  progress(): {
+    readonly stage: string;
+    readonly runs: number;
+    readonly queued: number;
+    readonly runsLeft: number;
+  };
   result(): CheckResult;
 }
 

@@ -10,7 +10,7 @@ export const commandSummaries = {
   init: 'Create a small example system and its test.',
   list: 'List the systems, or print the details of one.',
   run: 'Simulate a system with a seed, under the faults of a scenario and any that you add.',
-  merge: 'Merge the results of `run --parts`, on one machine or on several.',
+  merge: 'Merge the results of `run --parts` or `check --parts` from several machines.',
   fuzz: 'Run a system many times with generated faults and operations; shrink any failure.',
   check: 'Check every execution within a scope, or find the shortest counterexample.',
   explore: 'Step forwards and backwards through a system or a run file in the browser.',
@@ -37,7 +37,7 @@ const commandGroups: Readonly<Record<string, readonly string[]>> = {
 /** The headings under which the options of all commands are listed, by their long names. */
 const optionGroups: Readonly<Record<string, string>> = {
   'What to test:':
-    'set sweep objective workload scenario seed timing scope skip safety-only no-stages compensation undo model keyed no-keyed metrics instances',
+    'set sweep objective workload scenario seed timing scope skip set-aside safety-only no-stages compensation undo model keyed no-keyed metrics instances',
   'Faults:': 'faults crash for strategies',
   'Budget:':
     'runs quick full horizon max-states max-seconds max-steps counterexamples workers parts shard save',

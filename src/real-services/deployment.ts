@@ -10,6 +10,7 @@ import { defineNode, type Node, type Process } from '../model/machine/process.ts
 import type { NodeRole } from '../model/system/opaque-execution.ts';
 import type { Nodes, View } from '../model/system/view.ts';
 import { keyQueriesByNode, queriesByDatabase, type ResolvedCondition } from './conditions.ts';
+import { fingerprintOf } from './fingerprint.ts';
 import { executorOf } from './node/executor.ts';
 import { type Environment, isStore, type RealNode, realProcess } from './node/machine.ts';
 import type { NodeDeclaration, ProgramNode } from './nodes.ts';
@@ -35,6 +36,7 @@ export interface Deployment {
   readonly preparations: ReadonlyMap<string, string>;
   /** The time of day at which the set-up begins. */
   readonly timeOfDayMs: number;
+  readonly fingerprint: () => string;
   readonly nodesWith: (environment: Environment, hasOperations?: boolean) => Nodes;
   /** The state of each modelled service. */
   readonly statesOf: (view: View) => Readonly<Record<string, unknown>>;
@@ -170,6 +172,8 @@ export function deploy<V>(
           nodeOf({ ...node, ...(hasOperations && operations && { operations }) }, environment),
         ]),
       ),
+    fingerprint: () =>
+      `${fingerprintOf([...entries.map(([, node]) => node), ...setUp])} ${epochMs ?? ''}`,
     statesOf,
     changedServices: (view) =>
       services

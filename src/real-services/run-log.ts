@@ -2,10 +2,12 @@
  * What the real nodes do in one run, read from the inputs and outputs of their steps. It is kept outside the state of
  * the model, which a replay must reach again.
  */
+
 import type { Activity } from '../model/system/activity.ts';
 import { AttemptLog, type StoreCall } from './attempt-log.ts';
 import { ChangeLog, matches } from './change-log.ts';
 import { HttpExchanges, procedureOf, routeOf } from './http-exchanges.ts';
+import { InterruptionLog } from './interruption-log.ts';
 import type { RealNode } from './node/machine.ts';
 import type { ClientOperation, Input, Output } from './node/protocol.ts';
 import { OverlapLog } from './overlap-log.ts';
@@ -29,6 +31,7 @@ interface Ending extends ClientOperation, StoreCall {
 
 export class RunLog {
   readonly timers = new TimerLog();
+  readonly interruptions = new InterruptionLog();
   readonly changes = new ChangeLog();
   /** The programs that listen for SIGTERM now. */
   readonly handlingSigterm = new Set<string>();
@@ -91,6 +94,7 @@ export class RunLog {
         if (this.operatedAt < 0) {
           this.#changed.clear();
           this.#attempts.endStart();
+          this.interruptions.beginOperations();
         }
         this.#open.push({ ...event.operation, node: name });
         this.operatedAt = now;
@@ -98,6 +102,7 @@ export class RunLog {
     if (kind !== 'gateway')
       this.timers.record(name, now, events[0]?.type === 'start', output.timers ?? []);
     if (kind === 'program' || kind === 'gateway') this.#recordExchanges(name, kind, input, output);
+    if (kind === 'program') this.interruptions.record(name, input, output);
     if (kind === 'client') this.#overlaps.record(node, input, output);
     if (kind === 'program') this.#attempts.recordProgram(name);
     for (const port of output.ports ?? []) this.#attempts.recordPort(name, port, true);

@@ -1,5 +1,7 @@
 /** The options of `check`: their validation, the request that they describe, and the command that repeats it. */
+
 import { selectProperties } from '../../checker/config.ts';
+import type { Shard } from '../../checker/own-search.ts';
 import { type Timing, UserError } from '../../index.ts';
 import { canCopyStates } from '../../model/system/opaque-execution.ts';
 import type { Io } from '../io.ts';
@@ -25,6 +27,11 @@ export interface CheckArguments {
   readonly exactKeyOrder?: boolean;
   readonly safetyOnly?: boolean;
   readonly skip?: readonly string[];
+  readonly setAside?: readonly string[];
+  readonly parts?: string;
+  readonly shard?: Shard;
+  /** Set by `merge`, which leaves the runs of missing shards to them. */
+  readonly isMerge?: boolean;
   readonly workers?: number;
   readonly save?: string;
   readonly export?: readonly string[];
@@ -54,7 +61,17 @@ export function validateCheckArguments(subject: NamedSystem, flags: CheckArgumen
   const [needsStates] = (['save', 'export', 'confirm'] as const).filter((flag) => flags[flag]);
   if (needsStates !== undefined && !canCopyStates(subject.system))
     throw new UserError(
-      `--${needsStates} needs the states of a model, but "${subject.system.name}" runs real services; leave it out`,
+      `--${needsStates} needs the states of a model, but "${subject.system.name}" runs real services; leave it out${needsStates === 'save' ? ', or resume with --parts DIR' : ''}`,
+      'invalid-usage',
+    );
+  if ((flags.parts ?? flags.shard) !== undefined && canCopyStates(subject.system))
+    throw new UserError(
+      `--parts and --shard divide a check of real services, but "${subject.system.name}" is a model; use --workers, or --save to resume`,
+      'invalid-usage',
+    );
+  if (flags.shard !== undefined && flags.parts === undefined)
+    throw new UserError(
+      `--shard ${flags.shard.index}/${flags.shard.of} needs --parts DIR, from which \`merge\` reads the results`,
       'invalid-usage',
     );
   if (subject.isCode && flags.save !== undefined)
@@ -69,7 +86,8 @@ export async function checkRequestOf(
   flags: CheckArguments,
   io: Io,
 ): Promise<CheckRequest> {
-  const { maxStates, maxSeconds, counterexamples, skip } = flags;
+  const { maxStates, maxSeconds, counterexamples, skip, setAside } = flags;
+  const { parts: folder, shard, isMerge = false, set, workload } = flags;
   const timing = parseTiming(flags.timing);
   return {
     typed: subject.typed,
@@ -80,6 +98,7 @@ export async function checkRequestOf(
       ...(await workloadArgument(flags.workload, io)),
       ...(flags.safetyOnly === true && { safetyOnly: true }),
       ...(skip !== undefined && { properties: propertiesWithout(subject, skip) }),
+      ...(setAside !== undefined && { setAside }),
       ...(timing !== undefined && { timing }),
       ...(maxStates !== undefined && { maxStates }),
       ...(maxSeconds !== undefined && { maxSeconds }),
@@ -92,6 +111,9 @@ export async function checkRequestOf(
     },
     workers: flags.workers,
     save: flags.save,
+    ...(folder !== undefined && {
+      parts: { folder, shard, isMerge, flags: { set, workload, setAside } },
+    }),
     isToBeConfirmed: flags.confirm !== undefined,
   };
 }
@@ -166,7 +188,8 @@ export function reproduceCommand({ typed }: NamedSystem, flags: CheckArguments, 
   if (flags.timing !== undefined) args.push('--timing', flags.timing);
   for (const [name, value] of Object.entries(flags.scope ?? {}))
     args.push('--scope', `${name}=${value}`);
-  if (flags.maxStates !== undefined) args.push('--max-states', String(flags.maxStates));
+  if (flags.maxStates !== undefined && !flags.isMerge)
+    args.push('--max-states', String(flags.maxStates));
   if (flags.maxSeconds !== undefined) args.push('--max-seconds', String(flags.maxSeconds));
   if (flags.stages === false) args.push('--no-stages');
   if (flags.confirm !== undefined) args.push('--confirm', flags.confirm);
@@ -177,6 +200,9 @@ export function reproduceCommand({ typed }: NamedSystem, flags: CheckArguments, 
   if (flags.save !== undefined) args.push('--save', flags.save);
   if (flags.safetyOnly === true) args.push('--safety-only');
   if (flags.skip !== undefined) args.push('--skip', ...flags.skip);
+  for (const finding of flags.setAside ?? []) args.push('--set-aside', finding);
+  if (flags.parts !== undefined) args.push('--parts', flags.parts);
+  if (flags.shard !== undefined) args.push('--shard', `${flags.shard.index}/${flags.shard.of}`);
   if (flags.exactKeyOrder === true) args.push('--exact-key-order');
   if (flags.symmetry === true) args.push('--symmetry');
   return `${io.commandName} ${shellCommand(args)}`;

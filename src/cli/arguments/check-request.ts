@@ -1,6 +1,6 @@
 /** A check request as plain data, so that it can be sent to a worker thread, and its result. */
 import { availableParallelism } from 'node:os';
-import { type DividedSearch, searchOf } from '../../checker/own-search.ts';
+import { type DividedSearch, type Shard, searchOf } from '../../checker/own-search.ts';
 import {
   type CheckOptions,
   exportPromela,
@@ -24,6 +24,13 @@ export interface CheckRequest {
   readonly workers?: number | undefined;
   /** The checkpoint file: an unfinished check is saved to it and resumed from it. */
   readonly save?: string | undefined;
+  /** Where a check of real services stores its outcomes. `flags` are the options with which `merge` repeats it. */
+  readonly parts?: {
+    readonly folder: string;
+    readonly flags: object;
+    readonly shard: Shard | undefined;
+    readonly isMerge: boolean;
+  };
   /** Whether Spin will check the same model. If so, the search visits every state and exports the model. */
   readonly isToBeConfirmed?: boolean;
 }
@@ -32,6 +39,10 @@ export interface CheckResponse extends Omit<Verification, 'stop'> {
   readonly seconds: number;
   /** The reason why the check ended before every state was visited, other than a violation. */
   readonly stop?: Verification['stop'] | 'memory';
+  /** For a check of real services that was stopped: an estimate of the time that it still needed. */
+  readonly secondsLeft?: number | undefined;
+  /** Whether a shard has made all of its runs, and found nothing. */
+  readonly isShardDone?: boolean;
   /** Whether a checkpoint was saved, so that the check can be resumed. */
   readonly isSaved?: boolean;
   /** The Promela model for Spin, if one was requested and every state was visited. */

@@ -1,7 +1,7 @@
 /** `check`: explores every execution within a scope, or finds the shortest one that violates a property. */
 
 import { assertWritable, writeRunFile } from '../../files/index.ts';
-import type { CheckResult } from '../../index.ts';
+import { type CheckResult, UserError } from '../../index.ts';
 import { configurationsOf } from '../../model/system/configurations.ts';
 import { stagesOf } from '../../model/system/stage.ts';
 import {
@@ -43,8 +43,13 @@ export async function checkCommand(
   const lists = valueLists(subject, flags);
   for (const note of [...unsplitNotes(subject, lists, flags), ...listNotes(flags, lists.unsplit)])
     io.err(wrapText(note, io.width));
-  if (lists.variants.length * lists.scopes.length > 1 || flags.out !== undefined)
-    return (await import('./check-table.ts')).checkTable(subject, lists, flags, io);
+  const isTable = lists.variants.length * lists.scopes.length > 1 || flags.out !== undefined;
+  if (isTable && flags.parts !== undefined)
+    throw new UserError(
+      '--parts holds one check; give each parameter one value, and leave out --out',
+      'invalid-usage',
+    );
+  if (isTable) return (await import('./check-table.ts')).checkTable(subject, lists, flags, io);
   const request = await checkRequestOf(subject, flags, io);
   if (flags.export !== undefined) {
     const { file } = exportTarget(flags.export);
@@ -100,7 +105,7 @@ export async function checkCommand(
         io,
       }),
     );
-  return exitCode(checked.result, spinResult);
+  return checked.isShardDone ? 0 : exitCode(checked.result, spinResult);
 }
 
 /** The request for the model to export, which is that of the first configuration. */

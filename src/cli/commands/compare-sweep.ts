@@ -1,5 +1,6 @@
 /** `compare SYSTEM --set NAME=A,B,C`: runs every combination of the values, and writes a table, a page and CSV. */
 import { join } from 'node:path';
+import type { Shard } from '../../checker/own-search.ts';
 import { writeText } from '../../files/index.ts';
 import { UserError } from '../../index.ts';
 import { defaultSettings } from '../../simulator/options.ts';
@@ -24,7 +25,6 @@ import { jsonDocument } from '../output/json-document.ts';
 import { wrapText } from '../output/layout.ts';
 import { sweepTable, sweepText } from '../output/sweep-output.ts';
 import { optionsOf } from './many.ts';
-import type { Shard } from './many-parts.ts';
 import { type SweepJob, withExecutor } from './sweep-runs.ts';
 
 /** A sweep that ends sooner prints no preliminary table. */

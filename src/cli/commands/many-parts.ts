@@ -1,4 +1,5 @@
 /** `run --runs N --parts DIR`: computes blocks of runs and writes their summaries to files, for `merge`. */
+import type { Shard } from '../../checker/own-search.ts';
 import { type AnySystem, UserError } from '../../index.ts';
 import { release } from '../../model/release.ts';
 import {
@@ -20,12 +21,6 @@ import { partsJson, partsText } from '../output/parts-output.ts';
 import { withReportedVerdict } from '../output/run-verdict.ts';
 import { executeSlices, type RunRange } from '../threads/run-pool.ts';
 import { type ManyArguments, optionsOf, progressLine } from './many.ts';
-
-/** One shard of a batch of runs. `--shard 3/200` gives `index` 3 (counted from 1) and `of` 200. */
-export interface Shard {
-  readonly index: number;
-  readonly of: number;
-}
 
 const singleShard: Shard = { index: 1, of: 1 };
 /** The number of runs between checks for Ctrl-C, and between progress updates. */

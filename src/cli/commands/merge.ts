@@ -1,6 +1,8 @@
-/** `merge DIR`: combines the blocks that `run --parts DIR` has written, on any number of machines. */
+/** `merge DIR`: combines the blocks that `run --parts DIR` has written, or the parts of a check, on any number of machines. */
+
 import { blockSize, Total } from '../../statistics/index.ts';
 import { shellCommand } from '../arguments/arguments.ts';
+import { checkHeaderIn } from '../files/check-parts.ts';
 import { readParts } from '../files/part-files.ts';
 import type { ExitCode, Io } from '../io.ts';
 import { exitCodeByVerdict } from '../output/formatting.ts';
@@ -18,6 +20,15 @@ export async function mergeCommand(
   { json = false }: MergeArguments,
   io: Io,
 ): Promise<ExitCode> {
+  const check = checkHeaderIn(folder, io.cwd);
+  if (check !== undefined) {
+    const { checkCommand } = await import('./check.ts');
+    const { set, workload, setAside } = check.flags;
+    // Each shard has had its own budget.
+    const maxStates = Number.MAX_SAFE_INTEGER;
+    const flags = { set, workload, setAside, maxStates } as typeof check.flags;
+    return checkCommand(check.typed, { ...flags, parts: folder, isMerge: true, json }, io);
+  }
   const { header, present, read } = await readParts(folder, io);
   const { question, properties, typed, situation } = header;
   const blocks = await present();

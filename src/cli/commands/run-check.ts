@@ -18,7 +18,6 @@ import {
 import type { NamedSystem } from '../arguments/system-argument.ts';
 import type { Io } from '../io.ts';
 import { checkProgress } from '../output/check-progress.ts';
-import { formatCount, pluralize } from '../output/formatting.ts';
 import { statusLine } from '../output/progress.ts';
 import { stageSummary } from '../output/stages-output.ts';
 
@@ -41,16 +40,8 @@ export async function runCheck(
   try {
     const divided = dividedSearchOf(subject, request.options);
     if (divided !== undefined) {
-      const { runTasks } = await import('../threads/search-pool.ts');
-      const status = () => {
-        const { stage, runs, queued } = divided.progress();
-        const text = `${pluralize(runs, 'run')}, ${formatCount(queued)} queued, ${Math.round(seconds())} s: ${stage}`;
-        return { text, phase: stage };
-      };
-      const stop = await runTasks(divided, request, () => line.show(status), io);
-      const result = divided.result();
-      const elapsed = Math.round(seconds() * 1000) / 1000;
-      return { verdict: result.verdict, result, seconds: elapsed, ...(stop && { stop }) };
+      const { checkSchedules } = await import('./check-schedules.ts');
+      return await checkSchedules(divided, request, subject, line, io);
     }
     return await supervised(request, subject, io, async (report) => {
       let isStopped = false;

@@ -10,6 +10,7 @@ import {
   type Declarations,
   jsonOption,
   setOption,
+  shardOption,
   traceExportOption,
   verboseOption,
   workloadOption,
@@ -73,6 +74,12 @@ export function declareChecking({ add, io, finish }: Declarations): void {
       'skip liveness properties; far fewer states if messages can be duplicated',
     )
     .option('--skip <property...>', 'do not check these properties')
+    .option(
+      '--set-aside <finding...>',
+      'for real services: search on past a known finding, which its verdict names',
+    )
+    .option('--parts <dir>', 'for real services: store the runs here, to resume or `merge` them')
+    .addOption(shardOption)
     .option(
       '--symmetry',
       'for machines: merge states that differ only by a permutation of symmetric nodes',

@@ -82,7 +82,7 @@ export function declareSimulation({ add, io, finish }: Declarations): void {
     );
 
   add('merge', 'DIR [--json]')
-    .argument('<dir>', 'the folder that was given to `run --parts`')
+    .argument('<dir>', 'the folder that was given to `run --parts` or `check --parts`')
     .addOption(jsonOption)
     .action((folder: string, flags: MergeArguments) =>
       finish(

@@ -106,7 +106,7 @@ export function formatTaskProgress({ what, done, of }: TaskProgress, seconds: nu
   return `${progressBar(fraction)}${secondsLeft === undefined ? '' : `, ${formatDuration(secondsLeft)} left`}: ${what}`;
 }
 
-function formatDuration(seconds: number): string {
+export function formatDuration(seconds: number): string {
   if (seconds >= 90) return `about ${Math.round(seconds / 60)} min`;
   return seconds >= 10 ? `about ${10 * Math.round(seconds / 10)} s` : 'a few seconds';
 }

@@ -1,11 +1,14 @@
 /** The stages and the summary of a check of real services. */
+
 import type { AnySystem, AnyTransitionSystem } from '../../index.ts';
 import type { ScheduleReport, ScheduleStage } from '../../model/system/schedule-report.ts';
+import { shellCommand } from '../arguments/arguments.ts';
 import type { CheckResponse } from '../arguments/check-request.ts';
 import { describeGaps, describeLimits, describeSubstitutions } from './activity-text.ts';
 import { stopReasonText } from './endings.ts';
 import { formatCount, pluralize } from './formatting.ts';
 import { table } from './layout.ts';
+import { formatDuration } from './progress.ts';
 import { sections, summaryText, type Terminal } from './summary.ts';
 
 const stageTitles: Readonly<Record<ScheduleStage['name'], string>> = {
@@ -21,18 +24,29 @@ const caveat =
   'This is no proof of the programs. Only the random schedules have other latencies and faults, such as partitions. Races inside one SQL statement and database recovery are not covered.';
 
 export function schedulesSummary(
-  { result, stop }: Pick<CheckResponse, 'result' | 'stop'>,
+  { result, stop, secondsLeft }: Pick<CheckResponse, 'result' | 'stop' | 'secondsLeft'>,
   report: ScheduleReport,
   system: AnySystem | AnyTransitionSystem,
   io: Terminal,
 ): string {
   const { verdict, assumptions = [], properties } = result;
-  const { stages, runs, bounds, foundIn = 'orders', reason, activity } = report;
+  const {
+    stages,
+    runs,
+    bounds,
+    foundIn = 'orders',
+    reason,
+    activity,
+    finding,
+    setAside = [],
+  } = report;
+  const known = setAside.reduce((sum, each) => sum + each.runs, 0);
+  const exception = known > 0 ? `, except in ${pluralize(known, 'violating run')} set aside,` : '';
   const execution = system.kind === 'system' ? system.execution : undefined;
   const runsOf = (name: string) => stages.find((stage) => stage.name === name)?.runs ?? 0;
   const violated = properties.find((property) => property.verdict === 'violated');
   const sentence = {
-    holds: `holds in every schedule with one disturbance within these bounds, and in ${pluralize(runsOf('pairs'), 'pair')} and ${pluralize(runsOf('random'), 'random schedule')} (${pluralize(runs, 'run')})`,
+    holds: `holds${exception} in every schedule with one disturbance within these bounds, and in ${pluralize(runsOf('pairs'), 'pair')} and ${pluralize(runsOf('random'), 'random schedule')} (${pluralize(runs, 'run')})`,
     violated: `violated: ${violated?.name} (in run ${formatCount(runs)}, ${stageTitles[foundIn]})`,
     unknown: `unknown: ${reason ?? `${stopReasonText[stop ?? 'interrupt']} after ${pluralize(runs, 'run')}`}`,
   }[verdict];
@@ -49,6 +63,12 @@ export function schedulesSummary(
       verdict,
       sentence,
       [
+        ['Set aside', setAside.map(describeSetAside).join('; ')],
+        [
+          'If known',
+          finding !== undefined && `search on with ${shellCommand(['--set-aside', finding])}`,
+        ],
+        ['Time left', secondsLeft !== undefined && formatDuration(secondsLeft)],
         ['Warning', verdict === 'holds' && describeGaps(activity)],
         ['Bounds', isClaim && bounds.join('; ')],
         ['Assumes', isClaim && assumptions.join('; ')],
@@ -62,4 +82,13 @@ export function schedulesSummary(
       io,
     ),
   );
+}
+
+function describeSetAside({
+  finding,
+  runs,
+  properties,
+}: NonNullable<ScheduleReport['setAside']>[number]): string {
+  if (runs === 0) return `"${finding}" matched no violating run`;
+  return `"${finding}": ${pluralize(runs, 'run')} violated ${properties.map((name) => `"${name}"`).join(' or ')}`;
 }

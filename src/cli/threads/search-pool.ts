@@ -12,7 +12,14 @@ import { deserializeError, type SerializedError } from './serialized-error.ts';
 const leastMs = { spent: 12_000, left: 30_000 };
 const bytesPerThread = 2 ** 30;
 
-type Reply = { readonly outcome: unknown } | SerializedError;
+type Reply = { readonly outcome: unknown; readonly isStored?: true } | SerializedError;
+
+export interface TaskStore {
+  /** Undefined if the task is to be executed. Without an outcome, it is left out. */
+  find(task: unknown): { readonly outcome: unknown } | undefined;
+  /** Gets each task that was executed. */
+  keep(task: unknown, outcome: unknown): void;
+}
 
 /** Returns why the search has been stopped, if it has. */
 export async function runTasks(
@@ -20,6 +27,7 @@ export async function runTasks(
   { typed, cwd, options, workers }: CheckRequest,
   onProgress: () => void,
   io: Pick<Io, 'onInterrupt' | 'hasThreads'>,
+  store: TaskStore,
 ): Promise<CheckResponse['stop']> {
   const memory = Math.min(totalmem(), process.constrainedMemory() || Infinity);
   const threads = Math.min(
@@ -36,6 +44,8 @@ export async function runTasks(
       })
     : undefined;
   const start = async (task: unknown): Promise<Reply> => {
+    const stored = store.find(task);
+    if (stored !== undefined) return { ...stored, isStored: true };
     if (pool !== undefined) return pool.run({ typed, cwd, options, task } satisfies TaskRequest);
     await new Promise((resume) => setImmediate(resume));
     return { outcome: search.execute(task) };
@@ -50,10 +60,13 @@ export async function runTasks(
   const limitMs = Math.min(1000 * (options.maxSeconds ?? Infinity), 2 ** 31 - 1);
   const timers = [setTimeout(stopper('seconds'), limitMs), setInterval(onProgress, 1000)];
   const usage = process.cpuUsage();
+  let storedTasks = 0;
   let hasGrown = workers !== undefined;
   const mayGrow = (): boolean => {
     const [{ runs, queued }, spentMs] = [search.progress(), process.cpuUsage(usage).user / 1000];
-    hasGrown ||= spentMs > leastMs.spent && (spentMs * queued) / runs > leastMs.left;
+    hasGrown ||=
+      spentMs > leastMs.spent &&
+      (spentMs * queued) / Math.max(1, runs - storedTasks) > leastMs.left;
     return hasGrown;
   };
   const replies: Promise<Reply>[] = [];
@@ -73,7 +86,10 @@ export async function runTasks(
       });
       if (reply === undefined) break;
       if ('kind' in reply) throw deserializeError(reply);
-      search.add(reply.outcome);
+      if (!reply.isStored) store.keep(search.tasks[0], reply.outcome);
+      else storedTasks++;
+      if (reply.outcome === undefined) search.skip();
+      else search.add(reply.outcome);
     }
     return search.tasks.length > 0 ? stop : undefined;
   } finally {

@@ -20,6 +20,14 @@ export interface ScheduleReport {
   readonly bounds: readonly string[];
   /** The stage that found the violation. */
   readonly foundIn?: ScheduleStage['name'];
+  /** The entry of `setAside` with which the search would go on past the violation. */
+  readonly finding?: string;
+  /** Each entry of `setAside`, with the violating runs that it has matched and the properties that they violate. */
+  readonly setAside?: readonly {
+    readonly finding: string;
+    readonly runs: number;
+    readonly properties: readonly string[];
+  }[];
   /** Why the verdict is unknown, unless the search was stopped. */
   readonly reason?: string;
   readonly activity?: Activity;

@@ -1,4 +1,5 @@
 /** The search that a system of real services carries, which `verify` and the command call. */
+
 import { check, validateCheckOptions } from '../../checker/check.ts';
 import type { CheckOptions } from '../../checker/check-contract.ts';
 import type { Search } from '../../checker/own-search.ts';
@@ -9,6 +10,7 @@ import type { AnySystem } from '../../model/system/system.ts';
 import type { View } from '../../model/system/view.ts';
 import { situationOf } from '../../simulator/run-settings.ts';
 import type { TestBed } from '../test-bed.ts';
+import { validateFindings } from './known-findings.ts';
 import { defaultSettings, ScheduleSearch, type Settings } from './search.ts';
 
 export interface RealServicesSearch extends Search {
@@ -18,7 +20,7 @@ export interface RealServicesSearch extends Search {
 export function scheduleSearch(
   testBedOf: (parameters: View['parameters']) => TestBed,
 ): RealServicesSearch {
-  const divide: RealServicesSearch['divide'] = (given, options, settings) => {
+  const divide: RealServicesSearch['divide'] = (given, { setAside, ...options }, settings) => {
     validateOptions(given, options);
     const { named, instance } = situationOf(given, options);
     const { parameters } = instance;
@@ -36,7 +38,14 @@ export function scheduleSearch(
       : given;
     const execution = system.execution as OpaqueExecution;
     return new ScheduleSearch(
-      { system, execution, parameters, operations, testBed: testBedOf(parameters) },
+      {
+        system,
+        execution,
+        parameters,
+        operations,
+        testBed: testBedOf(parameters),
+        setAside: validateFindings(setAside),
+      },
       { ...defaultSettings, maxRuns: options.maxStates ?? defaultSettings.maxRuns, ...settings },
     );
   };
@@ -79,7 +88,12 @@ function validateOptions({ name }: AnySystem, options: CheckOptions): void {
         !(option === 'scope' && Object.keys(value).length === 0),
     ) ?? [];
   if (rejected === undefined) return;
-  const fix = rejected === 'workload' ? 'give a list of operations, or use fuzz' : 'leave it out';
+  const fix =
+    rejected === 'workload'
+      ? 'give a list of operations, or use fuzz'
+      : rejected === 'properties'
+        ? 'set the property aside instead'
+        : 'leave it out';
   throw new UserError(
     `"${name}" runs real services, whose check has no option ${rejected}; ${fix}`,
     'invalid-option',

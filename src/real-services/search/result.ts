@@ -1,10 +1,12 @@
 /** The verdict of a search, with its bounds and assumptions. */
+
 import type { CheckedProperty, CheckResult } from '../../checker/check-contract.ts';
 import type { RunFile } from '../../model/relation/trace.ts';
 import type { Activity } from '../../model/system/activity.ts';
 import type { Property } from '../../model/system/property.ts';
 import type { ScheduleStage } from '../../model/system/schedule-report.ts';
 import { assumptionsOf, boundsOf } from './bounds.ts';
+import type { KnownFinding } from './known-findings.ts';
 import type { Timing } from './plan.ts';
 import type { Subject } from './runner.ts';
 
@@ -14,6 +16,7 @@ const stageNames = ['orders', 'preemption', 'fault', 'late message', 'pairs', 'r
 export interface Findings {
   /** `open` counts the tasks that are known and not done. */
   readonly stages: Record<ScheduleStage['name'], { points: number; runs: number; open: number }>;
+  readonly known: KnownFinding[];
   runs: number;
   undecidedRuns: number;
   isSampling: boolean;
@@ -24,6 +27,7 @@ export interface Findings {
   violation?: {
     readonly name: string;
     readonly file: RunFile;
+    readonly finding: string | undefined;
     readonly stage: ScheduleStage['name'];
   };
 }
@@ -32,6 +36,7 @@ export const newFindings = (): Findings => ({
   stages: Object.fromEntries(
     stageNames.map((name) => [name, { points: 0, runs: 0, open: 0 }]),
   ) as Findings['stages'],
+  known: [],
   runs: 0,
   undecidedRuns: 0,
   isSampling: false,
@@ -51,14 +56,16 @@ export function resultOf(subject: Subject, findings: Findings): CheckResult {
   });
   const holds = reason === undefined && stages.every(({ status }) => status !== 'unfinished');
   const others = holds ? 'holds' : 'unknown';
-  const declared = (subject.system.properties as readonly Property[]).map(
-    ({ name, kind }): CheckedProperty => ({
-      name,
-      kind,
-      verdict: others,
-      exercised: activity?.unchanged.includes(name) !== true,
-    }),
-  );
+  const declared = (subject.system.properties as readonly Property[])
+    .filter(({ name }) => !subject.setAside.includes(name))
+    .map(
+      ({ name, kind }): CheckedProperty => ({
+        name,
+        kind,
+        verdict: others,
+        exercised: activity?.unchanged.includes(name) !== true,
+      }),
+    );
   const violated: CheckedProperty | undefined = violation && {
     name: violation.name,
     kind: declared.find(({ name }) => name === violation.name)?.kind ?? 'leadsTo',
@@ -66,6 +73,11 @@ export function resultOf(subject: Subject, findings: Findings): CheckResult {
     exercised: true,
     counterexample: violation.file,
   };
+  const setAside = subject.setAside.map((finding) => {
+    const matches = findings.known.filter((known) => known.finding === finding);
+    const properties = new Set(matches.flatMap((known) => known.properties));
+    return { finding, runs: matches.length, properties: [...properties] };
+  });
   return {
     system: subject.system.name,
     parameters: subject.parameters as CheckResult['parameters'],
@@ -80,6 +92,8 @@ export function resultOf(subject: Subject, findings: Findings): CheckResult {
       undecidedRuns: findings.undecidedRuns,
       bounds: timing ? boundsOf(subject, timing) : [],
       ...(violation && { foundIn: violation.stage }),
+      ...(violation?.finding !== undefined && { finding: violation.finding }),
+      ...(setAside.length > 0 && { setAside }),
       ...(reason !== undefined && { reason }),
       ...(activity && { activity }),
     },

@@ -35,6 +35,7 @@ export interface Subject {
   readonly parameters: View['parameters'];
   readonly operations: readonly PlannedOperation[];
   readonly testBed: TestBed;
+  readonly setAside: readonly string[];
 }
 
 export interface PlannedRun {

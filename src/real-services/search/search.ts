@@ -3,12 +3,13 @@
  * disturbance, and then samples those with two and random ones.
  */
 import type { CheckResult } from '../../checker/check-contract.ts';
-import type { DividedSearch } from '../../checker/own-search.ts';
+import type { DividedSearch, Shard } from '../../checker/own-search.ts';
 import { mergeActivities } from '../../model/system/activity.ts';
 import { DenseRuns, maxDenseRuns } from './dense-runs.ts';
+import { Forecast } from './forecast.ts';
 import { Frontier } from './frontier.ts';
 import { selectPairs } from './pairs.ts';
-import type { Job, Timing } from './plan.ts';
+import { type Job, kindOf, type Timing } from './plan.ts';
 import { type Findings, newFindings, resultOf } from './result.ts';
 import type { Subject } from './runner.ts';
 import type { Successors } from './successors.ts';
@@ -51,6 +52,10 @@ export class ScheduleSearch implements DividedSearch<Task, Outcome> {
   readonly #dense: DenseRuns;
   /** The tasks of the sampling stages that have not been handed out. */
   #samples: Task[] | undefined;
+  readonly #forecast = new Forecast();
+  #shard: Shard = { index: 1, of: 1 };
+  /** Whether tasks are left out. The dense runs and the pairs are selected from the outcomes of all others. */
+  #isPartial = false;
 
   constructor(subject: Subject, settings: Settings) {
     this.#subject = subject;
@@ -69,6 +74,8 @@ export class ScheduleSearch implements DividedSearch<Task, Outcome> {
     const findings = this.#findings;
     const { runs, activity, doubt, violation, jobs = [], points = {}, pairs = [] } = outcome;
     findings.runs += runs;
+    findings.known.push(...(outcome.known ?? []));
+    if ('plan' in task && task.stage !== 'pairs') this.#forecast.finish(task, jobs.length);
     findings.stages[task.stage].runs += runs;
     if (outcome.isUndecided && task.stage !== 'pairs') findings.undecidedRuns++;
     findings.timing ??= outcome.timing;
@@ -79,7 +86,7 @@ export class ScheduleSearch implements DividedSearch<Task, Outcome> {
         : activity;
     findings.reason = doubt;
     if (violation !== undefined && doubt === undefined)
-      findings.violation = { ...violation, stage: task.stage };
+      findings.violation = { ...violation, finding: outcome.finding, stage: task.stage };
     const isCutShort = 'runs' in task && runs < task.runs;
     if (doubt !== undefined || violation !== undefined || isCutShort) return this.#stop();
     findings.stages[task.stage].open--;
@@ -97,14 +104,60 @@ export class ScheduleSearch implements DividedSearch<Task, Outcome> {
     this.#stop();
   }
 
+  skip(): void {
+    this.tasks.shift();
+    this.#isPartial = true;
+    this.#handOut();
+  }
+
+  restrictTo(shard: Shard): void {
+    [this.#shard, this.#isPartial] = [shard, true];
+  }
+
+  isShared(task: Task): boolean {
+    return (
+      task.stage === 'orders' && !('plan' in task && task.plan.pace?.denseFromMs !== undefined)
+    );
+  }
+
+  fingerprint(): string {
+    return this.#subject.testBed.deployment.fingerprint();
+  }
+
   progress() {
     const queued = this.tasks.length + this.#frontier.size + (this.#samples?.length ?? 0);
     const stage = this.#samples === undefined ? 'one disturbance' : this.tasks[0]?.stage;
-    return { stage: stage ?? 'random', runs: this.#findings.runs, queued };
+    return {
+      stage: stage ?? 'random',
+      runs: this.#findings.runs,
+      queued,
+      runsLeft: this.#runsLeft(),
+    };
   }
 
   result(): CheckResult {
     return resultOf(this.#subject, this.#findings);
+  }
+
+  #runsLeft(): number {
+    const { pairs, randomBatches } = this.#settings;
+    if (this.#samples !== undefined)
+      return [...this.tasks, ...this.#samples].reduce(
+        (sum, task) => sum + ('runs' in task ? task.runs : 1),
+        0,
+      );
+    const random = (randomBatches * runsPerBatch) / this.#shard.of;
+    return this.#forecast.runs + (this.#isPartial ? 0 : pairs) + random;
+  }
+
+  /** The plans that first disturb the same point share a shard, and so do all that follow from them. */
+  #isOwn({ plan: { order, gapMs, deviations } }: Job): boolean {
+    const { index, of } = this.#shard;
+    const first = deviations.find(({ kind }) => kind !== 'choose');
+    if (first === undefined) return true;
+    return (
+      Buffer.from(kindOf(order, gapMs, first.at), 'base64url').readUInt32BE() % of === index - 1
+    );
   }
 
   #enqueueIfNew({ faults, slowHolders = [], dense, denseBaseline }: Outcome): void {
@@ -121,14 +174,16 @@ export class ScheduleSearch implements DividedSearch<Task, Outcome> {
     for (const [stage, count] of Object.entries(points))
       stages[stage as Job['stage']].points += count;
     for (const job of jobs) {
-      this.#frontier.add(job);
       stages[job.stage].open++;
+      if (!this.#isOwn(job)) continue;
+      this.#frontier.add(job);
+      this.#forecast.enqueue(job);
     }
   }
 
   #handOut(): void {
     const timing = this.#findings.timing as Timing;
-    if (this.tasks.length + this.#frontier.size === 0)
+    if (this.tasks.length + this.#frontier.size === 0 && !this.#isPartial)
       this.#enqueue({ jobs: this.#dense.take(), points: {} });
     while (this.tasks.length < lookahead) {
       const job = this.#frontier.take();
@@ -147,6 +202,8 @@ export class ScheduleSearch implements DividedSearch<Task, Outcome> {
     );
     const { stages } = this.#findings;
     [stages.pairs.open, stages.random.open] = [pairs.length, batches.length];
+    const { index, of } = this.#shard;
+    if (this.#isPartial) return batches.filter((_, at) => at % of === index - 1);
     this.#findings.isSampling = true;
     return [...pairs.map((job) => ({ ...job, timing })), ...batches];
   }

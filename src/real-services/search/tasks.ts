@@ -1,4 +1,5 @@
 /** The work of a search, as tasks and outcomes of plain data. */
+
 import { createRequire } from 'node:module';
 import { surveyOf } from '../../fuzzing/survey.ts';
 import { UserError } from '../../model/data/errors.ts';
@@ -10,7 +11,9 @@ import { type Pace, slowGrowth, withCleanUps } from '../../simulator/look-ahead/
 import type { Run } from '../../simulator/options.ts';
 import { runFileOf } from '../../simulator/replay/run-file.ts';
 import { run } from '../../simulator/run.ts';
+import type { InterruptionLog } from '../interruption-log.ts';
 import { type DenseRun, denseRunOf, pointsOfNewWork } from './dense-runs.ts';
+import { type KnownFinding, knownFindingOf, suggestFinding } from './known-findings.ts';
 import { behaviourOf, getsFaults, undisturbedPlans } from './orders.ts';
 import { proposePairs } from './pairs.ts';
 import { pausedPlans } from './pauses.ts';
@@ -31,6 +34,9 @@ export interface Outcome {
   /** Why the search cannot go on. */
   readonly doubt?: string | undefined;
   readonly violation?: { readonly name: string; readonly file: RunFile } | undefined;
+  /** What would set the violation aside. */
+  readonly finding?: string | undefined;
+  readonly known?: readonly KnownFinding[];
   readonly timing?: Timing;
   readonly jobs?: readonly Job[];
   readonly points?: Partial<Record<Job['stage'], number>>;
@@ -78,8 +84,15 @@ export class TaskRunner {
     const { doubt, activity, undecided } = done.audit;
     const common = { runs: 1, activity, isUndecided: undecided !== undefined };
     this.last = done;
-    if (doubt !== undefined || done.failure !== undefined || task.stage === 'pairs')
-      return { ...common, doubt, violation: violationOf(this.#shrink(done, task.timing)) };
+    if (doubt !== undefined) return { ...common, doubt };
+    const known = this.#knownFindingOf(done);
+    if (done.failure !== undefined && known === undefined) {
+      const { interruptions } = this.#subject.testBed.log;
+      const finding =
+        task.stage === 'orders' ? undefined : suggestFinding(nameOf(done.failure), interruptions);
+      return { ...common, finding, violation: violationOf(this.#shrink(done, task.timing)) };
+    }
+    if (task.stage === 'pairs') return known ? { runs: 1, known: [known] } : common;
     const rules = {
       timing: task.timing,
       roles: execution.rolesOf(parameters),
@@ -87,6 +100,8 @@ export class TaskRunner {
       disturbsStart: this.#subject.testBed.deployment.preparations.size === 0,
     };
     const judged = withJudgedPoints(task.stage === 'orders' ? asBaseline(done) : done);
+    // A message that is released earlier may lead to another violation.
+    if (known) return { runs: 1, known: [known], ...successorsOf(task, judged, rules) };
     if (task.plan.pace?.denseFromMs !== undefined)
       return { ...common, ...denseSuccessorsOf(task, judged, rules) };
     const isUndisturbed = task.stage === 'orders' && getsFaults(task.plan, task.timing);
@@ -101,6 +116,16 @@ export class TaskRunner {
     };
   }
 
+  /** Call it right after the run. An undisturbed one is never set aside, since all others are derived from it. */
+  #knownFindingOf({ failure, plan }: PlannedRun): KnownFinding | undefined {
+    if (failure === undefined || plan.deviations.every(({ kind }) => kind === 'choose'))
+      return undefined;
+    const { setAside, testBed } = this.#subject;
+    const violated = failure.properties.filter(({ verdict }) => verdict === 'violated');
+    const names = new Set([nameOf(failure), ...violated.map(({ name }) => name)]);
+    return knownFindingOf(setAside, [...names], testBed.log.interruptions);
+  }
+
   /** The mildest run that violates the same property. These runs are no part of the search, and are not counted. */
   #shrink(found: PlannedRun, timing: Timing): PlannedRun {
     if (found.failure === undefined || found.audit.doubt !== undefined) return found;
@@ -108,7 +133,8 @@ export class TaskRunner {
       for (const plan of milderPlans(found.plan, timing)) {
         const milder = this.#runner.run(plan, timing);
         const isSame = milder.failure && nameOf(milder.failure) === nameOf(found.failure);
-        if (isSame && milder.audit.doubt === undefined) return milder;
+        if (isSame && milder.audit.doubt === undefined && !this.#knownFindingOf(milder))
+          return milder;
       }
     } catch (error) {
       // A program that hangs in another schedule must not hide the violation.
@@ -142,15 +168,27 @@ export class TaskRunner {
     const load = (name: string) => require(`../../fuzzing/${name}${import.meta.url.slice(-3)}`);
     const { Campaign } = load('campaign') as typeof import('../../fuzzing/campaign.ts');
     const { batchRunner } = load('batch-runner') as typeof import('../../fuzzing/batch-runner.ts');
-    const { system, parameters } = this.#subject;
+    const { system, parameters, setAside, testBed } = this.#subject;
     const options = { parameters, seed, runs };
     const campaign = new Campaign(system, options);
     const batch = campaign.nextBatch();
-    if (batch !== undefined)
-      campaign.add(
-        batch,
-        batchRunner(system, options)(batch, (hasFailed) => hasFailed || !mayContinue()),
-      );
+    const known: KnownFinding[] = [];
+    let finding: string | undefined;
+    if (batch !== undefined) {
+      const logs: InterruptionLog[] = [];
+      const done = batchRunner(system, options)(batch, (hasFailed) => {
+        logs.push(testBed.log.interruptions);
+        return (hasFailed && setAside.length === 0) || !mayContinue();
+      });
+      const failure = done.failures.find(({ broken, index }) => {
+        const log = logs[index] ?? testBed.log.interruptions;
+        const match = knownFindingOf(setAside, broken, log);
+        if (match) known.push(match);
+        else finding = suggestFinding(broken[0] ?? 'stuck', log);
+        return !match;
+      });
+      campaign.add(batch, { ...done, failures: failure ? [failure] : [] });
+    }
     const result = campaign.result();
     const [found] = result.violations;
     if (found?.error !== undefined) throw new UserError(found.error, 'real-service-failed');
@@ -158,6 +196,8 @@ export class TaskRunner {
       result.undecidedRuns > 0 ? 'a random schedule could not be judged' : undefined;
     return {
       runs: result.runs,
+      known,
+      finding,
       activity: result.activity,
       doubt: found ? undefined : (result.reason ?? undecided),
       violation: found && { name: found.property, file: found.runFile },

@@ -1,0 +1,131 @@
+/**
+ * The parts folder of a check of real services. Each shard appends to its own file: a header, the outcome of each of its
+ * tasks, and a last line once it has none left. A search that finds an outcome here need not execute the task.
+ */
+import { hash } from 'node:crypto';
+import { appendFileSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import type { Shard } from '../../checker/own-search.ts';
+import { fileReason } from '../../files/reading.ts';
+import { UserError } from '../../model/data/errors.ts';
+import { canonical } from '../../model/data/plain-data.ts';
+import type { CheckArguments } from '../arguments/check-arguments.ts';
+import { type CodeFingerprint, changedCode } from '../arguments/code-fingerprint.ts';
+
+export interface CheckHeader {
+  /** The system and the options of the command, with which `merge` repeats it. */
+  readonly typed: string;
+  readonly flags: CheckArguments;
+  /** The options that decide the outcomes of tasks. */
+  readonly options: object;
+  readonly code: CodeFingerprint;
+  readonly programs: string;
+  readonly shard: Shard | undefined;
+}
+
+interface Line {
+  readonly header?: CheckHeader;
+  readonly task?: string;
+  readonly outcome?: unknown;
+  readonly finished?: Shard;
+}
+
+export class CheckParts {
+  /** The shards that have not finished, as `I/N`. */
+  readonly missing: readonly string[];
+  readonly #outcomes: ReadonlyMap<string | undefined, unknown>;
+  readonly #append: (line: Line) => void;
+
+  constructor(folder: string, header: CheckHeader, cwd: string) {
+    const lines = linesIn(folder, cwd);
+    for (const line of lines) if (line.header) assertSameCheck(folder, line.header, header);
+    this.#outcomes = new Map(lines.map(({ task, outcome }) => [task, outcome]));
+    this.missing = missingShards(lines);
+    const { shard } = header;
+    const name = shard ? `check-${shard.index}-of-${shard.of}.jsonl` : 'check-rest.jsonl';
+    this.#append = (line) => {
+      try {
+        mkdirSync(resolve(cwd, folder), { recursive: true });
+        appendFileSync(resolve(cwd, folder, name), `\n${toJson(line)}`);
+      } catch (error) {
+        throw new UserError(
+          `${join(folder, name)} cannot be written: ${fileReason(error)}`,
+          'file-unwritable',
+        );
+      }
+    };
+    this.#append({ header });
+  }
+
+  outcomeOf(task: unknown): unknown {
+    return this.#outcomes.get(keyOf(task));
+  }
+
+  store(task: unknown, outcome: unknown): void {
+    this.#append({ task: keyOf(task), outcome });
+  }
+
+  finish(shard: Shard): void {
+    this.#append({ finished: shard });
+  }
+}
+
+/** Undefined if the folder has no parts of a check. */
+export const checkHeaderIn = (folder: string, cwd: string): CheckHeader | undefined =>
+  linesIn(folder, cwd).findLast(({ header }) => header)?.header;
+
+const keyOf = (value: unknown): string =>
+  hash('sha1', canonical(JSON.parse(JSON.stringify(value))), 'base64url');
+
+/** JSON has no infinity, but reads a number that is too large as one. */
+const toJson = (line: Line): string =>
+  JSON.stringify(line, (_, value) =>
+    value === Infinity || value === -Infinity ? `\uffff${value}` : value,
+  ).replaceAll(/"\uffff(-?)Infinity"/g, (_, sign) => `${sign}1e999`);
+
+function linesIn(folder: string, cwd: string): Line[] {
+  const path = resolve(cwd, folder);
+  if (!statSync(path, { throwIfNoEntry: false })?.isDirectory()) return [];
+  const names = readdirSync(path).filter((name) => /^check-.*\.jsonl$/.test(name));
+  return names.sort().flatMap((name) => {
+    const lines = readFileSync(join(path, name), 'utf8').split('\n').flatMap(parseLine);
+    if (lines.length === 0 || lines[0]?.header?.code !== undefined) return lines;
+    throw new UserError(
+      `${join(folder, name)} does not say to which check it belongs; delete it and repeat its shard`,
+      'invalid-checkpoint',
+    );
+  });
+}
+
+/** A process may have been killed within a line. Its task is then executed again. */
+function parseLine(text: string): Line[] {
+  try {
+    return [Object(JSON.parse(text))];
+  } catch {
+    return [];
+  }
+}
+
+/** If the check was divided in several ways, those of the one that is most complete. */
+function missingShards(lines: readonly Line[]): string[] {
+  const done = new Set(lines.map(({ finished }) => `${finished?.index}/${finished?.of}`));
+  const counts = new Set(lines.flatMap(({ header }) => header?.shard?.of ?? []));
+  const lists = [...counts].map((of) =>
+    Array.from({ length: of }, (_, at) => `${at + 1}/${of}`).filter((name) => !done.has(name)),
+  );
+  return lists.sort((a, b) => a.length - b.length)[0] ?? [];
+}
+
+function assertSameCheck(folder: string, stored: CheckHeader, current: CheckHeader): void {
+  const reject = (difference: string) =>
+    new UserError(
+      `${folder} holds parts of another check: ${difference}; delete it, or name another folder`,
+      'invalid-checkpoint',
+    );
+  if (keyOf([stored.typed, stored.options]) !== keyOf([current.typed, current.options]))
+    throw reject(`that of ${stored.typed} with ${JSON.stringify(stored.flags)}`);
+  const changed = changedCode(stored.code, current.code);
+  if (changed === 'counterpoint') throw reject('the version of Counterpoint has changed since');
+  if (changed !== undefined || stored.programs !== current.programs)
+    throw reject(`${current.typed}, its nodes or a source file of their project has changed since`);
+}
