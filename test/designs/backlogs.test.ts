@@ -1,6 +1,6 @@
 /** The backlog of a message queue in runs, alert rules, objectives and the dashboard. Calls take no time, so the values follow from the sleeps. */
 import { expect, test } from 'vitest';
-import { defineDesign, job, monitor, queue, sleep } from '../../src/designs/index.ts';
+import { all, defineDesign, job, monitor, queue, sleep, worker } from '../../src/designs/index.ts';
 import { constant, type RunOptions, run, verify } from '../../src/index.ts';
 import { instantiate } from '../../src/model/index.ts';
 import { ageThresholdMs } from '../../src/monitoring/rules/age-threshold.ts';
@@ -161,6 +161,57 @@ test.each([
   expect(rows[0]?.backlogIncidents).toMatchObject([{ kind: 'growing', recoveredMs: undefined }]);
 });
 
+const busy = defineDesign({
+  name: 'busy',
+  parameters: { branches: 1, batch: 1, workMs: 10, firstMs: 10, gapMs: 100, poison: 99 },
+  services: ({ workMs }) => ({ inbox: queue<number>({ visibilityMs: 100 * workMs }) }),
+  processes({ inbox }, { branches, batch, workMs, firstMs, gapMs, poison }) {
+    function* consume() {
+      const messages = [];
+      while (messages.length < batch) messages.push(yield* inbox.receive());
+      yield* sleep(workMs);
+      for (const { id, body } of messages) if (body !== poison) yield* inbox.ack(id);
+    }
+    return {
+      producer: job(function* () {
+        for (let count = 0; count < 8; count++) {
+          yield* sleep(count === 0 ? firstMs : gapMs);
+          yield* inbox.send(count);
+        }
+      }),
+      consumer: worker(() => all(Array.from({ length: branches }, consume))),
+    };
+  },
+  scenarios: {
+    instant: { description: '', latency: constant(0), forceLatency: constant(0), horizonMs: 5500 },
+  },
+});
+
+test.each([
+  ['parallel consumers', { branches: 8, gapMs: 1, workMs: 2000 }, []],
+  ['parallel consumers that are still at work', { branches: 8, gapMs: 1, workMs: 9000 }, []],
+  ['a batch', { batch: 8, gapMs: 1, workMs: 2000 }, []],
+  ['a burst just before the end', { firstMs: 5480, gapMs: 1, workMs: 50 }, []],
+  ['too few parallel consumers', { branches: 2, gapMs: 1, workMs: 2000 }, ['growing']],
+  ['a message that fails again and again', { poison: 3 }, ['stalled']],
+])('the incidents of %s', (_, parameters, kinds) => {
+  const recording = startRecording();
+  const result = run(busy, { seed: 1, parameters, listener: recording.listener });
+  const [row] = dashboardOf(result, recording).rows;
+  expect(row?.backlog?.sent).toBe(8);
+  expect(row?.backlogIncidents.map(({ kind }) => kind)).toEqual(kinds);
+});
+
+test('for an objective, a message that nobody takes gets older until the horizon', () => {
+  const idle = defineDesign({
+    name: 'idle',
+    services: { inbox: queue({ messages: [1] }) },
+    processes: () => ({ idle: job(() => sleep(1)) }),
+  });
+  const runs = sampleRuns(idle, { seed: 1, runs: 1, horizonMs: 7000 }, 1, 1);
+  expect(metricOf('inbox.peakAgeMs').value(runs)).toBeCloseTo(7000);
+});
+
 test('objectives read the backlog of a queue, and of nothing else', () => {
   const runs = sampleRuns(
     system,
@@ -204,6 +255,11 @@ test.each([
   [`max(${age}) / 60 > 5`, 300],
   [`5000 < 1000 * min_over_time(${age}[1m]) and queue_messages > 9999`, 5],
   [`${age} > queue_messages`, 3600],
+  [`floor(${age} / 3600) > 2`, 10_800],
+  [`sqrt(${age}) > 100`, 10_000],
+  [`(max(${age}) or vector(0)) > 7200`, 7200],
+  [`clamp_min(${age}, 5) > 7200`, 7200],
+  [`${age} / queue_messages > 7200`, 7200],
   ['queue_messages > 9999', 0],
 ])('%s can fire after %d s of rest', (expr, seconds) => {
   const groups = inlineRules({ Alarm: { expr } }, 'rules');

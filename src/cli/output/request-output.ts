@@ -67,12 +67,15 @@ export function backlogTable({ services = {} }: Metrics, io: Io): string | false
   const rows = Object.entries(services).flatMap(([name, { backlog }]) => {
     if (backlog === undefined || backlog.peak === 0) return [];
     const { sent, peak, peakAgeMs, left, deadLetters } = backlog;
+    const age = `${left > 0 ? 'at least ' : ''}${formatCount(Math.round(peakAgeMs))}`;
     return [
       [
         name,
-        ...[sent, peak, Math.round(peakAgeMs), left, deadLetters].map((value) =>
-          formatCount(value),
-        ),
+        formatCount(sent),
+        formatCount(peak),
+        age,
+        formatCount(left),
+        formatCount(deadLetters),
       ],
     ];
   });

@@ -10,8 +10,10 @@ export class BacklogReader {
   readonly #address: string;
   readonly #initial: AnyQueueState;
   #state: AnyQueueState;
+  #deadLetters = 0;
   /** By id. A state has no times, since they would make the states of a check infinite. */
   #storedUs = new Map<number, number>();
+  #receivedUs = new Map<number, number>();
 
   constructor(address: string, initial: unknown) {
     this.#address = address;
@@ -34,9 +36,18 @@ export class BacklogReader {
     const { messages, sent, deadLetters } = this.#state;
     this.#storedUs = new Map(messages.map(({ id }) => [id, this.#storedUs.get(id) ?? atUs]));
     const [oldestSinceUs = null] = this.#storedUs.values();
+    const hasNewDeadLetter = deadLetters.length > this.#deadLetters;
+    this.#deadLetters = deadLetters.length;
+    const received = this.#receivedUs;
+    this.#receivedUs = new Map(
+      messages.filter(({ isHidden }) => isHidden).map(({ id }) => [id, received.get(id) ?? atUs]),
+    );
     return {
       messages: messages.length,
-      inFlight: messages.filter(({ isHidden }) => isHidden).length,
+      inFlight: this.#receivedUs.size,
+      handledSinceUs: [...received].flatMap(([id, sinceUs]) =>
+        hasNewDeadLetter || this.#storedUs.has(id) ? [] : sinceUs,
+      ),
       oldestSinceUs,
       sent,
       deadLetters: deadLetters.length,

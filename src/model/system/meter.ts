@@ -31,6 +31,8 @@ export interface Backlog {
   readonly inFlight: number;
   /** When the oldest of them was stored. */
   readonly oldestSinceUs: number | null;
+  /** For each message that was acknowledged in flight since the previous backlog: when it was received. */
+  readonly handledSinceUs: readonly number[];
   /** Totals since the start. */
   readonly sent: number;
   readonly deadLetters: number;

@@ -4,15 +4,28 @@ import type { Expression } from '../promql/expression.ts';
 import { messageAgeMetric } from '../scrape/service-metrics.ts';
 import type { Rule } from './rule-file.ts';
 
-/** For a comparison that is not linear in the age, or has another series in it. */
+/** The least wait for a comparison that depends on more than the age. */
 const assumedSeconds = 3600;
+const maxSeconds = 2 ** 25;
 
 const comparisons: readonly string[] = ['==', '!=', '>', '<', '>=', '<='];
-const arithmetic: Readonly<Record<string, (a: number, b: number) => number>> = {
+/** Any other operator or function counts as passing its first operand on, as a filter does. */
+const operations: Readonly<Record<string, (a: number, b: number) => number>> = {
   '+': (a, b) => a + b,
   '-': (a, b) => a - b,
   '*': (a, b) => a * b,
   '/': (a, b) => a / b,
+  '^': Math.pow,
+  abs: Math.abs,
+  ceil: Math.ceil,
+  floor: Math.floor,
+  round: (a, step = 1) => step * Math.round(a / step),
+  sqrt: Math.sqrt,
+  exp: Math.exp,
+  ln: Math.log,
+  log2: Math.log2,
+  log10: Math.log10,
+  quantile_over_time: (_, b) => b,
 };
 
 /** The highest age at which a comparison changes, or 0. `rules` are an alert and the recording rules that it reads. */
@@ -21,13 +34,28 @@ export function ageThresholdMs(rules: readonly Rule[]): number {
     const inner = operandsOf(expression).flatMap(thresholds);
     if (expression.kind !== 'binary' || !comparisons.includes(expression.operator)) return inner;
     if (!readsAge(expression, rules)) return inner;
-    const gapAt = (age: number) => valueAt({ ...expression, operator: '-' }, age, rules);
-    const seconds = gapAt(0) / (gapAt(0) - gapAt(1));
-    return [...inner, Math.abs(gapAt(seconds)) < 0.001 ? seconds : assumedSeconds];
+    const changeWith = (other: number) =>
+      lastChange((age) =>
+        Math.sign(valueAt({ ...expression, operator: '-' }, { age, other }, rules)),
+      );
+    return [...inner, changeWith(Number.NaN) ?? Math.max(assumedSeconds, changeWith(1) ?? 0)];
   };
   return Math.round(
     1000 * Math.max(0, ...rules.flatMap(({ expression }) => thresholds(expression))),
   );
+}
+
+/** The age from which a sign stays as it is, by bisection. */
+function lastChange(signAt: (age: number) => number): number | undefined {
+  const final = signAt(maxSeconds);
+  if (Number.isNaN(final)) return undefined;
+  let [low, high] = [0, maxSeconds];
+  while (high - low > 1e-4) {
+    const middle = (low + high) / 2;
+    if (signAt(middle) === final) high = middle;
+    else low = middle;
+  }
+  return high;
 }
 
 /** The expression that records a metric. The other rules come with it, so that a cycle ends. */
@@ -44,29 +72,37 @@ const readsAge = (expression: Expression, rules: readonly Rule[]): boolean =>
       : metricOf(selector) === messageAgeMetric;
   });
 
-/** The value if all samples of the age were `age`. NaN if it is not known. */
-function valueAt(expression: Expression, age: number, rules: readonly Rule[]): number {
-  const of = (operand?: Expression) => (operand ? valueAt(operand, age, rules) : Number.NaN);
+/** The value if all samples of the age were `age`, and those of any other series `other`. */
+function valueAt(
+  expression: Expression,
+  samples: Readonly<Record<'age' | 'other', number>>,
+  rules: readonly Rule[],
+): number {
+  const of = (operand: Expression) => valueAt(operand, samples, rules);
+  const apply = (name: string, operands: readonly Expression[]): number => {
+    const [first = samples.other, second] = operands.map(of);
+    return operations[name]?.(first, second as number) ?? first;
+  };
   switch (expression.kind) {
     case 'number':
       return expression.value;
+    case 'string':
+      return Number.NaN;
     case 'selector': {
       const recorded = recordingOf(metricOf(expression), rules);
-      if (recorded) return valueAt(recorded.expression, age, recorded.others);
-      return metricOf(expression) === messageAgeMetric ? age : Number.NaN;
+      if (recorded) return valueAt(recorded.expression, samples, recorded.others);
+      return metricOf(expression) === messageAgeMetric ? samples.age : samples.other;
     }
     case 'range':
       return of(expression.selector);
+    case 'negative':
+      return -of(expression.of);
     case 'aggregation':
     case 'subquery':
       return of(expression.of);
     case 'call':
-      return expression.name.endsWith('_over_time') ? of(expression.args.at(-1)) : Number.NaN;
+      return apply(expression.name, expression.args);
     case 'binary':
-      return (
-        arithmetic[expression.operator]?.(of(expression.left), of(expression.right)) ?? Number.NaN
-      );
-    default:
-      return Number.NaN;
+      return apply(expression.operator, [expression.left, expression.right]);
   }
 }

@@ -7,8 +7,9 @@ import type { Durations, Histograms } from '../../simulator/metrics/durations.ts
 import type { ServiceMetrics } from '../../simulator/metrics/metrics.ts';
 import type { RequestMetrics } from '../../simulator/metrics/requests.ts';
 import { responseTimeOf } from '../../simulator/metrics/service-recorder.ts';
-import type { Run } from '../../simulator/options.ts';
+import { defaultSettings, type Run } from '../../simulator/options.ts';
 import { run } from '../../simulator/run.ts';
+import { scenarioOf } from '../../simulator/run-settings.ts';
 import { type ManyOptions, optionsOfRun, seedOf } from '../slices.ts';
 
 /** The counts of a group of requests in one run. */
@@ -78,6 +79,10 @@ function sampleRun(system: AnySystem, options: ManyOptions, index: number): RunS
   });
   const runOptions = optionsOfRun(system, options, seedOf(options.seed, index));
   const result = run(system, { ...runOptions, histograms });
+  const horizonMs =
+    runOptions.horizonMs ??
+    scenarioOf(system, runOptions.scenario)?.scenario.horizonMs ??
+    defaultSettings.horizonMs;
   const { verdict, properties, metrics, audit } = result;
   const { arrived, inTime, errors, degraded, availability, latency } = metrics.operations;
   const violated = properties.filter((property) => property.verdict === 'violated');
@@ -98,7 +103,7 @@ function sampleRun(system: AnySystem, options: ManyOptions, index: number): RunS
     degraded,
     messages: metrics.messages.sent,
     ...responsesOf('latency', latency),
-    ...(metrics.services && { scopes: scopesOf(result, responsesOf) }),
+    ...(metrics.services && { scopes: scopesOf(result, responsesOf, horizonMs) }),
   };
 }
 
@@ -107,7 +112,13 @@ type Responses = (
   latency: Durations,
 ) => Pick<RequestSample, 'responses' | 'latencySumMs' | 'latenciesUs' | 'latencyCounts'>;
 
-function scopesOf({ metrics }: Run, responsesOf: Responses) {
+/** A run ends early if nobody takes its messages, which must not make them look young. */
+function agedBy(backlog: BacklogMetrics, ms: number): BacklogMetrics {
+  const { left, peakAgeMs, oldestAgeMs } = backlog;
+  return left === 0 ? backlog : { ...backlog, peakAgeMs: Math.max(peakAgeMs, oldestAgeMs + ms) };
+}
+
+function scopesOf({ metrics, virtualMs }: Run, responsesOf: Responses, horizonMs: number) {
   const scopes: [string, ScopeSample][] = [];
   const add = (scope: string, group: RequestMetrics, service?: ServiceMetrics): void => {
     const { load, backlog } = service ?? {};
@@ -122,7 +133,7 @@ function scopesOf({ metrics }: Run, responsesOf: Responses) {
       degraded,
       rejected,
       ...responses,
-      ...(backlog && { backlog }),
+      ...(backlog && { backlog: agedBy(backlog, horizonMs - virtualMs) }),
     };
     scopes.push([scope, load ? { ...sample, load: { ms, busyMs, queuedMs } } : sample]);
   };

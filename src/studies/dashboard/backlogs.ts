@@ -1,5 +1,6 @@
 /** Finds the incidents of a message queue, whose requests can all succeed while its messages pile up. */
 
+import { groupBy } from '../../model/data/group-by.ts';
 import type { Backlog } from '../../model/system/meter.ts';
 import { type BacklogMetrics, BacklogRecorder } from '../../simulator/metrics/backlog.ts';
 import type { LoadObservation, RequestObservation } from '../../simulator/metrics/requests.ts';
@@ -28,9 +29,8 @@ export function backlogIncidents(
   endMs: number,
   lateMs: number,
 ): readonly BacklogIncident[] {
-  const consumers = new Set(
-    requests.flatMap(({ operation, caller }) => (operation === 'receive' ? caller : [])),
-  ).size;
+  const receives = requests.filter(({ operation }) => operation === 'receive');
+  const consumers = consumersOf(loads, receives);
   const incidents: BacklogIncident[] = [];
   let samples: Sample[] = [];
   for (const { backlog, atUs } of loads) {
@@ -44,7 +44,57 @@ export function backlogIncidents(
     }
   }
   incidents.push(...incidentIn(samples, endMs, false, lateMs));
+  if (incidents.every(({ recoveredMs }) => recoveredMs !== undefined))
+    incidents.push(...poisonIncident(loads, receives, endMs, lateMs));
   return incidents.sort((a, b) => b.metrics.peak - a.metrics.peak);
+}
+
+/** How many messages can be worked on at once. One node can have parallel branches, or take a batch. */
+function consumersOf(loads: readonly LoadObservation[], receives: readonly RequestObservation[]) {
+  const handled = loads.flatMap(({ backlog, atUs }, at) =>
+    backlog === undefined || backlog === loads[at - 1]?.backlog
+      ? []
+      : backlog.handledSinceUs.map((startedUs) => ({ startedUs, atUs })),
+  );
+  const byNode = [...groupBy(receives, ({ caller }) => caller).values()];
+  const polling = byNode.reduce((sum, own) => sum + Math.max(1, mostAtOnce(own)), 0);
+  return Math.max(polling, mostAtOnce(handled));
+}
+
+function mostAtOnce(spans: readonly Pick<RequestObservation, 'startedUs' | 'atUs'>[]): number {
+  const edges = spans
+    .flatMap(({ startedUs, atUs }) => [
+      { atUs: startedUs, change: 1 },
+      { atUs, change: -1 },
+    ])
+    .sort((a, b) => a.atUs - b.atUs || a.change - b.change);
+  let [open, most] = [0, 0];
+  for (const { change } of edges) {
+    open += change;
+    most = Math.max(most, open);
+  }
+  return most;
+}
+
+/** A message that fails again and again never waits, since an idle consumer takes it at once. */
+function poisonIncident(
+  loads: readonly LoadObservation[],
+  receives: readonly RequestObservation[],
+  toMs: number,
+  lateMs: number,
+): readonly BacklogIncident[] {
+  const last = loads.at(-1)?.backlog;
+  const sinceUs = last?.oldestSinceUs ?? Infinity;
+  const during = loads.filter(({ atUs }) => atUs >= sinceUs);
+  const first = during[0]?.backlog;
+  if (!first || !last || toMs - sinceUs / 1000 <= lateMs) return [];
+  const deliveries = receives.filter(({ code, atUs }) => code === 'ok' && atUs >= sinceUs).length;
+  // One repeated delivery is what a crash of a consumer costs.
+  if (deliveries < first.messages + last.sent - first.sent + 2) return [];
+  const recorder = new BacklogRecorder();
+  for (const { backlog = last, atUs } of during) recorder.set(backlog, atUs);
+  const metrics = recorder.metrics(1000 * toMs);
+  return [{ kind: 'stalled', fromMs: sinceUs / 1000, toMs, metrics, recoveredMs: undefined }];
 }
 
 function incidentIn(
@@ -70,7 +120,7 @@ function incidentIn(
   const period = { fromMs, toMs, metrics, recoveredMs: isDrained ? toMs : undefined };
   const isLate = Math.min(metrics.peakAgeMs, toMs - fromMs) > lateMs;
   // Without a consumer, a run can end before any message is late.
-  const hasOnlyGrown = !isDrained && shrunkMs === fromMs;
+  const hasOnlyGrown = !isDrained && shrunkMs === fromMs && recorder.current?.inFlight === 0;
   if (growth >= minGrowth && (isLate || hasOnlyGrown)) return [{ ...period, kind: 'growing' }];
   // A slow consumer has not stalled just because the run ends between two of its messages.
   const isStalled = !isDrained && toMs - shrunkMs > Math.max(lateMs, 2 * longestGapMs);

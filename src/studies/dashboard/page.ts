@@ -249,7 +249,7 @@ function method({ metrics, virtualMs }: Run, { stepMs, endMs, rows }: Dashboard)
     `In an incident, at least ${100 * impairment.share} % of an interval's requests, or ${impairment.streak} in a row, fail, are late or are degraded. The recovery is the start of the first good request after them, so it can come later than the end of the fault.`,
     ...(rows.some(({ backlog }) => backlog)
       ? [
-          `A backlog is the messages that are not acknowledged, and its charts have the peak of each interval. All of them count as waiting, except one in flight for each node that receives. It is an incident if these grow by ${minGrowth} or more and one gets older than ${formatDuration(metrics.availability.answerWithinMs)}, or if consumers have stopped taking them at the end. It is drained once none waits. A dead letter is an incident too.`,
+          `A backlog is the messages that are not acknowledged, and its charts have the peak of each interval. All of them count as waiting, except as many in flight as the consumers have asked for or handled at once. It is an incident if these grow by ${minGrowth} or more and one gets older than ${formatDuration(metrics.availability.answerWithinMs)}, or if at the end consumers have stopped taking them, or keep failing on one. It is drained once none waits. A dead letter is an incident too.`,
         ]
       : []),
     `An anomaly is a request count, an error rate, a median response time or a queue length more than four standard deviations from its baseline, which is the first ${baselineIntervals.min} to ${baselineIntervals.max} intervals without a fault.`,
