@@ -116,7 +116,8 @@ export function replayPath(
   const [before, last] = [path.at(-2)?.after ?? project(initial), path.at(-1)];
   const isCall = last?.of === 'caller' && last.step.type === 'call';
   const ends = isCall ? [end, { ...end, outcomes: before.outcomes }] : [end];
-  const isEnd = (state: State) => ends.some((one) => isEqualData(project(state), one));
+  const isEnd = (state: State) =>
+    state.faults.crashes <= crashes && ends.some((one) => isEqualData(project(state), one));
   const root: Candidate = {
     move: { decisions: [], states: [initial], effects: [] },
     parent: undefined,
@@ -188,7 +189,12 @@ export function replayPath(
       }
   }
 
+  /** Equal requests can change places, so another order of them may end exactly as the path does. */
+  let unfaithful: { readonly replay: Replayed; readonly deviations: number } | undefined;
+  const isWorse = ({ deviations, isTried = false }: Candidate) =>
+    deviations + Number(isTried) > (unfaithful?.deviations ?? Infinity);
   for (let at = queue.pop(); at !== undefined && budget > 0; at = queue.pop()) {
+    if (isWorse(at)) continue;
     const state = lastState(at.move);
     const hint = hints[at.progress];
     const visible = project(state);
@@ -198,8 +204,11 @@ export function replayPath(
     }
     const index = decidingIndex?.(at.move.states) ?? -1;
     const deciding = at.move.states[index];
-    if (deciding !== undefined)
-      return replayed(at, index, isEnd(deciding) && deciding.faults.crashes <= crashes);
+    if (deciding !== undefined) {
+      if (isEnd(deciding)) return replayed(at, index, true);
+      unfaithful ??= { replay: replayed(at, index, false), deviations: at.deviations };
+      continue;
+    }
     if (!maySkip && hint === undefined && isEqualData(visible, end))
       return replayed(at, at.move.decisions.length, true);
     const key = `${at.progress} ${at.monitor?.key} ${stateKey(instance, state)}`;
@@ -208,7 +217,7 @@ export function replayPath(
     push({ ...at, isTried: true }, 1);
     if (hint !== undefined) follow(at, hint, visible);
   }
-  return undefined;
+  return unfaithful?.replay;
 }
 
 const sendsRetry = ({ effects }: Move): boolean =>
