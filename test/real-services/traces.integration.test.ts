@@ -16,7 +16,14 @@ import { callTrace } from '../../src/reports/trace/build.ts';
 import { traceRows } from '../../src/reports/trace/text.ts';
 import { runFileOf } from '../../src/simulator/replay/run-file.ts';
 import { frameworkPackages, hasTool } from '../prerequisites.ts';
-import { payer, poolWrapper, redisReaders, sqlReaders, wallet } from './programs/traced.ts';
+import {
+  fileCounter,
+  payer,
+  poolWrapper,
+  redisReaders,
+  sqlReaders,
+  wallet,
+} from './programs/traced.ts';
 import { projects } from './projects.ts';
 
 const project = projects();
@@ -100,3 +107,19 @@ test.runIf(hasTool('redis') && hasTool('frameworks'))(
     ]);
   },
 );
+
+test('the file calls of a race have rows, and the one that is held is late', () => {
+  const folder = project({ 'app.mjs': fileCounter, 'user.mjs': payer });
+  const user = client(folder.url('user.mjs'), { operations: [{ type: 'pay' }, { type: 'pay' }] });
+  const system = defineRealServices({
+    name: 'files',
+    nodes: { api: program(folder.url('app.mjs')), user },
+  });
+  const { properties } = verify(system).result;
+  const file = properties.find(({ verdict }) => verdict === 'violated')?.counterexample as RunFile;
+  const text = traceRows(callTrace(system, file) as CallTrace)
+    .map(({ text }) => text)
+    .join('\n');
+  expect(text.match(/fs.readFile returns|fs.writeFile takes effect/g), text).toHaveLength(4);
+  expect(text).toMatch(/api: fs.* late\)/);
+});

@@ -208,3 +208,97 @@ test('a short rendering has neither the set-up of a mapper nor its log of statem
   const { rows } = traceOf([sql('SELECT version()'), { ...sql('select 1'), effects }]);
   expect(rows.map(({ sentence }) => sentence)).toEqual(['shop #1: select 1 → 1 row']);
 });
+
+const sentencesOf = (...given: Parameters<typeof traceOf>) =>
+  traceOf(...given).rows.map(({ sentence }) => sentence);
+
+/** What the store has observed at some of the entries. */
+const observed = (
+  trace: readonly ApplicationEntry[],
+  details: Readonly<Record<number, object>>,
+) => ({
+  stores: [
+    { node: 'db', isWhole: true, values: [['orders', []]] },
+    ...trace.map(({ statements }, at) => ({ node: 'db', mark: statements?.[0], ...details[at] })),
+  ],
+});
+const written = { values: [['orders', [{ id: 1 }]]], outdates: ['query'] };
+const other = { session: 2 };
+
+test.each([
+  ['begin isolation level repeatable read', 'select 1', true],
+  ['begin isolation level repeatable read', 'set lock_timeout = 1', false],
+  ['begin', 'select 1', false],
+])('whether a read after "%s; %s" has an old snapshot: %s', (begin, first, isOld) => {
+  const trace = [sql(begin), sql(first), sql('commit', other), sql('select from orders')];
+  expect(traceOf(trace, observed(trace, { 2: written })).calls.steps[3]?.remark).toBe(
+    isOld ? 'its snapshot is older than step 3' : undefined,
+  );
+});
+
+test('a read before the commit of a finished write is marked, although the reader then does nothing', () => {
+  const trace = [
+    sql('insert into orders', other),
+    sql('select from orders', empty),
+    sql('commit', other),
+  ];
+  const { steps } = traceOf(trace, observed(trace, { 1: { reads: ['query'] }, 2: written })).calls;
+  expect(steps[1]?.remark).toBe('too early: misses step 3');
+});
+
+test('a transaction that is rolled back has its start, which sets it off from a statement outside it', () => {
+  expect(sentencesOf([sql('begin'), sql('delete from orders'), sql('rollback')])[0]).toContain(
+    'begin',
+  );
+});
+
+const command = (line: string, mark: object = {}): ApplicationEntry => {
+  const [command = '', ...words] = line.split(' ');
+  const keys = words.slice(0, 1);
+  const changed = command.includes('GET') ? [] : keys;
+  return {
+    decision: { type: 'durable', node: 'db' },
+    effects: [],
+    commands: [
+      {
+        client: 'shop',
+        session: 1,
+        command,
+        arguments: words,
+        keys,
+        changed,
+        result: '1',
+        ...mark,
+      },
+    ],
+  };
+};
+
+test.each([
+  ['HGET h a', 'HSET h a 1', 1],
+  ['HGET h a', 'DEL h', 1],
+  ['HGETALL h', 'HSET h b 1', 1],
+  ['HGET h a', 'HSET h b 1', undefined],
+  ['GET h', 'EXPIRE h 60', undefined],
+])('%s, before %s, misses step %s', (read, write, missed) => {
+  const trace = [command(read), command(write, other), command('SET k 1')];
+  expect(traceOf(trace).calls.steps[0]?.misses).toBe(missed);
+});
+
+test('the script of a library is told by its first clause, and left out if it has found nothing', () => {
+  const script = { script: 'Move a job, and lock it.', keys: [...'abcd'], changed: ['a'] };
+  const trace = [{}, { result: '[]', isEmpty: true }].map((mark) =>
+    command('EVAL 4 a b c d', { ...script, ...mark }),
+  );
+  expect(sentencesOf(trace)).toEqual(['shop #1: EVAL "Move a job" … → 1']);
+});
+
+test('the files of a program that only reads them get no rows', () => {
+  const call = (isWrite: boolean): ApplicationEntry => ({
+    decision: { type: 'durable', node: 'shop' },
+    effects: [],
+    file: { node: 'shop', name: 'open', isWrite, ms: 1 },
+  });
+  expect(sentencesOf([call(false)])).toEqual([]);
+  expect(sentencesOf([call(false), call(true)])).toHaveLength(2);
+});

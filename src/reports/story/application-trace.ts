@@ -36,6 +36,24 @@ export interface SqlMark {
   readonly isImplicit?: boolean;
 }
 
+/** An asynchronous call of `fs` that has ended, and how long it took. */
+export interface FileTransit {
+  readonly node: string;
+  readonly name: string;
+  readonly isWrite: boolean;
+  readonly ms: number;
+}
+
+/** The event of the timer that ends it; see src/real-services/node/machine.ts. */
+interface Work {
+  readonly type: string;
+  readonly socket?: string;
+  readonly file?: Pick<FileTransit, 'name' | 'isWrite'>;
+}
+
+const isFileCall = (event: Work): event is Required<Work> =>
+  event.type === 'timer.work' && event.file !== undefined;
+
 /** An entry of the projected trace. */
 export interface ApplicationEntry extends TraceEntry {
   /** The number of the run's decisions up to this one. */
@@ -49,6 +67,7 @@ export interface ApplicationEntry extends TraceEntry {
     /** The bytes as they were sent. */
     readonly data: string;
   };
+  readonly file?: FileTransit;
   readonly statements?: readonly SqlMark[];
   readonly commands?: readonly RedisMark[];
 }
@@ -75,10 +94,14 @@ const shownMarks = ['returned', 'failed', 'log', 'exited', 'unsupported', 'expir
 
 /** Returns any other trace unchanged. */
 export function inApplicationTerms<T extends Traced>(source: T): T {
-  const hasSegments = source.trace.some(({ effects }) =>
-    effects.some((effect) => effect.type === 'send' && isSegment(effect.envelope.message)),
+  const isReal = source.trace.some(({ effects }) =>
+    effects.some((effect) =>
+      effect.type === 'send'
+        ? isSegment(effect.envelope.message)
+        : effect.type === 'step' && isFileCall(effect.event),
+    ),
   );
-  if (!hasSegments) return source;
+  if (!isReal) return source;
   const projection = new Projection();
   const trace = source.trace.flatMap((entry, index): ApplicationEntry[] => {
     const projected = projection.project(entry);
@@ -107,6 +130,7 @@ class Projection {
   readonly #sent = new Map<string, { readonly message: Message; readonly atUs: number } | null>();
   /** The latest result for each client of a database. */
   readonly #results = new Map<string, string>();
+  readonly #fileCallsSinceUs = new Map<string, number>();
 
   project(entry: TraceEntry): ApplicationEntry | undefined {
     const { decision, atUs = 0 } = entry;
@@ -126,7 +150,8 @@ class Projection {
       }
       return shownMarks.includes(effect.name) && !effect.process.includes('/') ? [effect] : [];
     });
-    const projected = { ...entry, effects, statements, commands };
+    const file = this.#fileCall(entry);
+    const projected = { ...entry, effects, statements, commands, ...(file && { file }) };
     const hasCrashed = 'crashAfter' in decision && decision.crashAfter !== undefined;
     if (decision.type === 'drop') return undefined;
     if (decision.type === 'choose' && isFaultEvent(decision.event))
@@ -140,7 +165,8 @@ class Projection {
       decision.type !== 'choose'
     )
       return projected;
-    if (effects.length + statements.length + commands.length === 0 && !hasCrashed) return undefined;
+    if (effects.length + statements.length + commands.length === 0 && !hasCrashed && !file)
+      return undefined;
     // What a handshake, a timer or the disk sets off is simply something that the node does.
     const process = nodeOfAddress(
       'to' in decision ? decision.to : 'process' in decision ? decision.process : decision.node,
@@ -152,6 +178,25 @@ class Projection {
       ...projected,
       decision: { type: 'choose', process, event: resumption, ...crash },
     };
+  }
+
+  #fileCall({ effects, atUs = 0 }: TraceEntry): FileTransit | undefined {
+    let ended: FileTransit | undefined;
+    for (const effect of effects) {
+      if (effect.type !== 'arm' && effect.type !== 'step') continue;
+      const { event } = effect.type === 'arm' ? effect.timer : effect;
+      if (!isFileCall(event)) continue;
+      const node = nodeOfAddress(effect.process);
+      const key = `${node} ${event.socket}`;
+      if (effect.type === 'arm') this.#fileCallsSinceUs.set(key, atUs);
+      else
+        ended = {
+          node,
+          ...event.file,
+          ms: (atUs - (this.#fileCallsSinceUs.get(key) ?? atUs)) / 1000,
+        };
+    }
+    return ended;
   }
 
   #send(effect: Extract<Executed, { readonly type: 'send' }>, atUs: number): Executed[] {

@@ -3,9 +3,15 @@
 import type { Change } from '../../model/calls/call-trace.ts';
 import type { NewDraft } from '../../model/calls/drafts.ts';
 import { cutText } from '../../model/calls/faults.ts';
+import { formatMeasured } from '../../model/data/format-duration.ts';
 import type { Executed } from '../../model/node/node.ts';
 import { isFaultEvent } from '../../model/situation/faults.ts';
-import { type ApplicationEntry, describeFaultEvent, oneLine } from '../story/application-trace.ts';
+import {
+  type ApplicationEntry,
+  describeFaultEvent,
+  type FileTransit,
+  oneLine,
+} from '../story/application-trace.ts';
 import type { ExpiryMark } from '../story/redis-marks.ts';
 import type { Origin } from './service-connections.ts';
 
@@ -47,6 +53,8 @@ export interface Ranked {
     /** The queries or keys that it reads, and those whose results it changes. */
     readonly reads: readonly string[] | undefined;
     readonly outdates: readonly string[] | undefined;
+    /** For a command on a part of a key: its words, among which are the fields or members. */
+    readonly members?: readonly string[] | undefined;
   };
 }
 
@@ -56,8 +64,11 @@ export const clip = (text: string, length: number): string =>
 /** The length to which the text of a step cuts a statement or a body. Its fields keep them whole. */
 export const maxLength = 120;
 
+const durationText = (ms: number): string =>
+  ms < 10_000 ? `${Math.round(ms)} ms` : formatMeasured(ms);
+
 export const lateness = (ms: number, usualMs: number): string | undefined =>
-  ms > usualMs ? `${Math.round(ms)} ms late` : undefined;
+  ms > usualMs ? `${durationText(ms)} late` : undefined;
 
 export const inParentheses = (remark: string | undefined): string =>
   remark === undefined ? '' : ` (${remark})`;
@@ -81,7 +92,7 @@ export function stepsOfDecision(
   { source, request }: Origin,
   usualMs: number,
 ): Ranked[] {
-  const { decision, transit, commands = [], statements = [] } = entry;
+  const { decision, transit, file, commands = [], statements = [] } = entry;
   const ofNetwork = (text: string): Ranked[] => [
     { step: { kind: 'fault', text }, rank: ranks.fault },
   ];
@@ -91,6 +102,7 @@ export function stepsOfDecision(
     return [faultStep(decision.process, describeFaultEvent(decision.event))];
   if (decision.type === 'mend') return ofNetwork('the network heals');
   if (decision.type === 'cut') return ofNetwork(cutText(decision.links));
+  if (file !== undefined) return [fileStep(file, usualMs)];
   if (transit === undefined || !('message' in decision)) return [];
   const { from, to, message, type } = decision;
   const late = lateness(transit.ms, usualMs);
@@ -121,19 +133,34 @@ export function stepsOfDecision(
   return [{ step, rank, request, lateMs: late ? transit.ms : undefined }];
 }
 
+/** A read happens when it is called, and a write when it ends. */
+function fileStep({ node, name, isWrite, ms }: FileTransit, usualMs: number): Ranked {
+  const remark = lateness(ms, usualMs);
+  const text = `fs.${name} ${isWrite ? 'takes effect' : 'returns'}${inParentheses(remark)}`;
+  return {
+    step: { kind: 'event', lane: node, text },
+    rank: remark ? ranks.request : ranks.other,
+    lateMs: remark ? ms : undefined,
+  };
+}
+
 /** A program that logs a whole object must not push the requests out of the trace. */
 const maxLogLinesPerStep = 2;
 
 export function stepsOfMarks(
   effects: readonly Executed[],
   changesOf: (mark: unknown) => Change[],
+  isHousekeeping: (key: string) => boolean,
 ): Ranked[] {
   let logLines = 0;
   return effects.flatMap((effect) => {
     if (effect.type !== 'mark' || effect.name === 'state') return [];
     const ranked = stepOfMark(effect.process, effect.name, effect.data);
     if (effect.name === 'expired')
-      return { ...ranked, step: { ...ranked.step, changes: changesOf(effect.data) } };
+      return {
+        step: { ...ranked.step, changes: changesOf(effect.data) },
+        rank: isHousekeeping((effect.data as ExpiryMark).key) ? ranks.surplus : ranked.rank,
+      };
     const isSurplus = effect.name === 'log' && ++logLines > maxLogLinesPerStep;
     return isSurplus ? { ...ranked, rank: ranks.surplus } : ranked;
   });
@@ -158,7 +185,7 @@ function stepOfMark(lane: string, name: string, data: unknown): Ranked {
   if (name === 'expired') {
     const { key, fields, ms } = data as ExpiryMark;
     const part = fields ? `the field ${fields.join(', ')} of ` : '';
-    return event(`${part}the key ${key} expires after ${ms} ms`, ranks.related);
+    return event(`${part}the key ${key} expires after ${durationText(ms)}`, ranks.related);
   }
   const { type, input, output, error, reason, facility } = data as Readonly<
     Record<string, string | undefined>

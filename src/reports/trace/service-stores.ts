@@ -12,7 +12,7 @@ function callFields(
   given: string,
   isError: boolean | undefined,
   remark: string | undefined,
-  short: { readonly call?: string; readonly result?: string | undefined } = {},
+  short: { readonly call?: string | undefined; readonly result?: string | undefined } = {},
 ) {
   const result = oneLine(given);
   // The result of `commit` is `COMMIT`.
@@ -144,7 +144,27 @@ export function patternOf(patterns: readonly string[]): RegExp {
 const readCommands =
   /^(M?GET|EXISTS|H(M?GET|GETALL|EXISTS|LEN)|L(LEN|RANGE|INDEX)|S(CARD|ISMEMBER|MEMBERS)|Z(CARD|COUNT|SCORE|RANGE\w*))$/;
 
+const memberCommands =
+  /^(H(M?GET|EXISTS|M?SET|SETNX|DEL|INCRBY\w*)|S(ISMEMBER|ADD|REM)|Z(SCORE|ADD|REM|INCRBY))$/;
+
+/** How BullMQ notes its version, and wakes a worker. */
+const bullSignals = /^(HM?SET bull:.*:meta|BZPOPMIN .*:marker)$/;
+
+/** A script with more keys is taken for that of a library, whose keys tell a reader nothing. */
+const maxOwnKeys = 3;
+
+/** The first clause of its comment. Undefined for a command that is short enough. */
+function foldScript(mark: RedisMark): string | undefined {
+  const { command, script, keys } = mark;
+  const isSentence = script !== undefined && /^[A-Z][a-z]+ /.test(script);
+  if (!isSentence || (keys.length <= maxOwnKeys && commandText(mark).length <= maxLength))
+    return undefined;
+  return `${command} "${oneLine(script).split(/[,.:;](?: |$)| \(| and | by /)[0]}" …`;
+}
+
 export class Commands {
+  /** The keys that a library has last written while it found nothing to do. */
+  readonly housekeeping = new Set<string>();
   readonly #keys: RegExp;
   readonly #data: StoreData;
   readonly #usualMs: number;
@@ -169,8 +189,19 @@ export class Commands {
     // Libraries answer NOSCRIPT by sending the script.
     const isFailure = mark.isError && !result.startsWith('NOSCRIPT');
     const isWrite = changed.length > 0;
+    const folded = foldScript(mark);
+    const isLibrary = folded !== undefined && keys.length > maxOwnKeys;
+    const isIdle = isLibrary && result === '[]';
+    for (const key of changed) this.housekeeping[isIdle ? 'add' : 'delete'](key);
     const rank = (): number => {
       if (isFailure || (isLate && isRelated)) return ranks.error;
+      // Libraries report the failure of a script as a negative number.
+      if (isLibrary && /^-\d+$/.test(result)) return ranks.request;
+      if (
+        !isRelated &&
+        (isIdle || (isLibrary && !isWrite) || bullSignals.test(`${command} ${keys}`))
+      )
+        return ranks.surplus;
       if (command === 'MULTI') return ranks.routine;
       return isRelated ? ranks.related : isWrite ? ranks.write : ranks.other;
     };
@@ -178,7 +209,7 @@ export class Commands {
       step: {
         kind: mark.isWaiting ? 'wait' : command === 'EXEC' && isWrite ? 'commit' : 'call',
         ...connection,
-        ...callFields(oneLine(commandText(mark)), result, mark.isError, remark),
+        ...callFields(oneLine(commandText(mark)), result, mark.isError, remark, { call: folded }),
         changes: this.#data.take(connection.target ?? '', mark).changes,
       },
       rank: rank(),
@@ -191,7 +222,8 @@ export class Commands {
         isCommitted: isWrite,
         template: `${command} ${keys}`,
         reads: readCommands.test(command) ? keys : undefined,
-        outdates: changed,
+        outdates: /^(P?EXPIRE|PERSIST)/.test(command) ? [] : changed,
+        members: memberCommands.test(command) ? mark.arguments.slice(1) : undefined,
       },
     };
   }

@@ -11,7 +11,7 @@ import type { ApplicationEntry } from '../story/application-trace.ts';
 import type { Causes } from '../story/causes.ts';
 import { Connections } from './service-connections.ts';
 import { StoreData } from './service-data.ts';
-import { racesIn, stepsOfRace } from './service-races.ts';
+import { oldSnapshotsIn, racesIn, stepsOfRace } from './service-races.ts';
 import { foldStatement } from './service-sql.ts';
 import {
   clip,
@@ -109,15 +109,16 @@ function markRaces(candidates: readonly Candidate[]): readonly Ranked[] {
     step.text += inParentheses(remark);
     step.remark = step.remark === undefined ? remark : `${step.remark}; ${remark}`;
   };
-  return racesIn(candidates)
-    .slice(-maxCauses)
-    .flatMap((race) => {
-      const { read, missed } = race;
-      (candidates[read] as Candidate).step.misses = missed;
-      note(read, `stale read: misses step ${missed + 1}`);
-      note(missed, `missed by step ${read + 1}`);
-      return stepsOfRace(candidates, race);
-    });
+  const races = racesIn(candidates).slice(-maxCauses);
+  for (const { read, missed, action } of races) {
+    (candidates[read] as Candidate).step.misses = missed;
+    note(read, `${action === read ? 'too early' : 'stale read'}: misses step ${missed + 1}`);
+    note(missed, `missed by step ${read + 1}`);
+  }
+  const snapshots = oldSnapshotsIn(candidates).slice(-maxCauses);
+  for (const { read, missed } of snapshots)
+    note(read, `its snapshot is older than step ${missed + 1}`);
+  return [...races, ...snapshots].flatMap((race) => stepsOfRace(candidates, race));
 }
 
 /** A statement outside a transaction stands for its commit too, unless that is late or the store does something between them. */
@@ -168,13 +169,15 @@ function candidatesOf(
       .filter(({ decision }) => decision.type === 'choose' && decision.event.type === 'fault.kill')
       .map((entry) => `${actorOf(entry)} ${entry.atUs}`),
   );
+  const fileWriters = new Set(trace.flatMap(({ file }) => (file?.isWrite ? file.node : [])));
   return trace.flatMap((entry, index) => {
     const { decision, effects, atUs = 0 } = entry;
     const actor = actorOf(entry);
     const origin = connections.originOf(entry);
     // The crash and the restart of the host are how a kill is done, and no events of their own.
     const isPartOfKill = killedAt.has(`${actor} ${entry.atUs}`);
-    const isHidden = isPartOfKill && ['crash', 'restart'].includes(decision.type);
+    const isLoading = entry.file && entry.file.ms <= usualMs && !fileWriters.has(actor);
+    const isHidden = isLoading || (isPartOfKill && ['crash', 'restart'].includes(decision.type));
     const hasCrashed =
       !isPartOfKill && 'crashAfter' in decision && decision.crashAfter !== undefined;
     const stores = effects.flatMap((effect): Ranked[] => {
@@ -192,7 +195,11 @@ function candidatesOf(
         return statements.stepOf(mark, entry, connections.of(actor, mark), holders);
       }),
       ...stores,
-      ...stepsOfMarks(effects, (mark) => data.take(actor, mark).changes),
+      ...stepsOfMarks(
+        effects,
+        (mark) => data.take(actor, mark).changes,
+        (key) => commands.housekeeping.has(key),
+      ),
       ...(entry.commands ?? []).map((mark) =>
         commands.stepOf(mark, entry, connections.of(actor, mark)),
       ),
@@ -285,7 +292,12 @@ function selected(
   const best = ranked
     .filter(({ rank }) => rank !== ranks.routine)
     .sort((a, b) => a.rank - b.rank || b.at - a.at);
-  return new Set(best.slice(0, count).map(({ candidate }) => candidate));
+  const shown = best.slice(0, count).map(({ candidate }) => candidate);
+  // Without its start, nothing tells which statements a rollback undoes.
+  const starts = shown
+    .flatMap(({ step, access }) => (step.kind === 'rollback' && access?.transaction?.[0]) || [])
+    .slice(0, maxCauses);
+  return new Set([...shown, ...all.filter(({ step }) => starts.includes(step))]);
 }
 
 /** The statements that wait for another connection in the end. */

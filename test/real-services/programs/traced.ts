@@ -45,3 +45,16 @@ export const redisReaders = `import Redis from 'ioredis';
       await reader.set('n', 2, 'PX', 10);
       await new Promise((resolve) => setTimeout(resolve, 50));
     }`;
+
+export const fileCounter = `import { readFile, writeFile } from 'node:fs/promises';
+    import { createServer } from 'node:http';
+    const issued = new Set();
+    let count = 0;
+    createServer(async (_, response) => {
+      await new Promise((resolve) => setTimeout(resolve, 60 * count++));
+      const next = Number(await readFile('count.txt', 'utf8').catch(() => 0)) + 1;
+      await writeFile('count.txt', String(next));
+      if (issued.has(next)) process.exit(1);
+      issued.add(next);
+      response.end();
+    }).listen(3000);`;
