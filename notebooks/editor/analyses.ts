@@ -9,14 +9,25 @@ import {
   verify,
 } from 'counterpoint';
 import {
+  blindSpots,
+  describeDesignBounds,
+  processKinds,
+} from '../../src/cli/output/design-bounds.ts';
+import {
   describeCheckVerdict,
+  describeHolds,
   formatSettings as describeSettings,
   describeStateCounts,
+  describeUnknown,
   notEvaluatedNote,
   pluralize,
   propertyNote,
 } from '../../src/cli/output/formatting.ts';
-import { describeLargest, describeProved } from '../../src/cli/output/proved-bounds.ts';
+import {
+  describeLargest,
+  describeProved,
+  describeUnproved,
+} from '../../src/cli/output/proved-bounds.ts';
 import {
   describeRunCount,
   describeRunVerdict,
@@ -135,6 +146,7 @@ function checkSystem(
     result,
     stage,
     stages = [],
+    chosenParameters,
   } = verify(system, {
     ...given,
     maxStates,
@@ -152,16 +164,23 @@ function checkSystem(
     .filter((each) => each.verdict === 'violated')
     .map(({ name }) => name);
   const summary = {
-    holds: 'holds in every reachable state',
+    holds: describeHolds(result),
     violated: `violated: ${violated.join(', ')}`,
-    unknown: verdict,
+    unknown: calls?.isDesign ? `unknown: ${describeUnknown(result, undefined)}` : verdict,
   }[result.verdict];
-  const [proved, cause] = [describeProved(result), describeLargest(result)];
+  const [proved, size] = [describeProved(result, chosenParameters), describeLargest(result)];
+  const unproved = proved && describeUnproved(result).join('; ');
+  const isClaim = result.verdict === 'holds' || proved !== '';
+  const { missed, others } = calls?.isDesign
+    ? blindSpots(result, processKinds(system, result))
+    : { missed: [], others: assumptions };
   const timeouts = calls?.timeouts === undefined ? '' : `timeouts <= ${calls.timeouts}`;
   return analysisFor(system as AnySystem, {
     verdict: result.verdict,
     summary,
-    scope: nonEmpty([verdict.slice(summary.length).replace(/^[;,]/, ''), timeouts]).join('; '),
+    scope: calls?.isDesign
+      ? describeDesignBounds(result)
+      : nonEmpty([verdict.slice(summary.length).replace(/^[;,]/, ''), timeouts]).join('; '),
     notes: nonEmpty([
       `${describeStateCounts(result)}.`,
       parameters && `Parameters: ${parameters}`,
@@ -170,10 +189,12 @@ function checkSystem(
         ? `${growth.value} rose from ${growth.from} to ${growth.to} and may be unbounded; bound it in the machine.`
         : '',
       proved && `Proved: ${proved}.`,
-      cause && `Cause: ${cause}.`,
-      (result.verdict === 'holds' || proved !== '') && assumptions.length > 0
-        ? `Assumes: ${assumptions.join('; ')}.`
+      unproved && `Unproved: ${unproved}.`,
+      size && `Size: ${size}.`,
+      isClaim && missed.length > 0
+        ? `Can miss a bug that needs one of these: ${missed.join('; ')}.`
         : '',
+      isClaim && others.length > 0 ? `Assumes: ${others.join('; ')}.` : '',
       ...remarks.map(({ message }) => `Note: ${message}`),
       unhandledWarning(result.unhandledMessages, noWrapWidth),
       ...lostContexts.map(

@@ -1,6 +1,6 @@
 /** What the command says about a design, and whether its advice can be followed. */
 import { afterAll, expect, test } from 'vitest';
-import { describeUnproved } from '../../src/cli/output/proved-bounds.ts';
+import { describeProved, describeUnproved } from '../../src/cli/output/proved-bounds.ts';
 import { nextCommands } from '../../src/cli/output/smaller-scope.ts';
 import { typedNumber } from '../../src/model/data/typed-number.ts';
 import { counterpoint, folderWith, splitArguments } from './terminal.ts';
@@ -10,7 +10,7 @@ const imports = `import { cache, database, defineDesign, job, lease, queue, serv
 const folder = folderWith({
   'timed.mjs': `${imports}
     export const system = defineDesign({
-      name: 'timed', parameters: { waitMs: 100 }, services: { bank },
+      name: 'timed', parameters: { waitMs: 100, amount: 1 }, services: { bank },
       processes: ({ bank }, { waitMs }) => ({ order: job(function* () { yield* sleep(waitMs); yield* bank.charge(); }) }),
       scope: { crashes: 0, timeouts: 0, callsWithinMs: 50 },
       properties: ({ endsWithin }) => [endsWithin('in time', 'order', 1400)],
@@ -19,7 +19,7 @@ const folder = folderWith({
     export const system = defineDesign({
       name: 'large', services: { bank },
       processes: ({ bank }) => ({ order: job(function* () { for (;;) try { return yield* bank.charge(); } catch {} }) }),
-      properties: ({ invariant }) => [invariant('small', ({ bank }) => bank.paid < 1000)],
+      properties: ({ invariant }) => [invariant('small', ({ bank }) => bank.paid < 1000), invariant('unpaid', ({ bank }) => !bank.paid)],
     });`,
   'rows.mjs': `${imports}
     export const system = defineDesign({
@@ -63,18 +63,38 @@ test('a proof has only the bounds of its design, and says what it can miss', asy
   expect(out).toMatch(
     /Can miss {2}a bug that needs one of these:\n +- a request .* 50 ms.*start at different times.*- a service that is down/s,
   );
-  expect(out).not.toMatch(/Assumes|partitions|pauses/);
+  expect(out).not.toMatch(/Assumes|partitions/);
+  expect(out).toMatch(/- a process that stalls.*pauses=1/);
 });
 
 test('an unfinished check says what is proved, what is not, and gives a command that finishes', async () => {
   const { out, code } = await command(
-    'check large.mjs --scope timeouts=40 --max-states 300 --no-stages',
+    'check large.mjs --scope timeouts=40 --max-states 300 --no-stages --skip unpaid',
   );
-  const [, line = ''] =
-    /Verdict {2}unknown.*\n +Proved {2}"small" with up to 1 crash.*\n +Unproved {2}"small" with \d+ timeouts.*stuck\n +Try {2}counterpoint (check.*)/.exec(
+  const [, unproved, line = '', proved = ''] =
+    /Verdict {2}unknown.*\n +Proved {2}"small" with up to 1 crash.*\n +Unproved {2}"small" with (\d+) timeouts.*stuck\n +Try {2}counterpoint (check.*)\n.*fuzz.*\n +Fallback {2}counterpoint (check.*)/.exec(
       out,
     ) ?? [];
-  expect([code, (await command(line)).code], out).toEqual([3, 0]);
+  expect([code, (await command(line)).code, (await command(proved)).code], out).toEqual([3, 0, 0]);
+  expect(line).toContain(`timeouts=${unproved}`);
+  expect(out).toContain('Limits  unpaid not checked');
+});
+
+test('a partial proof names its conditions', () => {
+  const properties = ['p', 'q'].map((name) => ({ name, verdict: 'holds' }));
+  const calls = { isDesign: true, violatedWithLaterStarts: {} };
+  const result = { verdict: 'unknown', properties, skipped: ['r'], calls } as never;
+  expect(describeProved(result, { orders: 1 })).toBe(
+    'only for orders=1, only if all start together: every checked property within the full bounds',
+  );
+});
+
+test('fuzz is not recommended for durations that it would not know', async () => {
+  const { out } = await command(
+    'check large.mjs --scope timeouts=40 callsWithinMs=50 --max-states 30 --no-stages --skip unpaid',
+  );
+  expect(out).toContain('Try  counterpoint check');
+  expect(out).not.toContain('fuzz');
 });
 
 test('proofs for a crash and for a timeout leave both together unproved', () => {
@@ -123,6 +143,11 @@ test.each([
   ['--set waitMs=2s,1m', 1, 'violated'],
   ['--set waitMs=50,100', 0, 'is read as two values'],
   ['--set waitMs=12,500', 2, '12500 for one number, or 500,12 for two'],
+  ['--set amount=12,500', 2, '12500 for one number'],
+  ['--set amount=16,128', 0, 'is read as two values'],
+  ['--set waitMs=800,1,500', 2, 'thousands separator'],
+  ['--set waitMs=1,5s', 2, 'give each value its unit'],
+  ['--set waitMs=0,500,1s', 0, 'holds'],
   ['--set waitMs=1,500ms', 2, 'thousands separator'],
   ['--scope callsWithinMs=5sec', 2, 'as in 50ms, 1.5s'],
   ['--scope crashes=1,timeouts=1', 2, 'write --scope crashes=1 timeouts=1'],

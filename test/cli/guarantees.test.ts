@@ -162,12 +162,10 @@ describe('the table of guarantees', () => {
 
   full.test('names the declared durations where they apply, and no others', async () => {
     const { out } = await check('payment.mjs --set fix=key --scope callsWithinMs=any,50');
-    expect(out).toMatch(/asynchronous timing +calls within 50 ms\n/);
-    expect(out).toMatch(
-      /Bounds {2}call level, partitions <= 0, copies <= 1, loss, no duplication\n/,
-    );
+    expect(out).toMatch(/calls can take any time +calls take at most 50 ms\n/);
+    expect(out).not.toMatch(/partitions|copies|call level/);
     expect(out.replace(/\s+/g, ' ')).toContain(
-      'with callsWithinMs=50: a request takes effect within 50 ms',
+      'with callsWithinMs=50: a request that takes effect more than 50 ms late',
     );
   });
 

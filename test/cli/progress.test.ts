@@ -1,7 +1,7 @@
 /** The progress of a long task: how much is done, and the estimated time left. */
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { checkProgress } from '../../src/cli/output/check-progress.ts';
-import { formatTaskProgress, statusLine } from '../../src/cli/output/progress.ts';
+import { formatTaskProgress, statusLine, taskProgressLine } from '../../src/cli/output/progress.ts';
 import type { Progress } from '../../src/index.ts';
 
 const progressAt = (done: number) => ({ what: 'runs', done, of: 100 });
@@ -46,4 +46,16 @@ test('a log gets a line for each phase and proved bound, and a rare sign of life
     'Proved with up to 1 crash and no timeout: "p"; orders=1\n',
     'Searching: 50 operations on sets of states, 50 s; orders=1\n',
   ]);
+});
+
+test('a log gets a line for each part of a comparison, whatever that part counts', () => {
+  let seconds = 0;
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => 1000 * seconds);
+  onTestFinished(() => clock.mockRestore());
+  const lines: string[] = [];
+  const line = taskProgressLine({ err: (text: string) => lines.push(text) } as never, false);
+  for (; seconds < 40; seconds++)
+    line.show({ what: `${seconds < 5 ? 'runs' : 'check'}: ${seconds}`, done: 0, of: 1 });
+  line.end();
+  expect(lines.map((text) => text.split('%: ')[1]).join('')).toBe('runs: 0\ncheck: 5\ncheck: 35\n');
 });

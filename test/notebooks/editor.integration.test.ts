@@ -51,7 +51,7 @@ describeLessons(['playground', 'lab-3'], (open) => {
     await page.getByLabel('Bug').selectOption('');
     await press(page, 'Check');
     await expect.poll(() => status(page), pollOptions).toBe('holds in every reachable state');
-    expect(await page.locator('.editor-results').innerText()).toMatch(/crashes.*timeouts <= 4/s);
+    expect(await page.locator('.editor-results').innerText()).toMatch(/1 crash and 4 timeouts/);
 
     // Completion offers the operations of a service, and imports a name of the library. The chart follows the edit.
     await press(page, 'Statechart');

@@ -33,7 +33,7 @@ test('a check with durations names them, and the times of its steps', async () =
     'expects: false',
   );
   const { scope, findings } = (await outcomeOf(source)) as Report;
-  expect(scope).toContain('calls within 200 ms');
+  expect(scope).toContain('calls take at most 200 ms');
   expect(findings[0]?.calls?.steps).toContainEqual(
     expect.objectContaining({ atMs: 2000, text: 'sleep(2000) ends' }),
   );

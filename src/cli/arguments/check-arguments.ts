@@ -4,6 +4,7 @@ import { selectProperties } from '../../checker/config.ts';
 import type { Shard } from '../../checker/own-search.ts';
 import { type Timing, UserError } from '../../index.ts';
 import { canCopyStates } from '../../model/system/opaque-execution.ts';
+import { durationKeys } from '../../model/system/scope.ts';
 import type { Io } from '../io.ts';
 import { shellCommand } from './arguments.ts';
 import type { CheckRequest } from './check-request.ts';
@@ -155,9 +156,9 @@ export interface CheckChanges extends Pick<CheckArguments, 'skip' | 'safetyOnly'
   readonly scope: { readonly crashes: number; readonly timeouts: number };
 }
 
-/** A new bound replaces the given one, since none may be given twice. The time limit was meant for the other check. */
+/** A new bound replaces the given one, since none may be given twice. The budget was meant for the other check. */
 export function withChanges(
-  { maxSeconds: _, ...flags }: CheckArguments,
+  { maxSeconds: _, maxStates: __, ...flags }: CheckArguments,
   { scope, skip = [], safetyOnly }: CheckChanges,
 ): CheckArguments {
   const bounds = Object.entries(scope).map(([name, value]) => [name, String(value)]);
@@ -169,11 +170,13 @@ export function withChanges(
   };
 }
 
+/** Empty if durations were given as options: `fuzz` does not take them, and would report what they exclude. */
 export function fuzzCommandFor(
   { typed }: NamedSystem,
-  { set = {} }: CheckArguments,
+  { set = {}, scope = {} }: CheckArguments,
   io: Io,
 ): string {
+  if (durationKeys.some((key) => key in scope)) return '';
   const settings = Object.entries(set).flatMap(([name, value]) => ['--set', `${name}=${value}`]);
   return `${io.commandName} ${shellCommand(['fuzz', typed, ...settings])}`;
 }

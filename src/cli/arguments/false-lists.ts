@@ -4,7 +4,7 @@ import { isDurationName } from '../../model/data/typed-number.ts';
 
 const mayBeOneNumber = (text: string): boolean => /^[1-9]\d{0,2},[1-9]\d\d$/.test(text);
 
-/** Rejects `1,500`, `12,500` and `1,timeouts=1`. Round numbers, as in `50,100`, are a list. */
+/** Rejects `1,500`, `12,500`, `1,5s` and `1,timeouts=1`. Round numbers, as in `50,100`, are a list. */
 export function rejectFalseList(option: string, name: string, text: string): void {
   const separated = text.replace(/,\s*(?=\w+=)/g, ' ');
   if (separated !== text)
@@ -13,9 +13,15 @@ export function rejectFalseList(option: string, name: string, text: string): voi
       'invalid-parameter',
     );
   const [first = 0, second = 0] = text.split(',').map(Number);
-  const isOddDuration = isDurationName(name) && first < 100 && first % 5 !== 0;
-  const isAmbiguous = mayBeOneNumber(text) && (first < 10 || isOddDuration);
-  if (!isAmbiguous && !/,0\d\d[a-z]*(,|$)|^\d{1,3},\d{3}[a-z]+$/.test(text)) return;
+  const isOdd = first < 100 && first % 5 !== 0 && (isDurationName(name) || second % 50 === 0);
+  const isAmbiguous = mayBeOneNumber(text) && (first < 10 || isOdd);
+  if (/(^|,)[1-9]\d?,[\d.]+([smhd]|min)$/.test(text))
+    throw new UserError(
+      `${option} ${name}=${text} is a list in which a number has no unit; give each value its unit, or write a fraction as in 1.5s`,
+      'invalid-parameter',
+    );
+  const hasSeparator = /,0\d\d[a-z]*(,|$)|^\d{1,3},\d{3}[a-z]+$|\d{3},[1-9],\d{3}(,|$)/.test(text);
+  if (!isAmbiguous && !hasSeparator) return;
   const advice = isAmbiguous
     ? `${first}${second} for one number, or ${second},${first} for two`
     : `1000 for 1,000${/[a-z]$/.test(text) ? ', or give each value its unit' : ''}`;

@@ -13,6 +13,7 @@ import { sweepCsv } from '../../studies/own/sweep-csv.ts';
 import { type SweepContext, sweepCsvFile, sweepPage } from '../../studies/own/sweep-page.ts';
 import { settingText, variedNames } from '../../studies/own/sweep-text.ts';
 import { shellCommand } from '../arguments/arguments.ts';
+import { listNotes } from '../arguments/false-lists.ts';
 import { runOptionArguments } from '../arguments/run-arguments.ts';
 import { type SweepArguments, sweepChoice } from '../arguments/sweep-arguments.ts';
 import { asUserError, type NamedSystem, requireMachines } from '../arguments/system-argument.ts';
@@ -104,6 +105,7 @@ async function jobOf(subject: NamedSystem, flags: SweepArguments, io: Io): Promi
   try {
     const { answerWithinMs, unsplit, ...request } = sweepChoice(system, flags);
     const plan = planSweep(system, request);
+    for (const note of listNotes(flags, unsplit)) io.err(wrapText(note, io.width));
     if (Object.keys(plan.vary).length === 0 && !hasObjectives(plan))
       throw new UserError(
         `the options ask for a sweep, but ${subject.typed} has nothing to sweep; add --set NAME=A,B,C, or measure one setting with \`run --runs 20\``,

@@ -49,13 +49,18 @@ export function checkSummary(
         ]),
   ];
   const ofBounds: Entry = ['Bounds', bounds.filter(Boolean).join(', ')];
-  const limits: Entry = ['Limits', verdict === 'holds' && limitsOf(evidence, system).join('; ')];
+  const limits: Entry = [
+    'Limits',
+    verdict === 'holds'
+      ? limitsOf(evidence, system).join('; ')
+      : describeProved(result) !== '' && describeUnchecked(result, system),
+  ];
   const assumptions = [
     ...(fairness === undefined ? [] : ['fair scheduling']),
     ...describeAssumptions(result),
   ];
   const entries: readonly Entry[] = calls?.isDesign
-    ? designEntries(result, processKinds(system, result), [...nextCommands, ofBounds, limits])
+    ? designEntries(evidence, processKinds(system, result), [...nextCommands, ofBounds, limits])
     : [ofBounds, ['Assumes', isClaim(result) && assumptions.join('; ')], limits];
   return summaryText(verdict, describeVerdict(evidence), entries, io);
 }
@@ -68,7 +73,7 @@ const isClaim = ({ verdict, complete, properties, calls }: CheckResult): boolean
 
 /** What is proved comes first, then what is not, and what a proof can miss comes last. */
 function designEntries(
-  result: CheckResult,
+  { result, chosenParameters }: Evidence,
   kinds: ReadonlySet<string>,
   middle: readonly Entry[],
 ): readonly Entry[] {
@@ -79,19 +84,23 @@ function designEntries(
     ...(mayBeStuck ? ['that nothing gets stuck'] : []),
   ];
   const { missed, others } = blindSpots(result, kinds);
-  const caveats: readonly Entry[] = [
-    ['Can miss', 'a bug that needs one of these:'],
-    ...missed.map((text): Entry => ['', text, 'item']),
-    ['Assumes', others.join('; ')],
-  ];
   return [
-    ['Proved', describeProved(result)],
+    ['Proved', describeProved(result, chosenParameters)],
     ['Unproved', verdict === 'unknown' && unproved.join('; ')],
     ...middle,
     ['Size', describeLargest(result)],
-    ...(isClaim(result) ? caveats : []),
+    ...(isClaim(result) ? caveatEntries(missed, others) : []),
   ];
 }
+
+export const caveatEntries = (
+  missed: readonly string[],
+  assumptions: readonly string[],
+): readonly Entry[] => [
+  ['Can miss', missed.length > 0 && 'a bug that needs one of these:'],
+  ...missed.map((text): Entry => ['', text, 'item']),
+  ['Assumes', assumptions.join('; ')],
+];
 
 /** What the search never exercised, such as a timeout that never fired. */
 export function remarksText(
@@ -132,18 +141,14 @@ export function limitsOf(
   { result, omitted = [] }: Evidence,
   system: AnySystem | AnyTransitionSystem,
 ): readonly string[] {
-  const { properties, safetyOnly, outside, bounds, collisionProbability, remarks = [] } = result;
+  const { properties, outside, bounds, collisionProbability, remarks = [] } = result;
   const declared = (system.properties ?? []) as readonly Property[];
   const isChecked = ({ name }: Property) => properties.some((checked) => checked.name === name);
-  const unchecked = declared.filter((property) => !isChecked(property));
   const vacuous = properties.filter(({ exercised }) => !exercised);
-  const listed = (items: readonly { readonly name: string }[]): string =>
-    items.length > 2 ? `${items.length} properties` : joinWithAnd(items.map(({ name }) => name));
   return [
     mayBlock(result, declared.filter(isChecked)) &&
       'does not exclude blocking while a node is down',
-    safetyOnly === true && 'safety properties only',
-    safetyOnly !== true && unchecked.length > 0 && `${listed(unchecked)} not checked`,
+    describeUnchecked(result, system),
     omitted.length > 0 &&
       `these options leave out ${joinWithAnd(omitted.map((search) => omittedSearches[search]))}`,
     vacuous.length > 0 &&
@@ -157,6 +162,19 @@ export function limitsOf(
     collisionProbability !== undefined &&
       `a hash collision hid a state with probability ${collisionProbability.toExponential(0)}`,
   ].filter((limit) => limit !== false);
+}
+
+const listed = (items: readonly { readonly name: string }[]): string =>
+  items.length > 2 ? `${items.length} properties` : joinWithAnd(items.map(({ name }) => name));
+
+function describeUnchecked(
+  { properties, safetyOnly }: CheckResult,
+  system: AnySystem | AnyTransitionSystem,
+): string | false {
+  if (safetyOnly === true) return 'safety properties only';
+  const declared = (system.properties ?? []) as readonly Property[];
+  const unchecked = declared.filter(({ name }) => !properties.some((one) => one.name === name));
+  return unchecked.length > 0 && `${listed(unchecked)} not checked`;
 }
 
 const omittedSearches = { stages: 'the stages', smallest: 'the smallest parameter values' };

@@ -15,24 +15,32 @@ export function processKinds(
 }
 
 /** `up to 1 crash and 2 timeouts; calls take at most 200 ms; a restart takes at most 1 s`. */
-export function describeDesignBounds({ calls, scope }: CheckResult): string {
-  const { timeouts = Infinity, durations } = calls ?? {};
-  const { crashes = 0, duplication } = scope ?? {};
-  const faults = [describeUpTo({ crashes, timeouts }), duplication && 'requests can be duplicated'];
-  if (durations === undefined)
-    return [...faults, 'calls can take any time'].filter(Boolean).join('; ');
+export function describeDesignBounds(result: CheckResult): string {
+  const faults = {
+    crashes: result.scope?.crashes ?? 0,
+    timeouts: result.calls?.timeouts ?? Infinity,
+  };
+  return [describeUpTo(faults), ...otherDesignBounds(result)].join('; ');
+}
+
+/** All but the numbers of crashes and timeouts. */
+export function otherDesignBounds(
+  { calls, scope }: CheckResult,
+  mayCrash = scope?.crashes !== 0,
+): readonly string[] {
+  const { durations } = calls ?? {};
+  const faults = scope?.duplication ? ['requests can be duplicated'] : [];
+  if (durations === undefined) return [...faults, 'calls can take any time'];
   const { callsWithinMs, startsWithinMs, restartsAfterMs, restartsWithinMs, pauses } = durations;
   return [
     ...faults,
     pauses > 0 && `up to ${pluralize(pauses, 'pause')} of a process`,
     `calls take at most ${formatDuration(callsWithinMs)}`,
-    crashes > 0 &&
+    mayCrash &&
       `a restart takes ${restartsAfterMs ? `${formatDuration(restartsAfterMs)} to` : 'at most'} ${formatDuration(restartsWithinMs)}`,
     startsWithinMs &&
       `jobs and workers start ${startsWithinMs === 'any' ? 'at any time' : `within ${formatDuration(startsWithinMs)}`}`,
-  ]
-    .filter(Boolean)
-    .join('; ');
+  ].filter((bound) => typeof bound === 'string');
 }
 
 /** `missed` has what the assumptions exclude. An assumption that has no such wording is in `others`, as it is. */
@@ -65,6 +73,8 @@ const negations = (
   [
     /^(outside a pause, )?a request takes effect within (.+) of being sent or unblocked, or never, even after its timeout; all clocks run at one rate, and the timers of services fire on time(; jobs and workers start together)?$/,
     '$1a request that takes effect more than $2 late, even one that has timed out',
+    calls?.durations?.pauses === 0 &&
+      'a process that stalls, as in a long garbage collection (--scope pauses=1)',
     'clock drift, or a late timer of a service',
     !calls?.durations?.startsWithinMs &&
       (kinds.has('job') || kinds.has('worker')) &&
@@ -96,5 +106,42 @@ const negations = (
   [
     /^(.+): a select returns its rows sorted, while PostgreSQL promises no order beyond its orderBy$/,
     'rows of $1 in another order, since PostgreSQL promises none beyond the orderBy',
+  ],
+  [
+    /^(.+): a snapshot is taken when its transaction begins, not at the first statement$/,
+    'a commit in $1 between the start of a transaction and its first statement, which PostgreSQL would see',
+  ],
+  [
+    /^(.+): a serializable transaction fails only if it must, while PostgreSQL also fails others$/,
+    'a needless serialization failure in $1, which PostgreSQL can have',
+  ],
+  [
+    /^(.+): a session lasts as long as its process uses it, although a network can break its connection$/,
+    'a session of $1 whose connection breaks while it is in use',
+  ],
+  [
+    /^(.+): a deadlock is detected at once, while PostgreSQL waits for its deadlock_timeout$/,
+    'a deadlock in $1 that lasts until the deadlock_timeout of PostgreSQL',
+  ],
+  [
+    /^(.+): a statement that a policy can reroute takes its locks and its serial number, and commits, in one step$/,
+    'a race within one statement on $1 that a policy can reroute',
+  ],
+  [
+    /^(.+): of the equal statements that a program has left waiting, only one takes effect, or three if they increment$/,
+    'several equal statements that were left waiting in $1 and all take effect (over three, if they increment)',
+  ],
+  [
+    /^(.+): a statement on more than (\d+) rows takes them in few orders, and pauses at most once$/,
+    'a statement on more than $2 rows of $1 that takes them in an unusual order, or pauses twice',
+  ],
+  [/^(.+): equal rows of (.+) share one lock$/, 'equal rows of $1.$2 that are locked separately'],
+  [
+    /^(.+): (.+) has a column (.+), although its rows omit it$/,
+    'a misspelt column: no row of $1.$2 has $3',
+  ],
+  [
+    /^(.+): a retry after a deadlock or a serialization-failure waits for its longest backoff, and has a budget of its own$/,
+    'a retry after a conflict in $1 that comes before its longest backoff, or shares its budget',
   ],
 ];

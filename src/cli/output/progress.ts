@@ -75,18 +75,19 @@ export function taskProgressLine(
 ): { readonly show: (task: TaskProgress) => void; readonly end: () => void } {
   const line = statusLine(io, json);
   const startedAt = performance.now();
-  const everyMs = io.isLive ? 1000 : signOfLifeMs;
-  let [lastTask, shownAt] = [undefined as TaskProgress | undefined, Number.NEGATIVE_INFINITY];
+  let lastTask: TaskProgress | undefined;
   const show = (task: TaskProgress): void => {
-    const isForced = task.what !== lastTask?.what && io.isLive;
+    const isForced = lastTask === undefined || (task.what !== lastTask.what && io.isLive);
     lastTask = task;
-    const now = performance.now();
-    if (!isForced && now - shownAt < everyMs) return;
-    shownAt = now;
-    line.show(() => formatTaskProgress(task, (now - startedAt) / 1000), true);
+    const status = (): Status => ({
+      text: formatTaskProgress(task, (performance.now() - startedAt) / 1000),
+      // A part that counts its runs or states is still the same phase.
+      phase: task.what.replace(/: [^:]*\d[^:]*$/, ''),
+    });
+    line.show(status, isForced);
   };
   // Redraw on a timer, since worker threads may make progress while this thread is idle.
-  const timer = setInterval(() => lastTask !== undefined && show(lastTask), everyMs);
+  const timer = setInterval(() => lastTask !== undefined && show(lastTask), 500);
   timer.unref();
   return {
     show,

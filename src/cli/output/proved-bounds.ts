@@ -2,7 +2,7 @@
 import type { CheckedProperty, FaultBounds } from '../../checker/check-contract.ts';
 import type { CheckResult } from '../../index.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
-import { formatCount, pluralize } from './formatting.ts';
+import { formatCount, formatSettings, onlyWithCommonStart, pluralize } from './formatting.ts';
 
 const describeCrashes = (count: number): string => (count === 1 ? '1 crash' : `${count} crashes`);
 
@@ -20,32 +20,38 @@ export function describeUpTo(bounds: FaultBounds): string {
   return `up to ${crashes === 0 ? `${pluralize(timeouts, 'timeout')} and no crash` : describeFaults(bounds)}`;
 }
 
-/** Names some of `total` properties. */
-const describeProperties = (names: readonly string[], total: number): string =>
-  names.length > 1 && names.length === total
-    ? 'every property'
-    : joinWithAnd(names.map((name) => `"${name}"`));
-
 /** One clause for each group of properties that get the same words. Those that get none are left out. */
 function clausesOf(
-  properties: readonly CheckedProperty[],
+  { properties, skipped = [], safetyOnly }: CheckResult,
   wordsOf: (property: CheckedProperty) => string,
 ): readonly string[] {
+  const all = safetyOnly || skipped.length > 0 ? 'every checked property' : 'every property';
   return [...new Set(properties.map(wordsOf))].filter(Boolean).map((words) => {
-    const names = properties.filter((one) => wordsOf(one) === words).map(({ name }) => name);
-    return `${describeProperties(names, properties.length)} ${words}`;
+    const names = properties.filter((one) => wordsOf(one) === words).map(({ name }) => `"${name}"`);
+    return `${names.length > 1 && names.length === properties.length ? all : joinWithAnd(names)} ${words}`;
   });
 }
 
 /** The largest bounds of each property. Empty unless the verdict on a design is `unknown`. */
-export function describeProved({ verdict, properties, calls }: CheckResult): string {
+export function describeProved(
+  result: CheckResult,
+  chosenParameters?: CheckResult['parameters'],
+): string {
+  const { verdict, calls } = result;
   if (verdict !== 'unknown' || !calls?.isDesign) return '';
-  const clauses = clausesOf(properties, ({ verdict, provedWithin = [] }) =>
+  const clauses = clausesOf(result, ({ verdict, provedWithin = [] }) =>
     verdict === 'holds'
       ? 'within the full bounds'
       : provedWithin.map((each) => `with ${describeUpTo(each)}`).join(', and '),
   );
-  return clauses.join('; ') || (calls.largest ? 'nothing, not even without faults' : '');
+  if (clauses.length === 0) return calls.largest ? 'nothing, not even without faults' : '';
+  const conditions = [
+    chosenParameters && `only for ${formatSettings(chosenParameters)}`,
+    calls.violatedWithLaterStarts && onlyWithCommonStart,
+  ]
+    .filter(Boolean)
+    .join(', ');
+  return (conditions && `${conditions}: `) + clauses.join('; ');
 }
 
 /** Whether the search has proved every property. Goals can be reached long before it ends. */
@@ -53,23 +59,32 @@ export const hasOnlyProofs = (properties: readonly CheckedProperty[]): boolean =
   properties.every(({ verdict }) => verdict === 'holds') &&
   properties.some(({ kind }) => kind !== 'reachable');
 
-/** For each undecided property, the fewest faults that its proofs do not cover. */
-export function describeUnproved({ properties, calls, scope }: CheckResult): readonly string[] {
-  if (hasOnlyProofs(properties))
+/** The fewest faults within the bounds of a check that the proofs of a property do not cover. */
+export function leastUnproved(
+  { provedWithin = [] }: CheckedProperty,
+  { calls, scope }: CheckResult,
+): readonly FaultBounds[] {
+  const proved = provedWithin.filter(({ nothingExpires }) => !nothingExpires);
+  const least: FaultBounds[] = [];
+  for (const crashes of [0, ...proved.map((one) => one.crashes + 1)].sort((a, b) => a - b)) {
+    const covering = proved.filter((one) => one.crashes >= crashes);
+    const timeouts = Math.max(0, ...covering.map((one) => one.timeouts + 1));
+    const isInBounds =
+      crashes <= (scope?.crashes ?? 0) && timeouts <= (calls?.timeouts ?? Infinity);
+    if (isInBounds && least.every((one) => one.timeouts > timeouts))
+      least.push({ crashes, timeouts });
+  }
+  return least;
+}
+
+export function describeUnproved(result: CheckResult): readonly string[] {
+  if (hasOnlyProofs(result.properties))
     return ['the checks that follow a proof, such as simulated runs, did not finish'];
-  return clausesOf(properties, ({ verdict, provedWithin = [] }) => {
-    if (verdict !== 'unknown') return '';
-    const proved = provedWithin.filter(({ nothingExpires }) => !nothingExpires);
-    const least: FaultBounds[] = [];
-    for (const crashes of [0, ...proved.map((one) => one.crashes + 1)].sort((a, b) => a - b)) {
-      const covering = proved.filter((one) => one.crashes >= crashes);
-      const timeouts = Math.max(0, ...covering.map((one) => one.timeouts + 1));
-      const isInBounds =
-        crashes <= (scope?.crashes ?? 0) && timeouts <= (calls?.timeouts ?? Infinity);
-      if (isInBounds && least.every((one) => one.timeouts > timeouts))
-        least.push({ crashes, timeouts });
-    }
-    if (proved.length === 0 || least.length === 0) return 'within the bounds below';
+  return clausesOf(result, (property) => {
+    if (property.verdict !== 'unknown') return '';
+    const least = leastUnproved(property, result);
+    if (least.every(({ crashes, timeouts }) => crashes + timeouts === 0))
+      return 'within the bounds below';
     return `with ${least.map(describeCombination).join(', with ')}, or with more faults`;
   });
 }

@@ -7,7 +7,7 @@ import type { CheckChanges } from '../arguments/check-arguments.ts';
 import type { Io } from '../io.ts';
 import type { CheckDetails } from './check-details.ts';
 import { wrapText } from './layout.ts';
-import { hasOnlyProofs } from './proved-bounds.ts';
+import { hasOnlyProofs, leastUnproved } from './proved-bounds.ts';
 import type { Entry } from './summary.ts';
 
 /** Whether the budget ran out before there was a verdict. */
@@ -37,33 +37,40 @@ export function smallerScopeHint(
   return `\n${wrapText(`${sizeHint} If it is still too large, use fuzz.`, width)}`;
 }
 
-/** The commands that are likely to finish, after the check of a design has not. */
+/** What to run after the check of a design has not finished. The fallback proves nothing new, but finishes. */
 export function nextCommands(
   result: CheckResult,
   { commandWith, fuzzCommand }: CheckDetails,
 ): readonly Entry[] {
   if (!ranOutOfBudget(result) || !result.calls?.isDesign) return [];
-  const smaller = smallerCheck(result);
-  return [
-    ['Try', smaller && commandWith(smaller), 'command'],
-    [smaller ? 'or' : 'Try', fuzzCommand, 'command'],
-  ];
-}
-
-/** The largest bounds within which all properties were proved, or else all safety properties. */
-function smallerCheck({ properties, scope, calls }: CheckResult): CheckChanges | undefined {
-  const full = { crashes: scope?.crashes ?? 0, timeouts: calls?.timeouts ?? 0 };
+  const { properties, scope, calls } = result;
+  const full = { crashes: scope?.crashes ?? 0, timeouts: calls.timeouts ?? 0 };
   // With fewer faults, a goal may be out of reach.
   const skip = properties.filter(({ kind }) => kind === 'reachable').map(({ name }) => name);
   const claims = properties.filter(({ name }) => !skip.includes(name));
-  if (hasOnlyProofs(properties)) return { scope: full };
+  const [next] = claims
+    .flatMap((claim) => (claim.verdict === 'unknown' ? leastUnproved(claim, result) : []))
+    .sort((a, b) => a.crashes + a.timeouts - b.crashes - b.timeouts || b.crashes - a.crashes);
+  const proved = !hasOnlyProofs(properties) && provedCheck(claims, full);
+  return [
+    ['Try', commandWith(next ? { scope: next, skip } : { scope: full }), 'command'],
+    ['or', fuzzCommand, 'command'],
+    ['Fallback', proved && commandWith({ ...proved, skip }), 'command'],
+  ];
+}
+
+/** The largest bounds within which all claims were proved, or else all safety properties. */
+function provedCheck(
+  claims: readonly CheckedProperty[],
+  full: FaultBounds,
+): CheckChanges | undefined {
   const ofAll = commonBounds(claims, full);
-  if (ofAll) return { scope: ofAll, skip };
+  if (ofAll) return { scope: ofAll };
   const ofSafety = commonBounds(
     claims.filter(({ kind }) => isSafety(kind)),
     full,
   );
-  return ofSafety && { scope: ofSafety, skip, safetyOnly: true };
+  return ofSafety && { scope: ofSafety, safetyOnly: true };
 }
 
 function commonBounds(properties: readonly CheckedProperty[], full: FaultBounds) {

@@ -5,12 +5,15 @@ import type { Property } from '../../model/system/property.ts';
 import type { NamedSystem } from '../arguments/system-argument.ts';
 import { withConstantData } from '../output/check-output.ts';
 import { limitsOf } from '../output/check-summary.ts';
+import { blindSpots, processKinds } from '../output/design-bounds.ts';
 import { describeAssumptions, formatSettings, scopeOptionOf } from '../output/formatting.ts';
 import type { Search } from './column.ts';
 import type { Guarantees } from './guarantees.ts';
 
 /** Each text starts with the settings that it concerns, unless it concerns all. */
 export interface Caveats {
+  /** What the proofs of a design can miss. `assumptions` has the rest. */
+  readonly missed: readonly string[];
   readonly assumptions: readonly string[];
   /** The rules of fairness, if a liveness property holds. */
   readonly fairness: readonly string[];
@@ -59,11 +62,19 @@ export function caveatsOf({ variants, scopes }: Guarantees, { system }: NamedSys
   const claims = cases.flatMap(({ label, proofs }) =>
     proofs.length === 0 ? [] : { label, searches: proofs },
   );
+  const blindSpotsOf = ({ response: { result } }: Search) =>
+    result.calls?.isDesign
+      ? blindSpots(result, processKinds(system, result))
+      : {
+          missed: [],
+          others: [
+            ...(result.fairness === undefined ? [] : ['fair scheduling']),
+            ...describeAssumptions(result),
+          ],
+        };
   return {
-    assumptions: labelled(claims, ({ response: { result } }) => [
-      ...(result.fairness === undefined ? [] : ['fair scheduling']),
-      ...describeAssumptions(result),
-    ]),
+    missed: labelled(claims, (search) => blindSpotsOf(search).missed),
+    assumptions: labelled(claims, (search) => blindSpotsOf(search).others),
     fairness: labelled(claims, ({ response }) => [response.result.fairness ?? []].flat()),
     // The cells and the remarks have the other limits.
     limits: labelled(asked, ({ response }) => {

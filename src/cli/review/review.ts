@@ -127,12 +127,22 @@ const sentence = (text: string): string =>
     )
     .replace(/(?<!\.)$/, '.');
 
-function assumptionBlocks({ assumptions, limits, remarks, fairness }: Caveats): readonly Block[] {
+function assumptionBlocks({
+  missed,
+  assumptions,
+  limits,
+  remarks,
+  fairness,
+}: Caveats): readonly Block[] {
   const all = [...assumptions, ...limits, ...remarks];
   return [
-    all.length === 0
-      ? paragraph('Nothing is assumed beyond the bounds of the table.')
-      : list(all.map(sentence)),
+    ...(all.length > 0 ? [list(all.map(sentence))] : []),
+    ...(missed.length > 0
+      ? [paragraph('The proofs can miss a bug that needs one of these:'), list(missed)]
+      : []),
+    ...(all.length + missed.length === 0
+      ? [paragraph('Nothing is assumed beyond the bounds of the table.')]
+      : []),
     ...collapsedList('The rules of fairness', fairness),
   ];
 }

@@ -3,6 +3,7 @@ import { stuck } from '../../designs/calls/stuck.ts';
 import type { Verdict } from '../../index.ts';
 import { describeScope } from '../../model/system/scope.ts';
 import { withConstantData } from '../output/check-output.ts';
+import { otherDesignBounds } from '../output/design-bounds.ts';
 import { stopReasonText } from '../output/endings.ts';
 import {
   describeBounds,
@@ -45,8 +46,11 @@ export function guaranteeTable({ properties, scopes, variants }: Guarantees): Gu
       properties.flatMap((name) => columns[at]?.guarantees.get(name) ?? []),
     ),
   );
-  const bounds = sharedBounds(ofColumns.flat()).filter((one) => !isFaultBound(one));
-  const heads = ofColumns.map((all) => sharedBounds(all).filter((one) => !bounds.includes(one)));
+  const mayCrash = ofColumns.flat().some(({ bounds }) => bounds.scope?.crashes !== 0);
+  const bounds = sharedBounds(ofColumns.flat(), mayCrash).filter((one) => !isFaultBound(one));
+  const heads = ofColumns.map((all) =>
+    sharedBounds(all, mayCrash).filter((one) => !bounds.includes(one)),
+  );
   const notes: string[] = [];
   const numberOf = (note: string) => notes.indexOf(note) + 1 || notes.push(note);
   const cellOf = (guarantee: Guarantee | undefined, at: number): Cell => {
@@ -57,7 +61,7 @@ export function guaranteeTable({ properties, scopes, variants }: Guarantees): Gu
     return {
       verdict: verdict === 'out-of-reach' ? undefined : verdict,
       text: verdict.replaceAll('-', ' '),
-      bounds: boundsOf(guarantee).filter((one) => !named.includes(one)),
+      bounds: boundsOf(guarantee, mayCrash).filter((one) => !named.includes(one)),
       notes: notesOn(guarantee).map(numberOf),
     };
   };
@@ -124,22 +128,22 @@ const titleOf = (property: string): string => (property === stuck ? 'never stuck
 
 const isFaultBound = (bound: string): boolean => /^(crashes|timeouts) /.test(bound);
 
-/** `crashes <= 1`, `timeouts <= 4`, `call level`, and so on. */
-function boundsOf({ bounds, search }: Guarantee): readonly string[] {
+/** `crashes <= 1`, `timeouts <= 4`, `calls can take any time`, and so on. */
+function boundsOf({ bounds, search }: Guarantee, mayCrash = true): readonly string[] {
   const { scope, calls } = bounds;
+  const { result } = search.response;
   const [crashes, ...others] = scope === undefined ? [] : describeScope(scope).split(', ');
   return [
     crashes,
     calls?.timeouts !== undefined && `timeouts <= ${calls.timeouts}`,
-    calls && 'call level',
-    // At the call level, each crashed process restarts.
-    ...others.filter((one) => calls?.isDesign !== true || !one.startsWith('restarts')),
-    ...(describeTiming(search.response.result)?.split(', ') ?? []),
+    ...(calls?.isDesign
+      ? otherDesignBounds(result, mayCrash)
+      : [calls && 'call level', ...others, ...(describeTiming(result)?.split(', ') ?? [])]),
   ].filter((one) => typeof one === 'string');
 }
 
-function sharedBounds(guarantees: readonly Guarantee[]): readonly string[] {
-  const [first = [], ...others] = guarantees.map(boundsOf);
+function sharedBounds(guarantees: readonly Guarantee[], mayCrash: boolean): readonly string[] {
+  const [first = [], ...others] = guarantees.map((one) => boundsOf(one, mayCrash));
   return first.filter((one) => others.every((other) => other.includes(one)));
 }
 

@@ -4,7 +4,7 @@ import type { NamedSystem } from '../arguments/system-argument.ts';
 import { explainCounterexample, runFilesOf } from '../commands/check-counterexamples.ts';
 import type { Io } from '../io.ts';
 import { counterexampleText } from '../output/check-counterexample.ts';
-import { remarksText } from '../output/check-summary.ts';
+import { caveatEntries, remarksText } from '../output/check-summary.ts';
 import { nonBreakingSpace, paint, paintVerdict, table, wrapText } from '../output/layout.ts';
 import { propertyLocator } from '../output/property-location.ts';
 import { commandsText, sections, summaryText } from '../output/summary.ts';
@@ -36,7 +36,7 @@ export function guaranteesText(
 ): string {
   const violations = violationsOf(guarantees);
   const words = guaranteeTable(guarantees);
-  const { assumptions, limits, unexercised, remarks } = caveatsOf(guarantees, subject);
+  const { missed, assumptions, limits, unexercised, remarks } = caveatsOf(guarantees, subject);
   const commands = violations.map((violation) => {
     const command = reproduceCommand(subject, violation.search.flags, io);
     return [
@@ -66,7 +66,7 @@ export function guaranteesText(
         .join('; '),
       [
         ['Bounds', words.bounds.join(', ').replaceAll(' <= ', keptTogether)],
-        ['Assumes', assumptions.join('; ')],
+        ...caveatEntries(missed, assumptions),
         ['Limits', limits.join('; ')],
       ],
       io,
