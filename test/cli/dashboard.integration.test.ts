@@ -62,7 +62,7 @@ test('the dashboard of an outage names the service, its recovery, the fault and 
 
 test('a backlog is printed, named and drawn, although every request succeeds', async () => {
   const { out } = await command('run inbox.mts --dashboard inbox.html');
-  expect(out).toMatch(/inbox +9 +9 +3,\d{3} +9 +0\n/);
+  expect(out).toMatch(/inbox +9 +9 +at least 3,\d{3} +9 +0\n/);
   const html = read('inbox.html');
   expect(html).toMatch(/inbox: backlog growing from .*?, not drained/);
   expect(html).toContain(': backlog 9</title>');

@@ -62,7 +62,7 @@ describe('a review', () => {
     ]);
     expect(texts('h3')).toEqual(['"charged once" with fix=none, crashes ≤ 1, timeouts ≤ 0']);
     expect(texts('li')).toContain('bank.audit is never called within these bounds.');
-    expect(texts('li').join()).toContain('each operation is atomic and durable');
+    expect(texts('li').join()).toContain('an operation that is not atomic');
     // Each of the ten runs of a variant has one charge.
     expect(
       rows.filter((row) => row.startsWith('bank | 10 | 0 | 0\u00a0% | 100\u00a0% |')),
