@@ -15,7 +15,7 @@ import { Mailbox } from './mailbox.ts';
 import type { Engine, Input, Request } from './protocol.ts';
 
 interface ThreadData {
-  /** Element 0 is set when a request is ready, and element 1 when its response is. */
+  /** Element 0 is set when a request is ready, element 1 when its response is, and element 2 during untimed work. */
   readonly flags: Int32Array;
   /** The memory of the mailboxes for inputs and for outputs. */
   readonly memory: readonly [SharedArrayBuffer, SharedArrayBuffer];
@@ -40,15 +40,17 @@ export type Response =
 
 /** The longest real time of one step, of the start, which can include migrations, and before Ctrl-C ends either. */
 const limitsMs = { step: 60_000, start: 300_000, stuck: 2000 };
+const sampleMs = 100;
 
 /** A step may not read `process.env`, and the first one starts the thread. */
 const environment = { ...process.env };
 
 let supervisor: Worker | undefined;
 let threadCount = 0;
+let servedFlags: Int32Array | undefined;
 
 export class Thread {
-  readonly #flags = new Int32Array(new SharedArrayBuffer(8));
+  readonly #flags = new Int32Array(new SharedArrayBuffer(12));
   readonly #inputs = new Mailbox();
   readonly #outputs = new Mailbox();
   readonly #port: MessagePort;
@@ -83,7 +85,7 @@ export class Thread {
   #awaitResponse(limitMs: number): string {
     const hasResponded =
       awaitSignal(this.#flags, 1, limitsMs.stuck) ||
-      withoutStopHandlers(() => awaitSignal(this.#flags, 1, limitMs - limitsMs.stuck));
+      withoutStopHandlers(() => awaitTimedWork(this.#flags, limitMs - limitsMs.stuck));
     const output = hasResponded ? this.#outputs.take() : undefined;
     if (output !== undefined) return output;
     const response: Response = hasResponded
@@ -105,6 +107,7 @@ export async function serve<TDefinition, TSettings>(
   create: (definition: TDefinition) => Promise<Engine<TSettings>>,
 ): Promise<void> {
   const { flags, memory, port, definition } = workerData as ThreadData;
+  servedFlags = flags;
   const [inputs, outputs] = [new Mailbox(memory[0]), new Mailbox(memory[1])];
   const respond = (response: Response): void => {
     if (!('value' in response && outputs.put(response.value))) port.postMessage(response);
@@ -131,6 +134,22 @@ export async function serve<TDefinition, TSettings>(
     const isUser = isUserError(error);
     respond({ error: isUser ? error.message : String((error as Error).stack ?? error), isUser });
   }
+}
+
+/** The worker's side: does work that is not the node's own, such as compiling, and so does not count towards a limit. */
+export function untimed<T>(work: () => T): T {
+  if (servedFlags !== undefined) Atomics.add(servedFlags, 2, 1);
+  try {
+    return work();
+  } finally {
+    if (servedFlags !== undefined) Atomics.sub(servedFlags, 2, 1);
+  }
+}
+
+function awaitTimedWork(flags: Int32Array, limitMs: number): boolean {
+  for (let ms = 0; ms < limitMs; ms += Atomics.load(flags, 2) === 0 ? sampleMs : 0)
+    if (awaitSignal(flags, 1, sampleMs)) return true;
+  return false;
 }
 
 /** A blocked thread cannot run the handler of a signal. Without one, the signal ends the process. */

@@ -2,6 +2,7 @@
 
 import { basename } from 'node:path';
 import { replace } from './incarnation.ts';
+import { memoised } from './password-hashes.ts';
 import { packageOf, placeholderFor } from './placeholders.ts';
 import { type AnyFunction, callingBack, promising } from './thread-pool.ts';
 
@@ -24,31 +25,6 @@ const hashes: Readonly<Record<string, (original: AnyFunction) => AnyFunction>> =
     (...args) =>
       (typeof args.at(-1) === 'function' ? callingBack : promising)(original, argon2Ms)(...args),
 };
-
-const maxResults = 10_000;
-
-/** A hash is slow by design, and repeated and shrunk runs ask for the same ones. Errors are not kept. */
-function memoised(original: AnyFunction): AnyFunction {
-  const results = new Map<string, unknown>();
-  const copy = (value: unknown): unknown => (Buffer.isBuffer(value) ? Buffer.from(value) : value);
-  return (...args) => {
-    const callback = typeof args.at(-1) === 'function' ? (args.pop() as AnyFunction) : undefined;
-    const key = JSON.stringify(args);
-    const keep = (value: unknown): unknown => {
-      if (results.size === maxResults) results.clear();
-      results.set(key, copy(value));
-      return value;
-    };
-    if (results.has(key))
-      return callback ? callback(undefined, copy(results.get(key))) : copy(results.get(key));
-    if (callback !== undefined)
-      return original(...args, (error: unknown, value: unknown) =>
-        callback(error, error ? value : keep(value)),
-      );
-    const result = original(...args);
-    return result instanceof Promise ? result.then(keep) : keep(result);
-  };
-}
 
 /** Packages that only speed up JavaScript which does the same, and to which their users fall back. */
 const accelerators =

@@ -27,6 +27,7 @@ import {
 } from './incarnation.ts';
 import type { Exports } from './modules/es-modules.ts';
 import type { Loader } from './modules/loader.ts';
+import { installPasswordHashes } from './password-hashes.ts';
 import { Preparation } from './preparation.ts';
 import { Exit, framesOf, ProcessState, quoteOutput } from './process-state.ts';
 import { installServers } from './servers.ts';
@@ -75,6 +76,7 @@ export class ProgramEngine implements Engine<ProgramSettings> {
     installTls();
     installDns();
     installFiles();
+    installPasswordHashes();
     installThreadPool();
     installAddons();
     rejectFacilities();

@@ -4,6 +4,8 @@ import { SourceMap } from 'node:module';
 import { dirname, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import vm from 'node:vm';
+import { untimed } from '../../node/thread.ts';
+import { withMemoisedBcrypt } from '../password-hashes.ts';
 import { moduleParameters, type RewrittenModule, rewriteModule } from './es-syntax.ts';
 import { compilesToCommonJs, isDeclaredModule, isTypeScript } from './resolve.ts';
 import { type Transpiled, transpile } from './typescript.ts';
@@ -45,11 +47,11 @@ export function compile(
   const source = text.replace(/^\uFEFF/, '');
   if (file.endsWith('.txt')) return compiled({ code: `export default ${JSON.stringify(source)}` });
   try {
-    if (!isTypeScript(file)) return compiled({ code: source });
+    if (!isTypeScript(file)) return compiled({ code: withMemoisedBcrypt(file, source) });
   } catch {
     // It has JSX, or syntax that is newer than this Node, or a mistake that esbuild will describe.
   }
-  return compiled(transpile(file, source, (code) => asCommonJs(code) !== undefined));
+  return compiled(untimed(() => transpile(file, source, (code) => asCommonJs(code) !== undefined)));
 }
 
 /** Node wants one of its own modules as the result of `import()`. One that exports `then` hands over to any value. */
