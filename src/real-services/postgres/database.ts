@@ -4,12 +4,19 @@ import { join } from 'node:path';
 import { type SharedState, serverSettings, setUpSql, timestampAt } from './catalog.ts';
 import { Connection, SqlError } from './connection.ts';
 import type { Login } from './frontend.ts';
+import { hasOnlyInserts, SavedRows } from './saved-rows.ts';
 import type { SchemaFile } from './schema-files.ts';
 import { SchemaLoader } from './schema-loader.ts';
 import { type Server, startServer } from './server.ts';
 import { databaseName, mayDefineSetting } from './sql-text.ts';
 import { sqlString } from './sql-tokens.ts';
-import { restoreServer, saveRows, saveServer, sharedVersionSql } from './start-state.ts';
+import {
+  restoreServer,
+  saveDatabase,
+  saveServer,
+  sharedVersionSql,
+  templates,
+} from './start-state.ts';
 import { isTimeout, shownTimeout } from './timeouts.ts';
 
 /** Our own sessions keep the other settings of the database, such as `search_path`, for the user's conditions. */
@@ -26,7 +33,17 @@ const preparedSql = `prepare shared_version as ${sharedVersionSql};
     (select json_agg(entry order by setdatabase) from pg_db_role_setting, unnest(setconfig) entry where setrole = r.oid)
   from pg_authid r where rolname = $1`;
 
-const schemaChangeSql = 'select is_called from counterpoint.schema_changes';
+const schemaVersionSql =
+  'select case when is_called then last_value end from counterpoint.schema_changes';
+const newSchemaSql = "select setval('counterpoint.schema_changes', 1, false)";
+
+/** A state to which the database can return. */
+interface Snapshot {
+  readonly template: string;
+  readonly rows: SavedRows | undefined;
+  readonly state: SharedState;
+  readonly turnAt: number;
+}
 
 const firstState: SharedState = { resumedAt: timestampAt(0), sessions: {}, turn: 0 };
 const maxIdleBackends = 100;
@@ -42,6 +59,8 @@ export class Database {
   usesTimeouts = false;
   /** Whether any SQL so far may define a function that catches errors. */
   catchesErrors = false;
+  /** Whether the last reset needed a new database. */
+  wasRecreated = false;
   /** A backend cannot forget a setting such as `app.tenant`: it would read as empty instead of missing. */
   #reusesBackends = true;
   #usesOrderedIds = false;
@@ -53,7 +72,12 @@ export class Database {
   #idle: Connection[] = [];
   /** What each backend was started with. */
   readonly #logins = new WeakMap<Connection, string>();
-  #restoreSql: string | undefined;
+  #initial!: Snapshot;
+  /** The snapshot whose schema the database had at the start of this run. */
+  #origin: Snapshot | undefined;
+  /** Before version 15, the statistics of a table lag behind its writes. */
+  #countsWrites = false;
+  #usesCurrval = false;
   #sharedVersion = '';
 
   private constructor(server: Server, admin: Connection) {
@@ -74,6 +98,7 @@ export class Database {
     database.control = session;
     await session.query(setUpSql(database.#statePath));
     await session.query('set seed = 0');
+    database.#countsWrites = Number(await session.column('show server_version_num')) >= 150_000;
     const loader = new SchemaLoader(session);
     await loader.apply(...schema);
     for (const { sql } of schema.flat()) database.notice(sql);
@@ -87,37 +112,71 @@ export class Database {
     this.catchesErrors ||= /\b(exception|plv8|plpython3u|plperlu?|pltclu?)\b/i.test(sql);
     this.#usesOrderedIds ||= /\buuidv7\b/i.test(sql);
     this.#reusesBackends &&= !mayDefineSetting(sql);
+    this.#countsWrites &&= !/pg_stat_reset|track_counts/i.test(sql);
+    this.#usesCurrval ||= /\b(currval|lastval)\b/i.test(sql);
+  }
+
+  /** False if any SQL so far may use state of a session that the server does not list. */
+  get canMoveSessions(): boolean {
+    return this.#reusesBackends && !this.#usesCurrval;
   }
 
   /** Makes the committed state the one to which `reset` returns. Every session must have been released. */
   async keep(): Promise<void> {
     await this.#disconnect();
     await this.#connect();
-    this.#restoreSql = await saveRows(this.control);
+    const rows = await SavedRows.of(this.control);
+    await this.control.query(newSchemaSql);
     this.highestTypeOid = Number(await this.control.column('select max(oid) from pg_type'));
     await this.#disconnect();
     await saveServer(this.#admin);
-    await this.#connect();
+    this.#initial = { template: templates.initial, rows, state: firstState, turnAt: -1 };
+    await this.#connectAt(this.#initial);
+  }
+
+  /** A template has neither roles nor stored settings. */
+  async canCheckpoint(): Promise<boolean> {
+    const sharedVersion = String(await this.control.column('execute shared_version'));
+    return this.canMoveSessions && sharedVersion === this.#sharedVersion;
+  }
+
+  /** Saves the committed state of a run, in place of an earlier checkpoint. Every session must have been released. */
+  async checkpoint(): Promise<Snapshot> {
+    const canCopyRows = this.#countsWrites && (await hasOnlyInserts(this.control));
+    const rows = canCopyRows ? await SavedRows.of(this.control) : undefined;
+    await this.control.query(newSchemaSql);
+    await this.#disconnect();
+    await saveDatabase(this.#admin, templates.checkpoint);
+    const snapshot = {
+      template: templates.checkpoint,
+      rows,
+      state: this.#state,
+      turnAt: this.#turnAt,
+    };
+    await this.#connectAt(snapshot);
+    return snapshot;
   }
 
   /** Returns to the schema, rows, roles and settings of the start. Every session must have been released. */
-  async reset(): Promise<void> {
-    this.share(firstState);
-    this.#turnAt = -1;
-    const [isChanged, sharedVersion] = await this.control.column(
-      `${schemaChangeSql}; execute shared_version`,
+  async reset(snapshot = this.#initial): Promise<void> {
+    this.share(snapshot.state);
+    this.#turnAt = snapshot.turnAt;
+    const [schemaVersion, sharedVersion] = await this.control.column(
+      `${schemaVersionSql}; execute shared_version`,
     );
-    if (isChanged === 't' || sharedVersion !== this.#sharedVersion || !this.#restoreSql) {
-      await this.#disconnect();
-      await restoreServer(this.#admin);
-      await this.#connect();
-    }
-    if (this.#restoreSql) await this.control.query(this.#restoreSql);
+    const isSame =
+      snapshot === this.#origin && schemaVersion === '' && sharedVersion === this.#sharedVersion;
+    const rows = isSame ? snapshot.rows : undefined;
+    this.wasRecreated = rows === undefined;
+    if (rows !== undefined) return rows.restore(this.control, this.#countsWrites);
+    await this.#disconnect();
+    await restoreServer(this.#admin, snapshot.template);
+    await this.#connectAt(snapshot);
   }
 
-  /** Whether any session has executed DDL in this run. */
-  async hasChangedSchema(): Promise<boolean> {
-    return String(await this.control.column(schemaChangeSql)) === 't';
+  /** It changes with each DDL statement, and is empty before the first of a run. */
+  async schemaVersion(): Promise<string> {
+    return String(await this.control.column(schemaVersionSql));
   }
 
   /** Call it before a backend runs. Turns order the ids that sessions generate in one instant. */
@@ -172,6 +231,12 @@ export class Database {
     await connection.query('discard all');
     this.#idle.push(connection);
     if (this.#idle.length > maxIdleBackends) await this.#idle.shift()?.close();
+  }
+
+  async #connectAt(snapshot: Snapshot): Promise<void> {
+    await this.#connect();
+    this.#origin = snapshot;
+    await snapshot.rows?.markRestored(this.control);
   }
 
   async #connect(): Promise<void> {

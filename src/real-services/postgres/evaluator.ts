@@ -42,6 +42,16 @@ export class Evaluator {
     if (hasNewData || this.#saved.size > maxSaved) this.#saved.clear();
   }
 
+  /** Returns the function that comes back to this point of a run. */
+  checkpoint(): () => void {
+    const saved = [this.#queries, this.#position, this.#committedAt, this.#last] as const;
+    const resumeQueries = this.#queries.checkpoint();
+    return () => {
+      [this.#queries, this.#position, this.#committedAt, this.#last] = saved;
+      resumeQueries();
+    };
+  }
+
   beginStep(input: Input, isFirst: boolean): void {
     this.#position = hash('sha1', (isFirst ? '' : this.#position) + JSON.stringify(input));
   }
@@ -60,7 +70,7 @@ export class Evaluator {
       const { writes } = output;
       const isUnaffected = writes.size > 0 && this.#last?.tables?.every((one) => !writes.has(one));
       if (!(error instanceof TableLocked && isUnaffected)) throw error;
-      if (await this.#database.hasChangedSchema()) throw error;
+      if ((await this.#database.schemaVersion()) !== '') throw error;
     }
   }
 

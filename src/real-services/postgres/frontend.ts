@@ -53,12 +53,25 @@ const rewritten = (statements: readonly Statement[]): string =>
 
 export class Frontend {
   #input = '';
-  #hasStarted = false;
+  #hasStarted: boolean;
+  /** Whether a statement has been parsed, and none bound since. */
+  #awaitsBind = false;
   #messages: WireMessage[] = [];
   #executions: Execution[] = [];
   /** For each execution, the index of its first message. */
   #starts: number[] = [];
   readonly #prepared = new Map<string, readonly Statement[]>();
+
+  constructor(hasStarted = false) {
+    this.#hasStarted = hasStarted;
+  }
+
+  /** Whether nothing that the client has sent awaits more. */
+  get isAtRest(): boolean {
+    return (
+      this.#hasStarted && this.#input === '' && this.#messages.length === 0 && !this.#awaitsBind
+    );
+  }
 
   /** The requests that these bytes complete. */
   read(data: string): ClientRequest[] {
@@ -118,6 +131,7 @@ export class Frontend {
       const types = body.slice(reader.offset);
       this.#messages.push({ type, body: `${name}\0${rewritten(statements)}${types}` });
     } else this.#messages.push({ type, body });
+    if ('PBQ'.includes(type)) this.#awaitsBind = type === 'P';
     if (type === 'B') this.#readBind(reader);
     if (!'QSH'.includes(type)) return undefined;
     const [messages, executions, starts] = [this.#messages, this.#executions, this.#starts];

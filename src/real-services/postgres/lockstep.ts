@@ -4,7 +4,7 @@
  */
 import type { Engine, Input, NodeEvent, Output, PendingTimer } from '../node/protocol.ts';
 import { BatchRunner } from './batch-runner.ts';
-import { SqlError } from './connection.ts';
+import { type Connection, SqlError } from './connection.ts';
 import type { Database } from './database.ts';
 import { Evaluator } from './evaluator.ts';
 import type { Batch, ClientRequest, Login } from './frontend.ts';
@@ -14,6 +14,7 @@ import { type ConditionQuery, TableLocked } from './queries.ts';
 import { signalCodes } from './replacements.ts';
 import { normalise } from './responses.ts';
 import { Session } from './session.ts';
+import { sessionStateOf } from './session-state.ts';
 import { StepOutput } from './step-output.ts';
 import { timeoutMs } from './timeouts.ts';
 import { countOf, encode, errorMessage, errorOf, int32, type WireMessage } from './wire.ts';
@@ -75,6 +76,42 @@ export class Lockstep implements Engine<DatabaseSettings> {
     await this.#crash();
     await this.#database.keep();
     this.#evaluator.prune(true);
+  }
+
+  get isAtRest(): boolean {
+    return [...this.#sessions.values()].every(({ isAtRest }) => isAtRest);
+  }
+
+  /** Saves a run at rest, if that is possible. Returns the function that comes back to this point, in place of `reset`. */
+  async checkpoint(): Promise<(() => Promise<void>) | undefined> {
+    if (!(await this.#database.canCheckpoint())) return undefined;
+    const states = new Map<Session, string>();
+    for (const session of this.#sessions.values()) {
+      const state = await sessionStateOf(session.backend as Connection);
+      if (state === undefined) return undefined;
+      states.set(session, state);
+    }
+    const [inputs, sessionCount] = [this.#inputs, this.#sessionCount];
+    const resumeEvaluator = this.#evaluator.checkpoint();
+    await this.#crash();
+    const snapshot = await this.#database.checkpoint();
+    const resume = async (): Promise<void> => {
+      await this.#crash();
+      await this.#database.reset(snapshot);
+      this.#evaluator.prune(false);
+      resumeEvaluator();
+      [this.#inputs, this.#sessionCount] = [[...inputs], sessionCount];
+      for (const [saved, state] of states) {
+        const session = saved.copy();
+        session.backend = await this.#database.acquire(session.login as Login);
+        await session.backend.query(state);
+        this.#sessions.set(session.socket, session);
+      }
+      this.#shareSessions();
+      await this.#hasCommitted();
+    };
+    await resume();
+    return resume;
   }
 
   suspects(): readonly string[] {
@@ -195,6 +232,7 @@ export class Lockstep implements Engine<DatabaseSettings> {
   }
 
   async #greet(session: Session, login: Login): Promise<void> {
+    session.login = login;
     try {
       session.backend = await this.#database.acquire(login);
     } catch (error) {

@@ -41,8 +41,8 @@ export class Queries {
   /** That of the last evaluation. */
   timer: PendingTimer | undefined;
   readonly #queries: readonly PreparedQuery[];
-  readonly #known = new Set<string>();
-  readonly #clockReaders = new Set<PreparedQuery>();
+  #known = new Set<string>();
+  #clockReaders = new Set<PreparedQuery>();
   #results: readonly string[] = [];
 
   constructor(queries: readonly ConditionQuery[]) {
@@ -52,6 +52,16 @@ export class Queries {
       const rowsSql = `select coalesce(json_agg(r), '[]') from (${rows}) r`;
       return { name, rowsSql, decisiveSql: needsAllRows ? rowsSql : `select exists (${rows})` };
     });
+  }
+
+  /** Returns the function that comes back to this point of a run. */
+  checkpoint(): () => void {
+    const [timer, results] = [this.timer, this.#results];
+    const [known, clockReaders] = [[...this.#known], [...this.#clockReaders]];
+    return () => {
+      [this.timer, this.#results] = [timer, results];
+      [this.#known, this.#clockReaders] = [new Set(known), new Set(clockReaders)];
+    };
   }
 
   /** Throws {@link TableLocked}. */

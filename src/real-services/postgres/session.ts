@@ -2,7 +2,13 @@
 import { Alea } from '../../simulator/kernel/alea.ts';
 import { timestampAt } from './catalog.ts';
 import type { Connection } from './connection.ts';
-import { type Batch, type ClientRequest, endsTransaction, Frontend } from './frontend.ts';
+import {
+  type Batch,
+  type ClientRequest,
+  endsTransaction,
+  Frontend,
+  type Login,
+} from './frontend.ts';
 import { sqlString } from './sql-tokens.ts';
 import { type Timeouts, virtualTimeouts } from './timeouts.ts';
 import {
@@ -57,7 +63,8 @@ export class Session {
   readonly client: string;
   /** Stands in for the backend's process id. */
   readonly number: number;
-  readonly frontend = new Frontend();
+  readonly frontend: Frontend;
+  login: Login | undefined;
   readonly queue: ClientRequest[] = [];
   backend: Connection | undefined;
   running: Running | undefined;
@@ -74,10 +81,23 @@ export class Session {
   /** What has happened since the backend was last idle. */
   #transaction = newTransaction();
 
-  constructor(socket: string, client: string, number: number) {
+  constructor(socket: string, client: string, number: number, login?: Login) {
     this.socket = socket;
     this.client = client;
     this.number = number;
+    this.login = login;
+    this.frontend = new Frontend(login !== undefined);
+  }
+
+  get isAtRest(): boolean {
+    return !this.isInTransaction && !this.commit && !this.isSkipping && this.frontend.isAtRest;
+  }
+
+  /** A copy of a session at rest, without its backend. */
+  copy(): Session {
+    const copy = new Session(this.socket, this.client, this.number, this.login);
+    [copy.timeouts, copy.idleSince, copy.#batches] = [this.timeouts, this.idleSince, this.#batches];
+    return copy;
   }
 
   get isInTransaction(): boolean {

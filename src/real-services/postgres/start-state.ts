@@ -1,6 +1,8 @@
 /** The state from which every run starts: how it is saved, and how the server returns to it. */
-import { type Connection, SqlError } from './connection.ts';
+import type { Connection } from './connection.ts';
 import { databaseName } from './sql-text.ts';
+
+export const templates = { initial: 'initial', checkpoint: 'counterpoint_checkpoint' } as const;
 
 /** Roles and settings belong to the server, so neither a template nor an event trigger covers them. */
 const sharedCatalogs = {
@@ -14,23 +16,29 @@ export const sharedVersionSql = `select md5(string_agg(entry, '' order by entry)
   ${Object.keys(sharedCatalogs)
     .map((catalog) => `select c::text from pg_catalog.${catalog} c union all `)
     .join('')}
-  select (datname, datdba, datacl, datconnlimit)::text from pg_catalog.pg_database) entries (entry)`;
+  select (datname, datdba, datacl, datconnlimit)::text from pg_catalog.pg_database
+    where datname <> '${templates.checkpoint}') entries (entry)`;
 
 /** Copies the database and the shared catalogs aside. `admin` keeps the latter, and nobody may be connected. */
 export async function saveServer(admin: Connection): Promise<void> {
   await admin.query('discard temp');
-  await admin.query('drop database if exists initial');
-  await admin.query(`create database initial template ${databaseName}`);
+  await saveDatabase(admin, templates.initial);
   for (const catalog of [...Object.keys(sharedCatalogs), 'pg_database'])
     await admin.query(`create temporary table saved_${catalog} as table ${catalog}`);
 }
 
-/** Undoes everything since {@link saveServer}. */
-export async function restoreServer(admin: Connection): Promise<void> {
+export async function saveDatabase(admin: Connection, template: string): Promise<void> {
+  await admin.query(`drop database if exists ${template}`);
+  await admin.query(`create database ${template} template ${databaseName}`);
+}
+
+/** Undoes everything since {@link saveServer}, and gives the database the content of the template. */
+export async function restoreServer(admin: Connection, template: string): Promise<void> {
   const dropped = await admin.column(`select quote_ident(datname) from pg_database
-    where datname = '${databaseName}' or datname not in (select datname from saved_pg_database)`);
+    where datname = '${databaseName}'
+      or datname <> '${templates.checkpoint}' and datname not in (select datname from saved_pg_database)`);
   for (const name of dropped) await admin.query(`drop database ${name} with (force)`);
-  await admin.query(`create database ${databaseName} template initial`);
+  await admin.query(`create database ${databaseName} template ${template}`);
   const saved = `saved_pg_database where datname = '${databaseName}'`;
   await admin.query(
     [
@@ -44,49 +52,4 @@ export async function restoreServer(admin: Connection): Promise<void> {
         where datname = '${databaseName}'`,
     ].join(';'),
   );
-}
-
-/**
- * Copies the rows aside, and returns the SQL that restores them and the sequences, which is faster than a new database.
- * It truncates, because after a DELETE the physical order of rows would depend on earlier runs. Returns undefined if
- * inserting the rows would fire a trigger or fail a constraint.
- */
-export async function saveRows(session: Connection): Promise<string | undefined> {
-  await session.query("set search_path = ''");
-  for (const copy of await session.column(
-    "select tablename from pg_tables where schemaname = 'counterpoint' and tablename ~ '^rows_'",
-  ))
-    await session.query(`drop table counterpoint.${copy}`);
-  const own = `c.oid >= 16384 and relpersistence <> 't' and relnamespace <> 'counterpoint'::regnamespace`;
-  const tables = await session.query(`
-    select c.oid::regclass::text, (select string_agg(quote_ident(attname), ', ' order by attnum) from pg_attribute
-      where attrelid = c.oid and attnum > 0 and not attisdropped and attgenerated = '')
-    from pg_class c where relkind = 'r' and ${own} order by c.oid`);
-  const statements = ['set local session_replication_role = replica'];
-  if (tables.length > 0) statements.push(`truncate ${tables.map(([name]) => name).join()} cascade`);
-  for (const [index, [table, columns]] of tables.entries()) {
-    if ((await session.query(`select from only ${table} limit 1`)).length === 0) continue;
-    const copy = `counterpoint.rows_${index}`;
-    await session.query(`create table ${copy} as select ${columns ?? ''} from only ${table}`);
-    statements.push(`insert into ${table} (${columns}) overriding system value table ${copy}`);
-  }
-  for (const sequence of await session.column(
-    `select c.oid::regclass::text from pg_class c where relkind = 'S' and ${own}`,
-  ))
-    statements.push(
-      ...(await session.column(
-        `select format('select setval(%s, %s, %L)', tableoid, last_value, is_called) from ${sequence}`,
-      )),
-    );
-  await session.query("reset search_path; select setval('counterpoint.schema_changes', 1, false)");
-  const eagerTriggers = await session.query("select from pg_trigger where tgenabled in ('A', 'R')");
-  if (eagerTriggers.length > 0) return undefined;
-  const sql = statements.join(';');
-  try {
-    await session.query(sql);
-    return sql;
-  } catch (error) {
-    if (!(error instanceof SqlError)) throw error;
-    return undefined;
-  }
 }

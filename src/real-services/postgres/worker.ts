@@ -1,7 +1,7 @@
 /** The worker thread of a PostgreSQL node. */
 import { serve } from '../node/thread.ts';
+import { Checkpointing } from './checkpoints.ts';
 import { Database } from './database.ts';
-import { Lockstep } from './lockstep.ts';
 import { readSchema, type SchemaSource } from './schema-files.ts';
 
 export interface DatabaseDefinition {
@@ -12,5 +12,5 @@ export interface DatabaseDefinition {
 
 void serve(
   async ({ schema }: DatabaseDefinition) =>
-    new Lockstep(await Database.create(schema.map(readSchema))),
+    new Checkpointing(await Database.create(schema.map(readSchema))),
 );

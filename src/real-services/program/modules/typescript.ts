@@ -24,7 +24,8 @@ export function transpile(
   if (tsconfig && needsCompiler && isTypeScript(file)) {
     const mayBeCommonJs = !isDeclaredModule(file) && !/^(es|preserve)/i.test(options.module ?? '');
     const script = mayBeCommonJs && emitInProject(tsconfig.path, file, 'CommonJS');
-    const output = script && isCommonJs(script.code) ? script : emitInProject(tsconfig.path, file, 'ESNext');
+    const output =
+      script && isCommonJs(script.code) ? script : emitInProject(tsconfig.path, file, 'ESNext');
     if (output !== undefined) return output;
   }
   const output = withEsbuild(file, source, options);
