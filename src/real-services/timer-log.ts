@@ -99,9 +99,10 @@ export class TimerLog {
   }
 
   get faultsEndAt(): number {
-    const timers = [...this.#pending.values()].flat();
-    const ends = timers.flatMap(({ dueAt, isFault }) => (isFault ? dueAt : []));
-    return Math.max(this.#terminatedAt, ...ends);
+    let endAt = this.#terminatedAt;
+    for (const timers of this.#pending.values())
+      for (const { dueAt, isFault } of timers) if (isFault) endAt = Math.max(endAt, dueAt);
+    return endAt;
   }
 
   activity(): Record<string, TimerActivity> {

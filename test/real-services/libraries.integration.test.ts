@@ -78,6 +78,44 @@ describe.runIf(hasTool('frameworks'))('libraries', () => {
     ]);
   });
 
+  test('remembered hashes have the values and the order of Node', () => {
+    const entry = project({
+      'main.mjs': `import crypto from 'node:crypto'; import bcrypt from 'bcryptjs';
+        export async function main() {
+          const seen = [];
+          for (const [password, salt, cost] of ['aa4', 'aa4', 'ba4', 'ab4', 'aa5']) {
+            const setting = '$2b$0' + cost + '$' + salt.repeat(22);
+            seen.push(bcrypt.hashSync(password, setting));
+            const hash = bcrypt.hash(password, setting).then((value) => seen.push(value));
+            await null; await null;
+            seen.push('before the hash');
+            await hash;
+            const key = crypto.scryptSync(password, new TextEncoder().encode(salt).buffer, 8, { N: 2 ** cost });
+            const other = crypto.scryptSync(Buffer.from(password), salt, 8, { N: 2 ** cost });
+            seen.push(key.toString('hex'), other.reverse().toString('hex'));
+            seen.push(await new Promise((resolve) => crypto.pbkdf2(password, salt, +cost, 8, 'sha1',
+              (error, value) => resolve(error + value.reverse().toString('hex')))));
+          }
+          return seen;
+        }`,
+    }).file('main.mjs');
+    expect(simulate(entry)).toEqual([inNode(entry)]);
+  });
+
+  test('bcryptjs computes a hash once', () => {
+    const entry = project({
+      'main.cjs': `const { hashSync } = require('bcryptjs');
+        exports.main = () => {
+          const hash = () => hashSync('a', '$2b$04$' + 'a'.repeat(22));
+          const [first, { now }] = [hash(), Date];
+          // Each round reads the clock.
+          Date.now = undefined;
+          try { return hash() === first; } finally { Date.now = now; }
+        };`,
+    }).file('main.cjs');
+    expect(simulate(entry)).toEqual([true]);
+  });
+
   test('undici makes requests, with the same digest in two processes', () => {
     const { counterpoint } = project(undiciClient);
     const [first, second] = [1, 2].map(() =>

@@ -55,10 +55,12 @@ export class Thread {
   readonly #outputs = new Mailbox();
   readonly #port: MessagePort;
   readonly #lastWords = new MessageChannel();
+  readonly #stepLimitMs: number;
   readonly #id = ++threadCount;
 
   /** Starts the module, which calls {@link serve}, and waits until it is ready. */
-  constructor(module: URL, definition: unknown) {
+  constructor(module: URL, definition: unknown, stepLimitMs = limitsMs.step) {
+    this.#stepLimitMs = stepLimitMs;
     const { port1, port2 } = new MessageChannel();
     const memory = [this.#inputs.memory, this.#outputs.memory] as const;
     const data: ThreadData = { flags: this.#flags, memory, port: port2, definition };
@@ -79,7 +81,7 @@ export class Thread {
     const isSent = request.type === 'step' && !request.isFirst && this.#inputs.put(request.input);
     if (!isSent) this.#port.postMessage(request);
     signal(this.#flags, 0);
-    return this.#awaitResponse(limitsMs.step);
+    return this.#awaitResponse(this.#stepLimitMs);
   }
 
   #awaitResponse(limitMs: number): string {

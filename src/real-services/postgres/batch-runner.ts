@@ -57,12 +57,14 @@ export class BatchRunner {
     const { batch, ending, showsTimeouts } = session.running as Running;
     const output = this.#host.output();
     if (!(await this.#waits.follow(session, output.now, this.#host.isContended(session)))) {
+      this.#database.noteWork(false);
       if (showsTimeouts) await session.readPrelude(backend);
       const holders = this.#host.sessionsOf(session.running?.blockers ?? []);
       if (batch.executions.length > 0) output.lockWaits.push({ session: session.number, holders });
       return output.markStatement(session, batch, { result: 'waits for a lock', isWaiting: true });
     }
     const response = await session.finish(backend);
+    this.#database.noteWork(session.isReadOnly);
     output.markStatement(session, batch, summarise(response));
     const inspector = this.#host.inspector();
     if (inspector && batch.executions.length > 0)

@@ -38,7 +38,7 @@ const schemaVersionSql =
 const newSchemaSql = "select setval('counterpoint.schema_changes', 1, false)";
 
 /** A state to which the database can return. */
-interface Snapshot {
+interface RestorePoint {
   readonly template: string;
   readonly rows: SavedRows | undefined;
   readonly state: SharedState;
@@ -72,12 +72,16 @@ export class Database {
   #idle: Connection[] = [];
   /** What each backend was started with. */
   readonly #logins = new WeakMap<Connection, string>();
-  #initial!: Snapshot;
-  /** The snapshot whose schema the database had at the start of this run. */
-  #origin: Snapshot | undefined;
+  #initial!: RestorePoint;
+  /** The point whose schema the database had at the start of this run. */
+  #origin: RestorePoint | undefined;
   /** Before version 15, the statistics of a table lag behind its writes. */
   #countsWrites = false;
   #usesCurrval = false;
+  /** A transaction that only notifies gets its id when it commits. */
+  #notifies = false;
+  #mayHaveCommitted = true;
+  #snapshot = '';
   #sharedVersion = '';
 
   private constructor(server: Server, admin: Connection) {
@@ -113,6 +117,7 @@ export class Database {
     this.#usesOrderedIds ||= /\buuidv7\b/i.test(sql);
     this.#reusesBackends &&= !mayDefineSetting(sql);
     this.#countsWrites &&= !/pg_stat_reset|track_counts/i.test(sql);
+    this.#notifies ||= /notify/i.test(sql);
     this.#usesCurrval ||= /\b(currval|lastval)\b/i.test(sql);
   }
 
@@ -141,42 +146,57 @@ export class Database {
   }
 
   /** Saves the committed state of a run, in place of an earlier checkpoint. Every session must have been released. */
-  async checkpoint(): Promise<Snapshot> {
+  async checkpoint(): Promise<RestorePoint> {
     const canCopyRows = this.#countsWrites && (await hasOnlyInserts(this.control));
     const rows = canCopyRows ? await SavedRows.of(this.control) : undefined;
     await this.control.query(newSchemaSql);
     await this.#disconnect();
     await saveDatabase(this.#admin, templates.checkpoint);
-    const snapshot = {
+    const point = {
       template: templates.checkpoint,
       rows,
       state: this.#state,
       turnAt: this.#turnAt,
     };
-    await this.#connectAt(snapshot);
-    return snapshot;
+    await this.#connectAt(point);
+    return point;
   }
 
   /** Returns to the schema, rows, roles and settings of the start. Every session must have been released. */
-  async reset(snapshot = this.#initial): Promise<void> {
-    this.share(snapshot.state);
-    this.#turnAt = snapshot.turnAt;
+  async reset(point = this.#initial): Promise<void> {
+    this.noteWork(false);
+    this.share(point.state);
+    this.#turnAt = point.turnAt;
     const [schemaVersion, sharedVersion] = await this.control.column(
       `${schemaVersionSql}; execute shared_version`,
     );
     const isSame =
-      snapshot === this.#origin && schemaVersion === '' && sharedVersion === this.#sharedVersion;
-    const rows = isSame ? snapshot.rows : undefined;
+      point === this.#origin && schemaVersion === '' && sharedVersion === this.#sharedVersion;
+    const rows = isSame ? point.rows : undefined;
     this.wasRecreated = rows === undefined;
     if (rows !== undefined) return rows.restore(this.control, this.#countsWrites);
     await this.#disconnect();
-    await restoreServer(this.#admin, snapshot.template);
-    await this.#connectAt(snapshot);
+    await restoreServer(this.#admin, point.template);
+    await this.#connectAt(point);
   }
 
   /** It changes with each DDL statement, and is empty before the first of a run. */
   async schemaVersion(): Promise<string> {
     return String(await this.control.column(schemaVersionSql));
+  }
+
+  /** Call it after a backend has run. */
+  noteWork(isReadOnly: boolean): void {
+    this.#mayHaveCommitted ||= !isReadOnly || this.#notifies;
+  }
+
+  /** Whether a transaction that has written has ended since the last call. Exactly then the server's snapshot changes. */
+  async hasCommitted(): Promise<boolean> {
+    if (!this.#mayHaveCommitted) return false;
+    const before = this.#snapshot;
+    this.#snapshot = String(await this.control.column('select pg_current_snapshot()'));
+    this.#mayHaveCommitted = false;
+    return this.#snapshot !== before;
   }
 
   /** Call it before a backend runs. Turns order the ids that sessions generate in one instant. */
@@ -233,10 +253,10 @@ export class Database {
     if (this.#idle.length > maxIdleBackends) await this.#idle.shift()?.close();
   }
 
-  async #connectAt(snapshot: Snapshot): Promise<void> {
+  async #connectAt(point: RestorePoint): Promise<void> {
     await this.#connect();
-    this.#origin = snapshot;
-    await snapshot.rows?.markRestored(this.control);
+    this.#origin = point;
+    await point.rows?.markRestored(this.control);
   }
 
   async #connect(): Promise<void> {

@@ -44,7 +44,6 @@ export class Lockstep implements Engine<DatabaseSettings> {
   /** Only while a run is repeated for its trace. */
   #inspector: Inspector | undefined;
   #sessionCount = 0;
-  #snapshot = '';
 
   constructor(database: Database) {
     this.#database = database;
@@ -94,10 +93,10 @@ export class Lockstep implements Engine<DatabaseSettings> {
     const [inputs, sessionCount] = [this.#inputs, this.#sessionCount];
     const resumeEvaluator = this.#evaluator.checkpoint();
     await this.#crash();
-    const snapshot = await this.#database.checkpoint();
+    const point = await this.#database.checkpoint();
     const resume = async (): Promise<void> => {
       await this.#crash();
-      await this.#database.reset(snapshot);
+      await this.#database.reset(point);
       this.#evaluator.prune(false);
       resumeEvaluator();
       [this.#inputs, this.#sessionCount] = [[...inputs], sessionCount];
@@ -108,7 +107,7 @@ export class Lockstep implements Engine<DatabaseSettings> {
         this.#sessions.set(session.socket, session);
       }
       this.#shareSessions();
-      await this.#hasCommitted();
+      await this.#database.hasCommitted();
     };
     await resume();
     return resume;
@@ -185,7 +184,7 @@ export class Lockstep implements Engine<DatabaseSettings> {
   async #start({ queries }: DatabaseSettings): Promise<void> {
     await this.#crash();
     this.#sessionCount = 0;
-    await this.#hasCommitted();
+    await this.#database.hasCommitted();
     await this.#evaluator.start(queries, this.#output);
     if (this.#inspector) this.#output.details.push(await this.#inspector.atStart(this.#output.now));
   }
@@ -260,7 +259,7 @@ export class Lockstep implements Engine<DatabaseSettings> {
   }
 
   async #afterTransaction(respond: () => Promise<void>): Promise<void> {
-    if (!(await this.#hasCommitted())) return respond();
+    if (!(await this.#database.hasCommitted())) return respond();
     this.#output.actions.push({ type: 'sync' });
     await this.#evaluator.afterCommit(this.#output);
     const { writes, now } = this.#output;
@@ -286,13 +285,6 @@ export class Lockstep implements Engine<DatabaseSettings> {
     this.#send(session, response, countOf(response, 'E') > 0 ? 'SQL error' : 'SQL result');
     session.idleSince = this.#output.now;
     if (session.backend?.isClosed) await this.#close(session);
-  }
-
-  /** The snapshot changes exactly when a transaction that has written ends. */
-  async #hasCommitted(): Promise<boolean> {
-    const before = this.#snapshot;
-    this.#snapshot = String(await this.#database.control.column('select pg_current_snapshot()'));
-    return this.#snapshot !== before;
   }
 
   async #expire(): Promise<void> {
@@ -332,7 +324,8 @@ export class Lockstep implements Engine<DatabaseSettings> {
     await this.#release(session);
   }
 
-  async #release({ socket, backend, isInPipeline }: Session): Promise<void> {
+  async #release({ socket, backend, isInPipeline, isInTransaction }: Session): Promise<void> {
+    if (isInTransaction) this.#database.noteWork(false);
     this.#sessions.delete(socket);
     this.#shareSessions();
     // Any query would commit an open pipeline.

@@ -31,6 +31,8 @@ const own = (sql: string): WireMessage[] => [
   { type: 'C', body: `S${ownName}\0` },
 ];
 
+const hasId = 'pg_catalog.pg_current_xact_id_if_assigned() is not null';
+
 const dataVerbs = /^(select|insert|update|delete|merge|with)$/;
 /** These change no table and take no snapshot. */
 const passiveVerbs =
@@ -49,6 +51,8 @@ export interface Running {
   readonly prelude: number;
   /** Whether they may show new timeouts. Only then is their response sent before that of the batch. */
   readonly showsTimeouts: boolean;
+  /** Whether a statement of ours follows it, and asks if it has written. That saves an idle poll two round trips. */
+  readonly isProbed?: boolean;
   /** When it began to wait for a lock. Its backend is paused while this is set. */
   waitsSince?: number | undefined;
   /** The process ids of the backends for which it has begun to wait. */
@@ -93,6 +97,11 @@ export class Session {
     return !this.isInTransaction && !this.commit && !this.isSkipping && this.frontend.isAtRest;
   }
 
+  /** Whether the last batch is known to be a transaction without a write, as an idle poll is. */
+  get isReadOnly(): boolean {
+    return this.#transaction.isReadOnly;
+  }
+
   /** A copy of a session at rest, without its backend. */
   copy(): Session {
     const copy = new Session(this.socket, this.client, this.number, this.login);
@@ -134,7 +143,14 @@ export class Session {
       } else [messages, ending] = [executionMessages(rewritten, ''), syncMessage];
     }
     const showsTimeouts = readsTimeouts || this.#batches === 1;
-    this.#begin(backend, { batch, startedAt: now, ending, showsTimeouts }, prelude, messages);
+    const isProbed =
+      isIdle && ending !== undefined && statements.every(({ verb }) => dataVerbs.test(verb));
+    this.#begin(
+      backend,
+      { batch, startedAt: now, ending, showsTimeouts, isProbed },
+      prelude,
+      messages,
+    );
   }
 
   /** Sends what {@link send} has held back. A deferred constraint can make it wait for a lock. */
@@ -158,11 +174,14 @@ export class Session {
 
   /** Ends the completed batch, and returns the response to it. */
   async finish(backend: Connection): Promise<WireMessage[]> {
-    const { batch, ending, failure } = this.running as Running;
+    const { batch, ending, failure, isProbed } = this.running as Running;
     await this.readPrelude(backend);
     const received = backend.take();
     let response = received.slice(this.#preludeLength(received));
     this.running = undefined;
+    if (isProbed && !backend.isClosed)
+      this.#transaction.isReadOnly =
+        rowsOf(response.splice(this.#probeStart(response)))[0]?.[0] === 'f';
     const error = response.findIndex(({ type }) => type === 'E');
     if (error >= 0 && failure !== undefined) response[error] = failure;
     if (backend.isClosed) return response;
@@ -180,8 +199,8 @@ export class Session {
   /** Whether the open transaction has anything to commit, and the tables that it has changed. */
   async changes(backend: Connection): Promise<{ hasWritten: boolean; tables: readonly string[] }> {
     const { mayWrite, mayCommit, counts } = this.#transaction;
-    if (!mayWrite || backend.status === 'E') return { hasWritten: false, tables: [] };
-    const hasId = 'pg_catalog.pg_current_xact_id_if_assigned() is not null';
+    if (!mayWrite || this.isReadOnly || backend.status === 'E')
+      return { hasWritten: false, tables: [] };
     backend.send([
       ...own(
         `select ${hasId}, case when ${hasId} or ${mayCommit} then counterpoint.changed_tables(${sqlString(counts)}) end`,
@@ -212,23 +231,24 @@ export class Session {
 
   #begin(
     backend: Connection,
-    running: Pick<Running, 'batch' | 'startedAt' | 'ending' | 'showsTimeouts'>,
+    running: Pick<Running, 'batch' | 'startedAt' | 'ending' | 'showsTimeouts' | 'isProbed'>,
     prelude: readonly string[],
     messages: readonly WireMessage[],
   ): void {
     const isOpen = !/[QS]/.test(messages.at(-1)?.type ?? '');
+    const probes = running.isProbed ? [`select ${hasId}`] : [];
     // A Flush gets no response. Closing a portal that does not exist gets one, and changes nothing.
     const sent = ([] as WireMessage[]).concat(
       ...prelude.map(own),
       prelude.length > 0 && running.showsTimeouts ? [flushMessage] : [],
       messages,
-      isOpen ? [closePortal, flushMessage] : [],
+      isOpen ? [closePortal, ...probes.flatMap(own), flushMessage] : probes.map(queryMessage),
     );
     const closes = countOf(sent, 'C');
     const isComplete = (received: readonly WireMessage[]): boolean =>
       isOpen
         ? countOf(received, '3') === closes || countOf(received, 'E') > 0
-        : countOf(received, 'Z') > 0;
+        : countOf(received, 'Z') > probes.length;
     backend.send(sent);
     this.running = { ...running, isComplete, prelude: prelude.length };
     this.isInPipeline = isOpen;
@@ -256,6 +276,13 @@ export class Session {
     ];
   }
 
+  /** In a pipeline, an error makes the server skip the probe. */
+  #probeStart(response: readonly WireMessage[]): number {
+    if (!this.isInPipeline) return response.findIndex(({ type }) => type === 'Z') + 1;
+    if (countOf(response, 'E') > 0) return response.length;
+    return response.slice(0, -2).findLastIndex(({ type }) => type === '3') + 1;
+  }
+
   /** Each statement of the prelude ends with two CloseComplete messages. */
   #preludeLength(received: readonly WireMessage[]): number {
     let closes = 2 * (this.running as Running).prelude;
@@ -272,6 +299,7 @@ const newTransaction = () => ({
   /** Whether the client has begun or ended a block itself. */
   hasControl: false,
   mayWrite: false,
+  isReadOnly: false,
   /** Whether a procedure may have committed by itself. */
   mayCommit: false,
   /** The counts of changed rows at the start. */

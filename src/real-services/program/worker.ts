@@ -11,7 +11,5 @@ export interface ProgramDefinition {
 
 void serve(async ({ entry }: ProgramDefinition) => {
   const loader = entry === undefined ? undefined : new Loader(entry);
-  const engine = new ProgramEngine(entry ?? process.execPath, loader);
-  loader?.compileEntry();
-  return engine;
+  return new ProgramEngine(entry ?? process.execPath, loader);
 });

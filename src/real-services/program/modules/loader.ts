@@ -83,18 +83,6 @@ export class Loader implements Host {
     remember('require.extensions', internals._extensions);
   }
 
-  /**
-   * A compiler needs seconds to read a project, and a thread may take longer to start than to make a step. Call it only
-   * once the modules of Node are replaced, since each start returns them to the state in which they were first required.
-   */
-  compileEntry(): void {
-    try {
-      this.compiled(this.entry);
-    } catch {
-      // The program fails in the same way when it starts.
-    }
-  }
-
   /** Evaluates the entry file with an empty registry. */
   start(): Promise<Exports> {
     for (const file of Object.keys(internals._cache)) delete internals._cache[file];
