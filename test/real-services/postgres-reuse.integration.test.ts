@@ -1,11 +1,13 @@
 /** Restoring only the touched tables, and resuming from a checkpoint, give the results of a new database. */
 import { beforeAll, describe, expect, test, vi } from 'vitest';
+import { client, defineRealServices, postgres, program } from '../../src/real-services/index.ts';
 import { Checkpointing } from '../../src/real-services/postgres/checkpoints.ts';
 import type { Database } from '../../src/real-services/postgres/database.ts';
 import { Lockstep } from '../../src/real-services/postgres/lockstep.ts';
 import { hasTool } from '../prerequisites.ts';
 import { deepSized } from '../sizes.ts';
 import { create, startRun } from './postgres-runs.ts';
+import { explore, programFile } from './search/outcomes.ts';
 
 describe.runIf(hasTool('postgres'))('the next run', () => {
   let database: Database;
@@ -93,4 +95,27 @@ describe.runIf(hasTool('postgres'))('the next run', () => {
       executed.mockRestore();
     },
   );
+});
+
+test.runIf(hasTool('postgres'))('every run of a search ends alike with and without reuse', () => {
+  const endsOf = (reuses: boolean) => {
+    const operations = [1, 2].map((mark) => ({
+      type: 'perform',
+      input: { script: ['select', 'update'], mark },
+    }));
+    const system = defineRealServices({
+      name: 'migrating',
+      nodes: {
+        // SQL that mentions these gets no checkpoint, and has all its tables restored.
+        db: postgres(reuses ? 'select 1' : "select 'currval track_counts'"),
+        app: program(programFile('migrating'), { restartAfterMs: 100 }),
+        user: client(programFile('caller'), { operations }),
+      },
+      endConditions: { row: { sql: 'select n from t', holds: () => true } },
+    });
+    return explore(system, {}, { keepsSteps: reuses, maxRuns: deepSized(80, 12) }).ends;
+  };
+  const ends = endsOf(true);
+  expect(ends.length).toBeGreaterThan(10);
+  expect(ends).toEqual(endsOf(false));
 });

@@ -97,6 +97,8 @@ function store(file: string, entry: Entry<unknown>): void {
 function withFunctions<T>(functions: typeof fs, work: () => T): T {
   const synchronous = (all: typeof fs) =>
     Object.fromEntries(Object.entries(all).filter(([name]) => name.endsWith('Sync')));
+  // Each start returns a module to its state at the first `require`, which must not be the compiler's.
+  process.getBuiltinModule('node:fs');
   const simulated = synchronous(fs);
   replace(fs, synchronous(functions));
   try {
