@@ -7,7 +7,7 @@ import { run } from '../../src/index.ts';
 import { client, defineRealServices } from '../../src/real-services/index.ts';
 import { Thread } from '../../src/real-services/node/thread.ts';
 import { root } from '../cli/terminal.ts';
-import { deepSized } from '../sizes.ts';
+import { deep, deepSized } from '../sizes.ts';
 import { projects } from './projects.ts';
 import { resultsOf } from './results.ts';
 
@@ -100,13 +100,14 @@ test('a build is reused until one of its inputs changes', () => {
   }
 });
 
-test('compiling does not count towards the time limit of a step, but the program does', () => {
+// The limit is one of real time, so this test has to wait.
+deep.test('compiling does not count towards the time limit of a step, but the program does', () => {
   const blockFor = (ms: number) =>
     `Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ${ms});`;
   const folder = project({
     ...files,
     'node_modules/typescript/index.js': blockFor(5000),
-    'plain.ts': `console.log('compiled'); setTimeout(() => { ${blockFor(Infinity)} }, 1);`,
+    'plain.ts': `console.log('compiled'); export function hang() { ${blockFor(Infinity)} }`,
   });
   const thread = new Thread(threadEntry('program'), { entry: folder.file('plain.ts') }, 4000);
   const step = (now: number, event: object) =>
@@ -117,5 +118,7 @@ test('compiling does not count towards the time limit of a step, but the program
     });
   const settings = { node: 'app', env: {}, hosts: {}, databases: [] };
   expect(step(0, { type: 'start', settings })).toContain('compiled');
-  expect(() => step(1, { type: 'wake' })).toThrow('did not yield within 4 s');
+  expect(() => step(1, { type: 'operation', operation: { type: 'hang' } })).toThrow(
+    'did not yield within 4 s',
+  );
 });
