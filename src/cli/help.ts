@@ -187,8 +187,8 @@ The bounds of a design, for --scope:
   crashes           crashes of processes; default 1
   timeouts          calls that time out; default: enough to use up retries
   callsWithinMs     the longest call, as 200ms or 1.5s; default any
-and with callsWithinMs:
   startsWithinMs    the latest start of a job or worker, or any; default 0
+and with callsWithinMs:
   restartsAfterMs   the shortest time until a restart; default 0
   restartsWithinMs  the longest; default restartsAfterMs + callsWithinMs
   pauses            pauses of a process, of any length; default 0
