@@ -251,15 +251,20 @@ test('a run at rest waits until a message is old enough for its alert', () => {
   expect(run(watched(`${age} > 15 * 60`, false), { seed: 1 }).verdict).toBe('holds');
 });
 
+test.each([`${age} > queue_messages`, `${age} / queue_messages > 7200`])(
+  '%s is rejected in a monitor',
+  (expr) => {
+    expect(() => run(watched(expr, false), { seed: 1 })).toThrow('compare the age with a number');
+  },
+);
+
 test.each([
   [`max(${age}) / 60 > 5`, 300],
   [`5000 < 1000 * min_over_time(${age}[1m]) and queue_messages > 9999`, 5],
-  [`${age} > queue_messages`, 3600],
   [`floor(${age} / 3600) > 2`, 10_800],
   [`sqrt(${age}) > 100`, 10_000],
   [`(max(${age}) or vector(0)) > 7200`, 7200],
   [`clamp_min(${age}, 5) > 7200`, 7200],
-  [`${age} / queue_messages > 7200`, 7200],
   ['queue_messages > 9999', 0],
 ])('%s can fire after %d s of rest', (expr, seconds) => {
   const groups = inlineRules({ Alarm: { expr } }, 'rules');

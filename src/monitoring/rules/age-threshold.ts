@@ -1,11 +1,10 @@
 /** A message gets older while nothing happens, so a rule on its age can fire long after a system has come to rest. */
-import { metricOf, operandsOf, selectorsOf } from '../promql/describe.ts';
+import { UserError } from '../../model/data/errors.ts';
+import { describeExpression, metricOf, operandsOf, selectorsOf } from '../promql/describe.ts';
 import type { Expression } from '../promql/expression.ts';
 import { messageAgeMetric } from '../scrape/service-metrics.ts';
 import type { Rule } from './rule-file.ts';
 
-/** The least wait for a comparison that depends on more than the age. */
-const assumedSeconds = 3600;
 const maxSeconds = 2 ** 25;
 
 const comparisons: readonly string[] = ['==', '!=', '>', '<', '>=', '<='];
@@ -34,11 +33,13 @@ export function ageThresholdMs(rules: readonly Rule[]): number {
     const inner = operandsOf(expression).flatMap(thresholds);
     if (expression.kind !== 'binary' || !comparisons.includes(expression.operator)) return inner;
     if (!readsAge(expression, rules)) return inner;
-    const changeWith = (other: number) =>
-      lastChange((age) =>
-        Math.sign(valueAt({ ...expression, operator: '-' }, { age, other }, rules)),
-      );
-    return [...inner, changeWith(Number.NaN) ?? Math.max(assumedSeconds, changeWith(1) ?? 0)];
+    const gap = { ...expression, operator: '-' } as const;
+    const seconds = lastChange((age) => Math.sign(valueAt(gap, age, rules)));
+    if (seconds !== undefined) return [...inner, seconds];
+    throw new UserError(
+      `a run cannot tell how long to wait for ${describeExpression(expression)}; in a monitor, compare the age with a number, and add other conditions with "and"`,
+      'invalid-monitoring',
+    );
   };
   return Math.round(
     1000 * Math.max(0, ...rules.flatMap(({ expression }) => thresholds(expression))),
@@ -72,15 +73,11 @@ const readsAge = (expression: Expression, rules: readonly Rule[]): boolean =>
       : metricOf(selector) === messageAgeMetric;
   });
 
-/** The value if all samples of the age were `age`, and those of any other series `other`. */
-function valueAt(
-  expression: Expression,
-  samples: Readonly<Record<'age' | 'other', number>>,
-  rules: readonly Rule[],
-): number {
-  const of = (operand: Expression) => valueAt(operand, samples, rules);
+/** The value if all samples of the age were `age`. NaN if it depends on another series. */
+function valueAt(expression: Expression, age: number, rules: readonly Rule[]): number {
+  const of = (operand: Expression) => valueAt(operand, age, rules);
   const apply = (name: string, operands: readonly Expression[]): number => {
-    const [first = samples.other, second] = operands.map(of);
+    const [first = Number.NaN, second] = operands.map(of);
     return operations[name]?.(first, second as number) ?? first;
   };
   switch (expression.kind) {
@@ -90,8 +87,8 @@ function valueAt(
       return Number.NaN;
     case 'selector': {
       const recorded = recordingOf(metricOf(expression), rules);
-      if (recorded) return valueAt(recorded.expression, samples, recorded.others);
-      return metricOf(expression) === messageAgeMetric ? samples.age : samples.other;
+      if (recorded) return valueAt(recorded.expression, age, recorded.others);
+      return metricOf(expression) === messageAgeMetric ? age : Number.NaN;
     }
     case 'range':
       return of(expression.selector);
