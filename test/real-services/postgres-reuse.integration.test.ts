@@ -16,6 +16,9 @@ describe.runIf(hasTool('postgres'))('the next run', () => {
     database = await create(`create table users (id serial primary key, n int);
       create table posts (author int references users on delete cascade);
       create table admins () inherits (users); create role guest;
+      create type mood as enum ('sad'); create table parts (id int primary key, m mood, t timestamptz, r float8) partition by hash (id);
+      create table part partition of parts for values with (modulus 1, remainder 0); create table uses (id int references parts);
+      insert into parts select n, 'sad', now(), 1.0 / 3 from generate_series(2500, 1, -1) n; insert into uses values (1);
       insert into users (n) values (1), (2); insert into posts values (1); insert into admins (n) values (3)`);
     plain = new Lockstep(database);
     return database.server.stop;
@@ -40,6 +43,19 @@ describe.runIf(hasTool('postgres'))('the next run', () => {
     expect(await ask('update users set id = -id')).toBe('23503');
   });
 
+  test('has all rows of a partition in their order, and its foreign keys', async () => {
+    await (await startRun(plain)).ask('delete from parts where id > 1');
+    const { ask } = await startRun(plain);
+    const same = `select count(*) from (select *, row_number() over () n from parts) p
+      where id + n = 2501 and m = 'sad' and t = '2030-01-01Z' and r = 1.0 / 3`;
+    expect([await ask(same), await ask('delete from parts')]).toEqual(['2500', '23503']);
+  });
+
+  test('can drop a type that saved rows have', async () => {
+    const { ask } = await startRun(plain);
+    expect(await ask('alter table parts alter m type text; drop type mood')).toBe('');
+  });
+
   test('keeps the files of untouched tables, even if they refer to a touched one', async ({
     skip,
   }) => {
@@ -48,6 +64,7 @@ describe.runIf(hasTool('postgres'))('the next run', () => {
     if (Number(await ask('show server_version_num')) < 150_000) skip();
     const before = await ask(`insert into users default values; ${files}`);
     expect(await (await startRun(plain)).ask(files)).toBe(before);
+    expect(database.wasRecreated).toBe(false);
   });
 
   const ddl =
@@ -95,6 +112,30 @@ describe.runIf(hasTool('postgres'))('the next run', () => {
       executed.mockRestore();
     },
   );
+
+  // The last one ends the checkpoints of this database.
+  test.each([
+    'select count(*) from information_schema.tables',
+    'insert into tags (name) values (1) on conflict do nothing',
+    "select currval('tags_id_seq')",
+  ])('does not notice the checkpoint in %s', async (sql) => {
+    const play = async (engine: Lockstep | Checkpointing, last: string) => {
+      const { ask, outputs } = await startRun(engine);
+      await ask(
+        'create table tags (id serial, name int unique); insert into tags (name) select generate_series(1, 31)',
+      );
+      // Every 33rd value of a sequence is a write.
+      for (let count = 0; count < 4; count++) await ask(last);
+      return outputs;
+    };
+    const engine = new Checkpointing(database);
+    const saving = vi.spyOn(database, 'checkpoint');
+    for (let runs = 0; runs < 6 && saving.mock.calls.length === 0; runs++)
+      await play(engine, 'select');
+    expect(saving).toHaveBeenCalled();
+    saving.mockRestore();
+    expect(await play(engine, sql)).toEqual(await play(plain, sql));
+  });
 });
 
 test.runIf(hasTool('postgres'))('every run of a search ends alike with and without reuse', () => {

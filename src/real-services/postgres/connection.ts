@@ -9,6 +9,7 @@ import {
   queryMessage,
   Reader,
   rowsOf,
+  syncMessage,
   toBytes,
   type WireMessage,
 } from './wire.ts';
@@ -119,6 +120,12 @@ export class Connection {
   async query(sql: string): Promise<(string | null)[][]> {
     this.send([queryMessage(sql)]);
     return rowsOf(await this.#readResponse());
+  }
+
+  /** Executes messages of the extended protocol as one transaction. Throws a {@link SqlError}. */
+  async pipeline(messages: readonly WireMessage[]): Promise<void> {
+    this.send([...messages, syncMessage]);
+    await this.#readResponse();
   }
 
   /** Executes `COPY ... FROM stdin`. Throws a {@link SqlError}. */

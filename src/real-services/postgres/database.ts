@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { type SharedState, serverSettings, setUpSql, timestampAt } from './catalog.ts';
 import { Connection, SqlError } from './connection.ts';
 import type { Login } from './frontend.ts';
-import { hasOnlyInserts, SavedRows } from './saved-rows.ts';
+import { hasOnlyInserts, SavedRows, sequencesSqlOf } from './saved-rows.ts';
 import type { SchemaFile } from './schema-files.ts';
 import { SchemaLoader } from './schema-loader.ts';
 import { type Server, startServer } from './server.ts';
@@ -41,6 +41,8 @@ const newSchemaSql = "select setval('counterpoint.schema_changes', 1, false)";
 interface RestorePoint {
   readonly template: string;
   readonly rows: SavedRows | undefined;
+  /** Within a run, neither the template nor the rows have the whole state of a sequence. */
+  readonly sequencesSql?: string;
   readonly state: SharedState;
   readonly turnAt: number;
 }
@@ -147,6 +149,7 @@ export class Database {
 
   /** Saves the committed state of a run, in place of an earlier checkpoint. Every session must have been released. */
   async checkpoint(): Promise<RestorePoint> {
+    const sequencesSql = await sequencesSqlOf(this.control, true);
     const canCopyRows = this.#countsWrites && (await hasOnlyInserts(this.control));
     const rows = canCopyRows ? await SavedRows.of(this.control) : undefined;
     await this.control.query(newSchemaSql);
@@ -155,6 +158,7 @@ export class Database {
     const point = {
       template: templates.checkpoint,
       rows,
+      sequencesSql,
       state: this.#state,
       turnAt: this.#turnAt,
     };
@@ -174,10 +178,13 @@ export class Database {
       point === this.#origin && schemaVersion === '' && sharedVersion === this.#sharedVersion;
     const rows = isSame ? point.rows : undefined;
     this.wasRecreated = rows === undefined;
-    if (rows !== undefined) return rows.restore(this.control, this.#countsWrites);
-    await this.#disconnect();
-    await restoreServer(this.#admin, point.template);
-    await this.#connectAt(point);
+    if (rows !== undefined) await rows.restore(this.control, this.#countsWrites);
+    else {
+      await this.#disconnect();
+      await restoreServer(this.#admin, point.template);
+      await this.#connectAt(point);
+    }
+    if (point.sequencesSql !== undefined) await this.control.query(point.sequencesSql);
   }
 
   /** It changes with each DDL statement, and is empty before the first of a run. */

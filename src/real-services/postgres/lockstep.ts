@@ -44,6 +44,8 @@ export class Lockstep implements Engine<DatabaseSettings> {
   /** Only while a run is repeated for its trace. */
   #inspector: Inspector | undefined;
   #sessionCount = 0;
+  /** Whether this run has gone on from a checkpoint, with other backends. */
+  #isResumed = false;
 
   constructor(database: Database) {
     this.#database = database;
@@ -68,7 +70,7 @@ export class Lockstep implements Engine<DatabaseSettings> {
     await this.#database.reset();
     this.#suspects.clear();
     this.#evaluator.prune(false);
-    this.#inputs = [];
+    [this.#inputs, this.#isResumed] = [[], false];
   }
 
   async keep(): Promise<void> {
@@ -99,6 +101,7 @@ export class Lockstep implements Engine<DatabaseSettings> {
       await this.#database.reset(point);
       this.#evaluator.prune(false);
       resumeEvaluator();
+      this.#isResumed = true;
       [this.#inputs, this.#sessionCount] = [[...inputs], sessionCount];
       for (const [saved, state] of states) {
         const session = saved.copy();
@@ -117,21 +120,29 @@ export class Lockstep implements Engine<DatabaseSettings> {
     return [...this.#suspects];
   }
 
-  /** A condition that meets a locked table makes the run begin again, as `evaluator.ts` explains. */
+  /**
+   * A condition that meets a locked table makes the run begin again, as `evaluator.ts` explains. So does SQL that may
+   * need what a session has lost at a checkpoint.
+   */
   async step(input: Input<DatabaseSettings>): Promise<Output> {
+    const isFaithful = () => !this.#isResumed || this.#database.canMoveSessions;
     try {
       this.#evaluator.beginStep(input, this.#inputs.length === 0);
       const output = await this.#step(input);
-      this.#inputs.push(input);
-      return output;
+      if (isFaithful()) {
+        this.#inputs.push(input);
+        return output;
+      }
+      await this.#crash();
     } catch (error) {
       if (!(error instanceof TableLocked)) throw error;
       await this.#crash();
-      await this.#evaluator.evaluateUnlocked(input.now);
-      await this.#database.reset();
-      for (const earlier of this.#inputs.splice(0)) await this.step(earlier);
-      return this.step(input);
+      if (isFaithful()) await this.#evaluator.evaluateUnlocked(input.now);
     }
+    await this.#database.reset();
+    this.#isResumed = false;
+    for (const earlier of this.#inputs.splice(0)) await this.step(earlier);
+    return this.step(input);
   }
 
   async #step({ now, events, isDetailed }: Input<DatabaseSettings>): Promise<Output> {
