@@ -18,6 +18,7 @@ import { runFileOf } from '../../src/simulator/replay/run-file.ts';
 import { frameworkPackages, hasTool } from '../prerequisites.ts';
 import {
   fileCounter,
+  idleWriter,
   payer,
   poolWrapper,
   redisReaders,
@@ -92,6 +93,12 @@ describe.runIf(hasTool('postgres') && hasTool('frameworks'))('the trace of Postg
         ],
       },
     });
+  });
+
+  test('gives the changes of a commit to no earlier one that has changed nothing', () => {
+    const { steps } = traceOfMain(idleWriter, db);
+    const changing = steps.filter(({ changes }) => changes.length > 0);
+    expect(changing.map(({ call }) => call)).toEqual([expect.stringContaining('id = 1')]);
   });
 });
 

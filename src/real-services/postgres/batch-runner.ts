@@ -103,8 +103,11 @@ export class BatchRunner {
         this.#continuations.set(session, (received) => {
           const { isError, result } = summarise(this.#noteWrites(received, changes?.tables ?? []));
           const fields = { statement: 'commit', result: isError ? result : 'COMMIT', isError };
-          if (isLate || isError)
+          if (isLate || isError) {
             this.#host.output().markSql(session, { ...fields, isImplicit: true });
+            // Equal marks get their details in order, so a commit without changes needs one too.
+            if (this.#host.inspector()) this.#host.output().addDetail({});
+          }
           // A Query commits before it confirms its last statement.
           if (isError && batch.messages.at(-1)?.type === 'Q') response.pop();
           return proceed([...response, ...received.filter(({ type }) => type !== 'C')]);

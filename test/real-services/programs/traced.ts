@@ -36,6 +36,13 @@ export const sqlReaders = `import { connect } from './db.mjs';
         await reader('update large set n = 0 where n = 1');
       }`;
 
+export const idleWriter = `import { connect } from './db.mjs';
+      export async function main() {
+        const query = connect();
+        for (const id of [7, 8, 9, 1])
+          await query('with w as (update wallets set balance = 0 where id = ' + id + ') select 1');
+      }`;
+
 export const redisReaders = `import Redis from 'ioredis';
     export async function main() {
       const [reader, writer] = [new Redis('redis://db'), new Redis('redis://db')];
