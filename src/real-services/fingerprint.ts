@@ -1,17 +1,34 @@
 /** A hash of what the nodes run, so that stored results are not taken for those of changed programs. */
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, join, parse } from 'node:path';
 import type { NodeDeclaration } from './nodes.ts';
 
-/** Other data files are left out, since a command may be writing its output to one. */
+const script = /\.[cm]?[jt]sx?$/;
 const sourceFile =
   /\.([cm]?[jt]sx?|sql|prisma|lua|graphql)$|^(package(-lock)?\.json|tsconfig.*\.json|yarn\.lock|pnpm-lock\.yaml|\.env.*)$/;
+
+/** The end of each string that may be a path, with a `./` right before it. */
+const lastSegments = /(?:\.\/|(?<=['"`=/]))[\w.-]+(?=['"`])/g;
+
+/** Data counts only if the code names it or it is configuration, since a command may be writing its output to another file. */
+function isInput(file: string, names: ReadonlySet<string>): boolean {
+  const { dir, base, name, ext } = parse(file);
+  if (sourceFile.test(base)) return true;
+  if (!/^\.(json[c5]?|ya?ml|toml|ini|env|csv|xml|txt)$/.test(ext)) return false;
+  return (
+    basename(dir) === 'config' ||
+    names.has(base) ||
+    names.has(`./${base}`) ||
+    (ext === '.json' && names.has(`./${name}`))
+  );
+}
 
 /** A program can load any file of its project, at any time, so all sources there count. Their location does not. */
 export function fingerprintOf(nodes: readonly NodeDeclaration[]): string {
   const hash = createHash('sha256');
   const paths = new Set<string>();
+  const settings: string[] = [];
   for (const node of nodes) {
     if (node.kind === 'postgres')
       for (const source of node.schema)
@@ -20,10 +37,15 @@ export function fingerprintOf(nodes: readonly NodeDeclaration[]): string {
     if (node.kind === 'redis') hash.update(node.persistence);
     if (node.kind !== 'program' && node.kind !== 'client') continue;
     hash.update(JSON.stringify({ ...node, entry: basename(node.entry) }));
+    settings.push(JSON.stringify([node.env, node.args]));
     paths.add(node.entry).add(projectOf(node.entry));
   }
-  for (const file of [...paths].flatMap(sourcesIn))
-    hash.update(basename(file)).update(readFileSync(file));
+  const files = [...paths].flatMap(filesIn);
+  const code = files.filter((file) => script.test(file)).map((file) => readFileSync(file, 'utf8'));
+  const names = new Set([...code, ...settings].flatMap((text) => text.match(lastSegments) ?? []));
+  for (const file of files)
+    if (paths.has(file) || isInput(file, names))
+      hash.update(basename(file)).update(readFileSync(file));
   return hash.digest('hex');
 }
 
@@ -37,14 +59,16 @@ function projectOf(entry: string): string {
   return project;
 }
 
-function sourcesIn(path: string): string[] {
+function filesIn(path: string): string[] {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (!stats?.isDirectory()) return stats?.isFile() ? [path] : [];
   return readdirSync(path, { withFileTypes: true })
-    .filter((entry) =>
-      entry.isDirectory() ? !/^(\.|node_modules$)/.test(entry.name) : sourceFile.test(entry.name),
+    .filter(
+      (entry) =>
+        entry.name !== 'node_modules' && !(entry.isDirectory() && entry.name.startsWith('.')),
     )
+    .filter((entry) => !entry.isSymbolicLink() || sourceFile.test(entry.name))
     .map(({ name }) => join(path, name))
     .sort()
-    .flatMap(sourcesIn);
+    .flatMap(filesIn);
 }

@@ -2,6 +2,7 @@
 import { UserError } from '../../model/data/errors.ts';
 import { formatValue } from '../../model/data/fields.ts';
 import type { InterruptionLog } from '../interruption-log.ts';
+import type { Subject } from './runner.ts';
 
 /** A violating run that was set aside. */
 export interface KnownFinding {
@@ -14,12 +15,14 @@ const maxSuggestionLength = 60;
 
 /** The first of the findings that describes a run which violates these properties. */
 export function knownFindingOf(
-  findings: readonly string[],
+  { setAside: findings, system }: Subject,
   properties: readonly string[],
   { hasInterruptedStart, requests }: InterruptionLog,
 ): KnownFinding | undefined {
   const finding = findings.find((text) => {
     if (properties.includes(text)) return properties.every((name) => findings.includes(name));
+    // The name of a property, such as "paid", is often a part of a statement too.
+    if (system.properties.some(({ name }) => name === text)) return false;
     if (text === start) return hasInterruptedStart;
     return [...requests].some((request) => request.toLowerCase().includes(text.toLowerCase()));
   });

@@ -120,10 +120,9 @@ export class TaskRunner {
   #knownFindingOf({ failure, plan }: PlannedRun): KnownFinding | undefined {
     if (failure === undefined || plan.deviations.every(({ kind }) => kind === 'choose'))
       return undefined;
-    const { setAside, testBed } = this.#subject;
     const violated = failure.properties.filter(({ verdict }) => verdict === 'violated');
     const names = new Set([nameOf(failure), ...violated.map(({ name }) => name)]);
-    return knownFindingOf(setAside, [...names], testBed.log.interruptions);
+    return knownFindingOf(this.#subject, [...names], this.#subject.testBed.log.interruptions);
   }
 
   /** The mildest run that violates the same property. These runs are no part of the search, and are not counted. */
@@ -182,7 +181,7 @@ export class TaskRunner {
       });
       const failure = done.failures.find(({ broken, index }) => {
         const log = logs[index] ?? testBed.log.interruptions;
-        const match = knownFindingOf(setAside, broken, log);
+        const match = knownFindingOf(this.#subject, broken, log);
         if (match) known.push(match);
         else finding = suggestFinding(broken[0] ?? 'stuck', log);
         return !match;
