@@ -190,6 +190,7 @@ function checkThreads(projectDir) {
   const examples = 'node_modules/counterpoint/docs/examples';
   // This project is CommonJS. A second instance of the library would give its trace no source lines.
   cpSync(join(projectDir, examples, 'booking.ts'), join(projectDir, 'booking.ts'));
+  copyCheckoutService(projectDir);
   const firstStep = 'seats.count() returns 1 booking.ts:14';
   expectCommands(projectDir, [
     ['check booking.ts', 1, firstStep],
@@ -199,9 +200,15 @@ function checkThreads(projectDir) {
     ['explore two-phase-commit --out commit.html', 0, 'Wrote commit.html'],
     [`workflow ${examples}/checkout.ts#checkout`, 1, 'missing-compensation'],
     ['init real-services', 0, 'system.ts'],
-    ['fuzz real-services/system.ts --runs 4 --workers 2', 0, 'holds'],
-    ['check real-services/system.ts --set sendsKey=false', 1, 'violated'],
+    ['fuzz checkout/system.ts --runs 4 --workers 2', 0, 'holds'],
+    ['check checkout/system.ts --set sendsKey=false', 1, 'violated'],
   ]);
+}
+
+/** The real service of the README needs no database or framework, unlike the one that `init` writes. */
+function copyCheckoutService(projectDir) {
+  const example = join(projectDir, 'node_modules/counterpoint/docs/examples/real-services');
+  cpSync(example, join(projectDir, 'checkout'), { recursive: true });
 }
 
 function expectCommands(projectDir, calls) {
@@ -288,10 +295,11 @@ function installFromGit() {
   }
   const projectDir = install(`git+${pathToFileURL(root).href.replace(/\/$/, '')}`);
   checkContents(join(projectDir, 'node_modules/counterpoint'));
+  copyCheckoutService(projectDir);
   expectCommands(projectDir, [
     ['run two-phase-commit --seed 1 --runs 20 --workers 2', 0, 'holds'],
     ['init real-services', 0, 'system.ts'],
-    ['run real-services/system.ts --seed 1', 0, 'holds'],
+    ['run checkout/system.ts --seed 1', 0, 'holds'],
   ]);
 }
 

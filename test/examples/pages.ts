@@ -64,6 +64,7 @@ export function createUserFolder() {
   mkdirSync(join(root, 'report'), { recursive: true });
   const folder = mkdtempSync(join(root, 'report', 'reader-'));
   return {
+    path: folder,
     /** Writes a file and returns its path relative to the repository root. */
     file(name: string, text: string): string {
       const path = join(folder, name);

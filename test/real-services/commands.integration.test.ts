@@ -54,16 +54,7 @@ describe('the example with a modelled bank', () => {
     ]).toEqual(['holds', 20, 20]);
   });
 
-  test('is written by init, and compared', async () => {
-    const init = promisify(execFile)(
-      process.execPath,
-      [...commandProcess, 'init', 'real-services'],
-      { cwd: folder.path },
-    );
-    await init;
-    expect(readFileSync(folder.file('real-services/system.ts'), 'utf8')).toBe(
-      readFileSync(join(root, file), 'utf8'),
-    );
+  test('is compared', async () => {
     const compared = await counterpoint(
       'compare',
       file,

@@ -60,11 +60,11 @@ export async function initCommand(name: string, io: Io): Promise<ExitCode> {
   return 0;
 }
 
-/** Copies a folder, since a system, its programs and its clients are separate modules. */
+/** Copies the folder of docs/your-service.md, since a system, its programs and its clients are separate modules. */
 async function initRealServices(folder: string, io: Io): Promise<ExitCode> {
   if (await exists(folder, io))
     throw new UserError(`${folder} already exists; move or delete it first`, 'file-exists');
-  const template = new URL(`${folder}/`, examplesFolder);
+  const template = new URL('wallet/', examplesFolder);
   const files = await readdir(template);
   await makeFolder(folder, io);
   for (const file of files)
@@ -72,10 +72,12 @@ async function initRealServices(folder: string, io: Io): Promise<ExitCode> {
   io.out(
     [
       wrapText(`Wrote ${files.join(', ')} to ${folder}/. Next steps:`, io.width),
-      `  ${io.commandName} run ${folder}/system.ts --story\n`,
-      `  ${io.commandName} fuzz ${folder}/system.ts --set sendsKey=false\n`,
+      '  npm install express@5 typeorm@0.3 pg bcrypt\n',
+      '  npm install --save-dev fast-check vitest@4\n',
+      `  ${io.commandName} run ${folder}/system.ts --seed 1\n`,
+      `  ${io.commandName} check ${folder}/system.ts\n`,
       wrapText(
-        'Fuzzing needs fast-check, and the test Vitest: npm install -D fast-check vitest',
+        'PostgreSQL must be installed. The service has a race, which the check and the test find. The guide has the fix: node_modules/counterpoint/docs/your-service.md',
         io.width,
       ),
     ].join(''),

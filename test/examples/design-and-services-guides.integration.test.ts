@@ -1,0 +1,61 @@
+// The three guides work as written. Their long commands run only in the deep tier.
+import { cpSync, readFileSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { frameworkPackages, hasTool } from '../prerequisites.ts';
+import { isDeep } from '../sizes.ts';
+import { followGuide, outputOfNode } from './guide.ts';
+import { blocksOf, createUserFolder, root } from './pages.ts';
+
+const [holds, violated, unknown] = [0, 1, 3];
+const ifDeep = (exitCode: number) => (isDeep ? exitCode : undefined);
+
+function emptyProject() {
+  const folder = createUserFolder();
+  onTestFinished(folder.remove);
+  return folder;
+}
+
+test.each([
+  ['leases-and-deadlines.md', 'invoices.ts'],
+  ['leases-and-deadlines.md', 'deadline.ts'],
+  ['large-designs.md', 'packing.ts'],
+])('%s shows all of %s, whose types are checked', (page, name) => {
+  const example = readFileSync(join(root, 'docs/examples', name), 'utf8');
+  expect(blocksOf(`docs/${page}`, name)[0]).toBe(example);
+});
+
+test('a lease and a deadline get the verdicts of their guide', () =>
+  followGuide('docs/leases-and-deadlines.md', {
+    cwd: emptyProject().path,
+    exitCodes: [violated, holds, violated, violated, holds, violated],
+  }));
+
+test('each change to a large design leaves the states that its guide quotes', () =>
+  followGuide('docs/large-designs.md', {
+    cwd: emptyProject().path,
+    exitCodes: [ifDeep(unknown), holds, holds, holds, ifDeep(holds)],
+  }));
+
+test.runIf(hasTool('postgres') && hasTool('frameworks'))(
+  'init writes the wallet of the guide, which is overdrawn until it locks its row',
+  async () => {
+    const { path: cwd, file } = emptyProject();
+    symlinkSync(frameworkPackages, join(cwd, 'node_modules'));
+    await followGuide('docs/your-service.md', {
+      cwd,
+      generated: 'real-services',
+      exitCodes: [0, ifDeep(holds), violated, ifDeep(holds)],
+    });
+    if (!isDeep) return;
+    // Node loads the library, as it does an installed package.
+    file(
+      'vitest.config.js',
+      'export default { test: { server: { deps: { external: [/dist/] } } } };',
+    );
+    const vitest = [join(root, 'node_modules/vitest/vitest.mjs'), 'run', 'real-services'];
+    await outputOfNode(vitest, cwd, 0);
+    cpSync(join(root, 'docs/examples/wallet/server.ts'), join(cwd, 'real-services/server.ts'));
+    expect(await outputOfNode(vitest, cwd, 1)).toContain('never overdrawn');
+  },
+);
