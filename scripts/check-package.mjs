@@ -32,6 +32,7 @@ try {
   const projectDir = install(tarball);
   checkLinks(join(projectDir, 'node_modules/counterpoint'));
   checkContents(join(projectDir, 'node_modules/counterpoint'));
+  checkNoInstallScript(join(projectDir, 'node_modules/counterpoint'));
   checkCommands(projectDir);
   step('import and require of every entry point');
   checkEntryPoints(projectDir);
@@ -63,6 +64,7 @@ function copyOfCheckout() {
 
 function pack(packageDir) {
   npm(packageDir, ['pack', '--pack-destination', tempDir]);
+  if (manifestOf(packageDir) !== manifestOf(root)) throw new Error('npm pack changed package.json');
   const tarballs = readdirSync(tempDir).filter((name) => name.endsWith('.tgz'));
   if (tarballs.length !== 1) throw new Error(`npm pack left ${tarballs.length} tarballs, not 1`);
   return join(tempDir, tarballs[0]);
@@ -111,6 +113,17 @@ function checkContents(packageDir) {
   const shipped = readdirSync(join(packageDir, 'test'), { recursive: true, encoding: 'utf8' });
   const tests = shipped.filter((path) => !/^labs(.solutions.*)?$/.test(path));
   if (tests.length > 0) throw new Error(`the package contains tests: ${tests.slice(0, 3)}`);
+}
+
+/** npm warns of each of these scripts in a tarball. */
+function checkNoInstallScript(packageDir) {
+  const { scripts } = JSON.parse(manifestOf(packageDir));
+  for (const name of ['preinstall', 'install', 'postinstall', 'prepare'])
+    if (name in scripts) throw new Error(`the packed package.json has the script ${name}`);
+}
+
+function manifestOf(packageDir) {
+  return readFileSync(join(packageDir, 'package.json'), 'utf8');
 }
 
 /** An application keeps its locked versions and is checked with them. An unsupported XState gets a message. */
