@@ -34,7 +34,7 @@ const uses = [
     text: 'Simulate load, crashes and slow networks, and compare designs with confidence intervals.',
   },
   {
-    href: 'manual/docs/postgres-shop.html',
+    href: 'manual/docs/your-service.html',
     title: 'Test the real services',
     text: 'Run Node programs and PostgreSQL under the same faults, and replay a failure.',
   },
@@ -45,7 +45,7 @@ function hero(): string {
     '<div class="hero"><div>',
     '<h1>What happens to your orders if this service crashes <em>right here</em>?</h1>',
     paragraph(
-      'Counterpoint is a deterministic simulator and model checker for people who build or teach distributed systems. It runs your design with message loss, crashes and slow disks, or explores every interleaving and shows a shortest counterexample.',
+      'Counterpoint is a deterministic simulator and model checker for people who build or teach distributed systems. It runs your design with message loss, crashes and slow disks, or explores every interleaving and shows a counterexample.',
       'lead',
     ),
     '<p class="actions">',

@@ -3,7 +3,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { sampled } from '../sizes.ts';
-import { blocksOf, commandsOf, root, runProgram } from './pages.ts';
+import { expectQuotation } from './guide.ts';
+import { blocksOf, commandsOf, expectExcerpt, root, runProgram } from './pages.ts';
 
 const page = 'README.md';
 const readText = (file: string): string => readFileSync(join(root, file), 'utf8');
@@ -17,9 +18,11 @@ test("the first system matches the example file, and its output matches the comm
     expect(readText('docs/examples/first.txt')).toContain(`${line}\n`);
 });
 
-test.each([page, 'README.zh.md'])('the design of %s is the example file', (readme) => {
+test.each([page, 'README.zh.md'])('the code of %s is that of the examples', (readme) => {
   expect(blocksOf(readme, 'booking.ts')).toEqual([readText('docs/examples/booking.ts')]);
   expect(blocksOf(readme, 'says')).toEqual(blocksOf(page, 'says'));
+  expectExcerpt(readme, 'docs/examples/real-services/system.ts');
+  expect(blocksOf(readme, 'charges')).toEqual(blocksOf(page, 'charges'));
 });
 
 describe('the commands of the page', () => {
@@ -32,9 +35,12 @@ describe('the commands of the page', () => {
 
   test.each(sampled(commands, commands.length))('%s', async (line) => {
     const { code, printed } = await runProgram(line.split(' '));
-    const isBooking = line.includes('booking.ts');
-    expect(code).toBe(isBooking ? 1 : 0);
-    expect(printed).toContain(isBooking ? blocksOf(page, 'says')[0] : 'Verdict');
+    const [failure] = [
+      ...(line.includes('booking.ts') ? blocksOf(page, 'says') : []),
+      ...(line.includes('sendsKey=false') ? blocksOf(page, 'charges') : []),
+    ];
+    expect(code).toBe(failure === undefined ? 0 : 1);
+    expectQuotation(printed, failure ?? 'Verdict');
   });
 
   test('npm scripts of the page exist', () => {
