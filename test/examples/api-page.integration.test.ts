@@ -24,10 +24,12 @@ test.each(['check', 'services', 'files'])('%s.ts prints what the page quotes', a
 test('every function in the tables is exported', async () => {
   const entryPoints = await Promise.all([
     import('counterpoint'),
+    import('counterpoint/designs'),
     import('counterpoint/fuzzing'),
     import('counterpoint/histories'),
     import('counterpoint/monitoring'),
     import('counterpoint/patterns'),
+    import('counterpoint/real-services'),
     import('counterpoint/reports'),
     import('counterpoint/statistics'),
     import('counterpoint/workflows'),

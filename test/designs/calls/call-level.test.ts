@@ -485,10 +485,14 @@ test('a polling loop is unknown, and the result names it', () => {
 });
 
 test('the page shows the counterexample of the trip, which also replays on Raft', () => {
+  const [trace = ''] = blocksOf('docs/call-level.md', 'steps');
+  const steps = [...trace.matchAll(/^ +\d+\. +(.*?)(?: +trip\.ts:\d+)?$/gm)].map(
+    ([, step]) => step,
+  );
   for (const engine of ['central', 'raft'])
-    expect([
-      `${stepsOf(checked(trip, { parameters: { remembersRefunds: false, engine } }))}\n`,
-    ]).toEqual(blocksOf('docs/call-level.md', 'steps'));
+    expect(stepsOf(checked(trip, { parameters: { remembersRefunds: false, engine } }))).toBe(
+      steps.join('\n'),
+    );
 });
 
 test('a constraint bounds a state that grows, and transition properties see each step', () => {
