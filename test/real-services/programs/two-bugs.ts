@@ -20,3 +20,18 @@ export const twoBugs = {
       },
     });`,
 };
+
+/** Only the second bug, after a start that meets refusals or leaves a request open without any fault. */
+export const busyStart = {
+  ...twoBugs,
+  'bank.mjs': `import { createServer } from 'node:http';
+    const server = createServer(({ url }, response) => url === '/news' || response.end());
+    setTimeout(() => server.listen(80), 300);`,
+  'shop.mjs': `import { createServer, get } from 'node:http';
+    import { setTimeout as sleep } from 'node:timers/promises';
+    const call = (path) => fetch('http://bank' + path).then(() => true, () => false);
+    if (process.env.START === 'waits for the bank') while (!(await call('/health'))) await sleep(50);
+    await sleep(400);
+    if (process.env.START === 'begins a long poll') get('http://bank/news').on('error', () => {});
+    createServer(async (_, response) => response.end(String(await call('/charge')))).listen(80);`,
+};

@@ -2,23 +2,11 @@
 import { expect, test } from 'vitest';
 import { client, defineRealServices, program } from '../../../src/real-services/index.ts';
 import { InterruptionLog } from '../../../src/real-services/interruption-log.ts';
-import { twoBugs } from '../programs/two-bugs.ts';
+import { busyStart } from '../programs/two-bugs.ts';
 import { projects } from '../projects.ts';
 import { explore } from './outcomes.ts';
 
-const { url } = projects()({
-  ...twoBugs,
-  'bank.mjs': `import { createServer } from 'node:http';
-    const server = createServer(({ url }, response) => url === '/news' || response.end());
-    setTimeout(() => server.listen(80), 300);`,
-  'shop.mjs': `import { createServer, get } from 'node:http';
-    import { setTimeout as sleep } from 'node:timers/promises';
-    const call = (path) => fetch('http://bank' + path).then(() => true, () => false);
-    if (process.env.START === 'waits for the bank') while (!(await call('/health'))) await sleep(50);
-    await sleep(400);
-    if (process.env.START === 'begins a long poll') get('http://bank/news').on('error', () => {});
-    createServer(async (_, response) => response.end(String(await call('/charge')))).listen(80);`,
-});
+const { url } = projects()(busyStart);
 
 test.each([
   ['start', 'waits for the bank'],
