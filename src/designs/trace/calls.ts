@@ -22,6 +22,7 @@ interface Sent {
   readonly request: Call;
   /** Whether its caller has stopped waiting for it. */
   isLate?: boolean;
+  hasArrived?: boolean;
   /** The lane of the execution of a handler that serves it. */
   servedBy?: string;
   /** The executions whose response is under way. */
@@ -73,6 +74,19 @@ export class Calls {
     return [...(this.#calls.get(key)?.attempts.values() ?? [])].flatMap(
       (sent) => sent.servedBy ?? [],
     );
+  }
+
+  /** A request reaches the node of its callee. */
+  arrive(request: Attempt): void {
+    const sent = this.#sent(request);
+    if (sent !== undefined) sent.hasArrived = true;
+  }
+
+  /** The message of a call that is lost or still under way. */
+  missingOf(key: string): 'request' | 'response' | undefined {
+    const sent = [...(this.#calls.get(key)?.attempts.values() ?? [])].filter((one) => !one.isLate);
+    if (sent.some(({ unanswered }) => unanswered.length > 0)) return 'response';
+    return sent.length > 0 && !sent.some(({ hasArrived }) => hasArrived) ? 'request' : undefined;
   }
 
   /** A handler starts to work on a request. */

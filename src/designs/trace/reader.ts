@@ -74,6 +74,8 @@ export class DesignReader {
     this.#faults.read(decision, isJob);
     if (decision.type === 'drop' && ['call', 'reply', 'failed'].includes(decision.message.type))
       calls.lose(decision.message as Call);
+    if (decision.type === 'deliver' && decision.message.type === 'call')
+      calls.arrive(decision.message as Call);
     if (node === undefined) return;
     const state = nodeAt(node);
     const memory = this.#memoryChanges(node, state);
@@ -193,8 +195,11 @@ export class DesignReader {
     }
     const { key, service, error } = message as Call & Pick<Failed, 'error'>;
     // A handler can call itself, and then its messages stay on its node.
-    if (message.type === 'call' && this.#serves(service.split('.')[0] as string))
-      calls.note(message as Call, service.startsWith(`${node}.`));
+    if (message.type === 'call' && this.#serves(service.split('.')[0] as string)) {
+      const isOwn = service.startsWith(`${node}.`);
+      calls.note(message as Call, isOwn);
+      if (isOwn) calls.arrive(message as Call);
+    }
     const response = asResponse(message);
     if (response !== undefined && sender === 'desk' && this.#serves(node)) calls.execute(response);
     if (message.type !== 'failed' && message.type !== 'cancel') return;

@@ -102,7 +102,10 @@ function waitsOf(reader: DesignReader, parts: Parts, nodes: NodeAt): Wait[] {
         : [...servers, ...(isResuming ? reader.services.lockHolders(target, lane) : [])];
     if (parts.processes[lane]?.kind === 'worker' && waitsFor.length === 0) return [];
     const source = locate();
-    return { lane, ...written, waitsFor, ...(source && { source }) };
+    // A run without times ends in a cycle or at rest, where no message is to blame.
+    const missing =
+      reader.drafts.atMs !== undefined && waitsFor.length === 0 && reader.calls.missingOf(key);
+    return { lane, ...written, waitsFor, ...(missing && { missing }), ...(source && { source }) };
   });
   return waits.sort((a, b) => a.lane.localeCompare(b.lane, 'en', { numeric: true }));
 }

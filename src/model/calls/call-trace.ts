@@ -95,6 +95,8 @@ export interface Wait {
   readonly target?: string;
   /** The lanes that hold what it waits for: a lock, or the units of a handler. */
   readonly waitsFor: readonly string[];
+  /** The message of the call that is lost or still under way. */
+  readonly missing?: 'request' | 'response';
   readonly source?: SourceLine;
 }
 

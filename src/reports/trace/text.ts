@@ -30,9 +30,9 @@ export function stepText({ lane, subject = lane && `${lane}:`, text, repeats }: 
 }
 
 /** `users#1 waits in orders(1), for orders#1` */
-export const waitText = ({ lane, call, waitsFor }: Wait): string =>
+export const waitText = ({ lane, call, waitsFor, missing }: Wait): string =>
   printable(
-    `${lane} waits in ${call}${waitsFor.length === 0 ? '' : `, for ${joinWithAnd(waitsFor)}`}`,
+    `${lane} waits in ${call}${waitsFor.length === 0 ? '' : `, for ${joinWithAnd(waitsFor)}`}${missing ? `, whose ${missing} has not arrived` : ''}`,
   );
 
 export function changeTexts(step: Pick<TraceStep, 'changes'>): readonly string[] {
