@@ -61,7 +61,9 @@ describe.runIf(hasTool('postgres') && hasTool('frameworks'))('the trace of Postg
       nodes: { db, api: program(folder.url('app.mjs')), user },
       invariants: { covered: 'select from wallets where balance < 0' },
     });
-    const file = verify(system).result.properties[0]?.counterexample as RunFile;
+    const { properties, schedules } = verify(system).result;
+    expect([schedules?.foundIn, schedules?.shrunkTo]).toEqual(['late message', 'preemption']);
+    const file = properties[0]?.counterexample as RunFile;
     const rows = traceRows(callTrace(system, file) as CallTrace).filter(
       ({ step }) => step?.target === 'db',
     );

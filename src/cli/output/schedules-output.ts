@@ -35,6 +35,7 @@ export function schedulesSummary(
     runs,
     bounds,
     foundIn = 'orders',
+    shrunkTo,
     reason,
     activity,
     finding,
@@ -47,7 +48,7 @@ export function schedulesSummary(
   const violated = properties.find((property) => property.verdict === 'violated');
   const sentence = {
     holds: `holds${exception} in every schedule with one disturbance within these bounds, and in ${pluralize(runsOf('pairs'), 'pair')} and ${pluralize(runsOf('random'), 'random schedule')} (${pluralize(runs, 'run')})`,
-    violated: `violated: ${violated?.name} (in run ${formatCount(runs)}, ${stageTitles[foundIn]})`,
+    violated: `violated: ${violated?.name} (in run ${formatCount(runs)}, ${shrunkTo ? 'shrunk to ' : ''}${stageTitles[shrunkTo ?? foundIn]})`,
     unknown: `unknown: ${reason ?? `${stopReasonText[stop ?? 'interrupt']} after ${pluralize(runs, 'run')}`}`,
   }[verdict];
   const isClaim = verdict !== 'violated' && stages.some(({ status }) => status !== 'unfinished');

@@ -20,6 +20,8 @@ export interface ScheduleReport {
   readonly bounds: readonly string[];
   /** The stage that found the violation. */
   readonly foundIn?: ScheduleStage['name'];
+  /** The stage whose disturbance the counterexample has, if shrinking has changed that. */
+  readonly shrunkTo?: ScheduleStage['name'];
   /** The entry of `setAside` with which the search would go on past the violation. */
   readonly finding?: string;
   /** Each entry of `setAside`, with the violating runs that it has matched and the properties that they violate. */

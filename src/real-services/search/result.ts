@@ -12,6 +12,12 @@ import type { Subject } from './runner.ts';
 
 const stageNames = ['orders', 'preemption', 'fault', 'late message', 'pairs', 'random'] as const;
 
+export interface Violation {
+  readonly name: string;
+  readonly file: RunFile;
+  readonly shrunkTo?: ScheduleStage['name'];
+}
+
 /** What a search has done so far. */
 export interface Findings {
   /** `open` counts the tasks that are known and not done. */
@@ -24,9 +30,7 @@ export interface Findings {
   timing?: Timing | undefined;
   activity?: Activity;
   reason?: string | undefined;
-  violation?: {
-    readonly name: string;
-    readonly file: RunFile;
+  violation?: Violation & {
     readonly finding: string | undefined;
     readonly stage: ScheduleStage['name'];
   };
@@ -92,6 +96,7 @@ export function resultOf(subject: Subject, findings: Findings): CheckResult {
       undecidedRuns: findings.undecidedRuns,
       bounds: timing ? boundsOf(subject, timing) : [],
       ...(violation && { foundIn: violation.stage }),
+      ...(violation?.shrunkTo && { shrunkTo: violation.shrunkTo }),
       ...(violation?.finding !== undefined && { finding: violation.finding }),
       ...(setAside.length > 0 && { setAside }),
       ...(reason !== undefined && { reason }),

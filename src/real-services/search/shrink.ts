@@ -20,3 +20,11 @@ export function milderPlans(plan: Plan, { firstOperationMs }: Timing): Plan[] {
     .sort((a, b) => a - b)
     .map((untilMs) => endingWith({ ...last, untilMs }));
 }
+
+/** Whether its only disturbance holds a point while later operations run, and no longer. */
+export function isPreemption(plan: Plan, { firstOperationMs }: Timing): boolean {
+  const [only, ...others] = plan.deviations.filter(({ kind }) => kind !== 'choose');
+  if (only?.kind !== 'hold' || others.length > 0 || plan.pause !== undefined) return false;
+  const lastMs = lastStartMs(plan, firstOperationMs);
+  return only.atMs >= firstOperationMs && only.atMs < lastMs && only.untilMs <= lastMs + plan.gapMs;
+}

@@ -18,8 +18,9 @@ import { behaviourOf, getsFaults, undisturbedPlans } from './orders.ts';
 import { proposePairs } from './pairs.ts';
 import { pausedPlans } from './pauses.ts';
 import type { Job, Plan, Rules, Timing } from './plan.ts';
+import type { Violation } from './result.ts';
 import { type PlannedRun, Runner, type Subject } from './runner.ts';
-import { milderPlans } from './shrink.ts';
+import { isPreemption, milderPlans } from './shrink.ts';
 import { faultSuccessorsOf, type Successors, successorsOf } from './successors.ts';
 import { slowHolders } from './takeovers.ts';
 
@@ -33,7 +34,7 @@ export interface Outcome {
   readonly activity?: Activity | undefined;
   /** Why the search cannot go on. */
   readonly doubt?: string | undefined;
-  readonly violation?: { readonly name: string; readonly file: RunFile } | undefined;
+  readonly violation?: Violation | undefined;
   /** What would set the violation aside. */
   readonly finding?: string | undefined;
   readonly known?: readonly KnownFinding[];
@@ -90,7 +91,10 @@ export class TaskRunner {
       const { interruptions } = this.#subject.testBed.log;
       const finding =
         task.stage === 'orders' ? undefined : suggestFinding(nameOf(done.failure), interruptions);
-      return { ...common, finding, violation: violationOf(this.#shrink(done, task.timing)) };
+      const shrunk = this.#shrink(done, task.timing);
+      const isMilder = task.stage === 'late message' && isPreemption(shrunk.plan, task.timing);
+      const violation = violationOf(shrunk, isMilder ? 'preemption' : undefined);
+      return { ...common, finding, violation };
     }
     if (task.stage === 'pairs') return known ? { runs: 1, known: [known] } : common;
     const rules = {
@@ -281,7 +285,7 @@ const nameOf = ({ properties }: Run): string =>
   properties.find(({ verdict }) => verdict === 'violated')?.name ?? 'stuck';
 
 /** The seed alone does not give the run, so its file has only the decisions. */
-function violationOf({ failure }: PlannedRun): Outcome['violation'] {
+function violationOf({ failure }: PlannedRun, shrunkTo?: Job['stage']): Violation | undefined {
   if (failure === undefined) return undefined;
   const { header, decisions, footer } = runFileOf(failure);
   const { seed: _, faults: __, ...rest } = header;
@@ -293,6 +297,7 @@ function violationOf({ failure }: PlannedRun): Outcome['violation'] {
   return {
     name: nameOf(failure),
     file: sealRunFile(file, footer.result as RecordedResult, failure.end),
+    ...(shrunkTo && { shrunkTo }),
   };
 }
 
