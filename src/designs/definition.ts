@@ -84,9 +84,10 @@ export function resolveDefinition(definition: object) {
   const system = messageLevel(design, {
     ...options,
     parameters,
-    ...(durations && {
-      fuzz: fuzzWithin(durations, (values) => startChoices(design, values), options.fuzz),
-    }),
+    fuzz: {
+      ...(durations ? fuzzWithin(durations, options.fuzz) : options.fuzz),
+      startsOf: (values) => startChoices(design, values),
+    },
   });
   return { design, system };
 }

@@ -5,6 +5,8 @@ import { integerBetween, pick, type Random } from '../model/data/random-choice.t
 import type { Executed } from '../model/node/node.ts';
 import type { Instance } from '../model/system/instance.ts';
 import { boundsOf } from '../model/system/ticks.ts';
+import { sample } from '../simulator/kernel/sampling.ts';
+import { defaultSettings } from '../simulator/options.ts';
 import { simulate } from '../simulator/run.ts';
 import type { GeneratedRun } from './scenarios.ts';
 
@@ -20,10 +22,10 @@ export function withAimedStarts(
   run: GeneratedRun,
   random: Random,
 ): GeneratedRun {
-  const { startsOf, latency } = instance.system.fuzz?.durations ?? {};
+  const { startsOf, durations } = instance.system.fuzz ?? {};
+  const latency = durations?.latency ?? defaultSettings.latency;
   const { parameters = [], withinMs = 0 } = startsOf?.(instance.parameters) ?? {};
-  if (latency === undefined || withinMs === 0 || parameters.length === 0 || random() < 0.25)
-    return run;
+  if (withinMs === 0 || parameters.length === 0 || random() < 0.25) return run;
   const together = {
     ...Object.fromEntries(parameters.map((name) => [name, 0])),
     ...run.parameters,
@@ -33,7 +35,7 @@ export function withAimedStarts(
   if (known.length === 0)
     known.push(...rehearsedMoments(instance, { ...run, parameters: together }));
   const [one, other] = [pick(known, random), pick(known, random)];
-  const jitterMs = Math.ceil(2 * boundsOf(latency)[1]);
+  const jitterMs = Math.ceil((3 * sample(latency, () => 0.5)) / 1000);
   const atMs = Math.min(
     withinMs,
     Math.abs(Math.round(one - other) + integerBetween(-jitterMs, jitterMs, random)),

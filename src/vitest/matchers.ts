@@ -98,7 +98,7 @@ export const matchers = {
     };
     // Vitest prints no message of a matcher that passes.
     if (
-      verification.result.calls?.violatedWithLaterStarts &&
+      verification.result.remarks?.some((one) => one.needsCommonStart) &&
       verification.verdict === 'holds' &&
       !this.isNot
     )

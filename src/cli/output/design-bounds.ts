@@ -84,6 +84,10 @@ const negations = (
     /^services stay up: only a job, worker, handler or orchestrator can crash$/,
     'a service that is down',
   ],
+  [
+    /^no job starts after a crash of its node$/,
+    'a job that starts after a crash of its node (--scope startsWithinMs=any)',
+  ],
   [/^calls of (.+) eventually succeed$/, 'calls of $1 that never succeed'],
   [/^it is not always too early when (.+)$/, 'a timer that comes too early every time: $1'],
   [/^no execution leaves the constraint$/, 'a state beyond the constraint'],

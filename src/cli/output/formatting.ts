@@ -84,8 +84,8 @@ export const scopeOptionOf = ({ scope, startsWithinMs }: Remark): string | undef
 
 export const onlyWithCommonStart = 'only if all start together';
 
-export const describeHolds = ({ calls }: CheckResult): string =>
-  `holds ${calls?.violatedWithLaterStarts ? onlyWithCommonStart : 'in every reachable state'}`;
+export const describeHolds = ({ remarks }: CheckResult): string =>
+  `holds ${remarks?.some((one) => one.needsCommonStart) ? onlyWithCommonStart : 'in every reachable state'}`;
 
 export function describeCheckScope({ scope }: CheckResult): string | undefined {
   return (

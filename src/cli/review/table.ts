@@ -104,7 +104,9 @@ export function verdictClauses({ variants, scopes, properties }: Guarantees) {
     );
     const needsCommonStart = own.some(({ columns }) =>
       columns.some(({ searches }) =>
-        searches.some(({ response }) => response.result.calls?.violatedWithLaterStarts),
+        searches.some(({ response }) =>
+          response.result.remarks?.some((one) => one.needsCommonStart),
+        ),
       ),
     );
     const limits = [

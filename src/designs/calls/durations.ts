@@ -135,18 +135,13 @@ const faultsOfTime = [
   'clock-strobe',
 ] as const;
 
-export function fuzzWithin(
-  durations: Durations,
-  starts: NonNullable<FuzzSpace['durations']>['startsOf'],
-  fuzz: FuzzSpace = {},
-): FuzzSpace {
+export function fuzzWithin(durations: Durations, fuzz: FuzzSpace = {}): FuzzSpace {
   const { restartsAfterMs = 0, restartsWithinMs, pauses } = durations;
   return {
     ...fuzz,
     excludedFaults: [fuzz.excludedFaults ?? [], faultsOfTime].flat(),
     durations: {
       restartsAfterMs,
-      startsOf: starts,
       restartsWithinMs,
       pauses,
       ...speedWithin(durations),

@@ -58,11 +58,10 @@ function checkLevels(system: AnySystem, options: CheckOptions): CheckResult {
   if (calls === undefined) return checkMessages(system, options);
   if ('result' in calls) return calls.result;
   // The message level has no bound on timeouts or durations, so it covers every one.
-  const { timeouts: _, ...scope } = withoutDurations(options.scope);
-  return withoutCallLevel(
-    checkMessages(system, { ...options, scope }, options.scope),
-    calls.whyNot,
-  );
+  const { timeouts: _, ...bounds } = withoutDurations(options.scope);
+  const { startsWithinMs } = options.scope ?? {};
+  const scope = { ...bounds, ...(startsWithinMs !== undefined && { startsWithinMs }) };
+  return withoutCallLevel(checkMessages(system, { ...options, scope }), calls.whyNot);
 }
 
 /** Checks a design at the call level alone. Undefined if the system has none, or the options ask for the message level. */
@@ -99,6 +98,7 @@ function checkDesign(system: AnySystem, design: Design, options: ValidatedOption
     Object.values(processes).some(({ kind }) => kind === 'worker')
   )
     assumptions.push('no deadline runs before all workers have started');
+  if (!durations && check.commonStart) assumptions.push(check.commonStart);
   const callGraph = graph.edges();
   const untimed = published({ ...decided, assumptions, callGraph }, config, true, assumption);
   const result = coverage.annotate(durations ? withDurationsStated(untimed, durations) : untimed);

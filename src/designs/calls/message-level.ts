@@ -8,49 +8,28 @@ import { TickTooLong } from '../../model/system/ticks.ts';
 import { runSearches } from '../../patterns/calls/plan/run.ts';
 import { verdictOf } from '../../patterns/calls/plan/verdict.ts';
 import { Unsupported } from '../../patterns/calls/semantics/routes.ts';
-import { hasOneTimeJobs, withStartsAfterCrashes } from '../messages/starts.ts';
 import { type DesignOrigin, recoverDesign } from '../origin.ts';
-import { declaredStart } from './durations.ts';
+import { checkWithStarts } from './message-starts.ts';
 import { prepareCheck } from './prepare.ts';
 import { withStuckMessages } from './stuck.ts';
 
+export function checkMessages(system: AnySystem, given: CheckOptions): CheckResult {
+  const ends = () => endsAtCallLevel(system, given);
+  const result = checkWithStarts(system, given, (options) => search(system, options, ends));
+  return withCaveats(system, result);
+}
+
 /** Sleeps and timers are known only once they start, so the search starts again if the default tick does not fit one. */
-export function checkMessages(
-  system: AnySystem,
-  given: CheckOptions,
-  starts = given.scope,
-): CheckResult {
+function search(system: AnySystem, given: CheckOptions, ends: () => boolean): CheckResult {
   for (let options = given; ; ) {
     try {
-      const result = checkWithStarts(admittingViolations(system, options), options, starts);
-      const ends = () => endsAtCallLevel(system, options);
-      return withCaveats(system, withStuckMessages(system, options, result, ends));
+      const result = check(admittingViolations(system, options), options);
+      return withStuckMessages(system, options, result, ends);
     } catch (error) {
       if (!(error instanceof TickTooLong) || given.scope?.tickMs !== undefined) throw error;
       options = { ...given, scope: { ...given.scope, tickMs: error.shorterTickMs } };
     }
   }
-}
-
-/** The message level has no bound `startsWithinMs`, so `starts` is the scope that may declare it. */
-function checkWithStarts(
-  system: AnySystem,
-  options: CheckOptions,
-  starts: CheckOptions['scope'],
-): CheckResult {
-  const design = (system.search as Partial<DesignOrigin> | undefined)?.design;
-  const { instance, scope } = resolveConfig(system, options);
-  const { parameters } = instance;
-  if (design === undefined || scope.crashes === 0) return check(system, options);
-  const parts = design.build(parameters);
-  if (declaredStart(design, starts)) {
-    const own = withStartsAfterCrashes(parts, options.parameters ?? {});
-    return { ...check(system, { ...options, parameters: own }), parameters };
-  }
-  const result = check(system, options);
-  if (!hasOneTimeJobs(parts)) return result;
-  const assumption = 'no job starts after a crash of its node';
-  return { ...result, assumptions: [...(result.assumptions ?? []), assumption] };
 }
 
 /** Whether the call level shows that nothing is stuck without a fault. */

@@ -15,8 +15,7 @@ import { boundsMonitor } from '../bounds/monitor.ts';
 import { Coverage } from '../coverage/coverage.ts';
 import type { Design, Parameters, Parts } from '../design.ts';
 import {
-  hasOneTimeJobs,
-  jobsAndWorkers,
+  commonStartAssumption,
   startParameter,
   withStartBound,
   withStartsAfterCrashes,
@@ -60,24 +59,24 @@ export function prepareCheck(
   const failover = hasWorkflows && (parameters.engine ?? 'central') !== 'central';
   const startsWithinMs = declaredStart(design, options.scope);
   const hasLaterStarts = (startsWithinMs ?? 0) > 0;
-  const dependsOnStarts = durations
-    ? jobsAndWorkers(parts).length > 0
-    : crashes > 0 && hasOneTimeJobs(parts);
+  const commonStart = hasLaterStarts
+    ? undefined
+    : commonStartAssumption(parts, durations !== undefined, crashes);
   /** A model, and what its searches record. */
-  function observedModel() {
+  function observedModel(startsLater = hasLaterStarts) {
     const graph = new CallGraph();
     const policies = hasPolicyState ? policyState({ durations, failover }) : undefined;
     const coverage = new Coverage(
       design,
       parameters,
-      designModel(design, parameters, graph, policies, hasLaterStarts),
+      designModel(design, parameters, graph, policies, startsLater),
     );
     const model = coverage.model as CallModel;
     const reduction = policies || hasFreeChoices(parts) ? undefined : reductionOf(model, parts);
     return { model, reduction, coverage, graph, policies };
   }
   const observed = observedModel();
-  const { model, reduction, policies } = observed;
+  const { model, reduction } = observed;
   const untimed =
     durations && !model.constraint && !hasFreeFailures(parts, crashes)
       ? observedModel()
@@ -131,16 +130,7 @@ export function prepareCheck(
         );
         return { instance, monitor: boundsMonitor(instance, parts, bounds) };
       },
-      ...(startsWithinMs === undefined &&
-        dependsOnStarts && {
-          modelForLaterStarts: designModel(
-            design,
-            parameters,
-            undefined,
-            policies && policyState({ durations, failover }),
-            true,
-          ) as CallModel,
-        }),
+      ...(startsWithinMs === undefined && commonStart && { laterStarts: observedModel(true) }),
       untimed: untimed && {
         model: untimed.model,
         reduction: untimed.reduction,
@@ -152,7 +142,7 @@ export function prepareCheck(
           : durationsOf({ ...design, scope: { crashes: 0, callsWithinMs, startsWithinMs: 'any' } }),
     },
   };
-  return { request, observed, untimed, hasWorkflows, instanceWithin };
+  return { request, observed, untimed, hasWorkflows, instanceWithin, commonStart };
 }
 
 /** The call level lets these policies choose freely, which can make a goal seem possible that is not. */

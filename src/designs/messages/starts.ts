@@ -59,8 +59,21 @@ export function withStartBound(
 }
 
 /** Whether the starts matter even without durations, given a crash. */
-export const hasOneTimeJobs = ({ hosts }: Parts): boolean =>
+const hasOneTimeJobs = ({ hosts }: Parts): boolean =>
   hosts.some((host) => oneTimeJobsOf(host).length > 0);
+
+/** What a check with a common start assumes. Undefined if later starts would add nothing to it. */
+export function commonStartAssumption(
+  parts: Parts,
+  isTimed: boolean,
+  crashes: number,
+): string | undefined {
+  if (isTimed)
+    return jobsAndWorkers(parts).length > 0 ? 'jobs and workers start together' : undefined;
+  return crashes > 0 && hasOneTimeJobs(parts)
+    ? 'no job starts after a crash of its node'
+    : undefined;
+}
 
 /** The parameters for a search without durations in which a job can start after a crash of its node. */
 export const withStartsAfterCrashes = <P extends Parameters>(parts: Parts, parameters: P): P =>
@@ -72,7 +85,7 @@ export const untimedStarts = (host: Host, parameters: Parameters): StartDelays =
     ? { of: () => constant(0), outlastCrashes: true }
     : undefined;
 
-export const jobsAndWorkers = ({ processes }: Parts): readonly string[] =>
+const jobsAndWorkers = ({ processes }: Parts): readonly string[] =>
   Object.entries(processes).flatMap(([name, { kind }]) =>
     kind === 'job' || kind === 'worker' ? name : [],
   );

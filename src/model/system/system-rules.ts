@@ -179,6 +179,7 @@ function validateParts(definition: UnvalidatedOptions, label: string): void {
         parameters: true,
         order: true,
         excludedFaults: true,
+        startsOf: true,
         limits: true,
         fixed: true,
         durations: true,

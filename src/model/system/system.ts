@@ -168,15 +168,15 @@ export interface FuzzSpace {
   readonly limits?: Pick<Scope, 'crashes' | 'partitions'>;
   /** Parameters whose smallest value `fuzz` and `check` must not try, such as the size of a quorum. */
   readonly fixed?: readonly string[];
+  /** @internal For a design: the bound on starts, and for each job and worker the parameter that sets its time. */
+  startsOf?(values: Readonly<Record<string, unknown>>): {
+    readonly withinMs: number;
+    readonly parameters: readonly string[];
+  };
   /** @internal For a design with declared durations: what keeps a run within them. Untimed walks would ignore them. */
   readonly durations?: {
     readonly restartsWithinMs: number;
     readonly restartsAfterMs: number;
-    /** The bound on starts, and for each job and worker the parameter that sets its time. */
-    startsOf(values: Readonly<Record<string, unknown>>): {
-      readonly withinMs: number;
-      readonly parameters: readonly string[];
-    };
     readonly pauses: number;
     readonly latency: Distribution;
     readonly forceLatency: Distribution;

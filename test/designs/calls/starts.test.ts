@@ -1,10 +1,9 @@
-/** Later starts and slow restarts. The expected limits follow from the durations of each design. */
+/** Later starts with durations. The expected limits follow from the durations of each design. */
 import { describe, expect, test, vi } from 'vitest';
 import { excessOf } from '../../../src/designs/bounds/monitor.ts';
 import type { Design } from '../../../src/designs/design.ts';
 import {
   block,
-  database,
   defineDesign,
   job,
   service,
@@ -14,55 +13,10 @@ import {
 } from '../../../src/designs/index.ts';
 import { designOf } from '../../../src/designs/origin.ts';
 import { fuzz } from '../../../src/fuzzing/index.ts';
-import {
-  type AnySystem,
-  constant,
-  instantiate,
-  type RunFile,
-  replay,
-  run,
-  verify,
-} from '../../../src/index.ts';
+import { type AnySystem, instantiate, run, verify } from '../../../src/index.ts';
 import { matchers } from '../../../src/vitest/matchers.ts';
 import { full } from '../../sizes.ts';
-
-type Scope = Partial<Design['scope']>;
-
-const timed = { callsWithinMs: 100, timeouts: 0, crashes: 0 };
-const checked = (system: AnySystem, scope: Record<string, number | string> = {}) =>
-  verify(system, { scope }).result;
-const violatedIn = (system: AnySystem, file: unknown) => replay(system, file as RunFile).violated;
-
-const order = service({
-  state: { isPaid: false, isCancelled: false },
-  operations: {
-    pay(state) {
-      state.isPaid ||= !state.isCancelled;
-    },
-    isOpen: ({ isPaid }) => !isPaid,
-    cancel(state) {
-      state.isCancelled = true;
-    },
-  },
-});
-
-/** A payment between the two calls of the sweeper is cancelled. */
-const sweeper = (scope: Scope, options = {}) =>
-  defineDesign({
-    name: 'sweeper',
-    services: { order },
-    scope,
-    processes: ({ order }) => ({
-      pay: job(() => order.pay(), options),
-      sweeper: worker(function* () {
-        yield* sleep(60_000);
-        if (yield* order.isOpen()) yield* order.cancel();
-      }, options),
-    }),
-    properties: ({ invariant }) => [
-      invariant('kept', ({ order }) => !(order.isPaid && order.isCancelled)),
-    ],
-  });
+import { checked, order, type Scope, sweeper, timed, violatedIn } from './start-designs.ts';
 
 describe.for([
   ['their own nodes', {}],
@@ -290,66 +244,6 @@ test('a workflow that waits forever after a later start is found', () => {
   expect(checked(system).calls?.violatedWithLaterStarts?.name).toBe('stuck');
 });
 
-describe.for(['job', 'workflow'] as const)('a request from before the crash of a %s', (kind) => {
-  const overtaken = (waits: boolean) =>
-    defineDesign({
-      name: 'overtaken',
-      scope: { ...timed, crashes: 1, startsWithinMs: 'any' },
-      services: {
-        row: service({
-          state: { exists: false },
-          operations: {
-            insert(state) {
-              if (waits && state.exists) block();
-              state.exists = true;
-            },
-            remove(state) {
-              state.exists = false;
-            },
-          },
-        }),
-      },
-      processes({ row }) {
-        function* body() {
-          yield* row.insert();
-          yield* row.remove();
-        }
-        return { main: kind === 'job' ? job(body) : workflow(['a'], body) };
-      },
-      properties: ({ invariant }) => [
-        invariant(
-          'removed',
-          ({ main, row }) => [main].flat()[0]?.status !== 'completed' || !row.exists,
-        ),
-      ],
-    });
-
-  test('is named with the declaration that excludes it', () => {
-    const system = overtaken(false);
-    const { properties, remarks = [] } = checked(system);
-    expect(properties[0]?.calls?.quickRestart).toMatchObject({
-      request: 'row.insert()',
-      laterCalls: 2,
-    });
-    expect(remarks[0]?.message).toContain('must restart within 100 ms');
-    expect(checked(system, remarks[0]?.scope).verdict).toBe('holds');
-    expect(checked(system, { restartsAfterMs: 101 }).verdict).toBe('holds');
-  });
-
-  test('is replayed with the declared downtime', () => {
-    const file = checked(overtaken(false), { restartsAfterMs: 50 }).properties[0]
-      ?.counterexample as RunFile;
-    const timeOf = (type: string) =>
-      file.decisions.find(({ decision }) => decision.type === type)?.atUs as number;
-    expect(timeOf('restart') - timeOf('crash')).toBe(50_000);
-  });
-
-  test('gets no such advice if it waits at its service', () => {
-    const { verdict, remarks } = checked(overtaken(true));
-    expect([verdict, remarks]).toEqual(['violated', undefined]);
-  });
-});
-
 test.for([
   [{ startsWithinMs: 500 }, /add callsWithinMs/],
   [{ ...timed, startsWithinMs: 'soon' }, /is "soon"; it must be "any" or a whole number/],
@@ -357,139 +251,6 @@ test.for([
 ] as const)('the scope %j is rejected', ([scope, message]) => {
   expect(() => sweeper(scope as Scope)).toThrow(message);
   expect(() => checked(sweeper({}), scope)).toThrow(message);
-});
-
-describe('deduplication in the memory of a node', () => {
-  const deduplication = (scope: Scope): AnySystem =>
-    defineDesign({
-      name: 'deduplication',
-      scope,
-      services: {
-        bank: service({
-          state: { charges: 0 },
-          operations: { charge: (state) => void state.charges++ },
-        }),
-      },
-      processes({ bank }) {
-        const request = job(
-          function* (_, memory) {
-            if (memory.isSeen) return;
-            memory.isSeen = true;
-            yield* bank.charge();
-          },
-          { node: 'app', memory: { isSeen: false }, restarts: false },
-        );
-        return { first: request, second: request };
-      },
-      properties: ({ invariant }) => [invariant('once', ({ bank }) => bank.charges <= 1)],
-    });
-
-  const system = deduplication({});
-
-  test('holds only if all start together, unless that is declared', () => {
-    const { verdict, calls } = checked(system);
-    expect(verdict).toBe('holds');
-    expect(violatedIn(system, calls?.violatedWithLaterStarts?.counterexample)).toEqual(['once']);
-    const declared = checked(system, { startsWithinMs: 0 });
-    expect([declared.verdict, declared.remarks]).toEqual(['holds', undefined]);
-  });
-
-  test.for([{ startsWithinMs: 'any' }, { callsWithinMs: 100, startsWithinMs: 'any' }])(
-    'fails for a request after a crash, with %j',
-    (scope) => {
-      const bounds = scope as Record<string, number | string>;
-      expect(violatedIn(system, checked(system, bounds).properties[0]?.counterexample)).toEqual([
-        'once',
-      ]);
-      expect(checked(system, { ...bounds, crashes: 0 }).verdict).toBe('holds');
-    },
-  );
-
-  full.test.for([true, false])('fails if the design declares it, with reduce=%s', (reduce) => {
-    const free = deduplication({ startsWithinMs: 'any' });
-    const { properties } = verify(free, { reduce }).result;
-    expect(violatedIn(free, properties[0]?.counterexample)).toEqual(['once']);
-  });
-});
-
-describe('the resend of a request that is under way', () => {
-  /** The insert waits until the row is unlocked. */
-  const resent = (resendMs: number, lockedMs = 0): AnySystem =>
-    defineDesign({
-      name: 'resent',
-      resendAfter: constant(resendMs),
-      scope: { ...timed, timeouts: 1 },
-      services: {
-        row: service({
-          state: { exists: false, isLocked: lockedMs > 0 },
-          operations: {
-            insert(state) {
-              if (state.isLocked) block();
-              state.exists = true;
-            },
-            remove(state) {
-              state.exists = false;
-            },
-          },
-          timers: ({ isLocked }) =>
-            isLocked
-              ? [
-                  {
-                    name: 'is unlocked',
-                    afterMs: lockedMs,
-                    fire(state) {
-                      state.isLocked = false;
-                    },
-                  },
-                ]
-              : [],
-        }),
-      },
-      processes: ({ row }) => ({
-        main: workflow(['a'], function* () {
-          yield* row.insert();
-          yield* row.remove();
-        }),
-      }),
-      properties: ({ invariant }) => [
-        invariant('removed', ({ main, row }) => main[0]?.status !== 'completed' || !row.exists),
-      ],
-    });
-
-  test('is named with the declaration that excludes it', () => {
-    expect(checked(resent(100)).remarks?.[0]?.message).toMatch(
-      /resend row.insert\(\) within 100 ms.*resendAfter: constant\(200\)/,
-    );
-    expect(checked(resent(101)).verdict).toBe('holds');
-  });
-
-  test('still comes if the request waits long enough, or in a pause', () => {
-    expect([399, 400].map((ms) => checked(resent(500, ms)).verdict)).toEqual(['holds', 'violated']);
-    expect(checked(resent(500), { pauses: 1 }).verdict).toBe('violated');
-  });
-});
-
-test('the advice on a stall also excludes the longer paths to the same timeout', () => {
-  const system = defineDesign({
-    name: 'statements',
-    services: { db: database<{ rows: { id: number } }>({ rows: {} }) },
-    scope: { crashes: 0, timeouts: 0 },
-    processes: ({ db }) => ({
-      main: job(() =>
-        db.transaction(function* (tx) {
-          for (const id of [1, 2, 3, 4, 5]) yield* tx.insert('rows', { id });
-        }),
-      ),
-    }),
-    properties: ({ invariant }) => [invariant('commits', ({ main }) => main.status !== 'failed')],
-  });
-  const [note] = checked(system).remarks ?? [];
-  expect(note?.message).toContain('the transaction of main times out');
-  const scope: Readonly<Record<string, number>> | undefined = note?.scope;
-  expect([
-    note?.startsWithinMs,
-    checked(system, { ...scope, startsWithinMs: 'any' }).verdict,
-  ]).toEqual(['any', 'holds']);
 });
 
 test('a holds says if the search of later starts was not conclusive', () => {

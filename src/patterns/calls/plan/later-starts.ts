@@ -20,7 +20,7 @@ export function* turnsWithLaterStarts(
     options,
     faults: { durations },
   } = goal;
-  if (design?.modelForLaterStarts === undefined) return;
+  if (design?.laterStarts === undefined) return;
   // The default bound on timeouts can grow after these searches.
   const faults = attempts.find(({ task }) => task.purpose === 'later starts')?.task.faults ?? {
     ...goal.faults,
@@ -38,6 +38,9 @@ export function* turnsWithLaterStarts(
     if (properties === design.termination && (!mayWaitForever || options.safetyOnly)) return;
     const task: Task = { purpose: 'later starts', properties, faults };
     yield { task, states: thresholds.laterStarts[at === 0 ? 'first' : 'others'] };
+    // Sets that give up are not used again, so they are tried only after the proof.
+    if (goal.triesLaterStarts && durations === undefined)
+      yield { task, states: thresholds.laterStarts.untimed, allowsSets: true };
     const result = resultOf(goal, task, attempts);
     if (result.properties.some(isViolated)) return;
     mayWaitForever ||= result.summary?.mayWaitForever === true;

@@ -51,7 +51,7 @@ function* turnsOfCheck(goal: Goal, attempts: readonly Attempt[]): Turns {
   if (goal.design === undefined) return yield { task, states: Infinity };
   for (const turn of new Schedule(goal, task, attempts).toFullBounds()) {
     // A long search may be interrupted, so the race is looked for before it.
-    if (turn.states > thresholds.turns[0] && goal.design.modelForLaterStarts) {
+    if (turn.states > thresholds.turns[0] && goal.design.laterStarts) {
       const result = resultWithStages(goal, task, attempts);
       if (result.properties.some(isUnfinished))
         yield* turnsWithLaterStarts(goal, timeoutsOf(result), attempts);

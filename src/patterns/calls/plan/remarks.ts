@@ -82,10 +82,12 @@ const withAnyStart = (message: string, scope?: Remark['scope']): Remark => ({
   startsWithinMs: 'any',
 });
 
-export const laterStartsRemark = (name: string): Remark =>
-  withAnyStart(
+export const laterStartsRemark = (name: string): Remark => ({
+  ...withAnyStart(
     `"${name}" is violated if a job or worker starts later than another. If they do start together, declare scope: { startsWithinMs: 0 }. If a request can come at any moment, declare scope: { startsWithinMs: 'any' }.`,
-  );
+  ),
+  needsCommonStart: true,
+});
 
 export const errorWithLaterStarts: Remark = withAnyStart(
   'The code of the design throws an error if a job or worker starts later than another, which is beyond the bounds.',

@@ -31,7 +31,7 @@ export interface Goal extends CallSearch {
       readonly monitor: BoundsMonitor;
     };
     /** Present if later starts are tried. They have a model of their own, since `model` records what is covered. */
-    readonly modelForLaterStarts?: Goal['model'];
+    readonly laterStarts?: Pick<CallSearch, 'model' | 'reduction'>;
     /** Present if each execution with durations is one without them, with no more faults; see untimed.ts. */
     readonly untimed?:
       | (Pick<CallSearch, 'model' | 'reduction'> & { hasExercisedMore(): boolean })
@@ -117,14 +117,18 @@ export const withFaults = (task: Task, faults: Partial<Task['faults']>): Task =>
   faults: { ...task.faults, ...faults },
 });
 
-export const modelOf = ({ model, design }: Goal, { purpose }: Pick<Task, 'purpose'>) =>
-  (purpose === 'later starts' && design?.modelForLaterStarts) ||
-  (purpose === 'untimed' && design?.untimed?.model) ||
-  model;
+/** A reduction is valid only for the model that it was made from. */
+const modelsOf = (goal: Goal, purpose: Task['purpose']) =>
+  (purpose === 'later starts' && goal.design?.laterStarts) ||
+  (purpose === 'untimed' && goal.design?.untimed) ||
+  goal;
+
+export const modelOf = (goal: Goal, { purpose }: Pick<Task, 'purpose'>) =>
+  modelsOf(goal, purpose).model;
 
 export const problemOf = (goal: Goal, { purpose, properties, faults, isExact }: Task): Problem => ({
   model: modelOf(goal, { purpose }),
-  reduction: (purpose === 'untimed' ? goal.design?.untimed : goal)?.reduction,
+  reduction: modelsOf(goal, purpose).reduction,
   options: goal.options,
   properties,
   faults,

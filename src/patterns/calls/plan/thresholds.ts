@@ -24,7 +24,7 @@ export const thresholds = {
   /** The budget of each search for a counterexample without a stall. */
   withoutStall: 3000,
   /** The budgets of the searches with later starts. */
-  laterStarts: { first: 20_000, others: 5000 },
+  laterStarts: { first: 20_000, others: 5000, untimed: 80_000 },
   /** Only a `holds` in at most this many states is followed by searches with more timeouts. */
   quickProof: 5000,
   /** Those get twice its states, and the search for a violation this many more. */
