@@ -10,6 +10,13 @@ export interface ScheduleStage {
   readonly runs: number;
 }
 
+/** With a pause of this length between two operations, a run seems to fail without a fault, as when a key expires. */
+export interface PauseLimit {
+  readonly ms: number;
+  /** Empty if that run cannot be judged, or follows a clean-up that breaks a property. */
+  readonly properties: readonly string[];
+}
+
 export interface ScheduleReport {
   readonly stages: readonly ScheduleStage[];
   /** The runs of all stages. */
@@ -18,6 +25,8 @@ export interface ScheduleReport {
   readonly undecidedRuns: number;
   /** The orders, faults and delays that the stages try, in words. Empty if the search ended before it knew them. */
   readonly bounds: readonly string[];
+  /** The verdict claims nothing about such a pause, or a longer one. */
+  readonly pauseLimit?: PauseLimit;
   /** The stage that found the violation. */
   readonly foundIn?: ScheduleStage['name'];
   /** The stage whose disturbance the counterexample has, if shrinking has changed that. */

@@ -1,22 +1,37 @@
 /** The bounds and assumptions of a search, in words. */
 import { formatMeasured } from '../../model/data/format-duration.ts';
+import type { PauseLimit } from '../../model/system/schedule-report.ts';
 import { quietMs } from '../../simulator/look-ahead/fast-forward.ts';
 import { maxDenseSteps } from '../../simulator/look-ahead/pace.ts';
 import { maxDenseRuns } from './dense-runs.ts';
+import { longerPausesMs } from './late-operations.ts';
 import { describeOrders } from './orders.ts';
 import { shortOutageMs, type Timing } from './plan.ts';
 import type { Subject } from './runner.ts';
 import { maxAlternatives } from './successors.ts';
 import { longestLeaseMs } from './takeovers.ts';
 
-export function boundsOf({ operations }: Subject, { longMs }: Timing): string[] {
-  const long = formatMeasured(longMs);
+export function boundsOf(
+  { operations, execution }: Subject,
+  timing: Timing,
+  limit: PauseLimit | undefined,
+): string[] {
+  const longerMs = longerPausesMs(timing, execution.lookAheadMs).findLast(
+    (ms) => ms < (limit?.ms ?? Infinity),
+  );
+  const longer =
+    longerMs && operations.length > 1
+      ? `, or of up to ${formatMeasured(longerMs)} if it then takes over a lease`
+      : '';
+  const long = formatMeasured(timing.longMs);
   return [
     describeOrders(operations),
-    ...(operations.length > 0 ? [`one operation may follow a pause of up to ${long}`] : []),
+    ...(operations.length > 0
+      ? [`one operation may follow a pause of up to ${long}${longer}`]
+      : []),
     `a fault is a reset, SIGTERM, an error of a model with an errorRate, or a kill for ${shortOutageMs} ms or ${long}`,
     `a message, commit or file call is up to ${long} late, and arrives when other work has ended or waits`,
-    `a message is later than that only until a poller takes over a lease of up to ${formatMeasured(longestLeaseMs)} (not tried: a longer lease, a takeover by a later request, a program that pauses with its heartbeat)`,
+    `a message is later than that only until other work takes over a lease of up to ${formatMeasured(longestLeaseMs)}; no program pauses as a whole`,
   ];
 }
 

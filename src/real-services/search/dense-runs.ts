@@ -5,24 +5,19 @@
 import { type Pace, withCleanUps } from '../../simulator/look-ahead/pace.ts';
 import { keyOfWork } from './names.ts';
 import { behaviourOf } from './orders.ts';
-import type { Job, Rules, Step } from './plan.ts';
+import type { Job, Proposal, Rules, Step } from './plan.ts';
 import type { PlannedRun } from './runner.ts';
 
 export const maxDenseRuns = 8;
 
-export interface DenseRun {
-  /** Equal for runs that are likely to leave the same work. */
-  readonly key: string;
-  readonly job: Job;
-}
-
 /** Undefined if the run has skipped no poll, or has converged. */
-export function denseRunOf(job: Job, run: PlannedRun, { roles }: Rules): DenseRun | undefined {
+export function denseRunOf(job: Job, run: PlannedRun, { roles }: Rules): Proposal | undefined {
   const { plan, points } = run;
   const { pace, writeDigest } = run.outlook;
   const isUndisturbed = job.stage === 'orders';
   const hasConverged = writeDigest !== undefined && writeDigest === pace.writeDigest;
   if (!points.at(-1)?.followsJump || (hasConverged && !isUndisturbed)) return undefined;
+  if (plan.pause?.idleFromMs !== undefined) return undefined;
   const losesMemory = plan.deviations.some(({ kind, at }) => {
     const { from, to } = (points[at] ?? {}) as Step;
     if (kind === 'kill sender') return roles[from] === 'program';
@@ -69,7 +64,7 @@ export class DenseRuns {
   }
 
   /** Undisturbed runs come first, and get at most half of the places. */
-  propose({ key, job }: DenseRun): void {
+  propose({ key, job }: Proposal): void {
     const limit = job.stage === 'orders' ? this.#limit / 2 : this.#limit;
     if (this.#keys.size >= limit || this.#keys.has(key)) return;
     this.#keys.add(key);

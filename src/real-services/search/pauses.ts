@@ -19,6 +19,13 @@ export const startMsOf = ({ gapMs, pause }: Plan, position: number, firstOperati
     ? firstOperationMs + position * gapMs
     : pause.untilMs + (position - pause.position) * gapMs;
 
+/** Whether the point has come since the operation before the pause. Those of earlier operations have their own pause. */
+export function precedesPause({ pause, gapMs }: Plan, { atMs }: Point, timing: Timing): boolean {
+  if (pause === undefined) return false;
+  const sinceMs = pause.position && timing.firstOperationMs + (pause.position - 1) * gapMs;
+  return atMs >= sinceMs && atMs < pause.untilMs;
+}
+
 /**
  * The holds that let the operation after the pause overtake a point. In a preemption it begins at once, which only the
  * work of timers needs. After a late message it begins at its time, when the timers have fired.

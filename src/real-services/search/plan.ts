@@ -78,7 +78,12 @@ export interface Plan {
   /** The time from the start of one operation to that of the next. */
   readonly gapMs: number;
   /** The operations from this position of the order on begin later. */
-  readonly pause?: { readonly position: number; readonly untilMs: number };
+  readonly pause?: {
+    readonly position: number;
+    readonly untilMs: number;
+    /** From then on, its idle time is skipped. */
+    readonly idleFromMs?: number;
+  };
   /** Default: that of the timing. The indices of the points after a jump depend on it. */
   readonly pace?: Pace;
   readonly deviations: readonly Deviation[];
@@ -113,6 +118,14 @@ export interface Job {
   readonly isDuringStart?: boolean;
   /** The work of the run that it varies. For a fault, it is only what comes long after its point. */
   readonly knownWork?: readonly string[];
+  /** Whether its plan has run, and is now to be tried with longer pauses. */
+  readonly isProbe?: boolean;
+}
+
+/** A job that is needed only once for all the runs that are likely to leave the same work. */
+export interface Proposal {
+  readonly key: string;
+  readonly job: Job;
 }
 
 /** A hash, since many jobs wait and the statements of an ORM are long. */

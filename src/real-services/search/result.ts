@@ -4,7 +4,7 @@ import type { CheckedProperty, CheckResult } from '../../checker/check-contract.
 import type { RunFile } from '../../model/relation/trace.ts';
 import type { Activity } from '../../model/system/activity.ts';
 import type { Property } from '../../model/system/property.ts';
-import type { ScheduleStage } from '../../model/system/schedule-report.ts';
+import type { PauseLimit, ScheduleStage } from '../../model/system/schedule-report.ts';
 import { assumptionsOf, boundsOf } from './bounds.ts';
 import type { KnownFinding } from './known-findings.ts';
 import type { Timing } from './plan.ts';
@@ -29,6 +29,7 @@ export interface Findings {
   hasChoices: boolean;
   timing?: Timing | undefined;
   activity?: Activity;
+  pauseLimit?: PauseLimit;
   reason?: string | undefined;
   violation?: Violation & {
     readonly finding: string | undefined;
@@ -48,7 +49,7 @@ export const newFindings = (): Findings => ({
 });
 
 export function resultOf(subject: Subject, findings: Findings): CheckResult {
-  const { runs, timing, activity, violation } = findings;
+  const { runs, timing, activity, violation, pauseLimit } = findings;
   const reason = findings.reason ?? (violation ? undefined : whyUndecided(findings));
   const stages = stageNames.map((name): ScheduleStage => {
     const { open, ...counts } = findings.stages[name];
@@ -94,7 +95,8 @@ export function resultOf(subject: Subject, findings: Findings): CheckResult {
       stages,
       runs,
       undecidedRuns: findings.undecidedRuns,
-      bounds: timing ? boundsOf(subject, timing) : [],
+      bounds: timing ? boundsOf(subject, timing, pauseLimit) : [],
+      ...(pauseLimit && { pauseLimit }),
       ...(violation && { foundIn: violation.stage }),
       ...(violation?.shrunkTo && { shrunkTo: violation.shrunkTo }),
       ...(violation?.finding !== undefined && { finding: violation.finding }),

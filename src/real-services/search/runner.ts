@@ -46,6 +46,8 @@ export interface PlannedRun {
   readonly bursts: Bursts;
   readonly audit: AuditResult;
   readonly end: View;
+  /** When the last operation has ended. */
+  readonly operatedAtMs: number;
   /** Whether it has left the bounds, and so decides nothing. */
   readonly isMoot?: boolean;
   /** The ordinary run, if it has violated a property. */
@@ -88,7 +90,7 @@ export class Runner {
   run(plan: Plan, times: Times): PlannedRun {
     const exactUntilMs = (each: Plan) => (each.pace ?? times.pace).exactUntilMs;
     const quickly = (each: Plan): PlannedRun => {
-      const done = this.#runQuickly(each, times);
+      const done = this.runQuickly(each, times);
       if (done.outlook.result.kind === 'endless') return done;
       if (!isMoot(each, done.points, exactUntilMs(each) > exactUntilMs(plan))) return done;
       return { ...done, isMoot: true, outlook: { ...done.outlook, result: { kind: 'passed' } } };
@@ -110,8 +112,9 @@ export class Runner {
     return { ...last, audit: { ...audit, doubt: audit.doubt ?? difference }, end: run.end };
   }
 
-  #runQuickly(plan: Plan, times: Times): PlannedRun {
-    const { execution } = this.#subject;
+  /** One run with jumps. What it finds is not confirmed. */
+  runQuickly(plan: Plan, times: Times): PlannedRun {
+    const { execution, testBed } = this.#subject;
     const options = this.#optionsOf(plan);
     const prepared =
       this.#prepared.get(`${plan.order}`) ??
@@ -119,6 +122,7 @@ export class Runner {
     this.#prepared.set(`${plan.order}`, prepared);
     const timeline = this.#timelineOf(plan, times);
     const settings = settingsOf(undefined, options);
+    const { idleFromMs, untilMs = 0 } = plan.pause ?? {};
     const hasFaults = plan.deviations.length > 0;
     return withoutClockOrRandom(() => {
       const simulation = new Simulation(prepared, settings, [], seed, recording, timeline);
@@ -128,6 +132,7 @@ export class Runner {
         pace: plan.pace ?? times.pace,
         hasFaults: plan.deviations.some(({ kind }) => kind !== 'choose'),
         steering: timeline,
+        pause: idleFromMs === undefined ? undefined : { fromMs: idleFromMs, untilMs },
       });
       const outlook = this.#withCaches(() => lookAhead.run());
       const end = viewOf(prepared.instance, outlook.state);
@@ -142,6 +147,7 @@ export class Runner {
         bursts: timeline.bursts,
         audit: { ...audit, doubt, activity },
         end,
+        operatedAtMs: testBed.log.operatedAt - this.startMs,
       };
     });
   }

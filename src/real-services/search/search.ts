@@ -48,7 +48,8 @@ export class ScheduleSearch implements DividedSearch<Task, Outcome> {
   readonly #proposals: Job[] = [];
   /** The behaviours of the orders that have got faults. */
   readonly #behaviours = new Set<string>();
-  readonly #slowHolders = new Set<string>();
+  readonly #takeovers = new Set<string>();
+  readonly #probes = new Set<string>();
   readonly #dense: DenseRuns;
   /** The tasks of the sampling stages that have not been handed out. */
   #samples: Task[] | undefined;
@@ -72,18 +73,13 @@ export class ScheduleSearch implements DividedSearch<Task, Outcome> {
   add(outcome: Outcome): void {
     const task = this.tasks.shift() as Task;
     const findings = this.#findings;
-    const { runs, activity, doubt, violation, jobs = [], points = {}, pairs = [] } = outcome;
+    const { runs, doubt, violation, jobs = [], points = {}, pairs = [] } = outcome;
     findings.runs += runs;
     findings.known.push(...(outcome.known ?? []));
     if ('plan' in task && task.stage !== 'pairs') this.#forecast.finish(task, jobs.length);
     findings.stages[task.stage].runs += runs;
     if (outcome.isUndecided && task.stage !== 'pairs') findings.undecidedRuns++;
-    findings.timing ??= outcome.timing;
-    findings.hasChoices ||= outcome.hasChoices === true;
-    if (activity !== undefined)
-      findings.activity = findings.activity
-        ? mergeActivities(findings.activity, activity)
-        : activity;
+    this.#noteMeasurements(outcome);
     findings.reason = doubt;
     if (violation !== undefined && doubt === undefined)
       findings.violation = { ...violation, finding: outcome.finding, stage: task.stage };
@@ -139,6 +135,18 @@ export class ScheduleSearch implements DividedSearch<Task, Outcome> {
     return resultOf(this.#subject, this.#findings);
   }
 
+  #noteMeasurements({ timing, hasChoices, activity, pauseLimit }: Outcome): void {
+    const findings = this.#findings;
+    findings.timing ??= timing;
+    findings.hasChoices ||= hasChoices === true;
+    if (pauseLimit !== undefined && pauseLimit.ms < (findings.pauseLimit?.ms ?? Infinity))
+      findings.pauseLimit = pauseLimit;
+    if (activity !== undefined)
+      findings.activity = findings.activity
+        ? mergeActivities(findings.activity, activity)
+        : activity;
+  }
+
   #runsLeft(): number {
     const { pairs, randomBatches } = this.#settings;
     if (this.#samples !== undefined)
@@ -160,10 +168,11 @@ export class ScheduleSearch implements DividedSearch<Task, Outcome> {
     );
   }
 
-  #enqueueIfNew({ faults, slowHolders = [], dense, denseBaseline }: Outcome): void {
+  #enqueueIfNew({ faults, takeovers = [], probe, dense, denseBaseline }: Outcome): void {
     const isNew = (known: Set<string>, key: string) => known.size < known.add(key).size;
     if (faults !== undefined && isNew(this.#behaviours, faults.behaviour)) this.#enqueue(faults);
-    const jobs = slowHolders.filter(({ plan }) => isNew(this.#slowHolders, JSON.stringify(plan)));
+    const jobs = takeovers.filter(({ plan }) => isNew(this.#takeovers, JSON.stringify(plan)));
+    if (probe !== undefined && isNew(this.#probes, probe.key)) jobs.push(probe.job);
     this.#enqueue({ jobs, points: {} });
     if (dense !== undefined) this.#dense.propose(dense);
     this.#dense.baseline ??= denseBaseline;

@@ -5,7 +5,7 @@
 import { faultsAt } from './faults.ts';
 import { keyOfWork, nameOfAction, nameOfPoint } from './names.ts';
 import { getsPreemptions, isDeclared } from './orders.ts';
-import { overtakings } from './pauses.ts';
+import { overtakings, precedesPause } from './pauses.ts';
 import {
   type Action,
   deviate,
@@ -146,17 +146,16 @@ const faults: Expansion = (site) =>
     ? [{ stage: 'fault', actions: faultsAt(site.points, site.at, site.rules) }]
     : [];
 
-/** The points since the operation before a pause. Those of earlier operations have their own pause. */
 const beforePause: Expansion = (site) => {
   const { plan, points, at, point, rules } = site;
-  if (plan.pause === undefined || !canBeDisturbed(site)) return [];
-  const { position, untilMs } = plan.pause;
-  const sinceMs = position && rules.timing.firstOperationMs + (position - 1) * plan.gapMs;
-  if (point.atMs < sinceMs || point.atMs >= untilMs) return [];
+  if (!precedesPause(plan, point, rules.timing) || !canBeDisturbed(site)) return [];
   const holds = canBeHeld(site) ? overtakings(plan, point, rules.timing) : [];
   return [
     ...holds.map(({ hold, ...branch }) => ({ ...branch, actions: [hold] })),
-    { stage: 'fault', actions: position > 0 ? faultsAt(points, at, rules).filter(isShort) : [] },
+    {
+      stage: 'fault',
+      actions: plan.pause?.position ? faultsAt(points, at, rules).filter(isShort) : [],
+    },
   ];
 };
 

@@ -6,23 +6,26 @@ import { UserError } from '../../model/data/errors.ts';
 import { sealRunFile } from '../../model/relation/run-checksum.ts';
 import type { RecordedResult, RunFile } from '../../model/relation/trace.ts';
 import type { Activity } from '../../model/system/activity.ts';
+import type { PauseLimit } from '../../model/system/schedule-report.ts';
 import { calibratedPace } from '../../simulator/look-ahead/outlook.ts';
 import { type Pace, slowGrowth, withCleanUps } from '../../simulator/look-ahead/pace.ts';
 import type { Run } from '../../simulator/options.ts';
 import { runFileOf } from '../../simulator/replay/run-file.ts';
 import { run } from '../../simulator/run.ts';
 import type { InterruptionLog } from '../interruption-log.ts';
-import { type DenseRun, denseRunOf, pointsOfNewWork } from './dense-runs.ts';
+import { denseRunOf, pointsOfNewWork } from './dense-runs.ts';
 import { type KnownFinding, knownFindingOf, suggestFinding } from './known-findings.ts';
+import { Prober, probeOf } from './late-operations.ts';
 import { behaviourOf, getsFaults, undisturbedPlans } from './orders.ts';
 import { proposePairs } from './pairs.ts';
 import { pausedPlans } from './pauses.ts';
-import type { Job, Plan, Rules, Timing } from './plan.ts';
 import type { Violation } from './result.ts';
+import type { Job, Plan, Proposal, Rules, Timing } from './plan.ts';
 import { type PlannedRun, Runner, type Subject } from './runner.ts';
 import { isPreemption, milderPlans } from './shrink.ts';
 import { faultSuccessorsOf, type Successors, successorsOf } from './successors.ts';
 import { slowHolders } from './takeovers.ts';
+import { leastMs, timingOf } from './timing.ts';
 
 export type Task =
   | { readonly stage: 'orders'; readonly isTrial: true }
@@ -44,8 +47,10 @@ export interface Outcome {
   /** Further jobs, unless another order with this behaviour has got them. */
   readonly faults?: Successors & { readonly behaviour: string };
   /** Further jobs, unless another fault has led to the same ones. */
-  readonly slowHolders?: readonly Job[];
-  readonly dense?: DenseRun | undefined;
+  readonly takeovers?: readonly Job[];
+  readonly dense?: Proposal | undefined;
+  readonly probe?: Proposal | undefined;
+  readonly pauseLimit?: PauseLimit | undefined;
   readonly denseBaseline?: Pace | undefined;
   readonly pairs?: readonly Job[];
   readonly hasChoices?: boolean;
@@ -59,8 +64,6 @@ export interface Reductions {
   readonly keepsSteps: boolean;
 }
 
-const leastMs = { firstOperation: 100, long: 3000 };
-const longestGapMs = 1000;
 const require = createRequire(import.meta.url);
 
 export class TaskRunner {
@@ -69,6 +72,7 @@ export class TaskRunner {
   readonly #subject: Subject;
   readonly #runner: Runner;
   readonly #prunes: boolean;
+  #prober: Prober | undefined;
 
   constructor(subject: Subject, { prunes, keepsSteps }: Reductions) {
     this.#subject = subject;
@@ -79,6 +83,12 @@ export class TaskRunner {
   execute(task: Task, mayContinue: () => boolean): Outcome {
     if ('isTrial' in task) return this.#trial();
     if ('seed' in task) return this.#fuzz(task, mayContinue);
+    if (!task.isProbe) return this.#follow(task);
+    this.#prober ??= new Prober(this.#runner, task.timing, this.#subject.execution.lookAheadMs);
+    return { runs: 1, ...this.#prober.probe(task.plan) };
+  }
+
+  #follow(task: Job & { readonly timing: Timing }): Outcome {
     const { execution, parameters } = this.#subject;
     const done = this.#runner.run(task.plan, task.timing);
     if (done.isMoot) return { runs: 1 };
@@ -113,8 +123,9 @@ export class TaskRunner {
       ...common,
       ...successorsOf(task, judged, rules),
       ...(isUndisturbed && { faults: faultsOf(task, judged, rules) }),
-      ...(task.knownWork && { slowHolders: slowHolders(judged, task.knownWork, task.timing) }),
+      ...(task.knownWork && { takeovers: slowHolders(judged, task.knownWork, task.timing) }),
       dense: denseRunOf(task, judged, rules),
+      probe: probeOf(task, judged),
       pairs: proposePairs(judged, rules),
       hasChoices: done.points.some(({ kind }) => kind === 'choice'),
     };
@@ -149,7 +160,7 @@ export class TaskRunner {
   /** The survey of `fuzz` judges vacuity. Then one run with short jumps measures the deadlines. */
   #trial(): Outcome {
     assertFastCheck();
-    const { system, parameters, operations, execution, testBed } = this.#subject;
+    const { system, parameters, operations, execution } = this.#subject;
     const { failing, vacuity, activity } = surveyOf(system, { parameters }) ?? {};
     if (vacuity !== undefined) return { runs: 0, doubt: vacuity, activity };
     const failure = failing && run(system, { ...failing, trace: 'decisions' });
@@ -161,7 +172,7 @@ export class TaskRunner {
     const { doubt } = done.audit;
     if (doubt !== undefined || done.failure)
       return { runs: 1, activity, doubt, violation: violationOf(done) };
-    const timing = timingOf(done, this.#subject, testBed.log.operatedAt - this.#runner.startMs);
+    const timing = timingOf(done, this.#subject);
     const jobs = undisturbedPlans(operations, timing).map(undisturbedJob);
     return { runs: 0, activity: done.audit.activity, timing, jobs };
   }
@@ -250,35 +261,6 @@ function withJudgedPoints(run: PlannedRun): PlannedRun {
   const { unlimitedFromMs: untilMs = Infinity } = run.outlook;
   const last = run.plan.deviations.at(-1)?.at ?? -1;
   return { ...run, points: run.points.filter(({ atMs }, at) => at <= last || atMs < untilMs) };
-}
-
-/** `operatedAtMs` is when the last operation has ended. */
-function timingOf(
-  { points, bursts, outlook }: PlannedRun,
-  subject: Subject,
-  operatedAtMs: number,
-): Timing {
-  const { operations, execution, testBed } = subject;
-  const first = points.find((point) => point.kind === 'quiescent' && point.cause === 'operation');
-  const firstOperationMs = Math.floor(first?.atMs ?? 0);
-  const spanMs = operatedAtMs - firstOperationMs;
-  const overlaps = operations.length > 1 && spanMs >= operations.length;
-  // A deadline in the data counts as a timer, but no fault should last until a clean-up.
-  const { settleWithinMs, timersUpToMs } = execution;
-  const limitMs = Math.max(settleWithinMs, outlook.cleanUps.length > 0 ? 0 : timersUpToMs);
-  const deadlinesMs = bursts.silencesMs
-    .filter((ms) => ms <= (1 + slowGrowth) * limitMs)
-    .map((ms) => Math.ceil(1.1 * Math.min(ms, limitMs)));
-  const lengths = [...testBed.log.timers.lengths].filter((ms) => ms <= timersUpToMs);
-  return {
-    firstOperationMs,
-    gapMs: overlaps ? Math.min(longestGapMs, Math.ceil(2 * spanMs)) : 1,
-    pace: calibratedPace(outlook),
-    longMs: lengths.reduce(
-      (most, ms) => Math.max(most, Math.ceil(ms) + 1000),
-      Math.max(leastMs.long, ...deadlinesMs),
-    ),
-  };
 }
 
 const nameOf = ({ properties }: Run): string =>

@@ -6,6 +6,7 @@ import type { OpaqueExecution, RunWatch } from '../../model/system/opaque-execut
 import type { State } from '../../model/system/state.ts';
 import type { Simulation } from '../events/simulation.ts';
 import type { PendingEvent } from '../kernel/pending.ts';
+import { toMicroseconds } from '../kernel/sampling.ts';
 import { isPlanned } from '../run-length.ts';
 import { canBeDelayed } from '../verdicts/settle-deadline.ts';
 import type { Breach, BreachEvaluator } from './breaches.ts';
@@ -37,6 +38,8 @@ export interface LookAheadOptions {
   readonly hasFaults: boolean;
   /** Without it, the simulation is an ordinary run whose recorded part is over. */
   readonly steering?: Steering;
+  /** Idle time before an operation. It is skipped too, and counts towards `lookAheadMs`. */
+  readonly pause?: { readonly fromMs: number; readonly untilMs: number } | undefined;
   /** Whether to stop as soon as the end conditions hold. */
   readonly endsWhenSettled?: boolean;
 }
@@ -118,6 +121,12 @@ export class LookAhead {
     return this.#simulation.now / 1000;
   }
 
+  /** Undefined outside the pause. */
+  get #pauseEndMs(): number | undefined {
+    const { fromMs = 0, untilMs = 0 } = this.#options.pause ?? {};
+    return this.#nowMs >= fromMs && this.#nowMs < untilMs ? untilMs : undefined;
+  }
+
   #step(): Result | undefined {
     const before = this.#simulation.state;
     if (!this.#prepareStep() || !this.#simulation.advance()) return this.#judgeEnd();
@@ -135,7 +144,11 @@ export class LookAhead {
       this.#isLate = false;
     const quiescence = steering === undefined ? { activeAtMs: 0 } : steering.quiescence();
     if (quiescence === undefined) return true;
-    const pending = simulation.pendingEvents().sort((a, b) => a.at - b.at);
+    const pauseEnd = toMicroseconds(this.#pauseEndMs ?? Infinity);
+    const pending = simulation
+      .pendingEvents()
+      .filter(({ at }) => at < pauseEnd)
+      .sort((a, b) => a.at - b.at);
     if (pending[0] === undefined || pending.some(isPlanned)) return true;
     forward.noteWork();
     forward.stayExactUntil(quiescence.activeAtMs + quietMs);
@@ -148,9 +161,12 @@ export class LookAhead {
     const { disturbedUntilMs } = forward;
     const lateFromMs = disturbedUntilMs + settleWithinMs;
     this.#isLate ||= nextMs > lateFromMs && !this.#watch.awaitsWork(this.#nowMs, disturbedUntilMs);
-    const endMs = Math.min(this.#endMs(), this.#options.steering?.givesUpAtMs ?? Infinity);
+    const pauseEndMs = this.#pauseEndMs;
+    const endMs =
+      pauseEndMs ?? Math.min(this.#endMs(), this.#options.steering?.givesUpAtMs ?? Infinity);
     if (nextMs > endMs) return false;
-    const isRecovering = unsettled !== undefined && this.#precedesJumps(unsettled);
+    const isRecovering =
+      pauseEndMs === undefined && unsettled !== undefined && this.#precedesJumps(unsettled);
     if (!forward.isIdleAt(nextMs) || (isRecovering && this.#getsEveryPoll(unsettled, nextMs)))
       return true;
     const isInFlight = pending.some((event) => canBeDelayed(event, this.#simulation));
@@ -194,10 +210,12 @@ export class LookAhead {
   }
 
   #endMs(): number {
-    const { lookAheadMs, mustSettleInTime } = this.#execution;
+    const { lookAheadMs, mustSettleInTime, settleWithinMs } = this.#execution;
     const [unsettled, { disturbedUntilMs }] = [this.#unsettled, this.#forward];
     const fullMs = disturbedUntilMs + lookAheadMs;
-    if (unsettled === undefined) return fullMs;
+    const { fromMs = 0, untilMs = 0 } = this.#options.pause ?? {};
+    if (unsettled === undefined)
+      return fullMs - Math.max(0, Math.min(untilMs - fromMs, lookAheadMs - settleWithinMs));
     const dueMs = this.#dueMs(unsettled);
     return mustSettleInTime && !unsettled.isLate ? dueMs : Math.max(fullMs, dueMs);
   }

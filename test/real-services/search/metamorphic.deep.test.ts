@@ -12,12 +12,15 @@ const relations: Readonly<Record<string, readonly [Variation, readonly Bug[]]>> 
   'other names of routes and keys': [{ route: 'checkout-session', prefix: 'session/' }, all],
   'another declared order': [{ isReversed: true }, ['credit']],
   'an idle poller': [{ hasIdlePoller: true }, all],
-  'an unrelated heartbeat': [{ hasHeartbeat: true }, ['lease', 'schedule']],
+  'an unrelated heartbeat': [{ hasHeartbeat: true }, ['lease', 'schedule', 'retry']],
   'extra reads and logs': [
     { isNoisy: true },
     ['lease', 'schedule', 'zombie', 'drain', 'migration', 'credit'],
   ],
-  'a hundred times longer deadlines': [{ deadlineSeconds: 1000 }, ['lease', 'schedule', 'zombie']],
+  'a hundred times longer deadlines': [
+    { deadlineSeconds: 1000 },
+    ['lease', 'schedule', 'zombie', 'retry', 'rival'],
+  ],
 };
 
 describe.runIf(hasTool('postgres')).each(Object.entries(relations))(

@@ -17,6 +17,8 @@ export const bugs = {
   drain: ['paid at most once'],
   migration: ['credited at most once', 'ping'],
   credit: ['credited at most once', 'paid', 'cancel'],
+  retry: ['paid at most once', 'retry', 'retry'],
+  rival: ['credited at most once', 'rival', 'rival'],
   notes: ['outputs differ', 'note', 'note'],
   status: ['paid means charged', 'charge'],
   limiter: ['outputs differ', 'hit', 'hit'],
@@ -27,6 +29,7 @@ export type Bug = keyof typeof bugs;
 const defaults = {
   fixed: false,
   deadlineSeconds: 300,
+  sessionSeconds: 1e9,
   pollMs: 1900,
   route: 'pay',
   /** Of the service's own routes, and of its idempotency keys. */
@@ -48,6 +51,7 @@ export function office(
   service:
     | Bug
     | 'heartbeat'
+    | 'dedupe'
     | 'purge'
     | 'archive'
     | 'dequeue'
@@ -70,7 +74,7 @@ export function office(
   options: object = {},
 ) {
   const env = { ...defaults, ...variation, service };
-  const [, ...paths] = bugs[service as Bug] ?? [];
+  const [, ...paths] = service === 'dedupe' ? ['', service, service] : (bugs[service as Bug] ?? []);
   const operations = (env.isReversed ? paths.toReversed() : paths).map((path) => ({
     type: 'visit',
     input: [env.prefix + path],

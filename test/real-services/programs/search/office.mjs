@@ -179,6 +179,16 @@ const hits = new Set();
 const startedAt = Date.now();
 const routes = {
   ping() {},
+  // Only a repeated request takes over the lease, and pays again.
+  retry: async () => void ((await claim()) && (await payAndFinish())),
+  // A slow request credits a job that a later one has taken over.
+  async rival() {
+    const fence = isFixed ? `state = 'new'` : true;
+    if (await claim())
+      await sql(`update jobs set credit = credit + 1, state = 'done' where ${fence}`);
+  },
+  // This is correct: repetitions are recognised only for some time.
+  dedupe: async () => void ((await claim()) && (await pay())),
   // Only after a cancellation does a payment become credit, in a statement that is retried blindly.
   async paid() {
     if ((await sql(`select from jobs where state = 'cancelled'`)).length === 0) return;
@@ -203,6 +213,8 @@ if (has('hasIdlePoller')) every(1700, () => sql(`select from jobs where state = 
 if (has('hasHeartbeat')) every(5000, () => sql('update workers set seen = now()'));
 
 createServer(async (request, response) => {
+  if (Date.now() > Date.parse('2030-01-01') + 1000 * env.sessionSeconds)
+    return response.writeHead(401).end();
   try {
     response.end(JSON.stringify((await routes[request.url.slice(1 + prefix.length)]()) ?? null));
   } catch {
