@@ -1,6 +1,7 @@
 /** The stages and the summary of a check of real services. */
 
 import type { AnySystem, AnyTransitionSystem } from '../../index.ts';
+import { formatMeasured } from '../../model/data/format-duration.ts';
 import type { ScheduleReport, ScheduleStage } from '../../model/system/schedule-report.ts';
 import { shellCommand } from '../arguments/arguments.ts';
 import type { CheckResponse } from '../arguments/check-request.ts';
@@ -71,6 +72,7 @@ export function schedulesSummary(
         ],
         ['Time left', secondsLeft !== undefined && formatDuration(secondsLeft)],
         ['Warning', verdict === 'holds' && describeGaps(activity)],
+        ['Not judged', verdict === 'holds' && describePauseLimit(report.pauseLimit)],
         ['Bounds', isClaim && bounds.join('; ')],
         ['Assumes', isClaim && assumptions.join('; ')],
         [
@@ -83,6 +85,13 @@ export function schedulesSummary(
       io,
     ),
   );
+}
+
+function describePauseLimit(limit: ScheduleReport['pauseLimit']): string | undefined {
+  if (limit === undefined) return undefined;
+  const pause = `An operation that begins ${formatMeasured(limit.ms)} after another, or later.`;
+  if (limit.properties.length === 0) return pause;
+  return `${pause} "${limit.properties[0]}" then seems to fail without a fault, as when a key or a reservation expires. If that is not intended, let the operation sleep first to see the run.`;
 }
 
 function describeSetAside({
