@@ -37,7 +37,7 @@ export function ageThresholdMs(rules: readonly Rule[]): number {
     const seconds = lastChange((age) => Math.sign(valueAt(gap, age, rules)));
     if (seconds !== undefined) return [...inner, seconds];
     throw new UserError(
-      `a run cannot tell how long to wait for ${describeExpression(expression)}; in a monitor, compare the age with a number, and add other conditions with "and"`,
+      `a run cannot tell how long to wait for ${describeExpression(expression)}; in a monitor, compare the age with a number, combine queues with max, and add other conditions with "and"`,
       'invalid-monitoring',
     );
   };
@@ -95,11 +95,26 @@ function valueAt(expression: Expression, age: number, rules: readonly Rule[]): n
     case 'negative':
       return -of(expression.of);
     case 'aggregation':
+      // Only a filter within it, which has its own threshold, can change a count.
+      if (expression.operator === 'count') return 1;
+      return mixesQueues(expression) ? Number.NaN : of(expression.of);
     case 'subquery':
       return of(expression.of);
     case 'call':
       return apply(expression.name, expression.args);
-    case 'binary':
-      return apply(expression.operator, [expression.left, expression.right]);
+    case 'binary': {
+      const { operator, left, right } = expression;
+      const hasTwoAges = operator in operations && readsAge(left, rules) && readsAge(right, rules);
+      return hasTwoAges ? Number.NaN : apply(operator, [left, right]);
+    }
   }
+}
+
+/** Whether an empty queue can lower the result, so that another has to get older than the threshold. */
+function mixesQueues({ operator, by, labels, of }: Expression & { kind: 'aggregation' }): boolean {
+  const isOfOne = selectorsOf(of).every(({ matchers }) =>
+    matchers.some(({ label, operator }) => label === 'job' && operator === '='),
+  );
+  const isByQueue = by === labels.includes('job');
+  return ['avg', 'quantile', 'stddev', 'stdvar'].includes(operator) && !isOfOne && !isByQueue;
 }
