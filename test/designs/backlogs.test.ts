@@ -15,6 +15,7 @@ import { resolveObjectives } from '../../src/statistics/sweep/objectives.ts';
 import { sampleRuns } from '../../src/statistics/sweep/samples.ts';
 import { validateScopes } from '../../src/statistics/sweep/scopes.ts';
 import { dashboardOf } from '../../src/studies/dashboard/dashboard.ts';
+import { dashboardPage } from '../../src/studies/dashboard/page.ts';
 import { startRecording } from '../../src/studies/dashboard/recording.ts';
 import { backlogText } from '../../src/studies/dashboard/text.ts';
 
@@ -122,7 +123,8 @@ test.each([
   [{}, 'backlog growing from 0.1 s, drained at 3.75 s'],
   [{ receives: 0 }, 'backlog growing from 0.1 s, not drained'],
   [{ initial: 2, sends: 0, receives: 0 }, 'backlog stalled from 0 s, not drained'],
-  [{ sends: 1, receives: 1, acks: false }, '1 dead letter'],
+  [{ sends: 2, receives: 2 }, 'backlog stalled from 0.1 s, drained at 3.15 s'],
+  [{ sends: 1, receives: 1, startMs: 0, acks: false }, '1 dead letter'],
   // A burst that is soon gone, and a batch that is still being worked off.
   [{ startMs: 850, workMs: 1 }, ''],
   [{ initial: 15, sends: 0, receives: 15, startMs: 0, workMs: 450 }, ''],
@@ -157,7 +159,9 @@ test.each([
     }),
   });
   const recording = startRecording();
-  const { rows } = dashboardOf(run(failing, { seed: 1, listener: recording.listener }), recording);
+  // Until the visibility timeout, failed messages look like a batch in progress.
+  const result = run(failing, { seed: 1, horizonMs: 31_000, listener: recording.listener });
+  const { rows } = dashboardOf(result, recording);
   expect(rows[0]?.backlogIncidents).toMatchObject([{ kind: 'growing', recoveredMs: undefined }]);
 });
 
@@ -191,6 +195,7 @@ test.each([
   ['parallel consumers', { branches: 8, gapMs: 1, workMs: 2000 }, []],
   ['parallel consumers that are still at work', { branches: 8, gapMs: 1, workMs: 9000 }, []],
   ['a batch', { batch: 8, gapMs: 1, workMs: 2000 }, []],
+  ['a first batch that is still in progress', { batch: 8, gapMs: 1, workMs: 9000 }, []],
   ['a burst just before the end', { firstMs: 5480, gapMs: 1, workMs: 50 }, []],
   ['too few parallel consumers', { branches: 2, gapMs: 1, workMs: 2000 }, ['growing']],
   ['a message that fails again and again', { poison: 3 }, ['stalled']],
@@ -200,6 +205,19 @@ test.each([
   const [row] = dashboardOf(result, recording).rows;
   expect(row?.backlog?.sent).toBe(8);
   expect(row?.backlogIncidents.map(({ kind }) => kind)).toEqual(kinds);
+});
+
+test.each([
+  [10, 'No incident'],
+  [9000, 'Old or unacknowledged messages'],
+])('the page says of a batch that takes %d ms: %s', async (workMs, title) => {
+  const recording = startRecording();
+  const parameters = { batch: 8, workMs };
+  const result = run(busy, { seed: 1, parameters, listener: recording.listener });
+  const html = await dashboardPage(result, recording, '');
+  expect(html.match(/(No incident|Old or unacknowledged messages): inbox/g)).toEqual([
+    `${title}: inbox`,
+  ]);
 });
 
 test('for an objective, a message that nobody takes gets older until the horizon', () => {
@@ -251,12 +269,14 @@ test('a run at rest waits until a message is old enough for its alert', () => {
   expect(run(watched(`${age} > 15 * 60`, false), { seed: 1 }).verdict).toBe('holds');
 });
 
-test.each([`${age} > queue_messages`, `${age} / queue_messages > 7200`])(
-  '%s is rejected in a monitor',
-  (expr) => {
-    expect(() => run(watched(expr, false), { seed: 1 })).toThrow('compare the age with a number');
-  },
-);
+test.each([
+  `${age} > queue_messages`,
+  `${age} / queue_messages > 7200`,
+  `avg(${age}) > 600`,
+  `${age}{job="a"} > on() ${age}{job="b"} + 600`,
+])('%s is rejected in a monitor', (expr) => {
+  expect(() => run(watched(expr, false), { seed: 1 })).toThrow('compare the age with a number');
+});
 
 test.each([
   [`max(${age}) / 60 > 5`, 300],
@@ -265,6 +285,9 @@ test.each([
   [`sqrt(${age}) > 100`, 10_000],
   [`(max(${age}) or vector(0)) > 7200`, 7200],
   [`clamp_min(${age}, 5) > 7200`, 7200],
+  [`avg by (job) (${age}) > 600`, 600],
+  [`avg(${age}{job="inbox"}) > 600`, 600],
+  [`count(queue_messages > 0 and ${age} > 600) > 0`, 600],
   ['queue_messages > 9999', 0],
 ])('%s can fire after %d s of rest', (expr, seconds) => {
   const groups = inlineRules({ Alarm: { expr } }, 'rules');

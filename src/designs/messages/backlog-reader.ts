@@ -13,7 +13,8 @@ export class BacklogReader {
   #deadLetters = 0;
   /** By id. A state has no times, since they would make the states of a check infinite. */
   #storedUs = new Map<number, number>();
-  #receivedUs = new Map<number, number>();
+  readonly #deliveries = new Map<number, Backlog['deliveries'][number]>();
+  #inFlight = new Set<number>();
 
   constructor(address: string, initial: unknown) {
     this.#address = address;
@@ -38,16 +39,18 @@ export class BacklogReader {
     const [oldestSinceUs = null] = this.#storedUs.values();
     const hasNewDeadLetter = deadLetters.length > this.#deadLetters;
     this.#deadLetters = deadLetters.length;
-    const received = this.#receivedUs;
-    this.#receivedUs = new Map(
-      messages.filter(({ isHidden }) => isHidden).map(({ id }) => [id, received.get(id) ?? atUs]),
-    );
+    const inFlight = messages.filter(({ isHidden }) => isHidden).map(({ id }) => id);
+    for (const id of inFlight)
+      if (!this.#inFlight.has(id))
+        this.#deliveries.set(id, { atUs, count: (this.#deliveries.get(id)?.count ?? 0) + 1 });
+    this.#inFlight = new Set(inFlight);
+    const removed = [...this.#deliveries].filter(([id]) => !this.#storedUs.has(id));
+    for (const [id] of removed) this.#deliveries.delete(id);
     return {
       messages: messages.length,
-      inFlight: this.#receivedUs.size,
-      handledSinceUs: [...received].flatMap(([id, sinceUs]) =>
-        hasNewDeadLetter || this.#storedUs.has(id) ? [] : sinceUs,
-      ),
+      inFlight: inFlight.length,
+      deliveries: inFlight.flatMap((id) => this.#deliveries.get(id) ?? []),
+      handledSinceUs: hasNewDeadLetter ? [] : removed.map(([, delivery]) => delivery.atUs),
       oldestSinceUs,
       sent,
       deadLetters: deadLetters.length,

@@ -31,7 +31,9 @@ export interface Backlog {
   readonly inFlight: number;
   /** When the oldest of them was stored. */
   readonly oldestSinceUs: number | null;
-  /** For each message that was acknowledged in flight since the previous backlog: when it was received. */
+  /** For each message in flight: when it was last received, and how often so far. */
+  readonly deliveries: readonly { readonly atUs: number; readonly count: number }[];
+  /** For each message that was acknowledged since the previous backlog: when it was last received. */
   readonly handledSinceUs: readonly number[];
   /** Totals since the start. */
   readonly sent: number;

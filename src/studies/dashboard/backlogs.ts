@@ -1,12 +1,14 @@
-/** Finds the incidents of a message queue, whose requests can all succeed while its messages pile up. */
+/**
+ * Finds the incidents of a message queue, whose requests can all succeed while its messages pile up. A message is in
+ * progress from its last delivery until its acknowledgement, and waits at all other times.
+ */
 
-import { groupBy } from '../../model/data/group-by.ts';
 import type { Backlog } from '../../model/system/meter.ts';
 import { type BacklogMetrics, BacklogRecorder } from '../../simulator/metrics/backlog.ts';
-import type { LoadObservation, RequestObservation } from '../../simulator/metrics/requests.ts';
+import type { LoadObservation } from '../../simulator/metrics/requests.ts';
 import type { Period } from './recording.ts';
 
-/** A period in which messages wait for a consumer without a break. */
+/** A period in which messages wait without a break. */
 export interface BacklogIncident extends Period {
   readonly kind: 'growing' | 'stalled';
   readonly metrics: BacklogMetrics;
@@ -16,113 +18,120 @@ export interface BacklogIncident extends Period {
 /** Fewer messages than this queue up by chance. */
 export const minGrowth = 5;
 
-interface Sample {
+/** One repeated delivery is what a crash of a consumer costs. */
+const maxDeliveries = 2;
+
+interface Sample extends Period {
   readonly backlog: Backlog;
-  readonly atUs: number;
+}
+
+interface Wait extends Sample {
   readonly waiting: number;
 }
 
-/** The largest first. A backlog is no incident if it only shrinks, or if consumers take each message within `lateMs`. */
+/** The largest first. */
 export function backlogIncidents(
   loads: readonly LoadObservation[],
-  requests: readonly RequestObservation[],
   endMs: number,
   lateMs: number,
 ): readonly BacklogIncident[] {
-  const receives = requests.filter(({ operation }) => operation === 'receive');
-  const consumers = consumersOf(loads, receives);
-  const incidents: BacklogIncident[] = [];
-  let samples: Sample[] = [];
-  for (const { backlog, atUs } of loads) {
-    if (backlog === undefined) continue;
-    // A consumer that fails on every message leaves them all in flight, so only one for each counts as being worked on.
-    const waiting = backlog.messages - Math.min(backlog.inFlight, consumers);
-    if (waiting > 0) samples.push({ backlog, atUs, waiting });
-    else {
-      incidents.push(...incidentIn(samples, atUs / 1000, true, lateMs));
-      samples = [];
-    }
-  }
-  incidents.push(...incidentIn(samples, endMs, false, lateMs));
-  if (incidents.every(({ recoveredMs }) => recoveredMs !== undefined))
-    incidents.push(...poisonIncident(loads, receives, endMs, lateMs));
-  return incidents.sort((a, b) => b.metrics.peak - a.metrics.peak);
+  const samples = loads
+    .flatMap(({ backlog, atUs }, at) =>
+      backlog === undefined || backlog === loads[at - 1]?.backlog
+        ? []
+        : { backlog, fromMs: atUs / 1000 },
+    )
+    .map((sample, at, all) => ({ ...sample, toMs: all[at + 1]?.fromMs ?? endMs }));
+  const stallMs = Math.max(lateMs, 2 * medianIntervalMs(samples));
+  const waits = waitsOf(samples, lateMs);
+  return streaksOf(waits, ({ waiting }) => waiting > 0)
+    .flatMap((streak) => incidentIn(streak, streak.at(-1) !== waits.at(-1), lateMs, stallMs) ?? [])
+    .sort((a, b) => b.metrics.peak - a.metrics.peak);
 }
 
-/** How many messages can be worked on at once. One node can have parallel branches, or take a batch. */
-function consumersOf(loads: readonly LoadObservation[], receives: readonly RequestObservation[]) {
-  const handled = loads.flatMap(({ backlog, atUs }, at) =>
-    backlog === undefined || backlog === loads[at - 1]?.backlog
-      ? []
-      : backlog.handledSinceUs.map((startedUs) => ({ startedUs, atUs })),
+function waitsOf(samples: readonly Sample[], lateMs: number): readonly Wait[] {
+  const startsUs = [
+    ...samples.flatMap(({ backlog }) => backlog.handledSinceUs),
+    ...inProgressAtEnd(samples, lateMs),
+  ].sort((a, b) => a - b);
+  let [started, ended] = [0, 0];
+  return samples.map((sample) => {
+    while ((startsUs[started] ?? Infinity) / 1000 <= sample.fromMs) started++;
+    ended += sample.backlog.handledSinceUs.length;
+    return { ...sample, waiting: sample.backlog.messages - (started - ended) };
+  });
+}
+
+/** The times of the deliveries that may yet succeed. If many take far longer than any before them, they have failed. */
+function inProgressAtEnd(samples: readonly Sample[], lateMs: number): readonly number[] {
+  const last = samples.at(-1);
+  if (last === undefined) return [];
+  const open = last.backlog.deliveries
+    .filter(({ count }) => count <= maxDeliveries)
+    .map(({ atUs }) => atUs);
+  const durationsMs = samples.flatMap(({ backlog, fromMs }) =>
+    backlog.handledSinceUs.map((sinceUs) => fromMs - sinceUs / 1000),
   );
-  const byNode = [...groupBy(receives, ({ caller }) => caller).values()];
-  const polling = byNode.reduce((sum, own) => sum + Math.max(1, mostAtOnce(own)), 0);
-  return Math.max(polling, mostAtOnce(handled));
+  const limitMs = durationsMs.reduce((most, ms) => Math.max(most, 2 * ms), lateMs);
+  const recent = open.filter((atUs) => last.toMs - atUs / 1000 <= limitMs);
+  return durationsMs.length > 0 && open.length - recent.length >= minGrowth ? recent : open;
 }
 
-function mostAtOnce(spans: readonly Pick<RequestObservation, 'startedUs' | 'atUs'>[]): number {
-  const edges = spans
-    .flatMap(({ startedUs, atUs }) => [
-      { atUs: startedUs, change: 1 },
-      { atUs, change: -1 },
-    ])
-    .sort((a, b) => a.atUs - b.atUs || a.change - b.change);
-  let [open, most] = [0, 0];
-  for (const { change } of edges) {
-    open += change;
-    most = Math.max(most, open);
+/** The pace of the consumers: how long the queue has messages between two acknowledgements. One interval is no pace. */
+function medianIntervalMs(samples: readonly Sample[]): number {
+  const intervalsMs: number[] = [];
+  let ms = 0;
+  for (const { backlog, fromMs, toMs } of samples) {
+    if (backlog.handledSinceUs.length > 0) {
+      intervalsMs.push(ms);
+      ms = 0;
+    }
+    if (backlog.messages > 0) ms += toMs - fromMs;
   }
-  return most;
-}
-
-/** A message that fails again and again never waits, since an idle consumer takes it at once. */
-function poisonIncident(
-  loads: readonly LoadObservation[],
-  receives: readonly RequestObservation[],
-  toMs: number,
-  lateMs: number,
-): readonly BacklogIncident[] {
-  const last = loads.at(-1)?.backlog;
-  const sinceUs = last?.oldestSinceUs ?? Infinity;
-  const during = loads.filter(({ atUs }) => atUs >= sinceUs);
-  const first = during[0]?.backlog;
-  if (!first || !last || toMs - sinceUs / 1000 <= lateMs) return [];
-  const deliveries = receives.filter(({ code, atUs }) => code === 'ok' && atUs >= sinceUs).length;
-  // One repeated delivery is what a crash of a consumer costs.
-  if (deliveries < first.messages + last.sent - first.sent + 2) return [];
-  const recorder = new BacklogRecorder();
-  for (const { backlog = last, atUs } of during) recorder.set(backlog, atUs);
-  const metrics = recorder.metrics(1000 * toMs);
-  return [{ kind: 'stalled', fromMs: sinceUs / 1000, toMs, metrics, recoveredMs: undefined }];
+  const { length } = intervalsMs.sort((a, b) => a - b);
+  return length < 2 ? 0 : (intervalsMs[Math.floor((length - 1) / 2)] as number);
 }
 
 function incidentIn(
-  samples: readonly Sample[],
-  toMs: number,
+  waits: readonly Wait[],
   isDrained: boolean,
   lateMs: number,
-): readonly BacklogIncident[] {
-  if (samples[0] === undefined) return [];
-  const fromMs = samples[0].atUs / 1000;
+  stallMs: number,
+): BacklogIncident | undefined {
+  const { fromMs, toMs } = periodOf(waits);
   const recorder = new BacklogRecorder();
-  let [fewest, growth, shrunkMs, longestGapMs] = [Infinity, 0, fromMs, 0];
-  for (const [index, { backlog, atUs, waiting }] of samples.entries()) {
-    if (waiting < (samples[index - 1]?.waiting ?? 0)) {
-      longestGapMs = Math.max(longestGapMs, atUs / 1000 - shrunkMs);
-      shrunkMs = atUs / 1000;
-    }
+  let [fewest, growth] = [Infinity, 0];
+  for (const { backlog, fromMs, waiting } of waits) {
     fewest = Math.min(fewest, waiting);
     growth = Math.max(growth, waiting - fewest);
-    recorder.set(backlog, atUs);
+    recorder.set(backlog, 1000 * fromMs);
   }
   const metrics = recorder.metrics(1000 * toMs);
-  const period = { fromMs, toMs, metrics, recoveredMs: isDrained ? toMs : undefined };
+  const incident = { fromMs, toMs, metrics, recoveredMs: isDrained ? toMs : undefined };
   const isLate = Math.min(metrics.peakAgeMs, toMs - fromMs) > lateMs;
   // Without a consumer, a run can end before any message is late.
-  const hasOnlyGrown = !isDrained && shrunkMs === fromMs && recorder.current?.inFlight === 0;
-  if (growth >= minGrowth && (isLate || hasOnlyGrown)) return [{ ...period, kind: 'growing' }];
-  // A slow consumer has not stalled just because the run ends between two of its messages.
-  const isStalled = !isDrained && toMs - shrunkMs > Math.max(lateMs, 2 * longestGapMs);
-  return isStalled ? [{ ...period, kind: 'stalled', fromMs: shrunkMs }] : [];
+  const hasNoConsumer = !isDrained && waits.at(-1)?.waiting === metrics.sent;
+  if (growth >= minGrowth && (isLate || hasNoConsumer)) return { ...incident, kind: 'growing' };
+  const isPoisoned = waits.some(({ backlog }) =>
+    backlog.deliveries.some(({ count }) => count > maxDeliveries),
+  );
+  if (isPoisoned && isLate) return { ...incident, kind: 'stalled' };
+  const stall = streaksOf(waits, ({ backlog, waiting }) => waiting === backlog.messages)
+    .map(periodOf)
+    .find(({ fromMs, toMs }) => toMs - fromMs > stallMs);
+  return stall && { ...incident, kind: 'stalled', fromMs: stall.fromMs };
+}
+
+const periodOf = (parts: readonly Period[]): Period => ({
+  fromMs: parts[0]?.fromMs ?? 0,
+  toMs: parts.at(-1)?.toMs ?? 0,
+});
+
+/** The sequences of consecutive items that match. */
+function streaksOf<T>(items: readonly T[], matches: (item: T) => boolean): readonly T[][] {
+  const streaks: T[][] = [[]];
+  for (const item of items)
+    if (matches(item)) streaks.at(-1)?.push(item);
+    else streaks.push([]);
+  return streaks.filter(({ length }) => length > 0);
 }

@@ -72,12 +72,7 @@ export function dashboardOf(run: Run, recording: Recording): Dashboard {
       intervals,
       incidents,
       backlog: measured?.backlog?.peak ? measured.backlog : undefined,
-      backlogIncidents: backlogIncidents(
-        loads,
-        requests,
-        run.virtualMs,
-        availability.answerWithinMs,
-      ),
+      backlogIncidents: backlogIncidents(loads, run.virtualMs, availability.answerWithinMs),
       anomalies: anomaliesOf(intervals, faults, incidents),
     };
   });

@@ -52,7 +52,7 @@ export async function dashboardPage(
   const blocks = [
     paragraph(summary(run), 'lead'),
     ...(parameters.length > 0 ? [paragraph(parameters.join(' '), 'note')] : []),
-    list([...findings(dashboard), ...alertFindings(run, dashboard)]),
+    list([...findings(run, dashboard), ...alertFindings(run, dashboard)]),
   ];
   if (rows.length > 1 || (rows.length === 0 && tracks.length > 0)) {
     const overview = await stackedChart(dashboard, 'The state of each service', (size) => [
@@ -101,7 +101,8 @@ function summary(run: Run): Text {
   ];
 }
 
-function findings({ rows, endMs }: Dashboard): readonly Text[] {
+function findings({ metrics }: Run, { rows, endMs }: Dashboard): readonly Text[] {
+  const lateMs = metrics.availability.answerWithinMs;
   if (!rows.some(isActive))
     return ['No request ended in this run, so there are no metrics to draw.'];
   // The services come first, since they are the cause of what the clients see.
@@ -134,23 +135,34 @@ function findings({ rows, endMs }: Dashboard): readonly Text[] {
       ],
     ];
   });
-  const calm = ordered
-    .filter((row) => isActive(row) && row.incidents.length === 0 && backlogText(row, endMs) === '')
-    .map((row) => {
-      const { name, total, pending } = row;
-      // A healthy service has open requests too, but only recent ones.
-      const isHanging = pending !== undefined && pending.sinceMs < 0.9 * endMs;
-      const open = isHanging
-        ? `, not counting ${formatCount(pending.count)} still open since ${timeText(pending.sinceMs, endMs)} or later`
-        : '';
-      const available =
-        total.requests > 0 ? [`${percentText(total.availability)} available${open}`] : [];
-      return `${name} (${[...available, ...backlogFigures(row)].join(', ')})`;
-    });
+  const calm = ordered.filter(
+    (row) => isActive(row) && row.incidents.length === 0 && backlogText(row, endMs) === '',
+  );
+  const figuresOf = (row: Row): string => {
+    const { name, total, pending } = row;
+    // A healthy service has open requests too, but only recent ones.
+    const isHanging = pending !== undefined && pending.sinceMs < 0.9 * endMs;
+    const open = isHanging
+      ? `, not counting ${formatCount(pending.count)} still open since ${timeText(pending.sinceMs, endMs)} or later`
+      : '';
+    const available =
+      total.requests > 0 ? [`${percentText(total.availability)} available${open}`] : [];
+    return `${name} (${[...available, ...backlogFigures(row)].join(', ')})`;
+  };
+  const listed = (title: string, own: readonly Row[]) =>
+    own.length === 0 ? [] : [`${title}: ${own.map(figuresOf).join(', ')}.`];
+  // A run cannot tell a slow consumer from one that hangs, so these get neither an alarm nor an all-clear.
+  const behind = calm.filter(
+    ({ backlog }) => backlog && (backlog.left > 0 || backlog.peakAgeMs > lateMs),
+  );
   return [
     ...found,
     ...backlogs,
-    ...(calm.length === 0 ? [] : [`No incident: ${calm.join(', ')}.`]),
+    ...listed('Old or unacknowledged messages', behind),
+    ...listed(
+      'No incident',
+      calm.filter((row) => !behind.includes(row)),
+    ),
   ];
 }
 
@@ -249,7 +261,7 @@ function method({ metrics, virtualMs }: Run, { stepMs, endMs, rows }: Dashboard)
     `In an incident, at least ${100 * impairment.share} % of an interval's requests, or ${impairment.streak} in a row, fail, are late or are degraded. The recovery is the start of the first good request after them, so it can come later than the end of the fault.`,
     ...(rows.some(({ backlog }) => backlog)
       ? [
-          `A backlog is the messages that are not acknowledged, and its charts have the peak of each interval. All of them count as waiting, except as many in flight as the consumers have asked for or handled at once. It is an incident if these grow by ${minGrowth} or more and one gets older than ${formatDuration(metrics.availability.answerWithinMs)}, or if at the end consumers have stopped taking them, or keep failing on one. It is drained once none waits. A dead letter is an incident too.`,
+          `A backlog is the messages that are not acknowledged, and its charts have the peak of each interval. A message is in progress from its last delivery until its acknowledgement, and waits at other times. A backlog is growing if the waiting messages grow by ${minGrowth} or more and one gets older than ${formatDuration(metrics.availability.answerWithinMs)}. It is stalled if for that time consumers keep failing on a message, or none is in progress, unless that is their usual pace. It is drained once none waits. A dead letter is an incident too.`,
         ]
       : []),
     `An anomaly is a request count, an error rate, a median response time or a queue length more than four standard deviations from its baseline, which is the first ${baselineIntervals.min} to ${baselineIntervals.max} intervals without a fault.`,
