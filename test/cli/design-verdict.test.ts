@@ -21,6 +21,15 @@ const folder = folderWith({
       processes: ({ bank }) => ({ order: job(function* () { for (;;) try { return yield* bank.charge(); } catch {} }) }),
       properties: ({ invariant }) => [invariant('small', ({ bank }) => bank.paid < 1000), invariant('unpaid', ({ bank }) => !bank.paid)],
     });`,
+  'polling.mjs': `${imports}
+    export const system = defineDesign({
+      name: 'polling', services: { seen: cache() },
+      processes({ seen }) {
+        const wait = job(function* () { while (!(yield* seen.get('k'))) yield* sleep(10); });
+        return { one: wait, two: wait, three: wait, writer: job(() => seen.set({ key: 'k', value: 1 })) };
+      },
+      properties: ({ invariant }) => [invariant('small', ({ seen }) => seen.entries.k !== 2)],
+    });`,
   'rows.mjs': `${imports}
     export const system = defineDesign({
       name: 'rows',
@@ -78,6 +87,11 @@ test('an unfinished check says what is proved, what is not, and gives a command 
   expect([code, (await command(line)).code, (await command(proved)).code], out).toEqual([3, 0, 0]);
   expect(line).toContain(`timeouts=${unproved}`);
   expect(out).toContain('Limits  unpaid not checked');
+});
+
+test('a check that proves nothing warns of polling, and recommends fuzz first', async () => {
+  const { out } = await command('check polling.mjs --max-states 200');
+  expect(out).toMatch(/Try {2}counterpoint fuzz.*\n +Polling .*block\(\).*\n +counterpoint check/);
 });
 
 test('a partial proof names its conditions', () => {
@@ -140,6 +154,7 @@ test('a trace has no idle polls, and folds repeated deliveries', async () => {
 test.each([
   ['--scope callsWithinMs=1.5s', 1, 'calls take at most 1.5 s'],
   ['--set waitMs=1_500 --max-seconds 5m', 1, 'waitMs=1500'],
+  ['--scope callsWithinMs=50ms,2s', 1, 'timeouts <= 0, calls take at most 2 s\nReproduce'],
   ['--set waitMs=2s,1m', 1, 'violated'],
   ['--set waitMs=50,100', 0, 'is read as two values'],
   ['--set waitMs=12,500', 2, '12500 for one number, or 500,12 for two'],

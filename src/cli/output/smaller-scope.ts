@@ -37,6 +37,9 @@ export function smallerScopeHint(
   return `\n${wrapText(`${sizeHint} If it is still too large, use fuzz.`, width)}`;
 }
 
+const pollingHint =
+  'a loop that polls keeps a check from finishing, so wait with block() instead. Without such a loop, try the smallest check:';
+
 /** What to run after the check of a design has not finished. The fallback proves nothing new, but finishes. */
 export function nextCommands(
   result: CheckResult,
@@ -52,8 +55,18 @@ export function nextCommands(
     .flatMap((claim) => (claim.verdict === 'unknown' ? leastUnproved(claim, result) : []))
     .sort((a, b) => a.crashes + a.timeouts - b.crashes - b.timeouts || b.crashes - a.crashes);
   const proved = !hasOnlyProofs(properties) && provedCheck(claims, full);
+  const check = commandWith(next ? { scope: next, skip } : { scope: full });
+  if (
+    next &&
+    claims.every(({ verdict, provedWithin }) => verdict === 'unknown' && !provedWithin?.length)
+  )
+    return [
+      ['Try', fuzzCommand, 'command'],
+      ['Polling', pollingHint],
+      ['', check, 'command'],
+    ];
   return [
-    ['Try', commandWith(next ? { scope: next, skip } : { scope: full }), 'command'],
+    ['Try', check, 'command'],
     ['or', fuzzCommand, 'command'],
     ['Fallback', proved && commandWith({ ...proved, skip }), 'command'],
   ];

@@ -25,7 +25,7 @@ import { propertyLocator } from '../output/property-location.ts';
 import { describe } from './caveats.ts';
 import { type Guarantees, type Violation, violationsOf } from './guarantees.ts';
 import { runCommand, type VariantSample } from './metrics.ts';
-import { violationTitle } from './table.ts';
+import { guaranteeTable, violationTitle } from './table.ts';
 
 /** Mermaid's `maxTextSize`, beyond which GitHub shows an error. */
 const maxMermaidLength = 50_000;
@@ -38,10 +38,12 @@ export function executionsOf(
   samples: readonly VariantSample[],
   io: Io,
 ) {
+  const table = guaranteeTable(guarantees);
   const violations = violationsOf(guarantees).map((violation) => {
     const file = violation.property.counterexample;
     const trace = file !== undefined && 'header' in file ? traceOf(subject, file) : undefined;
-    return { trace, blocks: violationBlocks(subject, violation, trace, io) };
+    const title = violationTitle(violation, table);
+    return { trace, blocks: violationBlocks(subject, violation, title, trace, io) };
   });
   const successes = samples.flatMap(({ success, ...sample }) => {
     const trace = success && traceOf(subject, success.file);
@@ -75,11 +77,11 @@ export function traceOf(subject: NamedSystem, file: RunFile): CallTrace | undefi
 function violationBlocks(
   subject: NamedSystem,
   violation: Violation,
+  title: string,
   trace: CallTrace | undefined,
   io: Io,
 ) {
   const { property, search } = violation;
-  const title = violationTitle(violation);
   const location = propertyLocator(subject, io.cwd)(property.name);
   const { description, conclusion = [] } = trace?.violation ?? {};
   const command = ['Reproduce: ', code(reproduceCommand(subject, search.flags, io))];

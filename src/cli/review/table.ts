@@ -82,13 +82,16 @@ export function guaranteeTable({ properties, scopes, variants }: Guarantees): Gu
   };
 }
 
-/** `"charged once" with fix=none, crashes <= 1, timeouts <= 0`. */
-export function violationTitle(violation: Violation): string {
+/** `"charged once" with fix=none, crashes <= 1, timeouts <= 0`. It leaves out the bounds of the whole table. */
+export function violationTitle(violation: Violation, { heads, rows }: GuaranteeTable): string {
   const { property, settings, search } = violation;
   const parameters = formatSettings({ ...settings, ...search.response.chosenParameters });
-  const where = [parameters, ...boundsOf(violation).filter(isFaultBound)]
-    .filter(Boolean)
-    .join(', ');
+  const varied = [
+    ...heads.flat(),
+    ...rows.flatMap(({ cells }) => cells.flatMap(({ bounds }) => bounds)),
+  ];
+  const bounds = boundsOf(violation).filter((one) => isFaultBound(one) || varied.includes(one));
+  const where = [parameters, ...bounds].filter(Boolean).join(', ');
   return `"${titleOf(property.name)}"${where && ` with ${where}`}`;
 }
 

@@ -40,7 +40,7 @@ export function guaranteesText(
   const commands = violations.map((violation) => {
     const command = reproduceCommand(subject, violation.search.flags, io);
     return [
-      wrapText(`Violated: ${violationTitle(violation)}`, io.width, 0, 2),
+      wrapText(`Violated: ${violationTitle(violation, words)}`, io.width, 0, 2),
       commandsText(
         [
           ['Reproduce', command],
