@@ -21,7 +21,9 @@ import {
   idleWriter,
   payer,
   poolWrapper,
+  redisPipeline,
   redisReaders,
+  refusal,
   sqlReaders,
   wallet,
 } from './programs/traced.ts';
@@ -49,8 +51,8 @@ const racesOf = ({ steps }: CallTrace) =>
   steps.flatMap(({ call, misses }) => (misses === undefined ? [] : [[call, steps[misses]?.call]]));
 
 describe.runIf(hasTool('postgres') && hasTool('frameworks'))('the trace of PostgreSQL', () => {
-  const db = postgres(`create table wallets (id int primary key, balance bigint);
-    insert into wallets values (1, 100), (2, 9007199254740993);
+  const db = postgres(`create table wallets (id int primary key, balance numeric);
+    insert into wallets values (1, 100), (2, 9007199254740993), (20, 0.30000000000000004);
     create table large as select generate_series(1, 1001) n`);
 
   test('tells a race with a short delay', () => {
@@ -91,6 +93,7 @@ describe.runIf(hasTool('postgres') && hasTool('frameworks'))('the trace of Postg
         wallets: [
           { id: 1, balance: 100 },
           { id: 2, balance: '9007199254740993' },
+          { id: 20, balance: 0.1 + 0.2 },
           { id: 3, balance: 0 },
         ],
       },
@@ -116,6 +119,25 @@ test.runIf(hasTool('redis') && hasTool('frameworks'))(
     ]);
   },
 );
+
+test.runIf(hasTool('redis') && hasTool('frameworks'))(
+  'a write of the same value makes no read stale, and no command gets the line of another',
+  () => {
+    const trace = traceOfMain(redisPipeline, redis());
+    expect.soft(racesOf(trace)).toEqual([]);
+    const lines = trace.steps.map(({ call, source }) => [call, source?.line]);
+    expect(Object.fromEntries(lines)).toMatchObject({ 'GET n': 5, 'SET b 1': undefined });
+  },
+);
+
+test('a body that repeats its status is left out', () => {
+  const folder = project({ 'app.mjs': refusal, 'user.mjs': payer });
+  const user = client(folder.url('user.mjs'), { operations: [{ type: 'pay' }] });
+  const nodes = { api: program(folder.url('app.mjs')), user };
+  const system = defineRealServices({ name: 'refusal', nodes });
+  const trace = callTrace(system, runFileOf(run(system, { seed: 1, trace: true })));
+  expect(trace?.steps.map(({ result }) => result)).toContain('401 Unauthorized');
+});
 
 test('the file calls of a race have rows, and the one that is held is late', () => {
   const folder = project({ 'app.mjs': fileCounter, 'user.mjs': payer });

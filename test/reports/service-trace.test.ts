@@ -246,6 +246,21 @@ test('a read before the commit of a finished write is marked, although the reade
   expect(steps[1]?.remark).toBe('too early: misses step 3');
 });
 
+test.each([
+  ['select "VAT_rate" from orders', '{ VAT_rate: 20 }'],
+  ['select "VAT"."rate" as "VAT_rate" from orders "VAT"', '{ rate: 20 }'],
+])('%s gives %s', (statement, result) => {
+  const trace = [sql(statement)];
+  const { steps } = traceOf(trace, observed(trace, { 0: { rows: [[['VAT_rate', '20']]] } })).calls;
+  expect(steps[0]?.result).toBe(result);
+});
+
+test('a comment does not swallow the next line of its statement', () => {
+  expect(traceOf([sql("delete from orders -- old\nwhere id = '--'")]).calls.steps[0]?.call).toBe(
+    "delete from orders /* old */ where id = '--'",
+  );
+});
+
 test('a transaction that is rolled back has its start, which sets it off from a statement outside it', () => {
   expect(sentencesOf([sql('begin'), sql('delete from orders'), sql('rollback')])[0]).toContain(
     'begin',

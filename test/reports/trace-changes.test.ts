@@ -36,6 +36,24 @@ test.each([
     ],
     ['t[owner="a"].balance: 5 -> 9', 't[owner="b"].balance: 5 -> 1'],
   ],
+  [
+    'a transfer reorders rows whose key is a number',
+    [
+      { balance: 5, account: 1 },
+      { balance: 6, account: 2 },
+    ],
+    [
+      { balance: 2, account: 2 },
+      { balance: 9, account: 1 },
+    ],
+    ['t[account=1].balance: 5 -> 9', 't[account=2].balance: 6 -> 2'],
+  ],
+  [
+    'a message goes to the back',
+    [{ id: 1 }, { id: 2 }],
+    [{ id: 2 }, { id: 1 }],
+    ['t loses { id: 1 }', 't gains { id: 1 }'],
+  ],
 ])('the changes when %s', (_, before, after, texts) => {
   expect(changeTexts({ changes: changesBetween(['t'], before, after) })).toEqual(texts);
 });

@@ -108,22 +108,27 @@ export function rowNames(path: string, before: unknown, after: unknown): [string
   );
 }
 
-/** A row that has moved in its list was removed and added. A reader needs only the columns that have changed. */
+/** A row that has moved in its list was removed and added. A reader needs only the columns that have changed, unless the order is all that has. */
 export function withoutMoves(changes: readonly Change[]): readonly Change[] {
   const rowsWithout = (side: 'before' | 'after') =>
     new Map(
       changes.filter((one) => one.name && one[side] === undefined).map((one) => [one.name, one]),
     );
   const [added, removed] = [rowsWithout('before'), rowsWithout('after')];
-  return changes.flatMap((change) => {
+  const told = changes.map((change) => {
     const { path, name = '' } = change;
     const [from, to] = [removed.get(name), added.get(name)];
-    if (!from || !to || /\[\d+\]$/.test(name)) return change;
+    if (!from || !to || /\[\d+\]$/.test(name)) return [change];
     return change === from ? changesBetween(path, from.before, to.after, name) : [];
   });
+  const paths = told.flat().map(({ path }) => path);
+  const hasNews = (list: Path) => paths.some((path) => list.every((key, at) => path[at] === key));
+  return changes.flatMap((change, at) =>
+    hasNews(change.path.slice(0, -1)) ? (told[at] ?? []) : change,
+  );
 }
 
-/** The field that tells the rows of both lists apart: `id`, or else the text or name of a key that most rows keep. */
+/** The field that tells the rows of both lists apart: `id`, or else the text or name of a key that most rows keep, or a number that has moved with its row. */
 function keyField(before: readonly unknown[], after: readonly unknown[]): string | undefined {
   const isRow = (item: unknown): item is Row => isContainer(item) && !Array.isArray(item);
   if (!before.every(isRow) || !after.every(isRow)) return undefined;
@@ -137,11 +142,17 @@ function keyField(before: readonly unknown[], after: readonly unknown[]): string
   };
   if (keptBy('id') >= 0) return 'id';
   const isName = (name: string) => /^(key|name)$|Id$|_id$/.test(name);
-  return names
+  const hasMoved = (name: string) =>
+    before.length === after.length &&
+    keptBy(name) === after.length &&
+    before.some((row, at) => row[name] !== after[at]?.[name]);
+  const named = names
     .filter((name) => names.length > 1 && (isName(name) || typeof first[name] === 'string'))
     .map((name) => ({ name, kept: keptBy(name) }))
     .filter(({ kept }) => kept > 0)
     .sort((a, b) => b.kept - a.kept || Number(isName(b.name)) - Number(isName(a.name)))[0]?.name;
+  const hasStayed = (name: string) => keptBy(name) === after.length && !hasMoved(name);
+  return named ?? (names.some(hasStayed) ? undefined : names.find(hasMoved));
 }
 
 export const pathText = ([root, ...keys]: Path): string =>

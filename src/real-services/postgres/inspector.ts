@@ -71,7 +71,7 @@ export class Inspector {
     );
     // A double would round a long number.
     const exact = json?.replaceAll(/"(?:[^"\\]+|\\.)*"|(-?\d[\d.e+-]{15,})/gi, (text, number) =>
-      number ? `"${number}"` : text,
+      number && String(Number(number)) !== number ? `"${number}"` : text,
     );
     return JSON.parse(exact ?? 'null');
   }

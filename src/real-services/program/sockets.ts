@@ -1,5 +1,6 @@
 /** `net.Socket` on the simulator's TCP. Node's HTTP code and database drivers run unchanged above them. */
 import net from 'node:net';
+import { isDeepStrictEqual } from 'node:util';
 import type { NodeId } from '../../model/machine/effects.ts';
 import type { SocketEvent } from '../node/protocol.ts';
 import { callSite } from './call-sites.ts';
@@ -123,8 +124,12 @@ function write(socket: Socket, { chunk, encoding }: Chunk, { operation, site }: 
   idleTimers.get(socket)?.refresh();
   count(socket, 'kBytesWritten', data.length);
   if (data === '' || owner.hasExited) return;
-  if (last?.type === 'write' && last.socket === id) last.data += data;
-  else {
+  if (last?.type === 'write' && last.socket === id) {
+    last.data += data;
+    // The commands of a segment share its source line, and none is better than that of another command.
+    if (site && last.label.startsWith('Redis') && !isDeepStrictEqual(last.frames, site.frames))
+      Object.assign(last, { frames: [] });
+  } else {
     const label = labelOf(data, owner.settings.databases.includes(peer));
     const isFirstStatement = opener !== undefined && /^SQL (?!session)/.test(label);
     if (isFirstStatement) endpoint.opener = undefined;

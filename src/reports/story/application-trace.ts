@@ -279,9 +279,9 @@ function textOf({ type, tcp: { data = '' } }: Segment): string {
   const [head = '', ...rest] = text.split('\r\n\r\n');
   const body = rest.join('\r\n\r\n');
   const firstLine = (head.split('\r\n')[0] ?? '').replace(/ HTTP\/1\.\d$|^HTTP\/1\.\d /, '');
-  return oneLine(
-    `${firstLine} ${/^transfer-encoding: chunked/im.test(head) ? withoutChunkSizes(body) : body}`,
-  );
+  const content = /^transfer-encoding: chunked/im.test(head) ? withoutChunkSizes(body) : body;
+  const repeatsStatus = content.trim() === /^\d{3} (.*)/.exec(firstLine)?.[1];
+  return oneLine(repeatsStatus ? firstLine : `${firstLine} ${content}`);
 }
 
 const withoutChunkSizes = (body: string): string =>

@@ -24,9 +24,15 @@ export class StoreData {
   constructor(details: RunDetails['stores'], isRelated: (name: string) => boolean) {
     const shown = shownNames(details, isRelated);
     const states = new Map<string, Data>();
+    const contents = new Map<string, string | undefined>();
     const observations = details.map((detail) => {
       const { node, values = [], isWhole } = detail;
       if (values.length === 0 && !isWhole) return { ...detail, changes: [] };
+      // A write of the same value makes no read stale.
+      const content = isWhole && detail.values ? JSON.stringify(values) : undefined;
+      if (content && content === contents.get(node))
+        return { ...detail, changes: [], outdates: [] };
+      contents.set(node, content);
       const before = states.get(node);
       const after = Object.fromEntries(
         [...new Map([...Object.entries((!isWhole && before) || {}), ...values])].filter(([name]) =>

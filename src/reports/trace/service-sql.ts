@@ -34,10 +34,16 @@ const unquoted = (name: string): string => (/^"\w+"$/.test(name) ? name.slice(1,
 type Rows = NonNullable<StoreDetail['rows']>;
 
 /** `{ id: 1, balance: 100, … }`. Where `length` does not suffice, the important columns stay, and then the short ones. */
-export function rowsText(rows: Rows, important: ReadonlySet<string>, length: number): string {
+export function rowsText(
+  rows: Rows,
+  statement: string,
+  important: ReadonlySet<string>,
+  length: number,
+): string {
   const texts = rows.map((row) => {
     const prefix = /^[A-Z][A-Za-z\d]*_/.exec(row[0]?.[0] ?? '')?.[0] ?? '';
-    const start = row.every(([name]) => name.startsWith(prefix)) ? prefix.length : 0;
+    const isAlias = statement.includes(`"${prefix.slice(0, -1)}".`);
+    const start = isAlias && row.every(([name]) => name.startsWith(prefix)) ? prefix.length : 0;
     const fields = row.map(([name, value]) => ({
       text: (name === '?column?' ? '' : `${name.slice(start)}: `) + clip(value, length),
       isImportant: [name, name.replace(/^[^_]*_/, '')].some((each) => important.has(each)),

@@ -27,9 +27,10 @@ function callFields(
   };
 }
 
-/** A `$1` in a quoted text is no parameter. */
+/** A `$1` in a quoted text is no parameter. A comment gets an end, since the statement is shown on one line. */
 const withValues = (statement: string, parameters: readonly (string | null)[]): string =>
   statement.replaceAll(/--.*|'[^']*'|"[^"]*"|\$(\d+)/g, (text, number) => {
+    if (text.startsWith('--')) return `/* ${text.slice(2).trim()} */`;
     const value = parameters[number - 1];
     if (value === undefined) return text;
     return value === null ? 'null' : `'${clip(value, 40).replaceAll("'", "''")}'`;
@@ -78,7 +79,7 @@ export class Statements {
     const named = (length: number): string | undefined =>
       rows.length === 0 || isError
         ? undefined
-        : oneLine(rowsText(rows, this.#data.updatedColumns, length)) +
+        : oneLine(rowsText(rows, statement, this.#data.updatedColumns, length)) +
           (/ and \d+ more$/.exec(mark.result)?.[0] ?? '');
     const call = oneLine(withValues(statement, parameters));
     const result =
@@ -189,6 +190,7 @@ export class Commands {
     // Libraries answer NOSCRIPT by sending the script.
     const isFailure = mark.isError && !result.startsWith('NOSCRIPT');
     const isWrite = changed.length > 0;
+    const { changes, outdates = changed } = this.#data.take(connection.target ?? '', mark);
     const folded = foldScript(mark);
     const isLibrary = folded !== undefined && keys.length > maxOwnKeys;
     const isIdle = isLibrary && result === '[]';
@@ -210,7 +212,7 @@ export class Commands {
         kind: mark.isWaiting ? 'wait' : command === 'EXEC' && isWrite ? 'commit' : 'call',
         ...connection,
         ...callFields(oneLine(commandText(mark)), result, mark.isError, remark, { call: folded }),
-        changes: this.#data.take(connection.target ?? '', mark).changes,
+        changes,
       },
       rank: rank(),
       lateMs: isLate ? lateMs : undefined,
@@ -222,7 +224,7 @@ export class Commands {
         isCommitted: isWrite,
         template: `${command} ${keys}`,
         reads: readCommands.test(command) ? keys : undefined,
-        outdates: /^(P?EXPIRE|PERSIST)/.test(command) ? [] : changed,
+        outdates: /^(P?EXPIRE|PERSIST)/.test(command) ? [] : outdates,
         members: memberCommands.test(command) ? mark.arguments.slice(1) : undefined,
       },
     };

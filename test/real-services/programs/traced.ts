@@ -53,6 +53,19 @@ export const redisReaders = `import Redis from 'ioredis';
       await new Promise((resolve) => setTimeout(resolve, 50));
     }`;
 
+export const redisPipeline = `import Redis from 'ioredis';
+    export async function main() {
+      const [reader, writer] = [new Redis('redis://db'), new Redis('redis://db')];
+      await reader.set('n', 1);
+      await reader.get('n');
+      await writer.set('n', 1);
+      const first = reader.set('a', 1);
+      await Promise.all([first, reader.set('b', 1)]);
+    }`;
+
+export const refusal = `import { createServer } from 'node:http';
+    createServer((_, response) => response.writeHead(401).end('Unauthorized')).listen(3000);`;
+
 export const fileCounter = `import { readFile, writeFile } from 'node:fs/promises';
     import { createServer } from 'node:http';
     const issued = new Set();
