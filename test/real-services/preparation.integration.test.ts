@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import { describeLimits } from '../../src/cli/output/activity-text.ts';
 import { fuzz } from '../../src/fuzzing/index.ts';
-import { type Fault, replay, run, runFileOf, verify } from '../../src/index.ts';
+import { type Fault, type RunFile, replay, run, runFileOf, verify } from '../../src/index.ts';
 import {
   client,
   defineRealServices,
@@ -11,6 +11,7 @@ import {
   program,
   redis,
 } from '../../src/real-services/index.ts';
+import { callTrace } from '../../src/reports/trace/build.ts';
 import { hasTool } from '../prerequisites.ts';
 import { sessionWallet } from './programs/session-wallet.ts';
 import { projects } from './projects.ts';
@@ -47,9 +48,13 @@ test('clients prepare in turn, their operations get the results, and the run rep
   }
 });
 
-test('check finds the race behind the login', () => {
-  const { properties } = verify(wallet({ ann }, true)).result;
+test('check finds the race behind the login, and its short trace begins after the login', () => {
+  const system = wallet({ ann }, true);
+  const { properties } = verify(system).result;
   expect(properties[0]).toMatchObject({ name: 'paid once', verdict: 'violated' });
+  const steps = callTrace(system, properties[0]?.counterexample as RunFile)?.steps ?? [];
+  expect(steps[0]?.text).toMatch(/log-?in/i);
+  expect(steps.find(({ isMinor }) => !isMinor)?.text).toContain('withdraw');
 });
 
 test('no run of check disturbs the preparation', () => {

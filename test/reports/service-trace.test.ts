@@ -6,6 +6,7 @@ import { stepText, waitText } from '../../src/reports/trace/text.ts';
 const traceOf = (trace: readonly ApplicationEntry[], context = {}) =>
   serviceTrace(trace, {
     ...{ writes: [], lockWaits: [], initial: {}, roles: { db: 'store' }, tables: ['orders'] },
+    preparedAt: -1,
     ...{ stores: [], hasLatency: true, isWhole: false, isAboutProgress: false, ...context },
   });
 

@@ -58,6 +58,9 @@ function explainOpaque(
   const projected = inApplicationTerms(replayed);
   const { calls, rows } = serviceTrace(projected.trace, {
     ...details,
+    preparedAt: replayed.trace.findLastIndex(({ effects }) =>
+      effects.some((effect) => effect.type === 'mark' && effect.name === 'prepared'),
+    ),
     isWhole: !isShortened(replayed, file),
     hasLatency: file.header.origin !== 'check',
     roles: execution.rolesOf(parameters),

@@ -39,6 +39,8 @@ interface Context extends RunDetails {
   readonly tables: readonly string[];
   /** In the schedules of a check, only what is held back takes time. */
   readonly hasLatency: boolean;
+  /** The index of the decision that ends the last preparation of a client, or -1. */
+  readonly preparedAt: number;
   /** Whether only routine steps are minor. */
   readonly isWhole: boolean;
   /** Whether something should happen and does not. */
@@ -62,7 +64,8 @@ export function serviceTrace(
   const related = patternOf(context.tables);
   const data = new StoreData(context.stores, (name) => related.test(name));
   const all = withImplicitCommits(candidatesOf(trace, context, connections, data));
-  const candidates = withoutIdlePolls(withOpenRequests(all));
+  const prepared = trace.findIndex(({ decisions = 0 }) => decisions > context.preparedAt + 1);
+  const candidates = withBriefPreparation(withoutIdlePolls(withOpenRequests(all)), prepared);
   const causes = new Set([...longestDelays(candidates), ...markRaces(candidates)]);
   const shown = selected(candidates, causes, context.isWhole ? Infinity : maxShown);
   const steps = candidates.map((candidate) => {
@@ -95,6 +98,14 @@ export function serviceTrace(
     ),
   };
 }
+
+/** Of the steps before the index `end`, a short rendering needs only the errors and the data that they leave. */
+const withBriefPreparation = (all: readonly Candidate[], end: number): readonly Candidate[] =>
+  all.map((candidate) => {
+    const { index, rank, step } = candidate;
+    const matters = index >= end || rank <= ranks.error || step.isError || step.changes?.length;
+    return matters ? candidate : { ...candidate, rank: Math.max(rank, ranks.surplus) };
+  });
 
 const longestDelays = (candidates: readonly Candidate[]): readonly Ranked[] =>
   candidates
