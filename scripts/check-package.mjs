@@ -5,10 +5,12 @@ import { execFileSync } from 'node:child_process';
 import {
   cpSync,
   existsSync,
+  mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
   rmSync,
+  symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -216,6 +218,26 @@ function checkThreads(projectDir) {
     ['fuzz checkout/system.ts --runs 4 --workers 2', 0, 'holds'],
     ['check checkout/system.ts --set sendsKey=false', 1, 'violated'],
   ]);
+  useOwnCompiler(join(projectDir, 'checkout'));
+  expectCommands(projectDir, [['run checkout/system.ts --seed 1', 0, 'holds']]);
+  if (!existsSync(join(projectDir, 'checkout/node_modules/.cache/counterpoint')))
+    throw new Error("the project's own TypeScript has compiled nothing");
+}
+
+/** As in a project on NestJS, whose decorators need metadata. */
+function useOwnCompiler(folder) {
+  const compilerOptions = {
+    target: 'es2022',
+    experimentalDecorators: true,
+    emitDecoratorMetadata: true,
+  };
+  writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify({ compilerOptions }));
+  mkdirSync(join(folder, 'node_modules'));
+  symlinkSync(
+    join(root, 'node_modules/typescript'),
+    join(folder, 'node_modules/typescript'),
+    'junction',
+  );
 }
 
 /** The real service of the README needs no database or framework, unlike the one that `init` writes. */

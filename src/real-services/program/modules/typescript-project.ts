@@ -5,7 +5,6 @@
 import fs from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import type TypeScript from 'typescript';
 import { UserError } from '../../../model/data/errors.ts';
 import { cachedBuild } from './build-cache.ts';
@@ -37,7 +36,9 @@ export function emitInProject(tsconfig: string, file: string, format: Format): E
     const compilerPath = findModule('typescript', tsconfig, 'require');
     if (compilerPath === undefined) return null;
     const target = { compilerPath, tsconfig, format, isNative, ...part };
-    return cachedBuild(dirname(tsconfig), [import.meta.url, target], () => build(target));
+    // The code below is an input too. In the bundled package, it has no file of its own.
+    const recipe = [build, emit, settingsOf].join();
+    return cachedBuild(dirname(tsconfig), [recipe, emitOnly, target], () => build(target));
   };
   if (!builds.has(key)) builds.set(key, buildOf({}));
   const known = builds.get(key);
@@ -54,8 +55,6 @@ export function emitInProject(tsconfig: string, file: string, format: Format): E
 
 function build(target: Target): Build {
   const { compilerPath, tsconfig, root } = target;
-  // The settings below are an input too.
-  fs.readFileSync(fileURLToPath(import.meta.url));
   const compiler = loadCompiler(compilerPath);
   if (!compiler.createProgram) return null;
   const { config } = compiler.readConfigFile(tsconfig, compiler.sys.readFile);
