@@ -99,6 +99,11 @@ describe.runIf(hasTool('postgres') && hasTool('prisma'))('Prisma', () => {
   test.each([
     ['stock', 'sslmode=require&pgbouncer=true', [1, 1]],
     ['stock', 'schema=other', [7, 7]],
+    [
+      'queue',
+      'connection_limit=1&pool_timeout=3',
+      [[1, 2, 3, 4], { modelName: 'item', connection_limit: 1, timeout: 3 }],
+    ],
     ['override', '', 7],
     ['starve', '', ['ok', 0]],
     ['starve', 'connection_limit=1&pool_timeout=3', ['KnownRequestError P2024', 3]],
@@ -122,6 +127,9 @@ describe.runIf(hasTool('postgres') && hasTool('prisma'))('Prisma', () => {
       'KnownRequestError P1017',
       'KnownRequestError P1001',
       'InitializationError P1001',
+      'PrismaClientInitializationError',
+      'ok',
+      'KnownRequestError P1001',
       1,
     ]);
   });

@@ -31,6 +31,11 @@ export const prismaShop = {
       const [prisma, began] = [connect(), Date.now()];
       return [await codeOf(prisma.$transaction(() => prisma.item.count())), Math.round((Date.now() - began) / 1000)];
     }
+    export async function queue() {
+      const [prisma, served] = [connect(), []];
+      await Promise.all([1, 2, 3, 4].map((turn) => prisma.item.count().then(() => served.push(turn))));
+      return [served, await prisma.$transaction(() => prisma.item.count()).catch((error) => error.meta)];
+    }
     export async function errors() {
       const prisma = connect();
       return [
@@ -46,6 +51,9 @@ export const prismaShop = {
         await codeOf(prisma.$transaction(async (tx) => { await sleep(1500); await tx.item.count(); })),
         await codeOf(prisma.item.count()),
         await codeOf(connect().$connect()),
+        await connect().item.count().catch((error) => error.name),
+        await codeOf(prisma.$connect()),
+        await codeOf(prisma.$transaction((tx) => tx.item.count())),
       ];
       await sleep(5000);
       return [...codes, await prisma.item.count()];

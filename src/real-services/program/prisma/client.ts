@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { UserError } from '../../../model/data/errors.ts';
 import { current, unobserved, unsupported } from '../incarnation.ts';
-import { createPool, type Pg } from './pool.ts';
+import { createPool, type Errors, type Pg } from './pool.ts';
 import { parseUrl } from './url.ts';
 
 /** What `prisma generate` has written into the client. */
@@ -24,10 +24,11 @@ type ClientClass = new (
   options: Options,
 ) => { $connect(): Promise<void>; $disconnect(): Promise<void> };
 
-/** Two exports of Prisma's runtime, and its file. */
+/** Three exports of Prisma's runtime, and its file. */
 interface Runtime {
   readonly getPrismaClient: (config: object) => ClientClass;
   readonly InitializationError: new (message: string, version: string, code?: string) => Error;
+  readonly RequestError: new (message: string, details: object) => Error;
   readonly file: string;
 }
 
@@ -36,13 +37,17 @@ const hook = 'counterpoint.prisma';
 /** Redirects the function that makes the class of a client. That works for both module formats, and for copies of the runtime. */
 export function withPrismaHook(file: string, source: string): string {
   if (!/[\\/]runtime[\\/]library\.m?js$/.test(file)) return source;
-  const [factory, error] = ['getPrismaClient', 'PrismaClientInitializationError'].map((name) =>
+  const [factory, error, requestError] = [
+    'getPrismaClient',
+    'PrismaClientInitializationError',
+    'PrismaClientKnownRequestError',
+  ].map((name) =>
     new RegExp(`[{,](?:${name}:\\(\\)=>([\\w$]+)|([\\w$]+) as ${name})[,}]`)
       .exec(source)
       ?.findLast(Boolean),
   );
-  if (factory === undefined || error === undefined) return source;
-  const runtime = `{ getPrismaClient: ${factory}, InitializationError: ${error}, file: ${JSON.stringify(file)} }`;
+  if (factory === undefined || error === undefined || requestError === undefined) return source;
+  const runtime = `{ getPrismaClient: ${factory}, InitializationError: ${error}, RequestError: ${requestError}, file: ${JSON.stringify(file)} }`;
   return `${source}\n;${factory} = globalThis[Symbol.for('${hook}')](${runtime});`;
 }
 
@@ -62,6 +67,11 @@ function clientClassOf(runtime: Runtime, config: Config, report: (mistake: UserE
       getQueryEngineWasmModule: async () => compiled(engineOf(runtime, version)),
     },
   });
+  const errors: Errors = {
+    ofStart: (code, message) => new runtime.InitializationError(message, version, code),
+    ofRequest: (code, message, meta) =>
+      new runtime.RequestError(message, { code, meta, clientVersion: version }),
+  };
   // A client is a proxy, and its extensions inherit from it, so a private field would not do.
   const poolKey = Symbol('pool');
   return class PrismaClient extends Base {
@@ -75,7 +85,7 @@ function clientClassOf(runtime: Runtime, config: Config, report: (mistake: UserE
       const settings = () => parseUrl(urlOf(runtime, config, options));
       const own = options.adapter
         ? undefined
-        : adapterOf(findAdapter(runtime, version, report), settings);
+        : adapterOf(findAdapter(runtime, version, report), settings, errors);
       super(own ? { ...rest, adapter: own.adapter } : options);
       if (own) this[poolKey] = own.pool;
       const parts = `the WebAssembly engine of Prisma ${version}${own ? ' and a pool of pg' : ''}`;
@@ -85,10 +95,7 @@ function clientClassOf(runtime: Runtime, config: Config, report: (mistake: UserE
     /** Only the native engine opens a connection here. */
     override async $connect(): Promise<void> {
       await super.$connect();
-      const connection = await this[poolKey]?.connect().catch(({ message, code }) => {
-        throw new runtime.InitializationError(message, version, code);
-      });
-      connection?.release();
+      await this[poolKey]?.start();
     }
 
     override async $disconnect(): Promise<void> {
@@ -157,10 +164,10 @@ function findAdapter({ file }: Runtime, version: string, report: (mistake: UserE
   throw mistake;
 }
 
-function adapterOf(path: string, settings: () => ReturnType<typeof parseUrl>) {
+function adapterOf(path: string, settings: () => ReturnType<typeof parseUrl>, errors: Errors) {
   const require = createRequire(path);
   const { PrismaPg } = require(path);
-  const pool = createPool(require('pg') as Pg, settings);
+  const pool = createPool(require('pg') as Pg, settings, errors);
   const options = {
     get schema() {
       return settings().schema;

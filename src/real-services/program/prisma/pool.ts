@@ -19,14 +19,36 @@ export interface Pg {
 
 const ignore = (): void => {};
 
-/** Prisma passes on the code of an error that its adapter throws. */
-const failure = (code: string, message: string) => Object.assign(new Error(message), { code });
+/** Make the errors of Prisma's own classes, which programs test with `instanceof`. */
+export interface Errors {
+  ofStart(code: string | undefined, message: string): Error;
+  ofRequest(code: string, message: string, meta?: object): Error;
+}
 
 const isFromServer = (error: unknown): boolean => 'severity' in Object(error);
 
-/** The URL is read at the first use, since a program may load its environment after it has made the client. */
-export function createPool(pg: Pg, settings: () => ReturnType<typeof parseUrl>) {
+function connectionFailure(
+  error: Error,
+  errors: Errors,
+  { host, pool }: ReturnType<typeof parseUrl>,
+) {
+  if (!/timeout exceeded|due to connection timeout/.test(error.message))
+    return errors.ofRequest('P1001', `Can't reach database server at \`${host}\``);
+  const timeout = pool.connectionTimeoutMillis / 1000;
+  return errors.ofRequest(
+    'P2024',
+    `Timed out fetching a new connection from the connection pool. (Current connection pool timeout: ${timeout}, connection limit: ${pool.max})`,
+    { connection_limit: pool.max, timeout },
+  );
+}
+
+/**
+ * The URL is read at the first use, since a program may load its environment after it has made the client. The first
+ * connection belongs to the start of the engine, also if a query opens it.
+ */
+export function createPool(pg: Pg, settings: () => ReturnType<typeof parseUrl>, errors: Errors) {
   let pool: PgPool | undefined;
+  let hasStarted = false;
   class Client extends pg.Client {
     constructor() {
       super(settings().connection);
@@ -35,12 +57,14 @@ export function createPool(pg: Pg, settings: () => ReturnType<typeof parseUrl>) 
   }
   async function connect(): Promise<Connection> {
     pool ??= new pg.Pool({ ...settings().pool, Client }).on('error', ignore);
-    return pool.connect().then(lend, (error: Error) => {
-      if (isFromServer(error)) throw error;
-      throw /timeout exceeded|due to connection timeout/.test(error.message)
-        ? failure('P2024', 'Timed out fetching a new connection from the connection pool.')
-        : failure('P1001', `Can't reach database server at \`${settings().host}\``);
+    const connection = await pool.connect().catch((error: NodeJS.ErrnoException) => {
+      const cause: NodeJS.ErrnoException = isFromServer(error)
+        ? error
+        : connectionFailure(error, errors, settings());
+      throw hasStarted ? cause : errors.ofStart(cause.code, cause.message);
     });
+    hasStarted = true;
+    return lend(connection, errors);
   }
   // The adapter demands an instance of this class.
   return Object.assign(new pg.Pool(), {
@@ -49,16 +73,21 @@ export function createPool(pg: Pg, settings: () => ReturnType<typeof parseUrl>) 
       const connection = await connect();
       return connection.query(...args).finally(() => connection.release());
     },
+    /** Does nothing once the engine has started. */
+    async start(): Promise<void> {
+      if (!hasStarted) (await connect()).release();
+    },
     /** A later query opens new connections. */
     close(): void {
       void pool?.end();
       pool = undefined;
+      hasStarted = false;
     },
   });
 }
 
 /** The adapter keeps a connection whose COMMIT or ROLLBACK has failed, which would drain the pool. */
-function lend(connection: Connection): Connection {
+function lend(connection: Connection, errors: Errors): Connection {
   let isLent = true;
   function release(isBroken?: unknown): void {
     if (!isLent) return;
@@ -71,7 +100,7 @@ function lend(connection: Connection): Connection {
       if (/^(COMMIT|ROLLBACK)$/.test(statement.text)) release(true);
       throw isLent || isFromServer(error)
         ? error
-        : failure('P1017', 'Server has closed the connection.');
+        : errors.ofRequest('P1017', 'Server has closed the connection.');
     });
   return { query, release, on: ignore, removeListener: ignore } as unknown as Connection;
 }
