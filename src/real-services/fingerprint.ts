@@ -1,8 +1,14 @@
-/** A hash of what the nodes run, so that stored results are not taken for those of changed programs. */
+/**
+ * A hash of what is known to decide the runs before they begin, so that stored results are not taken for those of a changed
+ * system. What the programs read while they run, such as their packages, is in the log of files/read-log.ts.
+ */
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, parse } from 'node:path';
+import { outputOf } from './node/private-server.ts';
 import type { NodeDeclaration } from './nodes.ts';
+import { findBinaries } from './postgres/server.ts';
+import { findBinary } from './redis/server.ts';
 
 const script = /\.[cm]?[jt]sx?$/;
 const sourceFile =
@@ -26,10 +32,13 @@ function isInput(file: string, names: ReadonlySet<string>): boolean {
 
 /** A program can load any file of its project, at any time, so all sources there count. Their location does not. */
 export function fingerprintOf(nodes: readonly NodeDeclaration[]): string {
-  const hash = createHash('sha256');
+  const hash = createHash('sha256')
+    .update(process.version)
+    .update(`${new Intl.DateTimeFormat().resolvedOptions().timeZone}`);
   const paths = new Set<string>();
   const settings: string[] = [];
   for (const node of nodes) {
+    hash.update(serverVersionOf(node));
     if (node.kind === 'postgres')
       for (const source of node.schema)
         if ('path' in source) paths.add(source.path);
@@ -47,6 +56,13 @@ export function fingerprintOf(nodes: readonly NodeDeclaration[]): string {
     if (paths.has(file) || isInput(file, names))
       hash.update(basename(file)).update(readFileSync(file));
   return hash.digest('hex');
+}
+
+/** The product and its version, without the details of its build. */
+function serverVersionOf({ kind }: NodeDeclaration): string {
+  const folder = kind === 'postgres' && findBinaries();
+  const binary = folder ? join(folder, 'postgres') : kind === 'redis' && findBinary();
+  return (binary && /^\D*\S+/.exec(outputOf(binary, '--version'))?.[0]) || '';
 }
 
 /** The outermost package within the repository, which includes the other packages of a workspace. */

@@ -1,7 +1,11 @@
-/** The stored parts of a check are not reused after a change of the programs' configuration. */
-import { expect, test } from 'vitest';
+/** The stored parts of a check are not reused after a change of anything that decides its runs. */
+import { spawnSync } from 'node:child_process';
+import { chmodSync, cpSync, rmSync, symlinkSync } from 'node:fs';
+import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { fingerprintOf } from '../../src/real-services/fingerprint.ts';
-import { program } from '../../src/real-services/index.ts';
+import { postgres, program, redis } from '../../src/real-services/index.ts';
+import { root } from '../cli/terminal.ts';
+import { reader } from './programs/reader.ts';
 import { projects } from './projects.ts';
 
 const project = projects();
@@ -23,4 +27,66 @@ test.each([
   const before = fingerprintOf(nodes);
   folder.write(name, '2');
   expect(fingerprintOf(nodes) !== before).toBe(isOther);
+});
+
+test.skipIf(process.platform === 'win32').each([
+  ['postgres', postgres(), 'postgres (PostgreSQL) 16.'],
+  ['redis-server', redis(), 'Redis server v=7.2.'],
+])('another version of %s makes another check, but another build does not', (name, node, title) => {
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const [first, rebuilt, newer] = ['1 build=a', '1 build=b', '2 build=a'].map((version) => {
+    const folder = project({ initdb: '', [name]: `#!/bin/sh\necho '${title}${version}'` });
+    chmodSync(folder.file(name), 0o755);
+    vi.stubEnv('PATH', folder.path);
+    return fingerprintOf([node]);
+  });
+  expect(rebuilt).toBe(first);
+  expect(newer).not.toBe(first);
+});
+
+describe('what a program has read', () => {
+  function copyWith(changes: object) {
+    const folder = project({ ...reader, ...changes });
+    symlinkSync(root, folder.file('node_modules/counterpoint'), 'junction');
+    return folder;
+  }
+  const command = (line: string, cwd: string) =>
+    spawnSync(process.execPath, [`${root}/bin/counterpoint.mjs`, ...line.split(' ')], {
+      cwd,
+      encoding: 'utf8',
+    });
+  const first = copyWith({});
+  beforeAll(() => {
+    const line = 'check system.mjs --parts parts --shard 1/1 --workers 1';
+    expect(command(line, first.path)).toMatchObject({ status: 0 });
+    rmSync(first.file('mail.html'));
+  }, 120_000);
+  function mergeWith(name: string) {
+    const folder = copyWith({ [name]: '{}' });
+    cpSync(first.file('parts'), folder.file('parts'), { recursive: true });
+    return command('merge parts', folder.path);
+  }
+
+  test.each([
+    'node_modules/rate/index.js',
+    'node_modules/retry/index.js',
+    'node_modules/fee/package.json',
+    'node_modules/fee/node_modules/rate/index.js',
+    'node_modules/optional/index.js',
+    'limits-1.json',
+    'mail.html',
+    'rules/b.rule',
+    'closed',
+  ])('is stale after a change of %s', (name) => {
+    const { status, stderr } = mergeWith(name);
+    expect(status).toBe(2);
+    expect(name).toContain(/depends on (.*), which has changed/.exec(stderr)?.[1]);
+  });
+
+  test('stays valid in a copy of the project with another file', () => {
+    expect(mergeWith('result.json')).toMatchObject({
+      status: 0,
+      stdout: expect.stringContaining('holds'),
+    });
+  });
 });

@@ -51,7 +51,8 @@ export async function checkSchedules(
     const text = `${pluralize(runs, 'run')}, ${formatCount(queued)} queued, ${Math.round(seconds())} s${estimate}: ${stage}`;
     return { text, phase: `${stage} ${left === undefined}` };
   };
-  const stop = await runTasks(search, request, () => line.show(status), io, store);
+  const work = () => runTasks(search, request, () => line.show(status), io, store);
+  const stop = await (parts?.recording(work) ?? work());
   const result = search.result();
   const { verdict, schedules } = result;
   const response = { verdict, result, seconds: seconds() };

@@ -6,6 +6,7 @@ import { hash } from 'node:crypto';
 import { appendFileSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { Shard } from '../../checker/own-search.ts';
+import { isStale, type Read, withReadLog } from '../../files/read-log.ts';
 import { fileReason } from '../../files/reading.ts';
 import { UserError } from '../../model/data/errors.ts';
 import { canonical } from '../../model/data/plain-data.ts';
@@ -27,6 +28,8 @@ interface Line {
   readonly header?: CheckHeader;
   readonly task?: string;
   readonly outcome?: unknown;
+  /** Something that a program has read. It precedes the outcomes that depend on it. */
+  readonly read?: Read;
   readonly finished?: Shard;
 }
 
@@ -35,10 +38,13 @@ export class CheckParts {
   readonly missing: readonly string[];
   readonly #outcomes: ReadonlyMap<string | undefined, unknown>;
   readonly #append: (line: Line) => void;
+  /** Tasks must be executed in threads that `work` starts, since only those record what their programs read. */
+  readonly recording: <T>(work: () => Promise<T>) => Promise<T>;
 
   constructor(folder: string, header: CheckHeader, cwd: string) {
     const lines = linesIn(folder, cwd);
     for (const line of lines) if (line.header) assertSameCheck(folder, line.header, header);
+    assertSameFiles(folder, lines, cwd);
     this.#outcomes = new Map(lines.map(({ task, outcome }) => [task, outcome]));
     this.missing = missingShards(lines);
     const { shard } = header;
@@ -55,6 +61,7 @@ export class CheckParts {
       }
     };
     this.#append({ header });
+    this.recording = (work) => withReadLog({ file: resolve(cwd, folder, name), cwd }, work);
   }
 
   outcomeOf(task: unknown): unknown {
@@ -116,16 +123,27 @@ function missingShards(lines: readonly Line[]): string[] {
   return lists.sort((a, b) => a.length - b.length)[0] ?? [];
 }
 
+const otherCheck = (folder: string, difference: string) =>
+  new UserError(
+    `${folder} holds parts of another check: ${difference}; delete it, or name another folder`,
+    'invalid-checkpoint',
+  );
+
+function assertSameFiles(folder: string, lines: readonly Line[], cwd: string): void {
+  const reads = new Map(lines.map(({ read }) => [String(read), read]));
+  const [, path] = [...reads.values()].find((read) => read && isStale(read, cwd)) ?? [];
+  if (path !== undefined)
+    throw otherCheck(folder, `a program depends on ${path}, which has changed since`);
+}
+
 function assertSameCheck(folder: string, stored: CheckHeader, current: CheckHeader): void {
-  const reject = (difference: string) =>
-    new UserError(
-      `${folder} holds parts of another check: ${difference}; delete it, or name another folder`,
-      'invalid-checkpoint',
-    );
+  const reject = (difference: string) => otherCheck(folder, difference);
   if (keyOf([stored.typed, stored.options]) !== keyOf([current.typed, current.options]))
     throw reject(`that of ${stored.typed} with ${JSON.stringify(stored.flags)}`);
   const changed = changedCode(stored.code, current.code);
   if (changed === 'counterpoint') throw reject('the version of Counterpoint has changed since');
   if (changed !== undefined || stored.programs !== current.programs)
-    throw reject(`${current.typed}, its nodes or a source file of their project has changed since`);
+    throw reject(
+      `${current.typed}, its nodes or a source file of their project has changed since, or the time zone, or the version of Node or of a server`,
+    );
 }

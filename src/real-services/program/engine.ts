@@ -278,10 +278,12 @@ export class ProgramEngine implements Engine<ProgramSettings> {
     } catch (thrown) {
       if (thrown instanceof Exit) return;
     }
-    const place = this.#loader?.locate(framesOf(error));
+    const frames = framesOf(error);
+    const place = this.#loader?.locate(frames);
+    const advice = this.#loader?.adviceOn(String(error), frames);
     this.#process.announceExit(1);
     this.#exit(
-      `uncaught ${String(error).slice(0, 300)}${place === undefined ? '' : `, at ${place}`}`,
+      `uncaught ${String(error).slice(0, 300)}${place === undefined ? '' : `, at ${place}`}${advice === undefined ? '' : `; ${advice}`}`,
     );
   }
 

@@ -14,7 +14,7 @@ type AnyFunction = (...args: unknown[]) => unknown;
 const functions = fs as unknown as Record<string, AnyFunction>;
 
 /** Of the functions that are not simulated, these only read. All others are rejected. */
-const reads = ['statfsSync', 'opendirSync', 'globSync'];
+const reads = ['statfsSync', 'globSync'];
 
 const readPattern = /^(read|[fl]?stat|access|realpath|opendir|glob|close)/;
 const readFlags: readonly unknown[] = [undefined, null, 'r', fs.constants.O_RDONLY];

@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import { current, type Incarnation, unsupported } from '../incarnation.ts';
 import { log } from '../process-state.ts';
-import { Entry, entryAt, fail, isChanged, kindOf, pathOf, put, real, statsOf } from './disk.ts';
+import { Entry, entryAt, fail, kindOf, pathOf, put, readsRealFile, real, statsOf } from './disk.ts';
 import { setMode, setTimes } from './paths.ts';
 
 interface OpenFile {
@@ -52,7 +52,7 @@ function flagsOf(flags: string | number): number {
 function openSync(name: fs.PathLike, given?: string | number | null): number {
   const [path, flags] = [pathOf(name), flagsOf(given ?? 'r')];
   const writes = (flags & (O_WRONLY | O_RDWR | O_CREAT | O_TRUNC)) !== 0;
-  if (!writes && !isChanged(path)) return real.openSync(name, flags);
+  if (!writes && readsRealFile(path)) return real.openSync(name, flags);
   if (path === '/dev/stdout' || path === '/dev/stderr') return 1;
   const kind = kindOf(path);
   if (kind !== undefined && flags & O_EXCL) fail('EEXIST', 'open', path);
@@ -160,7 +160,7 @@ export const descriptorFunctions = {
   readFileSync(file: fs.PathOrFileDescriptor, options?: Options): string | Buffer {
     const { encoding, flag = 'r' } = optionsOf(options);
     const isUnchanged =
-      typeof file === 'number' ? isReal(file) : flag === 'r' && !isChanged(pathOf(file));
+      typeof file === 'number' ? isReal(file) : flag === 'r' && readsRealFile(pathOf(file));
     if (isUnchanged) return real.readFileSync(file, { encoding: encoding ?? null });
     return withFile(file, flag, (descriptor) => {
       if (isReal(descriptor)) return real.readFileSync(descriptor, { encoding: encoding ?? null });

@@ -4,6 +4,7 @@ import type { constants } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { getSystemErrorMap } from 'node:util';
+import { logRead } from '../../../files/read-log.ts';
 import { current, type Incarnation, unsupported } from '../incarnation.ts';
 
 /** The functions of `fs` before they are replaced. */
@@ -86,6 +87,13 @@ export function isChanged(path: string): boolean {
   return entries.has(path) || (dirname(path) !== path && isChanged(dirname(path)));
 }
 
+/** Whether a read of the path goes to the real disk, which makes it an input of the run. */
+export function readsRealFile(path: string): boolean {
+  if (isChanged(path)) return false;
+  logRead(path);
+  return true;
+}
+
 /** Whether a module, as a file imports it, lies in memory. */
 export const isWritten = (specifier: string, importer: string): boolean =>
   entries.size > 0 &&
@@ -98,6 +106,7 @@ export function kindOf(path: string): 'file' | 'directory' | undefined {
     const entry = entries.get(path);
     return entry ? (entry.isDirectory ? 'directory' : 'file') : undefined;
   }
+  logRead(path);
   if (!real.existsSync(path)) return undefined;
   return real.statSync(path).isDirectory() ? 'directory' : 'file';
 }
@@ -132,6 +141,7 @@ export function remove(path: string): void {
 }
 
 export function namesIn(path: string): string[] {
+  logRead(path, 'names');
   const written = [...entries.keys()].filter((other) => dirname(other) === path);
   const names = [
     ...(isChanged(path) ? [] : real.readdirSync(path)),

@@ -1,6 +1,7 @@
 /** The synchronous functions of `fs` that take a path and do not open it. */
 import fs from 'node:fs';
 import { dirname, join } from 'node:path';
+import { logRead } from '../../../files/read-log.ts';
 import { current } from '../incarnation.ts';
 import {
   Entry,
@@ -14,6 +15,7 @@ import {
   pathOf,
   persist,
   put,
+  readsRealFile,
   real,
   remove,
   statsOf,
@@ -32,9 +34,9 @@ type Original = (name: never, options: never) => unknown;
 const query =
   (original: Original, answer: (path: string, options?: Options) => unknown) =>
   (name: fs.PathLike, options?: Options): unknown =>
-    isChanged(pathOf(name))
-      ? answer(pathOf(name), options)
-      : original(name as never, options as never);
+    readsRealFile(pathOf(name))
+      ? original(name as never, options as never)
+      : answer(pathOf(name), options);
 
 const stat = (syscall: string) => (path: string, options?: Options) =>
   options?.throwIfNoEntry === false && kindOf(path) === undefined
@@ -56,6 +58,7 @@ function mkdirSync(name: fs.PathLike, options?: Options | null): string | undefi
 
 function readdirSync(name: fs.PathLike, options?: Options | null): unknown[] {
   const path = pathOf(name);
+  logRead(path, options?.recursive ? 'tree' : 'names');
   if (!isChanged(path) && !hasChangesBelow(path)) return real.readdirSync(name, options as null);
   if (existing(path, 'scandir') === 'file') fail('ENOTDIR', 'scandir', path);
   const found: unknown[] = [];
@@ -138,6 +141,10 @@ export const pathFunctions = {
     native: realpath(real.realpathSync.native),
   }),
   readdirSync,
+  opendirSync(name: fs.PathLike, options?: fs.OpenDirOptions): fs.Dir {
+    logRead(pathOf(name), options?.recursive ? 'tree' : 'names');
+    return real.opendirSync(name, options);
+  },
   mkdirSync,
   mkdtempSync(prefix: string): string {
     const path = prefix + current().random.next().toString(36).slice(2, 8).padEnd(6, '0');

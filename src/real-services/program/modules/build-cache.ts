@@ -6,6 +6,7 @@ import { hash } from 'node:crypto';
 import fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import { threadId } from 'node:worker_threads';
+import { logRead } from '../../../files/read-log.ts';
 import { real } from '../disk/disk.ts';
 import { replace } from '../incarnation.ts';
 
@@ -36,9 +37,9 @@ export function cachedBuild<T>(folder: string, key: unknown, build: () => T): T 
   const cache = cacheFolderOf(folder);
   const file = cache && join(cache, `${hash('sha1', JSON.stringify(key))}.json`);
   const known = file === undefined ? undefined : validEntryIn<T>(file);
-  if (known !== undefined) return known.value;
-  const entry = record(build);
-  if (file !== undefined) store(file, entry);
+  const entry = known ?? record(build);
+  if (file !== undefined && known === undefined) store(file, entry);
+  for (const [probe, path] of entry.inputs) if (probe === 'readFileSync') logRead(path);
   return entry.value;
 }
 

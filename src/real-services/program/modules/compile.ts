@@ -64,13 +64,14 @@ async function moduleThatBecomes(load: () => Promise<unknown>): Promise<vm.Modul
   return module;
 }
 
-/** The file and line that were written, for a position in compiled code. All numbers start at 1. */
+/** The file and line that were written, for a position in compiled code. All numbers start at 1. Undefined in a helper that we have compiled in. */
 export function originOf(file: string, { code, map }: Transpiled, line: number, column: number) {
   const linked = map === undefined ? linkedMap(file, code) : { text: map, file };
   if (linked === undefined) return { file, line };
   const payload = JSON.parse(linked.text);
   const found = new SourceMap(payload).findEntry(line - 1, column - 1);
-  if (!('originalLine' in found) || found.originalSource === undefined) return { file, line };
+  if (!('originalLine' in found) || found.originalSource === undefined)
+    return map === undefined ? { file, line } : undefined;
   const source = found.originalSource.replace(/^file:.*/, (url) => fileURLToPath(url));
   return {
     file:

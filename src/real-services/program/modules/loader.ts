@@ -2,15 +2,16 @@
 
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import Module, { isBuiltin } from 'node:module';
-import { dirname, isAbsolute, relative } from 'node:path';
+import { basename, dirname, isAbsolute, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { logRead, logsReads } from '../../../files/read-log.ts';
 import { isUserError, UserError } from '../../../model/data/errors.ts';
 import type { SourceLine } from '../../../model/data/source-line.ts';
 import { isWritten } from '../disk/disk.ts';
 import { restrictBuiltin } from '../facilities.ts';
 import { replace, unobserved, unsupported } from '../incarnation.ts';
 import { LogTransport } from '../log-transport.ts';
-import { whileLoading } from '../placeholders.ts';
+import { packageOf, whileLoading } from '../placeholders.ts';
 import { installPrisma, withPrismaHook } from '../prisma/client.ts';
 import { remember, rememberModule } from '../snapshots.ts';
 import { type CompiledFile, compile, originOf } from './compile.ts';
@@ -45,6 +46,7 @@ export class Loader implements Host {
     if (!existsSync(entry))
       throw new UserError(`the entry file ${entry} does not exist`, 'real-service-failed');
     this.entry = realpathSync(entry);
+    logRead(this.entry);
     const loader = this;
     const load = (module: NodeModule, file: string): unknown =>
       module._compile(this.#files.get(file)?.source ?? readFileSync(file, 'utf8'), file);
@@ -96,9 +98,27 @@ export class Loader implements Host {
     const places = frames.flatMap((frame) => {
       const origin = this.originOf(frame);
       if (origin === undefined) return [];
-      return `${relative(dirname(this.entry), origin.file).replace(/^.*(?=node_modules)/, '')}:${origin.line}`;
+      const name = frame.getFileName() ?? '';
+      // The source maps of some packages, such as TypeORM, point into the project around them.
+      const { file, line } =
+        packageOf(origin.file) === packageOf(name) || this.isOwn(name)
+          ? origin
+          : { file: name, line: frame.getLineNumber() };
+      return `${relative(dirname(this.entry), file).replace(/^.*(?=node_modules)/, '')}:${line}`;
     });
     return places.find((place) => !place.startsWith('node_modules')) ?? places[0];
+  }
+
+  /** The likely fix of an uncaught error that comes from the installation or the compiler's settings. */
+  adviceOn(message: string, frames: readonly NodeJS.CallSite[]): string | undefined {
+    const addon = packageOf(/Cannot find module '(.*\.node)'/.exec(message)?.[1] ?? '');
+    if (addon !== undefined) return `build the addon with "npm rebuild ${addon}"`;
+    // This is esbuild's helper for standard decorators, which get other arguments than experimental ones.
+    const file = frames
+      .find((frame) => frame.getFunctionName() === '__decorateElement')
+      ?.getFileName();
+    if (!file || !this.isOwn(file)) return undefined;
+    return `if the decorators of ${basename(file)} need experimentalDecorators, a tsconfig.json in its folder or above must set that, or extend a file that does`;
   }
 
   /** Whether the file is the program's own, and no dependency. */
@@ -211,6 +231,8 @@ export class Loader implements Host {
       const find = () => findModule(request, importer, kind);
       const asksNodeFirst = kind === 'require' && !isTypeScript(importer);
       try {
+        // Node does not tell where it has looked, and a file that appears there changes the result.
+        if (asksNodeFirst && logsReads) find();
         const own = asksNodeFirst ? undefined : find();
         return own ?? resolveInNode.call(Module, request, parent ?? moduleAt(importer));
       } catch (error) {
@@ -219,6 +241,7 @@ export class Loader implements Host {
         return own;
       }
     });
+    logRead(found);
     this.#resolved.set(key, found);
     return found;
   }

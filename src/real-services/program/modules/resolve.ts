@@ -4,6 +4,7 @@ import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { createPathsMatcher, parseTsconfig, type TsConfigResult } from 'get-tsconfig';
 import { parse } from 'jsonc-parser';
 import { type PathConditionsMap, resolveExports, resolveImports } from 'resolve-pkg-maps';
+import { logRead } from '../../../files/read-log.ts';
 
 export type ImportKind = 'import' | 'require';
 
@@ -112,6 +113,7 @@ function fileAt(path: string, prefersTypeScript: boolean): string | undefined {
 }
 
 function isFile(path: string): boolean {
+  logRead(path);
   try {
     return statSync(path, { throwIfNoEntry: false })?.isFile() ?? false;
   } catch {
