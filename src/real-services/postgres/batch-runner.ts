@@ -2,6 +2,7 @@
  * Takes a batch through its lock waits and commits to its response. A commit takes time, in which its rows are
  * invisible and its locks are held. So commits overtake each other.
  */
+import { CatalogOrder } from './catalog-order.ts';
 import type { Connection } from './connection.ts';
 import type { Database } from './database.ts';
 import { type Batch, endsTransaction } from './frontend.ts';
@@ -36,6 +37,7 @@ export class BatchRunner {
   readonly #database: Database;
   readonly #waits: LockWaits;
   readonly #host: BatchHost;
+  readonly #catalogOrder = new CatalogOrder();
   /** What happens when a session's backend completes what it was sent. */
   readonly #continuations = new WeakMap<Session, Continuation>();
 
@@ -63,7 +65,7 @@ export class BatchRunner {
       if (batch.executions.length > 0) output.lockWaits.push({ session: session.number, holders });
       return output.markStatement(session, batch, { result: 'waits for a lock', isWaiting: true });
     }
-    const response = await session.finish(backend);
+    const response = this.#catalogOrder.stabilise(batch, await session.finish(backend));
     this.#database.noteWork(session.isReadOnly);
     output.markStatement(session, batch, summarise(response));
     const inspector = this.#host.inspector();
