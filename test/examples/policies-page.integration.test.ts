@@ -21,7 +21,6 @@ import { expectGenerated, markdownTable } from './generated.ts';
 import { blocksOf, commandsOf, expectExcerpt, root, runProgram } from './pages.ts';
 
 const page = 'docs/policies.md';
-const readme = 'src/patterns/resilience/README.md';
 
 const folder = 'docs/examples/patterns';
 const [shop, nestings] = blocksOf(page, 'says');
@@ -93,7 +92,7 @@ const anchor = (heading: string) => heading.toLowerCase().replaceAll(' ', '-');
 
 test('the page has all policies with all their defaults', () => {
   const rows = catalogue.map(([heading, { kind, options }, required, description]) => [
-    `[${kind}](../${readme}#${anchor(heading)})`,
+    `[${kind}](#${anchor(heading)})`,
     description,
     required
       .filter((name) => name !== 'attempts')
@@ -111,8 +110,8 @@ test('the page has all policies with all their defaults', () => {
   );
 });
 
-test.each(catalogue)('%s: every option has its row in the README', (heading, { options }) => {
-  const text = readFileSync(join(root, readme), 'utf8');
+test.each(catalogue)('%s: every option has its row in its section', (heading, { options }) => {
+  const text = readFileSync(join(root, page), 'utf8');
   const section = text.split(/^## /m).find((part) => part.startsWith(`${heading}\n`)) ?? '';
   for (const name of Object.keys(options)) expect(section).toContain(`\n| \`${name}\` |`);
 });
@@ -146,7 +145,7 @@ test('the page says what rejections mean for others', () => {
   expectGenerated(page, 'rejections', markdownTable(head, rows));
 });
 
-test('the README has the settings of other libraries', () => {
+test('the page has the settings of other libraries', () => {
   const valueAt = (library: string, path: string) =>
     path.split('.').reduce<unknown>(
       (value, name) => (value as Record<string, unknown> | undefined)?.[name],
@@ -169,5 +168,5 @@ test('the README has the settings of other libraries', () => {
     );
     return markdownTable([library, `\`presets.${library}\``], rows);
   });
-  expectGenerated(readme, 'presets', tables.join('\n'));
+  expectGenerated(page, 'presets', tables.join('\n'));
 });
