@@ -4,12 +4,13 @@
  */
 import { describe, expect, test } from 'vitest';
 import { type AnySystem, check, variant } from '../../src/index.ts';
+import { deep } from '../sizes.ts';
 import { defaultChecks } from './default-bugs.ts';
 
 describe.each(defaultChecks.map((config) => [config.system.name, config] as const))(
   'the default check of %s',
   (_, { system, parameters = {}, mutants, maxStates, isLarge }) => {
-    test.skipIf(isLarge)('holds, and the search is complete', () => {
+    (isLarge ? deep.test : test)('holds, and the search is complete', () => {
       const { verdict, complete, properties } = check(system, { parameters });
       expect([verdict, complete]).toEqual(['holds', true]);
       expect(properties.filter(({ exercised }) => exercised === false)).toEqual([]);
