@@ -22,6 +22,8 @@ const redirects = {
   'manual/docs/public-workflows.html': 'evidence.html#ten-public-workflows',
   'manual/docs/traces.html': 'failures.html#run-files',
   'manual/docs/workflow-defects.html': 'workflows-in-ci.html#what-counts-as-a-defect',
+  'manual/src/patterns/calls/symbolic/README.html': '../engines/symbolic/README.html',
+  'manual/src/patterns/calls/timed/README.html': '../engines/zones/README.html',
 };
 
 /** The entries of the bundle that no page of the course generates. */
