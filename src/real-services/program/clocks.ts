@@ -10,9 +10,14 @@ const uptimeNs = (): number => Math.round(uptimeMs() * 1e6);
 
 export function installClocks(): void {
   const RealDate = Date;
-  const VirtualDate = new Proxy(RealDate, {
+  const VirtualDate: DateConstructor = new Proxy(RealDate, {
+    // V8 is much slower with a proxy as the new target, and node-cron makes two dates for each second of a jump.
     construct: (target, args, subclass) =>
-      Reflect.construct(target, args.length > 0 ? args : [wallClock()], subclass),
+      Reflect.construct(
+        target,
+        args.length > 0 ? args : [wallClock()],
+        subclass === VirtualDate ? target : subclass,
+      ),
     apply: () => new RealDate(wallClock()).toString(),
   });
   replace(RealDate, { now: wallClock });
