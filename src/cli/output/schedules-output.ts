@@ -72,7 +72,7 @@ export function schedulesSummary(
         ],
         ['Time left', secondsLeft !== undefined && formatDuration(secondsLeft)],
         ['Warning', verdict === 'holds' && describeGaps(activity)],
-        ['Not judged', verdict === 'holds' && describePauseLimit(report.pauseLimit)],
+        ['Left out', verdict === 'holds' && describePauseLimit(report.pauseLimit)],
         ['Bounds', isClaim && bounds.join('; ')],
         ['Assumes', isClaim && assumptions.join('; ')],
         [
@@ -89,9 +89,12 @@ export function schedulesSummary(
 
 function describePauseLimit(limit: ScheduleReport['pauseLimit']): string | undefined {
   if (limit === undefined) return undefined;
-  const pause = `An operation that begins ${formatMeasured(limit.ms)} after another, or later.`;
-  if (limit.properties.length === 0) return pause;
-  return `${pause} "${limit.properties[0]}" then seems to fail without a fault, as when a key or a reservation expires. If that is not intended, let the operation sleep first to see the run.`;
+  const [pause, [property]] = [formatMeasured(limit.ms), limit.properties];
+  const why =
+    property === undefined
+      ? 'Such a run follows a clean-up, or cannot be judged. To see the cause'
+      : `"${property}" then seems to fail without a fault, as when a key or a session expires. If that is not intended`;
+  return `Pauses of ${pause} or more between two operations. ${why}, let the later operation sleep for ${pause} first, and check again.`;
 }
 
 function describeSetAside({

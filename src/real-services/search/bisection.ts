@@ -1,20 +1,4 @@
-/** Binary searches over items whose evaluation is a whole run. */
-
-/** The result of the first item that has one, if all later items then have one too. */
-export function firstOf<T, R>(
-  items: readonly T[],
-  evaluate: (item: T) => R | undefined,
-): R | undefined {
-  let [low, high] = [0, items.length - 1];
-  let found = high < 0 ? undefined : evaluate(items[high] as T);
-  while (found !== undefined && low < high) {
-    const middle = (low + high) >> 1;
-    const result = evaluate(items[middle] as T);
-    if (result === undefined) low = middle + 1;
-    else [found, high] = [result, middle];
-  }
-  return found;
-}
+/** A binary search over items whose evaluation is a whole run. */
 
 /** A result for each item. The items between two results with the same key are not evaluated, and get the first. */
 export function bisected<T, R>(

@@ -16,9 +16,7 @@ export function boundsOf(
   timing: Timing,
   limit: PauseLimit | undefined,
 ): string[] {
-  const longerMs = longerPausesMs(timing, execution.lookAheadMs).findLast(
-    (ms) => ms < (limit?.ms ?? Infinity),
-  );
+  const longerMs = longerPausesMs(timing, execution).findLast((ms) => ms < (limit?.ms ?? Infinity));
   const longer =
     longerMs && operations.length > 1
       ? `, or of up to ${formatMeasured(longerMs)} if it then takes over a lease`

@@ -1,10 +1,13 @@
 /**
  * A lease that only a request takes over causes no work while it runs out, so no run shows its length.
  * Probes measure it: they repeat a plan with longer pauses before an operation. They decide nothing,
- * and only propose the plans in which that operation does other work because of an earlier fault.
+ * and only propose the plans in which that operation does other work because of an earlier fault,
+ * or in which a program exits.
  */
+import type { OpaqueExecution } from '../../model/system/opaque-execution.ts';
 import type { PauseLimit } from '../../model/system/schedule-report.ts';
-import { bisected, firstOf } from './bisection.ts';
+import type { Observed } from '../conditions.ts';
+import { bisected } from './bisection.ts';
 import { keyOfWork } from './names.ts';
 import { precedesPause } from './pauses.ts';
 import {
@@ -19,14 +22,22 @@ import {
 import type { PlannedRun, Runner } from './runner.ts';
 import { longestLeaseMs } from './takeovers.ts';
 
-/** Each is a little longer than a usual deadline. */
-const pausesMs = [
-  ...[6, 12, 35, 70, 130].map((seconds) => seconds * 1000),
-  ...[6, 11, 16, 31, 61, 121, 361, 721, 1441].map((minutes) => minutes * 60_000),
+const usualDeadlinesMs = [
+  ...[5, 10, 30, 60, 120].map((seconds) => seconds * 1000),
+  ...[5, 10, 15, 30, 60, 120, 360, 720, 1440].map((minutes) => minutes * 60_000),
 ];
 
-export const longerPausesMs = ({ longMs }: Timing, lookAheadMs: number): number[] =>
-  pausesMs.filter((ms) => ms > longMs && ms <= lookAheadMs);
+const justBefore = (ms: number): number => ms - Math.min(ms / 10, 60_000);
+const justAfter = (ms: number): number => ms + Math.min(ms / 5, 60_000);
+
+/** A pause must outlast a lease, but not a session or a key. So one ends on each side of a usual deadline. */
+export function longerPausesMs({ longMs }: Timing, execution: OpaqueExecution): number[] {
+  const { lookAheadMs, settleWithinMs } = execution;
+  // The run should also settle within the horizon, since intended late writes may follow it.
+  const longestMs = Math.max(lookAheadMs - settleWithinMs, lookAheadMs / 2);
+  const all = usualDeadlinesMs.flatMap((ms) => [justBefore(ms), justAfter(ms)]);
+  return [...new Set(all.map((ms) => Math.min(ms, longestMs)))].filter((ms) => ms > longMs);
+}
 
 /** Undefined unless an operation follows another after a pause, with at most a fault before it. */
 export function probeOf(
@@ -63,12 +74,22 @@ interface Period {
   readonly pausesMs: number[];
   /** What they do only because of the pause, such as filling a cache again. */
   readonly newWork: readonly string[];
+  /** Whether they leave work out, as with an expired session. Then they may not repair a fault either. */
+  readonly isRejected: boolean;
 }
 
 /** What pauses do without a fault. The periods end before the limit. */
 interface Baseline {
   readonly periods: readonly Period[];
   readonly pauseLimit?: PauseLimit | undefined;
+  /** Whether a program exits at the limit. Unlike an expiry, that is never intended. */
+  readonly exits?: boolean;
+}
+
+/** What a pause changes only after a fault. */
+interface Effect {
+  readonly work: readonly string[];
+  readonly fails: boolean;
 }
 
 export class Prober {
@@ -77,10 +98,10 @@ export class Prober {
   readonly #pausesMs: readonly number[];
   readonly #baselines = new Map<string, Baseline>();
 
-  constructor(runner: Runner, timing: Timing, lookAheadMs: number) {
+  constructor(runner: Runner, timing: Timing, execution: OpaqueExecution) {
     this.#runner = runner;
     this.#timing = timing;
-    this.#pausesMs = longerPausesMs(timing, lookAheadMs);
+    this.#pausesMs = longerPausesMs(timing, execution);
   }
 
   probe(plan: Plan): Pick<Baseline, 'pauseLimit'> & { readonly takeovers?: readonly Job[] } {
@@ -88,33 +109,52 @@ export class Prober {
     const undisturbed =
       faultAt < 0 ? plan : { ...plan, deviations: plan.deviations.slice(0, faultAt) };
     const key = JSON.stringify(undisturbed);
-    const { periods, pauseLimit } = this.#baselines.get(key) ?? this.#baselineOf(undisturbed);
-    this.#baselines.set(key, { periods, pauseLimit });
-    if (faultAt < 0) return { pauseLimit };
+    const baseline = this.#baselines.get(key) ?? this.#baselineOf(undisturbed);
+    this.#baselines.set(key, baseline);
+    const { periods, pauseLimit, exits } = baseline;
+    if (faultAt < 0) {
+      if (!pauseLimit || !exits) return { pauseLimit };
+      const late = this.#withPause(plan, pauseLimit.ms);
+      return {
+        pauseLimit,
+        takeovers: [{ stage: 'orders', plan: late, kind: '', isPromising: true }],
+      };
+    }
     const known = workAfterPause(this.#run(plan));
-    const takeovers = periods.flatMap(({ pausesMs, newWork }, index): Job[] => {
-      const found = firstOf(pausesMs, (ms) => {
-        const run = this.#run(this.#withPause(plan, ms));
-        const takeover = workAfterPause(run).find(
-          (work) => !known.includes(work) && !newWork.includes(work),
-        );
-        // In a later period, the operation may only be rejected, as with an expired session.
-        return takeover || (index === 0 && !hasPassed(run)) ? { ms, takeover } : undefined;
-      });
-      if (found === undefined || !hasPassed(this.#run(this.#withPause(undisturbed, found.ms))))
-        return [];
-      const late = this.#withPause(plan, found.ms);
-      return [
-        { stage: 'fault', plan: late, kind: kindOf(found.ms, found.takeover), isPromising: true },
-        ...this.#slowHolders(undisturbed, found.ms, found.takeover),
-      ];
-    });
+    const takeovers = periods
+      .flatMap((period) => this.#deadlinesIn(period, plan, known))
+      .filter(({ ms }) => hasPassed(this.#run(this.#withPause(undisturbed, ms))))
+      .flatMap(({ ms, takeover }): Job[] => [
+        {
+          stage: 'fault',
+          plan: this.#withPause(plan, ms),
+          kind: kindOf(ms, takeover),
+          isPromising: true,
+        },
+        ...this.#slowHolders(undisturbed, ms, takeover),
+      ]);
     return { takeovers };
+  }
+
+  /** The pauses that have more effect than the one before. There are several if a lock surrounds a lease. */
+  #deadlinesIn({ pausesMs, newWork, isRejected }: Period, plan: Plan, known: readonly string[]) {
+    const effectOf = (ms: number): Effect => {
+      if (ms === 0) return { work: [], fails: false };
+      const run = this.#run(this.#withPause(plan, ms));
+      const work = without(workAfterPause(run), [...known, ...newWork]);
+      return { work, fails: !isRejected && !hasPassed(run) };
+    };
+    const effects = bisected([0, ...pausesMs], effectOf, (effect) => JSON.stringify(effect));
+    return pausesMs.flatMap((ms, index) => {
+      const [before, { work, fails }] = effects.slice(index) as [Effect, Effect];
+      const [takeover] = without(work, before.work);
+      return takeover || (fails && !before.fails) ? { ms, takeover } : [];
+    });
   }
 
   /** Each message of the operation before the pause is held until the next has taken over. */
   #slowHolders(undisturbed: Plan, pauseMs: number, outlasts: string | undefined): Job[] {
-    if (outlasts === undefined || pauseMs > 2 * longestLeaseMs) return [];
+    if (outlasts === undefined || pauseMs > justAfter(longestLeaseMs)) return [];
     const { points, bursts } = this.#runner.runQuickly(undisturbed, this.#timing);
     const late = this.#withPause(undisturbed, pauseMs);
     const lastChoice = undisturbed.deviations.at(-1)?.at ?? -1;
@@ -131,14 +171,18 @@ export class Prober {
     const plans = [plan, ...this.#pausesMs.map((ms) => this.#withPause(plan, ms))];
     const runs = bisected(plans, (each) => this.#run(each), messagesOf);
     const known = workAfterPause(runs[0]);
-    const periods: Period[] = [{ pausesMs: [], newWork: [] }];
+    const periods: Period[] = [{ pausesMs: [], newWork: [], isRejected: false }];
     for (const [index, ms] of this.#pausesMs.entries()) {
       const run = runs[index + 1];
-      if (!hasPassed(run)) return { periods, pauseLimit: { ms, properties: brokenIn(run) } };
+      if (!hasPassed(run))
+        return { periods, pauseLimit: { ms, properties: brokenIn(run) }, exits: hasExit(run) };
       const isSame = messagesOf(run) === messagesOf(runs[index]);
       const earlierMs = isSame ? (periods.pop() as Period).pausesMs : [];
-      const newWork = workAfterPause(run).filter((work) => !known.includes(work));
-      periods.push({ pausesMs: [...earlierMs, ms], newWork });
+      periods.push({
+        pausesMs: [...earlierMs, ms],
+        newWork: without(workAfterPause(run), known),
+        isRejected: without(directWork(runs[0]), directWork(run)).length > 0,
+      });
     }
     return { periods };
   }
@@ -165,17 +209,44 @@ const hasPassed = (run: PlannedRun | undefined): run is PlannedRun =>
   run.audit.doubt === undefined &&
   run.outlook.cleanUps.every(({ atMs }) => atMs > run.operatedAtMs);
 
+const hasExit = (run: PlannedRun | undefined): boolean =>
+  (run?.end.observed as Observed | undefined)?.exit !== undefined;
+
 function brokenIn(run: PlannedRun | undefined): readonly string[] {
   const result = run?.outlook.result;
   if (result?.kind === 'suspected') return result.properties;
   return result?.kind === 'failed' && result.breach ? [result.breach.property] : [];
 }
 
+/** The difference of two multisets. */
+function without(all: readonly string[], removed: readonly string[]): string[] {
+  const counts = new Map<string, number>();
+  for (const each of removed) counts.set(each, (counts.get(each) ?? 0) + 1);
+  return all.filter((each) => {
+    const count = counts.get(each) ?? 0;
+    counts.set(each, count - 1);
+    return count <= 0;
+  });
+}
+
+/** What the operations after the pause do before they wait for a timer, with repetitions. */
+function directWork(run: PlannedRun | undefined): string[] {
+  const burst: string[] = [];
+  return (run?.points ?? []).flatMap((point, at, points) => {
+    if (point.atMs < (run?.plan.pause?.untilMs ?? 0)) return [];
+    const work = keyOfWork(points, at);
+    if (work !== undefined) burst.push(work);
+    if (point.kind !== 'quiescent') return [];
+    return burst.splice(0).filter(() => point.cause === 'operation');
+  });
+}
+
+/** Each kind once, since jumps change the number of polls. Direct work is also counted, or a similar request would hide it. */
 function workAfterPause(run: PlannedRun | undefined): string[] {
   const work = run?.points.flatMap(({ atMs }, at) =>
     atMs < (run.plan.pause?.untilMs ?? 0) ? [] : (keyOfWork(run.points, at) ?? []),
   );
-  return [...new Set(work)];
+  return [...directWork(run), ...new Set(work)];
 }
 
 /** The kinds of messages while the operations after the pause are under way. Undefined for a run that fails. */

@@ -148,6 +148,7 @@ const faults: Expansion = (site) =>
 
 const beforePause: Expansion = (site) => {
   const { plan, points, at, point, rules } = site;
+  if (plan.pause?.idleFromMs !== undefined) return [];
   if (!precedesPause(plan, point, rules.timing) || !canBeDisturbed(site)) return [];
   const holds = canBeHeld(site) ? overtakings(plan, point, rules.timing) : [];
   return [

@@ -84,7 +84,7 @@ export class TaskRunner {
     if ('isTrial' in task) return this.#trial();
     if ('seed' in task) return this.#fuzz(task, mayContinue);
     if (!task.isProbe) return this.#follow(task);
-    this.#prober ??= new Prober(this.#runner, task.timing, this.#subject.execution.lookAheadMs);
+    this.#prober ??= new Prober(this.#runner, task.timing, this.#subject.execution);
     return { runs: 1, ...this.#prober.probe(task.plan) };
   }
 

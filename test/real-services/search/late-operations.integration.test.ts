@@ -1,14 +1,18 @@
 /** Leases that only a later request takes over. */
 import { describe, expect, test } from 'vitest';
+import { schedulesSummary } from '../../../src/cli/output/schedules-output.ts';
 import { type RunFile, replay } from '../../../src/index.ts';
+import { client, defineRealServices, program } from '../../../src/real-services/index.ts';
 import { hasTool } from '../../prerequisites.ts';
 import { deep } from '../../sizes.ts';
 import { office } from './office.ts';
-import { explore } from './outcomes.ts';
+import { explore, programFile } from './outcomes.ts';
+
+const twice = (path: string) => ({ requests: [path, path] });
 
 describe.runIf(hasTool('postgres'))('a later request', () => {
   test('takes over after a fault, while its session lasts', () => {
-    const system = office('retry', { sessionSeconds: 900 });
+    const system = office('retry', { deadlineSeconds: 1200, sessionSeconds: 1800 });
     const { properties, schedules } = explore(system);
     expect(schedules?.foundIn).toBe('fault');
     expect(replay(system, properties[0]?.counterexample as RunFile)).toMatchObject({
@@ -25,10 +29,42 @@ describe.runIf(hasTool('postgres'))('a later request', () => {
     expect(explore(office('rival')).schedules?.foundIn).toBe('late message');
   });
 
+  deep.test('takes over from a slow holder, beside a request with the same statements', () => {
+    const system = office('rival', { requests: ['rival', 'rival', 'other'] });
+    expect(explore(system).schedules?.foundIn).toBe('late message');
+  });
+
+  deep.test('takes over a lock first, and a lease later', () => {
+    expect(explore(office('retry', twice('locked'))).verdict).toBe('violated');
+  });
+
+  deep.test('takes over just within lookAheadMs', () => {
+    const system = office('retry', { deadlineSeconds: 420 }, { lookAheadMs: 480_000 });
+    expect(explore(system).verdict).toBe('violated');
+  });
+
+  test('must not make a program exit', () => {
+    const operations = Array(2).fill({ type: 'visit', input: ['cart'] });
+    const nodes = {
+      app: program(programFile('office'), { env: { deadlineSeconds: 300 } }),
+      user: client(programFile('caller'), { operations }),
+    };
+    const { properties, schedules } = explore(defineRealServices({ name: 'cart', nodes }));
+    expect(properties[0]).toMatchObject({ name: 'no program exits', verdict: 'violated' });
+    expect(schedules?.foundIn).toBe('orders');
+  });
+
   test('is not accused if a key has expired without a fault', () => {
-    expect(explore(office('dedupe', { deadlineSeconds: 3600 }))).toMatchObject({
+    const system = office('retry', { ...twice('dedupe'), deadlineSeconds: 3600 });
+    const result = explore(system);
+    expect(result).toMatchObject({
       verdict: 'holds',
       schedules: { pauseLimit: { ms: 61 * 60_000, properties: ['paid at most once'] } },
     });
+    const terminal = { width: 300, hasColour: false };
+    const report = result.schedules as NonNullable<typeof result.schedules>;
+    expect(schedulesSummary({ result }, report, system, terminal)).toMatch(
+      /^ Left out {2}Pauses of 61 minutes or more .* "paid at most once" .* sleep for 61 minutes first/m,
+    );
   });
 });

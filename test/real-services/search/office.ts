@@ -40,10 +40,13 @@ const defaults = {
   hasHeartbeat: false,
 };
 
-export type Variation = Partial<typeof defaults>;
+/** `requests` replace those of the service. */
+export type Variation = Partial<typeof defaults> & { readonly requests?: readonly string[] };
 
 const schema = `create table workers as select now() as seen;
-  create table jobs as select 'new' as state, 0 as credit, timestamptz '2030-01-01' as created, timestamptz '-infinity' as until`;
+  create table jobs as select 1 as id, 'new' as state, 0 as credit, timestamptz '2030-01-01' as created, timestamptz '-infinity' as until`;
+
+const otherJob = 'insert into jobs select 2, state, credit, created, until from jobs';
 
 export const isDone = { 'the job is done': `select state from jobs where state <> 'done'` };
 
@@ -51,7 +54,6 @@ export function office(
   service:
     | Bug
     | 'heartbeat'
-    | 'dedupe'
     | 'purge'
     | 'archive'
     | 'dequeue'
@@ -70,11 +72,11 @@ export function office(
     | 'window'
     | 'shelveById'
     | 'reconcile',
-  variation: Variation = {},
+  { requests, ...variation }: Variation = {},
   options: object = {},
 ) {
   const env = { ...defaults, ...variation, service };
-  const [, ...paths] = service === 'dedupe' ? ['', service, service] : (bugs[service as Bug] ?? []);
+  const paths = requests ?? bugs[service as Bug]?.slice(1) ?? [];
   const operations = (env.isReversed ? paths.toReversed() : paths).map((path) => ({
     type: 'visit',
     input: [env.prefix + path],
@@ -88,7 +90,7 @@ export function office(
   return defineRealServices({
     name: service,
     nodes: {
-      db: postgres(schema),
+      db: postgres(paths.includes('other') ? `${schema}; ${otherJob}` : schema),
       app: program(programFile('office'), { env, restartAfterMs: 500 }),
       bank: httpService(bank, { [`POST /${env.route}`]: 'pay' }),
       ...(paths.length > 0 && { user: client(programFile('caller'), { operations }) }),

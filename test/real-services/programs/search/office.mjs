@@ -10,9 +10,9 @@ const isFixed = has('fixed');
 const deadline = `interval '${env.deadlineSeconds} s'`;
 const pool = new pg.Pool({ host: 'db', user: 'app' }).on('error', () => {});
 
-async function sql(text) {
+async function sql(text, values) {
   if (has('isNoisy')) console.log(text, (await pool.query('select count(*) from jobs')).rows);
-  return (await pool.query(text)).rows;
+  return (await pool.query(text, values)).rows;
 }
 
 function pay(key) {
@@ -175,6 +175,7 @@ async function addNote() {
 }
 
 let lastNote = Promise.resolve();
+let cartAt;
 const hits = new Set();
 const startedAt = Date.now();
 const routes = {
@@ -182,10 +183,25 @@ const routes = {
   // Only a repeated request takes over the lease, and pays again.
   retry: async () => void ((await claim()) && (await payAndFinish())),
   // A slow request credits a job that a later one has taken over.
-  async rival() {
+  async rival(id = 1) {
     const fence = isFixed ? `state = 'new'` : true;
-    if (await claim())
-      await sql(`update jobs set credit = credit + 1, state = 'done' where ${fence}`);
+    const take = `update jobs set until = now() + ${deadline} where id = $1 and state = 'new' and until < now() returning 1`;
+    const credit = `update jobs set credit = credit + 1, state = 'done' where id = $1 and ${fence}`;
+    if ((await sql(take, [id])).length > 0) await sql(credit, [id]);
+  },
+  // A lock of 20 s surrounds the lease.
+  async locked() {
+    const lock = `update workers set seen = now() + interval '20 s' where seen <= now() returning 1`;
+    if ((await sql(lock)).length === 0) return;
+    await routes.retry();
+    await sql('update workers set seen = now()');
+  },
+  // Another job takes the same statements as `rival`.
+  other: () => routes.rival(2),
+  // Nothing handles the error of a cart that has expired.
+  cart() {
+    cartAt ??= Date.now();
+    if (Date.now() > cartAt + 1000 * env.deadlineSeconds) Promise.reject(new Error('no cart'));
   },
   // This is correct: repetitions are recognised only for some time.
   dedupe: async () => void ((await claim()) && (await pay())),
