@@ -36,14 +36,15 @@ export async function bundle(
       strict: true,
       minify: true,
       comments: false,
-      entryFileNames: '[hash].js',
-      chunkFileNames: '[hash].js',
+      // A page repeats these names in every import, so they have no extension.
+      entryFileNames: '[hash]',
+      chunkFileNames: '[hash]',
     },
   });
   const chunks = output.filter((file) => file.type === 'chunk');
   const graph = graphOf(chunks);
   return new Map([
-    ...chunks.map((chunk) => [`assets/chunks/${chunk.fileName}`, asScript(chunk)] as const),
+    ...chunks.map((chunk) => [`assets/chunks/${chunk.fileName}.js`, asScript(chunk)] as const),
     ['assets/site.js', await siteScript(graph)],
     ['assets/site.css', styleSheet()],
     ['assets/licenses.txt', licenses(chunks.flatMap(({ moduleIds }) => moduleIds))],
@@ -96,7 +97,7 @@ function graphOf(chunks: readonly OutputChunk[]): ChunkGraph {
 }
 
 /** A dynamic import in CommonJS output, up to the name of its chunk. */
-const deferredRequire = /Promise\.resolve\(\)(\.then\(\(\)=>[\w$.(]*require\(("[\w-]+\.js")\))/g;
+const deferredRequire = /Promise\.resolve\(\)(\.then\(\(\)=>[\w$.(]*require\(("[\w-]+")\))/g;
 
 /** The bundler repeats this text for each of the thousands of names that chunks share. */
 const liveExport =
@@ -106,7 +107,7 @@ const adjacentExports = /(?<=\$export\(\{[\w$]+:\(\)=>[\w$.]+)\}\),\$export\(\{/
 /** Wraps a chunk as a factory, in which a dynamic import first waits for the script of its chunk. */
 function asScript({ fileName, code, dynamicImports }: OutputChunk): string {
   const linked = code
-    .replace(/\brequire\(["`]\.\/([\w-]+\.js)["`]\)/g, 'require("$1")')
+    .replace(/\brequire\(["`]\.\/([\w-]+)["`]\)/g, 'require("$1")')
     .replace(deferredRequire, 'load($2)$1')
     .replace(liveExport, '$$export({$1:()=>$2})')
     .replace(adjacentExports, ',');

@@ -10,7 +10,7 @@ const { src, dataset } = document.currentScript as HTMLScriptElement;
 const loadScript = (file: string): Promise<void> =>
   new Promise((resolve, reject) => {
     const script = document.createElement('script');
-    script.src = new URL(`chunks/${file}`, src).href;
+    script.src = new URL(`chunks/${file}.js`, src).href;
     script.onload = () => resolve();
     script.onerror = () => reject(new Error(`${script.src} did not load; reload the page`));
     document.head.append(script);
