@@ -1,8 +1,7 @@
 /** One disturbance finds the bugs that need an operation or a poll long after the first operation. */
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { oneOf, type RunFile, replay } from '../../../src/index.ts';
 import { client, defineRealServices, program } from '../../../src/real-services/index.ts';
-import { full } from '../../sizes.ts';
 import { explore, programFile } from './outcomes.ts';
 
 /** The requests of each operation. */
@@ -28,7 +27,7 @@ const system = defineRealServices({
   },
 });
 
-full.describe('a bug that needs time', () => {
+describe('a bug that needs time', () => {
   test.each([
     ['a repeated request after a restart', 'restart', 'fault', 'right'],
     ['a request during a poll', 'refresh', 'preemption', 'right'],
