@@ -161,6 +161,10 @@ function instanceOf(
   const breaker =
     policy.kind === 'circuit-breaker' ? (policy.options as ResolvedBreakerOptions) : undefined;
   const isLogged = breaker !== undefined && node === '';
+  // A bulkhead awaits the result of a cancelled call, which passes the breaker in no step of the call level.
+  const seesLateResults =
+    breaker !== undefined &&
+    stack.slice(0, stack.lastIndexOf(policy)).some(({ kind }) => kind === 'bulkhead');
   const isLarge = breaker !== undefined && hasManyStates(breaker);
   const place = {
     name: policy.kind,
@@ -179,9 +183,12 @@ function instanceOf(
 
   function receive(state: State, event: CallEvent): readonly (readonly [State, Admission?])[] {
     const isUnsure =
-      isLogged && (event.type === 'call' ? state.inFlight > 0 : event.isAbandoned === true);
+      (seesLateResults && event.type === 'cancel') ||
+      (isLogged && (event.type === 'call' ? state.inFlight > 0 : event.isAbandoned === true));
     const counts =
-      breaker && (isLogged || isLarge) ? counted(breaker, state, event, isUnsure) : state;
+      breaker && (isLogged || isLarge || seesLateResults)
+        ? counted(breaker, state, event, isUnsure)
+        : state;
     if (state.machine === null || isUnsure) {
       const next = { ...counts, machine: null };
       if (event.type !== 'call') return [[next]];

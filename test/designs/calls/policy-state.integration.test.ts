@@ -111,7 +111,7 @@ const withSlowTimers: Mistake = ({ service }) => {
 
 const seeds = (count: number) => Array.from({ length: count }, (_, index) => index + 1);
 
-const designs = isDeep ? seeds(400) : [11, 12, 13, 15, 24];
+const designs = isDeep ? seeds(400) : [11, 12, 13, 15, 24, 292];
 
 describe('the state of policies excludes nothing', { timeout: 3_600_000 }, () => {
   test.each(designs)('that walks of design %d reach', (seed) => {
