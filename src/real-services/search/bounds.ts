@@ -1,7 +1,7 @@
 /** The bounds and assumptions of a search, in words. */
 import { formatMeasured } from '../../model/data/format-duration.ts';
 import type { PauseLimit } from '../../model/system/schedule-report.ts';
-import { quietMs } from '../../simulator/look-ahead/fast-forward.ts';
+import { hourMs, quietMs } from '../../simulator/look-ahead/fast-forward.ts';
 import { maxDenseSteps } from '../../simulator/look-ahead/pace.ts';
 import { maxDenseRuns } from './dense-runs.ts';
 import { longerPausesMs } from './late-operations.ts';
@@ -19,7 +19,7 @@ export function boundsOf(
   const longerMs = longerPausesMs(timing, execution).findLast((ms) => ms < (limit?.ms ?? Infinity));
   const longer =
     longerMs && operations.length > 1
-      ? `, or of up to ${formatMeasured(longerMs)} if it then takes over a lease`
+      ? `, or of up to ${formatMeasured(longerMs > hourMs ? longerMs - (longerMs % hourMs) : longerMs)} if it then takes over a lease`
       : '';
   const long = formatMeasured(timing.longMs);
   return [

@@ -173,10 +173,11 @@ export class Prober {
     const known = workAfterPause(runs[0]);
     const periods: Period[] = [{ pausesMs: [], newWork: [], isRejected: false }];
     for (const [index, ms] of this.#pausesMs.entries()) {
-      const run = runs[index + 1];
+      const [run, messages] = [runs[index + 1], messagesOf(runs[index])];
+      const isSame = messagesOf(run) === messages;
+      if (!isSame) periods.at(-1)?.pausesMs.push(...this.#endOfPeriod(plan, index, messages));
       if (!hasPassed(run))
         return { periods, pauseLimit: { ms, properties: brokenIn(run) }, exits: hasExit(run) };
-      const isSame = messagesOf(run) === messagesOf(runs[index]);
       const earlierMs = isSame ? (periods.pop() as Period).pausesMs : [];
       periods.push({
         pausesMs: [...earlierMs, ms],
@@ -185,6 +186,18 @@ export class Prober {
       });
     }
     return { periods };
+  }
+
+  /** The longest pause below that at `index` with these messages, since a lease may end shortly before an unusual deadline. */
+  #endOfPeriod(plan: Plan, index: number, messages: string | undefined): number[] {
+    const fromMs = this.#pausesMs[index - 1] ?? this.#timing.longMs;
+    const toMs = this.#pausesMs[index] as number;
+    const stepMs = toMs > 300_000 ? 60_000 : 1000;
+    const pausesMs: number[] = [];
+    for (let ms = fromMs + stepMs; ms < toMs; ms += stepMs) pausesMs.push(ms);
+    const isSame = (ms: number) => messagesOf(this.#run(this.#withPause(plan, ms))) === messages;
+    const last = pausesMs[bisected(pausesMs, isSame, Boolean).lastIndexOf(true)];
+    return last === undefined ? [] : [last];
   }
 
   #withPause(plan: Plan, ms: number): Plan {

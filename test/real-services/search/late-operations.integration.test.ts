@@ -12,7 +12,7 @@ const twice = (path: string) => ({ requests: [path, path] });
 
 describe.runIf(hasTool('postgres'))('a later request', () => {
   test('takes over after a fault, while its session lasts', () => {
-    const system = office('retry', { deadlineSeconds: 1200, sessionSeconds: 1800 });
+    const system = office('retry', { deadlineSeconds: 1200, sessionSeconds: 1500 });
     const { properties, schedules } = explore(system);
     expect(schedules?.foundIn).toBe('fault');
     expect(replay(system, properties[0]?.counterexample as RunFile)).toMatchObject({
