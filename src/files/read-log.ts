@@ -1,4 +1,4 @@
-/** Records what other threads learn from the file system, as the dependency file of a compiler does, to tell later whether their results are stale. */
+/** Records what other threads learn from the file system and the environment, as the dependency file of a compiler does, to tell later whether their results are stale. */
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import { relative, resolve, sep } from 'node:path';
@@ -28,7 +28,7 @@ const probes = {
 type Probe = keyof typeof probes;
 
 /** The result is empty if nothing can be read there. */
-export type Read = readonly [probe: Probe, path: string, result: string];
+export type Read = readonly [probe: Probe | 'variable', path: string, result: string];
 
 function resultOf(probe: Probe, path: string): string {
   try {
@@ -60,12 +60,34 @@ export function logRead(path: string, probe: Probe = 'content'): void {
   if (log === undefined || logged.has(probe + path) || /^\/(proc|sys|dev)(\/|$)/.test(path)) return;
   // On another computer, the project may lie elsewhere, but the files of the system do not.
   const isNear = path.split(sep, 2).join() === log.cwd.split(sep, 2).join();
-  const read: Read = [probe, isNear ? relative(log.cwd, path) || '.' : path, resultOf(probe, path)];
-  const file = openSync(log.file, 'a');
-  writeSync(file, `\n${JSON.stringify({ read })}`);
-  closeSync(file);
+  append(log, [probe, isNear ? relative(log.cwd, path) || '.' : path, resultOf(probe, path)]);
   logged.add(probe + path);
 }
 
+/** A name that ends in an underscore stands for all variables with that prefix. */
+function hashOfVariable(name: string, environment: NodeJS.ProcessEnv): string {
+  const names = /._$/.test(name)
+    ? Object.keys(environment).filter((key) => key.startsWith(name))
+    : [name];
+  return hashOf(names.map((key) => JSON.stringify([key, environment[key]])));
+}
+
+const inherited = log && { ...process.env };
+
+/** Logs a hash of the value with which the thread has started. */
+export function logVariable(name: string): void {
+  if (!log || !inherited || logged.has(`$${name}`)) return;
+  append(log, ['variable', name, hashOfVariable(name, inherited)]);
+  logged.add(`$${name}`);
+}
+
+function append(target: Log, read: Read): void {
+  const file = openSync(target.file, 'a');
+  writeSync(file, `\n${JSON.stringify({ read })}`);
+  closeSync(file);
+}
+
 export const isStale = ([probe, path, result]: Read, cwd: string): boolean =>
-  resultOf(probe, resolve(cwd, path)) !== result;
+  (probe === 'variable'
+    ? hashOfVariable(path, { ...process.env })
+    : resultOf(probe, resolve(cwd, path))) !== result;

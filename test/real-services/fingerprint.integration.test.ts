@@ -1,7 +1,8 @@
 /** The stored parts of a check are not reused after a change of anything that decides its runs. */
 import { spawnSync } from 'node:child_process';
-import { chmodSync, cpSync, rmSync, symlinkSync } from 'node:fs';
+import { chmodSync, cpSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { CheckParts, checkHeaderIn } from '../../src/cli/files/check-parts.ts';
 import { fingerprintOf } from '../../src/real-services/fingerprint.ts';
 import { postgres, program, redis } from '../../src/real-services/index.ts';
 import { root } from '../cli/terminal.ts';
@@ -44,15 +45,16 @@ test.skipIf(process.platform === 'win32').each([
   expect(newer).not.toBe(first);
 });
 
-describe('what a program has read', () => {
+describe('what a program or the system module has read', () => {
   function copyWith(changes: object) {
     const folder = project({ ...reader, ...changes });
     symlinkSync(root, folder.file('node_modules/counterpoint'), 'junction');
     return folder;
   }
-  const command = (line: string, cwd: string) =>
+  const command = (line: string, cwd: string, env = {}) =>
     spawnSync(process.execPath, [`${root}/bin/counterpoint.mjs`, ...line.split(' ')], {
       cwd,
+      env: { ...process.env, token: 'a secret', RUNNER: cwd, ...env },
       encoding: 'utf8',
     });
   const first = copyWith({});
@@ -61,10 +63,10 @@ describe('what a program has read', () => {
     expect(command(line, first.path)).toMatchObject({ status: 0 });
     rmSync(first.file('mail.html'));
   }, 120_000);
-  function mergeWith(name: string) {
+  function mergeWith(name: string, env = {}) {
     const folder = copyWith({ [name]: '{}' });
     cpSync(first.file('parts'), folder.file('parts'), { recursive: true });
-    return command('merge parts', folder.path);
+    return command('merge parts', folder.path, env);
   }
 
   test.each([
@@ -83,7 +85,35 @@ describe('what a program has read', () => {
     expect(name).toContain(/depends on (.*), which has changed/.exec(stderr)?.[1]);
   });
 
-  test('stays valid in a copy of the project with another file', () => {
+  test('is stale after a change of a variable', () => {
+    expect(mergeWith('result.json', { token: 'another' })).toMatchObject({
+      status: 2,
+      stderr: expect.stringContaining('environment variable token,'),
+    });
+  });
+
+  test.each([
+    ['node_modules/base/strict.json', 'UNREAD', 'strict.json'],
+    ['bound-1.txt', 'UNREAD', 'bound-1.txt'],
+    ['bound-2.json', 'UNREAD', 'bound-2.json'],
+    ['result.json', 'BOUND1', 'BOUND1'],
+    ['result.json', 'COPIED', 'COPIED'],
+    ['result.json', 'SHOP_LIMIT', 'SHOP_'],
+  ])('after a change of %s and the variable %s, the reason is %s', (file, variable, reason) => {
+    onTestFinished(() => void vi.unstubAllEnvs());
+    vi.stubEnv('token', 'a secret').stubEnv(variable, '');
+    const [parts, { path }] = [first.file('parts'), copyWith({ [file]: '{}' })];
+    const header = checkHeaderIn(parts, path);
+    expect(() => header && new CheckParts(parts, header, path)).toThrow(
+      `${reason}, which has changed`,
+    );
+  });
+
+  test('is stored without the values of variables', () => {
+    expect(readFileSync(first.file('parts/check-1-of-1.jsonl'), 'utf8')).not.toContain('a secret');
+  });
+
+  test('stays valid in a copy of the project with another file and another variable', () => {
     expect(mergeWith('result.json')).toMatchObject({
       status: 0,
       stdout: expect.stringContaining('holds'),

@@ -50,9 +50,12 @@ const packageFolder = fileURLToPath(new URL('../../', import.meta.url));
 /** The TypeScript loader is not part of the model. */
 const loaderFile = /[/\\]node_modules[/\\](tsx|esbuild)[/\\]/;
 
+export const isToolFile = (path: string): boolean =>
+  path.startsWith(packageFolder) || loaderFile.test(path);
+
 function hashLoadedCode(): string {
   const hashes = [...loadedFiles]
-    .filter((path) => !path.startsWith(packageFolder) && !loaderFile.test(path) && existsSync(path))
+    .filter((path) => !isToolFile(path) && existsSync(path))
     .map((path) => hashOf([readFileSync(path)]).slice(0, 16));
   return [...new Set(hashes)].sort().join(' ');
 }

@@ -28,7 +28,7 @@ interface Line {
   readonly header?: CheckHeader;
   readonly task?: string;
   readonly outcome?: unknown;
-  /** Something that a program has read. It precedes the outcomes that depend on it. */
+  /** Something that the system module or a program has read. It precedes the outcomes that depend on it. */
   readonly read?: Read;
   readonly finished?: Shard;
 }
@@ -44,7 +44,7 @@ export class CheckParts {
   constructor(folder: string, header: CheckHeader, cwd: string) {
     const lines = linesIn(folder, cwd);
     for (const line of lines) if (line.header) assertSameCheck(folder, line.header, header);
-    assertSameFiles(folder, lines, cwd);
+    assertSameReads(folder, lines, cwd);
     this.#outcomes = new Map(lines.map(({ task, outcome }) => [task, outcome]));
     this.missing = missingShards(lines);
     const { shard } = header;
@@ -129,11 +129,12 @@ const otherCheck = (folder: string, difference: string) =>
     'invalid-checkpoint',
   );
 
-function assertSameFiles(folder: string, lines: readonly Line[], cwd: string): void {
+function assertSameReads(folder: string, lines: readonly Line[], cwd: string): void {
   const reads = new Map(lines.map(({ read }) => [String(read), read]));
-  const [, path] = [...reads.values()].find((read) => read && isStale(read, cwd)) ?? [];
-  if (path !== undefined)
-    throw otherCheck(folder, `a program depends on ${path}, which has changed since`);
+  const [probe, path] = [...reads.values()].find((read) => read && isStale(read, cwd)) ?? [];
+  const input = probe === 'variable' ? `the environment variable ${path}` : path;
+  if (input !== undefined)
+    throw otherCheck(folder, `the system depends on ${input}, which has changed since`);
 }
 
 function assertSameCheck(folder: string, stored: CheckHeader, current: CheckHeader): void {

@@ -1,4 +1,4 @@
-/** A client that reads files in many ways, and loads one package only after a fault. */
+/** A client that reads files in many ways, and loads one package only after a fault. Its system module reads too. */
 
 export const reader = {
   '.git': '',
@@ -7,6 +7,11 @@ export const reader = {
   'node_modules/rate/index.js': '',
   'node_modules/retry/index.js': '',
   'limits-1.json': '1',
+  'node_modules/base/tsconfig.json': '{ "extends": "./strict.json" }',
+  'node_modules/base/strict.json': '{ "compilerOptions": { "useDefineForClassFields": false } }',
+  'tsconfig.json': '{ "extends": "base/tsconfig.json" }',
+  'bound-1.txt': '1',
+  'bound-2.json': '2',
   'mail.html': '',
   'rules/a.rule': '',
   'bank.cjs': "require('http').createServer((_, response) => response.end()).listen(80);",
@@ -18,6 +23,13 @@ export const reader = {
       fs.existsSync(__dirname + '/closed');
       exports.pay = () => fetch('http://bank').then(() => 1, () => import('retry'));`,
   'system.mjs': `import { client, defineRealServices, program } from 'counterpoint/real-services';
+      import { readFile } from 'node:fs/promises';
+      import { createRequire } from 'node:module';
+      import { env } from 'node:process';
+      await readFile(new URL(['bound-1', 'txt'].join('.'), import.meta.url));
+      createRequire(import.meta.url)('./bound-' + 2);
+      const settings = [env['BOUND' + 1], process.env.token, { ...process.env }.COPIED];
+      Object.entries(process.env).filter(([name]) => name.startsWith('SHOP_'));
       const file = (name) => new URL(name + '.cjs', import.meta.url);
       const nodes = { bank: program(file('bank')), user: client(file('user'), { operations: [{ type: 'pay' }] }) };
       export const system = defineRealServices({ name: 'reads', nodes });`,

@@ -82,11 +82,16 @@ export function tsconfigOf(folder: string): TsConfigResult | undefined {
 }
 
 function readTsconfig(path: string): TsConfigResult['config'] {
+  const cache = new Map<string, string>();
   try {
-    return parseTsconfig(path);
+    return parseTsconfig(path, cache);
   } catch {
     // What it extends is often a development dependency, without which the program still runs.
     return parse(readFileSync(path, 'utf8').replace(/^\uFEFF/, '')) ?? {};
+  } finally {
+    // The parser bypasses the simulated disk, but the keys of its cache tell where it has looked.
+    for (const key of cache.keys())
+      if (/^\w+Sync:/.test(key)) logRead(resolve(key.replace(/^\w+:|:utf8$/g, '')));
   }
 }
 
