@@ -20,7 +20,7 @@ import { includesError } from '../resilience/validation.ts';
 import { exceedsThreshold, readsClock } from '../resilience/window.ts';
 import type { CallFaults, Gate, ServiceModel } from './model.ts';
 import { dataKey } from './semantics/caller-state.ts';
-import { rejectionsOf } from './semantics/policies.ts';
+import { bulkheadAbove, rejectionsOf } from './semantics/policies.ts';
 import { byOption, reroutes } from './semantics/routes.ts';
 
 /** The node of workflows is ''. */
@@ -32,8 +32,8 @@ interface CallEvent {
   readonly name: string;
   readonly key: string;
   readonly error?: string;
-  /** Whether the program cancels the call, and not a timeout. */
-  readonly isAbandoned?: true;
+  /** The layer of the timeout that cancels the call, or -1 if the program does. */
+  readonly cancelledAt?: number;
 }
 
 export type Admission = 'admitted' | 'refused' | 'perhaps refused';
@@ -162,9 +162,7 @@ function instanceOf(
     policy.kind === 'circuit-breaker' ? (policy.options as ResolvedBreakerOptions) : undefined;
   const isLogged = breaker !== undefined && node === '';
   // A bulkhead awaits the result of a cancelled call, which passes the breaker in no step of the call level.
-  const seesLateResults =
-    breaker !== undefined &&
-    stack.slice(0, stack.lastIndexOf(policy)).some(({ kind }) => kind === 'bulkhead');
+  const bulkheadLayer = breaker ? bulkheadAbove(stack, stack.lastIndexOf(policy)) : -1;
   const isLarge = breaker !== undefined && hasManyStates(breaker);
   const place = {
     name: policy.kind,
@@ -183,10 +181,10 @@ function instanceOf(
 
   function receive(state: State, event: CallEvent): readonly (readonly [State, Admission?])[] {
     const isUnsure =
-      (seesLateResults && event.type === 'cancel') ||
-      (isLogged && (event.type === 'call' ? state.inFlight > 0 : event.isAbandoned === true));
+      (event.cancelledAt ?? Infinity) < bulkheadLayer ||
+      (isLogged && (event.type === 'call' ? state.inFlight > 0 : event.cancelledAt === -1));
     const counts =
-      breaker && (isLogged || isLarge || seesLateResults)
+      breaker && (isLogged || isLarge || bulkheadLayer >= 0)
         ? counted(breaker, state, event, isUnsure)
         : state;
     if (state.machine === null || isUnsure) {

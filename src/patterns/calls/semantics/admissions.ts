@@ -74,8 +74,9 @@ export function policyEventsOf(
       const place = at(gate, caller, call);
       const { key, result, timeoutLayer = Infinity } = step;
       if (key !== call.key || result === undefined)
-        events.push({ type: 'cancel', ...place, isAbandoned: true });
-      else if (timeoutLayer < gate.layer) events.unshift({ type: 'cancel', ...place });
+        events.push({ type: 'cancel', ...place, cancelledAt: -1 });
+      else if (timeoutLayer < gate.layer)
+        events.unshift({ type: 'cancel', ...place, cancelledAt: timeoutLayer });
       else if ('error' in result) events.unshift({ type: 'failed', ...place, error: result.error });
       else events.unshift({ type: 'reply', ...place });
     }

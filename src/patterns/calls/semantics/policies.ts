@@ -75,10 +75,22 @@ export function validatePolicies({ policies, service, target }: Call): void {
     const below = policies.slice(layer + 1);
     if (kind === 'hedge' && below.some((other) => other.kind === kind))
       throw unsupported('two hedges');
+    if (kind === 'timeout' || kind === 'hedge') validateCancellation(below);
     const goesOn = below.find((other) => needsTarget(other) || other.kind === 'retry');
     if (cancelLosers === false && goesOn !== undefined)
       throw unsupported(`a ${kind} with cancelLosers: false around a ${goesOn.kind}`);
   }
+}
+
+/** The layer of the nearest bulkhead above this one, or -1. The policies inside it get the result of a cancelled call. */
+export const bulkheadAbove = (policies: readonly Policy[], layer: number): number =>
+  policies.findLastIndex(({ kind }, at) => at < layer && kind === 'bulkhead');
+
+/** Throws {@link Unsupported} if these policies would cache the response to a cancelled call, which no step delivers. */
+export function validateCancellation(policies: readonly Policy[]): void {
+  const cache = policies.findLastIndex((policy) => replacementOf(policy)?.kind === 'cached');
+  if (bulkheadAbove(policies, cache) >= 0)
+    throw new Unsupported('a cached fallback inside a bulkhead keeps responses to cancelled calls');
 }
 
 /** The errors with which a policy can reject a call without passing it on. */

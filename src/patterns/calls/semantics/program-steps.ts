@@ -8,6 +8,7 @@ import {
   type OpenCall,
   openCall,
 } from './caller-state.ts';
+import { validateCancellation } from './policies.ts';
 import type { Successor } from './step.ts';
 
 /** The state at a new position. The calls of `open` that are not open there are abandoned. */
@@ -20,6 +21,7 @@ export function enter(
 ): CallerState {
   const isOpen = ({ call }: OpenCall) => position.calls.some(({ key }) => key === call.key);
   const left = [...open.filter((one) => !isOpen(one)), ...position.cancelled.map(openCall)];
+  for (const { written } of left) validateCancellation(written.policies);
   const stillLate = left.reduce(leave, late);
   if (
     context.caller.kind === 'worker' &&
