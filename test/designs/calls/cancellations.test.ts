@@ -60,7 +60,9 @@ test.each([
       return { main };
     },
     scope: { crashes: 0, timeouts: 1 },
-    properties: ({ invariant }) => [invariant('unseen', ({ main }) => main.output !== true)],
+    properties: ({ invariant }) => [
+      invariant('unseen', ({ main }) => main.status !== 'completed' || !main.output),
+    ],
   });
   const { result } = verify(system, { randomWalks: false });
   expect(result.verdict).toBe(verdict);
