@@ -8,9 +8,10 @@ import {
   service,
   sleep,
   withPolicies,
+  workflow,
 } from '../../../src/designs/index.ts';
 import { constant, verify } from '../../../src/index.ts';
-import { bulkhead, circuitBreaker, fallback, timeout } from '../../../src/patterns/index.ts';
+import { bulkhead, circuitBreaker, fallback, retry, timeout } from '../../../src/patterns/index.ts';
 import { resultOf } from './generated-gates.ts';
 
 const prices = service({
@@ -67,4 +68,42 @@ test.each([
   const { result } = verify(system, { randomWalks: false });
   expect(result.verdict).toBe(verdict);
   if (verdict === 'holds') expect(result.calls).toBeDefined();
+});
+
+test.each([
+  ['a timeout', 'holds', [policies.timeout]],
+  ['a timeout around a bulkhead', 'violated', [policies.timeout, policies.bulkhead]],
+  [
+    'a timeout that cancels nothing',
+    'violated',
+    [timeout({ after: constant(50), cancelLosers: false })],
+  ],
+])('no resend in the backoff after %s: %s', (_, verdict, inner) => {
+  // Phase 2 lasts from 80 to 160 ms after the first request.
+  const api = service({
+    state: { phase: 0, isHit: false },
+    operations: {
+      call(state) {
+        state.isHit ||= state.phase === 2;
+        state.phase ||= 1;
+      },
+    },
+    timers: ({ phase }) =>
+      phase % 3 > 0
+        ? [{ name: `phase ${phase} ends`, afterMs: 80, fire: (state) => void state.phase++ }]
+        : [],
+  });
+  const again = retry({ attempts: 2, backoff: { kind: 'constant', ms: 300 } });
+  const system = defineDesign({
+    name: 'backoff',
+    resendAfter: constant(100),
+    services: { api },
+    processes({ api }) {
+      const call = withPolicies(api.call, [again, ...inner]);
+      return { main: workflow([0], () => call()) };
+    },
+    scope: { callsWithinMs: 10, crashes: 0 },
+    properties: ({ invariant }) => [invariant('quiet', ({ api }) => !api.isHit)],
+  });
+  expect(verify(system, { randomWalks: false }).verdict).toBe(verdict);
 });

@@ -9,16 +9,17 @@ import type { ResolvedRetryOptions } from '../../resilience/retry-machine.ts';
 import type { TimeoutOptions } from '../../resilience/timeout.ts';
 import { type Call, type CallerModel, type Durations, downtimeMsOf } from '../model.ts';
 import type { Arrival } from './arrivals.ts';
-import { isSent } from './attempts.ts';
+import { atTarget, isSent } from './attempts.ts';
 import {
   awaitsStart,
   type CallerState,
   type Delay,
   isLoss,
   type OpenCall,
+  withCopies,
 } from './caller-state.ts';
 import type { CallerRules } from './caller-steps.ts';
-import { rejectionsOf } from './policies.ts';
+import { bulkheadAbove, rejectionsOf } from './policies.ts';
 import { reroutes } from './routes.ts';
 import type { CallerStep } from './step.ts';
 
@@ -98,8 +99,14 @@ export function withDurations(
       const next = withCall(state, key, { idle: loss, response: undefined });
       yield { type: 'lose', call, key, cost: 'timeouts', next };
     }
-    if (!isLoss(idle) || !isDurable) return;
+    if (!isDurable) return;
     const isRepeated = open.isRepeated || call.executesDuplicates;
+    if (open.hasTimedOut && keepsAttempts(call)) {
+      const first = atTarget({ ...open, isRepeated }, open.written);
+      const next = withCall(state, key, atTarget(withCopies(first, first.copies + 1), call));
+      yield { type: 'resend', call: first.call, cost: 'timeouts', isApproximate: true, next };
+    }
+    if (!isLoss(idle)) return;
     yield {
       type: 'resend',
       call,
@@ -147,8 +154,14 @@ export const awaitsResendTimer = (open: OpenCall, { resendAfter, callsWithinMs }
 /** Attempts that overlap share one timer. */
 export const hasOwnResendTimer = ({ written, route }: OpenCall): boolean =>
   route.every((attempts) => attempts === 0) ||
-  !written.policies.some(
-    (policy) => reroutes(policy) || (policy.options as TimeoutOptions).cancelLosers === false,
+  !(written.policies.some(reroutes) || keepsAttempts(written));
+
+/** Whether an attempt stays open after its timeout, so that an orchestrator resends it until the call ends. */
+const keepsAttempts = ({ policies }: Call): boolean =>
+  policies.some(
+    ({ kind, options }, layer) =>
+      (options as TimeoutOptions).cancelLosers === false ||
+      (kind === 'timeout' && layer < bulkheadAbove(policies, policies.length)),
   );
 
 const ready = (state: CallerState): CallerStep => ({

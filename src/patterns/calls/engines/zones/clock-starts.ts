@@ -89,7 +89,10 @@ function startLateRequests(
     const isOver = after === undefined || after.idle !== undefined || starts.has(attempt);
     const isConsumed = type === 'call' || type === 'execute' || type === 'lose';
     const isAbandoned = isUnderWay(open) && isOver && !isConsumed;
-    const isResent = type === 'resend' && open.idle === undefined && step?.isJoined !== true;
+    const isResent =
+      type === 'resend' &&
+      (open.idle === undefined || step?.cost !== undefined) &&
+      step?.isJoined !== true;
     if (!isResent && !isAbandoned) continue;
     const request = requestKey(call);
     const late = clockName('late', request);
