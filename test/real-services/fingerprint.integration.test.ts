@@ -96,6 +96,7 @@ describe('what a program or the system module has read', () => {
     ['node_modules/base/strict.json', 'UNREAD', 'strict.json'],
     ['bound-1.txt', 'UNREAD', 'bound-1.txt'],
     ['bound-2.json', 'UNREAD', 'bound-2.json'],
+    ['bounds/b.txt', 'UNREAD', 'bounds'],
     ['result.json', 'BOUND1', 'BOUND1'],
     ['result.json', 'COPIED', 'COPIED'],
     ['result.json', 'SHOP_LIMIT', 'SHOP_'],

@@ -84,5 +84,7 @@ function userCallSite(callee: Trap): string | undefined {
   const frame = trace.stack.find((at) => !/^(node:internal\/util)?$/.test(at.getFileName() ?? ''));
   Object.assign(Error, { prepareStackTrace, stackTraceLimit });
   const file = frame?.getFileName()?.replace(/^file:.*/, (url) => fileURLToPath(url));
+  // The caller of a glob can be far up the stack, and is never Counterpoint.
+  if (file === 'node:internal/fs/glob') return file;
   return !file || file.startsWith('node:') || isToolFile(file) ? undefined : String(frame);
 }

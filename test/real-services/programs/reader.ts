@@ -13,6 +13,7 @@ export const reader = {
   'bound-1.txt': '1',
   'bound-2.json': '2',
   'mail.html': '',
+  'bounds/a.txt': '',
   'rules/a.rule': '',
   'bank.cjs': "require('http').createServer((_, response) => response.end()).listen(80);",
   'user.cjs': `const fs = require('fs');
@@ -23,11 +24,12 @@ export const reader = {
       fs.existsSync(__dirname + '/closed');
       exports.pay = () => fetch('http://bank').then(() => 1, () => import('retry'));`,
   'system.mjs': `import { client, defineRealServices, program } from 'counterpoint/real-services';
-      import { readFile } from 'node:fs/promises';
+      import fs, { readFile } from 'node:fs/promises';
       import { createRequire } from 'node:module';
       import { env } from 'node:process';
       await readFile(new URL(['bound-1', 'txt'].join('.'), import.meta.url));
       createRequire(import.meta.url)('./bound-' + 2);
+      await (fs.glob ? Array.fromAsync(fs.glob('bounds/*.txt')) : fs.readdir('bounds'));
       const settings = [env['BOUND' + 1], process.env.token, { ...process.env }.COPIED];
       Object.entries(process.env).filter(([name]) => name.startsWith('SHOP_'));
       const file = (name) => new URL(name + '.cjs', import.meta.url);
