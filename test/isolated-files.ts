@@ -43,8 +43,4 @@ export const isolatedFiles: readonly string[] = [
   'test/notebooks/lessons/exercises.integration.test.ts',
   'test/notebooks/pasted-designs.integration.test.ts',
   'test/notebooks/site.integration.test.ts',
-  'test/real-services/fingerprint.integration.test.ts',
-  'test/real-services/modules.integration.test.ts',
-  'test/real-services/postgres-start.integration.test.ts',
-  'test/real-services/stuck-step.integration.test.ts',
 ];

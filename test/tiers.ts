@@ -15,9 +15,14 @@ export const filesOfTier = (tier: Tier): string[] =>
     .map((name) => `test/${name.replaceAll('\\', '/')}`)
     .filter((file) => tierOf(file) === tier || (tier === 'deep' && hasDeepSize(file)));
 
-/** Other files share their worker's modules, which saves a third of the time. */
+/**
+ * Other files share their worker's modules, which saves a third of the time. The threads of real
+ * services last as long as their process, which cannot hold those of all tests.
+ */
 export const isIsolated = (file: string): boolean =>
-  file.startsWith('test/deep/') || isolatedFiles.includes(file);
+  file.startsWith('test/deep/') ||
+  (file.startsWith('test/real-services/') && tierOf(file) !== 'quick') ||
+  isolatedFiles.includes(file);
 
 /** Whether the file, or a test helper that it imports, uses a deep size of sizes.ts. */
 function hasDeepSize(file: string): boolean {
