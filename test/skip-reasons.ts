@@ -9,10 +9,12 @@ import type { Reporter } from 'vitest/node';
 export const missingFile = join(tmpdir(), `counterpoint-missing-${randomUUID()}`);
 
 export const skipReasons: Reporter = {
-  onTestRunEnd() {
+  onTestRunEnd(modules) {
     if (!existsSync(missingFile)) return;
     const missing = [...new Set(readFileSync(missingFile, 'utf8').trim().split('\n'))].sort();
     rmSync(missingFile);
+    // A test that this size leaves out can have asked for a tool too.
+    if (modules.every(({ children }) => children.allTests('skipped').next().done)) return;
     console.log(`The skipped tests need ${missing.join(', ')}; see CONTRIBUTING.md.`);
   },
 };

@@ -1,7 +1,7 @@
 /**
  * 3. Property: no schedule of faults breaks the protocol. A failing schedule is shrunk.
  *
- *     npx vitest run test/examples/property.test.ts
+ *     npx vitest run test/examples/property.integration.test.ts
  */
 import { fc, test } from '@fast-check/vitest';
 import { run } from 'counterpoint';

@@ -112,7 +112,7 @@ test('instances share the traffic', () => {
   ]);
 });
 
-test('the mapping has a series that `unless` does not exclude', () => {
+full.test('the mapping has a series that `unless` does not exclude', () => {
   const rate = (matchers: string) => `rate(http_requests_total{${matchers}, code=~"5.."}[1m])`;
   expect(
     analyse([`sum(${rate('handler=~"/a|/b"')} unless ${rate('handler="/a"')}) > 0`]).statuses,
@@ -129,7 +129,7 @@ full.test('a latency alert is pointed to the slow incident, and fires in it', ()
   expect(analyse(slow, { incident: shop('dependency-slow') }).statuses).toEqual(['fired']);
 });
 
-test('no hint suggests more minutes than the command accepts', () => {
+full.test('no hint suggests more minutes than the command accepts', () => {
   const { text } = analyse(
     [errors('status=~"5.."')],
     { incident: shop('dependency-down') },

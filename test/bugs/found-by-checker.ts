@@ -19,7 +19,7 @@ export function describeFoundByChecker(
   folder: string,
 ): void {
   describe(`the checker finds every planted bug of ${system.name}`, () => {
-    it.each(sampled(bugs, 3))(
+    it.each(sampled(bugs, 6))(
       '$name: $mutation',
       ({ name, variation, breaks, parameters, scope, timing }) => {
         const broken = variant(system, name, variation) as AnySystem;
@@ -44,7 +44,7 @@ export function describeFoundByChecker(
         { parameters, scope, ...(timing && { timing }) },
       ]),
     );
-    it.each(sampled([...configs], 3))('the correct protocol passes %s', (_, config) => {
+    it.each(sampled([...configs], 6))('the correct protocol passes %s', (_, config) => {
       const correctResult = check(system, config);
       expect(correctResult.properties.filter(({ verdict }) => verdict !== 'holds')).toEqual([]);
       expect(correctResult.complete).toBe(true);

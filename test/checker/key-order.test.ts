@@ -19,7 +19,7 @@ import {
   send,
   type View,
 } from '../../src/index.ts';
-import { deepSized, sized } from '../sizes.ts';
+import { deepSized, full, sampled, sized } from '../sizes.ts';
 
 type Jobs = Readonly<Record<string, true>>;
 const keys = (jobs: Jobs): string => Object.keys(jobs).join('');
@@ -119,11 +119,16 @@ const atoms = fc.tuple(fc.nat(1), fc.nat(4), orders).map(
     },
 );
 
-test.each<[string, CheckOptions]>([
-  ['by default', {}],
-  ['with fingerprints', { store: 'fingerprints' }],
-  ['with exact key order', { exactKeyOrder: true }],
-])('the verdict on random claims about key order agrees with real actors %s', (_, options) => {
+test.each<[string, CheckOptions]>(
+  sampled(
+    [
+      ['by default', {}],
+      ['with fingerprints', { store: 'fingerprints' }],
+      ['with exact key order', { exactKeyOrder: true }],
+    ],
+    3,
+  ),
+)('the verdict on random claims about key order agrees with real actors %s', (_, options) => {
   const verdicts = new Set<string>();
   fc.assert(
     fc.property(fc.array(atoms, { minLength: 2, maxLength: 4 }), orders, (clause, forbidden) => {
@@ -252,14 +257,17 @@ describe('a model that does not depend on key order', () => {
 });
 
 describe('among more orders than can be tested', () => {
-  test.each([...'abcdefg'])('a claim that %s is never first in the end is violated', (voter) => {
-    const isNotFirst = (order: string): boolean => order.length < 7 || !order.startsWith(voter);
-    expect(check(votes('abcdefg', (currentVotes) => isNotFirst(keys(currentVotes)))).verdict).toBe(
-      'violated',
-    );
-  });
+  test.each(sampled([...'abcdefg'], 7))(
+    'a claim that %s is never first in the end is violated',
+    (voter) => {
+      const isNotFirst = (order: string): boolean => order.length < 7 || !order.startsWith(voter);
+      expect(
+        check(votes('abcdefg', (currentVotes) => isNotFirst(keys(currentVotes)))).verdict,
+      ).toBe('violated');
+    },
+  );
 
-  test('a guard that reads the order only in the last state is noticed', () => {
+  full.test('a guard that reads the order only in the last state is noticed', () => {
     const queue = queueProcess('abcdef', (jobs) => keys(jobs).startsWith('d'));
     expect(check(queues([queue], (queue) => !queue.isClosed())).verdict).toBe('violated');
   });

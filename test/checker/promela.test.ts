@@ -14,6 +14,7 @@ import {
   type View,
 } from '../../src/index.ts';
 import { builtInSystem, twoPhaseCommit } from '../../src/protocols/index.ts';
+import { full } from '../sizes.ts';
 
 const small = { parameters: { participants: 1 }, scope: { crashes: 1, loss: false } };
 
@@ -46,7 +47,7 @@ function counterSystem(overrides: Record<string, unknown> = {}) {
 }
 
 describe('the model', () => {
-  test('is deterministic', () => {
+  full.test('is deterministic', () => {
     const texts = [1, 2].map(() => exportPromela(twoPhaseCommit, small)?.text);
     expect(texts[0]).toBe(texts[1]);
     expect(texts[0]?.endsWith('}\n')).toBe(true);
@@ -84,7 +85,7 @@ describe('the model', () => {
     expect(exportPromela(builtInSystem('calibration/tcommit'))?.extraStates).toBe(0);
   });
 
-  test('splits long tables into pages that Spin can read', () => {
+  full.test('splits long tables into pages that Spin can read', () => {
     const long = defineTransitionSystem({
       name: 'long',
       initial: () => [0],

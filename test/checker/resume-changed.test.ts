@@ -5,6 +5,7 @@
 import { expect, test } from 'vitest';
 import { assign, createMachine } from 'xstate';
 import { type AnySystem, check, defineProcess, defineSystem, type View } from '../../src/index.ts';
+import { sampled } from '../sizes.ts';
 import { MemoryFile } from './memory-file.ts';
 
 type Part =
@@ -74,16 +75,21 @@ function resumeCheck(changed: Part | undefined, properties: readonly string[]) {
   return check(counterSystem(changed), { properties, keeping });
 }
 
-test.each<[Part, string]>([
-  ['invariant', 'invariant'],
-  ['transition', 'transition'],
-  ['messages', 'messages'],
-  ['goal', 'goal'],
-  ['without', 'goal'],
-  ['constraint', 'invariant'],
-  ['widened', 'invariant'],
-  ['guard', 'invariant'],
-])('a change of the part "%s" is noticed', (part, property) => {
+test.each<[Part, string]>(
+  sampled(
+    [
+      ['invariant', 'invariant'],
+      ['transition', 'transition'],
+      ['messages', 'messages'],
+      ['goal', 'goal'],
+      ['without', 'goal'],
+      ['constraint', 'invariant'],
+      ['widened', 'invariant'],
+      ['guard', 'invariant'],
+    ],
+    3,
+  ),
+)('a change of the part "%s" is noticed', (part, property) => {
   expect(resumeCheck(undefined, [property])).toMatchObject({ verdict: 'holds', distinct: 899 });
   expect(() => resumeCheck(part, [property])).toThrow(/when the check was saved/);
 });

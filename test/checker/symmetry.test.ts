@@ -79,7 +79,7 @@ describe('a canonical form', () => {
         // Each stored row is already canonical, and is a member of its orbit.
         for (const [version] of versions) expect(canonical.of(version as Int32Array)).toEqual(row);
       }),
-      { seed: 1, numRuns: sized(500, 80) },
+      { seed: 1, numRuns: sized(500, 25) },
     );
   });
 

@@ -12,6 +12,7 @@ import {
   transition,
   type View,
 } from '../../src/index.ts';
+import { full } from '../sizes.ts';
 
 const visitsOf = ({ all }: View): number =>
   all[0]?.up ? (all[0].context as { visits: number }).visits : 0;
@@ -37,7 +38,7 @@ const tally = (
     properties: [property],
   });
 
-test.each([
+full.test.each([
   [0, invariant('not at first', (view: View) => visitsOf(view) > 0)],
   [2, invariant('counted once', (view: View) => visitsOf(view) <= 1)],
   [3, transition('stops at two', (_: View, after: View) => visitsOf(after) <= 2)],

@@ -18,6 +18,7 @@ import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, expect, test } from 'vitest';
 import { importTypeScript } from '../../src/analysis/load/typescript.ts';
+import { full } from '../sizes.ts';
 import { root } from './terminal.ts';
 
 const compiler = pathToFileURL(join(root, 'scripts/compile-sources.mjs')).href;
@@ -91,20 +92,23 @@ test('a source with a syntax error fails each compilation until it is fixed', as
   expect(await compileAndImport()).toBe(3);
 });
 
-test('processes that compile at once each find a whole output, and leave nothing to do', async () => {
-  write('sum.ts', `import { part } from './parts/one.ts';\nexport const total = part + 1;`);
-  write('parts/one.ts', 'export const part = 7;');
-  rmSync(join(checkout, 'dist'), { recursive: true, force: true });
-  const code = `await (await import(${JSON.stringify(compiler)})).compileSources(process.cwd());
+full.test(
+  'processes that compile at once each find a whole output, and leave nothing to do',
+  async () => {
+    write('sum.ts', `import { part } from './parts/one.ts';\nexport const total = part + 1;`);
+    write('parts/one.ts', 'export const part = 7;');
+    rmSync(join(checkout, 'dist'), { recursive: true, force: true });
+    const code = `await (await import(${JSON.stringify(compiler)})).compileSources(process.cwd());
     process.stdout.write(String((await import('./dist/sum.js')).total));`;
-  const compile = () =>
-    promisify(execFile)(process.execPath, ['--input-type=module', '-e', code], { cwd: checkout });
-  const results = await Promise.all([compile(), compile(), compile()]);
-  expect(results.map(({ stdout }) => stdout)).toEqual(['8', '8', '8']);
-  const { ino } = statSync(join(checkout, 'dist/sum.js'));
-  await compileSources(checkout);
-  expect(statSync(join(checkout, 'dist/sum.js')).ino).toBe(ino);
-});
+    const compile = () =>
+      promisify(execFile)(process.execPath, ['--input-type=module', '-e', code], { cwd: checkout });
+    const results = await Promise.all([compile(), compile(), compile()]);
+    expect(results.map(({ stdout }) => stdout)).toEqual(['8', '8', '8']);
+    const { ino } = statSync(join(checkout, 'dist/sum.js'));
+    await compileSources(checkout);
+    expect(statSync(join(checkout, 'dist/sum.js')).ino).toBe(ino);
+  },
+);
 
 test('the source map leads to the line of the source', async () => {
   write('sum.ts', 'type A = 1;\n\ntype B = 2;\n\nexport const total: A | B = 1;');

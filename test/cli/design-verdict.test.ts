@@ -3,6 +3,7 @@ import { afterAll, expect, test } from 'vitest';
 import { describeProved, describeUnproved } from '../../src/cli/output/proved-bounds.ts';
 import { nextCommands } from '../../src/cli/output/smaller-scope.ts';
 import { typedNumber } from '../../src/model/data/typed-number.ts';
+import { full } from '../sizes.ts';
 import { counterpoint, folderWith, splitArguments } from './terminal.ts';
 
 const imports = `import { cache, database, defineDesign, job, lease, queue, service, sleep, worker } from ${JSON.stringify(new URL('../../dist/designs/index.js', import.meta.url).href)};
@@ -89,7 +90,7 @@ test('an unfinished check says what is proved, what is not, and gives a command 
   expect(out).toContain('Limits  unpaid not checked');
 });
 
-test('a check that proves nothing warns of polling, and recommends fuzz first', async () => {
+full.test('a check that proves nothing warns of polling, and recommends fuzz first', async () => {
   const { out } = await command('check polling.mjs --max-states 200');
   expect(out).toMatch(/Try {2}counterpoint fuzz.*\n +Polling .*block\(\).*\n +counterpoint check/);
 });
@@ -131,7 +132,7 @@ test('a check that ends during its cross-check says so, and is to be repeated wh
   expect(first?.[1]).toBe('{"scope":{"crashes":1,"timeouts":2}}');
 });
 
-test('the command of a note replaces a bound that was given', async () => {
+full.test('the command of a note replaces a bound that was given', async () => {
   const { out } = await command('check stall.mjs --scope callsWithinMs=any');
   const [, line = ''] = /^ {6}counterpoint (check.*)/m.exec(out) ?? [];
   expect(line.match(/callsWithinMs=\w/g), out).toEqual([expect.stringMatching(/\d$/)]);

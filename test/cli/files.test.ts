@@ -7,6 +7,7 @@ import { type Decision, faultKinds, type RunFile, type RunHeader } from '../../s
 import { twoPhaseCommit } from '../../src/protocols/index.ts';
 import { run, runFileOf } from '../../src/simulator/index.ts';
 import { schedule } from '../simulator/schedules.ts';
+import { sized } from '../sizes.ts';
 import { counterpoint, folderWith, splitArguments } from './terminal.ts';
 
 const folder = folderWith({});
@@ -158,7 +159,7 @@ describe('fault files', () => {
 
   test('hold every schedule of every kind of fault, unchanged', async () => {
     const kinds = new Set<string>();
-    for (const faults of fc.sample(schedule, { seed: 81, numRuns: 300 })) {
+    for (const faults of fc.sample(schedule, { seed: 81, numRuns: sized(300, 80) })) {
       for (const { fault } of faults) kinds.add(fault);
       folder.write('faults.json', JSON.stringify(faults));
       const read = await readSchedule('faults.json', { cwd: folder.path });

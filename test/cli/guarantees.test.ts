@@ -169,7 +169,7 @@ describe('the table of guarantees', () => {
     );
   });
 
-  test('has one column for a system that is no design', async () => {
+  full.test('has one column for a system that is no design', async () => {
     const { code, row } = await tableOf('counter.mjs --set limit=2,3');
     expect([code, row(0, 'at most two'), row(1, 'at most two')]).toEqual([1, 'holds', 'violated']);
   });

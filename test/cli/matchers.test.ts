@@ -4,6 +4,7 @@ import { afterAll, expect, test } from 'vitest';
 import { run, variant } from '../../src/index.ts';
 import { matchers } from '../../src/vitest/matchers.ts';
 import { runProgram } from '../examples/pages.ts';
+import { full } from '../sizes.ts';
 import { system } from './outbox-machines.ts';
 
 expect.extend(matchers);
@@ -45,7 +46,7 @@ test('a counterexample is printed as a trace, and its command replays it', async
   });
 });
 
-test('a run of a variant is shown as it was recorded', async () => {
+full.test('a run of a variant is shown as it was recorded', async () => {
   const alwaysViolated = variant(system, 'never', {
     properties: ({ invariant }) => [
       invariant('nothing is picked', ({ records }) => records('warehouse').durable.length === 0),

@@ -3,6 +3,7 @@ import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
 import { decodeText } from '../../src/files/text.ts';
+import { sized } from '../sizes.ts';
 import { counterpoint, folderWith, modules } from './terminal.ts';
 
 const byteOrderMark = '\uFEFF';
@@ -32,7 +33,7 @@ describe('files are decoded to the text that was saved', () => {
         expect(decodeText(bytesOf(text), 'x')).toBe(text);
         expect(decodeText(gzipSync(bytesOf(text)), 'x')).toBe(text);
       }),
-      { seed: 4, numRuns: 200 },
+      { seed: 4, numRuns: sized(200, 20) },
     );
   });
 

@@ -8,7 +8,7 @@ import { engines } from '../../src/patterns/calls/engines/index.ts';
 import { cyclicDesign } from '../designs/calls/cyclic-designs.ts';
 import { generatedDesign } from '../designs/calls/generated-designs.ts';
 import { goalOf, searchWith } from '../designs/calls/single-search.ts';
-import { deepSized, sized } from '../sizes.ts';
+import { deepSized, isFull, sized } from '../sizes.ts';
 import { timedDesign, untimedDesigns } from './small-designs.ts';
 
 const durations = durationsOf({
@@ -64,6 +64,7 @@ describe.each(Object.entries(engines))('the engine %s', (_, engine) => {
         outcome = resume({ states });
       expect(outcome.summary, `design ${seed}`).toEqual(whole.summary);
       expect(verdictsOf(outcome), `design ${seed}`).toEqual(verdictsOf(whole));
+      if (!isFull && pauses > 3) break;
     }
     expect(pauses).toBeGreaterThan(3);
   });
@@ -81,7 +82,7 @@ test('no engine without clocks accepts durations, and sets accept no deadline', 
 
 test('on generated designs, sets agree with the explicit engine, and zones reach nothing more', () => {
   const compared = { symbolic: 0, zones: 0 };
-  for (const seed of seeds(deepSized(300, sized(30, 10)))) {
+  for (const seed of seeds(deepSized(300, sized(30, 7)))) {
     const scope = { timeouts: seed % 2, crashes: Number(seed % 3 === 0) };
     const goal = goalOf(generatedDesign(seed, 'alone'), {
       scope,

@@ -5,7 +5,7 @@ import { all, defineDesign, job, queue, sleep, worker } from '../../src/designs/
 import { run } from '../../src/index.ts';
 import { dashboardOf } from '../../src/studies/dashboard/dashboard.ts';
 import { startRecording } from '../../src/studies/dashboard/recording.ts';
-import { deepSized } from '../sizes.ts';
+import { deepSized, sized } from '../sizes.ts';
 
 const shapes = fc.sample(
   fc.record({
@@ -16,7 +16,7 @@ const shapes = fc.sample(
     /** How far the run goes, in percent of its rounds. */
     percent: fc.integer({ min: 1, max: 100 }),
   }),
-  { seed: 1, numRuns: deepSized(40, 6), unbiased: true },
+  { seed: 1, numRuns: deepSized(40, sized(6, 1)), unbiased: true },
 );
 
 type Defect = 'starts late' | 'stops' | 'fails on one message' | 'fails from the second round on';

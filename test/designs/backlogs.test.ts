@@ -18,6 +18,7 @@ import { dashboardOf } from '../../src/studies/dashboard/dashboard.ts';
 import { dashboardPage } from '../../src/studies/dashboard/page.ts';
 import { startRecording } from '../../src/studies/dashboard/recording.ts';
 import { backlogText } from '../../src/studies/dashboard/text.ts';
+import { sampled } from '../sizes.ts';
 
 const age = 'queue_oldest_message_age_seconds';
 const rules = {
@@ -207,10 +208,15 @@ test.each([
   expect(row?.backlogIncidents.map(({ kind }) => kind)).toEqual(kinds);
 });
 
-test.each([
-  [10, 'No incident'],
-  [9000, 'Old or unacknowledged messages'],
-])('the page says of a batch that takes %d ms: %s', async (workMs, title) => {
+test.each(
+  sampled(
+    [
+      [10, 'No incident'],
+      [9000, 'Old or unacknowledged messages'],
+    ],
+    2,
+  ),
+)('the page says of a batch that takes %d ms: %s', async (workMs, title) => {
   const recording = startRecording();
   const parameters = { batch: 8, workMs };
   const result = run(busy, { seed: 1, parameters, listener: recording.listener });

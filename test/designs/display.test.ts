@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { database, defineDesign, job, reject, service, workflow } from '../../src/designs/index.ts';
 import { clusterHandler } from '../../src/explorer/cluster/handler.ts';
 import { type AnySystem, constant } from '../../src/index.ts';
+import { full } from '../sizes.ts';
 
 const counter = service({
   state: { count: 0 },
@@ -53,13 +54,13 @@ test('a workflow names its steps, and the log has their results', () => {
   expect(shown).toContain('log: started, step 1 ok, step 2 closed, step 3 ok, completed');
 });
 
-test.each(['raft', 'paxos'])('the replicated log of %s has the same labels', (engine) => {
+full.test.each(['raft', 'paxos'])('the replicated log of %s has the same labels', (engine) => {
   expect(shownBy(design(1, 1), 'orchestrator2', engine)).toContainEqual(
     expect.stringMatching(/^log: .*epoch \d+, started, step 1 ok, step 2 closed, step 3 ok/),
   );
 });
 
-test('long lists begin with the number of the cells that are left out', () => {
+full.test('long lists begin with the number of the cells that are left out', () => {
   const shown = shownBy(design(1, 19), 'orchestrator');
   expect(shown).toContainEqual(expect.stringMatching(/^log: 3 more, step 3 ok, .*, completed$/));
   expect(shown).toContain(

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { type Host, resumeTask, startHost } from '../../src/designs/host.ts';
 import { job, sleep } from '../../src/designs/index.ts';
 import { seededRandom } from '../histories/simulated-histories.ts';
+import { sized } from '../sizes.ts';
 
 type Item = { n: number };
 type Memory = { list: Item[]; cache: { entry?: Item } };
@@ -32,7 +33,7 @@ const statements: readonly ((memory: Memory, held: Held) => unknown)[] = [
 test('a task sees what it would see on an event loop, or is rejected', () => {
   const draw = seededRandom(67);
   let accepted = 0;
-  for (let count = 0; count < 60; count++) {
+  for (let count = 0; count < sized(60, 12); count++) {
     const bodies = [0, 1].map(() => {
       const program = [0, 1, 2, 3].map(() => [0, 1].map(() => statements[draw(statements.length)]));
       return function* (_: string, memory: Memory) {
@@ -69,5 +70,5 @@ test('a task sees what it would see on an event loop, or is rejected', () => {
       if (!`${error}`.includes('replaces, moves or removes it')) throw error;
     }
   }
-  expect(accepted).toBeGreaterThan(45);
+  expect(accepted).toBeGreaterThan(sized(45, 8));
 });

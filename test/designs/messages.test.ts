@@ -40,6 +40,7 @@ import {
   timeout,
   withOrchestrator,
 } from '../../src/patterns/index.ts';
+import { sampled } from '../sizes.ts';
 
 /** Runs a design, and returns the run with the design's view of its last state. */
 function ending(system: AnySystem, options: Partial<RunOptions> = {}) {
@@ -96,7 +97,7 @@ describe('a workflow', () => {
     },
   });
 
-  test.each(['central', 'raft', 'paxos', '2pc', '3pc'])(
+  test.each(sampled(['central', 'raft', 'paxos', '2pc', '3pc'], 3))(
     'has each effect once on the engine %s, although its orchestrator and its service crash',
     (engine) => {
       const faults =

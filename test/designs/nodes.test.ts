@@ -30,6 +30,7 @@ import type { State } from '../../src/model/system/state.ts';
 import { retry, timeout } from '../../src/patterns/index.ts';
 import { callTrace } from '../../src/reports/trace/build.ts';
 import { stepText } from '../../src/reports/trace/text.ts';
+import { full } from '../sizes.ts';
 import { levelsOf } from './calls/levels.ts';
 
 const services = {
@@ -318,29 +319,32 @@ describe('a handler', () => {
     expect(observed(durable, lines, crash).at(-1)).toMatch(/^aa\./);
   });
 
-  test('has the same calls and metrics under Raft orchestrators as under a central one', () => {
-    const system = designWith(({ log }) => {
-      const inner = handler(function* (input: string) {
-        return input === 'b' ? reject('refused') : yield* log.add(input);
+  full.test(
+    'has the same calls and metrics under Raft orchestrators as under a central one',
+    () => {
+      const system = designWith(({ log }) => {
+        const inner = handler(function* (input: string) {
+          return input === 'b' ? reject('refused') : yield* log.add(input);
+        });
+        const h = handler((input: string) => inner(input));
+        const a = workflow([0], function* () {
+          yield* h('a');
+          yield* h('b');
+        });
+        return { inner, h, a };
       });
-      const h = handler((input: string) => inner(input));
-      const a = workflow([0], function* () {
-        yield* h('a');
-        yield* h('b');
-      });
-      return { inner, h, a };
-    });
-    const seenUnder = (engine: string) => {
-      const done = run(system, { seed: 1, parameters: { engine }, trace: 'decisions' });
-      const steps = callTrace(system, runFileOf(done))?.steps ?? [];
-      const { requests, succeeded, rejected, pending } = done.metrics.services?.h ?? {};
-      return { steps: steps.map(stepText), counts: [requests, succeeded, rejected, pending] };
-    };
-    const central = seenUnder('central');
-    expect(central.steps.at(-1)).toBe('a:1: ends with the error refused');
-    expect(central.counts).toEqual([2, 1, 1, 0]);
-    expect(seenUnder('raft')).toEqual(central);
-  });
+      const seenUnder = (engine: string) => {
+        const done = run(system, { seed: 1, parameters: { engine }, trace: 'decisions' });
+        const steps = callTrace(system, runFileOf(done))?.steps ?? [];
+        const { requests, succeeded, rejected, pending } = done.metrics.services?.h ?? {};
+        return { steps: steps.map(stepText), counts: [requests, succeeded, rejected, pending] };
+      };
+      const central = seenUnder('central');
+      expect(central.steps.at(-1)).toBe('a:1: ends with the error refused');
+      expect(central.counts).toEqual([2, 1, 1, 0]);
+      expect(seenUnder('raft')).toEqual(central);
+    },
+  );
 
   test('is retried by a policy, and keeps its memory between requests', () => {
     const system = designWith(() => {
@@ -410,14 +414,14 @@ describe('a handler', () => {
     expect(verify(recursive(2)).verdict).toBe('holds');
   });
 
-  test('is also stuck if a worker calls it', () => {
+  full.test('is also stuck if a worker calls it', () => {
     const { name, calls } = verify(recursive(1, worker)).result.properties.at(-1) ?? {};
     expect([name, calls?.steps.at(-1)]).toEqual(['stuck', 'h#1: waits in h(0)']);
     expect(run(recursive(1, worker), { seed: 1 }).outcome).toBe('stuck');
     expect(run(recursive(2, worker), { seed: 1, horizonMs: 100 }).verdict).toBe('holds');
   });
 
-  test.each<[string, (h: () => Steps<unknown>) => ProcessesByName]>([
+  full.test.each<[string, (h: () => Steps<unknown>) => ProcessesByName]>([
     ['another request', (h) => ({ a: workflow([1], () => h()) })],
     ['a job on its node', () => ({ a: job(() => sleep(1), { node: 'h' }) })],
   ])('that a worker keeps busy is not stuck, and does not starve %s', (_, others) => {

@@ -29,7 +29,7 @@ test('counts what a fault-free commit costs: 5N messages and 3N + 2 forced write
   expectGenerated(page, 'costs', table as string);
 });
 
-test('lists the outcome of each scenario', () => {
+full.test('lists the outcome of each scenario', () => {
   const beyondFaultModel = ['duel', 'storage-loss'];
   expectGenerated(page, 'scenarios', scenariosTable(quorum, beyondFaultModel));
   expectGenerated(page, 'enhanced scenarios', scenariosTable(enhanced, beyondFaultModel));

@@ -129,7 +129,7 @@ describe('a counterexample', () => {
     expect(replay(raftOverSet, view.file()).same).toBe(true);
   });
 
-  test('to a liveness property says so at its end', () => {
+  full.test('to a liveness property says so at its end', () => {
     const config = {
       parameters: { participants: 2 },
       scope: { restarts: 0 },
@@ -170,7 +170,7 @@ describe('the sentences', () => {
     expect(text).not.toMatch(/desk|work|\/|idle/);
   });
 
-  test('of a narrator last until its next one, also beyond the frames of a response', () => {
+  full.test('of a narrator last until its next one, also beyond the frames of a response', () => {
     const narrate: ClusterOptions['narrate'] = ({ decision, view, previous }) =>
       decision?.type === 'crash'
         ? `${previous.isUp(decision.node)} ${view.isUp(decision.node)}`
@@ -208,7 +208,7 @@ test('an order in progress is not blocked, and a system without a display shows 
   expect(bank?.disk).toMatchObject([{ text: expect.stringContaining('charge'), isPending: false }]);
 });
 
-test('orchestrators that are in doubt have not settled', () => {
+full.test('orchestrators that are in doubt have not settled', () => {
   const system = builtInSystem('distributed-orchestrator') as AnySystem;
   let session = openSession(system, { parameters: { coordination: '3pc' } });
   for (let step = 0; step < 14; step++) {

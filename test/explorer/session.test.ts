@@ -22,6 +22,7 @@ import { parseRunFile } from '../../src/files/index.ts';
 import { check, replay, run, runFileOf, stateDigest, variant } from '../../src/index.ts';
 import { categoryOf } from '../../src/model/relation/kinds.ts';
 import { nonBlockingQuestion, twoPhaseCommit } from '../../src/protocols/index.ts';
+import { sized } from '../sizes.ts';
 
 const digest = (session: ExplorerSession): string =>
   stateDigest(session.instance, currentVisit(session).state);
@@ -62,7 +63,7 @@ describe('every offered decision', () => {
           expect(digest(next)).toBe(stateDigest(session.instance, offer.next.state));
         }
       }),
-      { numRuns: 40, seed: 1 },
+      { numRuns: sized(40, 10), seed: 1 },
     );
   });
 
@@ -73,7 +74,7 @@ describe('every offered decision', () => {
         const keys = offers.map(({ decision }) => JSON.stringify(decision));
         expect(new Set(keys).size).toBe(keys.length);
       }),
-      { numRuns: 40, seed: 1 },
+      { numRuns: sized(40, 10), seed: 1 },
     );
   });
 
@@ -124,7 +125,7 @@ describe('undo and redo', () => {
           session = stepForward(session);
         }
       }),
-      { numRuns: 40, seed: 2 },
+      { numRuns: sized(40, 10), seed: 2 },
     );
   });
 
@@ -157,7 +158,7 @@ describe('a saved path', () => {
         expect(replayed.ending).toBeUndefined();
         expect(digest(jumpTo(openFile(system, file), session.position))).toBe(digest(session));
       }),
-      { numRuns: 40, seed: 3 },
+      { numRuns: sized(40, 10), seed: 3 },
     );
   });
 

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { defineDesign, job, service } from '../../src/designs/index.ts';
 import { fuzz, fuzzAgain, type Violation } from '../../src/fuzzing/index.ts';
 import { type AnySystem, run } from '../../src/index.ts';
+import { full } from '../sizes.ts';
 
 const store = service({
   state: { prints: 0, isDone: false },
@@ -35,7 +36,7 @@ const options = { runs: 150, strategies: ['faults'] } as const;
 const { seed, faults } = fuzz(printer('print', 1), options).violations[0] as Violation;
 const near = { seed, faults };
 
-test('finds a bug that the stored run misses after an unrelated change', () => {
+full.test('finds a bug that the stored run misses after an unrelated change', () => {
   const changed = printer('print', 4);
   expect(run(changed, { seed, faults: [...faults] }).verdict).toBe('holds');
   expect(fuzzAgain(changed, 'printed once', { ...options, near }).verdict).toBe('violated');
@@ -49,7 +50,7 @@ test('tries the stored faults first, which a short campaign would miss', () => {
   );
 });
 
-test('holds once the bug is fixed', () => {
+full.test('holds once the bug is fixed', () => {
   expect(fuzzAgain(printer('printOnce', 1), 'printed once', { ...options, near })).toEqual({
     verdict: 'holds',
   });

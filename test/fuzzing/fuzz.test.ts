@@ -18,6 +18,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { createMachine, emit } from 'xstate';
 import { recordCoverage } from '../../src/fuzzing/coverage.ts';
+import { full } from '../sizes.ts';
 import { tillSystem } from './till.ts';
 
 /** The till with a bug: payments are not counted while `isBroken` is true. */
@@ -184,7 +185,7 @@ const primaryMachine = createMachine({
   },
 });
 
-test('under timed timing no timer fires earlier than in the run that was found', () => {
+full.test('under timed timing no timer fires earlier than in the run that was found', () => {
   const system = defineSystem({
     name: 'failover',
     nodes: () => ({

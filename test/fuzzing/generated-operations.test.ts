@@ -5,6 +5,7 @@ import { serviceSystem } from 'counterpoint/patterns';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { clients } from '../simulator/loop-workshop.ts';
+import { full } from '../sizes.ts';
 
 const workload: Loops = [
   {
@@ -91,18 +92,21 @@ describe('operations generated from a workload', () => {
   });
 });
 
-test('fuzzing a workload finds a violation, and shrinks it to the necessary operation and fault', () => {
-  const { violations } = fuzz(serviceSystem, {
-    scenario: 'quiet',
-    parameters: { effects: 'every' },
-    kinds: ['duplication', 'loss', 'crash'],
-    runs: 60,
-    seed: 2,
-  });
-  const violation = violations.find(({ property }) => property === 'one effect a key');
-  expect(violation?.operations).toHaveLength(1);
-  expect(violation?.faults.map(({ fault }) => fault)).toEqual(['duplication']);
-  expect(violation && replay(serviceSystem, violation.runFile)).toMatchObject({
-    violated: ['one effect a key'],
-  });
-});
+full.test(
+  'fuzzing a workload finds a violation, and shrinks it to the necessary operation and fault',
+  () => {
+    const { violations } = fuzz(serviceSystem, {
+      scenario: 'quiet',
+      parameters: { effects: 'every' },
+      kinds: ['duplication', 'loss', 'crash'],
+      runs: 60,
+      seed: 2,
+    });
+    const violation = violations.find(({ property }) => property === 'one effect a key');
+    expect(violation?.operations).toHaveLength(1);
+    expect(violation?.faults.map(({ fault }) => fault)).toEqual(['duplication']);
+    expect(violation && replay(serviceSystem, violation.runFile)).toMatchObject({
+      violated: ['one effect a key'],
+    });
+  },
+);

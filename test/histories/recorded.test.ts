@@ -1,6 +1,7 @@
 /** Histories of real systems with published verdicts. */
 import { describe, expect, test } from 'vitest';
 import { checkHistory, type Operation } from '../../src/histories/index.ts';
+import { full } from '../sizes.ts';
 import { isLegal } from './naive.ts';
 import {
   expected,
@@ -35,7 +36,7 @@ describe.skipIf(!hasRecordedData)('the recorded histories', () => {
       ).toBe(true);
   });
 
-  test('are linearizable if truncated before the first failing operation', () => {
+  full.test('are linearizable if truncated before the first failing operation', () => {
     let violated = 0;
     for (const file of files) {
       const full = recorded(file);

@@ -21,6 +21,7 @@ import type { NodeState } from '../../src/model/node/node.ts';
 import { emptyDisk } from '../../src/model/node/storage.ts';
 import { nodeKey } from '../../src/model/relation/state-key.ts';
 import { eventTypes, machineOf, machineSpec } from '../contract/random-machines.ts';
+import { sized } from '../sizes.ts';
 import { machineWithActions } from './one-step.ts';
 
 const events = ['LEFT', 'RIGHT', 'OUT', 'BACK', 'WAIT'].map((type) => ({ event: { type } }));
@@ -160,9 +161,9 @@ test('keys of random machines are equal exactly when all relevant parts are', ()
           else different++;
         }
     }),
-    { seed: 61, numRuns: 180 },
+    { seed: 61, numRuns: sized(180, 30) },
   );
-  expect(Math.min(equal, different)).toBeGreaterThan(250);
+  expect(Math.min(equal, different)).toBeGreaterThan(sized(250, 25));
 });
 
 describe('messages in flight', () => {

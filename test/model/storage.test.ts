@@ -13,6 +13,7 @@ import {
   recordsOf,
   tailLength,
 } from '../../src/model/node/storage.ts';
+import { sized } from '../sizes.ts';
 
 type Command =
   | { readonly do: 'write'; readonly process: string; readonly force: boolean }
@@ -116,9 +117,9 @@ test('a disk holds the same records as the list of everything that was ever writ
         expect(disk.writes).toHaveLength(reference.forces.length);
       }
     }),
-    { seed: 11, numRuns: 400 },
+    { seed: 11, numRuns: sized(400, 100) },
   );
-  expect(compactions).toBeGreaterThan(100);
+  expect(compactions).toBeGreaterThan(sized(100, 10));
 });
 
 test('a crash keeps every durable record and a prefix of the tail after it', () => {

@@ -10,7 +10,7 @@ import { evaluate, readRules, watchRun, withExporter } from '../../src/monitorin
 import { monitoredShop } from '../../src/patterns/incidents/monitored.ts';
 import { scenarios } from '../../src/patterns/incidents/scenarios.ts';
 import { incidentSystem } from '../../src/patterns/incidents/system.ts';
-import { sized } from '../sizes.ts';
+import { full, sampled, sized } from '../sizes.ts';
 
 const rules = readRules(
   `groups:
@@ -111,10 +111,15 @@ describe('a monitor in the system', () => {
   });
 
   const faultWindow = { atMs: 900, forMs: 1000, links: [['payments1', 'monitor']] } as const;
-  test.each<[string, Fault]>([
-    ['lost', { fault: 'loss', probability: 1, ...faultWindow }],
-    ['late', { fault: 'delay', by: constant(400), ...faultWindow }],
-  ])('treats a response that is %s as missing', (_, fault) => {
+  test.each<[string, Fault]>(
+    sampled(
+      [
+        ['lost', { fault: 'loss', probability: 1, ...faultWindow }],
+        ['late', { fault: 'delay', by: constant(400), ...faultWindow }],
+      ],
+      2,
+    ),
+  )('treats a response that is %s as missing', (_, fault) => {
     const { inside, series } = runWithMonitor([fault], 'quiet');
     const up = 'up{instance="payments1"}';
     expect(times.map((atMs) => valuesOf(inside, up, atMs))).toEqual(
@@ -127,7 +132,7 @@ describe('a monitor in the system', () => {
     expect(valuesOf(inside, inFlight, 2000)).toHaveLength(1);
   });
 
-  test('that takes no action changes no response', () => {
+  full.test('that takes no action changes no response', () => {
     const options = { seed: 5, scenario: 'dependency-down', horizonMs: 5000 } as const;
     const { latency, returned, errors } = run(incidentSystem, options).metrics.operations;
     expect(runWithMonitor().run.metrics.operations).toMatchObject({ latency, returned, errors });

@@ -14,6 +14,7 @@ import {
 import { newAlert, nextAlert } from '../../src/monitoring/rules/alert-machine.ts';
 import { isUnitTests, ruleFilesOf } from '../../src/monitoring/rules/unit-tests.ts';
 import { hasSharedData, hasTool, sharedPath } from '../prerequisites.ts';
+import { sampled, sized } from '../sizes.ts';
 import { queryPromtool } from './promtool.ts';
 
 const rules = `groups:
@@ -33,7 +34,7 @@ const samples = fc.array(fc.constantFrom(1, 1, 1, 0, 0, undefined, null), {
 describe('random samples', () => {
   test.runIf(hasTool('promtool'))('give the states that promtool sees', () => {
     const store = new SeriesStore();
-    const series = fc.sample(samples, { seed: 11, numRuns: 70 }).map((values, index) => {
+    const series = fc.sample(samples, { seed: 11, numRuns: sized(70, 7) }).map((values, index) => {
       for (const [minute, value] of values.entries())
         if (value !== undefined)
           store.add({ __name__: 'x', a: `${index}` }, minute * 60_000, value);
@@ -60,7 +61,7 @@ describe('random samples', () => {
       expect(states.sort()).toEqual(statesOf(promtoolOutputs[minute] as string));
       compared += 3 * series.length;
     }
-    expect(compared).toBeGreaterThan(10_000);
+    expect(compared).toBeGreaterThan(sized(10_000, 1000));
   });
 
   test('an alert never fires before its condition has held for `for`', () => {
@@ -78,7 +79,7 @@ describe('random samples', () => {
           if (minutes > 0 && alert.value === 'firing') expect(before).not.toBe('inactive');
         }
       }),
-      { seed: 2 },
+      { seed: 2, numRuns: sized(100, 20) },
     );
   });
 });
@@ -88,7 +89,7 @@ describe('real-world rule unit tests', () => {
   const files = hasSharedData('monitoring/kubernetes-mixin') ? readdirSync(folder) : [];
 
   test.runIf(files.length > 0)('pass', () => {
-    for (const file of files) {
+    for (const file of sampled(files, 4)) {
       const path = join(folder, file);
       const text = readFileSync(path, 'utf8');
       expect(isUnitTests(text)).toBe(true);

@@ -3,6 +3,7 @@ import seedrandom from 'seedrandom';
 import { describe, expect, test } from 'vitest';
 import { cusum, type Detector, detectors, ewma } from '../../src/monitoring/detectors/detectors.ts';
 import { holtWinters } from '../../src/monitoring/detectors/seasonal.ts';
+import { sampled, sized } from '../sizes.ts';
 
 /** Standard normal numbers by the polar method. */
 function normals(seed: string): () => number {
@@ -34,12 +35,17 @@ const baseline = { mean: 0, deviation: 1 };
 
 describe('mean run lengths without and with a shift of one standard deviation', () => {
   // From Page 1954, and Lucas and Saccucci 1990. The EWMA values are means of 300,000 simulated runs.
-  test.each([
-    ['cusum k 0.5 h 5', () => cusum({ known: baseline }), 465, 10.4],
-    ['ewma 0.1, 2.814', () => ewma({ known: baseline, lambda: 0.1, limit: 2.814 }), 499, 10.3],
-    ['ewma 0.2, 2.962', () => ewma({ known: baseline, lambda: 0.2, limit: 2.962 }), 500, 10.6],
-  ])('%s', (_, createDetector, unshifted, shifted) => {
-    const runs = 3000;
+  test.each(
+    sampled(
+      [
+        ['cusum k 0.5 h 5', () => cusum({ known: baseline }), 465, 10.4],
+        ['ewma 0.1, 2.814', () => ewma({ known: baseline, lambda: 0.1, limit: 2.814 }), 499, 10.3],
+        ['ewma 0.2, 2.962', () => ewma({ known: baseline, lambda: 0.2, limit: 2.962 }), 500, 10.6],
+      ],
+      2,
+    ),
+  )('%s', (_, createDetector, unshifted, shifted) => {
+    const runs = sized(3000, 1000);
     // Run lengths are nearly geometric, so their standard deviation equals their mean. Allow four standard errors.
     const tolerance = 4 / Math.sqrt(runs);
     expect(Math.abs(meanRunLength(createDetector, 0, runs) / unshifted - 1)).toBeLessThan(

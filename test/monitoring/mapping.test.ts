@@ -10,6 +10,7 @@ import {
   parseStatusOverride,
 } from '../../src/monitoring/mapping/overrides.ts';
 import { matcherOf } from '../../src/monitoring/promql/regex.ts';
+import { sampled } from '../sizes.ts';
 import { figuresOf, loadEvery, minute, siteIncident, storeDown } from './site.ts';
 
 const singleOutage = siteIncident({
@@ -30,33 +31,41 @@ const errorRatio = (metric: string, failed: string, commonLabels = ''): string =
 
 // Every request fails and takes 40 ms instead of at most 30. Each ratio passes 0.44 after about 130 s, which the scrape
 // at 135 s sees.
-test.each([
-  errorRatio('http_requests_total', 'status=~"5.."', 'job="api", handler!~"/health.*"'),
-  errorRatio(
-    'http_request_duration_seconds_count',
-    'code=~"(5..|429)"',
-    'job=~"shop-(eu|us)-[0-9]+"',
+test.each(
+  sampled(
+    [
+      errorRatio('http_requests_total', 'status=~"5.."', 'job="api", handler!~"/health.*"'),
+      errorRatio(
+        'http_request_duration_seconds_count',
+        'code=~"(5..|429)"',
+        'job=~"shop-(eu|us)-[0-9]+"',
+      ),
+      errorRatio('flask_http_request_total', 'status="503"'),
+      errorRatio('http_server_requests_seconds_count', 'outcome="SERVER_ERROR", exception!="None"'),
+      errorRatio(
+        'http_server_request_duration_seconds_count',
+        'http_response_status_code=~"5.*"',
+        'service_name="cart"',
+      ),
+      errorRatio('http_server_request_duration_seconds_count', 'error_type!=""'),
+      errorRatio('traces_span_metrics_calls_total', 'status_code="STATUS_CODE_ERROR"'),
+      errorRatio('rpc_server_duration_milliseconds_count', 'rpc_grpc_status_code!="0"'),
+      errorRatio('istio_requests_total', 'response_code=~"5.*"', 'reporter="destination"'),
+      errorRatio('nginx_ingress_controller_requests', 'status!~"[1-4].*"', 'ingress!=""'),
+      errorRatio('haproxy_backend_http_responses_total', 'code="5xx"'),
+      errorRatio('api_requests_total', 'kind="failure"'),
+      ratio(
+        'grpc_server_handled_total{grpc_code=~"Unknown|Internal"}',
+        'grpc_server_started_total',
+      ),
+      ratio('shop_errors_total', 'shop_http_requests_total'),
+      `1 - ${ratio('http_requests_total{code=~"2.."}', 'http_requests_total')}`,
+      `1 - ${ratio('http_request_duration_seconds_bucket{le="0.035"}', 'http_request_duration_seconds_count')}`,
+      `1 - ${ratio('istio_request_duration_milliseconds_bucket{le="35"}', 'istio_request_duration_milliseconds_count')}`,
+    ],
+    4,
   ),
-  errorRatio('flask_http_request_total', 'status="503"'),
-  errorRatio('http_server_requests_seconds_count', 'outcome="SERVER_ERROR", exception!="None"'),
-  errorRatio(
-    'http_server_request_duration_seconds_count',
-    'http_response_status_code=~"5.*"',
-    'service_name="cart"',
-  ),
-  errorRatio('http_server_request_duration_seconds_count', 'error_type!=""'),
-  errorRatio('traces_span_metrics_calls_total', 'status_code="STATUS_CODE_ERROR"'),
-  errorRatio('rpc_server_duration_milliseconds_count', 'rpc_grpc_status_code!="0"'),
-  errorRatio('istio_requests_total', 'response_code=~"5.*"', 'reporter="destination"'),
-  errorRatio('nginx_ingress_controller_requests', 'status!~"[1-4].*"', 'ingress!=""'),
-  errorRatio('haproxy_backend_http_responses_total', 'code="5xx"'),
-  errorRatio('api_requests_total', 'kind="failure"'),
-  ratio('grpc_server_handled_total{grpc_code=~"Unknown|Internal"}', 'grpc_server_started_total'),
-  ratio('shop_errors_total', 'shop_http_requests_total'),
-  `1 - ${ratio('http_requests_total{code=~"2.."}', 'http_requests_total')}`,
-  `1 - ${ratio('http_request_duration_seconds_bucket{le="0.035"}', 'http_request_duration_seconds_count')}`,
-  `1 - ${ratio('istio_request_duration_milliseconds_bucket{le="35"}', 'istio_request_duration_milliseconds_count')}`,
-])('%s', (expression) => {
+)('%s', (expression) => {
   expect(analyse(alertOn(`${expression} > 0.44`)).alerts).toMatchObject([
     { delaysMs: [135_001], falseAlarms: 0 },
   ]);

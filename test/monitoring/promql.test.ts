@@ -6,6 +6,7 @@ import { bucketQuantile, quantileOf } from '../../src/monitoring/promql/quantile
 import { parseLabels, parseValues } from '../../src/monitoring/rules/series-notation.ts';
 import { describeLabels } from '../../src/monitoring/series.ts';
 import { hasTool } from '../prerequisites.ts';
+import { sized } from '../sizes.ts';
 import { expressions, inputSeries } from './expressions.ts';
 import { queryPromtool } from './promtool.ts';
 
@@ -60,7 +61,10 @@ test.runIf(hasTool('promtool'))(
   'random expressions have the values that promtool gives them',
   () => {
     const queries = fc
-      .sample(fc.tuple(expressions, fc.integer({ min: 0, max: 20 })), { seed: 7, numRuns: 800 })
+      .sample(fc.tuple(expressions, fc.integer({ min: 0, max: 20 })), {
+        seed: 7,
+        numRuns: sized(800, 150),
+      })
       .map(([expression, atMinutes]) => ({ expression, atMinutes }));
     const promtoolOutputs = queryPromtool(inputSeries, queries);
     expect(promtoolOutputs.length).toBe(queries.length);

@@ -4,6 +4,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { readRules, runUnitTests, SeriesStore, watchSeries } from '../../src/monitoring/index.ts';
 import { folderWith } from '../cli/terminal.ts';
 import { hasTool } from '../prerequisites.ts';
+import { full, isFull } from '../sizes.ts';
 
 const group = '{ name: g, rules: [{ alert: Down, expr: up == 0, labels: { severity: page } }] }';
 const resource = `apiVersion: monitoring.coreos.com/v1\nkind: PrometheusRule\nspec: { groups: [${group}] }`;
@@ -130,7 +131,7 @@ tests:
     else expect(run).toThrow(expect.not.objectContaining({ name: 'TypeError' }));
   });
 
-  test.runIf(hasTool('promtool'))('promtool agrees with each of these', () => {
+  full.test.runIf(isFull && hasTool('promtool'))('promtool agrees with each of these', () => {
     const results = cases.map(([name, , rule, check]) => {
       const { rules, tests } = filesOf(rule, check);
       folder.write('rules.yml', rules);

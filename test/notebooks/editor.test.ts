@@ -7,6 +7,7 @@ import { runJob } from '../../notebooks/editor/job.ts';
 import { outlineOf } from '../../notebooks/editor/outline.ts';
 import { type Problem, pairsOf, type Report } from '../../notebooks/editor/protocol.ts';
 import { textOf } from '../../notebooks/kit/course.ts';
+import { full } from '../sizes.ts';
 
 const exampleSource = textOf('docs/examples/first.ts');
 const settings = { set: '', scope: '', scenario: '', seed: '1' };
@@ -27,7 +28,7 @@ test('the README’s first example violates its invariant, with a run to play', 
   expect(findings[0]?.rows?.map(({ step }) => step)).toEqual([2, 3, 5]);
 });
 
-test('a check with durations names them, and the times of its steps', async () => {
+full.test('a check with durations names them, and the times of its steps', async () => {
   const source = textOf('docs/examples/designs/reconciler.ts').replace(
     'expects: true',
     'expects: false',
@@ -58,7 +59,7 @@ describe('the outline', () => {
     ]);
   });
 
-  test('follows the parameters, names statements, and draws equal workers once', async () => {
+  full.test('follows the parameters, names statements, and draws equal workers once', async () => {
     const [shop, ...workers] = await waysOf('docs/examples/outbox.ts', 'bug=dual-write');
     expect(shop).toEqual(
       expect.arrayContaining(['db.insert orders --> db.commit', 'db.commit --> broker.send']),

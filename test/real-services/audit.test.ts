@@ -29,14 +29,14 @@ describe('vacuity', () => {
     expect(systems.map((system) => once(system).verdict)).toEqual(['holds', 'holds']);
   });
 
-  test('an expected rejection does not excuse another route', () => {
+  full.test('an expected rejection does not excuse another route', () => {
     const expected = { type: 'visit', input: 'unauthorised', expectsRejection: true };
     expect(once(checkout(['health', expected, 'missing'])).reason).toMatch(
       /^shop GET \/missing always responds 404, and nothing/,
     );
   });
 
-  test('nor one whose request overlaps it', () => {
+  full.test('nor one whose request overlaps it', () => {
     const expected = { type: 'visit', input: 'slow', expectsRejection: true };
     const think = { kind: 'constant', ms: 50 } as const;
     const result = once(checkout([expected, 'missing']), { think });
@@ -72,7 +72,7 @@ describe('the length of a run', () => {
     ]);
   });
 
-  test('covers a termination that ends long after a given horizon', () => {
+  full.test('covers a termination that ends long after a given horizon', () => {
     const operation = { type: 'insist', input: 'health' };
     const result = once(checkout([operation]), {
       faults: [{ fault: 'terminate', node: 'shop', atMs: 30, forMs: 40_000 }],
@@ -139,7 +139,7 @@ test('a violation stands although messages are held when it ends the run', () =>
   expect(verdict).toBe('violated');
 });
 
-test('a failure is executed again even if its run is not one of the sampled', () => {
+full.test('a failure is executed again even if its run is not one of the sampled', () => {
   const system = defineRealServices({
     name: 'leak',
     nodes: {

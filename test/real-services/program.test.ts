@@ -8,6 +8,7 @@ import {
   type ProgramOptions,
   program,
 } from '../../src/real-services/index.ts';
+import { full } from '../sizes.ts';
 import type { Probe } from './programs/probes.ts';
 import { marksOf, resultsOf } from './results.ts';
 
@@ -157,23 +158,26 @@ describe('verdicts', () => {
     expect(verdict).toBe('unknown');
   });
 
-  test('fuzzing is unknown if no request succeeds or a facility is rejected, and otherwise holds', () => {
-    const verdictOf = (type: string, input: string) =>
-      fuzz(systemOf(type, [input]), { runs: 10 }).verdict;
-    const verdicts = [
-      verdictOf('get', '/error'),
-      verdictOf('probe', 'tls'),
-      verdictOf('get', '/count'),
-    ];
-    expect(verdicts).toEqual(['unknown', 'unknown', 'holds']);
-  });
+  full.test(
+    'fuzzing is unknown if no request succeeds or a facility is rejected, and otherwise holds',
+    () => {
+      const verdictOf = (type: string, input: string) =>
+        fuzz(systemOf(type, [input]), { runs: 10 }).verdict;
+      const verdicts = [
+        verdictOf('get', '/error'),
+        verdictOf('probe', 'tls'),
+        verdictOf('get', '/count'),
+      ];
+      expect(verdicts).toEqual(['unknown', 'unknown', 'holds']);
+    },
+  );
 
   test('a search of states is refused', () => {
     expect(() => check(systemOf('get', []))).toThrow(/search its schedules with `verify`/);
   });
 });
 
-test.each<[string, () => unknown, RegExp]>([
+full.test.each<[string, () => unknown, RegExp]>([
   [
     'a path in place of a URL',
     () => program('./a.ts' as never),

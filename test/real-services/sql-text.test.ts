@@ -1,6 +1,6 @@
 /** The lexer follows section 4.1 of PostgreSQL's manual, so that it rewrites only keywords and never data. */
-import { fc, test } from '@fast-check/vitest';
-import { expect } from 'vitest';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
 import { Frontend } from '../../src/real-services/postgres/frontend.ts';
 import { splitStatements } from '../../src/real-services/postgres/sql-text.ts';
 import { timeoutMs } from '../../src/real-services/postgres/timeouts.ts';
@@ -79,25 +79,29 @@ const fragments = fc.constantFrom(
   ' ',
 );
 
-test.prop([fc.array(fragments, { maxLength: 30 })], { seed: 1, numRuns: 1000 })(
-  'any text without a keyword to rewrite is split into parts of itself',
-  (parts) => {
-    const sql = parts.join('');
-    let position = 0;
-    for (const statement of rewritten(sql)) {
-      position = sql.indexOf(statement, position);
-      expect(position).toBeGreaterThanOrEqual(0);
-    }
-  },
-);
+test('any text without a keyword to rewrite is split into parts of itself', () => {
+  fc.assert(
+    fc.property(fc.array(fragments, { maxLength: 30 }), (parts) => {
+      const sql = parts.join('');
+      let position = 0;
+      for (const statement of rewritten(sql)) {
+        position = sql.indexOf(statement, position);
+        expect(position).toBeGreaterThanOrEqual(0);
+      }
+    }),
+    { seed: 1, numRuns: 1000 },
+  );
+});
 
-test.prop([fc.uint8Array({ maxLength: 60 }), fc.nat(60)], { seed: 1, numRuns: 500 })(
-  'the requests in any bytes do not depend on how TCP splits them',
-  (bytes, cut) => {
-    const data = `\0\0\0\x09\0\x03\0\0\0${String.fromCharCode(...bytes.map((byte) => [0, 0, 0, 5, 81, 83, 66][byte % 8] ?? byte))}`;
-    const split = new Frontend();
-    expect([...split.read(data.slice(0, cut)), ...split.read(data.slice(cut))]).toEqual(
-      new Frontend().read(data),
-    );
-  },
-);
+test('the requests in any bytes do not depend on how TCP splits them', () => {
+  fc.assert(
+    fc.property(fc.uint8Array({ maxLength: 60 }), fc.nat(60), (bytes, cut) => {
+      const data = `\0\0\0\x09\0\x03\0\0\0${String.fromCharCode(...bytes.map((byte) => [0, 0, 0, 5, 81, 83, 66][byte % 8] ?? byte))}`;
+      const split = new Frontend();
+      expect([...split.read(data.slice(0, cut)), ...split.read(data.slice(cut))]).toEqual(
+        new Frontend().read(data),
+      );
+    }),
+    { seed: 1, numRuns: 500 },
+  );
+});

@@ -1,6 +1,6 @@
 /** TCP delivers a connection's bytes once and in order over a network that loses, duplicates and reorders (RFC 9293). */
-import { fc, test } from '@fast-check/vitest';
-import { expect } from 'vitest';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
 import type { SocketAction, SocketEvent } from '../../src/real-services/node/protocol.ts';
 import { TcpStep } from '../../src/real-services/node/tcp.ts';
 import { newTcpState, type Segment } from '../../src/real-services/node/tcp-state.ts';
@@ -72,36 +72,41 @@ const moves = fc.array(
   },
 );
 
-test.prop([fc.array(fc.string({ minLength: 1 }), { maxLength: 5 }), moves], {
-  seed: 1,
-  numRuns: 300,
-})(
-  'both sides get all bytes once and in order, and then forget the connection',
-  (chunks, schedule) => {
-    const network = new Network([...writes(chunks), { type: 'end', socket: 'out1' }]);
-    const copies: Network['flight'] = [];
-    for (const [move, position] of schedule) {
-      const [taken] =
-        move === 'timeout' ? [] : network.flight.splice(position % (network.flight.length || 1), 1);
-      if (taken === undefined) network.retransmit();
-      else if (move !== 'lose') network.deliver(taken);
-      if (taken !== undefined && move === 'copy') copies.push(taken);
-    }
-    network.drain();
-    // Copies that arrive after the connection has ended must not repeat its requests.
-    for (const copy of copies) network.deliver(copy);
-    network.drain();
-    expect([network.bytesAt('server'), network.bytesAt('client')]).toEqual([
-      chunks.join(''),
-      chunks.join(''),
-    ]);
-    expect(network.events.client.at(-1)?.type).toBe('end');
-    expect([network.states.client.connections, network.states.server.connections]).toEqual([
-      {},
-      {},
-    ]);
-  },
-);
+test('both sides get all bytes once and in order, and then forget the connection', () => {
+  fc.assert(
+    fc.property(
+      fc.array(fc.string({ minLength: 1 }), { maxLength: 5 }),
+      moves,
+      (chunks, schedule) => {
+        const network = new Network([...writes(chunks), { type: 'end', socket: 'out1' }]);
+        const copies: Network['flight'] = [];
+        for (const [move, position] of schedule) {
+          const [taken] =
+            move === 'timeout'
+              ? []
+              : network.flight.splice(position % (network.flight.length || 1), 1);
+          if (taken === undefined) network.retransmit();
+          else if (move !== 'lose') network.deliver(taken);
+          if (taken !== undefined && move === 'copy') copies.push(taken);
+        }
+        network.drain();
+        // Copies that arrive after the connection has ended must not repeat its requests.
+        for (const copy of copies) network.deliver(copy);
+        network.drain();
+        expect([network.bytesAt('server'), network.bytesAt('client')]).toEqual([
+          chunks.join(''),
+          chunks.join(''),
+        ]);
+        expect(network.events.client.at(-1)?.type).toBe('end');
+        expect([network.states.client.connections, network.states.server.connections]).toEqual([
+          {},
+          {},
+        ]);
+      },
+    ),
+    { seed: 1, numRuns: 300 },
+  );
+});
 
 test('an idle connection is reset when its peer restarts, even if the first notice is lost', () => {
   const network = new Network(writes(['request']));

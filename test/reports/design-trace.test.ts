@@ -23,7 +23,7 @@ import { sequenceOf } from '../../src/reports/trace/sequence.ts';
 import { stepText, waitText } from '../../src/reports/trace/text.ts';
 import { root } from '../cli/terminal.ts';
 import { hasTool } from '../prerequisites.ts';
-import { full, sized } from '../sizes.ts';
+import { full, isFull, sized } from '../sizes.ts';
 import { parseMermaid } from './mermaid-parser.ts';
 import { internals } from './same-calls.ts';
 
@@ -201,7 +201,7 @@ test('idle polling appears once, and the read on which a write rests stays, also
   expect(shown.length).toBeLessThan(steps.length / 2);
 });
 
-full.test.runIf(hasTool('mermaid'))('users’ text stays text in Mermaid', () => {
+full.test.runIf(isFull && hasTool('mermaid'))('users’ text stays text in Mermaid', () => {
   const pieces = [
     ...[
       '; end',

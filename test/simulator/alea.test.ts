@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import seedrandom from 'seedrandom';
 import { expect, test } from 'vitest';
 import { Alea } from '../../src/simulator/kernel/alea.ts';
+import { sized } from '../sizes.ts';
 
 test('every seed gives the numbers of seedrandom.alea', () => {
   fc.assert(
@@ -12,6 +13,6 @@ test('every seed gives the numbers of seedrandom.alea', () => {
       const draws = { length: 20 };
       expect(Array.from(draws, () => actual.next())).toEqual(Array.from(draws, () => reference()));
     }),
-    { seed: 1, numRuns: 500 },
+    { seed: 1, numRuns: sized(500, 50) },
   );
 });

@@ -2,6 +2,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { EventQueue } from '../../src/simulator/kernel/event-queue.ts';
+import { sized } from '../sizes.ts';
 
 interface Numbered {
   readonly at: number;
@@ -35,7 +36,7 @@ test('the queue returns events in the order of a stably sorted array', () => {
         expect(queue.pop()).toBeUndefined();
       },
     ),
-    { seed: 41, numRuns: 500 },
+    { seed: 41, numRuns: sized(500, 100) },
   );
   expect(ties).toBeGreaterThan(500);
 });

@@ -12,6 +12,7 @@ import {
   type Schedule,
 } from '../../src/index.ts';
 import { twoPhaseCommit } from '../../src/protocols/index.ts';
+import { full } from '../sizes.ts';
 
 /** A message takes 10 ms and a forced write 5 ms, so PREPARE arrives at 10 ms, the votes at 25 and COMMIT at 40. */
 const settings = { latency: constant(10), forceLatency: constant(5), horizonMs: 1000 } as const;
@@ -236,7 +237,7 @@ describe('loss and duplication', () => {
     );
   });
 
-  test('of two concurrent faults combine both probabilities', () => {
+  full.test('of two concurrent faults combine both probabilities', () => {
     const combinedRates = rates([
       { fault: 'loss', probability: 0.3, atMs: 0 },
       { fault: 'loss', probability: 0.2, atMs: 0 },

@@ -56,7 +56,7 @@ describe('slices', () => {
         const sent = structuredClone(parts.map((part) => part.slice));
         expect(JSON.stringify(summaryOf(twoPhaseCommit, swarm, sent))).toBe(JSON.stringify(full));
       }),
-      { seed: 1, numRuns: sized(25, 5) },
+      { seed: 1, numRuns: sized(25, 2) },
     );
   });
 

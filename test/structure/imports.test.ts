@@ -118,7 +118,7 @@ describe('imports', () => {
     const files = new Set(sources.map(({ file }) => file));
     for (const { file, imports } of sources)
       for (const { file: target, specifier } of imports)
-        if (target?.endsWith('.ts')) expect(files, `${file}: ${specifier}`).toContain(target);
+        if (target?.endsWith('.ts')) expect(files.has(target), `${file}: ${specifier}`).toBe(true);
   });
 });
 

@@ -52,6 +52,8 @@ export function importsOf(file: string, text: string): readonly Import[] {
     imports.push({ specifier, file: target, isType, isLazy });
   };
   const visit = (node: ts.Node): void => {
+    // Most nodes cannot contain an import, and visiting them all takes seconds.
+    if (!/\b(import|from|require)\b/.test(text.slice(node.pos, node.end))) return;
     if (
       (ts.isImportDeclaration(node) || ts.isExportDeclaration(node)) &&
       node.moduleSpecifier !== undefined &&

@@ -26,6 +26,7 @@ import {
   timeout,
   withOrchestrator,
 } from '../../src/patterns/index.ts';
+import { full } from '../sizes.ts';
 
 describe('a design', () => {
   test('is checked at the call level, with its bound on timeouts', () => {
@@ -110,7 +111,7 @@ describe('a system of compositions', () => {
     expect(replay(system, counterexample as RunFile).violated).toEqual(['one release']);
   });
 
-  test.each([
+  full.test.each([
     leadsTo(
       'ends',
       (view: View) => countOf(view, 'reserve') > 2,

@@ -20,6 +20,7 @@ import {
   variant,
   verify,
 } from '../../src/index.ts';
+import { full } from '../sizes.ts';
 
 const countOf = ({ all }: View): number =>
   all[0]?.up ? (all[0].context as { count: number }).count : 0;
@@ -158,16 +159,19 @@ test.each([
   expect(results.at(-1)?.found?.path).toHaveLength(3);
 });
 
-test('a result within smaller bounds never turns `unknown` for the declared scope into `holds`', () => {
-  const system = { ...orderingSystem(() => false), scope: { crashes: 2 } };
-  const maxStates = check(system, { scope: { crashes: 1 } }).distinct + 1;
-  const { result, stages } = verify(system, { stages: true, maxStates });
-  expect(result.verdict).toBe('unknown');
-  expect(stages?.map(({ verdict, scope }) => [verdict, scope])).toEqual([
-    ['holds', { crashes: 0 }],
-    ['holds', { crashes: 1 }],
-  ]);
-});
+full.test(
+  'a result within smaller bounds never turns `unknown` for the declared scope into `holds`',
+  () => {
+    const system = { ...orderingSystem(() => false), scope: { crashes: 2 } };
+    const maxStates = check(system, { scope: { crashes: 1 } }).distinct + 1;
+    const { result, stages } = verify(system, { stages: true, maxStates });
+    expect(result.verdict).toBe('unknown');
+    expect(stages?.map(({ verdict, scope }) => [verdict, scope])).toEqual([
+      ['holds', { crashes: 0 }],
+      ['holds', { crashes: 1 }],
+    ]);
+  },
+);
 
 test('inherited stages apply only to the model that they were chosen for', () => {
   const base = defineSystem({ ...counter(7), parameters: { limit: 9 }, stages: [stageUpTo(2)] });

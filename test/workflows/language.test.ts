@@ -11,6 +11,7 @@ import {
   type Services,
   workflowFindings,
 } from '../../src/workflows/index.ts';
+import { sized } from '../sizes.ts';
 import { definitions } from './generated.ts';
 import { recordedCases } from './recorded.ts';
 
@@ -269,7 +270,7 @@ test('any generated definition is executed to its end', () => {
       const { status, events } = execute(parsed, { services, input: [{ a: 2 }] });
       expect(events.at(-1)?.type.startsWith('Execution')).toBe(status !== 'WAITING');
     }),
-    { seed: 4, numRuns: 40 },
+    { seed: 4, numRuns: sized(40, 10) },
   );
 });
 

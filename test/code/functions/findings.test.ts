@@ -2,6 +2,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { functionHost } from '../../../src/code/functions/host.ts';
 import type { WorkflowSamples } from '../../../src/code/index.ts';
+import { sampled } from '../../sizes.ts';
 import { analyseWorkflow, deploymentOf, moduleWith, verdictOf } from '../durable.ts';
 
 const orders = functionHost(fileURLToPath(new URL('orders.ts', import.meta.url)));
@@ -153,17 +154,25 @@ describe('the rounds of a loop', () => {
 });
 
 describe('the verdict is unknown, with the reason', () => {
-  test.each([
-    ['for (let i = 0; i < 50; i++) await s.a();', /bound of 40 events/],
-    ['for (let i = 0; i < 6e6; i++);', /5,000,000 loop iterations/],
-    ['for (let i = 0; i < 1e6; i++) await null;', /100,000 promise jobs/],
-    ['await Promise.all(Array.from({ length: 500 }, (_, i) => s.a(i)));', /bound of 10 concurrent/],
-    ['await Promise.all(Array.from({ length: 8 }, (_, i) => s.a(i)));', /bound of 300 states/],
-    ["if ((await s.a()) === 'x') null.x;", /add outputs\.a /],
-    ['const [x] = await Promise.all([s.a()]); x.y.z;', /add outputs\.a /],
-    ['await s.a().then((x) => x.y.z);', /add outputs\.a /],
-    ['const f = async () => await s.a(); if (await f()) return;', /add outputs\.a /],
-  ])('%s', async (body, reason) => {
+  test.each(
+    sampled(
+      [
+        ['for (let i = 0; i < 50; i++) await s.a();', /bound of 40 events/],
+        ['for (let i = 0; i < 6e6; i++);', /5,000,000 loop iterations/],
+        ['for (let i = 0; i < 1e6; i++) await null;', /100,000 promise jobs/],
+        [
+          'await Promise.all(Array.from({ length: 500 }, (_, i) => s.a(i)));',
+          /bound of 10 concurrent/,
+        ],
+        ['await Promise.all(Array.from({ length: 8 }, (_, i) => s.a(i)));', /bound of 300 states/],
+        ["if ((await s.a()) === 'x') null.x;", /add outputs\.a /],
+        ['const [x] = await Promise.all([s.a()]); x.y.z;', /add outputs\.a /],
+        ['await s.a().then((x) => x.y.z);', /add outputs\.a /],
+        ['const f = async () => await s.a(); if (await f()) return;', /add outputs\.a /],
+      ],
+      4,
+    ),
+  )('%s', async (body, reason) => {
     const result = await analyseBody(body, { bounds: { states: 300 }, maxFailures: 0 });
     expect(verdictOf(result)).toBe('unknown');
     expect(result.result.gaps.join()).toMatch(reason);

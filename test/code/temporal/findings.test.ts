@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import type { WorkflowSamples } from '../../../src/code/index.ts';
 import { temporalHost } from '../../../src/code/temporal/host.ts';
+import { full } from '../../sizes.ts';
 import {
   analyseWorkflow,
   deploymentOf,
@@ -175,15 +176,18 @@ describe('the verdict is unknown, with the reason', () => {
     ).toBe('holds'));
 });
 
-test('a defect beyond the bound of states is found in the executions with fewer faults', async () => {
-  const { result } = await analyseWorkflow(edgeCases, 'longChain', {
-    cancellation: false,
-    bounds: { states: 800 },
-  });
-  expect(result.findings.map(({ rule }) => rule)).toEqual(['exception']);
-  expect(result.isComplete).toBe(false);
-  expect(result.assumptions.join()).toMatch(/all executions with at most one fault/);
-});
+full.test(
+  'a defect beyond the bound of states is found in the executions with fewer faults',
+  async () => {
+    const { result } = await analyseWorkflow(edgeCases, 'longChain', {
+      cancellation: false,
+      bounds: { states: 800 },
+    });
+    expect(result.findings.map(({ rule }) => rule)).toEqual(['exception']);
+    expect(result.isComplete).toBe(false);
+    expect(result.assumptions.join()).toMatch(/all executions with at most one fault/);
+  },
+);
 
 test('a patch makes a change safe, and can be removed only after its deprecation', async () => {
   const verdict = async (old: string, next: string) =>

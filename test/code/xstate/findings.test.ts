@@ -6,6 +6,7 @@ import { analyseDeployment } from '../../../src/code/deployment.ts';
 import { programSystem } from '../../../src/code/system.ts';
 import { check } from '../../../src/index.ts';
 import { verifyWorkflow } from '../../../src/vitest/matchers.ts';
+import { full } from '../../sizes.ts';
 import { analyseSamples, call, end, machineWith } from './machines.ts';
 
 const noCrash = { bounds: { crashes: 0 } };
@@ -191,7 +192,7 @@ describe('findings', () => {
     ]);
   });
 
-  test('actors that send each other events without end are an exception', async () => {
+  full.test('actors that send each other events without end are an exception', async () => {
     const echo = createMachine({ on: { PING: { actions: sendParent({ type: 'PONG' }) } } });
     const ping = sendTo('echo', { type: 'PING' });
     const machine = machineWith({

@@ -16,7 +16,7 @@ import {
 import { type AnySystem, type CheckOptions, constant, verify } from '../../../src/index.ts';
 import { engines } from '../../../src/patterns/calls/engines/index.ts';
 import { circuitBreaker, timeout } from '../../../src/patterns/index.ts';
-import { deepSized } from '../../sizes.ts';
+import { deepSized, full, sampled } from '../../sizes.ts';
 import { goalOf, searchWith } from './single-search.ts';
 
 const scope = { callsWithinMs: 50, crashes: 0, timeouts: 0 };
@@ -74,7 +74,7 @@ describe('approximations', () => {
     expect(() => checked(warmUp(49))).toThrow('not loaded');
   });
 
-  test('refute nothing by a path without times', () => {
+  full.test('refute nothing by a path without times', () => {
     const system = defineDesign({
       name: 'ten-days',
       scope,
@@ -132,7 +132,7 @@ describe('idle rounds', () => {
       properties: ({ invariant }) => [invariant('unseen', ({ door }) => !door.isSeenOpen)],
     });
 
-  test('give a witness times exactly if a whole number of them fits', () => {
+  full.test('give a witness times exactly if a whole number of them fits', () => {
     const seen = new Set<boolean>();
     fc.assert(
       fc.property(
@@ -291,7 +291,7 @@ describe('beside a worker that the constraint bounds', () => {
       properties: ({ invariant }) => [invariant('small', ({ rounds }) => rounds.n <= 2)],
     });
 
-  test('a deadlock is named', () => {
+  full.test('a deadlock is named', () => {
     const { verdict, remarks = [] } = checked(waiting('cell'));
     expect([verdict, remarks[0]?.message]).toEqual([
       'unknown',
@@ -299,17 +299,24 @@ describe('beside a worker that the constraint bounds', () => {
     ]);
   });
 
-  test.each(Object.entries(engines))('%s tells it from a wait that ends later', (name, engine) => {
-    const verdicts = (['cell', 'rounds'] as const).map((awaited) => {
-      const goal = goalOf(waiting(awaited), name === 'zones' || name === 'hulls' ? { scope } : {});
-      const properties = goal.design?.termination ?? [];
-      return searchWith({ ...goal, properties, isTermination: true }, engine).verdicts[0]?.verdict;
-    });
-    expect(verdicts).toEqual(['unknown', 'holds']);
-  });
+  test.each(sampled(Object.entries(engines), 4))(
+    '%s tells it from a wait that ends later',
+    (name, engine) => {
+      const verdicts = (['cell', 'rounds'] as const).map((awaited) => {
+        const goal = goalOf(
+          waiting(awaited),
+          name === 'zones' || name === 'hulls' ? { scope } : {},
+        );
+        const properties = goal.design?.termination ?? [];
+        return searchWith({ ...goal, properties, isTermination: true }, engine).verdicts[0]
+          ?.verdict;
+      });
+      expect(verdicts).toEqual(['unknown', 'holds']);
+    },
+  );
 });
 
-describe('a job whose first wait ends only beyond the constraint', () => {
+full.describe('a job whose first wait ends only beyond the constraint', () => {
   const waiting = (second: number) =>
     defineDesign({
       name: 'waits',

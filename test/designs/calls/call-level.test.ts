@@ -36,6 +36,7 @@ import { callerRules } from '../../../src/patterns/calls/semantics/caller-steps.
 import type { CallerStep } from '../../../src/patterns/calls/semantics/step.ts';
 import { bulkhead, fallback, hedge, retry, timeout } from '../../../src/patterns/index.ts';
 import { blocksOf } from '../../examples/pages.ts';
+import { full } from '../../sizes.ts';
 
 const limit = timeout({ after: constant(100) });
 
@@ -311,7 +312,7 @@ describe('a bulkhead may reject any call', () => {
   };
   const neverFails = (_: string, status: string) => status !== 'failed';
 
-  test('so a counterexample that the real bulkhead prevents is unknown', () => {
+  full.test('so a counterexample that the real bulkhead prevents is unknown', () => {
     const result = checked(design(guarded([]) as never, neverFails));
     const { verdict, properties } = result;
     expect(verdict).toBe('unknown');

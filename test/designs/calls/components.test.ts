@@ -223,7 +223,7 @@ describe('the database', () => {
   });
 });
 
-test.each([
+full.test.each([
   [2000, 1, 'violated'],
   [700, 2, 'violated'],
   [100, 2, 'holds'],

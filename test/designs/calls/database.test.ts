@@ -17,7 +17,7 @@ import {
 } from '../../../src/designs/index.ts';
 import { constant, run, verify } from '../../../src/index.ts';
 import { bulkhead, hedge, rateLimit, retry } from '../../../src/patterns/index.ts';
-import { full } from '../../sizes.ts';
+import { full, sampled } from '../../sizes.ts';
 
 type Tables = { rows: { id: number; n: number }; events: { id: Serial; name: string } };
 const servicesWith = (options = {}) => ({
@@ -70,27 +70,32 @@ describe('a deadlock', () => {
     (db) =>
       db.transaction((tx) => all(ids.map((id) => add(tx, id))));
 
-  test.each<[string, boolean, Body, Body?]>([
-    ['two scans', true, (db) => db.transaction((tx) => tx.selectForUpdate('rows'))],
-    ['two statements on their own', true, (db) => db.update('rows', {}, { n: 1 })],
-    [
-      'ordered scans',
-      false,
-      (db) => db.transaction((tx) => tx.selectForUpdate('rows', {}, { orderBy: 'id desc' })),
-    ],
-    ['an order with ties', true, (db) => db.selectForUpdate('rows', {}, { orderBy: 'n' })],
-    ['parallel statements in one order', false, locking(1, 2)],
-    ['parallel statements in two orders', true, locking(1, 2), locking(2, 1)],
-  ])('of %s is possible: %s', (_, expected, a, b) => {
+  test.each<[string, boolean, Body, Body?]>(
+    sampled(
+      [
+        ['two scans', true, (db) => db.transaction((tx) => tx.selectForUpdate('rows'))],
+        ['two statements on their own', true, (db) => db.update('rows', {}, { n: 1 })],
+        [
+          'ordered scans',
+          false,
+          (db) => db.transaction((tx) => tx.selectForUpdate('rows', {}, { orderBy: 'id desc' })),
+        ],
+        ['an order with ties', true, (db) => db.selectForUpdate('rows', {}, { orderBy: 'n' })],
+        ['parallel statements in one order', false, locking(1, 2)],
+        ['parallel statements in two orders', true, locking(1, 2), locking(2, 1)],
+      ],
+      2,
+    ),
+  )('of %s is possible: %s', (_, expected, a, b) => {
     expect(can(jobs(a, typeof b === 'function' ? b : a), isVictim)).toBe(expected);
   });
 
-  test('has one victim, and the other goes on', () => {
+  full.test('has one victim, and the other goes on', () => {
     const bothFail = ({ a, b }: View) => a.status === 'failed' && b.status === 'failed';
     expect(can(jobs(locking(1, 2), locking(2, 1)), bothFail, timed)).toBe(false);
   });
 
-  test.each([
+  full.test.each([
     ['a statement', {}, (db: Db) => db.update('rows', {}, { n: 1 }), true],
     ['a transaction', {}, locking(2, 1), false],
     ['a transaction', { on: ['deadlock'] }, locking(2, 1), true],
@@ -110,7 +115,7 @@ describe('a deadlock', () => {
     expect([says(timed), says({})]).toEqual([true, false]);
   });
 
-  test('needs two permits of a bulkhead', () => {
+  full.test('needs two permits of a bulkhead', () => {
     const behind = (limit: number) => (db: Db) => {
       const client = withPolicies(db, [bulkhead({ limit, queue: null })]);
       return { a: job(() => all([1, 2].map((n) => client.update('rows', {}, { n })))) };
@@ -118,7 +123,7 @@ describe('a deadlock', () => {
     expect([can(behind(1), isVictim), can(behind(2), isVictim)]).toEqual([false, true]);
   });
 
-  test('says if it needs rows out of order', () => {
+  full.test('says if it needs rows out of order', () => {
     const scan: Body = (db) => db.selectForUpdate('rows');
     const says = (a: Body, b: Body) =>
       verify(designOf(jobs(a, b), isVictim))
@@ -142,17 +147,20 @@ describe('a connection', () => {
     expect(verdicts).toEqual(['holds', 'violated', 'violated']);
   });
 
-  test.each([{}, timed])('can commit during the next transaction of its job, with %o', (scope) => {
-    const reads: Body = (db) =>
-      db.transaction(function* (tx) {
-        const [before, after] = yield* all([tx.select('rows'), tx.select('rows')]);
-        yield* add(tx);
-        return before[0]?.n !== after[0]?.n;
-      });
-    expect(can(jobs(reads), ({ a }) => a.output === true, { ...scope, crashes: 1 })).toBe(true);
-  });
+  full.test.each([{}, timed])(
+    'can commit during the next transaction of its job, with %o',
+    (scope) => {
+      const reads: Body = (db) =>
+        db.transaction(function* (tx) {
+          const [before, after] = yield* all([tx.select('rows'), tx.select('rows')]);
+          yield* add(tx);
+          return before[0]?.n !== after[0]?.n;
+        });
+      expect(can(jobs(reads), ({ a }) => a.output === true, { ...scope, crashes: 1 })).toBe(true);
+    },
+  );
 
-  test('never gives a late commit to a later transaction that begins alike', () => {
+  full.test('never gives a late commit to a later transaction that begins alike', () => {
     function* twice(db: Db) {
       try {
         yield* deposit(db);
@@ -164,7 +172,7 @@ describe('a connection', () => {
     expect(can(jobs(twice), isTorn, { timeouts: 2 })).toBe(false);
   });
 
-  test('keeps the locks of a crashed job until its own time is over', () => {
+  full.test('keeps the locks of a crashed job until its own time is over', () => {
     function* late(db: Db) {
       yield* db.transaction(function* (tx) {
         yield* add(tx);
@@ -245,7 +253,7 @@ describe('a statement on several rows', () => {
     ]);
   });
 
-  test.each<[string, Body]>([
+  full.test.each<[string, Body]>([
     ['on its own', setAll],
     ['in a transaction', (db) => db.transaction(setAll)],
   ])('%s ends in one of two workers', (_, body) => {
@@ -305,7 +313,7 @@ describe('a statement on several rows', () => {
     expect(can(jobs(body), ({ db }) => new Set(db.rows.map(({ n }) => n)).size > 1)).toBe(false);
   });
 
-  test('can take any two of many rows in descending order', () => {
+  full.test('can take any two of many rows in descending order', () => {
     function* body(db: Db) {
       for (const id of [3, 4, 5]) yield* db.insert('rows', { id, n: 0 });
       yield* all([setAll(db), db.transaction((tx) => all([add(tx, 2), add(tx, 3)]))]);
@@ -423,7 +431,7 @@ describe('the advisory lock of a session', () => {
     expect([isDoubled(0), isDoubled(1)]).toEqual([false, true]);
   });
 
-  test.each([
+  full.test.each([
     ['a crash', (db: Db) => job(() => once(db), { restarts: false })],
     ['a race', (db: Db) => job(() => race([once(db), sleep(300)]))],
   ])('is released after %s', (_, holder) => {
@@ -447,7 +455,7 @@ describe('the advisory lock of a session', () => {
     ]);
   });
 
-  test('outlasts a deadlock and a timeout', () => {
+  full.test('outlasts a deadlock and a timeout', () => {
     const locking =
       (own: number, other: number): Body =>
       (db) =>

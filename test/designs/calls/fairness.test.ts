@@ -16,6 +16,7 @@ import {
 } from '../../../src/designs/index.ts';
 import { type AnySystem, constant, type RunFile, replay, verify } from '../../../src/index.ts';
 import { retry, timeout } from '../../../src/patterns/index.ts';
+import { full } from '../../sizes.ts';
 
 const searched = (system: AnySystem) => verify(system, { randomWalks: false }).result;
 const assumed = (system: AnySystem) => {
@@ -135,7 +136,7 @@ describe('no timer always expires too early', () => {
     expect(searched(system).verdict).toBe('violated');
   });
 
-  test.each<[string, AnySystem]>([
+  full.test.each<[string, AnySystem]>([
     ['call', underLease(() => sleep(1), { store: leaseStore({ publishMs: 800 }) })],
     ['sleep', underLease(() => sleep(800))],
   ])('and a run without faults refutes the assumption if a %s outlasts the lease', (_, system) => {

@@ -12,6 +12,7 @@ import {
 } from '../../../src/designs/index.ts';
 import { type AnySystem, type CheckOptions, type CheckResult, verify } from '../../../src/index.ts';
 import { engines } from '../../../src/patterns/calls/engines/index.ts';
+import { full } from '../../sizes.ts';
 import { goalOf, searchWith } from './single-search.ts';
 
 const byHulls = (system: AnySystem, options: CheckOptions = {}) =>
@@ -107,7 +108,7 @@ describe('two consumers that poll a hundred times within one visibility timeout'
     ],
   });
 
-  test('refuse a message forever after a crash', () => {
+  full.test('refuse a message forever after a crash', () => {
     const {
       properties: [done],
     } = verify(system, { parameters: { resumes: false } }).result as Pick<
@@ -123,7 +124,7 @@ describe('two consumers that poll a hundred times within one visibility timeout'
     expect(byHulls(system).verdicts.map(({ verdict }) => verdict)).toEqual(['holds', 'holds']);
   });
 
-  test('are proved for the levels that fit into the budget', () => {
+  full.test('are proved for the levels that fit into the budget', () => {
     const oneCrash = { timeouts: 0, crashes: 1 };
     const size = byHulls(system, { scope: oneCrash }).summary?.distinct ?? 0;
     const provedIn = (maxStates: number) =>
@@ -135,7 +136,7 @@ describe('two consumers that poll a hundred times within one visibility timeout'
   });
 });
 
-test('a proof without durations does not hide that work outlasts its lease', () => {
+full.test('a proof without durations does not hide that work outlasts its lease', () => {
   const system = defineDesign({
     name: 'slow',
     services: {
@@ -194,7 +195,7 @@ describe('a backlog that only the rates of its workers keep short', () => {
     expect(byHulls(system, { maxStates: 1000 }).summary?.growth?.value).toContain('backlog.items');
   });
 
-  test('is left to the zones once it is long', () => {
+  full.test('is left to the zones once it is long', () => {
     expect(byHulls(system, { maxStates: 20_000, stopAtGrowth: true }).ending).toBe('too coarse');
   });
 });

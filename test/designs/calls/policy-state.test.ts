@@ -87,7 +87,7 @@ const scripts: readonly (readonly [string, readonly Policy[], string, string])[]
   ],
 ];
 
-describe.each(['job', 'workflow'])('in a %s', (kind) => {
+describe.each(sampled(['job', 'workflow'], 2))('in a %s', (kind) => {
   test.each(sampled(deepSampled(scripts, kind === 'job' ? 3 : 5), 5))(
     '%s',
     (_, policies, script, expected) => {
@@ -146,7 +146,7 @@ test('the state is searched only if the approximation does not decide', () => {
   ]);
 });
 
-describe('a quota of two calls a second', () => {
+full.describe('a quota of two calls a second', () => {
   const quota = service({
     state: { used: 0 },
     operations: { call: (state) => void state.used++ },
@@ -184,7 +184,7 @@ describe('a quota of two calls a second', () => {
       ],
     });
 
-  full.test('is shared by workflows, which start at any time', () => {
+  test('is shared by workflows, which start at any time', () => {
     const verdictOf = (everyMs: number) =>
       checked(limited(everyMs, 1, true), { timeouts: 0 }).verdict;
     expect([600, 450].map(verdictOf)).toEqual(['holds', 'violated']);
@@ -228,7 +228,7 @@ test('an order that only a rejection loses is lost exactly if the breaker is ope
     ]);
 });
 
-test('the note on a breaker that stays closed has the bound that opens it', () => {
+full.test('the note on a breaker that stays closed has the bound that opens it', () => {
   const policies = [
     circuitBreaker({ window: { kind: 'consecutive', failures: 2 } }),
     timeout({ after: constant(50) }),

@@ -21,6 +21,7 @@ import {
 import { type AnySystem, oneOf } from '../../../src/index.ts';
 import { engines } from '../../../src/patterns/calls/engines/index.ts';
 import { retry } from '../../../src/patterns/index.ts';
+import { full } from '../../sizes.ts';
 import { goalOf, searchWith } from './single-search.ts';
 
 function* errorOf(steps: () => Steps<unknown>): Steps<string | undefined> {
@@ -233,7 +234,7 @@ test('a session stays open, whichever step of a history has opened it', () => {
   expect(verdicts).toMatchObject([{ verdict: 'violated' }, { verdict: 'violated' }]);
 });
 
-test.each([
+full.test.each([
   ['can end at once', 1, false],
   ['ends later', 4, false],
   ['is a branch', 4, true],
@@ -270,7 +271,7 @@ test.each([
   }
 });
 
-test.each([
+full.test.each([
   [4, 'unknown'],
   [99, 'holds'],
 ])('sets find the one combination beyond the constraint that waits later: %i', (rare, verdict) => {

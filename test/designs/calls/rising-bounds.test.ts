@@ -18,7 +18,7 @@ import {
   type Progress,
   verify,
 } from '../../../src/index.ts';
-import { full, isFull, sized } from '../../sizes.ts';
+import { full, isFull, sampled } from '../../sizes.ts';
 import { generatedDesign } from './generated-designs.ts';
 
 const checked = (system: AnySystem, options: CheckOptions): CheckResult =>
@@ -59,11 +59,16 @@ function webhooks(acksFirst: boolean): AnySystem {
   });
 }
 
-test.each([
-  ['no fault', false, {}, { crashes: 0, timeouts: 0 }],
-  ['a crash', true, {}, { crashes: 1, timeouts: 0 }],
-  ['a timeout', true, { crashes: 0 }, { crashes: 0, timeouts: 1 }],
-])(
+test.each(
+  sampled(
+    [
+      ['no fault', false, {}, { crashes: 0, timeouts: 0 }],
+      ['a crash', true, {}, { crashes: 1, timeouts: 0 }],
+      ['a timeout', true, { crashes: 0 }, { crashes: 0, timeouts: 1 }],
+    ],
+    3,
+  ),
+)(
   'a violation that needs %s is found without the full search',
   (_, acksFirst, scope, foundWithin) => {
     const [system, options] = [webhooks(acksFirst), { scope, maxStates: 10_000 }];
@@ -75,13 +80,13 @@ test.each([
   },
 );
 
-test('a violation with few faults is one with more, in generated designs', () => {
+full.test('a violation with few faults is one with more, in generated designs', () => {
   const verdictOf = (seed: number, faults: number) =>
     checked(generatedDesign(seed, 'alone'), {
       scope: { timeouts: 2 * faults, crashes: faults },
       stopAtViolation: false,
     }).verdict;
-  const seeds = Array.from({ length: sized(200, 30) }, (_, index) => index + 1);
+  const seeds = Array.from({ length: 200 }, (_, index) => index + 1);
   const violated = seeds.filter((seed) => verdictOf(seed, 0) === 'violated');
   expect(violated).not.toEqual([]);
   expect(violated.filter((seed) => verdictOf(seed, 1) === 'holds')).toEqual([]);
@@ -147,7 +152,7 @@ test('a property that reads a copy of the view is exercised', () => {
   expect(checked(system, {}).properties).toMatchObject([{ verdict: 'holds', exercised: true }]);
 });
 
-test('an interrupted check keeps what it has proved, as its progress has said', () => {
+full.test('an interrupted check keeps what it has proved, as its progress has said', () => {
   let announced: Progress['proved'];
   const { result, stop } = verify(counter(1000, 1000, { timeouts: 1000 }), {
     maxStates: 2000,

@@ -15,14 +15,19 @@ import { designOf } from '../../../src/designs/origin.ts';
 import { fuzz } from '../../../src/fuzzing/index.ts';
 import { type AnySystem, instantiate, run, verify } from '../../../src/index.ts';
 import { matchers } from '../../../src/vitest/matchers.ts';
-import { full } from '../../sizes.ts';
+import { full, sampled } from '../../sizes.ts';
 import { checked, order, type Scope, sweeper, timed, violatedIn } from './start-designs.ts';
 
-describe.for([
-  ['their own nodes', {}],
-  ['nodes with memory', { memory: {} }],
-  ['one node', { node: 'app' }],
-] as const)('a job and a worker on %s', ([, options]) => {
+describe.for(
+  sampled(
+    [
+      ['their own nodes', {}],
+      ['nodes with memory', { memory: {} }],
+      ['one node', { node: 'app' }],
+    ] as const,
+    3,
+  ),
+)('a job and a worker on %s', ([, options]) => {
   const system = sweeper(timed, options);
 
   test('meet exactly if the bound on starts lets them', () => {
@@ -152,7 +157,7 @@ test.for([{}, { memory: {} }])(
   },
 );
 
-test.for([{}, { memory: {} }])(
+full.test.for([{}, { memory: {} }])(
   'no deadline runs before a worker with %j has started',
   (options) => {
     const within = (withinMs: number): AnySystem =>
@@ -208,7 +213,7 @@ test('a crash spares a job that has yet to start, and does not extend its bound'
   ).toEqual(['holds', 'violated', 'violated']);
 });
 
-test('a workflow that waits forever after a later start is found', () => {
+full.test('a workflow that waits forever after a later start is found', () => {
   const door = service({
     state: { isOpen: true },
     operations: {

@@ -5,7 +5,7 @@ import { type AnySystem, verify } from '../../../src/index.ts';
 import { canonical } from '../../../src/model/data/plain-data.ts';
 import { CallSpace } from '../../../src/patterns/calls/engines/explicit/space.ts';
 import { createTables } from '../../../src/patterns/calls/tables.ts';
-import { sized } from '../../sizes.ts';
+import { full, sized } from '../../sizes.ts';
 import { generatedDesign } from './generated-designs.ts';
 import { levelsOf } from './levels.ts';
 
@@ -119,8 +119,8 @@ function reachable(system: AnySystem, timeouts: number, crashes: number, subsume
   };
 }
 
-test('generated designs reach the same views with and without subsumption', () => {
-  const count = sized(40, 2);
+full.test('generated designs reach the same views with and without subsumption', () => {
+  const count = 40;
   const generated = Array.from({ length: count }, (_, seed) => generatedDesign(seed, 'competing'));
   let reduced = 0;
   for (const system of [shortcut, crashShortcut, ...generated] as AnySystem[])

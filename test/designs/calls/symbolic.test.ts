@@ -75,7 +75,7 @@ test('sets prove a design with far more states than maxStates, and coverage sees
   expect(result.remarks).toBeUndefined();
 });
 
-test('a counterexample from sets is replayed, and marked as not the shortest', () => {
+full.test('a counterexample from sets is replayed, and marked as not the shortest', () => {
   const [property] = checked(counters(9, 'invariant')).properties;
   expect(property).toMatchObject({ verdict: 'violated', symbolic: true });
   expect(property?.counterexample).toBeDefined();

@@ -9,6 +9,7 @@ import {
   workflow,
 } from '../../../src/designs/index.ts';
 import { type AnySystem, constant, type RunFile } from '../../../src/index.ts';
+import { full } from '../../sizes.ts';
 import { checked, timed } from './start-designs.ts';
 
 describe.for(['job', 'workflow'] as const)('a request from before the crash of a %s', (kind) => {
@@ -122,13 +123,13 @@ describe('the resend of a request that is under way', () => {
     expect(checked(resent(101)).verdict).toBe('holds');
   });
 
-  test('still comes if the request waits long enough, or in a pause', () => {
+  full.test('still comes if the request waits long enough, or in a pause', () => {
     expect([399, 400].map((ms) => checked(resent(500, ms)).verdict)).toEqual(['holds', 'violated']);
     expect(checked(resent(500), { pauses: 1 }).verdict).toBe('violated');
   });
 });
 
-test('the advice on a stall also excludes the longer paths to the same timeout', () => {
+full.test('the advice on a stall also excludes the longer paths to the same timeout', () => {
   const system = defineDesign({
     name: 'statements',
     services: { db: database<{ rows: { id: number } }>({ rows: {} }) },

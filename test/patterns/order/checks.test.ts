@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { type AnySystem, check, variant } from '../../../src/index.ts';
 import { orderIsolation, orderSystem } from '../../../src/patterns/index.ts';
-import { deepSized } from '../../sizes.ts';
+import { deepSized, full, sampled } from '../../sizes.ts';
 
 const runCheck = (
   system: AnySystem,
@@ -16,7 +16,7 @@ const holds = { verdict: 'holds', complete: true };
 const violated = { verdict: 'violated', complete: false };
 
 describe('with any rejection, loss, duplication and', () => {
-  test.each(['saga', 'reservation', '2pc'])('one crash, %s holds', (coordination) => {
+  test.each(sampled(['saga', 'reservation', '2pc'], 3))('one crash, %s holds', (coordination) => {
     expect(runCheck(orderSystem, { coordination })).toEqual(holds);
   });
 
@@ -34,12 +34,12 @@ describe('isolation', () => {
     expect(checkIsolation(coordination, 2)).toEqual(violated);
   });
 
-  test('of a reservation is violated only if the reserved unit is the last one', () => {
+  full.test('of a reservation is violated only if the reserved unit is the last one', () => {
     expect(checkIsolation('reservation', 1)).toEqual(violated);
     expect(checkIsolation('reservation', 2)).toEqual(holds);
   });
 
-  test.each([1, 2])('of two-phase commit holds with units=%i', (units) => {
+  test.each(sampled([1, 2], 2))('of two-phase commit holds with units=%i', (units) => {
     expect(checkIsolation('2pc', units)).toEqual(holds);
   });
 

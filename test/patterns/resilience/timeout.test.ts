@@ -13,6 +13,7 @@ import {
   timeout,
 } from '../../../src/patterns/resilience/index.ts';
 import type { ServiceOptions } from '../../../src/patterns/services/index.ts';
+import { sized } from '../../sizes.ts';
 import { type CheckConfig, describeBugs, expectSound } from './broken.ts';
 import { type CallsView, contextOf, guardedSystem, simulateCalls } from './guarded-calls.ts';
 
@@ -38,7 +39,7 @@ describe('a timeout', () => {
         );
         expect([...ends].sort()).toEqual([...expected].sort());
       }),
-      { seed: 5, numRuns: 60 },
+      { seed: 5, numRuns: sized(60, 12) },
     );
   });
 

@@ -20,6 +20,7 @@ import {
   withoutRow,
   withRow,
 } from '../../../src/patterns/services/table.ts';
+import { sized } from '../../sizes.ts';
 
 /** Mostly a few keys, sometimes many, including names from Object.prototype. */
 const key = fc.oneof(
@@ -47,7 +48,7 @@ test('a table has the rows that were inserted and not removed, and equal tables 
       const rebuilt = tableOf([...plain].reverse());
       expect(canonical(rebuilt)).toBe(canonical(table));
     }),
-    { seed: 1, numRuns: 200 },
+    { seed: 1, numRuns: sized(200, 40) },
   );
 });
 
@@ -99,6 +100,6 @@ test('an indexed call list agrees with a linear search, also for earlier version
         lists.push(changed);
       }
     }),
-    { seed: 1, numRuns: 100 },
+    { seed: 1, numRuns: sized(100, 20) },
   );
 });

@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { type AnySystem, type Run, run } from '../../../src/index.ts';
 import { paxos } from '../../../src/protocols/index.ts';
 import oracle from '../../calibration/paxos-costs.json' with { type: 'json' };
+import { full } from '../../sizes.ts';
 
 const decidedIn = ({ end }: Run): readonly string[] => {
   const { decided } = end.observed as { readonly decided: Readonly<Record<string, string>> };
@@ -151,7 +152,7 @@ describe('the reference duel', () => {
     },
   );
 
-  test('random backoff ends it: in each of 100 seeds, most often within four ballots', () => {
+  full.test('random backoff ends it: in each of 100 seeds, most often within four ballots', () => {
     const ballots: number[] = [];
     for (let seed = 1; seed <= 100; seed++) {
       const result = run(paxos, { seed, scenario: 'duel-random' });

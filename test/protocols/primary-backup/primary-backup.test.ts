@@ -35,7 +35,7 @@ describe('costs', () => {
   });
 
   // DSLabs lab 2 (test 5): at most two messages per node per ping interval.
-  test('the view server is not queried for every request', () => {
+  full.test('the view server is not queried for every request', () => {
     const { metrics, virtualMs, parameters } = run(system, {
       seed: 1,
       scenario: 'no-faults',
@@ -77,7 +77,7 @@ describe('scenarios', () => {
     expect(run(system, { seed: 1, scenario: 'disk-loss' }).verdict).toBe('violated');
   });
 
-  test('a primary that serves reads locally returns stale data when it is partitioned', () => {
+  full.test('a primary that serves reads locally returns stale data when it is partitioned', () => {
     const { variation, asked } = bugs.find(({ name }) => name === 'reads-alone') as ReplicationBug;
     const broken = variant(system, 'reads-alone', { ...variation, properties: [asked] });
     // c1 reads on the old primary's side of the partition, while c2 writes on the other side.

@@ -6,6 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { assign } from 'xstate';
 import { type AnySystem, type Run, run, swarm, variant } from '../../../src/index.ts';
 import { enhancedThreePhaseCommit, quorumThreePhaseCommit } from '../../../src/protocols/index.ts';
+import { sampled } from '../../sizes.ts';
 
 const systems = [
   quorumThreePhaseCommit,
@@ -28,7 +29,7 @@ const epochs = ({ end }: Run): readonly number[] =>
     site.up && 'epoch' in site.context ? [site.context.epoch as number] : [],
   );
 
-describe.each(systems)('in $name', (system) => {
+describe.each(sampled(systems, 2))('in $name', (system) => {
   test('elections pre-empt each other forever where timeouts are fixed, and not where they grow', () => {
     const duel = run(system, { seed: 1, scenario: 'duel' });
     expect(duel.outcome).toBe('stuck');

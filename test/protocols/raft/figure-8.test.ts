@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { type AnySystem, check, type RunFile, replay, run, variant } from '../../../src/index.ts';
 import { raft, raftOverSet } from '../../../src/protocols/index.ts';
 import { commitAnyTerm } from '../../bugs/raft-bugs.ts';
+import { full } from '../../sizes.ts';
 
 const withBug = (system: unknown): AnySystem =>
   variant(system as AnySystem, commitAnyTerm.name, commitAnyTerm.variation) as AnySystem;
@@ -37,7 +38,7 @@ test('a leader that counts replicas of earlier terms commits it', () => {
   expect(violated.map(({ name }) => name)).toEqual(['leader completeness']);
 });
 
-test('3 servers are enough to find it, and the rule is why it is not found otherwise', () => {
+full.test('3 servers are enough to find it, and the rule is why it is not found otherwise', () => {
   const { parameters, scope } = commitAnyTerm;
   const buggyResult = check(withBug(raftOverSet), { parameters, scope });
   const violated = buggyResult.properties.find(({ verdict }) => verdict === 'violated');

@@ -8,6 +8,7 @@ import { twoPhaseCommit } from '../../../src/protocols/index.ts';
 import { spansIn } from '../../../src/simulator/metrics/span-recorder.ts';
 import costs from '../../calibration/commit-costs.json' with { type: 'json' };
 import { evaluate } from '../../calibration/formula.ts';
+import { full } from '../../sizes.ts';
 import { recordNames, records } from './records.ts';
 
 const inDoubt = { from: 'uncertain', to: 'certain' };
@@ -114,7 +115,7 @@ describe('an abort without faults', () => {
       expectCosts(runFaultFree({ participants: n, votes: 'any' }, undefined, 1, allNo), n, 0);
     });
 
-  test('costs that for every number of yes votes between', () => {
+  full.test('costs that for every number of yes votes between', () => {
     const seenYesCounts = new Set<number>();
     for (let seed = 1; seed <= 400 && seenYesCounts.size < 4; seed++) {
       const result = runFaultFree({ participants: 4, votes: 'any' }, undefined, seed);

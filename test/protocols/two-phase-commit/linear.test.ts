@@ -7,6 +7,7 @@ import { constant, type Run, run } from '../../../src/index.ts';
 import { linearCommit } from '../../../src/protocols/index.ts';
 import costs from '../../calibration/family-costs.json' with { type: 'json' };
 import { evaluate } from '../../calibration/formula.ts';
+import { sized } from '../../sizes.ts';
 
 const { linear } = costs;
 
@@ -72,7 +73,7 @@ describe('a commit without faults', () => {
 
 test('an abort costs one message per site, and one more per site before the no voter', () => {
   const seenNoVoters = new Set<number>();
-  for (let seed = 1; seed <= 300; seed++) {
+  for (let seed = 1; seed <= sized(300, 100); seed++) {
     const result = runFaultFree(4, 'any', seed);
     const { votes, decided } = observedIn(result);
     const noVoter = [1, 2, 3, 4].find((position) => votes[`p${position}`] === false);

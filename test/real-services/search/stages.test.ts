@@ -68,7 +68,7 @@ describe('the stages', () => {
     });
   });
 
-  test('wait for a slow timer that only a fault arms', () => {
+  full.test('wait for a slow timer that only a fault arms', () => {
     const { properties } = explore(journal('writeWithRetry', ['a']), {
       parameters: { mode: 'slow timer' },
     });
@@ -97,7 +97,7 @@ describe('the verdict', () => {
     expect(schedules?.stages[4]?.runs).toBe(10);
   });
 
-  test('is unknown if the budget ends in any stage', () => {
+  full.test('is unknown if the budget ends in any stage', () => {
     const runs = explore(system).schedules?.runs ?? 0;
     const early = explore(system, { maxStates: 2 });
     expect([early.verdict, statusesOf(early)?.[2]]).toEqual(['unknown', 'unfinished']);
@@ -117,7 +117,7 @@ describe('the verdict', () => {
     );
   });
 
-  test.each([
+  full.test.each([
     ['broken', /no operation of a client succeeded/],
     ['nondeterministic', /journal is nondeterministic/],
   ])('is unknown for a %s server', (mode, reason) => {

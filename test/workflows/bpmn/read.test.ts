@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { isUserError } from '../../../src/index.ts';
 import { bpmnPicture } from '../../../src/workflows/bpmn/picture.ts';
 import { bpmnFindings, isBpmn, readBpmn } from '../../../src/workflows/index.ts';
+import { sized } from '../../sizes.ts';
 import { analyseBpmn, event, flows, found, node, processOf, tasks } from './xml.ts';
 
 const deadlocking = processOf(
@@ -153,9 +154,9 @@ test('any elements with any connections are analysed or rejected, and never cras
         (error: unknown) => expect(isUserError(error) || error).toBe(true),
       );
     }),
-    { seed: 1, numRuns: 300 },
+    { seed: 1, numRuns: sized(300, 60) },
   );
-  expect(analysed).toBeGreaterThan(20);
+  expect(analysed).toBeGreaterThan(sized(20, 3));
 });
 
 test('the picture marks the counterexample on the coordinates of the file, and names stay text', async () => {

@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { applyEdits } from '../../../src/workflows/definition/edits.ts';
 import { type Finding, workflowFindings } from '../../../src/workflows/index.ts';
+import { sized } from '../../sizes.ts';
 import { randomWorkflow } from '../random-workflows.ts';
 import { caught, Failed, machine, read, type States, task } from './definitions.ts';
 
@@ -76,7 +77,7 @@ test('the edits of random workflows give valid definitions with fewer errors and
         .map(({ rule, states }) => `${rule} ${states[0]}`),
     );
   let count = 0;
-  for (let seed = 0; seed < 100; seed++) {
+  for (let seed = 0; seed < sized(100, 30); seed++) {
     const definition = randomWorkflow(seed, 2);
     const { findings } = workflowFindings(definition);
     const { edits } =
@@ -90,5 +91,5 @@ test('the edits of random workflows give valid definitions with fewer errors and
     expect(after.size, `seed ${seed}`).toBeLessThan(before.size);
     count++;
   }
-  expect(count).toBeGreaterThan(3);
+  expect(count).toBeGreaterThan(sized(3, 0));
 });
