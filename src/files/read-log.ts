@@ -64,21 +64,31 @@ export function logRead(path: string, probe: Probe = 'content'): void {
   logged.add(probe + path);
 }
 
-/** A name that ends in an underscore stands for all variables with that prefix. */
-function hashOfVariable(name: string, environment: NodeJS.ProcessEnv): string {
-  const names = /._$/.test(name)
-    ? Object.keys(environment).filter((key) => key.startsWith(name))
-    : [name];
-  return hashOf(names.map((key) => JSON.stringify([key, environment[key]])));
-}
+/** Stands for the names of all variables. */
+export const allVariables = '*';
+
+/** The shell and npm set these anew for each command. `npm run check --limit=3` sets `npm_config_limit`, which counts. */
+const commandVariables = /^(_|OLDPWD|SHLVL|npm_lifecycle_\w+)$/;
+
+const namesIn = (environment: NodeJS.ProcessEnv): string[] =>
+  Object.keys(environment).filter((name) => !commandVariables.test(name));
+
+const hashOfVariable = (name: string, environment: NodeJS.ProcessEnv): string =>
+  hashOf(
+    name === allVariables ? namesIn(environment) : [JSON.stringify([name, environment[name]])],
+  );
 
 const inherited = log && { ...process.env };
 
 /** Logs a hash of the value with which the thread has started. */
 export function logVariable(name: string): void {
-  if (!log || !inherited || logged.has(`$${name}`)) return;
+  if (!log || !inherited || logged.has(`$${name}`) || commandVariables.test(name)) return;
   append(log, ['variable', name, hashOfVariable(name, inherited)]);
   logged.add(`$${name}`);
+}
+
+export function logEnvironment(): void {
+  for (const name of [...namesIn(inherited ?? {}), allVariables]) logVariable(name);
 }
 
 function append(target: Log, read: Read): void {

@@ -98,8 +98,7 @@ describe('what a program or the system module has read', () => {
     ['bound-2.json', 'UNREAD', 'bound-2.json'],
     ['bounds/b.txt', 'UNREAD', 'bounds'],
     ['result.json', 'BOUND1', 'BOUND1'],
-    ['result.json', 'COPIED', 'COPIED'],
-    ['result.json', 'SHOP_LIMIT', 'SHOP_'],
+    ['result.json', 'STRICT', 'STRICT'],
   ])('after a change of %s and the variable %s, the reason is %s', (file, variable, reason) => {
     onTestFinished(() => void vi.unstubAllEnvs());
     vi.stubEnv('token', 'a secret').stubEnv(variable, '');
@@ -108,6 +107,29 @@ describe('what a program or the system module has read', () => {
     expect(() => header && new CheckParts(parts, header, path)).toThrow(
       `${reason}, which has changed`,
     );
+  });
+
+  const withCode = (code: string) =>
+    copyWith({ 'system.mjs': `${reader['system.mjs']} ${code}` }).path;
+
+  test('includes every variable after a copy of the environment', () => {
+    const cwd = withCode('const { limit } = { ...process.env };');
+    expect(command('check system.mjs --parts parts --shard 1/1', cwd).status).toBe(0);
+    expect(command('merge parts', cwd, { limit: '2' }).stderr).toContain('copies process.env');
+    expect(command('merge parts', cwd, { npm_lifecycle_event: 'merge' }).status).toBe(0);
+  });
+
+  test.each([
+    [
+      'starts a process',
+      `import { spawnSync } from 'child_process'; spawnSync(process.execPath, ['-v']);`,
+    ],
+    ['uses the network', `await fetch('data:,1');`],
+  ])('cannot be stored if the module %s', (use, code) => {
+    expect(command('check system.mjs --parts parts', withCode(code))).toMatchObject({
+      status: 2,
+      stderr: expect.stringMatching(`${use} at .*system.mjs`),
+    });
   });
 
   test('is stored without the values of variables', () => {

@@ -6,7 +6,7 @@ import { hash } from 'node:crypto';
 import { appendFileSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { Shard } from '../../checker/own-search.ts';
-import { isStale, type Read, withReadLog } from '../../files/read-log.ts';
+import { allVariables, isStale, type Read, withReadLog } from '../../files/read-log.ts';
 import { fileReason } from '../../files/reading.ts';
 import { UserError } from '../../model/data/errors.ts';
 import { canonical } from '../../model/data/plain-data.ts';
@@ -132,9 +132,17 @@ const otherCheck = (folder: string, difference: string) =>
 function assertSameReads(folder: string, lines: readonly Line[], cwd: string): void {
   const reads = new Map(lines.map(({ read }) => [String(read), read]));
   const [probe, path] = [...reads.values()].find((read) => read && isStale(read, cwd)) ?? [];
-  const input = probe === 'variable' ? `the environment variable ${path}` : path;
-  if (input !== undefined)
-    throw otherCheck(folder, `the system depends on ${input}, which has changed since`);
+  if (path === undefined) return;
+  const changed = (input: string) => `the system depends on ${input}, which has changed since`;
+  if (probe !== 'variable') throw otherCheck(folder, changed(path));
+  const input =
+    path === allVariables
+      ? 'the list of environment variables'
+      : `the environment variable ${path}`;
+  const cause = lines.some(({ read }) => read?.[1] === allVariables)
+    ? ' (its module or an import lists or copies process.env; read single variables instead)'
+    : '';
+  throw otherCheck(folder, changed(input) + cause);
 }
 
 function assertSameCheck(folder: string, stored: CheckHeader, current: CheckHeader): void {

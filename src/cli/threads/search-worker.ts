@@ -1,5 +1,4 @@
 /** The worker that search-pool.ts starts. It executes tasks of one search. */
-import { resolve } from 'node:path';
 import type { DividedSearch } from '../../checker/own-search.ts';
 import { type CheckRequest, dividedSearchOf } from '../arguments/check-request.ts';
 import { asUserError, type NamedSystem, namedSystem } from '../arguments/system-argument.ts';
@@ -20,7 +19,7 @@ export async function executeTask({
   task,
 }: TaskRequest): Promise<{ readonly outcome: unknown } | SerializedError> {
   try {
-    subject ??= await withSystemReads(resolve(cwd, typed), () => namedSystem(typed, cwd));
+    subject ??= await withSystemReads(() => namedSystem(typed, cwd));
     search ??= dividedSearchOf(subject, options);
     return { outcome: search?.execute(task) };
   } catch (error) {

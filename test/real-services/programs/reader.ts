@@ -6,6 +6,7 @@ export const reader = {
   'node_modules/fee/a.js': "require('rate'); try { require('optional'); } catch {}",
   'node_modules/rate/index.js': '',
   'node_modules/retry/index.js': '',
+  'node_modules/debug/index.js': 'Object.keys(process.env);',
   'limits-1.json': '1',
   'node_modules/base/tsconfig.json': '{ "extends": "./strict.json" }',
   'node_modules/base/strict.json': '{ "compilerOptions": { "useDefineForClassFields": false } }',
@@ -30,8 +31,8 @@ export const reader = {
       await readFile(new URL(['bound-1', 'txt'].join('.'), import.meta.url));
       createRequire(import.meta.url)('./bound-' + 2);
       await (fs.glob ? Array.fromAsync(fs.glob('bounds/*.txt')) : fs.readdir('bounds'));
-      const settings = [env['BOUND' + 1], process.env.token, { ...process.env }.COPIED];
-      Object.entries(process.env).filter(([name]) => name.startsWith('SHOP_'));
+      const settings = [env['BOUND' + 1], process.env.token, Object.hasOwn(env, 'STRICT')];
+      await import('debug');
       const file = (name) => new URL(name + '.cjs', import.meta.url);
       const nodes = { bank: program(file('bank')), user: client(file('user'), { operations: [{ type: 'pay' }] }) };
       export const system = defineRealServices({ name: 'reads', nodes });`,
