@@ -10,7 +10,7 @@ import { instantiate } from '../../src/model/system/instance.ts';
 import { defineRealServices, program, redis } from '../../src/real-services/index.ts';
 import { hasTool } from '../prerequisites.ts';
 import { deep } from '../sizes.ts';
-import { isDone, office } from './search/office.ts';
+import { isDone, noLostUpdate, office } from './search/office.ts';
 import { explore, programFile } from './search/outcomes.ts';
 
 const point = { moment: 'before', nth: 1, message: 'HTTP 200' } as const;
@@ -72,6 +72,17 @@ describe.runIf(hasTool('postgres'))('a lease', () => {
       office('unfenced', { ...slowly, deadlineSeconds: 100 }, { lookAheadMs: 300_000 }),
     );
     expect([verdict, schedules?.foundIn]).toEqual(['violated', 'late message']);
+  });
+
+  const rounds = (fixed: boolean) =>
+    explore(office('rounds', { ...slowly, fixed }, { ...noLostUpdate, lookAheadMs: 5_000_000 }));
+
+  test('of a periodic job runs out under a slow holder', () => {
+    expect(rounds(false).schedules?.foundIn).toBe('late message');
+  });
+
+  deep.test('of a periodic job with an atomic update holds', () => {
+    expect(rounds(true).verdict).toBe('holds');
   });
 
   deep.test('that nobody takes over from a slow holder holds', () => {

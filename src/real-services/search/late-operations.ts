@@ -1,14 +1,13 @@
 /**
  * A lease that only a request takes over causes no work while it runs out, so no run shows its length.
  * Probes measure it: they repeat a plan with longer pauses before an operation. They decide nothing,
- * and only propose the plans in which that operation does other work because of an earlier fault,
+ * and only propose the plans in which that operation does other work because of the pause,
  * or in which a program exits.
  */
 import type { OpaqueExecution } from '../../model/system/opaque-execution.ts';
 import type { PauseLimit } from '../../model/system/schedule-report.ts';
 import type { Observed } from '../conditions.ts';
 import { bisected } from './bisection.ts';
-import { keyOfWork } from './names.ts';
 import { precedesPause } from './pauses.ts';
 import {
   deviate,
@@ -21,6 +20,7 @@ import {
 } from './plan.ts';
 import type { PlannedRun, Runner } from './runner.ts';
 import { longestLeaseMs } from './takeovers.ts';
+import { directWork, messagesOfOperations, without, workAfterPause } from './work-after-pause.ts';
 
 const usualDeadlinesMs = [
   ...[5, 10, 30, 60, 120].map((seconds) => seconds * 1000),
@@ -113,12 +113,12 @@ export class Prober {
     this.#baselines.set(key, baseline);
     const { periods, pauseLimit, exits } = baseline;
     if (faultAt < 0) {
-      if (!pauseLimit || !exits) return { pauseLimit };
-      const late = this.#withPause(plan, pauseLimit.ms);
-      return {
-        pauseLimit,
-        takeovers: [{ stage: 'orders', plan: late, kind: '', isPromising: true }],
-      };
+      const takeovers = this.#holdersUntilExpiry(plan, periods);
+      if (pauseLimit && exits) {
+        const late = this.#withPause(plan, pauseLimit.ms);
+        takeovers.push({ stage: 'orders', plan: late, kind: '', isPromising: true });
+      }
+      return { pauseLimit, takeovers };
     }
     const known = workAfterPause(this.#run(plan));
     const takeovers = periods
@@ -152,15 +152,35 @@ export class Prober {
     });
   }
 
+  /** A lease that is never released is taken over without a fault too. */
+  #holdersUntilExpiry(plan: Plan, periods: readonly Period[]): Job[] {
+    return periods.flatMap(({ pausesMs: [ms], newWork, isRejected }, index) => {
+      if (ms === undefined) return [];
+      const [takeover] = without(newWork, periods[index - 1]?.newWork ?? []);
+      return this.#slowHolders(plan, ms, takeover, isRejected);
+    });
+  }
+
   /** Each message of the operation before the pause is held until the next has taken over. */
-  #slowHolders(undisturbed: Plan, pauseMs: number, outlasts: string | undefined): Job[] {
+  #slowHolders(
+    undisturbed: Plan,
+    pauseMs: number,
+    outlasts: string | undefined,
+    isRejected = false,
+  ): Job[] {
     if (outlasts === undefined || pauseMs > justAfter(longestLeaseMs)) return [];
     const { points, bursts } = this.#runner.runQuickly(undisturbed, this.#timing);
     const late = this.#withPause(undisturbed, pauseMs);
     const lastChoice = undisturbed.deviations.at(-1)?.at ?? -1;
+    // Until its first write, a slow operation would only find its own session expired.
+    let hasLease = !isRejected;
     return points.flatMap((point, at): Job[] => {
       if (point.kind !== 'message' || bursts.isIdle[at] || at <= lastChoice) return [];
       if (point.isDuringStart || !precedesPause(undisturbed, point, this.#timing)) return [];
+      if (!hasLease) {
+        hasLease = point.isWrite === true;
+        return [];
+      }
       const untilMs = Math.floor(point.atMs) + this.#timing.longMs;
       const plan = deviate(late, at, point, { kind: 'hold', untilMs, outlasts });
       return [{ stage: 'late message', plan, kind: outlasts, isPromising: true }];
@@ -231,47 +251,6 @@ function brokenIn(run: PlannedRun | undefined): readonly string[] {
   return result?.kind === 'failed' && result.breach ? [result.breach.property] : [];
 }
 
-/** The difference of two multisets. */
-function without(all: readonly string[], removed: readonly string[]): string[] {
-  const counts = new Map<string, number>();
-  for (const each of removed) counts.set(each, (counts.get(each) ?? 0) + 1);
-  return all.filter((each) => {
-    const count = counts.get(each) ?? 0;
-    counts.set(each, count - 1);
-    return count <= 0;
-  });
-}
-
-/** What the operations after the pause do before they wait for a timer, with repetitions. */
-function directWork(run: PlannedRun | undefined): string[] {
-  const burst: string[] = [];
-  return (run?.points ?? []).flatMap((point, at, points) => {
-    if (point.atMs < (run?.plan.pause?.untilMs ?? 0)) return [];
-    const work = keyOfWork(points, at);
-    if (work !== undefined) burst.push(work);
-    if (point.kind !== 'quiescent') return [];
-    return burst.splice(0).filter(() => point.cause === 'operation');
-  });
-}
-
-/** Each kind once, since jumps change the number of polls. Direct work is also counted, or a similar request would hide it. */
-function workAfterPause(run: PlannedRun | undefined): string[] {
-  const work = run?.points.flatMap(({ atMs }, at) =>
-    atMs < (run.plan.pause?.untilMs ?? 0) ? [] : (keyOfWork(run.points, at) ?? []),
-  );
-  return [...directWork(run), ...new Set(work)];
-}
-
-/** The kinds of messages while the operations after the pause are under way. Undefined for a run that fails. */
-function messagesOf(run: PlannedRun | undefined): string | undefined {
-  if (!hasPassed(run)) return undefined;
-  const { plan, points, operatedAtMs } = run;
-  const names = points.flatMap((point, at) =>
-    point.kind === 'message' &&
-    point.atMs >= (plan.pause?.untilMs ?? 0) &&
-    point.atMs <= operatedAtMs + 1
-      ? (keyOfWork(points, at) ?? point.name)
-      : [],
-  );
-  return [...new Set(names)].sort().join();
-}
+/** Undefined for a run that fails. */
+const messagesOf = (run: PlannedRun | undefined): string | undefined =>
+  hasPassed(run) ? messagesOfOperations(run) : undefined;

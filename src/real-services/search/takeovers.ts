@@ -5,7 +5,7 @@
  */
 import type { Bursts } from './bursts.ts';
 import { keyOfWork } from './names.ts';
-import { deviate, type Job, type Plan, type Point, type Timing } from './plan.ts';
+import { deviate, type Job, type Plan, type Point, type Step, type Timing } from './plan.ts';
 
 /** Later work is more likely a nightly job than the end of a lease. */
 export const longestLeaseMs = 3_600_000;
@@ -21,6 +21,7 @@ export function slowHolders(
   if (point?.kind !== 'message') return [];
   const untilMs = Math.floor(point.atMs) + longMs;
   const seen = new Set(known);
+  if (isPeriodic(points, at, untilMs)) seen.delete(keyOfWork(points, at) ?? '');
   const firstOfBursts = new Map<number, string>();
   let burst = 0;
   for (const [index, { kind, atMs }] of points.entries()) {
@@ -39,6 +40,15 @@ export function slowHolders(
     kind: outlasts,
     isPromising: true,
   }));
+}
+
+/** Whether the point is a write that next occurs after `untilMs`. That round takes over, although it needs no fault. */
+function isPeriodic(points: readonly Point[], at: number, untilMs: number): boolean {
+  const { isWrite, isCommit } = points[at] as Step;
+  if (!isWrite || isCommit) return false;
+  const work = keyOfWork(points, at);
+  const next = points.find((_, index) => index > at && keyOfWork(points, index) === work);
+  return next !== undefined && next.atMs > untilMs;
 }
 
 export const awaitsTakeover = ({ deviations }: Plan): boolean =>

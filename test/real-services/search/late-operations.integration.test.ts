@@ -5,7 +5,7 @@ import { type RunFile, replay } from '../../../src/index.ts';
 import { client, defineRealServices, program } from '../../../src/real-services/index.ts';
 import { hasTool } from '../../prerequisites.ts';
 import { deep } from '../../sizes.ts';
-import { office } from './office.ts';
+import { noLostUpdate, office } from './office.ts';
 import { explore, programFile } from './outcomes.ts';
 
 const twice = (path: string) => ({ requests: [path, path] });
@@ -32,6 +32,21 @@ describe.runIf(hasTool('postgres'))('a later request', () => {
   deep.test('takes over from a slow holder, beside a request with the same statements', () => {
     const system = office('rival', { requests: ['rival', 'rival', 'other'] });
     expect(explore(system).schedules?.foundIn).toBe('late message');
+  });
+
+  deep.test('takes over from a slow holder after a timer, beside such a request', () => {
+    const system = office('rival', { requests: ['slowRival', 'slowRival', 'slowOther'] });
+    expect(explore(system).schedules?.foundIn).toBe('late message');
+  });
+
+  test('takes over from a slow holder, if the lease is never released', () => {
+    const system = office('rival', twice('round'), noLostUpdate);
+    expect(explore(system).schedules?.foundIn).toBe('late message');
+  });
+
+  deep.test('does no harm then if the update is atomic', () => {
+    const system = office('rival', { ...twice('round'), fixed: true }, noLostUpdate);
+    expect(explore(system).verdict).toBe('holds');
   });
 
   deep.test('takes over a lock first, and a lease later', () => {

@@ -48,6 +48,13 @@ const schema = `create table workers as select now() as seen;
 
 const otherJob = 'insert into jobs select 2, state, credit, created, until from jobs';
 
+/** With such long numbers, all rounds look alike, so only the first ones are disturbed. */
+const counter = 'create table counter as select 1e10 as rounds, 1e10 as writes';
+
+export const noLostUpdate = {
+  invariants: { 'no lost update': 'select from counter where rounds < writes' },
+};
+
 export const isDone = { 'the job is done': `select state from jobs where state <> 'done'` };
 
 export function office(
@@ -68,6 +75,7 @@ export function office(
     | 'seldom'
     | 'cron'
     | 'long'
+    | 'rounds'
     | 'parts'
     | 'window'
     | 'shelveById'
@@ -90,7 +98,7 @@ export function office(
   return defineRealServices({
     name: service,
     nodes: {
-      db: postgres(paths.includes('other') ? `${schema}; ${otherJob}` : schema),
+      db: postgres([schema, counter, /other/i.test(`${paths}`) ? otherJob : ''].join(';')),
       app: program(programFile('office'), { env, restartAfterMs: 500 }),
       bank: httpService(bank, { [`POST /${env.route}`]: 'pay' }),
       ...(paths.length > 0 && { user: client(programFile('caller'), { operations }) }),

@@ -44,6 +44,16 @@ const tryOnce = () =>
 const payIfNew = async () =>
   (await sql(`select from jobs where state = 'new'`)).length > 0 && payAndFinish();
 
+/** A lease that is never released guards a read and a write. */
+async function countRound() {
+  if (!(await claim())) return;
+  const [{ rounds }] = await sql('select rounds from counter');
+  await sql(
+    `update counter set writes = writes + 1, rounds = ${isFixed ? 'rounds + 1 where $1 >= 0.0' : '$1 + 1.0'}`,
+    [rounds],
+  );
+}
+
 let polls = 0;
 const starts = {
   // A job whose lease has run out is paid again.
@@ -122,6 +132,8 @@ const starts = {
     work();
     sleep(500).then(work);
   },
+  // Two workers count rounds forever, and a slow one overwrites the next round.
+  rounds: () => [poll(countRound), sleep(500).then(() => poll(countRound))],
   // A failed job is archived with the finished ones, by a statement without a range.
   shelveById: () => [
     tryOnce(),
@@ -198,6 +210,10 @@ const routes = {
   },
   // Another job takes the same statements as `rival`.
   other: () => routes.rival(2),
+  // Both also run after a timer.
+  slowRival: () => sleep(50).then(routes.rival),
+  slowOther: () => sleep(50).then(routes.other),
+  round: countRound,
   // Nothing handles the error of a cart that has expired.
   cart() {
     cartAt ??= Date.now();
