@@ -7,7 +7,7 @@ import { formatDuration } from '../../model/data/format-duration.ts';
 import { numericSetting, unitsHint } from '../../model/data/typed-number.ts';
 import type { Property } from '../../model/system/property.ts';
 import { durationKeys } from '../../model/system/scope.ts';
-import type { FuzzSpace } from '../../model/system/system.ts';
+import type { AnySystem, FuzzSpace } from '../../model/system/system.ts';
 import { boundsOf } from '../../model/system/ticks.ts';
 import type { Durations } from '../../patterns/calls/model.ts';
 import type { Design, Parts } from '../design.ts';
@@ -17,6 +17,12 @@ type DurationKey = (typeof durationKeys)[number];
 
 /** Sums of such times are still exact in microseconds. */
 const maxMs = 1e11;
+
+/** The design with the bounds of a copy of its system, which a check treats like those of its options. */
+export const withScopeOf = ({ scope }: Pick<AnySystem, 'scope'>, design: Design): Design => ({
+  ...design,
+  scope: { ...design.scope, ...scope },
+});
 
 /** Undefined without `callsWithinMs`, or if the caller has set it to `any`. */
 export function durationsOf(

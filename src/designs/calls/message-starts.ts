@@ -21,7 +21,7 @@ import {
   withStartsAfterCrashes,
 } from '../messages/starts.ts';
 import type { DesignOrigin } from '../origin.ts';
-import { declaredStart } from './durations.ts';
+import { declaredStart, withScopeOf } from './durations.ts';
 
 /** Without a declared start, a `holds` is followed by a bounded search of later starts, as at the call level. */
 export function checkWithStarts(
@@ -42,7 +42,7 @@ export function checkWithStarts(
     const isSpared = !isTimed && ms > 0 && scope.crashes > 0;
     return { ...options, parameters: isSpared ? withStartsAfterCrashes(parts, own) : own };
   };
-  const declared = declaredStart(design, given.scope);
+  const declared = declaredStart(withScopeOf(system, design), given.scope);
   const found = search(declared === undefined ? options : startingWithin(declared));
   const assumption = commonStartAssumption(parts, isTimed, scope.crashes);
   if (declared || assumption === undefined) return { ...found, parameters };

@@ -30,6 +30,7 @@ import {
   validateServiceTimes,
   validateTimedProperties,
   withoutDurations,
+  withScopeOf,
 } from './durations.ts';
 import { asStuck, terminationProperties } from './stuck.ts';
 
@@ -41,7 +42,8 @@ export function prepareCheck(
   hasPolicyState = false,
 ) {
   const { timeouts: givenTimeouts, ...scope } = withoutDurations(options.scope);
-  const durations = durationsOf(design, options.scope);
+  const declared = withScopeOf(system, design);
+  const durations = durationsOf(declared, options.scope);
   const config = configOf(system, { ...options, scope });
   const { crashes, restarts } = config.scope;
   if (restarts < crashes) throw new Unsupported('the scope has fewer restarts than crashes');
@@ -57,7 +59,7 @@ export function prepareCheck(
   const parts = design.build(parameters);
   const hasWorkflows = parts.programs.some(({ process }) => process.kind === 'workflow');
   const failover = hasWorkflows && (parameters.engine ?? 'central') !== 'central';
-  const startsWithinMs = declaredStart(design, options.scope);
+  const startsWithinMs = declaredStart(declared, options.scope);
   const hasLaterStarts = (startsWithinMs ?? 0) > 0;
   const commonStart = hasLaterStarts
     ? undefined

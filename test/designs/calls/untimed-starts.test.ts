@@ -73,6 +73,17 @@ describe('deduplication in the memory of a node', () => {
     expect(violatedIn(free, properties[0]?.counterexample)).toEqual(['once']);
   });
 
+  full.test.for([
+    [{}, true],
+    [{}, false],
+    [{ callsWithinMs: 100 }, true],
+  ] as const)('fails if a copy declares it, with %j and reduce=%s', ([bounds, reduce]) => {
+    const copy = { ...system, scope: { crashes: 1, startsWithinMs: 'any', ...bounds } };
+    const { verdict, calls } = verify(copy, { reduce }).result;
+    expect(verdict).toBe('violated');
+    expect(calls?.durations ?? {}).toMatchObject(bounds);
+  });
+
   // The queue gives the design a reduction, which must have the later starts too.
   full.test('is found in a design that needs sets', () => {
     const large = deduplication({ timeouts: 1 }, 4);
