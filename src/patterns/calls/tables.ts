@@ -139,7 +139,9 @@ export function createTables(
   const callers = model.callers.map((caller: ReducedCaller) => {
     const untimed = callerRules(caller, faults);
     const rules =
-      faults.durations === undefined ? untimed : withDurations(caller, untimed, faults.durations);
+      faults.durations === undefined
+        ? untimed
+        : withDurations(caller, untimed, faults.durations, faults.duplication);
     const states = new Interner<CallerState>();
     const outcomes = dataTable<unknown>();
     outcomes.idOf(undefined);

@@ -20,16 +20,20 @@ import {
 } from './caller-state.ts';
 import type { CallerRules } from './caller-steps.ts';
 import { bulkheadAbove, rejectionsOf } from './policies.ts';
-import { reroutes } from './routes.ts';
+import { depthOf, reroutes } from './routes.ts';
 import type { CallerStep } from './step.ts';
 
 export function withDurations(
   caller: CallerModel,
   rules: CallerRules,
   durations: Durations,
+  hasDuplication: boolean,
 ): CallerRules {
   const { startsWithinMs = 0 } = durations;
   const isDurable = caller.kind === 'workflow';
+  // A resend also stands for a copy that the network makes.
+  const isNeverResent = (open: OpenCall) =>
+    isDurable && !hasDuplication && timesOutFirst(open, durations);
 
   function initial(): CallerState {
     const position = caller.timedStart?.(startsWithinMs === 0);
@@ -80,6 +84,7 @@ export function withDurations(
     if (delay !== undefined)
       return step.type === 'wake' && isDurable && delay === 'restart' ? step : undefined;
     const own = open.find(({ call }) => call.key === step.call?.key);
+    if (step.type === 'resend' && own && isNeverResent(own)) return undefined;
     if (step.type === 'resend' && isDurable && own && awaitsResendTimer(own, durations))
       return { type: 'resend', call: step.call, cost: step.cost, next: step.next, isOnTimer: true };
     const idle = own?.idle;
@@ -106,7 +111,7 @@ export function withDurations(
       const next = withCall(state, key, atTarget(withCopies(first, first.copies + 1), call));
       yield { type: 'resend', call: first.call, cost: 'timeouts', isApproximate: true, next };
     }
-    if (!isLoss(idle)) return;
+    if (!isLoss(idle) || isNeverResent(open)) return;
     yield {
       type: 'resend',
       call,
@@ -150,6 +155,24 @@ export const awaitsResendTimer = (open: OpenCall, { resendAfter, callsWithinMs }
   open.idle === undefined &&
   open.call.keys !== 'kept' &&
   hasOwnResendTimer(open);
+
+/** Whether a timeout always ends the current attempt before an orchestrator would resend it. */
+export function timesOutFirst(open: OpenCall, { resendAfter, pauses }: Durations): boolean {
+  const { call, route } = open;
+  if (pauses > 0 || call.isUnlimited === true) return false;
+  const layer = call.policies
+    .slice(0, depthOf(route))
+    .findIndex(
+      ({ kind, options }) =>
+        kind === 'timeout' &&
+        boundsOf((options as TimeoutOptions).after)[1] < boundsOf(resendAfter)[0],
+    );
+  if (layer < 0) return false;
+  const goesOn = call.policies
+    .slice(0, layer)
+    .some((policy) => policy.kind === 'retry' || reroutes(policy));
+  return !goesOn || (hasOwnResendTimer(open) && !keepsAttempts(call));
+}
 
 /** Attempts that overlap share one timer. */
 export const hasOwnResendTimer = ({ written, route }: OpenCall): boolean =>

@@ -26,7 +26,7 @@ import { isHeldBack } from '../../semantics/handovers.ts';
 import { passUp } from '../../semantics/policies.ts';
 import { depthOf, replacementOf, reroutes } from '../../semantics/routes.ts';
 import type { CallerStep } from '../../semantics/step.ts';
-import { awaitsResendTimer } from '../../semantics/timed-steps.ts';
+import { awaitsResendTimer, timesOutFirst } from '../../semantics/timed-steps.ts';
 
 /** What a clock measures. */
 export type ClockKind =
@@ -153,7 +153,8 @@ function waitsForResend(open: OpenCall, durations: Durations): Wait[] {
   const [minMs, maxMs] = boundsOf(durations.resendAfter);
   const resend = wait('resend', call.key, 0, maxMs);
   // The resends to a handler that is down change nothing, so only the first after its restart is due.
-  if (idle === 'dropped') return [{ ...resend, unlessBlocked: halvesOf(open, true)?.probe }];
+  if (idle === 'dropped' && !timesOutFirst(open, durations))
+    return [{ ...resend, unlessBlocked: halvesOf(open, true)?.probe }];
   // One timeout stands for the loss of all resends before it.
   if (isLoss(idle)) return limitsOf(open).length === 0 ? [resend] : [];
   const mayJoin = call.halves !== undefined && idle === undefined && !isRepeated;
