@@ -8,6 +8,7 @@ import { builtInSystem } from '../../src/patterns/registry.ts';
 import { client, defineRealServices, program, redis } from '../../src/real-services/index.ts';
 import { behaviourChanges, declaredChange } from '../../src/simulator/replay/behaviour-changes.ts';
 import { openRun } from '../../src/simulator/replay/open-run.ts';
+import { abandonedCall } from '../cli/stored/abandoned-call.ts';
 import { lateAck, lockWait, lockWaitWith } from '../cli/stored/components.ts';
 import { slowHandler } from '../cli/stored/slow-handler.ts';
 import { hasTool } from '../prerequisites.ts';
@@ -111,6 +112,16 @@ test('a run of 0.4.0 in which a resend executed a slow handler again is correcte
   expect(openRun(slowHandler, file, source).mismatch).toMatchObject({
     isCorrected: true,
     reason: expect.stringContaining('a resend joins'),
+  });
+});
+
+test('a run of 0.4.0 in which a workflow kept the permit of a bulkhead is corrected', () => {
+  const url = new URL('../cli/stored/run-abandoned-call-0.4.0.jsonl', import.meta.url);
+  const file = parseRunFile(readFileSync(url, 'utf8'), 'abandoned-call');
+  const source = { named: 'abandoned.ts', module: file.header.module as string };
+  expect(openRun(abandonedCall, file, source).mismatch).toMatchObject({
+    isCorrected: true,
+    reason: expect.stringContaining('gets back the permit'),
   });
 });
 

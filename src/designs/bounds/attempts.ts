@@ -4,7 +4,7 @@ import type { Executed } from '../../model/node/node.ts';
 import type { State } from '../../model/system/state.ts';
 import type { RunStep } from '../../patterns/calls/replay/bounds-monitor.ts';
 import { isLimit } from '../../patterns/calls/replay/policy-timers.ts';
-import type { Call } from '../../patterns/services/messages.ts';
+import type { Call, Cancel, Failed } from '../../patterns/services/messages.ts';
 import { nodeOf, type Requests } from './requests.ts';
 
 interface Attempt {
@@ -29,6 +29,8 @@ interface Attempt {
   isLeftWaiting?: boolean;
   /** The step that has abandoned it. All late requests of one step count as one timeout. */
   abandonedIn?: RunStep;
+  /** When it was abandoned without a fault, if a bulkhead still awaits its response. */
+  orphanedAtUs?: number | undefined;
 }
 
 type Envelope = { readonly from: string; readonly to: string; readonly message: Message };
@@ -71,6 +73,20 @@ export class Attempts {
     return [...slow];
   }
 
+  /** An overdue response to an abandoned attempt counts as lost once a bulkhead rejects a call for lack of its permit. */
+  countLostPermits({ before, effects, atUs = 0 }: RunStep, withinUs: number): void {
+    for (const effect of effects) {
+      if (effect.type !== 'local' || (effect.message as Failed).error !== 'bulkhead-full') continue;
+      for (const attempt of this.#open.values()) {
+        const { orphanedAtUs = Infinity, sinceUs, call } = attempt;
+        if (atUs <= Math.max(orphanedAtUs, sinceUs) + withinUs) continue;
+        if (!this.#requests.holdsPermit(before, effect.from, call)) continue;
+        attempt.orphanedAtUs = undefined;
+        this.timeouts++;
+      }
+    }
+  }
+
   /** The callee, if this message belongs to an attempt that has exceeded its time. */
   overdueAt(envelope: Envelope): string | undefined {
     const attempt = this.#open.get(idOf(envelope));
@@ -83,10 +99,12 @@ export class Attempts {
     const isHandler = this.#requests.isHandler(node);
     if (isHandler && downUntilUs !== undefined)
       this.#downUntilUs = new Map(this.#downUntilUs).set(node, downUntilUs);
-    for (const attempt of this.#open.values())
+    for (const attempt of this.#open.values()) {
+      if ([attempt.caller, attempt.callee].includes(node)) attempt.orphanedAtUs = undefined;
       if (attempt.caller === node) attempt.isAwaited = false;
       else if (attempt.callee === node && isHandler)
         attempt.isLost ||= attempt.phase === 'service' || downUntilUs !== undefined;
+    }
   }
 
   take(step: RunStep): void {
@@ -100,8 +118,9 @@ export class Attempts {
     if (decision.type === 'fire' && isLimit(decision.process)) this.#expire(decision.process, step);
     if (decision.type === 'fire' && hasMark(effects, 'asked-again')) this.#resend(step);
     else this.send(effects, atUs, this.timeouts === before ? step : undefined);
-    for (const [id, { isAwaited, phase, arrivals }] of this.#open)
-      if (!isAwaited && phase !== 'request' && arrivals === 0) this.#open.delete(id);
+    for (const [id, { isAwaited, phase, arrivals, orphanedAtUs }] of this.#open)
+      if (!isAwaited && phase !== 'request' && arrivals === 0 && orphanedAtUs === undefined)
+        this.#open.delete(id);
   }
 
   /** `freeStep`: the step of these effects, unless it counts as a timeout. */
@@ -112,7 +131,11 @@ export class Attempts {
       if (this.#isRequest(envelope)) this.#begin(envelope, atUs, (attempt?.arrivals ?? 0) + 1);
       else if (attempt === undefined) continue;
       else if (isResponse(message)) attempt.phase = 'response';
-      else if (message.type === 'cancel') this.#abandon(attempt, freeStep);
+      else if (message.type === 'cancel') {
+        if ((message as Cancel).answered && freeStep && attempt.isAwaited && !attempt.isLost)
+          attempt.orphanedAtUs = atUs;
+        this.#abandon(attempt, freeStep);
+      }
     }
   }
 
@@ -147,6 +170,7 @@ export class Attempts {
 
   #deliver(envelope: Envelope, { before, effects }: RunStep): void {
     const attempt = this.#open.get(idOf(envelope));
+    if (attempt && isResponse(envelope.message)) attempt.orphanedAtUs = undefined;
     if (attempt?.isAwaited && isResponse(envelope.message)) {
       if ('isLost' in envelope.message && !attempt.isLost) this.timeouts++;
       attempt.isAwaited = false;

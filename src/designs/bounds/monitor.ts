@@ -139,6 +139,8 @@ export function boundsMonitor(instance: Instance, parts: Parts, bounds: RunBound
     const overdue = decision.type === 'deliver' && past.attempts.overdueAt(decision);
     if (overdue) past.stalls = [...past.stalls, slowCall(overdue)];
     if (decision.type === 'restart') restart(past, decision.node);
+    if (durations?.pauses === 0)
+      past.attempts.countLostPermits(step, 1000 * durations.callsWithinMs);
     past.attempts.take(step);
     arm(past, effects, after);
     past.crashes = after.faults.crashes;

@@ -1,8 +1,10 @@
 /** What the service or handler of a request does with it. */
 
+import { findProcess } from '../../model/node/node.ts';
 import type { Instance } from '../../model/system/instance.ts';
 import { nodeAt, type State } from '../../model/system/state.ts';
 import { boundsOf } from '../../model/system/ticks.ts';
+import type { BulkheadContext } from '../../patterns/resilience/bulkhead.ts';
 import type { Call } from '../../patterns/services/messages.ts';
 import type { Parts } from '../design.ts';
 import { applyRequest } from '../store.ts';
@@ -44,6 +46,13 @@ export function requestsOf(instance: Instance, { services, hosts, processes }: P
       if (service && desk.store) return applyRequest(service, desk.store, request).length === 0;
       const { concurrency = 1, queue } = handlerAt(name)?.capacity ?? {};
       return desk.working.length >= concurrency && queue !== 0;
+    },
+
+    /** Whether the process is a bulkhead that has given this call a permit. */
+    holdsPermit(state: State, process: string, call: Call): boolean {
+      const running = findProcess(nodeAt(state, instance.placeOf(process).node), process);
+      const { using = [] }: Partial<BulkheadContext> = Object(running?.state.snapshot.context);
+      return using.some(({ key }) => key === call.key);
     },
 
     isReadOnly(call: Call): boolean {

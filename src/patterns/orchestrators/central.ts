@@ -119,7 +119,7 @@ export function workflowEngine(
   });
   const policySteps = policies.isInUse && {
     [policyStepFamily]: defineFamily({
-      machine: policyStepMachine(directory, policies),
+      machine: policyStepMachine(directory, policies, address),
       delays: { again: resendAfter },
       ...suspicion,
     }),

@@ -58,6 +58,7 @@ import {
   type SkipStep,
 } from './operators.ts';
 import { policyStepFamily } from './policies.ts';
+import type { StepEnded } from './policy-step.ts';
 import { isReplaying, nextMove } from './replay.ts';
 import type { StepOutput } from './step.ts';
 import { type EngineSetup, stepInstance } from './steps.ts';
@@ -89,6 +90,7 @@ type Events =
   | Logged
   | Replay
   | Retire
+  | StepEnded
   | { readonly type: 'COMPACTED' | 'FORGET' };
 
 const calledFlow = (event: Events): string => {
@@ -105,6 +107,9 @@ const stepOf = (event: Received<StepRequest>): Step => {
   const { type: _, from: requester, ...requested } = withoutClock(event);
   return mergeFields(requested, { by: requester });
 };
+
+const retireStep = (instance: string) =>
+  send<Retire>(`${policyStepFamily}/${instance}`, { type: 'RETIRE' });
 
 const hasOutcomes = ({ outcomes, older }: Recovered): boolean => outcomes.size + older.size > 0;
 const scheduleExpiry = [{ type: 'FORGET' }, { delay: 'memory' }] as const;
@@ -182,7 +187,12 @@ export function engineMachine(engine: EngineSetup, log: EventLog) {
       logCancel: action<Received<Cancel>>((cancel, _, transaction) =>
         transaction.forceEvent(calledFlow(cancel), { type: 'CANCEL' }),
       ),
-      logAnswer: action<Finished>(({ output }, _, transaction) => {
+      logAnswer: action<Finished | StepEnded>(({ type, key, output }, _, transaction) => {
+        const { epoch, draining = [] } = transaction.context;
+        if (type === 'STEP_ENDED' && epoch !== undefined)
+          transaction.assign({ draining: [...draining, key].sort() });
+        else if (draining.includes(key))
+          transaction.assign({ draining: draining.filter((other) => other !== key) });
         if (output === null) return;
         const { by, heard, isSkipped } = output as StepOutput;
         const flow = flowOf(transaction.context.flows, heard.key as string);
@@ -277,13 +287,16 @@ export function engineMachine(engine: EngineSetup, log: EventLog) {
           const request = { type: 'call', service, key, input, from } as const;
           transaction.emit(send<Defer>('journal', { type: 'DEFER', request }));
         }
+        for (const step of transaction.context.draining ?? []) transaction.emit(retireStep(step));
         transaction.assign({ ...emptyRecovered, writing: [] });
       }),
       dropStep: action<AbandonStep>(({ key }, _, transaction) => {
         transaction.emit(stop('step', stepInstance(key, transaction.context.epoch)));
-        if (engine.policies.isInUse)
-          transaction.emit(send(`${policyStepFamily}/${instanceName(key)}`, { type: 'RETIRE' }));
+        if (engine.policies.isInUse) transaction.emit(retireStep(instanceName(key)));
       }),
+      dropDraining: action<StepEnded>(({ key }, _, transaction) =>
+        transaction.emit(retireStep(key)),
+      ),
     },
     delays: { replay: 0, memory: 0 },
   }).createMachine({
@@ -299,6 +312,7 @@ export function engineMachine(engine: EngineSetup, log: EventLog) {
         { actions: 'logStart' },
       ],
       FINISHED: [{ guard: 'isStep', actions: 'logAnswer' }, { actions: 'end' }],
+      STEP_ENDED: { actions: 'logAnswer' },
       cancel: { guard: 'isItsCaller', actions: 'logCancel' },
       probe: { actions: 'answerProbe' },
       DEPLOY: { actions: 'logRelease' },
@@ -350,6 +364,7 @@ export function engineMachine(engine: EngineSetup, log: EventLog) {
           call: deferTransition,
           cancel: deferTransition,
           GIVE_UP: { actions: 'dropStep' },
+          STEP_ENDED: { actions: 'dropDraining' },
           probe: {},
           FINISHED: {},
           RETIRE: {},

@@ -59,6 +59,8 @@ export interface EngineInput extends Recovered {
 export interface OrchestratorContext extends EngineInput {
   /** The pending writes, oldest first. */
   readonly writing: readonly PendingWrite[];
+  /** With several orchestrators: the instances of the policy steps that drain, which must end on retirement. */
+  readonly draining?: readonly string[];
 }
 
 export type EngineEffect = Effect<Message, LogRecord>;

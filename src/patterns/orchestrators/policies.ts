@@ -122,7 +122,7 @@ export function stepPolicies(
   };
 }
 
-const stepAddress = (key: string): string => `${policyStepFamily}/${instanceName(key)}`;
+export const stepAddress = (key: string): string => `${policyStepFamily}/${instanceName(key)}`;
 
 function listsOf(configured: Policies | undefined, calls: readonly CalledTask[]) {
   if (configured === undefined) return [];

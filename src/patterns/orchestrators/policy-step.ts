@@ -2,20 +2,32 @@
  * A workflow step that has resilience policies. It sits at both ends of the policy stack: it calls the outermost
  * policy, and sends the attempts that leave the innermost one. So it can retry lost requests, add the fencing token,
  * and determine whether a failure is definite.
+ *
+ * A bulkhead keeps the permit of an abandoned attempt until its response comes. So a step with such an attempt reports
+ * its result, and then drains: it passes responses on, but sends no further request.
  */
 import { assign, emit, enqueueActions, not, setup } from 'xstate';
-import { type Effect, mark, type Received, send } from '../../model/machine/effects.ts';
+import { instanceName } from '../../model/data/instance-names.ts';
+import {
+  type Address,
+  type Effect,
+  mark,
+  type Received,
+  send,
+} from '../../model/machine/effects.ts';
 import type { Directory } from '../composition/flow-messages.ts';
 import {
   type PendingCall,
   toCallMessage,
   toCancelMessage,
+  toFailedMessage,
   toPendingCall,
 } from '../resilience/policy.ts';
 import type { Call, Cancel, Failed, Reply, ServiceMessage } from '../services/messages.ts';
 import { reportedError } from './failures.ts';
 import type { Step } from './log.ts';
-import type { PolicyStack, StepPolicies } from './policies.ts';
+import { hasBulkhead, leavesCalls, outlastsResult } from './permits.ts';
+import { type PolicyStack, type StepPolicies, stepAddress } from './policies.ts';
 import {
   type StepCommand,
   type StepContext,
@@ -32,11 +44,26 @@ interface Attempt extends PendingCall {
 
 export interface PolicyStepContext extends StepContext {
   readonly attempts: readonly Attempt[];
+  readonly isDraining?: true;
+  readonly isRetired?: true;
+}
+
+/** The result of a step that goes on to drain. `key` is the name of its instance, as in `FINISHED`. */
+export interface StepEnded {
+  readonly type: 'STEP_ENDED';
+  readonly key: string;
+  readonly output: StepOutput | null;
+}
+
+/** The step sends this to itself once for each layer, so the last one follows every call that was on its way down. */
+interface Drain {
+  readonly type: 'DRAIN_STEP';
+  readonly layers: number;
 }
 
 type Response = Received<Reply | Failed>;
 
-export function policyStepMachine(services: Directory, { stackOf }: StepPolicies) {
+export function policyStepMachine(services: Directory, { stackOf }: StepPolicies, engine: Address) {
   const stack = ({ service = '', key }: Step) => stackOf(service, key) as PolicyStack;
   const toService = ({ epoch }: Step, message: Call | Cancel) =>
     send(services.cancel(message.service, message.key).to, {
@@ -54,7 +81,22 @@ export function policyStepMachine(services: Directory, { stackOf }: StepPolicies
         candidate === attempt ? { ...candidate, isClosed: true } : candidate,
     );
   const executesDuplicates = (service = '') => services.effects?.(service) === 'every';
+  const isResult = (step: Step, { from }: { readonly from: string }) =>
+    from.endsWith(`/${stack(step).top}`);
+  const expectsCalls = (context: PolicyStepContext, result: unknown) => {
+    const { type, degraded } = Object(result) as Partial<Reply>;
+    const isFirstSuccess =
+      type === 'reply' &&
+      !degraded &&
+      !context.isSkipped &&
+      context.attempts.every(({ attempt = '1' }) => /^1(\.1)*$/.test(attempt));
+    return leavesCalls(stack(context).policies, !isFirstSuccess);
+  };
+  const drain = ({ key }: Step, layers: number) =>
+    send<Drain>(stepAddress(key), { type: 'DRAIN_STEP', layers });
+  const refusal = (call: PendingCall) => send(call.from, toFailedMessage(call, 'cancelled'));
   const responseTransitions = [
+    { guard: 'isEarlyResult', target: '.draining', actions: 'keepResult' },
     { guard: 'isResult', target: '.over', actions: ['keepResult', 'cancelAttempts'] },
     { actions: 'passUp' },
   ] as const;
@@ -63,14 +105,23 @@ export function policyStepMachine(services: Directory, { stackOf }: StepPolicies
     types: {
       context: {} as PolicyStepContext,
       input: {} as Step,
-      events: {} as Received<ServiceMessage | StepCommand | { readonly type: 'RETIRE' }>,
+      events: {} as Received<ServiceMessage | StepCommand | Drain | { readonly type: 'RETIRE' }>,
       emitted: {} as Effect,
       output: {} as StepOutput | null,
     },
     guards: {
       isTakenBack: ({ context }) => context.isTakenBack === true,
       hasOpenAttempts: ({ context }) => openAttempts(context).length > 0,
-      isResult: ({ context, event }) => event.from.endsWith(`/${stack(context).top}`),
+      isResult: ({ context, event }) => isResult(context, event),
+      isEarlyResult: ({ context, event }) =>
+        isResult(context, event) &&
+        (outlastsResult(stack(context).policies, openAttempts(context).length > 0) ||
+          expectsCalls(context, event)),
+      hasBulkhead: ({ context }) => hasBulkhead(stack(context).policies),
+      isFlushed: ({ event }) => (event as Drain).layers === 0,
+      isRetired: ({ context }) => context.isRetired === true,
+      isDrained: ({ context }) =>
+        openAttempts(context).length === 0 && !expectsCalls(context, context.heard),
     },
     actions: {
       callPolicies: emit(({ context }) => {
@@ -133,6 +184,27 @@ export function policyStepMachine(services: Directory, { stackOf }: StepPolicies
         return { heard: { ...result, error } };
       }),
       keepOutput: assign(({ context, event }) => skippedResult(context, event)),
+      startDraining: enqueueActions(({ context, enqueue }) => {
+        enqueue.assign({ isDraining: true });
+        enqueue.emit(drain(context, stack(context).policies.length));
+        if (context.isRetired) return;
+        for (const attempt of openAttempts(context))
+          enqueue.emit(toService(context, toCancelMessage(attempt, true)));
+        const [key, output] = [instanceName(context.key), stepOutput(context)];
+        enqueue.emit(send<StepEnded>(engine, { type: 'STEP_ENDED', key, output }));
+      }),
+      flushLayer: emit(({ context, event }) => drain(context, (event as Drain).layers - 1)),
+      refuseAttempt: emit(({ event }) => refusal(event as Received<Call>)),
+      closeUnawaited: assign(({ context, event }) =>
+        (event as Cancel).answered
+          ? {}
+          : { attempts: closeAttempt(context, attemptOf(context, event)) },
+      ),
+      retire: assign({ isRetired: true }),
+      /** A service does not answer an orchestrator that has been replaced. */
+      failAttempts: enqueueActions(({ context, enqueue }) => {
+        for (const attempt of openAttempts(context)) enqueue.emit(refusal(attempt));
+      }),
     },
     delays: { again: 0 },
   }).createMachine({
@@ -145,9 +217,18 @@ export function policyStepMachine(services: Directory, { stackOf }: StepPolicies
       reply: responseTransitions,
       failed: responseTransitions,
       RETRY_STEP: { actions: 'repeatAttempts' },
-      TAKE_BACK: { target: '.over', actions: ['cancelPolicies', 'cancelAttempts'] },
-      SKIP_STEP: { target: '.over', actions: ['cancelPolicies', 'cancelAttempts', 'keepOutput'] },
-      RETIRE: { target: '.over', actions: 'cancelPolicies' },
+      TAKE_BACK: [
+        { guard: 'hasBulkhead', target: '.draining', actions: 'cancelPolicies' },
+        { target: '.over', actions: ['cancelPolicies', 'cancelAttempts'] },
+      ],
+      SKIP_STEP: [
+        { guard: 'hasBulkhead', target: '.draining', actions: ['cancelPolicies', 'keepOutput'] },
+        { target: '.over', actions: ['cancelPolicies', 'cancelAttempts', 'keepOutput'] },
+      ],
+      RETIRE: [
+        { guard: 'hasBulkhead', target: '.draining', actions: ['cancelPolicies', 'retire'] },
+        { target: '.over', actions: 'cancelPolicies' },
+      ],
     },
     states: {
       new: {
@@ -162,8 +243,39 @@ export function policyStepMachine(services: Directory, { stackOf }: StepPolicies
         always: { guard: not('hasOpenAttempts'), target: 'waiting' },
         after: { again: { target: 'asked', reenter: true, actions: 'repeatAttempts' } },
       },
+      draining: {
+        entry: 'startDraining',
+        on: {
+          call: { actions: 'refuseAttempt' },
+          cancel: { actions: 'closeUnawaited' },
+          reply: [{ guard: 'isResult' }, { actions: 'passUp' }],
+          failed: [{ guard: 'isResult' }, { actions: 'passUp' }],
+          RETRY_STEP: {},
+          TAKE_BACK: {},
+          SKIP_STEP: {},
+          RETIRE: { actions: 'retire' },
+        },
+        initial: 'flushing',
+        states: {
+          flushing: {
+            on: {
+              DRAIN_STEP: [{ guard: 'isFlushed', target: 'flushed' }, { actions: 'flushLayer' }],
+            },
+          },
+          flushed: {
+            always: [
+              {
+                guard: 'isRetired',
+                target: '#orchestrated-policy-step.over',
+                actions: 'failAttempts',
+              },
+              { guard: 'isDrained', target: '#orchestrated-policy-step.over' },
+            ],
+          },
+        },
+      },
       over: { type: 'final' },
     },
-    output: ({ context }) => stepOutput(context),
+    output: ({ context }) => (context.isDraining ? null : stepOutput(context)),
   });
 }

@@ -20,6 +20,8 @@ export interface BehaviourChange {
   readonly decision?: RegExp;
   /** Matches the id of some timer that the replay arms, for a feature that no decision shows. */
   readonly timer?: RegExp;
+  /** The type of some message that the replay sends within a node, for the same purpose. */
+  readonly localMessage?: string;
   /** Completes the sentence "Since 0.2.0, ...". */
   readonly change: string;
 }
@@ -176,13 +178,20 @@ export const behaviourChanges: readonly BehaviourChange[] = [
     kind: /^stuck, now recovered: the pending work is finished within/,
     change: 'real services have until lookAheadMs to meet their end conditions',
   },
+  ...(['step', 'states', 'data', 'verdict'] as const).map((field) => ({
+    release: '0.5.0',
+    system: /./,
+    field,
+    localMessage: 'DRAIN_STEP',
+    change: 'a bulkhead gets back the permit of a call that a workflow has abandoned',
+  })),
 ];
 
 /** The declared change that explains why a run of this system, recorded by this release, has this difference. */
 export function declaredChange(
   system: string,
   recordedBy: string,
-  { field, kind = '', timers = [] }: Difference,
+  { field, kind = '', timers = [], localMessages = [] }: Difference,
   decisions: RunFile['decisions'] = [],
 ): BehaviourChange | undefined {
   return behaviourChanges.find(
@@ -192,6 +201,7 @@ export function declaredChange(
       entry.field === field &&
       (entry.kind?.test(kind) ?? true) &&
       (entry.timer === undefined || timers.some((id) => entry.timer?.test(id))) &&
+      (entry.localMessage === undefined || localMessages.includes(entry.localMessage)) &&
       (entry.decision === undefined ||
         decisions.some(({ decision }) => entry.decision?.test(JSON.stringify(decision)))),
   );

@@ -19,11 +19,18 @@ export interface Difference {
   readonly kind?: string;
   /** The ids of the timers that the replay has armed until then. */
   readonly timers?: readonly string[];
+  /** The types of the messages that it has sent within a node. */
+  readonly localMessages?: readonly string[];
 }
 
 export const armedTimers = (replay: Replay | undefined): string[] =>
   (replay?.trace ?? []).flatMap(({ effects }) =>
     effects.flatMap((effect) => (effect.type === 'arm' ? effect.timer.id : [])),
+  );
+
+export const localMessages = (replay: Replay | undefined): string[] =>
+  (replay?.trace ?? []).flatMap(({ effects }) =>
+    effects.flatMap((effect) => (effect.type === 'local' ? effect.message.type : [])),
   );
 
 /** The first difference of a replay that does not end in the recorded state. */

@@ -13,7 +13,12 @@ import { isDeadEnd } from '../verdicts/dead-ends.ts';
 import type { Ending } from '../verdicts/outcome.ts';
 import { isDisturbance, quietMs } from '../verdicts/quiet-time.ts';
 import { declaredChange } from './behaviour-changes.ts';
-import { armedTimers, type Difference, firstDifference } from './first-difference.ts';
+import {
+  armedTimers,
+  type Difference,
+  firstDifference,
+  localMessages,
+} from './first-difference.ts';
 import { contradictsSeed, reproduce } from './recorded-run.ts';
 import { type Divergence, type Replay, type ReplayedPrefix, replayPrefix } from './replay.ts';
 
@@ -63,6 +68,7 @@ export function openRun(system: AnySystem, file: RunFile, source: SystemSource):
     const difference = {
       ...firstDifference(file, verdict, replay, divergence),
       timers: armedTimers(replay),
+      localMessages: localMessages(replay),
     };
     const isUnsettled = replay?.ending?.outcome === 'stuck' && verdict !== 'violated';
     return {

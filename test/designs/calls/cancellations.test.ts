@@ -1,5 +1,5 @@
 /** A bulkhead awaits the result of a cancelled call, so the policies inside it still get that result. */
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import {
   defineDesign,
   job,
@@ -10,9 +10,9 @@ import {
   withPolicies,
   workflow,
 } from '../../../src/designs/index.ts';
-import { constant, verify } from '../../../src/index.ts';
+import { constant, run, verify } from '../../../src/index.ts';
 import { bulkhead, circuitBreaker, fallback, retry, timeout } from '../../../src/patterns/index.ts';
-import { resultOf } from './generated-gates.ts';
+import { api as counter, resultOf } from './generated-gates.ts';
 
 const prices = service({
   state: { price: 0 },
@@ -106,4 +106,60 @@ test.each([
     properties: ({ invariant }) => [invariant('quiet', ({ api }) => !api.isHit)],
   });
   expect(verify(system, { randomWalks: false }).verdict).toBe(verdict);
+});
+
+describe.each(['job', 'workflow'])('a %s that abandons a call in a bulkhead', (kind) => {
+  const callsAgainAfter = (ms: number) =>
+    defineDesign({
+      name: 'permit',
+      services: { api: counter },
+      processes({ api }) {
+        const call = withPolicies(api.call, [bulkhead({ limit: 1 })]);
+        function* body() {
+          yield* race([resultOf(call(true)), sleep(1)]);
+          yield* sleep(ms);
+          if ((yield* resultOf(call(true))) === 'bulkhead-full') yield* api.spare();
+        }
+        return { main: kind === 'job' ? job(body) : workflow([0], body) };
+      },
+      scope: { callsWithinMs: 10, crashes: 0, timeouts: 0 },
+      properties: ({ invariant }) => [invariant('admitted', ({ api }) => api.used < 10)],
+    });
+
+  // The call level lets a bulkhead reject any call, so it cannot prove the property.
+  test.each([
+    [1, 'violated', 'violated'],
+    [1000, 'holds', 'unknown'],
+  ])('and calls again after %i ms: %s in a run, %s in a check', (ms, ofRun, ofCheck) => {
+    const system = callsAgainAfter(ms);
+    const options = { seed: 1, latency: constant(4), forceLatency: constant(0) };
+    expect(run(system, options).verdict).toBe(ofRun);
+    expect(verify(system, { randomWalks: false }).verdict).toBe(ofCheck);
+  });
+});
+
+test.each([
+  [50, {}, 'holds'],
+  [150, {}, 'violated'],
+  [50, { duplication: true }, 'violated'],
+  [50, { pauses: 1 }, 'violated'],
+])('two attempts of %i ms and a resend after 100 ms, with %j: %s', (ms, scope, verdict) => {
+  const system = defineDesign({
+    name: 'attempts',
+    resendAfter: constant(100),
+    services: { api: counter },
+    processes({ api }) {
+      const call = withPolicies(api.call, [
+        retry({ attempts: 2 }),
+        timeout({ after: constant(ms) }),
+      ]);
+      return { main: workflow([0], () => call(true)) };
+    },
+    scope: { callsWithinMs: 10, crashes: 0, timeouts: 3 },
+    properties: ({ invariant }) => [invariant('at most twice', ({ api }) => api.used <= 2)],
+  });
+  expect(verify(system, { scope, randomWalks: false }).verdict).toBe(verdict);
+  // No response of this run comes in time.
+  const { verdict: ofRun } = run(system, { seed: 1, latency: constant(400) });
+  expect(ofRun).toBe(ms < 100 ? 'holds' : 'violated');
 });
