@@ -5,7 +5,7 @@ import { needsAllNodes } from '../../model/system/needs-all-nodes.ts';
 import { type AnySystem, defineSystem } from '../../model/system/system.ts';
 import type { Nodes, View } from '../../model/system/view.ts';
 import { graceMsOf } from '../../patterns/calls/model.ts';
-import { withOrchestrator } from '../../patterns/orchestrators/central.ts';
+import { withCentralNode } from '../../patterns/orchestrators/central-node.ts';
 import {
   type OrchestratorsOptions,
   withOrchestrators,
@@ -103,7 +103,7 @@ function nodesOf(design: Design, values: Parameters): Nodes {
   const withHosts = { ...services, nodes: { ...jobs, ...services.nodes } } as Services<string>;
   const orchestrated = (
     engine === 'central'
-      ? withOrchestrator(services, compiled, common)
+      ? withCentralNode(services, compiled, common)
       : withOrchestrators(withHosts, compiled, cluster)
   ) as Services<string>;
   return {

@@ -14,15 +14,15 @@ import {
   type Node,
   type Replicas,
 } from '../../model/machine/process.ts';
-import { registryWith } from '../composition/compositions.ts';
 import type { Directory } from '../composition/flow-messages.ts';
+import { registryWith } from '../composition/registry.ts';
 import type { NodesById, Services } from '../services/services.ts';
 import { threePhaseCoordination, twoPhaseCoordination } from './agreement/commit-journal.ts';
 import type { Coordination, Timing } from './agreement/coordination.ts';
 import { paxosCoordination } from './agreement/paxos-journal.ts';
 import { raftCoordination } from './agreement/raft-journal.ts';
 import type { Releases } from './catalog.ts';
-import { type OrchestratorOptions, validateWorkflowIds, workflowEngine } from './central.ts';
+import { type OrchestratorOptions, validateWorkflowIds, workflowEngine } from './central-node.ts';
 import { leadingJournal, unfinishedAtGroup } from './distributed-progress.ts';
 import { engineMachine } from './engine.ts';
 import type { EventLog } from './event-log.ts';

@@ -56,7 +56,7 @@ export interface StepEnded {
 }
 
 /** The step sends this to itself once for each layer, so the last one follows every call that was on its way down. */
-interface Drain {
+export interface Drain {
   readonly type: 'DRAIN_STEP';
   readonly layers: number;
 }
