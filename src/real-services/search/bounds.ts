@@ -29,7 +29,7 @@ export function boundsOf(
       : []),
     `a fault is a reset, SIGTERM, an error of a model with an errorRate, or a kill for ${shortOutageMs} ms or ${long}`,
     `a message, commit or file call is up to ${long} late, and arrives when other work has ended or waits`,
-    `a message is later than that only until other work takes over a lease of up to ${formatMeasured(longestLeaseMs)}; no program pauses as a whole`,
+    `a message is later than that only until other work takes over a lease of up to ${formatMeasured(longestLeaseMs)} or repeats a periodic job; no program pauses as a whole`,
   ];
 }
 
