@@ -6,7 +6,8 @@ import { CheckParts, checkHeaderIn } from '../../src/cli/files/check-parts.ts';
 import { fingerprintOf } from '../../src/real-services/fingerprint.ts';
 import { postgres, program, redis } from '../../src/real-services/index.ts';
 import { root } from '../cli/terminal.ts';
-import { reader } from './programs/reader.ts';
+import { deep } from '../sizes.ts';
+import { reader, untrackedInputs } from './programs/reader.ts';
 import { projects } from './projects.ts';
 
 const project = projects();
@@ -119,16 +120,18 @@ describe('what a program or the system module has read', () => {
     expect(command('merge parts', cwd, { npm_lifecycle_event: 'merge' }).status).toBe(0);
   });
 
-  test.each([
-    [
-      'starts a process',
-      `import { spawnSync } from 'child_process'; spawnSync(process.execPath, ['-v']);`,
-    ],
-    ['uses the network', `await fetch('data:,1');`],
-  ])('cannot be stored if the module %s', (use, code) => {
+  test.each(untrackedInputs)('cannot be stored if the module %s', (use, code) => {
     expect(command('check system.mjs --parts parts', withCode(code))).toMatchObject({
       status: 2,
       stderr: expect.stringMatching(`${use} at .*system.mjs`),
+    });
+  });
+
+  deep.test('cannot be stored if the module loads an addon', () => {
+    const code = `createRequire(${JSON.stringify(import.meta.url)})('lightningcss');`;
+    expect(command('check system.mjs --parts parts', withCode(code))).toMatchObject({
+      status: 2,
+      stderr: expect.stringMatching(/loads the native addon .*lightningcss/),
     });
   });
 

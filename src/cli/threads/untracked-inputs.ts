@@ -29,7 +29,7 @@ export async function withoutUntrackedInputs<T>(load: () => Promise<T>): Promise
   const [use = addon && `loads the native addon ${addon}`] = uses;
   if (use === undefined) return loaded;
   throw new UserError(
-    `--parts cannot tell when its results are stale, since the system module ${use}; do that before the check, and pass the result in a file, in an environment variable or with --set`,
+    `--parts cannot tell when its results are stale, since the system module ${use}; remove the import that does so, or do it before the check and pass the result in a file, in an environment variable or with --set`,
     'invalid-checkpoint',
   );
 }

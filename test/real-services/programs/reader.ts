@@ -37,3 +37,13 @@ export const reader = {
       const nodes = { bank: program(file('bank')), user: client(file('user'), { operations: [{ type: 'pay' }] }) };
       export const system = defineRealServices({ name: 'reads', nodes });`,
 };
+
+/** Additions to the system module, each after the reason for which `--parts` rejects it. */
+export const untrackedInputs: [use: string, code: string][] = [
+  [
+    'starts a process',
+    `import { spawnSync } from 'child_process'; spawnSync(process.execPath, ['-v']);`,
+  ],
+  ['starts a thread', `import { Worker } from 'worker_threads'; new Worker('', { eval: true });`],
+  ['uses the network', `await fetch('data:,1');`],
+];
