@@ -6,6 +6,7 @@ import type { RealNode } from './node/machine.ts';
 import type { Input, Output } from './node/protocol.ts';
 import { classifyData, isWork } from './node/roles.ts';
 import { splitStatements } from './postgres/sql-text.ts';
+import { ProgressLog } from './progress-log.ts';
 import { WriteDigest } from './write-digest.ts';
 
 interface StoreMark extends StoreCall {
@@ -39,6 +40,7 @@ export class ChangeLog {
   /** When a store was last written, or a program or model got a request, which may be a write. */
   changedAt = Number.NEGATIVE_INFINITY;
   readonly digest = new WriteDigest();
+  readonly #progress = new ProgressLog();
   #work = new Map<string, number>();
   /** The last statements of each SQL session, by node and number, since its last commit. */
   readonly #statements = new Map<string, StoreMark[]>();
@@ -76,11 +78,15 @@ export class ChangeLog {
     if (writes.length === 0 && !marks.some((mark) => ['rows', 'expired'].includes(mark.name)))
       return;
     const commands = marks.filter(({ keys }) => keys?.some((key) => writes.includes(key)));
+    const watched = this.#queriesReading(kind === 'redis' ? writes : writes.map(bareName));
     for (const { statement, command, parameters, arguments: words } of [
       ...committed.filter(mayWrite),
       ...commands,
-    ])
-      this.digest.add(JSON.stringify([name, statement ?? command, parameters ?? words]));
+    ]) {
+      const [text = '', values] = [statement ?? command, parameters ?? words];
+      this.digest.add(JSON.stringify([name, text, values]));
+      this.#progress.add(text, values, watched, now);
+    }
     const all = kind === 'postgres' ? sqlWrites(committed) : redisWrites(marks, writes);
     const purgesOf = (some: readonly Write[]) =>
       some.flatMap(({ purge, overwrite }) => {
@@ -100,6 +106,12 @@ export class ChangeLog {
         write && { ...write, purges, text: `${name}: ${shortened(write.text)}` },
       );
     }
+  }
+
+  /** A write since then that may have advanced the work which these queries wait for. */
+  progressSince(since: number, queries: readonly string[]): string | undefined {
+    const text = this.#progress.since(since, queries);
+    return text && shortened(text);
   }
 
   /** A deletion, expiry or soft delete that was the last change of one of these queries. */
@@ -135,6 +147,12 @@ export class ChangeLog {
       purges: write.purges,
       ...(removal && { removal }),
     };
+  }
+
+  #queriesReading(written: readonly string[]): string[] {
+    return [...this.#tables].flatMap(([query, tables]) =>
+      written.some((one) => tables.some((table) => matches(table, one))) ? query : [],
+    );
   }
 
   /** The statements of the transactions that this step has committed. */

@@ -72,6 +72,13 @@ export class TestBed {
       takePurges: () => log.changes.takePurges(),
       changeBetween: (before, after, property) =>
         log.changes.between(before as Observed, after as Observed, queriesOf(property)),
+      doubtAboutStuck(property, sinceMs) {
+        const write = log.changes.progressSince(startMs + sinceMs, queriesOf(property));
+        return (
+          write &&
+          `"${property}" is still false when polls begin to be skipped, but its data keeps changing (${write}); set settleWithinMs to the time that the work may take`
+        );
+      },
       timersUnfiredSince: (sinceMs, armedMs) =>
         log.timers
           .unfiredSince(startMs + sinceMs, startMs + armedMs)

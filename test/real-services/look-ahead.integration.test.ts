@@ -107,6 +107,17 @@ describe.runIf(hasTool('postgres'))('a lease', () => {
     });
   });
 
+  deep.test.each([6, 1e6])(
+    'of %i s leaves a job of many short steps undecided',
+    (deadlineSeconds) => {
+      const system = office('steps', { deadlineSeconds }, { endConditions: isDone });
+      expect(run(system, { seed: 1, faults: lostResponse })).toMatchObject({
+        verdict: 'unknown',
+        reason: expect.stringMatching(/keeps changing .update jobs.*settleWithinMs/),
+      });
+    },
+  );
+
   test('that only a jump lets lapse is no violation, and the verdict says how far it looked', () => {
     expect(limitsOf(office('heartbeat', { ...slowly, deadlineSeconds: 100 }))).toMatch(
       /^holds.*25 hours.*"credited at most once" was judged for only .* minutes, since skipping/,
@@ -236,6 +247,22 @@ describe.runIf(hasTool('redis'))('in Redis', () => {
       });
     },
   );
+
+  deep.test('a lease runs out under a slow holder whose write looks like a poll', () => {
+    const worker = () => program(programFile('keys'), { env: { service: 'rounds' } });
+    const rounds = defineRealServices({
+      name: 'rounds',
+      nodes: { cache: redis(), a: worker(), b: worker() },
+      invariants: {
+        'no lost update': {
+          keys: 'job:*',
+          holds: (_, { keys }) => !(Number(keys['job:rounds']) < Number(keys['job:writes'])),
+        },
+      },
+      lookAheadMs: 5_000_000,
+    });
+    expect(explore(rounds).schedules?.foundIn).toBe('late message');
+  });
 
   test('a deletion is no excuse for a write in the same transaction', () => {
     const invariants = { 'no credit': { keys: 'credit:*' } };

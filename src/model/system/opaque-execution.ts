@@ -97,6 +97,8 @@ export interface RunWatch {
   readonly changedAtMs: () => number;
   /** The cause of the step that has just made the property false or true, given the observer's states. */
   readonly changeBetween: (before: unknown, after: unknown, property: string) => Change | undefined;
+  /** Undefined unless a write since then suggests that the work for this end condition advances. */
+  readonly doubtAboutStuck: (property: string, sinceMs: number) => string | undefined;
   /** While this is set, late timers are no sign of a slow node. A replay must find it unset. */
   readonly setJumped: (hasJumped: boolean) => void;
   /** The time of day at which the run starts. */

@@ -77,6 +77,7 @@ export class LookAhead {
   #stepsInFlight = 0;
   #confirmsFromStep: number | undefined;
   #pendingTimersMs: readonly number[] | undefined;
+  #doubtAboutStuck: string | undefined;
 
   constructor(simulation: Simulation, evaluator: BreachEvaluator, options: LookAheadOptions) {
     this.#simulation = simulation;
@@ -103,6 +104,7 @@ export class LookAhead {
     this.#watch.setJumped(false);
     return {
       result,
+      doubtAboutStuck: this.#doubtAboutStuck,
       steps: this.#steps,
       hasJumped: this.#forward.jumps.length > 0,
       pace: this.#options.pace,
@@ -185,7 +187,10 @@ export class LookAhead {
     if (!this.#options.pace.confirmsStuck) return false;
     this.#confirmsFromStep ??= this.#steps;
     if (this.#steps < this.#confirmsFromStep + confirmingSteps) return true;
-    this.#pendingTimersMs ??= this.#watch
+    if (this.#pendingTimersMs) return false;
+    for (const { property } of this.#openBreaches())
+      this.#doubtAboutStuck ??= this.#watch.doubtAboutStuck(property, this.#nowMs - minuteMs);
+    this.#pendingTimersMs = this.#watch
       .timersUnfiredSince(this.#dueMs(unsettled), -Infinity)
       .map(({ dueAtMs }) => dueAtMs)
       .filter((ms) => ms > nextMs && ms <= this.#endMs());

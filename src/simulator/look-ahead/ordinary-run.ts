@@ -126,5 +126,5 @@ export function whyStuck({ simulation, evaluator }: EndedRun): string {
     return `"${first.property}" held until a change after ${formatMeasured(first.atMs)} (${first.change.text}); if that is intended, end the runs before it with lookAheadMs`;
   return mustSettleInTime || lookAheadMs < settleWithinMs
     ? `the work is unfinished ${settleWithinMs / 1000} s after the last fault and the end of the run (settleWithinMs)`
-    : `the work is unfinished ${formatMeasured(lookAheadMs)} after the last operation or fault (lookAheadMs); polls are skipped after ${confirmingSteps.toLocaleString('en')} steps, so raise settleWithinMs if a recovery needs more`;
+    : `the work is unfinished, and no recovery was confirmed within ${formatMeasured(lookAheadMs)} (lookAheadMs); polls are skipped after ${confirmingSteps.toLocaleString('en')} steps, so raise settleWithinMs if a recovery needs more`;
 }

@@ -26,6 +26,8 @@ export type Result =
 
 export interface Outlook {
   readonly result: Result;
+  /** Set if the work still advanced after `confirmingSteps`, so that jumps have slowed it down. */
+  readonly doubtAboutStuck: string | undefined;
   readonly pace: Pace;
   readonly steps: number;
   readonly hasJumped: boolean;
@@ -71,7 +73,7 @@ function resolve<T extends { readonly outlook: Outlook }>(
   suspicions: Suspicion[],
 ): Conclusion<T> {
   for (let last = first; ; ) {
-    const { result, pace, cleanUps, purged } = last.outlook;
+    const { result, pace, cleanUps, purged, doubtAboutStuck } = last.outlook;
     if (result.kind === 'passed') return { last, doubt: whyPurged(purged, pace.purges) };
     if (result.kind === 'endless') return { last, doubt: whyEndless(suspicions.at(-1)) };
     if (result.kind === 'threw') {
@@ -80,15 +82,17 @@ function resolve<T extends { readonly outlook: Outlook }>(
     }
     if (result.kind === 'deleted') return { last, doubt: whyDeleted(result.breach) };
     if (result.kind === 'failed') {
-      const doubt = result.breach && whyHidden(result.breach, cleanUps);
+      const doubt = doubtAboutStuck ?? (result.breach && whyHidden(result.breach, cleanUps));
       return doubt === undefined ? { last, failure: result } : { last, doubt };
     }
     suspicions.push(result);
     const recoveries = suspicions.filter(({ of }) => of === 'recovery');
-    if (result.of === 'recovery' && recoveries.length > maxRefutedRecoveries)
-      return result.pendingTimerMs === undefined
-        ? { last, failure: { kind: 'failed', atMs: recoveries[0]?.atMs ?? 0 } }
-        : { last, doubt: whyPending(result.pendingTimerMs) };
+    if (result.of === 'recovery' && recoveries.length > maxRefutedRecoveries) {
+      const doubt = result.pendingTimerMs ? whyPending(result.pendingTimerMs) : doubtAboutStuck;
+      return doubt
+        ? { last, doubt }
+        : { last, failure: { kind: 'failed', atMs: recoveries[0]?.atMs ?? 0 } };
+    }
     last = repeat(paceAfter(pace, suspicions), last);
   }
 }

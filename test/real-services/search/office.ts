@@ -75,6 +75,7 @@ export function office(
     | 'seldom'
     | 'cron'
     | 'long'
+    | 'steps'
     | 'rounds'
     | 'parts'
     | 'window'

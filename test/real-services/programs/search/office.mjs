@@ -156,6 +156,14 @@ const starts = {
     );
     await sleep(isFixed ? 600_000 : 36_000_000).then(finish);
   },
+  // A job takes 20,000 short steps, each of which renews its lease.
+  async steps() {
+    await claim();
+    poll(() =>
+      sql(`update jobs set credit = credit - 1, until = now() + ${deadline},
+        state = case when credit < -20000 or until < now() then 'done' else state end`),
+    );
+  },
   // Two parts of a job are due later, and either can be the last to end.
   parts() {
     starts.schedule();

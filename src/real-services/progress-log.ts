@@ -1,0 +1,36 @@
+/** Tells the writes that may advance a long job from heartbeats and retries, which can go on forever. */
+import { hash } from 'node:crypto';
+
+const times = /\d{4}-\d\d-\d\d[ T][\d:.]+|\b\d{10,}(\.\d+)?\b/g;
+const countsRetries = /(attempt|retr[yi]|\btries|failure)\w*"?\s*[=\d]/i;
+
+/** Each repetition has a further effect: a counter, a new or removed item, or a batch that is no claim. */
+const cumulative = [
+  /\b(\w+)"?\s*=\s*\(?[\w".]*\b\1"?\s*[+-]\s*[\d$]+(?![\d:]|\s*\*)/,
+  /^\s*(delete\s|insert\s(?!.*\bdo\s+update\b)|update\s(?!.*\breturning\b).*\blimit\b)/is,
+  /^([HZ]?(INCR|DECR)|[LR]PUSH|[LRSZ]POP|XADD)/,
+];
+
+export class ProgressLog {
+  /** The last such write to the tables or keys of each query. */
+  readonly #latest = new Map<string, { readonly text: string; readonly at: number }>();
+  readonly #seen = new Set<string>();
+
+  add(text: string, values: unknown, queries: readonly string[], at: number): void {
+    if (queries.length === 0) return;
+    const write = [text, values].flat().join(' ').replaceAll(times, '');
+    if (countsRetries.test(write)) return;
+    if (cumulative.some((pattern) => pattern.test(text)) || this.#isNew(write))
+      for (const query of queries) this.#latest.set(query, { text, at });
+  }
+
+  since(time: number, queries: readonly string[]): string | undefined {
+    return queries.flatMap((query) => this.#latest.get(query) ?? []).find(({ at }) => at > time)
+      ?.text;
+  }
+
+  #isNew(write: string): boolean {
+    const { size } = this.#seen;
+    return this.#seen.add(hash('sha1', write)).size > size;
+  }
+}

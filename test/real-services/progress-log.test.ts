@@ -1,0 +1,24 @@
+import { expect, test } from 'vitest';
+import { ProgressLog } from '../../src/real-services/progress-log.ts';
+
+test.each([
+  [true, 'update jobs set done = done + 1', '', ''],
+  [true, 'UPDATE "Job" SET "done" = ("public"."Job"."done" + $1)', '1', '1'],
+  [true, 'update jobs set cursor = $1', '7', '8'],
+  [true, 'update t set x = 1 where id in (select id from t where x = 0 limit 9)', '', ''],
+  [true, 'insert into pages default values', '', ''],
+  [true, 'INCR', 'done', 'done'],
+  [false, 'update jobs set until = $1', '2030-01-01T00:00:01.5Z', '2030-01-01T00:00:05.5Z'],
+  [false, 'update jobs set until = until + $1::interval', '5 s', '5 s'],
+  [false, 'update jobs set attempts = attempts + 1', '', ''],
+  [false, 'update jobs set "retryCount" = $1', '7', '8'],
+  [false, 'update t set x = 1 where id = (select id from t limit 1) returning id', '', ''],
+  [false, 'insert into locks values (1) on conflict (id) do update set at = now()', '', ''],
+  [false, 'SET', 'seen 1893456000000', 'seen 1893456005000'],
+])('a repetition is progress (%s): %s', (isProgress, text, first, second) => {
+  const log = new ProgressLog();
+  log.add(text, [first], ['done'], 1);
+  log.add(text, [second], ['done'], 2);
+  expect(log.since(1, ['done'])).toBe(isProgress ? text : undefined);
+  expect(log.since(1, ['other'])).toBeUndefined();
+});
