@@ -141,7 +141,7 @@ export function createTables(
     const rules =
       faults.durations === undefined
         ? untimed
-        : withDurations(caller, untimed, faults.durations, faults.duplication);
+        : withDurations(caller, untimed, faults.durations, { ...faults, isExact });
     const states = new Interner<CallerState>();
     const outcomes = dataTable<unknown>();
     outcomes.idOf(undefined);
@@ -205,5 +205,5 @@ export function createTables(
     };
   });
 
-  return { services, callers, fairness, needs, restartNotice };
+  return { services, callers, fairness, needs, restartNotice, isExact };
 }

@@ -10,6 +10,7 @@ import { describeStep, describeWaits } from '../describe.ts';
 import type { EngineVerdict } from '../engines/engine.ts';
 import { isApproximate, type PathStep } from '../engines/explicit/space.ts';
 import { quickResendOf, quickRestartOf } from '../engines/zones/quick-restarts.ts';
+import { hasEarlyResend, sharesResendTimer } from '../engines/zones/resend-times.ts';
 import { stallOf } from '../engines/zones/stalls.ts';
 import { replayPath } from '../replay/replay.ts';
 import { type Counterexample, type Finding, type Goal, modelOf, type Task } from './task.ts';
@@ -22,6 +23,7 @@ export function findingOf(given: Goal, task: Task, found: EngineVerdict): Findin
   const witness = withoutIdling(whole);
   // A cycle may be fair only through an idle step with a cached response, which the replay would not test.
   const mayNeedCache = !task.isExact && !isSafety(property.kind) && cacheSize(goal.model) > 0;
+  const isEarly = isMistimed(goal, task, witness);
   const replay = (path: Witness<PathStep>) => replayed(goal, task, property, path);
   return {
     property,
@@ -29,7 +31,11 @@ export function findingOf(given: Goal, task: Task, found: EngineVerdict): Findin
       hasAddedRounds: witness.path.some(({ idleRounds }) => idleRounds !== undefined),
       length: witness.path.length,
       timeouts: witness.path.filter(isTimeout).length,
-      isApproximate: mayNeedCache || witness.path.some(isApproximate),
+      isApproximate:
+        mayNeedCache ||
+        witness.path.some(isApproximate) ||
+        (isEarly && witness.path.some(sharesResendTimer)),
+      hasEarlyResend: isEarly,
       calls: lazy(() => callsOf(goal, task, witness)),
       replay: lazy(() => (mayNeedCache ? undefined : replay(witness))),
       otherCounterexamples: lazy(() =>
@@ -38,6 +44,10 @@ export function findingOf(given: Goal, task: Task, found: EngineVerdict): Findin
     },
   };
 }
+
+/** Without declared durations a resend can come at any time, even if the task assumes some. */
+const isMistimed = (goal: Goal, task: Task, { path }: Witness<PathStep>): boolean =>
+  goal.faults.durations !== undefined && !task.isExact && hasEarlyResend(path, task.faults);
 
 function lazy<T>(compute: () => T): () => T {
   let known: { readonly value: T } | undefined;
@@ -66,12 +76,13 @@ function replayed(
   const bounds = { ...task.faults, timeouts: task.faults.timeouts ?? Infinity };
   const { instance = config.instance, monitor } =
     goal.design?.messageLevel(bounds, task.purpose) ?? {};
+  const isOffSchedule = isMistimed(goal, task, witness);
   const scope = { ...config.scope, copies };
   // The replay evaluates only a property that a finite execution decides.
   const { properties } = isSafety(kind) ? instance : task;
   const property = properties.find((candidate) => candidate.name === name) as Property;
   const replay = replayPath(
-    { instance, scope, model, monitor, durations: bounds.durations },
+    { instance, scope, model, monitor, durations: bounds.durations, isOffSchedule },
     property,
     witness.path,
     witness.loopsFrom,

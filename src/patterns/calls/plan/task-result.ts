@@ -13,6 +13,7 @@ import {
   type Task,
   withFaults,
 } from './task.ts';
+import { thresholds } from './thresholds.ts';
 
 export interface TaskResult extends Pick<Attempt, 'largest' | 'assumptions'> {
   readonly properties: readonly CheckedProperty[];
@@ -103,8 +104,8 @@ export function witnessTaskOf(
   if (task.isExact || property.kind === 'alwaysPossible') return undefined;
   const { witness, attempt } = findingOn(property.name, attemptsOn(task, attempts)) ?? {};
   if (witness === undefined || attempt === undefined) return undefined;
-  if (!witness.isApproximate && (attempt.engine !== 'symbolic' || witness.replay()))
-    return undefined;
+  const isDoubtful = witness.isApproximate || witness.hasEarlyResend;
+  if (!isDoubtful && (attempt.engine !== 'symbolic' || witness.replay())) return undefined;
   const timeouts = timeoutsOf(attempt);
   return { ...withFaults(task, { timeouts }), properties: [property], isExact: true };
 }
@@ -115,9 +116,13 @@ export function replayedFinding(
   property: Property<unknown>,
   attempts: readonly Attempt[],
 ): Evidence | undefined {
-  return [witnessTaskOf(task, property, attempts), task]
-    .map((one) => one && findingOn(property.name, attemptsOn(one, attempts)))
-    .find((finding) => finding?.witness?.replay());
+  const [better, first] = [witnessTaskOf(task, property, attempts), task].map(
+    (one) => one && findingOn(property.name, attemptsOn(one, attempts)),
+  );
+  // The second search has all steps of the first path, and has found no times for them.
+  const { hasEarlyResend, isApproximate } = first?.witness ?? {};
+  if (hasEarlyResend && !isApproximate && better && !better.witness) return undefined;
+  return [better, first].find((finding) => finding?.witness?.replay());
 }
 
 /** The other properties, if a counterexample that does not replay has ended the search too early for them. */
@@ -137,6 +142,20 @@ export function remainderOf(
   return isNeeded ? { ...task, properties } : undefined;
 }
 
+/** Whether the search for a better witness has had only its first small turn. A replay that fails costs more than the next. */
+function awaitsWitness(
+  { options }: Goal,
+  task: Task,
+  property: Property<unknown>,
+  attempts: readonly Attempt[],
+): boolean {
+  const witnessTask = witnessTaskOf(task, property, attempts);
+  if (witnessTask === undefined || options.maxStates <= thresholds.beforeHulls) return false;
+  return attemptsOn(witnessTask, attempts).every(
+    ({ ending, budget }) => ending !== 'finished' && budget.states <= thresholds.beforeHulls,
+  );
+}
+
 function confirmed(
   goal: Goal,
   task: Task,
@@ -146,7 +165,8 @@ function confirmed(
   const { name, kind } = wanted;
   const own = attemptsOn(task, attempts);
   const found = findingOn(name, own);
-  if (found === undefined) {
+  const isPending = found?.witness?.hasEarlyResend && awaitsWitness(goal, task, wanted, attempts);
+  if (found === undefined || isPending) {
     const seen = own.flatMap(({ findings }) => findings.map(({ property }) => property));
     const exercised = seen.findLast((one) => one.name === name)?.exercised ?? false;
     const { provedWithin } = seen.findLast((one) => one.name === name && one.provedWithin) ?? {};

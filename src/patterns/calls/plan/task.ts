@@ -92,6 +92,7 @@ export interface Finding {
     readonly timeouts: number;
     /** Whether it relies on a step that over-approximates. */
     readonly isApproximate: boolean;
+    readonly hasEarlyResend?: boolean;
     /** A replay is costly and often not needed, so these three are computed on first use. */
     calls(): NonNullable<CheckedProperty['calls']>;
     replay(): Counterexample | undefined;

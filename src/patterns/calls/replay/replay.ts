@@ -30,6 +30,8 @@ interface Setting {
   /** Absent for compositions, whose timeouts have no bound. */
   readonly monitor: BoundsMonitor | undefined;
   readonly durations?: Durations | undefined;
+  /** Whether no run can keep to the times of the path, so that the monitor must test each duration. */
+  readonly isOffSchedule?: boolean;
 }
 
 interface Candidate {
@@ -66,7 +68,7 @@ const deviationCost = 3;
  * properties, so for those the replay must take every step of the path.
  */
 export function replayPath(
-  { instance, scope, model, monitor, durations }: Setting,
+  { instance, scope, model, monitor, durations, isOffSchedule }: Setting,
   property: Property,
   path: readonly PathStep[],
   loopsFrom = path.length,
@@ -126,7 +128,9 @@ export function replayPath(
     clock: endMs === undefined ? undefined : startClock(effects),
     monitor,
   };
-  for (const move of moves.start(initial)) push(after(root, move, undefined, true));
+  const started = (first: Candidate): Candidate =>
+    isOffSchedule ? { ...first, monitor: first.monitor?.offSchedule() } : first;
+  for (const move of moves.start(initial)) push(started(after(root, move, undefined, true)));
   /** The execution up to this many decisions of the last move. */
   const replayed = (last: Candidate, count: number, isFaithful: boolean): Replayed => {
     const taken = [

@@ -46,6 +46,7 @@ export const withAttempt = (open: OpenCall, { route, response }: Sibling): OpenC
   ...atTarget(open, callOfAttempt(open.written, route)),
   route,
   response,
+  resends: 0,
   idle: undefined,
 });
 

@@ -34,6 +34,8 @@ export interface OpenCall {
   readonly hasTimedOut: boolean;
   readonly isRepeated: boolean;
   readonly isResumed: boolean;
+  /** With declared durations: the resends of the current attempt that count against `maxResends`. */
+  readonly resends: number;
   /** With declared durations: why nothing is under way for the attempt. A number is the layer of a retry that backs off. */
   readonly idle?: Loss | 'unsent' | number | undefined;
 }
@@ -159,6 +161,7 @@ export function openCall(call: Call): OpenCall {
     hasTimedOut: false,
     isRepeated: false,
     isResumed: false,
+    resends: 0,
     idle: undefined,
   };
 }

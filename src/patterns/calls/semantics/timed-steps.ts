@@ -27,13 +27,24 @@ export function withDurations(
   caller: CallerModel,
   rules: CallerRules,
   durations: Durations,
-  hasDuplication: boolean,
+  { duplication, isExact }: { readonly duplication: boolean; readonly isExact: boolean },
 ): CallerRules {
   const { startsWithinMs = 0 } = durations;
   const isDurable = caller.kind === 'workflow';
   // A resend also stands for a copy that the network makes.
-  const isNeverResent = (open: OpenCall) =>
-    isDurable && !hasDuplication && timesOutFirst(open, durations);
+  const isResentByTimer = isDurable && !duplication;
+  const limitOf = (open: OpenCall) => (isResentByTimer ? maxResends(open, durations) : Infinity);
+  // The resend after the crash of a handler is due in any case; see `waitsForResend`.
+  const mayResend = (open: OpenCall) =>
+    (open.idle === 'dropped' ? 0 : open.resends) < limitOf(open);
+
+  /** A proof has the count only where it adds no states, because `isRepeated` tells it too. */
+  function afterResend(open: OpenCall): Pick<OpenCall, 'resends'> {
+    const limit = limitOf(open);
+    const isFree = limit === 1 && open.call.executesDuplicates && !open.route.some(Boolean);
+    const isCounted = isFree || (isExact && limit < Infinity);
+    return { resends: open.resends + Number(isCounted) };
+  }
 
   function initial(): CallerState {
     const position = caller.timedStart?.(startsWithinMs === 0);
@@ -84,10 +95,13 @@ export function withDurations(
     if (delay !== undefined)
       return step.type === 'wake' && isDurable && delay === 'restart' ? step : undefined;
     const own = open.find(({ call }) => call.key === step.call?.key);
-    if (step.type === 'resend' && own && isNeverResent(own)) return undefined;
-    if (step.type === 'resend' && isDurable && own && awaitsResendTimer(own, durations))
-      return { type: 'resend', call: step.call, cost: step.cost, next: step.next, isOnTimer: true };
     const idle = own?.idle;
+    if (step.type === 'resend' && isResentByTimer && own && idle === undefined) {
+      if (!mayResend(own)) return undefined;
+      const next = withCall(step.next, own.call.key, afterResend(own));
+      const resend = { type: 'resend', call: step.call, cost: step.cost, next } as const;
+      return awaitsResendTimer(own, durations) ? { ...resend, isOnTimer: true } : resend;
+    }
     if (idle === undefined) return step;
     // The loss has been counted, and the end of a backoff is no fault.
     return isTimeoutWhile(idle, step) ? { ...step, cost: undefined } : undefined;
@@ -111,17 +125,13 @@ export function withDurations(
       const next = withCall(state, key, atTarget(withCopies(first, first.copies + 1), call));
       yield { type: 'resend', call: first.call, cost: 'timeouts', isApproximate: true, next };
     }
-    if (!isLoss(idle) || isNeverResent(open)) return;
-    yield {
-      type: 'resend',
-      call,
-      key,
-      next: withCall(state, key, { idle: undefined, isRepeated }),
-    };
+    if (!isLoss(idle) || !mayResend(open)) return;
+    const resent = { idle: undefined, isRepeated, ...(idle !== 'dropped' && afterResend(open)) };
+    yield { type: 'resend', call, key, next: withCall(state, key, resent) };
     if (idle !== 'unanswered') return;
     // Within its grace period, the handler repeats the response and not the work.
     const response = { output: null, fate: 'admitted' } as const;
-    const next = withCall(state, key, { idle: undefined, isRepeated, response });
+    const next = withCall(state, key, { ...resent, response });
     yield { type: 'resend', call, key, isApproximate: true, next };
   }
 
@@ -156,22 +166,19 @@ export const awaitsResendTimer = (open: OpenCall, { resendAfter, callsWithinMs }
   open.call.keys !== 'kept' &&
   hasOwnResendTimer(open);
 
-/** Whether a timeout always ends the current attempt before an orchestrator would resend it. */
-export function timesOutFirst(open: OpenCall, { resendAfter, pauses }: Durations): boolean {
+/** How often an orchestrator can resend the current attempt before a timeout ends it. */
+export function maxResends(open: OpenCall, { resendAfter, pauses }: Durations): number {
   const { call, route } = open;
-  if (pauses > 0 || call.isUnlimited === true) return false;
-  const layer = call.policies
-    .slice(0, depthOf(route))
-    .findIndex(
-      ({ kind, options }) =>
-        kind === 'timeout' &&
-        boundsOf((options as TimeoutOptions).after)[1] < boundsOf(resendAfter)[0],
-    );
-  if (layer < 0) return false;
-  const goesOn = call.policies
-    .slice(0, layer)
-    .some((policy) => policy.kind === 'retry' || reroutes(policy));
-  return !goesOn || (hasOwnResendTimer(open) && !keepsAttempts(call));
+  const [intervalMs] = boundsOf(resendAfter);
+  if (pauses > 0 || call.isUnlimited === true || intervalMs === 0) return Infinity;
+  const isAlone = hasOwnResendTimer(open) && !keepsAttempts(call);
+  let limitMs = Infinity;
+  for (const policy of call.policies.slice(0, depthOf(route))) {
+    if (!isAlone && (policy.kind === 'retry' || reroutes(policy))) break;
+    if (policy.kind === 'timeout')
+      limitMs = Math.min(limitMs, boundsOf((policy.options as TimeoutOptions).after)[1]);
+  }
+  return Math.floor(Math.ceil(1000 * limitMs) / Math.floor(1000 * intervalMs));
 }
 
 /** Attempts that overlap share one timer. */

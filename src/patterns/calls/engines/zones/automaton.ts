@@ -12,6 +12,7 @@ import { startsOf, timerStartsOf } from './clock-starts.ts';
 import { guardOf, type Wait } from './clocks.ts';
 import { columnWaits } from './column-waits.ts';
 import { type Clock, type ClockChange, type ClockSet, LocalClocks } from './local-clocks.ts';
+import { resendGuard } from './resend-times.ts';
 import { Trie } from './trie.ts';
 import { suspendsDeadlines, unstartedOf } from './unstarted.ts';
 
@@ -90,6 +91,7 @@ export class Automaton {
   readonly #tables: Tables;
   readonly #options: AutomatonOptions;
   readonly #mayPause: boolean;
+  readonly #hasDuplication: boolean;
   readonly #clocks: LocalClocks;
   readonly #waits: ReturnType<typeof columnWaits>;
   /** Whether the time in this row counts for no deadline. */
@@ -118,6 +120,7 @@ export class Automaton {
     this.#tables = tables;
     this.#options = options;
     this.#mayPause = durations.pauses > 0;
+    this.#hasDuplication = faults.duplication;
     this.#clocks = new LocalClocks(durations.callsWithinMs);
     this.#waits = columnWaits(tables, durations);
     this.#unstartedIn = tables.callers.map(({ caller, states }) =>
@@ -239,14 +242,14 @@ export class Automaton {
   #actionOf(step: Step): Action {
     const known = this.#actions.get(step);
     if (known !== undefined) return known;
-    const { services, callers } = this.#tables;
+    const { services, callers, isExact } = this.#tables;
     const timers = timerStartsOf(step);
     const restarted = services.findIndex(({ service }) => service === timers?.service);
     const [actor, due] =
       step.of === 'caller'
         ? [
             services.length + callers.findIndex(({ caller }) => caller === step.caller),
-            guardOf(step.from, step.step),
+            (isExact && resendGuard(step, this.#hasDuplication)) || guardOf(step.from, step.step),
           ]
         : step.of === 'service'
           ? [restarted, step.isAlert ? undefined : step.name]

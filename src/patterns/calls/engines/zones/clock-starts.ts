@@ -35,9 +35,11 @@ export function startsOf(
     if (layer === undefined) continue;
     starts.set(clockName('call', call.key), {});
     starts.set(clockName('attempt', call.key), {});
+    starts.set(clockName('sent', call.key), {});
     for (let at = layer; at < route.length; at++)
       starts.set(clockName('timeout', timeoutKey(call.key, at)), {});
   }
+  if (step?.type === 'resend' && !step.isJoined) starts.set(clockName('sent', own), {});
   if (step?.isExpired === true) starts.set(clockName('key', step.call.key), {});
   if (step?.type === 'lose' && step.key !== undefined) {
     const attempt = clockName('call', step.key);

@@ -26,7 +26,7 @@ import { isHeldBack } from '../../semantics/handovers.ts';
 import { passUp } from '../../semantics/policies.ts';
 import { depthOf, replacementOf, reroutes } from '../../semantics/routes.ts';
 import type { CallerStep } from '../../semantics/step.ts';
-import { awaitsResendTimer, timesOutFirst } from '../../semantics/timed-steps.ts';
+import { awaitsResendTimer, maxResends } from '../../semantics/timed-steps.ts';
 
 /** What a clock measures. */
 export type ClockKind =
@@ -40,6 +40,7 @@ export type ClockKind =
   | 'backoff'
   | 'late' // A late request that is under way.
   | 'attempt' // The age of a workflow's request, which decides whether it can be resent.
+  | 'sent' // The time since it was last sent; see resend-times.ts.
   | 'key' // The age of an open call's idempotency key.
   | 'late key' // The same for an abandoned call.
   | 'timer' // A timer of a service.
@@ -47,7 +48,11 @@ export type ClockKind =
 
 /** Whether the clock only measures an age, so that no step has to end it. */
 export const isAge = (kind: ClockKind): boolean =>
-  kind === 'attempt' || kind === 'key' || kind === 'late key' || kind === 'deadline';
+  kind === 'attempt' ||
+  kind === 'sent' ||
+  kind === 'key' ||
+  kind === 'late key' ||
+  kind === 'deadline';
 
 /** The name of a caller's clock, given the key of its call, sleep or request. */
 export const clockName = (kind: ClockKind, key = ''): string => `${kind} ${key}`;
@@ -153,7 +158,7 @@ function waitsForResend(open: OpenCall, durations: Durations): Wait[] {
   const [minMs, maxMs] = boundsOf(durations.resendAfter);
   const resend = wait('resend', call.key, 0, maxMs);
   // The resends to a handler that is down change nothing, so only the first after its restart is due.
-  if (idle === 'dropped' && !timesOutFirst(open, durations))
+  if (idle === 'dropped' && maxResends(open, durations) > 0)
     return [{ ...resend, unlessBlocked: halvesOf(open, true)?.probe }];
   // One timeout stands for the loss of all resends before it.
   if (isLoss(idle)) return limitsOf(open).length === 0 ? [resend] : [];

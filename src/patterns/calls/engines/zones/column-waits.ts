@@ -5,11 +5,12 @@ import type { CallerState } from '../../semantics/caller-state.ts';
 import { serviceTable } from '../../service-tables.ts';
 import { byIndex, type Tables } from '../../tables.ts';
 import { type Wait, waitsOf } from './clocks.ts';
+import { resendWaits } from './resend-times.ts';
 import { Trie } from './trie.ts';
 
 /** One function for each column. It returns the same array for the same value and the same blocked requests. */
 export function columnWaits(
-  { services, callers }: Tables,
+  { services, callers, isExact }: Tables,
   durations: Durations,
 ): readonly ((row: Int32Array) => readonly Wait[])[] {
   const ofServices = services.map(({ service, states }, column) => {
@@ -32,6 +33,7 @@ export function columnWaits(
   const ofCallers = callers.map(({ caller, states }, at) => {
     const waitsIn = byIndex((state) => {
       const all = waitsOf(caller, states[state] as CallerState, durations);
+      if (isExact) all.push(...resendWaits(caller, states[state] as CallerState, durations));
       const conditions = all.flatMap((wait) => {
         const call = wait.unlessBlocked;
         if (call === undefined) return [];

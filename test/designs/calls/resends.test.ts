@@ -1,0 +1,115 @@
+/** With declared durations, a check allows as many resends of a workflow's request as a run has time for. */
+import { expect, test } from 'vitest';
+import {
+  defineDesign,
+  race,
+  sleep,
+  withPolicies,
+  worker,
+  workflow,
+} from '../../../src/designs/index.ts';
+import { type AnySystem, constant, run, verify } from '../../../src/index.ts';
+import { bulkhead, type Policy, retry, timeout } from '../../../src/patterns/index.ts';
+import { api, resultOf } from './generated-gates.ts';
+
+const common = {
+  name: 'resends',
+  resendAfter: constant(100),
+  services: { api },
+  scope: { callsWithinMs: 10, crashes: 0, timeouts: 4 },
+};
+
+const executedAtMost = (count: number, policies: readonly Policy[], racesMs?: number) =>
+  defineDesign({
+    ...common,
+    processes({ api }) {
+      const call = withPolicies(api.call, policies);
+      return {
+        main: workflow([0], () => (racesMs ? race([call(true), sleep(racesMs)]) : call(true))),
+      };
+    },
+    properties: ({ invariant }) => [invariant('few', ({ api }) => api.used <= count)],
+  });
+
+const limit = (ms: number) => timeout({ after: constant(ms) });
+const [twice, permits] = [retry({ attempts: 2 }), bulkhead({ limit: 3 })];
+
+const checked = (system: AnySystem, scope = {}) =>
+  verify(system, { scope, randomWalks: false }).result.properties[0];
+
+/** No response of this run comes in time. */
+const slowRun = (system: AnySystem) => run(system, { seed: 1, latency: constant(400) }).verdict;
+
+test.each<[string, number, readonly Policy[], number]>([
+  ['a timeout of 150 ms', 2, [limit(150)], 10],
+  ['that timeout and slow calls', 2, [limit(150)], 120],
+  ['a timeout, a bulkhead and a retry', 1, [limit(50), permits, twice], 10],
+  ['a timeout, a retry and a bulkhead', 2, [limit(150), twice, permits], 10],
+])('a call with %s has up to %i executions', (_, count, policies, callsWithinMs) => {
+  const systems = [count - 1, count].map((most) => executedAtMost(most, policies));
+  const verdicts = ['violated', 'holds'];
+  expect(systems.map(slowRun)).toEqual(verdicts);
+  expect(systems.map((one) => checked(one, { callsWithinMs })?.verdict)).toEqual(verdicts);
+});
+
+test.each([
+  ['a race', executedAtMost(2, [], 250)],
+  ['a timeout', executedAtMost(2, [limit(250)])],
+])('a counterexample with %s waits for each resend', (_, system) => {
+  const { verdict, calls } = checked(system) ?? {};
+  expect([slowRun(system), verdict]).toEqual(['violated', 'violated']);
+  expect([...new Set(calls?.timesMs)]).toEqual([0, 100, 200]);
+});
+
+test.each([
+  ['a race', executedAtMost(2, [], 150), 10],
+  ['a timeout', executedAtMost(3, [limit(250)]), 10],
+  ['the second timeout', executedAtMost(4, [twice, limit(150)]), 10],
+  ['a timeout that takes long to log', executedAtMost(3, [limit(250)]), 80],
+])('a resend that would come after %s refutes nothing', (_, system, callsWithinMs) => {
+  expect(slowRun(system)).toBe('holds');
+  expect(checked(system, { callsWithinMs })).toMatchObject({
+    verdict: 'unknown',
+    reason: 'not replayed',
+  });
+});
+
+test('a resend is found behind the rounds of a worker', () => {
+  const system = defineDesign({
+    ...common,
+    processes: ({ api }) => ({
+      poller: worker(function* () {
+        yield* resultOf(api.call(false));
+        yield* sleep(25);
+      }),
+      main: workflow([0, 1], () => api.call(true)),
+    }),
+    properties: ({ invariant }) => [invariant('once each', ({ api }) => api.used <= 2)],
+  });
+  const { verdict, calls } = checked(system) ?? {};
+  expect([verdict, calls?.timesMs?.at(-1)]).toEqual(['violated', 100]);
+});
+
+test('an attempt that keeps its permit is resent after its timeout', () => {
+  const system = executedAtMost(2, [twice, limit(60), permits]);
+  expect([slowRun(system), checked(system)?.verdict]).toEqual(['violated', 'violated']);
+});
+
+test('a copy that the network makes does not wait for a resend, so the next call can overtake it', () => {
+  const system = defineDesign({
+    ...common,
+    processes: ({ api }) => ({
+      main: workflow([0], function* () {
+        yield* api.call(true);
+        yield* api.spare();
+      }),
+    }),
+    properties: ({ transition }) => [
+      transition('in order', (from, to) => from.api.used < 10 || to.api.used !== from.api.used + 1),
+    ],
+  });
+  const verdicts = [false, true].map(
+    (duplication) => checked(system, { duplication, timeouts: 1 })?.verdict,
+  );
+  expect(verdicts).toEqual(['holds', 'violated']);
+});
