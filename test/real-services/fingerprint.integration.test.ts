@@ -1,6 +1,7 @@
 /** The stored parts of a check are not reused after a change of anything that decides its runs. */
 import { spawnSync } from 'node:child_process';
 import { chmodSync, cpSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { isBuiltin } from 'node:module';
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { CheckParts, checkHeaderIn } from '../../src/cli/files/check-parts.ts';
 import { fingerprintOf } from '../../src/real-services/fingerprint.ts';
@@ -134,6 +135,15 @@ describe('what a program or the system module has read', () => {
       stderr: expect.stringMatching(/loads the native addon .*lightningcss/),
     });
   });
+
+  if (isBuiltin('node:sqlite'))
+    test('cannot be stored if the module loads SQLite', () => {
+      const { stderr } = command(
+        'check system.mjs --parts parts',
+        withCode(`import 'node:sqlite';`),
+      );
+      expect(stderr).toContain('loads node:sqlite');
+    });
 
   test('is stored without the values of variables', () => {
     expect(readFileSync(first.file('parts/check-1-of-1.jsonl'), 'utf8')).not.toContain('a secret');

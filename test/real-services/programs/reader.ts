@@ -35,7 +35,8 @@ export const reader = {
       await import('debug');
       const file = (name) => new URL(name + '.cjs', import.meta.url);
       const nodes = { bank: program(file('bank')), user: client(file('user'), { operations: [{ type: 'pay' }] }) };
-      export const system = defineRealServices({ name: 'reads', nodes });`,
+      let predicate = () => true;
+      export const system = defineRealServices({ name: 'reads', nodes, invariants: { fine: () => predicate() } });`,
 };
 
 /** Additions to the system module, each after the reason for which `--parts` rejects it. */
@@ -43,6 +44,10 @@ export const untrackedInputs: [use: string, code: string][] = [
   [
     'starts a process',
     `import { spawnSync } from 'child_process'; spawnSync(process.execPath, ['-v']);`,
+  ],
+  [
+    'starts a process',
+    `import { execSync } from 'child_process'; predicate = () => !!execSync('exit');`,
   ],
   ['starts a thread', `import { Worker } from 'worker_threads'; new Worker('', { eval: true });`],
   ['uses the network', `await fetch('data:,1');`],
