@@ -3,6 +3,8 @@ import { hash } from 'node:crypto';
 
 const times = /\d{4}-\d\d-\d\d[ T][\d:.]+|\b\d{10,}(\.\d+)?\b/g;
 const countsRetries = /(attempt|retr[yi]|\btries|failure)\w*"?\s*[=\d]/i;
+/** A step that succeeds may also reset the count, save it again, or add nothing to it. */
+const firstAttempt = /\b\w+"?\s*=\s*([01]|\(?[\w".]+\s*\+\s*0)\b(?!\s*\+)/g;
 
 /** Each repetition has a further effect: a counter, a new or removed item, or a batch that is no claim. */
 const cumulative = [
@@ -19,7 +21,9 @@ export class ProgressLog {
   add(text: string, values: unknown, queries: readonly string[], at: number): void {
     if (queries.length === 0) return;
     const write = [text, values].flat().join(' ').replaceAll(times, '');
-    if (countsRetries.test(write)) return;
+    const parameters = [values].flat();
+    const bound = write.replaceAll(/\$(\d+)/g, (_, number) => String(parameters[number - 1]));
+    if (countsRetries.test(bound.replaceAll(firstAttempt, ''))) return;
     if (cumulative.some((pattern) => pattern.test(text)) || this.#isNew(write))
       for (const query of queries) this.#latest.set(query, { text, at });
   }
