@@ -246,6 +246,11 @@ export interface Durations {
   readonly pauses: number;
   readonly resendAfter: Distribution;
   readonly pauseAfterFailureMs: number;
+  /**
+   * Whether each resend to a handler that is down is a step. That leaves out the crashes after a resend has joined
+   * its request, so it serves only to find a witness.
+   */
+  readonly hasResendPeriod?: true;
 }
 
 /** How long a handler remembers a response, for a resend or a keepalive that has crossed it. */

@@ -1,7 +1,8 @@
 /** With declared durations, a check allows as many resends of a workflow's request as a run has time for. */
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import {
   defineDesign,
+  handler,
   race,
   sleep,
   withPolicies,
@@ -112,4 +113,48 @@ test('a copy that the network makes does not wait for a resend, so the next call
     (duplication) => checked(system, { duplication, timeouts: 1 })?.verdict,
   );
   expect(verdicts).toEqual(['holds', 'violated']);
+});
+
+describe('after the crash of a handler', () => {
+  const handledAtMost = (
+    count: number,
+    workMs: number,
+    policies: readonly Policy[],
+    deadlineMs?: number,
+  ) =>
+    defineDesign({
+      ...common,
+      scope: { callsWithinMs: 10, restartsWithinMs: 60, crashes: 1, timeouts: 0 },
+      processes({ api }) {
+        const desk = handler(function* () {
+          yield* api.call(true);
+          yield* sleep(workMs);
+        });
+        const call = withPolicies(desk, policies);
+        return { desk, main: workflow([0], () => resultOf(call())) };
+      },
+      properties: ({ invariant, endsWithin }) => [
+        deadlineMs
+          ? endsWithin('quick', 'main', deadlineMs)
+          : invariant('few', ({ api }) => api.used <= count),
+      ],
+    });
+
+  // The handler is back for the resend at 100 ms, unless its restart can take longer.
+  test.each([
+    [30, 140, 'violated'],
+    [30, 200, 'unknown'],
+    [30, 300, 'holds'],
+    [90, 230, 'violated'],
+  ])('with restarts within %i ms, a deadline of %i ms is %s', (restartsWithinMs, ms, verdict) => {
+    expect(checked(handledAtMost(0, 5, [], ms), { restartsWithinMs })?.verdict).toBe(verdict);
+  });
+
+  // The resend at 100 ms leaves 90 ms until the timeout, after which the retry is a third execution.
+  test.each([
+    [5, 'unknown'],
+    [100, 'violated'],
+  ])('a third execution of %i ms of work is %s', (workMs, verdict) => {
+    expect(checked(handledAtMost(2, workMs, [twice, limit(190)]))?.verdict).toBe(verdict);
+  });
 });

@@ -36,6 +36,7 @@ export function findingOf(given: Goal, task: Task, found: EngineVerdict): Findin
         witness.path.some(isApproximate) ||
         (isEarly && witness.path.some(sharesResendTimer)),
       hasEarlyResend: isEarly,
+      isOffPeriod: isOffPeriod(goal, witness),
       calls: lazy(() => callsOf(goal, task, witness)),
       replay: lazy(() => (mayNeedCache ? undefined : replay(witness))),
       otherCounterexamples: lazy(() =>
@@ -48,6 +49,9 @@ export function findingOf(given: Goal, task: Task, found: EngineVerdict): Findin
 /** Without declared durations a resend can come at any time, even if the task assumes some. */
 const isMistimed = (goal: Goal, task: Task, { path }: Witness<PathStep>): boolean =>
   goal.faults.durations !== undefined && !task.isExact && hasEarlyResend(path, task.faults);
+
+const isOffPeriod = (goal: Goal, { path }: Witness<PathStep>): boolean =>
+  goal.faults.durations !== undefined && path.some((step) => step.isOffPeriod);
 
 function lazy<T>(compute: () => T): () => T {
   let known: { readonly value: T } | undefined;
@@ -72,6 +76,7 @@ function replayed(
   { name, kind }: CheckedProperty,
   witness: Witness<PathStep>,
 ): Counterexample | undefined {
+  if (isOffPeriod(goal, witness)) return undefined;
   const { config, model, copies } = goal;
   const bounds = { ...task.faults, timeouts: task.faults.timeouts ?? Infinity };
   const { instance = config.instance, monitor } =

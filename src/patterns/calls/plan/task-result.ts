@@ -104,10 +104,13 @@ export function witnessTaskOf(
   if (task.isExact || property.kind === 'alwaysPossible') return undefined;
   const { witness, attempt } = findingOn(property.name, attemptsOn(task, attempts)) ?? {};
   if (witness === undefined || attempt === undefined) return undefined;
-  const isDoubtful = witness.isApproximate || witness.hasEarlyResend;
+  const isDoubtful = witness.isApproximate || witness.hasEarlyResend || witness.isOffPeriod;
   if (!isDoubtful && (attempt.engine !== 'symbolic' || witness.replay())) return undefined;
   const timeouts = timeoutsOf(attempt);
-  return { ...withFaults(task, { timeouts }), properties: [property], isExact: true };
+  const { durations } = task.faults;
+  const periodic = witness.isOffPeriod &&
+    durations && { durations: { ...durations, hasResendPeriod: true as const } };
+  return { ...withFaults(task, { timeouts, ...periodic }), properties: [property], isExact: true };
 }
 
 /** The finding on a property whose witness replays, if there is one. */

@@ -93,6 +93,7 @@ export interface Finding {
     /** Whether it relies on a step that over-approximates. */
     readonly isApproximate: boolean;
     readonly hasEarlyResend?: boolean;
+    readonly isOffPeriod?: boolean;
     /** A replay is costly and often not needed, so these three are computed on first use. */
     calls(): NonNullable<CheckedProperty['calls']>;
     replay(): Counterexample | undefined;

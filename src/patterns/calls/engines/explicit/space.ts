@@ -26,6 +26,8 @@ export type PathStep = Step & {
   readonly isIdle: boolean;
   /** With declared durations: the earliest time of the step. */
   readonly atMs?: number;
+  /** Set if no times of the path fit the period of a resend timer, so that it is no execution. */
+  readonly isOffPeriod?: true;
   /** The idle rounds that these times need before the step, and whether the path lists their steps. */
   readonly idleRounds?: readonly {
     readonly process: string;

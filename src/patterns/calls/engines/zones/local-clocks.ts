@@ -31,7 +31,7 @@ export interface ClockChange {
   readonly sources: readonly number[];
 }
 
-const toMicroseconds = (ms: number): number => Math.round(ms * 1000);
+export const toMicroseconds = (ms: number): number => Math.round(ms * 1000);
 
 export class LocalClocks {
   readonly #sets = new Trie<ClockSet>();

@@ -6,26 +6,30 @@ import { boundsOf } from '../../../../model/system/ticks.ts';
 import type { CallerModel, CallFaults, Durations } from '../../model.ts';
 import { type CallerState, isLoss } from '../../semantics/caller-state.ts';
 import { hasOwnResendTimer } from '../../semantics/timed-steps.ts';
-import type { CallerEdge } from '../../tables.ts';
+import type { CallerEdge, Step } from '../../tables.ts';
 import type { PathStep } from '../explicit/space.ts';
 import { startsOf } from './clock-starts.ts';
 import { clockName, type Wait } from './clocks.ts';
+
+/** In a search with `hasResendPeriod`, no request waits for longer. */
+const maxPeriods = 1000;
 
 /** One for each request that an orchestrator can resend. */
 export function resendWaits(
   { kind }: CallerModel,
   { open }: CallerState,
-  { resendAfter }: Durations,
+  { resendAfter, hasResendPeriod }: Durations,
 ): readonly Wait[] {
   if (kind !== 'workflow') return [];
-  const [minMs] = boundsOf(resendAfter);
+  const [minMs, maxMs] = boundsOf(resendAfter);
   return open
     .filter(({ idle }) => idle === undefined || isLoss(idle))
     .map(({ call }) => ({
       kind: 'sent',
       name: clockName('sent', call.key),
       minMs,
-      maxMs: Infinity,
+      // The clock `period` takes this one's value, and extrapolation forgets the lower bound of a clock without a maximum.
+      maxMs: hasResendPeriod ? maxPeriods * maxMs : Infinity,
     }));
 }
 
@@ -42,6 +46,18 @@ export function resendGuard(
 export const sharesResendTimer = (step: PathStep): boolean =>
   step.of === 'caller' && !step.from.open.every(hasOwnResendTimer);
 
+/** The index of the step that has last sent the request of the step at `at`, or -1. */
+export function lastSending(path: readonly Step[], at: number, durations: Durations): number {
+  const { caller, step } = path[at] as CallerEdge;
+  const clock = clockName('sent', step.call?.key);
+  const startsClock = ({ from, step }: CallerEdge) =>
+    !resendWaits(caller, from, durations).some(({ name }) => name === clock) ||
+    startsOf(caller, [from, step.next], step).has(clock);
+  return path
+    .slice(0, at)
+    .findLastIndex((one) => one.of === 'caller' && one.caller === caller && startsClock(one));
+}
+
 /** Whether the times of a path fail to show that each of its resends is due. */
 export function hasEarlyResend(
   path: readonly PathStep[],
@@ -50,14 +66,8 @@ export function hasEarlyResend(
   if (durations === undefined) return false;
   return path.some((resend, at) => {
     if (resend.of !== 'caller') return false;
-    const [{ caller }, clock] = [resend, resendGuard(resend, duplication)];
-    if (clock === undefined) return false;
-    const startsClock = ({ from, step }: CallerEdge) =>
-      !resendWaits(caller, from, durations).some(({ name }) => name === clock) ||
-      startsOf(caller, [from, step.next], step).has(clock);
-    const sending = path
-      .slice(0, at)
-      .findLast((one) => one.of === 'caller' && one.caller === caller && startsClock(one));
+    if (resendGuard(resend, duplication) === undefined) return false;
+    const sending = path[lastSending(path, at, durations)];
     return (resend.atMs ?? 0) - (sending?.atMs ?? 0) < boundsOf(durations.resendAfter)[0];
   });
 }

@@ -21,6 +21,19 @@ export interface Repetition {
   readonly max: number;
 }
 
+/** A wait for the next tick of a periodic timer, which starts up to `slack` after the event `start`. */
+export interface TickWait {
+  readonly start: number;
+  readonly slack: number;
+  /** No tick comes between these two events. */
+  readonly from: number;
+  readonly until: number;
+  readonly endsWithTick: boolean;
+  /** The period. */
+  readonly min: number;
+  readonly max: number;
+}
+
 /** Event `later` comes at least `gap` after event `earlier`. */
 type Constraint = readonly [earlier: number, later: number, gap: number];
 
@@ -36,6 +49,7 @@ export function earliestTimes(
   steps: readonly TimedStep[],
   repetitions: readonly Repetition[] = [],
   cost = { systems: 0 },
+  tickWaits: readonly TickWait[] = [],
 ): readonly number[] | undefined {
   const firstEnd = steps.length + 1;
   const pending = [constraintsOf(steps, repetitions)];
@@ -44,7 +58,7 @@ export function earliestTimes(
     const constraints = pending.pop() as Constraint[];
     const times = longestPaths(constraints, firstEnd + repetitions.length, 0);
     if (times === undefined) continue;
-    const [branches] = repetitions.flatMap(({ after, min, max }, at): Constraint[][] => {
+    const ofRepetitions = repetitions.flatMap(({ after, min, max }, at): Constraint[][] => {
       const end = firstEnd + at;
       const duration = (times[end] as number) - (times[after] as number);
       const count = Math.ceil(duration / max);
@@ -56,10 +70,27 @@ export function earliestTimes(
         ],
       ];
     });
+    const [branches] = [...ofRepetitions, ...tickWaits.flatMap((wait) => branchesOf(wait, times))];
     if (branches === undefined) return times;
     for (const branch of branches) pending.push([...constraints, branch]);
   }
   return undefined;
+}
+
+/** None if the times fit the ticks. Otherwise the wait is for an earlier tick, or something comes later. */
+function branchesOf(
+  { start, slack, from, until, endsWithTick, min, max }: TickWait,
+  times: readonly number[],
+): Constraint[][] {
+  const ageAt = (event: number) => (times[event] as number) - (times[start] as number);
+  const tick = Math.max(1, Math.ceil((ageAt(until) - slack) / max));
+  const needed: Constraint[] = [
+    [start, from, (tick - 1) * min],
+    [start, until, endsWithTick ? tick * min : 0],
+  ];
+  const later = needed.find(([, event, gap]) => ageAt(event) < gap);
+  if (later === undefined) return [];
+  return [tick === 1 ? [later] : [[until, start, -(tick - 1) * max - slack], later]];
 }
 
 /** The least and the greatest time that the steps can take. Any between them is possible too. */

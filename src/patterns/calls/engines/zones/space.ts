@@ -29,6 +29,7 @@ import {
 } from './automaton.ts';
 import { concretized } from './concretize.ts';
 import { type Edge, edgeOf } from './idle-rounds.ts';
+import { onResendPeriod } from './resend-period.ts';
 import { earliestTimes } from './schedule.ts';
 import { TimedFairness } from './timed-fairness.ts';
 import { type TimedPath, withTimes } from './timed-path.ts';
@@ -68,6 +69,7 @@ export class TimedSpace implements Space<Step, number> {
   #isResolving = false;
   readonly #callers: readonly CallerModel[];
   readonly #automaton: Automaton;
+  readonly #onResendPeriod: (path: TimedPath) => TimedPath;
   readonly #fairness: TimedFairness;
   readonly #options: TimedOptions;
   readonly #bounds: FaultCounts;
@@ -84,6 +86,7 @@ export class TimedSpace implements Space<Step, number> {
     this.#automaton = new Automaton(tables, faults, options);
     this.#callers = tables.callers.map(({ caller }) => caller);
     this.#fairness = new TimedFairness(tables.fairness, options.precision === 'exact');
+    this.#onResendPeriod = (path) => onResendPeriod(path, tables, faults);
     this.#options = options;
     const { timeouts, crashes, durations } = faults;
     this.#bounds = { timeouts, crashes, pauses: durations?.pauses ?? 0 };
@@ -187,12 +190,15 @@ export class TimedSpace implements Space<Step, number> {
       const from = states[at] as State;
       return edgeOf(from.location, this.#transitionBetween(from, to));
     });
-    const times = earliestTimes(edges);
+    const earliest = earliestTimes(edges);
+    const { times, isOffPeriod } =
+      (earliest && this.#onResendPeriod({ edges, rounds: [], times: earliest })) ?? {};
     const steps = edges.map(({ step, to }, at) => ({
       ...step,
       after: this.#visibleAt(to),
       isIdle: indices[at] === indices[at + 1],
       ...(times && { atMs: (times[at + 1] as number) / 1000 }),
+      ...(isOffPeriod && { isOffPeriod }),
     }));
     this.#edgesOf.set(steps, edges);
     const isLasso = new Set(indices).size < indices.length;
@@ -203,13 +209,15 @@ export class TimedSpace implements Space<Step, number> {
     return (path && this.#withRounds(path)) ?? steps;
   }
 
-  #withRounds(path: TimedPath): readonly PathStep[] | undefined {
+  #withRounds(earliest: TimedPath): readonly PathStep[] | undefined {
+    const path = this.#onResendPeriod(earliest);
     const steps = path.edges.map(({ step, to, isInCycle }) => ({
       ...step,
       after: this.#visibleAt(to),
       isIdle: false,
       idleRounds: [],
       ...(isInCycle && { isInCycle }),
+      ...(path.isOffPeriod && { isOffPeriod: path.isOffPeriod }),
     }));
     return withTimes(steps, path, this.#visibleAt(this.#at(0).location));
   }

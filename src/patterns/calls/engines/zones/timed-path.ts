@@ -12,6 +12,7 @@ export interface TimedPath {
   readonly rounds: readonly IdleRound[];
   /** The time of each event, and then that of the end of each entry of `rounds`. */
   readonly times: readonly number[];
+  readonly isOffPeriod?: true;
 }
 
 /** `steps` are those of the edges, and `initial` is what is visible before them. */
