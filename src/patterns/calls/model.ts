@@ -247,10 +247,10 @@ export interface Durations {
   readonly resendAfter: Distribution;
   readonly pauseAfterFailureMs: number;
   /**
-   * Whether each resend to a handler that is down is a step. That leaves out the crashes after a resend has joined
-   * its request, so it serves only to find a witness.
+   * Narrows the search for a witness. With `after restart`, nothing is resent to a handler that is down.
+   * With `periodic`, each tick of a resend timer is a step, which costs more.
    */
-  readonly hasResendPeriod?: true;
+  readonly resends?: 'after restart' | 'periodic';
 }
 
 /** How long a handler remembers a response, for a resend or a keepalive that has crossed it. */

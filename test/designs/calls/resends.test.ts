@@ -121,6 +121,7 @@ describe('after the crash of a handler', () => {
     workMs: number,
     policies: readonly Policy[],
     deadlineMs?: number,
+    pollMs?: number,
   ) =>
     defineDesign({
       ...common,
@@ -131,7 +132,8 @@ describe('after the crash of a handler', () => {
           yield* sleep(workMs);
         });
         const call = withPolicies(desk, policies);
-        return { desk, main: workflow([0], () => resultOf(call())) };
+        const others = pollMs ? { poller: worker(() => sleep(pollMs)) } : undefined;
+        return { desk, main: workflow([0], () => resultOf(call())), ...others };
       },
       properties: ({ invariant, endsWithin }) => [
         deadlineMs
@@ -156,5 +158,11 @@ describe('after the crash of a handler', () => {
     [100, 'violated'],
   ])('a third execution of %i ms of work is %s', (workMs, verdict) => {
     expect(checked(handledAtMost(2, workMs, [twice, limit(190)]))?.verdict).toBe(verdict);
+  });
+
+  // The rounds of a worker tie the steps of the first path to times that are off the period.
+  test.each([0, 50])('long work can be lost late and time out (polling: %i ms)', (pollMs) => {
+    const design = handledAtMost(2, 450, [twice, limit(900)], undefined, pollMs);
+    expect(checked(design, { restartsWithinMs: 5 })?.verdict).toBe('violated');
   });
 });

@@ -10,7 +10,7 @@ import { describeStep, describeWaits } from '../describe.ts';
 import type { EngineVerdict } from '../engines/engine.ts';
 import { isApproximate, type PathStep } from '../engines/explicit/space.ts';
 import { quickResendOf, quickRestartOf } from '../engines/zones/quick-restarts.ts';
-import { hasEarlyResend, sharesResendTimer } from '../engines/zones/resend-times.ts';
+import { hasEarlyResend, idleResend, sharesResendTimer } from '../engines/zones/resend-times.ts';
 import { stallOf } from '../engines/zones/stalls.ts';
 import { replayPath } from '../replay/replay.ts';
 import { type Counterexample, type Finding, type Goal, modelOf, type Task } from './task.ts';
@@ -64,10 +64,18 @@ function lazy<T>(compute: () => T): () => T {
 const isTimeout = (step: PathStep): boolean =>
   step.of === 'caller' ? step.timeouts > 0 : step.of === 'orchestrator' && step.cost === 'timeouts';
 
-/** Leaves out the steps of a cycle that are there only for fairness, such as those of a worker that finds no work. */
+/** Leaves out the steps of a cycle that are there only for fairness, such as those of a worker that finds no work, and idle resends. */
 function withoutIdling(witness: Witness<PathStep>): Witness<PathStep> {
   const { path, loopsFrom = path.length } = witness;
-  return { ...witness, path: path.filter(({ isIdle }, at) => at < loopsFrom || !isIdle) };
+  const isShown = (step: PathStep) =>
+    step.of !== 'nobody' || step.text !== idleResend.text || Boolean(step.idleRounds?.length);
+  const stem = path.slice(0, loopsFrom).filter(isShown);
+  const cycle = path.slice(loopsFrom).filter((step) => !step.isIdle && isShown(step));
+  return {
+    ...witness,
+    path: [...stem, ...cycle],
+    ...(witness.loopsFrom !== undefined && { loopsFrom: stem.length }),
+  };
 }
 
 function replayed(

@@ -108,9 +108,13 @@ export function witnessTaskOf(
   if (!isDoubtful && (attempt.engine !== 'symbolic' || witness.replay())) return undefined;
   const timeouts = timeoutsOf(attempt);
   const { durations } = task.faults;
-  const periodic = witness.isOffPeriod &&
-    durations && { durations: { ...durations, hasResendPeriod: true as const } };
-  return { ...withFaults(task, { timeouts, ...periodic }), properties: [property], isExact: true };
+  const exact: Task = { ...withFaults(task, { timeouts }), properties: [property], isExact: true };
+  const findingOf = (one: Task) => findingOn(property.name, attemptsOn(one, attempts));
+  if (!durations || !(witness.isOffPeriod || findingOf(exact)?.witness?.isOffPeriod)) return exact;
+  const withResends = (resends: 'after restart' | 'periodic') =>
+    withFaults(exact, { durations: { ...durations, resends } });
+  const found = findingOf(withResends('after restart'));
+  return withResends(found && !found.witness?.replay() ? 'periodic' : 'after restart');
 }
 
 /** The finding on a property whose witness replays, if there is one. */

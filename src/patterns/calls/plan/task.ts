@@ -151,6 +151,7 @@ export function keyOf(task: Task): string {
     nothingExpires,
     durations?.callsWithinMs,
     durations?.startsWithinMs,
+    durations?.resends,
   ].join();
   const names = task.properties.map(({ name }) => name);
   const key = JSON.stringify([task.purpose, bounds, task.isExact, names]);

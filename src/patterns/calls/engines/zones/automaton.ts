@@ -4,7 +4,7 @@
  */
 import { formatDuration } from '../../../../model/data/format-duration.ts';
 import { type FaultCounts, noFaults } from '../../fault-counts.ts';
-import type { CallFaults } from '../../model.ts';
+import type { CallFaults, Durations } from '../../model.ts';
 import type { CallerState } from '../../semantics/caller-state.ts';
 import { byIndex, type Step, type Tables } from '../../tables.ts';
 import { beyond, CallSpace, type SpaceOptions } from '../explicit/space.ts';
@@ -12,9 +12,10 @@ import { startsOf, timerStartsOf } from './clock-starts.ts';
 import { guardOf, type Wait } from './clocks.ts';
 import { columnWaits } from './column-waits.ts';
 import { type Clock, type ClockChange, type ClockSet, LocalClocks } from './local-clocks.ts';
-import { resendGuard } from './resend-times.ts';
+import { allowsIdleResend, idleResend, isResendWhileDown, resendGuard } from './resend-times.ts';
 import { Trie } from './trie.ts';
 import { suspendsDeadlines, unstartedOf } from './unstarted.ts';
+import { fromZero } from './zone.ts';
 
 /** A property that limits how long its obligations stay open. */
 export interface Deadline {
@@ -92,6 +93,7 @@ export class Automaton {
   readonly #options: AutomatonOptions;
   readonly #mayPause: boolean;
   readonly #hasDuplication: boolean;
+  readonly #resends: Durations['resends'];
   readonly #clocks: LocalClocks;
   readonly #waits: ReturnType<typeof columnWaits>;
   /** Whether the time in this row counts for no deadline. */
@@ -121,6 +123,7 @@ export class Automaton {
     this.#options = options;
     this.#mayPause = durations.pauses > 0;
     this.#hasDuplication = faults.duplication;
+    this.#resends = durations.resends;
     this.#clocks = new LocalClocks(durations.callsWithinMs);
     this.#waits = columnWaits(tables, durations);
     this.#unstartedIn = tables.callers.map(({ caller, states }) =>
@@ -189,6 +192,7 @@ export class Automaton {
       if (!hasCost(cost)) return;
       const action = this.#actionOf(step);
       const { actor, due } = action;
+      if (this.#resends === 'after restart' && isResendWhileDown(step, clocks, actor)) return;
       const guard =
         due === undefined
           ? 0
@@ -205,7 +209,19 @@ export class Automaton {
     if (this.#options.deadlines.length > 0 && hasCost(noFaults) && !this.#isSuspended(from.row))
       found.push(...this.#misses(from, mayBeDue));
     if (this.#mayPause && hasCost(oneFault.pauses)) found.push(...this.#pauses(from));
+    if (this.#resends === 'periodic' && hasCost(noFaults))
+      found.push(...this.#idleResends(from, mayBeDue));
     return found;
+  }
+
+  *#idleResends(location: Location, mayBeDue: (guard: number) => boolean): Generator<Transition> {
+    const { clocks } = location.shape;
+    for (const [at, clock] of clocks.entries()) {
+      if (!allowsIdleResend(clock, clocks) || !mayBeDue(at + 1)) continue;
+      const sources = clocks.map((_, other) => (other === at ? fromZero : other + 1));
+      const resolve = () => ({ location, sources });
+      yield { step: idleResend, cost: noFaults, guard: at + 1, resolve };
+    }
   }
 
   *#misses(from: Location, mayBeDue: (guard: number) => boolean): Generator<Transition> {

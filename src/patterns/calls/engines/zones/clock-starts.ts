@@ -44,7 +44,6 @@ export function startsOf(
   if (step?.type === 'lose' && step.key !== undefined) {
     const attempt = clockName('call', step.key);
     starts.set(clockName('resend', step.key), { from: attempt, pausedWith: [attempt] });
-    starts.set(clockName('period', step.key), { from: clockName('sent', step.key) });
   }
   startLateRequests(starts, caller, [from, to], step);
   startLateKeys(starts, [from, to], step);

@@ -41,7 +41,6 @@ export type ClockKind =
   | 'late' // A late request that is under way.
   | 'attempt' // The age of a workflow's request, which decides whether it can be resent.
   | 'sent' // The time since it was last sent; see resend-times.ts.
-  | 'period' // The same after the crash of its handler, which the next resend must end.
   | 'key' // The age of an open call's idempotency key.
   | 'late key' // The same for an abandoned call.
   | 'timer' // A timer of a service.
@@ -160,10 +159,7 @@ function waitsForResend(open: OpenCall, durations: Durations): Wait[] {
   const resend = wait('resend', call.key, 0, maxMs);
   // The resends to a handler that is down change nothing, so only the first after its restart is due.
   if (idle === 'dropped' && maxResends(open, durations) > 0)
-    return [
-      { ...resend, unlessBlocked: halvesOf(open, true)?.probe },
-      ...(durations.hasResendPeriod ? [wait('period', call.key, 0, maxMs)] : []),
-    ];
+    return [{ ...resend, unlessBlocked: halvesOf(open, true)?.probe }];
   // One timeout stands for the loss of all resends before it.
   if (isLoss(idle)) return limitsOf(open).length === 0 ? [resend] : [];
   const mayJoin = call.halves !== undefined && idle === undefined && !isRepeated;

@@ -10,15 +10,21 @@ import type { CallerEdge, Step } from '../../tables.ts';
 import type { PathStep } from '../explicit/space.ts';
 import { startsOf } from './clock-starts.ts';
 import { clockName, type Wait } from './clocks.ts';
+import type { Clock } from './local-clocks.ts';
 
-/** In a search with `hasResendPeriod`, no request waits for longer. */
-const maxPeriods = 1000;
+/** A resend that changes nothing, such as one that joins its request or finds the handler down. */
+export const idleResend = { of: 'nobody', kind: 0, text: 'a resend changes nothing' } as const;
+
+/** Whether this clock can start again by an {@link idleResend}: no lost request waits for it. */
+export const allowsIdleResend = ({ kind, owner, name }: Clock, clocks: readonly Clock[]): boolean =>
+  kind === 'sent' &&
+  !clocks.some((one) => one.owner === owner && one.name === name.replace(kind, 'resend'));
 
 /** One for each request that an orchestrator can resend. */
 export function resendWaits(
   { kind }: CallerModel,
   { open }: CallerState,
-  { resendAfter, hasResendPeriod }: Durations,
+  { resendAfter, resends }: Durations,
 ): readonly Wait[] {
   if (kind !== 'workflow') return [];
   const [minMs, maxMs] = boundsOf(resendAfter);
@@ -28,8 +34,7 @@ export function resendWaits(
       kind: 'sent',
       name: clockName('sent', call.key),
       minMs,
-      // The clock `period` takes this one's value, and extrapolation forgets the lower bound of a clock without a maximum.
-      maxMs: hasResendPeriod ? maxPeriods * maxMs : Infinity,
+      maxMs: resends === 'periodic' ? maxMs : Infinity,
     }));
 }
 
@@ -40,6 +45,16 @@ export function resendGuard(
 ): string | undefined {
   if (caller.kind !== 'workflow' || step.type !== 'resend' || step.isJoined) return undefined;
   return duplication && step.cost !== undefined ? undefined : clockName('sent', step.call.key);
+}
+
+/** Whether the step resends a request to a handler that is down, given the clocks before it and the column of its caller. */
+export function isResendWhileDown(edge: Step, clocks: readonly Clock[], column?: number): boolean {
+  if (edge.of !== 'caller' || edge.step.type !== 'resend') return false;
+  const { key } = edge.step;
+  return (
+    edge.from.open.some(({ call, idle }) => call.key === key && idle === 'dropped') &&
+    !clocks.some(({ owner, name }) => owner === column && name === clockName('resend', key))
+  );
 }
 
 /** The timer of an earlier attempt can resend the current one sooner than its own clock says. */
