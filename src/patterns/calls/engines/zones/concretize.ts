@@ -7,6 +7,7 @@ import type { CallerModel } from '../../model.ts';
 import type { Step } from '../../tables.ts';
 import type { Automaton } from './automaton.ts';
 import { type Edge, edgesFrom, type IdleRound, IdleRounds } from './idle-rounds.ts';
+import { idleResend } from './resend-times.ts';
 import { earliestTimes } from './schedule.ts';
 import type { TimedPath } from './timed-path.ts';
 
@@ -20,6 +21,8 @@ export function concretized(
   path: readonly Edge[],
   mayWrite: boolean,
 ): TimedPath | undefined {
+  // Widening leaves out ticks of a resend timer too, and no idle round makes up for those.
+  if (path.some(({ step }) => step === idleResend)) return undefined;
   const idleRounds = new IdleRounds(automaton, callers, mayWrite);
   const allRounds = path.flatMap(({ from }) => [...idleRounds.at(from).values()]);
   /** The least duration of the round of each idle step. */
