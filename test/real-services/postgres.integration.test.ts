@@ -268,7 +268,7 @@ describe.runIf(hasTool('postgres'))('a PostgreSQL node', () => {
     ['call add(1)', 'log'],
     ['call add($1)', 'log'],
     ['do $$ begin perform append(); end $$', 'log'],
-    ['explain (analyze, timing off, summary off) select append()', 'log'],
+    ['explain (analyze, timing off, buffers off, summary off) select append()', 'log'],
     ['set work_mem = 1000; select append()', 'log'],
     ['begin; select append(); commit', 'log'],
     ['insert into log default values returning id --cursor', 'log'],
