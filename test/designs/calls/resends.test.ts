@@ -11,6 +11,7 @@ import {
 } from '../../../src/designs/index.ts';
 import { type AnySystem, constant, run, verify } from '../../../src/index.ts';
 import { bulkhead, type Policy, retry, timeout } from '../../../src/patterns/index.ts';
+import { full } from '../../sizes.ts';
 import { api, resultOf } from './generated-gates.ts';
 
 const common = {
@@ -150,6 +151,12 @@ describe('after the crash of a handler', () => {
     [90, 230, 'violated'],
   ])('with restarts within %i ms, a deadline of %i ms is %s', (restartsWithinMs, ms, verdict) => {
     expect(checked(handledAtMost(0, 5, [], ms), { restartsWithinMs })?.verdict).toBe(verdict);
+  });
+
+  full.test('a crash of the orchestrator adds one execution, not two', () => {
+    const verdictOf = (most: number) =>
+      checked(handledAtMost(most, 5, [twice, limit(190)]), { crashes: 2 })?.verdict;
+    expect([2, 3].map(verdictOf)).toEqual(['violated', 'unknown']);
   });
 
   // The resend at 100 ms leaves 90 ms until the timeout, after which the retry is a third execution.

@@ -53,6 +53,19 @@ const isMistimed = (goal: Goal, task: Task, { path }: Witness<PathStep>): boolea
 const isOffPeriod = (goal: Goal, { path }: Witness<PathStep>): boolean =>
   goal.faults.durations !== undefined && path.some((step) => step.isOffPeriod);
 
+/** A caller that waits for an earlier execution ignores the response to its current request. If the former is lost, no run does so. */
+const awaitsLostExecution = ({ path }: Witness<PathStep>): boolean =>
+  path.some((wait, at) => {
+    if (wait.of !== 'caller' || !wait.step.isStale) return false;
+    const next = path
+      .slice(at + 1)
+      .find(
+        (one) =>
+          one.of === 'caller' && one.caller === wait.caller && one.step.key === wait.step.key,
+      );
+    return next?.of === 'caller' && next.step.type === 'lose' && next.step.isLost === true;
+  });
+
 function lazy<T>(compute: () => T): () => T {
   let known: { readonly value: T } | undefined;
   return () => {
@@ -84,7 +97,7 @@ function replayed(
   { name, kind }: CheckedProperty,
   witness: Witness<PathStep>,
 ): Counterexample | undefined {
-  if (isOffPeriod(goal, witness)) return undefined;
+  if (isOffPeriod(goal, witness) || awaitsLostExecution(witness)) return undefined;
   const { config, model, copies } = goal;
   const bounds = { ...task.faults, timeouts: task.faults.timeouts ?? Infinity };
   const { instance = config.instance, monitor } =
