@@ -222,7 +222,9 @@ describe('a handler that is down', () => {
       checked(paying({ policies, withinMs }), 'in time', outage).verdict;
     // The work twice, the restart, the wait for a resend, and about ten calls.
     expect(verdictFor(32_550)).toBe('holds');
-    expect(verdictFor(32_400)).toBe('violated');
+    // The handler is back by 31,150 ms, so the resend at 31,200 ms reaches it, and its work ends after 32,300 ms.
+    expect(verdictFor(32_400)).toBe('unknown');
+    expect(verdictFor(32_330)).toBe('violated');
   });
 });
 
