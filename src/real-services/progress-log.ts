@@ -6,6 +6,16 @@ const countsRetries = /(attempt|retr[yi]|\btries|failure)\w*"?\s*[=\d]/i;
 /** A step that succeeds may also reset the count, save it again, or add nothing to it. */
 const firstAttempt = /\b\w+"?\s*=\s*([01]|\(?[\w".]+\s*\+\s*0)\b(?!\s*\+)/g;
 
+/** The id of a row, and each column that gets a whole number or is raised by such a number. */
+const idsAndNumbers =
+  /\bid"?\s*=\s*\S+|\b\w+"?\s*=\s*(\(?[\w".]+\s*[+-]\s*)?\d+(?=\s*([,);]|where\b|returning\b|$))/gi;
+
+/** What all attempts of one step have in common, unlike their counts, errors and tokens. */
+const stepOf = (statement: string): string =>
+  (statement.match(idsAndNumbers) ?? [])
+    .filter((part) => !countsRetries.test(part) && !/version|delay|backoff/i.test(part))
+    .join();
+
 /** Each repetition has a further effect: a counter, a new or removed item, or a batch that is no claim. */
 const cumulative = [
   /\b(\w+)"?\s*=\s*\(?[\w".]*\b\1"?\s*[+-]\s*[\d$]+(?![\d:]|\s*\*)/,
@@ -20,11 +30,13 @@ export class ProgressLog {
 
   add(text: string, values: unknown, queries: readonly string[], at: number): void {
     if (queries.length === 0) return;
-    const write = [text, values].flat().join(' ').replaceAll(times, '');
     const parameters = [values].flat();
-    const bound = write.replaceAll(/\$(\d+)/g, (_, number) => String(parameters[number - 1]));
-    if (countsRetries.test(bound.replaceAll(firstAttempt, ''))) return;
-    if (cumulative.some((pattern) => pattern.test(text)) || this.#isNew(write))
+    const bind = (sql: string) =>
+      sql.replaceAll(/\$(\d+)/g, (_, at) => String(parameters[at - 1])).replaceAll(times, '');
+    const write = [text, values].flat().join(' ').replaceAll(times, '');
+    const isAttempt = countsRetries.test(bind(write).replaceAll(firstAttempt, ''));
+    const step = isAttempt ? stepOf(bind(text)) : undefined;
+    if (cumulative.some((pattern) => pattern.test(step ?? text)) || this.#isNew(step ?? write))
       for (const query of queries) this.#latest.set(query, { text, at });
   }
 
