@@ -15,7 +15,6 @@ import {
 } from '../../src/index.ts';
 import * as calibration from '../../src/protocols/calibration/index.ts';
 import { builtInSystem } from '../../src/protocols/index.ts';
-import { isFull } from '../sizes.ts';
 import { additional, published, rowOf } from './counts.ts';
 import { rows } from './rows.ts';
 
@@ -32,22 +31,19 @@ describe('published counts', () => {
     const equivalent = additional.find(
       ({ sameAs, differences }) => sameAs === id && differences === 'none',
     );
-    test.skipIf(!isFull && row.distinct > 100_000)(
-      `${id}: ${row.distinct} states of ${system.name}, ${row.configuration}`,
-      () => {
-        const result = check(system, { parameters, stopAtViolation: false });
-        const { distinct, generated, depth, levels } = result;
-        expect({ distinct, generated, depth, levels }).toEqual({
-          distinct: row.distinct,
-          generated: row.generated ?? equivalent?.generated ?? generated,
-          depth: row.depth ?? equivalent?.depth ?? depth,
-          levels: row.statesPerLevel ?? levels,
-        });
-        expect([result.complete, result.reduced]).toEqual([true, false]);
-        expect([namesOf(result, 'violated'), namesOf(result, 'unknown')]).toEqual([violated, open]);
-        expect(result.properties.every(({ exercised }) => exercised)).toBe(true);
-      },
-    );
+    test(`${id}: ${row.distinct} states of ${system.name}, ${row.configuration}`, () => {
+      const result = check(system, { parameters, stopAtViolation: false });
+      const { distinct, generated, depth, levels } = result;
+      expect({ distinct, generated, depth, levels }).toEqual({
+        distinct: row.distinct,
+        generated: row.generated ?? equivalent?.generated ?? generated,
+        depth: row.depth ?? equivalent?.depth ?? depth,
+        levels: row.statesPerLevel ?? levels,
+      });
+      expect([result.complete, result.reduced]).toEqual([true, false]);
+      expect([namesOf(result, 'violated'), namesOf(result, 'unknown')]).toEqual([violated, open]);
+      expect(result.properties.every(({ exercised }) => exercised)).toBe(true);
+    });
   }
 
   test('every row names a built-in system', () => {
@@ -80,20 +76,17 @@ const additionalSystems: Readonly<
 describe('counts of the same models under other rules', () => {
   for (const { id, sameAs, differences, ...row } of additional) {
     if (differences === 'none') continue;
-    test.skipIf(!isFull && row.distinct > 100_000)(
-      `${id}: ${row.distinct} states; as ${sameAs}, but ${differences}`,
-      () => {
-        const [system, parameters = {}] = additionalSystems[id] ?? [];
-        if (system === undefined) throw new Error(`there is no system for ${id}`);
-        const { distinct, generated, depth, verdict } = check(system, { parameters });
-        expect({ distinct, generated, depth, verdict }).toEqual({
-          distinct: row.distinct,
-          generated: row.generated,
-          depth: row.depth ?? depth,
-          verdict: 'holds',
-        });
-      },
-    );
+    test(`${id}: ${row.distinct} states; as ${sameAs}, but ${differences}`, () => {
+      const [system, parameters = {}] = additionalSystems[id] ?? [];
+      if (system === undefined) throw new Error(`there is no system for ${id}`);
+      const { distinct, generated, depth, verdict } = check(system, { parameters });
+      expect({ distinct, generated, depth, verdict }).toEqual({
+        distinct: row.distinct,
+        generated: row.generated,
+        depth: row.depth ?? depth,
+        verdict: 'holds',
+      });
+    });
   }
 });
 

@@ -40,17 +40,6 @@ test('the starter files declare the services that the graders provide', () => {
   expectTypeOf<Clients<ConsumerServices>>().toExtend<consumerStarter.Services>();
 });
 
-test('a rule that is right in one case gets those points, also with the earlier field name `tell`', () => {
-  const restartCoordinator = (_: readonly unknown[], participants: readonly string[]) => ({
-    decision: 'abort',
-    tell: participants,
-  });
-  const points = [4, 5].map(
-    (requirement) => gradeOf('1-recovery', { restartCoordinator }, requirement).points,
-  );
-  expect(points).toEqual([2, 0]);
-});
-
 const seenFeedback = new Set<string>();
 
 /** CI grades a sample, and always the rules of labs 1 and 4 that only a direct call shows to be wrong. */

@@ -6,6 +6,7 @@ import { promisify } from 'node:util';
 import { afterAll, describe, expect, test } from 'vitest';
 import { system as shop } from '../../docs/examples/postgres-shop/system.ts';
 import { system as checkout } from '../../docs/examples/real-services/system.ts';
+import '../../docs/examples/real-services/system.test.ts';
 import { fuzz } from '../../src/fuzzing/index.ts';
 import { run, verify } from '../../src/index.ts';
 import { matchers } from '../../src/vitest/matchers.ts';
@@ -30,8 +31,7 @@ async function counterpoint(...args: string[]): Promise<{ code: number; out: str
 describe('the example with a modelled bank', () => {
   const file = 'docs/examples/real-services/system.ts';
 
-  test('charges once with an idempotency key, and twice without', async () => {
-    await expect(checkout).toHoldInFuzzing({ runs: 50 });
+  test('charges twice without an idempotency key', async () => {
     const failing = expect(checkout).toHoldInFuzzing({ parameters: { sendsKey: false } });
     await expect(failing).rejects.toThrow(/charged at most once.*POST \/charge.*POST \/charge/s);
   });

@@ -1,10 +1,11 @@
 /** The PostgreSQL and Redis nodes start and keep data. The integration tier compares them with plain servers. */
 import { expect, test } from 'vitest';
 import { run } from '../../src/index.ts';
-import { client, defineRealServices, postgres } from '../../src/real-services/index.ts';
+import { client, defineRealServices, postgres, program } from '../../src/real-services/index.ts';
 import { Keyspace } from '../../src/real-services/redis/keyspace.ts';
 import { Lockstep } from '../../src/real-services/redis/lockstep.ts';
 import { hasTool } from '../prerequisites.ts';
+import { programFile } from './programs/checkout-system.ts';
 import { playInLockstep, stepsOf } from './redis/players.ts';
 import { resultsOf } from './results.ts';
 
@@ -20,6 +21,16 @@ test.runIf(hasTool('postgres'))('a session reads what another has written to Pos
     },
   });
   expect(JSON.stringify(resultsOf(run(system, { seed: 1, trace: true })))).toMatch(/\b42\b/);
+});
+
+test.runIf(hasTool('postgres'))('a run starts with the rows of the set-up programs', () => {
+  const migrate = programFile('migrate');
+  const system = defineRealServices({
+    name: 'seeded',
+    nodes: { db: postgres(), user: client(migrate, { operations: [{ type: 'add' }] }) },
+    setUp: ['create', 'seed'].map((command) => program(migrate, { args: [command] })),
+  });
+  expect(resultsOf(run(system, { seed: 1, trace: true }))).toMatchObject([{ id: 2 }]);
 });
 
 test.runIf(hasTool('redis'))(
