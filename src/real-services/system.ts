@@ -8,6 +8,7 @@ import type { Scenario } from '../model/situation/scenario.ts';
 import type { Sweep } from '../model/system/sweep.ts';
 import { defineSystem, type System } from '../model/system/system.ts';
 import type { Nodes, View } from '../model/system/view.ts';
+import { defaultLookAheadMs } from '../simulator/look-ahead/pace.ts';
 import { unchangedConditions } from './audit.ts';
 import {
   type Condition,
@@ -108,9 +109,6 @@ const dataCentre = {
   forceLatency: constant(0.1),
   think: uniform(0, 100),
 };
-
-/** It outlasts a daily job, and a deadline of 24 hours. */
-const defaultLookAheadMs = 25 * 3_600_000;
 
 const exitProperty = 'no program exits';
 const supervisorHint = 'if a supervisor restarts it in production, give the program restartAfterMs';

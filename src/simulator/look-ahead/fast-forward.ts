@@ -6,7 +6,7 @@ import type { RunWatch } from '../../model/system/opaque-execution.ts';
 import type { Simulation } from '../events/simulation.ts';
 import type { PendingEvent } from '../kernel/pending.ts';
 import { toMicroseconds } from '../kernel/sampling.ts';
-import type { Pace } from './pace.ts';
+import { defaultLookAheadMs, type Pace } from './pace.ts';
 
 /** Time is idle once nothing new has happened for so long. */
 export const quietMs = 2000;
@@ -15,7 +15,6 @@ export const quietMs = 2000;
 const spacingMs = 20;
 
 export const [minuteMs, hourMs] = [60_000, 3_600_000];
-const dayMs = 24 * hourMs;
 
 /** Jumps end on round times of day, for schedulers that compare the clock with a cron pattern. */
 const roundTimesMs = [hourMs, 900_000, 300_000, 60_000, 10_000, 1000];
@@ -30,7 +29,7 @@ const novelty = { timesPerKind: 2, kinds: 200 };
 
 export interface Stride {
   readonly growth: Pace['growth'];
-  /** No jump of the first day passes a multiple of this time, since work may be confined to one. */
+  /** No jump within the default look-ahead passes a multiple of this time, since work may be confined to one. */
   readonly stopsEveryMs?: number;
 }
 
@@ -116,8 +115,8 @@ export class FastForward {
     const lastStopMs = Math.round(
       nowMs - ((this.#watch.clockOffsetMs + nowMs) % (stopsEveryMs ?? 1)),
     );
-    const stopMs =
-      stopsEveryMs && nowMs - this.disturbedUntilMs < dayMs ? lastStopMs + stopsEveryMs : Infinity;
+    const hasStops = nowMs - this.disturbedUntilMs < defaultLookAheadMs;
+    const stopMs = stopsEveryMs && hasStops ? lastStopMs + stopsEveryMs : Infinity;
     let toMs = Math.min(this.#rounded(nowMs + lengthMs, lengthMs), stopMs, latestMs - leadMs);
     // The first timer of each length fires on time, since it may be no poll. So does one from before the last stop.
     const awaited = this.#watch

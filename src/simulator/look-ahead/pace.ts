@@ -24,6 +24,9 @@ export interface Pace {
   readonly writeDigest?: number | undefined;
 }
 
+/** It outlasts a daily job, and a deadline of 24 hours. */
+export const defaultLookAheadMs = 25 * 3_600_000;
+
 /** Idle time doubles, so a poller is run within any period that ends twice as late as it begins. */
 export const defaultPace: Pace = { exactUntilMs: 0, growth: 1 };
 
