@@ -31,7 +31,7 @@ const minSteps = 5000;
 /** A livelock shows only after several rounds of a continuation, so one with longer rounds than this can show none. */
 const maxStepsPerRound = 5000;
 
-const stepsPerPoll = 256;
+const eventsPerPoll = 256;
 
 export function crossChecked(
   instance: Instance,
@@ -107,17 +107,20 @@ function sampledRun(system: AnySystem, given: RunOptions, limits: Limits): Sampl
   const until = (ms: number) => simulate(system, { ...options, horizonMs: ms }, false);
   const horizons = horizonsOfTimers();
   let isCut = false;
+  // A monitor's evaluations are no steps, but cost as much.
+  let [slices, events] = [0, 0];
   const length: RunLength = {
     nextHorizon(simulation) {
       const nextMs = isLong ? horizons(simulation) : undefined;
-      isCut = nextMs !== undefined && (simulation.trace.length >= maxSteps || !mayContinue());
+      const work = Math.max(simulation.trace.length, slices++);
+      isCut = nextMs !== undefined && (work >= maxSteps || !mayContinue());
       return isCut ? undefined : nextMs;
     },
     // Beyond its share, a run is continued only while it makes no progress.
     budget: ({ steps, rounds, stepsWithProgress }) =>
-      (steps % stepsPerPoll !== 0 || mayContinue()) &&
+      (++events % eventsPerPoll !== 0 || mayContinue()) &&
       stepsWithProgress < maxSteps &&
-      steps < maxStepsPerRound * (rounds + 1),
+      Math.max(steps, events - steps) < maxStepsPerRound * (rounds + 1),
   };
   try {
     const run = simulate(system, options, length);

@@ -4,6 +4,7 @@ import {
   block,
   defineDesign,
   job,
+  monitor,
   queue,
   reject,
   type Steps,
@@ -229,6 +230,18 @@ describe('long work', () => {
     }
     const view = { all: [{ up: true, context: position }] } as never;
     expect(stepsTaken(view) === 1600).toBe(isProgress);
+  });
+
+  test('beside a monitor takes a bounded cross-check, although its evaluations are no steps', () => {
+    const reminder = defineDesign({
+      name: 'reminder',
+      services: { alerts: monitor({ rules: { Down: { expr: 'up == 0' } } }) },
+      processes: () => ({ main: job(() => sleep(86_400_000)) }),
+      properties: ({ eventually }) => [eventually('ends', ({ main }) => main.status !== 'running')],
+    });
+    const { verdict, remarks = [] } = verify(reminder).result;
+    expect(verdict).toBe('holds');
+    expect(remarks.map(({ message }) => message).join()).toMatch(/runs did not finish/);
   });
 
   describe('beside a worker that polls', () => {
