@@ -1,5 +1,6 @@
 /** The search with declared durations, against a search in discrete time and against simulated runs. */
 import { expect, test } from 'vitest';
+import { boundsMonitor } from '../../../src/designs/bounds/monitor.ts';
 import { designModel } from '../../../src/designs/calls/design-model.ts';
 import { durationsOf } from '../../../src/designs/calls/durations.ts';
 import type { Design } from '../../../src/designs/design.ts';
@@ -82,7 +83,7 @@ test.for([
   },
 );
 
-/** What runs reach whose calls take at most 40 ms, and the search does not with this bound. */
+/** What runs reach until a call exceeds this bound, and the search does not. Only a queued call takes over 40 ms. */
 function missedRuns(seed: number, callsWithinMs: number): readonly string[] {
   const system = (seed >= firstAlertSeed ? generatedAlerts : generatedDesign)(seed, 'competing');
   const design = designOf(system) as Design;
@@ -90,6 +91,7 @@ function missedRuns(seed: number, callsWithinMs: number): readonly string[] {
   const parts = design.build(instance.parameters);
   const nodes = instance.nodes.filter(({ id }) => id !== 'client' && !(id in parts.services));
   const crashes = seed % 2;
+  const durations = durationsOf(design, { callsWithinMs });
   const wanted = new Set<string>();
   let timeouts = 0;
   for (const at of seeds(8)) {
@@ -98,13 +100,16 @@ function missedRuns(seed: number, callsWithinMs: number): readonly string[] {
       ...(crashes > 0 ? [{ fault: 'crash', node, atMs: 9 * at, forMs: 20 } as const] : []),
       ...(at % 2 > 0 ? [{ fault: 'loss', probability: 1, atMs: 6 * at, forMs: 2 } as const] : []),
     ];
-    const speed = { latency: uniform(1, 15), forceLatency: constant(1), horizonMs: 1500 };
+    const speed = { latency: uniform(1, 9), forceLatency: constant(1), horizonMs: 1500 };
     const { trace } = run(system, { seed: at, faults, ...speed, trace: 'decisions' });
     const counter = new TimeoutCounter(parts);
     let { state } = initialState(instance);
     let losses = 0;
-    for (const { decision } of trace) {
+    let bounds = boundsMonitor(instance, parts, { timeouts: 1, crashes, durations }).offSchedule();
+    for (const { decision, atUs } of trace) {
       const step = apply(instance, state, decision);
+      bounds = bounds.after({ ...step, decision, atUs, before: state, after: step.state });
+      if (bounds.excess?.endsWith('takes longer than callsWithinMs')) break;
       counter.take(decision, step.effects);
       losses += Number(decision.type === 'drop');
       if (Math.max(counter.count, losses) > 1) break;
