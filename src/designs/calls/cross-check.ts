@@ -31,6 +31,9 @@ const minSteps = 5000;
 /** A livelock shows only after several rounds of a continuation, so one with longer rounds than this can show none. */
 const maxStepsPerRound = 5000;
 
+/** The budget of events without a step, such as a monitor's evaluations: for all runs, and the least for each. */
+const idleEvents = { shared: 100_000, perRun: 2000 };
+
 const eventsPerPoll = 256;
 
 export function crossChecked(
@@ -56,12 +59,15 @@ export function crossChecked(
     return !isStopped;
   };
   let spent = 0;
+  const idleBudget = { left: idleEvents.shared };
   for (const faults of schedules(instance, parts, result)) {
     if (spent >= maxSteps) break;
     if (!mayContinue()) return interrupted;
     const options = { seed: ++sample.count, parameters, faults, ...speed };
+    idleBudget.left = Math.max(idleBudget.left, idleEvents.perRun);
     const { run, whole, unfinished } = sampledRun(system, options, {
       maxSteps,
+      idleBudget,
       mayContinue,
       isLong: sample.count === 1,
     });
@@ -88,6 +94,7 @@ export function crossChecked(
 
 interface Limits {
   readonly maxSteps: number;
+  readonly idleBudget: { left: number };
   /** Whether the run waits for the design's long timers, even if no work or goal is pending. */
   readonly isLong: boolean;
   mayContinue(): boolean;
@@ -102,25 +109,30 @@ interface SampledRun {
 }
 
 function sampledRun(system: AnySystem, given: RunOptions, limits: Limits): SampledRun {
-  const { maxSteps, mayContinue, isLong } = limits;
+  const { maxSteps, idleBudget, mayContinue, isLong } = limits;
   const options = { ...given, horizonMs, trace: 'decisions' } as const;
   const until = (ms: number) => simulate(system, { ...options, horizonMs: ms }, false);
   const horizons = horizonsOfTimers();
   let isCut = false;
-  // A monitor's evaluations are no steps, but cost as much.
-  let [slices, events] = [0, 0];
+  let [events, lastSteps] = [0, 0];
+  const affordsEvent = (steps: number): boolean => {
+    const isIdle = steps === lastSteps;
+    lastSteps = steps;
+    return !isIdle || --idleBudget.left > 0;
+  };
   const length: RunLength = {
     nextHorizon(simulation) {
       const nextMs = isLong ? horizons(simulation) : undefined;
-      const work = Math.max(simulation.trace.length, slices++);
-      isCut = nextMs !== undefined && (work >= maxSteps || !mayContinue());
+      const steps = simulation.trace.length;
+      isCut = nextMs !== undefined && (steps >= maxSteps || !affordsEvent(steps) || !mayContinue());
       return isCut ? undefined : nextMs;
     },
     // Beyond its share, a run is continued only while it makes no progress.
     budget: ({ steps, rounds, stepsWithProgress }) =>
       (++events % eventsPerPoll !== 0 || mayContinue()) &&
+      affordsEvent(steps) &&
       stepsWithProgress < maxSteps &&
-      Math.max(steps, events - steps) < maxStepsPerRound * (rounds + 1),
+      steps < maxStepsPerRound * (rounds + 1),
   };
   try {
     const run = simulate(system, options, length);

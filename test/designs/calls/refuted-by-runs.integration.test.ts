@@ -18,6 +18,7 @@ import { advance, startPosition, stepsTaken } from '../../../src/designs/message
 import { type AnySystem, constant, type RunFile, replay, run, verify } from '../../../src/index.ts';
 import { retry, timeout } from '../../../src/patterns/index.ts';
 import { describeSettled } from '../../../src/reports/story/framing.ts';
+import { deep } from '../../sizes.ts';
 
 const limit = timeout({ after: constant(100) });
 
@@ -232,16 +233,36 @@ describe('long work', () => {
     expect(stepsTaken(view) === 1600).toBe(isProgress);
   });
 
-  test('beside a monitor takes a bounded cross-check, although its evaluations are no steps', () => {
-    const reminder = defineDesign({
-      name: 'reminder',
-      services: { alerts: monitor({ rules: { Down: { expr: 'up == 0' } } }) },
-      processes: () => ({ main: job(() => sleep(86_400_000)) }),
-      properties: ({ eventually }) => [eventually('ends', ({ main }) => main.status !== 'running')],
+  describe('beside a monitor, whose evaluations are no steps', () => {
+    const lateCall = (hours: number, serviceMs: number) =>
+      defineDesign({
+        name: 'late-call',
+        services: {
+          alerts: monitor({ rules: { Down: { expr: 'up == 0' } } }),
+          api: service({ operations: { get: () => 1 }, time: constant(serviceMs) }),
+        },
+        processes({ api }) {
+          const get = withPolicies(api.get, [retry({ attempts: null }), limit]);
+          const main = job(function* () {
+            yield* sleep(hours * 3_600_000);
+            yield* get();
+          });
+          return { main };
+        },
+        properties: ({ eventually }) => [
+          eventually('ends', ({ main }) => main.status !== 'running'),
+        ],
+      });
+
+    test('is followed for hours, to a call that always times out', () => {
+      expect(verify(lateCall(3, 150)).verdict).toBe('violated');
     });
-    const { verdict, remarks = [] } = verify(reminder).result;
-    expect(verdict).toBe('holds');
-    expect(remarks.map(({ message }) => message).join()).toMatch(/runs did not finish/);
+
+    deep.test('takes a bounded cross-check, which says that it did not finish', () => {
+      const { verdict, remarks = [] } = verify(lateCall(720, 1)).result;
+      expect(verdict).toBe('holds');
+      expect(remarks.map(({ message }) => message).join()).toMatch(/runs did not finish/);
+    });
   });
 
   describe('beside a worker that polls', () => {
