@@ -9,6 +9,7 @@ import { sessionWallet } from './programs/session-wallet.ts';
 import { twoBugs } from './programs/two-bugs.ts';
 import { projects } from './projects.ts';
 import { resultsOf } from './results.ts';
+import { programFile } from './search/outcomes.ts';
 
 const project = projects();
 
@@ -25,14 +26,13 @@ test('an operation gets the session that its client has prepared', () => {
 test('a poller reaches its deadline in an hour, unless lookAheadMs is shorter', () => {
   const { url } = project({
     'poller.mjs': `import { createServer } from 'node:http';
-      createServer((_, response) => response.end()).listen(80);
+      createServer((_, response) => response.end('1')).listen(80);
       const due = Date.now() + 3_600_000;
       setInterval(() => Date.now() < due || process.exit(1), 30_000);`,
-    'user.mjs': `export const ping = async () => (await fetch('http://poller')).status;`,
   });
   const nodes = {
-    poller: program(url('poller.mjs')),
-    user: client(url('user.mjs'), { operations: [{ type: 'ping' }] }),
+    app: program(url('poller.mjs')),
+    user: client(programFile('caller'), { operations: [{ type: 'visit', input: ['ping'] }] }),
   };
   const verdicts = [{}, { lookAheadMs: 600_000 }].map(
     (options) =>
