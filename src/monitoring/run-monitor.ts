@@ -13,7 +13,8 @@ import type { Expression } from './promql/expression.ts';
 import { ageThresholdMs } from './rules/age-threshold.ts';
 import { RuleEvaluator } from './rules/evaluate-rules.ts';
 import type { Rule, RuleGroup } from './rules/rule-file.ts';
-import { Scraper } from './scrape/scraper.ts';
+import { TrafficScraper } from './scrape/scraper.ts';
+import { type TrafficEvent, trafficListener } from './scrape/traffic.ts';
 import { SeriesStore } from './series.ts';
 
 /** A healthy run has no series for a failure, so these labels do not show a mistake. */
@@ -44,11 +45,14 @@ export function runMonitor(groups: readonly RuleGroup[], everyMs: number): Alert
     lagMs: Math.max(...lagsMs) + 3 * Math.max(everyMs, ...intervalsMs),
     start(nodes) {
       const store = new SeriesStore();
-      const scraper = new Scraper(nodes, store, { everyMs });
+      const scraper = new TrafficScraper(nodes, store, { everyMs });
       const evaluator = new RuleEvaluator(groups, store, { stepMs: everyMs });
+      // Events wait for the next evaluation, so a monitor that has stopped scrapes nothing.
+      const events: TrafficEvent[] = [];
       return {
-        listener: scraper,
+        listener: trafficListener((event) => events.push(event)),
         evaluate(atMs) {
+          for (const event of events.splice(0)) scraper.add(event);
           scraper.scrapeUntil(atMs * 1000 + 1);
           evaluator.evaluateAt(atMs);
           const failed = rules.find((rule) => evaluator.mistakeOf(rule) !== undefined);

@@ -22,7 +22,8 @@ import type { Steps } from './steps.ts';
  * Why a verdict is unknown. `unfinished`: the search or the analysis did not finish; `bounds`: it depends on states
  * beyond the system's constraint or boundary; `history`: the budget for one history ran out; `late timers`: a timer can
  * starve under synchronous timing; `not replayed`: the system does not reproduce a counterexample of the call level;
- * `approximation`: a goal stays possible only through a failure that the call level allows at any time.
+ * `approximation`: a goal stays possible only through a failure that the call level allows at any time;
+ * `alerts`: a simulated run violates it only after its budget for alert rules has run out.
  */
 export type UnknownReason =
   | 'unfinished'
@@ -30,7 +31,8 @@ export type UnknownReason =
   | 'history'
   | 'late timers'
   | 'not replayed'
-  | 'approximation';
+  | 'approximation'
+  | 'alerts';
 
 export type VerdictWithWitness<L> = PropertyVerdict & {
   readonly reason?: UnknownReason;

@@ -17,6 +17,7 @@ import { type RunLength, simulate } from '../../simulator/run.ts';
 import { excessOf, printedBounds } from '../bounds/monitor.ts';
 import type { Parts } from '../design.ts';
 import { speedWithin } from './durations.ts';
+import { EvaluationLimit } from './evaluation-limit.ts';
 import { horizonMs, horizonsOfTimers } from './run-length.ts';
 import { stuck } from './stuck.ts';
 
@@ -31,8 +32,8 @@ const minSteps = 5000;
 /** A livelock shows only after several rounds of a continuation, so one with longer rounds than this can show none. */
 const maxStepsPerRound = 5000;
 
-/** The budget of events without a step, such as a monitor's evaluations: for all runs, and the least for each. */
-const idleEvents = { shared: 100_000, perRun: 2000 };
+/** The budget of evaluations by monitors, which are no steps: for all runs, and the least for each. */
+const maxEvaluations = { shared: 100_000, perRun: 2000 };
 
 const eventsPerPoll = 256;
 
@@ -50,7 +51,7 @@ export function crossChecked(
   const system = { ...instance.system, properties, scenarios: {} };
   const speed = result.calls?.durations && speedWithin(result.calls.durations);
   const sample = { count: 0, steps: 0 };
-  const notes: { beyond?: string; unfinished?: string } = {};
+  const notes: { beyond?: string; unfinished?: string; alerts?: string } = {};
   const maxSteps = Math.max(minSteps, generated);
   const interrupted = { ...result, verdict: 'unknown', complete: false } as const;
   let isStopped = false;
@@ -59,15 +60,15 @@ export function crossChecked(
     return !isStopped;
   };
   let spent = 0;
-  const idleBudget = { left: idleEvents.shared };
+  let evaluations = maxEvaluations.shared;
   for (const faults of schedules(instance, parts, result)) {
     if (spent >= maxSteps) break;
     if (!mayContinue()) return interrupted;
     const options = { seed: ++sample.count, parameters, faults, ...speed };
-    idleBudget.left = Math.max(idleBudget.left, idleEvents.perRun);
+    const timeline = new EvaluationLimit(evaluations);
     const { run, whole, unfinished } = sampledRun(system, options, {
       maxSteps,
-      idleBudget,
+      timeline,
       mayContinue,
       isLong: sample.count === 1,
     });
@@ -77,6 +78,10 @@ export function crossChecked(
     // The long run has a budget of its own, so that it displaces no run with a crash.
     spent += trace.filter(({ atUs = 0 }) => atUs <= 1000 * horizonMs).length + steps;
     if (unfinished !== undefined) notes.unfinished ??= unfinished;
+    evaluations = Math.max(timeline.left, maxEvaluations.perRun);
+    const { reachedAtMs } = timeline;
+    if (reachedAtMs !== undefined)
+      notes.alerts ??= `A simulated run stopped evaluating alert rules after ${formatRoughly(reachedAtMs)}, and went on with the alerts unchanged.`;
     const found = violationOf(run, result.safetyOnly === true);
     if (found === undefined) continue;
     // Work that never succeeds in time repeats without end, so it leaves any constraint.
@@ -86,7 +91,10 @@ export function crossChecked(
       ...(isTooSlow ? { allowsSlowCalls: true } : { constraint: system.constraint }),
     };
     const excess = excessOf(instance, parts, bounds, whole().trace);
-    if (excess === undefined) return refuted(result, found, run, sample);
+    if (excess === undefined)
+      return reachedAtMs === undefined
+        ? refuted(result, found, run, sample)
+        : unconfirmed({ ...result, randomWalks: sample }, found, run, reachedAtMs);
     notes.beyond ??= `A simulated run beyond the bounds violates "${found.name}": ${excess}.`;
   }
   return Object.values(notes).reduce<CheckResult>(withRemark, { ...result, randomWalks: sample });
@@ -94,7 +102,7 @@ export function crossChecked(
 
 interface Limits {
   readonly maxSteps: number;
-  readonly idleBudget: { left: number };
+  readonly timeline: EvaluationLimit;
   /** Whether the run waits for the design's long timers, even if no work or goal is pending. */
   readonly isLong: boolean;
   mayContinue(): boolean;
@@ -109,33 +117,28 @@ interface SampledRun {
 }
 
 function sampledRun(system: AnySystem, given: RunOptions, limits: Limits): SampledRun {
-  const { maxSteps, idleBudget, mayContinue, isLong } = limits;
+  const { maxSteps, timeline, mayContinue, isLong } = limits;
+  const evaluations = timeline.left;
   const options = { ...given, horizonMs, trace: 'decisions' } as const;
-  const until = (ms: number) => simulate(system, { ...options, horizonMs: ms }, false);
+  const until = (ms: number) =>
+    simulate(system, { ...options, horizonMs: ms }, false, new EvaluationLimit(evaluations));
   const horizons = horizonsOfTimers();
   let isCut = false;
-  let [events, lastSteps] = [0, 0];
-  const affordsEvent = (steps: number): boolean => {
-    const isIdle = steps === lastSteps;
-    lastSteps = steps;
-    return !isIdle || --idleBudget.left > 0;
-  };
+  let events = 0;
   const length: RunLength = {
     nextHorizon(simulation) {
       const nextMs = isLong ? horizons(simulation) : undefined;
-      const steps = simulation.trace.length;
-      isCut = nextMs !== undefined && (steps >= maxSteps || !affordsEvent(steps) || !mayContinue());
+      isCut = nextMs !== undefined && (simulation.trace.length >= maxSteps || !mayContinue());
       return isCut ? undefined : nextMs;
     },
     // Beyond its share, a run is continued only while it makes no progress.
     budget: ({ steps, rounds, stepsWithProgress }) =>
       (++events % eventsPerPoll !== 0 || mayContinue()) &&
-      affordsEvent(steps) &&
       stepsWithProgress < maxSteps &&
       steps < maxStepsPerRound * (rounds + 1),
   };
   try {
-    const run = simulate(system, options, length);
+    const run = simulate(system, options, length, timeline);
     const { end, steps = 0, untilMs = run.virtualMs } = run.continuation ?? {};
     const whole = () => (steps > 0 || end === 'failure' ? until(untilMs) : run);
     if (end === 'failure') return { run: whole(), whole };
@@ -176,19 +179,36 @@ function violationOf({ properties, outcome }: Run, isSafetyOnly: boolean) {
   return { name: stuck, kind: 'eventually', verdict: 'violated', exercised: true } as const;
 }
 
+function propertiesWith({ properties }: CheckResult, property: CheckedProperty): CheckedProperty[] {
+  const position = properties.findIndex(({ name }) => name === property.name);
+  return position < 0 ? [...properties, property] : properties.with(position, property);
+}
+
+/** A replay would go on evaluating the alert rules, so this run is no counterexample. */
+function unconfirmed(
+  result: CheckResult,
+  { name, kind }: CheckedProperty,
+  run: Run,
+  stoppedAtMs: number,
+): CheckResult {
+  const property = { name, kind, verdict: 'unknown', reason: 'alerts', exercised: true } as const;
+  const endMs = run.continuation?.untilMs ?? run.virtualMs;
+  return withRemark(
+    { ...result, verdict: 'unknown', properties: propertiesWith(result, property) },
+    `A simulated run of ${formatRoughly(endMs)} violates "${name}", but it evaluated alert rules for only ${formatRoughly(stoppedAtMs)}. To get the counterexample, check the design without its monitor, or with a much longer everyMs.`,
+  );
+}
+
 function refuted(
   result: CheckResult,
   found: CheckedProperty,
   run: Run,
   sample: { readonly count: number; readonly steps: number },
 ): CheckResult {
-  const others = result.properties.filter(({ name }) => name !== found.name);
-  const position = result.properties.findIndex(({ name }) => name === found.name);
-  const violated = { ...found, counterexample: runFileOf(run) };
   const refutation: CheckResult = {
     ...result,
     verdict: 'violated',
-    properties: others.toSpliced(position < 0 ? others.length : position, 0, violated),
+    properties: propertiesWith(result, { ...found, counterexample: runFileOf(run) }),
     randomWalks: { ...sample, violated: found.name },
   };
   if (result.verdict !== 'holds') return refutation;

@@ -258,10 +258,15 @@ describe('long work', () => {
       expect(verify(lateCall(3, 150)).verdict).toBe('violated');
     });
 
-    deep.test('takes a bounded cross-check, which says that it did not finish', () => {
+    test('is unknown if that call comes after the last evaluation', () => {
+      const { verdict, properties } = verify(lateCall(48, 150)).result;
+      expect([verdict, properties[0]?.reason]).toEqual(['unknown', 'alerts']);
+    });
+
+    deep.test('holds if the call succeeds, and says when the evaluations stopped', () => {
       const { verdict, remarks = [] } = verify(lateCall(720, 1)).result;
       expect(verdict).toBe('holds');
-      expect(remarks.map(({ message }) => message).join()).toMatch(/runs did not finish/);
+      expect(remarks.map(({ message }) => message).join()).toMatch(/stopped evaluating/);
     });
   });
 
