@@ -104,7 +104,7 @@ function endingOf(
   const what = declared ?? describeWaits(waits);
   if (end === 'deadlock' || end === 'livelock') return { outcome: 'stuck', reason: what };
   const advice =
-    system.progress === undefined
+    system.progress === undefined && system.execution === undefined
       ? 'if that is no progress, declare its `progress`'
       : 'if its work takes longer, give a later horizon';
   const why =
