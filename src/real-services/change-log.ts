@@ -1,5 +1,5 @@
 /** The work and the writes of one run, from which a look-ahead tells idle time and clean-ups. */
-import type { Change, Purge } from '../model/system/opaque-execution.ts';
+import type { Change, Purge, StoreDetail } from '../model/system/opaque-execution.ts';
 import type { StoreCall } from './attempt-log.ts';
 import type { Observed } from './conditions.ts';
 import type { RealNode } from './node/machine.ts';
@@ -12,6 +12,7 @@ import { WriteDigest } from './write-digest.ts';
 interface StoreMark extends StoreCall {
   readonly session?: number;
   readonly isEmpty?: boolean;
+  readonly returned?: StoreDetail['rows'];
   readonly parameters?: unknown;
   readonly arguments?: unknown;
   readonly script?: string;
@@ -56,9 +57,13 @@ export class ChangeLog {
     for (const [query, tables] of Object.entries(reads))
       this.#tables.set(query, kind === 'redis' ? tables : tables.map(bareName));
     const marks: (StoreMark & { readonly name: string })[] = [];
-    for (const action of actions) {
+    for (const [at, action] of actions.entries()) {
       if (action.type === 'mark' && (kind === 'postgres' || kind === 'redis'))
-        marks.push({ ...(action.data as StoreMark), name: action.name });
+        marks.push({
+          ...(action.data as StoreMark),
+          name: action.name,
+          returned: output.returned?.[at],
+        });
       if (action.type === 'call') {
         this.#lastCall = { text: `${name}: ${action.operation}` };
         this.digest.addCall(JSON.stringify([name, action.operation, action.input]));
@@ -79,13 +84,13 @@ export class ChangeLog {
       return;
     const commands = marks.filter(({ keys }) => keys?.some((key) => writes.includes(key)));
     const watched = this.#queriesReading(kind === 'redis' ? writes : writes.map(bareName));
-    for (const { statement, command, parameters, arguments: words } of [
+    for (const { statement, command, parameters, arguments: words, result, returned } of [
       ...committed.filter(mayWrite),
       ...commands,
     ]) {
       const [text = '', values] = [statement ?? command, parameters ?? words];
       this.digest.add(JSON.stringify([name, text, values]));
-      this.#progress.add(text, values, watched, now);
+      this.#progress.add({ text, values: [values].flat(), result, returned }, watched, now);
     }
     const all = kind === 'postgres' ? sqlWrites(committed) : redisWrites(marks, writes);
     const purgesOf = (some: readonly Write[]) =>

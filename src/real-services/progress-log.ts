@@ -1,7 +1,26 @@
 /** Tells the writes that may advance a long job from heartbeats and retries, which can go on forever. */
 import { hash } from 'node:crypto';
+import type { StoreDetail } from '../model/system/opaque-execution.ts';
 
-/** A long number is a time, unless it is an id. */
+/** An SQL statement with its parameters, or a Redis command with its arguments. */
+interface StoreWrite {
+  readonly text: string;
+  readonly values: readonly unknown[];
+  /** The summary of the response. */
+  readonly result?: string | undefined;
+  /** Its first rows, if the response names their columns. */
+  readonly returned?: StoreDetail['rows'];
+}
+
+/** What a write does, apart from the bookkeeping of its attempts. */
+interface Effect {
+  readonly identity: string;
+  readonly isCumulative: boolean;
+}
+
+const distanceUnitMs = 10_000;
+
+/** A long number may be a time, unless it is an id. */
 const times = /\d{4}-\d\d-\d\d[ T][\d:.]+|\b(?<!id"? ?(=|in ?\() ?'?)\d{10,}(\.\d+)?\b/gi;
 const countsRetries = /(attempt|retr[yi]|\btries|failure)\w*"?\s*[=\d]/i;
 /** A step that succeeds may also reset the count, save it again, or add nothing to it. */
@@ -15,41 +34,76 @@ const bookkeeping =
 const equation =
   /\b(\w+)"?\s*=\s*('[^']*'|[^,]*?(?=,|\b(where|and|or|from|limit|returning)\b|$))/gi;
 
-/** Each repetition has a further effect: a counter, a new or removed item, or a batch that is no claim. */
+/** Each repetition has a further effect: a counter, or a new or removed item. */
 const cumulative = [
   /\b(\w+)"?\s*=\s*\(?[\w".]*\b\1"?\s*[+-]\s*[\d$]+(?![\d:]|\s*\*)/,
-  /^\s*(delete\s|insert\s(?!.*\bdo\s+update\b)|update\s(?!.*\breturning\b).*\blimit\b)/is,
+  /^\s*(delete\s|insert\s(?!.*\bdo\s+update\b))/is,
   /^([HZ]?(INCR|DECR)|[LR]PUSH|[LRSZ]POP|XADD)/,
 ];
 
+/** An update with a query, or a call of a function. Only its result tells whether its rows are the same as before. */
+const picksRows =
+  /^(?=.*\bset\s).*\bselect\b|^\s*select\s+(\*\s+from\s+)?(?!pg_|count\()[\w."]+\(/is;
+
 const accumulates = (text: string): boolean => cumulative.some((pattern) => pattern.test(text));
 
-/** A write that counts attempts is judged without its bookkeeping. */
-function effectOf(text: string, values: readonly unknown[]) {
-  const bind = (sql: string) => sql.replaceAll(/\$(\d+)/g, (_, at) => String(values[at - 1]));
-  const write = [bind(text), ...values].join(' ');
-  if (!countsRetries.test(write.replaceAll(firstAttempt, '')))
-    return { write, isCumulative: accumulates(text) };
-  const isRedisCommand = /^\w+$/.test(text);
-  if (isRedisCommand) {
-    const rest = values.filter((_, at) => !bookkeeping.test(String(values[at - 1])));
-    return { write: [text, ...rest].join(' '), isCumulative: false };
-  }
-  const rest = text.replaceAll(equation, (part, column) =>
-    bookkeeping.test(column) || /\+\s*0[\s)]*$/.test(bind(part)) ? '' : part,
-  );
-  return { write: bind(rest), isCumulative: accumulates(rest) };
+const isRetry = (write: string): boolean => countsRetries.test(write.replaceAll(firstAttempt, ''));
+
+function redisEffect({ text, values }: StoreWrite): Effect {
+  const [key, ...words] = values;
+  const rest = isRetry(words.join(' '))
+    ? words.filter((_, at) => !bookkeeping.test(String(words[at - 1])))
+    : words;
+  return {
+    identity: [text, key, ...rest].join(' '),
+    isCumulative: rest.length === words.length && accumulates(text),
+  };
 }
+
+function sqlEffect({ text, values, result = '', returned = [] }: StoreWrite): Effect {
+  const bind = (sql: string) => sql.replaceAll(/\$(\d+)/g, (_, at) => String(values[at - 1]));
+  const whole = [bind(text), ...values].join(' ');
+  const rest = isRetry(whole) ? withoutBookkeeping(text, bind) : text;
+  const identity = rest === text ? whole : bind(rest);
+  if (!picksRows.test(text)) return { identity, isCumulative: accumulates(rest) };
+  const columns = returned.flat().filter(([name]) => !bookkeeping.test(name));
+  const showsRows =
+    returned.length > 0
+      ? columns.some(([name]) => /id$/i.test(name))
+      : result.startsWith('(') && !/^\([tf1]?\)(,|$)/.test(result);
+  return {
+    identity: `${identity} ${columns.length > 0 ? columns.join() : result}`,
+    isCumulative: accumulates(rest) || !showsRows,
+  };
+}
+
+/** A column that is only compared may be part of a key, so it stays. */
+function withoutBookkeeping(text: string, bind: (sql: string) => string): string {
+  const assignments = text.match(/\bset\b.*?(?=\bwhere\b|$)/gis)?.join() ?? '';
+  const assigned = Array.from(assignments.matchAll(equation), ([, column]) => column);
+  return text.replaceAll(equation, (part, column) =>
+    assigned.includes(column) && (bookkeeping.test(column) || /\+\s*0[\s)]*$/.test(bind(part)))
+      ? ''
+      : part,
+  );
+}
+
+/** A number is in seconds, or in a unit that is a power of 1,000 smaller. */
+const millisecondsOf = (time: string): number =>
+  time.includes('-')
+    ? Date.parse(`${time.replace(' ', 'T')}Z`)
+    : Number(time) / 1000 ** Math.floor(Math.log10(Number(time)) / 3 - 4);
 
 export class ProgressLog {
   /** The last such write to the tables or keys of each query. */
   readonly #latest = new Map<string, { readonly text: string; readonly at: number }>();
   readonly #seen = new Set<string>();
 
-  add(text: string, values: unknown, queries: readonly string[], at: number): void {
+  add(write: StoreWrite, queries: readonly string[], at: number): void {
     if (queries.length === 0) return;
-    const { write, isCumulative } = effectOf(text, [values].flat());
-    if (isCumulative || this.#isNew(write.replaceAll(times, '')))
+    const { text } = write;
+    const { identity, isCumulative } = /^\w+$/.test(text) ? redisEffect(write) : sqlEffect(write);
+    if (isCumulative || this.#hasNewValue(identity, at))
       for (const query of queries) this.#latest.set(query, { text, at });
   }
 
@@ -58,8 +112,18 @@ export class ProgressLog {
       ?.text;
   }
 
-  #isNew(write: string): boolean {
+  /** The time of a heartbeat or a lease keeps its distance from the clock. A cursor or a long id does not. */
+  #hasNewValue(identity: string, at: number): boolean {
+    const cursors = (identity.match(times) ?? []).filter(
+      (time) =>
+        this.#isNew(`time ${time}`) &&
+        this.#isNew(`distance ${Math.round((millisecondsOf(time) - at) / distanceUnitMs)}`),
+    );
+    return this.#isNew(identity.replaceAll(times, '')) || cursors.length > 0;
+  }
+
+  #isNew(value: string): boolean {
     const { size } = this.#seen;
-    return this.#seen.add(hash('sha1', write)).size > size;
+    return this.#seen.add(hash('sha1', value)).size > size;
   }
 }

@@ -7,7 +7,7 @@ import { fuzz } from '../../src/fuzzing/index.ts';
 import { shrinkFailure } from '../../src/fuzzing/shrink-failure.ts';
 import { type AnySystem, type Fault, type Run, type RunFile, run } from '../../src/index.ts';
 import { instantiate } from '../../src/model/system/instance.ts';
-import { defineRealServices, program, redis } from '../../src/real-services/index.ts';
+import { defineRealServices, postgres, program, redis } from '../../src/real-services/index.ts';
 import { hasTool } from '../prerequisites.ts';
 import { deep } from '../sizes.ts';
 import { isDone, noLostUpdate, office } from './search/office.ts';
@@ -412,5 +412,23 @@ describe.runIf(hasTool('postgres'))('a clean-up', () => {
       verdict: 'unknown',
       reason: expect.stringContaining('lookAheadMs'),
     });
+  });
+});
+
+deep.describe.runIf(hasTool('postgres'))('a relay with hours of work', () => {
+  test.each([
+    [true, 'unknown'],
+    [false, 'violated'],
+  ])('is stuck only if it sends nothing (sends: %s)', (sends, verdict) => {
+    const system = defineRealServices({
+      name: 'relay',
+      nodes: {
+        db: postgres(`create table outbox as select 0 as attempts, false as sent, generate_series(1, 9000) as id;
+          create index on outbox (id); create index on outbox (id) where not sent`),
+        app: program(programFile('relay'), { env: { SENDS: sends } }),
+      },
+      endConditions: { sent: 'select 1 from outbox where not sent limit 1' },
+    });
+    expect(run(system, { seed: 1 }).verdict).toBe(verdict);
   });
 });

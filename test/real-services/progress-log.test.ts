@@ -26,6 +26,8 @@ test.each([
   [false, 'update jobs set attempts = attempts + 1, last_error = $1', 'id=a', 'id=b'],
   [true, 'update outbox set sent = true where id = $1', '1893456000000', '1893456005000'],
   [false, 'update jobs set tries = tries + 1, run_at = now() + $1::interval', '2 s', '4 s'],
+  [true, 'select process_next()', '', ''],
+  [false, 'select attempts from jobs where id = 1', '', ''],
   [true, 'INCR', 'done', 'done'],
   [false, 'update jobs set until = $1', '2030-01-01T00:00:01.5Z', '2030-01-01T00:00:05.5Z'],
   [false, 'update jobs set until = until + $1::interval', '5 s', '5 s'],
@@ -33,13 +35,52 @@ test.each([
   [false, 'update jobs set attempts = attempts + $1', '1', '1'],
   [false, 'update jobs set attempts = $1', '10', '11'],
   [false, 'update jobs set "retryCount" = $1', '7', '8'],
-  [false, 'update t set x = 1 where id = (select id from t limit 1) returning id', '', ''],
+  [true, 'update outbox set attempts = attempts + 1 where stream = 1 and version = $1', '7', '8'],
+  [false, 'update t set tries = tries + 1, version = $1 + 1 where version = $1', '7', '8'],
+  [true, 'update jobs set synced = $1', '2029-01-01T00:00:00Z', '2029-01-01T01:00:00Z'],
+  [true, 'SET', ['job:retry_payments', '7'], ['job:retry_payments', '8']],
+  [true, 'INCRBY', ['job:retry_payments', '5'], ['job:retry_payments', '5']],
+  [true, 'with n as (select min(id) from t) update t set x = 1 from n where id = min', '', ''],
+  [false, 'SET', '1893450000 1893456000', '1893450000 1893456005'],
   [false, 'insert into locks values (1) on conflict (id) do update set at = now()', '', ''],
   [false, 'SET', 'seen 1893456000000', 'seen 1893456005000'],
 ])('a repetition is progress (%s): %s', (isProgress, text, first, second) => {
   const log = new ProgressLog();
-  log.add(text, [first].flat(), ['done'], 1);
-  log.add(text, [second].flat(), ['done'], 2);
+  log.add({ text, values: [first].flat() }, ['done'], 0);
+  log.add({ text, values: [second].flat() }, ['done'], 5000);
   expect(log.since(1, ['done'])).toBe(isProgress ? text : undefined);
   expect(log.since(1, ['other'])).toBeUndefined();
+});
+
+/** Whether a write in each second still counts as progress after nine minutes. */
+function keepsAdvancing(writeAt: (second: number) => Parameters<ProgressLog['add']>[0]): boolean {
+  const log = new ProgressLog();
+  for (let second = 0; second < 600; second++) log.add(writeAt(second), ['done'], 1000 * second);
+  return log.since(540_000, ['done']) !== undefined;
+}
+
+test.each([
+  ['long ids', true, (second: number) => `{${1700000000000000000n + BigInt(second)}}`],
+  ['a slow cursor', true, (second: number) => new Date(1.8e12 + 10 * second).toISOString()],
+  ['a lease with jitter', false, (second: number) => 1.9e12 + 1000 * (second + (second % 29))],
+  ['a heartbeat in microseconds', false, (second: number) => 1.9e15 + 1e6 * second],
+  ['a heartbeat beside its start', false, (second: number) => [1.9e9, 1.9e9 + second].join()],
+])('writing %s is progress: %s', (_, isProgress, valueAt) => {
+  const text = 'update t set x = $1';
+  expect(keepsAdvancing((second) => ({ text, values: [valueAt(second)] }))).toBe(isProgress);
+});
+
+test.each([
+  ['new rows', true, (second: number) => ({ id: `${second}`, attempts: '1' })],
+  ['one row', false, (second: number) => ({ id: '1', attempts: `${second}` })],
+  ['one row, with only its id', false, () => ({ id: '1' })],
+  ['rows that it does not show', true, () => ({ count: '10' })],
+])('a claim of %s is progress: %s', (_, isProgress, rowAt) => {
+  const claim = (second: number) => ({
+    text: 'update t set attempts = attempts + 1 where id = (select id from t limit 1) returning *',
+    values: [],
+    result: `(${Object.values(rowAt(second)).join(', ')})`,
+    returned: [Object.entries(rowAt(second))],
+  });
+  expect(keepsAdvancing(claim)).toBe(isProgress);
 });

@@ -159,13 +159,14 @@ export class Lockstep implements Engine<DatabaseSettings> {
       ...this.#evaluator.timers,
     ];
     const wakeAt = timers.length === 0 ? null : Math.min(...timers.map(({ dueAt }) => dueAt));
-    const { actions, writes, reads, lockWaits, details } = this.#output;
+    const { actions, writes, reads, returned, lockWaits, details } = this.#output;
     return {
       actions,
       wakeAt,
       timers,
       writes: [...writes],
       reads,
+      returned,
       ...(lockWaits.length > 0 && { lockWaits }),
       ...(isDetailed && { details }),
     };
