@@ -23,7 +23,7 @@ import type { Steps } from './steps.ts';
  * beyond the system's constraint or boundary; `history`: the budget for one history ran out; `late timers`: a timer can
  * starve under synchronous timing; `not replayed`: the system does not reproduce a counterexample of the call level;
  * `approximation`: a goal stays possible only through a failure that the call level allows at any time;
- * `alerts`: a simulated run violates it only after its budget for alert rules has run out.
+ * `unconfirmed`: a simulated run suggests a violation, but is too long to confirm it.
  */
 export type UnknownReason =
   | 'unfinished'
@@ -32,7 +32,7 @@ export type UnknownReason =
   | 'late timers'
   | 'not replayed'
   | 'approximation'
-  | 'alerts';
+  | 'unconfirmed';
 
 export type VerdictWithWitness<L> = PropertyVerdict & {
   readonly reason?: UnknownReason;

@@ -143,7 +143,8 @@ function describeUnknownReason(result: CheckResult): string {
     .map(({ name }) => name);
   if (hasReason('not replayed'))
     return 'a counterexample at the call level could not be reproduced with messages within the bounds';
-  if (hasReason('alerts')) return 'a simulated run failed after its monitors had stopped';
+  if (hasReason('unconfirmed'))
+    return 'a simulated run suggests a violation but is too long to confirm it';
   if (hasReason('approximation'))
     return 'a goal stays possible only if a policy or a full queue rejects a call, which the call level allows at any time; use --timing asynchronous';
   if (hasReason('late timers'))
@@ -191,7 +192,7 @@ export function propertyNote({
   anyTimeouts,
 }: PropertyVerdict & { readonly reason?: string; readonly anyTimeouts?: true }): string {
   if (reason === 'not replayed') return 'a counterexample of calls did not replay with messages';
-  if (reason === 'alerts') return 'fails in a long run without its alert rules';
+  if (reason === 'unconfirmed') return 'a simulated run suggests a violation';
   if (reason === 'approximation') return 'depends on a rejection that may be impossible';
   if (reason === 'bounds') return 'depends on states beyond the bounds';
   if (reason === 'late timers') return 'depends on a timer that may never fire';

@@ -10,6 +10,7 @@ import { formatRoughly } from '../../model/data/format-duration.ts';
 import { withRealGlobals } from '../../model/machine/purity.ts';
 import type { Schedule } from '../../model/situation/faults.ts';
 import type { Instance } from '../../model/system/instance.ts';
+import { isTemporalKind } from '../../model/system/property.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import type { Run, RunOptions } from '../../simulator/options.ts';
 import { runFileOf } from '../../simulator/replay/run-file.ts';
@@ -18,6 +19,7 @@ import { excessOf, printedBounds } from '../bounds/monitor.ts';
 import type { Parts } from '../design.ts';
 import { speedWithin } from './durations.ts';
 import { EvaluationLimit } from './evaluation-limit.ts';
+import { forcedTimeouts } from './forced-timeouts.ts';
 import { horizonMs, horizonsOfTimers } from './run-length.ts';
 import { stuck } from './stuck.ts';
 
@@ -64,7 +66,8 @@ export function crossChecked(
   for (const faults of schedules(instance, parts, result)) {
     if (spent >= maxSteps) break;
     if (!mayContinue()) return interrupted;
-    const options = { seed: ++sample.count, parameters, faults, ...speed };
+    const { listener, repeatedCall } = forcedTimeouts(parts);
+    const options = { seed: ++sample.count, parameters, faults, listener, ...speed };
     const timeline = new EvaluationLimit(evaluations);
     const { run, whole, unfinished } = sampledRun(system, options, {
       maxSteps,
@@ -83,6 +86,17 @@ export function crossChecked(
     if (reachedAtMs !== undefined)
       notes.alerts ??= `A simulated run stopped evaluating alert rules after ${formatRoughly(reachedAtMs)}, and went on with the alerts unchanged.`;
     const found = violationOf(run, result.safetyOnly === true);
+    const [goal, call] = [
+      faults.length === 0 && !result.safetyOnly && pendingGoal(run),
+      repeatedCall(),
+    ];
+    if (found === undefined && goal && call)
+      return unconfirmed(
+        result,
+        goal,
+        sample,
+        `A simulated run was still waiting when it ran out of steps, and the calls from ${call} kept timing out. Their timeout is below the service's shortest time, so they can never succeed.`,
+      );
     if (found === undefined) continue;
     // Work that never succeeds in time repeats without end, so it leaves any constraint.
     const isTooSlow = faults.length === 0 && !isSafety(found.kind);
@@ -94,7 +108,12 @@ export function crossChecked(
     if (excess === undefined)
       return reachedAtMs === undefined
         ? refuted(result, found, run, sample)
-        : unconfirmed({ ...result, randomWalks: sample }, found, run, reachedAtMs);
+        : unconfirmed(
+            result,
+            found,
+            sample,
+            `A simulated run violates "${found.name}", but it evaluated alert rules for only ${formatRoughly(reachedAtMs)}. To get the counterexample, check the design without its monitor, or with a much longer everyMs.`,
+          );
     notes.beyond ??= `A simulated run beyond the bounds violates "${found.name}": ${excess}.`;
   }
   return Object.values(notes).reduce<CheckResult>(withRemark, { ...result, randomWalks: sample });
@@ -184,19 +203,31 @@ function propertiesWith({ properties }: CheckResult, property: CheckedProperty):
   return position < 0 ? [...properties, property] : properties.with(position, property);
 }
 
-/** A replay would go on evaluating the alert rules, so this run is no counterexample. */
+/** What the run was waiting for when its budget ran out. */
+function pendingGoal({ continuation, properties }: Run) {
+  if (continuation?.end !== 'budget') return undefined;
+  const goal = properties.find(
+    ({ kind, verdict }) => isTemporalKind(kind) && verdict === 'unknown',
+  );
+  return goal ?? ({ name: stuck, kind: 'eventually' } as const);
+}
+
+/** The result if a run suggests a violation, but is no counterexample. */
 function unconfirmed(
   result: CheckResult,
-  { name, kind }: CheckedProperty,
-  run: Run,
-  stoppedAtMs: number,
+  { name, kind }: Pick<CheckedProperty, 'name' | 'kind'>,
+  sample: { readonly count: number; readonly steps: number },
+  remark: string,
 ): CheckResult {
-  const property = { name, kind, verdict: 'unknown', reason: 'alerts', exercised: true } as const;
-  const endMs = run.continuation?.untilMs ?? run.virtualMs;
-  return withRemark(
-    { ...result, verdict: 'unknown', properties: propertiesWith(result, property) },
-    `A simulated run of ${formatRoughly(endMs)} violates "${name}", but it evaluated alert rules for only ${formatRoughly(stoppedAtMs)}. To get the counterexample, check the design without its monitor, or with a much longer everyMs.`,
-  );
+  const property = {
+    name,
+    kind,
+    verdict: 'unknown',
+    reason: 'unconfirmed',
+    exercised: true,
+  } as const;
+  const properties = propertiesWith(result, property);
+  return withRemark({ ...result, verdict: 'unknown', properties, randomWalks: sample }, remark);
 }
 
 function refuted(
