@@ -84,13 +84,13 @@ export class ChangeLog {
       return;
     const commands = marks.filter(({ keys }) => keys?.some((key) => writes.includes(key)));
     const watched = this.#queriesReading(kind === 'redis' ? writes : writes.map(bareName));
-    for (const { statement, command, parameters, arguments: words, result, returned } of [
+    for (const { statement, command, parameters, arguments: words, returned } of [
       ...committed.filter(mayWrite),
       ...commands,
     ]) {
       const [text = '', values] = [statement ?? command, parameters ?? words];
       this.digest.add(JSON.stringify([name, text, values]));
-      this.#progress.add({ text, values: [values].flat(), result, returned }, watched, now);
+      this.#progress.add({ text, values: [values].flat(), returned }, watched, now);
     }
     const all = kind === 'postgres' ? sqlWrites(committed) : redisWrites(marks, writes);
     const purgesOf = (some: readonly Write[]) =>

@@ -6,9 +6,7 @@ import type { StoreDetail } from '../model/system/opaque-execution.ts';
 interface StoreWrite {
   readonly text: string;
   readonly values: readonly unknown[];
-  /** The summary of the response. */
-  readonly result?: string | undefined;
-  /** Its first rows, if the response names their columns. */
+  /** The first rows of the response, if it names their columns. */
   readonly returned?: StoreDetail['rows'];
 }
 
@@ -28,7 +26,7 @@ const firstAttempt = /\b\w+"?\s*=\s*([01]|\(?[\w".]+\s*\+\s*0)\b(?!\s*\+)/g;
 
 /** The columns and fields that differ between the attempts of one step. */
 const bookkeeping =
-  /attempt|retr[yi]|^tries|fail|error|version|revision|epoch|fenc|^lock|^lease|owner$|delay|backoff|_at$/i;
+  /attempt|retr[yi]|^tries|fail|error|version|revision|epoch|fenc|^lock|^lease|owner$|delay|backoff/i;
 
 /** An assignment or a comparison, with the name of its column. */
 const equation =
@@ -38,12 +36,20 @@ const equation =
 const cumulative = [
   /\b(\w+)"?\s*=\s*\(?[\w".]*\b\1"?\s*[+-]\s*[\d$]+(?![\d:]|\s*\*)/,
   /^\s*(delete\s|insert\s(?!.*\bdo\s+update\b))/is,
+  /\bdelete\s+from\s+([\w."]+)\s(?!.*\binsert\s+into\s+\1[\s(])/is,
   /^([HZ]?(INCR|DECR)|[LR]PUSH|[LRSZ]POP|XADD)/,
 ];
 
-/** An update with a query, or a call of a function. Only its result tells whether its rows are the same as before. */
-const picksRows =
-  /^(?=.*\bset\s).*\bselect\b|^\s*select\s+(\*\s+from\s+)?(?!pg_|count\()[\w."]+\(/is;
+/** A function, a procedure, or a value from a query. The text does not show what they write. */
+const opaque = [
+  /^\s*(call|select(\s+\*\s+from)?)\s+(?!pg_|count\()[\w."]+\(/i,
+  /\bset\s((?!\b(where|from)\b).)*\bselect\b/is,
+];
+
+/** An update with a query. Only the ids that it returns tell whether its rows are the same as before. */
+const picksRows = /^(?=.*\bset\s).*\bselect\b/is;
+
+const attemptsKey = /(^|:)(attempts|retries|tries)(:|$)/i;
 
 const accumulates = (text: string): boolean => cumulative.some((pattern) => pattern.test(text));
 
@@ -51,6 +57,8 @@ const isRetry = (write: string): boolean => countsRetries.test(write.replaceAll(
 
 function redisEffect({ text, values }: StoreWrite): Effect {
   const [key, ...words] = values;
+  if (attemptsKey.test(String(key)) && /^H?(SET|INCR)/.test(text))
+    return { identity: `${key} ${text.startsWith('H') && words[0]}`, isCumulative: false };
   const rest = isRetry(words.join(' '))
     ? words.filter((_, at) => !bookkeeping.test(String(words[at - 1])))
     : words;
@@ -60,32 +68,28 @@ function redisEffect({ text, values }: StoreWrite): Effect {
   };
 }
 
-function sqlEffect({ text, values, result = '', returned = [] }: StoreWrite): Effect {
+function sqlEffect({ text, values, returned = [] }: StoreWrite): Effect {
   const bind = (sql: string) => sql.replaceAll(/\$(\d+)/g, (_, at) => String(values[at - 1]));
   const whole = [bind(text), ...values].join(' ');
   const rest = isRetry(whole) ? withoutBookkeeping(text, bind) : text;
   const identity = rest === text ? whole : bind(rest);
-  if (!picksRows.test(text)) return { identity, isCumulative: accumulates(rest) };
+  const isCumulative = accumulates(rest) || opaque.some((pattern) => pattern.test(text));
+  if (isCumulative || !picksRows.test(text)) return { identity, isCumulative };
   const columns = returned.flat().filter(([name]) => !bookkeeping.test(name));
-  const showsRows =
-    returned.length > 0
-      ? columns.some(([name]) => /id$/i.test(name))
-      : result.startsWith('(') && !/^\([tf1]?\)(,|$)/.test(result);
-  return {
-    identity: `${identity} ${columns.length > 0 ? columns.join() : result}`,
-    isCumulative: accumulates(rest) || !showsRows,
-  };
+  const showsRows = columns.some(([name]) => name === 'id');
+  return { identity: `${identity} ${columns.join()}`, isCumulative: !showsRows };
 }
 
 /** A column that is only compared may be part of a key, so it stays. */
 function withoutBookkeeping(text: string, bind: (sql: string) => string): string {
   const assignments = text.match(/\bset\b.*?(?=\bwhere\b|$)/gis)?.join() ?? '';
   const assigned = Array.from(assignments.matchAll(equation), ([, column]) => column);
-  return text.replaceAll(equation, (part, column) =>
-    assigned.includes(column) && (bookkeeping.test(column) || /\+\s*0[\s)]*$/.test(bind(part)))
-      ? ''
-      : part,
-  );
+  return text.replaceAll(equation, (part, column) => {
+    if (!assigned.includes(column)) return part;
+    // A time may be a cursor, but the delay that is added to one is a backoff.
+    if (/_at$/i.test(column)) return bind(part).match(times)?.join() ?? '';
+    return bookkeeping.test(column) || /\+\s*0[\s)]*$/.test(bind(part)) ? '' : part;
+  });
 }
 
 /** A number is in seconds, or in a unit that is a power of 1,000 smaller. */

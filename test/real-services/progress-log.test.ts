@@ -28,6 +28,13 @@ test.each([
   [false, 'update jobs set tries = tries + 1, run_at = now() + $1::interval', '2 s', '4 s'],
   [true, 'select process_next()', '', ''],
   [false, 'select attempts from jobs where id = 1', '', ''],
+  [true, 'call process_batch(10)', '', ''],
+  [true, 'with m as (delete from t returning *) insert into t_old select * from m', '', ''],
+  [false, 'with m as (delete from t returning *) insert into t select * from m', '', ''],
+  [true, 'update t set tries = tries + 1, last_at = $1', '2029-01-01 00:00', '2029-01-01 01:00'],
+  [false, 'SET', ['job:1:attempts', '7'], ['job:1:attempts', '8']],
+  [false, 'HINCRBY', ['job:attempts', '7', '1'], ['job:attempts', '7', '1']],
+  [true, 'HINCRBY', ['job:attempts', '7', '1'], ['job:attempts', '8', '1']],
   [true, 'INCR', 'done', 'done'],
   [false, 'update jobs set until = $1', '2030-01-01T00:00:01.5Z', '2030-01-01T00:00:05.5Z'],
   [false, 'update jobs set until = until + $1::interval', '5 s', '5 s'],
@@ -74,12 +81,11 @@ test.each([
   ['new rows', true, (second: number) => ({ id: `${second}`, attempts: '1' })],
   ['one row', false, (second: number) => ({ id: '1', attempts: `${second}` })],
   ['one row, with only its id', false, () => ({ id: '1' })],
-  ['rows that it does not show', true, () => ({ count: '10' })],
+  ['rows that it does not show', true, () => ({ campaign_id: '10' })],
 ])('a claim of %s is progress: %s', (_, isProgress, rowAt) => {
   const claim = (second: number) => ({
     text: 'update t set attempts = attempts + 1 where id = (select id from t limit 1) returning *',
     values: [],
-    result: `(${Object.values(rowAt(second)).join(', ')})`,
     returned: [Object.entries(rowAt(second))],
   });
   expect(keepsAdvancing(claim)).toBe(isProgress);
