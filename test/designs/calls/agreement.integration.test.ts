@@ -107,9 +107,10 @@ describe('the call level includes the message level', {
 test('a counterexample replays, unless it needs an over-approximated step', {
   timeout: deepSized(3_600_000, 600_000),
 }, () => {
-  // The counterexample of 25 sends a request through a full bulkhead. That of 55 needs the timer of a breaker.
+  // The counterexample of 25 sends a request through a full bulkhead. That of 55 needs the timer of a breaker,
+  // and that of 16 has a timeout that is free only before a late request arrives.
   const spurious = [25];
-  for (const seed of new Set([...spurious, 55, ...seeds(deepSized(200, 5))])) {
+  for (const seed of new Set([...spurious, 55, 16, ...seeds(deepSized(200, 5))])) {
     const { views } = levelsOf(generatedDesign(seed, 'competing')).calls(
       { timeouts: 1, crashes: 1 },
       { maxStates: 20_000, isExact: true },

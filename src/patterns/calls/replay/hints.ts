@@ -48,6 +48,28 @@ export function hintsFor(
 }
 
 /**
+ * The path in which a program ends directly after its last timeout, or undefined if that is so already. A timeout that
+ * waits for the step `end` can find its request no longer blocked, and then counts against the bound.
+ */
+export function withEndsAtTimeouts(path: readonly PathStep[]): readonly PathStep[] | undefined {
+  const steps = [...path];
+  for (const [at, timeout] of steps.entries()) {
+    if (timeout.of !== 'caller' || timeout.step.type !== 'timeout') continue;
+    if (timeout.step.next.position.outcome === undefined) continue;
+    const endAt = steps.findIndex(
+      (one, index) =>
+        index > at &&
+        one.of === 'caller' &&
+        one.caller === timeout.caller &&
+        one.step.type === 'end',
+    );
+    if (endAt > at && steps[endAt]?.atMs === timeout.atMs)
+      steps.splice(at + 1, 0, ...steps.splice(endAt, 1));
+  }
+  return steps.some((step, at) => step !== path[at]) ? steps : undefined;
+}
+
+/**
  * The workflows that start only with their first step, since the state of their policies depends on that. If a replay
  * may not skip anything, one without a step has started, and waits.
  */

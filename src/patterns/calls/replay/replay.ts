@@ -19,7 +19,14 @@ import type { Call } from '../../services/messages.ts';
 import { isApproximate, type PathStep } from '../engines/explicit/space.ts';
 import type { CallModel, Durations, Visible } from '../model.ts';
 import type { BoundsMonitor } from './bounds-monitor.ts';
-import { fulfils, type Hint, heldBackWorkflows, hintsFor, mayOpen } from './hints.ts';
+import {
+  fulfils,
+  type Hint,
+  heldBackWorkflows,
+  hintsFor,
+  mayOpen,
+  withEndsAtTimeouts,
+} from './hints.ts';
 import { lastState, type Move, messageMoves } from './moves.ts';
 import { type Clock, clockAfter, missedAtUs, startClock } from './run-times.ts';
 
@@ -68,10 +75,22 @@ const deviationCost = 3;
  * properties, so for those the replay must take every step of the path.
  */
 export function replayPath(
-  { instance, scope, model, monitor, durations, isOffSchedule }: Setting,
+  setting: Setting,
   property: Property,
   path: readonly PathStep[],
   loopsFrom = path.length,
+): Replayed | undefined {
+  const replayed = followPath(setting, property, path, loopsFrom);
+  if (replayed !== undefined || decider(setting.instance, property) === undefined) return replayed;
+  const reordered = withEndsAtTimeouts(path);
+  return reordered && followPath(setting, property, reordered, loopsFrom);
+}
+
+function followPath(
+  { instance, scope, model, monitor, durations, isOffSchedule }: Setting,
+  property: Property,
+  path: readonly PathStep[],
+  loopsFrom: number,
 ): Replayed | undefined {
   const decidingIndex = decider(instance, property);
   const maySkip = decidingIndex !== undefined;
