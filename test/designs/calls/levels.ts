@@ -93,11 +93,17 @@ export function missedByCalls(
     ...Array.from({ length: walks }, (_, index) => levels.walk(seed + index, length, maxTimeouts)),
     ...[seed, seed + 1].map(levels.simulate),
   ];
-  for (const execution of executions)
+  /** For each sighting, the combinations of its execution. */
+  const routes = new Map<Sighting, ReadonlySet<string>>();
+  for (const execution of executions) {
+    const route = new Set<string>();
     for (const sighting of execution) {
       if (sighting.timeouts > maxTimeouts || sighting.crashes > 1) break;
       sightings.set(canonical(sighting), sighting);
+      for (const view of sighting.view.split('\nthen ')) route.add(view);
+      routes.set(sighting, route);
     }
+  }
   const model = change(levels.model);
   /** A search that exceeds its budget shows nothing, so searches with fewer faults get a chance at what it missed. */
   function reached(wanted: ReadonlySet<string>, timeouts: number, crashes: number): Set<string> {
@@ -123,7 +129,13 @@ export function missedByCalls(
         (one) => !(views.has(one.view) && one.timeouts >= timeouts && one.crashes >= crashes),
       );
     }
-  return missed;
+  // A search that keeps to the combinations of the execution gets deeper within its budget.
+  return missed.filter((sighting) => {
+    const { view, ...bounds } = sighting;
+    const constraint = (one: unknown) => routes.get(sighting)?.has(textOf(one)) === true;
+    const guided = { model: { ...model, constraint }, wanted: new Set([view]) };
+    return !levels.calls(bounds, guided).views.has(view);
+  });
 }
 
 export function levelsOf(system: AnySystem, parameters: Record<string, unknown> = {}) {
