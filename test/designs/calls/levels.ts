@@ -96,7 +96,7 @@ export function missedByCalls(
   /** For each sighting, the combinations of its execution. */
   const routes = new Map<Sighting, ReadonlySet<string>>();
   for (const execution of executions) {
-    const route = new Set<string>();
+    const route = new Set([levels.initial]);
     for (const sighting of execution) {
       if (sighting.timeouts > maxTimeouts || sighting.crashes > 1) break;
       sightings.set(canonical(sighting), sighting);
@@ -143,6 +143,7 @@ export function levelsOf(system: AnySystem, parameters: Record<string, unknown> 
   const instance = instantiate(system, parameters);
   const textAt = (view: View) => textOf(designView(design, view));
   const model = designModel(design, instance.parameters) as CallModel;
+  const initial = textAt(viewOf(instance, initialState(instance).state));
 
   /** The call level's search. It stops once it has reached all `wanted` combinations. */
   function calls(
@@ -201,7 +202,7 @@ export function levelsOf(system: AnySystem, parameters: Record<string, unknown> 
   /** Follows an execution, and counts the faults that the call level counts. */
   function follower() {
     const counter = new TimeoutCounter(design.build(instance.parameters));
-    let last = textAt(viewOf(instance, initialState(instance).state));
+    let last = initial;
     return {
       timeoutsAfter: (decision: Decision, { effects }: Step) =>
         counter.count + counter.costOf(decision, effects),
@@ -268,7 +269,7 @@ export function levelsOf(system: AnySystem, parameters: Record<string, unknown> 
     }
   }
 
-  return { model, calls, messages, walk, simulate };
+  return { model, initial, calls, messages, walk, simulate };
 }
 
 const speedClass = (decision: Decision): string =>
