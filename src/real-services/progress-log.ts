@@ -49,7 +49,7 @@ const opaque = [
 /** An update with a query. Only the ids that it returns tell whether its rows are the same as before. */
 const picksRows = /^(?=.*\bset\s).*\bselect\b/is;
 
-const attemptsKey = /(^|:)(attempts|retries|tries)(:|$)/i;
+const attemptsKey = /(^|:)(attempts|retries|tries)$/i;
 
 const accumulates = (text: string): boolean => cumulative.some((pattern) => pattern.test(text));
 

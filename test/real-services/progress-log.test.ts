@@ -35,6 +35,7 @@ test.each([
   [false, 'SET', ['job:1:attempts', '7'], ['job:1:attempts', '8']],
   [false, 'HINCRBY', ['job:attempts', '7', '1'], ['job:attempts', '7', '1']],
   [true, 'HINCRBY', ['job:attempts', '7', '1'], ['job:attempts', '8', '1']],
+  [true, 'SET', ['migrate:attempts:cursor', '7'], ['migrate:attempts:cursor', '8']],
   [true, 'INCR', 'done', 'done'],
   [false, 'update jobs set until = $1', '2030-01-01T00:00:01.5Z', '2030-01-01T00:00:05.5Z'],
   [false, 'update jobs set until = until + $1::interval', '5 s', '5 s'],

@@ -95,7 +95,7 @@ export function crossChecked(
         result,
         goal,
         sample,
-        `A simulated run was still waiting when it ran out of steps, and the calls from ${call} kept timing out. Their timeout is below the service's shortest time, so they can never succeed.`,
+        `A simulated run was still waiting when it ran out of steps, and the calls from ${call} kept timing out. Their timeout is no longer than the service's shortest time, so they can never succeed.`,
       );
     if (found === undefined) continue;
     // Work that never succeeds in time repeats without end, so it leaves any constraint.

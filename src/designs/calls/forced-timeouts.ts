@@ -4,7 +4,7 @@ import type { Parts } from '../design.ts';
 
 const minRepetitions = 5;
 
-/** Watches a run for calls that time out before even the shortest `time` of their service. */
+/** Watches a run for calls that time out within the shortest `time` of their service. */
 export function forcedTimeouts({ services }: Parts) {
   const streaks = new Map<string, number>();
   return {
@@ -13,7 +13,7 @@ export function forcedTimeouts({ services }: Parts) {
         const time = services[service]?.options.time;
         const minMs = typeof time === 'object' ? boundsOf(time)[0] : 0;
         const call = `${caller} to ${service}.${operation}`;
-        if (code !== 'timeout' || atUs - startedUs >= 1000 * minMs) streaks.delete(call);
+        if (code !== 'timeout' || atUs - startedUs > 1000 * minMs) streaks.delete(call);
         else streaks.set(call, (streaks.get(call) ?? 0) + 1);
       },
     },

@@ -235,6 +235,7 @@ describe('long work', () => {
 
   test.each([
     [150, 'unknown'],
+    [100, 'unknown'],
     [50, 'holds'],
   ])('of a sleeping worker does not hide whether a call of %i ms succeeds', (ms, verdict) => {
     const system = defineDesign({
