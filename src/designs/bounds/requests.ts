@@ -72,8 +72,12 @@ export function requestsOf(instance: Instance, { services, hosts, processes }: P
     },
 
     minServiceMs(call: Call): number {
-      const time = targetOf(call).service?.options.time;
-      return typeof time === 'object' ? boundsOf(time)[0] : 0;
+      const { service, operation } = targetOf(call);
+      const time = service?.options.time;
+      if (time === undefined) return 0;
+      return boundsOf(
+        typeof time === 'function' ? time({ operation, input: call.input }) : time,
+      )[0];
     },
   };
 }

@@ -5,22 +5,18 @@
 import type { CheckedProperty, CheckOptions, CheckResult } from '../../checker/check-contract.ts';
 import { isSafety } from '../../checker/config.ts';
 import { withRemark } from '../../checker/with-remark.ts';
-import { isUserError } from '../../model/data/errors.ts';
 import { formatRoughly } from '../../model/data/format-duration.ts';
 import { withRealGlobals } from '../../model/machine/purity.ts';
 import type { Schedule } from '../../model/situation/faults.ts';
 import type { Instance } from '../../model/system/instance.ts';
-import { isTemporalKind } from '../../model/system/property.ts';
-import type { AnySystem } from '../../model/system/system.ts';
-import type { Run, RunOptions } from '../../simulator/options.ts';
+import type { Run } from '../../simulator/options.ts';
 import { runFileOf } from '../../simulator/replay/run-file.ts';
-import { type RunLength, simulate } from '../../simulator/run.ts';
 import { excessOf, printedBounds } from '../bounds/monitor.ts';
 import type { Parts } from '../design.ts';
 import { speedWithin } from './durations.ts';
 import { EvaluationLimit } from './evaluation-limit.ts';
-import { forcedTimeouts } from './forced-timeouts.ts';
-import { horizonMs, horizonsOfTimers } from './run-length.ts';
+import { horizonMs } from './run-length.ts';
+import { type Goal, sampledRun, unreachedGoal } from './sampled-run.ts';
 import { stuck } from './stuck.ts';
 
 const runsWithoutFaults = 3;
@@ -31,13 +27,8 @@ const crashTimesMs = [5, 15, 40];
 /** No further run starts once the runs have taken this many steps, or one for each transition of a larger search. */
 const minSteps = 5000;
 
-/** A livelock shows only after several rounds of a continuation, so one with longer rounds than this can show none. */
-const maxStepsPerRound = 5000;
-
 /** The budget of evaluations by monitors, which are no steps: for all runs, and the least for each. */
 const maxEvaluations = { shared: 100_000, perRun: 2000 };
-
-const eventsPerPoll = 256;
 
 export function crossChecked(
   instance: Instance,
@@ -61,20 +52,16 @@ export function crossChecked(
     isStopped ||= withRealGlobals(() => onProgress?.(progress)) === false;
     return !isStopped;
   };
+  let unreached: Goal | undefined;
   let spent = 0;
   let evaluations = maxEvaluations.shared;
   for (const faults of schedules(instance, parts, result)) {
     if (spent >= maxSteps) break;
     if (!mayContinue()) return interrupted;
-    const { listener, repeatedCall } = forcedTimeouts(parts);
-    const options = { seed: ++sample.count, parameters, faults, listener, ...speed };
+    const options = { seed: ++sample.count, parameters, faults, ...speed };
     const timeline = new EvaluationLimit(evaluations);
-    const { run, whole, unfinished } = sampledRun(system, options, {
-      maxSteps,
-      timeline,
-      mayContinue,
-      isLong: sample.count === 1,
-    });
+    const limits = { maxSteps, timeline, mayContinue, isLong: sample.count === 1 };
+    const { run, whole, unfinished } = sampledRun(system, options, limits);
     if (isStopped) return interrupted;
     const { trace, continuation: { steps = 0 } = {} } = run;
     sample.steps += trace.length + steps;
@@ -86,17 +73,9 @@ export function crossChecked(
     if (reachedAtMs !== undefined)
       notes.alerts ??= `A simulated run stopped evaluating alert rules after ${formatRoughly(reachedAtMs)}, and went on with the alerts unchanged.`;
     const found = violationOf(run, result.safetyOnly === true);
-    const [goal, call] = [
-      faults.length === 0 && !result.safetyOnly && pendingGoal(run),
-      repeatedCall(),
-    ];
-    if (found === undefined && goal && call)
-      return unconfirmed(
-        result,
-        goal,
-        sample,
-        `A simulated run was still waiting when it ran out of steps, and the calls from ${call} kept timing out. Their timeout is no longer than the service's shortest time, so they can never succeed.`,
-      );
+    if (unfinished !== undefined && !result.safetyOnly && found === undefined)
+      unreached ??= unreachedGoal(system, options, limits);
+    if (isStopped) return interrupted;
     if (found === undefined) continue;
     // Work that never succeeds in time repeats without end, so it leaves any constraint.
     const isTooSlow = faults.length === 0 && !isSafety(found.kind);
@@ -116,65 +95,13 @@ export function crossChecked(
           );
     notes.beyond ??= `A simulated run beyond the bounds violates "${found.name}": ${excess}.`;
   }
+  if (unreached !== undefined)
+    return unconfirmed(result, unreached, sample, whyUnreached(unreached));
   return Object.values(notes).reduce<CheckResult>(withRemark, { ...result, randomWalks: sample });
 }
 
-interface Limits {
-  readonly maxSteps: number;
-  readonly timeline: EvaluationLimit;
-  /** Whether the run waits for the design's long timers, even if no work or goal is pending. */
-  readonly isLong: boolean;
-  mayContinue(): boolean;
-}
-
-interface SampledRun {
-  readonly run: Run;
-  /** The same run, with its continuation in its trace. */
-  whole(): Run;
-  /** A remark, if the run has ended too early. */
-  readonly unfinished?: string;
-}
-
-function sampledRun(system: AnySystem, given: RunOptions, limits: Limits): SampledRun {
-  const { maxSteps, timeline, mayContinue, isLong } = limits;
-  const evaluations = timeline.left;
-  const options = { ...given, horizonMs, trace: 'decisions' } as const;
-  const until = (ms: number) =>
-    simulate(system, { ...options, horizonMs: ms }, false, new EvaluationLimit(evaluations));
-  const horizons = horizonsOfTimers();
-  let isCut = false;
-  let events = 0;
-  const length: RunLength = {
-    nextHorizon(simulation) {
-      const nextMs = isLong ? horizons(simulation) : undefined;
-      isCut = nextMs !== undefined && (simulation.trace.length >= maxSteps || !mayContinue());
-      return isCut ? undefined : nextMs;
-    },
-    // Beyond its share, a run is continued only while it makes no progress.
-    budget: ({ steps, rounds, stepsWithProgress }) =>
-      (++events % eventsPerPoll !== 0 || mayContinue()) &&
-      stepsWithProgress < maxSteps &&
-      steps < maxStepsPerRound * (rounds + 1),
-  };
-  try {
-    const run = simulate(system, options, length, timeline);
-    const { end, steps = 0, untilMs = run.virtualMs } = run.continuation ?? {};
-    const whole = () => (steps > 0 || end === 'failure' ? until(untilMs) : run);
-    if (end === 'failure') return { run: whole(), whole };
-    if (end !== 'budget' && !isCut) return { run, whole };
-    const unfinished = `The simulated runs did not finish: one ran out of steps after ${formatRoughly(untilMs)}, so they have not tested the design's longer durations.`;
-    return { run, whole, unfinished };
-  } catch (error) {
-    if (!isUserError(error)) throw error;
-    // The search has met no such error within its bounds. One before the first horizon is thrown again.
-    const run = until(horizonMs);
-    return {
-      run,
-      whole: () => run,
-      unfinished: `A simulated run did not finish: ${error.message}`,
-    };
-  }
-}
+const whyUnreached = ({ name }: Goal): string =>
+  `The search found no violation, but in a simulated run ${name === stuck ? 'the work did not end' : `the goal of "${name}" was not reached`}, even with idle time skipped. Look for work that outlasts its lease or timeout. To get a counterexample or a proof, shorten the longest sleeps or make polls rarer.`;
 
 function schedules(
   { nodes }: Instance,
@@ -203,19 +130,10 @@ function propertiesWith({ properties }: CheckResult, property: CheckedProperty):
   return position < 0 ? [...properties, property] : properties.with(position, property);
 }
 
-/** What the run was waiting for when its budget ran out. */
-function pendingGoal({ continuation, properties }: Run) {
-  if (continuation?.end !== 'budget') return undefined;
-  const goal = properties.find(
-    ({ kind, verdict }) => isTemporalKind(kind) && verdict === 'unknown',
-  );
-  return goal ?? ({ name: stuck, kind: 'eventually' } as const);
-}
-
 /** The result if a run suggests a violation, but is no counterexample. */
 function unconfirmed(
   result: CheckResult,
-  { name, kind }: Pick<CheckedProperty, 'name' | 'kind'>,
+  { name, kind }: Goal,
   sample: { readonly count: number; readonly steps: number },
   remark: string,
 ): CheckResult {

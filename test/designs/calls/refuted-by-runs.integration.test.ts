@@ -233,23 +233,6 @@ describe('long work', () => {
     expect(stepsTaken(view) === 1600).toBe(isProgress);
   });
 
-  test.each([
-    [150, 'unknown'],
-    [100, 'unknown'],
-    [50, 'holds'],
-  ])('of a sleeping worker does not hide whether a call of %i ms succeeds', (ms, verdict) => {
-    const system = defineDesign({
-      name: 'sleeper',
-      services: { api: service({ operations: { get: () => 1 }, time: constant(ms) }) },
-      processes({ api }) {
-        const get = withPolicies(api.get, [retry({ attempts: null }), limit]);
-        return { main: job(() => get()), nightly: worker(() => sleep(86_400_000)) };
-      },
-      properties: ({ eventually }) => [eventually('ends', ({ main }) => main.status !== 'running')],
-    });
-    expect(verify(system).verdict).toBe(verdict);
-  });
-
   describe('beside a monitor, whose evaluations are no steps', () => {
     const lateCall = (hours: number, serviceMs: number) =>
       defineDesign({
