@@ -1,18 +1,16 @@
 /** The work and the writes of one run, from which a look-ahead tells idle time and clean-ups. */
-import type { Change, Purge, StoreDetail } from '../model/system/opaque-execution.ts';
+import type { Change, Purge } from '../model/system/opaque-execution.ts';
 import type { StoreCall } from './attempt-log.ts';
 import type { Observed } from './conditions.ts';
 import type { RealNode } from './node/machine.ts';
 import type { Input, Output } from './node/protocol.ts';
 import { classifyData, isWork } from './node/roles.ts';
 import { splitStatements } from './postgres/sql-text.ts';
-import { ProgressLog } from './progress-log.ts';
 import { WriteDigest } from './write-digest.ts';
 
 interface StoreMark extends StoreCall {
   readonly session?: number;
   readonly isEmpty?: boolean;
-  readonly returned?: StoreDetail['rows'];
   readonly parameters?: unknown;
   readonly arguments?: unknown;
   readonly script?: string;
@@ -41,7 +39,6 @@ export class ChangeLog {
   /** When a store was last written, or a program or model got a request, which may be a write. */
   changedAt = Number.NEGATIVE_INFINITY;
   readonly digest = new WriteDigest();
-  readonly #progress = new ProgressLog();
   #work = new Map<string, number>();
   /** The last statements of each SQL session, by node and number, since its last commit. */
   readonly #statements = new Map<string, StoreMark[]>();
@@ -57,13 +54,9 @@ export class ChangeLog {
     for (const [query, tables] of Object.entries(reads))
       this.#tables.set(query, kind === 'redis' ? tables : tables.map(bareName));
     const marks: (StoreMark & { readonly name: string })[] = [];
-    for (const [at, action] of actions.entries()) {
+    for (const action of actions) {
       if (action.type === 'mark' && (kind === 'postgres' || kind === 'redis'))
-        marks.push({
-          ...(action.data as StoreMark),
-          name: action.name,
-          returned: output.returned?.[at],
-        });
+        marks.push({ ...(action.data as StoreMark), name: action.name });
       if (action.type === 'call') {
         this.#lastCall = { text: `${name}: ${action.operation}` };
         this.digest.addCall(JSON.stringify([name, action.operation, action.input]));
@@ -83,14 +76,12 @@ export class ChangeLog {
     if (writes.length === 0 && !marks.some((mark) => ['rows', 'expired'].includes(mark.name)))
       return;
     const commands = marks.filter(({ keys }) => keys?.some((key) => writes.includes(key)));
-    const watched = this.#queriesReading(kind === 'redis' ? writes : writes.map(bareName));
-    for (const { statement, command, parameters, arguments: words, returned } of [
+    for (const { statement, command, parameters, arguments: words } of [
       ...committed.filter(mayWrite),
       ...commands,
     ]) {
       const [text = '', values] = [statement ?? command, parameters ?? words];
       this.digest.add(JSON.stringify([name, text, values]));
-      this.#progress.add({ text, values: [values].flat(), returned }, watched, now);
     }
     const all = kind === 'postgres' ? sqlWrites(committed) : redisWrites(marks, writes);
     const purgesOf = (some: readonly Write[]) =>
@@ -113,10 +104,10 @@ export class ChangeLog {
     }
   }
 
-  /** A write since then that may have advanced the work which these queries wait for. */
-  progressSince(since: number, queries: readonly string[]): string | undefined {
-    const text = this.#progress.since(since, queries);
-    return text && shortened(text);
+  /** Whether one of these queries reads the table or key. */
+  isRead(queries: readonly string[], { kind }: RealNode, written: string): boolean {
+    const name = kind === 'redis' ? written : bareName(written);
+    return queries.some((query) => this.#tables.get(query)?.some((table) => matches(table, name)));
   }
 
   /** A deletion, expiry or soft delete that was the last change of one of these queries. */
@@ -152,12 +143,6 @@ export class ChangeLog {
       purges: write.purges,
       ...(removal && { removal }),
     };
-  }
-
-  #queriesReading(written: readonly string[]): string[] {
-    return [...this.#tables].flatMap(([query, tables]) =>
-      written.some((one) => tables.some((table) => matches(table, one))) ? query : [],
-    );
   }
 
   /** The statements of the transactions that this step has committed. */

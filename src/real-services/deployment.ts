@@ -11,6 +11,7 @@ import type { NodeRole } from '../model/system/opaque-execution.ts';
 import type { Nodes, View } from '../model/system/view.ts';
 import { keyQueriesByNode, queriesByDatabase, type ResolvedCondition } from './conditions.ts';
 import { fingerprintOf } from './fingerprint.ts';
+import { defaultEpochMs } from './node/epoch.ts';
 import { executorOf } from './node/executor.ts';
 import { type Environment, isStore, type RealNode, realProcess } from './node/machine.ts';
 import type { NodeDeclaration, ProgramNode } from './nodes.ts';
@@ -36,6 +37,7 @@ export interface Deployment {
   readonly preparations: ReadonlyMap<string, string>;
   /** The time of day at which the set-up begins. */
   readonly timeOfDayMs: number;
+  readonly epochMs: number;
   readonly fingerprint: () => string;
   readonly nodesWith: (environment: Environment, hasOperations?: boolean) => Nodes;
   /** The state of each modelled service. */
@@ -165,6 +167,7 @@ export function deploy<V>(
       ),
     ),
     timeOfDayMs: (epochMs ?? 0) % 86_400_000,
+    epochMs: epochMs ?? defaultEpochMs,
     nodesWith: (environment, hasOperations = true) =>
       Object.fromEntries(
         real.map(({ operations, ...node }) => [

@@ -11,6 +11,7 @@ import { InterruptionLog } from './interruption-log.ts';
 import type { RealNode } from './node/machine.ts';
 import type { ClientOperation, Input, Output } from './node/protocol.ts';
 import { OverlapLog } from './overlap-log.ts';
+import { ProgressLog } from './progress-log.ts';
 import { TimerLog } from './timer-log.ts';
 
 interface Tally {
@@ -33,6 +34,7 @@ export class RunLog {
   readonly timers = new TimerLog();
   readonly interruptions = new InterruptionLog();
   readonly changes = new ChangeLog();
+  readonly progress = new ProgressLog();
   /** The programs that listen for SIGTERM now. */
   readonly handlingSigterm = new Set<string>();
   /** Whether idle time has been fast-forwarded. */
@@ -86,6 +88,7 @@ export class RunLog {
     if (this.#steps.has(step)) return;
     this.#steps.add(step);
     this.changes.record(node, input, output);
+    this.progress.record(node, history, input, output);
     if (output.handlesSigterm) this.handlingSigterm.add(name);
     else this.handlingSigterm.delete(name);
     const { now, events } = input;

@@ -53,7 +53,7 @@ export class TestBed {
     const { startWithinMs, timersUpToMs } = this.#limits;
     const startMs = this.#setUp();
     this.#latePorts ??= latePorts(this.deployment, startMs, startWithinMs);
-    const { preparations, timeOfDayMs } = this.deployment;
+    const { preparations, timeOfDayMs, epochMs } = this.deployment;
     const [ports, log] = [this.#latePorts, new RunLog(startMs, preparations)];
     this.log = log;
     const hasStarted = (nowMs: number) =>
@@ -72,11 +72,15 @@ export class TestBed {
       takePurges: () => log.changes.takePurges(),
       changeBetween: (before, after, property) =>
         log.changes.between(before as Observed, after as Observed, queriesOf(property)),
-      doubtAboutStuck(property, sinceMs) {
-        const write = log.changes.progressSince(startMs + sinceMs, queriesOf(property));
+      doubtAboutStuck({ properties, fromMs, untilMs, countsAllData }) {
+        const queries = properties.flatMap(queriesOf);
+        const data = log.progress.advancingData(
+          { from: startMs + fromMs, until: startMs + untilMs, epochMs },
+          (node, name) => countsAllData || log.changes.isRead(queries, node, name),
+        );
         return (
-          write &&
-          `"${property}" is still false when polls begin to be skipped, but its data keeps changing (${write}); set settleWithinMs to the time that the work may take`
+          data &&
+          `"${properties[0]}" is still false when polls begin to be skipped, but data keeps changing (${data}); set settleWithinMs to the time that the work may take`
         );
       },
       timersUnfiredSince: (sinceMs, armedMs) =>

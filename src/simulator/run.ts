@@ -165,6 +165,12 @@ export function simulate(
   const overdue = system.execution && whyStuck(ended);
   // A search that brings its own timeline has looked ahead already.
   const looksAhead = system.execution && mayContinue && !timeline && !hasEndlessLoop(settings);
+  const withoutFaults = (request?: LookAheadRequest): Run => {
+    // A `heal` ends the faults of the scenario too.
+    const { listener: _, ...plain } = options;
+    const healed = { ...plain, faults: [{ fault: 'heal' }], trace: false } as const;
+    return simulate(system, healed, request !== undefined, undefined, request);
+  };
   const late: LateProgress = looksAhead
     ? withoutClockOrRandom(() =>
         lookPastEnd(ended, progress, {
@@ -172,6 +178,7 @@ export function simulate(
           hasFaults:
             faults.length > 0 && !faults.some(({ fault, atMs }) => fault === 'heal' && !atMs),
           repeat: () => execute({ ...recording, ...unrecorded }),
+          withoutFaults,
         }),
       )
     : progress;
@@ -225,11 +232,6 @@ export function simulate(
     end: traceLevel === 'off' ? mappedView(new MutableCopies())(end) : end,
   };
   if (system.execution === undefined) return result;
-  // A `heal` ends the faults of the scenario too.
-  const { listener: _, ...plain } = options;
-  const healed = { ...plain, faults: [{ fault: 'heal' }], trace: false } as const;
-  const withoutFaults = (request?: LookAheadRequest) =>
-    simulate(system, healed, request !== undefined, undefined, request);
   const isSingle = looksAhead && mayLastLonger && request === undefined && faults.length > 0;
   return audited(result, system.execution, {
     end: viewOf(instance, late.state ?? simulation.state),

@@ -113,7 +113,7 @@ describe.runIf(hasTool('postgres'))('a lease', () => {
       const system = office('steps', { deadlineSeconds }, { endConditions: isDone });
       expect(run(system, { seed: 1, faults: lostResponse })).toMatchObject({
         verdict: 'unknown',
-        reason: expect.stringMatching(/keeps changing .update jobs.*settleWithinMs/),
+        reason: expect.stringMatching(/keeps changing .db: .*jobs.*settleWithinMs/),
       });
     },
   );
@@ -415,20 +415,35 @@ describe.runIf(hasTool('postgres'))('a clean-up', () => {
   });
 });
 
-deep.describe.runIf(hasTool('postgres'))('a relay with hours of work', () => {
-  test.each([
-    [true, 'unknown'],
-    [false, 'violated'],
-  ])('is stuck only if it sends nothing (sends: %s)', (sends, verdict) => {
+describe.runIf(hasTool('postgres'))('a job with a statement in each second', () => {
+  const claim = (sent: boolean) => `update outbox set sent = ${sent}, attempts = attempts + 1
+    where id = (select id from outbox where not sent order by id limit 1 for update skip locked)`;
+  const verdictOf = (SQL: string, faults: Fault[] = []) => {
     const system = defineRealServices({
-      name: 'relay',
+      name: 'long-job',
       nodes: {
         db: postgres(`create table outbox as select 0 as attempts, false as sent, generate_series(1, 9000) as id;
-          create index on outbox (id); create index on outbox (id) where not sent`),
-        app: program(programFile('relay'), { env: { SENDS: sends } }),
+          create index on outbox (id); create index on outbox (id) where not sent;
+          create table jobs as select 0 as attempts, timestamptz '2000-01-01' as cursor_at`),
+        app: program(programFile('repeat-sql'), { env: { SQL } }),
       },
       endConditions: { sent: 'select 1 from outbox where not sent limit 1' },
     });
-    expect(run(system, { seed: 1 }).verdict).toBe(verdict);
+    return run(system, { seed: 1, faults }).verdict;
+  };
+
+  test('may advance in a table that no condition reads, also after a crash', () => {
+    const sql = "update jobs set attempts = attempts + 1, cursor_at = cursor_at + interval '1 day'";
+    expect(verdictOf(sql, [{ fault: 'crash', node: 'app', atMs: 1500, forMs: 100 }])).toBe(
+      'unknown',
+    );
+  });
+
+  deep.test.each([
+    ['unknown', claim(true)],
+    ['violated', claim(false)],
+    ['violated', 'do $$ begin update jobs set cursor_at = now(); end $$'],
+  ])('is %s: %s', (verdict, sql) => {
+    expect(verdictOf(sql)).toBe(verdict);
   });
 });

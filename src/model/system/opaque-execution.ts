@@ -97,8 +97,8 @@ export interface RunWatch {
   readonly changedAtMs: () => number;
   /** The cause of the step that has just made the property false or true, given the observer's states. */
   readonly changeBetween: (before: unknown, after: unknown, property: string) => Change | undefined;
-  /** Undefined unless a write since then suggests that the work for this end condition advances. */
-  readonly doubtAboutStuck: (property: string, sinceMs: number) => string | undefined;
+  /** Undefined unless the stored data suggests that the work advances. It executes the steps of the stores again. */
+  readonly doubtAboutStuck: (work: UnfinishedWork) => string | undefined;
   /** While this is set, late timers are no sign of a slow node. A replay must find it unset. */
   readonly setJumped: (hasJumped: boolean) => void;
   /** The time of day at which the run starts. */
@@ -190,4 +190,13 @@ export function rejectOpaqueStates({ name, execution }: Executable): void {
       `"${name}" runs ${execution.subject}, whose states cannot be stored; search its schedules with \`verify\`, or sample them with \`fuzz\``,
       'invalid-system',
     );
+}
+
+/** End conditions that stayed false during a period in which no poll was skipped. */
+export interface UnfinishedWork {
+  readonly properties: readonly string[];
+  readonly fromMs: number;
+  readonly untilMs: number;
+  /** Whether data that they do not read can show progress too. */
+  readonly countsAllData: boolean;
 }

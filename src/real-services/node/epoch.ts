@@ -3,8 +3,10 @@ import { workerData } from 'node:worker_threads';
 import { UserError } from '../../model/data/errors.ts';
 import { formatValue } from '../../model/data/fields.ts';
 
+export const defaultEpochMs = Date.UTC(2030, 0, 1);
+
 /** That of the node which this thread hosts. */
-export const epochMs: number = workerData?.definition?.epochMs ?? Date.UTC(2030, 0, 1);
+export const epochMs: number = workerData?.definition?.epochMs ?? defaultEpochMs;
 
 /** Without a zone, a time would depend on the computer. */
 const isoTime = /^(20\d\d-\d\d-(\d\d))(T\d\d:\d\d(:\d\d(\.\d{1,3})?)?(Z|[+-]\d\d:\d\d))?$/;

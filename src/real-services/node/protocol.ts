@@ -109,8 +109,6 @@ export interface Output {
   readonly reads?: Readonly<Record<string, readonly string[]>>;
   /** For each statement that has begun to wait: its session, and those that hold the lock. */
   readonly lockWaits?: readonly { readonly session: number; readonly holders: readonly number[] }[];
-  /** The first rows that writing statements have returned, by the index of their marks in `actions`. */
-  readonly returned?: Readonly<Record<number, StoreDetail['rows']>>;
   /** Only in a detailed step of a store. */
   readonly details?: readonly StoreDetail[];
   /** The ports on which a program listens. */
@@ -142,9 +140,15 @@ export interface Engine<TSettings = unknown> {
   suspects(): readonly string[];
   /** For a store: ends all sessions, and makes the committed data the state to which `reset` returns. */
   keep?(): Promise<void>;
+  /** For a store: the committed contents of these tables or keys. */
+  read?(names: readonly string[]): Promise<Contents>;
 }
+
+/** Tables with their rows, or keys with their values. Null stands for a table that is locked or too large. */
+export type Contents = readonly (readonly [name: string, value: unknown])[];
 
 export type Request =
   | { readonly type: 'step'; readonly input: string; readonly isFirst: boolean }
   | { readonly type: 'suspects' }
+  | { readonly type: 'read'; readonly names: readonly string[] }
   | { readonly type: 'keep' };

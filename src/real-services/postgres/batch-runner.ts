@@ -8,7 +8,7 @@ import type { Database } from './database.ts';
 import { type Batch, endsTransaction } from './frontend.ts';
 import type { Inspector } from './inspector.ts';
 import type { LockWaits } from './lock-waits.ts';
-import { namedRows, summarise } from './responses.ts';
+import { summarise } from './responses.ts';
 import { isDataChange, type Running, type Session } from './session.ts';
 import type { StepOutput } from './step-output.ts';
 import { countOf, syncMessage, type WireMessage } from './wire.ts';
@@ -68,8 +68,6 @@ export class BatchRunner {
     const response = this.#catalogOrder.stabilise(batch, await session.finish(backend));
     this.#database.noteWork(session.isReadOnly);
     output.markStatement(session, batch, summarise(response));
-    if (batch.executions.some(({ statement }) => statement.writes))
-      output.returned[output.actions.length - 1] = namedRows(response);
     const inspector = this.#host.inspector();
     if (inspector && batch.executions.length > 0)
       output.addDetail(await inspector.afterStatement(batch, response, output.now));

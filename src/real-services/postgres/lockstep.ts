@@ -2,7 +2,7 @@
  * The engine of a PostgreSQL node. Each simulated connection is a session of the real server. At most one backend runs
  * at a time, and between two steps each is idle or paused in a lock wait. So the inputs determine the outputs.
  */
-import type { Engine, Input, NodeEvent, Output, PendingTimer } from '../node/protocol.ts';
+import type { Contents, Engine, Input, NodeEvent, Output, PendingTimer } from '../node/protocol.ts';
 import { BatchRunner } from './batch-runner.ts';
 import { type Connection, SqlError } from './connection.ts';
 import type { Database } from './database.ts';
@@ -26,6 +26,8 @@ export interface DatabaseSettings {
 /** Functions whose results differ between executions, and that cannot be replaced. */
 const uncontrolled =
   /\b(txid_\w+|pg_current_(xact_id|snapshot|wal_\w+)|xm(in|ax)|gen_salt|uuid_generate_v1\w*|pg_stat_\w+|pg_locks|oid)\b/i;
+
+const maxRowsRead = 50_000;
 
 const ready: WireMessage = { type: 'Z', body: 'I' };
 const fatal = (code: string, cause: string): WireMessage =>
@@ -77,6 +79,14 @@ export class Lockstep implements Engine<DatabaseSettings> {
     await this.#crash();
     await this.#database.keep();
     this.#evaluator.prune(true);
+  }
+
+  async read(tables: readonly string[]): Promise<Contents> {
+    const inspector = new Inspector(this.#database);
+    const contents: Contents[number][] = [];
+    for (const table of tables)
+      contents.push([table, await inspector.rowsOf(table, this.#output.now, maxRowsRead)]);
+    return contents;
   }
 
   get isAtRest(): boolean {
@@ -159,14 +169,13 @@ export class Lockstep implements Engine<DatabaseSettings> {
       ...this.#evaluator.timers,
     ];
     const wakeAt = timers.length === 0 ? null : Math.min(...timers.map(({ dueAt }) => dueAt));
-    const { actions, writes, reads, returned, lockWaits, details } = this.#output;
+    const { actions, writes, reads, lockWaits, details } = this.#output;
     return {
       actions,
       wakeAt,
       timers,
       writes: [...writes],
       reads,
-      returned,
       ...(lockWaits.length > 0 && { lockWaits }),
       ...(isDetailed && { details }),
     };

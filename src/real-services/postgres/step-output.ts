@@ -10,7 +10,6 @@ export class StepOutput {
   readonly writes = new Set<string>();
   readonly lockWaits: NonNullable<Output['lockWaits']>[number][] = [];
   readonly details: StoreDetail[] = [];
-  readonly returned: Record<number, StoreDetail['rows']> = {};
   reads: Readonly<Record<string, readonly string[]>> = {};
 
   constructor(now: number) {

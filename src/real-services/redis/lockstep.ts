@@ -4,11 +4,19 @@
  */
 import type { StoreDetail } from '../../model/system/opaque-execution.ts';
 import type { ExpiryMark, RedisMark } from '../../reports/story/redis-marks.ts';
-import type { Action, Engine, Input, NodeEvent, Output, PendingTimer } from '../node/protocol.ts';
+import type {
+  Action,
+  Contents,
+  Engine,
+  Input,
+  NodeEvent,
+  Output,
+  PendingTimer,
+} from '../node/protocol.ts';
 import { nameOf, sessionCommands } from './commands.ts';
 import type { Keyspace } from './keyspace.ts';
 import { describeCommand, describeReply, readable } from './marks.ts';
-import { allValues, KeyQueries, type KeyQuery } from './queries.ts';
+import { allValues, KeyQueries, type KeyQuery, valuesOf } from './queries.ts';
 import { encode, error, fromUtf8, isError, type Reply, textOf } from './resp.ts';
 import type { Session } from './session.ts';
 import { type Outcome, Sessions } from './sessions.ts';
@@ -61,6 +69,10 @@ export class Lockstep implements Engine<RedisSettings> {
   async keep(): Promise<void> {
     await this.#sessions.crash();
     await this.#keyspace.keep();
+  }
+
+  read(keys: readonly string[]): Promise<Contents> {
+    return valuesOf(this.#keyspace.control, new Set(keys));
   }
 
   suspects(): readonly string[] {

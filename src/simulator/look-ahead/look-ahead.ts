@@ -2,7 +2,11 @@
  * The rule that ends a run of real services: it goes on for `lookAheadMs` after its last operation
  * or fault, and jumps over idle time. What follows a jump is only a suspicion.
  */
-import type { OpaqueExecution, RunWatch } from '../../model/system/opaque-execution.ts';
+import type {
+  OpaqueExecution,
+  RunWatch,
+  UnfinishedWork,
+} from '../../model/system/opaque-execution.ts';
 import type { State } from '../../model/system/state.ts';
 import type { Simulation } from '../events/simulation.ts';
 import type { PendingEvent } from '../kernel/pending.ts';
@@ -77,7 +81,7 @@ export class LookAhead {
   #stepsInFlight = 0;
   #confirmsFromStep: number | undefined;
   #pendingTimersMs: readonly number[] | undefined;
-  #doubtAboutStuck: string | undefined;
+  #unfinished: UnfinishedWork | undefined;
 
   constructor(simulation: Simulation, evaluator: BreachEvaluator, options: LookAheadOptions) {
     this.#simulation = simulation;
@@ -102,9 +106,10 @@ export class LookAhead {
       result = { kind: 'threw', atMs: this.#nowMs, message };
     }
     this.#watch.setJumped(false);
+    const unfinished = ['failed', 'suspected'].includes(result.kind) ? this.#unfinished : undefined;
     return {
       result,
-      doubtAboutStuck: this.#doubtAboutStuck,
+      doubtAboutStuck: unfinished && this.#watch.doubtAboutStuck(unfinished),
       steps: this.#steps,
       hasJumped: this.#forward.jumps.length > 0,
       pace: this.#options.pace,
@@ -188,8 +193,13 @@ export class LookAhead {
     this.#confirmsFromStep ??= this.#steps;
     if (this.#steps < this.#confirmsFromStep + confirmingSteps) return true;
     if (this.#pendingTimersMs) return false;
-    for (const { property } of this.#openBreaches())
-      this.#doubtAboutStuck ??= this.#watch.doubtAboutStuck(property, this.#nowMs - minuteMs);
+    this.#unfinished = {
+      properties: this.#openBreaches().map(({ property }) => property),
+      fromMs: unsettled.sinceMs,
+      untilMs: this.#nowMs,
+      // Work that ends without faults is no long job, so other data is that of background jobs.
+      countsAllData: !this.#options.pace.settlesWithoutFaults,
+    };
     this.#pendingTimersMs = this.#watch
       .timersUnfiredSince(this.#dueMs(unsettled), -Infinity)
       .map(({ dueAtMs }) => dueAtMs)

@@ -28,6 +28,7 @@ interface Circumstances {
   readonly hasFaults: boolean;
   /** Executes the recorded part again. */
   readonly repeat: () => EndedRun;
+  readonly withoutFaults: (request: LookAheadRequest) => { readonly outcome: string };
 }
 
 export interface LateProgress extends Progress {
@@ -42,7 +43,7 @@ export interface LateProgress extends Progress {
 export function lookPastEnd(
   run: EndedRun,
   progress: Progress,
-  { request, hasFaults, repeat }: Circumstances,
+  { request, hasFaults, repeat, withoutFaults }: Circumstances,
 ): LateProgress {
   const execution = run.simulation.instance.system.execution as OpaqueExecution;
   const { ending, continuation } = progress;
@@ -57,7 +58,12 @@ export function lookPastEnd(
     return { outlook: new LookAhead(simulation, evaluator, options).run(), simulation };
   };
   const first = look(run, request?.pace ?? defaultPace);
-  const { last, failure, doubt } = conclude(first, (pace) => look(repeat(), pace));
+  const { last, failure, doubt } = conclude(first, (pace) => {
+    if (!hasFaults || !pace.confirmsStuck || pace.settlesWithoutFaults !== undefined)
+      return look(repeat(), pace);
+    const { outcome } = withoutFaults({ pace: { ...defaultPace, isTentative: true } });
+    return look(repeat(), { ...pace, settlesWithoutFaults: outcome === 'recovered' });
+  });
   const { outlook } = last;
   request?.onOutlook?.(outlook);
   const { state } = outlook;

@@ -101,10 +101,17 @@ const whyPending = (dueMs: number): string =>
   `the work is unfinished while a timer is due after ${formatMeasured(dueMs)}, and skipping the time until then lets a lease lapse; set settleWithinMs to the time that the work may take`;
 
 /** The pace for all runs of a system, from the outlook of one without faults. */
-export function calibratedPace({ pace: { limit }, cleanUps, purges, writeDigest }: Outlook): Pace {
+export function calibratedPace({
+  pace: { limit },
+  cleanUps,
+  purges,
+  writeDigest,
+  result,
+}: Outlook): Pace {
   const [first] = cleanUps;
   return {
     ...defaultPace,
+    settlesWithoutFaults: result.kind === 'passed',
     purges,
     cleanedUp: [...new Set(cleanUps.map(({ property }) => property))],
     writeDigest,

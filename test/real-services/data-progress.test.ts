@@ -1,0 +1,74 @@
+import { expect, test } from 'vitest';
+import { ProgressLog } from '../../src/real-services/progress-log.ts';
+
+const epochMs = Date.UTC(2030, 0, 1);
+const iso = (seconds: number) => new Date(epochMs + 1000 * seconds).toISOString();
+const rows = (rowAt: (id: number) => object, length = 1000) =>
+  Array.from({ length }, (_, id) => ({ id, ...rowAt(id) }));
+
+/** The data of a store after its commit in the second `s`. */
+type Data = (s: number) => unknown;
+
+function advancing(dataAt: Data, seconds = 600, name = 't') {
+  const contentsAfter = (histories: string[]) => histories.map((s) => [[name, dataAt(Number(s))]]);
+  const node = { name: 'db', kind: 'postgres', executor: { contentsAfter } } as never;
+  const log = new ProgressLog();
+  for (let s = 0; s < seconds + 100; s++)
+    log.record(
+      node,
+      String(s),
+      { now: 1000 * s, events: [] },
+      { actions: [], wakeAt: null, writes: [name] },
+    );
+  return log.advancingData({ from: 0, until: 1000 * seconds, epochMs }, () => true);
+}
+
+test.each<[string, string, Data]>([
+  ['a counter', 'done', (s) => ({ attempts: s, done: s })],
+  ['a version', 'version', (s) => ({ attempts: s, version: s })],
+  ['a count of errors', 'error', (s) => ({ error: s })],
+  ['a rare step beside a heartbeat', 'page', (s) => ({ seen: iso(s), page: Math.floor(s / 130) })],
+  ['a long id', 'last', (s) => ({ last: `${1893456000000000000n + BigInt(s)}` })],
+  ['a cursor in the past', 'cursor_at', (s) => ({ attempts: s, cursor_at: iso(s - 1e6) })],
+  ['a cursor in the future', 'cursor_at', (s) => ({ cursor_at: iso(86_400 * s) })],
+  ['a slow cursor', 'cursor_at', (s) => ({ cursor_at: iso(1e6 + s / 100) })],
+  ['a date', 'day_at', (s) => ({ attempts: s, day_at: iso(86_400 * s).slice(0, 10) })],
+  ['a cursor in JSON', 'page', (s) => JSON.stringify({ attempts: s, page: s })],
+  ['new rows', 'id', (s) => rows(() => ({}), s)],
+  ['fewer rows', 'id', (s) => rows(() => ({}), 1000 - s)],
+  ['a log of times', 'at', (s) => Array.from({ length: s }, (_, at) => ({ at: iso(at) }))],
+  ['flags under a common heartbeat', 'sent', (s) => rows((id) => ({ seen: iso(s), sent: id < s }))],
+  ['one attempt for each row', 'attempts', (s) => rows((id) => ({ attempts: Number(id < s) }))],
+  ['a refresh of each row', 'at', (s) => rows((id) => ({ at: iso(id < s ? id : 0) }))],
+])('progress is shown by %s', (_, field, dataAt) => {
+  expect(advancing(dataAt)).toBe(`db: t.${field}`);
+});
+
+test.each<[string, Data]>([
+  ['a heartbeat', (s) => ({ started: iso(0), seen: iso(s), local: iso(s).slice(0, -1) })],
+  ['a heartbeat as a number', (s) => ({ s: epochMs / 1000 + s, us: 1000 * epochMs + 1e6 * s })],
+  ['a long lease with jitter', (s) => ({ until: iso(3600 + s + (s % 29)), lock_token: `t${s}` })],
+  ['a retry', (s) => ({ retryCount: s, last_error: `request ${s}` })],
+  ['a growing backoff', (s) => ({ attempts: s, run_at: iso(1.1 * s) })],
+  ['the phases of a retry', (s) => ({ status: ['new', 'active', 'failed'][s % 3] })],
+  ['a row that is put back', (s) => rows(() => ({ tries: s }), s % 2)],
+  ['a few rows that take turns', (s) => rows((id) => ({ active: id === s % 20 }), 20)],
+  ['one poison row among many', (s) => rows((id) => ({ attempts: id === 7 ? s : 0 }))],
+  ['work that has ended long ago', (s) => ({ seen: iso(s), done: Math.min(s, 400) })],
+])('no progress is shown by %s, wherever the period ends', (_, dataAt) => {
+  for (let seconds = 600; seconds < 606; seconds++)
+    expect(advancing(dataAt, seconds)).toBeUndefined();
+});
+
+test.each([
+  ['job:1:attempts', false],
+  ['attempts:7', false],
+  ['job:retry_payments', true],
+  ['migrate:attempts:cursor', true],
+])('a counter in the key %s is progress: %s', (key, isProgress) => {
+  expect(advancing(String, 600, key) !== undefined).toBe(isProgress);
+});
+
+test('a table that cannot be read may have advanced', () => {
+  expect(advancing(() => null)).toMatch(/^db: t, .*too large/);
+});
