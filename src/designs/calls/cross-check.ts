@@ -16,7 +16,8 @@ import type { Parts } from '../design.ts';
 import { speedWithin } from './durations.ts';
 import { EvaluationLimit } from './evaluation-limit.ts';
 import { horizonMs } from './run-length.ts';
-import { type Goal, sampledRun, unreachedGoal } from './sampled-run.ts';
+import { maxEvaluations, sampledRun } from './sampled-run.ts';
+import { fullHandlers, type Goal, unreachedGoal } from './skipping-run.ts';
 import { stuck } from './stuck.ts';
 
 const runsWithoutFaults = 3;
@@ -26,9 +27,6 @@ const crashTimesMs = [5, 15, 40];
 
 /** No further run starts once the runs have taken this many steps, or one for each transition of a larger search. */
 const minSteps = 5000;
-
-/** The budget of evaluations by monitors, which are no steps: for all runs, and the least for each. */
-const maxEvaluations = { shared: 100_000, perRun: 2000 };
 
 export function crossChecked(
   instance: Instance,
@@ -73,8 +71,9 @@ export function crossChecked(
     if (reachedAtMs !== undefined)
       notes.alerts ??= `A simulated run stopped evaluating alert rules after ${formatRoughly(reachedAtMs)}, and went on with the alerts unchanged.`;
     const found = violationOf(run, result.safetyOnly === true);
-    if (unfinished !== undefined && !result.safetyOnly && found === undefined)
-      unreached ??= unreachedGoal(system, options, limits);
+    const isOpen = unfinished !== undefined || fullHandlers(parts, run.end).length > 0;
+    if (isOpen && !result.safetyOnly && found === undefined)
+      unreached ??= unreachedGoal(system, parts, options, limits);
     if (isStopped) return interrupted;
     if (found === undefined) continue;
     // Work that never succeeds in time repeats without end, so it leaves any constraint.
@@ -101,7 +100,7 @@ export function crossChecked(
 }
 
 const whyUnreached = ({ name }: Goal): string =>
-  `The search found no violation, but in a simulated run ${name === stuck ? 'the work did not end' : `the goal of "${name}" was not reached`}, even with idle time skipped. Look for work that outlasts its lease or timeout. To get a counterexample or a proof, shorten the longest sleeps or make polls rarer.`;
+  `The search found no violation, but in a simulated run ${name === stuck ? 'the work did not end' : `the goal of "${name}" was not reached`}, even with idle time skipped. Look for work that outlasts its lease or timeout. To get a counterexample, check the design with shorter sleeps, and without the workers that this work does not need.`;
 
 function schedules(
   { nodes }: Instance,

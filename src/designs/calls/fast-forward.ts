@@ -1,75 +1,61 @@
 /**
- * Skips the polls and heartbeats before a distant timer. All short waits are postponed by the same time, so that a
- * timeout or a lease keeps its distance from the work that it limits. Such a run is no counterexample, since a loop that
- * seems periodic may be counting.
+ * Skips the polls and heartbeats before a longer timer. All shorter waits are postponed by the same time, so that a
+ * timeout or a lease keeps its distance from the work that it limits. Such a run is no counterexample, since it shifts
+ * the phases of periodic work and omits its chances.
  */
-import { boundsOf } from '../../model/system/ticks.ts';
 import type { Simulation } from '../../simulator/events/simulation.ts';
 import type { PendingEvent } from '../../simulator/kernel/pending.ts';
+import { type Moment, Recurrence } from './recurrence.ts';
 
-/** A kind of event is periodic once it has occurred so often, or for so many of its periods in a row. */
-const periodicAfter = { events: 1000, periods: 100 };
-
-/** After a distant timer was armed or has fired, periodic work gets this long to react. */
-const reaction = { steps: 50, periods: 3 };
+/** Time is idle once nothing has advanced for so many steps, and for so many times the longest postponed wait. */
+const idleAfter = { steps: 30, periods: 3 };
 
 const durationOf = (event: PendingEvent): number =>
   event.kind === 'timer' ? event.deadline - event.armedAt : 0;
 
-function kindOf(event: PendingEvent): string {
-  if (event.kind === 'timer') return [event.node, boundsOf(event.timer.distribution)].join();
-  if (event.kind !== 'arrival') return [event.kind, 'node' in event && event.node].join();
-  return [event.envelope.from, event.envelope.to].map((address) => address.split('/', 1)).join();
-}
-
-interface Moment {
-  readonly steps: number;
-  readonly atUs: number;
-}
-
 export class FastForward {
   readonly #firstSeen = new WeakMap<PendingEvent, Moment>();
-  /** By kind. A kind that was postponed has an infinite count. */
-  readonly #counts = new Map<string, number>();
-  /** The end of the last jump to each kind of timer. */
-  readonly #landings = new Map<string, Moment>();
+  readonly #recurrence = new Recurrence();
+  /** The ends of the jumps that no jump to a longer timer has followed. */
+  #landings: readonly (Moment & { readonly timerUs: number })[] = [];
+  #steps = -1;
 
   /** Called between the events of one run, with its steps so far. */
   skipIdleTime(simulation: Simulation, steps: number): void {
+    if (steps === this.#steps) return;
+    this.#steps = steps;
     const now = { steps, atUs: simulation.now };
-    const near = simulation.pendingEvents().sort((a, b) => durationOf(a) - durationOf(b));
-    for (const event of near.filter((one) => !this.#firstSeen.has(one))) {
-      this.#firstSeen.set(event, now);
-      this.#counts.set(kindOf(event), this.#countOf(event) + 1);
-    }
+    this.#recurrence.observe(simulation, now);
+    // A postponed monitor would catch up on every interval, beyond the limit on its evaluations.
+    const near = simulation
+      .pendingEvents()
+      .filter(({ kind }) => kind !== 'evaluation')
+      .sort((a, b) => durationOf(a) - durationOf(b));
+    for (const event of near) if (!this.#firstSeen.has(event)) this.#firstSeen.set(event, now);
     const distant: PendingEvent[] = [];
     do {
       const timer = near.pop();
       if (timer?.kind !== 'timer' || near.length === 0) return;
       distant.push(timer);
-    } while (!this.#isIdle(near, distant, now));
+    } while (!this.#isIdle(durationOf(near.at(-1) as PendingEvent), distant, now));
     const next = distant.reduce((a, b) => (a.at <= b.at ? a : b));
-    this.#landings.set(kindOf(next), { steps, atUs: next.at });
-    for (const event of near) this.#counts.set(kindOf(event), Infinity);
+    const timerUs = durationOf(next);
+    this.#landings = [...this.#landingsAbove(timerUs), { steps, atUs: next.at, timerUs }];
     simulation.postpone(new Map(near.map((event) => [event, event.at + next.at - now.atUs])));
   }
 
-  #isIdle(near: readonly PendingEvent[], distant: readonly PendingEvent[], now: Moment): boolean {
-    const kinds = new Set(near.map(kindOf));
-    const changes = [
+  #isIdle(periodUs: number, distant: readonly PendingEvent[], now: Moment): boolean {
+    const isLongAgo = ({ steps, atUs }: Moment) =>
+      now.steps - steps >= idleAfter.steps && now.atUs - atUs >= idleAfter.periods * periodUs;
+    const starts = [
       ...distant.map((timer) => this.#firstSeen.get(timer) as Moment),
-      ...[...this.#landings].flatMap(([kind, landing]) => (kinds.has(kind) ? [] : landing)),
+      ...this.#landingsAbove(periodUs),
     ];
-    if (changes.some(({ steps }) => now.steps - steps < reaction.steps)) return false;
-    const quietUs = now.atUs - Math.max(...changes.map(({ atUs }) => atUs));
-    return near.every((event) => {
-      const [count, periods] = [this.#countOf(event), quietUs / durationOf(event)];
-      if (count >= periodicAfter.events) return periods >= reaction.periods;
-      return durationOf(event) > 0 && Math.min(count, periods) >= periodicAfter.periods;
-    });
+    const since = Math.max(...starts.map(({ steps }) => steps));
+    return starts.every(isLongAgo) && this.#recurrence.advancesSince(since).every(isLongAgo);
   }
 
-  #countOf(event: PendingEvent): number {
-    return this.#counts.get(kindOf(event)) ?? 0;
+  #landingsAbove(us: number) {
+    return this.#landings.filter(({ timerUs }) => timerUs > us);
   }
 }

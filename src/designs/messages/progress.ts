@@ -76,18 +76,26 @@ function leavesLoop(program: Program, past: readonly HistoryEvent[]): boolean {
   return false;
 }
 
-/** The number of steps that each body has taken. A long loop makes progress although it changes no service. */
-export function stepsTaken({ all }: View): number {
-  let steps = 0;
-  for (const process of all) {
+interface Body extends Omit<Position, 'pending'> {
+  /** The id of its task on a shared node, or else the address of its process. */
+  readonly name: string;
+  readonly round?: number;
+}
+
+export function bodiesOf({ all }: View): Body[] {
+  return all.flatMap((process) => {
     const context = Object(process.up && process.context);
-    const bodies: Partial<Position>[] = Array.isArray(context.state?.tasks)
-      ? context.state.tasks
-      : [context];
-    for (const { history, isBounded } of bodies)
-      if (Array.isArray(history))
-        steps += Math.min(history.length, isBounded ? maxHistory : maxStepsOfProgress);
-  }
+    if (Array.isArray(context.state?.tasks))
+      return context.state.tasks.map((task: { id: string }) => ({ ...task, name: task.id }));
+    return Array.isArray(context.history) ? { ...context, name: process.address } : [];
+  });
+}
+
+/** The number of steps that each body has taken. A long loop makes progress although it changes no service. */
+export function stepsTaken(view: View): number {
+  let steps = 0;
+  for (const { history, isBounded } of bodiesOf(view))
+    steps += Math.min(history.length, isBounded ? maxHistory : maxStepsOfProgress);
   return steps;
 }
 

@@ -2,7 +2,9 @@
 import { describe, expect, test } from 'vitest';
 import {
   defineDesign,
+  handler,
   job,
+  queue,
   reject,
   type Steps,
   service,
@@ -114,4 +116,82 @@ describe.each([
 
 test('a job that gives up on a slow call ends', () => {
   expect(verdictOf(({ once }) => retrying(day, [once], 6), 150, [1000])).toBe('holds');
+});
+
+test.each([
+  [2 * hour, 'holds'],
+  [hour / 2, 'unknown'],
+])(
+  'an hour of work in short steps is not skipped, with a visibility of %i ms',
+  (visibilityMs, verdict) => {
+    const system = defineDesign({
+      name: 'steps',
+      scope: { crashes: 0, timeouts: 0 },
+      services: { inbox: queue<string>({ messages: ['a'], visibilityMs, fifoKey: () => 'key' }) },
+      processes: ({ inbox }) => ({
+        main: worker(function* () {
+          const { id } = yield* inbox.receive();
+          for (let step = 0; step < 120; step++) yield* sleep(30_000);
+          yield* inbox.ack(id);
+        }),
+        ticker: worker(() => sleep(100)),
+      }),
+      properties: ({ eventually }) => [
+        eventually('drained', ({ inbox }) => inbox.messages.length === 0),
+      ],
+    });
+    expect(verify(system).verdict).toBe(verdict);
+  },
+);
+
+describe.each([
+  [50, true],
+  [150, false],
+])('a call of %i ms is tested', (ms, holds) => {
+  const api = service({ operations: { get: () => 1 }, time: constant(ms) });
+  const policies = [retry({ attempts: null }), limit];
+
+  test('after a trigger that follows two equal sleeps', () => {
+    const flag = service({
+      state: { isSet: false },
+      operations: { set: (state, isSet: boolean) => void Object.assign(state, { isSet }) },
+    });
+    const system = defineDesign({
+      name: 'late-trigger',
+      services: { api, flag },
+      processes({ api, flag }) {
+        const get = withPolicies(api.get, policies);
+        const main = worker(function* () {
+          for (const _ of [1, 2]) yield* sleep(5000);
+          yield* flag.set(true);
+          yield* get();
+          yield* flag.set(false);
+        });
+        return { main };
+      },
+      properties: ({ leadsTo }) => [
+        leadsTo(
+          'reset',
+          ({ flag }) => flag.isSet,
+          ({ flag }) => !flag.isSet,
+        ),
+      ],
+    });
+    expect(verify(system).verdict).toBe(holds ? 'holds' : 'violated');
+  });
+
+  test('in a handler that a worker keeps busy', () => {
+    const system = defineDesign({
+      name: 'busy-handler',
+      scope: { crashes: 0 },
+      services: { api },
+      processes({ api }) {
+        const get = withPolicies(api.get, policies);
+        const proxy = handler(() => get());
+        return { proxy, main: worker(() => proxy()) };
+      },
+      properties: ({ invariant }) => [invariant('bounded', ({ proxy }) => proxy.running < 2)],
+    });
+    expect(verify(system).verdict).toBe(holds ? 'holds' : 'unknown');
+  });
 });
