@@ -15,6 +15,9 @@ export interface Snapshot {
 const retryNumber =
   /^((num)?(attempts?|tries|retries|retry)(count|made)?|(retry)?(delay|backoff)(ms|seconds)?)$/;
 const retryText = /^((last)?error(message)?|(lock|lease|claim)(e?d)?(by|token|owner))$/;
+const lockKey = /^([^.]*:)?(lock|lease)s?(:[^.]*)?$/;
+
+const maxBackoffSpans = 12;
 
 const timestamp = /^\d{4}-\d\d-\d\d[ T]\d\d:[\d:.]+(Z|[+-][\d:]+)?$/;
 
@@ -44,15 +47,26 @@ function parsed(value: unknown): unknown {
   }
 }
 
-/** `earlier` is in the order of time. */
-export function advancingField(earlier: readonly Snapshot[], last: Snapshot): string | undefined {
-  const fields = new Set([last, ...earlier].flatMap(({ fields }) => [...fields.keys()]));
-  return [...fields].find((field) => hasAdvanced(field, earlier, last));
+/** What later data is compared with. */
+export interface Baseline {
+  /** From long before the others, so that even a retry with exponential backoff has happened since. */
+  readonly origin: Snapshot;
+  /** In the order of time. */
+  readonly snapshots: readonly Snapshot[];
+  /** The length of the period that they sample. */
+  readonly spanMs: number;
 }
 
-function hasAdvanced(field: string, earlier: readonly Snapshot[], last: Snapshot): boolean {
+export function advancingField(baseline: Baseline, later: Snapshot): string | undefined {
+  const fields = new Set(
+    [later, ...baseline.snapshots].flatMap(({ fields }) => [...fields.keys()]),
+  );
+  return [...fields].find((field) => hasAdvanced(field, baseline, later));
+}
+
+function hasAdvanced(field: string, baseline: Baseline, later: Snapshot): boolean {
   const countsIn = ({ fields }: Snapshot) => fields.get(field) ?? new Map<string, number>();
-  const [before, now] = [earlier.map(countsIn), countsIn(last)];
+  const [before, now] = [baseline.snapshots.map(countsIn), countsIn(later)];
   /** -1 below the earlier range, 1 above it, and 0 within it. */
   const trendOf = (count: (counts: typeof now) => number): number => {
     const range = before.map(count);
@@ -62,31 +76,40 @@ function hasAdvanced(field: string, earlier: readonly Snapshot[], last: Snapshot
     return true;
   return [...(before[0]?.keys() ?? []), ...now.keys()].some((value) => {
     const trend = trendOf((counts) => counts.get(value) ?? 0);
-    // Even in bookkeeping, the loss of a lasting value shows that the work has reached another item.
-    if (trend <= 0) return trend < 0;
-    return !isBookkeeping(field, value) && !followsClock(value, field, earlier, last);
+    if (trend === 0) return false;
+    if (trend > 0)
+      return (
+        !isBookkeeping(field, value) && !followsClock(timeOf(value), later.atMs, field, baseline)
+      );
+    // Even in bookkeeping, the loss of an old value shows that the work has reached another item.
+    if (countsIn(baseline.origin).has(value)) return true;
+    return !isBookkeeping(field, value) && Number.isNaN(timeOf(value));
   });
 }
 
 /** A part of a key that has a digit is an id, as in `attempts:7`. */
 function isBookkeeping(field: string, value: string): boolean {
-  const name = field.split(/[.:]/).findLast((part) => !/\d/.test(part)) ?? '';
-  const pattern = Number.isNaN(Number(value)) ? retryText : retryNumber;
-  return pattern.test(name.replaceAll(/[_-]/g, '').toLowerCase());
+  const part = field.split(/[.:]/).findLast((one) => !/\d/.test(one)) ?? '';
+  const name = part.replaceAll(/[_-]/g, '').toLowerCase();
+  if (!Number.isNaN(Number(value))) return retryNumber.test(name);
+  return retryText.test(name) || lockKey.test(field);
 }
 
-/** A heartbeat or a backoff stays near the clock, and a lease keeps its lead on it. A cursor does neither. */
+/** A heartbeat stays near the clock, a lease keeps its lead on it, and a backoff is set when the last has passed. */
 function followsClock(
-  value: string,
+  ms: number,
+  nowMs: number,
   field: string,
-  earlier: readonly Snapshot[],
-  last: Snapshot,
+  { snapshots, spanMs }: Baseline,
 ): boolean {
-  const { atMs, fields } = earlier.at(-1) as Snapshot;
-  const [leadMs, elapsedMs] = [timeOf(value) - last.atMs, last.atMs - atMs];
-  if (Math.abs(leadMs) <= elapsedMs) return true;
-  const hasSameLead = (old: string) => Math.abs(timeOf(old) - atMs - leadMs) <= elapsedMs / 4;
-  return leadMs > 0 && [...(fields.get(field)?.keys() ?? [])].some(hasSameLead);
+  const { atMs, fields } = snapshots.at(-1) as Snapshot;
+  const leadMs = ms - nowMs;
+  if (!(leadMs > spanMs)) return leadMs >= -spanMs;
+  return [...(fields.get(field)?.keys() ?? [])].some((value) => {
+    const oldMs = timeOf(value);
+    const isBackoff = atMs < oldMs && oldMs <= nowMs && leadMs <= maxBackoffSpans * spanMs;
+    return isBackoff || Math.abs(oldMs - atMs - leadMs) <= spanMs / 4;
+  });
 }
 
 /** NaN if it is no time. A number is in seconds, or in a unit that is a power of 1,000 smaller. */

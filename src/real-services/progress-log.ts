@@ -29,51 +29,80 @@ export class ProgressLog {
     else if (writes.length > 0) commits.push(commit);
   }
 
-  /** Compares the end of the period with its third quarter, and names a column or key that has advanced. */
+  /** The {@link kindOf kinds} of data that were written after this time. */
+  writtenSince(time: number): string[] {
+    const kinds = [...this.#commits].flatMap(([node, commits]) =>
+      commits.flatMap(({ at, writes }) =>
+        at > time ? writes.map((name) => kindOf(node, name)) : [],
+      ),
+    );
+    return [...new Set(kinds)];
+  }
+
+  /** Compares the last quarter of the period with the third, and names a column or key that has advanced. */
   advancingData(
-    { from, until, epochMs }: Period,
+    period: Period,
     counts: (node: RealNode, name: string) => boolean,
   ): string | undefined {
-    const quarter = (until - from) / 4;
     for (const [node, all] of this.#commits) {
-      const late = all.filter(({ at }) => at > until - quarter && at <= until);
+      const late = all.filter(({ at }) => at > timeAt(period, 3 / 4) && at <= period.until);
       const names = new Set(
         late.flatMap(({ writes }) => writes).filter((name) => counts(node, name)),
       );
-      if (names.size === 0) continue;
       const commits = all.filter(
         ({ writes }, index) => index === 0 || writes.some((name) => names.has(name)),
       );
-      const sampled = sampleOf(commits, until, quarter);
-      const snapshots: Snapshot[] = [];
-      for (const contents of node.executor.contentsAfter(
-        sampled.map(({ history }) => history),
-        [...names],
-      )) {
-        const [unread] = contents.find(([, value]) => value === null) ?? [];
-        if (unread !== undefined)
-          return `${node.name}: ${unread}, which is locked or too large to compare`;
-        snapshots.push(snapshotOf(contents, epochMs + (sampled[snapshots.length] as Commit).at));
-      }
-      const field = advancingField(snapshots.slice(0, -1), snapshots.at(-1) as Snapshot);
-      if (field !== undefined) return `${node.name}: ${field}`;
+      const data = names.size > 0 && compare(node, [...names], commits, period);
+      if (data) return `${node.name}: ${data}`;
     }
     return undefined;
   }
 }
 
-function sampleOf(commits: readonly Commit[], until: number, quarter: number): Commit[] {
-  const indexAt = (time: number) =>
+/** A table, or all keys of a Redis node, whose names have ids. */
+export const kindOf = ({ name, kind }: RealNode, written: string): string =>
+  kind === 'redis' ? name : `${name} ${written}`;
+
+const timeAt = ({ from, until }: Period, share: number): number => from + share * (until - from);
+
+function compare(
+  { executor }: RealNode,
+  names: readonly string[],
+  commits: readonly Commit[],
+  period: Period,
+): string | undefined {
+  const indexAt = (share: number) =>
     Math.max(
       0,
-      commits.findLastIndex(({ at }) => at <= time),
+      commits.findLastIndex(({ at }) => at <= timeAt(period, share)),
     );
-  const [first, last] = [indexAt(until - 2 * quarter), indexAt(until - quarter)];
-  const [stride, end] = [Math.ceil((last - first + 1) / samples.spaced), indexAt(until)];
-  const earlier = commits
-    .slice(first, last + 1)
-    .filter(
-      (_, index, { length }) => index % stride === 0 || index >= length - samples.consecutive,
-    );
-  return [...earlier, commits[end] as Commit];
+  const earlier = [
+    commits[indexAt(1 / 8)] as Commit,
+    ...sampleOf(commits.slice(indexAt(1 / 2), indexAt(3 / 4) + 1)),
+  ];
+  const sampled = [...earlier, ...sampleOf(commits.slice(indexAt(3 / 4) + 1, indexAt(1) + 1))];
+  const histories = sampled.map(({ history }) => history);
+  const spanMs = (period.until - period.from) / 4;
+  const snapshots: Snapshot[] = [];
+  let origin: Snapshot | undefined;
+  let index = 0;
+  for (const contents of executor.contentsAfter(histories, names)) {
+    const [unread] = contents.find(([, value]) => value === null) ?? [];
+    if (unread !== undefined)
+      return `${unread}, which is locked, temporary or too large to compare`;
+    const snapshot = snapshotOf(contents, period.epochMs + (sampled[index++] as Commit).at);
+    if (origin === undefined) origin = snapshot;
+    else if (index <= earlier.length) snapshots.push(snapshot);
+    else {
+      const field = advancingField({ origin, snapshots, spanMs }, snapshot);
+      if (field !== undefined) return field;
+    }
+  }
+  return undefined;
 }
+
+const sampleOf = (commits: readonly Commit[]): Commit[] =>
+  commits.filter(
+    (_, index, { length }) =>
+      index % Math.ceil(length / samples.spaced) === 0 || index >= length - samples.consecutive,
+  );

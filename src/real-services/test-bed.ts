@@ -6,6 +6,7 @@ import { Auditor } from './audit.ts';
 import type { Observed } from './conditions.ts';
 import type { Deployment } from './deployment.ts';
 import { HttpMeter } from './meter.ts';
+import { kindOf } from './progress-log.ts';
 import { RunLog } from './run-log.ts';
 import { latePorts, runSetUp } from './start-up.ts';
 
@@ -72,11 +73,13 @@ export class TestBed {
       takePurges: () => log.changes.takePurges(),
       changeBetween: (before, after, property) =>
         log.changes.between(before as Observed, after as Observed, queriesOf(property)),
-      doubtAboutStuck({ properties, fromMs, untilMs, countsAllData }) {
+      dataWrittenSince: (ms) => log.progress.writtenSince(startMs + ms),
+      doubtAboutStuck({ properties, fromMs, untilMs, backgroundData }) {
         const queries = properties.flatMap(queriesOf);
         const data = log.progress.advancingData(
           { from: startMs + fromMs, until: startMs + untilMs, epochMs },
-          (node, name) => countsAllData || log.changes.isRead(queries, node, name),
+          (node, name) =>
+            !backgroundData.includes(kindOf(node, name)) || log.changes.isRead(queries, node, name),
         );
         return (
           data &&

@@ -3,6 +3,7 @@ import { ProgressLog } from '../../src/real-services/progress-log.ts';
 
 const epochMs = Date.UTC(2030, 0, 1);
 const iso = (seconds: number) => new Date(epochMs + 1000 * seconds).toISOString();
+const doublings = (seconds: number) => Math.ceil(Math.log2(seconds + 1));
 const rows = (rowAt: (id: number) => object, length = 1000) =>
   Array.from({ length }, (_, id) => ({ id, ...rowAt(id) }));
 
@@ -34,6 +35,7 @@ test.each<[string, string, Data]>([
   ['a slow cursor', 'cursor_at', (s) => ({ cursor_at: iso(1e6 + s / 100) })],
   ['a date', 'day_at', (s) => ({ attempts: s, day_at: iso(86_400 * s).slice(0, 10) })],
   ['a cursor in JSON', 'page', (s) => JSON.stringify({ attempts: s, page: s })],
+  ['an item that is cleared after each step', 'item', (s) => ({ item: s % 2 ? s : null })],
   ['new rows', 'id', (s) => rows(() => ({}), s)],
   ['fewer rows', 'id', (s) => rows(() => ({}), 1000 - s)],
   ['a log of times', 'at', (s) => Array.from({ length: s }, (_, at) => ({ at: iso(at) }))],
@@ -50,6 +52,7 @@ test.each<[string, Data]>([
   ['a long lease with jitter', (s) => ({ until: iso(3600 + s + (s % 29)), lock_token: `t${s}` })],
   ['a retry', (s) => ({ retryCount: s, last_error: `request ${s}` })],
   ['a growing backoff', (s) => ({ attempts: s, run_at: iso(1.1 * s) })],
+  ['an exponential backoff', (s) => ({ attempts: doublings(s), run_at: iso(2 ** doublings(s)) })],
   ['the phases of a retry', (s) => ({ status: ['new', 'active', 'failed'][s % 3] })],
   ['a row that is put back', (s) => rows(() => ({ tries: s }), s % 2)],
   ['a few rows that take turns', (s) => rows((id) => ({ active: id === s % 20 }), 20)],
@@ -67,6 +70,10 @@ test.each([
   ['migrate:attempts:cursor', true],
 ])('a counter in the key %s is progress: %s', (key, isProgress) => {
   expect(advancing(String, 600, key) !== undefined).toBe(isProgress);
+});
+
+test('a new token of a lock is no progress', () => {
+  expect(advancing((s) => `token${s}`, 600, 'lock:sweeper')).toBeUndefined();
 });
 
 test('a table that cannot be read may have advanced', () => {

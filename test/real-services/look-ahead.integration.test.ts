@@ -432,10 +432,14 @@ describe.runIf(hasTool('postgres'))('a job with a statement in each second', () 
     return run(system, { seed: 1, faults }).verdict;
   };
 
-  test('may advance in a table that no condition reads, also after a crash', () => {
-    const sql = "update jobs set attempts = attempts + 1, cursor_at = cursor_at + interval '1 day'";
-    expect(verdictOf(sql, [{ fault: 'crash', node: 'app', atMs: 1500, forMs: 100 }])).toBe(
-      'unknown',
+  test.each([
+    ['a recovery', 'unknown', 'exists (select from outbox where not sent)'],
+    ['a background job', 'violated', 'true'],
+  ])('that misses its time in a crash, with %s in another table, is %s', (_, verdict, filter) => {
+    const sql = `update outbox set sent = true where now() between '2030-01-01 00:00:02Z' and '2030-01-01 00:00:04Z';
+      update jobs set attempts = attempts + 1, cursor_at = cursor_at + interval '1 day' where ${filter}`;
+    expect(verdictOf(sql, [{ fault: 'crash', node: 'app', atMs: 1500, forMs: 5000 }])).toBe(
+      verdict,
     );
   });
 

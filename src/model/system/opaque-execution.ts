@@ -97,6 +97,7 @@ export interface RunWatch {
   readonly changedAtMs: () => number;
   /** The cause of the step that has just made the property false or true, given the observer's states. */
   readonly changeBetween: (before: unknown, after: unknown, property: string) => Change | undefined;
+  readonly dataWrittenSince: (ms: number) => readonly string[];
   /** Undefined unless the stored data suggests that the work advances. It executes the steps of the stores again. */
   readonly doubtAboutStuck: (work: UnfinishedWork) => string | undefined;
   /** While this is set, late timers are no sign of a slow node. A replay must find it unset. */
@@ -197,6 +198,6 @@ export interface UnfinishedWork {
   readonly properties: readonly string[];
   readonly fromMs: number;
   readonly untilMs: number;
-  /** Whether data that they do not read can show progress too. */
-  readonly countsAllData: boolean;
+  /** As from `dataWrittenSince`. It shows progress only if the conditions read it. */
+  readonly backgroundData: readonly string[];
 }

@@ -144,7 +144,7 @@ export interface Engine<TSettings = unknown> {
   read?(names: readonly string[]): Promise<Contents>;
 }
 
-/** Tables with their rows, or keys with their values. Null stands for a table that is locked or too large. */
+/** Tables with their rows, or keys with their values. Null stands for a table that is too large or cannot be read. */
 export type Contents = readonly (readonly [name: string, value: unknown])[];
 
 export type Request =

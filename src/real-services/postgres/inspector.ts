@@ -63,7 +63,7 @@ export class Inspector {
     return { values, outdates };
   }
 
-  /** Null if the table is locked or has more rows. */
+  /** Null if the table has more rows, or cannot be read. */
   async rowsOf(table: string, now: number, maxRows = limits.rows): Promise<unknown> {
     const json = await this.#select(
       `select coalesce(json_agg(r.* order by (r.*)::text), '[]')

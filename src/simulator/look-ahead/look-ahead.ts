@@ -106,10 +106,12 @@ export class LookAhead {
       result = { kind: 'threw', atMs: this.#nowMs, message };
     }
     this.#watch.setJumped(false);
+    const idleFromMs = this.#forward.disturbedUntilMs + this.#settledAfterMs + minuteMs;
     const unfinished = ['failed', 'suspected'].includes(result.kind) ? this.#unfinished : undefined;
     return {
       result,
       doubtAboutStuck: unfinished && this.#watch.doubtAboutStuck(unfinished),
+      backgroundData: result.kind === 'passed' ? this.#watch.dataWrittenSince(idleFromMs) : [],
       steps: this.#steps,
       hasJumped: this.#forward.jumps.length > 0,
       pace: this.#options.pace,
@@ -197,8 +199,7 @@ export class LookAhead {
       properties: this.#openBreaches().map(({ property }) => property),
       fromMs: unsettled.sinceMs,
       untilMs: this.#nowMs,
-      // Work that ends without faults is no long job, so other data is that of background jobs.
-      countsAllData: !this.#options.pace.settlesWithoutFaults,
+      backgroundData: this.#options.pace.backgroundData ?? [],
     };
     this.#pendingTimersMs = this.#watch
       .timersUnfiredSince(this.#dueMs(unsettled), -Infinity)

@@ -28,7 +28,7 @@ interface Circumstances {
   readonly hasFaults: boolean;
   /** Executes the recorded part again. */
   readonly repeat: () => EndedRun;
-  readonly withoutFaults: (request: LookAheadRequest) => { readonly outcome: string };
+  readonly withoutFaults: (request: LookAheadRequest) => unknown;
 }
 
 export interface LateProgress extends Progress {
@@ -59,10 +59,13 @@ export function lookPastEnd(
   };
   const first = look(run, request?.pace ?? defaultPace);
   const { last, failure, doubt } = conclude(first, (pace) => {
-    if (!hasFaults || !pace.confirmsStuck || pace.settlesWithoutFaults !== undefined)
-      return look(repeat(), pace);
-    const { outcome } = withoutFaults({ pace: { ...defaultPace, isTentative: true } });
-    return look(repeat(), { ...pace, settlesWithoutFaults: outcome === 'recovered' });
+    if (!hasFaults || !pace.confirmsStuck || pace.backgroundData) return look(repeat(), pace);
+    const backgroundData: string[] = [];
+    withoutFaults({
+      pace: { ...defaultPace, isTentative: true },
+      onOutlook: (healthy) => backgroundData.push(...healthy.backgroundData),
+    });
+    return look(repeat(), { ...pace, backgroundData });
   });
   const { outlook } = last;
   request?.onOutlook?.(outlook);

@@ -28,6 +28,8 @@ export interface Outlook {
   readonly result: Result;
   /** Set if the work still advanced after `confirmingSteps`, so that jumps have slowed it down. */
   readonly doubtAboutStuck: string | undefined;
+  /** What was still written long after the work had ended. */
+  readonly backgroundData: readonly string[];
   readonly pace: Pace;
   readonly steps: number;
   readonly hasJumped: boolean;
@@ -106,12 +108,12 @@ export function calibratedPace({
   cleanUps,
   purges,
   writeDigest,
-  result,
+  backgroundData,
 }: Outlook): Pace {
   const [first] = cleanUps;
   return {
     ...defaultPace,
-    settlesWithoutFaults: result.kind === 'passed',
+    backgroundData,
     purges,
     cleanedUp: [...new Set(cleanUps.map(({ property }) => property))],
     writeDigest,

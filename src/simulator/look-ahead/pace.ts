@@ -16,8 +16,8 @@ export interface Pace {
   readonly denseFromMs?: number;
   /** Whether unfinished work gets every poll for `confirmingSteps`, and then one in every minute. */
   readonly confirmsStuck?: boolean;
-  /** Whether a run without faults has reached the end conditions. Undefined if there was none. */
-  readonly settlesWithoutFaults?: boolean;
+  /** That of a run without faults. Undefined if there was none. */
+  readonly backgroundData?: readonly string[];
   /** Whether a run that seems stuck is left for the caller to confirm. */
   readonly isTentative?: boolean;
   /** Undefined if no run without faults has shown them. */
