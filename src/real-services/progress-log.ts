@@ -1,4 +1,5 @@
 /** The commits of a run, from which the stored data is sampled if work seems stuck. */
+import { withoutIds } from './change-log.ts';
 import { advancingField, type Snapshot, snapshotOf } from './data-progress.ts';
 import { isStore, type RealNode } from './node/machine.ts';
 import type { Input, Output } from './node/protocol.ts';
@@ -59,9 +60,9 @@ export class ProgressLog {
   }
 }
 
-/** A table, or all keys of a Redis node, whose names have ids. */
+/** A table, or the keys that differ only in their ids. */
 export const kindOf = ({ name, kind }: RealNode, written: string): string =>
-  kind === 'redis' ? name : `${name} ${written}`;
+  `${name} ${kind === 'redis' ? withoutIds(written) : written}`;
 
 const timeAt = ({ from, until }: Period, share: number): number => from + share * (until - from);
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ProgressLog } from '../../src/real-services/progress-log.ts';
+import { kindOf, ProgressLog } from '../../src/real-services/progress-log.ts';
 
 const epochMs = Date.UTC(2030, 0, 1);
 const iso = (seconds: number) => new Date(epochMs + 1000 * seconds).toISOString();
@@ -78,4 +78,10 @@ test('a new token of a lock is no progress', () => {
 
 test('a table that cannot be read may have advanced', () => {
   expect(advancing(() => null)).toMatch(/^db: t, .*too large/);
+});
+
+test('the key of a background job stands only for keys with other ids', () => {
+  const kind = (key: string) => kindOf({ name: 'cache', kind: 'redis' } as never, key);
+  expect(kind('audit:17')).toBe(kind('audit:3f2a-9c'));
+  expect(kind('heartbeat')).not.toBe(kind('rebuild:page'));
 });
