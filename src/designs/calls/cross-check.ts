@@ -13,6 +13,7 @@ import type { Run } from '../../simulator/options.ts';
 import { runFileOf } from '../../simulator/replay/run-file.ts';
 import { excessOf, printedBounds } from '../bounds/monitor.ts';
 import type { Parts } from '../design.ts';
+import { waitsForHandlers } from '../messages/view.ts';
 import { speedWithin } from './durations.ts';
 import { EvaluationLimit } from './evaluation-limit.ts';
 import { horizonMs } from './run-length.ts';
@@ -41,6 +42,7 @@ export function crossChecked(
   const properties = instance.system.properties.filter(isProved);
   const system = { ...instance.system, properties, scenarios: {} };
   const speed = result.calls?.durations && speedWithin(result.calls.durations);
+  const hasLateGoals = canGoalsAriseLate(system, parts);
   const sample = { count: 0, steps: 0 };
   const notes: { beyond?: string; unfinished?: string; alerts?: string } = {};
   const maxSteps = Math.max(minSteps, generated);
@@ -58,7 +60,7 @@ export function crossChecked(
     if (!mayContinue()) return interrupted;
     const options = { seed: ++sample.count, parameters, faults, ...speed };
     const timeline = new EvaluationLimit(evaluations);
-    const limits = { maxSteps, timeline, mayContinue, isLong: sample.count === 1 };
+    const limits = { maxSteps, timeline, mayContinue, hasLateGoals, isLong: sample.count === 1 };
     const { run, whole, unfinished } = sampledRun(system, options, limits);
     if (isStopped) return interrupted;
     const { trace, continuation: { steps = 0 } = {} } = run;
@@ -99,8 +101,15 @@ export function crossChecked(
   return Object.values(notes).reduce<CheckResult>(withRemark, { ...result, randomWalks: sample });
 }
 
+const canGoalsAriseLate = (
+  { properties }: Instance['system'],
+  { processes, hosts }: Parts,
+): boolean =>
+  properties.some(({ kind }) => kind === 'leadsTo') ||
+  (!waitsForHandlers(processes) && hosts.some(({ handler }) => handler));
+
 const whyUnreached = ({ name }: Goal): string =>
-  `The search found no violation, but in a simulated run ${name === stuck ? 'the work did not end' : `the goal of "${name}" was not reached`}, even with idle time skipped. Look for work that outlasts its lease or timeout. To get a counterexample, check the design with shorter sleeps, and without the workers that this work does not need.`;
+  `The search found no violation, but in a simulated run ${name === stuck ? 'the work did not end' : `the goal of "${name}" was not reached`}, even with idle time skipped. Either some work outlasts its lease or timeout, or it needs more steps than a run has. To decide that, check the design with shorter sleeps, and without the workers that this work does not need.`;
 
 function schedules(
   { nodes }: Instance,

@@ -5,7 +5,7 @@
  */
 import type { Simulation } from '../../simulator/events/simulation.ts';
 import type { PendingEvent } from '../../simulator/kernel/pending.ts';
-import { type Moment, Recurrence } from './recurrence.ts';
+import type { Moment, Recurrence } from './recurrence.ts';
 
 /** Time is idle once nothing has advanced for so many steps, and for so many times the longest postponed wait. */
 const idleAfter = { steps: 30, periods: 3 };
@@ -15,10 +15,14 @@ const durationOf = (event: PendingEvent): number =>
 
 export class FastForward {
   readonly #firstSeen = new WeakMap<PendingEvent, Moment>();
-  readonly #recurrence = new Recurrence();
+  readonly #recurrence: Recurrence;
   /** The ends of the jumps that no jump to a longer timer has followed. */
   #landings: readonly (Moment & { readonly timerUs: number })[] = [];
   #steps = -1;
+
+  constructor(recurrence: Recurrence) {
+    this.#recurrence = recurrence;
+  }
 
   /** Called between the events of one run, with its steps so far. */
   skipIdleTime(simulation: Simulation, steps: number): void {

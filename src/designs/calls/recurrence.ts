@@ -1,4 +1,5 @@
 /** Tells the parts of a design that go round in a cycle from those that advance. A part is a service, a memory or a body. */
+import { Digest } from '../../model/data/digest.ts';
 import { viewOf } from '../../model/relation/state-view.ts';
 import type { Simulation } from '../../simulator/events/simulation.ts';
 import { bodiesOf } from '../messages/progress.ts';
@@ -15,39 +16,54 @@ interface Part {
   readonly leftAt: Map<string, number>;
 }
 
-/** Data with more values has a counter, such as a receipt, that the search does not follow. */
-const maxValues = 1000;
-
 export class Recurrence {
-  readonly #bodies = new Map<string, Part>();
-  readonly #data = new Map<string, Part>();
-  #isBeyondConstraint = false;
+  /** Whether some part has had too many values or steps, and is ignored. */
+  isCapped = false;
+  readonly #parts = new Map<string, Part>();
+  readonly #bodies = new Set<string>();
+  readonly #maxValues: number;
 
-  observe({ instance, state }: Simulation, now: Moment): void {
+  constructor(maxValues: number) {
+    this.#maxValues = maxValues;
+  }
+
+  /** Tells whether some part has a value that it never had. */
+  observe({ instance, state }: Simulation, now: Moment): boolean {
     const view = viewOf(instance, state);
-    const bodies = new Map(bodiesOf(view).map(({ name, history }) => [name, history.length]));
-    for (const name of this.#bodies.keys()) if (!bodies.has(name)) bodies.set(name, -1);
-    for (const [name, steps] of bodies) note(this.#bodies, name, steps, now);
-    this.#isBeyondConstraint ||= instance.system.constraint?.(view) === false;
-    if (this.#isBeyondConstraint) return;
+    const steps = new Map(bodiesOf(view).map(({ name, history }) => [name, history.length]));
+    for (const [name, count] of steps) {
+      this.#bodies.add(name);
+      this.isCapped ||= count > this.#maxValues;
+    }
     const [data] = (instance.system.progress?.(view) ?? [{}]) as readonly [object];
-    for (const [name, value] of Object.entries(data))
-      if ((this.#data.get(name)?.leftAt.size ?? 0) < maxValues) note(this.#data, name, value, now);
+    return [
+      ...Array.from(this.#bodies, (name) =>
+        this.#note(`body ${name}`, Math.min(steps.get(name) ?? -1, this.#maxValues), now),
+      ),
+      ...Object.entries(data).map(([name, value]) => this.#note(name, value, now)),
+    ].includes(true);
   }
 
   /** The last change of each part whose present value is new since this step. */
   advancesSince(steps: number): Moment[] {
-    return [...this.#bodies.values(), ...this.#data.values()]
+    return [...this.#parts.values()]
       .filter(({ value, leftAt }) => (leftAt.get(value) ?? -1) <= steps)
       .map(({ changedAt }) => changedAt);
   }
-}
 
-function note(parts: Map<string, Part>, name: string, data: unknown, now: Moment): void {
-  const value = JSON.stringify(data);
-  const part = parts.get(name) ?? { value, changedAt: now, leftAt: new Map() };
-  parts.set(name, part);
-  if (part.value === value) return;
-  part.leftAt.set(part.value, now.steps);
-  [part.value, part.changedAt] = [value, now];
+  #note(name: string, data: unknown, now: Moment): boolean {
+    const part = this.#parts.get(name) ?? { value: '', changedAt: now, leftAt: new Map() };
+    this.#parts.set(name, part);
+    if (part.leftAt.size >= this.#maxValues) {
+      this.isCapped = true;
+      return false;
+    }
+    const digest = new Digest();
+    digest.text(JSON.stringify([data]));
+    const value = digest.hex();
+    if (part.value === value) return false;
+    part.leftAt.set(part.value, now.steps);
+    [part.value, part.changedAt] = [value, now];
+    return !part.leftAt.has(value);
+  }
 }

@@ -20,6 +20,8 @@ export interface Limits {
   readonly timeline: EvaluationLimit;
   /** Whether the run waits for the design's long timers, even if no work or goal is pending. */
   readonly isLong: boolean;
+  /** Whether a goal can arise when none is pending: that of a `leadsTo`, or the end of a worker's request. */
+  readonly hasLateGoals: boolean;
   mayContinue(): boolean;
 }
 
@@ -37,7 +39,7 @@ export function sampledRun(system: AnySystem, given: RunOptions, limits: Limits)
   const options = { ...given, horizonMs, trace: 'decisions' } as const;
   const until = (ms: number) =>
     simulate(system, { ...options, horizonMs: ms }, false, new EvaluationLimit(evaluations));
-  const horizons = horizonsOfTimers(system);
+  const horizons = horizonsOfTimers(limits.hasLateGoals);
   let isCut = false;
   let events = 0;
   const length: RunLength = {

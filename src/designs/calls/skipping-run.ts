@@ -14,6 +14,7 @@ import { bodiesOf } from '../messages/progress.ts';
 import { waitsForHandlers } from '../messages/view.ts';
 import { EvaluationLimit } from './evaluation-limit.ts';
 import { FastForward } from './fast-forward.ts';
+import { Recurrence } from './recurrence.ts';
 import { horizonMs, horizonsOfTimers } from './run-length.ts';
 import { eventsPerPoll, type Limits, maxEvaluations } from './sampled-run.ts';
 import { stuck } from './stuck.ts';
@@ -30,14 +31,40 @@ export function fullHandlers({ processes, hosts }: Parts, view: View): string[] 
   });
 }
 
+/** A part with more values probably has an endless counter, such as a fencing token, which would prevent every jump. */
+const maxValues = 1000;
+
 export function unreachedGoal(
   system: AnySystem,
   parts: Parts,
   given: RunOptions,
   limits: Limits,
 ): Goal | undefined {
+  const goalWith = (isLong: boolean) => {
+    const goalOf = (recurrence: Recurrence) =>
+      goalLeftByRun(system, parts, given, { ...limits, isLong }, recurrence);
+    const capped = new Recurrence(maxValues);
+    const goal = goalOf(capped);
+    return goal && capped.isCapped ? goalOf(new Recurrence(Infinity)) : goal;
+  };
+  try {
+    return goalWith(limits.isLong);
+  } catch (error) {
+    if (!isUserError(error) || !limits.isLong) throw error;
+    // A continuation ends at such an error, and tells which goals were pending.
+    return goalWith(false);
+  }
+}
+
+function goalLeftByRun(
+  system: AnySystem,
+  parts: Parts,
+  given: RunOptions,
+  limits: Limits,
+  recurrence: Recurrence,
+): Goal | undefined {
   const { maxSteps, mayContinue, isLong } = limits;
-  const [horizons, forward] = [horizonsOfTimers(system), new FastForward()];
+  const [horizons, forward] = [horizonsOfTimers(limits.hasLateGoals), new FastForward(recurrence)];
   let running: Simulation | undefined;
   let awaited: readonly string[] = [];
   let events = 0;
@@ -63,16 +90,10 @@ export function unreachedGoal(
       system.settled?.(view) !== false &&
       !awaited.some((one) => fullHandlers(parts, view).includes(one)),
   };
-  try {
-    const options = { ...given, horizonMs, trace: 'decisions' } as const;
-    const timeline = new EvaluationLimit(maxEvaluations.perRun);
-    const { properties, outcome, continuation } = simulate(onlyLiveness, options, length, timeline);
-    const goal = properties.find(({ verdict }) => verdict !== 'holds');
-    const hasWork = outcome === 'stuck' || ['budget', 'failure'].includes(continuation?.end ?? '');
-    return goal ?? (hasWork ? { name: stuck, kind: 'eventually' } : undefined);
-  } catch (error) {
-    if (!isUserError(error) || !isLong) throw error;
-    // A continuation ends at such an error, and tells which goals were pending.
-    return unreachedGoal(system, parts, given, { ...limits, isLong: false });
-  }
+  const options = { ...given, horizonMs, trace: 'decisions' } as const;
+  const timeline = new EvaluationLimit(maxEvaluations.perRun);
+  const { properties, outcome, continuation } = simulate(onlyLiveness, options, length, timeline);
+  const goal = properties.find(({ verdict }) => verdict !== 'holds');
+  const hasWork = outcome === 'stuck' || ['budget', 'failure'].includes(continuation?.end ?? '');
+  return goal ?? (hasWork ? { name: stuck, kind: 'eventually' } : undefined);
 }

@@ -82,7 +82,7 @@ interface Body extends Omit<Position, 'pending'> {
   readonly round?: number;
 }
 
-export function bodiesOf({ all }: View): Body[] {
+export function bodiesOf({ all }: Pick<View, 'all'>): Body[] {
   return all.flatMap((process) => {
     const context = Object(process.up && process.context);
     if (Array.isArray(context.state?.tasks))

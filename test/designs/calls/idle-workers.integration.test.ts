@@ -151,10 +151,13 @@ describe.each([
   const api = service({ operations: { get: () => 1 }, time: constant(ms) });
   const policies = [retry({ attempts: null }), limit];
 
-  test('after a trigger that follows two equal sleeps', () => {
+  test('after a trigger that takes three rounds of two equal sleeps', () => {
     const flag = service({
-      state: { isSet: false },
-      operations: { set: (state, isSet: boolean) => void Object.assign(state, { isSet }) },
+      state: { isSet: false, rounds: 0 },
+      operations: {
+        isDue: (state) => state.rounds === 2 || void state.rounds++,
+        set: (state, isSet: boolean) => void Object.assign(state, { isSet }),
+      },
     });
     const system = defineDesign({
       name: 'late-trigger',
@@ -163,6 +166,7 @@ describe.each([
         const get = withPolicies(api.get, policies);
         const main = worker(function* () {
           for (const _ of [1, 2]) yield* sleep(5000);
+          if (!(yield* flag.isDue())) return;
           yield* flag.set(true);
           yield* get();
           yield* flag.set(false);
@@ -194,4 +198,29 @@ describe.each([
     });
     expect(verify(system).verdict).toBe(holds ? 'holds' : 'unknown');
   });
+});
+
+deep.test('a cursor with many values is no endless counter', () => {
+  const batch = service({
+    state: { page: 0 },
+    operations: { next: (state) => state.page < 1200 && void state.page++ },
+    timers: ({ page }) =>
+      page > 0 && page < 1200
+        ? [{ name: 'reset', afterMs: day, fire: (state) => void Object.assign(state, { page: 0 }) }]
+        : [],
+  });
+  const system = defineDesign({
+    name: 'cursor',
+    scope: { crashes: 0, timeouts: 0 },
+    services: { batch },
+    processes: ({ batch }) => ({
+      main: worker(function* () {
+        yield* sleep(10_000);
+        yield* batch.next();
+      }),
+      ticker: worker(() => sleep(2000)),
+    }),
+    properties: ({ eventually }) => [eventually('done', ({ batch }) => batch.page === 1200)],
+  });
+  expect(verify(system).verdict).toBe('holds');
 });
