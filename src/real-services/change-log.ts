@@ -232,7 +232,7 @@ function redisWrites(marks: readonly StoreMark[], changed: readonly string[]): W
   }));
 }
 
-export const withoutIds = (text: string): string =>
+const withoutIds = (text: string): string =>
   text
     .replaceAll(/[\w-]+/g, (word) => (/\d/.test(word) ? '?' : word))
     .replaceAll(/\?(\W+\?)+/g, '?');

@@ -1,5 +1,4 @@
 /** The commits of a run, from which the stored data is sampled if work seems stuck. */
-import { withoutIds } from './change-log.ts';
 import { advancingField, type Snapshot, snapshotOf } from './data-progress.ts';
 import { isStore, type RealNode } from './node/machine.ts';
 import type { Input, Output } from './node/protocol.ts';
@@ -61,8 +60,20 @@ export class ProgressLog {
 }
 
 /** A table, or the keys that differ only in their ids. */
-export const kindOf = ({ name, kind }: RealNode, written: string): string =>
+const kindOf = ({ name, kind }: RealNode, written: string): string =>
   `${name} ${kind === 'redis' ? withoutIds(written) : written}`;
+
+const withoutIds = (key: string): string =>
+  key
+    .replaceAll(/[a-z\d]+/gi, (word) => (/\d/.test(word) ? '?' : word))
+    .replaceAll(/\?([_-]+\?)+/g, '?');
+
+/** A random id may have no digit, so after a prefix any word can be one. */
+export function isAmong(kinds: readonly string[], node: RealNode, written: string): boolean {
+  const parts = kindOf(node, written).split(':');
+  const variants = parts.map((_, at) => (at === 0 ? parts : parts.with(at, '?')));
+  return variants.some((variant) => kinds.includes(variant.join(':')));
+}
 
 const timeAt = ({ from, until }: Period, share: number): number => from + share * (until - from);
 

@@ -6,7 +6,7 @@ import { Auditor } from './audit.ts';
 import type { Observed } from './conditions.ts';
 import type { Deployment } from './deployment.ts';
 import { HttpMeter } from './meter.ts';
-import { kindOf } from './progress-log.ts';
+import { isAmong } from './progress-log.ts';
 import { RunLog } from './run-log.ts';
 import { latePorts, runSetUp } from './start-up.ts';
 
@@ -79,7 +79,7 @@ export class TestBed {
         const data = log.progress.advancingData(
           { from: startMs + fromMs, until: startMs + untilMs, epochMs },
           (node, name) =>
-            !backgroundData.includes(kindOf(node, name)) || log.changes.isRead(queries, node, name),
+            !isAmong(backgroundData, node, name) || log.changes.isRead(queries, node, name),
         );
         return (
           data &&

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { kindOf, ProgressLog } from '../../src/real-services/progress-log.ts';
+import { isAmong, ProgressLog } from '../../src/real-services/progress-log.ts';
 
 const epochMs = Date.UTC(2030, 0, 1);
 const iso = (seconds: number) => new Date(epochMs + 1000 * seconds).toISOString();
@@ -80,8 +80,14 @@ test('a table that cannot be read may have advanced', () => {
   expect(advancing(() => null)).toMatch(/^db: t, .*too large/);
 });
 
-test('the key of a background job stands only for keys with other ids', () => {
-  const kind = (key: string) => kindOf({ name: 'cache', kind: 'redis' } as never, key);
-  expect(kind('audit:17')).toBe(kind('audit:3f2a-9c'));
-  expect(kind('heartbeat')).not.toBe(kind('rebuild:page'));
+test.each([
+  ['audit:17', 'audit:3f2a-9c', true],
+  ['audit:x7:data', 'audit:wzq:data', true],
+  ['heartbeat', 'rebuild:page', false],
+  ['heartbeat-1', 'rebuild_7', false],
+  ['job:1', 'job:1:cursor', false],
+])('a background job that writes %s also writes %s: %s', (known, other, isSameKind) => {
+  const [log, node] = [new ProgressLog(), { name: 'cache', kind: 'redis' } as never];
+  log.record(node, '', { now: 1, events: [] }, { actions: [], wakeAt: null, writes: [known] });
+  expect(isAmong(log.writtenSince(0), node, other)).toBe(isSameKind);
 });
