@@ -1,6 +1,7 @@
 /** Tells the parts of a design that go round in a cycle from those that advance. A part is a service, a memory or a body. */
 import { Digest } from '../../model/data/digest.ts';
 import { viewOf } from '../../model/relation/state-view.ts';
+import type { View } from '../../model/system/view.ts';
 import type { Simulation } from '../../simulator/events/simulation.ts';
 import { bodiesOf } from '../messages/progress.ts';
 
@@ -17,31 +18,28 @@ interface Part {
 }
 
 export class Recurrence {
-  /** Whether some part has had too many values or steps, and is ignored. */
+  /** Whether some part is ignored. */
   isCapped = false;
   readonly #parts = new Map<string, Part>();
-  readonly #bodies = new Set<string>();
+  readonly #furthest = new Map<string, number>();
   readonly #maxValues: number;
 
+  /** With a finite limit, it ignores a part with more values or steps, and all data beyond the constraint. */
   constructor(maxValues: number) {
     this.#maxValues = maxValues;
   }
 
-  /** Tells whether some part has a value that it never had. */
+  /** Tells whether some data has a value that it never had, or a body has got further than ever. */
   observe({ instance, state }: Simulation, now: Moment): boolean {
     const view = viewOf(instance, state);
-    const steps = new Map(bodiesOf(view).map(({ name, history }) => [name, history.length]));
-    for (const [name, count] of steps) {
-      this.#bodies.add(name);
-      this.isCapped ||= count > this.#maxValues;
+    const isFurther = this.#observeBodies(view, now);
+    if (this.#maxValues < Infinity && instance.system.constraint?.(view) === false) {
+      this.isCapped = true;
+      return false;
     }
     const [data] = (instance.system.progress?.(view) ?? [{}]) as readonly [object];
-    return [
-      ...Array.from(this.#bodies, (name) =>
-        this.#note(`body ${name}`, Math.min(steps.get(name) ?? -1, this.#maxValues), now),
-      ),
-      ...Object.entries(data).map(([name, value]) => this.#note(name, value, now)),
-    ].includes(true);
+    const areNew = Object.entries(data).map(([name, value]) => this.#note(name, value, now));
+    return isFurther || areNew.includes(true);
   }
 
   /** The last change of each part whose present value is new since this step. */
@@ -49,6 +47,20 @@ export class Recurrence {
     return [...this.#parts.values()]
       .filter(({ value, leftAt }) => (leftAt.get(value) ?? -1) <= steps)
       .map(({ changedAt }) => changedAt);
+  }
+
+  #observeBodies(view: View, now: Moment): boolean {
+    const positions = new Map(bodiesOf(view).map(({ name, history }) => [name, history.length]));
+    let isFurther = false;
+    for (const name of new Set([...this.#furthest.keys(), ...positions.keys()])) {
+      const steps = Math.min(positions.get(name) ?? -1, this.#maxValues);
+      this.isCapped ||= steps === this.#maxValues;
+      this.#note(`body ${name}`, steps, now);
+      if (steps <= (this.#furthest.get(name) ?? -1)) continue;
+      this.#furthest.set(name, steps);
+      isFurther = true;
+    }
+    return isFurther;
   }
 
   #note(name: string, data: unknown, now: Moment): boolean {

@@ -22,11 +22,8 @@ const maxAwaitedValues = 500;
  */
 export function horizonsOfTimers(hasLateGoals: boolean) {
   const recurrence = new Recurrence(maxAwaitedValues);
-  const hasAdvanced = (simulation: Simulation): boolean => {
-    const { instance, state, trace, now } = simulation;
-    const isWithin = instance.system.constraint?.(viewOf(instance, state)) !== false;
-    return isWithin && recurrence.observe(simulation, { steps: trace.length, atUs: now });
-  };
+  const hasAdvanced = (simulation: Simulation): boolean =>
+    recurrence.observe(simulation, { steps: simulation.trace.length, atUs: simulation.now });
   const elapsed = new Set<string>();
   let endMs = horizonMs;
   return (simulation: Simulation): number | undefined => {

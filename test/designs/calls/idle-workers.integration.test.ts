@@ -224,3 +224,24 @@ deep.test('a cursor with many values is no endless counter', () => {
   });
   expect(verify(system).verdict).toBe('holds');
 });
+
+test('a slow counter beyond the constraint does not prevent a jump', () => {
+  const system = defineDesign({
+    name: 'audit',
+    services: {
+      log: service({ state: { rows: 0 }, operations: { add: (state) => void state.rows++ } }),
+    },
+    processes: ({ log }) => ({
+      main: job(() => sleep(7 * day)),
+      audit: worker(function* () {
+        yield* sleep(60_000);
+        yield* log.add();
+      }),
+      fast: worker(() => sleep(100)),
+      slow: worker(() => sleep(10_000)),
+    }),
+    constraint: ({ log }) => log.rows <= 3,
+    properties: ({ invariant }) => [invariant('counts', ({ log }) => log.rows >= 0)],
+  });
+  expect(verify(system).verdict).toBe('holds');
+});
