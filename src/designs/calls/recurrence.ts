@@ -1,5 +1,6 @@
 /** Tells the parts of a design that go round in a cycle from those that advance. A part is a service, a memory or a body. */
 import { Digest } from '../../model/data/digest.ts';
+import { canonical } from '../../model/data/plain-data.ts';
 import { viewOf } from '../../model/relation/state-view.ts';
 import type { View } from '../../model/system/view.ts';
 import type { Simulation } from '../../simulator/events/simulation.ts';
@@ -71,7 +72,7 @@ export class Recurrence {
       return false;
     }
     const digest = new Digest();
-    digest.text(JSON.stringify([data]));
+    digest.text(canonical(data));
     const value = digest.hex();
     if (part.value === value) return false;
     part.leftAt.set(part.value, now.steps);

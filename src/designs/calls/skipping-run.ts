@@ -45,7 +45,10 @@ export function unreachedGoal(
       goalLeftByRun(system, parts, given, { ...limits, isLong }, recurrence);
     const capped = new Recurrence(maxValues);
     const goal = goalOf(capped);
-    return goal && capped.isCapped ? goalOf(new Recurrence(Infinity)) : goal;
+    // A run with fewer jumps could end before a late goal arises, and so seem to have reached it.
+    return goal && capped.isCapped && !limits.hasLateGoals
+      ? goalOf(new Recurrence(Infinity))
+      : goal;
   };
   try {
     return goalWith(limits.isLong);

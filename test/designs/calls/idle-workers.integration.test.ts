@@ -184,6 +184,31 @@ describe.each([
     expect(verify(system).verdict).toBe(holds ? 'holds' : 'violated');
   });
 
+  test('in a daily request, beside a counter that leaves the constraint', () => {
+    const store = service({
+      state: { polls: 0 },
+      operations: { poll: (state) => void state.polls++ },
+    });
+    const system = defineDesign({
+      name: 'daily-request',
+      scope: { crashes: 0, timeouts: 0 },
+      services: { api, store },
+      processes({ api, store }) {
+        const get = withPolicies(api.get, policies);
+        const proxy = handler(() => get());
+        const every = (ms: number, call: () => Steps<unknown>) =>
+          worker(function* () {
+            yield* sleep(ms);
+            yield* call();
+          });
+        return { proxy, main: every(day, () => proxy()), poller: every(1000, store.poll) };
+      },
+      constraint: ({ store }) => store.polls < 3,
+      properties: ({ invariant }) => [invariant('bounded', ({ proxy }) => proxy.running < 2)],
+    });
+    expect(verify(system).verdict).toBe(holds ? 'holds' : 'unknown');
+  });
+
   test('in a handler that a worker keeps busy', () => {
     const system = defineDesign({
       name: 'busy-handler',
