@@ -63,12 +63,13 @@ export class ProgressLog {
 const kindOf = ({ name, kind }: RealNode, written: string): string =>
   `${name} ${kind === 'redis' ? withoutIds(written) : written}`;
 
+/** `#` stands for a number, and `?` for any other id. */
 const withoutIds = (key: string): string =>
   key
-    .replaceAll(/[a-z\d]+/gi, (word) => (/\d/.test(word) ? '?' : word))
-    .replaceAll(/\?([_-]+\?)+/g, '?');
+    .replaceAll(/[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/gi, '?')
+    .replaceAll(/[a-z\d]+/gi, (word) => (/^\d+$/.test(word) ? '#' : /\d/.test(word) ? '?' : word));
 
-/** A random id may have no digit, so after a prefix any word can be one. */
+/** A random id may have no digit, so after a prefix any word can stand for a `?`. */
 export function isAmong(kinds: readonly string[], node: RealNode, written: string): boolean {
   const parts = kindOf(node, written).split(':');
   const variants = parts.map((_, at) => (at === 0 ? parts : parts.with(at, '?')));

@@ -81,7 +81,9 @@ test('a table that cannot be read may have advanced', () => {
 });
 
 test.each([
-  ['audit:17', 'audit:3f2a-9c', true],
+  ['audit:17', 'audit:204', true],
+  ['a-1b9d6bcd-bbfd-4b2d-9b5d-ab8dfbbd4bed', 'a-9b1deb4d-3b7d-4bad-9123-2b0d7b3dcb6d', true],
+  ['job:17', 'job:cursor', false],
   ['audit:x7:data', 'audit:wzq:data', true],
   ['heartbeat', 'rebuild:page', false],
   ['heartbeat-1', 'rebuild_7', false],
