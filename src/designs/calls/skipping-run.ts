@@ -46,9 +46,7 @@ export function unreachedGoal(
     const capped = new Recurrence(maxValues);
     const goal = goalOf(capped);
     // A run with fewer jumps could end before a late goal arises, and so seem to have reached it.
-    return goal && capped.isCapped && !limits.hasLateGoals
-      ? goalOf(new Recurrence(Infinity))
-      : goal;
+    return goal && capped.isCapped && !goal.isLate ? goalOf(new Recurrence(Infinity)) : goal;
   };
   try {
     return goalWith(limits.isLong);
@@ -65,7 +63,7 @@ function goalLeftByRun(
   given: RunOptions,
   limits: Limits,
   recurrence: Recurrence,
-): Goal | undefined {
+): (Goal & { readonly isLate: boolean }) | undefined {
   const { maxSteps, mayContinue, isLong } = limits;
   const [horizons, forward] = [horizonsOfTimers(limits.hasLateGoals), new FastForward(recurrence)];
   let running: Simulation | undefined;
@@ -86,17 +84,21 @@ function goalLeftByRun(
       return ++events % eventsPerPoll !== 0 || mayContinue();
     },
   };
+  const isStillFull = (view: View) =>
+    awaited.some((one) => fullHandlers(parts, view).includes(one));
   const onlyLiveness = {
     ...system,
     properties: system.properties.filter((one) => isTemporalKind(one.kind) && !hasDeadline(one)),
-    settled: (view: View) =>
-      system.settled?.(view) !== false &&
-      !awaited.some((one) => fullHandlers(parts, view).includes(one)),
+    settled: (view: View) => system.settled?.(view) !== false && !isStillFull(view),
   };
   const options = { ...given, horizonMs, trace: 'decisions' } as const;
   const timeline = new EvaluationLimit(maxEvaluations.perRun);
   const { properties, outcome, continuation } = simulate(onlyLiveness, options, length, timeline);
-  const goal = properties.find(({ verdict }) => verdict !== 'holds');
+  const pending = properties.filter(({ verdict }) => verdict !== 'holds');
   const hasWork = outcome === 'stuck' || ['budget', 'failure'].includes(continuation?.end ?? '');
-  return goal ?? (hasWork ? { name: stuck, kind: 'eventually' } : undefined);
+  if (pending.length === 0 && !hasWork) return undefined;
+  const isLate =
+    pending.some(({ kind }) => kind === 'leadsTo') ||
+    (running !== undefined && isStillFull(viewOf(running.instance, running.state)));
+  return { ...(pending[0] ?? { name: stuck, kind: 'eventually' }), isLate };
 }

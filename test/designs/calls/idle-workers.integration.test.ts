@@ -244,6 +244,7 @@ deep.test('a cursor with many values is no endless counter', () => {
         yield* batch.next();
       }),
       ticker: worker(() => sleep(2000)),
+      health: handler(() => sleep(1)),
     }),
     properties: ({ eventually }) => [eventually('done', ({ batch }) => batch.page === 1200)],
   });
