@@ -49,7 +49,8 @@ export class ChangeLog {
   #lastCall: Change | undefined;
   readonly #purges = new Map<string, Purge>();
 
-  record({ name, kind }: RealNode, { now }: Input, output: Output): void {
+  /** Returns what tells the writers of one table or hash apart: the statements without their values, or the fields. */
+  record({ name, kind }: RealNode, { now }: Input, output: Output): string[] {
     const { actions, writes = [], reads = {} } = output;
     for (const [query, tables] of Object.entries(reads))
       this.#tables.set(query, kind === 'redis' ? tables : tables.map(bareName));
@@ -74,7 +75,7 @@ export class ChangeLog {
     const hasCommitted = actions.some(({ type }) => type === 'sync');
     const committed = kind === 'postgres' ? this.#committed(name, marks, hasCommitted) : [];
     if (writes.length === 0 && !marks.some((mark) => ['rows', 'expired'].includes(mark.name)))
-      return;
+      return [];
     const commands = marks.filter(({ keys }) => keys?.some((key) => writes.includes(key)));
     for (const { statement, command, parameters, arguments: words } of [
       ...committed.filter(mayWrite),
@@ -102,6 +103,7 @@ export class ChangeLog {
         write && { ...write, purges, text: `${name}: ${shortened(write.text)}` },
       );
     }
+    return kind === 'postgres' ? all.map(({ text }) => shapeOf(text)) : commands.flatMap(fieldsOf);
   }
 
   /** Whether one of these queries reads the table or key. */
@@ -182,6 +184,14 @@ const bareName = (table: string): string => table.replaceAll(/^.*\.|"/g, '').toL
 const mayWrite = ({ statement = '' }: StoreMark, at: number, all: readonly StoreMark[]): boolean =>
   at === all.length - 1 || splitStatements(statement).some(({ writes }) => writes);
 
+const shapeOf = (text: string): string =>
+  text.replaceAll(/'[^']*'|\$?\b\d+/g, '?').replaceAll(/\?(\s*,\s*\?)+/g, '?');
+
+const fieldsOf = ({ command = '', arguments: words }: StoreMark): string[] =>
+  /^H(M?SET|INCR)/.test(command)
+    ? [words].flat().flatMap((word, at) => (at % 2 === 1 ? withoutIds(String(word)) : []))
+    : [];
+
 /** A function can write without saying so, and is then the last statement. */
 function sqlWrites(marks: readonly StoreMark[]): Write[] {
   const statements = marks.flatMap(({ statement = '', parameters }) =>
@@ -190,7 +200,7 @@ function sqlWrites(marks: readonly StoreMark[]): Write[] {
   const writing = statements.filter(({ writes, verb }) => writes || verb === 'truncate');
   return (writing.length > 0 ? writing : statements.slice(-1)).map(({ text, verb, parameters }) => {
     const deletes = verb === 'truncate' || /\bdelete\s+from\b/i.test(text);
-    const shape = text.replaceAll(/'[^']*'|\$?\b\d+/g, '?').replaceAll(/\?(\s*,\s*\?)+/g, '?');
+    const shape = shapeOf(text);
     const updates = [...text.matchAll(sqlUpdate)].map(([, table = '']) => bareName(table));
     const overwrite = verb !== 'insert' && withValues(text, parameters);
     return { text, deletes, updates, overwrite, purge: (deletes || isSoftDelete(shape)) && shape };

@@ -7,6 +7,8 @@ interface Commit {
   readonly at: number;
   readonly history: string;
   readonly writes: readonly string[];
+  /** Its statements without their values, or the fields that it sets in hashes. */
+  readonly shapes: readonly string[];
 }
 
 /** In the time of the nodes' clocks, which begins at `epochMs`. */
@@ -22,18 +24,24 @@ const samples = { consecutive: 8, spaced: 8 };
 export class ProgressLog {
   readonly #commits = new Map<RealNode, Commit[]>();
 
-  record(node: RealNode, history: string, { now }: Input, { writes = [] }: Output): void {
+  record(
+    node: RealNode,
+    history: string,
+    { now }: Input,
+    { writes = [] }: Output,
+    shapes: readonly string[] = [],
+  ): void {
     if (!isStore(node)) return;
-    const [commits, commit] = [this.#commits.get(node), { at: now, history, writes }];
+    const [commits, commit] = [this.#commits.get(node), { at: now, history, writes, shapes }];
     if (commits === undefined) this.#commits.set(node, [commit]);
     else if (writes.length > 0) commits.push(commit);
   }
 
-  /** The {@link kindOf kinds} of data that were written after this time. */
+  /** The {@link kindOf kinds} of data that were written after this time, and the shapes of those writes. */
   writtenSince(time: number): string[] {
     const kinds = [...this.#commits].flatMap(([node, commits]) =>
-      commits.flatMap(({ at, writes }) =>
-        at > time ? writes.map((name) => kindOf(node, name)) : [],
+      commits.flatMap(({ at, writes, shapes }) =>
+        at > time ? [...writes.map((name) => kindOf(node, name)), ...shapes] : [],
       ),
     );
     return [...new Set(kinds)];
@@ -42,12 +50,17 @@ export class ProgressLog {
   /** Compares the last quarter of the period with the third, and names a column or key that has advanced. */
   advancingData(
     period: Period,
-    counts: (node: RealNode, name: string) => boolean,
+    background: readonly string[],
+    isRead: (node: RealNode, name: string) => boolean,
   ): string | undefined {
     for (const [node, all] of this.#commits) {
       const late = all.filter(({ at }) => at > timeAt(period, 3 / 4) && at <= period.until);
       const names = new Set(
-        late.flatMap(({ writes }) => writes).filter((name) => counts(node, name)),
+        late.flatMap(({ writes, shapes }) =>
+          shapes.every((shape) => background.includes(shape))
+            ? writes.filter((name) => !isAmong(background, node, name) || isRead(node, name))
+            : writes,
+        ),
       );
       const commits = all.filter(
         ({ writes }, index) => index === 0 || writes.some((name) => names.has(name)),

@@ -6,7 +6,6 @@ import { Auditor } from './audit.ts';
 import type { Observed } from './conditions.ts';
 import type { Deployment } from './deployment.ts';
 import { HttpMeter } from './meter.ts';
-import { isAmong } from './progress-log.ts';
 import { RunLog } from './run-log.ts';
 import { latePorts, runSetUp } from './start-up.ts';
 
@@ -78,8 +77,8 @@ export class TestBed {
         const queries = properties.flatMap(queriesOf);
         const data = log.progress.advancingData(
           { from: startMs + fromMs, until: startMs + untilMs, epochMs },
-          (node, name) =>
-            !isAmong(backgroundData, node, name) || log.changes.isRead(queries, node, name),
+          backgroundData,
+          (node, name) => log.changes.isRead(queries, node, name),
         );
         return (
           data &&

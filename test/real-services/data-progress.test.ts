@@ -21,7 +21,7 @@ function advancing(dataAt: Data, seconds = 600, name = 't') {
       { now: 1000 * s, events: [] },
       { actions: [], wakeAt: null, writes: [name] },
     );
-  return log.advancingData({ from: 0, until: 1000 * seconds, epochMs }, () => true);
+  return log.advancingData({ from: 0, until: 1000 * seconds, epochMs }, [], () => true);
 }
 
 test.each<[string, string, Data]>([

@@ -437,7 +437,7 @@ describe.runIf(hasTool('postgres'))('a job with a statement in each second', () 
     ['a background job', 'violated', 'true'],
   ])('that misses its time in a crash, with %s in another table, is %s', (_, verdict, filter) => {
     const sql = `update outbox set sent = true where now() between '2030-01-01 00:00:02Z' and '2030-01-01 00:00:04Z';
-      update jobs set attempts = attempts + 1, cursor_at = cursor_at + interval '1 day' where ${filter}`;
+      update jobs set attempts = attempts + 1; update jobs set cursor_at = cursor_at + interval '1 day' where ${filter}`;
     expect(verdictOf(sql, [{ fault: 'crash', node: 'app', atMs: 1500, forMs: 5000 }])).toBe(
       verdict,
     );
