@@ -98,7 +98,7 @@ function goalLeftByRun(
   const hasWork = outcome === 'stuck' || ['budget', 'failure'].includes(continuation?.end ?? '');
   if (pending.length === 0 && !hasWork) return undefined;
   const isLate =
-    pending.some(({ kind }) => kind === 'leadsTo') ||
+    pending.some(({ kind }) => kind !== 'eventually') ||
     (running !== undefined && isStillFull(viewOf(running.instance, running.state)));
   return { ...(pending[0] ?? { name: stuck, kind: 'eventually' }), isLate };
 }
