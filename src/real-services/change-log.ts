@@ -49,7 +49,7 @@ export class ChangeLog {
   #lastCall: Change | undefined;
   readonly #purges = new Map<string, Purge>();
 
-  /** Returns what tells the writers of one table or hash apart: the statements without their values, or the fields. */
+  /** Returns what tells the writers of one table or key apart: their statements or commands, without the values. */
   record({ name, kind }: RealNode, { now }: Input, output: Output): string[] {
     const { actions, writes = [], reads = {} } = output;
     for (const [query, tables] of Object.entries(reads))
@@ -103,7 +103,9 @@ export class ChangeLog {
         write && { ...write, purges, text: `${name}: ${shortened(write.text)}` },
       );
     }
-    return kind === 'postgres' ? all.map(({ text }) => shapeOf(text)) : commands.flatMap(fieldsOf);
+    return kind === 'postgres'
+      ? all.map(({ text }) => shapeOf(text))
+      : marks.flatMap((mark) => commandShape(mark, writes));
   }
 
   /** Whether one of these queries reads the table or key. */
@@ -187,10 +189,15 @@ const mayWrite = ({ statement = '' }: StoreMark, at: number, all: readonly Store
 const shapeOf = (text: string): string =>
   text.replaceAll(/'[^']*'|\$?\b\d+/g, '?').replaceAll(/\?(\s*,\s*\?)+/g, '?');
 
-const fieldsOf = ({ command = '', arguments: words }: StoreMark): string[] =>
-  /^H(M?SET|INCR)/.test(command)
-    ? [words].flat().flatMap((word, at) => (at % 2 === 1 ? withoutIds(String(word)) : []))
-    : [];
+/** A script need not declare its keys, so it always has a shape. */
+function commandShape(mark: StoreMark, changed: readonly string[]): string[] {
+  const { command = '', keys = [], arguments: words, script } = mark;
+  if (command.startsWith('EVAL')) return [`EVAL ${script}`];
+  if (!keys.some((key) => changed.includes(key))) return [];
+  if (!/^H(M?SET|INCR)/.test(command)) return [command];
+  const keyAndFields = [words].flat().filter((_, at) => at === 0 || at % 2 === 1);
+  return [withoutIds(keyAndFields.join(' '))];
+}
 
 /** A function can write without saying so, and is then the last statement. */
 function sqlWrites(marks: readonly StoreMark[]): Write[] {

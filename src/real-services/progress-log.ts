@@ -7,7 +7,7 @@ interface Commit {
   readonly at: number;
   readonly history: string;
   readonly writes: readonly string[];
-  /** Its statements without their values, or the fields that it sets in hashes. */
+  /** Its statements or commands, without their values. */
   readonly shapes: readonly string[];
 }
 

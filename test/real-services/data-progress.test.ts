@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { ChangeLog } from '../../src/real-services/change-log.ts';
 import { isAmong, ProgressLog } from '../../src/real-services/progress-log.ts';
 
 const epochMs = Date.UTC(2030, 0, 1);
@@ -92,4 +93,29 @@ test.each([
   const [log, node] = [new ProgressLog(), { name: 'cache', kind: 'redis' } as never];
   log.record(node, '', { now: 1, events: [] }, { actions: [], wakeAt: null, writes: [known] });
   expect(isAmong(log.writtenSince(0), node, other)).toBe(isSameKind);
+});
+
+test.each([
+  ['HSET worker seen 9', true],
+  ['HSET worker page 9', false],
+  ['HSET other seen 9', false],
+  ['HDEL worker seen', false],
+  ['EVAL', false],
+])('%s is the write of a heartbeat: %s', (line, isSame) => {
+  const shapesOf = (text: string) => {
+    const [command, ...words] = text.split(' ');
+    const data = { command, arguments: words, keys: words.slice(0, 1) };
+    const output = {
+      actions: [{ type: 'mark', name: 'redis', data }],
+      wakeAt: null,
+      writes: ['worker', 'other'],
+    } as const;
+    return new ChangeLog().record(
+      { name: 'cache', kind: 'redis' } as never,
+      { now: 0, events: [] },
+      output,
+    );
+  };
+  const heartbeat = shapesOf('HSET worker seen 1');
+  expect(shapesOf(line).every((shape) => heartbeat.includes(shape))).toBe(isSame);
 });
