@@ -211,7 +211,7 @@ describe.skipIf(!hasChromium)('the page', () => {
     await page.locator('.group.fault').first().waitFor({ state: 'detached' });
     await servers.at(-1)?.close();
     await page.locator('#random').click();
-    await page.getByText('The explorer is not responding').waitFor();
+    await page.locator('#error').getByText('The explorer is not responding').waitFor();
     await page.close();
   });
 });
