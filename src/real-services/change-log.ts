@@ -8,7 +8,7 @@ import { classifyData, isWork } from './node/roles.ts';
 import { splitStatements } from './postgres/sql-text.ts';
 import { WriteDigest } from './write-digest.ts';
 
-interface StoreMark extends StoreCall {
+export interface StoreMark extends StoreCall {
   readonly session?: number;
   readonly isEmpty?: boolean;
   readonly parameters?: unknown;
@@ -49,8 +49,7 @@ export class ChangeLog {
   #lastCall: Change | undefined;
   readonly #purges = new Map<string, Purge>();
 
-  /** Returns what tells the writers of one table or key apart: their statements or commands, without the values. */
-  record({ name, kind }: RealNode, { now }: Input, output: Output): string[] {
+  record({ name, kind }: RealNode, { now }: Input, output: Output): void {
     const { actions, writes = [], reads = {} } = output;
     for (const [query, tables] of Object.entries(reads))
       this.#tables.set(query, kind === 'redis' ? tables : tables.map(bareName));
@@ -75,7 +74,7 @@ export class ChangeLog {
     const hasCommitted = actions.some(({ type }) => type === 'sync');
     const committed = kind === 'postgres' ? this.#committed(name, marks, hasCommitted) : [];
     if (writes.length === 0 && !marks.some((mark) => ['rows', 'expired'].includes(mark.name)))
-      return [];
+      return;
     const commands = marks.filter(({ keys }) => keys?.some((key) => writes.includes(key)));
     for (const { statement, command, parameters, arguments: words } of [
       ...committed.filter(mayWrite),
@@ -103,9 +102,6 @@ export class ChangeLog {
         write && { ...write, purges, text: `${name}: ${shortened(write.text)}` },
       );
     }
-    return kind === 'postgres'
-      ? all.map(({ text }) => shapeOf(text))
-      : marks.flatMap((mark) => commandShape(mark, writes));
   }
 
   /** Whether one of these queries reads the table or key. */
@@ -186,18 +182,8 @@ const bareName = (table: string): string => table.replaceAll(/^.*\.|"/g, '').toL
 const mayWrite = ({ statement = '' }: StoreMark, at: number, all: readonly StoreMark[]): boolean =>
   at === all.length - 1 || splitStatements(statement).some(({ writes }) => writes);
 
-const shapeOf = (text: string): string =>
+export const shapeOf = (text: string): string =>
   text.replaceAll(/'[^']*'|\$?\b\d+/g, '?').replaceAll(/\?(\s*,\s*\?)+/g, '?');
-
-/** A script need not declare its keys, so it always has a shape. */
-function commandShape(mark: StoreMark, changed: readonly string[]): string[] {
-  const { command = '', keys = [], arguments: words, script } = mark;
-  if (command.startsWith('EVAL')) return [`EVAL ${script}`];
-  if (!keys.some((key) => changed.includes(key))) return [];
-  if (!/^H(M?SET|INCR)/.test(command)) return [command];
-  const keyAndFields = [words].flat().filter((_, at) => at === 0 || at % 2 === 1);
-  return [withoutIds(keyAndFields.join(' '))];
-}
 
 /** A function can write without saying so, and is then the last statement. */
 function sqlWrites(marks: readonly StoreMark[]): Write[] {
@@ -260,7 +246,7 @@ const withValues = (text: string, values: unknown): string =>
     .join(' ')
     .trim();
 
-function shortened(text: string): string {
+export function shortened(text: string): string {
   const line = text.replaceAll(/\s+/g, ' ').trim();
   return line.length > maxTextLength ? `${line.slice(0, maxTextLength)}…` : line;
 }

@@ -57,12 +57,15 @@ export interface Baseline {
   readonly spanMs: number;
 }
 
-export function advancingField(baseline: Baseline, later: Snapshot): string | undefined {
+export function advancingFields(baseline: Baseline, later: Snapshot): string[] {
   const fields = new Set(
     [later, ...baseline.snapshots].flatMap(({ fields }) => [...fields.keys()]),
   );
-  return [...fields].find((field) => hasAdvanced(field, baseline, later));
+  return [...fields].filter((field) => hasAdvanced(field, baseline, later));
 }
+
+export const totalOf = (counts: ReadonlyMap<string, number>): number =>
+  [...counts.values()].reduce((sum, count) => sum + count, 0);
 
 function hasAdvanced(field: string, baseline: Baseline, later: Snapshot): boolean {
   const countsIn = ({ fields }: Snapshot) => fields.get(field) ?? new Map<string, number>();
@@ -72,8 +75,7 @@ function hasAdvanced(field: string, baseline: Baseline, later: Snapshot): boolea
     const range = before.map(count);
     return Number(count(now) > Math.max(...range)) - Number(count(now) < Math.min(...range));
   };
-  if (trendOf((counts) => [...counts.values()].reduce((sum, count) => sum + count, 0)) !== 0)
-    return true;
+  if (trendOf(totalOf) !== 0) return true;
   return [...(before[0]?.keys() ?? []), ...now.keys()].some((value) => {
     const trend = trendOf((counts) => counts.get(value) ?? 0);
     if (trend === 0) return false;
@@ -88,7 +90,7 @@ function hasAdvanced(field: string, baseline: Baseline, later: Snapshot): boolea
 }
 
 /** A part of a key that has a digit is an id, as in `attempts:7`. */
-function isBookkeeping(field: string, value: string): boolean {
+export function isBookkeeping(field: string, value: string): boolean {
   const part = field.split(/[.:]/).findLast((one) => !/\d/.test(one)) ?? '';
   const name = part.replaceAll(/[_-]/g, '').toLowerCase();
   if (!Number.isNaN(Number(value))) return retryNumber.test(name);
@@ -113,7 +115,7 @@ function followsClock(
 }
 
 /** NaN if it is no time. A number is in seconds, or in a unit that is a power of 1,000 smaller. */
-function timeOf(value: string): number {
+export function timeOf(value: string): number {
   const [isTimestamp, zone] = timestamp.exec(value) ?? [];
   if (isTimestamp) return Date.parse(value.replace(' ', 'T') + (zone ? '' : 'Z'));
   const number = Number(value);

@@ -11,6 +11,8 @@ export interface Exchange {
   readonly reportsError: boolean;
   /** The start of the body, if it is text. */
   readonly body: () => string;
+  /** The target and the start of both bodies. */
+  readonly contents: () => { readonly request: object; readonly response: string };
 }
 
 const maxBodyLength = 200;
@@ -47,6 +49,7 @@ export class HttpExchanges {
         reportsError:
           /"(errors?|fail(ed|ure)?|ok|success)"/i.test(response) && isError(bodyOf(response)),
         body: () => excerptOf(bodyOf(response)),
+        contents: () => ({ request: contentsOf(text), response: bodyOf(response) }),
       };
     });
   }
@@ -111,6 +114,14 @@ function bodyOf(response: string): string {
     isChunked ? bytes.replaceAll(/(^|\r\n)[\da-f]+\r\n/g, '') : bytes,
     'latin1',
   ).toString();
+}
+
+function contentsOf(request: string): object {
+  const [, path, query] = /^\S+ ([^\s?]+)(\S*)/.exec(request) ?? [];
+  const fieldsOf = (form = '') => Object.fromEntries(new URLSearchParams(form));
+  const body = bodyOf(request);
+  const isForm = /^content-type:.*urlencoded/im.test(request);
+  return { path, query: fieldsOf(query), body: isForm ? fieldsOf(body) : body };
 }
 
 function excerptOf(body: string): string {

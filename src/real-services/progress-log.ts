@@ -1,14 +1,17 @@
-/** The commits of a run, from which the stored data is sampled if work seems stuck. */
-import { advancingField, type Snapshot, snapshotOf } from './data-progress.ts';
+/** The commits and requests of a run, which are searched for progress if work seems stuck. */
+import type { BackgroundChanges } from '../model/system/opaque-execution.ts';
+import { addChange, type Changes, changesBetween, isBackground, kindOf } from './background.ts';
+import { shortened } from './change-log.ts';
+import { advancingFields, type Snapshot, snapshotOf } from './data-progress.ts';
 import { isStore, type RealNode } from './node/machine.ts';
-import type { Input, Output } from './node/protocol.ts';
+import type { Contents, Input, Output } from './node/protocol.ts';
+import { RequestLog } from './request-log.ts';
 
 interface Commit {
   readonly at: number;
-  readonly history: string;
   readonly writes: readonly string[];
-  /** Its statements or commands, without their values. */
-  readonly shapes: readonly string[];
+  /** The history of a store, or the state of a modelled service. */
+  readonly version: unknown;
 }
 
 /** In the time of the nodes' clocks, which begins at `epochMs`. */
@@ -23,96 +26,123 @@ const samples = { consecutive: 8, spaced: 8 };
 
 export class ProgressLog {
   readonly #commits = new Map<RealNode, Commit[]>();
+  readonly #requests = new Map<string, RequestLog>();
+  /** The modelled services that have taken a step since their states were recorded. */
+  readonly #called = new Set<RealNode>();
 
-  record(
-    node: RealNode,
-    history: string,
-    { now }: Input,
-    { writes = [] }: Output,
-    shapes: readonly string[] = [],
-  ): void {
+  record(node: RealNode, history: string, { now }: Input, output: Output): void {
+    if (node.kind === 'gateway') this.#called.add(node);
     if (!isStore(node)) return;
-    const [commits, commit] = [this.#commits.get(node), { at: now, history, writes, shapes }];
-    if (commits === undefined) this.#commits.set(node, [commit]);
-    else if (writes.length > 0) commits.push(commit);
+    this.#add(node, { at: now, version: history, writes: output.writes ?? [] });
+    this.requestsTo(node.name).recordStore(now, output);
   }
 
-  /** The {@link kindOf kinds} of data that were written after this time, and the shapes of those writes. */
-  writtenSince(time: number): string[] {
-    const kinds = [...this.#commits].flatMap(([node, commits]) =>
-      commits.flatMap(({ at, writes, shapes }) =>
-        at > time ? [...writes.map((name) => kindOf(node, name)), ...shapes] : [],
-      ),
-    );
-    return [...new Set(kinds)];
+  recordModels(at: number, states: () => Readonly<Record<string, unknown>>): void {
+    for (const node of this.#called) {
+      const version = states()[node.name];
+      if (version !== this.#commits.get(node)?.at(-1)?.version)
+        this.#add(node, { at, version, writes: ['state'] });
+    }
+    this.#called.clear();
   }
 
-  /** Compares the last quarter of the period with the third, and names a column or key that has advanced. */
+  requestsTo(node: string): RequestLog {
+    if (!this.#requests.has(node)) this.#requests.set(node, new RequestLog());
+    return this.#requests.get(node) as RequestLog;
+  }
+
+  changesSince(from: number, epochMs: number): BackgroundChanges {
+    const all: Changes = new Map();
+    const add = (node: string, changes: Changes) => {
+      for (const [kind, some] of changes)
+        for (const change of some) addChange(all, `${node} ${kind}`, change);
+    };
+    for (const [node, commits] of this.#commits) {
+      const names = namesWritten(commits, from, Infinity);
+      if (names.size === 0) continue;
+      let before: Snapshot | undefined;
+      const sampled = sampleOf(commits.slice(indexAt(commits, from)));
+      for (const contents of contentsAfter(node, sampled, names)) {
+        const after = snapshotOf(contents, 0);
+        if (before !== undefined) add(node.name, changesBetween(before, after, 1));
+        before = after;
+      }
+    }
+    for (const [node, log] of this.#requests) add(node, log.newValues(from, Infinity, epochMs));
+    return Object.fromEntries([...all].map(([kind, changes]) => [kind, [...changes]]));
+  }
+
+  /** Names a column, key or request that has advanced in the last quarter of the period. */
   advancingData(
     period: Period,
-    background: readonly string[],
+    background: BackgroundChanges,
     isRead: (node: RealNode, name: string) => boolean,
   ): string | undefined {
-    for (const [node, all] of this.#commits) {
-      const late = all.filter(({ at }) => at > timeAt(period, 3 / 4) && at <= period.until);
-      const names = new Set(
-        late.flatMap(({ writes, shapes }) =>
-          shapes.every((shape) => background.includes(shape))
-            ? writes.filter((name) => !isAmong(background, node, name) || isRead(node, name))
-            : writes,
-        ),
-      );
-      const commits = all.filter(
-        ({ writes }, index) => index === 0 || writes.some((name) => names.has(name)),
-      );
-      const data = names.size > 0 && compare(node, [...names], commits, period);
-      if (data) return `${node.name}: ${data}`;
+    for (const [node, commits] of this.#commits) {
+      const data = compare(node, commits, period, background, (name) => isRead(node, name));
+      if (data !== undefined) return `${node.name}: ${data}`;
     }
+    const { until, epochMs } = period;
+    for (const [node, log] of this.#requests)
+      for (const [name, changes] of log.newValues(timeAt(period, 3 / 4), until, epochMs))
+        if (!isBackground(background, node, name, changes)) return `${node}: ${shortened(name)}`;
     return undefined;
   }
-}
 
-/** A table, or the keys that differ only in their ids. */
-const kindOf = ({ name, kind }: RealNode, written: string): string =>
-  `${name} ${kind === 'redis' ? withoutIds(written) : written}`;
-
-/** `#` stands for a number, and `?` for any other id. */
-const withoutIds = (key: string): string =>
-  key
-    .replaceAll(/[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/gi, '?')
-    .replaceAll(/[a-z\d]+/gi, (word) => (/^\d+$/.test(word) ? '#' : /\d/.test(word) ? '?' : word));
-
-/** A random id may have no digit, so after a prefix any word can stand for a `?`. */
-export function isAmong(kinds: readonly string[], node: RealNode, written: string): boolean {
-  const parts = kindOf(node, written).split(':');
-  const variants = parts.map((_, at) => (at === 0 ? parts : parts.with(at, '?')));
-  return variants.some((variant) => kinds.includes(variant.join(':')));
+  #add(node: RealNode, commit: Commit): void {
+    const commits = this.#commits.get(node);
+    if (commits === undefined) this.#commits.set(node, [commit]);
+    else if (commit.writes.length > 0) commits.push(commit);
+  }
 }
 
 const timeAt = ({ from, until }: Period, share: number): number => from + share * (until - from);
 
-function compare(
-  { executor }: RealNode,
-  names: readonly string[],
+const indexAt = (commits: readonly Commit[], time: number): number =>
+  Math.max(
+    0,
+    commits.findLastIndex(({ at }) => at <= time),
+  );
+
+const namesWritten = (commits: readonly Commit[], from: number, until: number) =>
+  new Set(commits.flatMap(({ at, writes }) => (at > from && at <= until ? writes : [])));
+
+function contentsAfter(
+  node: RealNode,
   commits: readonly Commit[],
+  names: ReadonlySet<string>,
+): Iterable<Contents> {
+  const versions = commits.map(({ version }) => version);
+  return isStore(node)
+    ? node.executor.contentsAfter(versions as string[], [...names])
+    : versions.map((state) => [['state', [state]]]);
+}
+
+/** Compares the last quarter of the period with the third. */
+function compare(
+  node: RealNode,
+  all: readonly Commit[],
   period: Period,
+  background: BackgroundChanges,
+  isRead: (name: string) => boolean,
 ): string | undefined {
-  const indexAt = (share: number) =>
-    Math.max(
-      0,
-      commits.findLastIndex(({ at }) => at <= timeAt(period, share)),
-    );
+  const names = namesWritten(all, timeAt(period, 3 / 4), period.until);
+  if (names.size === 0) return undefined;
+  const commits = all.filter(
+    ({ writes }, index) => index === 0 || writes.some((name) => names.has(name)),
+  );
+  const at = (share: number) => indexAt(commits, timeAt(period, share));
   const earlier = [
-    commits[indexAt(1 / 8)] as Commit,
-    ...sampleOf(commits.slice(indexAt(1 / 2), indexAt(3 / 4) + 1)),
+    commits[at(1 / 8)] as Commit,
+    ...sampleOf(commits.slice(at(1 / 2), at(3 / 4) + 1)),
   ];
-  const sampled = [...earlier, ...sampleOf(commits.slice(indexAt(3 / 4) + 1, indexAt(1) + 1))];
-  const histories = sampled.map(({ history }) => history);
+  const sampled = [...earlier, ...sampleOf(commits.slice(at(3 / 4) + 1, at(1) + 1))];
+  const read = isStore(node) ? [...names].filter(isRead) : [];
   const spanMs = (period.until - period.from) / 4;
   const snapshots: Snapshot[] = [];
   let origin: Snapshot | undefined;
   let index = 0;
-  for (const contents of executor.contentsAfter(histories, names)) {
+  for (const contents of contentsAfter(node, sampled, names)) {
     const [unread] = contents.find(([, value]) => value === null) ?? [];
     if (unread !== undefined)
       return `${unread}, which is locked, temporary or too large to compare`;
@@ -120,7 +150,13 @@ function compare(
     if (origin === undefined) origin = snapshot;
     else if (index <= earlier.length) snapshots.push(snapshot);
     else {
-      const field = advancingField({ origin, snapshots, spanMs }, snapshot);
+      // A word that is added only once may be a random id.
+      const changes = changesBetween(snapshots[0] as Snapshot, snapshot, 2);
+      const field = advancingFields({ origin, snapshots, spanMs }, snapshot).find(
+        (each) =>
+          read.some((name) => `${each}.`.startsWith(`${name}.`)) ||
+          !isBackground(background, node.name, kindOf(each), changes.get(kindOf(each)) ?? []),
+      );
       if (field !== undefined) return field;
     }
   }

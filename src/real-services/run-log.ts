@@ -87,8 +87,8 @@ export class RunLog {
     const step = `${name} ${history}`;
     if (this.#steps.has(step)) return;
     this.#steps.add(step);
-    const shapes = this.changes.record(node, input, output);
-    this.progress.record(node, history, input, output, shapes);
+    this.changes.record(node, input, output);
+    this.progress.record(node, history, input, output);
     if (output.handlesSigterm) this.handlingSigterm.add(name);
     else this.handlingSigterm.delete(name);
     const { now, events } = input;
@@ -178,6 +178,7 @@ export class RunLog {
     const server = this.#servers.get(node) ?? new HttpExchanges();
     this.#servers.set(node, server);
     for (const exchange of server.read(input, output)) {
+      this.progress.requestsTo(node).recordExchange(input.now, exchange);
       const { route, procedure, status, body } = exchange;
       const entry = this.#routes.get(`${node} ${route}`) ?? { statuses: {} };
       this.#routes.set(`${node} ${route}`, entry);

@@ -72,7 +72,9 @@ export class TestBed {
       takePurges: () => log.changes.takePurges(),
       changeBetween: (before, after, property) =>
         log.changes.between(before as Observed, after as Observed, queriesOf(property)),
-      dataWrittenSince: (ms) => log.progress.writtenSince(startMs + ms),
+      noteState: (ms, view) =>
+        log.progress.recordModels(startMs + ms, () => this.deployment.statesOf(view())),
+      changesSince: (ms) => log.progress.changesSince(startMs + ms, epochMs),
       doubtAboutStuck({ properties, fromMs, untilMs, backgroundData }) {
         const queries = properties.flatMap(queriesOf);
         const data = log.progress.advancingData(

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import { ChangeLog } from '../../src/real-services/change-log.ts';
-import { isAmong, ProgressLog } from '../../src/real-services/progress-log.ts';
+import { ProgressLog } from '../../src/real-services/progress-log.ts';
 
 const epochMs = Date.UTC(2030, 0, 1);
 const iso = (seconds: number) => new Date(epochMs + 1000 * seconds).toISOString();
@@ -11,18 +10,22 @@ const rows = (rowAt: (id: number) => object, length = 1000) =>
 /** The data of a store after its commit in the second `s`. */
 type Data = (s: number) => unknown;
 
-function advancing(dataAt: Data, seconds = 600, name = 't') {
-  const contentsAfter = (histories: string[]) => histories.map((s) => [[name, dataAt(Number(s))]]);
+/** `storeAt` gives the tables or keys by name. */
+function logOf(storeAt: (s: number) => object, seconds: number) {
+  const contentsAfter = (histories: string[]) =>
+    histories.map((s) => Object.entries(storeAt(Number(s))));
   const node = { name: 'db', kind: 'postgres', executor: { contentsAfter } } as never;
   const log = new ProgressLog();
-  for (let s = 0; s < seconds + 100; s++)
-    log.record(
-      node,
-      String(s),
-      { now: 1000 * s, events: [] },
-      { actions: [], wakeAt: null, writes: [name] },
-    );
-  return log.advancingData({ from: 0, until: 1000 * seconds, epochMs }, [], () => true);
+  for (let s = 0; s < seconds; s++) {
+    const output = { actions: [], wakeAt: null, writes: Object.keys(storeAt(s)) };
+    log.record(node, String(s), { now: 1000 * s, events: [] }, output);
+  }
+  return log;
+}
+
+function advancing(dataAt: Data, seconds = 600, name = 't') {
+  const log = logOf((s) => ({ [name]: dataAt(s) }), seconds + 100);
+  return log.advancingData({ from: 0, until: 1000 * seconds, epochMs }, {}, () => true);
 }
 
 test.each<[string, string, Data]>([
@@ -81,41 +84,34 @@ test('a table that cannot be read may have advanced', () => {
   expect(advancing(() => null)).toMatch(/^db: t, .*too large/);
 });
 
-test.each([
-  ['audit:17', 'audit:204', true],
-  ['a-1b9d6bcd-bbfd-4b2d-9b5d-ab8dfbbd4bed', 'a-9b1deb4d-3b7d-4bad-9123-2b0d7b3dcb6d', true],
-  ['job:17', 'job:cursor', false],
-  ['audit:x7:data', 'audit:wzq:data', true],
-  ['heartbeat', 'rebuild:page', false],
-  ['heartbeat-1', 'rebuild_7', false],
-  ['job:1', 'job:1:cursor', false],
-])('a background job that writes %s also writes %s: %s', (known, other, isSameKind) => {
-  const [log, node] = [new ProgressLog(), { name: 'cache', kind: 'redis' } as never];
-  log.record(node, '', { now: 1, events: [] }, { actions: [], wakeAt: null, writes: [known] });
-  expect(isAmong(log.writtenSince(0), node, other)).toBe(isSameKind);
+const letters = (s: number) =>
+  String(s).replaceAll(/\d/g, (digit) => 'klmnopqrst'.charAt(Number(digit)));
+
+test.each<[string, (s: number, page: number) => object]>([
+  ['another field', (s, page) => ({ worker: { ticks: s, page } })],
+  ['a field of one JSON text', (s, page) => ({ worker: JSON.stringify({ ticks: s, page }) })],
+  ['another row of the column', (s, page) => ({ t: [{ value: s }, { value: -page }] })],
+  ['a row beside a heartbeat', (s, page) => ({ t: [{ value: iso(s) }, { value: page }] })],
+  ['a key with another number', (s, page) => ({ 'count:1': s, 'count:2': page })],
+  ['a named key beside numbered ones', (s, page) => ({ [`job:${s}`]: s, 'job:cursor': page })],
+  ['a key beside random ones', (s, page) => ({ [`log:x${s > 590 ? letters(s) : s}`]: s, page })],
+  [
+    'other events of a log',
+    (s, page) => ({ t: rows((id) => ({ type: id < page ? 'page' : 'tick' }), s + page) }),
+  ],
+])('a background job does not hide a recovery in %s', (_, storeAt) => {
+  const background = logOf((s) => storeAt(s, 0), 100).changesSince(60_000, epochMs);
+  const advances = (pagesPerSecond: number) =>
+    logOf((s) => storeAt(s, s * pagesPerSecond), 600).advancingData(
+      { from: 0, until: 600_000, epochMs },
+      background,
+      () => false,
+    ) !== undefined;
+  expect([advances(0), advances(1)]).toEqual([false, true]);
 });
 
-test.each([
-  ['HSET worker seen 9', true],
-  ['HSET worker page 9', false],
-  ['HSET other seen 9', false],
-  ['HDEL worker seen', false],
-  ['EVAL', false],
-])('%s is the write of a heartbeat: %s', (line, isSame) => {
-  const shapesOf = (text: string) => {
-    const [command, ...words] = text.split(' ');
-    const data = { command, arguments: words, keys: words.slice(0, 1) };
-    const output = {
-      actions: [{ type: 'mark', name: 'redis', data }],
-      wakeAt: null,
-      writes: ['worker', 'other'],
-    } as const;
-    return new ChangeLog().record(
-      { name: 'cache', kind: 'redis' } as never,
-      { now: 0, events: [] },
-      output,
-    );
-  };
-  const heartbeat = shapesOf('HSET worker seen 1');
-  expect(shapesOf(line).every((shape) => heartbeat.includes(shape))).toBe(isSame);
+test('a background job may finish the work if a condition reads its data', () => {
+  const log = logOf((s) => ({ t: { ticks: s } }), 600);
+  const period = { from: 0, until: 600_000, epochMs };
+  expect(log.advancingData(period, log.changesSince(0, epochMs), () => true)).toBe('db: t.ticks');
 });

@@ -7,7 +7,13 @@ import { fuzz } from '../../src/fuzzing/index.ts';
 import { shrinkFailure } from '../../src/fuzzing/shrink-failure.ts';
 import { type AnySystem, type Fault, type Run, type RunFile, run } from '../../src/index.ts';
 import { instantiate } from '../../src/model/system/instance.ts';
-import { defineRealServices, postgres, program, redis } from '../../src/real-services/index.ts';
+import {
+  defineRealServices,
+  httpService,
+  postgres,
+  program,
+  redis,
+} from '../../src/real-services/index.ts';
 import { hasTool } from '../prerequisites.ts';
 import { deep } from '../sizes.ts';
 import { isDone, noLostUpdate, office } from './search/office.ts';
@@ -443,6 +449,10 @@ describe.runIf(hasTool('postgres'))('a job with a statement in each second', () 
     );
   });
 
+  test('may still commit its open transaction', () => {
+    expect(verdictOf('begin; update jobs set attempts = 1')).toBe('unknown');
+  });
+
   deep.test.each([
     ['unknown', claim(true)],
     ['violated', claim(false)],
@@ -451,3 +461,29 @@ describe.runIf(hasTool('postgres'))('a job with a statement in each second', () 
     expect(verdictOf(sql)).toBe(verdict);
   });
 });
+
+test.each([
+  ['unknown', 1],
+  ['violated', 0],
+])(
+  'a job is %s if each of its calls adds %i to the state of a modelled service',
+  (verdict, step) => {
+    const mail = model({
+      state: { sent: 0 },
+      operations: {
+        send(state) {
+          state.sent += step;
+        },
+      },
+    });
+    const system = defineRealServices({
+      name: 'newsletter',
+      nodes: {
+        mail: httpService(mail, { 'POST /send': 'send' }),
+        app: program(programFile('repeat-call')),
+      },
+      endConditions: { sent: ({ services }) => services.mail.sent >= 9000 },
+    });
+    expect(run(system, { seed: 1 }).verdict).toBe(verdict);
+  },
+);

@@ -97,8 +97,11 @@ export interface RunWatch {
   readonly changedAtMs: () => number;
   /** The cause of the step that has just made the property false or true, given the observer's states. */
   readonly changeBetween: (before: unknown, after: unknown, property: string) => Change | undefined;
-  readonly dataWrittenSince: (ms: number) => readonly string[];
-  /** Undefined unless the stored data suggests that the work advances. It executes the steps of the stores again. */
+  /** Is told of each state of a look-ahead, which has the data of the modelled services. */
+  readonly noteState: (nowMs: number, view: () => View) => void;
+  /** It executes the steps of the stores again, if they have written since. */
+  readonly changesSince: (ms: number) => BackgroundChanges;
+  /** Undefined unless data or requests suggest that the work advances. It executes the steps of the stores again. */
   readonly doubtAboutStuck: (work: UnfinishedWork) => string | undefined;
   /** While this is set, late timers are no sign of a slow node. A replay must find it unset. */
   readonly setJumped: (hasJumped: boolean) => void;
@@ -198,6 +201,9 @@ export interface UnfinishedWork {
   readonly properties: readonly string[];
   readonly fromMs: number;
   readonly untilMs: number;
-  /** As from `dataWrittenSince`. It shows progress only if the conditions read it. */
-  readonly backgroundData: readonly string[];
+  /** These changes show progress only if the conditions read the data. */
+  readonly backgroundData: BackgroundChanges;
 }
+
+/** For each kind of field or request: how it still changes after the work of a run without faults has ended. */
+export type BackgroundChanges = Readonly<Record<string, readonly string[]>>;

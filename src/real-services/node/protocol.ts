@@ -109,6 +109,8 @@ export interface Output {
   readonly reads?: Readonly<Record<string, readonly string[]>>;
   /** For each statement that has begun to wait: its session, and those that hold the lock. */
   readonly lockWaits?: readonly { readonly session: number; readonly holders: readonly number[] }[];
+  /** The age of the transaction in which the step has executed a statement. */
+  readonly transactionMs?: number;
   /** Only in a detailed step of a store. */
   readonly details?: readonly StoreDetail[];
   /** The ports on which a program listens. */

@@ -169,7 +169,7 @@ export class Lockstep implements Engine<DatabaseSettings> {
       ...this.#evaluator.timers,
     ];
     const wakeAt = timers.length === 0 ? null : Math.min(...timers.map(({ dueAt }) => dueAt));
-    const { actions, writes, reads, lockWaits, details } = this.#output;
+    const { actions, writes, reads, lockWaits, transactionMs, details } = this.#output;
     return {
       actions,
       wakeAt,
@@ -177,6 +177,7 @@ export class Lockstep implements Engine<DatabaseSettings> {
       writes: [...writes],
       reads,
       ...(lockWaits.length > 0 && { lockWaits }),
+      ...(transactionMs > 0 && { transactionMs }),
       ...(isDetailed && { details }),
     };
   }

@@ -11,6 +11,7 @@ export class StepOutput {
   readonly lockWaits: NonNullable<Output['lockWaits']>[number][] = [];
   readonly details: StoreDetail[] = [];
   reads: Readonly<Record<string, readonly string[]>> = {};
+  transactionMs = 0;
 
   constructor(now: number) {
     this.now = now;
@@ -24,6 +25,7 @@ export class StepOutput {
     if (executions.length === 0) return;
     const statement = executions.map((execution) => execution.statement.text).join('; ');
     const parameters = executions.flatMap((execution) => execution.parameters);
+    this.transactionMs = Math.max(this.transactionMs, this.now - session.transactionSince);
     this.markSql(session, { statement, parameters, ...outcome });
   }
 

@@ -167,7 +167,11 @@ export class TaskRunner {
     if (failure?.verdict === 'violated')
       return { runs: 1, activity, violation: { name: nameOf(failure), file: runFileOf(failure) } };
     const plan = { order: [...operations.keys()], gapMs: 1, deviations: [] };
-    const pace = { exactUntilMs: execution.settleWithinMs, growth: slowGrowth };
+    const pace = {
+      exactUntilMs: execution.settleWithinMs,
+      growth: slowGrowth,
+      measuresBackground: true,
+    };
     const done = this.#runner.run(plan, { firstOperationMs: leastMs.firstOperation, pace });
     const { doubt } = done.audit;
     if (doubt !== undefined || done.failure)

@@ -2,6 +2,8 @@
  * The rule that ends a run of real services: it goes on for `lookAheadMs` after its last operation
  * or fault, and jumps over idle time. What follows a jump is only a suspicion.
  */
+
+import { viewOf } from '../../model/relation/state-view.ts';
 import type {
   OpaqueExecution,
   RunWatch,
@@ -107,11 +109,12 @@ export class LookAhead {
     }
     this.#watch.setJumped(false);
     const idleFromMs = this.#forward.disturbedUntilMs + this.#settledAfterMs + minuteMs;
+    const isMeasured = result.kind === 'passed' && this.#options.pace.measuresBackground;
     const unfinished = ['failed', 'suspected'].includes(result.kind) ? this.#unfinished : undefined;
     return {
       result,
       doubtAboutStuck: unfinished && this.#watch.doubtAboutStuck(unfinished),
-      backgroundData: result.kind === 'passed' ? this.#watch.dataWrittenSince(idleFromMs) : [],
+      backgroundData: isMeasured ? this.#watch.changesSince(idleFromMs) : undefined,
       steps: this.#steps,
       hasJumped: this.#forward.jumps.length > 0,
       pace: this.#options.pace,
@@ -199,7 +202,7 @@ export class LookAhead {
       properties: this.#openBreaches().map(({ property }) => property),
       fromMs: unsettled.sinceMs,
       untilMs: this.#nowMs,
-      backgroundData: this.#options.pace.backgroundData ?? [],
+      backgroundData: this.#options.pace.backgroundData ?? {},
     };
     this.#pendingTimersMs = this.#watch
       .timersUnfiredSince(this.#dueMs(unsettled), -Infinity)
@@ -247,6 +250,7 @@ export class LookAhead {
   #judgeState(): Result | undefined {
     const [{ state }, forward, unsettled] = [this.#simulation, this.#forward, this.#unsettled];
     this.#evaluator.evaluateState(state);
+    this.#watch.noteState(this.#nowMs, () => viewOf(this.#simulation.instance, state));
     if (this.#evaluator.breaches.size === 0) this.#settled = state;
     const breaches = this.#openBreaches();
     const violated = breaches.filter(({ isInvariant }) => isInvariant);

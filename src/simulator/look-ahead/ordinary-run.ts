@@ -60,10 +60,10 @@ export function lookPastEnd(
   const first = look(run, request?.pace ?? defaultPace);
   const { last, failure, doubt } = conclude(first, (pace) => {
     if (!hasFaults || !pace.confirmsStuck || pace.backgroundData) return look(repeat(), pace);
-    const backgroundData: string[] = [];
+    const backgroundData = {};
     withoutFaults({
-      pace: { ...defaultPace, isTentative: true },
-      onOutlook: (healthy) => backgroundData.push(...healthy.backgroundData),
+      pace: { ...defaultPace, isTentative: true, measuresBackground: true },
+      onOutlook: (healthy) => Object.assign(backgroundData, healthy.backgroundData),
     });
     return look(repeat(), { ...pace, backgroundData });
   });

@@ -1,6 +1,7 @@
 /** The result of a look-ahead, and the repetitions that confirm or refute a suspicion. */
 import { formatMeasured } from '../../model/data/format-duration.ts';
 import type { LookAheadActivity } from '../../model/system/activity.ts';
+import type { BackgroundChanges } from '../../model/system/opaque-execution.ts';
 import type { State } from '../../model/system/state.ts';
 import type { Breach } from './breaches.ts';
 import { defaultPace, type Pace, paceAfter, type Suspicion } from './pace.ts';
@@ -28,8 +29,8 @@ export interface Outlook {
   readonly result: Result;
   /** Set if the work still advanced after `confirmingSteps`, so that jumps have slowed it down. */
   readonly doubtAboutStuck: string | undefined;
-  /** What was still written long after the work had ended. */
-  readonly backgroundData: readonly string[];
+  /** Set if the run has passed, and its pace asks for it. */
+  readonly backgroundData: BackgroundChanges | undefined;
   readonly pace: Pace;
   readonly steps: number;
   readonly hasJumped: boolean;

@@ -1,4 +1,5 @@
 /** How boldly a run jumps over idle time. It becomes more careful when jumps may have misled. */
+import type { BackgroundChanges } from '../../model/system/opaque-execution.ts';
 import type { RoutinePurges } from './purges.ts';
 
 export interface Pace {
@@ -16,8 +17,9 @@ export interface Pace {
   readonly denseFromMs?: number;
   /** Whether unfinished work gets every poll for `confirmingSteps`, and then one in every minute. */
   readonly confirmsStuck?: boolean;
-  /** That of a run without faults. Undefined if there was none. */
-  readonly backgroundData?: readonly string[];
+  /** Undefined if no run without faults has measured it. */
+  readonly backgroundData?: BackgroundChanges | undefined;
+  readonly measuresBackground?: boolean;
   /** Whether a run that seems stuck is left for the caller to confirm. */
   readonly isTentative?: boolean;
   /** Undefined if no run without faults has shown them. */
