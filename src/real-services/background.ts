@@ -1,12 +1,13 @@
 /** What background jobs do to data. A run without faults shows it, after its work has ended. */
 import type { BackgroundChanges } from '../model/system/opaque-execution.ts';
-import { type Snapshot, totalOf } from './data-progress.ts';
+import { type Snapshot, snapshotOf, totalOf } from './data-progress.ts';
+import type { Contents } from './node/protocol.ts';
 
 /** By kind of field: its changes. */
 export type Changes = Map<string, Set<string>>;
 
-/** More replaced values depend on how many polls were skipped. */
-const maxCountedLosses = 8;
+/** A field that grows in more comparisons is a log, and not a table that has got a late row. */
+const maxGrowths = 3;
 
 /** The same for fields that differ only in their ids. `#` stands for a number, and `?` for any other id. */
 export const kindOf = (field: string): string =>
@@ -24,9 +25,7 @@ export function addChange(changes: Changes, kind: string, change: string): void 
  */
 export function changesBetween(before: Snapshot, after: Snapshot, minRepeats: number): Changes {
   const changes: Changes = new Map();
-  const tallies = new Map<string, number>();
-  const tally = (key: string, count: number) =>
-    tallies.set(key, (tallies.get(key) ?? 0) + count).get(key) as number;
+  const [losses, words] = [new Map<string, number>(), new Map<string, number>()];
   for (const field of new Set([...before.fields.keys(), ...after.fields.keys()])) {
     const kind = kindOf(field);
     const add = (change: string) => addChange(changes, kind, change);
@@ -35,17 +34,45 @@ export function changesBetween(before: Snapshot, after: Snapshot, minRepeats: nu
     const growth = totalOf(now) - totalOf(old);
     if (growth !== 0) add(growth > 0 ? 'grows' : 'shrinks');
     for (const [value, count] of old)
-      for (let left = now.get(value) ?? 0; left < count; left++)
-        add(`loses ${Math.min(tally(kind, 1), maxCountedLosses)}`);
+      tally(losses, kind, Math.max(0, count - (now.get(value) ?? 0)));
     for (const [value, count] of now) {
       const gain = count - (old.get(value) ?? 0);
       if (gain <= 0) continue;
       if (!old.has(value)) add('has a new value');
-      if (!/\d/.test(value) && tally(`${kind}=${value}`, gain) >= minRepeats) add(`gains ${value}`);
+      if (!/\d/.test(value) && tally(words, `${kind}=${value}`, gain) >= minRepeats)
+        add(`gains ${value}`);
     }
   }
+  for (const [kind, count] of losses) if (count > 0) addChange(changes, kind, `loses ${count}`);
   return changes;
 }
+
+/** The changes in samples of a run without faults, which are in the order of time. */
+export function changesAmong(samples: Iterable<Contents>): Changes {
+  const all: Changes = new Map();
+  const growths = new Map<string, number>();
+  let first: Snapshot | undefined;
+  let last: Snapshot | undefined;
+  const add = (changes: Changes) => {
+    for (const [kind, some] of changes) {
+      for (const change of some) addChange(all, kind, change);
+      if (some.has('grows') && tally(growths, kind, 1) > maxGrowths)
+        addChange(all, kind, 'is a log');
+    }
+  };
+  for (const contents of samples) {
+    const next = snapshotOf(contents, 0);
+    if (last !== undefined) add(changesBetween(last, next, 1));
+    [first, last] = [first ?? next, next];
+  }
+  if (first && last) add(changesBetween(first, last, 1));
+  return all;
+}
+
+const tally = (counts: Map<string, number>, key: string, count: number): number =>
+  counts.set(key, (counts.get(key) ?? 0) + count).get(key) as number;
+
+const lossOf = (change: string): number => Number(/^loses (\d+)/.exec(change)?.[1]);
 
 /** Whether background jobs make all these changes to this kind of field of the node. */
 export function isBackground(
@@ -60,8 +87,12 @@ export function isBackground(
     .map((_, at) => background[`${node} ${(at === 0 ? parts : parts.with(at, '?')).join('')}`])
     .find((each) => each !== undefined);
   if (known === undefined) return false;
-  const rotates = known.includes('grows') && known.includes('shrinks');
+  // With polls skipped, a log may not have reached the length at which it is trimmed.
+  const isLog =
+    known.includes('is a log') || (known.includes('grows') && known.includes('shrinks'));
   return [...changes].every(
-    (change) => known.includes(change) || (rotates && change.startsWith('loses')),
+    (change) =>
+      (isLog && /^(loses|shrinks)/.test(change)) ||
+      known.some((each) => each === change || lossOf(change) <= lossOf(each)),
   );
 }

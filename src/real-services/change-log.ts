@@ -49,7 +49,8 @@ export class ChangeLog {
   #lastCall: Change | undefined;
   readonly #purges = new Map<string, Purge>();
 
-  record({ name, kind }: RealNode, { now }: Input, output: Output): void {
+  /** Returns what tells the writers of one table or key apart: their statements or commands, without the values. */
+  record({ name, kind }: RealNode, { now }: Input, output: Output): string[] {
     const { actions, writes = [], reads = {} } = output;
     for (const [query, tables] of Object.entries(reads))
       this.#tables.set(query, kind === 'redis' ? tables : tables.map(bareName));
@@ -74,7 +75,7 @@ export class ChangeLog {
     const hasCommitted = actions.some(({ type }) => type === 'sync');
     const committed = kind === 'postgres' ? this.#committed(name, marks, hasCommitted) : [];
     if (writes.length === 0 && !marks.some((mark) => ['rows', 'expired'].includes(mark.name)))
-      return;
+      return [];
     const commands = marks.filter(({ keys }) => keys?.some((key) => writes.includes(key)));
     for (const { statement, command, parameters, arguments: words } of [
       ...committed.filter(mayWrite),
@@ -102,6 +103,11 @@ export class ChangeLog {
         write && { ...write, purges, text: `${name}: ${shortened(write.text)}` },
       );
     }
+    if (kind === 'postgres') return all.map(({ text }) => shapeOf(text));
+    // A script need not declare its keys.
+    return marks.flatMap(
+      (mark) => mark.script ?? (commands.includes(mark) ? `${mark.command}` : []),
+    );
   }
 
   /** Whether one of these queries reads the table or key. */

@@ -11,8 +11,9 @@ export interface Exchange {
   readonly reportsError: boolean;
   /** The start of the body, if it is text. */
   readonly body: () => string;
-  /** The target and the start of both bodies. */
-  readonly contents: () => { readonly request: object; readonly response: string };
+  /** The first bytes of each message. */
+  readonly request: string;
+  readonly response: string;
 }
 
 const maxBodyLength = 200;
@@ -49,7 +50,8 @@ export class HttpExchanges {
         reportsError:
           /"(errors?|fail(ed|ure)?|ok|success)"/i.test(response) && isError(bodyOf(response)),
         body: () => excerptOf(bodyOf(response)),
-        contents: () => ({ request: contentsOf(text), response: bodyOf(response) }),
+        request: text,
+        response,
       };
     });
   }
@@ -104,7 +106,7 @@ function isError(body: string): boolean {
   }
 }
 
-function bodyOf(response: string): string {
+export function bodyOf(response: string): string {
   const headLength = response.indexOf('\r\n\r\n');
   const head = response.slice(0, headLength);
   if (headLength < 0 || /^content-encoding:/im.test(head)) return '';
@@ -114,14 +116,6 @@ function bodyOf(response: string): string {
     isChunked ? bytes.replaceAll(/(^|\r\n)[\da-f]+\r\n/g, '') : bytes,
     'latin1',
   ).toString();
-}
-
-function contentsOf(request: string): object {
-  const [, path, query] = /^\S+ ([^\s?]+)(\S*)/.exec(request) ?? [];
-  const fieldsOf = (form = '') => Object.fromEntries(new URLSearchParams(form));
-  const body = bodyOf(request);
-  const isForm = /^content-type:.*urlencoded/im.test(request);
-  return { path, query: fieldsOf(query), body: isForm ? fieldsOf(body) : body };
 }
 
 function excerptOf(body: string): string {

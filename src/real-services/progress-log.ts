@@ -1,6 +1,13 @@
 /** The commits and requests of a run, which are searched for progress if work seems stuck. */
 import type { BackgroundChanges } from '../model/system/opaque-execution.ts';
-import { addChange, type Changes, changesBetween, isBackground, kindOf } from './background.ts';
+import {
+  addChange,
+  type Changes,
+  changesAmong,
+  changesBetween,
+  isBackground,
+  kindOf,
+} from './background.ts';
 import { shortened } from './change-log.ts';
 import { advancingFields, type Snapshot, snapshotOf } from './data-progress.ts';
 import { isStore, type RealNode } from './node/machine.ts';
@@ -10,6 +17,8 @@ import { RequestLog } from './request-log.ts';
 interface Commit {
   readonly at: number;
   readonly writes: readonly string[];
+  /** Its statements or commands, without their values. */
+  readonly shapes: readonly string[];
   /** The history of a store, or the state of a modelled service. */
   readonly version: unknown;
 }
@@ -30,10 +39,16 @@ export class ProgressLog {
   /** The modelled services that have taken a step since their states were recorded. */
   readonly #called = new Set<RealNode>();
 
-  record(node: RealNode, history: string, { now }: Input, output: Output): void {
+  record(
+    node: RealNode,
+    history: string,
+    { now }: Input,
+    output: Output,
+    shapes: readonly string[] = [],
+  ): void {
     if (node.kind === 'gateway') this.#called.add(node);
     if (!isStore(node)) return;
-    this.#add(node, { at: now, version: history, writes: output.writes ?? [] });
+    this.#add(node, { at: now, version: history, writes: output.writes ?? [], shapes });
     this.requestsTo(node.name).recordStore(now, output);
   }
 
@@ -41,7 +56,7 @@ export class ProgressLog {
     for (const node of this.#called) {
       const version = states()[node.name];
       if (version !== this.#commits.get(node)?.at(-1)?.version)
-        this.#add(node, { at, version, writes: ['state'] });
+        this.#add(node, { at, version, writes: ['state'], shapes: [] });
     }
     this.#called.clear();
   }
@@ -60,13 +75,9 @@ export class ProgressLog {
     for (const [node, commits] of this.#commits) {
       const names = namesWritten(commits, from, Infinity);
       if (names.size === 0) continue;
-      let before: Snapshot | undefined;
       const sampled = sampleOf(commits.slice(indexAt(commits, from)));
-      for (const contents of contentsAfter(node, sampled, names)) {
-        const after = snapshotOf(contents, 0);
-        if (before !== undefined) add(node.name, changesBetween(before, after, 1));
-        before = after;
-      }
+      add(node.name, changesAmong(contentsAfter(node, sampled, names)));
+      all.set(node.name, new Set(commits.flatMap(({ at, shapes }) => (at > from ? shapes : []))));
     }
     for (const [node, log] of this.#requests) add(node, log.newValues(from, Infinity, epochMs));
     return Object.fromEntries([...all].map(([kind, changes]) => [kind, [...changes]]));
@@ -137,7 +148,12 @@ function compare(
     ...sampleOf(commits.slice(at(1 / 2), at(3 / 4) + 1)),
   ];
   const sampled = [...earlier, ...sampleOf(commits.slice(at(3 / 4) + 1, at(1) + 1))];
-  const read = isStore(node) ? [...names].filter(isRead) : [];
+  const known = new Set(background[node.name]);
+  const unusual = commits.filter(({ shapes }) => shapes.some((shape) => !known.has(shape)));
+  const foreground = [
+    ...namesWritten(unusual, timeAt(period, 3 / 4), period.until),
+    ...(isStore(node) ? [...names].filter(isRead) : []),
+  ];
   const spanMs = (period.until - period.from) / 4;
   const snapshots: Snapshot[] = [];
   let origin: Snapshot | undefined;
@@ -154,7 +170,7 @@ function compare(
       const changes = changesBetween(snapshots[0] as Snapshot, snapshot, 2);
       const field = advancingFields({ origin, snapshots, spanMs }, snapshot).find(
         (each) =>
-          read.some((name) => `${each}.`.startsWith(`${name}.`)) ||
+          foreground.some((name) => `${each}.`.startsWith(`${name}.`)) ||
           !isBackground(background, node.name, kindOf(each), changes.get(kindOf(each)) ?? []),
       );
       if (field !== undefined) return field;

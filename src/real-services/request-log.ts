@@ -1,8 +1,10 @@
 /** The requests that one node has served. A job that commits nothing still shows its progress in their new values. */
+
+import { hash } from 'node:crypto';
 import { addChange, type Changes, kindOf } from './background.ts';
 import { type StoreMark, shapeOf, shortened } from './change-log.ts';
 import { isBookkeeping, snapshotOf, timeOf } from './data-progress.ts';
-import type { Exchange } from './http-exchanges.ts';
+import { bodyOf, type Exchange } from './http-exchanges.ts';
 import type { Output } from './node/protocol.ts';
 import { splitStatements } from './postgres/sql-text.ts';
 
@@ -19,13 +21,24 @@ const leadPrecisionMs = 60_000;
 /** Fewer new routes or statements are those of a rare periodic job. More have an id in their names. */
 const minNewNames = 10;
 
+const maxParsedLength = 8192;
+
+const healthCheck =
+  /^(GET|HEAD) (\S*\/)(health(z|-?check)?|(ready|live)z|readiness|liveness|ping|metrics)(\/(ready|live))?$/;
+/** These fields differ in each message. */
+const envelope = /\.((request|trace|span|correlation)[_-]?id|nonce|uptime)$/i;
+/** A cursor, or a function of the application, which may write. */
+const opaqueRead =
+  /^\s*(fetch|select\s+(\*\s+from\s+)?(?!pg_|(now|version|clock_timestamp)\()[\w."]+\([^)]*\)(\s+as\s+\w+)?[\s;]*$)/i;
+
 export class RequestLog {
   /** They are parsed only if work seems stuck. */
   readonly #entries: (readonly [at: number, parse: () => Request | undefined])[] = [];
 
-  recordExchange(at: number, { route, status, reportsError, contents }: Exchange): void {
-    if (status < 400 && !reportsError)
-      this.#entries.push([at, () => ({ name: route, ...contents() })]);
+  recordExchange(at: number, { route, status, reportsError, request, response }: Exchange): void {
+    if (status >= 400 || reportsError || healthCheck.test(route)) return;
+    const body = bodyOrHash(response);
+    this.#entries.push([at, () => ({ name: route, request: contentsOf(request), response: body })]);
   }
 
   /** Committed writes are left out, since the stored data tells more about them. */
@@ -34,8 +47,9 @@ export class RequestLog {
     for (const action of actions) {
       if (action.type !== 'mark' || !['sql', 'redis'].includes(action.name)) continue;
       const mark = action.data as StoreMark;
-      if (mark.isEmpty || mark.isError || mark.isWaiting) continue;
-      const position = transactionMs > longTransactionMs ? this.#entries.length : undefined;
+      if (mark.isError || mark.isWaiting) continue;
+      const position =
+        !mark.isEmpty && transactionMs > longTransactionMs ? this.#entries.length : undefined;
       this.#entries.push([at, () => (mark.command ? commandOf(mark) : queryOf(mark, position))]);
     }
   }
@@ -71,15 +85,41 @@ export class RequestLog {
   }
 }
 
-const valuesOf = (name: string, data: unknown) =>
-  [...snapshotOf([[name, data]], 0).fields].flatMap(([field, counts]) =>
-    [...counts.keys()].map((value) => [field, value] as const),
-  );
+function valuesOf(name: string, data: unknown): (readonly [field: string, value: string])[] {
+  const { fields } = snapshotOf([[name, data]], 0);
+  const isRpcId = (field: string) =>
+    field.endsWith('.id') && fields.has(field.replace(/id$/, 'jsonrpc'));
+  return [...fields]
+    .filter(([field]) => !envelope.test(field) && !isRpcId(field))
+    .flatMap(([field, counts]) => [...counts.keys()].map((value) => [field, value] as const));
+}
 
-/** A script or an attempt to lock that changes nothing is a poll, though its token may be new. */
-function commandOf({ command = '', arguments: words }: StoreMark): Request | undefined {
-  if (/^(EVAL|FCALL|[HM]?SET)/.test(command)) return undefined;
-  return { name: command, request: { ...[words].flat() } };
+/** A long or compressed body is compared as a whole. */
+function bodyOrHash(message: string): string {
+  const body = message.length <= maxParsedLength && bodyOf(message);
+  return body || hash('sha1', message.slice(message.indexOf('\r\n\r\n')));
+}
+
+function contentsOf(request: string): object {
+  const [, path, query] = /^\S+ ([^\s?]+)(\S*)/.exec(request) ?? [];
+  const fieldsOf = (form = '') => Object.fromEntries(new URLSearchParams(form));
+  const body = bodyOrHash(request);
+  const isForm = /^content-type:.*urlencoded/im.test(request);
+  return { path, query: fieldsOf(query), body: isForm ? fieldsOf(body) : body };
+}
+
+/** Without a result, numbers and times are the bounds of a scan, and other ids are the tokens of a poll. */
+const argumentsOf = ({ isEmpty }: StoreMark, values: readonly unknown[]): object => ({
+  ...values.map((value) =>
+    isEmpty && kindOf(`${value}`).includes('?') && Number.isNaN(timeOf(`${value}`)) ? '?' : value,
+  ),
+});
+
+/** A script, a blocking read or an attempt to lock that changes nothing is a poll, though its token or timeout may be new. */
+function commandOf(mark: StoreMark): Request | undefined {
+  const { command = '', arguments: words } = mark;
+  if (/^(EVAL|FCALL|B[LRZ]|[HM]?SET)/.test(command)) return undefined;
+  return { name: command, request: argumentsOf(mark, [words].flat()) };
 }
 
 /** No other session can read what a long transaction does, so each `position` of a write in it is a new value. */
@@ -89,14 +129,14 @@ function queryOf(mark: StoreMark, position: number | undefined): Request | undef
   const isRead = statements.every(
     ({ verb, writes }) => /^(select|fetch)$/.test(verb) || (verb === 'with' && !writes),
   );
-  if (statements.length === 0 || (!isRead && position === undefined)) return undefined;
+  if (statements.length === 0 || (!isRead && !mark.isEmpty && position === undefined))
+    return undefined;
   const literals = [...statement.matchAll(/'([^']*)'|\b\d+/g)].map(([all, text]) => text ?? all);
-  const isOpaque =
-    !isRead ||
-    /^\s*(fetch|select\s+(\*\s+from\s+)?[\w."]+\([^)]*\)(\s+as\s+\w+)?[\s;]*$)/i.test(statement);
+  const isOpaque = !isRead || opaqueRead.test(statement);
+  const readsTable = /\bfrom\b/i.test(statement);
   return {
     name: shapeOf(statement),
-    request: { ...[parameters, literals].flat() },
-    response: position === undefined ? undefined : isOpaque ? position : result,
+    request: argumentsOf(mark, [parameters, literals].flat()),
+    response: position === undefined ? undefined : isOpaque ? position : readsTable && result,
   };
 }

@@ -87,8 +87,8 @@ export class RunLog {
     const step = `${name} ${history}`;
     if (this.#steps.has(step)) return;
     this.#steps.add(step);
-    this.changes.record(node, input, output);
-    this.progress.record(node, history, input, output);
+    const shapes = this.changes.record(node, input, output);
+    this.progress.record(node, history, input, output, shapes);
     if (output.handlesSigterm) this.handlingSigterm.add(name);
     else this.handlingSigterm.delete(name);
     const { now, events } = input;

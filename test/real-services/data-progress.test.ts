@@ -11,14 +11,14 @@ const rows = (rowAt: (id: number) => object, length = 1000) =>
 type Data = (s: number) => unknown;
 
 /** `storeAt` gives the tables or keys by name. */
-function logOf(storeAt: (s: number) => object, seconds: number) {
+function logOf(storeAt: (s: number) => object, seconds: number, shapes = ['tick']) {
   const contentsAfter = (histories: string[]) =>
     histories.map((s) => Object.entries(storeAt(Number(s))));
   const node = { name: 'db', kind: 'postgres', executor: { contentsAfter } } as never;
   const log = new ProgressLog();
   for (let s = 0; s < seconds; s++) {
     const output = { actions: [], wakeAt: null, writes: Object.keys(storeAt(s)) };
-    log.record(node, String(s), { now: 1000 * s, events: [] }, output);
+    log.record(node, String(s), { now: 1000 * s, events: [] }, output, shapes);
   }
   return log;
 }
@@ -91,6 +91,8 @@ test.each<[string, (s: number, page: number) => object]>([
   ['another field', (s, page) => ({ worker: { ticks: s, page } })],
   ['a field of one JSON text', (s, page) => ({ worker: JSON.stringify({ ticks: s, page }) })],
   ['another row of the column', (s, page) => ({ t: [{ value: s }, { value: -page }] })],
+  ['one of many counters', (s, page) => ({ t: rows((id) => ({ value: id ? s : -page }), 30) })],
+  ['a key beside a capped log', (s, page) => ({ t: rows(() => ({}), s).slice(-200), page })],
   ['a row beside a heartbeat', (s, page) => ({ t: [{ value: iso(s) }, { value: page }] })],
   ['a key with another number', (s, page) => ({ 'count:1': s, 'count:2': page })],
   ['a named key beside numbered ones', (s, page) => ({ [`job:${s}`]: s, 'job:cursor': page })],
@@ -114,4 +116,11 @@ test('a background job may finish the work if a condition reads its data', () =>
   const log = logOf((s) => ({ t: { ticks: s } }), 600);
   const period = { from: 0, until: 600_000, epochMs };
   expect(log.advancingData(period, log.changesSince(0, epochMs), () => true)).toBe('db: t.ticks');
+});
+
+test('a write that no background job makes is progress, even in its column', () => {
+  const logWith = (shapes: string[]) => logOf((s) => ({ t: { n: s } }), 600, shapes);
+  const background = logWith(['tick']).changesSince(0, epochMs);
+  const period = { from: 0, until: 600_000, epochMs };
+  expect(logWith(['page']).advancingData(period, background, () => false)).toBe('db: t.n');
 });

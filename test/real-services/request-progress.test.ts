@@ -7,14 +7,14 @@ const iso = (seconds: number) => new Date(epochMs + 1000 * seconds).toISOString(
 /** The step of a server in the second `s`. */
 type Step = (s: number) => { kind: string; events: object[]; output: object };
 
-const http = (target: string, request = {}, response = {}, status = 200) => ({
+const http = (target: string, request = {}, response = {}, status = 200, method = 'POST') => ({
   kind: 'program',
   events: [
     { type: 'incoming', socket: 'a' },
     {
       type: 'data',
       socket: 'a',
-      data: `POST ${target} HTTP/1.1\r\n\r\n${JSON.stringify(request)}`,
+      data: `${method} ${target} HTTP/1.1\r\n\r\n${JSON.stringify(request)}`,
     },
   ],
   output: {
@@ -64,6 +64,8 @@ test.each<[string, Step]>([
   ['update t set n = n + ?', (s) => sql('update t set n = n + 1', {}, 1000 * s)],
   ['select step()', (s) => sql('select step()', {}, 1000 * s)],
   ['select id from t', (s) => sql('select id from t', { result: `(${s})` }, 1000 * s)],
+  ['POST /large', (s) => http('/large', {}, { text: 'a'.repeat(9000), page: s })],
+  ['delete from t where id < ?', (s) => sql(`delete from t where id < ${s}`, { isEmpty: true })],
   ['LINDEX', (s) => redis('LINDEX', 'items', `${s}`)],
 ])('progress is shown by %s', (name, stepAt) => {
   expect(advancing(stepAt)).toBe(`server: ${name}`);
@@ -71,6 +73,10 @@ test.each<[string, Step]>([
 
 test.each<[string, Step]>([
   ['a retry', (s) => http('/pay', { order: 1, attempt: s, at: iso(s) })],
+  ['the id of a message', (s) => http('/rpc', { jsonrpc: '2.0', id: s }, { requestId: s })],
+  ['a health check', (s) => http('/api/health', {}, { load: s }, 200, 'GET')],
+  ['an empty claim', (s) => sql(`update t set owner = 'x${s}'`, { isEmpty: true })],
+  ['a ping in a leaked transaction', (s) => sql('select now()', { result: s }, 1000 * s)],
   ['a failure', (s) => http('/pay', { nonce: s }, {}, 503)],
   ['items that take turns', (s) => http(`/orders/${s % 100}`)],
   ['the first run of a rare job', (s) => http(s === 590 ? '/report' : '/health')],

@@ -97,7 +97,7 @@ export interface RunWatch {
   readonly changedAtMs: () => number;
   /** The cause of the step that has just made the property false or true, given the observer's states. */
   readonly changeBetween: (before: unknown, after: unknown, property: string) => Change | undefined;
-  /** Is told of each state of a look-ahead, which has the data of the modelled services. */
+  /** Reads the data of the modelled services from each state of a look-ahead. */
   readonly noteState: (nowMs: number, view: () => View) => void;
   /** It executes the steps of the stores again, if they have written since. */
   readonly changesSince: (ms: number) => BackgroundChanges;
@@ -205,5 +205,8 @@ export interface UnfinishedWork {
   readonly backgroundData: BackgroundChanges;
 }
 
-/** For each kind of field or request: how it still changes after the work of a run without faults has ended. */
+/**
+ * What a run without faults still does after its work has ended: the changes of each kind of field or request, and
+ * under the name of each store, its writes without their values.
+ */
 export type BackgroundChanges = Readonly<Record<string, readonly string[]>>;
