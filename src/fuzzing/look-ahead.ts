@@ -33,7 +33,7 @@ export function calibrationOf(system: AnySystem, options: RunOptions): Calibrati
   if (!known.has(key)) {
     known.set(key, { pace: defaultPace, lateWorkMs: [] });
     simulate(system, { ...situation, seed: 1, faults: [{ fault: 'heal' }] }, true, undefined, {
-      pace: defaultPace,
+      pace: { ...defaultPace, measuresBackground: true },
       onOutlook: (outlook) =>
         known.set(key, { pace: calibratedPace(outlook), lateWorkMs: outlook.lateWorkMs }),
     });

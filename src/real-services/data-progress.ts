@@ -37,6 +37,10 @@ export function snapshotOf(contents: Contents, atMs: number): Snapshot {
   return { atMs, fields };
 }
 
+/** Whether the field is one of these, or nested in one. */
+export const isWithin = (field: string, names: readonly string[]): boolean =>
+  names.some((name) => `${field}.`.startsWith(`${name}.`));
+
 /** JSON in a text, unless a double would round one of its numbers. */
 function parsed(value: unknown): unknown {
   if (typeof value !== 'string' || !/^[[{]/.test(value) || /\d{16}/.test(value)) return value;

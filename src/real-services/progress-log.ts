@@ -9,7 +9,7 @@ import {
   kindOf,
 } from './background.ts';
 import { shortened } from './change-log.ts';
-import { advancingFields, type Snapshot, snapshotOf } from './data-progress.ts';
+import { advancingFields, isWithin, type Snapshot, snapshotOf } from './data-progress.ts';
 import { isStore, type RealNode } from './node/machine.ts';
 import type { Contents, Input, Output } from './node/protocol.ts';
 import { RequestLog } from './request-log.ts';
@@ -170,7 +170,8 @@ function compare(
       const changes = changesBetween(snapshots[0] as Snapshot, snapshot, 2);
       const field = advancingFields({ origin, snapshots, spanMs }, snapshot).find(
         (each) =>
-          foreground.some((name) => `${each}.`.startsWith(`${name}.`)) ||
+          isWithin(each, foreground) ||
+          (!isStore(node) && isRead(each)) ||
           !isBackground(background, node.name, kindOf(each), changes.get(kindOf(each)) ?? []),
       );
       if (field !== undefined) return field;

@@ -26,10 +26,13 @@ const maxParsedLength = 8192;
 const healthCheck =
   /^(GET|HEAD) (\S*\/)(health(z|-?check)?|(ready|live)z|readiness|liveness|ping|metrics)(\/(ready|live))?$/;
 /** These fields differ in each message. */
-const envelope = /\.((request|trace|span|correlation)[_-]?id|nonce|uptime)$/i;
+const envelope = /\.((request|trace|span|correlation)[_-]?id|nonce|sig(n|nature)?|hmac|uptime)$/i;
 /** A cursor, or a function of the application, which may write. */
 const opaqueRead =
   /^\s*(fetch|select\s+(\*\s+from\s+)?(?!pg_|(now|version|clock_timestamp)\()[\w."]+\([^)]*\)(\s+as\s+\w+)?[\s;]*$)/i;
+/** The shape of a heartbeat, which does nothing new unless it has new values. */
+const idempotentUpdate =
+  /^\s*update\s+\S+\s+set\s+([\w".]+\s*=\s*(\?|now\(\)|current_timestamp)\s*(,\s*|(where|and)\s+|;?$))+$/i;
 
 export class RequestLog {
   /** They are parsed only if work seems stuck. */
@@ -42,11 +45,15 @@ export class RequestLog {
   }
 
   /** Committed writes are left out, since the stored data tells more about them. */
-  recordStore(at: number, { actions, writes = [], transactionMs = 0 }: Output): void {
+  recordStore(at: number, { actions, writes = [], transactionMs = 0, fetched }: Output): void {
     if (writes.length > 0) return;
-    for (const action of actions) {
-      if (action.type !== 'mark' || !['sql', 'redis'].includes(action.name)) continue;
-      const mark = action.data as StoreMark;
+    const marks = actions.flatMap((action) =>
+      action.type === 'mark' && ['sql', 'redis'].includes(action.name)
+        ? (action.data as StoreMark)
+        : [],
+    );
+    if (fetched !== undefined) marks.push({ statement: 'fetch from a cursor', result: fetched });
+    for (const mark of marks) {
       if (mark.isError || mark.isWaiting) continue;
       const position =
         !mark.isEmpty && transactionMs > longTransactionMs ? this.#entries.length : undefined;
@@ -132,11 +139,14 @@ function queryOf(mark: StoreMark, position: number | undefined): Request | undef
   if (statements.length === 0 || (!isRead && !mark.isEmpty && position === undefined))
     return undefined;
   const literals = [...statement.matchAll(/'([^']*)'|\b\d+/g)].map(([all, text]) => text ?? all);
-  const isOpaque = !isRead || opaqueRead.test(statement);
+  const name = shapeOf(statement);
+  const isOpaque = isRead ? opaqueRead.test(statement) : !idempotentUpdate.test(name);
+  // A cursor WITH HOLD outlives its transaction.
+  const fetched = statements.some(({ verb }) => verb === 'fetch') && result;
   const readsTable = /\bfrom\b/i.test(statement);
   return {
-    name: shapeOf(statement),
+    name,
     request: argumentsOf(mark, [parameters, literals].flat()),
-    response: position === undefined ? undefined : isOpaque ? position : readsTable && result,
+    response: position === undefined ? fetched : isOpaque ? position : readsTable && result,
   };
 }

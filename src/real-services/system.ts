@@ -9,7 +9,7 @@ import type { Sweep } from '../model/system/sweep.ts';
 import { defineSystem, type System } from '../model/system/system.ts';
 import type { Nodes, View } from '../model/system/view.ts';
 import { defaultLookAheadMs } from '../simulator/look-ahead/pace.ts';
-import { unchangedConditions } from './audit.ts';
+import { serviceFieldsRead, unchangedConditions } from './audit.ts';
 import {
   type Condition,
   type Observed,
@@ -261,7 +261,13 @@ export function defineRealServices<
       inDetail: (parameters, replay) => inDetail(deploymentOf(parameters), replay),
       watch(parameters) {
         for (const conformance of conformances) conformance.prepare(parameters);
-        return testBedOf(parameters).watch((property) => conditionsOf(property).flatMap(queriesOf));
+        return testBedOf(parameters).watch(
+          (property) => conditionsOf(property).flatMap(queriesOf),
+          (property, view) =>
+            conditionsOf(property).flatMap((condition) =>
+              serviceFieldsRead(condition, (view as RunView).observed, userViewOf(view as RunView)),
+            ),
+        );
       },
       vacuityOf: (activity) => vacuityOf(activity) ?? nothingConforms(activity),
       fuzzing: fuzzProfile((parameters) =>

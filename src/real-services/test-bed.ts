@@ -1,9 +1,10 @@
 /** A deployment with what outlives its runs: the set-up, the ports that clients wait for, and the log of the present run. */
 import type { Meter, MeteredInstance, MeterOutput } from '../model/system/meter.ts';
 import type { RunWatch } from '../model/system/opaque-execution.ts';
-import type { Nodes } from '../model/system/view.ts';
+import type { Nodes, View } from '../model/system/view.ts';
 import { Auditor } from './audit.ts';
 import type { Observed } from './conditions.ts';
+import { isWithin } from './data-progress.ts';
 import type { Deployment } from './deployment.ts';
 import { HttpMeter } from './meter.ts';
 import { RunLog } from './run-log.ts';
@@ -48,8 +49,11 @@ export class TestBed {
     return this.#meter;
   }
 
-  /** Begins a run. `queriesOf` names the queries that a property reads. */
-  watch(queriesOf: (property: string) => readonly string[]): RunWatch {
+  /** Begins a run. `queriesOf` names the queries that a property reads, and `fieldsOf` the fields of modelled services. */
+  watch(
+    queriesOf: (property: string) => readonly string[],
+    fieldsOf: (property: string, view: View) => readonly string[],
+  ): RunWatch {
     const { startWithinMs, timersUpToMs } = this.#limits;
     const startMs = this.#setUp();
     this.#latePorts ??= latePorts(this.deployment, startMs, startWithinMs);
@@ -75,12 +79,16 @@ export class TestBed {
       noteState: (ms, view) =>
         log.progress.recordModels(startMs + ms, () => this.deployment.statesOf(view())),
       changesSince: (ms) => log.progress.changesSince(startMs + ms, epochMs),
-      doubtAboutStuck({ properties, fromMs, untilMs, backgroundData }) {
+      doubtAboutStuck({ properties, view, fromMs, untilMs, backgroundData }) {
         const queries = properties.flatMap(queriesOf);
+        const fields = properties.flatMap((property) => fieldsOf(property, view));
         const data = log.progress.advancingData(
           { from: startMs + fromMs, until: startMs + untilMs, epochMs },
           backgroundData,
-          (node, name) => log.changes.isRead(queries, node, name),
+          (node, name) =>
+            node.kind === 'gateway'
+              ? isWithin(`${node.name} ${name}`, fields)
+              : log.changes.isRead(queries, node, name),
         );
         return (
           data &&

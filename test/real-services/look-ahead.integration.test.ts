@@ -424,14 +424,14 @@ describe.runIf(hasTool('postgres'))('a clean-up', () => {
 describe.runIf(hasTool('postgres'))('a job with a statement in each second', () => {
   const claim = (sent: boolean) => `update outbox set sent = ${sent}, attempts = attempts + 1
     where id = (select id from outbox where not sent order by id limit 1 for update skip locked)`;
-  const verdictOf = (SQL: string, faults: Fault[] = []) => {
+  const verdictOf = (SQL: string, faults: Fault[] = [], file = 'repeat-sql') => {
     const system = defineRealServices({
       name: 'long-job',
       nodes: {
         db: postgres(`create table outbox as select 0 as attempts, false as sent, generate_series(1, 9000) as id;
           create index on outbox (id); create index on outbox (id) where not sent;
           create table jobs as select 0 as attempts, timestamptz '2000-01-01' as cursor_at`),
-        app: program(programFile('repeat-sql'), { env: { SQL } }),
+        app: program(programFile(file), { env: { SQL } }),
       },
       endConditions: { sent: 'select 1 from outbox where not sent limit 1' },
     });
@@ -449,8 +449,12 @@ describe.runIf(hasTool('postgres'))('a job with a statement in each second', () 
     );
   });
 
+  test('may still reach the end of its cursor', () => {
+    expect(verdictOf('select sent from outbox', [], 'read-portal')).toBe('unknown');
+  });
+
   test('may still commit its open transaction', () => {
-    expect(verdictOf('begin; update jobs set attempts = 1')).toBe('unknown');
+    expect(verdictOf('begin; update jobs set attempts = attempts + 1')).toBe('unknown');
   });
 
   deep.test.each([
@@ -485,5 +489,40 @@ test.each([
       endConditions: { sent: ({ services }) => services.mail.sent >= 9000 },
     });
     expect(run(system, { seed: 1 }).verdict).toBe(verdict);
+  },
+);
+
+test.each([
+  ['unknown', 'sent'],
+  ['violated', 'receipts'],
+] as const)(
+  'beside a background job that sends mail, fuzz says %s if a condition reads %s',
+  (verdict, field) => {
+    const mail = model({
+      state: { sent: 0, receipts: 0, isLucky: false },
+      operations: {
+        send: (state) => void state.sent++,
+        draw(state, number: number) {
+          state.isLucky = number < 0.5;
+        },
+      },
+    });
+    const system = defineRealServices({
+      name: 'reminders',
+      nodes: {
+        mail: httpService(mail, { 'POST /send': 'send', 'POST /draw': 'draw' }),
+        app: program(programFile('repeat-call'), { env: { DRAWS: true } }),
+      },
+      endConditions: {
+        done: ({ services }) => services.mail.isLucky || services.mail[field] >= 9000,
+      },
+    });
+    // With seed 1, which measures the background, the work ends. With this one it is stuck without a fault.
+    const { verdict: found, reason } = attempt(system, instantiate(system, {}), {
+      seed: 4,
+      faults: [],
+    }).done as Run;
+    expect(reason).toMatch(verdict === 'unknown' ? 'mail: state.sent' : 'unfinished');
+    expect(found).toBe(verdict);
   },
 );

@@ -66,6 +66,11 @@ test.each<[string, Step]>([
   ['select id from t', (s) => sql('select id from t', { result: `(${s})` }, 1000 * s)],
   ['POST /large', (s) => http('/large', {}, { text: 'a'.repeat(9000), page: s })],
   ['delete from t where id < ?', (s) => sql(`delete from t where id < ${s}`, { isEmpty: true })],
+  ['fetch ? from held', (s) => sql('fetch 1 from held', { result: `(${s})` })],
+  [
+    'update t set at = now() where id = ?',
+    (s) => sql(`update t set at = now() where id = ${s}`, {}, 1000 * s),
+  ],
   ['LINDEX', (s) => redis('LINDEX', 'items', `${s}`)],
 ])('progress is shown by %s', (name, stepAt) => {
   expect(advancing(stepAt)).toBe(`server: ${name}`);
@@ -77,6 +82,11 @@ test.each<[string, Step]>([
   ['a health check', (s) => http('/api/health', {}, { load: s }, 200, 'GET')],
   ['an empty claim', (s) => sql(`update t set owner = 'x${s}'`, { isEmpty: true })],
   ['a ping in a leaked transaction', (s) => sql('select now()', { result: s }, 1000 * s)],
+  ['a signed poll', (s) => http('/status', { at: iso(s), signature: `f${s}` })],
+  [
+    'a heartbeat in a leaked transaction',
+    (s) => sql('update t set at = now() where id = 1', {}, 1000 * s),
+  ],
   ['a failure', (s) => http('/pay', { nonce: s }, {}, 503)],
   ['items that take turns', (s) => http(`/orders/${s % 100}`)],
   ['the first run of a rare job', (s) => http(s === 590 ? '/report' : '/health')],

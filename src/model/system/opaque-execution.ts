@@ -201,6 +201,8 @@ export interface UnfinishedWork {
   readonly properties: readonly string[];
   readonly fromMs: number;
   readonly untilMs: number;
+  /** The state at the end of the period. */
+  readonly view: View;
   /** These changes show progress only if the conditions read the data. */
   readonly backgroundData: BackgroundChanges;
 }

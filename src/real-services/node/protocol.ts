@@ -111,6 +111,8 @@ export interface Output {
   readonly lockWaits?: readonly { readonly session: number; readonly holders: readonly number[] }[];
   /** The age of the transaction in which the step has executed a statement. */
   readonly transactionMs?: number;
+  /** The first rows that an open portal has returned. That takes no statement, so it has no mark. */
+  readonly fetched?: string;
   /** Only in a detailed step of a store. */
   readonly details?: readonly StoreDetail[];
   /** The ports on which a program listens. */

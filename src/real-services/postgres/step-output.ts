@@ -12,6 +12,7 @@ export class StepOutput {
   readonly details: StoreDetail[] = [];
   reads: Readonly<Record<string, readonly string[]>> = {};
   transactionMs = 0;
+  fetched: string | undefined;
 
   constructor(now: number) {
     this.now = now;
@@ -22,10 +23,10 @@ export class StepOutput {
   }
 
   markStatement(session: Session, { executions }: Batch, outcome: object): void {
+    this.transactionMs = Math.max(this.transactionMs, this.now - session.transactionSince);
     if (executions.length === 0) return;
     const statement = executions.map((execution) => execution.statement.text).join('; ');
     const parameters = executions.flatMap((execution) => execution.parameters);
-    this.transactionMs = Math.max(this.transactionMs, this.now - session.transactionSince);
     this.markSql(session, { statement, parameters, ...outcome });
   }
 

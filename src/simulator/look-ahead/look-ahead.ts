@@ -202,6 +202,7 @@ export class LookAhead {
       properties: this.#openBreaches().map(({ property }) => property),
       fromMs: unsettled.sinceMs,
       untilMs: this.#nowMs,
+      view: viewOf(this.#simulation.instance, this.#simulation.state),
       backgroundData: this.#options.pace.backgroundData ?? {},
     };
     this.#pendingTimersMs = this.#watch
