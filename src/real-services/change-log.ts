@@ -49,8 +49,8 @@ export class ChangeLog {
   #lastCall: Change | undefined;
   readonly #purges = new Map<string, Purge>();
 
-  /** Returns what tells the writers of one table or key apart: their statements or commands, without the values. */
-  record({ name, kind }: RealNode, { now }: Input, output: Output): string[] {
+  /** Returns the statements or commands whose writes the step has committed. */
+  record({ name, kind }: RealNode, { now }: Input, output: Output): StoreMark[] {
     const { actions, writes = [], reads = {} } = output;
     for (const [query, tables] of Object.entries(reads))
       this.#tables.set(query, kind === 'redis' ? tables : tables.map(bareName));
@@ -103,11 +103,9 @@ export class ChangeLog {
         write && { ...write, purges, text: `${name}: ${shortened(write.text)}` },
       );
     }
-    if (kind === 'postgres') return all.map(({ text }) => shapeOf(text));
+    if (kind === 'postgres') return committed.filter(mayWrite);
     // A script need not declare its keys.
-    return marks.flatMap(
-      (mark) => mark.script ?? (commands.includes(mark) ? `${mark.command}` : []),
-    );
+    return marks.filter((mark) => mark.script !== undefined || commands.includes(mark));
   }
 
   /** Whether one of these queries reads the table or key. */
@@ -183,7 +181,7 @@ export function matches(pattern: string, name: string): boolean {
   return new RegExp(`^${parts.join('.*')}$`, 's').test(name);
 }
 
-const bareName = (table: string): string => table.replaceAll(/^.*\.|"/g, '').toLowerCase();
+export const bareName = (table: string): string => table.replaceAll(/^.*\.|"/g, '').toLowerCase();
 
 const mayWrite = ({ statement = '' }: StoreMark, at: number, all: readonly StoreMark[]): boolean =>
   at === all.length - 1 || splitStatements(statement).some(({ writes }) => writes);

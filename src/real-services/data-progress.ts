@@ -2,6 +2,7 @@
  * Tells the data of a long job from that of heartbeats and retries, which can go on forever. In a cycle, each value
  * occurs about as often as before. So data has advanced if the count of a value has left its earlier range.
  */
+import { isDeepStrictEqual } from 'node:util';
 import type { Contents } from './node/protocol.ts';
 
 export interface Snapshot {
@@ -37,15 +38,28 @@ export function snapshotOf(contents: Contents, atMs: number): Snapshot {
   return { atMs, fields };
 }
 
+/** The tables or keys that have the same values in both, in any order. */
+export function commonContents(first: Contents, second: Contents): Contents {
+  const later = new Map(second);
+  return first.filter(([name, value]) =>
+    isDeepStrictEqual(snapshotOf([[name, value]], 0), snapshotOf([[name, later.get(name)]], 0)),
+  );
+}
+
 /** Whether the field is one of these, or nested in one. */
 export const isWithin = (field: string, names: readonly string[]): boolean =>
   names.some((name) => `${field}.`.startsWith(`${name}.`));
 
-/** JSON in a text, unless a double would round one of its numbers. */
+/** JSON in a text. A number that a double would round becomes a string. */
 function parsed(value: unknown): unknown {
-  if (typeof value !== 'string' || !/^[[{]/.test(value) || /\d{16}/.test(value)) return value;
+  if (typeof value !== 'string' || !/^[[{]/.test(value)) return value;
   try {
-    return JSON.parse(value);
+    return JSON.parse(
+      value.replaceAll(
+        /("[^"\\]*(?:\\.[^"\\]*)*"?)|-?\d[\d.e+-]{15,}/gi,
+        (number, text) => text ?? `"${number}"`,
+      ),
+    );
   } catch {
     return value;
   }

@@ -8,8 +8,14 @@ import {
   isBackground,
   kindOf,
 } from './background.ts';
-import { shortened } from './change-log.ts';
-import { advancingFields, isWithin, type Snapshot, snapshotOf } from './data-progress.ts';
+import { type StoreMark, shapeOf, shortened } from './change-log.ts';
+import {
+  advancingFields,
+  commonContents,
+  isWithin,
+  type Snapshot,
+  snapshotOf,
+} from './data-progress.ts';
 import { isStore, type RealNode } from './node/machine.ts';
 import type { Contents, Input, Output } from './node/protocol.ts';
 import { RequestLog } from './request-log.ts';
@@ -44,12 +50,15 @@ export class ProgressLog {
     history: string,
     { now }: Input,
     output: Output,
-    shapes: readonly string[] = [],
+    committed: readonly StoreMark[] = [],
   ): void {
     if (node.kind === 'gateway') this.#called.add(node);
     if (!isStore(node)) return;
+    const shapes = committed.map(
+      ({ script, command, statement = '' }) => script ?? command ?? shapeOf(statement),
+    );
     this.#add(node, { at: now, version: history, writes: output.writes ?? [], shapes });
-    this.requestsTo(node.name).recordStore(now, output);
+    this.requestsTo(node.name).recordStore(now, output, committed);
   }
 
   recordModels(at: number, states: () => Readonly<Record<string, unknown>>): void {
@@ -79,7 +88,11 @@ export class ProgressLog {
       add(node.name, changesAmong(contentsAfter(node, sampled, names)));
       all.set(node.name, new Set(commits.flatMap(({ at, shapes }) => (at > from ? shapes : []))));
     }
-    for (const [node, log] of this.#requests) add(node, log.newValues(from, Infinity, epochMs));
+    for (const [node, log] of this.#requests)
+      add(
+        node,
+        log.newValues(from, Infinity, epochMs, () => true),
+      );
     return Object.fromEntries([...all].map(([kind, changes]) => [kind, [...changes]]));
   }
 
@@ -89,14 +102,25 @@ export class ProgressLog {
     background: BackgroundChanges,
     isRead: (node: RealNode, name: string) => boolean,
   ): string | undefined {
+    const rewritten = new Set<string>();
     for (const [node, commits] of this.#commits) {
-      const data = compare(node, commits, period, background, (name) => isRead(node, name));
-      if (data !== undefined) return `${node.name}: ${data}`;
+      const { advancing, unchanged = [] } = compare(node, commits, period, background, (name) =>
+        isRead(node, name),
+      );
+      if (advancing !== undefined) return `${node.name}: ${advancing}`;
+      for (const [name] of unchanged) rewritten.add(`${node.name} ${name}`);
     }
     const { until, epochMs } = period;
-    for (const [node, log] of this.#requests)
-      for (const [name, changes] of log.newValues(timeAt(period, 3 / 4), until, epochMs))
+    for (const [node, log] of this.#requests) {
+      const isUnchanged = (name: string) => rewritten.has(`${node} ${name}`);
+      for (const [name, changes] of log.newValues(
+        timeAt(period, 3 / 4),
+        until,
+        epochMs,
+        isUnchanged,
+      ))
         if (!isBackground(background, node, name, changes)) return `${node}: ${shortened(name)}`;
+    }
     return undefined;
   }
 
@@ -129,16 +153,16 @@ function contentsAfter(
     : versions.map((state) => [['state', [state]]]);
 }
 
-/** Compares the last quarter of the period with the third. */
+/** Compares the last quarter of the period with the third. `unchanged` was only rewritten with its old values. */
 function compare(
   node: RealNode,
   all: readonly Commit[],
   period: Period,
   background: BackgroundChanges,
   isRead: (name: string) => boolean,
-): string | undefined {
+): { readonly advancing?: string; readonly unchanged?: Contents | undefined } {
   const names = namesWritten(all, timeAt(period, 3 / 4), period.until);
-  if (names.size === 0) return undefined;
+  if (names.size === 0) return {};
   const commits = all.filter(
     ({ writes }, index) => index === 0 || writes.some((name) => names.has(name)),
   );
@@ -157,11 +181,13 @@ function compare(
   const spanMs = (period.until - period.from) / 4;
   const snapshots: Snapshot[] = [];
   let origin: Snapshot | undefined;
+  let unchanged: Contents | undefined;
   let index = 0;
   for (const contents of contentsAfter(node, sampled, names)) {
     const [unread] = contents.find(([, value]) => value === null) ?? [];
     if (unread !== undefined)
-      return `${unread}, which is locked, temporary or too large to compare`;
+      return { advancing: `${unread}, which is locked, temporary or too large to compare` };
+    if (index > 0) unchanged = unchanged ? commonContents(unchanged, contents) : contents;
     const snapshot = snapshotOf(contents, period.epochMs + (sampled[index++] as Commit).at);
     if (origin === undefined) origin = snapshot;
     else if (index <= earlier.length) snapshots.push(snapshot);
@@ -174,10 +200,10 @@ function compare(
           (!isStore(node) && isRead(each)) ||
           !isBackground(background, node.name, kindOf(each), changes.get(kindOf(each)) ?? []),
       );
-      if (field !== undefined) return field;
+      if (field !== undefined) return { advancing: field };
     }
   }
-  return undefined;
+  return { unchanged };
 }
 
 const sampleOf = (commits: readonly Commit[]): Commit[] =>

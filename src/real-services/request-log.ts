@@ -1,8 +1,8 @@
-/** The requests that one node has served. A job that commits nothing still shows its progress in their new values. */
+/** The requests that one node has served. A job that changes no data still shows its progress in their new values. */
 
 import { hash } from 'node:crypto';
 import { addChange, type Changes, kindOf } from './background.ts';
-import { type StoreMark, shapeOf, shortened } from './change-log.ts';
+import { bareName, type StoreMark, shapeOf, shortened } from './change-log.ts';
 import { isBookkeeping, snapshotOf, timeOf } from './data-progress.ts';
 import { bodyOf, type Exchange } from './http-exchanges.ts';
 import type { Output } from './node/protocol.ts';
@@ -13,6 +13,8 @@ interface Request {
   readonly name: string;
   readonly request: unknown;
   readonly response?: unknown;
+  /** The tables or keys that it has written, if it has committed. */
+  readonly writes?: readonly string[];
 }
 
 const longTransactionMs = 60_000;
@@ -44,8 +46,12 @@ export class RequestLog {
     this.#entries.push([at, () => ({ name: route, request: contentsOf(request), response: body })]);
   }
 
-  /** Committed writes are left out, since the stored data tells more about them. */
-  recordStore(at: number, { actions, writes = [], transactionMs = 0, fetched }: Output): void {
+  recordStore(
+    at: number,
+    { actions, writes = [], transactionMs = 0, fetched }: Output,
+    committed: readonly StoreMark[],
+  ): void {
+    for (const mark of committed) this.#entries.push([at, () => writeOf(mark, writes)]);
     if (writes.length > 0) return;
     const marks = actions.flatMap((action) =>
       action.type === 'mark' && ['sql', 'redis'].includes(action.name)
@@ -61,15 +67,23 @@ export class RequestLog {
     }
   }
 
-  /** By name of request: the fields that had a value for the first time in this period. */
-  newValues(from: number, until: number, epochMs: number): Changes {
+  /**
+   * By name of request: the fields that had a value for the first time in this period. A committed write counts only
+   * if it leaves its table or key unchanged, since otherwise the stored data tells more.
+   */
+  newValues(
+    from: number,
+    until: number,
+    epochMs: number,
+    isUnchanged: (name: string) => boolean,
+  ): Changes {
     const changes: Changes = new Map();
     const seen = new Set<string>();
     const isNew = (...parts: unknown[]) => seen.size < seen.add(parts.join('\0')).size;
     let newNames = 0;
     for (const [at, parse] of this.#entries) {
       const parsed = at <= until && parse();
-      if (!parsed) continue;
+      if (!parsed || parsed.writes?.some(isUnchanged) === false) continue;
       const { name, request, response } = parsed;
       const inputs = valuesOf('request', request);
       // Jobs that share a route differ in the words of their requests.
@@ -116,29 +130,40 @@ function contentsOf(request: string): object {
 }
 
 /** Without a result, numbers and times are the bounds of a scan, and other ids are the tokens of a poll. */
-const argumentsOf = ({ isEmpty }: StoreMark, values: readonly unknown[]): object => ({
-  ...values.map((value) =>
-    isEmpty && kindOf(`${value}`).includes('?') && Number.isNaN(timeOf(`${value}`)) ? '?' : value,
-  ),
-});
+function argumentsOf(mark: StoreMark): object {
+  const { statement = '', parameters = [], arguments: words = [], isEmpty } = mark;
+  const literals = [...statement.matchAll(/'([^']*)'|\b\d+/g)].map(([all, text]) => text ?? all);
+  const isToken = (text: string) =>
+    isEmpty && kindOf(text).includes('?') && Number.isNaN(timeOf(text));
+  return {
+    ...[words, parameters, literals].flat().map((value) => (isToken(`${value}`) ? '?' : value)),
+  };
+}
+
+function writeOf(mark: StoreMark, written: readonly string[]): Request | undefined {
+  const { statement = '', command, keys = [], script } = mark;
+  if (script !== undefined) return undefined;
+  const words = statement.toLowerCase().split(/\W+/);
+  const writes = written.filter((name) => keys.includes(name) || words.includes(bareName(name)));
+  return { name: command ?? shapeOf(statement), request: argumentsOf(mark), writes };
+}
 
 /** A script, a blocking read or an attempt to lock that changes nothing is a poll, though its token or timeout may be new. */
 function commandOf(mark: StoreMark): Request | undefined {
-  const { command = '', arguments: words } = mark;
+  const { command = '' } = mark;
   if (/^(EVAL|FCALL|B[LRZ]|[HM]?SET)/.test(command)) return undefined;
-  return { name: command, request: argumentsOf(mark, [words].flat()) };
+  return { name: command, request: argumentsOf(mark) };
 }
 
 /** No other session can read what a long transaction does, so each `position` of a write in it is a new value. */
 function queryOf(mark: StoreMark, position: number | undefined): Request | undefined {
-  const { statement = '', parameters = [], result } = mark;
+  const { statement = '', result } = mark;
   const statements = splitStatements(statement).filter(({ control }) => control === undefined);
   const isRead = statements.every(
     ({ verb, writes }) => /^(select|fetch)$/.test(verb) || (verb === 'with' && !writes),
   );
   if (statements.length === 0 || (!isRead && !mark.isEmpty && position === undefined))
     return undefined;
-  const literals = [...statement.matchAll(/'([^']*)'|\b\d+/g)].map(([all, text]) => text ?? all);
   const name = shapeOf(statement);
   const isOpaque = isRead ? opaqueRead.test(statement) : !idempotentUpdate.test(name);
   // A cursor WITH HOLD outlives its transaction.
@@ -146,7 +171,7 @@ function queryOf(mark: StoreMark, position: number | undefined): Request | undef
   const readsTable = /\bfrom\b/i.test(statement);
   return {
     name,
-    request: argumentsOf(mark, [parameters, literals].flat()),
+    request: argumentsOf(mark),
     response: position === undefined ? fetched : isOpaque ? position : readsTable && result,
   };
 }

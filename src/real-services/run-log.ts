@@ -87,8 +87,8 @@ export class RunLog {
     const step = `${name} ${history}`;
     if (this.#steps.has(step)) return;
     this.#steps.add(step);
-    const shapes = this.changes.record(node, input, output);
-    this.progress.record(node, history, input, output, shapes);
+    const committed = this.changes.record(node, input, output);
+    this.progress.record(node, history, input, output, committed);
     if (output.handlesSigterm) this.handlingSigterm.add(name);
     else this.handlingSigterm.delete(name);
     const { now, events } = input;

@@ -11,14 +11,20 @@ const rows = (rowAt: (id: number) => object, length = 1000) =>
 type Data = (s: number) => unknown;
 
 /** `storeAt` gives the tables or keys by name. */
-function logOf(storeAt: (s: number) => object, seconds: number, shapes = ['tick']) {
+function logOf(
+  storeAt: (s: number) => object,
+  seconds: number,
+  statementAt = (_: number) => 'tick',
+) {
   const contentsAfter = (histories: string[]) =>
     histories.map((s) => Object.entries(storeAt(Number(s))));
   const node = { name: 'db', kind: 'postgres', executor: { contentsAfter } } as never;
   const log = new ProgressLog();
   for (let s = 0; s < seconds; s++) {
     const output = { actions: [], wakeAt: null, writes: Object.keys(storeAt(s)) };
-    log.record(node, String(s), { now: 1000 * s, events: [] }, output, shapes);
+    log.record(node, String(s), { now: 1000 * s, events: [] }, output, [
+      { statement: statementAt(s) },
+    ]);
   }
   return log;
 }
@@ -34,6 +40,7 @@ test.each<[string, string, Data]>([
   ['a count of errors', 'error', (s) => ({ error: s })],
   ['a rare step beside a heartbeat', 'page', (s) => ({ seen: iso(s), page: Math.floor(s / 130) })],
   ['a long id', 'last', (s) => ({ last: `${1893456000000000000n + BigInt(s)}` })],
+  ['a long number in JSON', 'last', (s) => `{"last":${10n ** 25n + BigInt(s)}}`],
   ['a cursor in the past', 'cursor_at', (s) => ({ attempts: s, cursor_at: iso(s - 1e6) })],
   ['a cursor in the future', 'cursor_at', (s) => ({ cursor_at: iso(86_400 * s) })],
   ['a slow cursor', 'cursor_at', (s) => ({ cursor_at: iso(1e6 + s / 100) })],
@@ -55,6 +62,7 @@ test.each<[string, Data]>([
   ['a heartbeat as a number', (s) => ({ s: epochMs / 1000 + s, us: 1000 * epochMs + 1e6 * s })],
   ['a long lease with jitter', (s) => ({ until: iso(3600 + s + (s % 29)), lock_token: `t${s}` })],
   ['a retry', (s) => ({ retryCount: s, last_error: `request ${s}` })],
+  ['a retry in JSON with many digits', (s) => JSON.stringify({ id: '1'.repeat(20), tries: s })],
   ['a growing backoff', (s) => ({ attempts: s, run_at: iso(1.1 * s) })],
   ['an exponential backoff', (s) => ({ attempts: doublings(s), run_at: iso(2 ** doublings(s)) })],
   ['the phases of a retry', (s) => ({ status: ['new', 'active', 'failed'][s % 3] })],
@@ -119,8 +127,24 @@ test('a background job may finish the work if a condition reads its data', () =>
 });
 
 test('a write that no background job makes is progress, even in its column', () => {
-  const logWith = (shapes: string[]) => logOf((s) => ({ t: { n: s } }), 600, shapes);
-  const background = logWith(['tick']).changesSince(0, epochMs);
+  const logWith = (statement: string) =>
+    logOf(
+      (s) => ({ t: { n: s } }),
+      600,
+      () => statement,
+    );
+  const background = logWith('tick').changesSince(0, epochMs);
   const period = { from: 0, until: 600_000, epochMs };
-  expect(logWith(['page']).advancingData(period, background, () => false)).toBe('db: t.n');
+  expect(logWith('page').advancingData(period, background, () => false)).toBe('db: t.n');
+});
+
+test('the arguments of a write show progress only if its table stays the same', () => {
+  const advancingWith = (dataAt: Data) =>
+    logOf(
+      (s) => ({ t: dataAt(s) }),
+      600,
+      (s) => `update t ${s}`,
+    ).advancingData({ from: 0, until: 600_000, epochMs }, {}, () => false);
+  expect(advancingWith((s) => (s % 2 ? [1, 2] : [2, 1]))).toBe('db: update t ?');
+  expect(advancingWith((s) => ({ attempts: s }))).toBeUndefined();
 });
