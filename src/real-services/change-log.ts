@@ -181,7 +181,7 @@ export function matches(pattern: string, name: string): boolean {
   return new RegExp(`^${parts.join('.*')}$`, 's').test(name);
 }
 
-export const bareName = (table: string): string => table.replaceAll(/^.*\.|"/g, '').toLowerCase();
+const bareName = (table: string): string => table.replaceAll(/^.*\.|"/g, '').toLowerCase();
 
 const mayWrite = ({ statement = '' }: StoreMark, at: number, all: readonly StoreMark[]): boolean =>
   at === all.length - 1 || splitStatements(statement).some(({ writes }) => writes);

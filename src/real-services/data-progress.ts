@@ -2,7 +2,6 @@
  * Tells the data of a long job from that of heartbeats and retries, which can go on forever. In a cycle, each value
  * occurs about as often as before. So data has advanced if the count of a value has left its earlier range.
  */
-import { isDeepStrictEqual } from 'node:util';
 import type { Contents } from './node/protocol.ts';
 
 export interface Snapshot {
@@ -38,13 +37,16 @@ export function snapshotOf(contents: Contents, atMs: number): Snapshot {
   return { atMs, fields };
 }
 
-/** The tables or keys that have the same values in both, in any order. */
-export function commonContents(first: Contents, second: Contents): Contents {
-  const later = new Map(second);
-  return first.filter(([name, value]) =>
-    isDeepStrictEqual(snapshotOf([[name, value]], 0), snapshotOf([[name, later.get(name)]], 0)),
-  );
-}
+/** Its values, and the names of its keys and hash fields. */
+export const textsOf = ({ fields }: Snapshot): string[] =>
+  [...fields].flatMap(([field, counts]) => [
+    field,
+    ...[...field.matchAll(/\./g)].flatMap(({ index }) => [
+      field.slice(0, index),
+      field.slice(index + 1),
+    ]),
+    ...counts.keys(),
+  ]);
 
 /** Whether the field is one of these, or nested in one. */
 export const isWithin = (field: string, names: readonly string[]): boolean =>

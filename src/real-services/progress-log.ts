@@ -9,13 +9,7 @@ import {
   kindOf,
 } from './background.ts';
 import { type StoreMark, shapeOf, shortened } from './change-log.ts';
-import {
-  advancingFields,
-  commonContents,
-  isWithin,
-  type Snapshot,
-  snapshotOf,
-} from './data-progress.ts';
+import { advancingFields, isWithin, type Snapshot, snapshotOf, textsOf } from './data-progress.ts';
 import { isStore, type RealNode } from './node/machine.ts';
 import type { Contents, Input, Output } from './node/protocol.ts';
 import { RequestLog } from './request-log.ts';
@@ -102,23 +96,18 @@ export class ProgressLog {
     background: BackgroundChanges,
     isRead: (node: RealNode, name: string) => boolean,
   ): string | undefined {
-    const rewritten = new Set<string>();
+    const stored = new Map<string, ReadonlySet<string>>();
     for (const [node, commits] of this.#commits) {
-      const { advancing, unchanged = [] } = compare(node, commits, period, background, (name) =>
+      const { advancing, halfway } = compare(node, commits, period, background, (name) =>
         isRead(node, name),
       );
       if (advancing !== undefined) return `${node.name}: ${advancing}`;
-      for (const [name] of unchanged) rewritten.add(`${node.name} ${name}`);
+      if (halfway) stored.set(node.name, new Set(textsOf(halfway)));
     }
     const { until, epochMs } = period;
     for (const [node, log] of this.#requests) {
-      const isUnchanged = (name: string) => rewritten.has(`${node} ${name}`);
-      for (const [name, changes] of log.newValues(
-        timeAt(period, 3 / 4),
-        until,
-        epochMs,
-        isUnchanged,
-      ))
+      const wasStored = (text: string) => stored.get(node)?.has(text) === true;
+      for (const [name, changes] of log.newValues(timeAt(period, 3 / 4), until, epochMs, wasStored))
         if (!isBackground(background, node, name, changes)) return `${node}: ${shortened(name)}`;
     }
     return undefined;
@@ -153,14 +142,14 @@ function contentsAfter(
     : versions.map((state) => [['state', [state]]]);
 }
 
-/** Compares the last quarter of the period with the third. `unchanged` was only rewritten with its old values. */
+/** Compares the last quarter of the period with the third. */
 function compare(
   node: RealNode,
   all: readonly Commit[],
   period: Period,
   background: BackgroundChanges,
   isRead: (name: string) => boolean,
-): { readonly advancing?: string; readonly unchanged?: Contents | undefined } {
+): { readonly advancing?: string; readonly halfway?: Snapshot | undefined } {
   const names = namesWritten(all, timeAt(period, 3 / 4), period.until);
   if (names.size === 0) return {};
   const commits = all.filter(
@@ -181,13 +170,11 @@ function compare(
   const spanMs = (period.until - period.from) / 4;
   const snapshots: Snapshot[] = [];
   let origin: Snapshot | undefined;
-  let unchanged: Contents | undefined;
   let index = 0;
   for (const contents of contentsAfter(node, sampled, names)) {
     const [unread] = contents.find(([, value]) => value === null) ?? [];
     if (unread !== undefined)
       return { advancing: `${unread}, which is locked, temporary or too large to compare` };
-    if (index > 0) unchanged = unchanged ? commonContents(unchanged, contents) : contents;
     const snapshot = snapshotOf(contents, period.epochMs + (sampled[index++] as Commit).at);
     if (origin === undefined) origin = snapshot;
     else if (index <= earlier.length) snapshots.push(snapshot);
@@ -203,7 +190,7 @@ function compare(
       if (field !== undefined) return { advancing: field };
     }
   }
-  return { unchanged };
+  return { halfway: snapshots[0] };
 }
 
 const sampleOf = (commits: readonly Commit[]): Commit[] =>

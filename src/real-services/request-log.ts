@@ -2,7 +2,7 @@
 
 import { hash } from 'node:crypto';
 import { addChange, type Changes, kindOf } from './background.ts';
-import { bareName, type StoreMark, shapeOf, shortened } from './change-log.ts';
+import { type StoreMark, shapeOf, shortened } from './change-log.ts';
 import { isBookkeeping, snapshotOf, timeOf } from './data-progress.ts';
 import { bodyOf, type Exchange } from './http-exchanges.ts';
 import type { Output } from './node/protocol.ts';
@@ -13,8 +13,7 @@ interface Request {
   readonly name: string;
   readonly request: unknown;
   readonly response?: unknown;
-  /** The tables or keys that it has written, if it has committed. */
-  readonly writes?: readonly string[];
+  readonly hasCommitted?: true;
 }
 
 const longTransactionMs = 60_000;
@@ -29,6 +28,8 @@ const healthCheck =
   /^(GET|HEAD) (\S*\/)(health(z|-?check)?|(ready|live)z|readiness|liveness|ping|metrics)(\/(ready|live))?$/;
 /** These fields differ in each message. */
 const envelope = /\.((request|trace|span|correlation)[_-]?id|nonce|sig(n|nature)?|hmac|uptime)$/i;
+const claim =
+  /(?<![a-z])(lock(s|ed)?|leases?|leaders?|mutex|claim(s|ed)?|set\W+(owner|token))(?![a-z])/i;
 /** A cursor, or a function of the application, which may write. */
 const opaqueRead =
   /^\s*(fetch|select\s+(\*\s+from\s+)?(?!pg_|(now|version|clock_timestamp)\()[\w."]+\([^)]*\)(\s+as\s+\w+)?[\s;]*$)/i;
@@ -39,6 +40,8 @@ const idempotentUpdate =
 export class RequestLog {
   /** They are parsed only if work seems stuck. */
   readonly #entries: (readonly [at: number, parse: () => Request | undefined])[] = [];
+  /** By session: when it last declared a cursor that outlives its transaction. */
+  readonly #heldSince = new Map<number | undefined, number>();
 
   recordExchange(at: number, { route, status, reportsError, request, response }: Exchange): void {
     if (status >= 400 || reportsError || healthCheck.test(route)) return;
@@ -48,34 +51,39 @@ export class RequestLog {
 
   recordStore(
     at: number,
-    { actions, writes = [], transactionMs = 0, fetched }: Output,
+    { actions, writes = [], transactionMs = 0, hasFetched }: Output,
     committed: readonly StoreMark[],
   ): void {
-    for (const mark of committed) this.#entries.push([at, () => writeOf(mark, writes)]);
+    for (const mark of committed) this.#entries.push([at, () => writeOf(mark)]);
     if (writes.length > 0) return;
     const marks = actions.flatMap((action) =>
       action.type === 'mark' && ['sql', 'redis'].includes(action.name)
         ? (action.data as StoreMark)
         : [],
     );
-    if (fetched !== undefined) marks.push({ statement: 'fetch from a cursor', result: fetched });
+    if (hasFetched) marks.push({ statement: 'fetch from a cursor' });
     for (const mark of marks) {
       if (mark.isError || mark.isWaiting) continue;
+      const { statement = '', session } = mark;
+      if (/\bwith\s+hold\b/i.test(statement)) this.#heldSince.set(session, at);
+      const heldMs = /^\s*fetch/i.test(statement) ? at - (this.#heldSince.get(session) ?? at) : 0;
       const position =
-        !mark.isEmpty && transactionMs > longTransactionMs ? this.#entries.length : undefined;
+        !mark.isEmpty && Math.max(transactionMs, heldMs) > longTransactionMs
+          ? this.#entries.length
+          : undefined;
       this.#entries.push([at, () => (mark.command ? commandOf(mark) : queryOf(mark, position))]);
     }
   }
 
   /**
-   * By name of request: the fields that had a value for the first time in this period. A committed write counts only
-   * if it leaves its table or key unchanged, since otherwise the stored data tells more.
+   * By name of request: the fields that had a value for the first time in this period. An argument of a committed
+   * write counts only if it was stored long before, so that it names an item and is no token or number of attempts.
    */
   newValues(
     from: number,
     until: number,
     epochMs: number,
-    isUnchanged: (name: string) => boolean,
+    wasStored: (text: string) => boolean,
   ): Changes {
     const changes: Changes = new Map();
     const seen = new Set<string>();
@@ -83,8 +91,8 @@ export class RequestLog {
     let newNames = 0;
     for (const [at, parse] of this.#entries) {
       const parsed = at <= until && parse();
-      if (!parsed || parsed.writes?.some(isUnchanged) === false) continue;
-      const { name, request, response } = parsed;
+      if (!parsed) continue;
+      const { name, request, response, hasCommitted } = parsed;
       const inputs = valuesOf('request', request);
       // Jobs that share a route differ in the words of their requests.
       const words = new Set(
@@ -93,6 +101,7 @@ export class RequestLog {
       const fresh = [...inputs, ...valuesOf('response', response)].filter(([field, value]) => {
         const lead = Math.round((timeOf(value) - epochMs - at) / leadPrecisionMs);
         if (!isNew('value', name, field, value) || isBookkeeping(field, value)) return false;
+        if (hasCommitted && ![value, ...itemsOf(value)].some(wasStored)) return false;
         return Number.isNaN(lead) || isNew('lead', name, field, lead);
       });
       const isFirst = isNew('name', name);
@@ -129,30 +138,35 @@ function contentsOf(request: string): object {
   return { path, query: fieldsOf(query), body: isForm ? fieldsOf(body) : body };
 }
 
-/** Without a result, numbers and times are the bounds of a scan, and other ids are the tokens of a poll. */
+/** Without the token of a claim that has failed. */
 function argumentsOf(mark: StoreMark): object {
   const { statement = '', parameters = [], arguments: words = [], isEmpty } = mark;
   const literals = [...statement.matchAll(/'([^']*)'|\b\d+/g)].map(([all, text]) => text ?? all);
+  const isClaim =
+    isEmpty && claim.test(/^\s*insert\s+into\s+[^\s(]+/i.exec(statement)?.[0] ?? statement);
   const isToken = (text: string) =>
-    isEmpty && kindOf(text).includes('?') && Number.isNaN(timeOf(text));
+    isClaim && kindOf(text).includes('?') && Number.isNaN(timeOf(text));
   return {
     ...[words, parameters, literals].flat().map((value) => (isToken(`${value}`) ? '?' : value)),
   };
 }
 
-function writeOf(mark: StoreMark, written: readonly string[]): Request | undefined {
-  const { statement = '', command, keys = [], script } = mark;
-  if (script !== undefined) return undefined;
-  const words = statement.toLowerCase().split(/\W+/);
-  const writes = written.filter((name) => keys.includes(name) || words.includes(bareName(name)));
-  return { name: command ?? shapeOf(statement), request: argumentsOf(mark), writes };
-}
+/** The items of a PostgreSQL array. */
+const itemsOf = (text: string): string[] => (text.startsWith('{') && text.match(/[^{},"]+/g)) || [];
 
-/** A script, a blocking read or an attempt to lock that changes nothing is a poll, though its token or timeout may be new. */
-function commandOf(mark: StoreMark): Request | undefined {
-  const { command = '' } = mark;
-  if (/^(EVAL|FCALL|B[LRZ]|[HM]?SET)/.test(command)) return undefined;
-  return { name: command, request: argumentsOf(mark) };
+const writeOf = (mark: StoreMark): Request => ({
+  name: mark.command ?? shapeOf(mark.statement ?? ''),
+  request: argumentsOf(mark),
+  hasCommitted: true,
+});
+
+/** In a script, a blocking read or an attempt to lock, only the keys count, since a poll may have a new token or timeout. */
+function commandOf(mark: StoreMark): Request {
+  const { command = '', keys } = mark;
+  return {
+    name: command,
+    request: /^(EVAL|FCALL|B[LRZ]|M?SET)/.test(command) ? keys : argumentsOf(mark),
+  };
 }
 
 /** No other session can read what a long transaction does, so each `position` of a write in it is a new value. */
@@ -165,13 +179,19 @@ function queryOf(mark: StoreMark, position: number | undefined): Request | undef
   if (statements.length === 0 || (!isRead && !mark.isEmpty && position === undefined))
     return undefined;
   const name = shapeOf(statement);
-  const isOpaque = isRead ? opaqueRead.test(statement) : !idempotentUpdate.test(name);
-  // A cursor WITH HOLD outlives its transaction.
-  const fetched = statements.some(({ verb }) => verb === 'fetch') && result;
-  const readsTable = /\bfrom\b/i.test(statement);
+  const isOpaque = isRead
+    ? opaqueRead.test(statement)
+    : !idempotentUpdate.test(
+        name.replace(/\sreturning\s.*/is, '').replaceAll(/\bin\s*\(\?\)/gi, '= ?'),
+      );
   return {
     name,
     request: argumentsOf(mark),
-    response: position === undefined ? fetched : isOpaque ? position : readsTable && result,
+    response:
+      position === undefined
+        ? undefined
+        : isOpaque
+          ? position
+          : /\bfrom\b/i.test(statement) && result,
   };
 }

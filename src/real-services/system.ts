@@ -264,9 +264,15 @@ export function defineRealServices<
         return testBedOf(parameters).watch(
           (property) => conditionsOf(property).flatMap(queriesOf),
           (property, view) =>
-            conditionsOf(property).flatMap((condition) =>
-              serviceFieldsRead(condition, (view as RunView).observed, userViewOf(view as RunView)),
-            ),
+            conformances.some(({ name }) => name === property)
+              ? Object.keys(deploymentOf(parameters).services).map((service) => `${service} state`)
+              : conditionsOf(property).flatMap((condition) =>
+                  serviceFieldsRead(
+                    condition,
+                    (view as RunView).observed,
+                    userViewOf(view as RunView),
+                  ),
+                ),
         );
       },
       vacuityOf: (activity) => vacuityOf(activity) ?? nothingConforms(activity),

@@ -138,13 +138,13 @@ test('a write that no background job makes is progress, even in its column', () 
   expect(logWith('page').advancingData(period, background, () => false)).toBe('db: t.n');
 });
 
-test('the arguments of a write show progress only if its table stays the same', () => {
+test('the arguments of a write show progress only if they name stored items', () => {
   const advancingWith = (dataAt: Data) =>
     logOf(
       (s) => ({ t: dataAt(s) }),
       600,
       (s) => `update t ${s}`,
     ).advancingData({ from: 0, until: 600_000, epochMs }, {}, () => false);
-  expect(advancingWith((s) => (s % 2 ? [1, 2] : [2, 1]))).toBe('db: update t ?');
+  expect(advancingWith((s) => rows((id) => ({ seen: id === 0 && iso(s) })))).toBe('db: update t ?');
   expect(advancingWith((s) => ({ attempts: s }))).toBeUndefined();
 });

@@ -66,7 +66,11 @@ test.each<[string, Step]>([
   ['select id from t', (s) => sql('select id from t', { result: `(${s})` }, 1000 * s)],
   ['POST /large', (s) => http('/large', {}, { text: 'a'.repeat(9000), page: s })],
   ['delete from t where id < ?', (s) => sql(`delete from t where id < ${s}`, { isEmpty: true })],
-  ['fetch ? from held', (s) => sql('fetch 1 from held', { result: `(${s})` })],
+  [
+    'fetch ? from held',
+    (s) => sql(s ? 'fetch 1 from held' : 'declare held cursor with hold for table t'),
+  ],
+  ['insert into t values (?)', (s) => sql(`insert into t values ('x${s}')`, { isEmpty: true })],
   [
     'update t set at = now() where id = ?',
     (s) => sql(`update t set at = now() where id = ${s}`, {}, 1000 * s),
@@ -85,8 +89,13 @@ test.each<[string, Step]>([
   ['a signed poll', (s) => http('/status', { at: iso(s), signature: `f${s}` })],
   [
     'a heartbeat in a leaked transaction',
-    (s) => sql('update t set at = now() where id = 1', {}, 1000 * s),
+    (s) => sql('update t set at = now() where id in (1) returning id', {}, 1000 * s),
   ],
+  [
+    'a row that stays locked',
+    (s) => sql(`insert into job_locks values ('x${s}')`, { isEmpty: true }),
+  ],
+  ['a new cursor in each poll', (s) => sql('fetch 1 from c', { result: `(${s})` }, 5)],
   ['a failure', (s) => http('/pay', { nonce: s }, {}, 503)],
   ['items that take turns', (s) => http(`/orders/${s % 100}`)],
   ['the first run of a rare job', (s) => http(s === 590 ? '/report' : '/health')],

@@ -109,10 +109,10 @@ export interface Output {
   readonly reads?: Readonly<Record<string, readonly string[]>>;
   /** For each statement that has begun to wait: its session, and those that hold the lock. */
   readonly lockWaits?: readonly { readonly session: number; readonly holders: readonly number[] }[];
-  /** The age of the transaction in which the step has executed a statement. */
+  /** The age of the transaction in which the step has executed a batch of messages. */
   readonly transactionMs?: number;
-  /** The first rows that an open portal has returned. That takes no statement, so it has no mark. */
-  readonly fetched?: string;
+  /** Whether an open portal has returned rows. That takes no statement, so it has no mark. */
+  readonly hasFetched?: true;
   /** Only in a detailed step of a store. */
   readonly details?: readonly StoreDetail[];
   /** The ports on which a program listens. */

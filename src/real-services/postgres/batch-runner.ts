@@ -69,7 +69,7 @@ export class BatchRunner {
     this.#database.noteWork(session.isReadOnly);
     output.markStatement(session, batch, summarise(response));
     if (batch.executions.length === 0 && response.some(({ type }) => type === 'D'))
-      output.fetched = summarise(response).result;
+      output.hasFetched = true;
     const inspector = this.#host.inspector();
     if (inspector && batch.executions.length > 0)
       output.addDetail(await inspector.afterStatement(batch, response, output.now));

@@ -169,7 +169,7 @@ export class Lockstep implements Engine<DatabaseSettings> {
       ...this.#evaluator.timers,
     ];
     const wakeAt = timers.length === 0 ? null : Math.min(...timers.map(({ dueAt }) => dueAt));
-    const { actions, writes, reads, lockWaits, transactionMs, fetched, details } = this.#output;
+    const { actions, writes, reads, lockWaits, transactionMs, hasFetched, details } = this.#output;
     return {
       actions,
       wakeAt,
@@ -178,7 +178,7 @@ export class Lockstep implements Engine<DatabaseSettings> {
       reads,
       ...(lockWaits.length > 0 && { lockWaits }),
       ...(transactionMs > 0 && { transactionMs }),
-      ...(fetched !== undefined && { fetched }),
+      ...(hasFetched && { hasFetched }),
       ...(isDetailed && { details }),
     };
   }

@@ -12,7 +12,7 @@ export class StepOutput {
   readonly details: StoreDetail[] = [];
   reads: Readonly<Record<string, readonly string[]>> = {};
   transactionMs = 0;
-  fetched: string | undefined;
+  hasFetched = false;
 
   constructor(now: number) {
     this.now = now;
