@@ -102,7 +102,7 @@ export class ProgressLog {
         isRead(node, name),
       );
       if (advancing !== undefined) return `${node.name}: ${advancing}`;
-      if (halfway) stored.set(node.name, new Set(textsOf(halfway)));
+      if (halfway && node.kind === 'redis') stored.set(node.name, new Set(textsOf(halfway)));
     }
     const { until, epochMs } = period;
     for (const [node, log] of this.#requests) {

@@ -7,13 +7,14 @@ import { isBookkeeping, snapshotOf, timeOf } from './data-progress.ts';
 import { bodyOf, type Exchange } from './http-exchanges.ts';
 import type { Output } from './node/protocol.ts';
 import { splitStatements } from './postgres/sql-text.ts';
+import { statementArguments } from './statement-arguments.ts';
 
 interface Request {
   /** Its route, or its statement or command without the values. */
   readonly name: string;
   readonly request: unknown;
   readonly response?: unknown;
-  readonly hasCommitted?: true;
+  readonly isRedisWrite?: true;
 }
 
 const longTransactionMs = 60_000;
@@ -28,8 +29,6 @@ const healthCheck =
   /^(GET|HEAD) (\S*\/)(health(z|-?check)?|(ready|live)z|readiness|liveness|ping|metrics)(\/(ready|live))?$/;
 /** These fields differ in each message. */
 const envelope = /\.((request|trace|span|correlation)[_-]?id|nonce|sig(n|nature)?|hmac|uptime)$/i;
-const claim =
-  /(?<![a-z])(lock(s|ed)?|leases?|leaders?|mutex|claim(s|ed)?|set\W+(owner|token))(?![a-z])/i;
 /** A cursor, or a function of the application, which may write. */
 const opaqueRead =
   /^\s*(fetch|select\s+(\*\s+from\s+)?(?!pg_|(now|version|clock_timestamp)\()[\w."]+\([^)]*\)(\s+as\s+\w+)?[\s;]*$)/i;
@@ -76,8 +75,8 @@ export class RequestLog {
   }
 
   /**
-   * By name of request: the fields that had a value for the first time in this period. An argument of a committed
-   * write counts only if it was stored long before, so that it names an item and is no token or number of attempts.
+   * By name of request: the fields that had a value for the first time in this period. An argument of a Redis
+   * write counts only if it was stored long before, as the name of an item is, and a token or expiry is not.
    */
   newValues(
     from: number,
@@ -92,7 +91,7 @@ export class RequestLog {
     for (const [at, parse] of this.#entries) {
       const parsed = at <= until && parse();
       if (!parsed) continue;
-      const { name, request, response, hasCommitted } = parsed;
+      const { name, request, response, isRedisWrite } = parsed;
       const inputs = valuesOf('request', request);
       // Jobs that share a route differ in the words of their requests.
       const words = new Set(
@@ -101,7 +100,7 @@ export class RequestLog {
       const fresh = [...inputs, ...valuesOf('response', response)].filter(([field, value]) => {
         const lead = Math.round((timeOf(value) - epochMs - at) / leadPrecisionMs);
         if (!isNew('value', name, field, value) || isBookkeeping(field, value)) return false;
-        if (hasCommitted && ![value, ...itemsOf(value)].some(wasStored)) return false;
+        if (isRedisWrite && !wasStored(value)) return false;
         return Number.isNaN(lead) || isNew('lead', name, field, lead);
       });
       const isFirst = isNew('name', name);
@@ -138,34 +137,19 @@ function contentsOf(request: string): object {
   return { path, query: fieldsOf(query), body: isForm ? fieldsOf(body) : body };
 }
 
-/** Without the token of a claim that has failed. */
-function argumentsOf(mark: StoreMark): object {
-  const { statement = '', parameters = [], arguments: words = [], isEmpty } = mark;
-  const literals = [...statement.matchAll(/'([^']*)'|\b\d+/g)].map(([all, text]) => text ?? all);
-  const isClaim =
-    isEmpty && claim.test(/^\s*insert\s+into\s+[^\s(]+/i.exec(statement)?.[0] ?? statement);
-  const isToken = (text: string) =>
-    isClaim && kindOf(text).includes('?') && Number.isNaN(timeOf(text));
-  return {
-    ...[words, parameters, literals].flat().map((value) => (isToken(`${value}`) ? '?' : value)),
-  };
-}
+const wordsOf = (mark: StoreMark): object => ({ ...[mark.arguments].flat() });
 
-/** The items of a PostgreSQL array. */
-const itemsOf = (text: string): string[] => (text.startsWith('{') && text.match(/[^{},"]+/g)) || [];
-
-const writeOf = (mark: StoreMark): Request => ({
-  name: mark.command ?? shapeOf(mark.statement ?? ''),
-  request: argumentsOf(mark),
-  hasCommitted: true,
-});
+const writeOf = (mark: StoreMark): Request =>
+  mark.command
+    ? { name: mark.command, request: wordsOf(mark), isRedisWrite: true }
+    : { name: shapeOf(mark.statement ?? ''), request: statementArguments(mark) };
 
 /** In a script, a blocking read or an attempt to lock, only the keys count, since a poll may have a new token or timeout. */
 function commandOf(mark: StoreMark): Request {
   const { command = '', keys } = mark;
   return {
     name: command,
-    request: /^(EVAL|FCALL|B[LRZ]|M?SET)/.test(command) ? keys : argumentsOf(mark),
+    request: /^(EVAL|FCALL|B[LRZ]|M?SET)/.test(command) ? keys : wordsOf(mark),
   };
 }
 
@@ -186,7 +170,7 @@ function queryOf(mark: StoreMark, position: number | undefined): Request | undef
       );
   return {
     name,
-    request: argumentsOf(mark),
+    request: statementArguments(mark, position !== undefined),
     response:
       position === undefined
         ? undefined

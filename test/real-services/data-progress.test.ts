@@ -14,17 +14,19 @@ type Data = (s: number) => unknown;
 function logOf(
   storeAt: (s: number) => object,
   seconds: number,
-  statementAt = (_: number) => 'tick',
+  writeAt = (_: number): object => ({ statement: 'tick' }),
 ) {
   const contentsAfter = (histories: string[]) =>
     histories.map((s) => Object.entries(storeAt(Number(s))));
-  const node = { name: 'db', kind: 'postgres', executor: { contentsAfter } } as never;
+  const node = {
+    name: 'db',
+    kind: 'command' in writeAt(0) ? 'redis' : 'postgres',
+    executor: { contentsAfter },
+  } as never;
   const log = new ProgressLog();
   for (let s = 0; s < seconds; s++) {
     const output = { actions: [], wakeAt: null, writes: Object.keys(storeAt(s)) };
-    log.record(node, String(s), { now: 1000 * s, events: [] }, output, [
-      { statement: statementAt(s) },
-    ]);
+    log.record(node, String(s), { now: 1000 * s, events: [] }, output, [writeAt(s)]);
   }
   return log;
 }
@@ -131,20 +133,35 @@ test('a write that no background job makes is progress, even in its column', () 
     logOf(
       (s) => ({ t: { n: s } }),
       600,
-      () => statement,
+      () => ({ statement }),
     );
   const background = logWith('tick').changesSince(0, epochMs);
   const period = { from: 0, until: 600_000, epochMs };
   expect(logWith('page').advancingData(period, background, () => false)).toBe('db: t.n');
 });
 
-test('the arguments of a write show progress only if they name stored items', () => {
-  const advancingWith = (dataAt: Data) =>
-    logOf(
-      (s) => ({ t: dataAt(s) }),
-      600,
-      (s) => `update t ${s}`,
-    ).advancingData({ from: 0, until: 600_000, epochMs }, {}, () => false);
-  expect(advancingWith((s) => rows((id) => ({ seen: id === 0 && iso(s) })))).toBe('db: update t ?');
-  expect(advancingWith((s) => ({ attempts: s }))).toBeUndefined();
+const writesAdvance = (writeAt: (s: number) => object) =>
+  logOf((s) => ({ t: rows((id) => ({ seen: id === 0 && iso(s) })) }), 600, writeAt).advancingData(
+    { from: 0, until: 600_000, epochMs },
+    {},
+    () => false,
+  ) !== undefined;
+
+test.each([
+  ['update t set n = 1 where id = (select id from catalog where sku = $2)', true],
+  ['update t set n = $1 where id = $1', true],
+  ['update t set locked = false where id = $2', true],
+  ['insert into claims values ($2) on conflict (id) do update set n = 1', true],
+  ['update t set worker = $2, n = $1 where id = 1', false],
+  ['delete from t where id = 1 and "lockToken" = $2', false],
+  ['insert into t (id, attempts, locked_by) values (1, $1, $2)', false],
+])('%s reaches new items: %s', (statement, isProgress) => {
+  const parametersAt = (s: number) =>
+    [s, `x${s}`].map((value, index) => statement.includes(`$${index + 1}`) && value);
+  expect(writesAdvance((s) => ({ statement, parameters: parametersAt(s) }))).toBe(isProgress);
+});
+
+test('a Redis write reaches new items only if they were stored', () => {
+  const from = (first: number) => (s: number) => ({ command: 'HSET', arguments: ['t', first + s] });
+  expect([writesAdvance(from(0)), writesAdvance(from(5000))]).toEqual([true, false]);
 });
