@@ -62,6 +62,9 @@ export class RequestLog {
     );
     if (hasFetched) marks.push({ statement: 'fetch from a cursor' });
     for (const mark of marks) {
+      // An import may skip each row that violates a unique constraint.
+      if (mark.isError && mark.result?.startsWith('error 23505'))
+        this.#entries.push([at, () => writeOf(mark)]);
       if (mark.isError || mark.isWaiting) continue;
       const { statement = '', session } = mark;
       if (/\bwith\s+hold\b/i.test(statement)) this.#heldSince.set(session, at);

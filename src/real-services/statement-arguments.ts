@@ -2,31 +2,38 @@
 import type { StoreMark } from './change-log.ts';
 import { isBookkeeping } from './data-progress.ts';
 
-const assignments = /\bset\s+[\w".]+\s*=.*?(?=\b(?:from|where|returning)\b|;|$)/gis;
+const assignments =
+  /\bset\s+[\w".]+\s*=.*?(?=\b(?:from|where|returning|case|insert|jsonb_set)\b|;|$)/gis;
 const insertion = /\binto\s+[^\s(]+\s*\(([^()]*)\)\s*values\s*\(([^()]*)/i;
 const lockInsertion = /^\s*insert\s+into\s+([^\s(]*[_."])?locks?\b/i;
 
 /** An assigned value names no item: once it is committed, the stored data shows whether it is progress. */
 export function statementArguments(
-  { statement = '', parameters = [], isEmpty }: StoreMark,
+  { statement = '', parameters = [] }: StoreMark,
   isUncommitted = false,
 ): object {
-  if (isEmpty && lockInsertion.test(statement)) return {};
-  const text = isUncommitted ? statement : statement.replaceAll(assignments, ' ');
-  const [all, kept] = [new Set(statement.match(/\$\d+/g)), new Set(text.match(/\$\d+/g))];
+  // Strings are numbered, so that their words and commas are not read as SQL.
+  const strings: string[] = [];
+  const sql = statement.replaceAll(/'([^']*)'/g, (_, string) => `'${strings.push(string) - 1}'`);
+  const text = isUncommitted ? sql : sql.replaceAll(assignments, ' ');
+  const [all, kept] = [new Set(sql.match(/\$\d+/g)), new Set(text.match(/\$\d+/g))];
   const columns = columnsOf(text);
   const values = [
     ...[parameters].flat().map((value, index) => [`$${index + 1}`, `${value}`] as const),
     ...[...text.matchAll(/'([^']*)'|(?<![\w$])\d+/g)].map(
-      ([token, string]) => [token, string ?? token] as const,
+      ([token, index]) => [token, strings[Number(index)] ?? token] as const,
     ),
   ];
+  // A query claims nothing, and each statement of a batch numbers its placeholders anew.
+  const keepsAll =
+    /^\s*select/i.test(sql) || sql.split(';').filter((one) => /\$1\b/.test(one)).length > 1;
+  const isIgnored = (token: string, value: string): boolean => {
+    const column = columns.get(token) ?? '';
+    const isHolder = /^(token|owner|holder)$/i.test(column) && lockInsertion.test(sql);
+    return isHolder || isBookkeeping(column, value) || (all.has(token) && !kept.has(token));
+  };
   return {
-    ...values.map(([token, value]) =>
-      (all.has(token) && !kept.has(token)) || isBookkeeping(columns.get(token) ?? '', value)
-        ? '?'
-        : value,
-    ),
+    ...values.map(([token, value]) => (!keepsAll && isIgnored(token, value) ? '?' : value)),
   };
 }
 

@@ -150,8 +150,18 @@ const writesAdvance = (writeAt: (s: number) => object) =>
 test.each([
   ['update t set n = 1 where id = (select id from catalog where sku = $2)', true],
   ['update t set n = $1 where id = $1', true],
+  ['select from coupons where claimed_by = $2', true],
+  [
+    'delete from t where id = $1 and n = $2; delete from w where tries = $1 and locked_by = $2',
+    true,
+  ],
   ['update t set locked = false where id = $2', true],
   ['insert into claims values ($2) on conflict (id) do update set n = 1', true],
+  ['update t set n = case when id = $1 then 0 else n end', true],
+  ["update t set data = jsonb_set(data, $2, '0') where id = 1", true],
+  ['with b as (update w set seen = now()) insert into t values ($1) on conflict do nothing', true],
+  ["insert into t (name, id, attempts) values ('Doe, Jo', $1, 0) on conflict do nothing", true],
+  ["update t set last_error = 'No answer from API', worker = $2 where id = 1", false],
   ['update t set worker = $2, n = $1 where id = 1', false],
   ['delete from t where id = 1 and "lockToken" = $2', false],
   ['insert into t (id, attempts, locked_by) values (1, $1, $2)', false],
@@ -161,7 +171,31 @@ test.each([
   expect(writesAdvance((s) => ({ statement, parameters: parametersAt(s) }))).toBe(isProgress);
 });
 
+test.each(['Imported from Stripe', 'text/html; charset=utf-8'])('%s hides no key', (note) => {
+  const writeAt = (s: number) => ({
+    statement: `update t set note = '${note}' where id = 'c${s}'`,
+  });
+  expect(writesAdvance(writeAt)).toBe(true);
+});
+
 test('a Redis write reaches new items only if they were stored', () => {
   const from = (first: number) => (s: number) => ({ command: 'HSET', arguments: ['t', first + s] });
   expect([writesAdvance(from(0)), writesAdvance(from(5000))]).toEqual([true, false]);
+});
+
+test.each([
+  ['items', 23505, true],
+  ['price_locks (id)', 23505, true],
+  ['job_locks (token)', 23505, false],
+  ['items', 23502, false],
+])('inserts into %s that fail with %i reach new items: %s', (table, code, isProgress) => {
+  const log = new ProgressLog();
+  for (let s = 0; s < 600; s++) {
+    const statement = `insert into ${table} values (${s})`;
+    const data = { statement, isError: true, result: `error ${code}: refused` };
+    const actions = [{ type: 'mark', name: 'sql', data }] as const;
+    log.requestsTo('db').recordStore(1000 * s, { actions, wakeAt: null }, []);
+  }
+  const period = { from: 0, until: 600_000, epochMs };
+  expect(log.advancingData(period, {}, () => false) !== undefined).toBe(isProgress);
 });

@@ -93,7 +93,7 @@ test.each<[string, Step]>([
   ],
   [
     'a row that stays locked',
-    (s) => sql(`insert into job_locks values ('x${s}')`, { isEmpty: true }),
+    (s) => sql(`insert into job_locks (token) values ('x${s}')`, { isEmpty: true }),
   ],
   ['a new cursor in each poll', (s) => sql('fetch 1 from c', { result: `(${s})` }, 5)],
   ['a failure', (s) => http('/pay', { nonce: s }, {}, 503)],
