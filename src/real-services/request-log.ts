@@ -62,8 +62,8 @@ export class RequestLog {
     );
     if (hasFetched) marks.push({ statement: 'fetch from a cursor' });
     for (const mark of marks) {
-      // An import may skip each row that violates a unique constraint.
-      if (mark.isError && mark.result?.startsWith('error 23505'))
+      // A job may skip each row that violates a constraint.
+      if (mark.isError && mark.result?.startsWith('error 23'))
         this.#entries.push([at, () => writeOf(mark)]);
       if (mark.isError || mark.isWaiting) continue;
       const { statement = '', session } = mark;

@@ -9,12 +9,14 @@ const lockInsertion = /^\s*insert\s+into\s+([^\s(]*[_."])?locks?\b/i;
 
 /** An assigned value names no item: once it is committed, the stored data shows whether it is progress. */
 export function statementArguments(
-  { statement = '', parameters = [] }: StoreMark,
+  { statement = '', parameters = [], isEmpty, isError }: StoreMark,
   isUncommitted = false,
 ): object {
-  // Strings are numbered, so that their words and commas are not read as SQL.
+  // Comments are dropped and strings numbered, so that their words and commas are not read as SQL.
   const strings: string[] = [];
-  const sql = statement.replaceAll(/'([^']*)'/g, (_, string) => `'${strings.push(string) - 1}'`);
+  const sql = statement.replaceAll(/'([^']*)'|--[^\n]*|\/\*.*?\*\//gs, (_, string) =>
+    string === undefined ? ' ' : `'${strings.push(string) - 1}'`,
+  );
   const text = isUncommitted ? sql : sql.replaceAll(assignments, ' ');
   const [all, kept] = [new Set(sql.match(/\$\d+/g)), new Set(text.match(/\$\d+/g))];
   const columns = columnsOf(text);
@@ -29,7 +31,8 @@ export function statementArguments(
     /^\s*select/i.test(sql) || sql.split(';').filter((one) => /\$1\b/.test(one)).length > 1;
   const isIgnored = (token: string, value: string): boolean => {
     const column = columns.get(token) ?? '';
-    const isHolder = /^(token|owner|holder)$/i.test(column) && lockInsertion.test(sql);
+    const isHolder =
+      (isEmpty || isError) && /^(token|owner|holder)$/i.test(column) && lockInsertion.test(sql);
     return isHolder || isBookkeeping(column, value) || (all.has(token) && !kept.has(token));
   };
   return {

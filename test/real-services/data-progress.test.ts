@@ -155,6 +155,9 @@ test.each([
     'delete from t where id = $1 and n = $2; delete from w where tries = $1 and locked_by = $2',
     true,
   ],
+  ["update t set n = 0 -- it's old\n where note <> 'a' and id = $1", true],
+  ["update t set n = 0 /* it's old */ where note <> 'a' and id = $1", true],
+  ['insert into locks (owner) values ($2) on conflict (owner) do update set n = 0', true],
   ['update t set locked = false where id = $2', true],
   ['insert into claims values ($2) on conflict (id) do update set n = 1', true],
   ['update t set n = case when id = $1 then 0 else n end', true],
@@ -187,7 +190,8 @@ test.each([
   ['items', 23505, true],
   ['price_locks (id)', 23505, true],
   ['job_locks (token)', 23505, false],
-  ['items', 23502, false],
+  ['items', 23503, true],
+  ['items', 42703, false],
 ])('inserts into %s that fail with %i reach new items: %s', (table, code, isProgress) => {
   const log = new ProgressLog();
   for (let s = 0; s < 600; s++) {
