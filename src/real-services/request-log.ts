@@ -43,9 +43,10 @@ export class RequestLog {
   readonly #heldSince = new Map<number | undefined, number>();
 
   recordExchange(at: number, { route, status, reportsError, request, response }: Exchange): void {
-    if (status >= 400 || reportsError || healthCheck.test(route)) return;
+    if (healthCheck.test(route)) return;
     const body = bodyOrHash(response);
-    this.#entries.push([at, () => ({ name: route, request: contentsOf(request), response: body })]);
+    const parse = () => ({ name: route, request: contentsOf(request), response: body });
+    this.#entries.push([at, status >= 400 || reportsError ? () => failed(parse()) : parse]);
   }
 
   recordStore(
@@ -62,9 +63,8 @@ export class RequestLog {
     );
     if (hasFetched) marks.push({ statement: 'fetch from a cursor' });
     for (const mark of marks) {
-      // A job may skip each row that violates a constraint.
-      if (mark.isError && mark.result?.startsWith('error 23'))
-        this.#entries.push([at, () => writeOf(mark)]);
+      if (mark.isError)
+        this.#entries.push([at, () => failed(mark.command ? commandOf(mark) : writeOf(mark))]);
       if (mark.isError || mark.isWaiting) continue;
       const { statement = '', session } = mark;
       if (/\bwith\s+hold\b/i.test(statement)) this.#heldSince.set(session, at);
@@ -116,6 +116,9 @@ export class RequestLog {
     return changes;
   }
 }
+
+/** A job may skip each item that is rejected, such as a duplicate. The error tells nothing about its position. */
+const failed = ({ name, request }: Request): Request => ({ name: `failed ${name}`, request });
 
 function valuesOf(name: string, data: unknown): (readonly [field: string, value: string])[] {
   const { fields } = snapshotOf([[name, data]], 0);

@@ -1,6 +1,7 @@
 /** The parameters and literals of a statement that may name the item on which it works. */
 import type { StoreMark } from './change-log.ts';
 import { isBookkeeping } from './data-progress.ts';
+import { tokenize, unquote } from './postgres/sql-tokens.ts';
 
 const assignments =
   /\bset\s+[\w".]+\s*=.*?(?=\b(?:from|where|returning|case|insert|jsonb_set)\b|;|$)/gis;
@@ -9,14 +10,18 @@ const lockInsertion = /^\s*insert\s+into\s+([^\s(]*[_."])?locks?\b/i;
 
 /** An assigned value names no item: once it is committed, the stored data shows whether it is progress. */
 export function statementArguments(
-  { statement = '', parameters = [], isEmpty, isError }: StoreMark,
+  { statement = '', parameters = [] }: StoreMark,
   isUncommitted = false,
 ): object {
   // Comments are dropped and strings numbered, so that their words and commas are not read as SQL.
   const strings: string[] = [];
-  const sql = statement.replaceAll(/'([^']*)'|--[^\n]*|\/\*.*?\*\//gs, (_, string) =>
-    string === undefined ? ' ' : `'${strings.push(string) - 1}'`,
-  );
+  const sql = tokenize(statement)
+    .map(({ kind, text }) => {
+      if (kind === 'string' || kind === 'body')
+        return `'${strings.push(unquote(text.replace(/^e/i, ''))) - 1}'`;
+      return kind === 'space' ? ' ' : text;
+    })
+    .join('');
   const text = isUncommitted ? sql : sql.replaceAll(assignments, ' ');
   const [all, kept] = [new Set(sql.match(/\$\d+/g)), new Set(text.match(/\$\d+/g))];
   const columns = columnsOf(text);
@@ -31,9 +36,8 @@ export function statementArguments(
     /^\s*select/i.test(sql) || sql.split(';').filter((one) => /\$1\b/.test(one)).length > 1;
   const isIgnored = (token: string, value: string): boolean => {
     const column = columns.get(token) ?? '';
-    const isHolder =
-      (isEmpty || isError) && /^(token|owner|holder)$/i.test(column) && lockInsertion.test(sql);
-    return isHolder || isBookkeeping(column, value) || (all.has(token) && !kept.has(token));
+    const isLockToken = column === 'token' && lockInsertion.test(sql);
+    return isLockToken || isBookkeeping(column, value) || (all.has(token) && !kept.has(token));
   };
   return {
     ...values.map(([token, value]) => (!keepsAll && isIgnored(token, value) ? '?' : value)),

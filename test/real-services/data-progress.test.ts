@@ -158,6 +158,8 @@ test.each([
   ["update t set n = 0 -- it's old\n where note <> 'a' and id = $1", true],
   ["update t set n = 0 /* it's old */ where note <> 'a' and id = $1", true],
   ['insert into locks (owner) values ($2) on conflict (owner) do update set n = 0', true],
+  ['update t set note = $$a -- b$$ where id = $1', true],
+  ["update t set note = E'it\\'s' where note <> 'a' and id = $1", true],
   ['update t set locked = false where id = $2', true],
   ['insert into claims values ($2) on conflict (id) do update set n = 1', true],
   ['update t set n = case when id = $1 then 0 else n end', true],
@@ -191,7 +193,7 @@ test.each([
   ['price_locks (id)', 23505, true],
   ['job_locks (token)', 23505, false],
   ['items', 23503, true],
-  ['items', 42703, false],
+  ['items', 22003, true],
 ])('inserts into %s that fail with %i reach new items: %s', (table, code, isProgress) => {
   const log = new ProgressLog();
   for (let s = 0; s < 600; s++) {

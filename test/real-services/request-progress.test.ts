@@ -75,6 +75,7 @@ test.each<[string, Step]>([
     'update t set at = now() where id = ?',
     (s) => sql(`update t set at = now() where id = ${s}`, {}, 1000 * s),
   ],
+  ['failed POST /items', (s) => http('/items', { id: s }, {}, 409)],
   ['LINDEX', (s) => redis('LINDEX', 'items', `${s}`)],
 ])('progress is shown by %s', (name, stepAt) => {
   expect(advancing(stepAt)).toBe(`server: ${name}`);
@@ -96,7 +97,7 @@ test.each<[string, Step]>([
     (s) => sql(`insert into job_locks (token) values ('x${s}')`, { isEmpty: true }),
   ],
   ['a new cursor in each poll', (s) => sql('fetch 1 from c', { result: `(${s})` }, 5)],
-  ['a failure', (s) => http('/pay', { nonce: s }, {}, 503)],
+  ['a failure', (s) => http('/pay', { nonce: s }, { incident: s }, 503)],
   ['items that take turns', (s) => http(`/orders/${s % 100}`)],
   ['the first run of a rare job', (s) => http(s === 590 ? '/report' : '/health')],
   ['a poll for old rows', (s) => sql(`select from t where at < '${iso(s - 3600)}'`)],
