@@ -63,8 +63,7 @@ export class RequestLog {
     );
     if (hasFetched) marks.push({ statement: 'fetch from a cursor' });
     for (const mark of marks) {
-      if (mark.isError)
-        this.#entries.push([at, () => failed(mark.command ? commandOf(mark) : writeOf(mark))]);
+      if (mark.isError) this.#entries.push([at, () => failed(writeOf(mark))]);
       if (mark.isError || mark.isWaiting) continue;
       const { statement = '', session } = mark;
       if (/\bwith\s+hold\b/i.test(statement)) this.#heldSince.set(session, at);
@@ -148,7 +147,7 @@ const wordsOf = (mark: StoreMark): object => ({ ...[mark.arguments].flat() });
 const writeOf = (mark: StoreMark): Request =>
   mark.command
     ? { name: mark.command, request: wordsOf(mark), isRedisWrite: true }
-    : { name: shapeOf(mark.statement ?? ''), request: statementArguments(mark) };
+    : { name: shapeOf(mark.statement ?? ''), request: statementArguments(mark, mark.isError) };
 
 /** In a script, a blocking read or an attempt to lock, only the keys count, since a poll may have a new token or timeout. */
 function commandOf(mark: StoreMark): Request {

@@ -36,7 +36,11 @@ export function statementArguments(
     /^\s*select/i.test(sql) || sql.split(';').filter((one) => /\$1\b/.test(one)).length > 1;
   const isIgnored = (token: string, value: string): boolean => {
     const column = columns.get(token) ?? '';
-    const isLockToken = column === 'token' && lockInsertion.test(sql);
+    // As the first column or the target of a conflict, a token is the key.
+    const isLockToken =
+      column === 'token' &&
+      lockInsertion.test(sql) &&
+      !/(\(\W*|conflict\s*\([^)]*)token\b/i.test(sql);
     return isLockToken || isBookkeeping(column, value) || (all.has(token) && !kept.has(token));
   };
   return {

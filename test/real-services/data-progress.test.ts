@@ -191,13 +191,14 @@ test('a Redis write reaches new items only if they were stored', () => {
 test.each([
   ['items', 23505, true],
   ['price_locks (id)', 23505, true],
-  ['job_locks (token)', 23505, false],
+  ['price_locks (token)', 23505, true],
+  ['job_locks (lock_token)', 23505, false],
   ['items', 23503, true],
   ['items', 22003, true],
 ])('inserts into %s that fail with %i reach new items: %s', (table, code, isProgress) => {
   const log = new ProgressLog();
   for (let s = 0; s < 600; s++) {
-    const statement = `insert into ${table} values (${s})`;
+    const statement = `insert into ${table} values ('x${s}')`;
     const data = { statement, isError: true, result: `error ${code}: refused` };
     const actions = [{ type: 'mark', name: 'sql', data }] as const;
     log.requestsTo('db').recordStore(1000 * s, { actions, wakeAt: null }, []);

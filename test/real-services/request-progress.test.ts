@@ -76,6 +76,7 @@ test.each<[string, Step]>([
     (s) => sql(`update t set at = now() where id = ${s}`, {}, 1000 * s),
   ],
   ['failed POST /items', (s) => http('/items', { id: s }, {}, 409)],
+  ['failed update t set slug = ?', (s) => sql(`update t set slug = 'a${s}'`, { isError: true })],
   ['LINDEX', (s) => redis('LINDEX', 'items', `${s}`)],
 ])('progress is shown by %s', (name, stepAt) => {
   expect(advancing(stepAt)).toBe(`server: ${name}`);
@@ -94,7 +95,7 @@ test.each<[string, Step]>([
   ],
   [
     'a row that stays locked',
-    (s) => sql(`insert into job_locks (token) values ('x${s}')`, { isEmpty: true }),
+    (s) => sql(`insert into job_locks (name, token) values ('a', 'x${s}')`, { isEmpty: true }),
   ],
   ['a new cursor in each poll', (s) => sql('fetch 1 from c', { result: `(${s})` }, 5)],
   ['a failure', (s) => http('/pay', { nonce: s }, { incident: s }, 503)],
