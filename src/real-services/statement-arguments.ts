@@ -6,7 +6,6 @@ import { tokenize, unquote } from './postgres/sql-tokens.ts';
 const assignments =
   /\bset\s+[\w".]+\s*=.*?(?=\b(?:from|where|returning|case|insert|jsonb_set)\b|;|$)/gis;
 const insertion = /\binto\s+[^\s(]+\s*\(([^()]*)\)\s*values\s*\(([^()]*)/i;
-const lockInsertion = /^\s*insert\s+into\s+([^\s(]*[_."])?locks?\b/i;
 
 /** An assigned value names no item: once it is committed, the stored data shows whether it is progress. */
 export function statementArguments(
@@ -34,15 +33,8 @@ export function statementArguments(
   // A query claims nothing, and each statement of a batch numbers its placeholders anew.
   const keepsAll =
     /^\s*select/i.test(sql) || sql.split(';').filter((one) => /\$1\b/.test(one)).length > 1;
-  const isIgnored = (token: string, value: string): boolean => {
-    const column = columns.get(token) ?? '';
-    // As the first column or the target of a conflict, a token is the key.
-    const isLockToken =
-      column === 'token' &&
-      lockInsertion.test(sql) &&
-      !/(\(\W*|conflict\s*\([^)]*)token\b/i.test(sql);
-    return isLockToken || isBookkeeping(column, value) || (all.has(token) && !kept.has(token));
-  };
+  const isIgnored = (token: string, value: string): boolean =>
+    isBookkeeping(columns.get(token) ?? '', value) || (all.has(token) && !kept.has(token));
   return {
     ...values.map(([token, value]) => (!keepsAll && isIgnored(token, value) ? '?' : value)),
   };

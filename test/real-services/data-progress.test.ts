@@ -160,6 +160,7 @@ test.each([
   ['insert into locks (owner) values ($2) on conflict (owner) do update set n = 0', true],
   ['update t set note = $$a -- b$$ where id = $1', true],
   ["update t set note = E'it\\'s' where note <> 'a' and id = $1", true],
+  ['insert into price_locks (price, token) values (1, $2) on conflict do nothing', true],
   ['update t set locked = false where id = $2', true],
   ['insert into claims values ($2) on conflict (id) do update set n = 1', true],
   ['update t set n = case when id = $1 then 0 else n end', true],

@@ -95,7 +95,7 @@ test.each<[string, Step]>([
   ],
   [
     'a row that stays locked',
-    (s) => sql(`insert into job_locks (name, token) values ('a', 'x${s}')`, { isEmpty: true }),
+    (s) => sql(`insert into job_locks (name, lock_token) values ('a', 'x${s}')`, { isEmpty: true }),
   ],
   ['a new cursor in each poll', (s) => sql('fetch 1 from c', { result: `(${s})` }, 5)],
   ['a failure', (s) => http('/pay', { nonce: s }, { incident: s }, 503)],
