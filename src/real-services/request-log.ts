@@ -37,7 +37,7 @@ const idempotentUpdate =
   /^\s*update\s+\S+\s+set\s+([\w".]+\s*=\s*(\?|now\(\)|current_timestamp)\s*(,\s*|(where|and)\s+|;?$))+$/i;
 
 export class RequestLog {
-  /** They are parsed only if work seems stuck. */
+  /** They are parsed only if work seems stuck, or to measure background jobs. */
   readonly #entries: (readonly [at: number, parse: () => Request | undefined])[] = [];
   /** By session: when it last declared a cursor that outlives its transaction. */
   readonly #heldSince = new Map<number | undefined, number>();

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { isBackground, kindOf } from '../../src/real-services/background.ts';
 import { ProgressLog } from '../../src/real-services/progress-log.ts';
 
 const epochMs = Date.UTC(2030, 0, 1);
@@ -92,6 +93,19 @@ test('a new token of a lock is no progress', () => {
 
 test('a table that cannot be read may have advanced', () => {
   expect(advancing(() => null)).toMatch(/^db: t, .*too large/);
+});
+
+test.each([
+  ['audit:17', 'audit:204', true],
+  ['a-1b9d6bcd-bbfd-4b2d-9b5d-ab8dfbbd4bed', 'a-9b1deb4d-3b7d-4bad-9123-2b0d7b3dcb6d', true],
+  ['job:17', 'job:cursor', false],
+  ['audit:x7:data', 'audit:wzq:data', true],
+  ['heartbeat', 'rebuild:page', false],
+  ['heartbeat-1', 'rebuild_7', false],
+  ['job:1', 'job:1:cursor', false],
+])('a background job that writes %s also writes %s: %s', (known, other, isSameKind) => {
+  const background = logOf((s) => ({ [known]: s }), 10).changesSince(0, epochMs);
+  expect(isBackground(background, 'db', kindOf(other), [])).toBe(isSameKind);
 });
 
 const letters = (s: number) =>

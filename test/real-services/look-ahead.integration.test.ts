@@ -435,7 +435,9 @@ describe.runIf(hasTool('postgres'))('a job with a statement in each second', () 
       },
       endConditions: { sent: 'select 1 from outbox where not sent limit 1' },
     });
-    return run(system, { seed: 1, faults }).verdict;
+    const { verdict, reason } = run(system, { seed: 1, faults });
+    expect(reason).toMatch(verdict === 'unknown' ? 'keeps changing (db: ' : 'unfinished');
+    return verdict;
   };
 
   test.each([
@@ -488,7 +490,8 @@ test.each([
       },
       endConditions: { sent: ({ services }) => services.mail.sent >= 9000 },
     });
-    expect(run(system, { seed: 1 }).verdict).toBe(verdict);
+    const reason = expect.stringContaining(step > 0 ? 'mail: state.sent' : 'unfinished');
+    expect(run(system, { seed: 1 })).toMatchObject({ verdict, reason });
   },
 );
 
