@@ -4,6 +4,7 @@ import { formatValue } from '../model/data/fields.ts';
 import { isRecord } from '../model/data/schemas.ts';
 import type { EffectSettings } from '../workflows/effects/ledger.ts';
 import { workflowRules } from '../workflows/rules/rules.ts';
+import { drawSamples, type FastCheck } from './draw-samples.ts';
 
 /** The minimal interface of a fast-check arbitrary, so that these types compile without fast-check installed. */
 export interface Arbitrary<T> {
@@ -135,6 +136,7 @@ function parseBounds(config: unknown): Required<Bounds> {
 export async function resolveSamples(
   config: unknown = {},
   options: readonly string[] = [],
+  fastCheck?: FastCheck,
 ): Promise<ResolvedSamples> {
   const rawConfig = Object.fromEntries(parseEntries('the config', config));
   validateNames('the config', Object.keys(rawConfig), [...fields, ...options]);
@@ -145,7 +147,7 @@ export async function resolveSamples(
     if (!isArbitrary && !Array.isArray(value))
       throw invalidSamples(path, value, 'a list of values or a fast-check arbitrary');
     const list = isArbitrary
-      ? (await import('fast-check')).sample(value as never, { seed: 1, numRuns: bounds.draws })
+      ? await drawSamples(value, bounds.draws, fastCheck)
       : (value as readonly unknown[]);
     listed.push(`${path} (${list.length}${isArbitrary ? ' drawn' : ''})`);
     return list;

@@ -1,5 +1,5 @@
 /** Exposes the runs of the `nemesis` and `walks` strategies as fast-check arbitraries. */
-import fc from 'fast-check';
+import fc from 'fast-check-4';
 import seedrandom from 'seedrandom';
 import { validateOptions } from '../model/data/fields.ts';
 import type { Random } from '../model/data/random-choice.ts';
@@ -10,6 +10,7 @@ import { recoveryMs } from '../simulator/verdicts/quiet-time.ts';
 import { configurationGenerator } from './configurations.ts';
 import { drawNemesisRun } from './nemesis.ts';
 import type { OperationOptions } from './operations.ts';
+import { type Arbitrary, portable } from './portable.ts';
 import { strategiesFor } from './portfolio.ts';
 import type { GeneratedRun } from './scenarios.ts';
 import { smallerRuns, smallerWalks } from './shrink-steps.ts';
@@ -37,7 +38,7 @@ const knownOptions = {
 export function nemesisRuns(
   system: AnySystem,
   options: OperationOptions = {},
-): fc.Arbitrary<GeneratedRun> {
+): Arbitrary<GeneratedRun> {
   validateOptions('nemesisRuns', options, knownOptions);
   const drawConfiguration = configurationGenerator(system, options);
   const draw = (random: Random): GeneratedRun => {
@@ -46,7 +47,8 @@ export function nemesisRuns(
     const horizonMs = (run.horizonMs ?? 0) + recoveryMs(configuration.instance);
     return { ...run, horizonMs };
   };
-  return new SeededArbitrary(draw, (run) => smallerRuns(run, options.order ?? system.fuzz?.order));
+  const order = options.order ?? system.fuzz?.order;
+  return portable(new SeededArbitrary(draw, (run) => smallerRuns(run, order)));
 }
 
 /**
@@ -58,10 +60,7 @@ export function nemesisRuns(
  *
  * Throws a UserError for a system that depends on time.
  */
-export function walks(
-  system: AnySystem,
-  options: OperationOptions = {},
-): fc.Arbitrary<GeneratedWalk> {
+export function walks(system: AnySystem, options: OperationOptions = {}): Arbitrary<GeneratedWalk> {
   validateOptions('walks', options, knownOptions);
   strategiesFor(situationOf(system, options).instance, { strategies: ['walks'] });
   const drawConfiguration = configurationGenerator(system, options);
@@ -82,7 +81,7 @@ export function walks(
     const continuation = header.assumes ? undefined : drawContinuation(instance, state, random);
     return { ...header, decisions, ...(continuation && { continuation }) };
   };
-  return new SeededArbitrary(draw, smallerWalks);
+  return portable(new SeededArbitrary(draw, smallerWalks));
 }
 
 /** An arbitrary that draws a value from a seed, and shrinks the value rather than the seed. */

@@ -1,5 +1,5 @@
 /** Generates the parameters and workload of a run, from the values in the system's `fuzz` declaration. */
-import fc from 'fast-check';
+import fc from 'fast-check-4';
 import { isUserError, UserError } from '../model/data/errors.ts';
 import { type ParameterValue, parameterValues } from '../model/data/parameters.ts';
 import { pick, type Random } from '../model/data/random-choice.ts';

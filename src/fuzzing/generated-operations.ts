@@ -2,7 +2,7 @@
  * Arbitraries for the operations of workload loops. To reach every case quickly, operation kinds are drawn by weight,
  * keys uniformly, and times are short. For the real distributions, run the workload itself.
  */
-import fc from 'fast-check';
+import fc from 'fast-check-4';
 import type { EventObject } from 'xstate';
 import { keyName, serialOf } from '../model/situation/demand.ts';
 import {

@@ -1,5 +1,5 @@
 /** Arbitraries for client operations: which ones are started, in which order, and with which gaps. */
-import fc from 'fast-check';
+import fc from 'fast-check-4';
 import { UserError } from '../model/data/errors.ts';
 import type { Loops } from '../model/situation/loops.ts';
 import type { PlannedOperation, Scenario, Workload } from '../model/situation/scenario.ts';
@@ -10,6 +10,7 @@ import type { AnySystem } from '../model/system/system.ts';
 import { situationOf } from '../simulator/run-settings.ts';
 import { operationsArbitrary } from './generated-operations.ts';
 import { validateFuzzOptions } from './known-options.ts';
+import { type Arbitrary, portable } from './portable.ts';
 
 /** Options for generated operations. All have defaults. */
 export interface OperationOptions {
@@ -45,10 +46,7 @@ export interface OperationOptions {
  * A list cannot contain retries: `scenarios` keeps the loops of a workload with retries. Throws a UserError for an
  * invalid parameter or option.
  */
-export function operations(
-  system: AnySystem,
-  options: OperationOptions = {},
-): fc.Arbitrary<Workload> {
+export function operations(system: AnySystem, options: OperationOptions = {}): Arbitrary<Workload> {
   validateFuzzOptions(options, 'operations');
   const { order = 'declared' } = options;
   if (order !== 'declared' && order !== 'any')
@@ -60,7 +58,7 @@ export function operations(
   const { instance, named } = situationOf(system, options);
   const loops = options.workload ?? named?.scenario.workload;
   if (loops !== undefined)
-    return operationsArbitrary(instance, loops, { gapsUpToMs, operationsAtMost });
+    return portable(operationsArbitrary(instance, loops, { gapsUpToMs, operationsAtMost }));
   const lists = operationsByProcess(instance, named?.scenario);
   const anyGap = fc.integer({ min: 0, max: gapsUpToMs });
   // Few runs would rarely have two operations within a round trip of each other.
@@ -81,7 +79,7 @@ export function operations(
           chosen.map((planned, index) => ({ ...planned, afterMs: gaps[index] ?? 0 })),
       ),
   );
-  return fc.tuple(...perProcess).map((workloads) => workloads.flat());
+  return portable(fc.tuple(...perProcess)).map((workloads) => workloads.flat());
 }
 
 /** Returns the limits for pauses and operations. Throws a UserError for an invalid value. */

@@ -3,7 +3,7 @@
  * seed, so it gives the same result in any thread.
  */
 
-import fc from 'fast-check';
+import fc from 'fast-check-4';
 import { Digest } from '../model/data/digest.ts';
 import { suggestion, UserError } from '../model/data/errors.ts';
 import { fuzzProfileOf } from '../model/system/fuzz-profile.ts';
@@ -176,12 +176,6 @@ export function strategiesFor(
   instance: Instance,
   options: PortfolioOptions,
 ): readonly StrategyName[] {
-  // The peer range accepts every version, so that the package installs beside any.
-  if (Number.parseInt(fc.__version, 10) < 3)
-    throw new UserError(
-      `fuzzing needs fast-check 3 or later, but found ${fc.__version}`,
-      'invalid-option',
-    );
   const faultOption = faultOptions.find((name) => options[name] !== undefined);
   const unsupportedReason = (strategy: StrategyName): string | undefined => {
     if (strategy === 'faults') return undefined;

@@ -1,5 +1,5 @@
 /** An arbitrary for whole runs: the seed, the faults and the operations, as options of `run`. */
-import fc from 'fast-check';
+import fc from 'fast-check-4';
 import type { Schedule } from '../model/situation/faults.ts';
 import type { Loops } from '../model/situation/loops.ts';
 import type { Workload } from '../model/situation/scenario.ts';
@@ -15,6 +15,7 @@ import { generatedLoops, hasRetries } from './generated-loops.ts';
 import { validateFuzzOptions } from './known-options.ts';
 import { latenciesWithinDurations } from './limits.ts';
 import { type OperationOptions, operationBounds, operations } from './operations.ts';
+import { type Arbitrary, portable } from './portable.ts';
 import { mixedSchedules, type ScheduleOptions } from './schedules.ts';
 
 /** Options for generated runs. All have defaults. */
@@ -52,7 +53,7 @@ export interface GeneratedRun extends PresetSettings {
 export function scenarios(
   system: AnySystem,
   options: ScenarioOptions = {},
-): fc.Arbitrary<GeneratedRun> {
+): Arbitrary<GeneratedRun> {
   validateFuzzOptions(options, 'scenarios');
   const { named, instance } = situationOf(system, options);
   const fixedOptions = {
@@ -78,7 +79,7 @@ export function scenarios(
     typeof faultsOption === 'string'
       ? presetSchedule(instance, faultsOption, seed)
       : (faultsOption ?? []);
-  return fc.tuple(scheduleArbitrary, workload, fc.nat()).map(
+  return portable(fc.tuple(scheduleArbitrary, workload, fc.nat())).map(
     ([faults, planned, seed]): GeneratedRun => ({
       seed,
       ...fixedOptions,

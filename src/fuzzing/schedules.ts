@@ -2,7 +2,7 @@
  * Arbitraries for fault schedules. A schedule is generated in full before the run, so shrinking needs no extra work.
  */
 
-import fc from 'fast-check';
+import fc from 'fast-check-4';
 import { suggestion, UserError } from '../model/data/errors.ts';
 import type { TraceEntry } from '../model/relation/trace.ts';
 import type { Fault, Schedule } from '../model/situation/faults.ts';
@@ -18,6 +18,7 @@ import { withExpiryStalls } from './expiry-stalls.ts';
 import type { Bounds } from './generated-faults.ts';
 import { validateFuzzOptions } from './known-options.ts';
 import { isExcluded, withinDurations, withinLimits } from './limits.ts';
+import { type Arbitrary, portable } from './portable.ts';
 import { afterStart, outlastingTimers } from './program-faults.ts';
 import { runUntilStorm } from './storms.ts';
 import { surveyOf } from './survey.ts';
@@ -67,16 +68,15 @@ export interface ScheduleOptions {
  * bug: a single crash right before or after a log write, followed by a restart. Throws a UserError for an invalid
  * parameter or option.
  */
-export function schedules(
-  system: AnySystem,
-  options: ScheduleOptions = {},
-): fc.Arbitrary<Schedule> {
+export function schedules(system: AnySystem, options: ScheduleOptions = {}): Arbitrary<Schedule> {
   const { mixed, crashAtWrite } = partsOf(system, options);
-  if (crashAtWrite === undefined) return mixed;
-  return fc.oneof(
-    { withCrossShrink: true },
-    { arbitrary: mixed, weight: 2 },
-    crashAtWrite.map((crash): Schedule => [crash]),
+  if (crashAtWrite === undefined) return portable(mixed);
+  return portable(
+    fc.oneof(
+      { withCrossShrink: true },
+      { arbitrary: mixed, weight: 2 },
+      crashAtWrite.map((crash): Schedule => [crash]),
+    ),
   );
 }
 

@@ -1,6 +1,6 @@
 /** Shrinks a failing run: first its faults and operations, if it has any, then its decisions. */
 
-import fc from 'fast-check';
+import fc from 'fast-check-4';
 import type { Decision } from '../model/relation/decision.ts';
 import { fuzzProfileOf } from '../model/system/fuzz-profile.ts';
 import type { Property } from '../model/system/property.ts';

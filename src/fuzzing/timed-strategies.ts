@@ -1,6 +1,6 @@
 /** The strategies that simulate runs in virtual time. */
 
-import fc from 'fast-check';
+import fc from 'fast-check-4';
 import seedrandom from 'seedrandom';
 import { fuzzProfileOf } from '../model/system/fuzz-profile.ts';
 import type { Instance } from '../model/system/instance.ts';

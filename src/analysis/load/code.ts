@@ -102,6 +102,7 @@ export async function loadCode(
     const resolvedSamples = await resolveSamples(
       options.samples ?? config?.value,
       frontEnd.options,
+      config?.fastCheck,
     );
     const { program, samples, derived } = withDerivedSamples(
       { module, name, kind: frontEnd.kind, programOf },
@@ -191,12 +192,13 @@ async function readSamples(
   module: EvaluatedModule | undefined,
 ) {
   const { path, hash } = await readModule(file, cwd);
-  const exports = module?.samples ?? (await evaluateModule(path, file)).exports;
+  const evaluated = module?.samples ? module : await evaluateModule(path, file);
+  const exports = evaluated.samples ?? evaluated.exports;
   const value = Object.hasOwn(exports, name) ? exports[name] : exports.default;
   if (value === undefined)
     throw new UserError(
       `${file} has no samples for ${name}; write \`export default { ... }\` or \`export const ${name} = { ... }\``,
       'module-not-loaded',
     );
-  return { value, hash };
+  return { value, hash, fastCheck: evaluated.fastCheck };
 }

@@ -10,6 +10,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { compileFunction } from 'node:vm';
 import { build, type Loader, type Plugin } from 'esbuild';
 import * as ownXState from 'xstate';
+import type { FastCheck } from '../../code/draw-samples.ts';
 import { noteMissingPackage, pinnedUuid } from '../../code/pinned.ts';
 import { isUserError } from '../../index.ts';
 import { compileError, compileOptions } from './inspect.ts';
@@ -24,6 +25,8 @@ export interface EvaluatedModule {
   readonly samples?: Readonly<Record<string, unknown>> | undefined;
   /** Packages that are not installed and were replaced by stubs. */
   readonly missing: readonly string[];
+  /** The copy of fast-check that the files have imported, if any. */
+  readonly fastCheck: FastCheck | undefined;
 }
 
 const cliFolder = dirname(fileURLToPath(import.meta.url));
@@ -47,6 +50,8 @@ export async function evaluateModule(
   const missing = new Set<string>();
   const code = await bundleLocalFiles(path, specifier, exportName, missing, samplesPath);
   let samples: EvaluatedModule['samples'];
+  let fastCheck: FastCheck | undefined;
+  const loadPackage = packageLoader(path);
   let readExports = (): EvaluatedModule['exports'] => ({});
   const neverResolve = (): Promise<never> => new Promise(() => {});
   const timer = () => ({ ref() {}, unref() {} });
@@ -60,7 +65,11 @@ export async function evaluateModule(
     __exposeSamples(exports: EvaluatedModule['exports']) {
       samples = exports;
     },
-    __package: packageLoader(path),
+    __package(name: string, file: string) {
+      if (name !== 'fast-check') return loadPackage(name, file);
+      fastCheck = loadFastCheck(() => loadPackage(name, file));
+      return fastCheck;
+    },
     __defaultOf: defaultExportOf,
     __standIn: packageStub,
     __filename: path,
@@ -106,7 +115,7 @@ export async function evaluateModule(
     clearTimeout(timeout);
     await restraint.release();
   }
-  return { exports: readExports(), samples, missing: [...missing].sort() };
+  return { exports: readExports(), samples, fastCheck, missing: [...missing].sort() };
 }
 
 /** Bundles the local files into one script, which loads its packages by calling `__package`. */
@@ -256,6 +265,18 @@ function packageLoader(path: string): (name: string, file: string) => unknown {
     const createActor = (logic: ownXState.AnyActorLogic) => idleActor(logic);
     return { ...loaded, createActor, interpret: createActor, __esModule: true };
   };
+}
+
+/** Version 5 does not load on Node 20, and lacks the default export that older samples import. */
+function loadFastCheck(load: () => unknown): FastCheck {
+  try {
+    const loaded = load() as FastCheck;
+    return Object.assign({ default: loaded }, loaded);
+  } catch (error) {
+    throw new ModuleLoadError(
+      `its fast-check fails on Node ${process.versions.node} (${String(error).split('\n')[0]}); run npm install --save-dev fast-check@4`,
+    );
+  }
 }
 
 /** An actor that never starts and never emits a snapshot. */

@@ -24,6 +24,7 @@ import { progressBar, statusLine } from '../output/progress.ts';
 import { propertyLocator } from '../output/property-location.ts';
 import { writeRegressionTest } from '../output/regression-test.ts';
 import { withReportedVerdict } from '../output/run-verdict.ts';
+import { runCampaign } from '../threads/fuzz-pool.ts';
 
 export interface FuzzArguments {
   readonly runs?: number;
@@ -110,7 +111,6 @@ async function runFuzzer(
   options: FuzzOptions,
   io: Io,
 ): Promise<FuzzResult> {
-  const { runCampaign } = await importFuzzing();
   const line = statusLine(io, json);
   const startedAt = performance.now();
   const progress = ({ runs: completed, of, violations }: FuzzProgress): void => {
@@ -125,21 +125,6 @@ async function runFuzzer(
     return await runCampaign({ system, typed: specifier, options, workers, progress }, io);
   } finally {
     line.end();
-  }
-}
-
-/** fast-check is an optional peer dependency, needed only for fuzzing. */
-async function importFuzzing(): Promise<typeof import('../threads/fuzz-pool.ts')> {
-  try {
-    return await import('../threads/fuzz-pool.ts');
-  } catch (error) {
-    const { code, message } = error as { readonly code?: unknown; readonly message?: unknown };
-    if (code === 'ERR_MODULE_NOT_FOUND' && String(message).includes('fast-check'))
-      throw new UserError(
-        'fuzzing needs fast-check, which is not installed; npm install fast-check',
-        'missing-dependency',
-      );
-    throw error;
   }
 }
 

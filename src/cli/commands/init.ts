@@ -73,7 +73,7 @@ async function initRealServices(folder: string, io: Io): Promise<ExitCode> {
     [
       wrapText(`Wrote ${files.join(', ')} to ${folder}/. Next steps:`, io.width),
       '  npm install express@5 typeorm@0.3 pg bcrypt\n',
-      '  npm install --save-dev fast-check vitest@4\n',
+      '  npm install --save-dev vitest@4\n',
       `  ${io.commandName} run ${folder}/system.ts --seed 1\n`,
       `  ${io.commandName} check ${folder}/system.ts\n`,
       wrapText(

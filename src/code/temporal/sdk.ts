@@ -106,7 +106,7 @@ function findSdk(path: string): { readonly folder: string; readonly version: str
   const [major, minor = 0] = version.split('.').map(Number);
   if (major !== 1 || minor < testedMinors.from)
     throw new UserError(
-      `@temporalio/workflow ${version} is not supported; use a version from 1.${testedMinors.from} to 1.${testedMinors.to}`,
+      `@temporalio/workflow ${version} is not supported; use a version from 1.${testedMinors.from} to 1.${testedMinors.to} (npm install @temporalio/workflow@1.${testedMinors.to})`,
       'invalid-workflow',
     );
   return { folder: dirname(manifest), version };

@@ -159,7 +159,6 @@ export class TaskRunner {
 
   /** The survey of `fuzz` judges vacuity. Then one run with short jumps measures the deadlines. */
   #trial(): Outcome {
-    assertFastCheck();
     const { system, parameters, operations, execution } = this.#subject;
     const { failing, vacuity, activity } = surveyOf(system, { parameters }) ?? {};
     if (vacuity !== undefined) return { runs: 0, doubt: vacuity, activity };
@@ -181,7 +180,7 @@ export class TaskRunner {
     return { runs: 0, activity: done.audit.activity, timing, jobs };
   }
 
-  /** One batch of `fuzz`. It needs fast-check, which no other use of real services does, so it is loaded only now. */
+  /** One batch of `fuzz`. No other use of real services needs the fuzzer, so it is loaded only now. */
   #fuzz({ seed, runs }: { seed: number; runs: number }, mayContinue: () => boolean): Outcome {
     const load = (name: string) => require(`../../fuzzing/${name}${import.meta.url.slice(-3)}`);
     const { Campaign } = load('campaign') as typeof import('../../fuzzing/campaign.ts');
@@ -285,15 +284,4 @@ function violationOf({ failure }: PlannedRun, shrunkTo?: Job['stage']): Violatio
     file: sealRunFile(file, footer.result as RecordedResult, failure.end),
     ...(shrunkTo && { shrunkTo }),
   };
-}
-
-function assertFastCheck(): void {
-  try {
-    require.resolve('fast-check');
-  } catch {
-    throw new UserError(
-      'a check of real services needs fast-check, which is not installed; npm install fast-check',
-      'missing-dependency',
-    );
-  }
 }
