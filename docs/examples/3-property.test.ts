@@ -1,14 +1,25 @@
 /**
- * 3. Property: no schedule of faults breaks the protocol. A failing schedule is shrunk.
+ * 3. Property: for any clients and operations, no faults or order of events break the protocol. fast-check shrinks the
+ * inputs of a failure, and the fuzzer its run.
  *
  *     npx vitest run test/examples/property.integration.test.ts
  */
-import { fc, test } from '@fast-check/vitest';
-import { run } from 'counterpoint';
-import { schedules } from 'counterpoint/fuzzing';
-import { expect } from 'vitest';
-import { system } from './1-define-and-run.ts';
+import { operations } from 'counterpoint/fuzzing';
+import { matchers } from 'counterpoint/vitest';
+import * as fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { system } from './9-clients-and-marks.ts';
 
-test.prop([schedules(system), fc.nat()], { seed: 1 })('faults are survived', (faults, seed) => {
-  expect(run(system, { seed, faults }).verdict).toBe('holds');
+expect.extend(matchers);
+
+const inputs = fc.record({ clients: fc.integer({ min: 1, max: 3 }) }).chain((parameters) => {
+  const lists = operations(system, { parameters, gapsUpToMs: 0 });
+  return lists.map((operations) => ({ parameters, operations }));
+});
+
+test('the protocol survives faults', { timeout: 600_000 }, async () => {
+  const property = fc.asyncProperty(inputs, fc.noShrink(fc.nat()), async (input, seed) => {
+    await expect(system).toHoldInFuzzing({ ...input, seed, runs: 1000 });
+  });
+  await fc.assert(property, { numRuns: 5, seed: 1 });
 });

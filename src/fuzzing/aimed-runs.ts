@@ -29,7 +29,7 @@ export function drawAimedRun(
   const { instance } = configuration;
   const drawn = configuration.drawRun(random);
   if (!canAim(instance) || drawn.operations === undefined) return undefined;
-  const base = { ...drawn, operations: allOperations(instance, drawn, random) };
+  const base = { ...drawn, operations: allOperations(configuration, drawn, random) };
   if (base.operations.length === 0) return undefined;
   const context = contextOf(configuration, random);
   const administrative = base.operations.filter(

@@ -24,6 +24,7 @@ const knownOptions = {
   order: true,
   gapsUpToMs: true,
   workload: true,
+  operations: true,
   operationsAtMost: true,
 } as const;
 
@@ -31,9 +32,9 @@ const knownOptions = {
  * An arbitrary for timed runs with many rounds of faults. Each value is an options object for `run`. Shrinks to few
  * faults and operations.
  *
- *     test.prop([nemesisRuns(system)])('survives', (options) => {
- *       expect(run(system, options).verdict).not.toBe('violated');
- *     });
+ *     await fc.assert(fc.property(nemesisRuns(system), (options) => {
+ *       expect(system).toHoldInRun(options);
+ *     }));
  */
 export function nemesisRuns(
   system: AnySystem,
@@ -54,9 +55,9 @@ export function nemesisRuns(
 /**
  * An arbitrary for untimed random walks, which `runWalk` executes. Shrinks to few decisions.
  *
- *     test.prop([walks(system)])('is safe', (walk) => {
- *       expect(runWalk(system, walk).verdict).toBe('holds');
- *     });
+ *     await fc.assert(fc.property(walks(system), (walk) => {
+ *       expect(system).toHoldInRun(walk);
+ *     }));
  *
  * Throws a UserError for a system that depends on time.
  */

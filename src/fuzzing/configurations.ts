@@ -10,6 +10,7 @@ import type { AnySystem } from '../model/system/system.ts';
 import { failingNodes } from '../simulator/faults/failing-nodes.ts';
 import { faultModelOf } from '../simulator/faults/fault-model.ts';
 import { situationOf } from '../simulator/run-settings.ts';
+import { suitsOperations } from './operations.ts';
 import { type GeneratedRun, type ScenarioOptions, scenarios } from './scenarios.ts';
 
 /** The system with one choice of parameters. */
@@ -17,6 +18,8 @@ export interface Configuration {
   readonly instance: Instance;
   /** The nodes that may crash. */
   readonly crashing: readonly string[];
+  /** The caller's operations, which replace the declared ones. */
+  readonly operations: Workload | undefined;
   /** Generates a run without faults: its seed, parameters and operations. */
   readonly drawRun: (random: Random) => GeneratedRun;
 }
@@ -49,11 +52,13 @@ export function configurationGenerator(
     if (drawnValues.length === 0) return base;
     try {
       const parameters = { ...Object.fromEntries(drawnValues), ...options.parameters };
-      return configurationOf(system, options, parameters);
+      const drawn = configurationOf(system, options, parameters);
+      const { instance, operations } = drawn;
+      if (!operations || suitsOperations(instance, base.instance, operations)) return drawn;
     } catch (error) {
       if (!isUserError(error)) throw error;
-      return buildValid(drawnValues.slice(0, -1));
     }
+    return buildValid(drawnValues.slice(0, -1));
   };
   return (random) => {
     const drawnValues: Record<string, ParameterValue> = {};
@@ -106,6 +111,7 @@ function configurationOf(
   return {
     instance,
     crashing: failingNodes(instance).filter((id) => hasCrashes || recovering.includes(id)),
+    operations: options.operations,
     drawRun(random) {
       const seed = Math.floor(random() * 2 ** 31);
       // Takes the largest of a few sampled workloads, since a random subset of the operations is often too small to

@@ -16,6 +16,7 @@ export const knownOptions = {
   beginsBeforeMs: true,
   lastsAtMostMs: true,
   workload: true,
+  operations: true,
   everyFaultEnds: true,
   order: true,
   gapsUpToMs: true,

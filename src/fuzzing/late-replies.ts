@@ -34,7 +34,7 @@ export function drawLateReplies(
   if (!canHoldReplies(configuration.instance)) return undefined;
   const context = contextOf(configuration, random);
   const drawn = configuration.drawRun(random);
-  const operations = drawn.operations && allOperations(configuration.instance, drawn, random);
+  const operations = drawn.operations && allOperations(configuration, drawn, random);
   const base = { ...drawn, ...(operations && { operations }) };
   const ofClients = (operations ?? []).filter(
     ({ process }) => !context.servers.includes(nodeOfAddress(process)),

@@ -67,8 +67,14 @@ function sampleOf(
 ): LateWork | undefined {
   const { system, parameters } = instance;
   const { named } = situationOf(system, options);
-  const base = { seed: 1, parameters, ...(named && { scenario: named.name }) };
-  const { pace, lateWorkMs } = calibrationOf(system, base);
+  const { operations } = options;
+  const base = {
+    seed: 1,
+    parameters,
+    ...(named && { scenario: named.name }),
+    ...(operations && { operations }),
+  };
+  const { pace, lateWorkMs } = calibrationOf(system, base, operations);
   const { timersUpToMs, settleWithinMs } = system.execution as OpaqueExecution;
   const endUs = work.at(-1)?.atUs ?? 0;
   const polls = work.filter(({ atUs = 0 }) => atUs > Math.max(endUs / 2, 1000 * quietMs));

@@ -24,9 +24,18 @@ export function lookAheadOf(
   return system.execution && { pace: { ...calibrationOf(system, options).pace, isTentative } };
 }
 
-export function calibrationOf(system: AnySystem, options: RunOptions): Calibration {
+/** The run has the declared operations, or else `operations`; those of `options` may be a generated few. */
+export function calibrationOf(
+  system: AnySystem,
+  options: RunOptions,
+  operations?: RunOptions['operations'],
+): Calibration {
   const { named, instance } = situationOf(system, options);
-  const situation = { parameters: instance.parameters, ...(named && { scenario: named.name }) };
+  const situation = {
+    parameters: instance.parameters,
+    ...(named && { scenario: named.name }),
+    ...(operations && { operations }),
+  };
   const key = JSON.stringify(situation);
   const known = calibrations.get(system) ?? new Map<string, Calibration>();
   calibrations.set(system, known);

@@ -1,9 +1,10 @@
 /** Arbitraries for client operations: which ones are started, in which order, and with which gaps. */
 import fc from 'fast-check-4';
 import { UserError } from '../model/data/errors.ts';
+import { canonical } from '../model/data/plain-data.ts';
 import type { Loops } from '../model/situation/loops.ts';
 import type { PlannedOperation, Scenario, Workload } from '../model/situation/scenario.ts';
-import { declaredOperations } from '../model/situation/workload.ts';
+import { declaredOperations, withWorkload } from '../model/situation/workload.ts';
 import { fuzzProfileOf } from '../model/system/fuzz-profile.ts';
 import type { Instance } from '../model/system/instance.ts';
 import type { AnySystem } from '../model/system/system.ts';
@@ -31,6 +32,11 @@ export interface OperationOptions {
    * operations and whether they are open-loop or closed-loop; the times are generated.
    */
   readonly workload?: Loops;
+  /**
+   * The operations to choose from, in place of those of the processes or the scenario. A quarter of the workloads are
+   * this list as it stands, with its times.
+   */
+  readonly operations?: Workload;
   /** The maximum number of operations for each client and loop. Default 5. */
   readonly operationsAtMost?: number;
 }
@@ -39,9 +45,9 @@ export interface OperationOptions {
  * An arbitrary for workloads, to pass to `run(system, { operations })`. Shrinks towards few operations and no gaps. If
  * no process declares operations, the workload is always empty.
  *
- *     test.prop([operations(system), fc.nat()])('no debt', (operations, seed) => {
- *       expect(run(system, { seed, operations }).verdict).toBe('holds');
- *     });
+ *     await fc.assert(fc.property(operations(system), fc.nat(), (operations, seed) => {
+ *       expect(system).toHoldInRun({ seed, operations });
+ *     }));
  *
  * A list cannot contain retries: `scenarios` keeps the loops of a workload with retries. Throws a UserError for an
  * invalid parameter or option.
@@ -57,9 +63,13 @@ export function operations(system: AnySystem, options: OperationOptions = {}): A
   const { gapsUpToMs, operationsAtMost } = operationBounds(options);
   const { instance, named } = situationOf(system, options);
   const loops = options.workload ?? named?.scenario.workload;
-  if (loops !== undefined)
+  const given = options.operations;
+  if (loops !== undefined && given === undefined)
     return portable(operationsArbitrary(instance, loops, { gapsUpToMs, operationsAtMost }));
-  const lists = operationsByProcess(instance, named?.scenario);
+  const lists =
+    given === undefined
+      ? operationsByProcess(instance, named?.scenario)
+      : operationsByProcess(withWorkload(instance, options), undefined);
   const anyGap = fc.integer({ min: 0, max: gapsUpToMs });
   // Few runs would rarely have two operations within a round trip of each other.
   const gap = fuzzProfileOf(system).hasSlowRuns
@@ -79,7 +89,9 @@ export function operations(system: AnySystem, options: OperationOptions = {}): A
           chosen.map((planned, index) => ({ ...planned, afterMs: gaps[index] ?? 0 })),
       ),
   );
-  return portable(fc.tuple(...perProcess)).map((workloads) => workloads.flat());
+  const generated = fc.tuple(...perProcess).map((workloads): Workload => workloads.flat());
+  if (given === undefined) return portable(generated);
+  return portable(fc.oneof({ arbitrary: generated, weight: 3 }, fc.constant(given)));
 }
 
 /** Returns the limits for pauses and operations. Throws a UserError for an invalid value. */
@@ -95,6 +107,29 @@ export function operationBounds({ gapsUpToMs = 200, operationsAtMost = 5 }: Oper
       'invalid-workload',
     );
   return { gapsUpToMs, operationsAtMost };
+}
+
+/**
+ * Whether operations that were written for `base` also suit an instance with other parameters. It must have the nodes
+ * that they name, and declare all that `base` does: a parameter that removes an operation may remove its key or order.
+ */
+export function suitsOperations(other: Instance, base: Instance, given: Workload): boolean {
+  const text = JSON.stringify(given);
+  const nodes = new Set(other.nodes.map(({ id }) => id));
+  const processes = new Set(
+    other.nodes.flatMap((node) => node.processes.map(({ address }) => address)),
+  );
+  const [kept, declared] = [declaredOperations(other), declaredOperations(base)];
+  const keepsDeclared = (process: string): boolean => {
+    const keys = new Set(kept.get(process)?.map((operation) => canonical(operation)));
+    return (declared.get(process) ?? []).every((operation) => keys.has(canonical(operation)));
+  };
+  return (
+    base.nodes.every(({ id }) => nodes.has(id) || !text.includes(JSON.stringify(id))) &&
+    [...new Set(given.map(({ process }) => process))].every(
+      (process) => processes.has(process) && keepsDeclared(process),
+    )
+  );
 }
 
 type UntimedOperation = Omit<PlannedOperation, 'afterMs'>;

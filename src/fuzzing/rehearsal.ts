@@ -3,7 +3,7 @@ import { integerBetween, type Random } from '../model/data/random-choice.ts';
 import type { NodeId } from '../model/machine/effects.ts';
 import type { Executed } from '../model/node/node.ts';
 import type { Workload } from '../model/situation/scenario.ts';
-import { declaredOperations } from '../model/situation/workload.ts';
+import { declaredOperations, withWorkload } from '../model/situation/workload.ts';
 import type { Instance } from '../model/system/instance.ts';
 import { simulate } from '../simulator/run.ts';
 import { scenarioOf } from '../simulator/run-settings.ts';
@@ -51,12 +51,21 @@ export function contextOf({ instance, crashing }: Configuration, random: Random)
   return { instance, crashing, servers: serversOf(instance), timeoutMs, random };
 }
 
-/** All declared operations, since few leave nothing to aim at. A scenario with a workload of its own keeps the drawn ones. */
-export function allOperations(instance: Instance, drawn: GeneratedRun, random: Random): Workload {
+/** All given or declared operations, since few leave nothing to aim at. A scenario with a workload of its own keeps the drawn ones. */
+export function allOperations(
+  { instance, operations: given }: Configuration,
+  drawn: GeneratedRun,
+  random: Random,
+): Workload {
   const { scenario } = scenarioOf(instance.system, drawn.scenario) ?? {};
-  if (scenario?.operations !== undefined || scenario?.workload !== undefined)
+  if (given === undefined && (scenario?.operations ?? scenario?.workload) !== undefined)
     return drawn.operations ?? [];
-  return [...declaredOperations(instance)].flatMap(([process, operations]) =>
-    operations.map((operation) => ({ process, operation, afterMs: integerBetween(0, 50, random) })),
+  return [...declaredOperations(withWorkload(instance, { operations: given }))].flatMap(
+    ([process, operations]) =>
+      operations.map((operation) => ({
+        process,
+        operation,
+        afterMs: integerBetween(0, 50, random),
+      })),
   );
 }

@@ -44,9 +44,9 @@ export interface GeneratedRun extends PresetSettings {
  * which are added to those of the scenario; and the operations. Shrinks towards few operations and few, early, short
  * faults.
  *
- *     test.prop([scenarios(system)])('survives', (scenario) => {
- *       expect(run(system, scenario).verdict).toBe('holds');
- *     });
+ *     await fc.assert(fc.property(scenarios(system), (options) => {
+ *       expect(system).toHoldInRun(options);
+ *     }));
  *
  * Throws a UserError for an invalid parameter, scenario, preset or option.
  */
@@ -62,10 +62,11 @@ export function scenarios(
     ...latenciesWithinDurations(instance, named?.scenario),
   };
   const loops = options.workload ?? named?.scenario.workload;
-  const hasOperations = loops !== undefined || declaredOperations(instance).size > 0;
+  const hasOperations =
+    (options.operations ?? loops) !== undefined || declaredOperations(instance).size > 0;
   const workload: fc.Arbitrary<Pick<GeneratedRun, 'operations' | 'workload'>> = !hasOperations
     ? fc.constant({})
-    : loops !== undefined && hasRetries(loops)
+    : options.operations === undefined && loops !== undefined && hasRetries(loops)
       ? generatedLoops(loops, operationBounds(options)).map((generated) => ({
           workload: generated,
         }))

@@ -7,6 +7,7 @@ import { suggestion, UserError } from '../model/data/errors.ts';
 import type { TraceEntry } from '../model/relation/trace.ts';
 import type { Fault, Schedule } from '../model/situation/faults.ts';
 import type { Loops } from '../model/situation/loops.ts';
+import type { Workload } from '../model/situation/scenario.ts';
 import { fuzzProfileOf } from '../model/system/fuzz-profile.ts';
 import type { Instance } from '../model/system/instance.ts';
 import type { AnySystem } from '../model/system/system.ts';
@@ -52,6 +53,8 @@ export interface ScheduleOptions {
   readonly lastsAtMostMs?: number;
   /** The workload of the sample run from which crash points are taken. Default: the scenario's workload. */
   readonly workload?: Loops;
+  /** The operations of that run, in place of a workload. */
+  readonly operations?: Workload;
   /** Every fault ends: crashed nodes restart, partitions heal. Default false: some are permanent. */
   readonly everyFaultEnds?: boolean;
 }
@@ -60,9 +63,9 @@ export interface ScheduleOptions {
  * An arbitrary for fault schedules that are valid for the system. Crash points come first, then the other faults in
  * time order. Shrinks to few faults, few nodes, and early and short times; times are whole milliseconds.
  *
- *     test.prop([schedules(system), fc.integer()])('agreement', (faults, seed) => {
- *       expect(run(system, { seed, faults }).verdict).toBe('holds');
- *     });
+ *     await fc.assert(fc.property(schedules(system), fc.nat(), (faults, seed) => {
+ *       expect(system).toHoldInRun({ seed, faults });
+ *     }));
  *
  * A property test makes only a hundred runs by default, so some schedules consist of the fault most likely to expose a
  * bug: a single crash right before or after a log write, followed by a restart. Throws a UserError for an invalid
@@ -108,7 +111,7 @@ function partsOf(system: AnySystem, options: ScheduleOptions): Parts {
   const sample = () =>
     (sampled ??= survey
       ? [...(startMs > 0 ? [] : survey.start), ...survey.work]
-      : sampleTrace(system, situation, options.workload));
+      : sampleTrace(system, situation, options));
   const { faultBounds, slowNodes } = fuzzProfileOf(system);
   const defaults = faultBounds(() =>
     sample().map((entry) => ({ ...entry, atUs: (entry.atUs ?? 0) - 1000 * startMs })),
@@ -196,12 +199,13 @@ function defaultKinds(instance: Instance): readonly Fault['fault'][] {
 function sampleTrace(
   system: AnySystem,
   { instance, named }: Situation,
-  workload: Loops | undefined,
+  { workload, operations }: ScheduleOptions,
 ): readonly TraceEntry[] {
   const { parameters } = instance;
   const runOptions = {
     ...(named === undefined ? {} : { scenario: named.name }),
     ...(workload === undefined ? {} : { workload }),
+    ...(operations === undefined ? {} : { operations }),
   };
   return runUntilStorm(system, { seed: 1, ...runOptions, parameters, trace: true }).done.trace;
 }

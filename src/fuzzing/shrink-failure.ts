@@ -125,7 +125,11 @@ function isLastOfProcess({ operations = [] }: GeneratedRun, index: number): bool
   return operations.slice(index + 1).every(({ process }) => process !== operations[index]?.process);
 }
 
-function shrinkWalk(system: AnySystem, walk: GeneratedWalk, property: string): Counterexample {
+export function shrinkWalk(
+  system: AnySystem,
+  walk: GeneratedWalk,
+  property: string,
+): Counterexample {
   const instance = instanceOf(system, walk);
   let steps = 0;
   const follow = (candidate: GeneratedWalk): FollowedWalk & { readonly fails: boolean } => {

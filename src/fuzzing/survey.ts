@@ -13,7 +13,7 @@ import type { Run, RunOptions } from '../simulator/options.ts';
 import { situationOf } from '../simulator/run-settings.ts';
 import { runUntilStorm } from './storms.ts';
 
-type SurveyOptions = Pick<RunOptions, 'scenario' | 'parameters' | 'workload'>;
+type SurveyOptions = Pick<RunOptions, 'scenario' | 'parameters' | 'workload' | 'operations'>;
 
 export interface Survey {
   /** Why the system is vacuous, if it is. */
@@ -38,7 +38,12 @@ const surveys = new WeakMap<AnySystem, Map<string, Survey>>();
 /** Undefined for a model. */
 export function surveyOf(system: AnySystem, options: SurveyOptions): Survey | undefined {
   if (system.execution === undefined) return undefined;
-  const key = JSON.stringify([options.scenario, options.parameters, options.workload]);
+  const key = JSON.stringify([
+    options.scenario,
+    options.parameters,
+    options.workload,
+    options.operations,
+  ]);
   const known = surveys.get(system) ?? new Map<string, Survey>();
   const survey = known.get(key) ?? makeSurvey(system, system.execution, options);
   surveys.set(system, known.set(key, survey));
@@ -52,6 +57,7 @@ function makeSurvey(system: AnySystem, execution: OpaqueExecution, options: Surv
     parameters: instance.parameters,
     ...(named && { scenario: named.name }),
     ...(options.workload && { workload: options.workload }),
+    ...(options.operations && { operations: options.operations }),
     faults: named?.scenario.faults?.length ? [{ fault: 'heal' } as const] : [],
   });
   // The later runs look ahead, since the only work may be that of an hourly job.

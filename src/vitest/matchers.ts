@@ -3,15 +3,31 @@
  *
  * `expect.extend(matchers); expect(system).toHold({ scope: { crashes: 1 } });`
  */
+
+import { setImmediate } from 'node:timers/promises';
 import type {} from 'vitest';
 import { counterexampleText, reportedProperty } from '../cli/output/check-counterexample.ts';
 import { checkSummary, remarksText } from '../cli/output/check-summary.ts';
 import { describeVerdict } from '../cli/output/fuzz-output.ts';
 import { propertyLocation } from '../cli/output/property-location.ts';
-import { describeRunVerdict, withReportedVerdict } from '../cli/output/run-verdict.ts';
+import {
+  describeRunVerdict,
+  nothingEvaluatedMessage,
+  violatedNames,
+  withReportedVerdict,
+} from '../cli/output/run-verdict.ts';
 import { sections, summaryText } from '../cli/output/summary.ts';
 import { failureText } from '../cli/output/trace-text.ts';
-import type { FuzzOptions } from '../fuzzing/index.ts';
+import { stuckFailure } from '../fuzzing/attempt.ts';
+import {
+  type FuzzOptions,
+  type FuzzResult,
+  fuzzing,
+  type GeneratedWalk,
+  runWalk,
+} from '../fuzzing/index.ts';
+import { shrinkWalk } from '../fuzzing/shrink-failure.ts';
+import type { Counterexample } from '../fuzzing/violation.ts';
 import {
   type AnySystem,
   type AnyTransitionSystem,
@@ -33,9 +49,9 @@ declare module 'vitest' {
   interface Matchers<T = any> {
     /** Verifies the system as the `check` command does. Passes only if every property holds; `unknown` fails too. */
     toHold(options?: VerifyOptions): void;
-    /** Runs the system once. Passes only if no property is violated and the run is not stuck; `unknown` fails too. */
-    toHoldInRun(options: RunOptions): void;
-    /** Fuzzes the system as the `fuzz` command does. It needs fast-check, and must be awaited. */
+    /** Runs the system once, or follows a walk. Passes only if no property is violated and the run is not stuck; `unknown` fails too. */
+    toHoldInRun(options: RunOptions | GeneratedWalk): void;
+    /** Fuzzes the system as the `fuzz` command does. It must be awaited. */
     toHoldInFuzzing(options?: FuzzOptions): Promise<void>;
   }
 }
@@ -112,28 +128,25 @@ export const matchers = {
     options: FuzzOptions = {},
   ): Promise<MatcherResult> {
     const system = requireSystem(received, 'toHoldInFuzzing');
-    const { fuzz } = await import('../fuzzing/index.ts');
-    const result = withReportedVerdict(fuzz(system, options));
+    // Vitest 3 fails a worker that does not answer for a minute, and a property test makes many calls in a row.
+    await setImmediate();
+    const result = withReportedVerdict(fuzzUntilViolation(system, options));
     return resultOf(result.verdict, this, () => {
-      const failures = result.violations.slice(0, 1).flatMap(({ runFile, property, error }) => [
-        failureText(
-          explain(system, runFile),
-          {
-            title: 'Shrunk counterexample',
-            name: error ?? property,
-            locate: locatorFor(this),
-            showsAllSteps: false,
-          },
-          io,
-        ),
-        replayText(system, runFile, this.testPath),
-      ]);
-      return sections(...failures, summaryText(result.verdict, describeVerdict(result), [], io));
+      const [first] = result.violations;
+      return sections(
+        first && shrunkFailureText(system, first, this),
+        summaryText(result.verdict, describeVerdict(result), [], io),
+      );
     });
   },
 
-  toHoldInRun(this: MatcherContext, received: unknown, options: RunOptions): MatcherResult {
+  toHoldInRun(
+    this: MatcherContext,
+    received: unknown,
+    options: RunOptions | GeneratedWalk,
+  ): MatcherResult {
     const system = requireSystem(received, 'toHoldInRun');
+    if (isWalk(options)) return walkResult(system, options, this);
     const result = withReportedVerdict(run(system, options));
     // The messages of real services are named by their code, so an edit can remove the point of a fault unnoticed.
     const [missed] = system.execution === undefined ? [] : result.unreached;
@@ -163,3 +176,53 @@ export const matchers = {
     });
   },
 };
+
+/** Only one violation is printed, and fast-check repeats a failing campaign for each input that it shrinks. */
+function fuzzUntilViolation(system: AnySystem, options: FuzzOptions): FuzzResult {
+  const campaign = fuzzing(system, options);
+  let step = campaign.next();
+  while (step.done !== true) step = campaign.next(step.value.violations > 0);
+  return step.value;
+}
+
+const isWalk = (options: RunOptions | GeneratedWalk | undefined): options is GeneratedWalk =>
+  (options as Partial<GeneratedWalk> | undefined)?.decisions !== undefined;
+
+function walkResult(
+  system: AnySystem,
+  walk: GeneratedWalk,
+  context: MatcherContext,
+): MatcherResult {
+  const { verdict, properties, reason } = withReportedVerdict(runWalk(system, walk));
+  return resultOf(verdict, context, () => {
+    const [property = stuckFailure] = violatedNames(properties);
+    const lines = {
+      holds: 'holds: no property was violated in this walk',
+      violated: `violated in this walk: ${property}`,
+      unknown:
+        reason === undefined ? nothingEvaluatedMessage('in this walk') : `unknown: ${reason}`,
+    };
+    return sections(
+      verdict === 'violated' &&
+        shrunkFailureText(system, shrinkWalk(system, walk, property), context),
+      summaryText(verdict, lines[verdict], [], io),
+    );
+  });
+}
+
+function shrunkFailureText(
+  system: AnySystem,
+  { runFile, property, error }: Counterexample,
+  context: MatcherContext,
+): string {
+  const options = {
+    title: 'Shrunk counterexample',
+    name: error ?? property,
+    locate: locatorFor(context),
+    showsAllSteps: false,
+  };
+  return sections(
+    failureText(explain(system, runFile), options, io),
+    replayText(system, runFile, context.testPath),
+  );
+}

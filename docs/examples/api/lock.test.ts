@@ -1,6 +1,6 @@
 import { schedules } from 'counterpoint/fuzzing';
 import { matchers } from 'counterpoint/vitest';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { system } from './lock.ts';
 
@@ -10,10 +10,10 @@ test('mutual exclusion holds in every execution with one crash', () => {
   expect(system).toHold({ scope: { crashes: 1 } });
 });
 
-test('it holds under generated faults with five clients', () => {
+test('it holds under generated faults with five clients', async () => {
   const parameters = { clients: 5 };
   const property = fc.property(schedules(system, { parameters }), fc.nat(), (faults, seed) => {
     expect(system).toHoldInRun({ seed, parameters, faults });
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });

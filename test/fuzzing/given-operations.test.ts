@@ -1,0 +1,100 @@
+/** The option `operations` of fuzzing, with which fast-check draws what the clients do. */
+import { integer, run, type Workload } from 'counterpoint';
+import { fuzz, nemesisRuns, operations, runWalk } from 'counterpoint/fuzzing';
+import { raft } from 'counterpoint/protocols';
+import fc from 'fast-check';
+import seedrandom from 'seedrandom';
+import { expect, test } from 'vitest';
+import { drawAimedRun } from '../../src/fuzzing/aimed-runs.ts';
+import { configurationGenerator } from '../../src/fuzzing/configurations.ts';
+import { drawLateReplies } from '../../src/fuzzing/late-replies.ts';
+import { smallConfigurations } from '../../src/fuzzing/portfolio.ts';
+import { strategyNames } from '../../src/fuzzing/strategy.ts';
+import { tillSystem } from './till.ts';
+
+const of = (process: string, ...types: string[]): Workload =>
+  types.map((type) => ({ process, operation: { type } }));
+
+// A crash empties the till.
+const till = { ...tillSystem, fuzz: { excludedFaults: ['crash'] } } as const;
+
+test.each(strategyNames)(
+  '%s finds a debt exactly if the customer takes out more than was paid in',
+  (strategy) => {
+    const types = fc.array(fc.constantFrom('PAY_IN', 'TAKE_OUT'), { maxLength: 4 });
+    const property = fc.property(types, (drawn) => {
+      let coins = 0;
+      const hasDebt = drawn.some((type) => (type === 'PAY_IN' ? ++coins : --coins) < 0);
+      const options = { operations: of('c2', ...drawn), strategies: [strategy], runs: 20 };
+      const { verdict, violations } = fuzz(till, options);
+      expect(verdict).toBe(hasDebt ? 'violated' : 'holds');
+      for (const { walk, seed, parameters, faults, operations = [], weather } of violations) {
+        const repeated = walk
+          ? runWalk(till, walk)
+          : run(till, { seed, parameters, faults, operations, ...weather });
+        expect(repeated.verdict).toBe('violated');
+      }
+    });
+    fc.assert(property, { seed: 1, numRuns: 8 });
+  },
+);
+
+test.each(Object.entries({ drawAimedRun, drawLateReplies }))(
+  '%s starts only given operations',
+  (_, draw) => {
+    const given = ['c1', 'c1', 'c2'].map((process) => ({
+      process,
+      operation: { type: 'SUBMIT', command: 'own' },
+    }));
+    const random = seedrandom.alea('1');
+    const configuration = configurationGenerator(raft, {
+      parameters: { clients: 2 },
+      operations: given,
+    });
+    const runs = Array.from({ length: 4 }, () => draw(configuration(random), random));
+    const started = runs.flatMap((drawn) => drawn?.operations ?? []);
+    expect(new Set(started.map(({ operation }) => JSON.stringify(operation)))).toEqual(
+      new Set(['{"type":"SUBMIT","command":"own"}']),
+    );
+  },
+);
+
+test('some workloads are the list with its times', () => {
+  const late = [{ process: 'c1', operation: { type: 'PAY_IN' }, afterMs: 5000 }];
+  expect(
+    fc.sample(operations(till, { operations: late }), { seed: 1, numRuns: 20 }),
+  ).toContainEqual(late);
+});
+
+test('they replace the workload of the scenario', () => {
+  const workload = [{ loop: 'closed', mix: [{ operation: { type: 'PAY_IN' } }] }] as const;
+  const paying = { ...till, scenarios: { paying: { description: 'Deposits.', workload } } };
+  expect(fuzz(paying, { runs: 10 }).verdict).toBe('holds');
+  expect(fuzz(paying, { runs: 10, operations: of('c1', 'TAKE_OUT') }).verdict).toBe('violated');
+});
+
+test('a smaller system is tried only if it has what the operations name', () => {
+  const system = { ...till, parameters: { customers: integer(2, { min: 1 }) } };
+  const smallFor = (operations: Workload) => smallConfigurations(system as never, { operations });
+  expect(smallFor(of('c1', 'PAY_IN'))).toEqual([{ customers: 1 }]);
+  expect(smallFor(of('c2', 'PAY_IN'))).toEqual([]);
+  expect(smallFor([{ process: 'c1', operation: { type: 'PAY_IN', for: 'c2' } }])).toEqual([]);
+});
+
+test('the declared values of parameters are tried, except those that remove a client of the list', () => {
+  const given = [{ process: 'c1', operation: { type: 'SUBMIT', command: 'x' } }];
+  const runs = fc.sample(nemesisRuns(raft, { operations: given }), { seed: 1, numRuns: 30 });
+  expect(new Set(runs.map(({ parameters }) => parameters?.clients ?? 1))).toEqual(
+    new Set([1, 2, 3]),
+  );
+});
+
+test('an invalid list is an error, and no violation', () => {
+  expect(() => fuzz(till, { operations: of('c9', 'PAY_IN') })).toThrow(
+    /"c9", which declares no operations/,
+  );
+  expect(() => fuzz(till, { operations: of('c1', 'STEAL') })).toThrow(/which c1 does not declare/);
+  expect(() => fuzz(till, { operations: [], workload: [{ loop: 'closed' }] })).toThrow(
+    /leave one of them out/,
+  );
+});
