@@ -1,7 +1,6 @@
-// Tests the package as a new user: packs the checkout, installs it in an empty folder and uses it there;
-// then installs it from git.
+// Tests the package as a new user: packs the checkout, installs it in an empty folder and uses it there.
+// With --git, it also installs it from git, which builds it again.
 
-import { execFileSync } from 'node:child_process';
 import {
   cpSync,
   existsSync,
@@ -15,19 +14,30 @@ import {
 } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { dirname, join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { parseArgs } from 'node:util';
 import { publint } from 'publint';
 import { formatMessage } from 'publint/utils';
+import {
+  copyCheckoutService,
+  expectCommands,
+  manifestOf,
+  npm,
+  packInto,
+  root,
+  run,
+  step,
+} from './user-project.mjs';
 
-const root = fileURLToPath(new URL('..', import.meta.url));
+const { values: options } = parseArgs({
+  options: { tarball: { type: 'string' }, git: { type: 'boolean' } },
+});
 const packageJson = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
 const tempDir = mkdtempSync(join(tmpdir(), 'counterpoint-package-'));
 
 try {
-  step('npm pack');
-  const packageDir = copyOfCheckout();
-  const tarball = pack(packageDir);
+  const tarball = resolve(options.tarball ?? packInto(tempDir));
   step('publint');
   await lintPackage(tarball);
   step('npm install of the packed file in an empty folder');
@@ -45,31 +55,13 @@ try {
   checkTypes(projectDir);
   step('npm install beside older versions of the peers');
   checkOldPeers(tarball);
-  step('npm install from git in an empty folder');
-  installFromGit();
-  console.log('check:package: the package works, packed and from git');
+  if (options.git) installFromGit();
+  console.log(`check:package: the package works, packed${options.git ? ' and from git' : ''}`);
 } catch (error) {
   console.error(`check:package: ${error.message}`);
   process.exitCode = 1;
 } finally {
   rmSync(tempDir, { recursive: true, force: true });
-}
-
-/** Packing replaces dist/ by the bundle, and other checks may be running from the checkout's. */
-function copyOfCheckout() {
-  const copy = join(tempDir, 'checkout');
-  const skipped = ['.ci', '.git', 'dist', 'node_modules', 'report'].map((name) => join(root, name));
-  cpSync(root, copy, { recursive: true, filter: (path) => !skipped.includes(path) });
-  npm(copy, ['ci']);
-  return copy;
-}
-
-function pack(packageDir) {
-  npm(packageDir, ['pack', '--pack-destination', tempDir]);
-  if (manifestOf(packageDir) !== manifestOf(root)) throw new Error('npm pack changed package.json');
-  const tarballs = readdirSync(tempDir).filter((name) => name.endsWith('.tgz'));
-  if (tarballs.length !== 1) throw new Error(`npm pack left ${tarballs.length} tarballs, not 1`);
-  return join(tempDir, tarballs[0]);
 }
 
 async function lintPackage(tarball) {
@@ -124,10 +116,6 @@ function checkNoInstallScript(packageDir) {
     if (name in scripts) throw new Error(`the packed package.json has the script ${name}`);
 }
 
-function manifestOf(packageDir) {
-  return readFileSync(join(packageDir, 'package.json'), 'utf8');
-}
-
 /** An application keeps its locked versions and is checked with them. An unsupported XState gets a message. */
 function checkOldPeers(tarball) {
   const projectDir = mkdtempSync(join(tempDir, 'application-'));
@@ -166,9 +154,6 @@ function checkEntryPoints(projectDir) {
   for (const path of Object.keys(packageJson.exports).filter(
     (entry) => entry !== './package.json',
   )) {
-    // Only fuzzing needs the optional peer dependency.
-    if (path === './fuzzing')
-      npm(projectDir, ['install', `fast-check@${packageJson.devDependencies['fast-check']}`]);
     const name = JSON.stringify(path.replace('.', 'counterpoint'));
     const script = `const required = Object.keys(require(${name}));
       import(${name}).then((all) => assert.deepEqual(required, Object.keys(all)));`;
@@ -240,23 +225,6 @@ function useOwnCompiler(folder) {
   );
 }
 
-/** The real service of the README needs no database or framework, unlike the one that `init` writes. */
-function copyCheckoutService(projectDir) {
-  const example = join(projectDir, 'node_modules/counterpoint/docs/examples/real-services');
-  cpSync(example, join(projectDir, 'checkout'), { recursive: true });
-}
-
-function expectCommands(projectDir, calls) {
-  for (const [line, expectedExitCode, expectedText] of calls) {
-    step(`npx counterpoint ${line}`);
-    // --no: if our package lacks its command, fail instead of fetching another package of that name.
-    const npmArguments = ['exec', '--no', '--', 'counterpoint', ...line.split(' ')];
-    const output = npm(projectDir, npmArguments, expectedExitCode).replace(/\s+/g, ' ');
-    if (!output.includes(expectedText))
-      throw new Error(`expected "${expectedText}" in the output:\n${output}`);
-  }
-}
-
 /** Copies the code of the last lesson into a file and runs the lesson's commands, as a reader would. */
 function followLesson(projectDir) {
   step('lesson 12, followed to its end');
@@ -324,10 +292,7 @@ export const system = defineSystem({ name: 'typed', nodes });
 
 /** dist/ is not in git: npm builds it in a clone that has the development dependencies. */
 function installFromGit() {
-  if (!existsSync(join(root, '.git'))) {
-    console.log('  this folder is not a git repository, so this step was skipped');
-    return;
-  }
+  step('npm install from git in an empty folder');
   const projectDir = install(`git+${pathToFileURL(root).href.replace(/\/$/, '')}`);
   checkContents(join(projectDir, 'node_modules/counterpoint'));
   copyCheckoutService(projectDir);
@@ -336,41 +301,4 @@ function installFromGit() {
     ['init real-services', 0, 'system.ts'],
     ['run checkout/system.ts --seed 1', 0, 'holds'],
   ]);
-}
-
-/** Runs npm through Node, because npm.cmd cannot be started without a shell on Windows. */
-function npm(folder, args, expectedExitCode = 0) {
-  const script = process.env.npm_execpath;
-  if (script === undefined) throw new Error('start this script with `npm run check:package`');
-  return run(process.execPath, [script, ...args], folder, expectedExitCode);
-}
-
-/** The output of the command. Throws if the exit code is not the expected one. */
-function run(command, args, folder, expectedExitCode = 0) {
-  // Remove the npm settings of this repository from the environment, since a new user has none of them.
-  const userEnvironment = Object.entries(process.env).filter(
-    ([name]) => !/^(npm_(config_local_prefix|package_|lifecycle_|command)|INIT_CWD)/i.test(name),
-  );
-  const commandLine = [command, ...args].join(' ');
-  let result = { status: 0, stdout: '' };
-  try {
-    result.stdout = execFileSync(command, args, {
-      cwd: folder,
-      env: Object.fromEntries(userEnvironment),
-      encoding: 'utf8',
-      stdio: ['ignore', 'pipe', 'pipe'],
-      timeout: 900_000,
-    });
-  } catch (error) {
-    result = error;
-  }
-  if (result.status === expectedExitCode) return result.stdout;
-  const output = `${result.stdout ?? ''}${result.stderr ?? ''}`.trim();
-  throw new Error(
-    `${commandLine}\nexited with ${result.status}, not ${expectedExitCode}\n${output || result.message}`,
-  );
-}
-
-function step(name) {
-  console.log(`- ${name}`);
 }

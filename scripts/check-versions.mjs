@@ -1,5 +1,6 @@
-// Runs the tests that depend on XState's internals or on fast-check with the oldest and the newest supported versions,
-// and checks that the command rejects machines of other versions without running their actions.
+// Tests the oldest and the newest supported versions of the peers, and that the command rejects machines of other
+// versions without running their actions. The newest are recorded, so that a release of theirs cannot fail a commit of
+// ours; --latest takes those of today.
 
 import { execFileSync, spawnSync } from 'node:child_process';
 import {
@@ -12,13 +13,27 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { join, resolve } from 'node:path';
+import { parseArgs } from 'node:util';
+import { followInstallationGuide } from './installation-guide.mjs';
+import { packInto, root } from './user-project.mjs';
 
-const supported = {
-  oldest: { xstate: '5.19.0', 'fast-check': '3.0.0' },
-  newest: { xstate: '5', 'fast-check': '4' },
+const { values: flags } = parseArgs({
+  options: { tarball: { type: 'string' }, latest: { type: 'boolean' } },
+});
+const recorded = {
+  node: '24.24.0',
+  xstate: '5.33.4',
+  'fast-check': '5.0.1',
+  vitest: '5.1.2',
+  typescript: '7.1.2',
+  '@types/node': '26.6.12',
 };
+/** All other tests run on the development dependencies, which are recent. */
+const supported = [
+  { xstate: '5.19.0', 'fast-check': '3.0.0' },
+  ...(flags.latest ? [{ xstate: '5' }] : []),
+];
 const unsupported = ['4.38.3', '5.18.2'];
 const tests = [
   'test/code/xstate/agreement',
@@ -30,23 +45,25 @@ const tests = [
   'test/checker/xstate-agreement',
   'test/simulator/behaviour-changes',
   'test/fuzzing/fuzz.test',
+  'test/fuzzing/portable.test',
 ];
 
-const root = fileURLToPath(new URL('..', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'counterpoint-versions-'));
 const aliasOf = (name, version) => `${name}-${version}`;
 const pathOf = (name, version) => join(folder, 'node_modules', aliasOf(name, version));
 
 try {
   install([
-    ...Object.values(supported).flatMap((versions) => Object.entries(versions)),
+    ...supported.flatMap((versions) => Object.entries(versions)),
     ...unsupported.map((version) => ['xstate', version]),
   ]);
   for (const version of unsupported) checkMachineOf(version, 2);
-  for (const versions of Object.values(supported)) {
+  for (const versions of supported) {
     checkMachineOf(versions.xstate, 0);
     runTests(versions);
   }
+  const tarball = resolve(flags.tarball ?? packInto(folder));
+  followInstallationGuide(tarball, flags.latest ? { node: '24' } : recorded);
   console.log('check:versions: the supported versions work, and the others are rejected');
 } catch (error) {
   console.error(`check:versions: ${error.message}`);
@@ -104,6 +121,6 @@ function runTests(versions) {
   const configPath = join(folder, 'vitest.config.mjs');
   writeFileSync(configPath, `export default ${JSON.stringify(config)};`);
   const vitest = join(root, 'node_modules/vitest/vitest.mjs');
-  const args = [vitest, 'run', '--config', configPath, ...process.argv.slice(2), ...tests];
+  const args = [vitest, 'run', '--config', configPath, ...tests];
   execFileSync(process.execPath, args, { cwd: root, stdio: 'inherit' });
 }

@@ -90,8 +90,6 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - uses: mamba-org/setup-micromamba@v2
-      # The container's user does not own the checkout, and `check:package` clones it.
-      - run: git config --global --add safe.directory '*'
       - run: npm ci
       - if: startsWith(matrix.script, 'check:')
         run: .ci/install-tools
@@ -113,6 +111,8 @@ jobs:
       - run: npm ci
       - run: .ci/install-tools
       - run: .ci/install-newest
+      # The container's user does not own the checkout, and the install from git clones it.
+      - run: git config --global --add safe.directory '*'
       - run: npm run test:deep -- --shard ${{ matrix.shard }}/12
 
   newest-xstate:

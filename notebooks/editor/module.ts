@@ -17,7 +17,7 @@ const modules: Readonly<Record<string, () => Promise<Exports>>> = {
   'counterpoint/patterns': () => import('counterpoint/patterns'),
   'counterpoint/protocols': () => import('counterpoint/protocols'),
   'counterpoint/simulator': () => import('counterpoint/simulator'),
-  'fast-check': () => import('fast-check'),
+  'fast-check': () => import('fast-check-4'),
   xstate: async () => {
     const xstate = await import('xstate');
     // Stub out `createActor`, as the CLI does, so that a module that starts its machine at the top level runs no

@@ -8,6 +8,7 @@ export const checks = [
   'released-cfda6005',
   'released-66b024bf',
   'released-a1e2f886',
+  'released-854df3f7',
 ];
 
 export interface AlteredRow {

@@ -163,7 +163,7 @@ describe('the pure modules', () => {
   });
 
   test('the built-in protocols load no more than that', () => {
-    const allowedPackages = ['seedrandom', 'xstate', 'fast-check'];
+    const allowedPackages = ['seedrandom', 'xstate'];
     for (const name of transitivePackages('src/protocols/index.ts'))
       expect(allowedPackages).toContain(name);
   });
