@@ -17,4 +17,5 @@ const exitCode = await main(argv, {
   // No Ctrl-C handler is needed here: the main thread terminates this worker.
   onInterrupt: () => () => {},
 });
-post({ kind: 'done', code: exitCode });
+// Node 24 aborts the process if a thread is terminated just as a module with a top-level await completes.
+setImmediate(() => post({ kind: 'done', code: exitCode }));

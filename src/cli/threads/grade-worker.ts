@@ -34,4 +34,6 @@ async function gradeFile({ name, file, cwd, calls }: GradeRequest): Promise<Grad
   }
 }
 
-parentPort?.postMessage(await gradeFile(workerData as GradeRequest));
+const result = await gradeFile(workerData as GradeRequest);
+// The module must complete before the thread is terminated; see command-worker.ts.
+setImmediate(() => parentPort?.postMessage(result));
