@@ -3,6 +3,7 @@
  * linearized after it.
  */
 import { canonical, type PlainData } from '../model/data/plain-data.ts';
+import { conflictSentence, findConflict } from './conflict.ts';
 import type { Model } from './model.ts';
 import { describeOperation, formatValue, type Operation } from './operation.ts';
 import type { LongestOrder, Search } from './search/search.ts';
@@ -69,8 +70,12 @@ export function explain<State>(
   const linearized = new Set(order);
   const called = operations.filter(({ invoked }) => invoked <= end);
   const state = linearization.at(-1)?.state ?? toPlainData(model.init);
-  const describe = (operation: Operation): string =>
-    model.describe?.(operation) ?? describeOperation(operation);
+  const conflict = findConflict(
+    model,
+    blocked,
+    linearization.map(({ operation }) => operation),
+    [model.init, ...order.map((_, position) => states.state(furthest.states[position] as number))],
+  );
   return {
     ...(key === undefined ? {} : { key }),
     linearization,
@@ -83,22 +88,19 @@ export function explain<State>(
         !linearized.has(operationIndex),
     ),
     prefix: called.length,
-    sentence: explanationSentence(describe(blocked), blocked, called, linearization, state),
+    sentence: conflict
+      ? conflictSentence(model, blocked, conflict)
+      : generalSentence(model, blocked, state),
   };
 }
 
-function explanationSentence(
-  description: string,
-  { process }: Operation,
-  called: readonly Operation[],
-  linearization: readonly Placement[],
-  state: PlainData,
-): string {
+function generalSentence<State>(model: Model<State>, blocked: Operation, state: PlainData): string {
+  const description = model.describe?.(blocked) ?? describeOperation(blocked);
   const text = formatValue(state);
   const stateText = text.length > 60 ? `...${text.slice(-57)}` : text;
   return (
-    `${description} of process ${process} cannot be linearized: the longest valid order has ${linearization.length} of ` +
-    `the ${called.length} operations invoked before that response, and the state after it is ${stateText}`
+    `${description} of process ${blocked.process} cannot be linearized: no order of the operations explains it ` +
+    `along with the other responses; a possible state before it is ${stateText}`
   );
 }
 

@@ -69,7 +69,7 @@ export function formatValue(value: unknown): string {
 /**
  * Formats a value for messages. Long values are cut in the middle, since the end of an appended string matters most.
  */
-function abbreviate(value: PlainData): string {
+export function abbreviate(value: PlainData): string {
   const text = formatValue(value);
   if (text.length <= maxValueLength) return text;
   return `${text.slice(0, 20)}...${text.slice(-(maxValueLength - 23))}`;

@@ -174,7 +174,7 @@ describe('of the published register systems', () => {
     expect(replayed.violated).toEqual(['linearizable']);
     expect(replayed.explanations.linearizable).toEqual(property?.explanation);
     expect(story(replayed, { width: 1000 })).toContain(
-      'read() -> null of process client1 cannot be linearized',
+      'client1 read null after its write of "A" had returned',
     );
   });
 

@@ -159,18 +159,14 @@ export function verdictsSentence(verdicts: readonly PropertyVerdict[]): string |
 const maxListedOperations = 8;
 
 /** Why the clients' history has no linearization. */
-export function historySentence({ sentence, order, blocked }: HistoryExplanation): string {
+export function historySentence({ sentence, order }: HistoryExplanation): string {
+  if (order.length <= 1) return `${sentence}.`;
   const described = order
     .slice(-maxListedOperations)
     .map(({ process, operation }) => `${operation} of ${process}`);
   const omittedCount = order.length - described.length;
   const omittedNote = omittedCount > 0 ? [`${omittedCount} more`] : [];
-  const longest =
-    described.length === 0
-      ? `No operation can be linearized before ${blocked.operation}.`
-      : `A longest valid order: ${[...omittedNote, ...described].join(', then ')}; here ${blocked.operation} of ` +
-        `${blocked.process} cannot be linearized.`;
-  return `${sentence}. ${longest}`;
+  return `${sentence}. A valid order until then: ${[...omittedNote, ...described].join(', then ')}.`;
 }
 
 /** The closing sentence of a replay, which states what the trace shows, such as a violated property. */
