@@ -2,6 +2,8 @@
 import { deltaDebug } from '../../model/data/delta-debugging.ts';
 import { isUserError } from '../../model/data/errors.ts';
 import { openImmediateChoices } from '../../model/relation/choices.ts';
+import type { Decision } from '../../model/relation/decision.ts';
+import { enabledDecisions } from '../../model/relation/enabled.ts';
 import { apply, initialState } from '../../model/relation/relation.ts';
 import { viewOf } from '../../model/relation/state-view.ts';
 import type { State } from '../../model/system/state.ts';
@@ -50,20 +52,36 @@ function prefixToViolation(
   return undefined;
 }
 
-function stateAfter(
-  { instance, scope }: CheckConfig,
-  before: State,
-  step: Decisions,
-): State | undefined {
+function stateAfter(config: CheckConfig, before: State, step: Decisions): State | undefined {
+  const { instance, scope } = config;
   pollBudget(8);
   try {
     let state = before;
-    for (const decision of step)
+    for (const decision of step) {
+      if (isLossOutOfScope(config, state, decision)) return undefined;
       ({ state } = apply(instance, state, decision, { copies: scope.copies }));
+    }
     return openImmediateChoices(instance, state).length === 0 ? state : undefined;
   } catch (error) {
     // The relation rejects a decision that is not enabled.
     if (isUserError(error)) return undefined;
     throw error;
   }
+}
+
+/** The relation drops any message, also once the crash or the partition that allowed the loss has been removed. */
+function isLossOutOfScope(
+  { instance, scope }: CheckConfig,
+  state: State,
+  decision: Decision,
+): boolean {
+  if (decision.type !== 'drop' || decision.cause === 'loss') return false;
+  const { from, to, message } = decision;
+  return !enabledDecisions(instance, state, { scope, timing: 'asynchronous' }).some(
+    (other) =>
+      other.type === 'drop' &&
+      other.from === from &&
+      other.to === to &&
+      other.message.type === message.type,
+  );
 }
