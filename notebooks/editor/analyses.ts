@@ -23,6 +23,7 @@ import {
   pluralize,
   propertyNote,
 } from '../../src/cli/output/formatting.ts';
+import { describeProtocolBounds } from '../../src/cli/output/protocol-bounds.ts';
 import {
   describeLargest,
   describeProved,
@@ -155,10 +156,11 @@ function checkSystem(
   });
   const parameters = describeSettings(result.parameters);
   const { growth, skipped, lostContexts = [], remarks = [], assumptions = [], calls } = result;
+  const reportedStage = stage === undefined ? undefined : stages[stage];
   const verdict = describeCheckVerdict(
     result,
-    undefined,
-    stage === undefined ? undefined : stages[stage],
+    describeProtocolBounds(result, system),
+    reportedStage,
   );
   const violated = result.properties
     .filter((each) => each.verdict === 'violated')
@@ -166,7 +168,7 @@ function checkSystem(
   const summary = {
     holds: describeHolds(result),
     violated: `violated: ${violated.join(', ')}`,
-    unknown: calls?.isDesign ? `unknown: ${describeUnknown(result, undefined)}` : verdict,
+    unknown: `unknown: ${describeUnknown(result, undefined, reportedStage)}`,
   }[result.verdict];
   const [proved, size] = [describeProved(result, chosenParameters), describeLargest(result)];
   const unproved = proved && describeUnproved(result).join('; ');
@@ -174,13 +176,12 @@ function checkSystem(
   const { missed, others } = calls?.isDesign
     ? blindSpots(result, processKinds(system, result))
     : { missed: [], others: assumptions };
-  const timeouts = calls?.timeouts === undefined ? '' : `timeouts <= ${calls.timeouts}`;
   return analysisFor(system as AnySystem, {
     verdict: result.verdict,
     summary,
     scope: calls?.isDesign
       ? describeDesignBounds(result)
-      : nonEmpty([verdict.slice(summary.length).replace(/^[;,]/, ''), timeouts]).join('; '),
+      : verdict.slice(summary.length).replace(/^;? /, ''),
     notes: nonEmpty([
       `${describeStateCounts(result)}.`,
       parameters && `Parameters: ${parameters}`,

@@ -162,7 +162,9 @@ describe('check', () => {
     const line = 'check calibration/fischer --set wait=1 --scope latency=2..';
     const { code, out } = await counterpoint(splitArguments(line), { width: 200 });
     expect(code).toBe(1);
-    expect(out).toContain('tickMs 10, latency 2.., forceLatency 0..1, timed timing');
+    expect(out.replace(/\s+/g, ' ')).toContain(
+      'ticks of 10 ms; a message takes 2 or more ticks, and an fsync 0 to 1 ticks',
+    );
     expect(out).toMatch(/^ +20 ms {2}The wait timer of machine\/t2 fires after 10 ms/m);
     const json = await counterpoint(
       splitArguments('check calibration/fischer --scope ticks=9 --json'),

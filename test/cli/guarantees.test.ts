@@ -131,7 +131,7 @@ describe('the table of guarantees', () => {
 
   full.test('claims nothing beyond a budget or a constraint', async () => {
     const { code, row, cells } = await tableOf(
-      'counting.mjs --set most=2,9999 --max-states 500 --scope crashes=0',
+      'counting.mjs --set most=2,9999 --max-states 500 --scope crashes=0 --no-stages',
     );
     expect([code, row(0, 'never negative'), row(1, 'never negative')]).toEqual([
       3,
@@ -183,7 +183,7 @@ describe('a list of values', () => {
     expect(JSON.parse(out).parameters.note).toBe('a,b');
     expect(err).toContain('note=a,b is valid as one value');
     const votes = await check(
-      'three-phase-commit/quorum --set participants=2 weights=2,1 --max-states 5 --json',
+      'three-phase-commit/quorum --set participants=2 weights=2,1 --max-states 5 --no-stages --json',
     );
     expect([JSON.parse(votes.out).parameters.weights, votes.err]).toEqual(['2,1', '']);
   });

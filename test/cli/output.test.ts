@@ -43,7 +43,7 @@ describe.each(examples.map(([name, line, property]) => ({ name, line, property }
         expectPinned(out.replace(/, [\d.]+ s\b/, ', TIME'), `test/golden/terminal/${name}.txt`);
       const summary = out.trimEnd().split('\n\n').at(-1) ?? '';
       expect(summary).toMatch(/^ +Verdict /);
-      expect(summary.split('\n').length).toBeLessThanOrEqual(5);
+      expect(summary.split('\n').length).toBeLessThanOrEqual(6);
       if (property === undefined) return;
       expect(out.split('\n')[0]).toContain(`FAIL  ${property}`);
       const lastScreen = out.split('\n').slice(-24).join('\n');

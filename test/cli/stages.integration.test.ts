@@ -51,7 +51,7 @@ test('check paxos puts its bounds in the verdict, and prints a command that repe
   expect(code).toBe(0);
   const text = out.replace(/\s+/g, ' ');
   expect(text).toMatch(
-    /Verdict +holds .*Bounds +3 acceptors, 2 proposers, 2 ballots, .*safety properties only/s,
+    /Verdict +holds .*Stage +3 acceptors, 2 proposers, 2 ballots, .*safety properties only/s,
   );
   expect(text).toContain('Proved only within the smaller of these bounds: 1b reports truthfully');
   const [, states, command = ''] =

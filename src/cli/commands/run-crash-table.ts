@@ -50,7 +50,7 @@ export async function crashTable(
   io.out(
     json
       ? jsonDocument({ ...crashTableJson(baseline, rows, of), ...unhandledField(unheard()) })
-      : crashTableText(baseline, rows, { command, of, commandFor }, io) +
+      : crashTableText(baseline, rows, { system, command, of, commandFor }, io) +
           unhandledWarning(unheard(), io.width),
   );
   if (rows.some(({ verdict }) => verdict === 'violated')) return 1;

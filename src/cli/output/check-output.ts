@@ -1,13 +1,7 @@
 /** What `check` prints: the counterexample or the properties, remarks, and the summary. */
 import { isSafety } from '../../checker/config.ts';
-import {
-  type CheckedProperty,
-  type CheckResult,
-  type ConfigurationResult,
-  instantiate,
-} from '../../index.ts';
+import type { CheckedProperty, CheckResult, ConfigurationResult } from '../../index.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
-import { parameterValues } from '../../model/data/parameters.ts';
 import { isTemporalKind } from '../../model/system/property.ts';
 import type { CheckResponse } from '../arguments/check-request.ts';
 import { type Confirmation, describeConfirmation } from '../commands/confirm.ts';
@@ -18,12 +12,15 @@ import { checkSummary, remarksText } from './check-summary.ts';
 import { otherCounterexamples } from './counterexamples.ts';
 import {
   describeBounds,
+  describeCheckScope,
   describeStateCounts,
+  describeTiming,
   formatCount,
   formatSettings,
   pluralize,
 } from './formatting.ts';
 import { wrapText } from './layout.ts';
+import { describeParameters } from './parameters-text.ts';
 import { propertyTable } from './property-table.ts';
 import { searchTable } from './search-table.ts';
 import { nextCommands, ranOutOfBudget, smallerScopeHint } from './smaller-scope.ts';
@@ -112,7 +109,7 @@ export function checkText(response: CheckResponse, details: CheckDetails): strin
     const { activity } = result.schedules;
     return sections(
       counterexample,
-      wrapText(`${describeSystem(result, details.system)}, ${response.seconds} s`, width, 0, 2),
+      wrapText(`${describeSystem(response, details)}, ${response.seconds} s`, width, 0, 2),
       counterexample === '' && propertyTable(withConstantData(result), io),
       counterexample === '' && activity && activityText(activity, io),
       counterexampleCommands(result, details),
@@ -175,11 +172,15 @@ function restsOnFairness({ verdict, properties }: CheckResult): boolean {
 }
 
 /** What was searched, and how large it was. */
-function searchText(response: CheckResponse, { system, isVerbose, io }: CheckDetails): string {
+function searchText(response: CheckResponse, details: CheckDetails): string {
+  const { isVerbose, io } = details;
   const { result, seconds, alsoChecked = [], smallest = [] } = response;
   const internals = isVerbose ? `${describeReduction(result)}${describeKeyOrder(result)}` : '';
   return [
-    describeSystem(result, system),
+    describeSystem(response, details),
+    ...(isVerbose && result.scope && !result.calls?.isDesign
+      ? [`Scope: ${describeCheckScope(result)}, ${describeTiming(result)}`]
+      : []),
     `${describeStateCounts(result)}, ${seconds} s${describeSymmetry(result)}${describeOutOfBounds(result)}${describeCollisionRisk(result)}${internals}`,
     ...(isVerbose || result.keyOrder === 'sampled' ? crossCheckNote(result) : []),
     ...chosenParametersNote(response),
@@ -204,27 +205,24 @@ function crossCheckNote({ keyOrdersTested, randomWalks, calls }: CheckResult): r
   return samples.length === 0 ? [] : [`Cross-checked with ${samples.join(' and ')}`];
 }
 
-/** With more parameters than this, only those that differ from their defaults are printed. */
-const maxListedParameters = 4;
-
 function describeSystem(
-  { system: name, parameters: all, calls }: CheckResult,
-  system: CheckDetails['system'],
+  { result, stage, stages }: CheckResponse,
+  { system, isVerbose }: CheckDetails,
 ): string {
+  const { system: name, parameters: all, calls, verdict } = result;
   // Every design with a workflow has these two parameters, which matter only with another engine.
   const { engine, orchestrators, ...own } = all;
   const parameters = calls?.isDesign && engine === 'central' && orchestrators ? own : all;
-  const entries = Object.entries(parameters);
-  if (entries.length <= maxListedParameters)
-    return entries.length === 0 ? name : `${name}, ${formatSettings(parameters)}`;
-  const defaults =
-    system.kind === 'transition-system'
-      ? parameterValues(system.parameters ?? {}, {}, name)
-      : instantiate(system).parameters;
-  const changed = entries.filter(([key, value]) => value !== defaults[key]);
-  if (changed.length === 0) return `${name}, default parameters`;
-  const defaultsNote = changed.length < entries.length ? ', otherwise default parameters' : '';
-  return `${name}, ${formatSettings(Object.fromEntries(changed))}${defaultsNote}`;
+  // A stage that sets the sizes states them in its description.
+  const hasStatedSizes = stage !== undefined && stages?.[stage]?.parameters !== undefined;
+  const settings = isVerbose
+    ? formatSettings(parameters)
+    : describeParameters(
+        parameters,
+        system,
+        verdict === 'holds' && !calls?.isDesign && !hasStatedSizes,
+      );
+  return settings === '' ? name : `${name}, ${settings}`;
 }
 
 function chosenParametersNote({ chosenParameters, smallest }: CheckResponse): readonly string[] {

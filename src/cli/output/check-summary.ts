@@ -8,22 +8,22 @@ import { stopReasonText } from './endings.ts';
 import {
   describeAssumptions,
   describeBounds,
-  describeCheckScope,
   describeHolds,
-  describeTiming,
   describeUnknown,
   formatSettings,
   pluralize,
   scopeOptionOf,
 } from './formatting.ts';
 import { wrapText } from './layout.ts';
+import { describeProtocolBounds } from './protocol-bounds.ts';
 import { describeLargest, describeProved, describeUnproved } from './proved-bounds.ts';
 import { schedulesSummary } from './schedules-output.ts';
+import { ranOutOfBudget } from './smaller-scope.ts';
 import { type Entry, summaryText, type Terminal } from './summary.ts';
 
 type Evidence = Pick<
   CheckResponse,
-  'result' | 'stage' | 'stages' | 'chosenParameters' | 'stop' | 'omitted'
+  'result' | 'stage' | 'stages' | 'chosenParameters' | 'stop' | 'omitted' | 'sampling'
 >;
 
 /** `nextCommands` follow what an unfinished check of a design has left open. */
@@ -36,32 +36,38 @@ export function checkSummary(
   const { result, stage, stages = [], chosenParameters } = evidence;
   if (result.schedules) return schedulesSummary(evidence, result.schedules, system, io);
   const { verdict, fairness, calls } = result;
+  const ofStage: Entry = ['Stage', stage !== undefined && stages[stage]?.description];
   const bounds = [
-    stage === undefined ? undefined : stages[stage]?.description,
     chosenParameters && formatSettings(chosenParameters),
-    ...(calls?.isDesign
-      ? [describeDesignBounds(result)]
-      : [
-          calls && 'call level',
-          calls?.timeouts !== undefined && `timeouts <= ${calls.timeouts}`,
-          describeCheckScope(result),
-          describeTiming(result),
-        ]),
+    calls?.isDesign ? describeDesignBounds(result) : describeProtocolBounds(result, system),
   ];
   const ofBounds: Entry = ['Bounds', bounds.filter(Boolean).join(', ')];
   const limits: Entry = [
     'Limits',
     verdict === 'holds'
       ? limitsOf(evidence, system).join('; ')
-      : describeProved(result) !== '' && describeUnchecked(result, system),
+      : [
+          describeProved(result) !== '' && describeUnchecked(result, system),
+          system.kind === 'system' &&
+            ranOutOfBudget(result) &&
+            evidence.sampling === undefined &&
+            'longer executions were not sampled',
+        ]
+          .filter(Boolean)
+          .join('; '),
   ];
   const assumptions = [
     ...(fairness === undefined ? [] : ['fair scheduling']),
     ...describeAssumptions(result),
   ];
   const entries: readonly Entry[] = calls?.isDesign
-    ? designEntries(evidence, processKinds(system, result), [...nextCommands, ofBounds, limits])
-    : [ofBounds, ['Assumes', isClaim(result) && assumptions.join('; ')], limits];
+    ? designEntries(evidence, processKinds(system, result), [
+        ...nextCommands,
+        ofStage,
+        ofBounds,
+        limits,
+      ])
+    : [ofStage, ofBounds, ['Assumes', isClaim(result) && assumptions.join('; ')], limits];
   return summaryText(verdict, describeVerdict(evidence), entries, io);
 }
 

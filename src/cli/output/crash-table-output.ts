@@ -1,5 +1,5 @@
 /** The output of `run --crash NODE`: the table of crashes as text and as JSON. */
-import type { Outcome, Run } from '../../index.ts';
+import type { AnySystem, Outcome, Run } from '../../index.ts';
 import type { CrashRow } from '../../studies/crash-table.ts';
 import type { Io } from '../io.ts';
 import { milliseconds, pluralize } from './formatting.ts';
@@ -14,6 +14,7 @@ export function crashTableJson(baseline: Run, crashes: readonly CrashRow[], tota
 }
 
 interface CrashTableDetails {
+  readonly system: AnySystem;
   readonly command: string;
   /** The total number of rows, including those not computed because of Ctrl-C. */
   readonly of: number;
@@ -25,7 +26,7 @@ interface CrashTableDetails {
 export function crashTableText(
   baseline: Run,
   rows: readonly CrashRow[],
-  { command, of, commandFor }: CrashTableDetails,
+  { system, command, of, commandFor }: CrashTableDetails,
   io: Io,
 ): string {
   const { width, hasColour } = io;
@@ -46,7 +47,7 @@ export function crashTableText(
   ]);
   return [
     `${paint('dim', command, hasColour)}\n\n`,
-    wrapText(`${describeRunSetup(baseline)}: what if it crashes right here?`, width, 0, 2),
+    wrapText(`${describeRunSetup(baseline, system)}: what if it crashes right here?`, width, 0, 2),
     '\n',
     table(['dies', 'and stays down', `and restarts after ${milliseconds(downtimeMs)}`], body, io),
     '\n',

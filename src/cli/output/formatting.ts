@@ -52,18 +52,16 @@ export function describeOutcome(
 /** The verdict of a check with its scope and timing, in one sentence, for pages that have no room for a summary. */
 export function describeCheckVerdict(
   result: CheckResult,
-  stoppedBy: string | undefined,
+  boundsInWords: string,
   stage?: StageResult,
 ): string {
   const { verdict, fairness, properties, safetyOnly } = result;
-  const [scope, timing] = [describeCheckScope(result), describeTiming(result)];
-  const stageClause = stage === undefined ? '' : ` with ${stage.description},`;
-  const bounds = `${scope === undefined ? '' : `${stageClause} within ${scope}`}${timing === undefined ? '' : `, ${timing}`}`;
+  const bounds = boundsInWords && ` with ${stage ? `${stage.description}; ` : ''}${boundsInWords}`;
   const namesOf = (items: typeof properties) => items.map(({ name }) => name).join(', ');
   if (verdict === 'violated')
     return `violated: ${namesOf(properties.filter((each) => each.verdict === 'violated'))}${bounds && `;${bounds}`}`;
   if (verdict === 'unknown')
-    return `unknown${bounds}: ${describeUnknown(result, stoppedBy, stage)}`;
+    return `unknown: ${describeUnknown(result, undefined, stage)}${bounds && `;${bounds}`}`;
   const assumptions = describeAssumptions(result);
   const vacuous = properties.filter(({ exercised }) => !exercised);
   return [

@@ -16,6 +16,7 @@ import {
 } from './activity-text.ts';
 import { formatCount, formatSettings, notEvaluatedNote, pluralize } from './formatting.ts';
 import { table, wrapText } from './layout.ts';
+import { describeParameters } from './parameters-text.ts';
 import { propertyTable } from './property-table.ts';
 import {
   describeRunCount,
@@ -101,7 +102,7 @@ export function fuzzText(
   const setup = [
     system,
     scenario !== undefined && `scenario ${scenario}`,
-    formatSettings(parameters),
+    isVerbose ? formatSettings(parameters) : describeParameters(parameters, details.system),
   ];
   const [early, others] = [true, undefined].map((flag) =>
     violations.filter(({ duringStart }) => duringStart === flag),

@@ -8,6 +8,7 @@ import {
 } from '../../index.ts';
 import type { ExplainedReplay } from '../../reports/story/causes.ts';
 import { faultClause } from '../../reports/story/fault-text.ts';
+import { historySentence } from '../../reports/story/framing.ts';
 import type { Io } from '../io.ts';
 import { activityText, describeLimits, describeSubstitutions } from './activity-text.ts';
 import { alertRows, type FiredAlert } from './fired-alerts.ts';
@@ -15,7 +16,6 @@ import {
   describeDurations,
   describeMessages,
   describeOutcome,
-  formatSettings,
   milliseconds,
   notEvaluatedNote,
   percent,
@@ -23,6 +23,7 @@ import {
 } from './formatting.ts';
 import { inspectionHints } from './inspection-hints.ts';
 import { table, wrapText } from './layout.ts';
+import { describeParameters } from './parameters-text.ts';
 import { propertyTable } from './property-table.ts';
 import { backlogTable, outcomeRows, serviceTable } from './request-output.ts';
 import { describeRunVerdict, violatedNames } from './run-verdict.ts';
@@ -80,16 +81,18 @@ export function runText(result: Run, output: OutputOptions, io: Io): string {
   const { dropped, duplicated } = metrics.messages;
   const hadFault = faults.length + dropped + duplicated > 0;
   const setup = [
-    wrapText(describeRunSetup(result), width, 0, 2),
+    wrapText(describeRunSetup(result, system), width, 0, 2),
     ...[...settingLines(settings), ...faults.map(faultClause)].map((line) =>
       wrapText(`- ${line}`, width, 2, 2),
     ),
   ].join('');
   const story = explained === undefined && showsAllSteps && fullTraceText(result, io);
   const name = violated ?? 'the run is stuck';
+  const history = result.properties.find((property) => property.name === violated)?.explanation;
   return sections(
     explained === undefined
-      ? verdict === 'violated' && failureHeading(name, locate(name), [], io)
+      ? verdict === 'violated' &&
+          failureHeading(name, locate(name), history ? [historySentence(history)] : [], io)
       : failureText(explained, { title: 'Trace', name, locate, showsAllSteps }, io),
     setup,
     story,
@@ -142,9 +145,12 @@ function toThreeDigits(value: number): string {
   return String(Number(value.toPrecision(3)));
 }
 
-export function describeRunSetup({ system, scenario, seed, parameters }: Run): string {
+export function describeRunSetup(
+  { system, scenario, seed, parameters }: Run,
+  declared: AnySystem,
+): string {
   const scenarioNote = scenario === undefined ? '' : `, scenario ${scenario}`;
-  const settings = formatSettings(parameters);
+  const settings = describeParameters(parameters, declared);
   return `${system}${scenarioNote}, seed ${seed}${settings === '' ? '' : `, ${settings}`}`;
 }
 

@@ -60,17 +60,23 @@ export function stagesText(
   const title = 'The default configuration is too large to search. Within smaller bounds:';
   return [
     ...(lines.length === 0 ? [] : ['\n', wrapText(title, io.width), ...lines]),
-    ...(sampling === undefined ? [] : ['\n', wrapText(samplingSummary(sampling), io.width)]),
+    ...(sampling === undefined
+      ? []
+      : ['\n', wrapText(samplingSummary(sampling, stages.length > 0), io.width)]),
   ].join('');
 }
 
-function samplingSummary({ deviations, walks, reached, foundBy }: Sampling): string {
+function samplingSummary(
+  { deviations, walks, reached, foundBy }: Sampling,
+  followsStages: boolean,
+): string {
+  const configuration = `${followsStages ? 'the default' : 'this'} configuration`;
   if (foundBy !== undefined)
-    return `The violation was found in the default configuration by ${foundBy === 'walks' ? 'a random walk' : 'a deviation-bounded search'}.`;
+    return `The violation was found in ${configuration} by ${foundBy === 'walks' ? 'a random walk' : 'a deviation-bounded search'}.`;
   const deviationsClause =
     deviations === undefined
       ? ''
       : ` in any execution of ${deviations.steps} steps with at most ${pluralize(deviations.count, 'deviation')} from the normal schedule, nor`;
   const milestones = reached.length === 0 ? '' : ` These executions reach ${joinWithAnd(reached)}.`;
-  return `In the default configuration no safety property was violated${deviationsClause} in ${pluralize(walks.count, 'random walk')} (${pluralize(walks.steps, 'step')}).${milestones} Sampling proves nothing; fuzz tries more.`;
+  return `In ${configuration} no safety property was violated${deviationsClause} in ${pluralize(walks.count, 'random walk')} (${pluralize(walks.steps, 'step')}).${milestones} Sampling proves nothing; fuzz tries more.`;
 }

@@ -1,0 +1,32 @@
+/** The parameters in the heading of a result: all of a few, and of many only those that matter. */
+import type { AnySystem, AnyTransitionSystem } from '../../index.ts';
+import { parameterValues } from '../../model/data/parameters.ts';
+import { configurationsOf } from '../../model/system/configurations.ts';
+import { formatSettings } from './formatting.ts';
+
+const maxListedParameters = 4;
+
+/**
+ * Of many parameters, lists those that differ from their defaults. If they are the bounds of a proof, it also lists what
+ * a variant has set, and every number, since any of them can be a size.
+ */
+export function describeParameters(
+  parameters: Readonly<Record<string, unknown>>,
+  system: AnySystem | AnyTransitionSystem,
+  areBounds = false,
+): string {
+  const entries = Object.entries(parameters);
+  if (entries.length <= maxListedParameters) return formatSettings(parameters);
+  const declared: typeof parameters = parameterValues(system.parameters ?? {}, {}, system.name);
+  const defaults = {
+    ...declared,
+    ...(system.kind === 'system' && configurationsOf(system, {})[0]),
+  };
+  const listed = entries.filter(
+    ([name, value]) =>
+      value !== defaults[name] ||
+      (areBounds && (typeof value === 'number' || value !== declared[name])),
+  );
+  if (listed.length === 0) return 'default parameters';
+  return `${formatSettings(Object.fromEntries(listed))}${listed.length < entries.length ? ', otherwise default parameters' : ''}`;
+}

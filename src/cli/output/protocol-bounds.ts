@@ -1,0 +1,90 @@
+/** The scope, the network and the timing of a check in plain words, for any system but a design. */
+import type { AnySystem, AnyTransitionSystem, CheckResult } from '../../index.ts';
+import { joinWithAnd } from '../../model/data/join-with-and.ts';
+import {
+  isQueue,
+  keepsDelivered,
+  type NetworkSemantics,
+  networkSemantics,
+} from '../../model/system/network.ts';
+import type { FullScope } from '../../model/system/scope.ts';
+import { milliseconds, pluralize } from './formatting.ts';
+
+/** `up to 1 crash and 1 restart; no partition; messages can be lost…`. Empty for a transition system. */
+export function describeProtocolBounds(
+  { scope, timing, calls }: CheckResult,
+  system: AnySystem | AnyTransitionSystem,
+): string {
+  if (system.kind !== 'system' || scope === undefined) return '';
+  return [
+    calls && 'call level',
+    ...faultBounds(scope, calls?.timeouts),
+    ...messageBounds(scope, networkSemantics(system.network ?? {}, system.name)),
+    timing === 'asynchronous' && 'timers can fire at any time (asynchronous)',
+    timing === 'synchronous' && 'timers fire only when no message can arrive (synchronous)',
+    ...(timing === 'timed' ? timeBounds(scope) : []),
+  ]
+    .filter(Boolean)
+    .join('; ');
+}
+
+const canStop = ({ crashes, failedWrites }: FullScope): boolean => crashes + failedWrites > 0;
+
+/** Disk faults are named only if they are on. The others are also named if they are off, since a reader expects them. */
+function faultBounds(scope: FullScope, timeouts: number | undefined) {
+  const faults = [
+    [scope.crashes, 'crash', 'crashes'],
+    [canStop(scope) ? scope.restarts : undefined, 'restart', 'restarts'],
+    [scope.partitions, 'partition', 'partitions'],
+    [timeouts, 'timeout', 'timeouts'],
+    [scope.diskLosses || undefined, 'lost disk', 'lost disks'],
+    [scope.lostForces || undefined, 'lost fsync', 'lost fsyncs'],
+    [scope.failedWrites || undefined, 'failed write', 'failed writes'],
+  ] as const;
+  const on = faults.flatMap(([count, one, many]) =>
+    count ? `${count} ${count === 1 ? one : many}` : [],
+  );
+  const off = faults.flatMap(([count, one]) => (count === 0 ? one : []));
+  return [on.length > 0 && `up to ${joinWithAnd(on)}`, off.length > 0 && `no ${off.join(' or ')}`];
+}
+
+/** A network that keeps delivered messages repeats them whatever the scope says, and a set need never deliver one. */
+function messageBounds(scope: FullScope, network: NetworkSemantics) {
+  const { order, reliable } = network;
+  const isLossy = scope.loss || order === 'set';
+  const losesInFaults = !isLossy && (canStop(scope) || scope.partitions > 0);
+  const hasExceptions = scope.loss && order !== 'set' && reliable.length > 0;
+  const fates = Object.entries({
+    ...(!losesInFaults && {
+      [hasExceptions ? `lost (except ${joinWithAnd(reliable)})` : 'lost']: isLossy,
+    }),
+    duplicated: scope.duplication || keepsDelivered(network),
+    [order === 'fifo' ? 'reordered on a link' : 'reordered']: !isQueue(network),
+  });
+  const possible = fates.flatMap(([fate, isPossible]) => (isPossible ? fate : []));
+  const excluded = fates.flatMap(([fate, isPossible]) => (isPossible ? [] : fate)).join(' or ');
+  return [
+    possible.length === 0
+      ? `messages are not ${excluded}`
+      : `messages can be ${joinWithAnd(possible)}${excluded && `, but not ${excluded}`}`,
+    losesInFaults && 'they are lost only if the receiver is down or cut off',
+    !keepsDelivered(network) &&
+      `up to ${scope.copies} ${scope.copies === 1 ? 'copy' : 'copies'} of each in flight at once`,
+  ];
+}
+
+function timeBounds({ tickMs = 0, latency, forceLatency, drift, skew, ticks }: FullScope) {
+  return [
+    `time passes in ticks of ${milliseconds(tickMs)}${ticks === undefined ? '' : `, up to tick ${ticks}`}`,
+    `a message takes ${describeTicks(latency)}, and an fsync ${describeTicks(forceLatency)}`,
+    drift === '0' ? 'no clock drift' : `clocks drift by up to ${drift}`,
+    skew && `clocks start up to ${pluralize(skew, 'tick')} apart`,
+  ];
+}
+
+/** An interval of a scope: `2`, `1..3` or `1..`. */
+function describeTicks(interval: FullScope['latency']): string {
+  const [min, max = min] = String(interval).split('..');
+  if (max === '') return `${min} or more ticks`;
+  return min === max ? pluralize(Number(min), 'tick') : `${min} to ${max} ticks`;
+}
