@@ -5,6 +5,7 @@ import { isMonotone } from '../checker/monotone/monotone-space.ts';
 import { sampleExecutions } from '../checker/walks/sampling.ts';
 import { withRemark } from '../checker/with-remark.ts';
 import { reachable } from '../model/system/property.ts';
+import { designBounds } from '../model/system/scope.ts';
 import type { Stage } from '../model/system/stage.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import type { Searcher } from './searcher.ts';
@@ -148,7 +149,7 @@ function withoutMilestones(checked: CheckResult, names: readonly string[]) {
   return { result: { ...checked, properties, verdict } satisfies CheckResult, reached };
 }
 
-/** Adds the sampling of the default configuration, whose violation replaces the result. */
+/** Adds the sampling of the configuration that was asked for, whose violation replaces the result. */
 export function withSampling(
   system: AnySystem,
   staged: Evidence,
@@ -159,13 +160,23 @@ export function withSampling(
   // Sampling stores no states, so its progress has the counts of the search before it.
   const { distinct, generated, depth } = staged.result;
   const progress = { distinct, generated, depth, queued: 0, phase: 'random walks' } as const;
-  const options = { ...searcher.options, onProgress: () => searcher.mayContinue(progress) };
+  // The message level rejects the bounds of a design. They apply through `bounded`.
+  const scope = Object.fromEntries(
+    Object.entries(searcher.options.scope ?? {}).filter(([name]) => !designBounds.includes(name)),
+  );
+  const options = { ...searcher.options, scope, onProgress: () => searcher.mayContinue(progress) };
   const bounded = staged.result.calls?.isDesign === true ? staged.result : undefined;
   const sampled = sampleExecutions(system, options, milestones, bounded);
   if (sampled === undefined) return staged;
   const { sampling, violation, beyond } = sampled;
   const result = beyond === undefined ? staged.result : withRemark(staged.result, beyond);
-  return violation === undefined
-    ? { ...staged, result, sampling }
-    : { result: violation, ...(staged.stages && { stages: staged.stages }), sampling };
+  if (violation === undefined) return { ...staged, result, sampling };
+  // A search of the same configuration and level keeps its counts and remarks.
+  const isSame = staged.stage === undefined && result.calls === undefined;
+  const { verdict, properties } = violation;
+  return {
+    result: isSame ? { ...result, verdict, properties, scope: violation.scope } : violation,
+    ...(staged.stages && { stages: staged.stages }),
+    sampling,
+  };
 }

@@ -10,6 +10,7 @@ export interface VerifyOptions<TParameters = Readonly<Record<string, unknown>>>
   /**
    * Whether `verify` chooses bounds of its own: the system's stages or smaller scopes, sampling, and the smallest
    * parameter values. Default: true, unless an option other than a budget, `threads` and the callbacks is given.
+   * With such an option, an unfinished search is still followed by sampling, unless this is false.
    */
   readonly stages?: boolean;
   /** Budget: the wall-clock time for all searches together, beyond which the verdict is `unknown`. */
@@ -29,7 +30,7 @@ export interface Verification {
   readonly stages?: readonly StageResult[];
   /** The index of the stage that gives the verdict. Absent if the verdict is not from a stage. */
   readonly stage?: number;
-  /** The sampling of the default configuration, if that was too large to search. */
+  /** The sampling of the default or given configuration, if that was too large to search. */
   readonly sampling?: Sampling;
   /** The system's other default configurations. */
   readonly alsoChecked?: readonly ConfigurationResult[];

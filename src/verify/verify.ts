@@ -1,5 +1,9 @@
 /** Decides the verdict of a check: which searches to run, and what they prove together. */
-import { checkOptionFields, withCurrentNames } from '../checker/check-contract.ts';
+import {
+  type CheckResult,
+  checkOptionFields,
+  withCurrentNames,
+} from '../checker/check-contract.ts';
 import { UserError } from '../model/data/errors.ts';
 import { formatValue, rejectUnknownFields } from '../model/data/fields.ts';
 import { canCopyStates } from '../model/system/opaque-execution.ts';
@@ -39,7 +43,7 @@ export function verify(
       ? verifyConfigurations(system, searcher, () =>
           withSmallest(system, verifyWithOwnBounds(system, searcher), searcher),
         )
-      : verifyAsGiven(system, searcher);
+      : verifyAsGiven(system, searcher, options.stages !== false);
   const { stop } = searcher;
   // Whatever was still to be searched might have found a violation.
   const isUnfinished = stop !== undefined && evidence.result.verdict === 'holds';
@@ -71,11 +75,23 @@ export function choosesBounds({ stages, parameters, scope, ...others }: VerifyOp
   );
 }
 
-function verifyAsGiven(system: AnySystem | AnyTransitionSystem, searcher: Searcher): Evidence {
+function verifyAsGiven(
+  system: AnySystem | AnyTransitionSystem,
+  searcher: Searcher,
+  maySample: boolean,
+): Evidence {
+  const { after, checkpoint, randomWalks } = searcher.options;
   const search = () => ({ result: searcher.search(system, searcher.options) });
   // A prefix of decisions belongs to one configuration.
-  if (system.kind !== 'system' || searcher.options.after !== undefined) return search();
-  const evidence = verifyConfigurations(system, searcher, search);
+  if (system.kind !== 'system' || after !== undefined) return search();
+  // A saved check would take the same sample each time that it resumes.
+  const samples = maySample && randomWalks !== false && checkpoint === undefined;
+  const evidence = verifyConfigurations(system, searcher, () => {
+    const searched = search();
+    return samples && canSamplingDecide(searched.result)
+      ? withSampling(system, searched, searcher)
+      : searched;
+  });
   if (evidence.result.verdict === 'violated') return evidence;
   const omitted = [
     ...(stagesOf(system).length > 0 ? (['stages'] as const) : []),
@@ -88,17 +104,18 @@ function verifyWithOwnBounds(system: AnySystem, searcher: Searcher): Evidence {
   const stages = stagesOf(system);
   if (stages.length > 0) return verifyInStages(system, stages, searcher);
   const result = searcher.search(system, searcher.options);
-  if (result.verdict !== 'unknown' || searcher.stop !== undefined) return { result };
-  // Random walks know no durations.
-  if (result.calls?.durations !== undefined) return { result };
+  if (!canSamplingDecide(result) || searcher.stop !== undefined) return { result };
   // The search of a design has tried smaller bounds by itself.
-  if (!result.complete)
-    return result.calls?.isDesign === true
-      ? withSampling(system, { result }, searcher)
-      : verifySmaller(system, result, searcher);
-  // The call level suspects a violation that it could not reproduce, so real executions may still find one.
-  const isSuspect = result.properties.some(({ reason }) => reason === 'not replayed');
-  return isSuspect ? withSampling(system, { result }, searcher) : { result };
+  return result.complete || result.calls?.isDesign === true
+    ? withSampling(system, { result }, searcher)
+    : verifySmaller(system, result, searcher);
+}
+
+function canSamplingDecide({ verdict, complete, calls, properties }: CheckResult): boolean {
+  // Random walks know no durations.
+  if (verdict !== 'unknown' || calls?.durations !== undefined) return false;
+  // The call level may suspect a violation that it could not reproduce, and real executions may still find one.
+  return !complete || properties.some(({ reason }) => reason === 'not replayed');
 }
 
 function validateOptions(options: VerifyOptions): void {

@@ -35,7 +35,11 @@ describe('a design', () => {
   });
 
   test('is checked at the message level if the options ask for that', () => {
-    const { verdict, result } = verify(trip, { timing: 'synchronous', maxStates: 10 });
+    const { verdict, result } = verify(trip, {
+      timing: 'synchronous',
+      maxStates: 10,
+      stages: false,
+    });
     expect([verdict, result.calls]).toEqual(['unknown', undefined]);
   });
 
