@@ -5,6 +5,7 @@ import { registry } from '../designs/messages/registry.ts';
 import { threadEntry } from '../files/installation.ts';
 import { suggestion, UserError } from '../model/data/errors.ts';
 import { formatValue } from '../model/data/fields.ts';
+import { ownField } from '../model/data/own-field.ts';
 import { canonical } from '../model/data/plain-data.ts';
 import { defineNode, type Node, type Process } from '../model/machine/process.ts';
 import type { NodeRole } from '../model/system/opaque-execution.ts';
@@ -90,8 +91,16 @@ export function deploy<V>(
     services.length > 0
       ? registry(Object.fromEntries(services))
       : { nodes: {}, states: () => ({}) };
+  // The node of a modelled service has processes, whose names would hide those of other nodes.
+  const modelProcesses = Object.values(models.nodes as Record<string, Node>).flatMap(
+    ({ processes }) => ['http', ...Object.keys(processes)],
+  );
+  const addressOf = (name: string) => (modelProcesses.includes(name) ? `${name}/` : name);
   const addresses = Object.fromEntries(
-    entries.map(([name, { kind }]) => [name, kind === 'gateway' ? `${name}/http` : name]),
+    entries.map(([name, { kind }]) => [
+      name,
+      kind === 'gateway' ? `${name}/http` : addressOf(name),
+    ]),
   );
   // URLs put host names in lower case.
   const hosts = Object.fromEntries(
@@ -138,13 +147,14 @@ export function deploy<V>(
     stores.some(([name]) => name === node),
   );
   const programs = setUp.map((declaration, index) => {
-    const node = realNodeOf(`set-up-${index + 1}`, declaration);
+    const name = `set-up-${index + 1}`;
+    const node = realNodeOf(names.includes(name) ? `${name}.program` : name, declaration);
     const reachable = { ...Object.fromEntries(storeHosts), ...declaration.hosts };
     const settings = { ...(node.settings as ProgramSettings), hosts: reachable };
     return { ...node, settings, entry: declaration.entry };
   });
   const nodeOf = (node: RealNode, environment: Environment): Process | Node => {
-    const model = (models.nodes as Nodes)[node.name] as Node | undefined;
+    const model = ownField(models.nodes as Nodes, node.name) as Node | undefined;
     if (model === undefined) return realProcess(node, environment);
     return defineNode({
       processes: { ...model.processes, http: realProcess(node, environment) },

@@ -1,4 +1,6 @@
 /** The commits and requests of a run, which are searched for progress if work seems stuck. */
+
+import { ownField } from '../model/data/own-field.ts';
 import type { BackgroundChanges } from '../model/system/opaque-execution.ts';
 import {
   addChange,
@@ -161,7 +163,7 @@ function compare(
     ...sampleOf(commits.slice(at(1 / 2), at(3 / 4) + 1)),
   ];
   const sampled = [...earlier, ...sampleOf(commits.slice(at(3 / 4) + 1, at(1) + 1))];
-  const known = new Set(background[node.name]);
+  const known = new Set(ownField(background, node.name));
   const unusual = commits.filter(({ shapes }) => shapes.some((shape) => !known.has(shape)));
   const foreground = [
     ...namesWritten(unusual, timeAt(period, 3 / 4), period.until),

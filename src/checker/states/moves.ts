@@ -386,7 +386,7 @@ export class Moves {
 function queuedCopies(definition: NodeDefinition, node: NodeState, sent: RoutedEnvelope): number {
   const running = findProcess(node, sent.to);
   const countQueued = running && definitionOf(definition, sent.to).process.queuedCopies;
-  return countQueued?.(running?.state.snapshot.context, eventOf(sent) as never) ?? 0;
+  return countQueued?.(running?.state.snapshot.context, eventOf(definition, sent) as never) ?? 0;
 }
 
 /**

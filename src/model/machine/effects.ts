@@ -9,6 +9,7 @@ export type NodeId = string;
 /**
  * The address of a process: the name of its node if the node hosts one process, `node/process` if it hosts
  * several, `node/family/key` for an instance of a family. Within a node, `process` or `family/key` is enough.
+ * If such a process has the name of a node, `node/` is the address of that node's one process.
  */
 export type Address = string;
 

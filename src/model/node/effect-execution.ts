@@ -1,6 +1,16 @@
 import { suggestion, UserError } from '../data/errors.ts';
 import { mergeFields } from '../data/merge-fields.ts';
-import type { Address, Effect, Marked, Message, Received, Write } from '../machine/effects.ts';
+import {
+  type Address,
+  type Effect,
+  type Marked,
+  type Message,
+  nodeOfAddress,
+  type Received,
+  type Write,
+} from '../machine/effects.ts';
+import { handlesEvent } from '../machine/handled-events.ts';
+import { findProcess } from './node.ts';
 import type { EmittedMark, NodeDraft } from './node-draft.ts';
 import { removeInstance, startProcess } from './process-steps.ts';
 import { appendEntry, beginForcedWrite, recordsOf } from './storage.ts';
@@ -23,6 +33,8 @@ export function executeEffect(
             'invalid-machine',
           );
         const resolved = draft.definition.locate(address, process);
+        if (draft.definition.sharedNames !== undefined)
+          rejectAmbiguous(draft, process, address, resolved.address, effect.message);
         if (resolved.node === draft.definition.index) {
           sendLocal(draft, process, resolved.address, effect.message);
           continue;
@@ -86,6 +98,29 @@ function validateSender({ definition }: NodeDraft, process: Address, message: Me
       'invalid-machine',
     );
   }
+}
+
+/** Throws if `to` is both a local and a full address, and the reading that was not taken may be the intended one. */
+function rejectAmbiguous(
+  draft: NodeDraft,
+  sender: Address,
+  to: Address,
+  resolved: Address,
+  { type }: Message,
+): void {
+  const { definition } = draft;
+  if (!definition.sharedNames?.has(nodeOfAddress(to))) return;
+  const local = `${definition.id}/${to}`;
+  const running = findProcess(draft, local);
+  if (running === undefined) return;
+  const problem = `${sender} sends ${type} to "${to}", which is also short for ${local}`;
+  if (resolved !== local)
+    throw new UserError(`${problem}; give that instance another key`, 'invalid-machine');
+  if (running.parent === undefined && !handlesEvent(running.state.snapshot.machine, type))
+    throw new UserError(
+      `${problem}, and that process does not handle it; write "${to}/" for the node`,
+      'invalid-machine',
+    );
 }
 
 function executeWrite(

@@ -6,6 +6,7 @@
 
 import type { EventObject } from 'xstate';
 import { UserError } from '../data/errors.ts';
+import { ownField } from '../data/own-field.ts';
 import type { Address } from '../machine/effects.ts';
 import type { Process } from '../machine/process.ts';
 import type { Timer } from '../machine/timers.ts';
@@ -101,7 +102,7 @@ function rejectLateCrash({ definition, points }: NodeDraft, crashAfter: number |
 
 /** The input of a process at its first start. */
 function initialInput({ inputs }: NodeState, address: Address, { input }: Process): never {
-  return (inputs?.[address] ?? input) as never;
+  return ((inputs && ownField(inputs, address)) ?? input) as never;
 }
 
 /** Applies the trigger; true if it stops the node. */

@@ -31,6 +31,8 @@ export interface NodeDefinition {
   readonly families: ReadonlyMap<string, ProcessDefinition>;
   /** The declared processes that subscribe to marks of this node. Default: none. */
   readonly hearers?: readonly ProcessDefinition[];
+  /** The names of its processes and families that a node has too, so that an address can have two readings. */
+  readonly sharedNames?: ReadonlySet<string> | undefined;
   /** Resolves the address given to `send` by a process of this node. Throws a UserError if there is none. */
   readonly locate: (to: Address, sender: Address) => ResolvedAddress;
 }
@@ -145,9 +147,11 @@ export type Executed =
   | { readonly type: 'start'; readonly process: Address }
   | { readonly type: 'stop'; readonly process: Address };
 
-/** The event that the receiving machine gets from an envelope. */
-export function eventOf(envelope: Envelope): EventObject {
-  const event: Received<Message> = mergeFields(envelope.message, { from: envelope.from });
+/** The event that a machine of the node gets from an envelope. A reply to its `from` reaches the sender. */
+export function eventOf(receiver: NodeDefinition, { from, message }: Envelope): EventObject {
+  const isShadowed =
+    receiver.sharedNames?.has(from) && receiver.locate(from, from).address !== from;
+  const event: Received<Message> = mergeFields(message, { from: isShadowed ? `${from}/` : from });
   return event;
 }
 

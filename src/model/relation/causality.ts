@@ -3,6 +3,7 @@
  * event can have caused which.
  */
 
+import { ownField } from '../data/own-field.ts';
 import { canonical } from '../data/plain-data.ts';
 import { type NodeId, nodeOfAddress } from '../machine/effects.ts';
 import type { Envelope, Executed } from '../node/node.ts';
@@ -42,7 +43,7 @@ export function nodeEvents(source: {
     effects: readonly Executed[],
   ): void => {
     const nodeClock = clocks.get(node) ?? {};
-    const clock = { ...nodeClock, [node]: (nodeClock[node] ?? 0) + 1 };
+    const clock = { ...nodeClock, [node]: (ownField(nodeClock, node) ?? 0) + 1 };
     clocks.set(node, clock);
     for (const effect of effects) if (effect.type === 'send') messages.sent(effect.envelope, clock);
     events.push({ node, index, effects, clock });
@@ -87,7 +88,7 @@ export function nodeOfDecision(decision: Decision): NodeId | undefined {
 function mergeClocks(left: VectorClock, right: VectorClock): VectorClock {
   const merged: Record<NodeId, number> = { ...left };
   for (const [node, count] of Object.entries(right))
-    merged[node] = Math.max(merged[node] ?? 0, count);
+    merged[node] = Math.max(ownField(merged, node) ?? 0, count);
   return merged;
 }
 

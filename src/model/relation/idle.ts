@@ -49,5 +49,5 @@ function acceptsMessage(definition: NodeDefinition, node: NodeState, envelope: E
   const running = findProcess(node, envelope.to);
   if (running === undefined) return false;
   const { stepper } = definitionOf(definition, envelope.to);
-  return stepper.takes(running.state, eventOf(envelope));
+  return stepper.takes(running.state, eventOf(definition, envelope));
 }

@@ -82,7 +82,7 @@ export function nodeStep(
       return runNode(
         definition,
         before,
-        { kind: 'event', process: decision.to, event: eventOf(decision), now },
+        { kind: 'event', process: decision.to, event: eventOf(definition, decision), now },
         crashAfter,
       );
     case 'choose': {

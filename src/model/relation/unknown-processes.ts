@@ -26,9 +26,10 @@ export function unknownProcessTrap(instance: Instance): object {
   if (prototype === undefined) {
     prototype = new Proxy(Object.prototype, {
       get(target, key, receiver) {
-        if (typeof key === 'symbol' || key in target) return Reflect.get(target, key, receiver);
+        if (typeof key === 'symbol') return Reflect.get(target, key, receiver);
         const main = instance.mainProcesses.get(key);
         if (main !== undefined) return receiver[main];
+        if (key in target) return Reflect.get(target, key, receiver);
         if (/^[\w.:/-]+$/.test(key) && !toolProbeKeys.includes(key))
           rejectUnknownProcess(instance, key);
         return undefined;

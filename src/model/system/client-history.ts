@@ -10,6 +10,7 @@
 
 import { UserError } from '../data/errors.ts';
 import { appended } from '../data/list-versions.ts';
+import { ownField } from '../data/own-field.ts';
 import { canonical } from '../data/plain-data.ts';
 import type { Address } from '../machine/effects.ts';
 import { callOf } from '../situation/loops.ts';
@@ -61,7 +62,7 @@ export function withMark(
   // real-time order constrains them.
   const callId = callOf(data);
   const client = callId ?? process;
-  const existing = history[client];
+  const existing = ownField(history, client);
   // All attempts of a call form one operation, from the first attempt to the first response. If a retry were a separate
   // operation, linearizability would require it to take effect a second time.
   if (
@@ -152,7 +153,7 @@ export function timedCalls(history: ClientHistory): readonly TimedCall[] {
     returnedCounts.set(process, Math.max(count, returnedCounts.get(process) ?? 0));
   };
   for (const entry of calls) {
-    for (const process of processes) returnUpTo(process, entry.made.after[process] ?? 0);
+    for (const process of processes) returnUpTo(process, ownField(entry.made.after, process) ?? 0);
     entry.invoked = time++;
   }
   for (const process of processes) returnUpTo(process, returnedByProcess.get(process)?.length ?? 0);

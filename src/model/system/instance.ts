@@ -93,16 +93,24 @@ export function instantiate(
       id: NodeId,
       locals: ReadonlyMap<string, ResolvedAddress>,
       families: ReadonlySet<string>,
+      sharedNames: NodeDefinition['sharedNames'],
     ) =>
     (to: Address, sender: Address): ResolvedAddress => {
       const local = locals.size === 0 ? undefined : locals.get(to);
       if (local !== undefined) return local;
       const slash = families.size === 0 ? -1 : to.indexOf('/');
-      if (slash > 0 && families.has(to.slice(0, slash))) return { node, address: `${id}/${to}` };
+      const family = slash > 0 ? to.slice(0, slash) : undefined;
+      if (family === undefined || !families.has(family))
+        return resolve(to) ?? rejectAddress(to, `${sender} sends to`);
       return (
-        resolvedAddresses.get(to) ?? resolveInstance(to) ?? rejectAddress(to, `${sender} sends to`)
+        (sharedNames?.has(family) ? resolve(to) : undefined) ?? { node, address: `${id}/${to}` }
       );
     };
+
+  const resolve = (address: Address): ResolvedAddress | undefined =>
+    resolvedAddresses.get(address) ??
+    resolveInstance(address) ??
+    (address.endsWith('/') ? resolvedAddresses.get(address.slice(0, -1)) : undefined);
 
   /** Resolves the address of a family instance, `node/family/key`. */
   const resolveInstance = (address: Address): ResolvedAddress | undefined => {
@@ -122,6 +130,11 @@ export function instantiate(
     if (!namePattern.test(id))
       throw new UserError(
         `node ${JSON.stringify(id)} of "${system.name}": a node's name may contain only letters, digits and . _ : -`,
+        'invalid-system',
+      );
+    if (id === '__proto__')
+      throw new UserError(
+        `node "${id}" of "${system.name}": JavaScript reserves that name for the prototype of an object; rename the node`,
         'invalid-system',
       );
     const entry = declared[id];
@@ -159,9 +172,22 @@ export function instantiate(
       if (entry.kind === 'node') locals.set(name, resolved);
     }
     for (const { address } of families.values()) familyNodes.set(address, index);
-    const locate = locateFrom(index, id, locals, new Set(families.keys()));
+    const shared = [
+      ...[...locals.keys()].filter((name) => declared[name]?.kind === 'process'),
+      ...[...families.keys()].filter((name) => Object.hasOwn(declared, name)),
+    ];
+    const sharedNames = shared.length === 0 ? undefined : new Set(shared);
+    const locate = locateFrom(index, id, locals, new Set(families.keys()), sharedNames);
     const subscribers = processes.filter(({ process }) => process.hears !== undefined);
-    const node: NodeDefinition = { id, index, processes, families, hearers: subscribers, locate };
+    const node: NodeDefinition = {
+      id,
+      index,
+      processes,
+      families,
+      hearers: subscribers,
+      sharedNames,
+      locate,
+    };
     nodes.push(node);
     byId.set(id, node);
   }
@@ -207,10 +233,7 @@ export function instantiate(
         return main === undefined || main.address === id ? [] : [[id, main.address] as const];
       }),
     ),
-    placeOf: (address) =>
-      resolvedAddresses.get(address) ??
-      resolveInstance(address) ??
-      rejectAddress(address, 'the address'),
+    placeOf: (address) => resolve(address) ?? rejectAddress(address, 'the address'),
   };
 }
 
