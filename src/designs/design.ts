@@ -9,6 +9,7 @@ import type { Scenario } from '../model/situation/scenario.ts';
 import type { Property } from '../model/system/property.ts';
 import type { Sweep } from '../model/system/sweep.ts';
 import type { FuzzSpace } from '../model/system/system.ts';
+import { freeNodeId } from '../patterns/orchestrators/added-nodes.ts';
 import { type Clients, type ServicesByName, type Stack, withClients } from './clients.ts';
 import { mapValues } from './data.ts';
 import { checkSource } from './guards/source-checks.ts';
@@ -90,6 +91,10 @@ export interface Parts {
   /** One for each input of a workflow, and for each job and worker that is on none of the `hosts`. */
   readonly programs: readonly DeclaredProgram[];
   readonly hosts: readonly Host[];
+  /** The nodes that the design has named. */
+  readonly nodes: readonly string[];
+  /** The node that requests the executions of workflows. */
+  readonly client: string;
 }
 
 export interface DeclaredProgram extends Program {
@@ -130,20 +135,23 @@ function partsOf(options: AnyOptions, parameters: Parameters): Parts {
     typeof options.services === 'function'
       ? options.services(parameters as never)
       : options.services;
-  const services = namedServices(owner, declared);
+  const services = withoutPrototype(namedServices(owner, declared));
   const { result, stacks } = withClients(services, (clients) =>
     options.processes(clients, parameters as never),
   );
   validateParts(owner, 'processes', result, ['workflow', 'job', 'worker', 'handler']);
-  const processes = result as Parts['processes'];
+  const processes = withoutPrototype(result as Parts['processes']);
   for (const name of [...Object.keys(services), ...Object.keys(processes)]) {
     if (Object.hasOwn(services, name) && Object.hasOwn(processes, name))
       throw new UserError(
         `${owner}: a service and a process are both called ${name}; rename one`,
         'invalid-system',
       );
-    if (/^(parameters|client|orchestrator\d*)$/.test(name))
-      throw new UserError(`${owner}: the name ${name} is reserved; use another`, 'invalid-system');
+    if (name === 'parameters' || name === '__proto__')
+      throw new UserError(
+        `${owner}: the name ${name} is reserved, since the view of a property already has that field; use another`,
+        'invalid-system',
+      );
   }
   const hosts = hostsOf(owner, processes, Object.keys(services));
   const alone = Object.entries(processes).filter(
@@ -155,8 +163,21 @@ function partsOf(options: AnyOptions, parameters: Parameters): Parts {
       : [{ id: name, name, process, input: name }],
   );
   const suspicions = checkSource(options, services, processes);
-  return { parameters, services, processes, stacks, suspicions, programs, hosts };
+  const nodes = [
+    ...Object.keys(services),
+    ...alone.flatMap(([name, { kind }]) => (kind === 'workflow' ? [] : name)),
+    ...hosts.map(({ name }) => name),
+  ];
+  const client = freeNodeId('client', nodes);
+  return { parameters, services, processes, stacks, suspicions, programs, hosts, nodes, client };
 }
+
+/** A name such as `constructor` is looked up among both the services and the processes. */
+const withoutPrototype = <T extends object>(parts: T): T =>
+  Object.setPrototypeOf({ ...parts }, null);
+
+export const isOrchestrator = ({ nodes, client }: Parts, node: string): boolean =>
+  node !== client && !nodes.includes(node);
 
 export function namedServices(owner: string, services: ServicesByName): Parts['services'] {
   // Handlers and memory can be all that a design has.

@@ -248,7 +248,7 @@ export function hostsOf(
     const members = entries.filter((entry) => nodeOf(...entry) === name);
     const own = processes[name];
     const isTaken = own !== undefined && (own.kind === 'workflow' || nodeOf(name, own) !== name);
-    if (isTaken || services.includes(name) || /^(client|orchestrator\d*)$/.test(name))
+    if (isTaken || services.includes(name))
       throw new UserError(
         `${owner}: ${members.at(-1)?.[0]} is on the node ${name}, but that name is taken; choose another`,
         'invalid-system',

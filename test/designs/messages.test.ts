@@ -361,7 +361,7 @@ test.each<[string, object]>([
   ],
   ['there is no service "boko"; did you mean "book"?', { processes: ({ boko }: never) => boko }],
   ['both called book', { processes: () => ({ book: job(() => sleep(1)) }) }],
-  ['the name client is reserved', { processes: () => ({ client: job(() => sleep(1)) }) }],
+  ['the name parameters is reserved', { processes: () => ({ parameters: job(() => sleep(1)) }) }],
   ['services must give an object', { services: ledger() }],
   ['the parameter engine is built in', { parameters: { engine: 'v8' } }],
   ['scope.timeouts is -1', { scope: { timeouts: -1 } }],

@@ -14,7 +14,7 @@ import type {
   RunStep,
 } from '../../patterns/calls/replay/bounds-monitor.ts';
 import { startsOf } from '../calls/durations.ts';
-import type { Parts } from '../design.ts';
+import { isOrchestrator, type Parts } from '../design.ts';
 import { Attempts, hasMark } from './attempts.ts';
 import { nodeOf, requestsOf } from './requests.ts';
 import { deadlineOf, isArmed, isDeclared, isFirstStart, type TimerDeadline } from './timers.ts';
@@ -98,7 +98,7 @@ export function boundsMonitor(instance: Instance, parts: Parts, bounds: RunBound
   function crash(past: Past, node: string): void {
     const upByUs = durations && past.nowUs + 1000 * durations.restartsWithinMs;
     past.attempts.crash(node, durations?.pauses ? Infinity : upByUs);
-    past.hasLeader &&= !/^orchestrator\d*$/.test(node);
+    past.hasLeader &&= !isOrchestrator(parts, node);
     if (upByUs === undefined) return;
     past.restarts.set(node, upByUs);
     if (requests.isService(node)) past.breach ??= `the service ${node} crashes`;
@@ -117,7 +117,13 @@ export function boundsMonitor(instance: Instance, parts: Parts, bounds: RunBound
     for (const effect of effects)
       if (effect.type === 'cancel') timers.delete(keyOf(effect));
       else if (effect.type === 'arm' && isDeclared(effect.process, effect.timer)) {
-        const deadline = deadlineOf(effect.process, effect.timer, nowUs, durations.callsWithinMs);
+        const deadline = deadlineOf(
+          effect.process,
+          effect.timer,
+          nowUs,
+          durations.callsWithinMs,
+          isOrchestrator(parts, nodeOf(effect.process)),
+        );
         const { startsWithinMs = 0 } = durations;
         const isFree = startsWithinMs > 0 && isFirstStart(instance, state, effect.process);
         const atUs = isFree ? 1000 * startsWithinMs : deadline.atUs;

@@ -24,17 +24,18 @@ export const isDeclared = (process: string, timer: Timer): boolean =>
   isLimit(process) ||
   ['backoff', 'service'].includes(timer.delay) ||
   (timer.delay === 'time' && process.includes('/step/')) ||
-  /\/timer\/(?!keepalive)/.test(process);
+  /\/timer\/(?!keepalive )/.test(process);
 
 export function deadlineOf(
   process: string,
   timer: Timer,
   armedAtUs: number,
   callsWithinMs: number,
+  isLogged: boolean,
 ): TimerDeadline {
   const ofPolicy = changesPolicy(process, timer.delay);
   const [, maxMs] = boundsOf(timer.distribution);
-  const logMs = !ofPolicy && /^orchestrator\d*\//.test(process) ? callsWithinMs : 0;
+  const logMs = !ofPolicy && isLogged ? callsWithinMs : 0;
   const ms = timer.delay === 'service' || maxMs === 0 ? callsWithinMs : maxMs + logMs;
   return {
     fire: { type: 'fire', process, timer: timer.id },

@@ -118,7 +118,9 @@ function schedules(
 ): readonly Schedule[] {
   const { restartsAfterMs = 0, restartsWithinMs = Infinity } = calls?.durations ?? {};
   const forMs = Math.max(restartsAfterMs, Math.min(20, restartsWithinMs / 2));
-  const callers = nodes.filter(({ id }) => id !== 'client' && !Object.hasOwn(parts.services, id));
+  const callers = nodes.filter(
+    ({ id }) => id !== parts.client && !Object.hasOwn(parts.services, id),
+  );
   const crashes = (scope?.crashes === 0 || callers.length === 0 ? [] : crashTimesMs).map(
     (atMs, index): Schedule => [
       { fault: 'crash', node: callers[index % callers.length]?.id as string, atMs, forMs },

@@ -124,7 +124,7 @@ export function designModel(
     project(messageView) {
       const view = designView(design, messageView);
       const outcomes = [...new Set(programs.map(({ name }) => name))].flatMap((name) =>
-        view[name] === undefined ? [undefined] : [view[name] as Execution].flat().map(outcomeOf),
+        Object.hasOwn(view, name) ? [view[name] as Execution].flat().map(outcomeOf) : [undefined],
       );
       return {
         states: services.map(({ id }) => (names.includes(id) ? view[id] : null)),

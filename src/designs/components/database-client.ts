@@ -94,7 +94,10 @@ export function databaseClient<T>(
   function* alone(statement: Statement): Steps<unknown> {
     if (statement.kind === 'select') return yield* calls.query(statement);
     const free = freeConnection(runningThread());
-    const permit = hasOnePermit ? (runningThread().node ?? 'orchestrator') : undefined;
+    const { node } = runningThread();
+    // A workflow has no node, and shares no bulkhead with a job that is called `orchestrator`.
+    const holder = node === 'orchestrator' ? `${node}/main` : (node ?? 'orchestrator');
+    const permit = hasOnePermit ? holder : undefined;
     const response = yield* calls.execute({ ...statement, ...free, ...atomicity, permit });
     if (atomicity) return response;
     const on = { ...free, isAlone: true } as const;

@@ -88,7 +88,9 @@ export class DesignMeter implements Meter {
     const { services, processes } = this.#parts;
     if (name === endToEnd)
       return Object.keys(processes).filter((id) => processes[id]?.kind === 'workflow');
-    return services[name]?.operations ?? (name in this.capacities ? [handlerOperation] : []);
+    return (
+      services[name]?.operations ?? (Object.hasOwn(this.capacities, name) ? [handlerOperation] : [])
+    );
   }
 
   decided(decision: Decision, after: State, atUs: number): void {

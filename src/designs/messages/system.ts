@@ -103,12 +103,11 @@ function nodesOf(design: Design, values: Parameters): Nodes {
   const withHosts = { ...services, nodes: { ...jobs, ...services.nodes } } as Services<string>;
   const orchestrated = (
     engine === 'central'
-      ? withCentralNode(services, compiled, common)
+      ? withCentralNode(withHosts, compiled, common)
       : withOrchestrators(withHosts, compiled, cluster)
   ) as Services<string>;
   return {
-    client: clientNode(workflows, orchestrated, resendAfter),
-    ...jobs,
+    [parts.client]: clientNode(workflows, orchestrated, resendAfter),
     ...orchestrated.nodes,
   };
 }

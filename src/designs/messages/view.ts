@@ -135,7 +135,7 @@ export function isSettled(design: Design, view: View): boolean {
     parts.hosts.every((host) => hasEnded(parts.processes, host, hostView(view, host))) &&
     !hasDeadlock(parts, view) &&
     executionsIn(parts, view.observed as Outcomes).open.size === 0 &&
-    !view.all.some(({ address }) => address.startsWith('client/request/'))
+    !view.all.some(({ address, node }) => node === parts.client && address.includes('/request/'))
   );
 }
 

@@ -12,7 +12,7 @@ import type { TraceEntry } from '../../model/relation/trace.ts';
 import type { View } from '../../model/system/view.ts';
 import { isRelayed } from '../../patterns/orchestrators/fence.ts';
 import type { Call, Failed } from '../../patterns/services/messages.ts';
-import type { Parts } from '../design.ts';
+import { isOrchestrator, type Parts } from '../design.ts';
 import type { Begin } from '../messages/handler-desk.ts';
 import type { HostContext } from '../messages/host-steps.ts';
 import type { Outcome } from '../stepper.ts';
@@ -38,7 +38,7 @@ export class DesignReader {
   readonly services: Services;
   /** The timeouts of calls that have waited for work in vain. */
   readonly idlePolls = new Set<Draft>();
-  readonly #faults = new Faults(this.drafts);
+  readonly #faults: Faults;
   readonly #parts: Parts;
   readonly #memories = new Map<string, unknown>();
   /** The event that each process has handled last, which is the cause of what it sends. */
@@ -51,6 +51,7 @@ export class DesignReader {
 
   constructor(parts: Parts, start: readonly Executed[], nodes: readonly string[], nodeAt: NodeAt) {
     this.#parts = parts;
+    this.#faults = new Faults(this.drafts, parts.nodes);
     this.#nodeAt = nodeAt;
     this.callers = new Callers(parts);
     this.notation = new Notation(parts);
@@ -169,8 +170,9 @@ export class DesignReader {
     } else if (effect.type === 'step') {
       const { process, event } = effect;
       this.#lastEvents.set(process, event);
-      const [, name = '', input] = process.split('/');
-      const isWorkflow = this.#parts.processes[name]?.kind === 'workflow' && input !== undefined;
+      const [, family = '', input = ''] = process.split('/');
+      const name = family.replace('@1', '');
+      const isWorkflow = this.#parts.processes[name]?.kind === 'workflow' && /^\d+$/.test(input);
       const response = name === 'main' || isWorkflow ? asResponse(event) : undefined;
       if (response !== undefined) calls.conclude(response);
       if (isWorkflow && event.type === 'CANCEL' && !('isMoved' in event))
@@ -260,7 +262,7 @@ export class DesignReader {
       const breaker = `the circuit breaker for ${stack?.service} ${breakerEvents[name]}`;
       drafts.add({
         kind: 'event',
-        ...(!/^orchestrator\d*$/.test(node) && { lane: node }),
+        ...(!isOrchestrator(this.#parts, node) && { lane: node }),
         text: breaker,
       });
     }

@@ -13,6 +13,7 @@ import {
   valueIncludes,
 } from '../../model/system/view.ts';
 import { hasEpochLeft, openWorkflows } from '../orchestrators/distributed-progress.ts';
+import { policyStepFamily } from '../orchestrators/policies.ts';
 import { acceptedWorkflows, isCentralEngine, liveProcesses } from '../orchestrators/progress.ts';
 import { entriesOf } from '../services/table.ts';
 import { compile } from './compile.ts';
@@ -22,11 +23,13 @@ import type { Composition } from './plan.ts';
  * If the process is an instance of this workflow, returns its family name in normal form: `flow` or `each-1`. An
  * orchestrator names these families `order` and `order-each-1`, or in later releases `order@2` and `order@2-each-1`.
  */
-function localFamilyOf(id: string, { address }: LiveProcess): string | undefined {
+function localFamilyOf(id: string, { address, context }: LiveProcess): string | undefined {
   const [node, family = '', instance] = address.split('/');
   if (instance === undefined) return undefined;
   if (node === id && (family === 'flow' || family.startsWith('each-'))) return family;
-  if (!family.startsWith(id)) return undefined;
+  // The workflow can have the name of a family that runs steps, or other workflows.
+  if (family === 'step' || family === policyStepFamily) return undefined;
+  if (!family.startsWith(id) || !String(context?.key).startsWith(`${id}:`)) return undefined;
   const match = /^(?:@\d+)?(?:-(each-.+))?$/.exec(family.slice(id.length));
   return match === null ? undefined : (match[1] ?? 'flow');
 }

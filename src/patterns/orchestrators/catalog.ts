@@ -70,8 +70,7 @@ const engineDirectory = (engine: Address): Directory => ({
 const contains = (part: Composition, kind: Composition['kind']): boolean =>
   part.kind === kind || childrenOf(part).some((inner) => contains(inner, kind));
 
-function compiledRelease(workflow: string, release: Workflow, index: number, engine: Address) {
-  const family = index === 0 ? workflow : `${workflow}@${index + 1}`;
+function compiledRelease(workflow: string, release: Workflow, family: string, engine: Address) {
   if (typeof release === 'function')
     return { family, families: { [family]: release(engineDirectory(engine)) }, hasTimers: true };
   const compiled = compile(release, workflow, engineDirectory(engine), `${family}-each`);
@@ -85,11 +84,26 @@ function compiledRelease(workflow: string, release: Workflow, index: number, eng
   };
 }
 
-export function catalogOf(workflows: Readonly<Record<string, Releases>>, engine: Address): Catalog {
+/** The family of a release is `ID@NUMBER`. That of the first is `ID`, unless another part of the node has that name. */
+export function catalogOf(
+  workflows: Readonly<Record<string, Releases>>,
+  engine: Address,
+  taken: readonly string[] = [],
+): Catalog {
+  const isFree = (name: string) =>
+    !taken.includes(name) &&
+    !Object.keys(workflows).some(
+      (id) => name.startsWith(id) && /^-each-[\d.n-]*$/.test(name.slice(id.length)),
+    );
   const releases = new Map(
     Object.entries(workflows).map(([workflow, definition]) => {
       const compiledReleases = ([definition].flat() as Workflow[]).map((release, index) =>
-        compiledRelease(workflow, release, index, engine),
+        compiledRelease(
+          workflow,
+          release,
+          index === 0 && isFree(workflow) ? workflow : `${workflow}@${index + 1}`,
+          engine,
+        ),
       );
       return [workflow, compiledReleases] as const;
     }),

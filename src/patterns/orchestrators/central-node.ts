@@ -15,6 +15,7 @@ import type { Directory } from '../composition/flow-messages.ts';
 import { registryWith } from '../composition/registry.ts';
 import { withOrigin } from '../services/origins.ts';
 import type { Services } from '../services/services.ts';
+import { freeNodeId } from './added-nodes.ts';
 import { catalogOf, type Releases } from './catalog.ts';
 import { type LogRecord, readLog } from './compaction.ts';
 import { engineMachine } from './engine.ts';
@@ -28,7 +29,7 @@ import { stepMachine } from './step.ts';
 import type { EngineSetup } from './steps.ts';
 
 export interface OrchestratorOptions {
-  /** The id of its node. Default `orchestrator`. */
+  /** The id of its node. Default `orchestrator`, or `workflows.orchestrator` if a service has that name. */
   readonly id?: string;
   /** A request that gets no response within this time is retried with the same key. Default `constant(200)`. */
   readonly resendAfter?: Distribution;
@@ -76,13 +77,14 @@ const knownOptions: FieldsOf<CurrentOptions> = {
   policies: true,
 };
 
-/** Builds the parts of a workflow engine that runs at `address` on each of `nodes`. */
+/** Builds the parts of a workflow engine that runs at `address` on each of `nodes`, beside `otherFamilies`. */
 export function workflowEngine(
   workflows: Readonly<Record<string, Releases>>,
   directory: Directory,
   options: CurrentOptions,
   address: Address,
   nodes: readonly NodeId[],
+  otherFamilies: readonly string[] = [],
 ) {
   const {
     id = 'orchestrator',
@@ -95,8 +97,16 @@ export function workflowEngine(
   validateDistribution(replay, `orchestrator ${id}: replay`);
   if (options.retention !== undefined)
     validateDistribution(options.retention, `orchestrator ${id}: retention`);
-  const catalog = catalogOf(workflows, address);
-  const policies = stepPolicies(options.policies, catalog, directory);
+  const plain = catalogOf(workflows, address);
+  const policies = stepPolicies(options.policies, plain, directory);
+  const taken = [
+    'desk',
+    'step',
+    policyStepFamily,
+    ...otherFamilies,
+    ...Object.keys({ ...policies.processes, ...policies.families }),
+  ];
+  const catalog = taken.some(plain.has) ? catalogOf(workflows, address, taken) : plain;
   const setup: EngineSetup = {
     catalog,
     policies,
@@ -122,7 +132,6 @@ export function workflowEngine(
     }),
     ...policies.families,
   };
-  validateWorkflowIds(workflows, [...Object.keys(policySteps), ...Object.keys(policies.processes)]);
   return {
     setup,
     replay,
@@ -192,26 +201,13 @@ export function withCentralNode(
   search?: object,
 ): Services<string, object> {
   validateOptions('withOrchestrator', withCurrentNames(options, renamedOptions), knownOptions);
-  const { id = 'orchestrator' } = options;
-  if ((services.ids as readonly string[]).includes(id))
+  const { id = freeNodeId('orchestrator', Object.keys(services.nodes)) } = options;
+  if (Object.hasOwn(services.nodes, id))
     throw new UserError(
       `a service has the id ${JSON.stringify(id)}, which the orchestrator also has; rename one of them`,
       'invalid-system',
     );
   const registry = registryWith(services, workflows, () => `${id}/desk`);
-  const node = centralNode(workflows, registry as Directory, options, search);
+  const node = centralNode(workflows, registry as Directory, { ...options, id }, search);
   return { ...registry, nodes: { ...services.nodes, [id]: node } };
-}
-
-/** Throws a {@link UserError} for a workflow whose id is reserved for a process of the orchestrator. */
-export function validateWorkflowIds(
-  workflows: Readonly<Record<string, Releases>>,
-  extraReservedIds: readonly string[] = [],
-): void {
-  for (const reserved of ['desk', 'step', ...extraReservedIds])
-    if (Object.hasOwn(workflows, reserved))
-      throw new UserError(
-        `a workflow has the id ${JSON.stringify(reserved)}, which is reserved for the orchestrator; rename it`,
-        'invalid-system',
-      );
 }

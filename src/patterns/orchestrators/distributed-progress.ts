@@ -1,7 +1,7 @@
 /** Determines whether replicated orchestrators can make progress, and which of them is the leader. */
 
 import type { UnfinishedWork } from '../../model/machine/process.ts';
-import type { LiveProcess, ProcessView, View } from '../../model/system/view.ts';
+import type { LiveProcess, View } from '../../model/system/view.ts';
 import { exhaustedBound } from '../../protocols/logs/raft/bounds.ts';
 import type { ServerContext } from '../../protocols/logs/raft/core/state.ts';
 import { entriesOf } from '../services/table.ts';
@@ -12,7 +12,13 @@ import { describeWorkflows, liveProcesses, unfinishedWorkflows } from './progres
 
 type Live<TContext> = Omit<LiveProcess, 'context'> & { readonly context: TContext };
 
-const isOrchestrator = (node: string): boolean => /^orchestrator\d+$/.test(node);
+const isOrchestrator = (node: string): boolean => /^(?:workflows\.)*orchestrator\d+$/.test(node);
+
+/** A service can have the name of an orchestrator, but has no journal. */
+const orchestratorsIn = ({ all }: View): readonly string[] =>
+  all
+    .filter(({ address, node }) => isOrchestrator(node) && address === `${node}/journal`)
+    .map(({ node }) => node);
 
 /** The process with this name on each orchestrator that is up. */
 export const liveProcessesNamed = <TContext>(view: View, name: string): readonly Live<TContext>[] =>
@@ -75,7 +81,7 @@ export function reachedBound(view: View, coordination: string): string | undefin
   const noElection = 'there is no leader, and the bound on epochs allows no further election';
   if (coordination === 'paxos') {
     const servers = liveProcessesNamed(view, 'server');
-    const size = new Set(view.all.map(({ node }) => node).filter(isOrchestrator)).size;
+    const size = orchestratorsIn(view).length;
     const areConnected = (a: string, b: string): boolean =>
       a === b || (view.isConnected(a, b) && view.isConnected(b, a));
     const reachesMajority = ({ node }: { readonly node: string }): boolean =>
@@ -105,8 +111,7 @@ export function missingQuorum(view: View, coordination: string): string | undefi
 
 /** A connected group of orchestrators that is large enough to make progress. */
 export function connectedGroup(view: View, coordination: string): readonly string[] | undefined {
-  const nodes = (view.all as readonly ProcessView[]).map(({ node }) => node);
-  const orchestrators = [...new Set(nodes)].filter(isOrchestrator);
+  const orchestrators = orchestratorsIn(view);
   const up = orchestrators.filter((node) => view.isUp(node));
   const reaches = (from: string, to: string) => from === to || view.isConnected(from, to);
   const needsAll = coordination === '2pc' || (coordination === '3pc' && hasFailedTotally(view));

@@ -17,12 +17,13 @@ import {
 import type { Directory } from '../composition/flow-messages.ts';
 import { registryWith } from '../composition/registry.ts';
 import type { NodesById, Services } from '../services/services.ts';
+import { freeNodeId } from './added-nodes.ts';
 import { threePhaseCoordination, twoPhaseCoordination } from './agreement/commit-journal.ts';
 import type { Coordination, Timing } from './agreement/coordination.ts';
 import { paxosCoordination } from './agreement/paxos-journal.ts';
 import { raftCoordination } from './agreement/raft-journal.ts';
 import type { Releases } from './catalog.ts';
-import { type OrchestratorOptions, validateWorkflowIds, workflowEngine } from './central-node.ts';
+import { type OrchestratorOptions, workflowEngine } from './central-node.ts';
 import { leadingJournal, unfinishedAtGroup } from './distributed-progress.ts';
 import { engineMachine } from './engine.ts';
 import type { EventLog } from './event-log.ts';
@@ -131,13 +132,9 @@ export function withOrchestrators<
       'invalid-system',
     );
   const fencedServices = withFencing(services);
-  const ids = Array.from({ length: orchestrators }, (_, index) => `orchestrator${index + 1}`);
-  for (const id of ids)
-    if ((services.ids as readonly string[]).includes(id))
-      throw new UserError(
-        `a service has the id ${id}, which an orchestrator also has; rename the service`,
-        'invalid-system',
-      );
+  const ids = Array.from({ length: orchestrators }, (_, index) =>
+    freeNodeId(`orchestrator${index + 1}`, Object.keys(services.nodes)),
+  );
   // Requests go to all orchestrators. The leader handles them; the others buffer them until they are in the log.
   const registry = registryWith(fencedServices, workflows, () =>
     ids.map((id) => `${id}/${engineAddress}`),
@@ -146,16 +143,22 @@ export function withOrchestrators<
   const { propose, server } = protocol;
   // A child workflow runs on its parent's node, so that a deposed leader's request cannot start it elsewhere.
   const local = registryWith(fencedServices, workflows, () => engineAddress) as Directory;
-  const engine = workflowEngine(workflows, local, options, engineAddress, ids);
+  const timing = { ...defaultTiming, ...options };
+  const protocolFamilies = protocol.families?.(timing) ?? {};
+  const engine = workflowEngine(
+    workflows,
+    local,
+    options,
+    engineAddress,
+    ids,
+    Object.keys(protocolFamilies),
+  );
   const { clock } = engine;
   const dispatcher = defineFamily({
     machine: engineMachine(engine.setup, replicatedLog),
     delays: { replay: engine.replay },
     clock,
   });
-  const timing = { ...defaultTiming, ...options };
-  const protocolFamilies = protocol.families?.(timing) ?? {};
-  validateWorkflowIds(workflows, Object.keys(protocolFamilies));
   const nodeOf = (self: NodeId): Node =>
     defineNode({
       processes: {

@@ -40,7 +40,8 @@ export class ServiceRecorder implements MeterOutput {
     this.#endToEnd = new Requests(endToEnd, options.histograms);
     this.meter = createMeter(instance, this);
     for (const [service, capacity] of Object.entries(this.meter.capacities)) {
-      this.#services.set(service, new Requests(service, options.histograms));
+      const scope = service === endToEnd ? `the service ${service}` : service;
+      this.#services.set(service, new Requests(scope, options.histograms));
       if (capacity !== null) this.#loads.set(service, new Load(capacity));
     }
     for (const [service, backlog] of this.meter.backlogs ?? []) {

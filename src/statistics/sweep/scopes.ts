@@ -20,6 +20,10 @@ export function validateScopes(names: readonly string[], instances: readonly Ins
     const operation = scope.slice(owner.length + 1);
     if (meters.length === 0)
       reject('only designs and real services have such metrics; leave out the part before the dot');
+    if (owner === endToEnd && owners.lastIndexOf(owner) > 0)
+      reject(
+        `${endToEnd} means the requests of clients, but a service has that name too; rename the service`,
+      );
     if (!owners.includes(owner))
       reject(`there is no service "${owner}"${suggestion(owner, [...new Set(owners)])}`);
     // The routes of a real program are known only from its runs.

@@ -147,7 +147,7 @@ export function messageMoves(
 export const isStartOf = ({ id }: Actor, decision: Decision): boolean =>
   decision.type === 'deliver' &&
   decision.message.type === 'call' &&
-  decision.from === `client/request/${id}`;
+  decision.from.endsWith(`client/request/${id}`);
 
 export const lastState = ({ states }: Move): State => states.at(-1) as State;
 
