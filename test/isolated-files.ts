@@ -8,6 +8,7 @@ export const isolatedFiles: readonly string[] = [
   'test/cli/writing.integration.test.ts',
   'test/code/functions/native-promises.integration.test.ts',
   'test/code/temporal/real-server.integration.test.ts',
+  'test/contract/names.integration.test.ts',
   'test/designs/playground.integration.test.ts',
   'test/explorer/cluster-view.integration.test.ts',
   'test/explorer/cluster.test.ts',
