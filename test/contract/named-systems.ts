@@ -99,6 +99,7 @@ function design(role: string): Build {
         if (role === 'job') return each(names, () => job(buy));
         return each(names, (name) =>
           worker(function* () {
+            yield* pay();
             yield* operation('Seats', 'Take')(name);
             yield* sleep(5000);
           }),

@@ -138,7 +138,7 @@ test.each([
   ['a job', 'work'],
   ['a handler', 'step'],
   ['a workflow', 'step'],
-  ['a worker', 'constructor'],
+  ['a worker', 'timer'],
   ['a client', 'desk'],
   ['a node, process, family, message and mark', 'constructor'],
 ])('%s can be called %s in fuzz and check', expectInSearches);
