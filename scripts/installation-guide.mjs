@@ -85,7 +85,7 @@ function checkPropertyTests(project) {
     Object.values(failures).join(''),
   );
   for (const file of files) {
-    assert.match(failures[file], /violated: .*receives.*npx counterpoint replay/s);
+    assert.match(failures[file], /receives.*npx counterpoint replay.*Verdict +violated/s);
     const [replay] = /seed: 1, path: "[\d:]+", endOnFailure: true/.exec(failures[file]);
     writeFiles(project, { [file]: recipes[file].replace('seed: 1', replay) });
   }

@@ -45,8 +45,8 @@ import { replayText } from './replay-file.ts';
 export { verifyWorkflow } from './verify-workflow.ts';
 
 declare module 'vitest' {
-  // biome-ignore lint/suspicious/noExplicitAny: it must repeat the declaration of Vitest
-  interface Matchers<T = any> {
+  // The type parameters differ between versions. All have defaults, so a declaration may leave them out.
+  interface Matchers {
     /** Verifies the system as the `check` command does. Passes only if every property holds; `unknown` fails too. */
     toHold(options?: VerifyOptions): void;
     /** Runs the system once, or follows a walk. Passes only if no property is violated and the run is not stuck; `unknown` fails too. */
