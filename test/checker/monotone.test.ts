@@ -24,7 +24,7 @@ import { emptyFlight } from '../../src/model/system/network.ts';
 import type { State } from '../../src/model/system/state.ts';
 import { paxosOverSet } from '../../src/protocols/consensus/paxos/system.ts';
 import { raftOverSet } from '../../src/protocols/logs/raft/system.ts';
-import { full, sized } from '../sizes.ts';
+import { deepSized, full, sized } from '../sizes.ts';
 import { normalizeRecipe, recipes, type SystemRecipe, systemOf } from './random-systems.ts';
 
 /** What a predicate can see, except for messages. */
@@ -103,9 +103,9 @@ test('random systems have the same visible states and transitions as in a naive 
       compared++;
       expect([...reducedChanges(config)].sort()).toEqual([...expected].sort());
     }),
-    { seed: 40, numRuns: sized(300, 15) },
+    { seed: 40, numRuns: deepSized(300, sized(75, 15)) },
   );
-  expect(compared).toBeGreaterThan(sized(100, 3));
+  expect(compared).toBeGreaterThan(deepSized(100, sized(25, 3)));
 });
 
 full.test.each([
@@ -137,9 +137,9 @@ test('verdicts equal those of the plain search, and counterexamples replay', () 
         replayed++;
       }
     }),
-    { seed: 41, numRuns: sized(150, 10) },
+    { seed: 41, numRuns: deepSized(150, sized(40, 10)) },
   );
-  expect(replayed).toBeGreaterThan(sized(30, 0));
+  expect(replayed).toBeGreaterThan(deepSized(30, sized(7, 0)));
 });
 
 /**

@@ -15,7 +15,7 @@ import {
   replay,
   send,
 } from '../../src/index.ts';
-import { sized } from '../sizes.ts';
+import { deepSized, sized } from '../sizes.ts';
 import { recipes, systemOf } from './random-systems.ts';
 
 const notRepeated = () => expect.unreachable('key order is not sampled here');
@@ -98,7 +98,7 @@ test('walks stay within the scope and the bounds: they never contradict the sear
       expect(randomWalks?.violated).toBeUndefined();
       walkSteps += randomWalks?.steps ?? 0;
     }),
-    { seed: 37, numRuns: sized(300, 20) },
+    { seed: 37, numRuns: deepSized(300, sized(60, 20)) },
   );
   expect(walkSteps).toBeGreaterThan(200);
 });

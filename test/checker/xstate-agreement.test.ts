@@ -11,11 +11,11 @@ import {
   send,
   type View,
 } from '../../src/index.ts';
-import { sized } from '../sizes.ts';
+import { deepSized, sized } from '../sizes.ts';
 import { naiveVerdicts } from './naive-verdicts.ts';
 import { naiveXState } from './naive-xstate.ts';
 
-const samples = sized(1000, 120);
+const samples = deepSized(1000, sized(200, 120));
 const states = ['a', 'b', 'c'] as const;
 const names = ['n1', 'n2'] as const;
 

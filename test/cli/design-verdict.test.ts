@@ -91,7 +91,7 @@ test('an unfinished check says what is proved, what is not, and gives a command 
 });
 
 full.test('a check that proves nothing warns of polling, and recommends fuzz first', async () => {
-  const { out } = await command('check polling.mjs --max-states 200');
+  const { out } = await command('check polling.mjs --max-states 200 --no-stages');
   expect(out).toMatch(/Try {2}counterpoint fuzz.*\n +Polling .*block\(\).*\n +counterpoint check/);
 });
 

@@ -82,7 +82,7 @@ test('no engine without clocks accepts durations, and sets accept no deadline', 
 
 test('on generated designs, sets agree with the explicit engine, and zones reach nothing more', () => {
   const compared = { symbolic: 0, zones: 0 };
-  for (const seed of seeds(deepSized(300, sized(30, 7)))) {
+  for (const seed of seeds(deepSized(300, sized(12, 7)))) {
     const scope = { timeouts: seed % 2, crashes: Number(seed % 3 === 0) };
     const goal = goalOf(generatedDesign(seed, 'alone'), {
       scope,

@@ -16,7 +16,7 @@ const shapes = fc.sample(
     /** How far the run goes, in percent of its rounds. */
     percent: fc.integer({ min: 1, max: 100 }),
   }),
-  { seed: 1, numRuns: deepSized(40, sized(6, 1)), unbiased: true },
+  { seed: 1, numRuns: deepSized(40, sized(2, 1)), unbiased: true },
 );
 
 type Defect = 'starts late' | 'stops' | 'fails on one message' | 'fails from the second round on';

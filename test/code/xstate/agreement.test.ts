@@ -31,7 +31,7 @@ async function searchSpec(spec: MachineSpec) {
 
 let searches: Awaited<ReturnType<typeof searchSpec>>[];
 beforeAll(async () => {
-  const specs = fc.sample(machineSpec, { seed: 43, numRuns: deepSized(2000, sized(200, 8)) });
+  const specs = fc.sample(machineSpec, { seed: 43, numRuns: deepSized(2000, sized(40, 8)) });
   searches = await Promise.all(specs.map(searchSpec));
 }, 3_600_000);
 
@@ -191,5 +191,5 @@ test('every counterexample reproduces in a plain actor', async () => {
   const rules = new Set(
     searches.flatMap(({ counterexamples }) => counterexamples.map(({ defect }) => defect.rule)),
   );
-  expect(rules.size, [...rules].join()).toBeGreaterThanOrEqual(sized(9, 4));
+  expect(rules.size, [...rules].join()).toBeGreaterThanOrEqual(deepSized(9, sized(7, 4)));
 });

@@ -10,7 +10,7 @@ import {
 } from 'xstate';
 import { programSystem } from '../../../src/code/system.ts';
 import { check } from '../../../src/index.ts';
-import { sized } from '../../sizes.ts';
+import { deepSized, sized } from '../../sizes.ts';
 import { analyseSamples, end, machineWith } from './machines.ts';
 
 const baseSamples = { bounds: { crashes: 0 }, ignore: ['unbounded-wait', 'unreachable'] };
@@ -72,7 +72,7 @@ describe('a region beside one that keeps running', () => {
     const verdicts = new Set<boolean>();
     for (const spec of fc.sample(fc.record({ p: region, q: region }), {
       seed: 43,
-      numRuns: sized(300, 25),
+      numRuns: deepSized(300, sized(75, 25)),
     })) {
       const regionOf = (regionName: 'p' | 'q', otherRegion: string) => ({
         initial: 'x',

@@ -230,7 +230,7 @@ function generatedSystem(seed: number, properties: readonly Property[]): AnySyst
 test('the call level reaches all records that the message level reaches', {
   timeout: deepSized(3_600_000, 600_000),
 }, () => {
-  for (let seed = 0; seed < deepSized(300, sized(12, 2)); seed++) {
+  for (let seed = 0; seed < deepSized(300, sized(5, 2)); seed++) {
     const collecting = (seen: Set<string>) =>
       generatedSystem(seed, [
         invariant(

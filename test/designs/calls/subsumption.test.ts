@@ -5,7 +5,7 @@ import { type AnySystem, verify } from '../../../src/index.ts';
 import { canonical } from '../../../src/model/data/plain-data.ts';
 import { CallSpace } from '../../../src/patterns/calls/engines/explicit/space.ts';
 import { createTables } from '../../../src/patterns/calls/tables.ts';
-import { full, sized } from '../../sizes.ts';
+import { deepSized, sized } from '../../sizes.ts';
 import { generatedDesign } from './generated-designs.ts';
 import { levelsOf } from './levels.ts';
 
@@ -120,7 +120,7 @@ function reachable(system: AnySystem, timeouts: number, crashes: number, subsume
 }
 
 full.test('generated designs reach the same views with and without subsumption', () => {
-  const count = 40;
+  const count = deepSized(40, 10);
   const generated = Array.from({ length: count }, (_, seed) => generatedDesign(seed, 'competing'));
   let reduced = 0;
   for (const system of [shortcut, crashShortcut, ...generated] as AnySystem[])

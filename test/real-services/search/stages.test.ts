@@ -20,6 +20,7 @@ const modes = [
 function journal(type: string, inputs: readonly string[], forbidden = /!/) {
   return defineRealServices({
     name: 'journal',
+    lookAheadMs: 120_000,
     parameters: { mode: oneOf(modes) },
     nodes: ({ mode }) => ({
       journal: program(programFile('journal'), { env: { MODE: mode } }),
