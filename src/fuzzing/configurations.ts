@@ -1,5 +1,5 @@
 /** Generates the parameters and workload of a run, from the values in the system's `fuzz` declaration. */
-import fc from 'fast-check-4';
+import fc from 'fast-check';
 import { isUserError, UserError } from '../model/data/errors.ts';
 import { type ParameterValue, parameterValues } from '../model/data/parameters.ts';
 import { pick, type Random } from '../model/data/random-choice.ts';
@@ -10,7 +10,6 @@ import type { AnySystem } from '../model/system/system.ts';
 import { failingNodes } from '../simulator/faults/failing-nodes.ts';
 import { faultModelOf } from '../simulator/faults/fault-model.ts';
 import { situationOf } from '../simulator/run-settings.ts';
-import { suitsOperations } from './operations.ts';
 import { type GeneratedRun, type ScenarioOptions, scenarios } from './scenarios.ts';
 
 /** The system with one choice of parameters. */
@@ -18,8 +17,6 @@ export interface Configuration {
   readonly instance: Instance;
   /** The nodes that may crash. */
   readonly crashing: readonly string[];
-  /** The caller's operations, which replace the declared ones. */
-  readonly operations: Workload | undefined;
   /** Generates a run without faults: its seed, parameters and operations. */
   readonly drawRun: (random: Random) => GeneratedRun;
 }
@@ -52,13 +49,11 @@ export function configurationGenerator(
     if (drawnValues.length === 0) return base;
     try {
       const parameters = { ...Object.fromEntries(drawnValues), ...options.parameters };
-      const drawn = configurationOf(system, options, parameters);
-      const { instance, operations } = drawn;
-      if (!operations || suitsOperations(instance, base.instance, operations)) return drawn;
+      return configurationOf(system, options, parameters);
     } catch (error) {
       if (!isUserError(error)) throw error;
+      return buildValid(drawnValues.slice(0, -1));
     }
-    return buildValid(drawnValues.slice(0, -1));
   };
   return (random) => {
     const drawnValues: Record<string, ParameterValue> = {};
@@ -111,7 +106,6 @@ function configurationOf(
   return {
     instance,
     crashing: failingNodes(instance).filter((id) => hasCrashes || recovering.includes(id)),
-    operations: options.operations,
     drawRun(random) {
       const seed = Math.floor(random() * 2 ** 31);
       // Takes the largest of a few sampled workloads, since a random subset of the operations is often too small to

@@ -164,7 +164,7 @@ function plainNodes(names: Names) {
   const echo = setup({}).createMachine({
     id: 'echo',
     on: each(names, (type) => ({
-      actions: emit(({ event }) => send(event.from, { type })),
+      actions: emit(({ event }) => send(`${event.from}/`, { type })),
     })) as never,
   });
   const asker = (type: string) =>

@@ -66,6 +66,25 @@ test('an ambiguous send is rejected with its fix', () => {
   expect(() => receiversOf(start('c', 'main', null), ping('c/main'))).toThrow('another key');
 });
 
+test('a node of the user sees a hidden sender under its own name', () => {
+  const sender = setup({}).createMachine({ id: 'sender', entry: emit(ping('a/b')) });
+  const receiver = setup({}).createMachine({
+    id: 'receiver',
+    initial: 'waiting',
+    states: {
+      waiting: { on: { PING: { guard: ({ event }) => event.from === 'b', target: 'pinged' } } },
+      pinged: {},
+    },
+  });
+  const nodes = {
+    a: defineNode({ processes: { b: defineProcess({ machine: receiver }) } }),
+    b: defineProcess({ machine: sender }),
+  };
+  expect(runOf(nodes, ({ all }) => !all.some((process) => process.in('pinged'))).verdict).toBe(
+    'violated',
+  );
+});
+
 test('a node called constructor has a view and a vector clock', () => {
   const name: string = 'constructor';
   const done = runOf(

@@ -76,6 +76,7 @@ export function hostNode(
   const main = defineProcess({
     machine: hostMachine(host, parts, stacks.addressOf, startDelays),
     isMain: desk === undefined,
+    qualifiesSenders: true,
     input: { restarts: 0, outcomes: {}, ...(startDelays && { unstarted: allUnstarted(host) }) },
     recover(records, initial) {
       const last = records.at(-1) ?? initial;

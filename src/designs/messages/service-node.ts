@@ -55,6 +55,7 @@ export function serviceNode(service: NamedService): Node {
   const desk = defineProcess({
     machine: withStore(machine, service),
     isMain: true,
+    qualifiesSenders: true,
     input: initialStore(service),
     recover: (records: readonly unknown[], initial: unknown) => records.at(-1) ?? initial,
     dynamicChoices: ({ context }) => choicesUpTo(choosingCall(context)?.alternatives ?? 0),

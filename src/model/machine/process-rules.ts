@@ -24,6 +24,7 @@ export const knownFields = {
     operations: true,
     commands: true,
     isMain: true,
+    qualifiesSenders: true,
     choices: true,
     dynamicChoices: true,
     suspects: true,

@@ -102,6 +102,11 @@ export interface ProcessOptions<TMachine extends AnyStateMachine> {
   /** If true, a property can name this process by the id of its node: `records('charge')`, `processes.charge`. */
   readonly isMain?: boolean;
   /**
+   * We have named the processes of its node. So a sender that one of them hides appears there as `node/`.
+   * @internal
+   */
+  readonly qualifiesSenders?: true;
+  /**
    * The named delays that model processing time rather than waiting: a slow node takes longer for them. This only
    * changes when they fire, so it does not affect a check.
    */

@@ -147,10 +147,12 @@ export type Executed =
   | { readonly type: 'start'; readonly process: Address }
   | { readonly type: 'stop'; readonly process: Address };
 
-/** The event that a machine of the node gets from an envelope. A reply to its `from` reaches the sender. */
+/** The event that a machine of the node gets from an envelope. */
 export function eventOf(receiver: NodeDefinition, { from, message }: Envelope): EventObject {
   const isShadowed =
-    receiver.sharedNames?.has(from) && receiver.locate(from, from).address !== from;
+    receiver.sharedNames?.has(from) &&
+    receiver.processes.some(({ process }) => process.qualifiesSenders) &&
+    receiver.locate(from, from).address !== from;
   const event: Received<Message> = mergeFields(message, { from: isShadowed ? `${from}/` : from });
   return event;
 }

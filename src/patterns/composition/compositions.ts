@@ -46,7 +46,11 @@ function compositionNode(
     cancel: (service, key) => viaPolicies(service, key, directory.cancel(service, key)),
   };
   const compiled = compile(composition, id, stacks.length === 0 ? directory : guardedDirectory);
-  const desk = defineProcess({ machine: compositionDispatcher(id), isMain: true });
+  const desk = defineProcess({
+    machine: compositionDispatcher(id),
+    isMain: true,
+    qualifiesSenders: true,
+  });
   const node = defineNode({
     processes: Object.assign({ desk }, ...stacks.map(({ processes }) => processes)),
     families: Object.assign(

@@ -164,6 +164,7 @@ export function centralNode(
   const dispatcher = defineProcess({
     machine: engineMachine(engine.setup, localDisk),
     isMain: true,
+    qualifiesSenders: true,
     commands: commandTypes,
     input: recover([]),
     recover,

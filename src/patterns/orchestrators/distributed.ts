@@ -165,6 +165,7 @@ export function withOrchestrators<
         journal: defineProcess({
           machine: journalMachine(propose),
           commands: commandTypes,
+          qualifiesSenders: true,
           input: { self },
           clock,
           liveness: {

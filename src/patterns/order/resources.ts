@@ -115,6 +115,7 @@ function defineResource(id: string, given: ResourceOptions): Node {
   const process = defineProcess({
     machine: serviceMachine('resource'),
     isMain: true,
+    qualifiesSenders: true,
     input,
     recover: (recovered) => ({ ...input, recovered }),
   });

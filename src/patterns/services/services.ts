@@ -36,6 +36,7 @@ export function defineService(id: NodeId, options: ServiceOptions = {}): Node {
   const dispatcher = defineProcess({
     machine: dispatcherMachine(id, resolved),
     isMain: true,
+    qualifiesSenders: true,
     input: { records: [] },
     recover: (records: readonly EffectRecord[]) => ({ records }),
     ...(resolved.queue === null && { queuedCopies: queuedDuplicateCount }),
