@@ -41,9 +41,9 @@ export function findConflict<State>(
       newer.some((state) => step(state, operation).length > 0),
   );
   const conflicts = [...writes, ...reads].filter((operation) => precedes(operation, blocked));
-  // A write that overlaps the source of the stale value could have come first, so a later operation says more.
+  // A write that overlaps the source of the stale value could have come first, so it proves nothing.
   const source = order[states.slice(0, position).findLastIndex((state) => !allowsResponse(state))];
-  return conflicts.find((operation) => source && precedes(source, operation)) ?? conflicts[0];
+  return conflicts.find((operation) => source === undefined || precedes(source, operation));
 }
 
 const precedes = ({ returned = Infinity }: Operation, { invoked }: Operation): boolean =>

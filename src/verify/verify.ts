@@ -4,6 +4,7 @@ import {
   checkOptionFields,
   withCurrentNames,
 } from '../checker/check-contract.ts';
+import { isSafety } from '../checker/config.ts';
 import { UserError } from '../model/data/errors.ts';
 import { formatValue, rejectUnknownFields } from '../model/data/fields.ts';
 import { canCopyStates } from '../model/system/opaque-execution.ts';
@@ -88,7 +89,8 @@ function verifyAsGiven(
   const samples = maySample && randomWalks !== false && checkpoint === undefined;
   const evidence = verifyConfigurations(system, searcher, () => {
     const searched = search();
-    return samples && canSamplingDecide(searched.result)
+    const hasSafety = searched.result.properties.some(({ kind }) => isSafety(kind));
+    return samples && hasSafety && canSamplingDecide(searched.result)
       ? withSampling(system, searched, searcher)
       : searched;
   });

@@ -307,7 +307,7 @@ test('a check that exhausts its budget suggests a smaller configuration', async 
 
 test('only parameters that differ from their defaults are printed', async () => {
   const { out } = await counterpoint(
-    splitArguments('check paxos/set --set acceptors=2 --max-states 10'),
+    splitArguments('check paxos/set --set acceptors=2 --max-states 10 --no-stages'),
   );
   expect(out).toMatch(/^paxos\/set, acceptors=2, otherwise default parameters$/m);
 });

@@ -38,6 +38,11 @@ test.each<[NetworkOptions, CheckOptions, string]>([
     { scope: { partitions: 1 } },
     'but not duplicated; they are lost only if the receiver is down',
   ],
+  [
+    { loss: true, reliable: ['ACK'] },
+    { scope: { crashes: 1 } },
+    'any can be lost if its receiver is down',
+  ],
   [{}, { scope: { crashes: 2, restarts: 0 } }, 'up to 2 crashes; no restart or partition;'],
   [
     {},

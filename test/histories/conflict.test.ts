@@ -51,6 +51,11 @@ test.each<[string, Operation[]]>([
   ],
 ])('%s', (sentence, history) => expect(sentenceOf(history)).toBe(sentence));
 
+test('a write that may have come before the value that was read is not blamed', () => {
+  const history = [write('a', 1, 0), write('b', 2, 0), read('c', 2, 2), read('d', 1, 2)];
+  expect(sentenceOf(history)).toContain('cannot be linearized');
+});
+
 test('other operations appear as calls', () => {
   const history = [
     { process: 'a', f: 'append', key: 'k', input: 'x', ...at(0) },

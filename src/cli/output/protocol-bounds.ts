@@ -52,7 +52,8 @@ function faultBounds(scope: FullScope, timeouts: number | undefined) {
 function messageBounds(scope: FullScope, network: NetworkSemantics) {
   const { order, reliable } = network;
   const isLossy = scope.loss || order === 'set';
-  const losesInFaults = !isLossy && (canStop(scope) || scope.partitions > 0);
+  const hasFaults = canStop(scope) || scope.partitions > 0;
+  const losesInFaults = !isLossy && hasFaults;
   const hasExceptions = scope.loss && order !== 'set' && reliable.length > 0;
   const fates = Object.entries({
     ...(!losesInFaults && {
@@ -68,6 +69,7 @@ function messageBounds(scope: FullScope, network: NetworkSemantics) {
       ? `messages are not ${excluded}`
       : `messages can be ${joinWithAnd(possible)}${excluded && `, but not ${excluded}`}`,
     losesInFaults && 'they are lost only if the receiver is down or cut off',
+    hasExceptions && hasFaults && 'any can be lost if its receiver is down or cut off',
     !keepsDelivered(network) &&
       `up to ${scope.copies} ${scope.copies === 1 ? 'copy' : 'copies'} of each in flight at once`,
   ];
