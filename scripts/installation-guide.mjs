@@ -40,6 +40,7 @@ export function followInstallationGuide(tarball, versions) {
       ['check checkout/system.ts', 0, 'holds'],
     ]);
     checkPropertyTests(project);
+    checkMissingAwait(project);
     for (const version of olderFastChecks) {
       install(`fast-check@${version}`);
       checkPropertyTests(project);
@@ -93,6 +94,16 @@ function checkPropertyTests(project) {
   // The name of a run file has the hash of its contents.
   const outcome = (text) => text.match(/^Counterexample: .*|violations\/\S+/gm);
   for (const file of files) assert.deepEqual(outcome(repeated[file]), outcome(failures[file]));
+}
+
+function checkMissingAwait(project) {
+  step('a property test that is not awaited fails too');
+  const text = failingRecipes()['own-operations.test.ts'].replace('await fc.assert', 'fc.assert');
+  writeFiles(project, { 'unawaited.test.ts': text });
+  assert.match(
+    npm(project, ['exec', '--no', '--', 'vitest', 'run', 'unawaited'], 1),
+    /Property failed/,
+  );
 }
 
 /** What Vitest prints for the last failure in each file. */

@@ -6,6 +6,7 @@ import type { AnySystem } from '../model/system/system.ts';
 import { situationOf } from '../simulator/run-settings.ts';
 import { mergeVerdicts } from '../simulator/verdicts/merge-verdicts.ts';
 import { type Coverage, recordCoverage } from './coverage.ts';
+import { withParameters } from './given-operations.ts';
 import type { Batch } from './portfolio.ts';
 import type { ScenarioOptions } from './scenarios.ts';
 import type { Failure, Strategy, StrategyName } from './strategy.ts';
@@ -50,10 +51,12 @@ export function batchRunner(system: AnySystem, options: ScenarioOptions): BatchR
       batch.isAimed,
       batch.holdsReplies,
     ]);
-    const parameters = batch.parameters && { ...options.parameters, ...batch.parameters };
     const strategy =
       strategies.get(key) ??
-      factories[batch.strategy]({ ...options, ...(parameters && { parameters }) }, batch);
+      factories[batch.strategy](
+        withParameters(system, options, batch.parameters) ?? options,
+        batch,
+      );
     strategies.set(key, strategy);
     const coverage = recordCoverage(instance);
     const mergedVerdicts = mergeVerdicts(propertiesAndLemmas(system));

@@ -1,5 +1,5 @@
 /** Generates the parameters and workload of a run, from the values in the system's `fuzz` declaration. */
-import fc from 'fast-check';
+import fc from 'fast-check-4';
 import { isUserError, UserError } from '../model/data/errors.ts';
 import { type ParameterValue, parameterValues } from '../model/data/parameters.ts';
 import { pick, type Random } from '../model/data/random-choice.ts';
@@ -10,6 +10,7 @@ import type { AnySystem } from '../model/system/system.ts';
 import { failingNodes } from '../simulator/faults/failing-nodes.ts';
 import { faultModelOf } from '../simulator/faults/fault-model.ts';
 import { situationOf } from '../simulator/run-settings.ts';
+import { withParameters } from './given-operations.ts';
 import { type GeneratedRun, type ScenarioOptions, scenarios } from './scenarios.ts';
 
 /** The system with one choice of parameters. */
@@ -17,6 +18,8 @@ export interface Configuration {
   readonly instance: Instance;
   /** The nodes that may crash. */
   readonly crashing: readonly string[];
+  /** The caller's operations, which replace the declared ones. */
+  readonly operations: Workload | undefined;
   /** Generates a run without faults: its seed, parameters and operations. */
   readonly drawRun: (random: Random) => GeneratedRun;
 }
@@ -35,7 +38,7 @@ export function configurationGenerator(
   system: AnySystem,
   options: ScenarioOptions,
 ): (random: Random) => Configuration {
-  const base = configurationOf(system, options, options.parameters);
+  const base = configurationOf(system, options);
   const varied = variedParameters(system, options);
   const hasLemmas = (system.lemmas?.length ?? 0) > 0 && options.parameters?.lemmas === undefined;
   const cache = new Map<string, Configuration>([['{}', base]]);
@@ -48,12 +51,12 @@ export function configurationGenerator(
   ): Configuration => {
     if (drawnValues.length === 0) return base;
     try {
-      const parameters = { ...Object.fromEntries(drawnValues), ...options.parameters };
-      return configurationOf(system, options, parameters);
+      const drawn = withParameters(system, options, Object.fromEntries(drawnValues));
+      if (drawn !== undefined) return configurationOf(system, drawn);
     } catch (error) {
       if (!isUserError(error)) throw error;
-      return buildValid(drawnValues.slice(0, -1));
     }
+    return buildValid(drawnValues.slice(0, -1));
   };
   return (random) => {
     const drawnValues: Record<string, ParameterValue> = {};
@@ -91,13 +94,9 @@ export function variedParameters(system: AnySystem, { scenario, parameters }: Sc
   return declared.filter(([name]) => !Object.hasOwn(fixed, name));
 }
 
-function configurationOf(
-  system: AnySystem,
-  options: ScenarioOptions,
-  parameters: ScenarioOptions['parameters'],
-): Configuration {
+function configurationOf(system: AnySystem, options: ScenarioOptions): Configuration {
   const order = options.order ?? system.fuzz?.order ?? 'declared';
-  const runOptions = { ...options, order, faults: [], ...(parameters && { parameters }) };
+  const runOptions = { ...options, order, faults: [] };
   const { instance } = situationOf(system, runOptions);
   const arbitrary = scenarios(system, runOptions);
   // If the system's scope has no crashes, only nodes that define how to recover may crash.
@@ -106,6 +105,7 @@ function configurationOf(
   return {
     instance,
     crashing: failingNodes(instance).filter((id) => hasCrashes || recovering.includes(id)),
+    operations: options.operations,
     drawRun(random) {
       const seed = Math.floor(random() * 2 ** 31);
       // Takes the largest of a few sampled workloads, since a random subset of the operations is often too small to

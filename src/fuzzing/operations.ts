@@ -1,7 +1,6 @@
 /** Arbitraries for client operations: which ones are started, in which order, and with which gaps. */
 import fc from 'fast-check-4';
 import { UserError } from '../model/data/errors.ts';
-import { canonical } from '../model/data/plain-data.ts';
 import type { Loops } from '../model/situation/loops.ts';
 import type { PlannedOperation, Scenario, Workload } from '../model/situation/scenario.ts';
 import { declaredOperations, withWorkload } from '../model/situation/workload.ts';
@@ -9,6 +8,7 @@ import { fuzzProfileOf } from '../model/system/fuzz-profile.ts';
 import type { Instance } from '../model/system/instance.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import { situationOf } from '../simulator/run-settings.ts';
+import { hasRetries } from './generated-loops.ts';
 import { operationsArbitrary } from './generated-operations.ts';
 import { validateFuzzOptions } from './known-options.ts';
 import { type Arbitrary, portable } from './portable.ts';
@@ -66,6 +66,11 @@ export function operations(system: AnySystem, options: OperationOptions = {}): A
   const given = options.operations;
   if (loops !== undefined && given === undefined)
     return portable(operationsArbitrary(instance, loops, { gapsUpToMs, operationsAtMost }));
+  if (loops !== undefined && options.workload === undefined && hasRetries(loops))
+    throw new UserError(
+      `the workload of the scenario "${named?.name}" has retries, which a list of operations would lose; leave out the option operations, or draw a workload instead`,
+      'invalid-workload',
+    );
   const lists =
     given === undefined
       ? operationsByProcess(instance, named?.scenario)
@@ -107,29 +112,6 @@ export function operationBounds({ gapsUpToMs = 200, operationsAtMost = 5 }: Oper
       'invalid-workload',
     );
   return { gapsUpToMs, operationsAtMost };
-}
-
-/**
- * Whether operations that were written for `base` also suit an instance with other parameters. It must have the nodes
- * that they name, and declare all that `base` does: a parameter that removes an operation may remove its key or order.
- */
-export function suitsOperations(other: Instance, base: Instance, given: Workload): boolean {
-  const text = JSON.stringify(given);
-  const nodes = new Set(other.nodes.map(({ id }) => id));
-  const processes = new Set(
-    other.nodes.flatMap((node) => node.processes.map(({ address }) => address)),
-  );
-  const [kept, declared] = [declaredOperations(other), declaredOperations(base)];
-  const keepsDeclared = (process: string): boolean => {
-    const keys = new Set(kept.get(process)?.map((operation) => canonical(operation)));
-    return (declared.get(process) ?? []).every((operation) => keys.has(canonical(operation)));
-  };
-  return (
-    base.nodes.every(({ id }) => nodes.has(id) || !text.includes(JSON.stringify(id))) &&
-    [...new Set(given.map(({ process }) => process))].every(
-      (process) => processes.has(process) && keepsDeclared(process),
-    )
-  );
 }
 
 type UntimedOperation = Omit<PlannedOperation, 'afterMs'>;

@@ -7,14 +7,14 @@ import fc from 'fast-check-4';
 import { Digest } from '../model/data/digest.ts';
 import { suggestion, UserError } from '../model/data/errors.ts';
 import { fuzzProfileOf } from '../model/system/fuzz-profile.ts';
-import { type Instance, instantiate } from '../model/system/instance.ts';
+import type { Instance } from '../model/system/instance.ts';
 import { smallestParameters } from '../model/system/smallest-parameters.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import { createStreams, type Seed } from '../simulator/kernel/random.ts';
 import { simulate } from '../simulator/run.ts';
 import { attempt } from './attempt.ts';
 import { batchParts } from './follow-ups.ts';
-import { suitsOperations } from './operations.ts';
+import { withParameters } from './given-operations.ts';
 import { type GeneratedRun, type ScenarioOptions, scenarios } from './scenarios.ts';
 import { isTimed, type StrategyName, strategyNames } from './strategy.ts';
 import { walksUnsupportedReason } from './walks.ts';
@@ -77,8 +77,9 @@ const smallBatchSizes: Readonly<Partial<Record<StrategyName, number>>> = { nemes
 /** The smallest parameter values with which the scenario can start; it may name a node that a small system lacks. */
 export function smallConfigurations(
   system: AnySystem,
-  { scenario, parameters, workload, operations }: ScenarioOptions,
+  fuzzOptions: ScenarioOptions,
 ): readonly Parameters[] {
+  const { scenario, parameters, workload } = fuzzOptions;
   const given = { ...(scenario && system.scenarios?.[scenario]?.parameters), ...parameters };
   const options = {
     seed: 1,
@@ -87,15 +88,9 @@ export function smallConfigurations(
     ...(workload && { workload }),
   };
   return smallestParameters(system, given).filter((smallest) => {
-    const small = { ...given, ...smallest };
-    if (
-      operations &&
-      !suitsOperations(instantiate(system, small), instantiate(system, given), operations)
-    )
-      return false;
     try {
       simulate(system, { ...options, parameters: { ...parameters, ...smallest } }, false);
-      return true;
+      return withParameters(system, fuzzOptions, smallest) !== undefined;
     } catch {
       return false;
     }

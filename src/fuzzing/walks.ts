@@ -25,6 +25,7 @@ import {
 } from '../simulator/verdicts/property-evaluator.ts';
 import { stuckFailure } from './attempt.ts';
 import type { Configuration } from './configurations.ts';
+import { hasDeclaredTypes } from './given-operations.ts';
 import { isExcluded, limitOf } from './limits.ts';
 import { applyIfEnabled } from './shrink-decisions.ts';
 import { continueWalk, type WalkContinuation } from './walk-continuation.ts';
@@ -233,11 +234,15 @@ function boundsOf(instance: Instance): Scope {
 
 export function startWalk(configuration: Configuration, random: Random): WalkStart {
   const { parameters, starts } = configuration.instance;
-  const assumptions = drawAssumptions(configuration.instance, random);
+  const { operations: given } = configuration;
   // Conditional properties assume the declared operations, so no random workload is drawn for them. Such a workload
-  // could omit the commit request, and a correct abort would then look like a violation.
+  // could omit the commit request, and a correct abort would then look like a violation. So could a given list.
+  const assumptions =
+    given === undefined || hasDeclaredTypes(configuration.instance, given)
+      ? drawAssumptions(configuration.instance, random)
+      : undefined;
   const { operations, workload }: WorkloadOptions =
-    assumptions === undefined ? configuration.drawRun(random) : {};
+    assumptions === undefined ? configuration.drawRun(random) : { operations: given };
   const start = Math.floor(random() * starts.length);
   const workloadInstance = withWorkload(configuration.instance, { operations, workload });
   const isListable = canListOperations(workloadInstance);

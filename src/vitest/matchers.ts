@@ -4,7 +4,6 @@
  * `expect.extend(matchers); expect(system).toHold({ scope: { crashes: 1 } });`
  */
 
-import { setImmediate } from 'node:timers/promises';
 import type {} from 'vitest';
 import { counterexampleText, reportedProperty } from '../cli/output/check-counterexample.ts';
 import { checkSummary, remarksText } from '../cli/output/check-summary.ts';
@@ -19,13 +18,7 @@ import {
 import { sections, summaryText } from '../cli/output/summary.ts';
 import { failureText } from '../cli/output/trace-text.ts';
 import { stuckFailure } from '../fuzzing/attempt.ts';
-import {
-  type FuzzOptions,
-  type FuzzResult,
-  fuzzing,
-  type GeneratedWalk,
-  runWalk,
-} from '../fuzzing/index.ts';
+import { type FuzzOptions, type GeneratedWalk, runWalk } from '../fuzzing/index.ts';
 import { shrinkWalk } from '../fuzzing/shrink-failure.ts';
 import type { Counterexample } from '../fuzzing/violation.ts';
 import {
@@ -40,6 +33,7 @@ import {
 import { explain } from '../reports/explanation/explain.ts';
 import { unreachedSentence } from '../reports/story/framing.ts';
 import { runFileOf } from '../simulator/replay/run-file.ts';
+import { fuzzUntilViolation } from './campaign.ts';
 import { replayText } from './replay-file.ts';
 
 export { verifyWorkflow } from './verify-workflow.ts';
@@ -128,9 +122,7 @@ export const matchers = {
     options: FuzzOptions = {},
   ): Promise<MatcherResult> {
     const system = requireSystem(received, 'toHoldInFuzzing');
-    // Vitest 3 fails a worker that does not answer for a minute, and a property test makes many calls in a row.
-    await setImmediate();
-    const result = withReportedVerdict(fuzzUntilViolation(system, options));
+    const result = withReportedVerdict(await fuzzUntilViolation(system, options));
     return resultOf(result.verdict, this, () => {
       const [first] = result.violations;
       return sections(
@@ -176,14 +168,6 @@ export const matchers = {
     });
   },
 };
-
-/** Only one violation is printed, and fast-check repeats a failing campaign for each input that it shrinks. */
-function fuzzUntilViolation(system: AnySystem, options: FuzzOptions): FuzzResult {
-  const campaign = fuzzing(system, options);
-  let step = campaign.next();
-  while (step.done !== true) step = campaign.next(step.value.violations > 0);
-  return step.value;
-}
 
 const isWalk = (options: RunOptions | GeneratedWalk | undefined): options is GeneratedWalk =>
   (options as Partial<GeneratedWalk> | undefined)?.decisions !== undefined;

@@ -89,6 +89,48 @@ test('the declared values of parameters are tried, except those that remove a cl
   );
 });
 
+test('a client that a varied parameter adds has its declared operations', () => {
+  const system = {
+    ...till,
+    parameters: { customers: 1 },
+    fuzz: { parameters: { customers: [2] } },
+  };
+  const runs = fc.sample(nemesisRuns(system, { operations: of('c1', 'PAY_IN') }), {
+    seed: 1,
+    numRuns: 20,
+  });
+  const started = runs.flatMap(({ operations = [] }) =>
+    operations.map(({ process, operation }) => `${process} ${operation.type}`),
+  );
+  expect(new Set(started)).toEqual(new Set(['c1 PAY_IN', 'c2 PAY_IN', 'c2 TAKE_OUT']));
+});
+
+test('a conditional property is evaluated on the given operations, if no type is missing', () => {
+  const properties = till.properties.map((property) => ({
+    ...property,
+    claimedUnder: { faults: 'none' } as const,
+  }));
+  const verdictsOf = (...types: string[]) =>
+    fuzz(
+      { ...till, properties },
+      {
+        parameters: { customers: 1 },
+        operations: of('c1', ...types),
+        strategies: ['walks'],
+        runs: 50,
+      },
+    ).properties.map(({ verdict }) => verdict);
+  expect(verdictsOf('TAKE_OUT', 'PAY_IN')).toEqual(['violated']);
+  expect(verdictsOf('PAY_IN', 'TAKE_OUT')).toEqual(['holds']);
+  expect(verdictsOf('TAKE_OUT')).toEqual([]);
+});
+
+test('a list does not silently replace retries', () => {
+  const workload = [{ loop: 'closed', retries: { attempts: 2, timeoutMs: 100 } }] as const;
+  const retrying = { ...till, scenarios: { users: { description: 'Users retry.', workload } } };
+  expect(() => fuzz(retrying, { operations: [] })).toThrow('"users" has retries');
+});
+
 test('an invalid list is an error, and no violation', () => {
   expect(() => fuzz(till, { operations: of('c9', 'PAY_IN') })).toThrow(
     /"c9", which declares no operations/,

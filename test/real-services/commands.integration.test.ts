@@ -7,8 +7,9 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { system as shop } from '../../docs/examples/postgres-shop/system.ts';
 import { system as checkout } from '../../docs/examples/real-services/system.ts';
 import '../../docs/examples/real-services/system.test.ts';
-import { fuzz } from '../../src/fuzzing/index.ts';
-import { run, verify } from '../../src/index.ts';
+import fc from 'fast-check';
+import { fuzz, operations } from '../../src/fuzzing/index.ts';
+import { type PlannedOperation, run, verify } from '../../src/index.ts';
 import { matchers } from '../../src/vitest/matchers.ts';
 import { folderWith, counterpoint as inProcess, root } from '../cli/terminal.ts';
 import { commandProcess } from '../command-process.ts';
@@ -34,6 +35,23 @@ describe('the example with a modelled bank', () => {
   test('charges twice without an idempotency key', async () => {
     const failing = expect(checkout).toHoldInFuzzing({ parameters: { sendsKey: false } });
     await expect(failing).rejects.toThrow(/charged at most once.*POST \/charge.*POST \/charge/s);
+  });
+
+  test('shrinks to one order in a property test, and not to the vacuous empty list', async () => {
+    const parameters = { sendsKey: false };
+    const lists = fc.array(
+      fc.constant(fc.sample(operations(checkout), { seed: 1 }).flat()[0] as PlannedOperation),
+      { maxLength: 1 },
+    );
+    const property = fc.asyncProperty(lists, async (operations) => {
+      await expect(checkout).toHoldInFuzzing({ parameters, operations });
+    });
+    const { counterexample, errorInstance } = await fc.check(property, { seed: 1 });
+    expect(counterexample?.[0]).toHaveLength(1);
+    expect(String(errorInstance)).toContain('violated: charged at most once');
+    await expect(expect(checkout).toHoldInFuzzing({ operations: [] })).rejects.toThrow(
+      'unknown: no request',
+    );
   });
 
   test('takes a workload, and measures it', () => {
