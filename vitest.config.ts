@@ -2,7 +2,7 @@ import { readFileSync, realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { defineConfig } from 'vitest/config';
 import { compiledLibrary, libraryFile } from './test/compiled-library.ts';
-import { LoaderLast } from './test/loader-last.ts';
+import { LongestFirst } from './test/longest-first.ts';
 import { missingFile, skipReasons } from './test/skip-reasons.ts';
 import { slowestFiles } from './test/slowest-files.ts';
 import { filesOfTier, isIsolated, type Tier } from './test/tiers.ts';
@@ -49,7 +49,7 @@ function engineFlags(size: string): string[] {
 export default defineConfig(({ mode }) => ({
   test: {
     maxWorkers: '100%',
-    sequence: { sequencer: LoaderLast },
+    sequence: { sequencer: LongestFirst },
     globalSetup: 'scripts/compile-for-tests.mjs',
     forceRerunTriggers: ['**/src/**/*.ts'],
     reporters: [...(process.env.CI === 'true' ? [slowestFiles] : []), 'default', skipReasons],

@@ -5,14 +5,17 @@
 import { expect, test } from 'vitest';
 import { type AnySystem, run, variant } from '../../src/index.ts';
 import { builtInSystem, distributedOrchestrator } from '../../src/patterns/index.ts';
+import { isDeep } from '../sizes.ts';
 import { bugs, votesForOldLogs, votesTwice } from './distributed-orchestrator-bugs.ts';
 import { describeFoundByChecker } from './found-by-checker.ts';
 
-describeFoundByChecker(
-  builtInSystem('distributed-orchestrator/small') as AnySystem,
-  bugs,
-  'distributed-orchestrator/',
-);
+// Each search takes half a minute.
+if (isDeep)
+  describeFoundByChecker(
+    builtInSystem('distributed-orchestrator/small') as AnySystem,
+    bugs,
+    'distributed-orchestrator/',
+  );
 
 test.each([votesTwice, votesForOldLogs])('a run finds $name: $mutation', (bug) => {
   const { name, variation, scenario, seed, faults, breaks } = bug;

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { type AnySystem, check, type RunFile, replay, variant } from '../../src/index.ts';
 import { story } from '../../src/reports/story/story.ts';
-import { sampled } from '../sizes.ts';
+import { deepSampled, sampled } from '../sizes.ts';
 import { misbehaviour } from './misbehaviour.ts';
 import type { PlantedBug } from './planted-bug.ts';
 
@@ -44,10 +44,13 @@ export function describeFoundByChecker(
         { parameters, scope, ...(timing && { timing }) },
       ]),
     );
-    it.each(sampled([...configs], 6))('the correct protocol passes %s', (_, config) => {
-      const correctResult = check(system, config);
-      expect(correctResult.properties.filter(({ verdict }) => verdict !== 'holds')).toEqual([]);
-      expect(correctResult.complete).toBe(true);
-    });
+    it.each(deepSampled(sampled([...configs], 6), 4))(
+      'the correct protocol passes %s',
+      (_, config) => {
+        const correctResult = check(system, config);
+        expect(correctResult.properties.filter(({ verdict }) => verdict !== 'holds')).toEqual([]);
+        expect(correctResult.complete).toBe(true);
+      },
+    );
   });
 }

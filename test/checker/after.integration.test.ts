@@ -24,6 +24,7 @@ import {
 } from '../../src/index.ts';
 import { eventually, infinitelyOften, leadsTo } from '../../src/model/system/property.ts';
 import { threePhaseCommit, twoPhaseCommit } from '../../src/protocols/index.ts';
+import { deepSized } from '../sizes.ts';
 import { naiveCheck } from './naive.ts';
 import { recipes, systemOf } from './random-systems.ts';
 
@@ -136,7 +137,7 @@ describe('a check that starts after a prefix', () => {
   it('finds a shorter counterexample to three-phase commit as the prefix approaches the split decision', () => {
     const options = {
       parameters: { participants: 2 },
-      scope: { partitions: 1 },
+      scope: { partitions: 1, crashes: deepSized(1, 0) },
       timing: 'asynchronous',
       properties: ['AC1 agreement'],
     } as const;

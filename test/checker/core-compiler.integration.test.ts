@@ -1,7 +1,7 @@
 /** The compiler of the search core either rejects a program or computes what JavaScript computes. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { sized } from '../sizes.ts';
+import { deepSized } from '../sizes.ts';
 
 const { compileCore } = (await import(
   new URL('../../scripts/core-compiler.mjs', import.meta.url).href
@@ -99,7 +99,7 @@ test.each([
       .map((statements) => `${statements.join(' ')} return a ^ b;`),
   ],
 ])('random %s give the results of JavaScript', (_, bodies) => {
-  const numRuns = sized(2500, 200);
+  const numRuns = deepSized(2500, 200);
   let compared = 0;
   const inputs = fc.array(fc.tuple(argument, argument), { minLength: 4, maxLength: 4 });
   fc.assert(

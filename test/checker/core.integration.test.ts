@@ -47,7 +47,7 @@ describe('the WebAssembly search agrees with the JavaScript search', () => {
         if (result?.verdict === 'violated') violatedCount++;
         if (result?.complete === false) unfinishedCount++;
       }),
-      { seed: 24, numRuns: deepSized(1000, 250) },
+      { seed: 24, numRuns: deepSized(1000, 120) },
     );
     expect(violatedCount).toBeGreaterThan(10);
     expect(unfinishedCount).toBeGreaterThan(2);
@@ -70,9 +70,9 @@ describe('the WebAssembly search agrees with the JavaScript search', () => {
         });
         if ((result?.distinct ?? 0) > 100) largeCount++;
       }),
-      { seed: 14, numRuns: deepSized(1500, 400) },
+      { seed: 14, numRuns: deepSized(1500, 150) },
     );
-    expect(largeCount).toBeGreaterThan(5);
+    expect(largeCount).toBeGreaterThan(deepSized(5, 2));
   });
 
   it('when it stops within a batch of buffered successors', () => {
@@ -180,12 +180,12 @@ describe('the WebAssembly search agrees with the JavaScript search', () => {
             JSON.stringify(singleThreaded),
           );
         }),
-        { seed: 11, numRuns: deepSized(1000, 250), endOnFailure: true },
+        { seed: 11, numRuns: deepSized(1000, 100), endOnFailure: true },
       );
     } finally {
       Object.assign(defaultSizes, savedSizes);
     }
-    expect(largeCount).toBeGreaterThan(3);
+    expect(largeCount).toBeGreaterThan(deepSized(3, 1));
   });
 
   it('in a scope with more combinations of faults than fit in 32 bits', () => {

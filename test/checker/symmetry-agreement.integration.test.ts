@@ -2,13 +2,13 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type CheckResult, check, instantiate, type RunFile, replay } from '../../src/index.ts';
-import { sized } from '../sizes.ts';
+import { deepSized } from '../sizes.ts';
 import { expectedViolations, naiveCheck } from './naive.ts';
 import { naiveOrbits } from './naive-orbits.ts';
 import { symmetricRecipes, symmetricSystemOf } from './random-symmetric.ts';
 
 const limit = 80;
-const runs = sized(400, 75);
+const runs = deepSized(400, 75);
 
 function foundProperties(result: CheckResult): readonly string[] {
   return result.properties

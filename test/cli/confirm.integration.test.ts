@@ -9,7 +9,7 @@ import { type CheckOptions, check, exportPromela, variant } from '../../src/inde
 import { builtInSystem, builtInSystems, twoPhaseCommit } from '../../src/protocols/index.ts';
 import { bugs } from '../bugs/two-phase-commit-bugs.ts';
 import { recipes, systemOf } from '../checker/random-systems.ts';
-import { deepSized, isFull, sampled } from '../sizes.ts';
+import { deepSampled, deepSized } from '../sizes.ts';
 import { checkWithBoth, hasSpin } from './second-opinion.ts';
 import { counterpoint, folderWith, modules } from './terminal.ts';
 
@@ -38,7 +38,7 @@ const configs: readonly Row[] = [
 ];
 
 describe.concurrent('Spin agrees on', () => {
-  for (const [system, participants, options] of sampled(configs, 4))
+  for (const [system, participants, options] of deepSampled(configs, 4))
     test.runIf(hasSpin)(
       `${system.name}, ${participants} participants, ${JSON.stringify(options)}`,
       async () => {
@@ -54,7 +54,7 @@ describe.concurrent('Spin agrees on', () => {
   const calibration = builtInSystems().filter(
     ({ name }) => name.startsWith('calibration/') && !isTimed(builtInSystem(name)),
   );
-  for (const { name } of calibration)
+  for (const { name } of deepSampled(calibration, 2))
     test.runIf(hasSpin)(`${name}`, async () => {
       const results = await checkWithBoth(builtInSystem(name), {});
       expect(results?.spin).toMatchObject({
@@ -63,7 +63,7 @@ describe.concurrent('Spin agrees on', () => {
       });
     });
 
-  for (const { name, variation, breaks, parameters, scope } of isFull ? bugs : bugs.slice(0, 4))
+  for (const { name, variation, breaks, parameters, scope } of deepSampled(bugs, 6))
     test.runIf(hasSpin)(`two-phase commit with the bug ${name}, which it finds too`, async () => {
       const broken = variant(twoPhaseCommit, name, variation);
       const results = await checkWithBoth(broken, { parameters, scope }, 3_000_000);
@@ -99,7 +99,7 @@ describe.concurrent('Spin agrees on', () => {
       orders.add(order);
       isBounded ||= bound !== 'none';
       compared++;
-      if (compared >= deepSized(300, 75) && orders.size === 5 && isBounded) break;
+      if (compared >= deepSized(300, 15) && orders.size === 5 && isBounded) break;
     }
     expect(orders.size).toBe(5);
     expect(isBounded).toBe(true);

@@ -7,7 +7,7 @@ import type { CheckResponse } from '../../src/cli/arguments/check-request.ts';
 import { type AnySystem, type CheckResult, variant } from '../../src/index.ts';
 import { stagesOf } from '../../src/model/system/stage.ts';
 import { builtInSystem, builtInSystems } from '../../src/patterns/registry.ts';
-import { deepSized, isDeep } from '../sizes.ts';
+import { isDeep } from '../sizes.ts';
 import { counterpoint, splitArguments } from './terminal.ts';
 
 const checkStages = Object.fromEntries(
@@ -18,15 +18,10 @@ const checkStages = Object.fromEntries(
   ),
 );
 
-/**
- * Systems that only the deep tier checks, because they repeat the longest stages of their base system or of their
- * planted bugs.
- */
-const repeated = ['multi-paxos/set', 'paxos-commit/faster', 'two-phase-commit/replicated'];
-/** Of the others, CI checks every second. */
-const names = Object.keys(checkStages)
-  .filter((name) => isDeep || !repeated.includes(name))
-  .filter((_, index) => index % deepSized(1, 2) === 0);
+/** CI checks a commit protocol, a log and an orchestrator. Raft and Multi-Paxos take two minutes each. */
+const names = isDeep
+  ? Object.keys(checkStages)
+  : ['three-phase-commit/quorum', 'raft-members', 'distributed-orchestrator'];
 
 test.each(names.filter((name) => name !== 'paxos'))(
   'check %s holds in every stage',

@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { type AnyStateMachine, createActor, createMachine, emit, SimulatedClock } from 'xstate';
 import { constant, defineProcess, defineSystem, run, send } from '../../src/index.ts';
 import { UserError } from '../../src/model/data/errors.ts';
-import { sized } from '../sizes.ts';
+import { deepSized } from '../sizes.ts';
 import { eventTypes, machineOf, machineSpec } from './random-machines.ts';
 
 const untilMs = 300;
@@ -87,7 +87,7 @@ function runInSimulator(machine: AnyStateMachine, types: readonly string[]): Beh
 }
 
 test('marks, their times and the final state match those of an XState actor that gets the same messages', () => {
-  const machines = sized(1200, 200);
+  const machines = deepSized(1200, 200);
   const observed = { played: 0, failed: 0, ended: 0, marks: 0 };
   fc.assert(
     fc.property(

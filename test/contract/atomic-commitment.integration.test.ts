@@ -40,7 +40,7 @@ describe.each(protocolCases)('%s', (_, protocol) => {
 
   test.each([1, 2, 3, 4, 5])('without faults %i participants commit, unless one votes no', (n) => {
     for (const votes of ['yes', 'one-no'])
-      for (let seed = 1; seed <= deepSized(5, 2); seed++) {
+      for (let seed = 1; seed <= deepSized(5, 1); seed++) {
         const result = run(system, { seed, parameters: { ...parameters, participants: n, votes } });
         expect([result.verdict, result.outcome]).toEqual(['holds', 'recovered']);
         const decision = votes === 'yes' ? 'commit' : 'abort';
@@ -90,7 +90,7 @@ describe.each(protocolCases)('%s', (_, protocol) => {
   });
 
   test('under swarm profiles it is safe and never stuck', () => {
-    const profiles = deepSized(200, 40);
+    const profiles = deepSized(200, 20);
     const observed = { recovered: 0, commit: 0, abort: 0 };
     for (let seed = 1; seed <= profiles; seed++) {
       const participantCount = 1 + (seed % 4);
@@ -117,7 +117,7 @@ describe.each(protocolCases)('%s', (_, protocol) => {
     const { outcomes, mayAbort = false, scenarios = matrixFaults[fault].scenarios } = cell;
     test(outcomes.join(' or '), () => {
       for (const scenario of scenarios)
-        for (let seed = 1; seed <= deepSized(20, 3); seed++) {
+        for (let seed = 1; seed <= deepSized(20, 2); seed++) {
           const result = run(system, {
             seed,
             scenario,

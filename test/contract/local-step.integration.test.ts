@@ -16,7 +16,7 @@ import {
 } from '../../src/model/machine/local-step.ts';
 import { defineProcess } from '../../src/model/machine/process.ts';
 import type { Timer } from '../../src/model/machine/timers.ts';
-import { sized } from '../sizes.ts';
+import { deepSized } from '../sizes.ts';
 import { eventTypes, machineOf, machineSpec } from './random-machines.ts';
 
 interface ReferenceTimer {
@@ -129,7 +129,7 @@ function runBoth(
   return { step, reference };
 }
 
-const machines = sized(600, 200);
+const machines = deepSized(600, 200);
 
 const seen = {
   steps: 0,

@@ -24,6 +24,7 @@ import {
   send,
   type View,
 } from '../../src/index.ts';
+import type { Message, Received } from '../../src/model/machine/effects.ts';
 import {
   defineCaller,
   defineClient,
@@ -164,7 +165,7 @@ function plainNodes(names: Names) {
   const echo = setup({}).createMachine({
     id: 'echo',
     on: each(names, (type) => ({
-      actions: emit(({ event }) => send(`${event.from}/`, { type })),
+      actions: emit(({ event }) => send(`${(event as Received<Message>).from}/`, { type })),
     })) as never,
   });
   const asker = (type: string) =>

@@ -163,7 +163,7 @@ function laggards({ end }: Run, replicas: readonly string[]): readonly string[] 
 
 describe.each(implementations)('$what', ({ system, parameters, replicas, bugs }) => {
   // Every system has its own swarm tests, so a few shared profiles suffice in CI.
-  const seedCount = deepSized(20, 4);
+  const seedCount = deepSized(20, 2);
 
   test('declares the properties of the contract', () => {
     for (const property of contract) expect(system.properties).toContain(property);

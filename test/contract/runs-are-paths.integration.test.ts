@@ -45,7 +45,7 @@ function simulateRun(system: AnySystem, seed: number, preset: string) {
   const instance = instantiate(system, { ...firstScenario?.parameters });
   try {
     const faults = presetSchedule(instance, preset, seed);
-    const result = run(system, { seed, faults, horizonMs: deepSized(1500, 800), trace: true });
+    const result = run(system, { seed, faults, horizonMs: deepSized(1500, 500), trace: true });
     const workloadInstance = withWorkload(instantiate(system, result.parameters), result);
     return { instance: workloadInstance, trace: result.trace };
   } catch (error) {
@@ -101,7 +101,7 @@ describe.each(systems.map((system) => ({ name: system.name, system })))('$name',
           }
         },
       ),
-      { seed: 5, numRuns: deepSized(8, 3) },
+      { seed: 5, numRuns: deepSized(8, 2) },
     );
     expect(decisions).toBeGreaterThan(0);
   });

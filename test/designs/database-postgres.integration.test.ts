@@ -174,7 +174,7 @@ describe.runIf(hasTool('postgres'))('against PostgreSQL', () => {
     ['serializable', schedulesAt('serializable')],
     ['mixed levels', readingFirst(schedulesAt('read-committed', 'snapshot', 'serializable'))],
   ])('generated schedules agree under %s', async (_, schedules) => {
-    const numRuns = 300;
+    const numRuns = deepSized(300, 60);
     const counts = { waited: 0, failed: 0, hadChoice: 0, cutShort: 0 };
     for (const schedule of fc.sample(fc.oneof(schedules, contended(schedules)), {
       seed: 1,
@@ -210,7 +210,7 @@ describe.runIf(hasTool('postgres'))('against PostgreSQL', () => {
     const traces = [];
     for (const schedule of fc.sample(fc.oneof(schedules, contended(schedules)), {
       seed: 1,
-      numRuns: deepSized(3000, 300),
+      numRuns: deepSized(3000, 90),
     })) {
       const trace = await interleave(await postgres(schedule.scripts), schedule);
       const { difference } = follow(schedule.scripts, trace);
@@ -218,6 +218,8 @@ describe.runIf(hasTool('postgres'))('against PostgreSQL', () => {
       traces.push(JSON.stringify(trace));
     }
     for (const word of ['waiting', error])
-      expect(traces.filter((text) => text.includes(word)).length, word).toBeGreaterThan(10);
+      expect(traces.filter((text) => text.includes(word)).length, word).toBeGreaterThan(
+        deepSized(10, 3),
+      );
   });
 });

@@ -21,7 +21,7 @@ import { viewOf } from '../../src/model/relation/state-view.ts';
 import { withWorkload } from '../../src/model/situation/workload.ts';
 import { instantiate } from '../../src/model/system/instance.ts';
 import type { Eventually } from '../../src/model/system/property.ts';
-import { sized } from '../sizes.ts';
+import { deepSized } from '../sizes.ts';
 
 const till = service({
   time: exponential(5),
@@ -98,8 +98,8 @@ test('a view, a deadline and the end of work agree with the marks, in whatever o
   const design = designOf(shop) as NonNullable<ReturnType<typeof designOf>>;
   const deadline = (shop.properties as unknown as Eventually<View>[])[0] as Eventually<View>;
   const plain = endsWithin('in time', 'buy', 1);
-  const states = numbers(sized(4, 1)).flatMap((seed) => statesOf(seed, seed === 4));
-  const shuffled = fc.sample(fc.constantFrom(...states), { seed: 1, numRuns: sized(400, 60) });
+  const states = numbers(deepSized(4, 1)).flatMap((seed) => statesOf(seed, seed === 4));
+  const shuffled = fc.sample(fc.constantFrom(...states), { seed: 1, numRuns: deepSized(400, 60) });
   const added = states.at(0)?.expected.buy.length ?? 0;
   expect(states.some(({ expected }) => expected.buy.length > added + 10)).toBe(true);
   let earlier: { view: Readonly<Record<string, unknown>>; text: string } | undefined;
@@ -121,7 +121,7 @@ test('a view, a deadline and the end of work agree with the marks, in whatever o
   }
 });
 
-const last = sized(40, 5);
+const last = deepSized(40, 5);
 
 const orders = (inputs: readonly number[] | ((number: number) => number), bug: string) =>
   defineDesign({

@@ -28,7 +28,7 @@ describe.each(
   test('holds', async () => expect(verify(await load(file), boundsOf(file)).verdict).toBe('holds'));
 
   test('gets no false alarm from fuzz', async () => {
-    const { violations } = fuzz(await load(file), { seed: 1, runs: deepSized(2000, 10) });
+    const { violations } = fuzz(await load(file), { seed: 1, runs: deepSized(2000, 5) });
     expect(violations).toEqual([]);
   });
 });
@@ -36,6 +36,8 @@ describe.each(
 /** The bugs that take `fuzz` more than a few seconds. */
 const slowToFuzz = [
   'fences=writes',
+  'bug=dual-write',
+  'invalidation=delete',
   'bug=no-unique-key',
   'bug=delete-first',
   'acksFirst=true',

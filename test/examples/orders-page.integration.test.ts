@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { runCommand } from '../cli/terminal.ts';
 import { crashAtEveryPoint, observe } from '../patterns/order/locked.ts';
+import { isDeep } from '../sizes.ts';
 import { expectGeneratedRows } from './generated-rows.ts';
 import { commandsOf } from './pages.ts';
 
@@ -25,7 +26,7 @@ test('the page says how long units are locked', () => {
 
 const commands = commandsOf(page).filter((line) => line.includes('orchestrated-order'));
 
-test.each(commands)('%s', async (line) => {
+test.each(commands.filter((line) => isDeep || !line.includes('/small')))('%s', async (line) => {
   const { code, printed } = await runCommand(line.split(' '));
   expect({ code, printed }).toMatchObject({ code: 0 });
 });

@@ -10,7 +10,7 @@ import { instantiate } from '../../src/model/system/instance.ts';
 import { fullScope } from '../../src/model/system/scope.ts';
 import type { AnySystem } from '../../src/model/system/system.ts';
 import { builtInSystem } from '../../src/protocols/registry.ts';
-import { sized } from '../sizes.ts';
+import { deepSized } from '../sizes.ts';
 
 const everyFault = { crashes: 2, partitions: 1, diskLosses: 1, lostForces: 1, failedWrites: 1 };
 
@@ -48,7 +48,7 @@ test.each([
   'calibration/two-phase-messages',
   'calibration/ping-pong',
 ])('every decision of a walk of %s is enabled', (name) => {
-  expect(typesWalked(name, everyFault, sized(100, 8))).toContain('deliver');
+  expect(typesWalked(name, everyFault, deepSized(100, 8))).toContain('deliver');
 });
 
 test('walks take every kind of decision that the scope allows', () => {

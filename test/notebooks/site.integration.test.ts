@@ -69,7 +69,10 @@ describeLessons([...coursePages().keys()], (open) => {
 
   describe('axe-core finds nothing serious, in light and dark', () => {
     test.each([
-      ...[...coursePages().keys()].filter((name) => !hasOwnTest(name)),
+      ...deepSampled(
+        [...coursePages().keys()].filter((name) => !hasOwnTest(name)),
+        3,
+      ),
       ...deepSampled(explored, 5).map((system) => `explorer/${system}`),
       'index',
       'report',

@@ -29,7 +29,7 @@ test.for(withLemmas)('%s is fuzzed with its lemmas', (name) => {
   expect(sampled.map(({ lemmas }) => lemmas)).toContain(true);
 });
 
-test.for(deepSampled(withLemmas, 3))(
+test.for(deepSampled(withLemmas, 7))(
   'no scenario of %s that satisfies the properties violates a lemma',
   (name) => {
     const system = builtInSystem(name) as AnySystem;
@@ -103,7 +103,7 @@ const killed = [
   ['distributed-orchestrator fence unforced noteEpoch', 'fencing tokens are durable'],
 ] as const;
 
-test.for(deepSampled(killed, 4))('fuzz finds that %s violates "%s"', ([id, lemma]) => {
+test.for(deepSampled(killed, 7))('fuzz finds that %s violates "%s"', ([id, lemma]) => {
   expectViolation(systemOf(id), lemma);
 });
 

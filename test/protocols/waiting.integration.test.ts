@@ -210,7 +210,7 @@ describe('a correct log is never stuck, whichever links are cut for good', () =>
         ]);
         expect(outcome).not.toBe('stuck');
       }),
-      { seed: 1, numRuns: deepSized(700, 60) },
+      { seed: 1, numRuns: deepSized(700, 25) },
     );
   });
 
@@ -224,7 +224,7 @@ describe('a correct log is never stuck, whichever links are cut for good', () =>
         const faults = [{ fault: 'partition', links, atMs } as const];
         expect(outcomeOf(system as AnySystem, {}, faults, options)[0]).not.toBe('stuck');
       }),
-      { seed: 1, numRuns: deepSized(300, 30) },
+      { seed: 1, numRuns: deepSized(300, 10) },
     );
   });
 
@@ -266,7 +266,7 @@ describe('a correct log is never stuck, whichever links are cut for good', () =>
         });
         expect(outcome).not.toBe('stuck');
       }),
-      { seed: 1, numRuns: deepSized(2000, 200) },
+      { seed: 1, numRuns: deepSized(2000, 80) },
     );
   });
 

@@ -1,5 +1,5 @@
 /** Runs reach distant deadlines by skipping idle time, and no verdict rests on a jump. */
-import { describe, expect, test } from 'vitest';
+import { beforeEach, describe, expect, test } from 'vitest';
 import { describeGaps, describeLimits } from '../../src/cli/output/activity-text.ts';
 import { defineDesign, job, service as model } from '../../src/designs/index.ts';
 import { attempt } from '../../src/fuzzing/attempt.ts';
@@ -14,10 +14,17 @@ import {
   program,
   redis,
 } from '../../src/real-services/index.ts';
+import { confirmation } from '../../src/simulator/look-ahead/pace.ts';
 import { hasTool } from '../prerequisites.ts';
-import { deep } from '../sizes.ts';
+import { deep, deepSized, isDeep } from '../sizes.ts';
 import { isDone, noLostUpdate, office } from './search/office.ts';
 import { explore, programFile } from './search/outcomes.ts';
+import { shortLookAhead } from './short-look-ahead.ts';
+
+const defaultSteps = confirmation.steps;
+beforeEach(() => {
+  confirmation.steps = deepSized(defaultSteps, 1500);
+});
 
 const point = { moment: 'before', nth: 1, message: 'HTTP 200' } as const;
 const lostResponse: Fault[] = [{ fault: 'reset', node: 'app', point }];
@@ -382,7 +389,11 @@ describe.runIf(hasTool('postgres'))('a clean-up', () => {
   });
 
   test('is no excuse within the time to settle', () => {
-    const system = office('purge', { deadlineSeconds: 20 }, { endConditions: { kept } });
+    const system = office(
+      'purge',
+      { deadlineSeconds: 20 },
+      { endConditions: { kept }, ...shortLookAhead },
+    );
     expect(explore(system).verdict).toBe('violated');
   });
 
@@ -427,6 +438,7 @@ describe.runIf(hasTool('postgres'))('a job with a statement in each second', () 
   const verdictOf = (SQL: string, faults: Fault[] = [], file = 'repeat-sql') => {
     const system = defineRealServices({
       name: 'long-job',
+      ...(!isDeep && { lookAheadMs: 7_200_000 }),
       nodes: {
         db: postgres(`create table outbox as select 0 as attempts, false as sent, generate_series(1, 9000) as id;
           create index on outbox (id); create index on outbox (id) where not sent;
@@ -474,6 +486,7 @@ test.each([
 ])(
   'a job is %s if each of its calls adds %i to the state of a modelled service',
   (verdict, step) => {
+    if (step === 0) confirmation.steps = defaultSteps;
     const mail = model({
       state: { sent: 0 },
       operations: {
@@ -512,6 +525,7 @@ test.each([
     });
     const system = defineRealServices({
       name: 'reminders',
+      ...(!isDeep && { lookAheadMs: 7_200_000 }),
       nodes: {
         mail: httpService(mail, { 'POST /send': 'send', 'POST /draw': 'draw' }),
         app: program(programFile('repeat-call'), { env: { DRAWS: true } }),

@@ -25,7 +25,7 @@ import {
   splitPoints,
   splitProbability,
 } from '../../src/studies/raft/split-votes.ts';
-import { sampled } from '../sizes.ts';
+import { deepSampled } from '../sizes.ts';
 
 interface Published {
   readonly splitVote: {
@@ -91,7 +91,7 @@ describe('what the page shows as published', () => {
 });
 
 describe('split votes', () => {
-  test.each(sampled(splitVotes.clusters, 3))(
+  test.each(deepSampled(splitVotes.clusters, 3))(
     '$live of $servers servers up: as often as the closed form says, with 99.9 %',
     (cluster) => {
       const row = measureSplits({ ...cluster, latencyFraction: 0.2 }, 600, 1);
@@ -125,7 +125,7 @@ describe('split votes', () => {
 });
 
 describe('election times over a wide area', () => {
-  test.each(sampled(wideArea, 3).map((setting) => [setting.says, setting] as const))(
+  test.each(deepSampled(wideArea, 3).map((setting) => [setting.says, setting] as const))(
     '%s: mean and percentiles within 3 % of the published ones, p99 within 10 %',
     (_, setting) => {
       const { rows } = measureWideArea(setting, 600, 1);

@@ -1,5 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { type Comparison, compare } from '../../src/studies/index.ts';
+import { deepSampled } from '../sizes.ts';
 import { hasBrowser, inspectPage } from './browser.ts';
 
 let comparison: Comparison;
@@ -69,14 +70,19 @@ describe('the page', () => {
     expect(order).toEqual(propertyNames);
   });
 
-  it.runIf(hasBrowser).each([
-    ['index.html', 'light', 1400],
-    ['index.html', 'dark', 1400],
-    ['index.html', 'light', 390],
-    ['index.html', 'dark', 390],
-    ['fault-matrix.html', 'light', 1400],
-    ['fault-matrix.html', 'dark', 390],
-  ] as const)(
+  it.runIf(hasBrowser).each(
+    deepSampled(
+      [
+        ['index.html', 'light', 1400],
+        ['index.html', 'dark', 1400],
+        ['index.html', 'light', 390],
+        ['fault-matrix.html', 'dark', 390],
+        ['fault-matrix.html', 'light', 1400],
+        ['index.html', 'dark', 390],
+      ] as const,
+      3,
+    ),
+  )(
     '%s in %s at %i px: no error, no request, no sideways scrolling, text that can be read',
     async (name, scheme, width) => {
       const reportPage = comparison.pages.find((page) => page.file === name);

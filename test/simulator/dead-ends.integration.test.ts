@@ -18,7 +18,7 @@ import {
   send,
 } from '../../src/index.ts';
 import { normalizeRecipe, propertiesOf, recipes, systemOf } from '../checker/random-systems.ts';
-import { deepSized, sized } from '../sizes.ts';
+import { deepSized } from '../sizes.ts';
 
 type Request = { readonly type: 'TAKE' } | { readonly type: 'PUT' };
 
@@ -221,7 +221,7 @@ test('a check without faults confirms every dead end that a run reports', () => 
       if (violatedInRun.length === 0) return;
       const scope = { crashes: 0, copies: 3 };
       const options = { scope, timing: 'asynchronous', stopAtViolation: false } as const;
-      const checkResult = check(system, { ...options, maxStates: sized(100_000, 5000) });
+      const checkResult = check(system, { ...options, maxStates: deepSized(100_000, 5000) });
       const violatedInCheck = checkResult.properties.flatMap((property) =>
         property.verdict === 'violated' ? property.name : [],
       );
@@ -232,8 +232,8 @@ test('a check without faults confirms every dead end that a run reports', () => 
         expect.arrayContaining(violatedInRun.map(({ name }) => name)),
       );
     }),
-    { seed: 1, numRuns: deepSized(3000, sized(300, 100)) },
+    { seed: 1, numRuns: deepSized(3000, 300) },
   );
   for (const compared of comparedByKind.values())
-    expect(compared).toBeGreaterThan(deepSized(50, sized(5, 0)));
+    expect(compared).toBeGreaterThan(deepSized(50, 5));
 });

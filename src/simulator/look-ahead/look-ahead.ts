@@ -19,7 +19,7 @@ import type { Breach, BreachEvaluator } from './breaches.ts';
 import { FastForward, hourMs, minuteMs, quietMs, type Stride } from './fast-forward.ts';
 import { type CleanUp, maxSteps, type Outlook, type Result } from './outlook.ts';
 import {
-  confirmingSteps,
+  confirmation,
   convergedGrowth,
   denseGrowth,
   maxDenseSteps,
@@ -196,7 +196,7 @@ export class LookAhead {
     if (nextMs <= this.#dueMs(unsettled)) return true;
     if (!this.#options.pace.confirmsStuck) return false;
     this.#confirmsFromStep ??= this.#steps;
-    if (this.#steps < this.#confirmsFromStep + confirmingSteps) return true;
+    if (this.#steps < this.#confirmsFromStep + confirmation.steps) return true;
     if (this.#pendingTimersMs) return false;
     this.#unfinished = {
       properties: this.#openBreaches().map(({ property }) => property),

@@ -8,7 +8,7 @@ import type { Progress } from '../verdicts/progress.ts';
 import type { BreachEvaluator } from './breaches.ts';
 import { LookAhead } from './look-ahead.ts';
 import { activityOf, conclude, type Outlook } from './outlook.ts';
-import { confirmingSteps, defaultPace, type Pace } from './pace.ts';
+import { confirmation, defaultPace, type Pace } from './pace.ts';
 import { type RoutinePurges, whyPurged } from './purges.ts';
 
 /** Asks a run to look ahead even if its end conditions hold. */
@@ -135,5 +135,5 @@ export function whyStuck({ simulation, evaluator }: EndedRun): string {
     return `"${first.property}" held until a change after ${formatMeasured(first.atMs)} (${first.change.text}); if that is intended, end the runs before it with lookAheadMs`;
   return mustSettleInTime || lookAheadMs < settleWithinMs
     ? `the work is unfinished ${settleWithinMs / 1000} s after the last fault and the end of the run (settleWithinMs)`
-    : `the work is unfinished, and no recovery was confirmed within ${formatMeasured(lookAheadMs)} (lookAheadMs); polls are skipped after ${confirmingSteps.toLocaleString('en')} steps, so raise settleWithinMs if a recovery needs more`;
+    : `the work is unfinished, and no recovery was confirmed within ${formatMeasured(lookAheadMs)} (lookAheadMs); polls are skipped after ${confirmation.steps.toLocaleString('en')} steps, so raise settleWithinMs if a recovery needs more`;
 }

@@ -27,7 +27,7 @@ export type Result =
 
 export interface Outlook {
   readonly result: Result;
-  /** Set if the work still advanced after `confirmingSteps`, so that jumps have slowed it down. */
+  /** Set if the work still advanced after `confirmation.steps`, so that jumps have slowed it down. */
   readonly doubtAboutStuck: string | undefined;
   /** Set if the run has passed, and its pace asks for it. */
   readonly backgroundData: BackgroundChanges | undefined;

@@ -15,7 +15,7 @@ export interface Pace {
   readonly cleanedUp?: readonly string[];
   /** From this time on, jumps are short and pass no full minute. */
   readonly denseFromMs?: number;
-  /** Whether unfinished work gets every poll for `confirmingSteps`, and then one in every minute. */
+  /** Whether unfinished work gets every poll for `confirmation.steps`, and then one in every minute. */
   readonly confirmsStuck?: boolean;
   /** Undefined if no run without faults has measured it. */
   readonly backgroundData?: BackgroundChanges | undefined;
@@ -45,8 +45,8 @@ export const denseGrowth = 0.02;
 /** After so many steps, a dense run goes on like any other. */
 export const maxDenseSteps = 30_000;
 
-/** Every poll of a day would take minutes to execute. */
-export const confirmingSteps = 10_000;
+/** Every poll of a day would take minutes to execute. Tests lower this budget. */
+export const confirmation = { steps: 10_000 };
 
 /** Adds what another run without faults has shown about clean-ups. */
 export function withCleanUps(pace: Pace, other: Pace): Pace {
@@ -64,7 +64,7 @@ export interface Suspicion {
   readonly atMs: number;
   /** The longest jump before it. */
   readonly jumpMs: number;
-  /** When the last timer is due that had yet to fire after `confirmingSteps`. It may end the work. */
+  /** When the last timer is due that had yet to fire after `confirmation.steps`. It may end the work. */
   readonly pendingTimerMs?: number | undefined;
 }
 

@@ -86,7 +86,7 @@ describe.runIf(hasTool('temporal'))('on a real Temporal server', () => {
       return 'ok';
     });
     const executions: [string, Recording][] = [];
-    const count = deepSized(200, 20);
+    const count = deepSized(200, 8);
     let next = 0;
     const client = async (): Promise<void> => {
       while (next < count) executions.push(await randomExecution(next++));

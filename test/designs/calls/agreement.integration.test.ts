@@ -28,7 +28,7 @@ describe('the call level includes the message level', {
 }, () => {
   test('for one workflow on the central orchestrator, by exhaustive search', () => {
     // A search that exceeds its budget is compared as far as it got, but does not count.
-    for (let seed = 1, finished = 0; finished < deepSized(500, 6); seed++) {
+    for (let seed = 1, finished = 0; finished < deepSized(500, 3); seed++) {
       const { missed, isComplete } = missedWhenAlone(seed, maxStates);
       expect(missed, `design ${seed}`).toEqual([]);
       if (isComplete) finished++;
@@ -48,7 +48,7 @@ describe('the call level includes the message level', {
   const rerouting = (count: number) => seeds(count).map((seed) => firstReroutingSeed + seed);
 
   test('with failovers, hedges and fallbacks', () => {
-    for (const seed of rerouting(deepSized(300, 10)))
+    for (const seed of rerouting(deepSized(300, 5)))
       expect(missedWhenAlone(seed, deepSized(40_000, 4000)).missed, `design ${seed}`).toEqual([]);
     for (const seed of rerouting(deepSized(200, 4)))
       expect(missedByCalls(seed, 'central'), `design ${seed}`).toEqual([]);

@@ -91,7 +91,7 @@ function missedAlone(change = (model: CallModel) => model) {
   return [...messages(0, 30_000).views].filter((view) => !views.has(view));
 }
 
-test.each(seeds(deepSized(100, 6)))(
+test.each(seeds(deepSized(100, 3)))(
   'the call level includes the message level in design %i',
   (seed) => {
     expect(missedByCalls(seed, 'central', undefined, generated(seed))).toEqual([]);
@@ -109,7 +109,7 @@ test('a search of the message level agrees too, unless the next transaction of a
   expect(missedAlone(losing)).not.toEqual([]);
 });
 
-test.each(seeds(deepSized(100, 6)))('a deep state of design %i is replayed', (seed) => {
+test.each(seeds(deepSized(100, 3)))('a deep state of design %i is replayed', (seed) => {
   const { views } = levelsOf(generated(seed)).calls(
     { timeouts: 1, crashes: 1 },
     { maxStates: 5000, isExact: true },

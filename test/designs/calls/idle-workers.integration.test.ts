@@ -14,7 +14,7 @@ import {
 } from '../../../src/designs/index.ts';
 import { constant, verify } from '../../../src/index.ts';
 import { retry, timeout } from '../../../src/patterns/index.ts';
-import { deep } from '../../sizes.ts';
+import { deep, deepSampled } from '../../sizes.ts';
 
 const [hour, day] = [3_600_000, 86_400_000];
 const limit = timeout({ after: constant(100) });
@@ -94,12 +94,17 @@ const bodies = {
   },
 } satisfies Record<string, Body>;
 
-describe.each([
-  ['policy', [day]],
-  ['hourly', [1000]],
-  ['alternating', [2 * day]],
-  ['dailyLease', [100]],
-] as const)('the retries of %s', (name, periodsMs) => {
+describe.each(
+  deepSampled(
+    [
+      ['policy', [day]],
+      ['hourly', [1000]],
+      ['alternating', [2 * day]],
+      ['dailyLease', [100]],
+    ] as const,
+    3,
+  ),
+)('the retries of %s', (name, periodsMs) => {
   const expectOnlyFixHolds = (periods: readonly number[]) => {
     expect(verdictOf(bodies[name], 150, periods)).not.toBe('holds');
     expect(verdictOf(bodies[name], 50, periods)).toBe('holds');

@@ -5,7 +5,7 @@ import { type AnySystem, verify } from '../../../src/index.ts';
 import { canonical } from '../../../src/model/data/plain-data.ts';
 import { CallSpace } from '../../../src/patterns/calls/engines/explicit/space.ts';
 import { createTables } from '../../../src/patterns/calls/tables.ts';
-import { deepSized, sized } from '../../sizes.ts';
+import { deepSized, full, sized } from '../../sizes.ts';
 import { generatedDesign } from './generated-designs.ts';
 import { levelsOf } from './levels.ts';
 

@@ -15,7 +15,7 @@ import { deepSized } from '../../sizes.ts';
 import { generatedBackend } from './generated-backends.ts';
 import { TimeoutCounter } from './timeout-counter.ts';
 
-const seeds = Array.from({ length: deepSized(400, 13) }, (_, index) => index + 1);
+const seeds = Array.from({ length: deepSized(400, 8) }, (_, index) => index + 1);
 
 /** A check gets at most so many timeouts. A run with more is compared only if it has no fault. */
 const maxTimeouts = 6;

@@ -18,7 +18,7 @@ import {
 import { recordsOf, recoverState } from '../../../src/protocols/logs/raft/core/persistence.ts';
 import { serverSetup } from '../../../src/protocols/logs/raft/core/state.ts';
 import type { Entry, Snapshot } from '../../../src/protocols/logs/raft/messages.ts';
-import { sized } from '../../sizes.ts';
+import { deepSized } from '../../sizes.ts';
 import { expectExplained } from './explained.ts';
 
 const entry = (term: number): Entry => ({ term, type: 'no-op' });
@@ -199,7 +199,7 @@ test('a follower that was down catches up by a snapshot', () => {
   expect([verdict, outcome, metrics.marks.installed]).toEqual(['holds', 'recovered', 1]);
 });
 
-const profiles = sized(200, 80);
+const profiles = deepSized(200, 80);
 
 test('safe, and never stuck, under swarm profiles with snapshots', () => {
   const counts = expectExplained(3, profiles, { snapshotEvery: 1 });

@@ -14,6 +14,7 @@ import {
 import { serializability } from '../../../src/protocols/commit/two-phase-commit/locks/properties.ts';
 import { lockedCommit } from '../../../src/protocols/index.ts';
 import { bugs } from '../../bugs/locked-commit-bugs.ts';
+import { deepSized } from '../../sizes.ts';
 import { expectLocksExplained } from './locks-explained.ts';
 
 const system = lockedCommit as AnySystem;
@@ -163,10 +164,10 @@ test('without two-phase locking some executions are not serializable: a cycle of
   expect(propertyResult?.verdict).toBe('violated');
 });
 
-test('200 swarm profiles: serializable, and never stuck', () => {
-  const counts = expectLocksExplained(200);
+test('swarm profiles: serializable, and never stuck', () => {
+  const counts = expectLocksExplained(deepSized(200, 50));
   for (const subject of ['recovered', 'commit', 'abort', 'serializability', 'strictness'])
-    expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(20);
+    expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(deepSized(20, 5));
 });
 
 describe('the lock table', () => {

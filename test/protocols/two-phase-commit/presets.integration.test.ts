@@ -2,9 +2,9 @@
 import { describe, expect, test } from 'vitest';
 import { instantiate, presetSchedule, presets, run } from '../../../src/index.ts';
 import { twoPhaseCommit } from '../../../src/protocols/index.ts';
-import { sized } from '../../sizes.ts';
+import { deepSized } from '../../sizes.ts';
 
-const seeds = sized(200, 60);
+const seeds = deepSized(200, 60);
 const safetyProperties = ['AC1 agreement', 'AC2 finality', 'AC3 commit validity', 'durability'];
 
 /** Outcomes and decisions that some seed of the preset must show, else it tests nothing. */

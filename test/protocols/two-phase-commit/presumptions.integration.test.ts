@@ -16,6 +16,7 @@ import {
 import { presumedAbort, presumedCommit } from '../../../src/protocols/index.ts';
 import { evaluate } from '../../calibration/formula.ts';
 import costs from '../../calibration/presumption-costs.json' with { type: 'json' };
+import { deepSized } from '../../sizes.ts';
 import { expectExplained } from './explained.ts';
 import { recordNames, records } from './records.ts';
 
@@ -100,8 +101,10 @@ describe.each(variants)('$id', ({ system, id }) => {
     expect(check(system, { parameters, scope, timing: 'synchronous' }).verdict).toBe('holds');
   });
 
-  test('200 swarm profiles: safe, and never stuck', () => {
-    expect(expectExplained(system, 200).get('recovered') ?? 0).toBeGreaterThan(150);
+  test('swarm profiles: safe, and never stuck', () => {
+    expect(expectExplained(system, deepSized(200, 40)).get('recovered') ?? 0).toBeGreaterThan(
+      deepSized(150, 30),
+    );
   });
 });
 

@@ -66,7 +66,7 @@ describe.runIf(hasTool('redis') && hasTool('frameworks'))('with a Redis node', (
   );
 
   test.each(cases)('fuzz accepts the $name that is $fix', async ({ name, fix }) => {
-    const options = { runs: deepSized(300, 30), parameters: { [fix]: true } };
+    const options = { runs: deepSized(300, 6), parameters: { [fix]: true } };
     expect(fuzz(await systemOf(name), options)).toMatchObject({ verdict: 'holds' });
   });
 

@@ -13,6 +13,7 @@ import {
 import { hasTool } from '../../prerequisites.ts';
 import { deep } from '../../sizes.ts';
 import { plantedSystems, raceBugs, shopBugs } from '../programs/planted-bugs.ts';
+import { shortLookAhead } from '../short-look-ahead.ts';
 import { explore, programFile } from './outcomes.ts';
 
 /** The requests of each operation. */
@@ -35,6 +36,7 @@ const post = service({
 
 const narrow = defineRealServices({
   name: 'narrow',
+  ...shortLookAhead,
   parameters: { bug: oneOf(['cache', 'commit', 'sweep', 'attempt']), fixed: false },
   nodes: ({ bug, fixed }) => ({
     db: postgres(`create table page as select 'old' as title, 0 as votes;

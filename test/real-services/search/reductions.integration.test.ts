@@ -19,6 +19,10 @@ const script = fc
 
 const services = [
   [
+    ['lock', 'store', 'update'],
+    ['select', 'load'],
+  ],
+  [
     ['begin', 'lock', 'store', 'update', 'commit'],
     ['select', 'load'],
   ],

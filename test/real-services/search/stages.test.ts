@@ -4,6 +4,7 @@ import { oneOf, type RunFile, replay, verify } from '../../../src/index.ts';
 import { client, defineRealServices, program } from '../../../src/real-services/index.ts';
 import { matchers } from '../../../src/vitest/matchers.ts';
 import { full } from '../../sizes.ts';
+import { shortLookAhead } from '../short-look-ahead.ts';
 import { explore, programFile } from './outcomes.ts';
 
 expect.extend(matchers);
@@ -20,7 +21,7 @@ const modes = [
 function journal(type: string, inputs: readonly string[], forbidden = /!/) {
   return defineRealServices({
     name: 'journal',
-    lookAheadMs: 120_000,
+    ...shortLookAhead,
     parameters: { mode: oneOf(modes) },
     nodes: ({ mode }) => ({
       journal: program(programFile('journal'), { env: { MODE: mode } }),

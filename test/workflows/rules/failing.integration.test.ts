@@ -11,7 +11,7 @@ import {
   workflowFindings,
 } from '../../../src/workflows/index.ts';
 import { graphOf } from '../../../src/workflows/semantics/graph.ts';
-import { sized } from '../../sizes.ts';
+import { deepSized } from '../../sizes.ts';
 import { recordedCases } from '../recorded.ts';
 import { api, machine, read } from './definitions.ts';
 
@@ -157,7 +157,7 @@ const dataRules = ['missing-field', 'unassigned-variable', 'invalid-value'];
 
 test('a definition that the executor fails on every input gets a finding, and one with a single working path no error', () => {
   const rules = new Set<string>();
-  for (let seed = 0; seed < sized(3000, 300); seed++) {
+  for (let seed = 0; seed < deepSized(3000, 300); seed++) {
     const canBranch = seed % 4 < 2;
     const definition = randomDefinition(seed, canBranch);
     const findings = workflowFindings(definition).findings.filter(({ rule }) =>
