@@ -8,7 +8,6 @@ import { fuzzProfileOf } from '../model/system/fuzz-profile.ts';
 import type { Instance } from '../model/system/instance.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import { situationOf } from '../simulator/run-settings.ts';
-import { hasRetries } from './generated-loops.ts';
 import { operationsArbitrary } from './generated-operations.ts';
 import { validateFuzzOptions } from './known-options.ts';
 import { type Arbitrary, portable } from './portable.ts';
@@ -66,11 +65,6 @@ export function operations(system: AnySystem, options: OperationOptions = {}): A
   const given = options.operations;
   if (loops !== undefined && given === undefined)
     return portable(operationsArbitrary(instance, loops, { gapsUpToMs, operationsAtMost }));
-  if (loops !== undefined && options.workload === undefined && hasRetries(loops))
-    throw new UserError(
-      `the workload of the scenario "${named?.name}" has retries, which a list of operations would lose; leave out the option operations, or draw a workload instead`,
-      'invalid-workload',
-    );
   const lists =
     given === undefined
       ? operationsByProcess(instance, named?.scenario)

@@ -64,13 +64,7 @@ export function scenarios(
   const loops = options.workload ?? named?.scenario.workload;
   const hasOperations =
     (options.operations ?? loops) !== undefined || declaredOperations(instance).size > 0;
-  const workload: fc.Arbitrary<Pick<GeneratedRun, 'operations' | 'workload'>> = !hasOperations
-    ? fc.constant({})
-    : options.operations === undefined && loops !== undefined && hasRetries(loops)
-      ? generatedLoops(loops, operationBounds(options)).map((generated) => ({
-          workload: generated,
-        }))
-      : operations(system, options).map((generated) => ({ operations: generated }));
+  const workload = hasOperations ? loadOf(system, options, loops) : fc.constant({});
   const { faults: faultsOption } = options;
   const scheduleArbitrary =
     faultsOption === undefined ? mixedSchedules(system, options) : fc.constant(undefined);
@@ -89,4 +83,16 @@ export function scenarios(
       ...planned,
     }),
   );
+}
+
+/** A list cannot hold retries, so loops that have them are kept: in every run, or in half beside given operations. */
+function loadOf(
+  system: AnySystem,
+  options: OperationOptions,
+  loops: Loops | undefined,
+): fc.Arbitrary<Pick<GeneratedRun, 'operations' | 'workload'>> {
+  const lists = () => operations(system, options).map((list) => ({ operations: list }));
+  if (loops === undefined || !hasRetries(loops)) return lists();
+  const kept = generatedLoops(loops, operationBounds(options)).map((workload) => ({ workload }));
+  return options.operations === undefined ? kept : fc.oneof(lists(), kept);
 }

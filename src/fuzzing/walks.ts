@@ -235,14 +235,13 @@ function boundsOf(instance: Instance): Scope {
 export function startWalk(configuration: Configuration, random: Random): WalkStart {
   const { parameters, starts } = configuration.instance;
   const { operations: given } = configuration;
+  const assumptions = drawAssumptions(configuration.instance, random);
   // Conditional properties assume the declared operations, so no random workload is drawn for them. Such a workload
   // could omit the commit request, and a correct abort would then look like a violation. So could a given list.
-  const assumptions =
-    given === undefined || hasDeclaredTypes(configuration.instance, given)
-      ? drawAssumptions(configuration.instance, random)
-      : undefined;
+  const assumed =
+    given && hasDeclaredTypes(configuration.instance, given) ? { operations: given } : {};
   const { operations, workload }: WorkloadOptions =
-    assumptions === undefined ? configuration.drawRun(random) : { operations: given };
+    assumptions === undefined ? configuration.drawRun(random) : assumed;
   const start = Math.floor(random() * starts.length);
   const workloadInstance = withWorkload(configuration.instance, { operations, workload });
   const isListable = canListOperations(workloadInstance);

@@ -28,7 +28,7 @@ import { naiveTimed } from './naive-timed.ts';
 import { recipes, type SystemRecipe, systemOf } from './random-systems.ts';
 
 const maxStates = 400;
-const runs = deepSized(300, 45);
+const runs = deepSized(300, 90);
 
 const delayRange: fc.Arbitrary<Distribution> = fc.oneof(
   fc.nat(2).map((ticks) => constant(10 * ticks)),

@@ -1,6 +1,6 @@
 /** The option `operations` of fuzzing, with which fast-check draws what the clients do. */
 import { integer, run, type Workload } from 'counterpoint';
-import { fuzz, nemesisRuns, operations, runWalk } from 'counterpoint/fuzzing';
+import { fuzz, nemesisRuns, operations, runWalk, scenarios } from 'counterpoint/fuzzing';
 import { raft } from 'counterpoint/protocols';
 import fc from 'fast-check';
 import seedrandom from 'seedrandom';
@@ -105,7 +105,7 @@ test('a client that a varied parameter adds has its declared operations', () => 
   expect(new Set(started)).toEqual(new Set(['c1 PAY_IN', 'c2 PAY_IN', 'c2 TAKE_OUT']));
 });
 
-test('a conditional property is evaluated on the given operations, if no type is missing', () => {
+test('a conditional property is evaluated on the given operations, or on the declared ones if a type is missing', () => {
   const properties = till.properties.map((property) => ({
     ...property,
     claimedUnder: { faults: 'none' } as const,
@@ -122,13 +122,16 @@ test('a conditional property is evaluated on the given operations, if no type is
     ).properties.map(({ verdict }) => verdict);
   expect(verdictsOf('TAKE_OUT', 'PAY_IN')).toEqual(['violated']);
   expect(verdictsOf('PAY_IN', 'TAKE_OUT')).toEqual(['holds']);
-  expect(verdictsOf('TAKE_OUT')).toEqual([]);
+  expect(verdictsOf('TAKE_OUT')).toEqual(['holds']);
 });
 
-test('a list does not silently replace retries', () => {
+test('some runs keep a workload with retries', () => {
   const workload = [{ loop: 'closed', retries: { attempts: 2, timeoutMs: 100 } }] as const;
   const retrying = { ...till, scenarios: { users: { description: 'Users retry.', workload } } };
-  expect(() => fuzz(retrying, { operations: [] })).toThrow('"users" has retries');
+  const runs = fc.sample(scenarios(retrying, { operations: [] }), { seed: 1, numRuns: 10 });
+  expect(new Set(runs.map((drawn) => drawn.workload?.[0]?.retries?.attempts))).toEqual(
+    new Set([2, undefined]),
+  );
 });
 
 test('an invalid list is an error, and no violation', () => {

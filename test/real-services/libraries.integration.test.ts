@@ -6,7 +6,6 @@ import { describe, expect, test } from 'vitest';
 import { root } from '../cli/terminal.ts';
 import { commandProcess } from '../command-process.ts';
 import { frameworkPackages, hasTool } from '../prerequisites.ts';
-import { deepSized } from '../sizes.ts';
 import { retryingDispatcher, stripeCheckout, undiciClient } from './programs/http-clients.ts';
 import { nestShop } from './programs/nest-shop.ts';
 import { type Files, inNode, projects, runMain, simulate } from './projects.ts';
@@ -48,12 +47,12 @@ describe.runIf(hasTool('frameworks'))('libraries', () => {
   test.runIf(hasTool('postgres'))(
     'NestJS with TypeORM, from source and over TLS, oversells without a lock',
     () => {
-      expectBugAndFix(nestShop, 'locks=false', 'never oversold', deepSized(10, 3));
+      expectBugAndFix(nestShop, 'locks=false', 'never oversold', 10);
     },
   );
 
   test('the Stripe SDK charges twice without an idempotency key', () => {
-    expectBugAndFix(stripeCheckout, 'sendsKey=false', 'charged at most once', deepSized(30, 6));
+    expectBugAndFix(stripeCheckout, 'sendsKey=false', 'charged at most once', 30);
   });
 
   test('bcrypt and argon2 give the hashes of Node, and take virtual time', () => {

@@ -6,12 +6,11 @@ import { explain } from '../../src/reports/explanation/explain.ts';
 import { hasTool } from '../prerequisites.ts';
 import { deepSized } from '../sizes.ts';
 import { plantedSystems, raceBugs, shopBugs } from './programs/planted-bugs.ts';
-import { shortLookAhead } from './short-look-ahead.ts';
 
 describe.runIf(hasTool('postgres') && hasTool('frameworks'))('fuzz', () => {
   let systems: ReturnType<typeof plantedSystems>;
   beforeAll(() => {
-    systems = plantedSystems(shortLookAhead);
+    systems = plantedSystems();
     return () => rmSync(systems.folder, { recursive: true });
   });
 
@@ -32,7 +31,7 @@ describe.runIf(hasTool('postgres') && hasTool('frameworks'))('fuzz', () => {
   );
 
   test.each(['shop', 'races'] as const)('finds nothing in the correct %s', (name) => {
-    expect(fuzz(systems[name], { runs: deepSized(300, 5) })).toMatchObject({
+    expect(fuzz(systems[name], { runs: deepSized(300, 10) })).toMatchObject({
       verdict: 'holds',
       violations: [],
     });

@@ -78,5 +78,5 @@ function samplingSummary(
       ? ''
       : ` in any execution of ${deviations.steps} steps with at most ${pluralize(deviations.count, 'deviation')} from the normal schedule, nor`;
   const milestones = reached.length === 0 ? '' : ` These executions reach ${joinWithAnd(reached)}.`;
-  return `In ${configuration} no safety property was violated${deviationsClause} in ${pluralize(walks.count, 'random walk')} (${pluralize(walks.steps, 'step')}).${milestones} Sampling proves nothing; fuzz tries more.`;
+  return `Within the bounds of ${configuration}, no safety property was violated${deviationsClause} in ${pluralize(walks.count, 'random walk')} (${pluralize(walks.steps, 'step')}).${milestones} Sampling proves nothing; fuzz tries more.`;
 }

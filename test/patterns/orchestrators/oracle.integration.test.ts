@@ -6,14 +6,13 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { assign } from 'xstate';
 import type { Variation } from '../../../src/index.ts';
-import { deepSized } from '../../sizes.ts';
 import { type Case, cases } from './oracle/cases.ts';
 import { compareWithOracle } from './oracle/compared.ts';
 import { type Program, workflowOf } from './oracle/programs.ts';
 import { brokenAtomicSteps, survey } from './oracle/survey.ts';
 
 test('a seeded sample agrees with the oracle, except that 2PC blocks and 3PC diverges', () => {
-  expect(survey(1, deepSized(150, 40)).agreed).toBeGreaterThan(deepSized(120, 30));
+  expect(survey(1, 150).agreed).toBeGreaterThan(120);
 });
 
 test('an atomic step stays atomic when a release, a restart and a cancellation combine', () => {

@@ -27,14 +27,13 @@ export const raceBugs = {
 };
 
 /** Copies the programs to a new folder in which their packages resolve. The caller removes it. */
-export function plantedSystems(limits: { readonly lookAheadMs?: number } = {}) {
+export function plantedSystems() {
   const folder = mkdtempSync(join(tmpdir(), 'counterpoint-programs-'));
   cpSync(new URL('planted', import.meta.url), folder, { recursive: true });
   symlinkSync(frameworkPackages, join(folder, 'node_modules'));
   const entry = (name: string) => pathToFileURL(join(folder, `${name}.mjs`));
   const shop = defineRealServices({
     name: 'shop',
-    ...limits,
     parameters: { bug: oneOf(['none', ...Object.keys(shopBugs)]) },
     nodes: ({ bug }) => ({
       db: postgres(`create table orders (id text primary key, status text default 'pending', created timestamptz default now());
@@ -57,7 +56,6 @@ export function plantedSystems(limits: { readonly lookAheadMs?: number } = {}) {
   });
   const races = defineRealServices({
     name: 'races',
-    ...limits,
     parameters: { bug: oneOf(['none', 'with-retry', ...Object.keys(raceBugs)]) },
     nodes: ({ bug }) => ({
       db: postgres(`create table accounts (id int primary key, balance int);

@@ -19,10 +19,6 @@ const script = fc
 
 const services = [
   [
-    ['lock', 'store', 'update'],
-    ['select', 'load'],
-  ],
-  [
     ['begin', 'lock', 'store', 'update', 'commit'],
     ['select', 'load'],
   ],

@@ -4,7 +4,6 @@ import { setImmediate } from 'node:timers/promises';
 import { Engine } from 'bpmn-engine';
 import { expect, test } from 'vitest';
 import { bpmnFindings, bpmnModel, readBpmn } from '../../../src/workflows/index.ts';
-import { deepSized } from '../../sizes.ts';
 import { deterministicBlocks, generated } from './generated.ts';
 
 /** The tasks that the engine completes, in order. */
@@ -66,8 +65,7 @@ const knownDeviations: Readonly<Record<number, string>> = {
 test('every execution of the engine is a path of the model, and the model has no other outcome', async () => {
   const agreed = new Set<string>();
   const disagreeing: string[] = [];
-  const count = deepSized(60, 20);
-  for (let seed = 0; seed < count; seed++) {
+  for (let seed = 0; seed < 60; seed++) {
     const { text, variables, used } = generated(seed, deterministicBlocks);
     expect(bpmnFindings(await readBpmn(text, 'generated.bpmn')).findings, `seed ${seed}`).toEqual(
       [],
@@ -87,6 +85,6 @@ test('every execution of the engine is a path of the model, and the model has no
     if (agrees) for (const block of used) agreed.add(block);
     else disagreeing.push(String(seed));
   }
-  expect(disagreeing).toEqual(Object.keys(knownDeviations).filter((seed) => Number(seed) < count));
+  expect(disagreeing).toEqual(Object.keys(knownDeviations));
   expect([...agreed].sort()).toEqual([...deterministicBlocks].sort());
 });

@@ -40,7 +40,7 @@ test('the reduced search has the findings of the full one, in fewer states', asy
   const rules = new Set<string>();
   let implied = 0;
   const states = { reduced: 0, full: 0 };
-  for (let seed = 0; seed < deepSized(3600, 200); seed++) {
+  for (let seed = 0; seed < deepSized(3600, 600); seed++) {
     const { text } =
       seed % 10 === 0
         ? generated(seed, ['parallel', 'loop', 'loop', 'abort'], 0.3)

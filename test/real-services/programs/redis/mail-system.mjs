@@ -23,5 +23,4 @@ export const system = defineRealServices({
   },
   // A lock lasts 30 s, and the worker looks for stalled jobs every 30 s.
   settleWithinMs: 120_000,
-  lookAheadMs: 300_000,
 });
