@@ -31,3 +31,6 @@ export const full = isFull ? vitest : (ignored as typeof vitest);
 
 /** The same for tests that only the deep tier runs. */
 export const deep = isDeep ? vitest : (ignored as typeof vitest);
+
+/** The same for slow tests of generated content, which UPDATE_GOLDEN=1 runs too. */
+export const deepGolden = process.env.UPDATE_GOLDEN === '1' ? vitest : deep;

@@ -10,12 +10,11 @@ import { bugs, votesForOldLogs, votesTwice } from './distributed-orchestrator-bu
 import { describeFoundByChecker } from './found-by-checker.ts';
 
 // Each search takes half a minute.
-if (isDeep)
-  describeFoundByChecker(
-    builtInSystem('distributed-orchestrator/small') as AnySystem,
-    bugs,
-    'distributed-orchestrator/',
-  );
+describeFoundByChecker(
+  builtInSystem('distributed-orchestrator/small') as AnySystem,
+  bugs.filter(({ name }) => isDeep || name === 'no-fence'),
+  'distributed-orchestrator/',
+);
 
 test.each([votesTwice, votesForOldLogs])('a run finds $name: $mutation', (bug) => {
   const { name, variation, scenario, seed, faults, breaks } = bug;

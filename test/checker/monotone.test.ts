@@ -137,7 +137,7 @@ test('verdicts equal those of the plain search, and counterexamples replay', () 
         replayed++;
       }
     }),
-    { seed: 41, numRuns: deepSized(150, sized(40, 10)) },
+    { seed: 41, numRuns: deepSized(150, sized(60, 10)) },
   );
   expect(replayed).toBeGreaterThan(deepSized(30, sized(7, 0)));
 });

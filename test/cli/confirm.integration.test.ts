@@ -38,7 +38,7 @@ const configs: readonly Row[] = [
 ];
 
 describe.concurrent('Spin agrees on', () => {
-  for (const [system, participants, options] of deepSampled(configs, 4))
+  for (const [system, participants, options] of deepSampled(configs, 5))
     test.runIf(hasSpin)(
       `${system.name}, ${participants} participants, ${JSON.stringify(options)}`,
       async () => {

@@ -92,7 +92,7 @@ function design(role: string): Build {
           return { Buyer: workflow([1], buying(names.map((name) => operation(name, name)))) };
         const pay = operation('Bank', 'Pay');
         if (role === 'handler') {
-          const handlers = each(names, () => handler(() => pay()));
+          const handlers = each(names, () => handler((_: string | undefined) => pay()));
           return { ...handlers, Buyer: workflow([1], buying(Object.values(handlers))) };
         }
         const buy = buying([withPolicies(pay, [timeout({ after: constant(5000) })])]);

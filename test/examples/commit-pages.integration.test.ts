@@ -29,7 +29,7 @@ import {
   twoPhaseCommit,
 } from 'counterpoint/protocols';
 import { describe, expect, test } from 'vitest';
-import { deep } from '../sizes.ts';
+import { deepGolden } from '../sizes.ts';
 import { checksTable, costsTable, scenariosTable } from './commit-page.ts';
 import { expectGenerated, markdownTable } from './generated.ts';
 import { placementsTable, stepsTable } from './paxos-commit-page.ts';
@@ -239,7 +239,7 @@ describe('the page of three-phase commit', () => {
     expectGenerated(page, 'scenarios', scenariosTable(threePhaseCommit, beyondFaultModel));
   });
 
-  deep.test("lists the checker's verdicts", () => {
+  deepGolden.test("lists the checker's verdicts", () => {
     const system: AnySystem = threePhaseCommit;
     const allVoteYes = { participants: 2, votes: 'yes' };
     const crashes = (count: number) => ({ crashes: count, duplication: false });

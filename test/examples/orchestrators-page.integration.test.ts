@@ -10,7 +10,7 @@ import { faultCases } from '../../src/studies/orchestrators/measure-orchestrator
 import { orchestratorFigures } from '../../src/studies/orchestrators/orchestrator-figures.ts';
 import { detectorNames } from '../../src/studies/orchestrators/orchestrator-page.ts';
 import { runCommand } from '../cli/terminal.ts';
-import { deep, deepSampled } from '../sizes.ts';
+import { deepGolden, deepSampled } from '../sizes.ts';
 import { checksOf } from './check-table.ts';
 import { expectGenerated, markdownTable } from './generated.ts';
 import { expectGeneratedRows } from './generated-rows.ts';
@@ -108,7 +108,7 @@ test("the page lists the checker's verdicts on replication by atomic commit", ()
   });
 });
 
-deep.test('the README says how orchestrators differ when one fails', async () => {
+deepGolden.test('the README says how orchestrators differ when one fails', async () => {
   const { data, cells } = await orchestratorFigures({
     quick: false,
     seed: 1,

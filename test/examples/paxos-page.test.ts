@@ -9,7 +9,7 @@ import {
   proposer,
 } from 'counterpoint/protocols';
 import { expect, test } from 'vitest';
-import { deep } from '../sizes.ts';
+import { deepGolden } from '../sizes.ts';
 import { expectGenerated, markdownTable } from './generated.ts';
 import { stateDiagram } from './state-diagram.ts';
 
@@ -68,7 +68,7 @@ test('lists the outcome of each scenario: only a lost disk is outside the fault 
   expectGenerated(page, 'scenarios', markdownTable(head, rows));
 });
 
-deep.test("lists the checker's verdicts", () => {
+deepGolden.test("lists the checker's verdicts", () => {
   const overSet = paxosOverSet as AnySystem;
   const readOne = { acceptors: 2, phase1Quorum: 1, phase2Quorum: 2 };
   const configs: readonly (readonly [AnySystem, CheckOptions])[] = [

@@ -7,7 +7,7 @@ import {
   quorumThreePhaseCommit,
 } from 'counterpoint/protocols';
 import { expect, test } from 'vitest';
-import { deep, full } from '../sizes.ts';
+import { deepGolden, full } from '../sizes.ts';
 import { checksTable, costsTable, scenariosTable } from './commit-page.ts';
 import { expectGenerated } from './generated.ts';
 import { stateDiagram } from './state-diagram.ts';
@@ -35,7 +35,7 @@ full.test('lists the outcome of each scenario', () => {
   expectGenerated(page, 'enhanced scenarios', scenariosTable(enhanced, beyondFaultModel));
 });
 
-deep.test("lists the checker's verdicts", () => {
+deepGolden.test("lists the checker's verdicts", () => {
   const allVoteYes = (participants: number, elections: number) => ({
     participants,
     elections,

@@ -6,6 +6,7 @@ import { promisify } from 'node:util';
 import { afterAll, describe, expect, test } from 'vitest';
 import { system as shop } from '../../docs/examples/postgres-shop/system.ts';
 import { system as checkout } from '../../docs/examples/real-services/system.ts';
+import { deep, deepSized } from '../sizes.ts';
 import '../../docs/examples/real-services/system.test.ts';
 import fc from 'fast-check';
 import { fuzz, operations } from '../../src/fuzzing/index.ts';
@@ -115,27 +116,41 @@ describe('the example with a modelled bank', () => {
 describe.runIf(hasTool('postgres'))('the tutorial’s shop', () => {
   const file = 'docs/examples/postgres-shop/system.ts';
 
-  test('oversells as the page shows, and its run file replays and becomes a page', async () => {
-    const { code, out } = await counterpoint('fuzz', file, '--workers', '1', '--out', folder.path);
-    const page = readFileSync(join(root, 'docs/postgres-shop.md'), 'utf8');
-    const quoted = [...page.matchAll(/```text says\n(.*?)\n```/gs)].flatMap(([, block = '']) =>
-      block.split('\n'),
-    );
-    expect(code).toBe(1);
-    expect(out.split('\n')).toEqual(expect.arrayContaining(quoted));
-    const runFile = folder.file('postgres-shop-ends-as-the-saga-can-1.jsonl');
-    expect(await counterpoint('replay', runFile)).toMatchObject({
-      code: 1,
-      out: expect.stringContaining('stock.free is -1'),
-    });
-    expect((await counterpoint('explore', runFile, '--out', folder.file('run.html'))).code).toBe(0);
-    expect(
-      existsSync(folder.file('run.html')) && readFileSync(folder.file('run.html'), 'utf8'),
-    ).toContain('select free from stock');
-  });
+  deep.test(
+    'oversells as the page shows, and its run file replays and becomes a page',
+    async () => {
+      const { code, out } = await counterpoint(
+        'fuzz',
+        file,
+        '--workers',
+        '1',
+        '--out',
+        folder.path,
+      );
+      const page = readFileSync(join(root, 'docs/postgres-shop.md'), 'utf8');
+      const quoted = [...page.matchAll(/```text says\n(.*?)\n```/gs)].flatMap(([, block = '']) =>
+        block.split('\n'),
+      );
+      expect(code).toBe(1);
+      expect(out.split('\n')).toEqual(expect.arrayContaining(quoted));
+      const runFile = folder.file('postgres-shop-ends-as-the-saga-can-1.jsonl');
+      expect(await counterpoint('replay', runFile)).toMatchObject({
+        code: 1,
+        out: expect.stringContaining('stock.free is -1'),
+      });
+      expect((await counterpoint('explore', runFile, '--out', folder.file('run.html'))).code).toBe(
+        0,
+      );
+      expect(
+        existsSync(folder.file('run.html')) && readFileSync(folder.file('run.html'), 'utf8'),
+      ).toContain('select free from stock');
+    },
+  );
 
   test('holds with the lock', () => {
-    expect(fuzz(shop, { runs: 30, parameters: { locksStock: true } }).verdict).toBe('holds');
+    expect(fuzz(shop, { runs: deepSized(30, 5), parameters: { locksStock: true } }).verdict).toBe(
+      'holds',
+    );
   });
 
   test('has the same digest in another process', async () => {

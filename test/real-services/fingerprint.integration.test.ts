@@ -7,7 +7,7 @@ import { CheckParts, checkHeaderIn } from '../../src/cli/files/check-parts.ts';
 import { fingerprintOf } from '../../src/real-services/fingerprint.ts';
 import { postgres, program, redis } from '../../src/real-services/index.ts';
 import { root } from '../cli/terminal.ts';
-import { deep } from '../sizes.ts';
+import { deep, deepSampled } from '../sizes.ts';
 import { reader, untrackedInputs } from './programs/reader.ts';
 import { projects } from './projects.ts';
 
@@ -121,7 +121,7 @@ describe('what a program or the system module has read', () => {
     expect(command('merge parts', cwd, { npm_lifecycle_event: 'merge' }).status).toBe(0);
   });
 
-  test.each(untrackedInputs)('cannot be stored if the module %s', (use, code) => {
+  test.each(deepSampled(untrackedInputs, 3))('cannot be stored if the module %s', (use, code) => {
     expect(command('check system.mjs --parts parts', withCode(code))).toMatchObject({
       status: 2,
       stderr: expect.stringMatching(`${use} at .*system.mjs`),

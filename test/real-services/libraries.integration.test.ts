@@ -6,6 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { root } from '../cli/terminal.ts';
 import { commandProcess } from '../command-process.ts';
 import { frameworkPackages, hasTool } from '../prerequisites.ts';
+import { deepSized } from '../sizes.ts';
 import { retryingDispatcher, stripeCheckout, undiciClient } from './programs/http-clients.ts';
 import { nestShop } from './programs/nest-shop.ts';
 import { type Files, inNode, projects, runMain, simulate } from './projects.ts';
@@ -40,7 +41,10 @@ function expectBugAndFix(files: Files, bug: string, property: string, runs: numb
   expect(fuzz('--set', bug, '--runs', String(runs))).toMatchObject(violated);
   const runFile = readdirSync(file('found')).find((name) => name.endsWith('.jsonl'));
   expect(counterpoint('replay', `found/${runFile}`)).toMatchObject(violated);
-  expect(fuzz('--runs', String(runs))).toEqual({ status: 0, out: expect.any(String) });
+  expect(fuzz('--runs', String(deepSized(runs, 3)))).toEqual({
+    status: 0,
+    out: expect.any(String),
+  });
 }
 
 describe.runIf(hasTool('frameworks'))('libraries', () => {

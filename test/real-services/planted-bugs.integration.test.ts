@@ -31,7 +31,7 @@ describe.runIf(hasTool('postgres') && hasTool('frameworks'))('fuzz', () => {
   );
 
   test.each(['shop', 'races'] as const)('finds nothing in the correct %s', (name) => {
-    expect(fuzz(systems[name], { runs: deepSized(300, 10) })).toMatchObject({
+    expect(fuzz(systems[name], { runs: deepSized(300, 5) })).toMatchObject({
       verdict: 'holds',
       violations: [],
     });

@@ -13,7 +13,7 @@ import { validationHeads, validationRows } from '../../src/studies/validation/va
 import { validate } from '../../src/studies/validation/validation-study.ts';
 import { expectGenerated, markdownTable } from '../examples/generated.ts';
 import { hasTool } from '../prerequisites.ts';
-import { deep } from '../sizes.ts';
+import { deepGolden } from '../sizes.ts';
 
 const sampleOf = (values: readonly number[]) => values.map((ms) => ({ ms, rounds: 1 }));
 
@@ -42,7 +42,7 @@ test('with ticks, about one election in (ticks per timeout) needs a second round
   expect(secondRoundShare(true)).toBeCloseTo(1 / 5, 1);
 });
 
-deep.test('the docs have the prediction next to the recorded measurement', () => {
+deepGolden.test('the docs have the prediction next to the recorded measurement', () => {
   const rows = validationRows(validate(recording, 1000, 1));
   expectGenerated('docs/evidence.md', 'etcd', markdownTable(validationHeads, rows));
 });

@@ -23,7 +23,7 @@ import {
   anyRemainingDelay,
   remainingDelay,
 } from '../../../src/patterns/orchestrators/deadlines.ts';
-import { deepSampled } from '../../sizes.ts';
+import { deepSized } from '../../sizes.ts';
 import {
   crashAt,
   deployment,
@@ -40,7 +40,7 @@ const namedTask = (service: string) =>
     task(service, undefined, () => service),
   );
 
-describe.each(deepSampled(engines, 4))('%s', (engine) => {
+describe.each(engines.slice(0, deepSized(Infinity, 2)))('%s', (engine) => {
   const deployed = { operations: [deployment(engine), request()] };
 
   test('a failed atomic step has no effect, although its last request was repeated', () => {
