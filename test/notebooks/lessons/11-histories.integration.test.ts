@@ -12,7 +12,7 @@ describeLesson(lesson, (shared) => {
     const verdictText = (): Promise<string> => verdictLine.innerText();
     expect(await read(verdictText)).toContain('holds. Each dot');
     await page.getByRole('radio', { name: 'nothing', exact: true }).check();
-    expect(await read(verdictText)).toContain('violated. read() -> null of process Cid');
+    expect(await read(verdictText)).toContain("violated. Cid read null after Ann's write of 1");
     await page.getByLabel('Cid reads at').first().fill('30');
     expect(await read(verdictText)).toContain('holds');
     await page.getByLabel('Cid reads at').first().fill('50');
@@ -20,7 +20,7 @@ describeLesson(lesson, (shared) => {
     await page.getByLabel('and gets 2').check();
     expect(await read(verdictText)).toContain('holds');
     await page.getByLabel('and gets 1').check();
-    expect(await read(verdictText)).toContain('violated. read() -> 1 of process Dan');
+    expect(await read(verdictText)).toContain('violated. Dan read 1 after Cid had read 2');
   });
 
   test('each rule of the store matters in one scenario', async () => {
