@@ -86,7 +86,10 @@ function checkPropertyTests(project) {
     Object.values(failures).join(''),
   );
   for (const file of files) {
-    assert.match(failures[file], /receives.*npx counterpoint replay.*Verdict +violated/s);
+    assert.match(
+      failures[file],
+      /receives.*npx counterpoint replay.*Verdict +violated[^\n]*(executed once|linearizable|mutual exclusion)/s,
+    );
     const [replay] = /seed: 1, path: "[\d:]+", endOnFailure: true/.exec(failures[file]);
     writeFiles(project, { [file]: recipes[file].replace('seed: 1', replay) });
   }

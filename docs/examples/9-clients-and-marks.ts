@@ -175,7 +175,8 @@ export const system = defineSystem({
   /** Evaluated at the end of a run: whether no work is pending, and otherwise why it may wait. */
   settled: ({ all }) => all.every((one) => !one.in('asking')),
   blocked: ({ all, isUp, isConnected }) =>
-    !isUp('server') || all.some(({ node }) => !isConnected(node, 'server'))
+    !isUp('server') ||
+    all.some(({ node }) => !isConnected(node, 'server') || !isConnected('server', node))
       ? 'the server cannot be reached'
       : undefined,
   scenarios: {
