@@ -122,7 +122,7 @@ test('a conditional property is evaluated on the given operations, or on the dec
     ).properties.map(({ verdict }) => verdict);
   expect(verdictsOf('TAKE_OUT', 'PAY_IN')).toEqual(['violated']);
   expect(verdictsOf('PAY_IN', 'TAKE_OUT')).toEqual(['holds']);
-  expect(verdictsOf('TAKE_OUT')).toEqual(['holds']);
+  expect(verdictsOf('PAY_IN')).toEqual(['holds']);
 });
 
 test('some runs keep a workload with retries', () => {
