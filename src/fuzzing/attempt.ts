@@ -4,6 +4,7 @@ import type { AnySystem } from '../model/system/system.ts';
 import type { Run } from '../simulator/options.ts';
 import { simulate } from '../simulator/run.ts';
 import { recoveryMs } from '../simulator/verdicts/quiet-time.ts';
+import type { LookAheadOptions } from './look-ahead.ts';
 import type { GeneratedRun } from './scenarios.ts';
 import { runUntilStorm } from './storms.ts';
 
@@ -42,12 +43,12 @@ export function attempt(
   instance: Instance,
   generated: GeneratedRun,
   trace = false,
-  { isTentative = false } = {},
+  lookAhead: LookAheadOptions = {},
 ): Attempt {
   let candidate = generated;
   const execute = (horizonMs?: number) => {
     if (horizonMs !== undefined) candidate = { ...generated, horizonMs };
-    const { done, stormAtMs } = runUntilStorm(system, { ...candidate, trace }, { isTentative });
+    const { done, stormAtMs } = runUntilStorm(system, { ...candidate, trace }, lookAhead);
     const isStorm = stormAtMs !== undefined;
     const actualRun = isStorm ? { ...candidate, horizonMs: stormAtMs } : candidate;
     return { generated: actualRun, done, broken: violationsOf(done), isStorm };

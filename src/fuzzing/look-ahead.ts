@@ -6,6 +6,8 @@ import { defaultPace, type Pace } from '../simulator/look-ahead/pace.ts';
 import type { RunOptions } from '../simulator/options.ts';
 import { simulate } from '../simulator/run.ts';
 import { situationOf } from '../simulator/run-settings.ts';
+import { withParameters } from './given-operations.ts';
+import type { OperationOptions } from './operations.ts';
 
 interface Calibration {
   readonly pace: Pace;
@@ -15,13 +17,22 @@ interface Calibration {
 
 const calibrations = new WeakMap<AnySystem, Map<string, Calibration>>();
 
+export interface LookAheadOptions {
+  readonly isTentative?: boolean;
+  /** The caller's options. Their operations may start a clean-up that the declared ones do not. */
+  readonly given?: OperationOptions;
+}
+
 /** Undefined for a model. The pace depends on no other run, so it is the same in every thread. */
 export function lookAheadOf(
   system: AnySystem,
   options: RunOptions,
-  isTentative: boolean,
+  { isTentative = false, given }: LookAheadOptions,
 ): LookAheadRequest | undefined {
-  return system.execution && { pace: { ...calibrationOf(system, options).pace, isTentative } };
+  if (system.execution === undefined) return undefined;
+  const operations =
+    given && options.operations && withParameters(system, given, options.parameters)?.operations;
+  return { pace: { ...calibrationOf(system, options, operations).pace, isTentative } };
 }
 
 /** The run has the declared operations, or else `operations`; those of `options` may be a generated few. */

@@ -37,7 +37,7 @@ export function shrinkFailure(
   const { generated } = failure;
   const { instance } = situationOf(system, generated);
   // To confirm that real services are stuck is slow, so only the smallest run is confirmed.
-  const tentatively = { isTentative: true };
+  const tentatively = { isTentative: true, given: options };
   const original = tracedAttempt(system, attempt(system, instance, generated, true, tentatively));
   /** A test for candidates with a budget of its own. When that is spent, no candidate fails. */
   const budgetedTest = () => {
@@ -72,7 +72,10 @@ export function shrinkFailure(
       maxTries.nemesis,
     );
   }
-  const last = smallest === generated ? undefined : attempt(system, instance, smallest, true);
+  const last =
+    smallest === generated
+      ? undefined
+      : attempt(system, instance, smallest, true, { given: options });
   const confirmed = last?.broken.includes(property) ? tracedAttempt(system, last) : original;
   return counterexampleOfRun(system, property, confirmed, original.done);
 }

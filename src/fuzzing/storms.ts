@@ -7,7 +7,7 @@
 import type { AnySystem } from '../model/system/system.ts';
 import type { Run, RunOptions } from '../simulator/options.ts';
 import { run, simulate } from '../simulator/run.ts';
-import { lookAheadOf } from './look-ahead.ts';
+import { type LookAheadOptions, lookAheadOf } from './look-ahead.ts';
 
 /** The message count below which a run is never cut short. A power of two. */
 const minMessages = 8192;
@@ -31,14 +31,14 @@ export interface WatchedRun {
 export function runUntilStorm(
   system: AnySystem,
   options: RunOptions,
-  looksAhead?: { readonly isTentative: boolean },
+  looksAhead?: LookAheadOptions,
 ): WatchedRun {
   // Exponential growth ends a run only if messages are duplicated. Otherwise it may be a finite broadcast, and stopping
   // could miss a later violation.
   const { faults } = options;
   const hasDuplicates =
     Array.isArray(faults) && faults.some(({ fault }) => fault === 'duplication');
-  const lookAhead = looksAhead && lookAheadOf(system, options, looksAhead.isTentative);
+  const lookAhead = looksAhead && lookAheadOf(system, options, looksAhead);
   for (let threshold = minMessages; ; ) {
     const watch = watchForStorm(threshold, hasDuplicates);
     try {

@@ -65,7 +65,7 @@ function makeSurvey(system: AnySystem, execution: OpaqueExecution, options: Surv
     runUntilStorm(
       system,
       { ...optionsOf(seed), trace: true },
-      seed > 1 ? { isTentative: false } : undefined,
+      seed > 1 ? { given: options } : undefined,
     ).done;
   let last = runOf(1);
   let { activity } = last.audit as AuditResult;

@@ -41,7 +41,7 @@ export function faultsStrategy(
         (index === runs - 1 && !hasFailed && survey?.failing) || (followUps?.at(index) ?? drawn);
       let done: Run | undefined;
       const result = runWithCoverage(coverage, () => {
-        const attempted = attempt(system, instance, generated, true);
+        const attempted = attempt(system, instance, generated, true, { given: options });
         ({ done } = attempted);
         return attempted;
       });
@@ -87,7 +87,7 @@ export function nemesisStrategy(
       const drawn = drawAimed?.(configuration, random) ?? drawNemesisRun(configuration, random);
       const generated = withAimedStarts(configuration.instance, drawn, random);
       yield runWithCoverage(coverage, () =>
-        attempt(system, configuration.instance, generated, true),
+        attempt(system, configuration.instance, generated, true, { given: options }),
       );
     }
   };

@@ -297,6 +297,15 @@ describe.runIf(hasTool('postgres'))('a clean-up', () => {
     );
   });
 
+  test('can be started by the given operations alone', () => {
+    const system = office('credit', { ...slowly, requests: ['cancel'] }, { invariants: { kept } });
+    const operations = ['cancel', 'purge'].map((path) => ({
+      process: 'user',
+      operation: { type: 'visit', input: [path] },
+    }));
+    expect(fuzz(system, { operations, runs: 6 }).verdict).toBe('holds');
+  });
+
   test('can also be rows that expire by the clock', () => {
     const fresh = { ...kept, sql: `${sql} and created > now() - interval '200 s'` };
     expect(limitsOf(office('purge', slowly, { endConditions: { fresh } }))).toMatch(

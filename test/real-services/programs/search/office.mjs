@@ -200,6 +200,7 @@ const hits = new Set();
 const startedAt = Date.now();
 const routes = {
   ping() {},
+  purge: () => void starts.purge(),
   // Only a repeated request takes over the lease, and pays again.
   retry: async () => void ((await claim()) && (await payAndFinish())),
   // A slow request credits a job that a later one has taken over.
