@@ -1,5 +1,7 @@
 /** The configuration of a check of a system of machines, with all defaults filled in. */
+
 import { suggestion, UserError } from '../model/data/errors.ts';
+import { hasClaimedOperations } from '../model/relation/claims.ts';
 import type { Loops } from '../model/situation/loops.ts';
 import type { Workload } from '../model/situation/scenario.ts';
 import { withWorkload } from '../model/situation/workload.ts';
@@ -60,6 +62,7 @@ export function resolveConfig(system: AnySystem, options: ConfigOptions): CheckC
       (options.safetyOnly !== true || isSafety(kind)) &&
       (claimedUnder?.timing ?? timing) === timing &&
       (claimedUnder?.faults === undefined || isFaultFree) &&
+      hasClaimedOperations(instance, claimedUnder) &&
       (startingPoint?.isClaimed(claimedUnder) ?? true),
   );
   const inapplicable = selected.filter((property) => !applicable.includes(property));

@@ -220,7 +220,8 @@ export function statusNote(propertyStatus: PropertyStatus): string {
   if (status === 'not claimed') {
     const timing = claimedUnder?.timing === undefined ? '' : `under ${claimedUnder.timing} timing`;
     const faults = claimedUnder?.faults === undefined ? '' : 'where nothing fails';
-    return `claimed only ${[timing, faults].filter((part) => part !== '').join(', ')}`;
+    const operations = claimedUnder?.operations === undefined ? '' : 'with a request';
+    return `claimed only ${[timing, faults, operations].filter((part) => part !== '').join(', ')}`;
   }
   if (status === 'violated') {
     if (kind === 'transition') return `violated by step ${joinWithAnd(at.map(String))}`;

@@ -21,13 +21,6 @@ export function withParameters<T extends OperationOptions>(
   return operations && { ...varied, operations };
 }
 
-/** Whether each process is given every type of operation that it declares. */
-export function hasDeclaredTypes(instance: Instance, given: Workload): boolean {
-  return declaredBy(instance).every(({ process, operation }) =>
-    ofProcess(given, process).some((planned) => planned.operation.type === operation.type),
-  );
-}
-
 /**
  * A process that is given just what it declares follows its declaration, and so does a new one. Any other keeps its
  * list, and must lose no declared operation, since a parameter that removes one may remove the key or order that it uses.

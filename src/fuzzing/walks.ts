@@ -3,6 +3,7 @@ import { validateOptions } from '../model/data/fields.ts';
 import { pick, type Random } from '../model/data/random-choice.ts';
 import { withoutClockOrRandom } from '../model/machine/purity.ts';
 import { openImmediateChoices } from '../model/relation/choices.ts';
+import { hasClaimedOperations } from '../model/relation/claims.ts';
 import type { Decision } from '../model/relation/decision.ts';
 import { RandomWalk } from '../model/relation/random-walk.ts';
 import { initialState } from '../model/relation/relation.ts';
@@ -25,7 +26,6 @@ import {
 } from '../simulator/verdicts/property-evaluator.ts';
 import { stuckFailure } from './attempt.ts';
 import type { Configuration } from './configurations.ts';
-import { hasDeclaredTypes } from './given-operations.ts';
 import { isExcluded, limitOf } from './limits.ts';
 import { applyIfEnabled } from './shrink-decisions.ts';
 import { continueWalk, type WalkContinuation } from './walk-continuation.ts';
@@ -160,7 +160,9 @@ function withAssumptions(instance: Instance, assumptions: Assumptions | undefine
   const properties = instance.properties.map((property) => {
     const { claimedUnder: required, ...unconditional } = property;
     const applies =
-      (required?.timing ?? timing) === timing && (required?.faults ?? faults) === faults;
+      (required?.timing ?? timing) === timing &&
+      (required?.faults ?? faults) === faults &&
+      hasClaimedOperations(instance, required);
     return applies ? unconditional : property;
   });
   return { ...instance, timing, properties };
@@ -236,12 +238,10 @@ export function startWalk(configuration: Configuration, random: Random): WalkSta
   const { parameters, starts } = configuration.instance;
   const { operations: given } = configuration;
   const assumptions = drawAssumptions(configuration.instance, random);
-  // Conditional properties assume the declared operations, so no random workload is drawn for them. Such a workload
-  // could omit the commit request, and a correct abort would then look like a violation. So could a given list.
-  const assumed =
-    given && hasDeclaredTypes(configuration.instance, given) ? { operations: given } : {};
+  // A conditional property gets all the operations, as in a check. A random part of them could omit the commit request,
+  // and a correct abort would then look like a violation.
   const { operations, workload }: WorkloadOptions =
-    assumptions === undefined ? configuration.drawRun(random) : assumed;
+    assumptions === undefined ? configuration.drawRun(random) : { operations: given };
   const start = Math.floor(random() * starts.length);
   const workloadInstance = withWorkload(configuration.instance, { operations, workload });
   const isListable = canListOperations(workloadInstance);

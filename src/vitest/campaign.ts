@@ -6,8 +6,8 @@ import { surveyOf } from '../fuzzing/survey.ts';
 import type { AnySystem } from '../index.ts';
 
 /**
- * Vitest 3 fails a worker that leaves a message unread for a minute, so the event loop gets one turn. With more, the
- * test file could end before a campaign that nobody awaits has failed.
+ * The event loop gets one turn, so that Vitest reads its pending messages before a long campaign. With more, the test
+ * file could end before a campaign that nobody awaits has failed.
  */
 let eventLoopTurn: Promise<void> | undefined;
 

@@ -1,6 +1,7 @@
 /** The option `operations` of fuzzing, with which fast-check draws what the clients do. */
-import { integer, run, type Workload } from 'counterpoint';
+import { type AnySystem, integer, run, verify, type Workload } from 'counterpoint';
 import { fuzz, nemesisRuns, operations, runWalk, scenarios } from 'counterpoint/fuzzing';
+import * as protocols from 'counterpoint/protocols';
 import { raft } from 'counterpoint/protocols';
 import fc from 'fast-check';
 import seedrandom from 'seedrandom';
@@ -10,6 +11,7 @@ import { configurationGenerator } from '../../src/fuzzing/configurations.ts';
 import { drawLateReplies } from '../../src/fuzzing/late-replies.ts';
 import { smallConfigurations } from '../../src/fuzzing/portfolio.ts';
 import { strategyNames } from '../../src/fuzzing/strategy.ts';
+import { sampled } from '../sizes.ts';
 import { tillSystem } from './till.ts';
 
 const of = (process: string, ...types: string[]): Workload =>
@@ -105,24 +107,36 @@ test('a client that a varied parameter adds has its declared operations', () => 
   expect(new Set(started)).toEqual(new Set(['c1 PAY_IN', 'c2 PAY_IN', 'c2 TAKE_OUT']));
 });
 
-test('a conditional property is evaluated on the given operations, or on the declared ones if a type is missing', () => {
+test('a conditional property has the verdict that a check of the same operations gives', () => {
   const properties = till.properties.map((property) => ({
     ...property,
     claimedUnder: { faults: 'none' } as const,
   }));
-  const verdictsOf = (...types: string[]) =>
-    fuzz(
-      { ...till, properties },
-      {
-        parameters: { customers: 1 },
-        operations: of('c1', ...types),
-        strategies: ['walks'],
-        runs: 50,
-      },
-    ).properties.map(({ verdict }) => verdict);
-  expect(verdictsOf('TAKE_OUT', 'PAY_IN')).toEqual(['violated']);
-  expect(verdictsOf('PAY_IN', 'TAKE_OUT')).toEqual(['holds']);
-  expect(verdictsOf('PAY_IN')).toEqual(['holds']);
+  const system = { ...till, properties };
+  const scope = { crashes: 0, loss: false, duplication: false };
+  for (const [verdict, ...types] of [
+    ['violated', 'TAKE_OUT'],
+    ['violated', 'TAKE_OUT', 'PAY_IN'],
+    ['holds', 'PAY_IN', 'TAKE_OUT'],
+    ['holds', 'PAY_IN'],
+  ]) {
+    const options = { parameters: { customers: 1 }, operations: of('c1', ...types) };
+    expect(verify(system, { ...options, scope }).verdict).toBe(verdict);
+    expect(fuzz(system, { ...options, strategies: ['walks'], runs: 50 }).properties).toMatchObject([
+      { verdict },
+    ]);
+  }
+});
+
+const isNonTriviality = ({ name }: { name: string }) => name === protocols.nonTriviality.name;
+const commitProtocols = Object.values<unknown>(protocols).filter((each): each is AnySystem =>
+  Boolean((each as Partial<AnySystem>).properties?.some(isNonTriviality)),
+);
+
+test.each(sampled(commitProtocols, 3))('$name may abort if nobody asks it to commit', (system) => {
+  const options = { strategies: ['walks'], runs: 80 } as const;
+  expect(fuzz(system, { ...options, operations: [] }).verdict).toBe('holds');
+  expect(fuzz(system, options).properties.find(isNonTriviality)?.verdict).toBe('holds');
 });
 
 test('some runs keep a workload with retries', () => {

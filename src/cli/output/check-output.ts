@@ -388,7 +388,7 @@ function skippedNote(
       liveness.filter((name) => !skipped.includes(name)),
     ),
     ...note(
-      'Not checked, since their `claimedUnder` asks for another timing or for no faults',
+      'Not checked, since their `claimedUnder` asks for other timing, faults or operations',
       result.skipped.filter((name) => !liveness.includes(name)),
     ),
   ];

@@ -25,6 +25,7 @@ export function applicableClaims(
   const isFaultFree = path.every(({ entry }) => entry === undefined || !isFault(entry.decision));
   return (conditions) => {
     if (conditions?.faults === 'none' && !isFaultFree) return false;
+    if (!hasClaimedOperations(instance, conditions)) return false;
     if (conditions?.timing === undefined) return true;
     if (conditions.timing !== timing) return false;
     if (conditions.timing === 'asynchronous') return true;
@@ -33,6 +34,18 @@ export function applicableClaims(
     );
     return wasSynchronous;
   };
+}
+
+/** False if the conditions ask for an operation, and no client has one. A system without clients starts its own work. */
+export function hasClaimedOperations(
+  { nodes }: Instance,
+  conditions: Property['claimedUnder'],
+): boolean {
+  if (conditions?.operations === undefined) return true;
+  const counts = nodes.flatMap(({ processes }) =>
+    processes.flatMap(({ process, demand }) => (demand ? 1 : (process.operations?.length ?? []))),
+  );
+  return counts.length === 0 || counts.some((count) => count > 0);
 }
 
 const faultFreeScope: FullScope = {

@@ -67,11 +67,16 @@ export function validateProperty(property: unknown, system: string): void {
  * `holds`.
  */
 function validateClaim(claim: unknown, label: string): void {
-  rejectUnknownFields(claim, { timing: true, faults: true }, label);
-  const { timing, faults } = claim as Readonly<Record<string, unknown>>;
+  rejectUnknownFields(claim, { timing: true, faults: true, operations: true }, label);
+  const { timing, faults, operations } = claim as Readonly<Record<string, unknown>>;
   if (timing !== undefined && !timings.includes(timing as string))
     throw new UserError(
       `${label}: timing is ${formatValue(timing)}${suggestion(String(timing), timings)}`,
+      'invalid-property',
+    );
+  if (operations !== undefined && operations !== 'some')
+    throw new UserError(
+      `${label}: operations is ${formatValue(operations)}; it must be "some", or left out`,
       'invalid-property',
     );
   if (faults !== undefined && faults !== 'none')

@@ -39,8 +39,12 @@ interface PropertyBase<V> {
    * exercised.
    */
   readonly premise?: (view: V) => boolean;
-  /** Restricts the property to this timing, or to scopes without faults. */
-  readonly claimedUnder?: { readonly timing?: Timing; readonly faults?: 'none' };
+  /** Restricts the property to this timing, to scopes without faults, or to lists of operations that are not empty. */
+  readonly claimedUnder?: {
+    readonly timing?: Timing;
+    readonly faults?: 'none';
+    readonly operations?: 'some';
+  };
 }
 
 /** A property that must hold in every reachable state. */

@@ -114,7 +114,10 @@ export const commitValidity = invariant<CommitView>(
   { description: 'Commit is decided only if every participant voted yes.', premise: someCommitted },
 );
 
-/** AC4: without failures, unanimous yes votes lead to commit. It applies only if no timeout fires prematurely. */
+/**
+ * AC4: without failures, unanimous yes votes lead to commit. It applies only if no timeout fires prematurely, and a
+ * client asks to commit.
+ */
 export const nonTriviality = invariant<CommitView>(
   'AC4 non-triviality',
   (view) =>
@@ -123,7 +126,7 @@ export const nonTriviality = invariant<CommitView>(
   {
     description: 'If nothing fails and every vote is yes, no process decides abort.',
     premise: someDecided,
-    claimedUnder: { timing: 'synchronous', faults: 'none' },
+    claimedUnder: { timing: 'synchronous', faults: 'none', operations: 'some' },
   },
 );
 
