@@ -24,14 +24,19 @@ export function figuresOf({ metrics, virtualMs }: Run): Figures {
     'operations.degraded': operations.degraded,
     'operations.attempts': operations.attempts,
     'operations.errors': operations.errors,
+    'operations.aborted': operations.aborted,
+    'operations.unanswered': operations.unanswered,
+    'operations.offeredPerSecond': operations.offeredPerSecond,
     'operations.throughputPerSecond': operations.throughputPerSecond,
-    goodputPerSecond: virtualMs === 0 ? null : operations.inTime / (virtualMs / 1000),
+    goodputPerSecond: operations.goodputPerSecond,
     'operations.wait.meanMs': operations.wait?.meanMs ?? null,
     'operations.latency.meanMs': operations.latency.meanMs,
     'operations.latency.maxMs': operations.latency.maxMs,
     'availability.inRequests': availability.inRequests,
     'availability.everyClient': availability.everyClient,
     'availability.someClient': availability.someClient,
+    'availability.longestOutageMs': availability.longestOutageMs,
+    'availability.endsInOutage': Number(availability.endsInOutage),
   };
   for (const [type, { sent }] of Object.entries(metrics.messagesByType))
     figures[`messagesByType.${type}.sent`] = sent;
@@ -78,7 +83,7 @@ export function clampToRange(name: string, estimate: Estimate): Estimate {
   const { low, high } = estimate;
   if (low === null || high === null) return estimate;
   const isFraction =
-    name.startsWith('availability.') ||
+    (name.startsWith('availability.') && !name.endsWith('Ms')) ||
     /^(nodes|services|endToEnd)\.(.*\.)?(availability|errorRate|utilisation)$/.test(name);
   return { ...estimate, low: Math.max(low, 0), high: isFraction ? Math.min(high, 1) : high };
 }

@@ -64,7 +64,7 @@ describe('an open loop', () => {
   test('that is cut short by the end of the run says how many were not started', () => {
     const { metrics } = runWorkload(everyMs(10), { horizonMs: 205 });
     expect(metrics.operations).toMatchObject({ arrived: 20, invoked: 10, returned: 9 });
-    expect(metrics.operations.throughputPerSecond).toBeCloseTo(9 / 0.205, 9);
+    expect(metrics.operations.throughputPerSecond).toBeCloseTo(9 / (0.205 - 0.01), 9);
   });
 
   test('begins and ends at the configured times', () => {

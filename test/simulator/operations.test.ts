@@ -91,8 +91,13 @@ describe('operations', () => {
       attempts: 10,
       degraded: 0,
       errors: 0,
-      // Five lookups of 20 ms, each after 50 ms of think time.
-      throughputPerSecond: 10 / 0.35,
+      aborted: 0,
+      unanswered: 0,
+      // Five lookups of 20 ms, with 50 ms of think time between them.
+      measuredMs: 300,
+      offeredPerSecond: null,
+      throughputPerSecond: 10 / 0.3,
+      goodputPerSecond: 10 / 0.3,
       latency,
       wait: null,
       availability: 1,
@@ -104,6 +109,8 @@ describe('operations', () => {
       inRequests: 1,
       everyClient: 1,
       someClient: 1,
+      longestOutageMs: 20,
+      endsInOutage: false,
     });
   });
 
@@ -117,9 +124,9 @@ describe('operations', () => {
     expect(operations.availability).toBeCloseTo(0.9, 9);
     expect(clients.c2?.availability).toBe(1);
     expect(clients.c1?.availability).toBeCloseTo(0.8, 9);
-    // The lookups of c1 end at 70, 540, 610, 680 and 750 ms; c1 was overdue from 320 to 540.
-    expect(clients.c1?.availabilityInTime).toBeCloseTo(1 - 220 / 750, 9);
-    expect(availability.everyClient).toBeCloseTo(1 - 220 / 750, 9);
+    // The lookups of c1 begin at 50 ms and end at 70, 540, 610, 680 and 750 ms; c1 was overdue from 320 to 540.
+    expect(clients.c1?.availabilityInTime).toBeCloseTo(1 - 220 / 700, 9);
+    expect(availability.everyClient).toBeCloseTo(1 - 220 / 700, 9);
     expect(availability.someClient).toBe(1);
   });
 
@@ -129,9 +136,10 @@ describe('operations', () => {
     ]);
     expect(operations).toMatchObject({ invoked: 4, returned: 2, inTime: 2 });
     expect(operations.availability).toBe(0.5);
-    // Both clients start their second lookup at 120 ms.
-    expect(availability.everyClient).toBeCloseTo(0.32, 9);
-    expect(availability.someClient).toBeCloseTo(0.32, 9);
+    // Both clients start their first lookup at 50 ms, and their second at 120 ms.
+    expect(availability).toMatchObject({ longestOutageMs: 880, endsInOutage: true });
+    expect(availability.everyClient).toBeCloseTo(270 / 950, 9);
+    expect(availability.someClient).toBeCloseTo(270 / 950, 9);
     expect(nodes.server?.availability).toBeCloseTo(0.115, 9);
   });
 

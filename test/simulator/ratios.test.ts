@@ -31,8 +31,9 @@ test('goodput leaves out what comes too late', () => {
   const { figures } = runMany(serviceSystem, { seed: 1, runs: 1, ...short, answerWithinMs: 10 });
   const mean = (name: string) => figures[name]?.mean ?? Number.NaN;
   expect(mean('goodputPerSecond')).toBeLessThan(mean('operations.throughputPerSecond'));
-  const { metrics, virtualMs } = run(serviceSystem, { seed: '1/1', ...short, answerWithinMs: 10 });
-  expect(mean('goodputPerSecond')).toBeCloseTo((1000 * metrics.operations.inTime) / virtualMs, 9);
+  const { metrics } = run(serviceSystem, { seed: '1/1', ...short, answerWithinMs: 10 });
+  const { inTime, measuredMs } = metrics.operations;
+  expect(mean('goodputPerSecond')).toBeCloseTo((1000 * inTime) / measuredMs, 9);
 });
 
 test('with an unknown metric are rejected, with the nearest name', () => {

@@ -57,22 +57,25 @@ export class AvailabilityTracker {
     ];
   }
 
-  /** The fractions of the time so far in which every client, and at least one, was served. */
-  shares(now: number): { readonly everyClient: number; readonly someClient: number } | undefined {
+  /** The fractions of a period in which every client, and at least one, was served. It must cover all operations. */
+  shares(
+    now: number,
+    periodUs = now,
+  ): { readonly everyClient: number; readonly someClient: number } | undefined {
     this.#advance(now);
     if (this.#clients.size === 0) return undefined;
     const noneServedUs = this.#timeByUnservedCount[this.#clients.size] ?? 0;
     return {
-      everyClient: now === 0 ? 1 : (this.#timeByUnservedCount[0] ?? 0) / now,
-      someClient: now === 0 ? 1 : 1 - noneServedUs / now,
+      everyClient: periodUs === 0 ? 1 : 1 - (now - (this.#timeByUnservedCount[0] ?? 0)) / periodUs,
+      someClient: periodUs === 0 ? 1 : 1 - noneServedUs / periodUs,
     };
   }
 
-  /** The fraction of the time so far in which the client was served. */
-  shareOf(client: Address, now: number): number {
+  /** The fraction of such a period in which the client was served. */
+  shareOf(client: Address, now: number, periodUs = now): number {
     this.#advance(now);
     const { late, lateSince, lateUs } = this.#client(client);
-    return now === 0 ? 1 : 1 - (lateUs + (late > 0 ? now - lateSince : 0)) / now;
+    return periodUs === 0 ? 1 : 1 - (lateUs + (late > 0 ? now - lateSince : 0)) / periodUs;
   }
 
   /** Ends an operation, with or without a response. Returns whether it met the deadline. */

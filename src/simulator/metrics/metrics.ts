@@ -59,8 +59,18 @@ export interface OperationMetrics {
   readonly attempts: number;
   /** Operations that ended with the mark `failed`. */
   readonly errors: number;
-  /** Returned operations per second of virtual time. */
+  /** Operations that returned an abort (`aborted: true` or `decision: 'abort'` in the mark). */
+  readonly aborted: number;
+  /** Operations without a response that were abandoned, are overdue, or can no longer get one. */
+  readonly unanswered: number;
+  /** The period of the rates: from the run's first arrival to the end of the load or the last response, if later. */
+  readonly measuredMs: number;
+  /** Arrivals per second. Null for a fixed list of operations or a single one, whose rates say nothing about load. */
+  readonly offeredPerSecond: number | null;
+  /** Returned operations per second. */
   readonly throughputPerSecond: number | null;
+  /** Operations per second that returned in time and did not abort. */
+  readonly goodputPerSecond: number | null;
   /** From the arrival of an operation to its response, including the time that it was queued at its client. */
   readonly latency: Durations;
   /** Queueing time, from arrival to start. Null unless operations arrive independently of responses. */
@@ -73,7 +83,7 @@ export interface OperationMetrics {
 }
 
 export interface ClientMetrics extends OperationMetrics {
-  /** The fraction of the run in which no operation of the client was overdue. */
+  /** The fraction of the time in which no operation of the client was overdue. */
   readonly availabilityInTime: number | null;
 }
 
@@ -89,10 +99,14 @@ export interface Availability {
   readonly answerWithinMs: number;
   /** {@link OperationMetrics.availability} over all operations. */
   readonly inRequests: number | null;
-  /** The fraction of the run in which no client had an overdue operation. */
+  /** The fraction of the time in which no client had an overdue operation, without idle time around the load. */
   readonly everyClient: number | null;
-  /** The fraction of the run in which at least one client had no overdue operation. */
+  /** The fraction of that time in which at least one client had no overdue operation. */
   readonly someClient: number | null;
+  /** The longest time in which clients asked and no operation succeeded. */
+  readonly longestOutageMs: number | null;
+  /** Whether the last operations had no success, so that `longestOutageMs` is a lower bound. */
+  readonly endsInOutage: boolean;
 }
 
 /** Requests in total, and by operation, route or workflow. */

@@ -3,61 +3,17 @@ import { type Address, nodeOfAddress } from '../../model/machine/effects.ts';
 import { callOf } from '../../model/situation/loops.ts';
 import { Fifo } from '../workload/fifo.ts';
 import { AvailabilityTracker, type OpenOperation } from './availability.ts';
-import { DurationRecorder, type Histograms } from './durations.ts';
-import type { Availability, ClientMetrics, OperationMetrics } from './metrics.ts';
+import type { Histograms } from './durations.ts';
+import type { Availability, ClientMetrics } from './metrics.ts';
+import { OperationGroup } from './operation-group.ts';
+import { OutageTracker } from './outages.ts';
 import {
+  isAbort,
   noResponse,
   type RequestObservation,
   type RequestResult,
   resultOfMark,
 } from './requests.ts';
-
-/** Counts of one group of operations. */
-class OperationGroup {
-  arrived = 0;
-  invoked = 0;
-  returned = 0;
-  inTime = 0;
-  degraded = 0;
-  attempts = 0;
-  errors = 0;
-  /** The number of operations that ended without a response, or with a late one. */
-  failed = 0;
-  readonly latency: DurationRecorder;
-  /** Records queueing times. Present only for open-loop workloads, since otherwise no operation is queued. */
-  #wait: DurationRecorder | undefined;
-  readonly #histograms: Histograms | undefined;
-  readonly #name: string;
-
-  constructor(histograms: Histograms | undefined, histogramName: string) {
-    this.#histograms = histograms;
-    this.#name = histogramName;
-    this.latency = new DurationRecorder(histograms?.(`latency${histogramName}`));
-  }
-
-  recordWait(us: number): void {
-    this.#wait ??= new DurationRecorder(this.#histograms?.(`wait${this.#name}`));
-    this.#wait.record(us);
-  }
-
-  metrics(atUs: number): OperationMetrics {
-    const { arrived, invoked, returned, inTime, degraded, attempts, errors, failed } = this;
-    const decidedCount = inTime + failed;
-    return {
-      arrived,
-      invoked,
-      returned,
-      inTime,
-      degraded,
-      attempts,
-      errors,
-      throughputPerSecond: atUs === 0 ? null : returned / (atUs / 1e6),
-      latency: this.latency.durations(),
-      wait: this.#wait?.durations() ?? null,
-      availability: decidedCount === 0 ? null : inTime / decidedCount,
-    };
-  }
-}
 
 export class OperationRecorder {
   /** The process that is about to start its oldest queued operation. */
@@ -65,6 +21,7 @@ export class OperationRecorder {
   readonly #histograms: Histograms | undefined;
   readonly #answerWithinMs: number;
   readonly #availability: AvailabilityTracker;
+  readonly #outages = new OutageTracker();
   readonly #total: OperationGroup;
   readonly #byType = new Map<string, OperationGroup>();
   readonly #byClient = new Map<Address, OperationGroup>();
@@ -75,6 +32,10 @@ export class OperationRecorder {
   /** The calls that will be retried, so that their next failure does not count as their end. */
   readonly #retrying = new Set<string>();
   readonly #onEnded: ((observation: RequestObservation) => void) | undefined;
+  #firstArrivalUs: number | undefined;
+  /** The time of the last arrival or response, and when a client last gave up. */
+  #lastActivityUs = 0;
+  #lastAbandonedUs = 0;
 
   constructor(
     answerWithinMs: number,
@@ -102,7 +63,7 @@ export class OperationRecorder {
     const inProgress = this.#started.get(call ?? process);
     if (inProgress !== undefined && call !== undefined) return this.retried(process, data);
     // A process has at most one unnamed operation in progress: starting another abandons the previous operation.
-    if (inProgress !== undefined) this.#endWithoutResponse(inProgress, atUs);
+    if (inProgress !== undefined) this.#abandon(inProgress, atUs);
     const arrived = this.starting === process ? this.#arrived.get(process)?.dequeue() : undefined;
     const operation = arrived ?? this.#recordArrival(process, data, atUs);
     this.#started.set(call ?? process, operation);
@@ -124,8 +85,14 @@ export class OperationRecorder {
     const inTime = this.#availability.ended(operation, atUs);
     const result = resultOfMark('returned', data);
     this.#report(operation, result, atUs, !inTime);
+    const isAborted = isAbort(data);
+    this.#lastActivityUs = atUs;
+    if (isAborted) this.#outages.unserved(operation, atUs);
+    else this.#outages.succeeded(operation, atUs);
     for (const group of this.#groupsOf(operation)) {
       group.returned++;
+      if (isAborted) group.aborted++;
+      if (isAborted && inTime) group.abortedInTime++;
       if (result.outcome === 'degraded') group.degraded++;
       if (inTime) group.inTime++;
       else group.failed++;
@@ -137,7 +104,8 @@ export class OperationRecorder {
     if (this.#retrying.delete(callOf(data) ?? '')) return;
     const operation = this.#takeStarted(process, data);
     if (operation === undefined) return;
-    this.#endWithoutResponse(operation, atUs, resultOfMark('failed', data));
+    this.#lastActivityUs = atUs;
+    this.#endUnreturned(operation, atUs, resultOfMark('failed', data));
     for (const group of this.#groupsOf(operation)) group.errors++;
   }
 
@@ -147,7 +115,7 @@ export class OperationRecorder {
 
   abandoned(call: string, atUs: number): void {
     const operation = this.#takeStarted(call, { call });
-    if (operation !== undefined) this.#endWithoutResponse(operation, atUs);
+    if (operation !== undefined) this.#abandon(operation, atUs);
   }
 
   /** The arrival times of the operations that are open, and not late yet. */
@@ -158,29 +126,46 @@ export class OperationRecorder {
 
   /**
    * Returns the final operation metrics. `isOver`: no event is left, so pending operations will never get a response.
+   * `loadEndUs` is undefined for a run without loops.
    */
-  finish(atUs: number, isOver: boolean) {
-    for (const operation of this.#availability.openOperations(atUs))
-      if (operation.late || isOver) {
-        this.#report(operation, noResponse, atUs, operation.late);
-        for (const group of this.#groupsOf(operation)) group.failed++;
+  finish(atUs: number, isOver: boolean, loadEndUs: number | undefined) {
+    const open = this.#availability.openOperations(atUs);
+    for (const operation of open) {
+      const isUnanswered = operation.late || isOver;
+      this.#outages.unserved(operation, atUs, isUnanswered);
+      if (!isUnanswered) continue;
+      this.#report(operation, noResponse, atUs, operation.late);
+      for (const group of this.#groupsOf(operation)) {
+        group.failed++;
+        group.unanswered++;
       }
-    const shares = this.#availability.shares(atUs);
-    const operations = this.#total.metrics(atUs);
+    }
+    // A run without further events has seen the rest of its load. One that was stopped has not.
+    const loadUntilUs = Math.min(loadEndUs ?? 0, isOver ? Infinity : atUs);
+    const untilUs = Math.max(this.#lastActivityUs, loadUntilUs);
+    const fromUs = this.#firstArrivalUs ?? untilUs;
+    const hasLoops = loadEndUs !== undefined && this.#total.arrived > 1;
+    const metricsOf = (group: OperationGroup) => group.metrics(untilUs - fromUs, hasLoops);
+    // The time in which a client still waits is not idle.
+    const waitedUs = Math.max(untilUs, open.length > 0 ? atUs : this.#lastAbandonedUs) - fromUs;
+    const nowUs = Math.max(atUs, untilUs);
+    const shares = this.#availability.shares(nowUs, waitedUs);
+    const operations = metricsOf(this.#total);
     const availability: Availability = {
       answerWithinMs: this.#answerWithinMs,
       inRequests: operations.availability,
       everyClient: shares?.everyClient ?? null,
       someClient: shares?.someClient ?? null,
+      ...this.#outages.metrics(),
     };
     const clients: Record<Address, ClientMetrics> = {};
     for (const [client, group] of this.#byClient)
       clients[client] = {
-        ...group.metrics(atUs),
-        availabilityInTime: this.#availability.shareOf(client, atUs),
+        ...metricsOf(group),
+        availabilityInTime: this.#availability.shareOf(client, nowUs, waitedUs),
       };
     const operationsByType = Object.fromEntries(
-      [...this.#byType].map(([type, group]) => [type, group.metrics(atUs)]),
+      [...this.#byType].map(([type, group]) => [type, metricsOf(group)]),
     );
     return { operations, operationsByType, availability, clients };
   }
@@ -191,6 +176,9 @@ export class OperationRecorder {
     const name = typeof service === 'string' ? service : type;
     const operation = this.#availability.addOperation(metricsAddress(process), type, atUs, name);
     for (const group of this.#groupsOf(operation)) group.arrived++;
+    this.#firstArrivalUs ??= atUs;
+    this.#lastActivityUs = atUs;
+    this.#outages.arrived(atUs);
     return operation;
   }
 
@@ -201,7 +189,15 @@ export class OperationRecorder {
     return operation;
   }
 
-  #endWithoutResponse(operation: OpenOperation, atUs: number, result = noResponse): void {
+  #abandon(operation: OpenOperation, atUs: number): void {
+    this.#lastAbandonedUs = atUs;
+    this.#endUnreturned(operation, atUs, noResponse);
+    for (const group of this.#groupsOf(operation)) group.unanswered++;
+  }
+
+  #endUnreturned(operation: OpenOperation, atUs: number, result: RequestResult): void {
+    if (result.outcome === 'rejected') this.#outages.succeeded(operation, atUs);
+    else this.#outages.unserved(operation, atUs);
     const inTime = this.#availability.ended(operation, atUs);
     this.#report(operation, result, atUs, !inTime);
     for (const group of this.#groupsOf(operation)) group.failed++;

@@ -61,6 +61,7 @@ export class MetricsRecorder {
   readonly #services: ServiceRecorder | undefined;
   readonly #spans: SpanRecorder;
   #events = 0;
+  #loadEndUs: (() => number) | undefined;
   /** Set once the metrics are taken. They share their counters, and the simulation may go on. */
   #isClosed = false;
 
@@ -173,6 +174,11 @@ export class MetricsRecorder {
     this.#node(node).restarts++;
   }
 
+  /** Announces that loops generate the operations. When their load ends is known only after the run. */
+  loadLastsUntil(endUs: () => number): void {
+    this.#loadEndUs = endUs;
+  }
+
   /** Records that an operation of the workload is queued at its client. */
   arrived(process: Address, operation: unknown, atUs: number): void {
     if (this.#isClosed) return;
@@ -212,6 +218,9 @@ export class MetricsRecorder {
     this.#applyStatusChanges(atUs);
     const sum = (select: (node: NodeCounts) => number): number =>
       this.#nodes.reduce((total, node) => total + select(node), 0);
+    const pendingUs = this.#operations.pendingSince(atUs);
+    const ofClients = this.#operations.finish(atUs, isOver, this.#loadEndUs?.());
+    const periodUs = Math.round(ofClients.operations.measuredMs * 1000);
     return {
       events: this.#events,
       messages: {
@@ -232,8 +241,8 @@ export class MetricsRecorder {
       failedWrites: sum(({ failedWrites }) => failedWrites),
       lostForces: sum(({ lostForces }) => lostForces),
       timersFired: sum(({ timersFired }) => timersFired),
-      ...this.#operations.finish(atUs, isOver),
-      ...this.#services?.finish(atUs, isOver, this.#operations.pendingSince(atUs)),
+      ...ofClients,
+      ...this.#services?.finish(atUs, isOver, pendingUs, periodUs),
       nodes: Object.fromEntries(
         this.#options.nodes.map((id, index) => [id, nodeMetrics(this.#node(index), atUs)]),
       ),

@@ -64,6 +64,15 @@ export function resultOfMark(name: string, data: unknown): RequestResult {
   return { outcome: rejected === true ? 'rejected' : 'failed', code };
 }
 
+/**
+ * Whether the data of a mark `returned` reports an abort: `aborted: true`, or else the `decision` of an atomic commit
+ * protocol.
+ */
+export function isAbort(data: unknown): boolean {
+  const { aborted, decision } = Object(data) as Readonly<Record<string, unknown>>;
+  return aborted === undefined ? decision === 'abort' : aborted === true;
+}
+
 const success: RequestResult = { outcome: 'succeeded', code: 'ok' };
 const degradedResult: RequestResult = { outcome: 'degraded', code: 'degraded' };
 export const noResponse: RequestResult = { outcome: 'failed', code: 'no-response' };

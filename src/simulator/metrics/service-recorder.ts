@@ -96,6 +96,7 @@ export class ServiceRecorder implements MeterOutput {
     atUs: number,
     isOver: boolean,
     pendingUs: readonly number[],
+    loadPeriodUs: number,
   ): Pick<Metrics, 'endToEnd' | 'services'> {
     if (!isOver) for (const startedUs of pendingUs) this.#endToEnd.addPending(startedUs);
     if (pendingUs.length > 0) this.#measureAllUntil(atUs);
@@ -113,11 +114,13 @@ export class ServiceRecorder implements MeterOutput {
       const load = this.#loads.get(name)?.metrics() ?? null;
       return [name, { ...requests.metrics(), load, ...(backlog && { backlog }) }];
     });
-    return { endToEnd: this.#endToEnd.metrics(), services: Object.fromEntries(services) };
+    return {
+      endToEnd: this.#endToEnd.metrics(loadPeriodUs),
+      services: Object.fromEntries(services),
+    };
   }
 
   #measureAllUntil(atUs: number): void {
-    this.#endToEnd.untilUs = atUs;
     for (const service of this.#services.keys()) this.#measureUntil(service, atUs);
   }
 
@@ -170,11 +173,10 @@ class Requests {
     this.#pendingSinceUs = Math.min(this.#pendingSinceUs, startedUs);
   }
 
-  metrics(): GroupedRequestMetrics {
-    const atUs = this.untilUs;
-    const operations = [...this.#operations].map(([name, one]) => [name, one.metrics(atUs)]);
+  metrics(periodUs = this.untilUs): GroupedRequestMetrics {
+    const operations = [...this.#operations].map(([name, one]) => [name, one.metrics(periodUs)]);
     return {
-      ...this.#total.metrics(atUs),
+      ...this.#total.metrics(periodUs),
       pending: this.#pending,
       pendingSinceMs: this.#pending === 0 ? null : this.#pendingSinceUs / 1000,
       operations: Object.fromEntries(operations),

@@ -50,6 +50,7 @@ export class WorkloadDriver {
   readonly #untilUs: number;
   readonly #queues = new Map<Address, ClientQueue>();
   readonly #calls = new Map<string, OpenCall>();
+  readonly #sources: (User | ArrivalStream)[] = [];
 
   constructor(
     instance: Instance,
@@ -67,6 +68,7 @@ export class WorkloadDriver {
       if (loop.loop.loop === 'open') this.#startStream(loop, loop.loop, queue);
       else this.#startUsers(loop, loop.loop, queue, settings.think);
     }
+    if (this.#sources.length > 0) recorder.loadLastsUntil(() => this.#loadEndUs());
     const timed = (settings.operations ?? []).filter(({ atMs }) => atMs !== undefined);
     for (const process of new Set(timed.map((planned) => planned.process))) {
       const operations = timed.filter((planned) => planned.process === process);
@@ -196,6 +198,15 @@ export class WorkloadDriver {
         this.#end(call);
   }
 
+  /** When the last loop ends that time limits. One that its number of operations limits ends with its last arrival. */
+  #loadEndUs(): number {
+    return this.#sources.reduce((endUs, { kind, left, loop }) => {
+      const { untilMs = Infinity } = loop.loop;
+      const isCounted = left <= 0 || (kind === 'user' && left < Infinity && untilMs === Infinity);
+      return isCounted ? endUs : Math.max(endUs, Math.min(this.#untilUs, toMicroseconds(untilMs)));
+    }, 0);
+  }
+
   #queueOf(instance: Instance, process: Address): ClientQueue {
     let queue = this.#queues.get(process);
     if (queue === undefined) {
@@ -217,8 +228,10 @@ export class WorkloadDriver {
     const from = toMicroseconds(span.fromMs ?? 0);
     const until = Math.min(this.#untilUs, toMicroseconds(span.untilMs ?? Number.POSITIVE_INFINITY));
     const times = arrivalTimes(arrivals, owner, { from, until }, this.#streams);
-    const remaining = operations ?? Number.POSITIVE_INFINITY;
-    this.#scheduleNextArrival({ kind: 'stream', loop, owner, line: queue, times, left: remaining });
+    const left = operations ?? Number.POSITIVE_INFINITY;
+    const stream: ArrivalStream = { kind: 'stream', loop, owner, line: queue, times, left };
+    this.#sources.push(stream);
+    this.#scheduleNextArrival(stream);
   }
 
   #startUsers(
@@ -244,6 +257,7 @@ export class WorkloadDriver {
         next: undefined,
         isIdle: true,
       };
+      this.#sources.push(user);
       if (hasCalls) this.#startThinkTime(user);
       else queue.watchers.push(user);
     }

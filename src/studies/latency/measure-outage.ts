@@ -2,6 +2,7 @@
  * How one node's failure affects other requests. Requests arrive at fixed times, and each counts as successful if its
  * client gets a positive response in time. Only protocols that serve many requests in one run are measured.
  */
+
 import { constant } from '../../model/data/distribution.ts';
 import type { NodeId } from '../../model/machine/effects.ts';
 import type { Fault } from '../../model/situation/faults.ts';
@@ -13,6 +14,7 @@ import { lockedCommit } from '../../protocols/commit/two-phase-commit/locks/syst
 import { multiPaxos } from '../../protocols/logs/multi-paxos/system.ts';
 import { raft } from '../../protocols/logs/raft/system.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
+import { isAbort } from '../../simulator/metrics/requests.ts';
 import { run } from '../../simulator/run.ts';
 import { type Estimate, estimate } from '../../statistics/estimate.ts';
 import { seedsOf, sentType } from '../run-until.ts';
@@ -218,6 +220,3 @@ function measureRun(service: Service, outage: Outage, seed: string) {
   );
   return { requests, electedMs };
 }
-
-const isAbort = (data: unknown): boolean =>
-  (data as { readonly decision?: string } | undefined)?.decision === 'abort';

@@ -1,0 +1,44 @@
+/** Outages as clients see them: the times in which they ask, and no operation succeeds. */
+import type { OpenOperation } from './availability.ts';
+import type { Availability } from './metrics.ts';
+
+/**
+ * An outage begins with the first arrival after a success, and ends with the next success. An older operation counts
+ * only once it succeeds: one that is lost would otherwise turn all later idle time into an outage.
+ */
+export class OutageTracker {
+  #lastSuccessUs = 0;
+  /** The first arrival since the last success. */
+  #sinceUs = Infinity;
+  #hasFailed = false;
+  #longestUs: number | undefined;
+
+  arrived(atUs: number): void {
+    this.#sinceUs = Math.min(this.#sinceUs, atUs);
+  }
+
+  succeeded({ arrivedAt }: OpenOperation, atUs: number): void {
+    this.#record(atUs - Math.min(this.#sinceUs, Math.max(arrivedAt, this.#lastSuccessUs)));
+    this.#lastSuccessUs = atUs;
+    this.#sinceUs = Infinity;
+    this.#hasFailed = false;
+  }
+
+  /** The operation has had no success until now. `isFinal` is false if it could still succeed in time. */
+  unserved({ arrivedAt }: OpenOperation, atUs: number, isFinal = true): void {
+    if (arrivedAt < this.#sinceUs) return;
+    this.#record(atUs - this.#sinceUs);
+    this.#hasFailed ||= isFinal;
+  }
+
+  metrics(): Pick<Availability, 'longestOutageMs' | 'endsInOutage'> {
+    return {
+      longestOutageMs: this.#longestUs === undefined ? null : this.#longestUs / 1000,
+      endsInOutage: this.#hasFailed,
+    };
+  }
+
+  #record(us: number): void {
+    this.#longestUs = Math.max(this.#longestUs ?? 0, us);
+  }
+}
