@@ -73,8 +73,11 @@ export interface CompareOptions {
    * report's pages include the run files instead.
    */
   readonly explorer?: boolean;
-  /** Receives a preliminary front page after each group of rows of the protocol table. It is replaced later. */
-  readonly early?: (pages: readonly ComparisonPage[]) => Promise<void>;
+  /**
+   * Receives a preliminary front page after each group of rows of the protocol table, and with the last group the whole
+   * table. The page is replaced later.
+   */
+  readonly early?: (pages: readonly ComparisonPage[], table?: ProtocolData) => Promise<void>;
 }
 
 /** Options as plain data, which can be sent to a thread. */

@@ -19,7 +19,12 @@ import { namedSystem } from '../arguments/system-argument.ts';
 import { isWorkflowFile } from '../arguments/workflow-argument.ts';
 import { makeFolder, prepareReport, reportFolder } from '../files/report-folder.ts';
 import type { ExitCode, Io } from '../io.ts';
-import { compareText, otherReportNote, unfinishedReport } from '../output/compare-output.ts';
+import {
+  compareText,
+  earlyText,
+  otherReportNote,
+  unfinishedReport,
+} from '../output/compare-output.ts';
 import { jsonDocument } from '../output/json-document.ts';
 import { wrapText } from '../output/layout.ts';
 import { taskProgressLine } from '../output/progress.ts';
@@ -76,10 +81,18 @@ export async function compareCommand(
     const subjects = await Promise.all(missing.map((name) => namedSystem(name, io.cwd)));
     await writeExplorers(subjects, out, io);
   };
-  const writeEarly = async (finishedPages: Comparison['pages']): Promise<void> => {
+  const size = quick ? ['--quick'] : full ? ['--full'] : [];
+  const args = ['compare', ...systems, '--out', flags.out, ...size, ...setArguments(set)];
+  const command = `${io.commandName} ${shellCommand(args)}`;
+  let [hasPage, hasTable] = [false, false];
+  const writeEarly: CompareOptions['early'] = async (finishedPages, table) => {
     await write(finishedPages);
-    if (!json && writtenExplorers.size === 0)
-      io.err(`${io.isLive ? '\r\u001b[K' : ''}The first page is ready: ${pages[0]}\n`);
+    if (io.isLive) io.err('\r\u001b[K');
+    if (!json && !hasPage) io.err(`The first page is ready: ${pages[0]}\n`);
+    hasPage = true;
+    if (table === undefined) return;
+    if (!json) io.out(earlyText(command, table, io));
+    hasTable = true;
     // Writes the explorer pages now rather than at the end, while the workers keep the other cores busy.
     await writeMissingExplorers(reportSystems);
   };
@@ -99,17 +112,7 @@ export async function compareCommand(
   const { cells, isEqual } = comparison;
   if (json) io.out(jsonDocument({ page: pages[0], pages, data, quick, isEqual, cells }));
   else {
-    const args = [
-      'compare',
-      ...systems,
-      '--out',
-      flags.out,
-      ...(quick ? ['--quick'] : []),
-      ...(full ? ['--full'] : []),
-      ...setArguments(set),
-    ];
-    const command = `${io.commandName} ${shellCommand(args)}`;
-    io.out(compareText(comparison, { command, pages, data }, io));
+    io.out(compareText(comparison, { command, pages, data, followsTable: hasTable }, io));
     if (out !== flags.out) io.out(wrapText(otherReportNote(flags.out), io.width));
   }
   return isEqual ? 0 : 1;

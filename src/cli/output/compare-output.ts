@@ -16,18 +16,25 @@ export interface WrittenFiles {
   readonly command: string;
   readonly pages: readonly string[];
   readonly data: string;
+  /** Whether {@link earlyText} has been printed. */
+  readonly followsTable?: boolean;
+}
+
+/** The beginning of the output, which need not wait for the studies. */
+export function earlyText(command: string, protocols: ProtocolData, io: Io): string {
+  return `${paint('dim', command, io.hasColour)}\n\n${protocolText(protocols, io)}\n`;
 }
 
 export function compareText(
   { cells, findings = [], data: { protocols } }: Comparison,
-  { command, pages, data }: WrittenFiles,
+  { command, pages, data, followsTable }: WrittenFiles,
   io: Io,
 ): string {
   const { width, hasColour } = io;
   const contradicting = cells.filter(contradictsClaim);
   const [firstPage = '', ...otherPages] = pages;
   const sections = [
-    `${paint('dim', command, hasColour)}\n`,
+    followsTable ? '' : `${paint('dim', command, hasColour)}\n`,
     findings.length === 0
       ? countsTable(cells, io)
       : findings.map(({ title }) => wrapText(`- ${title}.`, width, 0, 2)).join(''),
@@ -37,7 +44,7 @@ export function compareText(
     matchSummary(cells)
       .map((line) => wrapText(`${line}.`, width))
       .join(''),
-    protocols === undefined ? '' : protocolText(protocols, io),
+    protocols === undefined || followsTable ? '' : protocolText(protocols, io),
     [
       wrapText(`Open ${paint('bold', firstPage, hasColour)}`, width),
       // One path per line, so that terminals make it clickable.

@@ -200,7 +200,7 @@ async function measureTable(
       const pages = withNavigation(renderPages(frontFile, page).pages);
       // The callback can be slow: the command also writes its explorer pages in it.
       work.start();
-      await options.early(pages);
+      await options.early(pages, rows === protocolParts ? protocols : undefined);
     }
     work.start();
   }
