@@ -161,6 +161,8 @@ export interface Run {
   readonly waits?: readonly Wait[];
   /** For real services: what the run has tested, and what makes it inconclusive, if anything. */
   readonly audit?: AuditResult;
+  /** Present if a violation ended the run, so that its metrics cover only the time until then. */
+  readonly stoppedAtViolation?: true;
   /** Whether a paused or very slow node, or held messages, prevented progress at the end of the run. */
   readonly suspended: boolean;
   readonly properties: readonly PropertyVerdict[];

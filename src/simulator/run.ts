@@ -216,6 +216,7 @@ export function simulate(
     reason,
     ...(continuation && { continuation }),
     ...(waits && { waits }),
+    ...(isCutShort && { stoppedAtViolation: true }),
     suspended: isSuspended,
     properties,
     metrics,

@@ -6,10 +6,11 @@ import type { Estimate } from './estimate.ts';
 /** The numeric metrics of a run by path. A value is null if the run does not have that metric. */
 export type Figures = Readonly<Record<string, number | null>>;
 
-export function figuresOf({ metrics, virtualMs }: Run): Figures {
+export function figuresOf({ metrics, virtualMs, stoppedAtViolation }: Run): Figures {
   const { messages, writes, operations, availability } = metrics;
   const figures: Record<string, number | null> = {
     virtualMs,
+    stoppedAtViolation: stoppedAtViolation ? 1 : 0,
     events: metrics.events,
     'messages.sent': messages.sent,
     'messages.bytes': messages.bytes,
@@ -83,6 +84,7 @@ export function clampToRange(name: string, estimate: Estimate): Estimate {
   const { low, high } = estimate;
   if (low === null || high === null) return estimate;
   const isFraction =
+    name === 'stoppedAtViolation' ||
     (name.startsWith('availability.') && !name.endsWith('Ms')) ||
     /^(nodes|services|endToEnd)\.(.*\.)?(availability|errorRate|utilisation)$/.test(name);
   return { ...estimate, low: Math.max(low, 0), high: isFraction ? Math.min(high, 1) : high };

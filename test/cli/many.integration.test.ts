@@ -85,7 +85,7 @@ describe('run --runs', () => {
   });
 
   test('prints the command that reproduces it, then verdict, outcomes, metrics and percentiles', async () => {
-    const { out } = await counterpoint(splitArguments(line));
+    const { out } = await counterpoint(splitArguments(`${line} --verbose`));
     expect(/^Reproduce +(.*)$/m.exec(out)?.[1]).toBe(
       'counterpoint run two-phase-commit --seed 7 --runs 30 --set participants=2 --set votes=any --faults swarm',
     );
@@ -128,7 +128,7 @@ describe('run --runs', () => {
       'Compared with two-phase-commit/mine, scenario fault-free on the same seeds: holds',
     );
     // The module's system has two participants, and the built-in one has three.
-    expect(out).toMatch(/messages\.sent +12 +8 +-4 +always +12\n/);
+    expect(out).toMatch(/messages +12 +8 +-4 +always +12\n/);
     const { out: text } = await counterpoint(splitArguments(`${commandLine} --json`));
     expect(JSON.parse(text)).toMatchObject({
       against: { system: 'two-phase-commit/mine', runs: 12 },
@@ -139,7 +139,7 @@ describe('run --runs', () => {
   test('stops at Ctrl-C with the partial result and the number of runs, and exits with 3', async () => {
     let stop = (): void => {};
     const { code, out } = await counterpoint(
-      splitArguments('run two-phase-commit --seed 1 --runs 100000'),
+      splitArguments('run two-phase-commit --seed 1 --runs 100000 --verbose'),
       {
         width: 200,
         onInterrupt: (callback) => {
@@ -222,6 +222,7 @@ describe('run --runs', () => {
 
   test.each([
     ['--runs 0', '--runs is "0"'],
+    ['--verbose', '--verbose requires --runs'],
     ['--workers 2', '--workers requires --runs'],
     ['--against two-phase-commit', '--against requires --runs'],
     ['--runs 5 --story', '--story applies to a single run'],

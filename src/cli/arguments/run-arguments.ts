@@ -20,6 +20,7 @@ export interface RunArguments {
   readonly dashboard?: string;
   readonly export?: readonly string[];
   readonly story?: boolean;
+  readonly verbose?: boolean;
   readonly json?: boolean;
 }
 

@@ -98,7 +98,15 @@ export async function manyCommand(
       : manyText(
           summary,
           comparison,
-          { command: reproduceCommand(subject, flags, io), repeat, trace, file, notes },
+          {
+            command: reproduceCommand(subject, flags, io),
+            repeat,
+            trace,
+            file,
+            notes,
+            isVerbose: flags.verbose === true,
+            system,
+          },
           io,
         ),
   );

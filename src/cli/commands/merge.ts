@@ -12,12 +12,13 @@ import { describeMissingBlocks } from '../output/parts-output.ts';
 import { withReportedVerdict } from '../output/run-verdict.ts';
 
 export interface MergeArguments {
+  readonly verbose?: boolean;
   readonly json?: boolean;
 }
 
 export async function mergeCommand(
   folder: string,
-  { json = false }: MergeArguments,
+  { json = false, verbose = false }: MergeArguments,
   io: Io,
 ): Promise<ExitCode> {
   const check = checkHeaderIn(folder, io.cwd);
@@ -27,7 +28,7 @@ export async function mergeCommand(
     // Each shard has had its own budget.
     const maxStates = Number.MAX_SAFE_INTEGER;
     const flags = { set, workload, setAside, maxStates } as typeof check.flags;
-    return checkCommand(check.typed, { ...flags, parts: folder, isMerge: true, json }, io);
+    return checkCommand(check.typed, { ...flags, parts: folder, isMerge: true, json, verbose }, io);
   }
   const { header, present, read } = await readParts(folder, io);
   const { question, properties, typed, situation } = header;
@@ -54,6 +55,7 @@ export async function mergeCommand(
             repeat: (seed) => `${commandFor(seed, [])} --story`,
             trace: undefined,
             file: undefined,
+            isVerbose: verbose,
           },
           io,
         ),

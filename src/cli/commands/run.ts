@@ -88,7 +88,7 @@ function crashesOf(requests: readonly CrashRequest[]): readonly CrashFault[] {
 /** Rejects single-run options with --runs, and many-run options without it. */
 function validateRunsOptions(flags: RunArguments, requests: readonly CrashRequest[]): void {
   if (flags.runs === undefined) {
-    const option = (['workers', 'against', 'parts', 'shard'] as const).find(
+    const option = (['workers', 'against', 'parts', 'shard', 'verbose'] as const).find(
       (flag) => flags[flag] !== undefined,
     );
     if (option === undefined) return;

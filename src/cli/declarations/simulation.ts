@@ -76,13 +76,15 @@ export function declareSimulation({ add, io, finish }: Declarations): void {
     )
     .addOption(traceExportOption)
     .option('--story', 'print every step of the run')
+    .option('--verbose', 'with --runs: print all properties and metrics')
     .addOption(jsonOption)
     .action((system: string, flags: RunArguments) =>
       finish(import('../commands/run.ts').then((loaded) => loaded.runCommand(system, flags, io))),
     );
 
-  add('merge', 'DIR [--json]')
+  add('merge', 'DIR [options]')
     .argument('<dir>', 'the folder that was given to `run --parts` or `check --parts`')
+    .option('--verbose', 'print all properties and metrics')
     .addOption(jsonOption)
     .action((folder: string, flags: MergeArguments) =>
       finish(

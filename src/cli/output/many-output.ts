@@ -2,12 +2,21 @@
  * The output of `run --runs`: the verdict, outcomes, violations with their seeds, and metrics with confidence
  * intervals.
  */
-import type { Durations } from '../../index.ts';
+import type { AnySystem } from '../../index.ts';
 import { faultClause } from '../../reports/story/fault-text.ts';
 import type { Estimate, ManyRuns, Share } from '../../statistics/index.ts';
 import type { Io } from '../io.ts';
-import { formatCount, formatSettings, milliseconds, percent, pluralize } from './formatting.ts';
+import { formatCount, formatSettings, percent, pluralize } from './formatting.ts';
 import { table, wrapText } from './layout.ts';
+import { figureRows } from './many-figures.ts';
+import {
+  differenceTable,
+  distributionTable,
+  figureTable,
+  hasFaults,
+  totalOf,
+} from './metric-tables.ts';
+import { describeParameters } from './parameters-text.ts';
 import { propertyTable } from './property-table.ts';
 import {
   describeRunCount,
@@ -57,12 +66,16 @@ interface OutputOptions {
   readonly file: string | undefined;
   /** Warnings and notes, which stand before the summary. */
   readonly notes?: string;
+  /** Whether to print every property, fault and metric. */
+  readonly isVerbose: boolean;
+  /** Gives the defaults of the parameters. Without it, all parameters are listed. */
+  readonly system?: AnySystem;
 }
 
 export function manyText(
   many: ManyRuns,
   comparison: SystemComparison | null | undefined,
-  { command, repeat, trace, file, notes }: OutputOptions,
+  { command, repeat, trace, file, notes, isVerbose, system }: OutputOptions,
   io: Io,
 ): string {
   const { width } = io;
@@ -75,42 +88,72 @@ export function manyText(
     ),
     `  ${repeat(seeds[0] ?? '')}\n`,
   ]);
+  const details = isVerbose
+    ? `Digest of all runs: ${many.digest}`
+    : '--verbose prints all properties and metrics.';
   return sections(
-    headerLines(many, io).join(''),
-    many.runs > 0 && summaryTables(many, io).join(''),
+    headerLines(many, system, isVerbose, io).join(''),
+    many.runs > 0 && summaryTables(many, isVerbose, io),
     comparison === null
       ? wrapText(notComparedMessage, width)
-      : comparison && comparisonText(many, comparison, io).join(''),
-    many.runs > 0 &&
-      wrapText(`Confidence intervals are 95 %. Digest of all runs: ${many.digest}`, width),
-    notes,
+      : comparison && comparisonText(many, comparison, isVerbose, io),
+    (many.runs > 0 ? wrapText(`Confidence intervals are 95 %. ${details}`, width) : '') +
+      (notes ?? '').replace(/^\n/, ''),
     violations.join('') + (trace === undefined ? '' : describeTraceFile(trace, file, width)),
     commandsText([['Reproduce', command]], io),
     summaryText(many.verdict, describeManyVerdict(many), [], io),
   );
 }
 
-function summaryTables(many: ManyRuns, io: Io): readonly string[] {
-  return [
-    '\n',
-    propertyTable(many.properties, io),
-    '\n',
-    outcomeTable(many, io),
-    '\n',
-    figureTable(many.figures, io),
-    '\n',
-    distributionTable(many.distributions, io),
-  ];
+function summaryTables(many: ManyRuns, isVerbose: boolean, io: Io): string {
+  const rows = [...figureRows(many), ...(isVerbose ? [] : propertyRows(many))];
+  return sections(
+    outcomeTable(many, isVerbose, io),
+    stoppedNote(many, io) + table(undefined, rows, io),
+    isVerbose && propertyTable(many.properties, io),
+    isVerbose && figureTable(many, io),
+    isVerbose && distributionTable(many.distributions, io),
+  );
+}
+
+/** Counts the properties by their result, so that one that was never tested does not pass as held. */
+function propertyRows({ properties }: ManyRuns): string[][] {
+  const counts = { held: 0, violated: 0, untested: 0, 'not reached': 0, unknown: 0 };
+  for (const { verdict, kind, exercised } of properties)
+    if (verdict === 'holds') counts[exercised ? 'held' : 'untested']++;
+    else counts[verdict === 'unknown' && kind === 'reachable' ? 'not reached' : verdict]++;
+  const parts = Object.entries(counts).flatMap(([name, count]) =>
+    count > 0 ? `${count} ${name}` : [],
+  );
+  return parts.length === 0 ? [] : [['properties', parts.join(', ')]];
+}
+
+function stoppedNote(many: ManyRuns, { width }: Io): string {
+  const stopped = totalOf(many, 'stoppedAtViolation');
+  // Parts of earlier versions do not have that count.
+  const mayHaveStopped = !('stoppedAtViolation' in many.figures) && many.verdict === 'violated';
+  if (stopped === 0 && !mayHaveStopped) return '';
+  const runs = mayHaveStopped ? 'Runs may have' : pluralize(stopped, 'run');
+  return wrapText(
+    `${runs} stopped at a violation; outcomes and figures count only until then.`,
+    width,
+  );
 }
 
 const notComparedMessage =
   'Nothing was compared: the command was stopped before the first run of the other system.';
 
-function headerLines(many: ManyRuns, { width }: Io): readonly string[] {
+function headerLines(
+  many: ManyRuns,
+  declared: AnySystem | undefined,
+  isVerbose: boolean,
+  { width }: Io,
+): readonly string[] {
   const { system, scenario, parameters, seed, preset, faults } = many;
   const scenarioNote = scenario === undefined ? '' : `, scenario ${scenario}`;
   const presetNote = preset === undefined ? '' : `, faults ${preset}`;
-  const settings = formatSettings(parameters);
+  const settings =
+    declared && !isVerbose ? describeParameters(parameters, declared) : formatSettings(parameters);
   return [
     wrapText(
       `${system}${scenarioNote}, seeds ${seed}/1 to ${seed}/${many.asked}${presetNote}${settings === '' ? '' : `, ${settings}`}`,
@@ -118,22 +161,30 @@ function headerLines(many: ManyRuns, { width }: Io): readonly string[] {
       0,
       2,
     ),
-    ...faults.map((fault) => wrapText(`- ${faultClause(fault)}`, width, 2, 2)),
+    ...listLines(faults.map(faultClause), 'fault', isVerbose, width),
   ];
 }
 
-export function describeManyVerdict({
-  verdict,
-  properties,
-  runs,
-  asked,
-  violations,
-  figures,
-}: ManyRuns): string {
+const maxListed = 3;
+
+function listLines(
+  items: readonly string[],
+  noun: string,
+  isVerbose: boolean,
+  width: number,
+): readonly string[] {
+  const rest = `and ${pluralize(items.length - maxListed + 1, `more ${noun}`)}`;
+  const shown =
+    isVerbose || items.length <= maxListed ? items : [...items.slice(0, maxListed - 1), rest];
+  return shown.map((item) => wrapText(`- ${item}`, width, 2, 2));
+}
+
+export function describeManyVerdict(many: ManyRuns): string {
+  const { verdict, properties, runs, asked, violations } = many;
   const stopNote = runs < asked ? `; stopped, ${formatCount(asked)} were requested` : '';
   switch (verdict) {
     case 'holds':
-      return heldInRunsMessage(properties, runs, requestTotals(figures));
+      return heldInRunsMessage(properties, runs, requestTotals(many));
     case 'violated':
       return `violated in ${describeRunCount(runs)}: ${violations.map(({ property }) => property).join(', ')}${stopNote}`;
     case 'unknown':
@@ -149,11 +200,8 @@ export function describeManyVerdict({
 }
 
 /** Sums the request counts over all runs. */
-function requestTotals(figures: ManyRuns['figures']): RequestCounts {
-  const sum = (name: keyof RequestCounts): number => {
-    const { mean = 0, n = 0 } = figures[`operations.${name}`] ?? {};
-    return Math.round(mean * n);
-  };
+function requestTotals(many: ManyRuns): RequestCounts {
+  const sum = (name: keyof RequestCounts) => totalOf(many, `operations.${name}`);
   return { arrived: sum('arrived'), returned: sum('returned'), errors: sum('errors') };
 }
 
@@ -166,37 +214,19 @@ function describeTraceFile(trace: string, file: string | undefined, width: numbe
   );
 }
 
-function outcomeTable(
-  { outcomes, properties, reasons, unreached, runs, faults, preset }: ManyRuns,
-  io: Io,
-): string {
-  const isIncomplete = properties.some(
-    ({ kind, verdict }) => kind !== 'linearizable' && verdict === 'violated',
-  );
-  const hasFaults = faults.length > 0 || (preset ?? 'none') !== 'none';
+function outcomeTable(many: ManyRuns, isVerbose: boolean, io: Io): string {
+  const { outcomes, reasons, unreached, runs } = many;
   const rows = Object.entries(outcomes)
     .filter(([, { count }]) => count > 0)
     .map(([outcome, share]) => [
-      outcome === 'recovered' && !hasFaults ? 'completed' : outcome,
+      outcome === 'recovered' && !hasFaults(many) ? 'completed' : outcome,
       ...shareCells(share),
     ]);
   const sortedReasons = Object.entries(reasons).sort(([, a], [, b]) => b - a);
-  const visible = sortedReasons
-    .slice(0, maxReasons)
-    .map(([reason, count]) => `- ${count}: ${reason}`);
-  const hiddenCount = sortedReasons.length - visible.length;
+  const reasonLines = sortedReasons.map(([reason, count]) => `${count}: ${reason}`);
   return [
     table(['outcome', 'runs', 'share', 'interval'], rows, io),
-    ...visible.map((line) => wrapText(line, io.width, 2, 2)),
-    hiddenCount > 0
-      ? `  - and for ${pluralize(hiddenCount, 'more reason')} (--json has all)\n`
-      : '',
-    isIncomplete && outcomes.unknown.count > 0
-      ? wrapText(
-          'A run ends at its first violation; what would have come later is unknown.',
-          io.width,
-        )
-      : '',
+    ...listLines(reasonLines, 'reason', isVerbose, io.width),
     unreached > 0
       ? wrapText(
           `In ${unreached} of ${pluralize(runs, 'run')} a crash point was never reached.`,
@@ -206,8 +236,6 @@ function outcomeTable(
   ].join('');
 }
 
-const maxReasons = 5;
-
 function shareCells({ count, share, low, high }: Share): readonly string[] {
   return [formatCount(count), percent(share), `${percent(low)} to ${percent(high)}`];
 }
@@ -216,86 +244,19 @@ function describeShare({ count, of, share, low, high }: Share): string {
   return `${formatCount(count)} of ${pluralize(of, 'run')} (${percent(share)}, ${percent(low)} to ${percent(high)})`;
 }
 
-/** The metrics of nodes appear only in `--json`, and so do those of services, except error rates and backlogs. */
-const isPrinted = (name: string): boolean =>
-  !/^(nodes|services)\./.test(name) || /\.errorRate$|^services\..+\.backlog\./.test(name);
-
-/** Formats the table of metrics. Constant ones get no interval. */
-function figureTable(figures: ManyRuns['figures'], io: Io): string {
-  const rows = Object.entries(figures)
-    .filter(([name, { min, max }]) => isPrinted(name) && (min !== 0 || max !== 0))
-    .map(([name, estimate]) => [
-      name,
-      formatNumber(estimate.mean),
-      formatInterval(estimate),
-      estimate.min === estimate.max
-        ? ''
-        : `${formatNumber(estimate.min)} to ${formatNumber(estimate.max)}`,
-      formatCount(estimate.n),
-    ]);
-  return table(['metric per run', 'mean', 'interval', 'range', 'runs'], rows, io);
-}
-
-function formatInterval({ low, high, min, max }: Estimate): string {
-  if (low === null || high === null) return 'no data';
-  return min === max ? 'always' : `${formatNumber(low)} to ${formatNumber(high)}`;
-}
-
-/** Four significant digits, with at most three decimals. */
-function formatNumber(value: number): string {
-  const digits = Math.max(0, Math.min(3, 3 - Math.floor(Math.log10(Math.abs(value) || 1))));
-  const rounded = Number(value.toFixed(digits));
-  return rounded === 0 ? '0' : String(rounded);
-}
-
-function distributionTable(distributions: Readonly<Record<string, Durations>>, io: Io): string {
-  const rows = Object.entries(distributions)
-    .filter(([name, { count }]) => count > 0 && !/^(latency at |response time of )/.test(name))
-    .map(([name, { count, meanMs, percentilesMs, maxMs }]) => [
-      name,
-      formatCount(count),
-      ...[meanMs, ...Object.values(percentilesMs ?? {}), maxMs].map((value) =>
-        value === null ? '' : milliseconds(value),
-      ),
-    ]);
-  return table(['all runs together', '', 'mean', 'p50', 'p90', 'p99', 'p99.9', 'max'], rows, io);
-}
-
 function comparisonText(
   baseline: ManyRuns,
   { many, differences }: SystemComparison,
+  isVerbose: boolean,
   io: Io,
-): readonly string[] {
-  const rows = Object.entries(differences)
-    .filter(([name, { min, max }]) => isPrinted(name) && (min !== 0 || max !== 0))
-    .map(([name, difference]) => [
-      name,
-      formatNumber(baseline.figures[name]?.mean ?? 0),
-      formatNumber(many.figures[name]?.mean ?? 0),
-      formatSigned(difference.mean),
-      formatInterval(difference),
-      formatCount(difference.n),
-    ]);
-  return [
-    '\n',
+): string {
+  return sections(
     wrapText(
       `Compared with ${many.system}${many.scenario === undefined ? '' : `, scenario ${many.scenario}`} on the ` +
         `same seeds: ${describeManyVerdict(many)}.`,
       io.width,
     ),
-    '\n',
-    outcomeTable(many, io),
-    '\n',
-    rows.length === 0
-      ? 'No metric differs in any pair of runs.\n'
-      : table(
-          ['metric per run', baseline.system, many.system, 'difference', 'interval', 'pairs'],
-          rows,
-          io,
-        ),
-  ];
-}
-
-function formatSigned(value: number): string {
-  return value > 0 ? `+${formatNumber(value)}` : formatNumber(value);
+    outcomeTable(many, isVerbose, io),
+    stoppedNote(many, io) + differenceTable([baseline, many], differences, isVerbose, io),
+  );
 }

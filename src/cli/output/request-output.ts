@@ -1,4 +1,4 @@
-/** The requests of a run of a design or of real services: their outcomes, and a table of the services. */
+/** The requests of a run: their outcomes, and for a design or real services a table of the services. */
 import type {
   GroupedRequestMetrics,
   LoadMetrics,
@@ -24,8 +24,7 @@ export function outcomeRows(endToEnd: GroupedRequestMetrics, answerWithinMs: num
     failed > 0 && `${formatCount(failed)} failed (${codesText(endToEnd.failures)})`,
     pendingText(endToEnd),
   ];
-  const included = [degraded > 0 && 'fallbacks', rejected > 0 && 'rejections'].filter(Boolean);
-  const note = included.length > 0 ? `, including ${included.join(' and ')}` : '';
+  const note = includedNote({ fallbacks: degraded, rejections: rejected });
   return [
     ['outcomes', outcomes.filter(Boolean).join(', ')],
     ['error rate', `${percent(errorRate)} failed`],
@@ -35,6 +34,24 @@ export function outcomeRows(endToEnd: GroupedRequestMetrics, answerWithinMs: num
     ],
   ];
 }
+
+/** `47 aborted (94 %)`, for each count that is not 0. */
+export function unsuccessfulCounts(
+  arrived: number,
+  counts: Readonly<Record<string, number>>,
+): string[] {
+  return Object.entries(counts)
+    .filter(([, count]) => count > 0)
+    .map(([name, count]) => `${formatCount(count)} ${name} (${percent(count / arrived)})`);
+}
+
+/** Names the responses that count as available although they are no plain success. */
+export function includedNote(counts: Readonly<Record<string, number>>): string {
+  const names = Object.keys(counts).filter((name) => counts[name] !== 0);
+  return names.length > 0 ? `, including ${names.join(' and ')}` : '';
+}
+
+export const outageMeaning = 'without a success';
 
 /** Each service, with its operations if it has several. Services that nobody called are left out. */
 export function serviceTable({ services = {}, endToEnd }: Metrics, io: Io): string | false {

@@ -25,7 +25,14 @@ import { inspectionHints } from './inspection-hints.ts';
 import { table, wrapText } from './layout.ts';
 import { describeParameters } from './parameters-text.ts';
 import { propertyTable } from './property-table.ts';
-import { backlogTable, outcomeRows, serviceTable } from './request-output.ts';
+import {
+  backlogTable,
+  includedNote,
+  outageMeaning,
+  outcomeRows,
+  serviceTable,
+  unsuccessfulCounts,
+} from './request-output.ts';
 import { describeRunVerdict, violatedNames } from './run-verdict.ts';
 import { commandsText, failureHeading, sections, summaryText } from './summary.ts';
 import { failureText, fullTraceText } from './trace-text.ts';
@@ -48,6 +55,7 @@ export function runJson(result: Run, settings: PresetSettings | undefined) {
     metrics,
     digest,
     virtualMs,
+    ...(result.stoppedAtViolation && { stoppedAtViolation: true }),
     ...(result.continuation && { continuation: result.continuation }),
     ...(result.waits && { waits: result.waits }),
     ...(result.audit && { activity: result.audit.activity }),
@@ -100,7 +108,8 @@ export function runText(result: Run, output: OutputOptions, io: Io): string {
     (violated ?? result.audit?.undecided) === undefined &&
       notEvaluatedNote(system, result.properties, width),
     violated === undefined && result.audit && activityText(result.audit.activity, io),
-    table(undefined, metricRows(result, output.alerts), io),
+    (result.stoppedAtViolation ? wrapText(stoppedMessage, width) : '') +
+      table(undefined, metricRows(result, output.alerts), io),
     violated === undefined && serviceTable(metrics, io),
     backlogTable(metrics, io),
     output.notes,
@@ -127,6 +136,8 @@ export function runText(result: Run, output: OutputOptions, io: Io): string {
     ),
   );
 }
+
+const stoppedMessage = 'The run stopped at the violation; its figures count only until then.';
 
 function settingLines(settings: PresetSettings | undefined): readonly string[] {
   const { latency, forceLatency, links = [], horizonMs } = settings ?? {};
@@ -155,7 +166,7 @@ export function describeRunSetup(
 }
 
 function metricRows(
-  { metrics, virtualMs, digest, outcome }: Run,
+  { metrics, virtualMs, digest, outcome, faults }: Run,
   alerts: OutputOptions['alerts'],
 ): string[][] {
   const { messages, writes, crashes, restarts, operations, availability, spans } = metrics;
@@ -167,11 +178,12 @@ function metricRows(
     ['log writes', `${writes.forced} forced, ${writes.unforced} unforced${failed}${lost}`],
   ];
   if (crashes > 0) rows.push(['crashes', `${crashes}, with ${pluralize(restarts, 'restart')}`]);
-  const { arrived, invoked, returned, attempts, latency, wait } = operations;
+  const { arrived, invoked, returned, aborted, unanswered, attempts, latency, wait } = operations;
   if (arrived > 0) {
     const attemptsNote = attempts > invoked ? `, in ${pluralize(attempts, 'attempt')}` : '';
     const unstarted = arrived > invoked ? `, ${arrived - invoked} not started yet` : '';
     rows.push(['operations', `${returned} of ${arrived} returned${attemptsNote}${unstarted}`]);
+    for (const text of unsuccessfulCounts(arrived, { aborted, unanswered })) rows.push(['', text]);
   }
   const { endToEnd } = metrics;
   if (endToEnd === undefined) {
@@ -183,30 +195,27 @@ function metricRows(
   } else rows.push(...outcomeRows(endToEnd, availability.answerWithinMs));
   if (latency.count > 0) rows.push(['latency', describeDurations(latency)]);
   if (wait !== null && (wait.maxMs ?? 0) > 0) rows.push(['wait', describeDurations(wait)]);
-  // Goodput is shown only for open-loop workloads. In a closed loop, a slow system receives fewer requests, so goodput
-  // would not be measured against a fixed load.
-  if (wait !== null && virtualMs > 0) {
-    const goodput = operations.inTime / (virtualMs / 1000);
-    rows.push(['goodput', `${toThreeDigits(goodput)} timely responses per second`]);
-  }
+  const { offeredPerSecond: offered, goodputPerSecond: goodput } = operations;
+  if (offered !== null && goodput !== null)
+    rows.push([
+      'goodput',
+      `${toThreeDigits(goodput)} timely successes per second, of ${toThreeDigits(offered)} offered`,
+    ]);
   for (const [name, ratio] of Object.entries(metrics.ratios))
     if (ratio !== null) rows.push([name, toThreeDigits(ratio)]);
-  const { inRequests, everyClient, answerWithinMs } = availability;
+  const { inRequests, everyClient, answerWithinMs, longestOutageMs, endsInOutage } = availability;
   if (endToEnd === undefined && inRequests !== null && everyClient !== null) {
-    // No request can be overdue in a run that is shorter than the response deadline, so unanswered requests say nothing
-    // about availability.
-    const isTooShort = returned < arrived && virtualMs <= answerWithinMs;
-    const availabilityText = isTooShort
-      ? 'the run ended too early to measure how long clients wait'
-      : // A client that gets an error at once is not waiting, but it has not been served either.
-        operations.errors > 0
-        ? `a response was overdue ${percent(1 - everyClient)} of the time`
-        : `all clients served ${percent(everyClient)} of the time`;
-    rows.push([
-      'availability',
-      `${percent(inRequests)} of the operations completed within ${milliseconds(answerWithinMs)}; ` +
-        `${availabilityText}${outcome === 'blocked' ? '; blocked nodes are not counted here' : ''}`,
-    ]);
+    const clauses = [
+      `${percent(inRequests)} of the operations completed within ${milliseconds(answerWithinMs)}${includedNote({ aborts: aborted })}`,
+      describeTimeServed(everyClient, operations, virtualMs <= answerWithinMs),
+      outcome === 'blocked' && 'blocked nodes are not counted here',
+    ];
+    rows.push(['availability', clauses.filter(Boolean).join('; ')]);
+  }
+  const isDisturbed = faults.length > 0 || (endToEnd?.availability ?? inRequests ?? 1) < 1;
+  if (longestOutageMs !== null && arrived > 1 && isDisturbed) {
+    const outage = `${milliseconds(longestOutageMs)} ${outageMeaning}`;
+    rows.push(['outage', endsInOutage ? `at least ${outage}; none followed` : outage]);
   }
   for (const [name, { open, ...durations }] of Object.entries(spans)) {
     if (durations.count === 0) continue;
@@ -216,4 +225,20 @@ function metricRows(
   if (alerts !== undefined) rows.push(...alertRows(alerts, metrics.alerts));
   rows.push(['virtual time', milliseconds(virtualMs)], ['digest', digest]);
   return rows;
+}
+
+/** `isShort`: the run ended before any response could be overdue. */
+function describeTimeServed(
+  everyClient: number,
+  { arrived, returned, errors, aborted, unanswered }: Run['metrics']['operations'],
+  isShort: boolean,
+): string | undefined {
+  if (isShort && returned + errors < arrived)
+    return 'the run ended too early to measure how long clients wait';
+  // The share would depend on how long the run goes on.
+  if (unanswered > 0) return undefined;
+  // A client that gets an error at once is not waiting, but it has not been served either.
+  return errors + aborted > 0
+    ? `a response was overdue ${percent(1 - everyClient)} of the time`
+    : `all clients served ${percent(everyClient)} of the time`;
 }

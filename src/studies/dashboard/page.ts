@@ -96,6 +96,7 @@ function summary(run: Run): Text {
     `${timeText(virtualMs, Math.max(1, virtualMs))} of virtual time with seed ${seed}`,
     scenario === undefined ? '. ' : `, in the scenario "${scenario}". `,
     verdict === 'holds' ? verdicts.holds : withTone(verdict, verdicts[verdict]),
+    run.stoppedAtViolation ? ' The run stopped there; its figures count only until then.' : '',
     // Good metrics do not show that work is left.
     outcome === 'blocked' ? withTone('unknown', ` The run is blocked: ${reason}.`) : '',
   ];
