@@ -220,7 +220,7 @@ export function statusNote(propertyStatus: PropertyStatus): string {
   if (status === 'not claimed') {
     const timing = claimedUnder?.timing === undefined ? '' : `under ${claimedUnder.timing} timing`;
     const faults = claimedUnder?.faults === undefined ? '' : 'where nothing fails';
-    const operations = claimedUnder?.operations === undefined ? '' : 'with a request';
+    const operations = claimedUnder?.operations === undefined ? '' : 'with all operations';
     return `claimed only ${[timing, faults, operations].filter((part) => part !== '').join(', ')}`;
   }
   if (status === 'violated') {

@@ -53,10 +53,7 @@ export function batchRunner(system: AnySystem, options: ScenarioOptions): BatchR
     ]);
     const strategy =
       strategies.get(key) ??
-      factories[batch.strategy](
-        withParameters(system, options, batch.parameters) ?? options,
-        batch,
-      );
+      factories[batch.strategy](withParameters(system, options, batch.parameters), batch);
     strategies.set(key, strategy);
     const coverage = recordCoverage(instance);
     const mergedVerdicts = mergeVerdicts(propertiesAndLemmas(system));

@@ -41,6 +41,8 @@ export function configurationGenerator(
   const base = configurationOf(system, options);
   const varied = variedParameters(system, options);
   const hasLemmas = (system.lemmas?.length ?? 0) > 0 && options.parameters?.lemmas === undefined;
+  // Given operations run only with unvaried parameters, which would be rare in a system with many.
+  const probabilities = [...variationProbabilities, ...(options.operations ? [0] : [])];
   const cache = new Map<string, Configuration>([['{}', base]]);
   /**
    * Builds a configuration from the drawn values. If they conflict with each other or with the user's values, they are
@@ -52,7 +54,7 @@ export function configurationGenerator(
     if (drawnValues.length === 0) return base;
     try {
       const drawn = withParameters(system, options, Object.fromEntries(drawnValues));
-      if (drawn !== undefined) return configurationOf(system, drawn);
+      return configurationOf(system, drawn);
     } catch (error) {
       if (!isUserError(error)) throw error;
     }
@@ -60,7 +62,7 @@ export function configurationGenerator(
   };
   return (random) => {
     const drawnValues: Record<string, ParameterValue> = {};
-    const probability = pick(variationProbabilities, random);
+    const probability = pick(probabilities, random);
     if (hasLemmas && random() < lemmaProbability) drawnValues.lemmas = true;
     for (const [name, values] of varied)
       if (random() < probability) drawnValues[name] = pick(values, random);

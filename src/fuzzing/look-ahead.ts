@@ -31,7 +31,7 @@ export function lookAheadOf(
 ): LookAheadRequest | undefined {
   if (system.execution === undefined) return undefined;
   const operations =
-    given && options.operations && withParameters(system, given, options.parameters)?.operations;
+    given && options.operations && withParameters(system, given, options.parameters).operations;
   return { pace: { ...calibrationOf(system, options, operations).pace, isTentative } };
 }
 

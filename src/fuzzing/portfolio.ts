@@ -14,7 +14,6 @@ import { createStreams, type Seed } from '../simulator/kernel/random.ts';
 import { simulate } from '../simulator/run.ts';
 import { attempt } from './attempt.ts';
 import { batchParts } from './follow-ups.ts';
-import { withParameters } from './given-operations.ts';
 import { type GeneratedRun, type ScenarioOptions, scenarios } from './scenarios.ts';
 import { isTimed, type StrategyName, strategyNames } from './strategy.ts';
 import { walksUnsupportedReason } from './walks.ts';
@@ -77,9 +76,8 @@ const smallBatchSizes: Readonly<Partial<Record<StrategyName, number>>> = { nemes
 /** The smallest parameter values with which the scenario can start; it may name a node that a small system lacks. */
 export function smallConfigurations(
   system: AnySystem,
-  fuzzOptions: ScenarioOptions,
+  { scenario, parameters, workload }: ScenarioOptions,
 ): readonly Parameters[] {
-  const { scenario, parameters, workload } = fuzzOptions;
   const given = { ...(scenario && system.scenarios?.[scenario]?.parameters), ...parameters };
   const options = {
     seed: 1,
@@ -90,7 +88,7 @@ export function smallConfigurations(
   return smallestParameters(system, given).filter((smallest) => {
     try {
       simulate(system, { ...options, parameters: { ...parameters, ...smallest } }, false);
-      return withParameters(system, fuzzOptions, smallest) !== undefined;
+      return true;
     } catch {
       return false;
     }

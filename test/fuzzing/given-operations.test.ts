@@ -1,5 +1,14 @@
 /** The option `operations` of fuzzing, with which fast-check draws what the clients do. */
-import { type AnySystem, integer, run, verify, type Workload } from 'counterpoint';
+import {
+  type AnySystem,
+  defineSystem,
+  integer,
+  invariant,
+  run,
+  type View,
+  verify,
+  type Workload,
+} from 'counterpoint';
 import { fuzz, nemesisRuns, operations, runWalk, scenarios } from 'counterpoint/fuzzing';
 import * as protocols from 'counterpoint/protocols';
 import { raft } from 'counterpoint/protocols';
@@ -9,7 +18,6 @@ import { expect, test } from 'vitest';
 import { drawAimedRun } from '../../src/fuzzing/aimed-runs.ts';
 import { configurationGenerator } from '../../src/fuzzing/configurations.ts';
 import { drawLateReplies } from '../../src/fuzzing/late-replies.ts';
-import { smallConfigurations } from '../../src/fuzzing/portfolio.ts';
 import { strategyNames } from '../../src/fuzzing/strategy.ts';
 import { sampled } from '../sizes.ts';
 import { tillSystem } from './till.ts';
@@ -49,10 +57,13 @@ test.each(Object.entries({ drawAimedRun, drawLateReplies }))(
       operation: { type: 'SUBMIT', command: 'own' },
     }));
     const random = seedrandom.alea('1');
-    const configuration = configurationGenerator(raft, {
-      parameters: { clients: 2 },
-      operations: given,
-    });
+    const configuration = configurationGenerator(
+      { ...raft, fuzz: { ...raft.fuzz, parameters: {} } },
+      {
+        parameters: { clients: 2 },
+        operations: given,
+      },
+    );
     const runs = Array.from({ length: 4 }, () => draw(configuration(random), random));
     const started = runs.flatMap((drawn) => drawn?.operations ?? []);
     expect(new Set(started.map(({ operation }) => JSON.stringify(operation)))).toEqual(
@@ -75,23 +86,26 @@ test('they replace the workload of the scenario', () => {
   expect(fuzz(paying, { runs: 10, operations: of('c1', 'TAKE_OUT') }).verdict).toBe('violated');
 });
 
-test('a smaller system is tried only if it has what the operations name', () => {
-  const system = { ...till, parameters: { customers: integer(2, { min: 1 }) } };
-  const smallFor = (operations: Workload) => smallConfigurations(system as never, { operations });
-  expect(smallFor(of('c1', 'PAY_IN'))).toEqual([{ customers: 1 }]);
-  expect(smallFor(of('c2', 'PAY_IN'))).toEqual([]);
-  expect(smallFor([{ process: 'c1', operation: { type: 'PAY_IN', for: 'c2' } }])).toEqual([]);
+test('a bug of the smallest system is found, although the list names a client that it lacks', () => {
+  const system = {
+    ...till,
+    parameters: { customers: integer(2, { min: 1 }) },
+    properties: [invariant<View>('has company', ({ all }) => all.length > 2)],
+  } as unknown as AnySystem;
+  expect(fuzz(system, { operations: of('c2', 'PAY_IN'), runs: 200 }).violations).toMatchObject([
+    { property: 'has company', parameters: { customers: 1 } },
+  ]);
 });
 
-test('the declared values of parameters are tried, except those that remove a client of the list', () => {
+test('the declared values of parameters are tried', () => {
   const given = [{ process: 'c1', operation: { type: 'SUBMIT', command: 'x' } }];
   const runs = fc.sample(nemesisRuns(raft, { operations: given }), { seed: 1, numRuns: 30 });
   expect(new Set(runs.map(({ parameters }) => parameters?.clients ?? 1))).toEqual(
-    new Set([1, 2, 3]),
+    new Set([0, 1, 2, 3]),
   );
 });
 
-test('a client that a varied parameter adds has its declared operations', () => {
+test('the list belongs to the given parameters, and other values have the declared operations', () => {
   const system = {
     ...till,
     parameters: { customers: 1 },
@@ -101,10 +115,28 @@ test('a client that a varied parameter adds has its declared operations', () => 
     seed: 1,
     numRuns: 20,
   });
-  const started = runs.flatMap(({ operations = [] }) =>
-    operations.map(({ process, operation }) => `${process} ${operation.type}`),
+  const started = runs.flatMap(({ operations = [], parameters }) =>
+    operations.map(({ operation }) => `${parameters?.customers ?? 1} ${operation.type}`),
   );
-  expect(new Set(started)).toEqual(new Set(['c1 PAY_IN', 'c2 PAY_IN', 'c2 TAKE_OUT']));
+  expect(new Set(started)).toEqual(new Set(['1 PAY_IN', '2 PAY_IN', '2 TAKE_OUT']));
+});
+
+test('a property that presumes all operations is exempt only from a list with fewer', () => {
+  const claiming = (claimedUnder: object) => ({
+    ...till,
+    properties: till.properties.map((property) => ({ ...property, claimedUnder })),
+  });
+  const system = claiming({ faults: 'none', operations: 'all' });
+  const scope = { crashes: 0, loss: false, duplication: false };
+  const violates = (...types: string[]) => {
+    const options = { parameters: { customers: 1 }, operations: of('c1', ...types) };
+    const walked = fuzz(system, { ...options, strategies: ['walks'], runs: 50 });
+    return [walked, verify(system, { ...options, scope })].map((it) => it.verdict === 'violated');
+  };
+  expect(violates('TAKE_OUT', 'PAY_IN')).toEqual([false, false]);
+  expect(violates('TAKE_OUT', 'PAY_IN', 'PAY_IN')).toEqual([true, true]);
+  // Alone, it would keep the property out of every timed run.
+  expect(() => defineSystem(claiming({ operations: 'all' }) as never)).toThrow(/beside timing/);
 });
 
 test('a conditional property has the verdict that a check of the same operations gives', () => {

@@ -36,17 +36,10 @@ export function applicableClaims(
   };
 }
 
-/** False if the conditions ask for an operation, and no client has one. A system without clients starts its own work. */
-export function hasClaimedOperations(
-  { nodes }: Instance,
+export const hasClaimedOperations = (
+  { omitsOperations }: Instance,
   conditions: Property['claimedUnder'],
-): boolean {
-  if (conditions?.operations === undefined) return true;
-  const counts = nodes.flatMap(({ processes }) =>
-    processes.flatMap(({ process, demand }) => (demand ? 1 : (process.operations?.length ?? []))),
-  );
-  return counts.length === 0 || counts.some((count) => count > 0);
-}
+): boolean => conditions?.operations === undefined || omitsOperations !== true;
 
 const faultFreeScope: FullScope = {
   crashes: 0,

@@ -44,14 +44,26 @@ function withOperations(instance: Instance, workload: Workload): Instance {
   validateOperations(workload);
   for (const [index, planned] of workload.entries()) validateOperation(instance, planned, index);
   rejectUnsorted(workload);
-  return withProcesses(instance, (definition) => {
+  let omitsOperations = false;
+  const changed = withProcesses(instance, (definition) => {
     const processWorkload = workload.filter(({ process }) => process === definition.address);
     const operations = processWorkload.map(({ operation }) => operation);
     if (definition.process.operations === undefined && operations.length === 0) return definition;
+    omitsOperations ||= hasFewerOfAType(operations, definition.process.operations ?? []);
     return mergeFields(definition, {
       process: mergeFields(definition.process, { operations }) as never,
     });
   });
+  return omitsOperations ? mergeFields(changed, { omitsOperations }) : changed;
+}
+
+type Operations = readonly PlannedOperation['operation'][];
+
+function hasFewerOfAType(given: Operations, declared: Operations): boolean {
+  const missing = new Map<string, number>();
+  for (const { type } of declared) missing.set(type, (missing.get(type) ?? 0) + 1);
+  for (const { type } of given) missing.set(type, (missing.get(type) ?? 0) - 1);
+  return [...missing.values()].some((count) => count > 0);
 }
 
 function withDemands(instance: Instance, demands: ReadonlyMap<Address, Demand>): Instance {

@@ -36,6 +36,8 @@ export interface Instance {
   readonly starts: readonly ReadonlyMap<Address, unknown>[];
   /** Whether some process declares an immediate choice; see openImmediateChoices. */
   readonly hasImmediateChoices: boolean;
+  /** Whether a given list leaves some client fewer operations of a type than it declares. */
+  readonly omitsOperations?: boolean;
   readonly properties: readonly Property<View>[];
   /** The node of that name. Throws a {@link UserError} for an unknown one. */
   node(id: NodeId): NodeDefinition;

@@ -74,9 +74,9 @@ function validateClaim(claim: unknown, label: string): void {
       `${label}: timing is ${formatValue(timing)}${suggestion(String(timing), timings)}`,
       'invalid-property',
     );
-  if (operations !== undefined && operations !== 'some')
+  if (operations !== undefined && (operations !== 'all' || (timing ?? faults) === undefined))
     throw new UserError(
-      `${label}: operations is ${formatValue(operations)}; it must be "some", or left out`,
+      `${label}: operations is ${formatValue(operations)}; it must be "all" beside timing or faults, or left out`,
       'invalid-property',
     );
   if (faults !== undefined && faults !== 'none')

@@ -39,11 +39,12 @@ interface PropertyBase<V> {
    * exercised.
    */
   readonly premise?: (view: V) => boolean;
-  /** Restricts the property to this timing, to scopes without faults, or to lists of operations that are not empty. */
+  /** Restricts the property to this timing, or to scopes without faults. */
   readonly claimedUnder?: {
     readonly timing?: Timing;
     readonly faults?: 'none';
-    readonly operations?: 'some';
+    /** Also exempts a list that gives a client fewer operations of some type than it declares. */
+    readonly operations?: 'all';
   };
 }
 

@@ -126,7 +126,7 @@ export const nonTriviality = invariant<CommitView>(
   {
     description: 'If nothing fails and every vote is yes, no process decides abort.',
     premise: someDecided,
-    claimedUnder: { timing: 'synchronous', faults: 'none', operations: 'some' },
+    claimedUnder: { timing: 'synchronous', faults: 'none', operations: 'all' },
   },
 );
 
