@@ -291,7 +291,7 @@ Exit codes: 0 the rules were evaluated, 1 an expectation or a promtool test fail
       'after.ts` runs your own systems under the same faults and checks them; exit code 1 means that one\nviolates a ' +
       'property. The page is one self-contained file.\n\nWith one system and --set, or a system that declares `sweeps`, it ' +
       'runs every combination of the values on the same seeds. An objective is NAME=lowest, NAME=highest, "NAME>=VALUE" or ' +
-      '"NAME<=VALUE", for requests, availability, errorRate, degradedRate, meanMs, p50Ms, p95Ms, p99Ms or ' +
+      '"NAME<=VALUE", for requests, availability, errorRate, degradedRate, abortRate, meanMs, p50Ms, p95Ms, p99Ms or ' +
       'messagesPerRequest; a numeric parameter can also be lowest or highest. In designs and real services, endToEnd.availability and ' +
       'endToEnd.errorRate leave business rejections out, and SERVICE.METRIC or SERVICE.OPERATION.METRIC names a metric of a ' +
       'service, also rejectionRate, utilisation or meanQueueLength, and of a queue peakBacklog, peakAgeMs or deadLetterRate. Exit code 1 means that a run violates a ' +

@@ -24,6 +24,7 @@ const heads: Readonly<Partial<Record<MetricName, string>>> = {
   availability: 'available',
   errorRate: 'errors',
   degradedRate: 'degraded',
+  abortRate: 'aborted',
   meanMs: 'mean ms',
   p50Ms: 'p50 ms',
   p95Ms: 'p95 ms',

@@ -12,13 +12,21 @@ export class OutageTracker {
   #sinceUs = Infinity;
   #hasFailed = false;
   #longestUs: number | undefined;
+  /** The gaps between successes that are longer than every later one. */
+  readonly #gaps: { readonly fromUs: number; readonly us: number }[] = [];
 
   arrived(atUs: number): void {
     this.#sinceUs = Math.min(this.#sinceUs, atUs);
   }
 
   succeeded({ arrivedAt }: OpenOperation, atUs: number): void {
-    this.#record(atUs - Math.min(this.#sinceUs, Math.max(arrivedAt, this.#lastSuccessUs)));
+    const gaps = this.#gaps;
+    const us = atUs - this.#lastSuccessUs;
+    while ((gaps.at(-1)?.us ?? Infinity) <= us) gaps.pop();
+    gaps.push({ fromUs: this.#lastSuccessUs, us });
+    // The longest gap through which the operation has waited.
+    this.#record(gaps[gaps.findLastIndex(({ fromUs }) => fromUs < arrivedAt) + 1]?.us ?? 0);
+    this.#record(atUs - this.#sinceUs);
     this.#lastSuccessUs = atUs;
     this.#sinceUs = Infinity;
     this.#hasFailed = false;

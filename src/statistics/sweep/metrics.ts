@@ -118,6 +118,7 @@ export const metrics = {
     (run) => run.messages,
     requests,
   ),
+  abortRate: ratio<RunSample>('share of aborts', 'share', (run) => run.aborted ?? 0, requests),
 } as const satisfies Readonly<Record<string, Metric>>;
 
 /** A mean over time. It is no proportion of independent observations, so only the runs give it an interval. */

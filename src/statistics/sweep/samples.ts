@@ -45,6 +45,8 @@ export interface RunSample extends RequestSample {
   /** For real services: why the run has tested nothing. */
   readonly vacuity?: string;
   readonly messages: number;
+  /** Absent if no request aborted. */
+  readonly aborted?: number;
   /** For designs and real services: by `endToEnd`, by service, and by one of these with a dot and an operation. */
   readonly scopes?: Readonly<Record<string, ScopeSample>>;
 }
@@ -84,7 +86,7 @@ function sampleRun(system: AnySystem, options: ManyOptions, index: number): RunS
     scenarioOf(system, runOptions.scenario)?.scenario.horizonMs ??
     defaultSettings.horizonMs;
   const { verdict, properties, metrics, audit } = result;
-  const { arrived, inTime, errors, degraded, availability, latency } = metrics.operations;
+  const { arrived, inTime, errors, degraded, aborted, availability, latency } = metrics.operations;
   const violated = properties.filter((property) => property.verdict === 'violated');
   const undecided = verdict === 'unknown' ? 'a property could not be decided' : undefined;
   const doubt = audit === undefined ? undecided : audit.doubt;
@@ -101,6 +103,7 @@ function sampleRun(system: AnySystem, options: ManyOptions, index: number): RunS
     inTime,
     errors,
     degraded,
+    ...(aborted > 0 && { aborted }),
     messages: metrics.messages.sent,
     ...responsesOf('latency', latency),
     ...(metrics.services && { scopes: scopesOf(result, responsesOf, horizonMs) }),

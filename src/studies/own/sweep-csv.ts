@@ -7,7 +7,7 @@ import {
   splitMetric,
 } from '../../statistics/sweep/metrics.ts';
 import type { Measured, SweepResult } from '../../statistics/sweep/result.ts';
-import { standingOf } from './sweep-text.ts';
+import { hasAborts, standingOf } from './sweep-text.ts';
 
 /** Shares are fractions, and a missing number is an empty cell. The column of a parameter is `set.NAME`. */
 export function sweepCsv({ vary, settings, confirmation }: SweepResult): string {
@@ -16,6 +16,8 @@ export function sweepCsv({ vary, settings, confirmation }: SweepResult): string 
   const scoped = Object.keys(settings[0]?.metrics ?? {})
     .filter(isMetric)
     .filter(splitMetric);
+  const first = metricNames.filter((name) => name !== 'abortRate');
+  const last = hasAborts({ settings }) ? [...scoped, 'abortRate' as const] : scoped;
   const headsOf = (name: MetricName) => [name, `${name}.low`, `${name}.high`].map(textCell);
   const cellsOf = ({ metrics }: Pick<Measured, 'metrics'>, name: MetricName) =>
     [metrics[name]?.value, metrics[name]?.low, metrics[name]?.high].map((value) =>
@@ -25,17 +27,17 @@ export function sweepCsv({ vary, settings, confirmation }: SweepResult): string 
     ...names.map((name) => textCell(`set.${name}`)),
     'result',
     'runs',
-    ...metricNames.flatMap(headsOf),
+    ...first.flatMap(headsOf),
     'violated',
-    ...scoped.flatMap(headsOf),
+    ...last.flatMap(headsOf),
   ];
   const line = ({ parameters, runs, metrics, violations }: Measured, result: string) => [
     ...names.map((name) => textCell(String(parameters[name]))),
     result,
     runs,
-    ...metricNames.flatMap((name) => cellsOf({ metrics }, name)),
+    ...first.flatMap((name) => cellsOf({ metrics }, name)),
     textCell(violations.map(({ property }) => property).join('; ')),
-    ...scoped.flatMap((name) => cellsOf({ metrics }, name)),
+    ...last.flatMap((name) => cellsOf({ metrics }, name)),
   ];
   const lines = [
     head,

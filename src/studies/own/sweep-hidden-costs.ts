@@ -1,4 +1,4 @@
-/** Fallbacks and rejections are fast and count as available, so a setting can meet the objectives by doing less. */
+/** Fallbacks, aborts and rejections are fast and count as available, so a setting can meet the objectives by doing less. */
 import { type MetricName, splitMetric } from '../../statistics/sweep/metrics.ts';
 import { objectiveMetrics } from '../../statistics/sweep/objectives.ts';
 import type { Measured, SweepResult } from '../../statistics/sweep/result.ts';
@@ -26,6 +26,7 @@ export function hiddenCosts(result: SweepResult, countsRejections: boolean) {
   const fewest = Math.min(...result.settings.map(({ metrics }) => metrics[rejections]?.high ?? 1));
   return [
     ...warn('Degraded', 'degradedRate', 0, 'come from a fallback or a caught failure'),
+    ...warn('Aborts', 'abortRate', 0, 'are aborts'),
     ...(countsRejections
       ? []
       : warn('Rejections', rejections, fewest, 'are rejections, more than with another setting')),

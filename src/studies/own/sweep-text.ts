@@ -81,6 +81,9 @@ export function leading(result: SweepResult, name: 'availability' | 'errorRate')
   return hasRejections(result) || objectiveMetrics(result).includes(scoped) ? scoped : name;
 }
 
+export const hasAborts = ({ settings }: Pick<SweepResult, 'settings'>): boolean =>
+  settings.some(({ metrics }) => (metrics.abortRate?.value ?? 0) > 0);
+
 /** The metrics of tables: the usual ones, those of the objectives, and the outcomes that occur. */
 export function shownMetrics(result: SweepResult): readonly MetricName[] {
   const isDegraded = result.settings.some(({ metrics }) => (metrics.degradedRate?.value ?? 0) > 0);
@@ -89,6 +92,7 @@ export function shownMetrics(result: SweepResult): readonly MetricName[] {
     leading(result, 'availability'),
     leading(result, 'errorRate'),
     ...(hasRejections(result) ? (['endToEnd.rejectionRate'] as const) : []),
+    ...(hasAborts(result) ? (['abortRate'] as const) : []),
   ];
   const named = objectiveMetrics(result);
   const shown = ['p50Ms', 'p99Ms', ...named, isDegraded && 'degradedRate'];
@@ -96,7 +100,7 @@ export function shownMetrics(result: SweepResult): readonly MetricName[] {
 }
 
 export const availabilityText = (result: SweepResult, answerWithinMs: number): string =>
-  `${hasRejections(result) ? 'succeeded or was rejected by a business rule' : 'succeeded'} within ${formatCount(answerWithinMs)} ms`;
+  `${hasRejections(result) ? 'succeeded or was rejected by a business rule' : 'succeeded'}${hasAborts(result) ? ' or aborted' : ''} within ${formatCount(answerWithinMs)} ms`;
 
 /** One word for the result of a setting; empty if there is nothing to say. */
 export function standingOf(setting: SettingResult): Standing | 'unknown' | '' {
