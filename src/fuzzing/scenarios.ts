@@ -5,11 +5,8 @@ import type { Loops } from '../model/situation/loops.ts';
 import type { Workload } from '../model/situation/scenario.ts';
 import { declaredOperations } from '../model/situation/workload.ts';
 import type { AnySystem } from '../model/system/system.ts';
-import {
-  type PresetSettings,
-  presetSchedule,
-  presetSettings,
-} from '../simulator/faults/presets.ts';
+import { resolvePreset } from '../simulator/aiming/resolve-preset.ts';
+import { type PresetSettings, presetSchedule } from '../simulator/faults/presets.ts';
 import { situationOf } from '../simulator/run-settings.ts';
 import { generatedLoops, hasRetries } from './generated-loops.ts';
 import { validateFuzzOptions } from './known-options.ts';
@@ -70,16 +67,13 @@ export function scenarios(
     faultsOption === undefined ? mixedSchedules(system, options) : fc.constant(undefined);
   // Validates the preset name now rather than in the first run.
   if (typeof faultsOption === 'string') presetSchedule(instance, faultsOption, 0);
-  const faultsOf = (seed: number): Schedule =>
-    typeof faultsOption === 'string'
-      ? presetSchedule(instance, faultsOption, seed)
-      : (faultsOption ?? []);
   return portable(fc.tuple(scheduleArbitrary, workload, fc.nat())).map(
     ([faults, planned, seed]): GeneratedRun => ({
       seed,
       ...fixedOptions,
-      ...(typeof faultsOption === 'string' ? presetSettings(instance, faultsOption, seed) : {}),
-      faults: faults ?? faultsOf(seed),
+      ...(typeof faultsOption === 'string'
+        ? resolvePreset(system, faultsOption, { seed, ...fixedOptions, ...planned })
+        : { faults: faults ?? faultsOption ?? [] }),
       ...planned,
     }),
   );

@@ -151,6 +151,8 @@ export interface Run {
   readonly workload: Loops | undefined;
   /** Crashes that did not happen because the run never reached their crash point. */
   readonly unreached: readonly (CrashFault | ProcessFault)[];
+  /** The faults that touched no message, write, timer or node, so that the run says nothing about them. */
+  readonly inertFaults: Schedule;
   readonly verdict: Verdict;
   readonly outcome: Outcome;
   /** Why the run is blocked or stuck, why its outcome is unknown, or when it recovers if that is after its end. */

@@ -211,6 +211,8 @@ export function simulate(
     operations,
     workload,
     unreached,
+    // An effect in the continuation counts, since the outcome can depend on it.
+    inertFaults: simulation.inertFaults(faults),
     verdict,
     outcome,
     reason,

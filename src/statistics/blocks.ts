@@ -2,8 +2,10 @@
  * Blocks: the sums and histograms of up to 1,000 runs, without per-run records. Block boundaries are fixed, so the
  * total does not depend on how the blocks are distributed among processes.
  */
+
 import { Digest } from '../model/data/digest.ts';
 import type { PropertyVerdict, Verdict } from '../model/system/property.ts';
+import { countInertRuns, type InertRuns } from '../simulator/faults/inert-faults.ts';
 import type { Outcome } from '../simulator/options.ts';
 import { mergeVerdicts } from '../simulator/verdicts/merge-verdicts.ts';
 import { type Moments, momentsOf } from './estimate.ts';
@@ -23,6 +25,8 @@ export interface Block {
   /** The number of blocked runs for each reason. */
   readonly reasons: Counts<string>;
   readonly unreached: number;
+  /** Absent in the blocks of earlier versions. */
+  readonly inertRuns?: InertRuns;
   readonly properties: readonly PropertyVerdict[];
   readonly violations: readonly BlockViolation[];
   readonly figures: Readonly<Record<string, Moments>>;
@@ -69,6 +73,7 @@ export function blockOf(slices: readonly Slice[], properties: readonly Named[]):
     outcomes: countsOf(runs.map(({ outcome }) => outcome)),
     reasons: countsOf(blocked.map(({ reason = 'for no reason given' }) => reason)),
     unreached: runs.filter(({ unreached }) => unreached > 0).length,
+    inertRuns: countInertRuns(runs.map(({ inert }) => inert)),
     properties: merged.verdicts(),
     violations: collectViolations(runs),
     figures: figuresOf(runs),

@@ -4,12 +4,11 @@ import { validateOptionalList } from '../model/data/fields.ts';
 import type { PropertyVerdict, Verdict } from '../model/system/property.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import { validateSystem } from '../model/system/validate-system.ts';
-import { presetSchedule, presetSettings } from '../simulator/faults/presets.ts';
+import { resolvePreset } from '../simulator/aiming/resolve-preset.ts';
+import { type Inertness, inertnessOf } from '../simulator/faults/inert-faults.ts';
 import { type Seed, validateSeed } from '../simulator/kernel/random.ts';
 import type { Outcome, Run, RunOptions } from '../simulator/options.ts';
-import { prepareSystem } from '../simulator/prepared.ts';
 import { run } from '../simulator/run.ts';
-import { scenarioOf } from '../simulator/run-settings.ts';
 import { type Figures, figuresOf } from './figures.ts';
 import { type DistributionData, Distributions } from './histogram.ts';
 
@@ -33,6 +32,8 @@ export interface RunRecord {
   readonly properties: readonly PropertyVerdict[];
   /** The number of planned crashes whose crash point was never reached. */
   readonly unreached: number;
+  /** Present if some or all of its faults touched nothing. */
+  readonly inert?: Inertness;
   readonly digest: string;
   readonly figures: Figures;
 }
@@ -93,23 +94,18 @@ export function seedOf(seed: Seed, index: number): string {
 export function optionsOfRun(system: AnySystem, options: ManyOptions, seed: string): RunOptions {
   const { runs: _, preset, ...runOptions } = options;
   if (preset === undefined) return { ...runOptions, seed };
-  const selected = scenarioOf(system, options.scenario);
-  // `prepareSystem` caches the instance, so all runs share it.
-  const parameters = { ...selected?.scenario.parameters, ...options.parameters };
-  const { instance } = prepareSystem(system, parameters);
+  const { faults, ...settings } = resolvePreset(system, preset, { ...runOptions, seed });
   return {
-    ...presetSettings(instance, preset, seed),
+    ...settings,
     ...runOptions,
-    faults: [
-      ...presetSchedule(instance, preset, seed),
-      ...validateOptionalList(options.faults, 'the faults'),
-    ],
+    faults: [...faults, ...validateOptionalList(options.faults, 'the faults')],
     seed,
   };
 }
 
 export function recordOf(result: Run, index: number): RunRecord {
   const { verdict, outcome, reason, properties, unreached, digest } = result;
+  const inert = inertnessOf(result);
   return {
     index,
     verdict,
@@ -123,6 +119,7 @@ export function recordOf(result: Run, index: number): RunRecord {
       exercised,
     })),
     unreached: unreached.length,
+    ...(inert && { inert }),
     digest,
     figures: figuresOf(result),
   };

@@ -6,17 +6,16 @@ import {
   type CrashFault,
   type Fault,
   type PresetSettings,
-  presetSchedule,
-  presetSettings,
   type Run,
+  type RunOptions,
   run,
   runFileOf,
   type Schedule,
-  situationOf,
   UserError,
 } from '../../index.ts';
 import { explain } from '../../reports/explanation/explain.ts';
 import { unreachedSentence } from '../../reports/story/framing.ts';
+import { resolvePreset } from '../../simulator/aiming/resolve-preset.ts';
 import { crashPointsOf } from '../../simulator/faults/crash-points.ts';
 import { combineListeners } from '../../simulator/listeners.ts';
 import { hdrHistograms } from '../../statistics/index.ts';
@@ -154,11 +153,15 @@ async function singleRun(
     if (file !== undefined) await assertWritable(file, io);
   const exportRequest = flags.export && traceExport(flags.export, flags);
   const crashes = crashesOf(requests);
-  const { settings, faults: plannedFaults } = await faultsOf(system, flags, io);
-  const faults = [...plannedFaults, ...crashes];
-  rejectManagedCrash(subject, system, runOptionsFromArguments(flags), crashedNodes(faults));
+  const requested = await faultsArgument(flags.faults, io);
   const workloadOptions = await workloadArgument(flags.workload, io);
   const options = { seed, ...runOptionsFromArguments(flags), ...workloadOptions };
+  const { settings, faults: plannedFaults } = faultsOf(system, requested, {
+    ...options,
+    faults: crashes,
+  });
+  const faults = [...plannedFaults, ...crashes];
+  rejectManagedCrash(subject, system, runOptionsFromArguments(flags), crashedNodes(faults));
   const needsTrace = flags.story === true || exportRequest !== undefined || picture !== undefined;
   const { listener: unhandledListener, unheard } = watchUnhandled(system, options);
   const { listener, alertsOf } = withAlertCollector(unhandledListener);
@@ -234,20 +237,14 @@ async function singleRun(
 }
 
 /** The requested fault schedule, plus the latencies that some fault presets generate. */
-async function faultsOf(
+function faultsOf(
   system: AnySystem,
-  flags: SeededArguments,
-  io: Io,
-): Promise<{ readonly faults: Schedule; readonly settings?: PresetSettings }> {
-  const { seed } = flags;
-  const faults = await faultsArgument(flags.faults, io);
-  if (typeof faults !== 'string') return { faults: faults ?? [] };
-  const { instance } = situationOf(system, runOptionsFromArguments(flags));
-  const settings = presetSettings(instance, faults, seed);
-  return {
-    faults: presetSchedule(instance, faults, seed),
-    ...(Object.keys(settings).length === 0 ? {} : { settings }),
-  };
+  requested: string | Schedule | undefined,
+  options: RunOptions,
+): { readonly faults: Schedule; readonly settings?: PresetSettings } {
+  if (typeof requested !== 'string') return { faults: requested ?? [] };
+  const { faults, ...settings } = resolvePreset(system, requested, options);
+  return { faults, ...(Object.keys(settings).length === 0 ? {} : { settings }) };
 }
 
 /**

@@ -1,5 +1,7 @@
 /** The verdict line of simulated runs. It states what the runs did not exercise, so that `holds` is never vacuous. */
+
 import type { PropertyVerdict, Run, Verdict } from '../../index.ts';
+import { noEffectClause } from '../../reports/story/inert-text.ts';
 import { formatCount, pluralize } from './formatting.ts';
 
 interface Verdicts {
@@ -23,7 +25,9 @@ export function nothingEvaluatedMessage(context: string): string {
   return `unknown: no property was evaluated ${context}; add an invariant, or use \`check\` for properties of all runs`;
 }
 
-export function describeRunVerdict({ verdict, properties, metrics, audit }: Run): string {
+export const describeRunVerdict = (run: Run): string => verdictText(run) + noEffectClause(run);
+
+function verdictText({ verdict, properties, metrics, audit }: Run): string {
   const noResponseNote = (conjunction: string) => noResponseClause(metrics.operations, conjunction);
   if (verdict === 'holds')
     return `holds: no property was violated in this run${noResponseNote('but')}${unexercisedClause(properties)}`;

@@ -8,7 +8,6 @@ import type { TraceEntry } from '../../model/relation/trace.ts';
 import { describeValue, type View } from '../../model/system/view.ts';
 import type { Run } from '../../simulator/options.ts';
 import type { Replay } from '../../simulator/replay/replay.ts';
-
 import { actsOf } from './acts.ts';
 import { inApplicationTerms } from './application-trace.ts';
 import { causesEnding, causesParagraphs, type ExplainedReplay } from './causes.ts';
@@ -26,6 +25,7 @@ import {
   unreachedSentence,
   verdictsSentence,
 } from './framing.ts';
+import { inertSentence } from './inert-text.ts';
 import type { Paragraph } from './paragraph.ts';
 import { actSentence } from './sentences.ts';
 import { timersAndDisks } from './timers-and-disks.ts';
@@ -252,8 +252,11 @@ function endingOf(source: TraceSource): readonly string[] {
     // Do not report the outcome after a violation. The run stops there, so a process that is still waiting may not be
     // stuck.
     const endsAtViolation = source.properties.some(({ verdict }) => verdict === 'violated');
+    const unreached = new Set<unknown>(source.unreached);
+    const inert = endsAtViolation ? [] : source.inertFaults.filter((one) => !unreached.has(one));
     sentences.push(
       ...source.unreached.map(unreachedSentence),
+      ...inert.map(inertSentence),
       endsAtViolation
         ? 'The run ends at its first violation.'
         : outcomeSentence(source.outcome, source.reason, end, hadFault, source.metrics.operations),

@@ -51,11 +51,13 @@ export class BusyNodes {
     const schedule = execution.scheduleOf(node);
     const isBusy = schedule.handling !== undefined || isNodeBlocked(execution.node(node));
     if (isBusy || execution.isPaused(schedule)) {
+      this.#faults.inert.touchNode('pause', node);
       schedule.waiting.push(pending);
       return true;
     }
     const { handlingMs } = this.#faults.at(node);
     if (handlingMs === 0 || this.#isProcessed) return false;
+    this.#faults.inert.touchNode('slow', node);
     const end = this.#timeline.now + toMicroseconds(handlingMs);
     schedule.handling = this.#scheduler.reschedule(schedule, pending, end);
     return true;

@@ -53,6 +53,7 @@ export class Deliveries {
       return this.#drop(envelope, 'overflow');
     const linkFaults = faults.link(source, target);
     if (linkFaults?.held === true) {
+      faults.inert.touchMessage('hold', envelope);
       this.#heldBack.push(pending);
       return;
     }
@@ -75,6 +76,7 @@ export class Deliveries {
       !keepsDelivered(network) &&
       duplication > 0 &&
       streams.draw('duplication', linkName) < duplication;
+    if (duplicate) faults.inert.touchMessage('duplication', envelope);
     const isHandled = execution.act(
       target,
       duplicate ? mergeFields(decision, { duplicate }) : decision,
@@ -102,6 +104,8 @@ export class Deliveries {
   }
 
   #drop(envelope: RoutedEnvelope, cause: DropCause): void {
+    if (cause === 'cut' || cause === 'loss')
+      this.#parts.faults.inert.touchMessage(cause === 'cut' ? 'partition' : cause, envelope);
     // A network with set semantics never removes messages, so a loss only means that the message is not delivered.
     if (this.#instance.network.order === 'set') return;
     const { from, to, message } = envelope;

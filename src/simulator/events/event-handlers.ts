@@ -45,6 +45,8 @@ export class EventHandlers {
   readonly #driver: WorkloadDriver | undefined;
   readonly #watch: RunWatch | undefined;
   readonly #alerting: Alerting | undefined;
+  /** The time of the first fault, while it waits for the end of the preparation. */
+  #postponedUntil: number | undefined;
 
   constructor(
     instance: Instance,
@@ -127,12 +129,16 @@ export class EventHandlers {
       case 'durable': {
         const schedule = execution.scheduleOf(pending.node);
         if (execution.isPaused(schedule)) {
+          this.#faults.inert.touchNode('pause', pending.node);
           schedule.waiting.push(pending);
           return;
         }
         schedule.writing = undefined;
         const { id } = schedule.definition;
-        execution.act(pending.node, { type: this.#writeResult(id), node: id });
+        const type = this.#writeResult(id);
+        if (type === 'failWrite') this.#faults.inert.touchNode('failed-write', pending.node);
+        if (type === 'loseForce') this.#faults.inert.touchNode('lost-force', pending.node);
+        execution.act(pending.node, { type, node: id });
         return;
       }
       case 'choice': {
@@ -164,6 +170,8 @@ export class EventHandlers {
         const schedule = execution.scheduleOf(pending.node);
         if (this.#watch?.isReady(pending.at / 1000) === false)
           return this.#timeline.schedule(rescheduled(pending, pending.at + readinessPeriodUs));
+        if (this.#postponedUntil !== undefined)
+          return this.#beginFaultsBefore(pending, this.#postponedUntil);
         if (this.#busy.mustWait(pending.node, pending)) return;
         schedule.operating.delete(pending.position);
         return this.#invoke(pending.node, pending.position);
@@ -176,9 +184,14 @@ export class EventHandlers {
       case 'fault': {
         const isNew = pending.moment === 'begin' && pending.occurrence.fault.fault !== 'heal';
         if (isNew && this.#timeline.isPreparing?.()) return this.#postponeFaults(pending);
+        this.#postponedUntil = undefined;
         const view = () => viewOf(this.#instance, execution.state);
         for (const action of this.#injector.handle(pending, view)) this.#execute(action);
-        for (const index of execution.schedules.keys()) execution.recordStatus(index);
+        for (const [index, { waiting }] of execution.schedules.entries()) {
+          execution.recordStatus(index);
+          // A pause reorders the events that wait already, and alert rules see that the node is not up.
+          if (waiting.length > 0 || this.#alerting) this.#faults.inert.touchNode('pause', index);
+        }
         return;
       }
     }
@@ -192,10 +205,27 @@ export class EventHandlers {
 
   /** The later faults move too, so that all keep their order and lengths. */
   #postponeFaults(first: PendingFault): void {
-    const timeline = this.#timeline;
-    const others = timeline.events.filter(({ kind }) => kind === 'fault');
-    timeline.postpone(new Map(others.map((event) => [event, event.at + readinessPeriodUs])));
-    timeline.schedule(rescheduled(first, first.at + readinessPeriodUs));
+    this.#postponedUntil = first.at + readinessPeriodUs;
+    const times = this.#faultTimes(readinessPeriodUs);
+    // Queued in the past, it stays ahead of the faults that have the same time.
+    const again = rescheduled(first, first.at - 1);
+    this.#timeline.schedule(again);
+    this.#timeline.postpone(times.set(again, this.#postponedUntil));
+  }
+
+  /** The preparation has ended between two polls of the postponed faults. */
+  #beginFaultsBefore(operation: PendingEvent, postponedUntil: number): void {
+    const { now } = this.#timeline;
+    const times = this.#faultTimes(now - postponedUntil);
+    // A continuation discards the crashes that have not begun.
+    this.#postponedUntil = [...times.values()].includes(now) ? now : undefined;
+    if (this.#postponedUntil !== undefined) this.#timeline.postpone(times);
+    this.#timeline.schedule(rescheduled(operation, now));
+  }
+
+  #faultTimes(shiftUs: number): Map<PendingEvent, number> {
+    const faults = this.#timeline.events.filter(({ kind }) => kind === 'fault');
+    return new Map(faults.map((event) => [event, event.at + shiftUs]));
   }
 
   /** Gives the event to the real process of a node, unless it is down or has no use for it. */
@@ -221,8 +251,11 @@ export class EventHandlers {
         return execution.restart(action.node);
       case 'repair': {
         const { failedWrite, unreadable } = this.#faults.node(action.node);
-        const isRepaired = failedWrite === 0 && !unreadable;
-        if (isRepaired && this.#scheduleOf(action.node).awaitsDisk) execution.restart(action.node);
+        const { awaitsDisk, definition } = this.#scheduleOf(action.node);
+        if (!awaitsDisk) return;
+        if (failedWrite === 0 && !unreadable) return execution.restart(action.node);
+        for (const kind of ['failed-write', 'read-error'] as const)
+          this.#faults.inert.touchNode(kind, definition.index);
         return;
       }
       case 'resume':

@@ -192,7 +192,7 @@ export class Execution {
     if (node.up) return;
     const schedule = this.scheduleOf(index);
     schedule.awaitsDisk = this.#parts.faults.node(id).unreadable;
-    if (schedule.awaitsDisk) return;
+    if (schedule.awaitsDisk) return this.#parts.faults.inert.touchNode('read-error', index);
     const tail = this.#drawSurvivingTail(schedule, tailLength(node.disk));
     this.#parts.recorder.restarted(index);
     this.act(index, { type: 'restart', node: id, tail });
@@ -259,7 +259,8 @@ export class Execution {
   #afterCrash(node: number, fault: FatalFault): void {
     const schedule = this.scheduleOf(node);
     this.#invalidateEvents(node);
-    const { timeline } = this.#parts;
+    const { timeline, faults } = this.#parts;
+    faults.inert.touch(fault);
     schedule.tail = fault.fault === 'crash' ? fault.tail : 'kept';
     if (fault.fault === 'kill')
       timeline.schedule({ at: timeline.now, kind: 'fault', occurrence: { fault }, moment: 'turn' });

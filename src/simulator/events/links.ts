@@ -12,6 +12,7 @@ import { type LinkRule, regionalDistribution } from '../../model/situation/laten
 import type { Instance } from '../../model/system/instance.ts';
 import { isQueue, keepsDelivered, laneOf, mayBeLost } from '../../model/system/network.ts';
 import type { LinkFaults } from '../faults/active-faults.ts';
+import type { InertFaults } from '../faults/inert-faults.ts';
 import type { Streams } from '../kernel/random.ts';
 import { sample, toMicroseconds } from '../kernel/sampling.ts';
 import type { RunSettings } from '../run-settings.ts';
@@ -37,11 +38,13 @@ export class Links {
   readonly #instance: Instance;
   readonly #settings: RunSettings;
   readonly #streams: Streams;
+  readonly #inert: InertFaults;
   readonly #links: (Link | undefined)[] = [];
   /** On a FIFO network, the arrival time of the last message of each queue. */
   readonly #lastArrivalByQueue = new Map<number, number>();
 
-  constructor(instance: Instance, settings: RunSettings, streams: Streams) {
+  constructor(instance: Instance, settings: RunSettings, streams: Streams, inert: InertFaults) {
+    this.#inert = inert;
     this.#instance = instance;
     this.#settings = settings;
     this.#streams = streams;
@@ -73,7 +76,12 @@ export class Links {
     if (faults !== undefined) {
       for (const delay of faults.delays)
         latency += this.#streams.duration('delay', link.name, delay);
-      for (const fault of faults.packetLosses) latency += this.#retransmissionDelay(fault, link);
+      if (faults.delays.length > 0) this.#inert.touchMessage('delay', envelope);
+      for (const fault of faults.packetLosses) {
+        const delay = this.#retransmissionDelay(fault, link);
+        if (delay > 0) this.#inert.touch(fault);
+        latency += delay;
+      }
     }
     return { at: this.#orderedArrival(envelope, link, departure + latency), overflows: false };
   }

@@ -55,7 +55,7 @@ export class Scheduler {
     faults: ActiveFaults,
     driver: WorkloadDriver | undefined,
   ) {
-    this.links = new Links(instance, settings, streams);
+    this.links = new Links(instance, settings, streams, faults.inert);
     this.#settings = settings;
     this.#timeline = timeline;
     this.#driver = driver;
@@ -98,6 +98,7 @@ export class Scheduler {
     if (schedule.writing !== undefined || state.disk.writes.length === 0) return;
     const { id } = schedule.definition;
     const slowness = this.#faults.at(node).diskSlowness;
+    this.#faults.inert.touchNode('slow-disk', node);
     const duration =
       this.#drawDuration(schedule, 'disk', id, this.#settings.forceLatency) * slowness;
     const at = this.#timeline.writeEnd(node, Math.round(duration));
@@ -171,8 +172,11 @@ export class Scheduler {
     owner: string,
     distribution: Distribution,
   ): number {
-    const { slowness } = this.#faults.at(schedule.definition.index);
-    return Math.round(this.#streams.duration(purpose, owner, distribution) * slowness);
+    const { index } = schedule.definition;
+    const { slowness } = this.#faults.at(index);
+    const duration = this.#streams.duration(purpose, owner, distribution);
+    if (duration > 0) this.#faults.inert.touchNode('slow', index);
+    return Math.round(duration * slowness);
   }
 
   #arm(node: number, schedule: NodeSchedule, process: Address, timer: Timer): void {
@@ -186,9 +190,12 @@ export class Scheduler {
       slowness !== 1 &&
       definitionOf(schedule.definition, process).process.work?.includes(timer.delay) === true;
     const delay = isSlowed ? Math.round(sampledDelay * slowness) : sampledDelay;
+    if (isSlowed) this.#faults.inert.touchNode('slow', node);
     const armedAt = schedule.clock?.elapsed ?? this.#timeline.now;
     const deadline = armedAt + delay;
     const at = schedule.clock?.virtualTimeOf(deadline) ?? deadline;
+    if (schedule.clock !== undefined)
+      this.#faults.inert.touchClock(node, Math.min(at, this.#timeline.now + delay));
     let armed = schedule.timers.get(process);
     if (armed === undefined) {
       armed = new Map();
@@ -240,6 +247,8 @@ export class Scheduler {
   rescaleWrite(schedule: NodeSchedule, factor: number): void {
     const { writing } = schedule;
     if (writing === undefined || writing.at <= this.#timeline.now) return;
+    for (const kind of ['slow', 'slow-disk'] as const)
+      this.#faults.inert.touchNode(kind, schedule.definition.index);
     this.reschedule(
       schedule,
       writing,
@@ -252,10 +261,15 @@ export class Scheduler {
     const clock = schedule.clock ?? new NodeClock(() => this.#timeline.now);
     schedule.clock = clock;
     change(clock);
+    const { inert } = this.#faults;
+    if (schedule.hasClock) inert.touchClock(schedule.definition.index, this.#timeline.now);
     for (const armed of schedule.timers.values())
-      for (const pending of armed.values())
-        if (pending !== schedule.handling)
-          this.reschedule(schedule, pending, clock.virtualTimeOf(pending.deadline));
+      for (const pending of armed.values()) {
+        if (pending === schedule.handling) continue;
+        const at = clock.virtualTimeOf(pending.deadline);
+        inert.touchClock(pending.node, Math.min(at, pending.at));
+        this.reschedule(schedule, pending, at);
+      }
   }
 }
 

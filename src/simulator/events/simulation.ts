@@ -320,6 +320,11 @@ export class Simulation {
     ];
   }
 
+  /** The faults of the schedule that have touched nothing so far. */
+  inertFaults(schedule: Schedule): Schedule {
+    return this.#faults.inert.among(schedule, this.now);
+  }
+
   /** Whether a node is paused or messages are held at the end, which makes the outcome inconclusive. */
   get isSuspended(): boolean {
     return this.#faults

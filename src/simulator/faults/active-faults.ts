@@ -8,6 +8,7 @@ import type {
   ProcessFault,
 } from '../../model/situation/faults.ts';
 import type { Instance } from '../../model/system/instance.ts';
+import { InertFaults } from './inert-faults.ts';
 
 /** One occurrence of a fault. A fault that repeats has several. */
 export interface Occurrence<T = LastingFault> {
@@ -60,6 +61,7 @@ export type FaultReporter = (fault: LastingFault | ProcessFault, isActive: boole
 
 export class ActiveFaults {
   readonly report: FaultReporter;
+  readonly inert: InertFaults;
   readonly #instance: Instance;
   readonly #active = new Map<Occurrence, LinkList | undefined>();
   /** The faults of each link, at index source * nodes + target. */
@@ -68,6 +70,7 @@ export class ActiveFaults {
 
   constructor(instance: Instance, report: FaultReporter) {
     this.report = report;
+    this.inert = new InertFaults(instance);
     this.#instance = instance;
     this.#nodes = Array.from(instance.nodes, () => noFaults);
   }
@@ -75,6 +78,7 @@ export class ActiveFaults {
   /** Activates a fault on `links`; undefined means all links. */
   begin(occurrence: Occurrence, links: LinkList | undefined): void {
     this.#active.set(occurrence, links);
+    this.inert.watch(occurrence.fault, links);
     this.report(occurrence.fault, true);
     this.#combine(occurrence);
   }
@@ -83,6 +87,7 @@ export class ActiveFaults {
   end(occurrence: Occurrence): LinkList {
     const links = this.#active.get(occurrence) ?? [];
     if (this.#active.delete(occurrence)) this.report(occurrence.fault, false);
+    this.inert.unwatch(occurrence.fault);
     this.#combine(occurrence);
     return links;
   }

@@ -1,4 +1,5 @@
 /** Finds the nodes that may crash. A system's `boundary` can exclude a node from failing. */
+import { memoize } from '../../model/data/memoize.ts';
 import type { NodeId } from '../../model/machine/effects.ts';
 import { apply, initialState } from '../../model/relation/relation.ts';
 import { viewOf } from '../../model/relation/state-view.ts';
@@ -7,7 +8,7 @@ import type { Instance } from '../../model/system/instance.ts';
 /**
  * The nodes whose crash leaves the initial state within the system's `boundary`, outside which no property is checked.
  */
-export function failingNodes(instance: Instance): readonly NodeId[] {
+export const failingNodes = memoize((instance: Instance): readonly NodeId[] => {
   const ids = instance.nodes.map(({ id }) => id);
   const { boundary } = instance.system;
   if (boundary === undefined) return ids;
@@ -23,4 +24,4 @@ export function failingNodes(instance: Instance): readonly NodeId[] {
     }
   };
   return ids.filter(isWithinBoundary);
-}
+});

@@ -28,7 +28,7 @@ import type { Timeline } from '../kernel/timeline.ts';
 import type { ActiveFaults, Occurrence } from './active-faults.ts';
 import { isProcessFault } from './catalogue.ts';
 import type { FatalFault } from './crash-points.ts';
-import { currentLeader, targetsLeader } from './leader.ts';
+import { currentLeaders, targetsLeader } from './leader.ts';
 import { chosenLinks } from './partitions.ts';
 import { ProcessFaults } from './process-faults.ts';
 
@@ -70,7 +70,7 @@ export class Injector {
     this.#active = active;
     this.#streams = streams;
     this.#timeline = timeline;
-    this.processes = new ProcessFaults(instance, timeline, active.report);
+    this.processes = new ProcessFaults(instance, timeline, active);
   }
 
   /** Schedules the faults that have a start time. Returns the crashes that are triggered by a crash point instead. */
@@ -126,6 +126,7 @@ export class Injector {
       else yield { type: 'restart', node: fault.node };
     } else if (fault.fault === 'restart') {
       const { node, mark } = fault;
+      if (mark !== undefined || !view().isUp(node)) this.#active.inert.touch(fault);
       if (mark !== undefined && moment === 'begin')
         yield { type: 'crash', fault: { fault: 'crash', node } };
       else yield { type: 'restart', node };
@@ -157,9 +158,11 @@ export class Injector {
 
   /** If there is no leader, the crash waits until there is one. */
   *#crashLeader(fault: CrashFault, at: number, view: () => View): Actions {
-    const node = currentLeader(this.#instance, view());
-    if (node !== undefined) yield { type: 'crash', fault: { ...fault, node } };
-    else {
+    const [node] = currentLeaders(this.#instance, view());
+    if (node !== undefined) {
+      this.#active.inert.touch(fault);
+      yield { type: 'crash', fault: { ...fault, node } };
+    } else {
       const retryAt = at + toMicroseconds(1);
       this.#timeline.schedule({
         at: retryAt,

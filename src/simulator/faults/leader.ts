@@ -12,7 +12,7 @@ export const targetsLeader = ({ nodes }: Instance, fault: Fault): boolean =>
 
 export function validateLeaderCrash(instance: Instance, fault: Fault, name: string): void {
   const { system } = instance;
-  if (system.primaries === undefined && livenessOf(instance).length === 0)
+  if (!declaresLeaders(instance))
     throw new UserError(
       `${name}: "${system.name}" has no node "leader", and does not say which node leads; name a node, or declare \`primaries\``,
       'invalid-faults',
@@ -24,11 +24,13 @@ export function validateLeaderCrash(instance: Instance, fault: Fault, name: stri
     );
 }
 
-export function currentLeader(instance: Instance, view: View): NodeId | undefined {
+export const declaresLeaders = (instance: Instance): boolean =>
+  instance.system.primaries !== undefined || livenessOf(instance).length > 0;
+
+export function currentLeaders(instance: Instance, view: View): readonly NodeId[] {
   const declared: readonly NodeId[] | undefined = instance.system.primaries?.(view);
-  if (declared !== undefined) return declared.find((node) => view.isUp(node));
-  const leading = livenessOf(instance).find((declaration) =>
-    declaration.leads(view, declaration.address),
-  );
-  return leading && nodeOfAddress(leading.address);
+  if (declared !== undefined) return declared.filter((node) => view.isUp(node));
+  return livenessOf(instance)
+    .filter((declaration) => declaration.leads(view, declaration.address))
+    .map(({ address }) => nodeOfAddress(address));
 }

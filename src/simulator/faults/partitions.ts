@@ -67,7 +67,7 @@ function linksBetweenGroups(
   );
 }
 
-function linksOfShape(
+export function linksOfShape(
   instance: Instance,
   shape: PartitionShape,
   order: readonly NodeId[],

@@ -21,15 +21,15 @@ export interface Preset {
 /** The settings of a run that a preset draws in addition to faults. */
 export type PresetSettings = Partial<Omit<Profile, 'faults'>>;
 
-/** The presets by name. Most faults end within 1 s, so that the system has time to recover. */
+/** The presets by name. Most faults last at most 1 s, so that the system has time to recover. */
 export const presets: Readonly<Record<string, Preset>> = {
   none: { description: 'no faults', make: () => [] },
   loss: {
-    description: 'a fifth of all messages is lost in the first second',
+    description: 'a fifth of all messages is lost for a second',
     make: () => [{ fault: 'loss', probability: 0.2, atMs: 0, forMs: 1000 }],
   },
   duplication: {
-    description: 'a third of all messages arrives twice in the first second',
+    description: 'a third of all messages arrives twice for a second',
     make: () => [{ fault: 'duplication', probability: 0.33, atMs: 0, forMs: 1000 }],
   },
   'loss-and-duplication': {
@@ -40,7 +40,7 @@ export const presets: Readonly<Record<string, Preset>> = {
     ],
   },
   crash: {
-    description: 'a random node crashes in the first 100 ms and restarts',
+    description: 'a node crashes and restarts',
     make: (instance, seed) => {
       const { draw, node } = presetRandom(instance, seed, 'crash');
       return [
@@ -54,14 +54,14 @@ export const presets: Readonly<Record<string, Preset>> = {
     },
   },
   'crash-for-ever': {
-    description: 'a random node crashes in the first 100 ms and stays down',
+    description: 'a node crashes and stays down',
     make: (instance, seed) => {
       const { draw, node } = presetRandom(instance, seed, 'crash');
       return [{ fault: 'crash', node: node(), atMs: roundMs(100 * draw()) }];
     },
   },
   partition: {
-    description: 'a random node is disconnected in the first 100 ms, and reconnected later',
+    description: 'a node is disconnected, and reconnected later',
     make: (instance, seed) => {
       const { draw, node } = presetRandom(instance, seed, 'partition');
       const isolated = node();
@@ -76,8 +76,7 @@ export const presets: Readonly<Record<string, Preset>> = {
     },
   },
   'one-way': {
-    description:
-      'a one-way partition: for a while a random node receives messages, but its own are lost',
+    description: 'a one-way partition: for a while a node receives messages, but its own are lost',
     make: (instance, seed) => {
       const { node, soon } = presetRandom(instance, seed, 'one-way');
       return [{ fault: 'partition', groups: [[node()]], direction: 'out', ...soon() }];
@@ -94,7 +93,7 @@ export const presets: Readonly<Record<string, Preset>> = {
   ),
   primaries: shapePreset('primaries', 'the current coordinators or leaders are disconnected'),
   flapping: {
-    description: 'a random node is disconnected and reconnected repeatedly in the first second',
+    description: 'a node is disconnected and reconnected repeatedly for a second',
     make: (instance, seed) => {
       const { draw, node } = presetRandom(instance, seed, 'flapping');
       const everyMs = roundMs(40 + 100 * draw());
@@ -106,7 +105,7 @@ export const presets: Readonly<Record<string, Preset>> = {
     },
   },
   hold: {
-    description: 'the messages of a random node are held for a while and delivered late',
+    description: 'the messages of a node are held for a while and delivered late',
     make: (instance, seed) => {
       const { node, soon } = presetRandom(instance, seed, 'hold');
       return [{ fault: 'hold', groups: [[node()]], ...soon() }];
@@ -118,19 +117,17 @@ export const presets: Readonly<Record<string, Preset>> = {
     make: (instance, seed) => swizzle(instance, seed),
   },
   delay: {
-    description: 'messages take up to 100 ms longer in the first second',
+    description: 'messages take up to 100 ms longer for a second',
     make: () => [
       { fault: 'delay', by: { kind: 'uniform', minMs: 0, maxMs: 100 }, atMs: 0, forMs: 1000 },
     ],
   },
   'packet-loss': {
-    description:
-      'a tenth of all packets is lost in the first second, and sent again after 200 ms (TCP)',
+    description: 'a tenth of all packets is lost for a second, and sent again after 200 ms (TCP)',
     make: () => [{ fault: 'packet-loss', probability: 0.1, atMs: 0, forMs: 1000 }],
   },
   pause: {
-    description:
-      'a random node is paused for a while, and then handles everything that has arrived',
+    description: 'a node is paused for a while, and then handles everything that has arrived',
     make: (instance, seed) => {
       const { node, soon } = presetRandom(instance, seed, 'pause');
       return [{ fault: 'pause', node: node(), ...soon() }];
@@ -138,14 +135,14 @@ export const presets: Readonly<Record<string, Preset>> = {
   },
   slow: {
     description:
-      'the work of a random node takes ten times as long in the first second, and each event 5 ms more',
+      'the work of a node takes ten times as long for a second, and each event 5 ms more',
     make: (instance, seed) => {
       const { node } = presetRandom(instance, seed, 'slow');
       return [{ fault: 'slow', node: node(), factor: 10, handlingMs: 5, atMs: 0, forMs: 1000 }];
     },
   },
   'slow-disk': {
-    description: 'forced writes of a random node take fifty times as long in the first second',
+    description: 'forced writes of a node take fifty times as long for a second',
     make: (instance, seed) => {
       const { node } = presetRandom(instance, seed, 'slow-disk');
       return [{ fault: 'slow-disk', node: node(), factor: 50, atMs: 0, forMs: 1000 }];
@@ -185,14 +182,14 @@ export const presets: Readonly<Record<string, Preset>> = {
     },
   },
   'torn-record': {
-    description: 'a random node crashes in the first 100 ms with a torn write of its last record',
+    description: 'a node crashes with a torn write of its last record',
     make: (instance, seed) => {
       const { node, soon } = presetRandom(instance, seed, 'torn-record');
       return [{ fault: 'crash', node: node(), tail: 'torn', ...soon() }];
     },
   },
   'disk-loss': {
-    description: 'a random node crashes in the first 100 ms and restarts without its disk',
+    description: 'a node crashes and restarts without its disk',
     isBeyond: true,
     make: (instance, seed) => {
       const { node, soon } = presetRandom(instance, seed, 'disk-loss');
@@ -200,14 +197,14 @@ export const presets: Readonly<Record<string, Preset>> = {
     },
   },
   'full-disk': {
-    description: 'forced writes of a random node fail for a while',
+    description: 'forced writes of a node fail for a while',
     make: (instance, seed) => {
       const { node, soon } = presetRandom(instance, seed, 'full-disk');
       return [{ fault: 'failed-write', node: node(), ...soon() }];
     },
   },
   'read-error': {
-    description: 'a random node crashes in the first 100 ms and cannot read its disk for a while',
+    description: 'a node crashes and cannot read its disk for a while',
     make: (instance, seed) => {
       const { node, soon } = presetRandom(instance, seed, 'read-error');
       const unreadableNode = node();
@@ -219,7 +216,7 @@ export const presets: Readonly<Record<string, Preset>> = {
     },
   },
   'lost-force': {
-    description: 'a random node crashes and loses writes that its disk had acknowledged',
+    description: 'a node crashes and loses writes that its disk had acknowledged',
     isBeyond: true,
     make: (instance, seed) => {
       const { node, soon } = presetRandom(instance, seed, 'lost-force');
@@ -279,7 +276,10 @@ export const presets: Readonly<Record<string, Preset>> = {
   },
 };
 
-/** The preset's schedule for the system. Throws a {@link UserError} for an unknown name. */
+/**
+ * The preset's faults as they are drawn: at random nodes, at the start of a run. `optionsOfRun` moves them into the
+ * system's work. Throws a {@link UserError} for an unknown name.
+ */
 export function presetSchedule(instance: Instance, name: string, seed: Seed): Schedule {
   const schedule = presetOf(name).make(instance, seed);
   const crashableNodes = failingNodes(instance);

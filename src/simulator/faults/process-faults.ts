@@ -12,7 +12,8 @@ import type { NodeRole } from '../../model/system/opaque-execution.ts';
 import { type PendingEvent, rescheduled } from '../kernel/pending.ts';
 import { toMicroseconds } from '../kernel/sampling.ts';
 import type { Timeline } from '../kernel/timeline.ts';
-import type { FaultReporter } from './active-faults.ts';
+import type { ActiveFaults, FaultReporter } from './active-faults.ts';
+import type { InertFaults } from './inert-faults.ts';
 
 export const defaultGraceMs = 30_000;
 
@@ -42,6 +43,7 @@ export class ProcessFaults {
   readonly #instance: Instance;
   readonly #timeline: Timeline;
   readonly #report: FaultReporter;
+  readonly #inert: InertFaults;
   /** The faults that wait for an arrival, with the number of arrivals still to come. */
   readonly #awaiting = new Map<ProcessFault, number>();
   /** A retransmission does not count again. */
@@ -50,7 +52,8 @@ export class ProcessFaults {
   /** The errors that wait for a call that can fail. */
   readonly #errors = new Set<ProcessFault>();
 
-  constructor(instance: Instance, timeline: Timeline, report: FaultReporter) {
+  constructor(instance: Instance, timeline: Timeline, { report, inert }: ActiveFaults) {
+    this.#inert = inert;
     this.#report = report;
     this.#instance = instance;
     this.#timeline = timeline;
@@ -75,6 +78,7 @@ export class ProcessFaults {
       const failure = enabled.find(({ event }) => event.type === 'FAIL');
       if (fault.node !== node || failure === undefined) continue;
       this.#errors.delete(fault);
+      this.#inert.touch(fault);
       return failure;
     }
     return undefined;
@@ -100,6 +104,7 @@ export class ProcessFaults {
       followsSignal ||= fault.point?.moment === 'before';
       if (fault.fault === 'stall') {
         this.#report(fault, true);
+        this.#inert.touch(fault);
         const until = this.#lastFor(fault, fault.forMs);
         this.#stalledUntil.set(link, Math.max(until, this.#stalledUntil.get(link) ?? 0));
       } else this.begin(fault, { peer, connection: segment.connection });
@@ -115,6 +120,7 @@ export class ProcessFaults {
     if (fault.fault === 'stall') this.awaitArrival(fault);
     else for (const isActive of [true, false]) this.#report(fault, isActive);
     if (fault.fault === 'error') this.#errors.add(fault);
+    else if (fault.fault !== 'stall') this.#inert.touch(fault);
     if (fault.fault === 'reset') this.signal(fault.node, { type: 'fault.reset', ...target });
     if (fault.fault !== 'terminate') return;
     const { node, graceMs = defaultGraceMs, forMs } = fault;

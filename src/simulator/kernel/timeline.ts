@@ -37,7 +37,7 @@ export class Timeline {
   /** A timeline that steers a run may decide an immediate choice, which is otherwise drawn. */
   decide?(node: number, enabled: readonly Choice[]): Choice | undefined;
 
-  /** Gives scheduled events later times. A timer is known by its identity, so they change in place. */
+  /** Gives scheduled events other times. A timer is known by its identity, so they change in place. */
   postpone(times: ReadonlyMap<PendingEvent, number>): void {
     const all = Array.from({ length: this.#queue.size }, () => this.#queue.pop() as PendingEvent);
     for (const [event, at] of times) Object.assign(event, { at });

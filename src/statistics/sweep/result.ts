@@ -1,5 +1,7 @@
 /** The result of a sweep, as plain data. */
+
 import type { Verdict } from '../../model/system/property.ts';
+import { countInertRuns, type InertRuns } from '../../simulator/faults/inert-faults.ts';
 import { type MetricName, metricNames, metricOf } from './metrics.ts';
 import { type Objectives, objectiveMetrics } from './objectives.ts';
 import type { Setting, SweepPlan } from './plan.ts';
@@ -23,6 +25,8 @@ export interface Measured {
   }[];
   /** The first run whose verdict is unknown, and why. */
   readonly unknown?: { readonly reason: string; readonly firstRun: number };
+  /** Present if a fault touched nothing in some run. */
+  readonly inertRuns?: InertRuns;
 }
 
 export interface SettingResult extends Measured {
@@ -90,6 +94,7 @@ function measure(objectives: Objectives, parameters: Setting, runs: Runs): Measu
     ...objectiveMetrics(objectives),
   ];
   const intervals = names.map((name) => [name, intervalOf(metricOf(name), runs, confidence)]);
+  const inertRuns = countInertRuns(runs.map(({ inert }) => inert));
   return {
     parameters,
     runs: runs.length,
@@ -98,6 +103,7 @@ function measure(objectives: Objectives, parameters: Setting, runs: Runs): Measu
       const violating = runs.filter(({ violated }) => violated.includes(property));
       return { property, runs: violating.length, firstRun: (violating[0] as RunSample).index };
     }),
+    ...(inertRuns.all + inertRuns.some > 0 && { inertRuns }),
     ...(doubtful && {
       unknown: { reason: doubtful.doubt ?? doubtful.vacuity ?? '', firstRun: doubtful.index },
     }),

@@ -2,6 +2,7 @@
 
 import { endToEnd } from '../../model/system/meter.ts';
 import type { AnySystem } from '../../model/system/system.ts';
+import { type Inertness, inertnessOf } from '../../simulator/faults/inert-faults.ts';
 import type { BacklogMetrics } from '../../simulator/metrics/backlog.ts';
 import type { Durations, Histograms } from '../../simulator/metrics/durations.ts';
 import type { ServiceMetrics } from '../../simulator/metrics/metrics.ts';
@@ -44,6 +45,8 @@ export interface RunSample extends RequestSample {
   readonly doubt?: string;
   /** For real services: why the run has tested nothing. */
   readonly vacuity?: string;
+  /** Present if some or all of its faults touched nothing. */
+  readonly inert?: Inertness;
   readonly messages: number;
   /** Absent if no request aborted. */
   readonly aborted?: number;
@@ -90,6 +93,7 @@ function sampleRun(system: AnySystem, options: ManyOptions, index: number): RunS
   const violated = properties.filter((property) => property.verdict === 'violated');
   const undecided = verdict === 'unknown' ? 'a property could not be decided' : undefined;
   const doubt = audit === undefined ? undecided : audit.doubt;
+  const inert = inertnessOf(result);
   return {
     index,
     violated:
@@ -98,6 +102,7 @@ function sampleRun(system: AnySystem, options: ManyOptions, index: number): RunS
         : violated.map(({ name }) => name),
     ...(doubt !== undefined && { doubt }),
     ...(audit?.vacuity !== undefined && { vacuity: audit.vacuity }),
+    ...(inert && { inert }),
     requests: arrived,
     decided: availability === null ? 0 : inTime === 0 ? arrived : Math.round(inTime / availability),
     inTime,

@@ -1,4 +1,5 @@
 /** The dashboard of a run as one HTML file. Its size depends on the number of services, not on that of requests. */
+
 import { formatDuration } from '../../model/data/format-duration.ts';
 import { formatCount } from '../../reports/page/cells.ts';
 import {
@@ -13,6 +14,7 @@ import {
   withTone,
 } from '../../reports/page/document.ts';
 import { htmlOf } from '../../reports/page/html.ts';
+import { inertSentence } from '../../reports/story/inert-text.ts';
 import type { RequestMetrics } from '../../simulator/metrics/requests.ts';
 import type { Run } from '../../simulator/options.ts';
 import { minGrowth } from './backlogs.ts';
@@ -52,7 +54,11 @@ export async function dashboardPage(
   const blocks = [
     paragraph(summary(run), 'lead'),
     ...(parameters.length > 0 ? [paragraph(parameters.join(' '), 'note')] : []),
-    list([...findings(run, dashboard), ...alertFindings(run, dashboard)]),
+    list([
+      ...run.inertFaults.map(inertSentence),
+      ...findings(run, dashboard),
+      ...alertFindings(run, dashboard),
+    ]),
   ];
   if (rows.length > 1 || (rows.length === 0 && tracks.length > 0)) {
     const overview = await stackedChart(dashboard, 'The state of each service', (size) => [

@@ -1,5 +1,7 @@
 /** What a sweep has found, in sentences: violations first, then the answer to the objectives, then what limits it. */
+
 import type { Verdict } from '../../model/system/property.ts';
+import { describeInertRuns } from '../../reports/story/inert-text.ts';
 import { type MetricName, metricOf, splitMetric } from '../../statistics/sweep/metrics.ts';
 import { objectiveMetrics } from '../../statistics/sweep/objectives.ts';
 import { hasObjectives, type Setting } from '../../statistics/sweep/plan.ts';
@@ -32,8 +34,24 @@ export function sweepFindings(result: SweepResult): readonly SweepFinding[] {
   return [
     ...violations(result),
     ...(result.complete && hasObjectives(result) ? answers(result) : []),
+    ...inertFaults(result),
     ...limits(result),
   ];
+}
+
+function inertFaults(result: SweepResult): readonly SweepFinding[] {
+  const settings = result.settings.filter(({ inertRuns }) => inertRuns !== undefined);
+  const total = { all: 0, some: 0, runs: 0 };
+  for (const { inertRuns, runs } of settings) {
+    total.all += inertRuns?.all ?? 0;
+    total.some += inertRuns?.some ?? 0;
+    total.runs += runs;
+  }
+  const counts = describeInertRuns(total, total.runs);
+  if (counts === undefined) return [];
+  const which =
+    settings.length < result.settings.length ? ` with ${namesOf(result, settings)}` : '';
+  return [{ label: 'Faults', text: `Of the faults${which}, ${counts}.` }];
 }
 
 const nameOf = (result: SweepResult, { parameters }: Measured): string =>

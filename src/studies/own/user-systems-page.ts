@@ -62,7 +62,7 @@ export function userSystemsPage({
     title: `${systems.join(', ')} under faults`,
     blocks: [
       paragraph(
-        'Each system was run with the same seeds under the same faults, in addition to any of its default scenario. A cell links to one of its runs.',
+        'Each system was run with the same seeds under the same kinds of faults, aimed at its own requests, in addition to any of its default scenario. A cell links to one of its runs.',
         'lead',
       ),
       table(

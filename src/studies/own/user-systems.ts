@@ -2,12 +2,19 @@
  * Compares the user's systems: how each behaves under the same faults, and what the checker finds. Each system is
  * judged against the properties that it declares.
  */
+
 import { type CheckResult, check, type Progress } from '../../checker/index.ts';
 import type { RunFile } from '../../model/relation/trace.ts';
 import { mergeAudits } from '../../model/system/opaque-execution.ts';
 import type { PropertyVerdict, Verdict } from '../../model/system/property.ts';
 import { describeScope } from '../../model/system/scope.ts';
 import type { AnySystem } from '../../model/system/system.ts';
+import { noEffectInRunsClause } from '../../reports/story/inert-text.ts';
+import {
+  countInertRuns,
+  type InertRuns,
+  inertnessOf,
+} from '../../simulator/faults/inert-faults.ts';
 import { presets } from '../../simulator/faults/presets.ts';
 import type { Run } from '../../simulator/options.ts';
 import { type Replay, replay } from '../../simulator/replay/replay.ts';
@@ -29,11 +36,13 @@ export interface FaultCell {
   readonly violated: number;
   /** Runs that ended with unfinished work. */
   readonly unfinished: number;
+  /** Absent in the data of earlier versions. */
+  readonly inertRuns?: InertRuns;
   /** For real services: why some run cannot be trusted, or why none has tested anything. */
   readonly unknown?: string;
   /** Violated properties by name. */
   readonly properties: readonly string[];
-  /** The example run: the first that violates a property, else one that did not finish, else the first. */
+  /** The example run: the first that violates a property, else one that did not finish, else one with an effective fault. */
   readonly seed: string;
 }
 
@@ -90,7 +99,11 @@ export function measureFaults(
   const unfinished = results.filter(
     (result) => result.verdict !== 'violated' && result.outcome !== 'recovered',
   );
-  const exampleRun = violated[0] ?? unfinished[0] ?? (results[0] as Run);
+  const exampleRun =
+    violated[0] ??
+    unfinished[0] ??
+    results.find((result) => inertnessOf(result) !== 'all') ??
+    (results[0] as Run);
   const seed = String(exampleRun.seed);
   const names = violated.flatMap(({ properties }) =>
     properties.filter(({ verdict }) => verdict === 'violated').map(({ name }) => name),
@@ -106,6 +119,7 @@ export function measureFaults(
     runs,
     violated: violated.length,
     unfinished: unfinished.length,
+    inertRuns: countInertRuns(results.map(inertnessOf)),
     properties: [...new Set(names)],
     seed,
     shown: run(system, { ...optionsOfRun(system, options, seed), trace: true }),
@@ -183,10 +197,11 @@ export function cellVerdict({ violated, unknown }: FaultCell): Verdict {
 }
 
 /** Summarizes a cell, such as `holds`, `violated in 3 of 20` or `holds, 5 of 20 do not finish`. */
-export function cellSummary({ violated, unfinished, unknown, runs }: FaultCell): string {
+export function cellSummary({ violated, unfinished, unknown, runs, inertRuns }: FaultCell): string {
   if (violated > 0) return `violated in ${violated} of ${runs}`;
   if (unknown !== undefined) return `unknown: ${unknown.split(':')[0]}`;
-  return unfinished > 0 ? `holds, ${unfinished} of ${runs} do not finish` : 'holds';
+  const held = unfinished > 0 ? `holds, ${unfinished} of ${runs} do not finish` : 'holds';
+  return held + noEffectInRunsClause(inertRuns, runs);
 }
 
 export function presetDescription(preset: string): string {

@@ -228,6 +228,11 @@ export const fasterScenarios = {
       'An acceptor is paused for 600 ms after all votes have arrived: a leader takes over.',
     faults: [{ fault: 'pause', node: 'a1', atMs: 36, forMs: 600 }],
   },
+  'acceptor-storage-loss': {
+    ...scenarios['acceptor-storage-loss'],
+    description: 'Both acceptors lose their disks: the votes are lost.',
+    faults: scenarios['acceptor-storage-loss'].faults.filter(({ node }) => node !== 'leader1'),
+  },
   cascade: {
     ...scenarios.cascade,
     description:
