@@ -1,7 +1,9 @@
 /** The total over many runs: the sum of their blocks, with a confidence interval for each proportion and mean. */
+
 import type { Schedule } from '../model/situation/faults.ts';
 import type { Instance } from '../model/system/instance.ts';
 import type { PropertyVerdict, Verdict } from '../model/system/property.ts';
+import type { InertRuns } from '../simulator/faults/inert-faults.ts';
 import type { Seed } from '../simulator/kernel/random.ts';
 import type { Durations } from '../simulator/metrics/durations.ts';
 import type { Outcome } from '../simulator/options.ts';
@@ -65,6 +67,8 @@ export interface ManyRuns extends ManyConfig {
   readonly reasons: Readonly<Record<string, number>>;
   /** The number of runs in which the crash point of a planned crash was never reached. */
   readonly unreached: number;
+  /** The runs in which `all` faults touched nothing, and those in which `some` but not all did. Null for parts of earlier versions. */
+  readonly inertRuns: InertRuns | null;
   readonly properties: readonly PropertyVerdict[];
   readonly violations: readonly ManyViolation[];
   /** The mean of each metric over the runs, keyed by the metric's path. */
@@ -79,6 +83,7 @@ export interface ManyRuns extends ManyConfig {
 export class Total {
   #runs = 0;
   #unreached = 0;
+  #inertRuns: InertRuns | null = { all: 0, some: 0 };
   readonly #verdicts = new Map<Verdict, number>();
   readonly #outcomes = new Map<Outcome, number>();
   readonly #reasons = new Map<string, number>();
@@ -99,6 +104,9 @@ export class Total {
     addCounts(this.#outcomes, block.outcomes);
     addCounts(this.#reasons, block.reasons);
     this.#unreached += block.unreached;
+    const [sum, added] = [this.#inertRuns, block.inertRuns];
+    this.#inertRuns =
+      sum && added ? { all: sum.all + added.all, some: sum.some + added.some } : null;
     this.#properties.add(block.properties);
     for (const { property, runs, first } of block.violations) {
       const previous = this.#violations.get(property) ?? { property, runs: 0, first: [] };
@@ -135,6 +143,7 @@ export class Total {
       },
       reasons: Object.fromEntries(this.#reasons),
       unreached: this.#unreached,
+      inertRuns: this.#inertRuns,
       properties: this.#properties.verdicts(runs >= asked),
       violations: [...this.#violations.values()].map(({ property, runs: count, first }) => ({
         property,

@@ -40,6 +40,7 @@ describe('run --json', () => {
         'virtualMs',
         'reason',
         'faults',
+        'inertFaults',
       ].sort(),
     );
     expect(document).toMatchObject({

@@ -12,6 +12,7 @@ import {
   redis,
 } from '../../src/real-services/index.ts';
 import { callTrace } from '../../src/reports/trace/build.ts';
+import { runMany } from '../../src/statistics/index.ts';
 import { hasTool } from '../prerequisites.ts';
 import { sessionWallet } from './programs/session-wallet.ts';
 import { projects } from './projects.ts';
@@ -86,6 +87,32 @@ test.each<Fault>([
         decision.type === 'choose' && decision.event.type === `fault.${fault.fault}`,
     ),
   ).toBe(true);
+});
+
+test.each([0, 17, 49])(
+  'faults postponed from %i ms begin in order, before the first operation',
+  (atMs) => {
+    const order: string[] = [];
+    run(wallet({ ann }), {
+      seed: 1,
+      faults: [
+        { fault: 'pause', node: 'api', atMs, forMs: 20 },
+        { fault: 'hold', groups: [['api']], atMs, forMs: 20 },
+      ],
+      listener: {
+        fault: ({ fault }, isActive) => void (isActive && order.push(fault)),
+        effect: (effect) =>
+          void (effect.type === 'mark' && effect.name === 'invoked' && order.push('operation')),
+      },
+    });
+    expect(order.slice(0, 3)).toEqual(['pause', 'hold', 'operation']);
+  },
+);
+
+test('a preset strikes the operations, and not the preparation', () => {
+  const system = wallet({ ann });
+  const { inertRuns } = runMany(system, { seed: 1, runs: 3, preset: 'partition' });
+  expect(inertRuns).toEqual({ all: 0, some: 0 });
 });
 
 test.each([

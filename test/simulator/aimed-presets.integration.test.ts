@@ -30,7 +30,7 @@ const share = <T>(items: readonly T[], holds: (item: T) => boolean) =>
 test.each<[string, Partial<ManyOptions>]>([
   ['milliseconds', {}],
   ['microseconds', { latency: uniform(0.01, 0.05), forceLatency: constant(0.01) }],
-  ['a late request', { think: constant(4000) }],
+  ['a late request', { think: constant(4000), horizonMs: 8000 }],
 ])('outages begin inside a transaction and change the run: %s', (_, settings) => {
   const runs = outages
     .flatMap((preset) => drawn(commit, preset, deepSized(100, 8), settings))

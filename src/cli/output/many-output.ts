@@ -2,8 +2,10 @@
  * The output of `run --runs`: the verdict, outcomes, violations with their seeds, and metrics with confidence
  * intervals.
  */
+
 import type { AnySystem } from '../../index.ts';
 import { faultClause } from '../../reports/story/fault-text.ts';
+import { describeInertRuns, noEffectInRunsClause } from '../../reports/story/inert-text.ts';
 import type { Estimate, ManyRuns, Share } from '../../statistics/index.ts';
 import type { Io } from '../io.ts';
 import { formatCount, formatSettings, percent, pluralize } from './formatting.ts';
@@ -106,7 +108,13 @@ export function manyText(
 }
 
 function summaryTables(many: ManyRuns, isVerbose: boolean, io: Io): string {
-  const rows = [...figureRows(many), ...(isVerbose ? [] : propertyRows(many))];
+  // The verdict line has the runs in which all faults were inert.
+  const inert = many.inertRuns?.some ? describeInertRuns(many.inertRuns, many.runs) : undefined;
+  const rows = [
+    ...figureRows(many),
+    ...(inert === undefined ? [] : [['faults', inert]]),
+    ...(isVerbose ? [] : propertyRows(many)),
+  ];
   return sections(
     outcomeTable(many, isVerbose, io),
     stoppedNote(many, io) + table(undefined, rows, io),
@@ -179,7 +187,10 @@ function listLines(
   return shown.map((item) => wrapText(`- ${item}`, width, 2, 2));
 }
 
-export function describeManyVerdict(many: ManyRuns): string {
+export const describeManyVerdict = (many: ManyRuns): string =>
+  verdictText(many) + noEffectInRunsClause(many.inertRuns, many.runs);
+
+function verdictText(many: ManyRuns): string {
   const { verdict, properties, runs, asked, violations } = many;
   const stopNote = runs < asked ? `; stopped, ${formatCount(asked)} were requested` : '';
   switch (verdict) {

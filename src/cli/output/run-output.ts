@@ -7,8 +7,9 @@ import {
   type Run,
 } from '../../index.ts';
 import type { ExplainedReplay } from '../../reports/story/causes.ts';
-import { faultClause } from '../../reports/story/fault-text.ts';
 import { historySentence } from '../../reports/story/framing.ts';
+import { faultLines } from '../../reports/story/inert-text.ts';
+import { inertnessOf } from '../../simulator/faults/inert-faults.ts';
 import type { Io } from '../io.ts';
 import { activityText, describeLimits, describeSubstitutions } from './activity-text.ts';
 import { alertRows, type FiredAlert } from './fired-alerts.ts';
@@ -48,6 +49,7 @@ export function runJson(result: Run, settings: PresetSettings | undefined) {
     parameters,
     seed,
     faults,
+    inertFaults: result.inertFaults,
     verdict,
     outcome,
     reason: reason ?? null,
@@ -87,10 +89,10 @@ export function runText(result: Run, output: OutputOptions, io: Io): string {
   const { verdict, outcome, reason, end, metrics, faults } = result;
   const [violated] = violatedNames(result.properties);
   const { dropped, duplicated } = metrics.messages;
-  const hadFault = faults.length + dropped + duplicated > 0;
+  const hadFault = (faults.length > 0 && inertnessOf(result) !== 'all') || dropped + duplicated > 0;
   const setup = [
     wrapText(describeRunSetup(result, system), width, 0, 2),
-    ...[...settingLines(settings), ...faults.map(faultClause)].map((line) =>
+    ...[...settingLines(settings), ...faultLines(result)].map((line) =>
       wrapText(`- ${line}`, width, 2, 2),
     ),
   ].join('');
