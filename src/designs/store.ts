@@ -32,6 +32,7 @@ export interface NamedService extends Service {
   readonly name: string;
   /** Set by a component whose operations need only part of the state copied, since they replace the rest. */
   readonly draftOf?: (state: never) => unknown;
+  readonly recovery?: Recovery<never>;
   /** Whether the operations of `readsCaller` also tell the parallel branches of a program apart. */
   readonly readsBranch?: boolean;
   readonly connectionUse?: (
@@ -47,6 +48,16 @@ export interface NamedService extends Service {
     policies: readonly Policy[],
     behind: (operation: string, policies: readonly Policy[]) => unknown,
   ) => unknown;
+}
+
+/** What a component does after a crash with the part of its state that its original keeps in memory. */
+export interface Recovery<S> {
+  /** What a trace says. */
+  readonly text: string;
+  isNeeded(state: S): boolean;
+  recover(state: S): void;
+  /** Whether its timers can have the same effect, so that the call level covers the crash. */
+  isLikeTimers(state: S): boolean;
 }
 
 export interface ServiceTimer<S> extends Timer<S> {
@@ -256,6 +267,13 @@ const draftOf = (service: NamedService, { state }: Store): unknown =>
 
 const stateAfter = ({ name }: NamedService, { state }: Store, draft: unknown): unknown =>
   revisionOf(state, draft, `${name}: state`);
+
+/** The store after crash recovery. */
+export function recovered(service: NamedService, store: Store): Store {
+  const draft = draftOf(service, store);
+  service.recovery?.recover(draft as never);
+  return withState(store, stateAfter(service, store, draft));
+}
 
 /** A running timer of a service. */
 export interface ArmedTimer {

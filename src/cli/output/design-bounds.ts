@@ -121,7 +121,7 @@ const negations = (
   ],
   [
     /^(.+): a session lasts as long as its process uses it, although a network can break its connection$/,
-    'a session of $1 whose connection breaks while it is in use',
+    'a session of $1 whose connection breaks while it is in use, as in a crash of $1',
   ],
   [
     /^(.+): a deadlock is detected at once, while PostgreSQL waits for its deadlock_timeout$/,

@@ -15,6 +15,7 @@ import type {
 } from '../../patterns/calls/replay/bounds-monitor.ts';
 import { startsOf } from '../calls/durations.ts';
 import { isOrchestrator, type Parts } from '../design.ts';
+import { stateOf } from '../messages/registry.ts';
 import { Attempts, hasMark } from './attempts.ts';
 import { nodeOf, requestsOf } from './requests.ts';
 import { deadlineOf, isArmed, isDeclared, isFirstStart, type TimerDeadline } from './timers.ts';
@@ -104,7 +105,12 @@ export function boundsMonitor(instance: Instance, parts: Parts, bounds: RunBound
     if (requests.isService(node)) past.breach ??= `the service ${node} crashes`;
   }
 
-  function restart(past: Past, node: string): void {
+  function restart(past: Past, node: string, before: State): void {
+    const service = parts.services[node];
+    if (
+      service?.recovery?.isLikeTimers(stateOf(service, viewOf(instance, before)) as never) === false
+    )
+      past.breach ??= `a crash of ${node} ends a session or a statement`;
     const { restartsAfterMs = 0, restartsWithinMs = 0 } = durations ?? {};
     const earliestUs = (past.restarts.get(node) ?? 0) - 1000 * (restartsWithinMs - restartsAfterMs);
     if (!past.isOnSchedule && past.nowUs < earliestUs)
@@ -144,7 +150,7 @@ export function boundsMonitor(instance: Instance, parts: Parts, bounds: RunBound
     if (atUs > past.nowUs) passTime(past, step, atUs);
     const overdue = decision.type === 'deliver' && past.attempts.overdueAt(decision);
     if (overdue) past.stalls = [...past.stalls, slowCall(overdue)];
-    if (decision.type === 'restart') restart(past, decision.node);
+    if (decision.type === 'restart') restart(past, decision.node, before);
     if (durations?.pauses === 0)
       past.attempts.countLostPermits(step, 1000 * durations.callsWithinMs);
     past.attempts.take(step);

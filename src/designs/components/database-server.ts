@@ -75,7 +75,7 @@ export const draftOfDatabase = (state: State): State => ({
   openTransactions: copyOf(state.openTransactions),
 });
 
-const timedOut = { error: 'transaction-timeout' };
+export const timedOut = { error: 'transaction-timeout' };
 
 export function databaseOperations(schema: Schema, defaultIsolation: Isolation) {
   function alone(state: State, request: FromCaller<StatementAlone>): unknown {

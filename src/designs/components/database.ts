@@ -8,6 +8,7 @@ import { type DatabaseClient, databaseClient } from './database-client.ts';
 import { connectionUse, type State } from './database-connections.ts';
 import type { SerialTables } from './database-interface.ts';
 import { databaseNotation } from './database-notation.ts';
+import { databaseRecovery } from './database-recovery.ts';
 import { merged, type Row, type Tables } from './database-rows.ts';
 import {
   databaseOperations,
@@ -79,6 +80,7 @@ export function database<T extends object>(
     ...server,
     component: 'database',
     draftOf: draftOfDatabase,
+    recovery: databaseRecovery,
     notation: databaseNotation,
     lockHolders: (state: State, caller: string) => lockHolders(state, schema, caller),
     readsCaller: server.operations.filter((operation) => operation !== 'query'),

@@ -21,6 +21,7 @@ import {
   type NamedService,
   type Request,
   type Result,
+  recovered,
   type Store,
   timersOf,
 } from '../store.ts';
@@ -96,6 +97,10 @@ export class Execution implements StoreContext {
       );
     this.#commit(probe ? this.store : timer.fire(), key, isReset ? undefined : name);
     this.#runParked();
+  }
+
+  recover(): void {
+    this.#commit(recovered(this.#service, this.store));
   }
 
   changeAlert(change: AlertChange): void {

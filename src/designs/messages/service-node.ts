@@ -90,7 +90,7 @@ function withStore(dispatcher: AnyStateMachine, service: NamedService): AnyState
   } as never).createMachine({
     ...config,
     context: ({ input }: { input: Store }) => ({ ...emptyContext, store: input, parked: [] }),
-    entry: 'startTimers',
+    entry: service.recovery ? ['startTimers', 'startRecovery'] : 'startTimers',
     states: {
       open: {
         on: {
@@ -104,6 +104,7 @@ function withStore(dispatcher: AnyStateMachine, service: NamedService): AnyState
           FINISHED: [{ guard: 'isTimer', actions: 'fireTimer' }, ...(on.FINISHED ?? [])],
           CHOOSE: { actions: 'takeChoice' },
           ...(service.connectionUse && { reset: { actions: 'endSession' } }),
+          ...(service.recovery && { CRASH_RECOVERY: { actions: 'recover' } }),
           ...(service.alerts && { ALERT: { guard: 'changesAlert', actions: 'changeAlert' } }),
         },
       },
@@ -152,6 +153,11 @@ function storeRules(service: NamedService) {
     startTimers: action((_, { store, effects }) => {
       for (const { name, after } of timersOf(service, store)) effects.push(startTimer(name, after));
     }),
+    startRecovery: action((_, { store, effects }) => {
+      if (service.recovery?.isNeeded(store.state as never))
+        effects.push(send(`${service.name}/desk`, { type: 'CRASH_RECOVERY' }));
+    }),
+    recover: action((_, execution) => execution.recover()),
     fireTimer: action<Call>(({ event }, execution) => execution.fire(expiredTimer(event) ?? '')),
     endSession: action<Reset>(({ event }, execution) => execution.fire(event.timer, true)),
     changeAlert: action<AlertChange>(({ event }, execution) => execution.changeAlert(event)),

@@ -147,12 +147,13 @@ export class Services {
   }
 }
 
-/** The timer or alert that a service has handled. It has no text if it is about a key that the user has never seen. */
+/** The timer, alert or recovery that a service has handled. It has no text if it is about a key that the user has never seen. */
 function eventOf(service: NamedService, store: Store, effects: readonly Executed[]) {
   for (const effect of effects) {
     if (effect.type !== 'step' || effect.process !== `${service.name}/desk`) continue;
     const { type, alert, isFiring }: { type: string; alert?: string; isFiring?: boolean } =
       effect.event;
+    if (type === 'CRASH_RECOVERY') return { event: service.recovery?.text };
     if (type === 'ALERT')
       return { event: `the alert ${alert} ${isFiring ? 'fires' : 'is resolved'}` };
     const name = type === 'reset' ? (effect.event as Reset).timer : expiredTimer(effect.event);

@@ -185,6 +185,13 @@ export const behaviourChanges: readonly BehaviourChange[] = [
     localMessage: 'DRAIN_STEP',
     change: 'a bulkhead gets back the permit of a call that a workflow has abandoned',
   })),
+  ...(['step', 'states', 'data', 'verdict'] as const).map((field) => ({
+    release: '0.6.0',
+    system: /./,
+    field,
+    localMessage: 'CRASH_RECOVERY',
+    change: 'a crash of a database rolls back its open transactions',
+  })),
 ];
 
 /** The declared change that explains why a run of this system, recorded by this release, has this difference. */
