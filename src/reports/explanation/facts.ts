@@ -5,7 +5,8 @@ import { literal } from '../../model/data/value-text.ts';
 import { abstractionOf } from '../../model/system/abstraction.ts';
 import { isTemporal, type Property } from '../../model/system/property.ts';
 import type { View } from '../../model/system/view.ts';
-import { type Part, watchAbstractReads, watchReads } from './reads.ts';
+import { decisiveReads } from './decisive-reads.ts';
+import { type Part, type ReadHook, watchAbstractReads, watchReads } from './reads.ts';
 
 /** The maximum number of facts and process names shown; the rest are counted. */
 const maxFacts = 10;
@@ -37,12 +38,28 @@ export function partsReadBy(property: Property, end: View, before: View = end): 
   const views = property.kind === 'transition' ? [before, end] : [end];
   const predicate = predicateOf(property);
   const abstraction = abstractionOf<View>(predicate);
-  if (abstraction === undefined) return partsRead(views, predicate);
+  if (abstraction === undefined)
+    return rankedParts((onRead) => views.map((view) => watchReads(view, onRead)), predicate);
   const roots = abstractParts(property, end);
-  return readThrough(
-    views.map((view) => watchAbstractReads(view, roots)),
+  return rankedParts(
+    (onRead) => views.map((view) => watchAbstractReads(view, roots, onRead)),
     abstraction.predicate,
   );
+}
+
+type Watchers<V> = readonly { readonly view: V; parts(): readonly Part[] }[];
+
+/** The parts that a predicate reads, with their ranks if there are too many to show. */
+function rankedParts<V>(
+  watch: (onRead?: ReadHook) => Watchers<V>,
+  predicate: (...views: V[]) => unknown,
+): readonly Part[] {
+  const parts = readThrough(watch(), predicate);
+  if (parts.filter(({ kind }) => kind === 'value').length <= maxFacts + 1) return parts;
+  const reads = decisiveReads((onRead) => evaluate(watch(onRead), predicate));
+  const names = new Set(reads.flatMap((read) => read.names));
+  const ranks = new Map(Array.from(names, (name, rank) => [name, rank]));
+  return parts.map((part) => ({ ...part, rank: ranks.get(part.name) }));
 }
 
 /** The values by which the author of the property sees the state; none if the property reads the state itself. */
@@ -69,19 +86,27 @@ export function partsRead(
   views: readonly View[],
   predicate: (...views: View[]) => unknown,
 ): readonly Part[] {
-  return readThrough(views.map(watchReads), predicate);
+  return readThrough(
+    views.map((view) => watchReads(view)),
+    predicate,
+  );
+}
+
+function evaluate<V>(watchers: Watchers<V>, predicate: (...views: V[]) => unknown): unknown {
+  try {
+    return predicate(...watchers.map(({ view }) => view));
+  } catch {
+    // The predicate has run on the state itself, so it failed on a proxy, as `structuredClone` does, or on a
+    // replaced value. The value that it was given counts as read.
+    return undefined;
+  }
 }
 
 function readThrough<V>(
-  watchers: readonly { readonly view: V; parts(): readonly Part[] }[],
+  watchers: Watchers<V>,
   predicate: (...views: V[]) => unknown,
 ): readonly Part[] {
-  try {
-    predicate(...watchers.map(({ view }) => view));
-  } catch {
-    // The predicate has run on the state itself, so it failed on a proxy, as `structuredClone` does. The value that it
-    // was given counts as read.
-  }
+  evaluate(watchers, predicate);
   const parts = watchers.flatMap((watcher) => watcher.parts());
   return [...new Map(parts.map((part) => [`${part.kind} ${part.name}`, part])).values()];
 }
@@ -101,7 +126,10 @@ export function factsAbout(parts: readonly Part[], view: View, before = view): r
   );
   const namesByState = new Map<string, Set<string>>();
   const values: string[] = [];
-  for (const part of parts) {
+  const rankOf = ({ kind, rank }: Part) =>
+    (kind === 'value' ? rank : undefined) ?? Number.MAX_VALUE;
+  const isRanked = parts.some(({ rank }) => rank !== undefined);
+  for (const part of parts.toSorted((a, b) => rankOf(a) - rankOf(b))) {
     const { kind, name, valueIn } = part;
     const value = valueIn(view);
     const textOf = kind === 'value' ? literal : String;
@@ -116,16 +144,24 @@ export function factsAbout(parts: readonly Part[], view: View, before = view): r
   }
   const states = [...namesByState].map(
     ([state, names]) =>
-      `${joinWithAnd(lastOf(maxNames, [...names], 'more'))} ${names.size > 1 ? 'are' : 'is'} ${state}`,
+      `${joinWithAnd(atMost(maxNames, [...names], 'more'))} ${names.size > 1 ? 'are' : 'is'} ${state}`,
   );
-  return [...lastOf(maxFacts, states, 'more states'), ...lastOf(maxFacts, values, 'more values')];
+  return [
+    ...atMost(maxFacts, states, 'more states'),
+    ...atMost(maxFacts, values, 'more values', isRanked),
+  ];
 }
 
-/** Keeps the last items, because a predicate stops reading at the value that decides it. */
-function lastOf(max: number, items: readonly string[], others: string): readonly string[] {
+/** Keeps the first of ranked items. Of others it keeps the last, because a predicate stops reading at the value that decides it. */
+function atMost(
+  max: number,
+  items: readonly string[],
+  others: string,
+  isRanked = false,
+): readonly string[] {
   return items.length <= max + 1
     ? items
-    : [...items.slice(-max), `${items.length - max} ${others}`];
+    : [...(isRanked ? items.slice(0, max) : items.slice(-max)), `${items.length - max} ${others}`];
 }
 
 /** Joins clauses as `a, and b`. The comma is needed because a clause may itself contain `and`. */

@@ -14,7 +14,26 @@ export interface Part {
   readonly kind: 'state' | 'up' | 'sentence' | 'value' | 'hidden';
   /** The process whose context or log contains the part. */
   readonly owner?: Address;
+  /** Among many values: the lower, the more it does to make the predicate false. */
+  readonly rank?: number | undefined;
   valueIn(view: View): unknown;
+}
+
+/** A read of a field that is no container. */
+export interface Read {
+  /** The names of the parts that contain it, from the outermost down to its own. */
+  readonly names: readonly string[];
+  readonly key: string;
+  readonly value: unknown;
+}
+
+/** Returns the value that the predicate gets. */
+export type ReadHook = (read: Read) => unknown;
+
+interface Watch {
+  /** One proxy per object, so that `===` and `includes` give the same results as on the state itself. */
+  readonly proxies: WeakMap<object, unknown>;
+  readonly onRead: ReadHook | undefined;
 }
 
 /** What was read of one value. */
@@ -28,8 +47,11 @@ interface Reads {
 const maxWholeLength = 100;
 
 /** A view that behaves like `view`, and the parts that have been read through it, in the order of their first read. */
-export function watchReads(view: View): { readonly view: View; parts(): readonly Part[] } {
-  const { read, parts } = reader(view);
+export function watchReads(
+  view: View,
+  onRead?: ReadHook,
+): { readonly view: View; parts(): readonly Part[] } {
+  const { read, parts } = reader(view, onRead);
   const all = view.all.map((process) => watchedProcess(process, read));
   return {
     parts,
@@ -85,25 +107,24 @@ export function watchReads(view: View): { readonly view: View; parts(): readonly
 }
 
 /** Like {@link watchReads}, for a predicate that reads an abstraction of the view. */
-export function watchAbstractReads(view: View, roots: readonly Part[]) {
-  const { read, parts } = reader(view);
+export function watchAbstractReads(view: View, roots: readonly Part[], onRead?: ReadHook) {
+  const { read, parts } = reader(view, onRead);
   const abstract: Record<string, unknown> = { parameters: view.parameters };
   for (const root of roots)
     Object.defineProperty(abstract, root.name, { enumerable: true, get: () => read(root) });
   return { view: abstract, parts };
 }
 
-function reader(view: View) {
+function reader(view: View, onRead: ReadHook | undefined) {
   const roots = new Map<string, { readonly part: Part; readonly reads: Reads }>();
-  // One proxy per object, so that `===` and `includes` give the same results as on the state itself.
-  const proxies = new WeakMap<object, unknown>();
+  const watch: Watch = { proxies: new WeakMap(), onRead };
   return {
     read<T>(part: Part): T {
       const key = `${part.kind} ${part.name}`;
       const root = roots.get(key) ?? { part, reads: noReads() };
       roots.set(key, root);
       const value = part.valueIn(view);
-      return (part.kind === 'value' ? watched(value, root.reads, proxies) : value) as T;
+      return (part.kind === 'value' ? watched(value, root.reads, [part.name], watch) : value) as T;
     },
     parts: (): readonly Part[] =>
       [...roots.values()].flatMap(({ part, reads }) =>
@@ -163,7 +184,8 @@ function watchedProcess(process: ProcessView, read: <T>(part: Part) => T): Proce
 
 const noReads = (): Reads => ({ fields: new Map(), isEnumerated: false });
 
-function watched(value: unknown, reads: Reads, proxies: WeakMap<object, unknown>): unknown {
+function watched(value: unknown, reads: Reads, names: readonly string[], watch: Watch): unknown {
+  const { proxies, onRead } = watch;
   if (!isContainer(value)) return value;
   const known = proxies.get(value);
   if (known !== undefined) return known;
@@ -177,7 +199,11 @@ function watched(value: unknown, reads: Reads, proxies: WeakMap<object, unknown>
     }
     const inner = reads.fields.get(key) ?? noReads();
     reads.fields.set(key, inner);
-    return watched(result, inner, proxies);
+    if (onRead === undefined) return watched(result, inner, names, watch);
+    const own = [...names, childPath(names.at(-1) as string, key)];
+    return isContainer(result)
+      ? watched(result, inner, own, watch)
+      : onRead({ names: own, key, value: result });
   };
   // The target is a stand-in, because a proxy of a frozen object must return that object's own fields.
   const proxy = new Proxy(isArray ? [] : {}, {
