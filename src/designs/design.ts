@@ -25,6 +25,7 @@ import type {
   Execution,
   ProcessesByName,
 } from './view.ts';
+import { targetsIn } from './workload-targets.ts';
 
 /** The options of `defineDesign`. */
 export interface DesignOptions<
@@ -95,6 +96,8 @@ export interface Parts {
   readonly nodes: readonly string[];
   /** The node that requests the executions of workflows. */
   readonly client: string;
+  /** The handlers and jobs that it requests too, for a workload. */
+  readonly targets: readonly string[];
 }
 
 export interface DeclaredProgram extends Program {
@@ -153,7 +156,8 @@ function partsOf(options: AnyOptions, parameters: Parameters): Parts {
         'invalid-system',
       );
   }
-  const hosts = hostsOf(owner, processes, Object.keys(services));
+  const targets = targetsIn(processes, parameters);
+  const hosts = hostsOf(owner, processes, Object.keys(services), targets);
   const alone = Object.entries(processes).filter(
     ([name]) => !hosts.some((host) => Object.hasOwn(host.processes, name)),
   );
@@ -169,7 +173,18 @@ function partsOf(options: AnyOptions, parameters: Parameters): Parts {
     ...hosts.map(({ name }) => name),
   ];
   const client = freeNodeId('client', nodes);
-  return { parameters, services, processes, stacks, suspicions, programs, hosts, nodes, client };
+  return {
+    parameters,
+    services,
+    processes,
+    stacks,
+    suspicions,
+    programs,
+    hosts,
+    nodes,
+    client,
+    targets,
+  };
 }
 
 /** A name such as `constructor` is looked up among both the services and the processes. */

@@ -15,6 +15,8 @@ export interface Host {
   readonly memory: object;
   readonly processes: Readonly<Record<string, DesignProcess>>;
   readonly handler: Handler | undefined;
+  /** Set if a workload starts executions of one of its jobs. */
+  readonly startsJobs?: true;
   /** Remembers the steps of tasks, by the data on which each depends. */
   readonly memoized?: (inputs: readonly unknown[], compute: () => TaskStep) => TaskStep;
 }
@@ -27,7 +29,7 @@ export interface TaskStep {
 }
 
 export interface Task {
-  /** The name of a job or worker, or `users#2` for the execution in the second slot of the handler `users`. */
+  /** The name of a job or worker, or `users#2` for the execution in the second slot of the handler `users`, or in the second request for such a job. */
   readonly id: string;
   readonly input?: unknown;
   /** Distinguishes the steps of a task from those of earlier rounds or executions. */
@@ -65,6 +67,9 @@ export const processOf = (task: string): string => task.split('#')[0] as string;
 
 export const slotOf = (task: string): string | undefined => task.split('#')[1];
 
+export const isOfHandler = ({ processes }: Pick<Host, 'processes'>, task: string): boolean =>
+  processes[processOf(task)]?.kind === 'handler';
+
 const waitingFor = (step: string, id: string, round = 0, ms = 0): Task => ({
   id,
   round,
@@ -98,13 +103,26 @@ export function startHost(
   const tasks = Object.entries(host.processes).flatMap(([name, process]): Task[] => {
     if (process.kind === 'handler' || Object.hasOwn(outcomes ?? {}, name)) return [];
     if (unstarted.includes(name)) return [{ ...waitingFor('start', name), isUnstarted: true }];
-    const isLost = outcomes !== undefined && runsOnce(process);
-    return isLost
-      ? [{ ...waitingFor('end', name), outcome: { status: 'failed', error: 'crashed' } }]
-      : [waitingFor('start', name)];
+    return [newTask(host, name, outcomes !== undefined)];
   });
   return { memory: host.memory, tasks: byId(tasks), outcomes: outcomes ?? {} };
 }
+
+const newTask = ({ processes }: Host, id: string, isRestart: boolean): Task =>
+  isRestart && runsOnce(processes[processOf(id)] as DesignProcess)
+    ? { ...waitingFor('end', id), outcome: { status: 'failed', error: 'crashed' } }
+    : waitingFor('start', id);
+
+/** Adds an execution of a job that a workload has requested. */
+export const startJob = (
+  host: Host,
+  state: HostState,
+  id: string,
+  isRestart = false,
+): HostState => ({
+  ...state,
+  tasks: byId([...state.tasks, newTask(host, id, isRestart)]),
+});
 
 /** Starts an execution of the handler. */
 export function startExecution(
@@ -139,7 +157,7 @@ export function resumeTask(
 export const programOf = ({ processes }: Host, { id, input, memory }: Task) => ({
   name: processOf(id),
   process: processes[processOf(id)] as DesignProcess,
-  input: slotOf(id) === undefined ? id : input,
+  input: isOfHandler({ processes }, id) ? input : processOf(id),
   memory,
 });
 
@@ -221,10 +239,10 @@ export const endlessWorker = (name: string): UserError =>
     'invalid-system',
   );
 
-export const viewOfHost = ({ memory, outcomes, tasks }: HostState): HostView => ({
+export const viewOfHost = (host: Host, { memory, outcomes, tasks }: HostState): HostView => ({
   memory,
   outcomes,
-  running: tasks.filter(({ id }) => slotOf(id) !== undefined).length,
+  running: tasks.filter(({ id }) => isOfHandler(host, id)).length,
 });
 
 export const resultOf = (outcome: Outcome): Result =>
@@ -235,12 +253,15 @@ export function hostsOf(
   owner: string,
   processes: Readonly<Record<string, DesignProcess>>,
   services: readonly string[],
+  targets: readonly string[],
 ): readonly Host[] {
   const nodeOf = (name: string, process: DesignProcess): string =>
     ('node' in process && process.node) || name;
   const entries = Object.entries(processes);
   const names = entries.flatMap(([name, process]) =>
-    process.kind === 'handler' || ['node', 'memory', 'restarts'].some((key) => key in process)
+    process.kind === 'handler' ||
+    targets.includes(name) ||
+    ['node', 'memory', 'restarts'].some((key) => key in process)
       ? nodeOf(name, process)
       : [],
   );
@@ -267,6 +288,9 @@ export function hostsOf(
       memory: memories[0]?.memory ?? {},
       processes: Object.fromEntries(members),
       handler: own?.kind === 'handler' ? own : undefined,
+      ...(members.some(([member, { kind }]) => kind === 'job' && targets.includes(member)) && {
+        startsJobs: true,
+      }),
     };
   });
 }

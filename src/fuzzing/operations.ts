@@ -1,6 +1,7 @@
 /** Arbitraries for client operations: which ones are started, in which order, and with which gaps. */
 import fc from 'fast-check-4';
 import { UserError } from '../model/data/errors.ts';
+import { clientsOf } from '../model/situation/loop-rules.ts';
 import type { Loops } from '../model/situation/loops.ts';
 import type { PlannedOperation, Scenario, Workload } from '../model/situation/scenario.ts';
 import { declaredOperations, withWorkload } from '../model/situation/workload.ts';
@@ -115,7 +116,11 @@ function operationsByProcess(
   instance: Instance,
   scenario: Scenario | undefined,
 ): (readonly UntimedOperation[])[] {
-  const declared = declaredOperations(instance);
+  const declared = new Map(declaredOperations(instance));
+  // A client can have operations in the scenario alone.
+  for (const client of clientsOf(instance).keys())
+    if (!declared.has(client) && scenario?.operations?.some(({ process }) => process === client))
+      declared.set(client, []);
   return [...declared].map(([process, processOperations]) =>
     scenario?.operations === undefined
       ? processOperations.map((operation) => ({ process, operation }))

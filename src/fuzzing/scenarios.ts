@@ -1,6 +1,7 @@
 /** An arbitrary for whole runs: the seed, the faults and the operations, as options of `run`. */
 import fc from 'fast-check-4';
 import type { Schedule } from '../model/situation/faults.ts';
+import { clientsOf } from '../model/situation/loop-rules.ts';
 import type { Loops } from '../model/situation/loops.ts';
 import type { Workload } from '../model/situation/scenario.ts';
 import { declaredOperations } from '../model/situation/workload.ts';
@@ -52,15 +53,19 @@ export function scenarios(
   options: ScenarioOptions = {},
 ): Arbitrary<GeneratedRun> {
   validateFuzzOptions(options, 'scenarios');
-  const { named, instance } = situationOf(system, options);
+  const { named, instance, added } = situationOf(system, options);
   const fixedOptions = {
     ...(named === undefined ? {} : { scenario: named.name }),
     ...(options.parameters === undefined ? {} : { parameters: options.parameters }),
+    // A run keeps its nodes while its operations shrink.
+    ...(added && { parameters: { ...options.parameters, ...added } }),
     ...latenciesWithinDurations(instance, named?.scenario),
   };
   const loops = options.workload ?? named?.scenario.workload;
   const hasOperations =
-    (options.operations ?? loops) !== undefined || declaredOperations(instance).size > 0;
+    (options.operations ?? loops) !== undefined ||
+    named?.scenario.operations?.some(({ process }) => clientsOf(instance).has(process)) ||
+    declaredOperations(instance).size > 0;
   const workload = hasOperations ? loadOf(system, options, loops) : fc.constant({});
   const { faults: faultsOption } = options;
   const scheduleArbitrary =

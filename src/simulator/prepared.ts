@@ -6,7 +6,11 @@
 import { mergeFields } from '../model/data/merge-fields.ts';
 import type { Executed, NodeDefinition } from '../model/node/node.ts';
 import { initialState, type Step } from '../model/relation/relation.ts';
-import { type WorkloadOptions, withWorkload } from '../model/situation/workload.ts';
+import {
+  addedParameters,
+  type WorkloadOptions,
+  withWorkload,
+} from '../model/situation/workload.ts';
 import { type Instance, instantiate } from '../model/system/instance.ts';
 import type { AnySystem } from '../model/system/system.ts';
 
@@ -52,10 +56,18 @@ export function prepareSystem(
 
 /** Adds the operations of a workload. The initial step does not depend on them and is reused. */
 export function withOperations(
-  prepared: PreparedSystem,
+  declared: PreparedSystem,
   workloadOptions: WorkloadOptions,
 ): PreparedSystem {
+  const prepared = preparedFor(declared, workloadOptions);
   return withInstance(prepared, withWorkload(prepared.instance, workloadOptions));
+}
+
+/** The system with any processes that the workload needs, and its declared operations. */
+export function preparedFor(declared: PreparedSystem, load: WorkloadOptions): PreparedSystem {
+  const { system, parameters } = declared.instance;
+  const added = addedParameters(declared.instance, load);
+  return added ? prepareSystem(system, { ...parameters, ...added }) : declared;
 }
 
 /** Replaces the instance by one that has the same machines and inputs. */

@@ -6,6 +6,7 @@ import type { Schedule } from '../model/situation/faults.ts';
 import type { Latency, LinkRule } from '../model/situation/latency.ts';
 import type { Loops } from '../model/situation/loops.ts';
 import type { Scenario, Workload } from '../model/situation/scenario.ts';
+import { addedParameters, type WorkloadOptions } from '../model/situation/workload.ts';
 import { type Instance, instantiate } from '../model/system/instance.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import { defaultSettings, type RunOptions } from './options.ts';
@@ -54,19 +55,31 @@ export function scenarioOf(
 export interface Situation {
   readonly named: NamedScenario | undefined;
   readonly instance: Instance;
+  /** The parameters of the instance that the workload has added. */
+  readonly added?: Readonly<Record<string, unknown>>;
 }
 
 /** Throws a {@link UserError} for an unknown scenario or parameter. */
 export function situationOf(
   system: AnySystem,
-  { scenario, parameters }: { readonly scenario?: string; readonly parameters?: object },
+  options: WorkloadOptions & { readonly scenario?: string; readonly parameters?: object },
 ): Situation {
-  const selected = scenarioOf(system, scenario);
-  return {
-    named: selected,
-    instance: instantiate(system, { ...selected?.scenario.parameters, ...parameters }),
-  };
+  const named = scenarioOf(system, options.scenario);
+  const parameters = { ...named?.scenario.parameters, ...options.parameters };
+  const instance = instantiate(system, parameters);
+  const added = addedParameters(instance, workloadOf(named?.scenario, options));
+  if (added === undefined) return { named, instance };
+  return { named, instance: instantiate(system, { ...parameters, ...added }), added };
 }
+
+/** If the caller gives either `operations` or `workload`, those of the scenario are both ignored. */
+export const workloadOf = (
+  scenario: Scenario | undefined,
+  { operations, workload }: WorkloadOptions,
+) =>
+  operations === undefined && workload === undefined
+    ? { operations: scenario?.operations, workload: scenario?.workload }
+    : { operations, workload };
 
 export function settingsOf(scenario: Scenario | undefined, options: RunOptions): RunSettings {
   const resolveDistribution = (key: 'forceLatency' | 'think'): Distribution =>
@@ -96,11 +109,7 @@ export function settingsOf(scenario: Scenario | undefined, options: RunOptions):
     horizonMs,
     endsAtRest: scenario?.endsAtRest === true,
     answerWithinMs,
-    // If the caller gives either `operations` or `workload`, the scenario's `operations` and `workload` are both
-    // ignored.
-    ...(options.operations === undefined && options.workload === undefined
-      ? { operations: scenario?.operations, workload: scenario?.workload }
-      : { operations: options.operations, workload: options.workload }),
+    ...workloadOf(scenario, options),
     faults: [...(scenario?.faults ?? []), ...validateOptionalList(options.faults, 'the faults')],
   };
 }

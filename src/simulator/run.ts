@@ -25,7 +25,7 @@ import {
   whyStuck,
 } from './look-ahead/ordinary-run.ts';
 import { type Run, type RunOptions, runOptionFields } from './options.ts';
-import { prepareSystem, withOperations } from './prepared.ts';
+import { preparedFor, prepareSystem, withOperations } from './prepared.ts';
 import { rejectPartialRerun } from './reruns.ts';
 import { hasEndlessLoop, runPastTimers, runToHorizons } from './run-length.ts';
 import { scenarioOf, settingsOf } from './run-settings.ts';
@@ -76,7 +76,7 @@ export function simulate(
   const requested = settingsOf(scenario, options);
   const { operations, workload } = requested;
   const parameters = { ...scenario?.parameters, ...options.parameters };
-  const declared = prepareSystem(system, parameters);
+  const declared = preparedFor(prepareSystem(system, parameters), requested);
   const prepared = withOperations(declared, requested);
   const { instance } = prepared;
   validateLinks(instance, requested);

@@ -136,7 +136,7 @@ export function hostModel(
       sessions: steps.flatMap(
         ({ task, step }) => step.sessions?.map((id) => keyOf(task, { ...step, id })) ?? [],
       ),
-      visible: viewOfHost(state),
+      visible: viewOfHost(host, state),
       resume(key, result) {
         const event = dataKey([key, result]);
         if (!successors.has(event)) {

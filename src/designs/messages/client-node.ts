@@ -1,10 +1,11 @@
 /**
  * The client of a design's workflows. Each of its operations requests one execution, and is resent until the execution
  * has ended. The design decides what is executed; the operations, a workload or the fuzzer decide only when.
+ * A workload can also request handlers and jobs, as in `client-calls.ts`.
  */
 import { emit, enqueueActions, setup } from 'xstate';
 import { constant, type Distribution, exponential } from '../../model/data/distribution.ts';
-import { suggestion, UserError } from '../../model/data/errors.ts';
+import { UserError } from '../../model/data/errors.ts';
 import { type Effect, mark, start, stop } from '../../model/machine/effects.ts';
 import {
   type Choice,
@@ -17,7 +18,10 @@ import type { Request } from '../../patterns/services/client.ts';
 import type { Failed, Reply } from '../../patterns/services/messages.ts';
 import type { Services } from '../../patterns/services/services.ts';
 import { emptyTable, hasRow, type Table, withRow } from '../../patterns/services/table.ts';
+import type { Parts } from '../design.ts';
 import type { Workflow } from '../process.ts';
+import { validateTarget } from '../workload-targets.ts';
+import { callFamily, startCall } from './client-calls.ts';
 
 type Workflows = Readonly<Record<string, Workflow>>;
 
@@ -33,9 +37,12 @@ interface ClientContext {
   readonly requested: Table<true>;
   /** The requests beyond the declared executions, which the client never makes by itself. */
   readonly added?: Table<true>;
+  /** The number of requests for handlers and jobs, which tells the attempts of one apart. */
+  readonly calls?: number;
 }
 
 export function clientNode(
+  parts: Parts,
   workflows: Workflows,
   services: Services<string>,
   resendAfter: Distribution,
@@ -49,7 +56,7 @@ export function clientNode(
     { event: { type: 'CATCH_UP', count }, after: constant(60_000) },
   ]);
   const main = defineProcess({
-    machine: clientMachine(workflows, executions),
+    machine: clientMachine(parts, workflows, executions),
     isMain: true,
     operations: executions.map(
       (execution): Request => ({
@@ -71,20 +78,24 @@ export function clientNode(
       ],
     }),
   });
-  return defineNode({ processes: { main }, families: { request } });
+  const families = {
+    ...(Object.keys(workflows).length > 0 && { request }),
+    ...(parts.targets.length > 0 && { call: callFamily(resendAfter) }),
+  };
+  return defineNode({ processes: { main }, families });
 }
 
 const idOf = ({ workflow, key }: Requested): string => `${workflow}:${key}`;
 
 /** The number at the end of a call's name selects the input, so that the serial numbers of a workload do too. */
-function executionOf(workflows: Workflows, { service, call, input }: Request): Requested {
-  const names = Object.keys(workflows);
-  if (!names.includes(service))
+function executionOf({ processes }: Parts, { service, call, input }: Request): Requested {
+  validateTarget(processes, service, 'invalid-system');
+  if (processes[service]?.kind !== 'workflow')
     throw new UserError(
-      `a request names ${JSON.stringify(service)}, which is not a workflow${suggestion(service, names)}`,
-      'invalid-system',
+      `the workload draws the name ${service} as a key; list it in a mix, or in a field of the kind "values"`,
+      'invalid-workload',
     );
-  const { inputs, generate } = workflows[service] as Workflow;
+  const { inputs, generate } = processes[service];
   const position = Number(/\d+$/.exec(call)?.[0]);
   if (generate !== undefined && !(position >= 1 && Number.isSafeInteger(position)))
     throw new UserError(
@@ -104,7 +115,7 @@ function executionOf(workflows: Workflows, { service, call, input }: Request): R
   return { workflow: service, key: String(position), call };
 }
 
-function clientMachine(workflows: Workflows, executions: readonly Requested[]) {
+function clientMachine(parts: Parts, workflows: Workflows, executions: readonly Requested[]) {
   const requesting = (select: (context: ClientContext, event: Request) => readonly Requested[]) =>
     enqueueActions<ClientContext, Request, undefined>(({ context, event, enqueue }) => {
       let { requested, added = emptyTable } = context;
@@ -125,8 +136,15 @@ function clientMachine(workflows: Workflows, executions: readonly Requested[]) {
       events: Request | { type: 'CATCH_UP'; count: number };
       emitted: Effect;
     },
+    guards: { isCall: ({ event }) => parts.targets.includes((event as Request).service) },
     actions: {
-      request: requesting((_, event) => [executionOf(workflows, event)]),
+      call: enqueueActions(({ context, event, enqueue }) => {
+        const calls = (context.calls ?? 0) + 1;
+        for (const effect of startCall(parts, event as Request, String(calls)))
+          enqueue.emit(effect);
+        enqueue.assign({ calls });
+      }),
+      request: requesting((_, event) => [executionOf(parts, event)]),
       catchUp: requesting(({ requested }) =>
         executions.filter((execution) => !hasRow(requested, idOf(execution))),
       ),
@@ -134,7 +152,16 @@ function clientMachine(workflows: Workflows, executions: readonly Requested[]) {
   }).createMachine({
     id: 'design-client',
     context: { requested: emptyTable },
-    on: { REQUEST: { actions: 'request' }, CATCH_UP: { actions: 'catchUp' } },
+    on:
+      Object.keys(workflows).length === 0
+        ? { REQUEST: { actions: 'call' } }
+        : {
+            REQUEST: [
+              ...(parts.targets.length > 0 ? [{ guard: 'isCall', actions: 'call' } as const] : []),
+              { actions: 'request' },
+            ],
+            CATCH_UP: { actions: 'catchUp' },
+          },
   });
 }
 

@@ -95,6 +95,8 @@ export function designDisplay({ build }: Design): Display {
       'handler-desk': dispatcherDisplay,
       'design-client': () => ({}),
       'design-request': () => null,
+      'design-call': () => null,
+      'design-starter': () => null,
       'design-timer': () => null,
     },
     message: (message) => statementLabel(message) ?? patternDisplay.message?.(message),

@@ -22,6 +22,9 @@ import { responseOf } from './execution.ts';
 /** A keepalive. If the dispatcher does not have the call, that fails, as when a connection is reset. */
 export type Ping = { readonly type: 'ping'; readonly key: string };
 
+/** How often a call without a time limit asks whether its callee still has it. */
+export const pingIntervalMs = 1000;
+
 interface Context extends DispatcherContext {
   readonly recent?: readonly { readonly response: Reply | Failed; readonly atMs: number }[];
 }
@@ -29,8 +32,9 @@ interface Context extends DispatcherContext {
 type Timed<Event> = Event & { readonly now?: number };
 type Request = Timed<Received<Call>>;
 
-/** Whether the design has a caller that asks again: a workflow, or a handler that calls another. */
-export function mayAskAgain({ processes }: Parts): boolean {
+/** Whether the design has a caller that asks again: a workload, a workflow, or a handler that calls another. */
+export function mayAskAgain({ processes, targets }: Parts): boolean {
+  if (targets.some((name) => processes[name]?.kind === 'handler')) return true;
   const kinds = Object.values(processes).map(({ kind }) => kind);
   return kinds.includes('workflow') || kinds.filter((kind) => kind === 'handler').length > 1;
 }
@@ -74,7 +78,9 @@ export function resendRules({ processes }: Parts, graceMs: number) {
       if (hasCallWithKey(desk.waiting, ping) || hasCallWithKey(desk.working, ping)) return;
       if (recentResponse(desk, ping) !== undefined) return;
       const { from, key } = ping;
-      enqueue.emit(send(from, { type: 'failed', key, error: 'timeout', isLost: true }));
+      enqueue.emit(
+        send(from, { type: 'failed', key, error: 'timeout', isLost: true, ...attemptOf(ping) }),
+      );
     }),
   };
   return { guards, actions };

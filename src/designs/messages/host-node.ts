@@ -17,25 +17,29 @@ import { defineNode, defineProcess, type Node, type Process } from '../../model/
 import { toCallMessage } from '../../patterns/resilience/policy.ts';
 import type { Failed, Reply } from '../../patterns/services/messages.ts';
 import type { Services } from '../../patterns/services/services.ts';
+import { snapshotOf } from '../data.ts';
 import type { Parts } from '../design.ts';
 import {
   allUnstarted,
   type Host,
   type HostState,
+  isOfHandler,
   resultOf,
   resumeTask,
   slotOf,
   startExecution,
   startHost,
+  startJob,
   type Task,
   unstartedIn,
 } from '../host.ts';
-import type { PendingStep } from '../stepper.ts';
+import type { Outcome, PendingStep } from '../stepper.ts';
 import type { Result } from '../store.ts';
 import { type Begin, type Done, handlerDesk } from './handler-desk.ts';
-import type { Ping } from './handler-resends.ts';
+import { type Ping, pingIntervalMs } from './handler-resends.ts';
 import { type Entry, type HostContext, stepsOf } from './host-steps.ts';
 import { policyStacks } from './job-node.ts';
+import { type JobEnded, jobStarter, type StartJob, starterOf } from './job-starter.ts';
 import { targetOf } from './progress.ts';
 import { type Probe, resetsFor } from './session-probes.ts';
 import type { StartDelays } from './starts.ts';
@@ -46,9 +50,6 @@ export interface HostRecord {
   readonly outcomes: HostState['outcomes'];
   readonly unstarted?: readonly string[];
 }
-
-/** How often a call without a time limit asks whether its callee still has it. */
-const pingIntervalMs = 1000;
 
 /** The report of a stuck run quotes the end of this name. */
 const pingTimer = ([task, step]: Entry) =>
@@ -61,7 +62,7 @@ const sleepTimer = ([task, { id }]: Entry) => `${task.id}: ${/^\d/.test(id) ? `s
 export const isUnlimited = ({ processes }: Parts, task: string, step: PendingStep): boolean =>
   step.kind === 'call' &&
   step.stack === undefined &&
-  slotOf(task) !== undefined &&
+  isOfHandler({ processes }, task) &&
   processes[step.service]?.kind === 'handler';
 
 export function hostNode(
@@ -88,7 +89,12 @@ export function hostNode(
     },
   });
   return defineNode({
-    processes: { main: main as Process, ...desk?.processes, ...stacks.processes },
+    processes: {
+      main: main as Process,
+      ...desk?.processes,
+      ...stacks.processes,
+      ...(host.startsJobs && { starter: jobStarter(host) }),
+    },
     families: { ...timerFamily, ...desk?.families, ...stacks.families },
   });
 }
@@ -101,6 +107,8 @@ function hostMachine(
 ) {
   type Emit = (effect: Effect<{ type: string }, HostRecord>) => void;
   const startPing = (entry: Entry) => startTimer(pingTimer(entry), constant(pingIntervalMs));
+  const reportEnd = (task: string, outcome: Outcome) =>
+    send<JobEnded>(starterOf(host), { type: 'ended', task, outcome: snapshotOf(outcome, task) });
   const record = (restarts: number, state: HostState) =>
     replaceRecords<HostRecord>([
       { restarts, outcomes: state.outcomes, ...(startDelays && { unstarted: unstartedIn(state) }) },
@@ -147,21 +155,34 @@ function hostMachine(
     if (task.isUnstarted) emit(record(context.restarts, state));
     const [{ outcome }, slot] = [task, slotOf(task.id)];
     if (outcome !== undefined && slot !== undefined)
-      emit(send<Done>('desk', { type: 'DONE', key: slot, result: resultOf(outcome) }));
+      emit(
+        isOfHandler(host, task.id)
+          ? send<Done>('desk', { type: 'DONE', key: slot, result: resultOf(outcome) })
+          : reportEnd(task.id, outcome),
+      );
     else if (outcome !== undefined) {
       emit(record(context.restarts, state));
       emit(mark(`job-${outcome.status}`, outcome));
+      if (host.startsJobs) emit(reportEnd(task.id, outcome));
     }
     return adjust(before, { ...context, state }, emit, key);
   }
 
-  function react(context: HostContext, emit: Emit, event: Reply | Failed | Begin): HostContext {
+  function react(
+    context: HostContext,
+    emit: Emit,
+    event: Reply | Failed | Begin | StartJob,
+  ): HostContext {
     if (event.type === 'reply') return resume(context, emit, event.key, { output: event.output });
     if (event.type === 'failed') return resume(context, emit, event.key, { error: event.error });
     if (event.type === 'BEGIN') {
       const { executions: round } = context;
       const state = startExecution(host, context.state, { ...event, round });
       return adjust(stepsOf(context), { ...context, executions: round + 1, state }, emit);
+    }
+    if (event.type === 'start') {
+      const state = startJob(host, context.state, event.task, event.isRestart);
+      return adjust(stepsOf(context), { ...context, state }, emit);
     }
     const timer = expiredTimer(event) ?? '';
     for (const [key, entry] of stepsOf(context)) {
@@ -181,7 +202,7 @@ function hostMachine(
     types: {} as {
       context: HostContext;
       input: HostRecord;
-      events: Reply | Failed | Begin | Probe | { readonly type: 'FINISHED' };
+      events: Reply | Failed | Begin | StartJob | Probe | { readonly type: 'FINISHED' };
       emitted: Effect<{ type: string }, HostRecord>;
     },
     actions: {
@@ -189,6 +210,9 @@ function hostMachine(
         const { restarts, state } = context;
         if (restarts > 0) enqueue.emit(record(restarts, state));
         adjust(new Map(), context, enqueue.emit);
+        // The crash may have come before the starter has logged these.
+        for (const [job, outcome] of host.startsJobs ? Object.entries(state.outcomes) : [])
+          enqueue.emit(reportEnd(job, outcome));
       }),
       answerProbe: enqueueActions(({ context: { restarts, state }, event, enqueue }) => {
         const bodies = state.tasks.map(
@@ -212,7 +236,13 @@ function hostMachine(
     states: {
       running: {
         entry: 'begin',
-        on: { reply: reaction, failed: reaction, BEGIN: reaction, FINISHED: reaction },
+        on: {
+          reply: reaction,
+          failed: reaction,
+          BEGIN: reaction,
+          FINISHED: reaction,
+          ...(host.startsJobs && { start: reaction }),
+        },
       },
     },
   });

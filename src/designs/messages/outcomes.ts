@@ -6,6 +6,7 @@ import { builtInErrors } from '../../patterns/composition/plan.ts';
 import type { Rejection } from '../../patterns/resilience/policy.ts';
 import type { Call, Failure } from '../../patterns/services/messages.ts';
 import type { Parts } from '../design.ts';
+import { processOf } from '../host.ts';
 
 type Mark = Extract<Executed, { readonly type: 'mark' }>;
 
@@ -110,6 +111,7 @@ export class ExecutionOutcomes {
     const { error } = data;
     if (error === undefined)
       return calls.isDegraded ? { ...mark, data: { ...data, degraded: true } } : mark;
+    if (error === 'crashed' && this.#parts.processes[processOf(id)]?.kind === 'job') return mark;
     // A workflow that its customer cancels has worked as it should.
     const isRejected = error === 'cancelled' || calls.outcomeOfError(error) === 'rejected';
     return isRejected ? { ...mark, data: { ...data, rejected: true } } : mark;

@@ -15,6 +15,7 @@ import type { ServicesByName } from '../clients.ts';
 import { mapValues } from '../data.ts';
 import type { Design, DesignOptions, Parameters } from '../design.ts';
 import type { ProcessesByName } from '../view.ts';
+import { parametersForWorkload, targetsParameter } from '../workload-targets.ts';
 import { clientNode } from './client-node.ts';
 import { designDisplay } from './display.ts';
 import { withHandlers } from './handler-desk.ts';
@@ -39,7 +40,9 @@ export function messageLevel(
     name,
     parameters,
     nodes: (values): Nodes => nodesOf(design, values),
-    optionalParameter: startParameter,
+    optionalParameter: (name) =>
+      name === targetsParameter ? { kind: 'parameter', default: '' } : startParameter(name),
+    parametersForWorkload: (values, load) => parametersForWorkload(design.build(values), load),
     network: { order: 'unordered', loss: true },
     scope: { crashes: design.scope.crashes },
     observe: outcomeObserver,
@@ -91,7 +94,11 @@ function nodesOf(design: Design, values: Parameters): Nodes {
       process.kind === 'workflow' ? [[name, process] as const] : [],
     ),
   );
-  if (Object.keys(workflows).length === 0) return { ...jobs, ...services.nodes };
+  const clientOf = (callees: Services<string>) => ({
+    [parts.client]: clientNode(parts, workflows, callees, resendAfter),
+  });
+  if (Object.keys(workflows).length === 0)
+    return { ...(parts.targets.length > 0 && clientOf(services)), ...jobs, ...services.nodes };
   const compiled = mapValues(workflows, (workflow, name) => engineWorkflow(name, workflow, parts));
   const common = {
     resendAfter,
@@ -106,8 +113,5 @@ function nodesOf(design: Design, values: Parameters): Nodes {
       ? withCentralNode(withHosts, compiled, common)
       : withOrchestrators(withHosts, compiled, cluster)
   ) as Services<string>;
-  return {
-    [parts.client]: clientNode(workflows, orchestrated, resendAfter),
-    ...orchestrated.nodes,
-  };
+  return { ...clientOf(orchestrated), ...orchestrated.nodes };
 }

@@ -10,7 +10,14 @@ import {
 } from '../../patterns/services/dispatcher-context.ts';
 import { hasRow } from '../../patterns/services/table.ts';
 import { type Design, type Parts, viewOf } from '../design.ts';
-import { allUnstarted, type Host, type HostView, slotOf, viewOfHost } from '../host.ts';
+import {
+  allUnstarted,
+  type Host,
+  type HostView,
+  isOfHandler,
+  processOf,
+  viewOfHost,
+} from '../host.ts';
 import type { Outcome } from '../stepper.ts';
 import type { NamedService } from '../store.ts';
 import { type AnyDesignView, deadlineSubjectOf, liftProperty } from '../view.ts';
@@ -18,6 +25,7 @@ import { type Executions, executionsIn, type Outcomes } from './executions.ts';
 import { type HostRecord, isUnlimited } from './host-node.ts';
 import { type HostContext, stepsOf } from './host-steps.ts';
 import type { JobRecord } from './job-node.ts';
+import { startedJobs } from './job-starter.ts';
 import { stateOf } from './registry.ts';
 import { startBoundOf } from './starts.ts';
 
@@ -27,12 +35,29 @@ const outcomeOfJob = (view: View, name: string): Outcome | undefined =>
   (view.records(`${name}/main`).durable.at(-1) as JobRecord | undefined)?.outcome;
 
 /** A node that is down has lost its memory. An outcome counts once it is on the disk. */
-export function hostView(view: View, { name, memory }: Host): HostView {
+export function hostView(view: View, host: Host): HostView {
+  const { name, memory } = host;
   const address = `${name}/main`;
   const main = view.all.find((process) => process.address === address);
   const record = view.records(address).durable.at(-1) as HostRecord | undefined;
-  const live = main?.up ? viewOfHost((main.context as HostContext).state) : { memory, running: 0 };
+  const live = main?.up
+    ? viewOfHost(host, (main.context as HostContext).state)
+    : { memory, running: 0 };
   return { ...live, outcomes: record?.outcomes ?? {} };
+}
+
+/** Properties see the execution of a job that has ended last, and so each outcome in turn. */
+function withLatestOutcomes(view: View, host: Host): HostView {
+  const own = hostView(view, host);
+  return host.startsJobs ? { ...own, outcomes: startedJobs(view, host).latest } : own;
+}
+
+/** The executions of a job that have not ended. Undefined unless a workload can add some. */
+function openExecutions({ hosts }: Parts, view: View, job = ''): readonly string[] | undefined {
+  const host = hosts.find((one) => one.startsJobs && one.processes[job]?.kind === 'job');
+  if (host === undefined) return undefined;
+  const added = Object.keys(startedJobs(view, host).open).filter((id) => processOf(id) === job);
+  return Object.hasOwn(hostView(view, host).outcomes, job) ? added.sort() : [job, ...added.sort()];
 }
 
 const withoutExecutions = memoize(
@@ -53,7 +78,7 @@ export function designView(design: Design, view: View): AnyDesignView {
     withoutExecutions(parts),
     (service) => stateOf(parts.services[service] as NamedService, view),
     ({ id }) => outcomeOfJob(view, id),
-    (host) => hostView(view, host),
+    (host) => withLatestOutcomes(view, host),
   );
   for (const name of workflowNamesOf(parts)) {
     const outcomes = view.observed as Outcomes;
@@ -102,6 +127,7 @@ export function messageProperty(design: Design, property: Property<AnyDesignView
     const { byWorkflow, open } = executionsIn(parts, view.observed as Outcomes);
     return { ...(byWorkflow.get(subject) as Executions), open };
   };
+  const openJobs = (view: View) => openExecutions(design.build(view.parameters), view, subject);
   const hasStarted = (id: string, view: View) =>
     id.includes(':')
       ? hasRow(view.observed as Outcomes, id)
@@ -111,12 +137,16 @@ export function messageProperty(design: Design, property: Property<AnyDesignView
     // Reports explain the goal by its abstraction, which is copied.
     goal: Object.assign((view: View) => {
       const executions = executionsOf(view);
-      return executions ? executions.ended.size === executions.list.length : goal(view);
+      return executions
+        ? executions.ended.size === executions.list.length
+        : !openJobs(view)?.length && goal(view);
     }, goal),
     running(view) {
       const open = executionsOf(view)?.open;
       if (open === undefined)
-        return running(designView(design, view)).filter((id) => hasStarted(id, view));
+        return (openJobs(view) ?? running(designView(design, view))).filter((id) =>
+          hasStarted(id, view),
+        );
       // By number: a longer id has a higher one.
       return [...open]
         .filter((id) => id.startsWith(`${subject}:`))
@@ -133,9 +163,12 @@ export function isSettled(design: Design, view: View): boolean {
       ({ name, process }) => process.kind !== 'job' || outcomeOfJob(view, name) !== undefined,
     ) &&
     parts.hosts.every((host) => hasEnded(parts.processes, host, hostView(view, host))) &&
+    parts.hosts.every((host) => Object.keys(startedJobs(view, host).open).length === 0) &&
     !hasDeadlock(parts, view) &&
     executionsIn(parts, view.observed as Outcomes).open.size === 0 &&
-    !view.all.some(({ address, node }) => node === parts.client && address.includes('/request/'))
+    !view.all.some(
+      ({ address, node }) => node === parts.client && /\/(request|call)\//.test(address),
+    )
   );
 }
 
@@ -148,9 +181,10 @@ function hasDeadlock(parts: Parts, view: View): boolean {
   const waitsFor = (handlers: readonly Host[]) => (host: Host) => {
     const context = contextAt(`${host.name}/main`) as HostContext | undefined;
     if (context === undefined) return false;
-    if (viewOfHost(context.state).running < (host.handler?.capacity.concurrency ?? 1)) return false;
+    if (viewOfHost(host, context.state).running < (host.handler?.capacity.concurrency ?? 1))
+      return false;
     return [...stepsOf(context)].every(([key, [task, step]]) => {
-      if (slotOf(task.id) === undefined) return true;
+      if (!isOfHandler(host, task.id)) return true;
       if (step.kind !== 'call' || !isUnlimited(parts, task.id, step)) return false;
       const desk = contextAt(`${step.service}/desk`) as DispatcherContext | undefined;
       const call = { key };

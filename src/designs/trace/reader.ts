@@ -268,10 +268,12 @@ export class DesignReader {
     }
   }
 
-  /** On a shared node a job ends with the timer `JOB: end`. */
+  /** On a shared node a job ends with the timer `JOB: end`, and one of a workload when its starter learns of that. */
   #endingJob(process: string): string {
-    const { key = '' }: { key?: string } = Object(this.#lastEvents.get(process));
-    return /^(.*): end$/.exec(keyOfInstance(key))?.[1] ?? nodeOfAddress(process);
+    const { key = '', task }: { key?: string; task?: string } = Object(
+      this.#lastEvents.get(process),
+    );
+    return task ?? /^(.*): end$/.exec(keyOfInstance(key))?.[1] ?? nodeOfAddress(process);
   }
 
   #addOnce(lanes: Set<string>, lane: string, text: string): void {

@@ -10,12 +10,12 @@ import { mergeFields } from '../data/merge-fields.ts';
 import { canonical } from '../data/plain-data.ts';
 import type { Address } from '../machine/effects.ts';
 import type { NodeDefinition, ProcessDefinition } from '../node/node.ts';
-import type { Instance } from '../system/instance.ts';
+import { type Instance, instantiate } from '../system/instance.ts';
 import { type Demand, demandOf, type OperationPattern } from './demand.ts';
 import { type ClientLoop, clientLoops, clientsOf } from './loop-rules.ts';
 import type { FieldDistribution, Loops } from './loops.ts';
 import type { PlannedOperation, Workload } from './scenario.ts';
-import { validateOperations } from './workload-schemas.ts';
+import { validateLoops, validateOperations } from './workload-schemas.ts';
 
 /** The workload of a run: a list of operations, or loops, or neither for the declared operations. */
 export interface WorkloadOptions {
@@ -28,7 +28,7 @@ export interface WorkloadOptions {
  * operation that its process does not declare, or if both a list and loops are given.
  */
 export function withWorkload(
-  instance: Instance,
+  declared: Instance,
   { operations, workload }: WorkloadOptions,
 ): Instance {
   if (operations !== undefined && workload !== undefined)
@@ -36,8 +36,21 @@ export function withWorkload(
       'both a list of operations and a workload that generates them are given; leave one of them out',
       'invalid-workload',
     );
+  const added = addedParameters(declared, { operations, workload });
+  const instance = added
+    ? instantiate(declared.system, { ...declared.parameters, ...added })
+    : declared;
   if (operations !== undefined) return withOperations(instance, operations);
   return workload === undefined ? instance : withDemands(instance, demandsOf(instance, workload));
+}
+
+/** The parameters that the instance lacks for this workload, as a design does whose handler gets a client. */
+export function addedParameters({ system, parameters }: Instance, load: WorkloadOptions) {
+  const { operations, workload } = load;
+  if (!system.parametersForWorkload || (operations ?? workload) === undefined) return undefined;
+  if (operations !== undefined) validateOperations(operations);
+  if (workload !== undefined) validateLoops(workload);
+  return system.parametersForWorkload(parameters, load);
 }
 
 function withOperations(instance: Instance, workload: Workload): Instance {

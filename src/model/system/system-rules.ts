@@ -34,6 +34,7 @@ export const knownFields = {
     meter: true,
     search: true,
     optionalParameter: true,
+    parametersForWorkload: true,
     stagesChosenFor: true,
     undecided: true,
     scenarios: true,

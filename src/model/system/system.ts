@@ -146,6 +146,14 @@ export interface SystemOptions<P extends ParameterSpecs, N extends Nodes, O> {
   readonly search?: object;
   /** @internal The specification of a parameter that is not listed, and has a value only if it is given. */
   readonly optionalParameter?: (name: string) => ParameterSpecs[string] | undefined;
+  /** @internal The optional parameters to add, if the system needs further processes for this workload. */
+  readonly parametersForWorkload?: (
+    parameters: Readonly<Record<string, unknown>>,
+    load: {
+      readonly operations?: Scenario['operations'];
+      readonly workload?: Scenario['workload'];
+    },
+  ) => Readonly<Record<string, unknown>> | undefined;
   /** @internal The system that declared `stages`, which a copy may no longer equal. */
   readonly stagesChosenFor?: StagedSystem;
 }
