@@ -73,10 +73,7 @@ export function situationOf(
 }
 
 /** If the caller gives either `operations` or `workload`, those of the scenario are both ignored. */
-export const workloadOf = (
-  scenario: Scenario | undefined,
-  { operations, workload }: WorkloadOptions,
-) =>
+const workloadOf = (scenario: Scenario | undefined, { operations, workload }: WorkloadOptions) =>
   operations === undefined && workload === undefined
     ? { operations: scenario?.operations, workload: scenario?.workload }
     : { operations, workload };

@@ -6,6 +6,7 @@ import {
   job,
   registry,
   reject,
+  type Steps,
   service,
   sleep,
   workflow,
@@ -115,6 +116,20 @@ describe('a handler', () => {
     const retried = loaded(shop(), load('api', 200, 10, { retries: { attempts: 2 } }), outage);
     // The job adds one entry, and the request that was running adds two.
     expect([retried.returned, retried.attempts, retried.entries.length]).toEqual([10, 13, 12]);
+  });
+
+  test('is not stuck while it works off a backlog, but is if it waits for itself', () => {
+    const system: AnySystem = defineDesign({
+      name: 'slow',
+      services: {},
+      processes() {
+        const nested = handler((): Steps => nested());
+        return { slow: handler(() => sleep(3000)), nested };
+      },
+    });
+    const outcomeOf = (workload: Loops) => run(system, { seed: 1, workload }).outcome;
+    expect(outcomeOf(load('slow', 10, 60))).toBe('recovered');
+    expect(outcomeOf(load('nested', 10, 1))).toBe('stuck');
   });
 
   test('gets the drawn fields of its input, and can reject it', () => {

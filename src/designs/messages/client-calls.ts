@@ -8,6 +8,7 @@ import { UserError } from '../../model/data/errors.ts';
 import { formatValue } from '../../model/data/fields.ts';
 import { type Effect, type Message, mark, send, start, stop } from '../../model/machine/effects.ts';
 import { defineFamily } from '../../model/machine/process.ts';
+import type { View } from '../../model/system/view.ts';
 import type { Request } from '../../patterns/services/client.ts';
 import type { Failed, Reply } from '../../patterns/services/messages.ts';
 import { handlerOperation } from '../clients.ts';
@@ -46,6 +47,12 @@ export function startCall(parts: Parts, operation: Request, attempt: string): re
   const keepalive = { type: 'ping', key, attempt };
   return starting(key, { call, to: `${service}/desk`, request, keepalive });
 }
+
+/** The requests that wait for a response. Working them off is progress, even if it changes no service. */
+export const openCalls = ({ client, targets }: Parts, view: View): readonly string[] =>
+  targets.length === 0
+    ? []
+    : view.all.flatMap(({ address }) => (address.startsWith(`${client}/call/`) ? address : []));
 
 /** A field such as `input.id` sets one field of the input, so that a workload can draw each by itself. */
 function inputOf(operation: Request): unknown {

@@ -16,6 +16,7 @@ import { mapValues } from '../data.ts';
 import type { Design, DesignOptions, Parameters } from '../design.ts';
 import type { ProcessesByName } from '../view.ts';
 import { parametersForWorkload, targetsParameter } from '../workload-targets.ts';
+import { openCalls } from './client-calls.ts';
 import { clientNode } from './client-node.ts';
 import { designDisplay } from './display.ts';
 import { withHandlers } from './handler-desk.ts';
@@ -51,7 +52,11 @@ export function messageLevel(
     blocked: needsAllNodes,
     fairRestarts: true,
     // The keys of calls rise forever while a worker polls, which is no progress.
-    progress: (view) => [toDesignView(view), stepsTaken(view)],
+    progress: (view) => [
+      toDesignView(view),
+      stepsTaken(view),
+      ...openCalls(design.build(view.parameters), view),
+    ],
     display: designDisplay(design),
     meter: (instance, output) =>
       new DesignMeter(design.build(instance.parameters), instance, output),

@@ -21,6 +21,7 @@ import {
 import type { Outcome } from '../stepper.ts';
 import type { NamedService } from '../store.ts';
 import { type AnyDesignView, deadlineSubjectOf, liftProperty } from '../view.ts';
+import { openCalls } from './client-calls.ts';
 import { type Executions, executionsIn, type Outcomes } from './executions.ts';
 import { type HostRecord, isUnlimited } from './host-node.ts';
 import { type HostContext, stepsOf } from './host-steps.ts';
@@ -164,11 +165,10 @@ export function isSettled(design: Design, view: View): boolean {
     ) &&
     parts.hosts.every((host) => hasEnded(parts.processes, host, hostView(view, host))) &&
     parts.hosts.every((host) => Object.keys(startedJobs(view, host).open).length === 0) &&
+    openCalls(parts, view).length === 0 &&
     !hasDeadlock(parts, view) &&
     executionsIn(parts, view.observed as Outcomes).open.size === 0 &&
-    !view.all.some(
-      ({ address, node }) => node === parts.client && /\/(request|call)\//.test(address),
-    )
+    !view.all.some(({ address, node }) => node === parts.client && address.includes('/request/'))
   );
 }
 
