@@ -81,7 +81,9 @@ function describeRates(many: ManyRuns): string | undefined {
 function describeCost({ figures }: ManyRuns): string | undefined {
   const { 'messages.sent': messages, 'writes.forced': writes, virtualMs } = figures;
   if (!messages || !writes || !virtualMs) return undefined;
-  return `${describeMean(messages, ' messages')}, ${describeMean(writes, ' forced writes')} in ${formatNumber(virtualMs.mean)} ms`;
+  const count = (estimate: Estimate, noun: string) =>
+    describeMean(estimate, ` ${noun}${estimate.mean === 1 ? '' : 's'}`);
+  return `${count(messages, 'message')}, ${count(writes, 'forced write')} in ${formatNumber(virtualMs.mean)} ms`;
 }
 
 /** `21.8 messages (21.08 to 22.52)`. A constant has no interval. */
