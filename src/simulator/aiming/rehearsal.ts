@@ -67,16 +67,22 @@ export function rehearse(
   };
   const observe = (simulation: Simulation, horizonMs: number): void => {
     let [afterUs, atUs, earlier] = [0, 0, simulation.state];
+    let leaders: readonly NodeId[] | undefined;
     let isOver = false;
     simulation.execution.observer = (decision, _, before) => {
-      if (simulation.now > atUs) [afterUs, atUs, earlier] = [atUs, simulation.now, before];
+      if (simulation.now > atUs) {
+        afterUs = atUs;
+        atUs = simulation.now;
+        earlier = before;
+        leaders = undefined;
+      }
       const work = workOf(decision);
       if (work === undefined || simulation.watch?.isReady(atUs / 1000) === false) return;
       if (openRequests <= 0 && idleBudget-- <= 0) {
         if (idleBudget % maxEvents.idle === -1) isOver = !expectsRequests(simulation);
         return;
       }
-      const leaders = hasLeaders ? currentLeaders(instance, viewOf(instance, earlier)) : [];
+      leaders ??= hasLeaders ? currentLeaders(instance, viewOf(instance, earlier)) : [];
       awaitsLeader &&= leaders.length === 0;
       const { type, node, from, name } = work;
       events.push({ type, node, from, name, atUs, afterUs, leaders });

@@ -40,6 +40,12 @@ export function drawTarget(
   const clients = clientsOf(instance, rehearsal);
   const [isForClient, isForLeader] = [random() < shares.client, random() < shares.leader];
   prefer((target) => disturbs(fault, target));
+  if (fault.fault === 'crash' && fault.loseDisk === true) {
+    // The loss of an empty disk is an ordinary crash.
+    const writes = events.filter(({ type }) => type === 'durable').reverse();
+    const firstWriteUs = new Map(writes.map(({ node, atUs }) => [node, atUs]));
+    prefer(({ event, node }) => event.atUs > (firstWriteUs.get(node) ?? Infinity));
+  }
   prefer(({ node }) => clients.includes(node) === isForClient);
   if (request !== undefined) {
     prefer(({ event }) => requests.some((other) => isDuring(other, event)));
