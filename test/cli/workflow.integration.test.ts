@@ -303,9 +303,9 @@ describe('a managed engine does not fail', () => {
     const nodes = new Set(crashes.map(({ node }) => node));
     expect(nodes.has('ReserveStock')).toBe(true);
     expect(nodes.has('workflow')).toBe(false);
-    // With this seed the preset crashes the first eligible node, which must not be the engine.
+    // With this seed the preset draws the engine, and must crash a service instead.
     const { out: chaos } = await counterpoint(splitArguments(`${line} --faults chaos`));
-    expect(chaos).toMatch(/- ReserveStock crashes at/);
+    expect(chaos).toMatch(/- ChargeCard crashes at/);
   });
 
   test('the crash table ends at the requested horizon', async () => {
