@@ -72,7 +72,7 @@ export function matrixPage(data: MatrixPageData): Document {
     sections: [
       {
         heading: 'How to read the matrix',
-        text: 'The words mean the same as in the protocol table. Some faults here end by themselves, such as a pause or message loss; those can delay an outcome that counts as ok.',
+        text: 'The words mean the same as in the protocol table. In every row, the partition separates the node that decides from a majority of the participants. Some faults here end by themselves, such as a pause or message loss; those can delay an outcome that counts as ok.',
         charts: [matrixTable('Commit protocols by faults', commit, matrixFaults)],
         caption: `The outcomes of the commit protocols. Each cell links to its runs; a dash means that the fault cannot occur. n = ${seeds} runs of each scenario, seeds 1 to ${seeds}.`,
         file: 'fault-matrix.json',

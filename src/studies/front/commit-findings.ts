@@ -30,7 +30,7 @@ export function partitionFinding({ matrix }: ComparisonData): Finding | undefine
     id: 'partition',
     title: 'Three-phase commit does not block, but a partition can break atomicity',
     says: `When the coordinator crashed, the participants elected a new one and finished. But they cannot tell a crash from a partition. With a partition timed to hit the pre-commit phase, one side committed while the other aborted in ${violated} of ${runs} runs.`,
-    basis: `n = ${runs} runs of two scenarios that are built to show this`,
+    basis: `n = ${runs} runs of a scenario that is built to show this`,
     command: 'run three-phase-commit --seed 1 --scenario partition --story',
     contrasts: [],
   };

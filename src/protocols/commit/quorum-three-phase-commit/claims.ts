@@ -63,10 +63,7 @@ const faultOutcomes = {
   },
   coordinatorCrashAfterOneInformed: { outcomes: ['ok'] },
   coordinatorAndOnlyInformedParticipantCrash: { outcomes: ['ok'] },
-  partitionDuringPreCommit: {
-    outcomes: ['blocks'],
-    scenarios: ['partition-unhealed', 'partition-minimal', 'partition-in-halves'],
-  },
+  partitionDuringPreCommit: { outcomes: ['blocks'], scenarios: ['partition-unhealed'] },
   falseSuspicion: { outcomes: ['ok'], mayAbort: true },
   cascadingFailuresThenQuorumReconnects: { outcomes: ['blocks'] },
   stableStorageLoss: { outcomes: ['violates'] },

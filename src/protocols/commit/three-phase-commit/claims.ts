@@ -59,10 +59,7 @@ export const threePhaseCommitProtocols: readonly CommitProtocol[] = [
       coordinatorCrashBeforeDecisionMessage: { outcomes: ['abort'] },
       coordinatorCrashAfterOneInformed: { outcomes: ['ok'] },
       coordinatorAndOnlyInformedParticipantCrash: { outcomes: ['ok'] },
-      partitionDuringPreCommit: {
-        outcomes: ['violates'],
-        scenarios: ['partition', 'partition-minimal'],
-      },
+      partitionDuringPreCommit: { outcomes: ['violates'] },
       falseSuspicion: { outcomes: ['violates'] },
       cascadingFailuresThenQuorumReconnects: {
         outcomes: ['violates', 'blocks'],
