@@ -192,6 +192,16 @@ describe('a space-time diagram', () => {
     expect(wordsOf(spaceTimeSvg(replay(system, file)))).toContain('seen short');
   });
 
+  it.each([
+    [{ epoch: 1 }, '(epoch 1)'],
+    [{ configuration: { chain: ['s1'] } }, '(s1)'],
+    [{ configuration: { chain: ['s1', 's2', 's3'] } }, '(s1, …)'],
+    [{ epoch: 1, sequenceNumber: 2 }, '(epoch 1, …)'],
+    [{ configuration: { weights: [1, 2] } }, '(…)'],
+  ])('marks the values of %j that a label omits', (payload, text) => {
+    expect(messageLines({ type: 'CONFIG', ...payload }).join(' ')).toBe(`CONFIG ${text}`);
+  });
+
   it('wraps a long label, such as an SQL statement, and loses none of it', () => {
     const statement = `UPDATE warehouse_reservations_by_customer_and_region SET quantity = quantity - $1,updated_at = now() WHERE id = $2 AND quantity >= $1 RETURNING ${'x'.repeat(70)}`;
     const lines = messageLines({ type: statement });

@@ -82,7 +82,7 @@ function withPayload(name: string, payload: object): readonly string[] {
 
 /**
  * Summarizes a payload: all fields if they fit. Otherwise the first number (such as a ballot or a term), the flags, and
- * the first string at any depth, which is usually the value or the command.
+ * the first string at any depth, which is usually the value or the command. An ellipsis stands for the other values.
  */
 function shortPayload(payload: object): string {
   const entries = Object.entries(payload).filter(([, value]) => value !== undefined);
@@ -95,23 +95,25 @@ function shortPayload(payload: object): string {
       .filter(([, value]) => typeof value === 'number')
       .slice(0, 1)
       .map(formatField),
-    ...collectStrings(payload).slice(0, 1),
+    ...leavesOf(payload, 'type')
+      .filter((value) => typeof value === 'string')
+      .slice(0, 1),
     ...entries.filter(([, value]) => typeof value === 'boolean').map(formatField),
   ];
-  return parts.reduce((visible, part) => {
-    if (visible === '') return truncateText(part, maxPayloadLength);
-    return visible.length + part.length + 2 <= maxPayloadLength + 1
-      ? `${visible}, ${part}`
-      : visible;
-  }, '');
+  const visible = parts.slice(0, 1).map((part) => truncateText(part, maxPayloadLength));
+  for (const part of parts.slice(1))
+    if ([...visible, part].join(', ').length <= maxPayloadLength + 1) visible.push(part);
+  const text = visible.join(', ');
+  const isComplete = visible.length === leavesOf(payload).length;
+  return isComplete || text.endsWith('…') ? text : [...visible, '…'].join(', ');
 }
 
-function collectStrings(value: unknown): readonly string[] {
-  if (typeof value === 'string') return [value];
-  if (typeof value !== 'object' || value === null) return [];
-  return Object.entries(value).flatMap(([key, inner]) =>
-    key === 'type' ? [] : collectStrings(inner),
-  );
+/** The values at any depth, in order. An empty list or object is a value too. */
+function leavesOf(value: unknown, skippedKey?: string): readonly unknown[] {
+  if (value === undefined) return [];
+  const entries = typeof value === 'object' && value !== null ? Object.entries(value) : [];
+  if (entries.length === 0) return [value];
+  return entries.flatMap(([key, inner]) => (key === skippedKey ? [] : leavesOf(inner, skippedKey)));
 }
 
 /**
