@@ -76,7 +76,7 @@ export function blockOf(slices: readonly Slice[], properties: readonly Named[]):
     inertRuns: countInertRuns(runs.map(({ inert }) => inert)),
     properties: merged.verdicts(),
     violations: collectViolations(runs),
-    figures: figuresOf(runs),
+    figures: blockFigures(runs),
     distributions: distributions.data(),
     // The digest is the same as if these runs had been split into several blocks.
     digest: digestOf(digests.flatMap((blockDigest) => blockDigest.hex())),
@@ -86,7 +86,7 @@ export function blockOf(slices: readonly Slice[], properties: readonly Named[]):
 /**
  * Aggregates the metrics of the runs block by block, so that the result is exactly the same as merging separate blocks.
  */
-function figuresOf(runs: readonly RunRecord[]): Block['figures'] {
+export function blockFigures(runs: readonly RunRecord[]): Block['figures'] {
   const blocks = new Map<number, RunRecord[]>();
   for (const run of runs) {
     const blockIndex = Math.floor((run.index - 1) / blockSize);
@@ -117,7 +117,7 @@ export function recordsOf(slices: readonly Slice[]): readonly RunRecord[] {
 }
 
 /** Computes the moments (count, mean, squared deviations) of each metric that occurs in any item. */
-export function momentsByName<T extends Pick<RunRecord, 'figures'>>(
+function momentsByName<T extends Pick<RunRecord, 'figures'>>(
   items: readonly T[],
   getValue: (item: T, name: string) => number | null,
 ): Readonly<Record<string, Moments>> {

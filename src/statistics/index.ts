@@ -3,6 +3,11 @@ export { type Block, blockOf, blockSize, type Named } from './blocks.ts';
 export type { Estimate, Share } from './estimate.ts';
 export type { Figures } from './figures.ts';
 export { type DistributionData, hdrHistograms } from './histogram.ts';
+export {
+  type Pairing,
+  type SharedConditions,
+  shareConditions,
+} from './pairing/share-conditions.ts';
 export { runMany } from './run-many.ts';
 export { type ManyOptions, optionsOfRun, type RunRecord, runSlice, type Slice } from './slices.ts';
 export {

@@ -1,7 +1,7 @@
 /** Summaries of many runs, and the differences of two systems on the same seeds. */
 import type { AnySystem } from '../model/system/system.ts';
 import { situationOf } from '../simulator/run-settings.ts';
-import { blockOf, momentsByName, type Named, recordsOf } from './blocks.ts';
+import { type Block, blockFigures, blockOf, type Named, recordsOf } from './blocks.ts';
 import { type Estimate, estimateOf } from './estimate.ts';
 import { figureOf } from './figures.ts';
 import type { ManyOptions, Slice } from './slices.ts';
@@ -44,27 +44,48 @@ export function manyConfigOf(
 
 /**
  * The paired differences between two systems on the same seeds (`candidate` minus `baseline`), with 95 % confidence
- * intervals. Runs with the same seed get the same latencies, which reduces the variance (common random numbers).
- * Metrics that only one system has are omitted.
+ * intervals. After `shareConditions`, runs with the same seed get the same latencies, which reduces the variance
+ * (common random numbers). Metrics that only one system has are omitted.
  */
 export function differencesOf(
   baseline: readonly Slice[],
   candidate: readonly Slice[],
 ): Readonly<Record<string, Estimate>> {
-  const candidateRuns = new Map(recordsOf(candidate).map((record) => [record.index, record]));
-  const candidateMetrics = new Set(
-    recordsOf(candidate).flatMap(({ figures }) => Object.keys(figures)),
+  return commonDifferences(
+    pairedMoments(baseline, candidate),
+    recordsOf(baseline),
+    recordsOf(candidate),
   );
-  const pairs = recordsOf(baseline).flatMap((record) => {
-    const partner = candidateRuns.get(record.index);
-    return partner === undefined ? [] : [{ figures: record.figures, partner: partner.figures }];
-  });
-  const moments = momentsByName(pairs, ({ figures, partner }, name) => {
-    if (!candidateMetrics.has(name)) return null;
-    const [before, after] = [figureOf(figures, name), figureOf(partner, name)];
-    return before === null || after === null ? null : after - before;
-  });
+}
+
+/** The moments of the paired differences, which can be added up block by block. */
+export function pairedMoments(
+  baseline: readonly Slice[],
+  candidate: readonly Slice[],
+): Block['figures'] {
+  const partners = new Map(recordsOf(candidate).map(({ index, figures }) => [index, figures]));
+  const records = recordsOf(baseline).filter(({ index }) => partners.has(index));
+  return blockFigures(
+    records.map((record) => {
+      const partner = partners.get(record.index) ?? {};
+      const figures: Record<string, number | null> = {};
+      for (const name of Object.keys({ ...record.figures, ...partner })) {
+        const [before, after] = [figureOf(record.figures, name), figureOf(partner, name)];
+        figures[name] = before === null || after === null ? null : after - before;
+      }
+      return { ...record, figures };
+    }),
+  );
+}
+
+/** Estimates the differences of the metrics that occur on each side. */
+export function commonDifferences(
+  moments: Block['figures'],
+  ...sides: readonly (readonly { readonly figures: object }[])[]
+): Readonly<Record<string, Estimate>> {
   return Object.fromEntries(
-    Object.entries(moments).map(([name, metricMoments]) => [name, estimateOf(metricMoments)]),
+    Object.entries(moments)
+      .filter(([name]) => sides.every((side) => side.some(({ figures }) => name in figures)))
+      .map(([name, difference]) => [name, estimateOf(difference)]),
   );
 }

@@ -124,9 +124,7 @@ describe('run --runs', () => {
     const commandLine = `run two-phase-commit --seed 1 --runs 12 --against ${folder.file('good.ts')}`;
     const { code, out } = await counterpoint(splitArguments(commandLine), { width: 200 });
     expect(code).toBe(0);
-    expect(out).toContain(
-      'Compared with two-phase-commit/mine, scenario fault-free on the same seeds: holds',
-    );
+    expect(out).toContain('Compared with two-phase-commit/mine on the same seeds: holds');
     // The module's system has two participants, and the built-in one has three.
     expect(out).toMatch(/messages +12 +8 +-4 +always +12\n/);
     const { out: text } = await counterpoint(splitArguments(`${commandLine} --json`));
@@ -224,7 +222,7 @@ describe('run --runs', () => {
     ['--runs 0', '--runs is "0"'],
     ['--verbose', '--verbose requires --runs'],
     ['--workers 2', '--workers requires --runs'],
-    ['--against two-phase-commit', '--against requires --runs'],
+    ['--against two-phase-commit --crash p1', 'cannot be combined with --against'],
     ['--runs 5 --story', '--story applies to a single run'],
     ['--runs 5 --export shiviz', '--export applies to a single run'],
     ['--runs 5 --crash p1', '--crash NODE or all makes a table'],

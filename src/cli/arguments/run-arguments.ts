@@ -59,3 +59,6 @@ export function runOptionArguments({
     ...(horizon === undefined ? [] : ['--horizon', String(horizon)]),
   ];
 }
+
+export const againstArguments = (against: string | undefined): readonly string[] =>
+  against === undefined ? [] : ['--against', against];

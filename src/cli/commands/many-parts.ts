@@ -1,4 +1,5 @@
 /** `run --runs N --parts DIR`: computes blocks of runs and writes their summaries to files, for `merge`. */
+
 import type { Shard } from '../../checker/own-search.ts';
 import { type AnySystem, UserError } from '../../index.ts';
 import { release } from '../../model/release.ts';
@@ -8,17 +9,19 @@ import {
   blockSize,
   manyConfigOf,
   type Slice,
-  Total,
 } from '../../statistics/index.ts';
+import { pairedMoments } from '../../statistics/summary.ts';
+import { againstArgument } from '../arguments/against-argument.ts';
 import { codeFingerprint } from '../arguments/code-fingerprint.ts';
 import { runOptionArguments } from '../arguments/run-arguments.ts';
 import type { NamedSystem } from '../arguments/system-argument.ts';
 import { openParts, type Parts, type PartsHeader } from '../files/part-files.ts';
+import { totalOfParts } from '../files/part-totals.ts';
 import type { ExitCode, Io } from '../io.ts';
 import { exitCodeByVerdict } from '../output/formatting.ts';
 import { jsonDocument } from '../output/json-document.ts';
+import { worseOf } from '../output/pairing-output.ts';
 import { partsJson, partsText } from '../output/parts-output.ts';
-import { withReportedVerdict } from '../output/run-verdict.ts';
 import { executeSlices, type RunRange } from '../threads/run-pool.ts';
 import { type ManyArguments, optionsOf, progressLine } from './many.ts';
 
@@ -34,6 +37,8 @@ export async function partsCommand(
 ): Promise<ExitCode> {
   const { json = false, shard = singleShard, workers = 1 } = flags;
   const options = await optionsOf(flags, io);
+  const second = await againstArgument(flags.against, system, options, io.cwd);
+  const sides = second ? [undefined, second] : [undefined];
   const { question, properties } = manyConfigOf(system, options);
   const parts = await openParts(
     flags.parts,
@@ -46,6 +51,14 @@ export async function partsCommand(
       question,
       properties,
       situation: runOptionArguments(flags),
+      ...(second && {
+        against: {
+          typed: second.subject.typed,
+          code: await codeFingerprint(second.subject, io.cwd),
+          ...manyConfigOf(second.system, second.options),
+          pairing: second.pairing,
+        },
+      }),
     },
     io,
   );
@@ -57,12 +70,14 @@ export async function partsCommand(
     onBlock: Parts['write'],
   ): Promise<void> => {
     const runs = blockNumbers.reduce((sum, block) => sum + blockRunCount(block, question.asked), 0);
-    const line = progressLine(runs, json, io);
+    const line = progressLine(runs * sides.length, json, io);
     const collect = blockCollector(parts.header, onBlock);
-    const slices = blockNumbers.flatMap((block) => blockSlices(block, question.asked));
-    const progress = async (slice: Slice): Promise<void> => {
+    const slices = blockNumbers
+      .flatMap((block) => blockSlices(block, question.asked))
+      .flatMap((range) => sides.map((side) => ({ ...range, second: side })));
+    const progress = async (slice: Slice, range: RunRange): Promise<void> => {
       line.progress(slice);
-      await collect(slice);
+      await collect(slice, range);
     };
     try {
       await executeSlices(
@@ -86,10 +101,13 @@ export async function partsCommand(
   }
   await compute(missing, parts.write);
   const requested = blocks.reduce((sum, block) => sum + blockRunCount(block, question.asked), 0);
-  const total = new Total({ ...question, asked: requested }, properties);
   const storedBlocks = new Set(await parts.present());
-  for (const block of blocks) if (storedBlocks.has(block)) total.add(await parts.read(block));
-  const summary = withReportedVerdict(total.summary());
+  const total = await totalOfParts(
+    parts,
+    blocks.filter((block) => storedBlocks.has(block)),
+    requested,
+  );
+  const summary = worseOf(total.summary, total.comparison?.many);
   const completed = {
     shard,
     folder: flags.parts,
@@ -135,17 +153,26 @@ function isSameBlock(stored: Block, recomputed: Block): boolean {
 
 /** Collects slices of runs by block, and calls `onBlock` once a block has all its runs. */
 function blockCollector(
-  { question, properties }: PartsHeader,
+  { question, properties, against }: PartsHeader,
   onBlock: Parts['write'],
-): (slice: Slice) => Promise<void> {
-  const slicesByBlock = new Map<number, Slice[]>();
-  return async (slice) => {
+): (slice: Slice, range: RunRange) => Promise<void> {
+  const slicesByBlock = new Map<number, [Slice[], Slice[]]>();
+  return async (slice, range) => {
     const block = Math.floor(((slice.runs[0]?.index ?? 1) - 1) / blockSize);
-    const slices = [...(slicesByBlock.get(block) ?? []), slice];
-    slicesByBlock.set(block, slices);
-    const runs = slices.reduce((sum, collectedSlice) => sum + collectedSlice.runs.length, 0);
-    if (runs < blockRunCount(block, question.asked)) return;
+    const [first, second] = slicesByBlock.get(block) ?? [[], []];
+    slicesByBlock.set(block, [first, second]);
+    (range.second ? second : first).push(slice);
+    const runs = [...first, ...second].reduce((sum, collected) => sum + collected.runs.length, 0);
+    if (runs < blockRunCount(block, question.asked) * (against ? 2 : 1)) return;
     slicesByBlock.delete(block);
-    await onBlock(block, blockOf(slices, properties));
+    await onBlock(block, {
+      ...blockOf(first, properties),
+      ...(against && {
+        against: {
+          ...blockOf(second, against.properties),
+          differences: pairedMoments(first, second),
+        },
+      }),
+    });
   };
 }

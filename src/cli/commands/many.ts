@@ -1,4 +1,5 @@
 /** `run --runs N`: many runs from one seed, summarised with confidence intervals, optionally against another system. */
+
 import { availableParallelism } from 'node:os';
 import { assertWritable, writeRunFile } from '../../files/index.ts';
 import { type AnySystem, type CrashFault, run, runFileOf } from '../../index.ts';
@@ -10,11 +11,16 @@ import {
   type Slice,
   summaryOf,
 } from '../../statistics/index.ts';
+import { againstArgument } from '../arguments/against-argument.ts';
 import { shellCommand } from '../arguments/arguments.ts';
 import { faultsArgument } from '../arguments/faults-argument.ts';
 import type { RunArguments } from '../arguments/run-arguments.ts';
-import { runOptionArguments, runOptionsFromArguments } from '../arguments/run-arguments.ts';
-import { type NamedSystem, namedSystem, requireMachines } from '../arguments/system-argument.ts';
+import {
+  againstArguments,
+  runOptionArguments,
+  runOptionsFromArguments,
+} from '../arguments/run-arguments.ts';
+import type { NamedSystem } from '../arguments/system-argument.ts';
 import { crashedNodes, rejectManagedCrash } from '../arguments/workflow-argument.ts';
 import { workloadArgument } from '../arguments/workload-argument.ts';
 import type { ExitCode, Io } from '../io.ts';
@@ -26,10 +32,12 @@ import {
 } from '../output/formatting.ts';
 import { jsonDocument } from '../output/json-document.ts';
 import { manyJson, manyText } from '../output/many-output.ts';
+import { worseOf } from '../output/pairing-output.ts';
 import { progressBar, statusLine } from '../output/progress.ts';
 import { withReportedVerdict } from '../output/run-verdict.ts';
 import { findUnhandledMessages, unhandledField, unhandledWarning } from '../output/unhandled.ts';
 import { collectSlices } from '../threads/run-pool.ts';
+import type { RunSide } from './run-pair.ts';
 
 export type ManyArguments = RunArguments & {
   readonly seed: number | string;
@@ -47,48 +55,43 @@ export async function manyCommand(
   if (trace !== undefined) await assertWritable(trace, io);
   const options = await optionsOf(flags, io);
   rejectManagedCrash(subject, system, options, crashedNodes(options.faults ?? []));
-  const otherSubject =
-    flags.against === undefined ? undefined : await namedSystem(flags.against, io.cwd);
-  const otherSystem = otherSubject && requireMachines(otherSubject);
-  const line = progressLine(runs * (otherSubject === undefined ? 1 : 2), json, io);
+  const second = await againstArgument(flags.against, system, options, io.cwd);
+  const line = progressLine(runs * (second === undefined ? 1 : 2), json, io);
   const workers = io.hasThreads ? (flags.workers ?? defaultWorkers(runs)) : 1;
-  const simulate = (
-    simulatedSystem: AnySystem,
-    { typed }: NamedSystem,
-  ): Promise<readonly Slice[]> =>
-    collectSlices(
-      { system: simulatedSystem, typed, options, workers, progress: line.progress },
-      io,
-    );
+  const request = { system, typed: subject.typed, options, workers, progress: line.progress };
   let slices: readonly Slice[];
   let otherSlices: readonly Slice[] = [];
   try {
-    slices = await simulate(system, subject);
+    slices = await collectSlices(request, io);
     // If Ctrl-C interrupted the runs of the first system, the system to compare with is not run.
     const isComplete = slices.reduce((sum, slice) => sum + slice.runs.length, 0) === runs;
-    if (isComplete && otherSubject && otherSystem)
-      otherSlices = await simulate(otherSystem, otherSubject);
+    if (isComplete && second) otherSlices = await collectSlices(request, io, second);
   } finally {
     line.end();
   }
   const summary = withReportedVerdict(summaryOf(system, options, slices));
   const comparison =
-    otherSystem &&
+    second &&
     (otherSlices.length === 0
       ? null
       : {
-          many: withReportedVerdict(summaryOf(otherSystem, options, otherSlices)),
+          many: withReportedVerdict(summaryOf(second.system, second.options, otherSlices)),
           differences: differencesOf(slices, otherSlices),
+          pairing: second.pairing,
         });
   const file =
     trace === undefined
       ? undefined
-      : await writeFirstViolation(summary, subject, system, options, trace, io);
+      : ((await writeFirstViolation(summary, { subject, system, options }, trace, io)) ??
+        (second && comparison
+          ? await writeFirstViolation(comparison.many, second, trace, io)
+          : undefined));
   const unhandled =
     summary.runs === 0
       ? []
       : findUnhandledMessages(system, optionsOfRun(system, options, `${flags.seed}/1`));
-  const repeat = (seed: string): string => singleRunCommand(subject, flags, seed, io);
+  const repeat = (seed: string, isSecond: boolean): string =>
+    singleRunCommand(subject, flags, seed, isSecond ? flags.against : undefined, io);
   const notes =
     (summary.runs === 0 ? '' : notEvaluatedNote(system, summary.properties, io.width)) +
     unhandledWarning(unhandled, io.width);
@@ -110,10 +113,8 @@ export async function manyCommand(
           io,
         ),
   );
-  const verdicts = [summary.verdict];
-  if (comparison !== undefined) verdicts.push(comparison?.many.verdict ?? 'unknown');
-  const worst = (['violated', 'unknown'] as const).find((verdict) => verdicts.includes(verdict));
-  return exitCodeByVerdict[worst ?? 'holds'];
+  const other = comparison === null ? ({ verdict: 'unknown' } as const) : comparison?.many;
+  return exitCodeByVerdict[worseOf<Pick<ManyRuns, 'verdict'>>(summary, other).verdict];
 }
 
 export async function optionsOf(flags: ManyArguments, io: Io): Promise<ManyOptions> {
@@ -159,9 +160,7 @@ export function progressLine(total: number, json: boolean, io: Io) {
 /** Repeats the first run that violates a property, and writes its run file. */
 async function writeFirstViolation(
   { violations }: ManyRuns,
-  subject: NamedSystem,
-  system: AnySystem,
-  options: ManyOptions,
+  { subject, system, options }: RunSide,
   trace: string,
   io: Io,
 ): Promise<string | undefined> {
@@ -175,8 +174,7 @@ async function writeFirstViolation(
 
 function reproduceCommand({ typed }: NamedSystem, flags: ManyArguments, io: Io): string {
   const args = ['run', typed, '--seed', String(flags.seed), '--runs', String(flags.runs)];
-  if (flags.against !== undefined) args.push('--against', flags.against);
-  args.push(...runOptionArguments(flags));
+  args.push(...againstArguments(flags.against), ...runOptionArguments(flags));
   return `${io.commandName} ${shellCommand(args)}`;
 }
 
@@ -185,8 +183,17 @@ function singleRunCommand(
   { typed }: NamedSystem,
   flags: ManyArguments,
   seed: string,
+  against: string | undefined,
   io: Io,
 ): string {
-  const args = ['run', typed, '--seed', seed, ...runOptionArguments(flags), '--story'];
+  const args = [
+    'run',
+    typed,
+    '--seed',
+    seed,
+    ...againstArguments(against),
+    ...runOptionArguments(flags),
+    '--story',
+  ];
   return `${io.commandName} ${shellCommand(args)}`;
 }

@@ -1,15 +1,17 @@
 /** `merge DIR`: combines the blocks that `run --parts DIR` has written, or the parts of a check, on any number of machines. */
 
-import { blockSize, Total } from '../../statistics/index.ts';
+import { blockSize } from '../../statistics/index.ts';
 import { shellCommand } from '../arguments/arguments.ts';
+import { againstArguments } from '../arguments/run-arguments.ts';
 import { checkHeaderIn } from '../files/check-parts.ts';
 import { readParts } from '../files/part-files.ts';
+import { totalOfParts } from '../files/part-totals.ts';
 import type { ExitCode, Io } from '../io.ts';
 import { exitCodeByVerdict } from '../output/formatting.ts';
 import { jsonDocument } from '../output/json-document.ts';
 import { manyJson, manyText } from '../output/many-output.ts';
+import { worseOf } from '../output/pairing-output.ts';
 import { describeMissingBlocks } from '../output/parts-output.ts';
-import { withReportedVerdict } from '../output/run-verdict.ts';
 
 export interface MergeArguments {
   readonly verbose?: boolean;
@@ -30,12 +32,11 @@ export async function mergeCommand(
     const flags = { set, workload, setAside, maxStates } as typeof check.flags;
     return checkCommand(check.typed, { ...flags, parts: folder, isMerge: true, json, verbose }, io);
   }
-  const { header, present, read } = await readParts(folder, io);
-  const { question, properties, typed, situation } = header;
-  const blocks = await present();
-  const total = new Total(question, properties);
-  for (const block of blocks) total.add(await read(block));
-  const summary = withReportedVerdict(total.summary());
+  const parts = await readParts(folder, io);
+  const { question, typed, situation } = parts.header;
+  const against = againstArguments(parts.header.against?.typed);
+  const blocks = await parts.present();
+  const { summary, comparison } = await totalOfParts(parts, blocks, question.asked);
   const blockCount = Math.ceil(question.asked / blockSize);
   const storedBlocks = new Set(blocks);
   const missing = Array.from({ length: blockCount }, (_, block) => block).filter(
@@ -46,13 +47,17 @@ export async function mergeCommand(
     `${io.commandName} ${shellCommand(['run', typed, '--seed', seed, ...extraArguments, ...situation])}`;
   io.out(
     json
-      ? jsonDocument(manyJson(summary, undefined, undefined))
+      ? jsonDocument(manyJson(summary, comparison, undefined))
       : manyText(
           summary,
-          undefined,
+          comparison,
           {
-            command: commandFor(String(question.seed), ['--runs', String(question.asked)]),
-            repeat: (seed) => `${commandFor(seed, [])} --story`,
+            command: commandFor(String(question.seed), [
+              '--runs',
+              String(question.asked),
+              ...against,
+            ]),
+            repeat: (seed, isSecond) => `${commandFor(seed, isSecond ? against : [])} --story`,
             trace: undefined,
             file: undefined,
             isVerbose: verbose,
@@ -60,5 +65,5 @@ export async function mergeCommand(
           io,
         ),
   );
-  return exitCodeByVerdict[summary.verdict];
+  return exitCodeByVerdict[worseOf(summary, comparison?.many).verdict];
 }

@@ -18,20 +18,14 @@ import { unreachedSentence } from '../../reports/story/framing.ts';
 import { resolvePreset } from '../../simulator/aiming/resolve-preset.ts';
 import { crashPointsOf } from '../../simulator/faults/crash-points.ts';
 import { combineListeners } from '../../simulator/listeners.ts';
+import { scenarioOf } from '../../simulator/run-settings.ts';
 import { hdrHistograms } from '../../statistics/index.ts';
+import { againstArgument } from '../arguments/against-argument.ts';
 import { type CrashRequest, parseCrashRequest } from '../arguments/arguments.ts';
-import { faultsArgument } from '../arguments/faults-argument.ts';
 import type { RunArguments } from '../arguments/run-arguments.ts';
-import { runOptionsFromArguments } from '../arguments/run-arguments.ts';
 import { reproduceCommand, type SeededArguments } from '../arguments/seeded-run.ts';
-import {
-  asUserError,
-  type NamedSystem,
-  namedSystem,
-  requireMachines,
-} from '../arguments/system-argument.ts';
+import { asUserError, namedSystem, requireMachines } from '../arguments/system-argument.ts';
 import { crashedNodes, rejectManagedCrash } from '../arguments/workflow-argument.ts';
-import { workloadArgument } from '../arguments/workload-argument.ts';
 import type { ExitCode, Io } from '../io.ts';
 import { withAlertCollector } from '../output/fired-alerts.ts';
 import { exitCodeByVerdict } from '../output/formatting.ts';
@@ -42,9 +36,10 @@ import { runJson, runText } from '../output/run-output.ts';
 import { withReportedVerdict } from '../output/run-verdict.ts';
 import { traceExport, writeExport } from '../output/trace-export.ts';
 import { unhandledField, unhandledWarning, watchUnhandled } from '../output/unhandled.ts';
-import { manyCommand } from './many.ts';
+import { manyCommand, optionsOf } from './many.ts';
 import { partsCommand } from './many-parts.ts';
 import { crashTable } from './run-crash-table.ts';
+import { type RunSide, runPair } from './run-pair.ts';
 
 export async function runCommand(
   specifier: string,
@@ -64,8 +59,8 @@ export async function runCommand(
   const subject = await namedSystem(specifier, io.cwd);
   const system = requireMachines(subject);
   try {
+    const crashes = crashesOf(requests);
     if (flags.runs !== undefined) {
-      const crashes = crashesOf(requests);
       const { runs, parts } = flags;
       if (parts !== undefined)
         return await partsCommand(subject, system, { ...flags, seed, runs, crashes, parts }, io);
@@ -74,7 +69,19 @@ export async function runCommand(
     const table = requests.find((request) => request.kind === 'table');
     if (table !== undefined)
       return await crashTable(system, subject, table, { ...flags, seed }, io);
-    return await singleRun(system, subject, requests, { ...flags, seed }, io);
+    const options = await optionsOf({ ...flags, seed, runs: 1, crashes }, io);
+    const first = { subject, system, options };
+    const second = await againstArgument(flags.against, system, options, io.cwd);
+    const runOne = (side: RunSide, given: SeededArguments, output: Io) =>
+      singleRun(
+        side,
+        reproduceCommand(subject, given, scenarioOf(system, flags.scenario)?.name, io),
+        given,
+        output,
+      );
+    return await (second === undefined
+      ? runOne(first, { ...flags, seed }, io)
+      : runPair([first, second], runOne, { ...flags, seed }, io));
   } catch (error) {
     throw asUserError(subject, error);
   }
@@ -86,8 +93,14 @@ function crashesOf(requests: readonly CrashRequest[]): readonly CrashFault[] {
 
 /** Rejects single-run options with --runs, and many-run options without it. */
 function validateRunsOptions(flags: RunArguments, requests: readonly CrashRequest[]): void {
+  const several = (['runs', 'against'] as const).find((flag) => flags[flag] !== undefined);
+  if (several !== undefined && requests.some(({ kind }) => kind === 'table'))
+    throw new UserError(
+      `--crash NODE or all makes a table of runs and cannot be combined with --${several}; name a point, such as NODE@before:1:MESSAGE`,
+      'invalid-usage',
+    );
   if (flags.runs === undefined) {
-    const option = (['workers', 'against', 'parts', 'shard', 'verbose'] as const).find(
+    const option = (['workers', 'parts', 'shard', 'verbose'] as const).find(
       (flag) => flags[flag] !== undefined,
     );
     if (option === undefined) return;
@@ -102,17 +115,12 @@ function validateRunsOptions(flags: RunArguments, requests: readonly CrashReques
       `--${option} applies to a single run, but --runs is ${flags.runs}; use the seed of one of the runs, such as --seed ${flags.seed ?? 1}/1`,
       'invalid-usage',
     );
-  if (requests.some(({ kind }) => kind === 'table'))
-    throw new UserError(
-      `--crash NODE or all makes a table of runs and cannot be combined with --runs; name a point, such as NODE@before:1:MESSAGE`,
-      'invalid-usage',
-    );
 }
 
 /** The maximum number of runs without --parts, which is limited by the memory for one record per run. */
 const maxRecords = 1_000_000;
 
-function validatePartsOptions({ runs = 0, parts, shard, against, trace }: RunArguments): void {
+function validatePartsOptions({ runs = 0, parts, shard, trace }: RunArguments): void {
   if (parts === undefined) {
     if (shard !== undefined)
       throw new UserError(
@@ -126,11 +134,6 @@ function validatePartsOptions({ runs = 0, parts, shard, against, trace }: RunArg
       );
     return;
   }
-  if (against !== undefined)
-    throw new UserError(
-      '--against compares individual runs, which --parts does not store; leave one of them out',
-      'invalid-usage',
-    );
   if (trace !== undefined)
     throw new UserError(
       '--trace writes the run file of one run; with --parts, take a seed that `merge` prints and run it alone',
@@ -142,26 +145,19 @@ function validatePartsOptions({ runs = 0, parts, shard, against, trace }: RunArg
 const maxExplainedMessages = 50_000;
 
 async function singleRun(
-  system: AnySystem,
-  subject: NamedSystem,
-  requests: readonly CrashRequest[],
+  { subject, system, options: requested }: RunSide,
+  command: string,
   flags: SeededArguments,
   io: Io,
 ): Promise<ExitCode> {
-  const { seed, trace, picture, dashboard, json = false } = flags;
+  const { trace, picture, dashboard, json = false } = flags;
   for (const file of [trace, picture, dashboard])
     if (file !== undefined) await assertWritable(file, io);
   const exportRequest = flags.export && traceExport(flags.export, flags);
-  const crashes = crashesOf(requests);
-  const requested = await faultsArgument(flags.faults, io);
-  const workloadOptions = await workloadArgument(flags.workload, io);
-  const options = { seed, ...runOptionsFromArguments(flags), ...workloadOptions };
-  const { settings, faults: plannedFaults } = faultsOf(system, requested, {
-    ...options,
-    faults: crashes,
-  });
-  const faults = [...plannedFaults, ...crashes];
-  rejectManagedCrash(subject, system, runOptionsFromArguments(flags), crashedNodes(faults));
+  const { runs: _, preset, faults: given = [], ...options } = requested;
+  const { settings, faults: drawn } = faultsOf(system, preset, { ...options, faults: given });
+  const faults = [...drawn, ...given];
+  rejectManagedCrash(subject, system, options, crashedNodes(faults));
   const needsTrace = flags.story === true || exportRequest !== undefined || picture !== undefined;
   const { listener: unhandledListener, unheard } = watchUnhandled(system, options);
   const { listener, alertsOf } = withAlertCollector(unhandledListener);
@@ -176,12 +172,13 @@ async function singleRun(
       histograms: hdrHistograms(),
     }),
   );
-  assertCrashPointsReached(system, result, { ...settings, ...options }, faults);
+  // The second system may never send the message of a crash point of the first. Its output says so.
+  if (flags.against === undefined)
+    assertCrashPointsReached(system, result, { ...settings, ...options }, faults);
   if (trace !== undefined) {
     const file = runFileOf(result, subject.module);
     await writeRunFile(trace, { ...file, header: { ...file.header, system: subject.typed } }, io);
   }
-  const command = reproduceCommand(subject, flags, result.scenario, io);
   const isShown = picture !== undefined || !json;
   const explained =
     isShown && result.verdict === 'violated' && result.metrics.messages.sent <= maxExplainedMessages
@@ -236,14 +233,14 @@ async function singleRun(
   return exitCodeByVerdict[result.verdict];
 }
 
-/** The requested fault schedule, plus the latencies that some fault presets generate. */
+/** The faults of the preset, plus the latencies that some presets generate. */
 function faultsOf(
   system: AnySystem,
-  requested: string | Schedule | undefined,
+  preset: string | undefined,
   options: RunOptions,
 ): { readonly faults: Schedule; readonly settings?: PresetSettings } {
-  if (typeof requested !== 'string') return { faults: requested ?? [] };
-  const { faults, ...settings } = resolvePreset(system, requested, options);
+  if (preset === undefined) return { faults: [] };
+  const { faults, ...settings } = resolvePreset(system, preset, options);
   return { faults, ...(Object.keys(settings).length === 0 ? {} : { settings }) };
 }
 

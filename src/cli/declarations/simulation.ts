@@ -42,7 +42,7 @@ export function declareSimulation({ add, io, finish }: Declarations): void {
     .addOption(workersOption)
     .option(
       '--against <system>',
-      'run another system with the same seeds, and print the differences',
+      'run another system under the same conditions, and compare the two',
     )
     .option('--scenario <name>', 'default: the first that the system declares')
     .addOption(setOption)

@@ -22,6 +22,7 @@ import {
   type ManyConfig,
   type ManyOptions,
   type Named,
+  type Pairing,
 } from '../../statistics/index.ts';
 import { type CodeFingerprint, changedCode } from '../arguments/code-fingerprint.ts';
 
@@ -44,14 +45,22 @@ export interface PartsHeader {
   readonly properties: readonly Named[];
   /** The scenario, parameter and fault arguments, for the printed commands that repeat these runs. */
   readonly situation: readonly string[];
+  /** The second system of `--against`. */
+  readonly against?: Required<Pick<PartsHeader, 'typed' | 'code' | 'question' | 'properties'>> & {
+    readonly pairing: Pairing;
+  };
+}
+
+interface StoredBlock extends Block {
+  readonly against?: Block & { readonly differences: Block['figures'] };
 }
 
 export interface Parts {
   readonly header: PartsHeader;
   /** The numbers of the existing blocks, in order. */
   readonly present: () => Promise<readonly number[]>;
-  readonly read: (block: number) => Promise<Block>;
-  readonly write: (block: number, content: Block) => Promise<void>;
+  readonly read: (block: number) => Promise<StoredBlock>;
+  readonly write: (block: number, content: StoredBlock) => Promise<void>;
 }
 
 export const headerFile = 'runs.json';
@@ -70,7 +79,7 @@ const headerSchema = objectSchema<
     properties: anySchema,
     situation: anySchema,
   },
-  { module: anySchema, code: anySchema },
+  { module: anySchema, code: anySchema, against: anySchema },
 );
 
 /** Opens the folder for more blocks of these runs, and creates it if necessary. */
@@ -145,6 +154,13 @@ function assertSameRuns(folder: string, stored: PartsHeader, current: PartsHeade
       `${folder} holds results of different runs: ${current.typed} now has other parameters, faults or properties; name another folder`,
       'invalid-checkpoint',
     );
+  const [{ against: there, ...storedRest }, { against: here, ...currentRest }] = [stored, current];
+  if (there?.typed !== here?.typed)
+    throw new UserError(
+      `${folder} holds results of different runs: --against is ${there?.typed ?? 'absent'} there and ${here?.typed ?? 'absent'} here; name another folder`,
+      'invalid-checkpoint',
+    );
+  if (there) assertSameRuns(folder, { ...storedRest, ...there }, { ...currentRest, ...here });
 }
 
 function loadParts(folder: string, text: string, context: Place): Parts {
@@ -167,7 +183,7 @@ function loadParts(folder: string, text: string, context: Place): Parts {
       const value = parseJson(await readText(path, context), path);
       const content = isRecord(value) && value.of === id && value.block === block ? value : {};
       const runs = Math.min(blockSize, asked - block * blockSize);
-      if (content.runs !== runs)
+      if (content.runs !== runs || (header.against && !isRecord(content.against)))
         throw new UserError(
           `${path} does not match the runs that ${headerFile} describes; delete it and run the same command again`,
           'invalid-checkpoint',

@@ -6,7 +6,7 @@
 import type { AnySystem } from '../../index.ts';
 import { faultClause } from '../../reports/story/fault-text.ts';
 import { describeInertRuns, noEffectInRunsClause } from '../../reports/story/inert-text.ts';
-import type { Estimate, ManyRuns, Share } from '../../statistics/index.ts';
+import type { Estimate, ManyRuns, Pairing, Share } from '../../statistics/index.ts';
 import type { Io } from '../io.ts';
 import { formatCount, formatSettings, percent, pluralize } from './formatting.ts';
 import { table, wrapText } from './layout.ts';
@@ -18,6 +18,7 @@ import {
   hasFaults,
   totalOf,
 } from './metric-tables.ts';
+import { pairingText, worseOf } from './pairing-output.ts';
 import { describeParameters } from './parameters-text.ts';
 import { propertyTable } from './property-table.ts';
 import {
@@ -34,6 +35,7 @@ export interface SystemComparison {
   readonly many: ManyRuns;
   /** The paired differences: the second system minus the first. */
   readonly differences: Readonly<Record<string, Estimate>>;
+  readonly pairing: Pairing;
 }
 
 /**
@@ -49,7 +51,7 @@ export function manyJson(
     ...summaryFields(many),
     file: file ?? null,
     ...(comparison === undefined ? {} : { against: comparison && summaryFields(comparison.many) }),
-    ...(comparison ? { differences: comparison.differences } : {}),
+    ...(comparison ? { differences: comparison.differences, pairing: comparison.pairing } : {}),
   };
 }
 
@@ -60,7 +62,7 @@ function summaryFields({ scenario, preset, ...rest }: ManyRuns) {
 interface OutputOptions {
   /** The command that repeats all runs. `repeat` builds the command for a single seed. */
   readonly command: string;
-  readonly repeat: (seed: string) => string;
+  readonly repeat: (seed: string, isSecond: boolean) => string;
   /**
    * `trace` is the path given to --trace. `file` is set only if a run violated a property and its run file was written.
    */
@@ -81,20 +83,25 @@ export function manyText(
   io: Io,
 ): string {
   const { width } = io;
-  const violations = many.violations.flatMap(({ property, runs, seeds }) => [
-    wrapText(
-      `${property}: violated in ${describeShare(runs)}; seeds ${seeds.join(', ')}${runs.count > seeds.length ? ', ...' : ''}`,
-      width,
-      0,
-      2,
-    ),
-    `  ${repeat(seeds[0] ?? '')}\n`,
-  ]);
+  const worse = worseOf(many, comparison?.many);
+  const sideNote = (side: ManyRuns) => (side === many ? '' : ' (second system)');
+  const violations = [many, ...(comparison ? [comparison.many] : [])].flatMap((side) =>
+    side.violations.flatMap(({ property, runs, seeds }) => [
+      wrapText(
+        `${property}${sideNote(side)}: violated in ${describeShare(runs)}; seeds ${seeds.join(', ')}${runs.count > seeds.length ? ', ...' : ''}`,
+        width,
+        0,
+        2,
+      ),
+      `  ${repeat(seeds[0] ?? '', side !== many)}\n`,
+    ]),
+  );
   const details = isVerbose
     ? `Digest of all runs: ${many.digest}`
     : '--verbose prints all properties and metrics.';
   return sections(
     headerLines(many, system, isVerbose, io).join(''),
+    comparison ? pairingText(comparison.many.system, comparison.pairing, width) : '',
     many.runs > 0 && summaryTables(many, isVerbose, io),
     comparison === null
       ? wrapText(notComparedMessage, width)
@@ -103,7 +110,7 @@ export function manyText(
       (notes ?? '').replace(/^\n/, ''),
     violations.join('') + (trace === undefined ? '' : describeTraceFile(trace, file, width)),
     commandsText([['Reproduce', command]], io),
-    summaryText(many.verdict, describeManyVerdict(many), [], io),
+    summaryText(worse.verdict, describeManyVerdict(worse) + sideNote(worse), [], io),
   );
 }
 
@@ -263,8 +270,7 @@ function comparisonText(
 ): string {
   return sections(
     wrapText(
-      `Compared with ${many.system}${many.scenario === undefined ? '' : `, scenario ${many.scenario}`} on the ` +
-        `same seeds: ${describeManyVerdict(many)}.`,
+      `Compared with ${many.system} on the same seeds: ${describeManyVerdict(many)}.`,
       io.width,
     ),
     outcomeTable(many, isVerbose, io),

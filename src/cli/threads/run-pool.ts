@@ -1,9 +1,11 @@
 /** Executes many runs, in this thread or in a worker pool. The results do not depend on the number of workers. */
+
 import { availableParallelism } from 'node:os';
 import { Tinypool } from 'tinypool';
 import { threadEntry } from '../../files/installation.ts';
 import type { AnySystem } from '../../index.ts';
 import { type ManyOptions, runSlice, type Slice } from '../../statistics/index.ts';
+import type { SecondSystem } from '../arguments/against-argument.ts';
 import type { Io } from '../io.ts';
 import type { SliceRequest, SliceResponse } from './run-worker.ts';
 import { deserializeError } from './serialized-error.ts';
@@ -23,21 +25,27 @@ export interface PoolRequest {
 export interface RunRange {
   readonly from: number;
   readonly count: number;
+  /** If present, these are runs of the system of `--against`. */
+  readonly second?: SecondSystem | undefined;
 }
 
 export interface SlicesRequest extends Omit<PoolRequest, 'progress'> {
   readonly parts: readonly RunRange[];
   /** Called with each finished slice. The pool does not retain it. */
-  readonly progress: (slice: Slice) => void | Promise<void>;
+  readonly progress: (slice: Slice, range: RunRange) => void | Promise<void>;
 }
 
 /** Executes all runs and returns their results in slices. After Ctrl-C, returns only the finished slices. */
 export async function collectSlices(
   request: PoolRequest,
   io: Pick<Io, 'cwd' | 'onInterrupt'>,
+  second?: SecondSystem,
 ): Promise<readonly Slice[]> {
   const slices: Slice[] = [];
-  const parts = splitIntoRanges(request.options.runs, request.workers);
+  const parts = splitIntoRanges(request.options.runs, request.workers).map((range) => ({
+    ...range,
+    second,
+  }));
   const progress = (slice: Slice): void => {
     slices.push(slice);
     request.progress(slice);
@@ -80,21 +88,24 @@ function splitIntoRanges(runs: number, workers: number): readonly RunRange[] {
 const interruptLatencyMs = 200;
 
 async function slicesInMainThread(
-  { system, options, parts, progress }: SlicesRequest,
+  { parts, progress, ...first }: SlicesRequest,
   interrupt: AbortSignal,
 ): Promise<void> {
   let size = 1;
-  for (const { from, count } of parts)
+  for (const range of parts) {
+    const { from, count } = range;
+    const { system, options } = range.second ?? first;
     for (let completed = 0; completed < count && !interrupt.aborted; ) {
       const sliceSize = Math.min(size, count - completed);
       const startedAt = performance.now();
-      await progress(runSlice(system, options, from + completed, sliceSize));
+      await progress(runSlice(system, options, from + completed, sliceSize), range);
       completed += sliceSize;
       size =
         performance.now() - startedAt < interruptLatencyMs / 2 ? size * 2 : Math.max(1, size >> 1);
       // Ctrl-C is handled between two slices.
       await new Promise((resume) => setImmediate(resume));
     }
+  }
 }
 
 async function slicesInThreads(
@@ -111,11 +122,19 @@ async function slicesInThreads(
     minThreads: threads,
     maxThreads: threads,
   });
-  const pending = parts.map(async ({ from, count }) => {
-    const request: SliceRequest = { typed, cwd, options, from, count };
+  const pending = parts.map(async (range) => {
+    const { from, count, second } = range;
+    const request: SliceRequest = {
+      typed,
+      cwd,
+      options,
+      from,
+      count,
+      against: second?.subject.typed,
+    };
     const response = (await pool.run(request)) as SliceResponse;
     if ('kind' in response) throw deserializeError(response);
-    await progress(response);
+    await progress(response, range);
   });
   const stopped = new Promise<void>((stop) => {
     interrupt.addEventListener('abort', () => stop());

@@ -1,7 +1,9 @@
 /** The worker that run-pool.ts and sweep-pool.ts start. It executes slices of runs. */
+
 import type { AnySystem } from '../../index.ts';
 import { type ManyOptions, runSlice, type Slice } from '../../statistics/index.ts';
 import { type RunSample, sampleRuns } from '../../statistics/sweep/samples.ts';
+import { againstArgument, type SecondSystem } from '../arguments/against-argument.ts';
 import { namedSystem, requireMachines } from '../arguments/system-argument.ts';
 import { type SerializedError, serializeError } from './serialized-error.ts';
 
@@ -12,12 +14,16 @@ export interface SliceRequest {
   readonly options: ManyOptions;
   readonly from: number;
   readonly count: number;
+  /** Runs this system instead, under the conditions of the first. */
+  readonly against?: string | undefined;
 }
 
 export type SliceResponse = Slice | SerializedError;
 export type SamplesResponse = readonly RunSample[] | SerializedError;
 
 const loadedSystems = new Map<string, Promise<AnySystem>>();
+/** All requests of a pool with `against` have the same systems and options. */
+let second: SecondSystem | undefined;
 
 export const executeSlice = (request: SliceRequest): Promise<SliceResponse> =>
   execute(runSlice, request);
@@ -27,7 +33,7 @@ export const executeSamples = (request: SliceRequest): Promise<SamplesResponse> 
 
 async function execute<T>(
   simulate: (system: AnySystem, options: ManyOptions, from: number, count: number) => T,
-  { typed, cwd, options, from, count }: SliceRequest,
+  { typed, cwd, options, from, count, against }: SliceRequest,
 ): Promise<T | SerializedError> {
   let system = loadedSystems.get(typed);
   if (system === undefined) {
@@ -35,7 +41,10 @@ async function execute<T>(
     loadedSystems.set(typed, system);
   }
   try {
-    return simulate(await system, options, from, count);
+    const first = { system: await system, options };
+    second ??= await againstArgument(against, first.system, options, cwd);
+    const side = (against !== undefined && second) || first;
+    return simulate(side.system, side.options, from, count);
   } catch (error) {
     return serializeError(error);
   }

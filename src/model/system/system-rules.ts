@@ -36,6 +36,7 @@ export const knownFields = {
     optionalParameter: true,
     parametersForWorkload: true,
     stagesChosenFor: true,
+    pairedWith: true,
     undecided: true,
     scenarios: true,
     sweeps: true,

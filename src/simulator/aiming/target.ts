@@ -54,7 +54,7 @@ export function drawTarget(
   }
   if (isForLeader) prefer(({ event, node }) => event.leaders.includes(node));
   // Each node and type of message has the same chance, or heartbeats and polls would attract most faults.
-  drawBy(({ node }) => node);
+  drawBy(({ node }) => instance.system.pairedWith?.streamName(node) ?? node);
   drawBy(({ event }) => event.name);
   // Without requests, late repetitions are mostly those of an idle system.
   const place = random();

@@ -102,7 +102,7 @@ export class Simulation {
     const { instance, first, nodes } = prepared;
     const { digest } = this;
     this.#timeline = timeline;
-    const streams = createStreams(seed, digest);
+    const streams = createStreams(seed, digest, instance.system.pairedWith?.streamName);
     const active = new ActiveFaults(instance, (fault, isActive) =>
       recorder.fault(fault, isActive, timeline.now),
     );

@@ -77,7 +77,8 @@ export function profileFaults(instance: Instance, seed: Seed): Schedule {
 const faultPhaseMs = (random: ProfileRandom): number =>
   Math.round(random.between('hostile', 150, 900));
 
-export function profileSettings(instance: Instance, seed: Seed): Omit<Profile, 'faults'> {
+export function profileSettings(own: Instance, seed: Seed): Omit<Profile, 'faults'> {
+  const instance = own.system.pairedWith?.instance ?? own;
   const random = profileRandom(validateSeed(seed));
   const hasTimingBounds = instance.timing !== 'asynchronous';
   // Scale the delays down if the system assumes bounded delays.

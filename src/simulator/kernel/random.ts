@@ -21,7 +21,11 @@ export interface Streams {
 }
 
 /** The streams of a seed. Every draw is mixed into the digest. */
-export function createStreams(seed: Seed, digest: Digest): Streams {
+export function createStreams(
+  seed: Seed,
+  digest: Digest,
+  rename?: (name: string) => string,
+): Streams {
   // A two-level map, because concatenating a key would cost more than the draw.
   const streams = new Map<string, Map<string, () => number>>();
   const stream = (purpose: string, owner: string): (() => number) => {
@@ -32,7 +36,8 @@ export function createStreams(seed: Seed, digest: Digest): Streams {
     }
     let next = byOwner.get(owner);
     if (next === undefined) {
-      next = lazyStream(`${seed}/${purpose} ${owner}`, digest);
+      const name = `${purpose} ${owner}`;
+      next = lazyStream(`${seed}/${rename?.(name) ?? name}`, digest);
       byOwner.set(owner, next);
     }
     return next;
