@@ -40,6 +40,7 @@ export async function compare(options: CompareOptions = {}): Promise<Comparison>
     frontPage: true,
     elsewhere: true,
     doneElsewhere: true,
+    threads: true,
     whenIdle: true,
     explorer: true,
     early: true,

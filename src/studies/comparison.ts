@@ -63,6 +63,8 @@ export interface CompareOptions {
    * The progress of each comparison started by `elsewhere`, from 0 to 1, in the same order. Default: 0 until it ends.
    */
   readonly doneElsewhere?: () => readonly number[];
+  /** How many threads work with `elsewhere`, this one included. It only affects `progress`. Default 2. */
+  readonly threads?: number;
   /**
    * Called when this thread has finished its own work, so that it can run some of the `elsewhere` comparisons instead
    * of waiting.
@@ -90,8 +92,8 @@ export interface CompareProgress {
   /** A description of the step in progress. */
   readonly what: string;
   /**
-   * The number of finished parts (`done`) and the total (`of`). `done` includes the current progress of the comparisons
-   * started by `elsewhere`.
+   * The number of finished parts (`done`) and the total (`of`). With `frontPage`, their ratio estimates the share
+   * of the duration that has passed.
    */
   readonly done: number;
   readonly of: number;

@@ -18,17 +18,33 @@ import { expectHeadline, expectOneFactor, headlines, onlyRow } from '../reports/
 const reportFolder = process.env.COUNTERPOINT_REPORT;
 const folder = reportFolder ?? mkdtempSync(join(tmpdir(), 'counterpoint-report-'));
 const read = (file: string): string => readFileSync(join(folder, file), 'utf8');
+/** Standard output and standard error, in the order of their arrival. */
+let printed = '';
 let data: Required<ComparisonData>;
 
 beforeAll(async () => {
   const command = fileURLToPath(new URL('../../bin/counterpoint.mjs', import.meta.url));
-  if (reportFolder === undefined)
-    await promisify(execFile)(process.execPath, [command, 'compare', '--out', folder]);
+  if (reportFolder === undefined) {
+    const running = promisify(execFile)(process.execPath, [command, 'compare', '--out', folder]);
+    for (const stream of [running.child.stdout, running.child.stderr])
+      stream?.on('data', (text) => {
+        printed += text;
+      });
+    await running;
+  }
   data = JSON.parse(read('data.json'));
 }, 1_500_000);
 afterAll(() => {
   if (reportFolder === undefined) rmSync(folder, { recursive: true });
 });
+
+test.runIf(reportFolder === undefined)(
+  'the table is printed once, while the studies still run',
+  () => {
+    expect(printed.match(/^round trips/gm)).toHaveLength(3);
+    expect(printed.lastIndexOf('\nround trips')).toBeLessThan(printed.lastIndexOf(' left: '));
+  },
+);
 
 describe('the findings', () => {
   test('are all there', () => {

@@ -162,6 +162,7 @@ async function runComparison(
     frontPage: true,
     elsewhere: threads.start,
     doneElsewhere: threads.progress,
+    threads: threads.count,
     whenIdle: threads.runRemaining,
     early,
   };

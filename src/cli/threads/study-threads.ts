@@ -8,6 +8,8 @@ import { deserializeError, serializeError } from './serialized-error.ts';
 import { createStudyQueue, drainStudyQueue, type StudyResult } from './study-queue.ts';
 
 export interface StudyThreads {
+  /** The most threads that work at once, the calling one included. */
+  readonly count: number;
   /** Starts a worker on every core but one, which is left to the calling thread. */
   start(studies: readonly PlainOptions[]): readonly Promise<Comparison>[];
   /** Runs the unclaimed studies in the calling thread, whose code is already JIT-compiled. */
@@ -23,10 +25,12 @@ export function studyThreads(): StudyThreads {
   const resolvers: ((result: StudyResult) => void)[] = [];
   const settle = (result: StudyResult): void => resolvers[result.index]?.(result);
   let queue = createStudyQueue([]);
+  const threads = Math.max(2, availableParallelism());
   return {
+    count: threads,
     start(studies) {
       queue = createStudyQueue(studies);
-      const count = Math.min(studies.length, Math.max(1, availableParallelism() - 1));
+      const count = Math.min(studies.length, threads - 1);
       if (count < studies.length) compileLess();
       while (workers.length < count) {
         const worker = new Worker(threadEntry('study'), { workerData: queue });

@@ -1,4 +1,5 @@
 /** Generates everything that `npm start` writes: the protocol table, all studies, and the front page. */
+
 import { contradictsClaim } from '../../reports/page/cells.ts';
 import { withPages } from '../../reports/page/frame.ts';
 import { reportHeader, withHeader } from '../../reports/page/header.ts';
@@ -20,6 +21,7 @@ import { protocolParts, protocolSystems } from '../protocols/protocol-study.ts';
 import { studyExamples, withExample } from '../study-examples.ts';
 import { type FrontPageData, frontPage } from './front-page.ts';
 import { pageIndex } from './page-index.ts';
+import { reportProgress, stages } from './report-progress.ts';
 import { findingsOf } from './topics.ts';
 
 /** Runs a comparison. `twoPhaseFile` replaces `index.html` as the name of the page on two-phase commit. */
@@ -34,15 +36,15 @@ interface ReportStudy {
 }
 
 const defaultStudies: readonly ReportStudy[] = [
-  { name: 'incidents', file: 'incidents.html', key: 'incidents', weight: 40 },
-  { name: 'latency', file: 'latency.html', key: 'latency', weight: 9 },
-  { name: 'orders', file: 'orders.html', key: 'orders', weight: 4 },
-  { name: 'orchestrators', file: 'orchestrators.html', key: 'orchestrators', weight: 26 },
-  { name: 'retry-storm', file: 'retry-storm.html', key: 'retryStorm', weight: 4 },
-  { name: 'alerts', file: 'alerts.html', key: 'alerts', weight: 4 },
-  { name: 'raft', file: 'elections.html', key: 'elections', weight: 6 },
-  { name: 'paxos', file: 'duels.html', key: 'duels', weight: 4 },
-  { name: 'etcd', file: 'etcd.html', key: 'validation', weight: 2 },
+  { name: 'incidents', file: 'incidents.html', key: 'incidents', weight: 100 },
+  { name: 'latency', file: 'latency.html', key: 'latency', weight: 20 },
+  { name: 'orders', file: 'orders.html', key: 'orders', weight: 10 },
+  { name: 'orchestrators', file: 'orchestrators.html', key: 'orchestrators', weight: 60 },
+  { name: 'retry-storm', file: 'retry-storm.html', key: 'retryStorm', weight: 10 },
+  { name: 'alerts', file: 'alerts.html', key: 'alerts', weight: 7 },
+  { name: 'raft', file: 'elections.html', key: 'elections', weight: 11 },
+  { name: 'paxos', file: 'duels.html', key: 'duels', weight: 7 },
+  { name: 'etcd', file: 'etcd.html', key: 'validation', weight: 5 },
 ];
 
 function studiesOf(quick: boolean, full: boolean): readonly ReportStudy[] {
@@ -50,7 +52,7 @@ function studiesOf(quick: boolean, full: boolean): readonly ReportStudy[] {
   if (!full) return defaultStudies;
   return [
     ...defaultStudies,
-    { name: 'resilience', file: 'resilience.html', key: 'resilience', weight: 30 },
+    { name: 'resilience', file: 'resilience.html', key: 'resilience', weight: 70 },
   ];
 }
 
@@ -179,7 +181,7 @@ async function measureTable(
   const sizes = full ? sampleSizes.full : sampleSizes.quick;
   const tables = [];
   let rows = 0;
-  const report = (name: string) => work.report(name, 0, rows++ / protocolParts);
+  const report = (name: string) => work.reportStage(name, (stages.rows * rows++) / protocolParts);
   for (const table of measureGroups(deploymentFrom({}), sizes, seed, report)) {
     const [protocols, links] = [table.data, explorer ? runLinks(table) : undefined];
     tables.push({ protocols, links });
@@ -200,7 +202,9 @@ async function measureTable(
       const pages = withNavigation(renderPages(frontFile, page).pages);
       // The callback can be slow: the command also writes its explorer pages in it.
       work.start();
-      await options.early(pages, rows === protocolParts ? protocols : undefined);
+      const isComplete = rows === protocolParts;
+      if (isComplete) work.reportStage('the first pages', stages.explorers);
+      await options.early(pages, isComplete ? protocols : undefined);
     }
     work.start();
   }
@@ -225,9 +229,6 @@ function withNavigation(pages: readonly ComparisonPage[]): readonly ComparisonPa
   });
 }
 
-/** The approximate CPU seconds of this thread's own work: the protocol table, and the commit studies. */
-const [tableWeight, commitWeight] = [12, 22];
-
 /** Starts the jobs in other threads, if possible, and reports the overall progress. */
 function trackJobs(jobs: readonly Job[], options: CompareOptions) {
   const finished = new Set<number>();
@@ -244,21 +245,27 @@ function trackJobs(jobs: readonly Job[], options: CompareOptions) {
       );
     return started;
   };
-  const weightOf = (share: (index: number) => number): number =>
-    jobs.reduce((sum, { weight }, index) => sum + share(index) * weight, 0);
-  const report = (message: string, commitShare: number, tableShare = 1): void =>
+  const end = options.quick === true ? stages.quickEnd : stages.end;
+  const threads = options.elsewhere === undefined ? 1 : Math.max(1, options.threads ?? 2);
+  const progressAt = (stage: number) => {
+    const shares = options.doneElsewhere?.();
+    const work = jobs.map(({ weight }, index) => ({
+      done: weight * (finished.has(index) ? 1 : (shares?.[index] ?? 0)),
+      of: weight,
+    }));
+    return reportProgress({ done: stage, of: end }, work, threads);
+  };
+  const reportStage = (message: string, stage: number): void =>
     options.progress?.({
       what: message,
       get done() {
-        const shares = options.doneElsewhere?.();
-        const workerWeight = weightOf((index) =>
-          finished.has(index) ? 1 : (shares?.[index] ?? 0),
-        );
-        return tableWeight * tableShare + commitWeight * commitShare + workerWeight;
+        return progressAt(stage).done;
       },
-      of: tableWeight + commitWeight + weightOf(() => 1),
+      of: progressAt(stage).of,
     });
-  return { start, finished, report };
+  const report = (message: string, commitShare: number): void =>
+    reportStage(message, stages.commit + commitShare * (end - stages.commit));
+  return { start, finished, report, reportStage };
 }
 
 /** Merges the jobs of a study into the result that a single job would have had. */
