@@ -287,8 +287,8 @@ Exit codes: 0 the rules were evaluated, 1 an expectation or a promtool test fail
       '\nWithout names, it writes the protocol table and the findings of all studies as index.html, and a page for ' +
       `each\nstudy; with --quick, only the table and the commit protocols. \`${command} compare deployment\` makes the ` +
       'table\nfor your settings: nodes, regions (or p50Ms and p99Ms), lossPercent, fsyncMs, perSecond and ' +
-      `timeoutMs.\nExit code 0 means that no number or verdict contradicts its claim. \`${command} compare\nbefore.ts ` +
-      'after.ts` runs your own systems under the same faults and checks them; exit code 1 means that one\nviolates a ' +
+      `timeoutMs.\nExit code 0 means that no number or verdict contradicts its claim. \`${command} compare\nmine.ts ` +
+      'kv-raft` checks any systems, and measures them with those settings; exit code 1 means that one\nviolates a ' +
       'property. The page is one self-contained file.\n\nWith one system and --set, or a system that declares `sweeps`, it ' +
       'runs every combination of the values on the same seeds. An objective is NAME=lowest, NAME=highest, "NAME>=VALUE" or ' +
       '"NAME<=VALUE", for requests, availability, errorRate, degradedRate, abortRate, meanMs, p50Ms, p95Ms, p99Ms or ' +

@@ -15,6 +15,7 @@ const threadEntries = {
   fuzz: 'cli/threads/fuzz-worker.js',
   grade: 'cli/threads/grade-worker.js',
   instrument: 'analysis/load/instrument-worker.js',
+  report: 'cli/threads/report-worker.js',
   run: 'cli/threads/run-worker.js',
   search: 'cli/threads/search-worker.js',
   study: 'cli/threads/study-worker.js',

@@ -114,6 +114,7 @@ export type {
   Retries,
 } from './situation/loops.ts';
 export type { PlannedOperation, Scenario, Workload } from './situation/scenario.ts';
+export type { Benchmark } from './system/benchmark.ts';
 export type {
   ClientHistory,
   OpenCall,

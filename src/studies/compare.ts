@@ -155,15 +155,17 @@ export function pagesOf(systems: readonly string[] | undefined): readonly string
 const isSelected = (name: string, systems: readonly string[] = [name]): boolean =>
   systems.includes(name);
 
+/** The names that select a built-in comparison. */
+export const studyNames: readonly string[] = [
+  ...new Set(commitProtocols.map(({ system }) => system.name)),
+  ...namedStudies.map(({ name }) => name),
+];
+
 function selectedProtocols(systems: readonly string[] | undefined): readonly CommitProtocol[] {
-  const validNames = [
-    ...new Set(commitProtocols.map(({ system }) => system.name)),
-    ...namedStudies.map(({ name }) => name),
-  ];
   for (const name of systems ?? [])
-    if (!validNames.includes(name)) {
+    if (!studyNames.includes(name)) {
       const hint =
-        suggestion(name, validNames) || `; there are comparisons for ${validNames.join(', ')}`;
+        suggestion(name, studyNames) || `; there are comparisons for ${studyNames.join(', ')}`;
       throw new UserError(`there is no built-in comparison for "${name}"${hint}`, 'invalid-option');
     }
   return commitProtocols.filter(({ system }) => isSelected(system.name, systems));

@@ -130,7 +130,15 @@ describe('compare', () => {
     const links = [...page.matchAll(/href="(explorer[^#"]+)#run=/g)].map(([, file]) => file);
     expect(new Set(links)).toEqual(new Set(['explorer/good.mts.html', 'explorer/broken.mts.html']));
     for (const file of links) expect(existsSync(folder.file(`own/${file}`))).toBe(true);
-    const { cells, checks } = JSON.parse(readFileSync(folder.file('own/data.json'), 'utf8'));
+    const { cells, checks, benchmark } = JSON.parse(
+      readFileSync(folder.file('own/data.json'), 'utf8'),
+    );
+    // The violated system comes first, although it was named last.
+    expect(benchmark.rows).toMatchObject([
+      { system: 'broken.mts', verdict: 'violated' },
+      { system: 'good.mts', figures: { messages: { value: 8 } } },
+    ]);
+    for (const text of [out, page]) expect(text).toMatch(/Do not use broken.mts.*p99.*no faults/is);
     // The checker continues after the first violation, so that the page has every verdict.
     expect(checks[1]).toMatchObject({ verdict: 'violated', complete: true });
     // `run` reproduces a cell from its seed.
@@ -153,6 +161,9 @@ describe('compare', () => {
     ['deployment --set nodes=2', 'nodes is "2"; it must be a whole number from 3 to 9'],
     ['--set nodes=5', 'compare deployment --set'],
     ['--quick --full', 'contradict'],
+    ['kv-raft primary-backup --set server=5', 'did you mean "servers"'],
+    ['raft paxos --set servers=5 nodes=3', 'the deployment has 3 nodes'],
+    ['deployment good.mts --set votes=perhaps', 'perhaps'],
   ])('does no work for %s', async (extraArgs, message) => {
     const argv = ['compare', '--out', 'never', ...extraArgs.split(' ')];
     const { code, err } = await counterpoint(argv, { cwd: folder.path, width: 200 });

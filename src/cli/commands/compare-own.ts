@@ -1,22 +1,27 @@
-/** `compare FILE.ts ...`: the user's systems under the same faults, side by side on one page. */
+/** `compare A B ...`: systems in one deployment and under the same faults, side by side on one page. */
+
 import { join } from 'node:path';
 import { writeText } from '../../files/index.ts';
 import { UserError } from '../../index.ts';
+import { benchmarkBlocks } from '../../studies/benchmark/benchmark-blocks.ts';
+import type { BenchmarkData } from '../../studies/benchmark/columns.ts';
 import {
   type CheckedSystem,
-  type CheckWithCounterexample,
   cellSummary,
   cellVerdict,
-  checkUserSystem,
   comparedPresets,
+  comparisonSizes,
   type FaultCell,
-  type FaultCellWithRun,
   measureFaults,
   presetDescription,
   type UserSystem,
+  worstFirst,
 } from '../../studies/own/user-systems.ts';
 import { userSystemsPage } from '../../studies/own/user-systems-page.ts';
+import type { SystemSettings } from '../../studies/own/user-systems-report.ts';
 import { shellCommand } from '../arguments/arguments.ts';
+import { benchmarkSettings, obstacleOf } from '../arguments/benchmark-arguments.ts';
+import type { SweepArguments } from '../arguments/sweep-arguments.ts';
 import {
   asUserError,
   type NamedSystem,
@@ -25,29 +30,23 @@ import {
 } from '../arguments/system-argument.ts';
 import { prepareReport, reportFolder } from '../files/report-folder.ts';
 import type { ExitCode, Io } from '../io.ts';
+import { benchmarkText } from '../output/benchmark-output.ts';
 import { otherReportNote, unfinishedReport } from '../output/compare-output.ts';
 import { exitCodeByVerdict, formatCount } from '../output/formatting.ts';
 import { jsonDocument } from '../output/json-document.ts';
 import { paint, paintVerdict, table, wrapText } from '../output/layout.ts';
 import { progressBar, statusLine } from '../output/progress.ts';
 import { isDesign } from '../review/value-lists.ts';
+import { makeReports } from '../threads/report-pool.ts';
 import { writeExplorers } from './explorer-pages.ts';
 
-interface CompareArguments {
-  readonly out: string;
-  readonly quick?: boolean;
-  readonly json?: boolean;
-}
-
-const runCounts = { quick: 5, usual: 20 } as const;
-const maxStates = { quick: 20_000, usual: 200_000 } as const;
-
+/** `isDeployed` asks for the benchmark, which several protocols get anyway. */
 export async function compareOwn(
   specifiers: readonly string[],
-  flags: CompareArguments,
+  flags: SweepArguments & { readonly isDeployed: boolean },
   io: Io,
 ): Promise<ExitCode> {
-  const { quick = false, json = false } = flags;
+  const { quick = false, json = false, isDeployed } = flags;
   const duplicate = specifiers.find((specifier, index) => specifiers.indexOf(specifier) !== index);
   if (duplicate !== undefined)
     throw new UserError(`${duplicate} is named twice; name each system once`, 'invalid-usage');
@@ -57,40 +56,33 @@ export async function compareOwn(
     system: requireMachines(subject),
   }));
   const [only, ...others] = userSystems;
-  if (others.length === 0 && Object.keys(only?.system.sweeps ?? {}).length > 0) {
+  if (!isDeployed && others.length === 0 && Object.keys(only?.system.sweeps ?? {}).length > 0) {
     const { compareSweep } = await import('./compare-sweep.ts');
     return compareSweep(subjects[0] as NamedSystem, flags, io);
   }
+  const hasBenchmark = isDeployed || (others.length > 0 && !subjects.every(obstacleOf));
+  const settings = hasBenchmark ? await benchmarkSettings(subjects, flags, io) : [];
   const out = await reportFolder(flags.out, 'own', io);
   const page = join(out, 'index.html');
   const data = join(out, 'data.json');
-  const design = subjects.length === 1 ? subjects.find(isDesign) : undefined;
+  const design = subjects.length === 1 && !hasBenchmark ? subjects.find(isDesign) : undefined;
   const markdown = design && join(out, 'index.md');
   await prepareReport(out, data, markdown ? [page, markdown] : [page], { version: 1 }, io);
   io.setPartialResult?.(unfinishedReport(out, json, io));
-  const measured = measure(subjects, userSystems, { ...flags, hasChecks: !design }, io);
-  const { cells } = measured;
-  const args = ['compare', ...specifiers, '--out', flags.out, ...(quick ? ['--quick'] : [])];
-  const command = `${io.commandName} ${shellCommand(args)}`;
+  const command = `${io.commandName} ${shellCommand(argumentsOf(specifiers, flags, hasBenchmark))}`;
   const explored = await writeExplorers(subjects, out, io);
-  const checks = [...measured.checks];
-  if (design === undefined) {
-    const html = userSystemsPage({ systems: specifiers, cells, checks, command, explored });
-    await writeText(page, html, io);
-  } else {
-    const { writeDesignPages } = await import('./compare-design.ts');
-    const budget = { maxStates: maxStates[quick ? 'quick' : 'usual'], json };
-    checks.push(
-      await writeDesignPages(design, { cells, flags: budget, command, explored, out }, io),
-    );
-  }
-  const verdict = worst([...checks.map((check) => check.verdict), ...cells.map(cellVerdict)]);
-  const results = {
-    systems: specifiers,
-    verdict,
-    cells: cells.map(({ shown: _, ...cell }) => cell),
-    checks: checks.map(({ counterexample: _, ...check }) => check),
-  };
+  const context = { flags, command, explored, out };
+  const found: Findings = design
+    ? await reviewDesign(design, context, io)
+    : await compareSystems(subjects, settings, context, io);
+  const { cells, checks, benchmark } = found;
+  const judged = [
+    ...checks,
+    ...cells.map((cell) => ({ verdict: cellVerdict(cell) })),
+    ...(benchmark?.rows ?? []),
+  ];
+  const verdict = judged.sort(worstFirst)[0]?.verdict ?? 'unknown';
+  const results = { systems: specifiers, verdict, ...found };
   await writeText(
     data,
     `${JSON.stringify({ counterpoint: 'comparison', version: 1, ...results })}\n`,
@@ -100,51 +92,93 @@ export async function compareOwn(
   else {
     const pageNote = `The page: ${page}${markdown ? `, also as ${markdown}` : ''}${out === flags.out ? '' : `. ${otherReportNote(flags.out)}`}`;
     io.out(
-      `${paint('dim', command, io.hasColour)}\n\n${comparisonText(results, io)}${scenarioNotes(userSystems, io)}${wrapText(pageNote, io.width)}`,
+      `${paint('dim', command, io.hasColour)}\n\n${benchmark ? benchmarkText(benchmark, io) : ''}${comparisonText(results, io)}${scenarioNotes(userSystems, io)}${wrapText(pageNote, io.width)}`,
     );
   }
   return exitCodeByVerdict[verdict];
 }
 
-interface Measurements {
-  readonly cells: readonly FaultCellWithRun[];
-  readonly checks: readonly CheckWithCounterexample[];
+/** The threads do not change the result, so the command omits them. */
+function argumentsOf(
+  specifiers: readonly string[],
+  { out, quick, set = {}, faults, seed }: SweepArguments,
+  hasBenchmark: boolean,
+): readonly string[] {
+  const pairs = Object.entries(set).map(([name, value]) => `${name}=${value}`);
+  return [
+    'compare',
+    ...(hasBenchmark && specifiers.length === 1 ? ['deployment'] : []),
+    ...specifiers,
+    ...['--out', out],
+    ...(quick ? ['--quick'] : []),
+    ...(faults === undefined ? [] : ['--faults', faults]),
+    ...(seed === undefined ? [] : ['--seed', String(seed)]),
+    ...(pairs.length > 0 ? ['--set', ...pairs] : []),
+  ];
 }
 
-function measure(
+interface Context {
+  readonly flags: SweepArguments;
+  readonly command: string;
+  readonly explored: readonly string[];
+  readonly out: string;
+}
+
+interface Findings {
+  readonly cells: readonly FaultCell[];
+  readonly checks: readonly CheckedSystem[];
+  readonly benchmark?: BenchmarkData | undefined;
+}
+
+async function compareSystems(
   subjects: readonly NamedSystem[],
-  userSystems: readonly UserSystem[],
-  { quick = false, json = false, hasChecks }: CompareArguments & { readonly hasChecks: boolean },
+  settings: readonly SystemSettings[],
+  { flags, command, explored, out }: Context,
   io: Io,
-): Measurements {
+): Promise<Findings> {
+  const { quick = false, faults = null } = flags;
+  const jobs = subjects.map((subject, index) => ({
+    subject,
+    request: { typed: subject.typed, quick, explored, settings: settings[index] },
+  }));
+  const reports = await makeReports(jobs, flags, io);
+  const systems = subjects.map(({ typed }) => typed);
+  const rows = reports.flatMap(({ row }) => row ?? []).sort(worstFirst);
+  const benchmark = settings[0] && { deployment: settings[0].deployment, faults, rows };
+  const linksOf = (system: string) => reports[systems.indexOf(system)]?.links ?? {};
+  const blocks = benchmark && (await benchmarkBlocks(benchmark, linksOf));
+  const html = userSystemsPage({ systems, sections: reports, benchmark: blocks, command });
+  await writeText(join(out, 'index.html'), html, io);
+  return {
+    cells: reports.flatMap(({ cells }) => cells.map(({ blocks: _, ...cell }) => cell)),
+    checks: reports.map(({ check }) => check),
+    benchmark,
+  };
+}
+
+async function reviewDesign(design: NamedSystem, context: Context, io: Io): Promise<Findings> {
+  const { quick, json = false } = context.flags;
+  const { runs, maxStates } = comparisonSizes[quick ? 'quick' : 'usual'];
+  const { typed } = design;
   const line = statusLine(io, json);
-  const size = quick ? 'quick' : 'usual';
-  const taskCount = userSystems.length * (comparedPresets.length + 1);
-  const cells: FaultCellWithRun[] = [];
-  const checks: CheckWithCounterexample[] = [];
-  const show = (task: string, isNew: boolean): void =>
-    line.show(() => `${progressBar((cells.length + checks.length) / taskCount)} ${task}`, isNew);
-  try {
-    for (const [index, userSystem] of userSystems.entries())
-      try {
-        for (const preset of comparedPresets) {
-          show(`${userSystem.typed}: ${presetDescription(preset)}`, true);
-          cells.push(measureFaults(userSystem, preset, runCounts[size]));
-        }
-        if (!hasChecks) continue;
-        show(`${userSystem.typed}: the checker`, true);
-        checks.push(
-          checkUserSystem(userSystem, maxStates[size], (distinct) =>
-            show(`${userSystem.typed}: ${formatCount(distinct)} states`, false),
-          ),
-        );
-      } catch (error) {
-        throw asUserError(subjects[index] as NamedSystem, error);
-      }
-    return { cells, checks };
-  } finally {
-    line.end();
-  }
+  const cells = comparedPresets.map((preset, index) => {
+    const bar = progressBar(index / comparedPresets.length);
+    line.show(() => `${bar} ${typed}: ${presetDescription(preset)}`, true);
+    try {
+      return measureFaults({ typed, system: requireMachines(design) }, preset, runs);
+    } catch (error) {
+      line.end();
+      throw asUserError(design, error);
+    }
+  });
+  line.end();
+  const { writeDesignPages } = await import('./compare-design.ts');
+  const check = await writeDesignPages(
+    design,
+    { ...context, cells, flags: { maxStates, json } },
+    io,
+  );
+  return { cells: cells.map(({ shown: _, ...cell }) => cell), checks: [check] };
 }
 
 /** Notes which systems have faults in their default scenario, since those apply even in the row "no faults". */
@@ -152,27 +186,16 @@ function scenarioNotes(systems: readonly UserSystem[], io: Io): string {
   const notes = systems.flatMap(({ typed, system }) => {
     const [name, scenario] = Object.entries(system.scenarios ?? {})[0] ?? [];
     return scenario?.faults?.length
-      ? `All runs of ${typed} also include the faults of its scenario ${name}.`
+      ? `In this table, all runs of ${typed} also include the faults of its scenario ${name}.`
       : [];
   });
   return notes.map((note) => wrapText(note, io.width)).join('');
 }
 
-type Verdict = CheckedSystem['verdict'];
-
-function worst(verdicts: readonly Verdict[]): Verdict {
-  return (
-    (['violated', 'unknown'] as const).find((verdict) => verdicts.includes(verdict)) ?? 'holds'
-  );
-}
-
-interface ComparisonResults {
-  readonly systems: readonly string[];
-  readonly cells: readonly FaultCell[];
-  readonly checks: readonly CheckedSystem[];
-}
-
-function comparisonText({ systems, cells, checks }: ComparisonResults, io: Io): string {
+function comparisonText(
+  { systems, cells, checks }: Findings & { readonly systems: readonly string[] },
+  io: Io,
+): string {
   const rows = comparedPresets.map((preset) => [
     preset === 'none' ? 'no faults' : preset,
     ...cells

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { isModule } from '../../analysis/load/specifier.ts';
 import { writeText } from '../../files/index.ts';
 import { UserError } from '../../index.ts';
-import { validateSelection } from '../../studies/compare.ts';
+import { studyNames, validateSelection } from '../../studies/compare.ts';
 import { reportSystems } from '../../studies/front/start-pages.ts';
 import {
   type CompareOptions,
@@ -42,25 +42,28 @@ export async function compareCommand(
   io: Io,
 ): Promise<ExitCode> {
   const { quick = false, full = false, json = false, set = {} } = flags;
-  const swept = sweptSystem(systems, flags, io);
+  const deployed = deployedSystems(systems, flags);
+  const swept = deployed ? undefined : sweptSystem(systems, flags, io);
   if (swept !== undefined) {
     const { compareSweep } = await import('./compare-sweep.ts');
     return compareSweep(await namedSystem(swept, io.cwd), flags, io);
   }
-  if (systems.some((name) => isModule(name) || isWorkflowFile(name))) {
+  if (deployed || systems.some((name) => isModule(name) || isWorkflowFile(name))) {
     if (full)
       throw new UserError(
-        '--full applies only to the built-in studies; leave it out for modules',
+        '--full applies only to the built-in studies; leave it out for modules and other systems',
         'invalid-usage',
       );
-    const study = systems.find((name) => standaloneStudies.includes(name));
+    const study = (deployed ?? systems).find((name) => standaloneStudies.includes(name));
     if (study !== undefined)
       throw new UserError(
         `"${study}" is a study, not a system, and cannot be compared with one; run it alone: ${io.commandName} compare ${study}`,
         'invalid-usage',
       );
     const { compareOwn } = await import('./compare-own.ts');
-    return compareOwn(systems, flags, io);
+    const isDeployed =
+      systems.includes('deployment') || (flags.set ?? flags.faults ?? flags.seed) !== undefined;
+    return compareOwn(deployed ?? systems, { ...flags, isDeployed }, io);
   }
   // Rejects an unknown name before any work starts, and suggests the closest match.
   const pageNames = systems.length === 0 ? startPagesOf(quick, full) : pagesOf(systems);
@@ -118,6 +121,31 @@ export async function compareCommand(
   return isEqual ? 0 : 1;
 }
 
+/**
+ * The systems to measure in one deployment, if there are several, or one after `deployment`. Names that are all studies
+ * too, as in `compare raft paxos`, select those, unless an option asks for a deployment.
+ */
+function deployedSystems(
+  names: readonly string[],
+  flags: ComparePageArguments,
+): readonly string[] | undefined {
+  const systems = names.filter((name) => name !== 'deployment');
+  const options = sweepOptions.filter((name) => flags[name] !== undefined);
+  const hasList = Object.entries(flags.set ?? {}).some(
+    ([name, value]) => name !== 'regions' && value.includes(','),
+  );
+  const isSweep = hasList || options.some((name) => !['faults', 'seed', 'workers'].includes(name));
+  if (
+    names.length < 2 ||
+    systems.length === 0 ||
+    (isSweep && (options.length > 0 || systems.length === names.length))
+  )
+    return undefined;
+  if (systems.some((name) => !studyNames.includes(name))) return systems;
+  const hasStudy = names.some((name) => standaloneStudies.includes(name));
+  return !hasStudy && (flags.set ?? flags.faults ?? flags.seed) !== undefined ? systems : undefined;
+}
+
 /** The system to sweep, if an option asks for a sweep. With a study, or without a system, `--set` does not. */
 function sweptSystem(
   systems: readonly string[],
@@ -135,6 +163,11 @@ function sweptSystem(
       'invalid-usage',
     );
   if (system !== undefined && others.length === 0 && study === undefined) return system;
+  if (option === 'workers' && study === undefined && others.length > 0)
+    throw new UserError(
+      `${systems.join(' and ')} select studies, which take no --workers; add --set nodes=3 to measure these systems in one deployment`,
+      'invalid-usage',
+    );
   const problem =
     study === undefined
       ? `${systems.length === 0 ? 'none is' : `${systems.length} are`} named`

@@ -26,7 +26,7 @@ export function declarePublishing({ add, io, finish, finishLong }: Declarations)
     .addOption(
       new Option(
         '--set <name=value...>',
-        'values to sweep, as in attempts=1,3; or settings of "deployment" or "orders"',
+        'values to sweep, as in attempts=1,3; or settings of a deployment, of its systems or of "orders"',
       ).argParser(collectPairs('--set')),
     )
     .option(
@@ -39,11 +39,8 @@ export function declarePublishing({ add, io, finish, finishLong }: Declarations)
       'the scenario of a sweep; default: the first that the system declares',
     )
     .addOption(workloadOption)
-    .option(
-      '--faults <file>',
-      'a fault file or preset for a sweep, in addition to the faults of the scenario',
-    )
-    .option('--seed <seed>', 'the base seed of a sweep; default 1', parseSeed)
+    .option('--faults <file>', 'a fault file or preset that is added to a sweep or a deployment')
+    .option('--seed <seed>', 'the base seed of a sweep or a deployment; default 1', parseSeed)
     .option(
       '--horizon <ms>',
       'time limit of each run of a sweep, in virtual time',

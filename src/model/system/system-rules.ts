@@ -3,6 +3,7 @@
 import { suggestion, UserError } from '../data/errors.ts';
 import { formatValue, rejectUnknownFields } from '../data/fields.ts';
 import { validateReturnsValue, validateSynchronous } from '../data/user-functions.ts';
+import { validateBenchmark } from './benchmark.ts';
 import { timings } from './property-rules.ts';
 import { validateBoundNames } from './scope.ts';
 import { validateSweeps } from './sweep.ts';
@@ -40,6 +41,7 @@ export const knownFields = {
     undecided: true,
     scenarios: true,
     sweeps: true,
+    benchmark: true,
     starts: true,
     symmetry: true,
     constraint: true,
@@ -188,6 +190,7 @@ function validateParts(definition: UnvalidatedOptions, label: string): void {
       },
       `fuzz of ${label}`,
     );
+  validateBenchmark(definition.benchmark, label);
   validateSweeps(definition.sweeps, label);
   const namedParts = [
     ['rule', definition.rules, knownFields.rule],

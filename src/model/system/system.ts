@@ -6,6 +6,7 @@ import type { Address, NodeId } from '../machine/effects.ts';
 import type { Process } from '../machine/process.ts';
 import type { Fault } from '../situation/faults.ts';
 import type { Scenario } from '../situation/scenario.ts';
+import type { Benchmark } from './benchmark.ts';
 import type { Display } from './display.ts';
 import type { Instance } from './instance.ts';
 import type { MeterFactory } from './meter.ts';
@@ -133,6 +134,8 @@ export interface SystemOptions<P extends ParameterSpecs, N extends Nodes, O> {
   readonly scenarios?: Readonly<Record<string, Scenario>>;
   /** Parameter sweeps by name. `compare` runs the first, unless it is given other systems too. */
   readonly sweeps?: Readonly<Record<string, Sweep>>;
+  /** How `compare` scales the system, and which of its timeouts detects failures. */
+  readonly benchmark?: Benchmark<NoInfer<ParameterValues<P>>>;
   /** What `fuzz` may vary, in addition to faults and the order of events. */
   readonly fuzz?: FuzzSpace;
   /** What the cluster view shows of the processes and messages. */

@@ -30,6 +30,7 @@ export function variant<P extends ParameterSpecs, N extends Nodes, O>(
         | 'symmetry'
         | 'scenarios'
         | 'sweeps'
+        | 'benchmark'
         | 'fuzz'
         | 'starts'
         | 'constraint'

@@ -119,6 +119,12 @@ export const distributedOrchestrator = defineSystem({
   fuzz: { parameters: { coordination: ['paxos'], parcels: [2], deploys: ['named'] } },
   display: patternDisplay,
   stages: distributedOrchestratorStages,
+  benchmark: {
+    parameters: (orchestrators) => ({ orchestrators }),
+    timeoutMs: ({ electionMinMs }) => electionMinMs,
+    faultDomains: ({ orchestrators }) =>
+      Array.from({ length: orchestrators }, (_, index) => [`orchestrator${index + 1}`]),
+  },
 });
 
 /**

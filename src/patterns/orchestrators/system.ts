@@ -136,6 +136,7 @@ export const centralOrchestrator = defineSystem({
   scenarios,
   fuzz: { parameters: { clients: [2], parcels: [2], deploys: ['named'], compactAfter: [1, 3] } },
   display: patternDisplay,
+  benchmark: { faultDomains: () => [['orchestrator']] },
 });
 
 /**

@@ -138,6 +138,26 @@ export const orchestratedOrder = defineSystem({
   },
   scenarios,
   display: patternDisplay,
+  benchmark: {
+    // Without a deadline, a lost request is retried and never aborts the order.
+    parameters: (orchestrators) => ({ orchestrators, withinMs: 1e9 }),
+    timeoutMs: ({ electionMinMs }) => electionMinMs,
+    sites: (parameters) => {
+      const groups = orchestratorGroups(parameters);
+      return Array.from({ length: Math.max(steps.length, groups.length) }, (_, index) => [
+        ...(groups[index] ?? []),
+        ...steps.slice(index, index + 1),
+      ]);
+    },
+    // No orchestrator can finish or compensate an order without the services.
+    faultDomains: (parameters) => orchestratorGroups(parameters),
+    operation: (nth) => ({
+      type: 'REQUEST',
+      service: 'order',
+      call: `o${nth}`,
+      input: { item: `i${nth}` },
+    }),
+  },
 });
 
 /** A small configuration for model checking several orchestrators, either of which can take over from the other. */
@@ -157,3 +177,8 @@ export const orchestratedIsolation = variant(orchestratedOrder, 'isolation', {
   scope: { crashes: 0 },
   properties: [isolation],
 });
+
+function orchestratorGroups(parameters: { coordination: string; orchestrators: number }) {
+  const length = parameters.coordination === 'central' ? 1 : parameters.orchestrators;
+  return Array.from({ length }, (_, index) => [`orchestrator${index + 1}`]);
+}

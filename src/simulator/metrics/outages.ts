@@ -19,7 +19,7 @@ export class OutageTracker {
     this.#sinceUs = Math.min(this.#sinceUs, atUs);
   }
 
-  succeeded({ arrivedAt }: OpenOperation, atUs: number): void {
+  succeeded({ arrivedAt }: Pick<OpenOperation, 'arrivedAt'>, atUs: number): void {
     const gaps = this.#gaps;
     const us = atUs - this.#lastSuccessUs;
     while ((gaps.at(-1)?.us ?? Infinity) <= us) gaps.pop();

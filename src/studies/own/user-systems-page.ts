@@ -26,29 +26,47 @@ import {
   type CheckWithCounterexample,
   cellSummary,
   cellVerdict,
+  type FaultCell,
   type FaultCellWithRun,
   presetDescription,
+  type UserSystem,
 } from './user-systems.ts';
 
-export interface UserSystemsPageData {
+/** The parts of the page that belong to one system. */
+export interface SystemSections {
+  readonly cells: readonly (FaultCell & { readonly blocks: readonly Block[] })[];
+  readonly checkBlocks: readonly Block[];
+}
+
+/** `explored` has the systems whose explorer pages are written next to this one. */
+export function sectionsOf(
+  { parameters = {} }: UserSystem,
+  cells: readonly FaultCellWithRun[],
+  check: CheckWithCounterexample,
+  explored: readonly string[],
+): SystemSections {
+  const set = Object.entries(parameters).flatMap(([name, value]) => ['--set', `${name}=${value}`]);
+  return {
+    cells: cells.map(({ shown, ...cell }) => ({
+      ...cell,
+      blocks: runBlocks({ ...cell, shown }, set, explored),
+    })),
+    checkBlocks: checkBlocks(check, set, explored),
+  };
+}
+
+interface PageData {
   readonly systems: readonly string[];
-  readonly cells: readonly FaultCellWithRun[];
-  readonly checks: readonly CheckWithCounterexample[];
+  readonly sections: readonly SystemSections[];
+  readonly benchmark: readonly Block[] | undefined;
   readonly command: string;
-  /** The systems whose explorer pages are written next to this one. */
-  readonly explored: readonly string[];
 }
 
 /** The page as one HTML document; the same data give the same bytes. */
-export function userSystemsPage({
-  systems,
-  cells,
-  checks,
-  command,
-  explored,
-}: UserSystemsPageData): string {
+export function userSystemsPage({ systems, sections, benchmark, command }: PageData): string {
+  const cells = sections.flatMap((section) => section.cells);
   const faults = [...new Set(cells.map(({ preset }) => preset))];
-  const anchorOf = ({ system, preset }: FaultCellWithRun): string =>
+  const anchorOf = ({ system, preset }: FaultCell): string =>
     `${preset}-${systems.indexOf(system) + 1}`;
   const cellText = (preset: string, system: string): Text => {
     const faultCell = cells.find((cell) => cell.preset === preset && cell.system === system);
@@ -59,11 +77,12 @@ export function userSystemsPage({
     );
   };
   return htmlOf({
-    title: `${systems.join(', ')} under faults`,
+    title: `${systems.join(', ')} ${benchmark ? 'in one deployment' : 'under faults'}`,
     blocks: [
+      ...(benchmark ? [...benchmark, heading('Verdicts under faults')] : []),
       paragraph(
         'Each system was run with the same seeds under the same kinds of faults, aimed at its own requests, in addition to any of its default scenario. A cell links to one of its runs.',
-        'lead',
+        benchmark ? undefined : 'lead',
       ),
       table(
         'Systems by faults',
@@ -81,12 +100,12 @@ export function userSystemsPage({
       paragraph(
         'A run shows what can happen. Only the checker shows that something cannot happen.',
       ),
-      ...checks.flatMap((check) => checkBlocks(check, explored)),
+      ...sections.flatMap((section) => section.checkBlocks),
       heading('Runs'),
       ...cells.map((cell) => ({
         ...details(
           `${cell.system}, ${presetDescription(cell.preset)}: ${cellSummary(cell)}`,
-          runBlocks(cell, explored),
+          cell.blocks,
         ),
         id: anchorOf(cell),
       })),
@@ -97,6 +116,7 @@ export function userSystemsPage({
 
 function checkBlocks(
   check: CheckWithCounterexample,
+  set: readonly string[],
   explored: readonly string[],
 ): readonly Block[] {
   const { system, distinct, complete, scope, bounds, properties, counterexample } = check;
@@ -114,25 +134,29 @@ function checkBlocks(
       ? []
       : diagram(counterexample.replayed, [
           `A run that violates ${counterexample.of}. Made by `,
-          commandLine(shellCommand(['check', system])),
+          commandLine(shellCommand(['check', system, ...set])),
           '.',
           openInExplorer(withSystemName(counterexample.file, system), explored),
         ])),
   ];
 }
 
-function runBlocks({ system, preset, seed, shown }: FaultCellWithRun, explored: readonly string[]) {
+function runBlocks(
+  { system, preset, seed, shown }: FaultCellWithRun,
+  set: readonly string[],
+  explored: readonly string[],
+) {
   const faults = preset === 'none' ? '' : ` --faults ${preset}`;
   return diagram(shown, [
     `Seed ${seed}. Made by `,
-    commandLine(`${shellCommand(['run', system, '--seed', seed])}${faults} --story`),
+    commandLine(`${shellCommand(['run', system, ...set, '--seed', seed])}${faults} --story`),
     '.',
     openInExplorer(withSystemName(runFileOf(shown), system), explored),
   ]);
 }
 
 /** The run file, with the system named as the user specified it. */
-function withSystemName(file: RunFile, system: string): RunFile {
+export function withSystemName(file: RunFile, system: string): RunFile {
   return { ...file, header: { ...file.header, system } };
 }
 

@@ -26,7 +26,19 @@ import { type Verification, verify } from '../../verify/index.ts';
 export interface UserSystem {
   readonly typed: string;
   readonly system: AnySystem;
+  readonly parameters?: Readonly<Record<string, unknown>>;
 }
+
+/** The runs of a preset, the states of a search, and the share of the default budget of `fuzz`. */
+export const comparisonSizes = {
+  quick: { runs: 5, maxStates: 20_000, fuzzShare: 0.02 },
+  usual: { runs: 20, maxStates: 200_000, fuzzShare: 0.1 },
+} as const;
+
+const severities: readonly Verdict[] = ['violated', 'unknown', 'holds'];
+
+export const worstFirst = (a: { verdict: Verdict }, b: { verdict: Verdict }): number =>
+  severities.indexOf(a.verdict) - severities.indexOf(b.verdict);
 
 /** The runs of one system under one preset of faults. */
 export interface FaultCell {
@@ -89,8 +101,8 @@ export function measureFaults(
   preset: string,
   runs: number,
 ): FaultCellWithRun {
-  const { system } = userSystem;
-  const options = { seed: 1, runs, preset };
+  const { system, parameters = {} } = userSystem;
+  const options = { seed: 1, runs, preset, parameters };
   const results = Array.from({ length: runs }, (_, index) => {
     const seed = seedOf(1, index + 1);
     return run(system, optionsOfRun(system, options, seed));
@@ -134,7 +146,7 @@ const statesAfterViolation = 20_000;
 
 /** Verifies the system as the `check` command does, with at most `maxStates` in each search. */
 export function checkUserSystem(
-  { typed, system }: UserSystem,
+  { typed, system, parameters = {} }: UserSystem,
   maxStates: number,
   report: (distinct: number) => void,
 ): CheckWithCounterexample {
@@ -149,7 +161,7 @@ export function checkUserSystem(
       properties: [],
     };
   const onProgress = ({ distinct }: Progress): void => report(distinct);
-  const verification = verify(system, { stages: true, maxStates, onProgress });
+  const verification = verify(system, { stages: true, parameters, maxStates, onProgress });
   const { verdict, chosenParameters = {}, stage, stages } = verification;
   const { complete, distinct, scope, properties } = withOtherViolations(system, verification);
   const bounds = [

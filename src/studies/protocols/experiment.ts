@@ -1,11 +1,14 @@
 /** One protocol in one deployment: the system with scaled timers, and the options of its runs. */
+
 import { constant, type Distribution, uniform } from '../../model/data/distribution.ts';
+import { memoize } from '../../model/data/memoize.ts';
 import { nodeOfAddress } from '../../model/machine/effects.ts';
 import { apply } from '../../model/relation/relation.ts';
 import { sealRunFile } from '../../model/relation/run-checksum.ts';
 import { stateDigest } from '../../model/relation/state-key.ts';
 import { viewOf } from '../../model/relation/state-view.ts';
 import type { RunFile } from '../../model/relation/trace.ts';
+import type { Instance } from '../../model/system/instance.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import type { Run, RunOptions } from '../../simulator/options.ts';
@@ -13,8 +16,9 @@ import { prepareSystem, withOperations } from '../../simulator/prepared.ts';
 import { runFileOf } from '../../simulator/replay/run-file.ts';
 import { run } from '../../simulator/run.ts';
 import { mapValues, withProcesses } from '../modified-systems.ts';
-import type { Candidate, Sites } from './candidates.ts';
+import type { Candidate } from './candidates.ts';
 import { type Deployment, latencyOf, slowRoundMs } from './deployment.ts';
+import { declaredTimeoutMs, placementOf, type Sites } from './placement.ts';
 
 export interface Experiment {
   readonly candidate: Candidate;
@@ -34,12 +38,14 @@ export interface WithRun<T> {
 }
 
 export function experimentOf(candidate: Candidate, deployment: Deployment): Experiment {
+  const { instance } = prepareSystem(candidate.system, candidate.parameters(deployment.nodes));
+  const ownTimeoutMs = declaredTimeoutMs(instance) ?? deployment.timeoutMs;
   const system = withProcesses(candidate.system, (process) => {
     const { self = '' } = (process.input ?? {}) as { readonly self?: string };
     const isFirstLeader = candidate.isElected && nodeOfAddress(self) === candidate.leader;
     const delays = mapValues(process.delays ?? {}, (ownDelay, name) => {
       if (ownDelay === undefined || typeof ownDelay === 'function') return ownDelay;
-      const delay = delayOf(name, ownDelay, candidate, deployment);
+      const delay = delayOf(name, ownDelay, ownTimeoutMs, deployment);
       return isFirstLeader && electionTimers.includes(name) ? atOnceInFirstTerm(delay) : delay;
     });
     return { ...process, delays };
@@ -51,7 +57,7 @@ export function experimentOf(candidate: Candidate, deployment: Deployment): Expe
 /** The experiment for measuring a request in the steady state. */
 export function warmedUp(experiment: Experiment): Experiment {
   const { candidate, deployment, readyMs } = experiment;
-  if (candidate.requests?.needsWarmUp !== true) return experiment;
+  if (candidate.needsWarmUp !== true) return experiment;
   return { ...experiment, warmUpMs: readyMs, readyMs: readyMs + idleGapMs(deployment) };
 }
 
@@ -80,7 +86,7 @@ const timeoutShares: Readonly<Record<string, number>> = {
 function delayOf(
   name: string,
   delay: Distribution,
-  { ownTimeoutMs }: Candidate,
+  ownTimeoutMs: number,
   { timeoutMs }: Deployment,
 ): Distribution {
   const share = timeoutShares[name];
@@ -93,20 +99,27 @@ function delayOf(
   throw new Error(`invariant broken: expected a constant or uniform delay, got ${delay.kind}`);
 }
 
+const clientsOf = memoize((instance: Instance) => placementOf(instance, 0).clients);
+
 /** The options of a fault-free run. Requests arrive at `arrivalsMs`, and go to the clients round-robin. */
 export function optionsOf(
-  { candidate, deployment, sites, readyMs, warmUpMs }: Experiment,
+  { candidate, system, deployment, sites, readyMs, warmUpMs }: Experiment,
   seed: Seed,
   arrivalsMs: readonly number[] = [readyMs],
   clientCount = 1,
 ): RunOptions {
-  const { requests, scenario } = candidate;
-  const clients = requests?.clients(clientCount) ?? [];
+  const { scenario } = candidate;
+  const operation = system.benchmark?.operation;
+  const parameters = {
+    ...candidate.parameters(deployment.nodes),
+    ...(operation && { clients: clientCount }),
+  };
+  const clients = clientsOf(prepareSystem(candidate.system, parameters).instance);
   const latency = constant(0);
   return {
     seed,
     scenario,
-    parameters: candidate.parameters(deployment.nodes, clientCount),
+    parameters,
     latency: latencyOf(deployment, sites),
     links: [
       ...sites.map((site) => ({ from: site, to: site, latency })),
@@ -120,10 +133,10 @@ export function optionsOf(
     forceLatency: constant(deployment.fsyncMs),
     // Long enough for each node in turn to be suspected, twice.
     horizonMs: (arrivalsMs.at(-1) ?? 0) + (2 * deployment.nodes + 6) * deployment.timeoutMs,
-    ...(requests && {
+    ...(operation && {
       operations: [warmUpMs, ...arrivalsMs].flatMap((atMs, nth) => {
         const process = clients[nth % clients.length] as string;
-        return atMs === undefined ? [] : [{ process, operation: requests.operation(nth), atMs }];
+        return atMs === undefined ? [] : [{ process, operation: operation(nth), atMs }];
       }),
     }),
   };

@@ -42,7 +42,7 @@ const microsecondInMs = 0.001;
 
 export function measureFailures(experiment: Experiment, failovers: number, seed: Seed): Failures {
   const { candidate, sites, deployment } = experiment;
-  const domains = candidate.faultDomains?.(deployment.nodes) ?? sites;
+  const domains = candidate.faultDomains(deployment.nodes) ?? sites;
   const [firstSite = []] = sites;
   const { leader } = candidate;
   const { faultTimes, crashPoints } = faultMomentsOf(experiment, seed);

@@ -68,7 +68,7 @@ const formatNumber = (ms: number): string =>
 
 export const formatMs = (ms: number): string => `${formatNumber(ms)}\u00a0ms`;
 
-function quantileCell(estimate: QuantileEstimate | null): TableCell {
+export function quantileCell(estimate: QuantileEstimate | null): TableCell {
   if (estimate === null) return { value: 'no data' };
   const [low, high] = [formatNumber(estimate.low), formatNumber(estimate.high)];
   return {

@@ -50,7 +50,7 @@ export function protocolTable(data: ProtocolData, { runs, hasChecks }: TableLink
   );
 }
 
-function cellText(cell: TableCell, run?: string, check?: string): Text {
+export function cellText(cell: TableCell, run?: string, check?: string): Text {
   const { value, interval, tone } = cell;
   const coloured = tone === undefined ? value : withTone(tone, value);
   // A word joiner keeps the interval on one line.

@@ -48,9 +48,14 @@ export function runOnSharedDisks(
         return endUs;
       });
       let horizonMs = options.horizonMs ?? Number.POSITIVE_INFINITY;
-      const simulation = simulationOf(system, options, timeline, (effect, atMs) => {
-        horizonMs = endOf(effect, atMs) ?? horizonMs;
-      });
+      const simulation = simulationOf(
+        withoutProperties(system),
+        options,
+        timeline,
+        (effect, atMs) => {
+          horizonMs = endOf(effect, atMs) ?? horizonMs;
+        },
+      );
       const enqueue = (): void => {
         const next = timeline.events[0];
         if (next !== undefined && next.at <= 1000 * horizonMs)
@@ -103,7 +108,8 @@ class DiskTimeline extends Timeline {
   }
 }
 
-function simulationOf(
+/** A simulation that the caller advances. It evaluates no property. */
+export function simulationOf(
   system: AnySystem,
   options: RunOptions,
   timeline: Timeline,
@@ -112,7 +118,7 @@ function simulationOf(
   const scenario = scenarioOf(system, options.scenario)?.scenario;
   const settings = settingsOf(scenario, options);
   const parameters = { ...scenario?.parameters, ...options.parameters };
-  const prepared = withOperations(prepareSystem(withoutProperties(system), parameters), settings);
+  const prepared = withOperations(prepareSystem(system, parameters), settings);
   return new Simulation(
     prepared,
     settings,

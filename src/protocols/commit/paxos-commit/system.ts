@@ -8,6 +8,7 @@ import { defineSystem } from '../../../model/system/system.ts';
 import { variant } from '../../../model/system/variant.ts';
 import { withRequests } from '../../lemmas/index.ts';
 import { statesOnly } from '../../progress.ts';
+import { participantSites } from '../benchmark.ts';
 import { commitDisplay } from '../display.ts';
 import { agreement, commitValidity, finality, nonTriviality, observer } from '../properties.ts';
 import { voteChoices, votingParameters } from '../votes.ts';
@@ -150,6 +151,24 @@ export const paxosCommit = defineSystem({
   },
   display: commitDisplay,
   stages: paxosCommitStages,
+  benchmark: {
+    parameters: (participants) => {
+      const acceptorFailures = Math.floor((participants - 1) / 2);
+      return {
+        participants,
+        votes: 'yes' as const,
+        acceptorFailures,
+        leaders: acceptorFailures + 1,
+      };
+    },
+    timeoutMs: 150,
+    sites: ({ participants, leaders, acceptorFailures }) =>
+      participantSites(participants, (site) => [
+        ...(site <= leaders ? [`leader${site}`] : []),
+        ...(site <= 2 * acceptorFailures + 1 ? [`a${site}`] : []),
+      ]),
+    once: true,
+  },
 });
 
 /** Acceptors send the 2b of ballot 0 to the participants, which saves one message delay. */

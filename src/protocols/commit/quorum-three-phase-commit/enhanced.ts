@@ -9,6 +9,7 @@
 import { defineSystem } from '../../../model/system/system.ts';
 import { withRequests } from '../../lemmas/index.ts';
 import { statesOnly } from '../../progress.ts';
+import { commitBenchmark } from '../benchmark.ts';
 import { commitDisplay } from '../display.ts';
 import {
   agreement,
@@ -80,4 +81,5 @@ export const enhancedThreePhaseCommit = defineSystem({
   fuzz: { parameters: { participants: [2, 4], votes: ['any', 'one-no'] } },
   display: commitDisplay,
   stages: quorumCommitStages,
+  benchmark: commitBenchmark,
 });

@@ -5,6 +5,7 @@ import { defineSystem } from '../../../model/system/system.ts';
 import { variant } from '../../../model/system/variant.ts';
 import { withRequests } from '../../lemmas/index.ts';
 import { statesOnly } from '../../progress.ts';
+import { commitBenchmark } from '../benchmark.ts';
 import { commitDisplay } from '../display.ts';
 import {
   agreement,
@@ -73,6 +74,7 @@ export const quorumThreePhaseCommit = defineSystem({
   fuzz: { parameters: { participants: [2, 4], votes: ['any', 'one-no'] } },
   display: commitDisplay,
   stages: quorumCommitStages,
+  benchmark: commitBenchmark,
 });
 
 /** A variant that also checks whether a connected quorum can always decide. That property is violated. */

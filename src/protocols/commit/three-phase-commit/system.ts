@@ -6,6 +6,7 @@ import { defineProcess, replicate } from '../../../model/machine/process.ts';
 import { defineSystem } from '../../../model/system/system.ts';
 import { withRequests } from '../../lemmas/index.ts';
 import { statesOnly } from '../../progress.ts';
+import { commitBenchmark } from '../benchmark.ts';
 import { commitDisplay } from '../display.ts';
 import {
   agreement,
@@ -113,4 +114,5 @@ export const threePhaseCommit = defineSystem({
     excludedFaults: ['partition'],
   },
   display: commitDisplay,
+  benchmark: { ...commitBenchmark, timeoutMs: 300 },
 });

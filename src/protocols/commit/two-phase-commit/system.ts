@@ -8,6 +8,7 @@ import type { Scenario } from '../../../model/situation/scenario.ts';
 import { defineSystem } from '../../../model/system/system.ts';
 import { variant } from '../../../model/system/variant.ts';
 import { withRequests } from '../../lemmas/index.ts';
+import { commitBenchmark } from '../benchmark.ts';
 import { commitDisplay, twoPhaseRules } from '../display.ts';
 import { commitLemmas } from '../lemmas.ts';
 import {
@@ -274,6 +275,7 @@ export const twoPhaseCommit = defineSystem({
   },
   display: commitDisplay,
   rules: twoPhaseRules,
+  benchmark: { ...commitBenchmark, timeoutMs: 150 },
 });
 
 /** A variant that checks whether every live participant can decide without any repair. That property is violated. */

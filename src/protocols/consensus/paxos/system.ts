@@ -259,6 +259,16 @@ export const paxos = defineSystem({
   display: paxosDisplay,
   rules: paxosRules,
   stages: paxosStages,
+  benchmark: {
+    parameters: (acceptors) => ({ acceptors }),
+    sites: ({ acceptors, proposers, learners }) =>
+      Array.from({ length: acceptors }, (_, index) =>
+        Object.entries({ p: proposers, a: acceptors, l: learners }).flatMap(([prefix, count]) =>
+          index < count ? `${prefix}${index + 1}` : [],
+        ),
+      ),
+    once: true,
+  },
 });
 
 /**

@@ -95,4 +95,9 @@ export const kvMultiPaxos = defineSystem({
     all.filter((process) => process.in('serving.leading')).map(({ node }) => node),
   display: multiPaxosDisplay,
   stages: storeStages,
+  benchmark: {
+    parameters: (servers) => ({ servers }),
+    timeoutMs: 250,
+    operation: (nth) => ({ type: 'PUT', key: 'k1', value: `x${nth}` }),
+  },
 });

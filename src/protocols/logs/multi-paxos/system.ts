@@ -75,6 +75,11 @@ export const multiPaxos = defineSystem({
   fuzz: { parameters: { servers: [2, 4, 5], clients: [2, 3], commands: [4] } },
   display: multiPaxosDisplay,
   stages: multiPaxosStages,
+  benchmark: {
+    parameters: (servers) => ({ servers, groupCommit: true }),
+    timeoutMs: 250,
+    operation: (nth) => ({ type: 'SUBMIT', command: `x${nth}` }),
+  },
 });
 
 /**

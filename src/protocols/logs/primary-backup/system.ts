@@ -171,6 +171,11 @@ export const primaryBackup = defineSystem({
       scope: { crashes: 0 },
     },
   ],
+  benchmark: {
+    parameters: (servers) => ({ servers }),
+    timeoutMs: ({ patience, checkMs }) => patience * checkMs,
+    operation: (nth) => ({ type: 'PUT', key: 'k1', value: `x${nth}` }),
+  },
 });
 
 /** The variant for model checking. Its network is a set of messages that only grows, which has fewer states. */

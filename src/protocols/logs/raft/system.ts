@@ -82,6 +82,11 @@ export const raft = defineSystem({
   display: raftLogDisplay,
   rules: raftRules,
   stages: raftStages,
+  benchmark: {
+    parameters: (servers) => ({ servers }),
+    timeoutMs: ({ electionMinMs }) => electionMinMs,
+    operation: (nth) => ({ type: 'SUBMIT', command: `x${nth}` }),
+  },
 });
 
 /**

@@ -6,6 +6,7 @@ import { defineProcess, replicate } from '../../../../model/machine/process.ts';
 import { alwaysPossible } from '../../../../model/system/property.ts';
 import { defineSystem } from '../../../../model/system/system.ts';
 import { withRequests } from '../../../lemmas/index.ts';
+import { commitBenchmark } from '../../benchmark.ts';
 import { commitDisplay } from '../../display.ts';
 import { commitLemmas } from '../../lemmas.ts';
 import {
@@ -103,4 +104,5 @@ export const linearCommit = defineSystem({
   scenarios,
   fuzz: { parameters: { participants: [2], votes: ['any', 'one-no'], cooperative: [true] } },
   display: commitDisplay,
+  benchmark: { parameters: commitBenchmark.parameters, once: true },
 });

@@ -185,4 +185,12 @@ export const lockedCommit = defineSystem({
   fuzz: { parameters: { clients: [3], transactions: [2], order: ['opposite'], audit: [true] } },
   display: locksDisplay,
   stages: [{ description: 'synchronous timing', timing: 'synchronous' }],
+  benchmark: {
+    timeoutMs: 300,
+    operation: (nth) => ({
+      type: 'BEGIN',
+      transaction: `t${nth}`,
+      accesses: transfer({ participants: 2, rows: 1, order: 'same' }, 1, nth),
+    }),
+  },
 });

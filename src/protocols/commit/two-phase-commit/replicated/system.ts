@@ -1,4 +1,5 @@
 /** Two-phase commit with a coordinator that Raft replicates, assembled from the machines of those two protocols. */
+
 import { constant } from '../../../../model/data/distribution.ts';
 import { integer } from '../../../../model/data/parameters.ts';
 import { defineNode, defineProcess, replicate } from '../../../../model/machine/process.ts';
@@ -10,6 +11,7 @@ import { raftHues, raftMessageLabel, serverDisplay } from '../../../logs/raft/di
 import { parseCandidates } from '../../../logs/raft/parse-parameters.ts';
 import { server } from '../../../logs/raft/server.ts';
 import { statesOnly } from '../../../progress.ts';
+import { participantSites } from '../../benchmark.ts';
 import { commitDisplay, twoPhaseRules } from '../../display.ts';
 import { commitLemmas } from '../../lemmas.ts';
 import { agreement, commitValidity, finality } from '../../properties.ts';
@@ -152,4 +154,10 @@ export const replicatedCommit = defineSystem({
   },
   rules: twoPhaseRules,
   stages: replicatedCommitStages,
+  benchmark: {
+    parameters: (nodes) => ({ participants: nodes, replicas: nodes, votes: 'yes' as const }),
+    timeoutMs: ({ electionMinMs }) => electionMinMs,
+    sites: ({ participants }) => participantSites(participants, (site) => [`s${site}`]),
+    once: true,
+  },
 });

@@ -5,6 +5,7 @@ import { integer } from '../../../../model/data/parameters.ts';
 import { defineProcess, replicate } from '../../../../model/machine/process.ts';
 import { defineSystem } from '../../../../model/system/system.ts';
 import { withRequests } from '../../../lemmas/index.ts';
+import { commitBenchmark } from '../../benchmark.ts';
 import { commitDisplay } from '../../display.ts';
 import { commitLemmas } from '../../lemmas.ts';
 import {
@@ -140,4 +141,5 @@ export const treeCommit = defineSystem({
     },
   },
   display: commitDisplay,
+  benchmark: commitBenchmark,
 });

@@ -117,4 +117,9 @@ export const kvRaft = defineSystem({
   display: raftDisplay,
   rules: raftRules,
   stages: kvRaftStages,
+  benchmark: {
+    parameters: (servers) => ({ servers }),
+    timeoutMs: ({ electionMinMs }) => electionMinMs,
+    operation: (nth) => ({ type: 'PUT', key: 'k1', value: `x${nth}` }),
+  },
 });

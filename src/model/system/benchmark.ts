@@ -1,0 +1,57 @@
+/** What a system can declare so that `compare` measures it on the same terms as others. */
+import { UserError } from '../data/errors.ts';
+import { type FieldsOf, formatValue, rejectUnknownFields } from '../data/fields.ts';
+import { validateReturnsValue } from '../data/user-functions.ts';
+import type { NodeId } from '../machine/effects.ts';
+import type { Operation } from '../situation/loops.ts';
+
+/**
+ * How a system is deployed in a comparison. It affects neither runs nor checks.
+ *
+ *     benchmark: { parameters: (nodes) => ({ replicas: nodes }), timeoutMs: 500 }
+ */
+export interface Benchmark<TParameters = Readonly<Record<string, unknown>>> {
+  /** The parameters for this many nodes. Default: the one parameter that adds servers is set. */
+  readonly parameters?: (nodes: number) => Partial<TParameters>;
+  /** The timeout that detects a failure. All timers are scaled so that it equals the deployment's. Default: none are. */
+  readonly timeoutMs?: number | ((parameters: TParameters) => number);
+  /** The groups of nodes that share a machine, in the order of the regions. Default: each node has its own. */
+  readonly sites?: (parameters: TParameters) => readonly (readonly NodeId[])[];
+  /** The groups of nodes that a single fault can hit. Default: the sites. */
+  readonly faultDomains?: (parameters: TParameters) => readonly (readonly NodeId[])[];
+  /** The request with this number, which is unique in a run. Default: the costliest declared one is repeated. */
+  readonly operation?: (nth: number) => Operation;
+  /** Whether a run has one request, at its start, as in a model of one transaction. Default: a trial run decides. */
+  readonly once?: boolean;
+}
+
+const fields: FieldsOf<Benchmark> = {
+  parameters: true,
+  timeoutMs: true,
+  sites: true,
+  faultDomains: true,
+  operation: true,
+  once: true,
+};
+
+export function validateBenchmark(benchmark: unknown, label: string): void {
+  if (benchmark === undefined) return;
+  rejectUnknownFields(benchmark, fields, `the benchmark of ${label}`);
+  const { timeoutMs, once, ...functions } = benchmark as Benchmark;
+  for (const [name, value] of Object.entries(functions))
+    if (value !== undefined) validateReturnsValue(value, `${label}: benchmark.${name}`);
+  if (timeoutMs !== undefined && typeof timeoutMs !== 'function') validTimeout(timeoutMs, label);
+  if (once !== undefined && typeof once !== 'boolean')
+    throw new UserError(
+      `${label}: benchmark.once is ${formatValue(once)}; it must be true or false`,
+      'invalid-system',
+    );
+}
+
+export function validTimeout(timeoutMs: number, label: string): number {
+  if (Number.isFinite(timeoutMs) && timeoutMs > 0) return timeoutMs;
+  throw new UserError(
+    `${label}: benchmark.timeoutMs is ${formatValue(timeoutMs)}; it must be a number of milliseconds above zero`,
+    'invalid-system',
+  );
+}

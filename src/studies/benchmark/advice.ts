@@ -1,0 +1,123 @@
+/** Which system to use, and what is not equal between the systems. */
+import { describeDeployment } from '../protocols/deployment.ts';
+import { formatMs } from '../protocols/protocol-cells.ts';
+import type { FigureName } from './benchmark.ts';
+import type { Caveat } from './caveats.ts';
+import { type BenchmarkData, type BenchmarkRow, isMeasured, type MeasuredRow } from './columns.ts';
+import { hasValue } from './figure.ts';
+
+export interface Advice {
+  readonly text: string;
+  readonly isViolation?: true;
+}
+
+export const situationOf = ({ deployment, faults }: BenchmarkData): string =>
+  `${describeDeployment(deployment)}${faults === null ? '' : `; latency and aborts with the faults ${faults}`}.`;
+
+const has = (row: MeasuredRow, kind: Caveat['kind']): boolean =>
+  row.caveats.some((caveat) => caveat.kind === kind);
+
+const namesOf = (rows: readonly BenchmarkRow[]): string =>
+  new Intl.ListFormat('en-GB').format(rows.map(({ system }) => system));
+
+export function adviceOf({ rows }: BenchmarkData): readonly Advice[] {
+  const violations = rows
+    .filter(({ verdict }) => verdict === 'violated')
+    .map(
+      ({ system, evidence }): Advice => ({
+        text: `Do not use ${system}: ${evidence}.`,
+        isViolation: true,
+      }),
+    );
+  const others = rows.filter(({ verdict }) => verdict !== 'violated');
+  const unranked = others.flatMap((row) => {
+    const reason = whyUnranked(row);
+    return reason === undefined ? [] : `${row.system} is not ranked: ${reason}.`;
+  });
+  const ranked = others.filter(isMeasured).filter((row) => whyUnranked(row) === undefined);
+  const findings = rows.length === 1 ? [] : findingsOf(ranked);
+  return [...violations, ...[...findings, ...unranked].map((text) => ({ text }))];
+}
+
+function whyUnranked(row: BenchmarkRow): string | undefined {
+  if (!isMeasured(row)) return row.reason;
+  if (row.violation !== undefined) return row.evidence;
+  if (has(row, 'size')) return 'it has another number of nodes';
+  if (row.unanswered > 0)
+    return `${row.unanswered} of its ${row.requests} requests get no response`;
+  return undefined;
+}
+
+function findingsOf(rows: readonly MeasuredRow[]): readonly string[] {
+  if (rows.length === 1) return [`Only ${namesOf(rows)} remains to choose.`];
+  const groups = [
+    rows.filter(({ isOnce }) => !isOnce),
+    rows.filter(({ isOnce }) => isOnce),
+  ] as const;
+  const [serving, single] = groups;
+  return [
+    ...groups.flatMap((group) => lowest(group, 'p50Ms', 'median latency')),
+    ...lowest(serving, 'crashOutageMs', 'outage after a crash'),
+    ...lowest(single, 'crashSettledMs', 'time to settle after a crash'),
+    ...(serving.length > 0 && single.length > 0
+      ? [
+          `A single request (${namesOf(single)}) is not ranked against a running service (${namesOf(serving)}).`,
+        ]
+      : []),
+  ];
+}
+
+/** Intervals of equal systems sometimes miss each other narrowly, so a winner must lead by this factor too. */
+const clearLead = 1.05;
+
+function lowest(rows: readonly MeasuredRow[], name: FigureName, label: string): readonly string[] {
+  const entries = rows
+    .flatMap((row) => {
+      const figure = row.figures[name];
+      return hasValue(figure) ? [{ row, ...figure }] : [];
+    })
+    .sort((a, b) => a.value - b.value || (a.row.system < b.row.system ? -1 : 1));
+  const [best] = entries;
+  if (best === undefined || rows.length < 2) return [];
+  const tied = entries.filter(
+    ({ low, value }) => low <= best.high || value <= clearLead * best.value,
+  );
+  const winners = tied.map(({ row }) => row);
+  const value = formatMs(best.value);
+  if (winners.length === rows.length)
+    return [`No clear difference in ${label}: ${namesOf(winners)} take about ${value}.`];
+  const volatile = winners.filter((row) => has(row, 'durability'));
+  const aborting = winners.filter(
+    ({ figures: { abortRate } }) => hasValue(abortRate) && abortRate.value > 0,
+  );
+  const missing = rows.filter((row) => !hasValue(row.figures[name]));
+  const reservations = [
+    name === 'p50Ms' && volatile.length > 0 && `no durable write in ${namesOf(volatile)}`,
+    name === 'p50Ms' && aborting.length > 0 && `aborts in ${namesOf(aborting)}`,
+    name !== 'p50Ms' && rows.some((row) => has(row, 'timers')) && 'the timeouts are not equal',
+    missing.length > 0 && `no figure for ${namesOf(missing)}`,
+  ].filter(Boolean);
+  const note = reservations.length === 0 ? '' : ` (${reservations.join('; ')})`;
+  return [
+    `Lowest ${label}: ${namesOf(winners)}, ${tied.length > 1 ? 'about ' : ''}${value}${note}.`,
+  ];
+}
+
+export function inequalitiesOf({ rows }: BenchmarkData): readonly string[] {
+  const measured = rows.filter(isMeasured);
+  const operations = [...new Set(measured.map(({ operation }) => operation))].map(
+    (name) => `${name} in ${namesOf(measured.filter(({ operation }) => operation === name))}`,
+  );
+  return [
+    ...(operations.length > 1 ? [`The operations differ: ${operations.join('; ')}.`] : []),
+    ...rows.flatMap((row) => {
+      const texts = [
+        ...row.lacks.map((name) => `has no parameter ${name}.`),
+        ...(isMeasured(row)
+          ? row.caveats.map(({ text }) => text)
+          : [`is not measured: ${row.reason}.`]),
+      ];
+      return texts.length === 0 ? [] : `${row.system} ${texts.join(' It ')}`;
+    }),
+  ];
+}

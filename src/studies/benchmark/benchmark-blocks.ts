@@ -1,0 +1,119 @@
+/** The top of the page that compares systems: the advice, the table, what is not equal, the charts and the method. */
+import {
+  type Block,
+  dataFile,
+  details,
+  heading,
+  list,
+  paragraph,
+  table,
+  withTone,
+} from '../../reports/page/document.ts';
+import { regionWarning } from '../protocols/deployment.ts';
+import { cellText } from '../protocols/protocol-table.ts';
+import { adviceOf, inequalitiesOf, situationOf } from './advice.ts';
+import type { FigureName } from './benchmark.ts';
+import { benchmarkCharts } from './benchmark-charts.ts';
+import {
+  type BenchmarkData,
+  type BenchmarkRow,
+  cellOf,
+  columnsOf,
+  figureCell,
+  isMeasured,
+  type MeasuredRow,
+} from './columns.ts';
+
+export type CellLinks = Readonly<Partial<Record<FigureName | 'verdict', string>>>;
+
+export async function benchmarkBlocks(
+  data: BenchmarkData,
+  linksOf: (system: string) => CellLinks,
+): Promise<readonly Block[]> {
+  const { rows, deployment } = data;
+  const measured = rows.filter(isMeasured);
+  const inequalities = inequalitiesOf(data);
+  const warning = regionWarning(deployment);
+  return [
+    list(
+      adviceOf(data).map(({ text, isViolation }) =>
+        isViolation ? withTone('violated', text) : text,
+      ),
+    ),
+    paragraph(
+      `${situationOf(data)} Ranges are 95\u00a0% confidence intervals, and a cell opens its run.`,
+      'note',
+    ),
+    table(
+      'Systems compared',
+      rows,
+      [
+        {
+          head: 'system',
+          cell: (row) =>
+            cellText({
+              value: row.system,
+              tone: 'neutral',
+              notes: [isMeasured(row) && row.operation],
+            }),
+        },
+        {
+          head: 'verdict',
+          cell: ({ system, verdict, evidence }) =>
+            cellText({ value: verdict, tone: verdict, notes: [evidence] }, linksOf(system).verdict),
+        },
+        ...columnsOf(rows).map(({ name, head, group }) => ({
+          head,
+          group,
+          cell: (row: BenchmarkRow) => cellText(cellOf(row, name), linksOf(row.system)[name]),
+        })),
+      ],
+      { isCards: true },
+    ),
+    ...(warning === undefined ? [] : [paragraph(withTone('unknown', warning))]),
+    ...(inequalities.length === 0 ? [] : [heading('What is not equal'), list(inequalities)]),
+    ...otherOperations(measured),
+    ...(await benchmarkCharts(measured)),
+    details('Method and placement', [
+      ...method.map((text) => paragraph(text)),
+      list(measured.map(placementText)),
+      paragraph(dataFile('benchmark.json', data)),
+    ]),
+  ];
+}
+
+function otherOperations(rows: readonly MeasuredRow[]): readonly Block[] {
+  const entries = rows.flatMap(({ system, verdict, otherOperations }) =>
+    otherOperations.map((entry) => ({
+      ...entry,
+      system: verdict === 'violated' ? `${system} (violated)` : system,
+    })),
+  );
+  if (entries.length === 0) return [];
+  return [
+    heading('Other operations'),
+    table('Other operations, one at a time', entries, [
+      { head: 'system', cell: ({ system }) => system },
+      { head: 'operation', cell: ({ operation }) => operation },
+      ...(['p50Ms', 'messages', 'fsyncs'] as const).map((name) => ({
+        head: name.replace('Ms', ''),
+        cell: (entry: (typeof entries)[number]) => cellText(figureCell(entry[name], name)),
+      })),
+    ]),
+  ];
+}
+
+function placementText({ system, sites, caller, requests, parameters }: MeasuredRow): string {
+  const places = sites.map(
+    ({ nodes, region }) => `${nodes.join(' + ')}${region === null ? '' : ` in ${region}`}`,
+  );
+  const values = Object.entries(parameters).map(([name, value]) => `${name}=${value}`);
+  return `${system}: ${places.join(', ')}; ${requests} requests at ${caller}. ${values.join(' ')}`;
+}
+
+const method = [
+  'The leader is in the first site, and the clients are beside it and never fail. Their messages to other sites take time, can be lost and are counted. Scenarios are ignored.',
+  'Latency runs from the start of a request to its response, after a warm-up. It includes aborts, which are the requests that abort or fail. Loss, load and added faults apply to these columns.',
+  'Messages between sites, and fsyncs, are those of a run with requests minus those of an idle run, on a fast network without loss. Unlike in the protocol table, acknowledgements count, and heartbeats do not.',
+  'One site crashes or is cut off during a request, and is never repaired. Failover is the time from a fault of the leader until another node leads. The outage is the client’s longest wait for a success, at the worst site of each run; a fault that is masked leaves the latency of one request. A system with one request has the time until it is settled instead. All three are medians.',
+];

@@ -1,0 +1,82 @@
+/** What the benchmark could not make equal for a system. */
+import { nodeOfAddress } from '../../model/machine/effects.ts';
+import { formatMs } from '../protocols/protocol-cells.ts';
+import type { Work } from './count-work.ts';
+import { hasWorkDelays, type Requests, timersOf } from './deploy.ts';
+import { isLocal } from './testbed.ts';
+
+export interface Caveat {
+  readonly kind: keyof ReturnType<typeof textsOf>;
+  /** A sentence without its subject, which is the system. */
+  readonly text: string;
+}
+
+export function caveatsOf(
+  requests: Requests,
+  work: Work,
+  areFaultsInert: boolean,
+): readonly Caveat[] {
+  return Object.entries(textsOf(requests, work, areFaultsInert)).flatMap(([kind, text]) =>
+    text ? [{ kind: kind as Caveat['kind'], text }] : [],
+  );
+}
+
+function textsOf({ name, testbed, obstacle }: Requests, work: Work, areFaultsInert: boolean) {
+  const { system, instance, deployment, sites, positions, clients, isOnce, clientMs } = testbed;
+  const [caller = ''] = testbed.callers;
+  const isClient = clients.includes(nodeOfAddress(caller));
+  const timers = timersOf(testbed);
+  const clientTimers = timers
+    .filter(({ node }) => node === nodeOfAddress(caller))
+    .map(({ name, ms }) => (ms === undefined ? name : `${name}, ${formatMs(ms)}`));
+  const size = Math.max(...positions) + 1;
+  const extra = sites.filter((_, at) => positions.indexOf(positions[at] ?? 0) < at);
+  const hasLoss = deployment.lossPercent > 0;
+  const { loss, reliable } = instance.network;
+  return {
+    size:
+      size !== deployment.nodes &&
+      `has ${size} ${size === 1 ? 'site' : 'sites'}, not ${deployment.nodes}. Declare how it scales in benchmark.parameters, or its benchmark.sites.`,
+    extraSites:
+      extra.length > 0 &&
+      `has ${sites.length} machines, since ${extra.flat().join(', ')} ${extra.length === 1 ? 'has its' : 'have their'} own.`,
+    once:
+      isOnce &&
+      (obstacle === undefined
+        ? 'serves one request per run, so it has no warm-up and no outage.'
+        : `is measured on the first request of each run, because a repeated ${name} ${obstacle}. Declare benchmark.operation for distinct requests, or benchmark.once.`),
+    durability: work.serverFsyncs <= 0 && `makes no durable write on a server for ${name}.`,
+    clientFsync:
+      work.fsyncs > work.serverFsyncs &&
+      'fsyncs at its client too, which counts in its latency and fsyncs.',
+    timers:
+      timers.length > 0 &&
+      (hasWorkDelays(instance)
+        ? 'keeps its own timers, because scaling them would stretch its processing times too.'
+        : system.benchmark?.timeoutMs === undefined &&
+          'keeps its own timers, which decide its recovery from loss and faults. Declare benchmark.timeoutMs to scale them.'),
+    timerWait:
+      work.timerWaitMs > 1 + 10 * clientMs &&
+      `waits about ${formatMs(work.timerWaitMs)} in each request for timers or processing.`,
+    retry:
+      isClient &&
+      !isOnce &&
+      (clientTimers.length > 0
+        ? `has a client, ${caller}, with its own timer (${clientTimers.join('; ')}), which can decide its outage and p99.`
+        : `has a client, ${caller}, without a retry timer.`),
+    leader:
+      testbed.leader === undefined &&
+      !isOnce &&
+      'names no single leader in `primaries`. If it elects one, that can be far from the client.',
+    caller: !isLocal(testbed, caller) && `takes its requests at ${caller}, outside the first site.`,
+    clientLink:
+      clientMs > 0 &&
+      `has a client that asks again without a pause, so it is ${clientMs} ms away from the first site.`,
+    inertFaults: areFaultsInert && 'is not touched by the added faults.',
+    loss: hasLoss && !loss && 'assumes a network without loss, but loses messages here.',
+    reliable:
+      hasLoss &&
+      reliable.length > 0 &&
+      `never loses ${reliable.join(', ')}, which it declares reliable.`,
+  };
+}

@@ -1,0 +1,212 @@
+/** Makes the testbed of a system. Trial runs find what it does not declare: its time scale, its leader and its request. */
+import { UserError } from '../../model/data/errors.ts';
+import { type Address, type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
+import { callOf, type Operation } from '../../model/situation/loops.ts';
+import { declaredOperations } from '../../model/situation/workload.ts';
+import type { Instance } from '../../model/system/instance.ts';
+import type { AnySystem } from '../../model/system/system.ts';
+import type { Seed } from '../../simulator/kernel/random.ts';
+import { prepareSystem } from '../../simulator/prepared.ts';
+import { type Deployment, slowRoundMs } from '../protocols/deployment.ts';
+import { declaredTimeoutMs, placementOf, type Values } from '../protocols/placement.ts';
+import { countWork, type Work } from './count-work.ts';
+import { isLocal, optionsOf, readyMsOf, type Testbed, watch } from './testbed.ts';
+
+/** A kind of request, and the testbed that makes it. */
+export interface Requests {
+  readonly name: string;
+  readonly testbed: Testbed;
+  /** Why it cannot be repeated, if the system does not declare that. */
+  readonly obstacle?: string;
+}
+
+/** The testbeds of all kinds of requests. The first is the one to compare. */
+export function deploy(
+  original: AnySystem,
+  parameters: Values,
+  settings: { deployment: Deployment; seeds: readonly Seed[]; clientMs: number },
+): readonly [Requests, ...Requests[]] {
+  const { scenarios: _, ...system } = original;
+  const { instance } = prepareSystem(system, parameters);
+  const { deployment } = settings;
+  const declared = [...declaredOperations(instance).values()].flat();
+  if (declared.length === 0) throw unmeasurable('no process declares `operations`');
+  const { once = false, operation } = system.benchmark ?? {};
+  const ownTimeoutMs = hasWorkDelays(instance) ? undefined : declaredTimeoutMs(instance);
+  const types = [
+    ...new Set([...(operation ? [operation(0)] : []), ...declared].map(({ type }) => type)),
+  ];
+  const placed: Testbed = {
+    ...settings,
+    ...placementOf(instance, deployment.nodes),
+    system,
+    instance,
+    clockRate: (ownTimeoutMs ?? deployment.timeoutMs) / deployment.timeoutMs,
+    detectionMs: deployment.timeoutMs,
+    callers: [],
+    operation: () => declared[0] as Operation,
+    isOnce: once,
+    startUpMs: 0,
+  };
+  const asking = withType(placed, types[0] as string);
+  const detectionMs = ownTimeoutMs === undefined ? timeScaleMs(asking) : deployment.timeoutMs;
+  const base = withLeaderFirst({ ...asking, detectionMs, startUpMs: once ? 0 : 3 * detectionMs });
+  const tried = types.map((type, index) => {
+    const testbed = withType(base, type);
+    if (index > 0 || operation === undefined) return tryOut(type, testbed);
+    return tryOut(type, { ...testbed, operation: (_caller, nth) => operation(nth) });
+  });
+  // A write does more than a read, whichever is declared first.
+  if (operation === undefined) tried.sort((a, b) => b.weight - a.weight);
+  const [main, ...others] = tried as [(typeof tried)[number], ...typeof tried];
+  if (main.obstacle !== undefined && operation === undefined && types.length > 1) {
+    // Operations such as acquire and release only work in their declared order.
+    const inTurn = { ...base, operation: repeating(instance, () => true) };
+    const cycle = tryOut(`${types.join(', ')} in turn`, inTurn);
+    if (main.obstacle !== noWork && cycle.obstacle === undefined) return [cycle];
+  }
+  if (main.weight < 0)
+    throw unmeasurable(
+      `${main.name} gets no response without faults; its process must emit mark('returned')`,
+    );
+  return [{ ...main, testbed: withCallerPlaced(main.testbed) }, ...others];
+}
+
+const unmeasurable = (reason: string) => new UserError(reason, 'invalid-system');
+
+/** A slow clock would stretch processing times too. */
+export const hasWorkDelays = ({ nodes }: Instance): boolean =>
+  nodes.some(({ processes, families }) =>
+    [...processes, ...families.values()].some(({ process }) => process.work?.length),
+  );
+
+export const callersOf = (instance: Instance, type: string): readonly Address[] =>
+  [...declaredOperations(instance)]
+    .filter(([, operations]) => operations.some((operation) => operation.type === type))
+    .map(([caller]) => caller);
+
+function withType(testbed: Testbed, type: string): Testbed {
+  const callers = callersOf(testbed.instance, type);
+  const caller = callers.find((address) => isLocal(testbed, address)) ?? callers[0];
+  if (caller === undefined)
+    throw unmeasurable(
+      `benchmark.operation gives ${type}, which is in the \`operations\` of no process`,
+    );
+  const operation = repeating(testbed.instance, (declared) => declared.type === type);
+  return { ...testbed, callers: [caller], operation };
+}
+
+/** Repeats the declared operations of a caller. A client that is added for load takes those of another. */
+function repeating(
+  instance: Instance,
+  isUsed: (operation: Operation) => boolean,
+): Testbed['operation'] {
+  const declared = declaredOperations(instance);
+  const fallback = [...declared.values()].find((list) => list.some(isUsed)) ?? [];
+  return (caller, nth, turn) => {
+    const own = declared.get(caller);
+    const list = (own?.some(isUsed) ? own : fallback).filter(isUsed);
+    const operation = list[turn % list.length] as Operation;
+    return callOf(operation) === undefined ? operation : { ...operation, call: `${caller}#${nth}` };
+  };
+}
+
+const noWork = 'does not repeat the work of the first';
+
+function tryOut(name: string, testbed: Testbed): Requests & { readonly weight: number } {
+  const [seed = 1] = testbed.seeds;
+  let single = { ...testbed, isOnce: true };
+  let first = countWork(single, 1, seed);
+  if (first.successShare === 0 && single.startUpMs > 0) {
+    // The participants of a single transaction give up if it does not begin at once.
+    single = { ...single, startUpMs: 0 };
+    first = countWork(single, 1, seed);
+  }
+  if (first.clientPair !== undefined && testbed.system.benchmark?.sites === undefined)
+    throw unmeasurable(
+      `${first.clientPair} have operations like clients, but exchange messages like servers; list the servers in benchmark.sites`,
+    );
+  const weight = first.isAnswered ? Math.max(0, 1000 * first.serverFsyncs + first.messages) : -1;
+  if (testbed.isOnce || testbed.system.benchmark?.once === false) return { name, testbed, weight };
+  const obstacle = obstacleOf(first, countWork(testbed, 20, seed));
+  return { name, weight, ...(obstacle ? { obstacle, testbed: single } : { testbed }) };
+}
+
+/** A server that takes a repeated request for a duplicate responds from its memory, which is no figure of the protocol. */
+function obstacleOf(first: Work, repeated: Work): string | undefined {
+  if (!repeated.isAnswered) return 'gets no response';
+  if (first.successShare > 0 && repeated.successShare < 0.2) return 'fails';
+  const isSkipped = (name: 'messages' | 'serverFsyncs'): boolean =>
+    first[name] >= 1 && repeated[name] < Math.max(0.9, first[name] / 8);
+  return isSkipped('messages') || isSkipped('serverFsyncs') ? noWork : undefined;
+}
+
+/** The timers that are armed up to the first request after the warm-up, with their lengths in the deployment. */
+export function timersOf(testbed: Testbed) {
+  const timers = new Map<string, { node: NodeId; name: string; ms: number | undefined }>();
+  const readyMs = readyMsOf(testbed);
+  const options = optionsOf(testbed, testbed.seeds[0] ?? 1, [readyMs]);
+  watch(testbed, { ...options, horizonMs: readyMs + testbed.detectionMs }, (effect) => {
+    if (effect.type !== 'arm') return;
+    const { delay: name, distribution: length } = effect.timer;
+    const ms =
+      length.kind === 'constant' ? length.ms : length.kind === 'uniform' ? length.maxMs : undefined;
+    const node = nodeOfAddress(effect.process);
+    timers.set(`${node} ${name}`, { node, name, ms: ms && ms / testbed.clockRate });
+  });
+  return [...timers.values()];
+}
+
+/** The longest timer, but for those that are too long to detect failures. */
+function timeScaleMs(testbed: Testbed): number {
+  const { deployment } = testbed;
+  const lengthsMs = timersOf(testbed)
+    .map(({ ms = deployment.timeoutMs }) => ms)
+    .filter((ms) => ms <= 10 * deployment.timeoutMs);
+  return Math.ceil(Math.max(5 * slowRoundMs(deployment), ...lengthsMs));
+}
+
+/**
+ * Puts the leader in the first site, as in the protocol table: it selects the seeds with which one node wins the
+ * election, and moves that node's site to the front.
+ */
+function withLeaderFirst(testbed: Testbed): Testbed {
+  const { system, sites, positions, seeds } = testbed;
+  if (system.primaries === undefined) return testbed;
+  const leaderWith = (seed: Seed): NodeId | undefined => {
+    const options = { ...optionsOf(testbed, seed, []), horizonMs: readyMsOf(testbed) + 0.001 };
+    const leaders = system.primaries?.(watch(testbed, options, () => {})) ?? [];
+    return leaders.length === 1 ? leaders[0] : undefined;
+  };
+  const won = new Map<NodeId, Seed[]>();
+  for (let round = 0; round < 3 * sites.length && (round === 0 || won.size > 0); round++)
+    for (const seed of seeds.map((seed) => (round === 0 ? seed : `${seed}/${round}`))) {
+      const leader = leaderWith(seed);
+      if (leader === undefined) continue;
+      const selected = [...(won.get(leader) ?? []), seed];
+      won.set(leader, selected);
+      if (selected.length < seeds.length) continue;
+      const at = sites.findIndex((site) => site.includes(leader));
+      if (!positions[at]) return { ...testbed, leader, seeds: selected };
+      // The first site is preferred while it has a fair chance, so that the declared order stays.
+      const hasFirstWon = sites[0]?.some((node) => won.has(node));
+      if (hasFirstWon && round < 2 * sites.length) continue;
+      const swapped = sites.with(0, sites[at] ?? []).with(at, sites[0] ?? []);
+      return { ...testbed, sites: swapped, leader, seeds: selected.slice(0, seeds.length) };
+    }
+  return testbed;
+}
+
+/** A caller that leads, or that runs the only transaction, is a coordinator. It fails with the first site. */
+function withCallerPlaced(testbed: Testbed): Testbed {
+  const { sites, clients, callers, leader, isOnce, startUpMs } = testbed;
+  const node = nodeOfAddress(callers[0] ?? '');
+  const isCoordinator =
+    leader === undefined ? isOnce && (startUpMs === 0 || clients.length === 1) : leader === node;
+  if (!isCoordinator || !clients.includes(node)) return testbed;
+  return {
+    ...testbed,
+    sites: sites.with(0, [node, ...(sites[0] ?? [])]),
+    clients: clients.filter((client) => client !== node),
+  };
+}

@@ -1,0 +1,123 @@
+/** One run in which a group of nodes crashes or is cut off during a request, and is never repaired. */
+
+import { type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
+import type { Fault } from '../../model/situation/faults.ts';
+import type { Seed } from '../../simulator/kernel/random.ts';
+import { toMicroseconds } from '../../simulator/kernel/sampling.ts';
+import { OutageTracker } from '../../simulator/metrics/outages.ts';
+import type { RunOptions } from '../../simulator/options.ts';
+import { linksBetween, RequestLog } from '../protocols/sample-requests.ts';
+import { runUntil } from '../run-until.ts';
+import { callersOf } from './deploy.ts';
+import { gapMsOf, optionsOf, patienceMsOf, readyMsOf, type Testbed, watch } from './testbed.ts';
+
+export interface SingleFault {
+  readonly nodes: readonly NodeId[];
+  readonly kind: 'crashed' | 'isolated' | 'cut off from the servers';
+}
+
+/** Times count from the fault, and are infinite for what did not happen. */
+export interface Trial {
+  readonly fault: SingleFault;
+  /** The longest wait for a success or, with a single request, the time until the system is settled. */
+  readonly waitMs: number;
+  readonly waitFromMs: number;
+  /** Undefined if the fault hit no leader. */
+  readonly failoverMs: number | undefined;
+  /** Why the wait has no end, if that is known. */
+  readonly cause: string | undefined;
+  readonly options: RunOptions;
+  readonly endMs: number;
+}
+
+export interface Moment {
+  readonly seed: Seed;
+  readonly requestMs: number;
+  readonly faultMs: number;
+}
+
+/** Spreads the faults of the seeds evenly over a request, and the requests over the phases of periodic timers. */
+export function momentOf(testbed: Testbed, seed: Seed, index: number): Moment | undefined {
+  const phase = testbed.isOnce ? 0 : (index * Math.SQRT2) % 1;
+  const requestMs = readyMsOf(testbed) + Math.round(phase * testbed.detectionMs);
+  const log = new RequestLog(requestMs);
+  const options = optionsOf(testbed, seed, [requestMs]);
+  const response = runUntil(testbed.system, options, (effect, atMs) => log.add(effect, atMs));
+  const share = (0.5 + index * 0.618) % 1;
+  return response && { seed, requestMs, faultMs: response.endMs - share * response.ms };
+}
+
+export function runTrial(deployed: Testbed, fault: SingleFault, moment: Moment): Trial {
+  const { system, isOnce, detectionMs } = deployed;
+  const { seed, requestMs, faultMs } = moment;
+  const survivor = isOnce ? deployed : withSurvivingCaller(deployed, fault);
+  const testbed = survivor ?? deployed;
+  const gapMs = Math.max(gapMsOf(testbed), detectionMs / 5);
+  const length = isOnce ? 1 : Math.ceil(patienceMsOf(testbed) / gapMs);
+  const arrivalsMs = Array.from({ length }, (_, index) => requestMs + index * gapMs);
+  const horizonMs = faultMs + patienceMsOf(testbed);
+  const options = {
+    ...optionsOf(testbed, seed, arrivalsMs, scheduleOf(testbed, fault, faultMs)),
+    horizonMs,
+  };
+  const log = new RequestLog(requestMs);
+  const outages = new OutageTracker();
+  const wait = { waitMs: 0, waitFromMs: 0 };
+  const hitsLeader = fault.nodes.some((node) => node === testbed.leader);
+  let failoverMs = hitsLeader ? Infinity : undefined;
+  let [isServed, endMs] = [false, faultMs];
+  const end = watch(
+    testbed,
+    options,
+    (effect, atMs) => {
+      const { started } = log;
+      const response = isOnce ? undefined : log.add(effect, atMs);
+      if (log.started > started) outages.arrived(toMicroseconds(atMs));
+      if (response === undefined || response.isAborted) return;
+      outages.succeeded({ arrivedAt: toMicroseconds(atMs - response.ms) }, toMicroseconds(atMs));
+      const waitMs = outages.metrics().longestOutageMs ?? 0;
+      if (waitMs > wait.waitMs)
+        Object.assign(wait, { waitMs, waitFromMs: atMs - waitMs - faultMs });
+      // Service can also stop later, when a lease ends or the fault is noticed.
+      isServed ||= atMs - response.ms > faultMs + 2.5 * detectionMs;
+    },
+    (atMs, view) => {
+      if (atMs < faultMs) return false;
+      endMs = atMs;
+      if (
+        failoverMs === Infinity &&
+        system.primaries?.(view()).some((node) => !fault.nodes.includes(node))
+      )
+        failoverMs = atMs - faultMs;
+      if (isOnce && !isServed && system.settled?.(view()) === true) {
+        isServed = true;
+        wait.waitMs = atMs - faultMs;
+      }
+      return isServed && (isOnce || failoverMs !== Infinity);
+    },
+  );
+  const result = { fault, failoverMs, options, endMs, cause: undefined };
+  if (isServed) return { ...result, ...wait };
+  const cause = isOnce
+    ? system.blocked?.(end)
+    : survivor
+      ? undefined
+      : 'no other node takes requests';
+  return { ...result, waitMs: Infinity, waitFromMs: 0, cause };
+}
+
+/** Where servers take the requests themselves, those of a server outside the fault are measured. */
+function withSurvivingCaller(testbed: Testbed, { nodes }: SingleFault): Testbed | undefined {
+  const { instance, callers, operation } = testbed;
+  const caller = [...callers, ...callersOf(instance, operation(callers[0] ?? '', 0, 0).type)].find(
+    (address) => !nodes.includes(nodeOfAddress(address)),
+  );
+  return caller === undefined ? undefined : { ...testbed, callers: [caller] };
+}
+
+function scheduleOf({ sites }: Testbed, { kind, nodes }: SingleFault, atMs: number): Fault[] {
+  if (kind === 'crashed') return nodes.map((node) => ({ fault: 'crash', node, atMs }));
+  if (kind === 'isolated') return [{ fault: 'partition', groups: [nodes], atMs }];
+  const others = sites.flat().filter((node) => !nodes.includes(node));
+  return [{ fault: 'partition', links: linksBetween([nodes, others]), atMs }];
+}

@@ -1,0 +1,133 @@
+/** The worst single crash or partition of a testbed: the failover, and the outage that a client sees. */
+import { quantile, quantileEstimate } from '../../statistics/order-statistics.ts';
+import { declaredGroups } from '../protocols/placement.ts';
+import { formatMs } from '../protocols/protocol-cells.ts';
+import { momentOf, runTrial, type SingleFault, type Trial } from './fault-trial.ts';
+import { type Shown, violatedIn } from './figure.ts';
+import { patienceMsOf, type Testbed, traced } from './testbed.ts';
+
+export interface Outages {
+  readonly failover: Shown;
+  readonly outage: Shown;
+  /** For a system with one request: the time until it is settled. */
+  readonly settled: Shown;
+  /** The longest wait of each run, in ms from the fault. One without an end has null. */
+  readonly waits: readonly (readonly [fromMs: number, untilMs: number | null])[];
+}
+
+export function noOutages(reason: string): Outages {
+  return { failover: { reason }, outage: { reason }, settled: { reason }, waits: [] };
+}
+
+export function measureOutages(testbed: Testbed, kind: 'crash' | 'partition'): Outages {
+  const { system, isOnce, leader } = testbed;
+  if (isOnce && system.settled === undefined)
+    return noOutages('one request per run, and it declares no `settled`');
+  const { worst, atLeader } = runTrials(testbed, faultsOf(testbed, kind));
+  if (worst.length < Math.min(minTrials, testbed.seeds.length))
+    return noOutages('requests get no response even without the fault');
+  const within = `within ${formatMs(patienceMsOf(testbed))}`;
+  const failover = (): Shown => {
+    if (system.primaries === undefined) return { reason: 'declares no leader (`primaries`)' };
+    if (leader === undefined) return { reason: 'has no single leader' };
+    if (atLeader.length === 0) return { reason: 'its leader is in no fault domain' };
+    return medianOf(
+      testbed,
+      atLeader,
+      ({ failoverMs = Infinity }) => failoverMs,
+      `no new leader ${within}`,
+    );
+  };
+  const wait = medianOf(
+    testbed,
+    worst,
+    ({ waitMs }) => waitMs,
+    isOnce ? 'blocks' : `no service ${within}`,
+  );
+  if (!isOnce)
+    return {
+      failover: failover(),
+      outage: wait,
+      settled: { reason: 'see the outage' },
+      waits: worst.map(({ waitFromMs, waitMs }) => [
+        waitFromMs,
+        waitMs === Infinity ? null : waitFromMs + waitMs,
+      ]),
+    };
+  // Nodes that disagree are settled too.
+  const unsafe = [...new Set([...worst, ...atLeader])]
+    .map((trial) => runOf(testbed, trial))
+    .find(violatedIn);
+  return { ...noOutages('one request per run'), settled: unsafe ? { ...wait, run: unsafe } : wait };
+}
+
+function faultsOf(testbed: Testbed, kind: 'crash' | 'partition'): readonly SingleFault[] {
+  const { instance, sites, clients } = testbed;
+  const domains = declaredGroups(instance, 'faultDomains') ?? sites;
+  const kinds: SingleFault['kind'][] = [kind === 'crash' ? 'crashed' : 'isolated'];
+  if (kind === 'partition' && clients.length > 0 && sites.length > 1)
+    kinds.push('cut off from the servers');
+  return kinds.flatMap((kind) => domains.map((nodes) => ({ kind, nodes })));
+}
+
+/** The fewest runs whose range is a 95 % interval of the median. */
+const minTrials = 6;
+const screenedSeeds = 3;
+/** A commit protocol may block or disagree only in a short part of its transaction. */
+const singleRequestMoments = 30;
+
+/**
+ * The worst fault of each seed. The first seeds try all faults. Later ones try those that have been the worst, and all
+ * again if these do much less harm than before, as when another node leads.
+ */
+function runTrials(testbed: Testbed, faults: readonly SingleFault[]) {
+  const leaderFault = faults.find(({ nodes }) => nodes.some((node) => node === testbed.leader));
+  const suspects = new Set(leaderFault && [leaderFault]);
+  const [worst, atLeader]: [Trial[], Trial[]] = [[], []];
+  const { seeds, isOnce } = testbed;
+  for (let index = 0; index < (isOnce ? singleRequestMoments : seeds.length); index++) {
+    const seed = seeds[index] ?? `${seeds[0]}/${index}`;
+    const moment = momentOf(testbed, seed, index);
+    if (moment === undefined) continue;
+    const trials = [...suspects].map((fault) => runTrial(testbed, fault, moment));
+    const longestMs = (): number => Math.max(0, ...trials.map(({ waitMs }) => waitMs));
+    const earlierMs = worst.map(({ waitMs }) => waitMs).sort(ascending);
+    if (isOnce || worst.length < screenedSeeds || longestMs() < quantile(earlierMs, 0.5) / 2)
+      for (const fault of faults)
+        if (!suspects.has(fault) && longestMs() < Infinity)
+          trials.push(runTrial(testbed, fault, moment));
+    const longest = trials.reduce((a, b) => (b.waitMs > a.waitMs ? b : a));
+    suspects.add(longest.fault);
+    worst.push(longest);
+    atLeader.push(...trials.filter(({ fault }) => fault === leaderFault));
+    // Runs without an end are the longest, and more of them would add no figure.
+    const endless = worst.filter(({ waitMs }) => waitMs === Infinity);
+    if (endless.length >= minTrials && !isOnce) break;
+  }
+  return { worst, atLeader };
+}
+
+const ascending = (a: number, b: number): number => (a === b ? 0 : a - b);
+
+const runOf = (testbed: Testbed, { options, endMs }: Trial) => traced(testbed, options, endMs + 1);
+
+/** A median would hide the runs without an end, so one of them replaces it. */
+function medianOf(
+  testbed: Testbed,
+  trials: readonly Trial[],
+  msOf: (trial: Trial) => number,
+  never: string,
+): Shown {
+  const median = quantileEstimate(trials.map(msOf).sort(ascending), 0.5, 0.95);
+  const endless = trials.filter((trial) => msOf(trial) === Infinity);
+  const trial = endless[0] ?? (trials.find((one) => msOf(one) === median.value) as Trial);
+  const note = `${trial.fault.nodes.join(' + ')} ${trial.fault.kind}`;
+  const run = runOf(testbed, trial);
+  if (endless.length === 0) return { ...median, note, run };
+  const cause = trial.cause === undefined ? '' : `: ${trial.cause}`;
+  return {
+    reason: never,
+    note: `in ${endless.length} of ${trials.length} runs; ${note}${cause}`,
+    run,
+  };
+}

@@ -1,0 +1,117 @@
+/** A system in a deployment, as the options of its runs. Its clients are beside its first site, and never fail. */
+import { constant } from '../../model/data/distribution.ts';
+import { type Address, type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
+import { withoutClockOrRandom } from '../../model/machine/purity.ts';
+import { viewOf } from '../../model/relation/state-view.ts';
+import type { Fault } from '../../model/situation/faults.ts';
+import type { Operation } from '../../model/situation/loops.ts';
+import type { Instance } from '../../model/system/instance.ts';
+import type { AnySystem } from '../../model/system/system.ts';
+import type { View } from '../../model/system/view.ts';
+import type { Seed } from '../../simulator/kernel/random.ts';
+import { Timeline } from '../../simulator/kernel/timeline.ts';
+import type { Run, RunOptions } from '../../simulator/options.ts';
+import { simulate } from '../../simulator/run.ts';
+import { type Deployment, latencyOf, slowRoundMs } from '../protocols/deployment.ts';
+import type { Placement, Sites } from '../protocols/placement.ts';
+import { simulationOf } from '../protocols/shared-disks.ts';
+import type { Observer } from '../run-until.ts';
+
+export interface Testbed extends Placement {
+  /** The system without its scenarios. */
+  readonly system: AnySystem;
+  readonly instance: Instance;
+  readonly deployment: Deployment;
+  /** The speed of all clocks. It scales every timer and lease alike, wherever they are defined. */
+  readonly clockRate: number;
+  /** The order of the time in which the system notices a failure. */
+  readonly detectionMs: number;
+  /** The latency between the clients and the first site. */
+  readonly clientMs: number;
+  /** The processes that get the requests in turn. */
+  readonly callers: readonly Address[];
+  /** The request with the number `nth` in the run, and the number `turn` at its caller. */
+  readonly operation: (caller: Address, nth: number, turn: number) => Operation;
+  /** Whether a run has only one request, and so no warm-up request. */
+  readonly isOnce: boolean;
+  /** The time that the system gets to start, and to elect a leader. */
+  readonly startUpMs: number;
+  /** The node that leads after the warm-up, with each of the `seeds`. */
+  readonly leader?: NodeId;
+  readonly seeds: readonly Seed[];
+}
+
+/** The time between two requests without load. */
+export const gapMsOf = ({ deployment }: Testbed): number => 3 * slowRoundMs(deployment);
+
+/** The end of the warm-up, in which each caller makes one request. */
+export function readyMsOf(testbed: Testbed): number {
+  const { isOnce, startUpMs, callers, detectionMs } = testbed;
+  return isOnce
+    ? startUpMs
+    : Math.ceil(startUpMs + callers.length * gapMsOf(testbed) + detectionMs);
+}
+
+/** How long a response is awaited. As in the protocol table, each node in turn can be suspected twice. */
+export const patienceMsOf = ({ deployment, detectionMs }: Testbed): number =>
+  (2 * deployment.nodes + 6) * Math.max(detectionMs, deployment.timeoutMs);
+
+/** The groups of nodes between which messages take time, can be lost and are counted. */
+export const hostsOf = ({ sites: [first = [], ...others], clients }: Testbed): Sites => [
+  [...first, ...clients],
+  ...others,
+];
+
+export const isLocal = (testbed: Testbed, caller: Address): boolean =>
+  hostsOf(testbed)[0]?.includes(nodeOfAddress(caller)) === true;
+
+export function optionsOf(
+  testbed: Testbed,
+  seed: Seed,
+  arrivalsMs: readonly number[],
+  faults: readonly Fault[] = [],
+): RunOptions {
+  const { instance, deployment, sites, positions, callers, clockRate: rate, startUpMs } = testbed;
+  const warmUpsMs = testbed.isOnce ? [] : callers.map((_, at) => startUpMs + at * gapMsOf(testbed));
+  const byPosition = sites.map((_, at) => sites.filter((_, site) => positions[site] === at).flat());
+  const [local = []] = hostsOf(testbed);
+  const clocks = instance.nodes.map(({ id }): Fault => ({ fault: 'clock-drift', node: id, rate }));
+  return {
+    seed,
+    parameters: instance.parameters,
+    latency: latencyOf(deployment, byPosition),
+    links: [
+      { from: local, to: local, latency: constant(testbed.clientMs) },
+      ...sites.map((site) => ({ from: site, to: site, latency: constant(0) })),
+    ],
+    forceLatency: constant(deployment.fsyncMs),
+    horizonMs: (arrivalsMs.at(-1) ?? readyMsOf(testbed)) + patienceMsOf(testbed),
+    faults: [...(rate === 1 ? [] : clocks), ...faults],
+    operations: [...warmUpsMs, ...arrivalsMs].map((atMs, nth) => {
+      const process = callers[nth % callers.length] as Address;
+      const turn = Math.floor(nth / callers.length);
+      return { process, operation: testbed.operation(process, nth, turn), atMs };
+    }),
+  };
+}
+
+/** Runs until the horizon, or until `isDone` after some step. Returns the last state. */
+export function watch(
+  { system }: Testbed,
+  options: RunOptions,
+  observe: Observer<void>,
+  isDone: (atMs: number, view: () => View) => boolean = () => false,
+): View {
+  return withoutClockOrRandom(() => {
+    const simulation = simulationOf(system, options, new Timeline(), observe);
+    const view = (): View => viewOf(simulation.instance, simulation.state);
+    simulation.run(options.horizonMs ?? 0, () => !isDone(simulation.now / 1000, view));
+    return view();
+  });
+}
+
+/** Repeats a run up to a time, with its trace and its properties. */
+export function traced({ system }: Testbed, options: RunOptions, horizonMs: number): Run {
+  const operations = (options.operations ?? []).filter(({ atMs = 0 }) => atMs <= horizonMs);
+  return simulate(system, { ...options, operations, horizonMs, trace: true }, false);
+}

@@ -1,0 +1,141 @@
+/** Sizes a system and places its nodes, by its field `benchmark` or else by its structure, and never by names. */
+import { suggestion, UserError } from '../../model/data/errors.ts';
+import { formatValue } from '../../model/data/fields.ts';
+import type { NodeId } from '../../model/machine/effects.ts';
+import type { NodeDefinition } from '../../model/node/node.ts';
+import { validTimeout } from '../../model/system/benchmark.ts';
+import { type Instance, instantiate } from '../../model/system/instance.ts';
+import type { AnySystem } from '../../model/system/system.ts';
+
+export type Sites = readonly (readonly NodeId[])[];
+export type Values = Readonly<Record<string, unknown>>;
+
+export interface Placement {
+  readonly sites: Sites;
+  /** The position of each site in the round of regions. */
+  readonly positions: readonly number[];
+  /** The nodes that make requests and are in no site. */
+  readonly clients: readonly NodeId[];
+}
+
+/**
+ * The declared sites, and one for each other server. If there are more servers than `nodes`, each role starts again in
+ * the first region, so that a separate master does not shift the replicas.
+ */
+export function placementOf(instance: Instance, nodes: number): Placement {
+  const declared = declaredGroups(instance, 'sites') ?? [];
+  const unplaced = instance.nodes.filter(({ id }) => !declared.flat().includes(id));
+  const clients = unplaced.filter((node) => isClient(instance, node));
+  const servers = unplaced.filter((node) => !clients.includes(node));
+  const roles = byRole(servers);
+  const isOneRound = declared.length === 0 && (servers.length <= nodes || roles[0]?.length === 1);
+  const rounds = [
+    declared,
+    ...(isOneRound ? [servers] : roles).map((role) => role.map(({ id }) => [id])),
+  ];
+  return {
+    sites: rounds.flat(),
+    positions: rounds.flatMap((round) => [...round.keys()]),
+    clients: clients.map(({ id }) => id),
+  };
+}
+
+export function declaredGroups(
+  { system, parameters, nodes }: Instance,
+  field: 'sites' | 'faultDomains',
+): Sites | undefined {
+  const groups = system.benchmark?.[field]?.(parameters);
+  if (groups === undefined) return undefined;
+  const invalid = (problem: string) =>
+    new UserError(`benchmark.${field} of "${system.name}" ${problem}`, 'invalid-system');
+  const isList = (value: unknown): boolean => Array.isArray(value) && value.length > 0;
+  if (!isList(groups) || !groups.every(isList))
+    throw invalid(`gives ${formatValue(groups)}; return lists of nodes, as in [['a', 'b'], ['c']]`);
+  const ids = nodes.map(({ id }) => id);
+  for (const [index, id] of groups.flat().entries()) {
+    if (!ids.includes(id)) throw invalid(`names "${id}", which is no node${suggestion(id, ids)}`);
+    if (groups.flat().indexOf(id) < index) throw invalid(`names "${id}" twice; name it once`);
+  }
+  return groups;
+}
+
+export function declaredTimeoutMs({ system, parameters }: Instance): number | undefined {
+  const timeoutMs = system.benchmark?.timeoutMs;
+  return typeof timeoutMs === 'function'
+    ? validTimeout(timeoutMs(parameters), `system "${system.name}"`)
+    : timeoutMs;
+}
+
+/** The parameters for a number of nodes. Without a declaration, exactly one parameter must add servers. */
+export function scalingOf(system: AnySystem): (nodes: number) => Values {
+  if (system.benchmark?.parameters) return system.benchmark.parameters;
+  const [only, ...others] = growthsOf(instantiate(system)).filter(({ isClient }) => !isClient);
+  if (only === undefined || others.length > 0) return () => ({});
+  const { name, value, count, step } = only;
+  // A larger step is that of F in 2F + 1.
+  return (nodes) => ({ [name]: step === 1 ? nodes : value + Math.floor((nodes - count) / step) });
+}
+
+/** The parameters that raise the number of clients to `count`, or as near to it as the system allows. */
+export function moreClients(instance: Instance, count: number): Values {
+  const growths = growthsOf(instance).filter(({ isClient }) => isClient);
+  return Object.fromEntries(
+    growths.map(({ name, value }) => {
+      let most = count;
+      while (most > value && changed(instance, name, most) === undefined) most--;
+      return [name, Math.max(most, value)];
+    }),
+  );
+}
+
+/** The parameters that add nodes: by how many a step enlarges their role, and how many it has now. */
+function growthsOf(instance: Instance) {
+  return Object.entries(instance.parameters).flatMap(([name, value]) => {
+    if (typeof value !== 'number' || !Number.isInteger(value) || value > 100) return [];
+    // The value may be at its maximum, or have to be odd.
+    for (const by of [1, 2, -1]) {
+      const other = changed(instance, name, value + by);
+      if (other === undefined) continue;
+      const [small, large] = by > 0 ? [instance, other] : [other, instance];
+      const added = large.nodes.filter(({ id }) => small.nodes.every((node) => node.id !== id));
+      const servers = added.filter((node) => !isClient(large, node));
+      const [role = []] = byRole(servers.length > 0 ? servers : added);
+      const [first] = role;
+      if (first === undefined || large.nodes.length <= small.nodes.length) return [];
+      const count = instance.nodes.filter((node) => roleOf(node) === roleOf(first)).length;
+      const step = role.length / Math.abs(by);
+      return [{ name, value, count, step, isClient: servers.length === 0 }];
+    }
+    return [];
+  });
+}
+
+function changed({ system, parameters }: Instance, name: string, value: number) {
+  try {
+    return instantiate(system, { ...parameters, [name]: value });
+  } catch {
+    // The system does not allow the value.
+    return undefined;
+  }
+}
+
+const roleOf = ({ processes }: NodeDefinition): string =>
+  processes.map(({ process: { machine } }) => `${machine.id} ${machine.events}`).join();
+
+/** Groups nodes that run the same machines, the largest group first. */
+function byRole(nodes: readonly NodeDefinition[]): readonly (readonly NodeDefinition[])[] {
+  return [...new Set(nodes.map(roleOf))]
+    .map((role) => nodes.filter((node) => roleOf(node) === role))
+    .sort((a, b) => b.length - a.length);
+}
+
+const takesOperations = ({ processes }: NodeDefinition): boolean =>
+  processes.some(({ process }) => (process.operations?.length ?? 0) > 0);
+
+/** A node with operations is a server if it is in a declared site, has the role of most servers, or if all have operations. */
+function isClient({ nodes, system, parameters }: Instance, node: NodeDefinition): boolean {
+  if ([system.benchmark?.sites?.(parameters)].flat(2).includes(node.id)) return false;
+  const server = byRole(nodes.filter((other) => !takesOperations(other)))[0]?.[0];
+  if (server === undefined || roleOf(server) === roleOf(node)) return false;
+  return nodes.some((other) => takesOperations(other) && roleOf(other) === roleOf(node));
+}

@@ -1,0 +1,256 @@
+/** The benchmark of `compare A B`, against formulas, the protocol table and copies of a system. */
+import { describe, expect, test } from 'vitest';
+import { assign, emit, setup } from 'xstate';
+import { system as register } from '../../docs/examples/quorum-register.ts';
+import {
+  type AnySystem,
+  constant,
+  defineProcess,
+  defineSystem,
+  mark,
+  replay,
+  replicate,
+  send,
+  write,
+} from '../../src/index.ts';
+import { raft, threePhaseCommit, twoPhaseCommit } from '../../src/protocols/index.ts';
+import type { QuantileEstimate } from '../../src/statistics/order-statistics.ts';
+import { adviceOf } from '../../src/studies/benchmark/advice.ts';
+import { type BenchmarkSettings, benchmark } from '../../src/studies/benchmark/benchmark.ts';
+import type { MeasuredRow } from '../../src/studies/benchmark/columns.ts';
+import type { Figure } from '../../src/studies/benchmark/figure.ts';
+import { type Candidate, candidates } from '../../src/studies/protocols/candidates.ts';
+import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
+import { experimentOf } from '../../src/studies/protocols/experiment.ts';
+import { measureLatency } from '../../src/studies/protocols/measure-commit-latency.ts';
+import { measureFailures } from '../../src/studies/protocols/measure-failures.ts';
+
+const fixed = { p50Ms: 10, p99Ms: 10, fsyncMs: 5 };
+
+function measure(
+  system: AnySystem,
+  set: Record<string, unknown> = {},
+  more: Partial<BenchmarkSettings> = {},
+) {
+  const { measurement, runs } = benchmark(system, {
+    deployment: deploymentFrom(set),
+    parameters: {},
+    seed: 1,
+    quick: true,
+    ...more,
+  });
+  if ('reason' in measurement) throw new Error(measurement.reason);
+  const row: MeasuredRow = {
+    system: system.name,
+    verdict: 'holds',
+    evidence: 'a bug',
+    lacks: [],
+    ...measurement,
+  };
+  return { ...row, runs, kinds: row.caveats.map(({ kind }) => kind) };
+}
+
+const numberOf = (figure: Figure | undefined) => (figure as QuantileEstimate).value;
+const advice = (...rows: MeasuredRow[]) =>
+  adviceOf({ deployment: deploymentFrom({}), faults: null, rows }).map(({ text }) => text);
+
+function expectOverlap(figure: Figure, expected: QuantileEstimate | null | undefined): void {
+  expect((figure as QuantileEstimate).low).toBeLessThanOrEqual(expected?.high as number);
+  expect((figure as QuantileEstimate).high).toBeGreaterThanOrEqual(expected?.low as number);
+}
+
+type Peer = {
+  others: string[];
+  acks: number;
+  serial: number;
+  needed: number;
+  isDeduplicated: boolean;
+};
+const peer = setup({
+  types: {
+    context: {} as Peer,
+    input: {} as Peer,
+    events: {} as { type: 'SET' | 'STORE' | 'ACK'; from?: string; serial?: number },
+  },
+}).createMachine({
+  context: ({ input }) => input,
+  initial: 'idle',
+  on: {
+    STORE: {
+      actions: [
+        emit(write('x', 'forced')),
+        emit(({ event }) => send(event.from ?? '', { type: 'ACK', serial: event.serial })),
+      ],
+    },
+  },
+  states: {
+    idle: {
+      on: {
+        SET: [
+          {
+            guard: ({ context }) => context.isDeduplicated && context.serial > 0,
+            actions: emit(mark('returned')),
+          },
+          { target: 'storing' },
+        ],
+      },
+    },
+    storing: {
+      entry: [
+        assign(({ context }) => ({ acks: 0, serial: context.serial + 1 })),
+        emit(({ context: { others, serial } }) => send(others, { type: 'STORE', serial })),
+      ],
+      on: {
+        ACK: {
+          guard: ({ context, event }) => event.serial === context.serial,
+          actions: assign(({ context }) => ({ acks: context.acks + 1 })),
+        },
+      },
+      always: {
+        guard: ({ context }) => context.acks >= context.needed,
+        target: 'idle',
+        actions: emit(mark('returned')),
+      },
+    },
+  },
+});
+
+/** 2F + 1 peers take requests themselves, and never resend. */
+const peers = (prefix: string, { needsAll = false, isDeduplicated = false } = {}) =>
+  defineSystem({
+    name: prefix,
+    parameters: { f: 1 },
+    nodes: ({ f }) =>
+      replicate(prefix, 2 * f + 1, (self) => {
+        const others = Array.from({ length: 2 * f + 1 }, (_, at) => `${prefix}${at + 1}`).filter(
+          (id) => id !== self,
+        );
+        const input = { others, acks: 0, serial: 0, needed: needsAll ? 2 * f : f, isDeduplicated };
+        return defineProcess({ machine: peer, input, operations: [{ type: 'SET' }] });
+      }),
+  });
+
+describe('without a declaration', () => {
+  test('a write to client-side quorums takes two round trips, one fsync and 4(N − 1) messages', () => {
+    const { operation, figures, otherOperations } = measure(register, { ...fixed, nodes: 5 });
+    expect(operation).toBe('WRITE');
+    const { p50Ms, messages, fsyncs, crashOutageMs, partitionOutageMs } = figures;
+    expect(
+      [p50Ms, messages, fsyncs, crashOutageMs, partitionOutageMs, otherOperations[0]?.p50Ms].map(
+        numberOf,
+      ),
+    ).toEqual([45, 16, 5, 45, 45, 40]);
+    expect(figures.crashFailoverMs).toHaveProperty('reason');
+    expect(otherOperations[0]?.fsyncs).toEqual({ reason: 'no durable write' });
+  });
+
+  test('peers scale by F, and the outage is that of a survivor', () => {
+    const { parameters, figures } = measure(peers('n'), { ...fixed, nodes: 5 });
+    expect(parameters).toEqual({ f: 2 });
+    expect([figures.p50Ms, figures.messages, figures.crashOutageMs].map(numberOf)).toEqual([
+      25, 8, 25,
+    ]);
+  });
+
+  test('requests without a response give reasons, and no rank', () => {
+    const row = measure(peers('n', { needsAll: true }), { lossPercent: 5 });
+    expect(row.figures.p99Ms).toEqual({ reason: expect.stringContaining('no response') });
+    expect(row.figures.crashOutageMs).toMatchObject({
+      reason: expect.stringContaining('no service'),
+    });
+    expect(advice(row).join()).toContain('not ranked');
+  });
+
+  test('a request that is answered from memory is not repeated', () => {
+    const { figures, isOnce } = measure(peers('n', { isDeduplicated: true }), fixed);
+    expect([isOnce, numberOf(figures.p50Ms)]).toEqual([true, 25]);
+  });
+
+  test('peers beside a master are measured only with their sites', () => {
+    const { nodes, ...rest } = peers('n');
+    const master = defineProcess({ machine: setup({}).createMachine({ id: 'master' }) });
+    const system: AnySystem = { ...rest, nodes: () => ({ master, ...nodes({ f: 1 }) }) };
+    expect(() => measure(system)).toThrow('benchmark.sites');
+    const placed = { ...system, benchmark: { sites: () => [['n1'], ['n2'], ['n3']] } };
+    expect(numberOf(measure(placed, fixed).figures.p50Ms)).toBe(25);
+  });
+
+  test('added faults that touch nothing are named', () => {
+    const late = [{ fault: 'crash', node: 'n2', atMs: 1e6 }] as const;
+    expect(measure(peers('n'), fixed, { faults: late }).kinds).toContain('inertFaults');
+    expect(measure(peers('n'), fixed, { faults: 'delay' }).kinds).not.toContain('inertFaults');
+  });
+
+  test('added faults apply to the measured requests', () => {
+    const faults = [{ fault: 'delay', by: constant(7), forMs: 2000 }] as const;
+    expect(numberOf(measure(peers('n'), fixed, { faults }).figures.p50Ms)).toBe(25 + 2 * 7);
+  });
+});
+
+describe('the protocol table agrees', () => {
+  const experiment = (name: string, set = {}) =>
+    experimentOf(candidates.find((row) => row.name === name) as Candidate, deploymentFrom(set));
+
+  test('with Raft in three regions, whose runs replay', () => {
+    const set = { regions: 'eu-west-1,us-west-2,us-east-1' };
+    const { figures, runs } = measure(raft, set);
+    const { p50Ms, p99Ms } = measureLatency(experiment('Raft', set), 100, 2).value;
+    expectOverlap(figures.p50Ms, p50Ms);
+    expectOverlap(figures.p99Ms, p99Ms);
+    expectOverlap(
+      figures.crashFailoverMs,
+      measureFailures(experiment('Raft', set), 20, 2).failoverMs?.value,
+    );
+    expect([figures.messages, figures.fsyncs].map(numberOf)).toEqual([4, 3]);
+    expect(Object.keys(runs)).toHaveLength(9);
+    for (const file of Object.values(runs))
+      expect(replay(raft, file)).toMatchObject({ same: true });
+  });
+
+  test('with two-phase commit that declares neither a benchmark nor a leader', () => {
+    const { benchmark: _, primaries: __, ...bare } = twoPhaseCommit;
+    const { figures, kinds } = measure(bare, {}, { parameters: { votes: 'yes' } });
+    expectOverlap(
+      figures.p50Ms,
+      measureLatency(experiment('Two-phase commit'), 200, 2).value.p50Ms,
+    );
+    // Four messages for each remote participant; two fsyncs for each participant, and the coordinator's.
+    expect([figures.messages, figures.fsyncs].map(numberOf)).toEqual([8, 7]);
+    expect(figures.crashSettledMs).toMatchObject({ reason: 'blocks' });
+    expect(kinds).toEqual(['once', 'timers']);
+  });
+
+  test('with three-phase commit, which survives a crash but not a partition', () => {
+    const { figures, violation } = measure(threePhaseCommit);
+    expect(numberOf(figures.crashSettledMs)).toBeGreaterThan(1000);
+    expect(violation).toMatchObject({ figure: 'partitionSettledMs', isCertain: true });
+  });
+});
+
+test('other names give no winner, and another first scenario the same figures', () => {
+  const original = measure(peers('a'));
+  const scenarios = { slow: { description: 'Slow.', latency: constant(90), parameters: { f: 3 } } };
+  expect(measure({ ...peers('a'), scenarios })).toEqual(original);
+  const tie = expect.stringContaining('No clear difference');
+  expect(advice(original, measure(peers('b')))).toEqual([tie, tie]);
+});
+
+test('the fastest system wins, unless it is violated', () => {
+  const [fast, slow] = [measure(peers('fast')), measure(peers('slow', { needsAll: true }))];
+  expect(advice(slow, fast)[0]).toContain('latency: fast,');
+  expect(advice(slow, { ...fast, verdict: 'violated' })).toEqual([
+    'Do not use fast: a bug.',
+    'Only slow remains to choose.',
+  ]);
+});
+
+test.each([
+  [{ timeout: 5 }, 'timeoutMs'],
+  [{ timeoutMs: 0 }, 'above zero'],
+  [{ sites: () => [['n9']] }, '"n9", which is no node'],
+  [{ operation: () => ({ type: 'GET' }) }, 'gives GET'],
+])('the declaration %o is explained', (declared, message) => {
+  expect(() => measure(defineSystem({ ...peers('n'), benchmark: declared as never }))).toThrow(
+    message,
+  );
+});
