@@ -69,6 +69,8 @@ function findingsOf(rows: readonly MeasuredRow[]): readonly string[] {
 
 /** Intervals of equal systems sometimes miss each other narrowly, so a winner must lead by this factor too. */
 const clearLead = 1.05;
+/** A wait of up to this many median latencies is that of an ordinary request. */
+const maskedLatencies = 3;
 
 function lowest(rows: readonly MeasuredRow[], name: FigureName, label: string): readonly string[] {
   const entries = rows
@@ -86,6 +88,14 @@ function lowest(rows: readonly MeasuredRow[], name: FigureName, label: string): 
   const value = formatMs(best.value);
   if (winners.length === rows.length)
     return [`No clear difference in ${label}: ${namesOf(winners)} take about ${value}.`];
+  // A system that masks the fault waits for no timer.
+  const { p50Ms } = best.row.figures;
+  const waitsForTimer = !hasValue(p50Ms) || best.value > maskedLatencies * p50Ms.value;
+  const unscaled = entries.map(({ row }) => row).filter((row) => has(row, 'timers'));
+  if (waitsForTimer && entries.length > 1 && unscaled.length > 0)
+    return [
+      `The ${label} is not ranked, because the timers of ${namesOf(unscaled)} are not scaled to the timeout.`,
+    ];
   const volatile = winners.filter((row) => has(row, 'durability'));
   const aborting = winners.filter(
     ({ figures: { abortRate } }) => hasValue(abortRate) && abortRate.value > 0,
@@ -94,7 +104,7 @@ function lowest(rows: readonly MeasuredRow[], name: FigureName, label: string): 
   const reservations = [
     name === 'p50Ms' && volatile.length > 0 && `no durable write in ${namesOf(volatile)}`,
     name === 'p50Ms' && aborting.length > 0 && `aborts in ${namesOf(aborting)}`,
-    name !== 'p50Ms' && rows.some((row) => has(row, 'timers')) && 'the timeouts are not equal',
+    waitsForTimer && has(best.row, 'retry') && 'each client has its own retry timer',
     missing.length > 0 && `no figure for ${namesOf(missing)}`,
   ].filter(Boolean);
   const note = reservations.length === 0 ? '' : ` (${reservations.join('; ')})`;
@@ -108,16 +118,17 @@ export function inequalitiesOf({ rows }: BenchmarkData): readonly string[] {
   const operations = [...new Set(measured.map(({ operation }) => operation))].map(
     (name) => `${name} in ${namesOf(measured.filter(({ operation }) => operation === name))}`,
   );
+  const textsOf = (row: BenchmarkRow): readonly string[] => [
+    ...row.lacks.map((name) => `has no parameter ${name}.`),
+    ...(isMeasured(row)
+      ? row.caveats.map(({ text }) => text)
+      : [`is not measured: ${row.reason}.`]),
+  ];
   return [
     ...(operations.length > 1 ? [`The operations differ: ${operations.join('; ')}.`] : []),
-    ...rows.flatMap((row) => {
-      const texts = [
-        ...row.lacks.map((name) => `has no parameter ${name}.`),
-        ...(isMeasured(row)
-          ? row.caveats.map(({ text }) => text)
-          : [`is not measured: ${row.reason}.`]),
-      ];
-      return texts.length === 0 ? [] : `${row.system} ${texts.join(' It ')}`;
+    ...[...new Set(rows.flatMap(textsOf))].map((text) => {
+      const subjects = rows.filter((row) => textsOf(row).includes(text));
+      return `${subjects.length > 1 ? 'Each of ' : ''}${namesOf(subjects)} ${text}`;
     }),
   ];
 }
