@@ -89,23 +89,27 @@ test.each<Fault>([
   ).toBe(true);
 });
 
-test.each([0, 17, 49])(
+test.each([0, 10, 20, 30, 40, 49])(
   'faults postponed from %i ms begin in order, before the first operation',
   (atMs) => {
-    const order: string[] = [];
-    run(wallet({ ann }), {
-      seed: 1,
-      faults: [
-        { fault: 'pause', node: 'api', atMs, forMs: 20 },
-        { fault: 'hold', groups: [['api']], atMs, forMs: 20 },
-      ],
-      listener: {
-        fault: ({ fault }, isActive) => void (isActive && order.push(fault)),
-        effect: (effect) =>
-          void (effect.type === 'mark' && effect.name === 'invoked' && order.push('operation')),
-      },
-    });
-    expect(order.slice(0, 3)).toEqual(['pause', 'hold', 'operation']);
+    const faults = ['ann', 'api'].map(
+      (node): Fault => ({
+        fault: 'partition',
+        groups: [[node]],
+        direction: 'out',
+        atMs,
+        forMs: 20,
+      }),
+    );
+    const order = run(wallet({ ann }), { seed: 1, faults, trace: true }).trace.flatMap(
+      ({ decision }) =>
+        decision.type === 'cut'
+          ? [decision.links[0]?.[0]]
+          : decision.type === 'invoke'
+            ? ['operation']
+            : [],
+    );
+    expect(order.slice(0, 3)).toEqual(['ann', 'api', 'operation']);
   },
 );
 
