@@ -14,8 +14,8 @@ export function withParameters<T extends OperationOptions>(
   const { operations, ...varied } = { ...options, parameters };
   if (operations === undefined) return varied as T;
   const base = situationOf(system, options).instance.parameters;
-  const isUnchanged = Object.entries(situationOf(system, varied).instance.parameters).every(
-    ([name, value]) => name === 'lemmas' || value === base[name],
-  );
+  const isUnchanged = Object.entries(
+    situationOf(system, { ...options, parameters }).instance.parameters,
+  ).every(([name, value]) => name === 'lemmas' || value === base[name]);
   return (isUnchanged ? { ...varied, operations } : varied) as T;
 }
