@@ -146,4 +146,9 @@ export const system = defineSystem({
   },
   network: { loss: true },
   properties: [linearizable('linearizable', { model: register })],
+  settled: ({ all }) => all.every((one) => !one.in('querying') && !one.in('updating')),
+  blocked: ({ all, isUp, isConnected }) =>
+    all.some((a) => !isUp(a.node) || all.some((b) => !isConnected(a.node, b.node)))
+      ? 'a node is unreachable'
+      : undefined,
 });

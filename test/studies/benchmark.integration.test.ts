@@ -145,7 +145,8 @@ describe('without a declaration', () => {
   });
 
   test('peers scale by F, and the outage is that of a survivor', () => {
-    const { parameters, figures } = measure(peers('n'), { ...fixed, nodes: 5 });
+    const { parameters, figures, waits } = measure(peers('n'), { ...fixed, nodes: 5 });
+    expect(waits.crash.flat()).toEqual([]);
     expect(parameters).toEqual({ f: 2 });
     expect([figures.p50Ms, figures.messages, figures.crashOutageMs].map(numberOf)).toEqual([
       25, 8, 25,
@@ -193,7 +194,12 @@ describe('the protocol table agrees', () => {
 
   test('with Raft in three regions, whose runs replay', () => {
     const set = { regions: 'eu-west-1,us-west-2,us-east-1' };
-    const { figures, runs } = measure(raft, set);
+    const { figures, runs, waits } = measure(raft, set);
+    // No client is served between the crash and the shortest election timeout.
+    const isStalled = waits.crash.map((stalls) =>
+      stalls.some(([from, until]) => from < 800 && 800 < (until ?? 0)),
+    );
+    expect(isStalled).toEqual(Array(6).fill(true));
     const { p50Ms, p99Ms } = measureLatency(experiment('Raft', set), 100, 2).value;
     expectOverlap(figures.p50Ms, p50Ms);
     expectOverlap(figures.p99Ms, p99Ms);

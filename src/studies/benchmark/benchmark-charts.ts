@@ -33,8 +33,8 @@ export async function benchmarkCharts(rows: readonly MeasuredRow[]): Promise<rea
     return missing.length === 0 ? [] : ` ${system} has no point at ${missing.join(', ')}.`;
   });
   const service = (fault: 'crash' | 'partition') => {
-    const timesMs = rows.flatMap(({ waits }) => waits[fault].flat().map((ms) => ms ?? 0));
-    const endMs = 1.15 * Math.max(100, ...timesMs);
+    const timesMs = rows.flatMap(({ waits }) => waits[fault].flat(2).map((ms) => ms ?? 0));
+    const endMs = 1.15 * Math.max(1000, ...timesMs);
     return section(
       `Service around the worst ${fault}`,
       {
@@ -42,9 +42,9 @@ export async function benchmarkCharts(rows: readonly MeasuredRow[]): Promise<rea
         y: { title: 'runs in which the client is served (%)', domain: [0, 100] },
       },
       ({ waits }) => ({
-        line: serviceLine(waits[fault], Math.min(0, ...timesMs) - endMs / 10, endMs),
+        line: serviceLine(waits[fault], -endMs / 10, endMs),
       }),
-      'A run counts as unserved during its longest wait for a success. The fault is never repaired.',
+      'A client is not served during a stall: a wait for a success that exceeds the usual latency by two slow round trips. The fault is never repaired.',
     );
   };
   const sections = await Promise.all([
@@ -71,7 +71,7 @@ export async function benchmarkCharts(rows: readonly MeasuredRow[]): Promise<rea
         );
         return { marks, line: marks.map(({ x, y }) => ({ x, y })) };
       },
-      `Poisson arrivals, without the wait for a free client. Disks are the only limited resource.${omitted.join('')}`,
+      `Poisson arrivals, without the wait for a free client. Nodes have no CPU limit.${omitted.join('')}`,
     ),
     service('crash'),
     service('partition'),
@@ -81,9 +81,11 @@ export async function benchmarkCharts(rows: readonly MeasuredRow[]): Promise<rea
 
 function serviceLine(waits: MeasuredRow['waits']['crash'], fromMs: number, endMs: number) {
   if (waits.length === 0) return [];
-  const timesMs = [fromMs, ...waits.flat().flatMap((ms) => ms ?? []), endMs].sort((a, b) => a - b);
+  const timesMs = [fromMs, ...waits.flat(2).flatMap((ms) => ms ?? []), endMs].sort((a, b) => a - b);
   return timesMs.flatMap((x, index) => {
-    const served = waits.filter(([from, until]) => x < from || x >= (until ?? Infinity));
+    const served = waits.filter((stalls) =>
+      stalls.every(([from, until]) => x < from || x >= (until ?? Infinity)),
+    );
     const y = (100 * served.length) / waits.length;
     return [
       { x, y },

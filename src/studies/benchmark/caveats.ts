@@ -67,7 +67,7 @@ function textsOf({ name, testbed, obstacle }: Requests, work: Work, areFaultsIne
     leader:
       testbed.leader === undefined &&
       !isOnce &&
-      'names no single leader in `primaries`. If it elects one, that can be far from the client.',
+      'names no single leader in its field primaries. If it elects one, that can be far from the client.',
     caller: !isLocal(testbed, caller) && `takes its requests at ${caller}, outside the first site.`,
     clientLink:
       clientMs > 0 &&

@@ -6,6 +6,7 @@ import type { Seed } from '../../simulator/kernel/random.ts';
 import { toMicroseconds } from '../../simulator/kernel/sampling.ts';
 import { OutageTracker } from '../../simulator/metrics/outages.ts';
 import type { RunOptions } from '../../simulator/options.ts';
+import { slowRoundMs } from '../protocols/deployment.ts';
 import { linksBetween, RequestLog } from '../protocols/sample-requests.ts';
 import { runUntil } from '../run-until.ts';
 import { callersOf } from './deploy.ts';
@@ -21,7 +22,8 @@ export interface Trial {
   readonly fault: SingleFault;
   /** The longest wait for a success or, with a single request, the time until the system is settled. */
   readonly waitMs: number;
-  readonly waitFromMs: number;
+  /** The waits that are longer than that of an ordinary request. One without an end has null. */
+  readonly stalls: readonly (readonly [fromMs: number, untilMs: number | null])[];
   /** Undefined if the fault hit no leader. */
   readonly failoverMs: number | undefined;
   /** Why the wait has no end, if that is known. */
@@ -34,6 +36,8 @@ export interface Moment {
   readonly seed: Seed;
   readonly requestMs: number;
   readonly faultMs: number;
+  /** The latency of the request without the fault. */
+  readonly latencyMs: number;
 }
 
 /** Spreads the faults of the seeds evenly over a request, and the requests over the phases of periodic timers. */
@@ -44,7 +48,14 @@ export function momentOf(testbed: Testbed, seed: Seed, index: number): Moment | 
   const options = optionsOf(testbed, seed, [requestMs]);
   const response = runUntil(testbed.system, options, (effect, atMs) => log.add(effect, atMs));
   const share = (0.5 + index * 0.618) % 1;
-  return response && { seed, requestMs, faultMs: response.endMs - share * response.ms };
+  return (
+    response && {
+      seed,
+      requestMs,
+      latencyMs: response.ms,
+      faultMs: response.endMs - share * response.ms,
+    }
+  );
 }
 
 export function runTrial(deployed: Testbed, fault: SingleFault, moment: Moment): Trial {
@@ -62,7 +73,7 @@ export function runTrial(deployed: Testbed, fault: SingleFault, moment: Moment):
   };
   const log = new RequestLog(requestMs);
   const outages = new OutageTracker();
-  const wait = { waitMs: 0, waitFromMs: 0 };
+  const stalls = new Stalls(faultMs, moment.latencyMs + 2 * slowRoundMs(testbed.deployment));
   const hitsLeader = fault.nodes.some((node) => node === testbed.leader);
   let failoverMs = hitsLeader ? Infinity : undefined;
   let [isServed, endMs] = [false, faultMs];
@@ -72,12 +83,13 @@ export function runTrial(deployed: Testbed, fault: SingleFault, moment: Moment):
     (effect, atMs) => {
       const { started } = log;
       const response = isOnce ? undefined : log.add(effect, atMs);
-      if (log.started > started) outages.arrived(toMicroseconds(atMs));
+      if (log.started > started) {
+        outages.arrived(toMicroseconds(atMs));
+        stalls.asked(atMs);
+      }
       if (response === undefined || response.isAborted) return;
       outages.succeeded({ arrivedAt: toMicroseconds(atMs - response.ms) }, toMicroseconds(atMs));
-      const waitMs = outages.metrics().longestOutageMs ?? 0;
-      if (waitMs > wait.waitMs)
-        Object.assign(wait, { waitMs, waitFromMs: atMs - waitMs - faultMs });
+      stalls.succeeded(atMs);
       // Service can also stop later, when a lease ends or the fault is noticed.
       isServed ||= atMs - response.ms > faultMs + 2.5 * detectionMs;
     },
@@ -89,21 +101,50 @@ export function runTrial(deployed: Testbed, fault: SingleFault, moment: Moment):
         system.primaries?.(view()).some((node) => !fault.nodes.includes(node))
       )
         failoverMs = atMs - faultMs;
-      if (isOnce && !isServed && system.settled?.(view()) === true) {
-        isServed = true;
-        wait.waitMs = atMs - faultMs;
-      }
-      return isServed && (isOnce || failoverMs !== Infinity);
+      if (isOnce) isServed = system.settled?.(view()) === true;
+      return isServed && (isOnce || (failoverMs !== Infinity && !stalls.wasLastSlow));
     },
   );
   const result = { fault, failoverMs, options, endMs, cause: undefined };
-  if (isServed) return { ...result, ...wait };
+  const waitMs = isOnce ? endMs - faultMs : (outages.metrics().longestOutageMs ?? 0);
+  if (isServed) return { ...result, waitMs, stalls: stalls.ended };
   const cause = isOnce
     ? system.blocked?.(end)
     : survivor
       ? undefined
       : 'no other node takes requests';
-  return { ...result, waitMs: Infinity, waitFromMs: 0, cause };
+  return {
+    ...result,
+    waitMs: Infinity,
+    stalls: [...stalls.ended, [stalls.sinceMs ?? 0, null]],
+    cause,
+  };
+}
+
+/** Collects the long waits after a fault. There can be several, as when a client returns to the crashed leader. */
+class Stalls {
+  readonly ended: [number, number][] = [];
+  sinceMs: number | undefined;
+  wasLastSlow = false;
+  readonly #faultMs: number;
+  readonly #ordinaryMs: number;
+
+  constructor(faultMs: number, ordinaryMs: number) {
+    this.#faultMs = faultMs;
+    this.#ordinaryMs = ordinaryMs;
+  }
+
+  asked(atMs: number): void {
+    this.sinceMs ??= Math.max(0, atMs - this.#faultMs);
+  }
+
+  succeeded(atMs: number): void {
+    const untilMs = atMs - this.#faultMs;
+    const fromMs = this.sinceMs ?? untilMs;
+    this.wasLastSlow = untilMs - fromMs > this.#ordinaryMs;
+    if (this.wasLastSlow) this.ended.push([fromMs, untilMs]);
+    this.sinceMs = undefined;
+  }
 }
 
 /** Where servers take the requests themselves, those of a server outside the fault are measured. */

@@ -3,7 +3,7 @@ import { quantile, quantileEstimate } from '../../statistics/order-statistics.ts
 import { declaredGroups } from '../protocols/placement.ts';
 import { formatMs } from '../protocols/protocol-cells.ts';
 import { momentOf, runTrial, type SingleFault, type Trial } from './fault-trial.ts';
-import { type Shown, violatedIn } from './figure.ts';
+import { hasValue, type Shown, violatedIn } from './figure.ts';
 import { patienceMsOf, type Testbed, traced } from './testbed.ts';
 
 export interface Outages {
@@ -11,8 +11,8 @@ export interface Outages {
   readonly outage: Shown;
   /** For a system with one request: the time until it is settled. */
   readonly settled: Shown;
-  /** The longest wait of each run, in ms from the fault. One without an end has null. */
-  readonly waits: readonly (readonly [fromMs: number, untilMs: number | null])[];
+  /** The stalls of each run. */
+  readonly waits: readonly Trial['stalls'][];
 }
 
 export function noOutages(reason: string): Outages {
@@ -22,13 +22,13 @@ export function noOutages(reason: string): Outages {
 export function measureOutages(testbed: Testbed, kind: 'crash' | 'partition'): Outages {
   const { system, isOnce, leader } = testbed;
   if (isOnce && system.settled === undefined)
-    return noOutages('one request per run, and it declares no `settled`');
+    return noOutages('one request per run, and it declares no function settled');
   const { worst, atLeader } = runTrials(testbed, faultsOf(testbed, kind));
   if (worst.length < Math.min(minTrials, testbed.seeds.length))
     return noOutages('requests get no response even without the fault');
   const within = `within ${formatMs(patienceMsOf(testbed))}`;
   const failover = (): Shown => {
-    if (system.primaries === undefined) return { reason: 'declares no leader (`primaries`)' };
+    if (system.primaries === undefined) return { reason: 'declares no leader' };
     if (leader === undefined) return { reason: 'has no single leader' };
     if (atLeader.length === 0) return { reason: 'its leader is in no fault domain' };
     return medianOf(
@@ -47,18 +47,26 @@ export function measureOutages(testbed: Testbed, kind: 'crash' | 'partition'): O
   if (!isOnce)
     return {
       failover: failover(),
-      outage: wait,
+      outage: withStalls(wait, worst),
       settled: { reason: 'see the outage' },
-      waits: worst.map(({ waitFromMs, waitMs }) => [
-        waitFromMs,
-        waitMs === Infinity ? null : waitFromMs + waitMs,
-      ]),
+      waits: worst.map(({ stalls }) => stalls),
     };
   // Nodes that disagree are settled too.
   const unsafe = [...new Set([...worst, ...atLeader])]
     .map((trial) => runOf(testbed, trial))
     .find(violatedIn);
   return { ...noOutages('one request per run'), settled: unsafe ? { ...wait, run: unsafe } : wait };
+}
+
+/** Adds what the longest wait of the median run does not show: that it is an ordinary one, or one of several. */
+function withStalls(outage: Shown, trials: readonly Trial[]): Shown {
+  if (!hasValue(outage)) return outage;
+  const { stalls } = trials.find(({ waitMs }) => waitMs === outage.value) as Trial;
+  if (stalls.length === 1) return outage;
+  const totalMs = stalls.reduce((sum, [from, until]) => sum + (until ?? from) - from, 0);
+  const remark =
+    stalls.length === 0 ? 'no stall' : `${stalls.length} stalls, ${formatMs(totalMs)} in all`;
+  return { ...outage, note: `${outage.note}; ${remark}` };
 }
 
 function faultsOf(testbed: Testbed, kind: 'crash' | 'partition'): readonly SingleFault[] {
