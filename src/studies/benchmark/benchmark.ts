@@ -63,7 +63,7 @@ export interface BenchmarkResult {
   readonly runs: Readonly<Partial<Record<FigureName, RunFile>>>;
 }
 
-export const benchmarkSizes = {
+const benchmarkSizes = {
   quick: { requests: 120, seeds: 6, costRuns: 2, perPoint: 60 },
   usual: { requests: 500, seeds: 20, costRuns: 4, perPoint: 120 },
 } as const;

@@ -20,7 +20,10 @@ export function countWork(deployed: Testbed, requests: number, seed: Seed) {
   const hosts = new Map(hostsOf(testbed).flatMap((host, at) => host.map((node) => [node, at])));
   let clientPair: string | undefined;
   const count = (length: number, knownEndMs?: number) => {
-    const arrivalsMs = Array.from({ length }, (_, index) => readyMs + 30 * stepMs * index);
+    const arrivalsMs = Array.from(
+      { length },
+      (_, index) => readyMs + (30 * stepMs + (testbed.spacingMs ?? 0)) * index,
+    );
     const options = optionsOf(onFastNetwork, seed, arrivalsMs);
     const patienceMs = (options.horizonMs ?? 0) - readyMs;
     const counts = { messages: 0, fsyncs: 0, clientFsyncs: 0 };

@@ -113,15 +113,17 @@ function repeating(
 
 const noWork = 'does not repeat the work of the first';
 
-function tryOut(name: string, testbed: Testbed): Requests & { readonly weight: number } {
-  const [seed = 1] = testbed.seeds;
-  let single = { ...testbed, isOnce: true };
+function tryOut(name: string, given: Testbed): Requests & { readonly weight: number } {
+  const [seed = 1] = given.seeds;
+  let single = { ...given, isOnce: true };
   let first = countWork(single, 1, seed);
   if (first.successShare === 0 && single.startUpMs > 0) {
     // The participants of a single transaction give up if it does not begin at once.
     single = { ...single, startUpMs: 0 };
     first = countWork(single, 1, seed);
   }
+  const isConcurrent = callOf(given.operation(given.callers[0] ?? '', 0, 0)) !== undefined;
+  const testbed = isConcurrent ? { ...given, spacingMs: 4 * first.timerWaitMs } : given;
   if (first.clientPair !== undefined && testbed.system.benchmark?.sites === undefined)
     throw unmeasurable(
       `${first.clientPair} have operations like clients, but exchange messages like servers; list the servers in benchmark.sites`,
@@ -171,7 +173,7 @@ function timeScaleMs(testbed: Testbed): number {
  * election, and moves that node's site to the front.
  */
 function withLeaderFirst(testbed: Testbed): Testbed {
-  const { system, sites, positions, seeds } = testbed;
+  const { system, sites, seeds } = testbed;
   if (system.primaries === undefined) return testbed;
   const leaderWith = (seed: Seed): NodeId | undefined => {
     const options = { ...optionsOf(testbed, seed, []), horizonMs: readyMsOf(testbed) + 0.001 };
@@ -187,7 +189,7 @@ function withLeaderFirst(testbed: Testbed): Testbed {
       won.set(leader, selected);
       if (selected.length < seeds.length) continue;
       const at = sites.findIndex((site) => site.includes(leader));
-      if (!positions[at]) return { ...testbed, leader, seeds: selected };
+      if (at <= 0) return { ...testbed, leader, seeds: selected };
       // The first site is preferred while it has a fair chance, so that the declared order stays.
       const hasFirstWon = sites[0]?.some((node) => won.has(node));
       if (hasFirstWon && round < 2 * sites.length) continue;

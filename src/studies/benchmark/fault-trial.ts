@@ -36,7 +36,7 @@ export interface Moment {
   readonly seed: Seed;
   readonly requestMs: number;
   readonly faultMs: number;
-  /** The latency of the request without the fault. */
+  /** How long a request can take without the fault. */
   readonly latencyMs: number;
 }
 

@@ -93,10 +93,12 @@ function runTrials(testbed: Testbed, faults: readonly SingleFault[]) {
   const suspects = new Set(leaderFault && [leaderFault]);
   const [worst, atLeader]: [Trial[], Trial[]] = [[], []];
   const { seeds, isOnce } = testbed;
-  for (let index = 0; index < (isOnce ? singleRequestMoments : seeds.length); index++) {
-    const seed = seeds[index] ?? `${seeds[0]}/${index}`;
-    const moment = momentOf(testbed, seed, index);
-    if (moment === undefined) continue;
+  const moments = Array.from(
+    { length: isOnce ? singleRequestMoments : seeds.length },
+    (_, index) => momentOf(testbed, seeds[index] ?? `${seeds[0]}/${index}`, index) ?? [],
+  ).flat();
+  const latencyMs = Math.max(testbed.spacingMs ?? 0, ...moments.map((moment) => moment.latencyMs));
+  for (const moment of moments.map((moment) => ({ ...moment, latencyMs }))) {
     const trials = [...suspects].map((fault) => runTrial(testbed, fault, moment));
     const longestMs = (): number => Math.max(0, ...trials.map(({ waitMs }) => waitMs));
     const earlierMs = worst.map(({ waitMs }) => waitMs).sort(ascending);

@@ -1,4 +1,5 @@
 /** A system in a deployment, as the options of its runs. Its clients are beside its first site, and never fail. */
+
 import { constant } from '../../model/data/distribution.ts';
 import { type Address, type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import { withoutClockOrRandom } from '../../model/machine/purity.ts';
@@ -13,6 +14,7 @@ import { Timeline } from '../../simulator/kernel/timeline.ts';
 import type { Run, RunOptions } from '../../simulator/options.ts';
 import { simulate } from '../../simulator/run.ts';
 import { type Deployment, latencyOf, slowRoundMs } from '../protocols/deployment.ts';
+import { idleGapMs } from '../protocols/experiment.ts';
 import type { Placement, Sites } from '../protocols/placement.ts';
 import { simulationOf } from '../protocols/shared-disks.ts';
 import type { Observer } from '../run-until.ts';
@@ -34,6 +36,8 @@ export interface Testbed extends Placement {
   readonly operation: (caller: Address, nth: number, turn: number) => Operation;
   /** Whether a run has only one request, and so no warm-up request. */
   readonly isOnce: boolean;
+  /** For a caller that takes concurrent requests: the time that keeps them apart on a network without latency. */
+  readonly spacingMs?: number;
   /** The time that the system gets to start, and to elect a leader. */
   readonly startUpMs: number;
   /** The node that leads after the warm-up, with each of the `seeds`. */
@@ -42,7 +46,8 @@ export interface Testbed extends Placement {
 }
 
 /** The time between two requests without load. */
-export const gapMsOf = ({ deployment }: Testbed): number => 3 * slowRoundMs(deployment);
+export const gapMsOf = ({ deployment, spacingMs }: Testbed): number =>
+  spacingMs === undefined ? 3 * slowRoundMs(deployment) : spacingMs + idleGapMs(deployment);
 
 /** The end of the warm-up, in which each caller makes one request. */
 export function readyMsOf(testbed: Testbed): number {

@@ -261,12 +261,11 @@ export const paxos = defineSystem({
   stages: paxosStages,
   benchmark: {
     parameters: (acceptors) => ({ acceptors }),
-    sites: ({ acceptors, proposers, learners }) =>
-      Array.from({ length: acceptors }, (_, index) =>
-        Object.entries({ p: proposers, a: acceptors, l: learners }).flatMap(([prefix, count]) =>
-          index < count ? `${prefix}${index + 1}` : [],
-        ),
-      ),
+    sites: ({ acceptors, proposers }) =>
+      Array.from({ length: acceptors }, (_, index) => [
+        ...(index < proposers ? [`p${index + 1}`] : []),
+        `a${index + 1}`,
+      ]),
     once: true,
   },
 });
