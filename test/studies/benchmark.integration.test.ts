@@ -121,7 +121,7 @@ const peers = (prefix: string, { needsAll = false, isDeduplicated = false } = {}
     name: prefix,
     parameters: { f: 1 },
     nodes: ({ f }) =>
-      replicate(prefix, 2 * f + 1, (self) => {
+      replicate(prefix as 'n', 2 * f + 1, (self) => {
         const others = Array.from({ length: 2 * f + 1 }, (_, at) => `${prefix}${at + 1}`).filter(
           (id) => id !== self,
         );
