@@ -1,5 +1,12 @@
 /** Renders the diagrams, traces, verdicts and charts of the public API as page elements for the lessons. */
-import { type AnySystem, type CheckResult, type Run, type RunFile, replay } from 'counterpoint';
+import {
+  type AnySystem,
+  type CheckResult,
+  type Property,
+  type Run,
+  type RunFile,
+  replay,
+} from 'counterpoint';
 import {
   chartSvg,
   type Hue,
@@ -8,6 +15,8 @@ import {
   story,
   type TraceSource,
 } from 'counterpoint/reports';
+import { propertyNote } from '../../src/cli/output/formatting.ts';
+import { summaryOf } from './check-summary.ts';
 import { explorerLink } from './in-explorer.ts';
 
 // Adds a time slider to each diagram. This needs a browser with layout.
@@ -133,19 +142,24 @@ export function verdict(verdictName: string): HTMLElement {
   return element;
 }
 
-/** The result of a check: each property with its verdict, and the number of states explored. */
-export function verdictTable(result: CheckResult): HTMLElement {
-  const element = document.createElement('div');
-  const isViolated = result.verdict === 'violated';
-  // The search stops at a violation, so the other properties are undecided.
+/** The result of a check: each property with its verdict and its meaning, and the summary that the command prints. */
+export function verdictTable(result: CheckResult, system: AnySystem): HTMLElement {
+  const declared = system.properties as readonly Property[];
+  // The search stops at a violation, and the summary counts the properties that this leaves undecided.
   const rows = result.properties
-    .filter((property) => !isViolated || property.verdict === 'violated')
-    .map(({ name, verdict: verdictName }): readonly Content[] => [name, verdict(verdictName)]);
-  const states = document.createElement('p');
-  const scope =
-    result.scope === undefined ? '' : ` with ${describeCrashBound(result.scope.crashes)}`;
-  states.textContent = `${result.distinct.toLocaleString('en')} distinct states${scope}, under ${result.timing ?? 'no'} timing${describeEarlyEnd(result)}.`;
-  element.append(table([['property', 'verdict'], ...rows]), states);
+    .filter((property) => result.verdict !== 'violated' || property.verdict !== 'unknown')
+    .map((property) => {
+      const meaning = declared.find(({ name }) => name === property.name)?.description;
+      const note = propertyNote(property);
+      const explanation = meaning && note ? `${meaning} (${note})` : (meaning ?? note);
+      return [property.name, verdict(property.verdict), explanation];
+    });
+  const columns = rows.some(([, , explanation]) => explanation !== '') ? 3 : 2;
+  const element = document.createElement('div');
+  element.append(
+    table([['property', 'verdict', 'meaning'], ...rows].map((row) => row.slice(0, columns))),
+    ...summaryOf(result, system),
+  );
   return element;
 }
 
@@ -155,9 +169,10 @@ export function findings(
   system: AnySystem,
   options: DiagramOptions,
 ): HTMLElement {
-  const element = verdictTable(result);
+  const element = verdictTable(result, system);
+  // A reachability property that holds has a path too, but that is a witness.
   const violatedProperty = result.properties.find(
-    ({ counterexample }) => counterexample !== undefined,
+    (property) => property.verdict === 'violated' && property.counterexample !== undefined,
   );
   if (
     violatedProperty?.counterexample === undefined ||
@@ -170,16 +185,4 @@ export function findings(
     storyOf(source),
   );
   return element;
-}
-
-function describeCrashBound(count: number): string {
-  if (count === 0) return 'no crash';
-  return count === 1 ? 'at most 1 crash' : `at most ${count} crashes`;
-}
-
-function describeEarlyEnd({ complete, verdict }: CheckResult): string {
-  if (complete) return '';
-  return verdict === 'violated'
-    ? '; the search ended at the violation'
-    : '; the state budget was exhausted before all were visited';
 }

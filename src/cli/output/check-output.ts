@@ -9,6 +9,7 @@ import { activityText } from './activity-text.ts';
 import { counterexampleCommands, counterexampleText } from './check-counterexample.ts';
 import type { CheckDetails } from './check-details.ts';
 import { checkSummary, remarksText } from './check-summary.ts';
+import { warningsText } from './check-warnings.ts';
 import { otherCounterexamples } from './counterexamples.ts';
 import {
   describeBounds,
@@ -26,7 +27,7 @@ import { searchTable } from './search-table.ts';
 import { nextCommands, ranOutOfBudget, smallerScopeHint } from './smaller-scope.ts';
 import { stagesText } from './stages-output.ts';
 import { sections } from './summary.ts';
-import { unhandledField, unhandledWarning } from './unhandled.ts';
+import { unhandledField } from './unhandled.ts';
 
 /** The fields of `check --json`. The deprecated `notAsked`, `omission` and `unheard` repeat their successors. */
 export function checkJson(
@@ -135,10 +136,7 @@ export function checkText(response: CheckResponse, details: CheckDetails): strin
     showsFairness && wrapText(`Fairness: ${result.fairness}.`, width),
     isVerbose && verboseNotes.join(''),
     [
-      ...randomWalkNote(result, width),
-      ...lostContextsWarning(result, width),
-      unhandledWarning(result.unhandledMessages, width),
-      ...growthNote(result, width),
+      warningsText(result, width),
       stagesText(response, details.typed, io),
       stages.length > 0 ? '' : smallerScopeHint(result, details, io),
       ...(showsProperties ? skippedNote(response, details) : []),
@@ -272,24 +270,6 @@ function keyOrderNote(
   ];
 }
 
-function randomWalkNote(
-  { randomWalks, keyOrder, calls }: CheckResult,
-  width: number,
-): readonly string[] {
-  // The call level explains its run in a remark.
-  if (randomWalks?.violated === undefined || calls !== undefined) return [];
-  const cause = {
-    exact: 'The search ran out of budget before it reached that state.',
-    sampled:
-      'The search missed it, probably because it depends on key order: --exact-key-order shows that.',
-    none: 'The search missed it. Either the system depends on something outside its state, or this is a bug in Counterpoint: please report it.',
-  }[keyOrder ?? 'none'];
-  return [
-    '\n',
-    wrapText(`A random walk after the search violated ${randomWalks.violated}. ${cause}`, width),
-  ];
-}
-
 function describeSymmetry({ symmetry }: CheckResult): string {
   if (symmetry === undefined) return '';
   if (symmetry.length === 0) return '; no symmetric nodes';
@@ -312,28 +292,6 @@ function describeCollisionRisk({ collisionProbability }: CheckResult): string {
   if (collisionProbability === undefined) return '';
   const probability = collisionProbability.toExponential(0);
   return `; 64-bit fingerprints: the probability that a collision hid a state is ${probability}`;
-}
-
-function growthNote({ verdict, growth }: CheckResult, width: number): readonly string[] {
-  if (verdict !== 'unknown' || growth === undefined) return [];
-  const { value, from, to } = growth;
-  return [
-    '\n',
-    wrapText(
-      `${value} rose from ${from} to ${formatCount(to)} and may grow without bound; bound it in the machine, or by a \`constraint\` of the system.`,
-      width,
-    ),
-  ];
-}
-
-function lostContextsWarning({ lostContexts = [] }: CheckResult, width: number): readonly string[] {
-  return lostContexts.flatMap(({ property, process }) => [
-    '\n',
-    wrapText(
-      `Warning: ${property} reads the context of ${process}, and a crash erases it: ${process} has no recover. So it does not see what ${process} did before the crash. Read durable data instead: records('${process}'), or marks that the system observes.`,
-      width,
-    ),
-  ]);
 }
 
 function copyLimitNote(result: CheckResult, width: number): readonly string[] {

@@ -33,8 +33,19 @@ export function checkSummary(
   io: Terminal,
   nextCommands: readonly Entry[] = [],
 ): string {
+  const { schedules, verdict } = evidence.result;
+  if (schedules) return schedulesSummary(evidence, schedules, system, io);
+  const entries = summaryEntries(evidence, system, nextCommands);
+  return summaryText(verdict, describeVerdict(evidence), entries, io);
+}
+
+/** What follows the verdict of a search, in the terminal and in the lessons. */
+export function summaryEntries(
+  evidence: Evidence,
+  system: AnySystem | AnyTransitionSystem,
+  nextCommands: readonly Entry[] = [],
+): readonly Entry[] {
   const { result, stage, stages = [], chosenParameters } = evidence;
-  if (result.schedules) return schedulesSummary(evidence, result.schedules, system, io);
   const { verdict, fairness, calls } = result;
   const ofStage: Entry = ['Stage', stage !== undefined && stages[stage]?.description];
   const bounds = [
@@ -60,7 +71,7 @@ export function checkSummary(
     ...(fairness === undefined ? [] : ['fair scheduling']),
     ...describeAssumptions(result),
   ];
-  const entries: readonly Entry[] = calls?.isDesign
+  return calls?.isDesign
     ? designEntries(evidence, processKinds(system, result), [
         ...nextCommands,
         ofStage,
@@ -68,7 +79,6 @@ export function checkSummary(
         limits,
       ])
     : [ofStage, ofBounds, ['Assumes', isClaim(result) && assumptions.join('; ')], limits];
-  return summaryText(verdict, describeVerdict(evidence), entries, io);
 }
 
 /** A counterexample is real whatever was assumed. */
@@ -128,7 +138,7 @@ export function remarksText(
     .join('');
 }
 
-function describeVerdict({ result, stop, stage, stages = [] }: Evidence): string {
+export function describeVerdict({ result, stop, stage, stages = [] }: Evidence): string {
   const { verdict, properties, distinct } = result;
   const namesOf = (wanted: string) =>
     properties.filter((each) => each.verdict === wanted).map(({ name }) => name);
