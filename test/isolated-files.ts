@@ -25,6 +25,7 @@ export const isolatedFiles: readonly string[] = [
   'test/labs/editor.integration.test.ts',
   'test/notebooks/alert-chart.test.ts',
   'test/notebooks/cells.test.ts',
+  'test/notebooks/choices.integration.test.ts',
   'test/notebooks/editor.integration.test.ts',
   'test/notebooks/editor.test.ts',
   'test/notebooks/lessons.integration.test.ts',
