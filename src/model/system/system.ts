@@ -8,7 +8,6 @@ import type { Fault } from '../situation/faults.ts';
 import type { Scenario } from '../situation/scenario.ts';
 import type { Benchmark } from './benchmark.ts';
 import type { Display } from './display.ts';
-import type { Instance } from './instance.ts';
 import type { MeterFactory } from './meter.ts';
 import type { NetworkOptions } from './network.ts';
 import type { OpaqueExecution } from './opaque-execution.ts';
@@ -160,8 +159,12 @@ export interface SystemOptions<P extends ParameterSpecs, N extends Nodes, O> {
   ) => Readonly<Record<string, unknown>> | undefined;
   /** @internal The system that declared `stages`, which a copy may no longer equal. */
   readonly stagesChosenFor?: StagedSystem;
-  /** @internal The system with which this one shares its random numbers, and its names for their streams. */
-  readonly pairedWith?: { readonly instance: Instance; streamName(name: string): string };
+  /** @internal Of the system whose conditions this one shares: what `swarm` depends on, and the names of its random streams. */
+  readonly pairedWith?: {
+    readonly timing: Timing;
+    readonly recoveryMs: number;
+    streamName(name: string): string;
+  };
 }
 
 /** A rule of a protocol, and how the machines change without it. */

@@ -77,10 +77,10 @@ export function profileFaults(instance: Instance, seed: Seed): Schedule {
 const faultPhaseMs = (random: ProfileRandom): number =>
   Math.round(random.between('hostile', 150, 900));
 
-export function profileSettings(own: Instance, seed: Seed): Omit<Profile, 'faults'> {
-  const instance = own.system.pairedWith?.instance ?? own;
+export function profileSettings(instance: Instance, seed: Seed): Omit<Profile, 'faults'> {
+  const { pairedWith } = instance.system;
   const random = profileRandom(validateSeed(seed));
-  const hasTimingBounds = instance.timing !== 'asynchronous';
+  const hasTimingBounds = (pairedWith ?? instance).timing !== 'asynchronous';
   // Scale the delays down if the system assumes bounded delays.
   const delayScale = hasTimingBounds ? 0.1 : 1;
   return {
@@ -89,7 +89,7 @@ export function profileSettings(own: Instance, seed: Seed): Omit<Profile, 'fault
     links: random.happens('bandwidth', hasTimingBounds ? 0 : 0.2)
       ? [{ msPerByte: roundToTenThousandths(random.between('bandwidth', 0.0005, 0.05)) }]
       : [],
-    horizonMs: faultPhaseMs(random) + recoveryMs(instance),
+    horizonMs: faultPhaseMs(random) + (pairedWith?.recoveryMs ?? recoveryMs(instance)),
   };
 }
 

@@ -12,6 +12,7 @@ import { validateLinks } from '../../simulator/events/links.ts';
 import { validateSchedule } from '../../simulator/faults/schedule.ts';
 import { extendHorizon } from '../../simulator/horizon.ts';
 import { scenarioOf, settingsOf, situationOf } from '../../simulator/run-settings.ts';
+import { recoveryMs } from '../../simulator/verdicts/quiet-time.ts';
 import type { ManyOptions } from '../slices.ts';
 import { nodeCounterparts, type Pair, streamNamer } from './counterparts.ts';
 import { rejectionOf } from './rejection.ts';
@@ -105,7 +106,11 @@ export function shareConditions(
     system: {
       ...second,
       scenarios: { [named?.name ?? 'default']: scenario },
-      pairedWith: { instance, streamName: streamNamer(pair) },
+      pairedWith: {
+        timing: instance.timing,
+        recoveryMs: recoveryMs(instance),
+        streamName: streamNamer(pair),
+      },
     },
     options: endsAlike || options.preset === 'swarm' ? shared : { horizonMs, ...shared },
     pairing: {
