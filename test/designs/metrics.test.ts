@@ -239,7 +239,10 @@ test('the metrics of each service follow from the run file', () => {
   const responses = file.decisions.filter(
     ({ decision }) => decision.type === 'deliver' && decision.to.startsWith('client/'),
   );
-  const measuredMs = (responses.at(-1)?.atUs ?? 0) / 1000;
+  const arrival = file.decisions.find(({ decision }) =>
+    JSON.stringify(decision).includes('REQUEST'),
+  );
+  const measuredMs = ((responses.at(-1)?.atUs ?? 0) - (arrival?.atUs ?? 0)) / 1000;
   expect(services.stock?.load).toMatchObject({
     utilisation: expect.closeTo((7 * calls.length) / measuredMs, 9),
     meanQueueLength: expect.closeTo(queuedMs / measuredMs, 9),

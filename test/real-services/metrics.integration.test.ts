@@ -29,9 +29,12 @@ test('each route has its outcomes and response time, and a 4xx is a rejection', 
   const paths = ['count', 'count', 'slow', 'error', 'hang'];
   const reserve = 'POST http://stock/reserve';
   const system = systemOf(...paths.map((path) => `GET http://web/${path}`), reserve, reserve);
-  let endMs = 0;
-  const listener = { request: ({ atUs }: { readonly atUs: number }) => (endMs = atUs / 1000) };
-  const { metrics } = run(system, { ...options, listener });
+  const timesUs: number[] = [];
+  const { metrics } = run(system, {
+    ...options,
+    listener: { request: ({ startedUs, atUs }) => timesUs.push(startedUs, atUs) },
+  });
+  const loadMs = (Math.max(...timesUs) - Math.min(...timesUs)) / 1000;
   // A handshake and a request are four messages of 1 ms.
   expect(metrics.services?.web).toMatchObject({
     requests: 5,
@@ -49,7 +52,7 @@ test('each route has its outcomes and response time, and a 4xx is a rejection', 
     succeeded: 1,
     rejections: { 422: 1 },
     availability: 1,
-    load: { maxQueueLength: 1, utilisation: expect.closeTo(60 / endMs, 3) },
+    load: { maxQueueLength: 1, utilisation: expect.closeTo(60 / loadMs, 3) },
   });
   expect(metrics.endToEnd).toMatchObject({ succeeded: 4, rejected: 1, failed: 2 });
 });

@@ -51,6 +51,13 @@ test.each<[string, Loops, number]>([
   expect(throughputPerSecond).toBeCloseTo((1000 * returned) / ms, 9);
 });
 
+test('the offered rate of an overload does not depend on how long its backlog lasts', () => {
+  const arrivals = { kind: 'constant', everyMs: 5 } as const;
+  const { operations } = metricsOf({ workload: [{ ...open, arrivals, untilMs: 254.999 }] });
+  expect(operations.offeredPerSecond).toBeCloseTo(200, 2);
+  expect(operations.throughputPerSecond).toBeCloseTo(50, 9);
+});
+
 test('a closed loop that stalls is measured until its end', () => {
   const faults = [{ fault: 'crash', node: 'client', atMs: 290 }] as const;
   const { operations } = metricsOf({ workload: [{ ...closed, untilMs: 1080 }], faults });

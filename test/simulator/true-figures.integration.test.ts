@@ -128,9 +128,10 @@ test.each(systems.map((system, index) => [system.name, system, index] as const))
           atMs: idleMs,
           forMs: 0.001,
         };
+        const early = { ...late, atMs: ((requests[0]?.arrivedUs ?? 0) + 13) / 1000 };
         const untouched = run(system, {
           ...options,
-          faults: [...faults, late],
+          faults: [...faults, early, late],
           horizonMs: idleMs + 1,
         });
         expect(figuresOf(untouched)).toEqual(figuresOf(long));

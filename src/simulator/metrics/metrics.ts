@@ -65,7 +65,7 @@ export interface OperationMetrics {
   readonly unanswered: number;
   /** The period of the rates: from the run's first arrival to the end of the load or the last response, if later. */
   readonly measuredMs: number;
-  /** Arrivals per second. Null for a fixed list of operations or a single one, whose rates say nothing about load. */
+  /** Arrivals per second while the load lasts. Null for a fixed list of operations or a single one, whose rates say nothing about load. */
   readonly offeredPerSecond: number | null;
   /** Returned operations per second. */
   readonly throughputPerSecond: number | null;
@@ -122,7 +122,7 @@ export interface GroupedRequestMetrics extends RequestMetrics {
 export interface LoadMetrics {
   /** The number of workers. */
   readonly capacity: number;
-  /** The means are over this time: until its last request, and the last operation of a client, have ended. */
+  /** The means are over this time, which covers its requests and the arrivals and responses of clients. */
   readonly measuredMs: number;
   readonly meanQueueLength: number | null;
   readonly maxQueueLength: number;

@@ -32,8 +32,8 @@ export class OperationGroup {
     this.#wait.record(us);
   }
 
-  /** `hasLoops`: a workload generated the operations, so their rate is not an accident of a fixed list. */
-  metrics(periodUs: number, hasLoops: boolean): OperationMetrics {
+  /** `loadUs` is the part of the period in which loops generated the operations, or 0 if none did. */
+  metrics(periodUs: number, loadUs: number): OperationMetrics {
     const { arrived, invoked, returned, inTime, degraded, attempts, errors, failed } = this;
     const decidedCount = inTime + failed;
     const perSecond = (count: number): number | null => {
@@ -51,7 +51,7 @@ export class OperationGroup {
       aborted: this.aborted,
       unanswered: this.unanswered,
       measuredMs: periodUs / 1000,
-      offeredPerSecond: hasLoops ? perSecond(arrived) : null,
+      offeredPerSecond: loadUs === 0 ? null : arrived / (loadUs / 1e6),
       throughputPerSecond: perSecond(returned),
       goodputPerSecond: perSecond(inTime - this.abortedInTime),
       latency: this.latency.durations(),

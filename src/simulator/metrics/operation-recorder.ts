@@ -1,6 +1,7 @@
 /** Records the metrics of operations: counts and latencies by type and by client, and availability. */
 import { type Address, nodeOfAddress } from '../../model/machine/effects.ts';
 import { callOf } from '../../model/situation/loops.ts';
+import type { RunListener } from '../options.ts';
 import { Fifo } from '../workload/fifo.ts';
 import { AvailabilityTracker, type OpenOperation } from './availability.ts';
 import type { Histograms } from './durations.ts';
@@ -14,6 +15,7 @@ import {
   type RequestResult,
   resultOfMark,
 } from './requests.ts';
+import type { ServiceRecorder } from './service-recorder.ts';
 
 export class OperationRecorder {
   /** The process that is about to start its oldest queued operation. */
@@ -31,18 +33,21 @@ export class OperationRecorder {
   readonly #started = new Map<string, OpenOperation>();
   /** The calls that will be retried, so that their next failure does not count as their end. */
   readonly #retrying = new Set<string>();
-  readonly #onEnded: ((observation: RequestObservation) => void) | undefined;
+  readonly #services: ServiceRecorder | undefined;
+  readonly #listener: RunListener | undefined;
   #firstArrivalUs: number | undefined;
-  /** The time of the last arrival or response, and when a client last gave up. */
-  #lastActivityUs = 0;
+  #lastArrivalUs = 0;
+  #lastResponseUs = 0;
   #lastAbandonedUs = 0;
 
   constructor(
     answerWithinMs: number,
     histograms: Histograms | undefined,
-    onEnded?: (observation: RequestObservation) => void,
+    services: ServiceRecorder | undefined,
+    listener: RunListener | undefined,
   ) {
-    this.#onEnded = onEnded;
+    this.#services = services;
+    this.#listener = listener;
     this.#histograms = histograms;
     this.#answerWithinMs = answerWithinMs;
     this.#availability = new AvailabilityTracker(Math.round(answerWithinMs * 1000));
@@ -86,7 +91,8 @@ export class OperationRecorder {
     const result = resultOfMark('returned', data);
     this.#report(operation, result, atUs, !inTime);
     const isAborted = isAbort(data);
-    this.#lastActivityUs = atUs;
+    this.#lastResponseUs = atUs;
+    this.#services?.measureAllUntil(atUs);
     if (isAborted) this.#outages.unserved(operation, atUs);
     else this.#outages.succeeded(operation, atUs);
     for (const group of this.#groupsOf(operation)) {
@@ -104,7 +110,8 @@ export class OperationRecorder {
     if (this.#retrying.delete(callOf(data) ?? '')) return;
     const operation = this.#takeStarted(process, data);
     if (operation === undefined) return;
-    this.#lastActivityUs = atUs;
+    this.#lastResponseUs = atUs;
+    this.#services?.measureAllUntil(atUs);
     this.#endUnreturned(operation, atUs, resultOfMark('failed', data));
     for (const group of this.#groupsOf(operation)) group.errors++;
   }
@@ -141,11 +148,13 @@ export class OperationRecorder {
       }
     }
     // A run without further events has seen the rest of its load. One that was stopped has not.
-    const loadUntilUs = Math.min(loadEndUs ?? 0, isOver ? Infinity : atUs);
-    const untilUs = Math.max(this.#lastActivityUs, loadUntilUs);
+    const seenUntilUs = Math.min(loadEndUs ?? 0, isOver ? Infinity : atUs);
+    const loadUntilUs = Math.max(this.#lastArrivalUs, seenUntilUs);
+    const untilUs = Math.max(this.#lastResponseUs, loadUntilUs);
     const fromUs = this.#firstArrivalUs ?? untilUs;
     const hasLoops = loadEndUs !== undefined && this.#total.arrived > 1;
-    const metricsOf = (group: OperationGroup) => group.metrics(untilUs - fromUs, hasLoops);
+    const loadUs = hasLoops ? loadUntilUs - fromUs : 0;
+    const metricsOf = (group: OperationGroup) => group.metrics(untilUs - fromUs, loadUs);
     // The time in which a client still waits is not idle.
     const waitedUs = Math.max(untilUs, open.length > 0 ? atUs : this.#lastAbandonedUs) - fromUs;
     const nowUs = Math.max(atUs, untilUs);
@@ -177,7 +186,8 @@ export class OperationRecorder {
     const operation = this.#availability.addOperation(metricsAddress(process), type, atUs, name);
     for (const group of this.#groupsOf(operation)) group.arrived++;
     this.#firstArrivalUs ??= atUs;
-    this.#lastActivityUs = atUs;
+    this.#lastArrivalUs = atUs;
+    this.#services?.operationArrived(atUs);
     this.#outages.arrived(atUs);
     return operation;
   }
@@ -191,6 +201,7 @@ export class OperationRecorder {
 
   #abandon(operation: OpenOperation, atUs: number): void {
     this.#lastAbandonedUs = atUs;
+    this.#services?.measureAllUntil(atUs);
     this.#endUnreturned(operation, atUs, noResponse);
     for (const group of this.#groupsOf(operation)) group.unanswered++;
   }
@@ -204,7 +215,8 @@ export class OperationRecorder {
   }
 
   #report(operation: OpenOperation, result: RequestResult, atUs: number, isLate: boolean): void {
-    this.#onEnded?.({
+    if (!this.#services && !this.#listener?.request) return;
+    const observation: RequestObservation = {
       service: undefined,
       operation: operation.name,
       caller: nodeOfAddress(operation.client),
@@ -213,7 +225,9 @@ export class OperationRecorder {
       outcome: result.outcome,
       code: result.code,
       isLate,
-    });
+    };
+    this.#services?.operationEnded(observation);
+    this.#listener?.request?.(observation);
   }
 
   #groupsOf({ type, client }: OpenOperation): readonly OperationGroup[] {

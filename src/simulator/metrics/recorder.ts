@@ -72,15 +72,7 @@ export class MetricsRecorder {
     const { meter } = instance.system;
     const services = meter && new ServiceRecorder(meter, instance, options);
     this.#services = services;
-    this.#operations = new OperationRecorder(
-      answerWithinMs,
-      histograms,
-      (services ?? listener?.request) &&
-        ((observation) => {
-          services?.operationEnded(observation);
-          listener?.request?.(observation);
-        }),
-    );
+    this.#operations = new OperationRecorder(answerWithinMs, histograms, services, listener);
     this.#spans = new SpanRecorder(spans, histograms);
     this.#isUp = nodes.map(() => true);
     this.#nodes = nodes.map(() => ({

@@ -33,6 +33,7 @@ export class ServiceRecorder implements MeterOutput {
   readonly #loads = new Map<string, Load>();
   readonly #backlogs = new Map<string, BacklogRecorder>();
   readonly #down = new Set<string>();
+  #hasArrivals = false;
 
   constructor(createMeter: MeterFactory, instance: Instance, options: RecorderOptions) {
     this.#options = options;
@@ -50,9 +51,17 @@ export class ServiceRecorder implements MeterOutput {
     }
   }
 
+  /** The time before the first arrival does not count for a service that has had no work in it. */
+  operationArrived(atUs: number): void {
+    if (!this.#hasArrivals)
+      for (const [name, requests] of this.#services)
+        if (requests.untilUs === 0 && !this.#loads.get(name)?.wasUsed) requests.fromUs = atUs;
+    this.#hasArrivals = true;
+    this.measureAllUntil(atUs);
+  }
+
   operationEnded(observation: RequestObservation): void {
     this.#endToEnd.add(observation);
-    this.#measureAllUntil(observation.atUs);
   }
 
   /** Whether a node is neither down nor paused. */
@@ -99,7 +108,7 @@ export class ServiceRecorder implements MeterOutput {
     loadPeriodUs: number,
   ): Pick<Metrics, 'endToEnd' | 'services'> {
     if (!isOver) for (const startedUs of pendingUs) this.#endToEnd.addPending(startedUs);
-    if (pendingUs.length > 0) this.#measureAllUntil(atUs);
+    if (pendingUs.length > 0) this.measureAllUntil(atUs);
     for (const request of this.meter.openRequests())
       if (this.#isLate(request, atUs) || (isOver && request.isIdle !== true))
         this.ended(request, noResponse.outcome, noResponse.code, atUs);
@@ -111,7 +120,7 @@ export class ServiceRecorder implements MeterOutput {
       const backlog = this.#backlogs.get(name)?.metrics(atUs);
       // Messages that are left are open work, as pending requests are.
       if (backlog !== undefined && backlog.left > 0) this.#measureUntil(name, atUs);
-      const load = this.#loads.get(name)?.metrics() ?? null;
+      const load = this.#loads.get(name)?.metrics(requests.fromUs) ?? null;
       return [name, { ...requests.metrics(), load, ...(backlog && { backlog }) }];
     });
     return {
@@ -120,7 +129,7 @@ export class ServiceRecorder implements MeterOutput {
     };
   }
 
-  #measureAllUntil(atUs: number): void {
+  measureAllUntil(atUs: number): void {
     for (const service of this.#services.keys()) this.#measureUntil(service, atUs);
   }
 
@@ -141,6 +150,7 @@ const maxOperations = 100;
 
 /** The requests of one scope, in total and by operation. */
 class Requests {
+  fromUs = 0;
   untilUs = 0;
   #pending = 0;
   #pendingSinceUs = Infinity;
@@ -173,7 +183,7 @@ class Requests {
     this.#pendingSinceUs = Math.min(this.#pendingSinceUs, startedUs);
   }
 
-  metrics(periodUs = this.untilUs): GroupedRequestMetrics {
+  metrics(periodUs = this.untilUs - this.fromUs): GroupedRequestMetrics {
     const operations = [...this.#operations].map(([name, one]) => [name, one.metrics(periodUs)]);
     return {
       ...this.#total.metrics(periodUs),
@@ -189,6 +199,7 @@ class Load {
   readonly capacity: number;
   queued = 0;
   busy = 0;
+  wasUsed = false;
   #sinceUs = 0;
   #queuedUs = 0;
   #busyUs = 0;
@@ -206,6 +217,7 @@ class Load {
     this.#sinceUs = atUs;
     this.queued = queued;
     this.busy = busy;
+    this.wasUsed ||= queued + busy > 0;
   }
 
   measureUntil(atUs: number): void {
@@ -213,12 +225,12 @@ class Load {
     this.#measured = { atUs, queuedUs: this.#queuedUs, busyUs: this.#busyUs };
   }
 
-  metrics(): LoadMetrics {
+  metrics(fromUs: number): LoadMetrics {
     const { atUs, queuedUs, busyUs } = this.#measured;
-    const mean = (us: number) => (atUs === 0 ? null : us / atUs);
+    const mean = (us: number) => (atUs === fromUs ? null : us / (atUs - fromUs));
     return {
       capacity: this.capacity,
-      measuredMs: atUs / 1000,
+      measuredMs: (atUs - fromUs) / 1000,
       meanQueueLength: mean(queuedUs),
       maxQueueLength: this.#maxQueued,
       meanBusy: mean(busyUs),
