@@ -73,7 +73,10 @@ export function situationOf(
 }
 
 /** If the caller gives either `operations` or `workload`, those of the scenario are both ignored. */
-const workloadOf = (scenario: Scenario | undefined, { operations, workload }: WorkloadOptions) =>
+export const workloadOf = (
+  scenario: Scenario | undefined,
+  { operations, workload }: WorkloadOptions,
+) =>
   operations === undefined && workload === undefined
     ? { operations: scenario?.operations, workload: scenario?.workload }
     : { operations, workload };

@@ -14,8 +14,10 @@ import {
 import { fuzz } from '../../src/fuzzing/fuzz.ts';
 import { type AnySystem, constant, type RunOptions, run, verify } from '../../src/index.ts';
 import type { Loops } from '../../src/model/situation/loops.ts';
+import { resolvePreset } from '../../src/simulator/aiming/resolve-preset.ts';
 import { replay } from '../../src/simulator/replay/replay.ts';
 import { runFileOf } from '../../src/simulator/replay/run-file.ts';
+import { planSweep } from '../../src/statistics/sweep/plan.ts';
 
 const services = {
   log: service({
@@ -130,6 +132,31 @@ describe('a handler', () => {
     const outcomeOf = (workload: Loops) => run(system, { seed: 1, workload }).outcome;
     expect(outcomeOf(load('slow', 10, 60))).toBe('recovered');
     expect(outcomeOf(load('nested', 10, 1))).toBe('stuck');
+  });
+
+  test('has the same rate and utilisation whatever the idle time around its load', () => {
+    const apiOf = (fromMs: number, options = {}) => {
+      const workload = load('api', 200, 5, { fromMs });
+      const times = { latency: constant(1), forceLatency: constant(0) };
+      return run(shop(), { seed: 1, workload, ...times, ...options }).metrics.services?.api;
+    };
+    expect(apiOf(5000)?.load?.utilisation).toBeCloseTo(500 / 902, 9);
+    expect(apiOf(5000)).toEqual(apiOf(0));
+    const faults = [{ fault: 'crash', node: 'api', atMs: 550 }];
+    expect(apiOf(0, { faults, horizonMs: 9000 })).toEqual(apiOf(0, { faults, horizonMs: 3000 }));
+  });
+
+  test('can be named by an end-to-end objective of a sweep', () => {
+    const objectives = [['endToEnd.api.availability', { atLeast: 0.5 }]] as const;
+    const request = { vary: {}, objectives, scenario: undefined, runs: 2 };
+    expect(() => planSweep(shop(), request)).toThrow('no operation "api"');
+    for (const given of [{ scenario: 'busy' }, { workload: load('api', 50, 3) }])
+      expect(planSweep(shop(), { ...request, ...given }).settings).toHaveLength(1);
+  });
+
+  test('has its client on one side of the partition of a preset', () => {
+    const { faults } = resolvePreset(shop(), 'halves', { seed: 1, workload: load('api', 50, 3) });
+    expect(Object(faults[0]).nodes.toSorted()).toEqual(['api', 'client', 'log', 'report']);
   });
 
   test('gets the drawn fields of its input, and can reject it', () => {

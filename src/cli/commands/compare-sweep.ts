@@ -104,7 +104,12 @@ async function jobOf(subject: NamedSystem, flags: SweepArguments, io: Io): Promi
   const system = requireMachines(subject);
   try {
     const { answerWithinMs, unsplit, ...request } = sweepChoice(system, flags);
-    const plan = planSweep(system, request);
+    const { parameters: _, ...given } = await optionsOf(
+      { ...flags, seed, runs: request.runs, crashes: [] },
+      io,
+    );
+    const { operations, workload } = given;
+    const plan = planSweep(system, { ...request, operations, workload });
     for (const note of listNotes(flags, unsplit)) io.err(wrapText(note, io.width));
     if (Object.keys(plan.vary).length === 0 && !hasObjectives(plan))
       throw new UserError(
@@ -112,10 +117,6 @@ async function jobOf(subject: NamedSystem, flags: SweepArguments, io: Io): Promi
         'invalid-usage',
       );
     const scenario = scenarioOf(system, request.scenario)?.name;
-    const { parameters: _, ...given } = await optionsOf(
-      { ...flags, seed, runs: plan.runs, crashes: [] },
-      io,
-    );
     const options = {
       ...given,
       ...(scenario !== undefined && { scenario }),

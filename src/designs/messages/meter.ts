@@ -85,9 +85,11 @@ export class DesignMeter implements Meter {
   }
 
   operationsOf(name: string): readonly string[] {
-    const { services, processes } = this.#parts;
+    const { services, processes, targets } = this.#parts;
     if (name === endToEnd)
-      return Object.keys(processes).filter((id) => processes[id]?.kind === 'workflow');
+      return Object.keys(processes).filter(
+        (id) => processes[id]?.kind === 'workflow' || targets.includes(id),
+      );
     return (
       services[name]?.operations ?? (Object.hasOwn(this.capacities, name) ? [handlerOperation] : [])
     );

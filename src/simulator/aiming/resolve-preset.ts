@@ -11,8 +11,8 @@ import { type PresetSettings, presetSchedule, presetSettings } from '../faults/p
 import { createStreams } from '../kernel/random.ts';
 import { toMicroseconds } from '../kernel/sampling.ts';
 import type { RunOptions } from '../options.ts';
-import { prepareSystem } from '../prepared.ts';
-import { scenarioOf } from '../run-settings.ts';
+import { preparedFor, prepareSystem } from '../prepared.ts';
+import { scenarioOf, workloadOf } from '../run-settings.ts';
 import { type Rehearsal, rehearse, type WorkEvent } from './rehearsal.ts';
 import { clientsOf, drawTarget, isDuring, type Target } from './target.ts';
 
@@ -32,7 +32,8 @@ export function resolvePreset(
 ): PresetSettings & { readonly faults: Schedule } {
   const { seed } = options;
   const scenario = scenarioOf(system, options.scenario)?.scenario;
-  const prepared = prepareSystem(system, { ...scenario?.parameters, ...options.parameters });
+  const declared = prepareSystem(system, { ...scenario?.parameters, ...options.parameters });
+  const prepared = preparedFor(declared, workloadOf(scenario, options));
   const { instance } = prepared;
   let faults = presetSchedule(instance, name, seed);
   // Each of its faults is optional, so it can draw none.

@@ -1,7 +1,9 @@
 /** Plans a sweep: its settings, objectives and rounds. Everything that can be validated without a run is validated here. */
+
 import { UserError } from '../../model/data/errors.ts';
 import { formatValue } from '../../model/data/fields.ts';
 import type { ParameterValue } from '../../model/data/parameters.ts';
+import type { WorkloadOptions } from '../../model/situation/workload.ts';
 import type { Instance } from '../../model/system/instance.ts';
 import type { Objective } from '../../model/system/sweep.ts';
 import type { AnySystem } from '../../model/system/system.ts';
@@ -22,7 +24,7 @@ export interface SweepPlan extends Objectives {
   readonly runs: number;
 }
 
-export interface SweepRequest {
+export interface SweepRequest extends WorkloadOptions {
   /** A value may be text from the command line. */
   readonly vary: Readonly<Record<string, readonly unknown[]>>;
   readonly objectives: readonly (readonly [name: string, objective: Objective])[];
@@ -36,7 +38,7 @@ const maxTotalRuns = 1_000_000;
 
 /** Throws a {@link UserError} for an invalid value or objective, and for a sweep that is too large. */
 export function planSweep(system: AnySystem, request: SweepRequest): SweepPlan {
-  const { scenario, runs } = request;
+  const { scenario, runs, operations, workload } = request;
   const lists = Object.entries(request.vary);
   const count = lists.reduce((product, [, values]) => product * values.length, 1);
   if (count > maxSettings)
@@ -58,6 +60,8 @@ export function planSweep(system: AnySystem, request: SweepRequest): SweepPlan {
   const settings = combinations.map((parameters): Setting => {
     const { instance } = situationOf(system, {
       parameters,
+      operations,
+      workload,
       ...(scenario !== undefined && { scenario }),
     });
     instances.push(instance);
