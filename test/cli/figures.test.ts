@@ -55,3 +55,11 @@ test('the summary of runs with load and ten faults fits 24 lines', async () => {
   expect(text).toMatch(/^latency.*^outage.*^goodput.*^cost.*Verdict/ms);
   expect(text.trimEnd().split('\n').length).toBeLessThanOrEqual(24);
 });
+
+test('a sweep with added faults does not repeat that its scenario has none', async () => {
+  const line =
+    'compare two-phase-commit --set participants=2,3 --faults delay --objective availability>=1% --runs 5 --workers 1 --out sweep';
+  const { out } = await counterpoint(splitArguments(line), { cwd: folder.path, width: 200 });
+  expect(out).toMatch(/with the faults delay\.\n/);
+  expect(out).toMatch(/of the\s+requests\s+abort/);
+});

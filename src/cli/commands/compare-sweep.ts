@@ -156,10 +156,12 @@ function contextOf(
     ...(flags.workload === undefined ? [] : [`, with the workload ${flags.workload}`]),
     ...(flags.faults === undefined ? [] : [`, with the faults ${flags.faults}`]),
   ];
+  // The description of a scenario is about its own faults and load.
+  const described =
+    (flags.faults ?? flags.workload) === undefined ? scenarioOf(system, scenario) : undefined;
   return {
     system: typed,
-    description:
-      `${situation.join('')}. ${scenarioOf(system, scenario)?.scenario.description ?? ''}`.trim(),
+    description: `${situation.join('')}. ${described?.scenario.description ?? ''}`.trim(),
     answerWithinMs: options.answerWithinMs ?? defaultSettings.answerWithinMs,
     hasProperties: system.properties.some(({ kind }) => kind !== 'reachable'),
     // The threads and the parts do not change the result, so the command omits them.

@@ -18,17 +18,17 @@ export function hiddenCosts(result: SweepResult, countsRejections: boolean) {
     if (worst === undefined || shareOf(worst) <= usual || isBounded) return [];
     const setting =
       worst === winner ? 'the best setting' : settingText(worst.parameters, variedNames(result));
-    const text = `With ${setting}, ${estimateText(name, worst)} of the responses ${what}, and count as available. To limit them, add a bound on ${name}.`;
+    const text = `With ${setting}, ${estimateText(name, worst)} of the requests ${what}, and count as available. To limit them, add a bound on ${name}.`;
     return [{ label, tone: 'unknown' as const, text }];
   };
   const rejections = 'endToEnd.rejectionRate';
   // What every setting rejects is due to the workload.
   const fewest = Math.min(...result.settings.map(({ metrics }) => metrics[rejections]?.high ?? 1));
   return [
-    ...warn('Degraded', 'degradedRate', 0, 'come from a fallback or a caught failure'),
-    ...warn('Aborts', 'abortRate', 0, 'are aborts'),
+    ...warn('Degraded', 'degradedRate', 0, 'get a response from a fallback or a caught failure'),
+    ...warn('Aborts', 'abortRate', 0, 'abort'),
     ...(countsRejections
       ? []
-      : warn('Rejections', rejections, fewest, 'are rejections, more than with another setting')),
+      : warn('Rejections', rejections, fewest, 'are rejected, more than with another setting')),
   ];
 }
