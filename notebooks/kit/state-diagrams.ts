@@ -23,6 +23,7 @@ export async function withStateDiagrams(markdown: string): Promise<string> {
 interface Draft extends ChartState {
   readonly children: Draft[];
   initial?: string;
+  isParallel?: boolean;
 }
 
 /** The id of a nested state is its parent's id, an underscore, and its name. */
@@ -41,15 +42,32 @@ export function parseStateDiagram(source: string): Chart {
   const ways: ChartWay[] = [];
   const open = [root];
   for (const line of source.split('\n').map((text) => text.trim())) {
-    const [, compound] = /^state (\S+) \{$/.exec(line) ?? [];
+    const [, name, id, opens] = /^state (?:"(.+)" as )?(\S+)( \{)?$/.exec(line) ?? [];
     const [, from, to, label] = /^(\S+) --> ([^\s:]+)(?:: (.*))?$/.exec(line) ?? [];
-    if (compound !== undefined) open.push(stateOf(compound));
+    if (id !== undefined) {
+      Object.assign(stateOf(id), name && { name }, name === 'any state' && { kind: 'any' });
+      if (opens) open.push(stateOf(id));
+    } else if (line === '--') (open.at(-1) ?? root).isParallel = true;
     else if (line === '}') open.pop();
     else if (from === undefined || to === undefined)
       throw new Error(`the site cannot draw this line of a state diagram: ${line}`);
     else if (from === '[*]') (open.at(-1) ?? root).initial = stateOf(to).id;
-    else ways.push({ from: stateOf(from).id, to: stateOf(to).id, ...(label && { label }) });
+    else
+      ways.push({
+        from: stateOf(from).id,
+        to: stateOf(to).id,
+        ...(label && { label: label.replaceAll('<br>', '\n') }),
+      });
   }
-  const title = `A statechart with the states ${root.children.map(({ name }) => name).join(', ')}`;
-  return { title, states: root.children, ways, ...(root.initial && { initial: root.initial }) };
+  const title = `A statechart with the states ${root.children
+    .filter(({ kind }) => kind !== 'any')
+    .map(({ name }) => name)
+    .join(', ')}`;
+  return {
+    title,
+    states: root.children,
+    ways,
+    isMachine: true,
+    ...(root.initial && { initial: root.initial }),
+  };
 }

@@ -44,19 +44,20 @@ function pathsOf(value: StateValue | undefined, path: string): readonly string[]
  */
 function simplifyChart({ states, ways, ...chart }: Chart): Chart {
   const isCancelled = (id: string): boolean => id.endsWith('.cancelled');
+  const kept = ways.filter(({ to }) => !isCancelled(to));
   const simplifyRoot = ({ note: _, children = [], ...state }: ChartState): ChartState => ({
     ...state,
-    children: children.filter(({ id }) => !isCancelled(id)),
+    children: children.filter(({ id, kind }) =>
+      kind === 'any' ? kept.some(({ from }) => from === id) : !isCancelled(id),
+    ),
   });
   return {
     ...chart,
     states: states.map(simplifyRoot),
-    ways: ways
-      .filter(({ to }) => !isCancelled(to))
-      .map((transition) => ({
-        ...transition,
-        label: (transition.label ?? '').replace(' [isItsAnswer]', ''),
-      })),
+    ways: kept.map((transition) => ({
+      ...transition,
+      label: (transition.label ?? '').replaceAll(' [isItsAnswer]', ''),
+    })),
   };
 }
 

@@ -1,34 +1,37 @@
 // State diagrams of machines as Mermaid text, which hosting sites render. They are drawn from XState's resolved
 // machine, so they always match the code.
-import { type AnyStateMachine, type AnyStateNode, type AnyTransitionDefinition, not } from 'xstate';
+import type { AnyStateMachine, AnyStateNode } from 'xstate';
+import { transitionsOf } from '../../src/reports/diagrams/machine-arrows.ts';
+import { machineChart } from '../../src/reports/diagrams/machine-chart.ts';
+import type { ChartState } from '../../src/reports/diagrams/statechart.ts';
+import { triggerOf } from '../../src/reports/diagrams/transition-labels.ts';
 import { markdownTable } from './generated.ts';
 
-/** A Mermaid diagram of the states and of the transitions that have a target. */
+/** The machine's statechart in Mermaid. States are declared first, since Mermaid puts each where it first appears. */
 export function stateDiagram(machine: AnyStateMachine): string {
-  const lines = ['```mermaid', 'stateDiagram-v2'];
-  const visit = (node: AnyStateNode, indent: string): void => {
-    const initial = node.initial?.target[0];
-    if (initial !== undefined) lines.push(`${indent}[*] --> ${nameOf(initial)}`);
-    for (const child of Object.values(node.states)) {
-      if (Object.keys(child.states).length > 0) {
-        lines.push(`${indent}state ${nameOf(child)} {`);
-        visit(child, `${indent}  `);
-        lines.push(`${indent}}`);
-      }
-    }
-    for (const child of Object.values(node.states))
-      for (const transition of transitionsOf(child)) {
-        const [target] = transition.target ?? [];
-        if (target === undefined) continue;
-        const label = [causeOf(transition), guardOf(transition)].filter((part) => part !== '');
-        lines.push(
-          `${indent}${nameOf(child)} --> ${nameOf(target)}${labelSuffix(label.join(' '))}`,
-        );
-      }
+  const { states, ways } = machineChart('', [machine]);
+  const names = new Map<string, string>();
+  const declare = (
+    { children = [], initial, isParallel }: ChartState,
+    prefix: string,
+  ): string[] => {
+    const lines = children.flatMap((child, index) => {
+      const name = prefix + child.name.replace(/\W/g, '');
+      names.set(child.id, name);
+      const head = name === child.name ? `state ${name}` : `state "${child.name}" as ${name}`;
+      const divider = isParallel && prefix !== '' && index > 0 ? ['--'] : [];
+      if (child.children === undefined) return [...divider, ...(name === child.name ? [] : [head])];
+      return [...divider, `${head} {`, ...declare(child, `${name}_`), '}'];
+    });
+    if (initial !== undefined) lines.push(`[*] --> ${names.get(initial)}`);
+    return lines.map((line) => `  ${line}`);
   };
-  visit(machine.root as AnyStateNode, '  ');
-  lines.push('```', '');
-  return lines.join('\n');
+  const declarations = states.flatMap((root) => declare(root, ''));
+  const arrows = ways.map(
+    ({ from, to, label }) =>
+      `  ${names.get(from)} --> ${names.get(to)}${label ? `: ${label.replaceAll('\n', '<br>')}` : ''}`,
+  );
+  return ['```mermaid', 'stateDiagram-v2', ...declarations, ...arrows, '```', ''].join('\n');
 }
 
 /** A table of all transitions, including targetless ones, with the names of their guards and actions. */
@@ -37,10 +40,11 @@ export function transitionTable(machine: AnyStateMachine): string {
   const visit = (node: AnyStateNode): void => {
     for (const transition of transitionsOf(node)) {
       const [target] = transition.target ?? [];
+      const { event, conjuncts } = triggerOf(transition);
       rows.push([
         pathOf(node),
-        causeOf(transition) || 'at once',
-        guardOf(transition).replace(/^\[(.*)\]$/, '$1'),
+        event || 'at once',
+        conjuncts.join(' and '),
         target === undefined ? '' : pathOf(target),
         [...transition.actions, ...entriesOf(target)].map(actionName).filter(Boolean).join(', '),
       ]);
@@ -56,39 +60,6 @@ function entriesOf(node: AnyStateNode | undefined): readonly unknown[] {
   return node === undefined ? [] : [...node.entry, ...entriesOf(node.initial?.target[0])];
 }
 
-function transitionsOf(node: AnyStateNode): readonly AnyTransitionDefinition[] {
-  return [...(node.always ?? []), ...[...node.transitions.values()].flat()];
-}
-
-function causeOf({ eventType }: AnyTransitionDefinition): string {
-  const [, delay] = /^xstate\.after\.([^.]+)\./.exec(eventType) ?? [];
-  return delay === undefined ? eventType : `after ${delay}`;
-}
-
-/** The guard's label, such as `[isFirstVote and isYes]`; empty if there is no guard. */
-function guardOf({ guard }: AnyTransitionDefinition): string {
-  if (guard === undefined) return '';
-  return `[${guardName(guard)}]`;
-}
-
-function guardName(guard: unknown): string {
-  if (typeof guard === 'string') return guard;
-  const { type, guards } = guard as {
-    readonly type?: string;
-    readonly guards?: readonly unknown[];
-  };
-  if (isNegation(guard)) return `not ${guards?.map(guardName)}`;
-  if (guards !== undefined) return guards.map(guardName).join(' and ');
-  return type ?? 'a condition';
-}
-
-/** XState identifies its guard combinators by their `check` function. */
-function isNegation(guard: unknown): boolean {
-  const checkOf = (candidate: unknown): unknown =>
-    (candidate as { readonly check?: unknown }).check;
-  return checkOf(guard) !== undefined && checkOf(guard) === checkOf(not('any'));
-}
-
 function actionName(action: unknown): string {
   const name = typeof action === 'string' ? action : (action as { readonly type?: string }).type;
   // Omit XState's built-in actions, which start and stop timers. The column "on" already shows the timers.
@@ -97,12 +68,4 @@ function actionName(action: unknown): string {
 
 function pathOf({ path }: AnyStateNode): string {
   return path.join('.');
-}
-
-function nameOf(node: AnyStateNode): string {
-  return node.path.join('_');
-}
-
-function labelSuffix(label: string): string {
-  return label === '' ? '' : `: ${label}`;
 }

@@ -22,13 +22,13 @@ test('a diagram keeps its nesting, initial states and labels', () => {
   expect(parseStateDiagram(diagram.split('\n').slice(2, -2).join('\n'))).toMatchObject({
     initial: 'open',
     states: [
-      { name: 'open', children: [] },
       { initial: 'closed_unlocked', children: [{ name: 'unlocked' }, { name: 'locked' }] },
+      { name: 'open', children: [] },
     ],
     ways: [
+      { from: 'open', to: 'closed', label: 'CLOSE' },
       { from: 'closed_unlocked', to: 'closed_locked', label: 'after 100' },
       { from: 'closed_locked', to: 'open', label: 'KEY' },
-      { from: 'open', to: 'closed', label: 'CLOSE' },
     ],
   });
 });

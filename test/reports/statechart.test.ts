@@ -22,11 +22,22 @@ test('every state and every transition is drawn, reproducibly', async () => {
   const chart = machineChart('a door', [machine], ['door.open']);
   const svg = await statechart(chart);
   expect(await statechart(chart)).toBe(svg);
-  for (const text of ['door', 'closed', 'open', 'ajar', 'OPEN', 'CLOSE', 'after 100', 'KNOCK'])
+  for (const text of ['door', 'closed', 'open', 'ajar', 'OPEN', 'CLOSE, after 100', 'KNOCK'])
     expect(svg).toContain(`>${text}<`);
   // Two initial-state dots, and one thick border for the highlighted state.
   expect(svg.match(/<circle/g)).toHaveLength(2);
   expect(svg.match(/stroke-width="3"/g)).toHaveLength(1);
+});
+
+test('a long guard is written once, in a footnote', async () => {
+  const guard = 'isWithinOpeningHoursAndNobodyStandsInTheWay';
+  const gate = createMachine({
+    initial: 'a',
+    on: { OPEN: { guard, target: '.b' } },
+    states: { a: {}, b: {} },
+  });
+  const svg = await statechart(machineChart('', [gate]));
+  expect(svg.match(/[^>]*\[1\][^<]*/g)).toEqual(['OPEN [1]', 'OPEN [1]', `[1] ${guard}`]);
 });
 
 test('a hostile name stays text, and nothing is loaded', async () => {

@@ -75,7 +75,7 @@ interface BuiltInGuard {
 
 const checkFunctionOf = (guard: unknown) => (guard as BuiltInGuard).check;
 /** XState's combinators are recognised by their `check` function. */
-const combinatorChecks = {
+export const combinatorChecks = {
   and: checkFunctionOf(and([])),
   or: checkFunctionOf(or([])),
   not: checkFunctionOf(not(() => true)),

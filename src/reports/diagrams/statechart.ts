@@ -2,6 +2,7 @@
 import ELK, { type ElkNode } from 'elkjs/lib/elk.bundled.js';
 import { element, escapeHtml, textWidth } from '../page/markup.ts';
 import { colour, paletteCss } from '../page/palette.ts';
+import { shortLabels } from './short-labels.ts';
 
 export interface ChartState {
   /** Unique in the chart. */
@@ -14,6 +15,8 @@ export interface ChartState {
   readonly initial?: string;
   /** Whether this is a parallel state, whose children are all active at once. */
   readonly isParallel?: boolean;
+  /** A final state has a double border. `any` stands for each of its siblings, as the source of shared transitions. */
+  readonly kind?: 'final' | 'any';
 }
 
 export interface ChartWay {
@@ -34,6 +37,8 @@ export interface Chart {
   readonly marked?: readonly string[];
   /** Puts each label on its arrow. Beside it, a wide label is as near to the next arrow. */
   readonly hasInlineLabels?: boolean;
+  /** Reads labels as `EVENT [guard]`, moves long guards to footnotes, and lays states out from the initial one. */
+  readonly isMachine?: boolean;
 }
 
 // The type declarations of `elkjs` describe its default export as a module, although it is a constructor.
@@ -44,17 +49,31 @@ const smallFontSize = 11;
 
 /** Lays out a statechart and renders it as SVG. The same chart always gives the same SVG. */
 export async function statechart(chart: Chart): Promise<string> {
-  const graph = graphOf(chart);
-  const laidOut = await new Layout().layout(graph);
-  return drawChart(chart, laidOut);
+  const ways = mergeTransitions(chart.ways);
+  const short = chart.isMachine ? shortLabels(ways.map(({ label = '' }) => label)) : undefined;
+  const drawn = {
+    ...(short && { hasInlineLabels: true }),
+    ...chart,
+    ways: ways.map((way, index) => ({ ...way, label: short?.labels[index] ?? way.label ?? '' })),
+  };
+  return drawChart(drawn, await new Layout().layout(graphOf(drawn)), short?.footnotes ?? []);
 }
 
-function graphOf({ states, ways, initial, hasInlineLabels }: Chart): ElkNode {
+/** ELK does not pass these on to nested states. */
+const machineLayout = (arrows: number) => ({
+  'elk.layered.cycleBreaking.strategy': 'DEPTH_FIRST',
+  // Network simplex gives the narrower chart, but is slow on a large one.
+  'elk.layered.nodePlacement.strategy': arrows > 40 ? 'BRANDES_KOEPF' : 'NETWORK_SIMPLEX',
+  'elk.layered.spacing.nodeNodeBetweenLayers': '14',
+});
+
+function graphOf({ states, ways, initial, hasInlineLabels, isMachine }: Chart): ElkNode {
+  const layout = isMachine ? machineLayout(ways.length) : {};
   const placement = hasInlineLabels && { layoutOptions: { 'elk.edgeLabels.inline': 'true' } };
   const starts = initialsOf(states, initial);
   const edges = [
     ...starts.map(({ id, to }) => ({ id: `e ${id}`, sources: [id], targets: [to] })),
-    ...mergeTransitions(ways).map(({ from, to, label = '' }, index) => {
+    ...ways.map(({ from, to, label = '' }, index) => {
       const lines = label.split('\n');
       const width = Math.max(...lines.map((line) => textWidth(line, smallFontSize))) + 8;
       const labels =
@@ -74,10 +93,11 @@ function graphOf({ states, ways, initial, hasInlineLabels }: Chart): ElkNode {
       'elk.json.edgeCoords': 'ROOT',
       'elk.json.shapeCoords': 'ROOT',
       'elk.randomSeed': '1',
+      ...layout,
     },
     children: [
       ...starts.filter(({ parent }) => parent === undefined).map(initialDot),
-      ...states.map((state) => nodeOf(state, starts)),
+      ...states.map((state) => nodeOf(state, starts, layout)),
     ],
     edges,
   };
@@ -109,15 +129,16 @@ const initialDot = ({ id }: Start): ElkNode => ({
   layoutOptions: { 'elk.layered.layering.layerConstraint': 'FIRST' },
 });
 
-function nodeOf(state: ChartState, starts: readonly Start[]): ElkNode {
+function nodeOf(state: ChartState, starts: readonly Start[], layout: object): ElkNode {
   const { id, name, note = '', children = [] } = state;
   const width = Math.max(70, textWidth(name, fontSize) + 24, textWidth(note, smallFontSize) + 24);
   if (children.length === 0) return { id, width, height: note === '' ? 34 : 48 };
   const initialDots = starts.filter(({ parent }) => parent === id).map(initialDot);
   return {
     id,
-    children: [...initialDots, ...children.map((child) => nodeOf(child, starts))],
+    children: [...initialDots, ...children.map((child) => nodeOf(child, starts, layout))],
     layoutOptions: {
+      ...layout,
       'elk.padding': `[top=${note === '' ? 38 : 52},left=16,bottom=16,right=16]`,
       'elk.nodeSize.constraints': 'MINIMUM_SIZE',
       // ELK lays a compound node out from left to right and then turns it, so width and height are swapped.
@@ -140,7 +161,7 @@ function mergeTransitions(transitions: readonly ChartWay[]): readonly ChartWay[]
   return [...byEnds.values()];
 }
 
-function drawChart(chart: Chart, root: ElkNode): string {
+function drawChart(chart: Chart, root: ElkNode, footnotes: readonly string[]): string {
   const marked = new Set(chart.marked ?? []);
   const states = new Map<string, ChartState>();
   const indexState = (state: ChartState): void => {
@@ -148,7 +169,6 @@ function drawChart(chart: Chart, root: ElkNode): string {
     for (const child of state.children ?? []) indexState(child);
   };
   for (const state of chart.states) indexState(state);
-  const transitions = mergeTransitions(chart.ways);
   const boxes: string[] = [];
   const lines: string[] = [];
   const labels: string[] = [];
@@ -160,7 +180,7 @@ function drawChart(chart: Chart, root: ElkNode): string {
       boxes.push(element('circle', { cx: x + 6, cy: y + 6, r: 5, fill: colour('ink') }));
     for (const child of children) visit(child);
     for (const edge of edges) {
-      const transition = transitions[Number(/^transition (\d+)$/.exec(edge.id)?.[1] ?? -1)];
+      const transition = chart.ways[Number(/^transition (\d+)$/.exec(edge.id)?.[1] ?? -1)];
       for (const { startPoint, bendPoints = [], endPoint } of edge.sections ?? []) {
         const points = [startPoint, ...bendPoints, endPoint].map(
           (point) => `${point.x} ${point.y}`,
@@ -195,7 +215,14 @@ function drawChart(chart: Chart, root: ElkNode): string {
     }
   };
   visit(root);
-  const [width, height] = [Math.ceil(root.width ?? 0), Math.ceil(root.height ?? 0)];
+  const bottom = Math.ceil(root.height ?? 0);
+  for (const [index, text] of footnotes.entries()) {
+    const style = { 'font-size': smallFontSize, fill: colour('blue') };
+    labels.push(element('text', { x: 12, y: bottom + 8 + 15 * index, ...style }, escapeHtml(text)));
+  }
+  const widths = footnotes.map((text) => textWidth(text, smallFontSize) + 24);
+  const width = Math.ceil(Math.max(root.width ?? 0, ...widths));
+  const height = bottom + 15 * footnotes.length;
   const arrow = `<defs><marker id="arrow" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="7" markerHeight="7" orient="auto-start-reverse"><path d="M0 0L8 4L0 8z" fill="${colour('faint')}"/></marker></defs>`;
   return element(
     'svg',
@@ -221,18 +248,18 @@ interface Area {
 }
 
 function stateBox(state: ChartState, area: Area, isMarked: boolean): string {
-  const { name, note, children = [], isParallel = false } = state;
-  const { x, y, width } = area;
+  const { name, note, children = [], isParallel = false, kind } = state;
+  const { x, y, width, height } = area;
   const isCompound = children.length > 0;
   const textAnchor = isCompound ? { x: x + 12 } : { x: x + width / 2, 'text-anchor': 'middle' };
   const rect = element('rect', {
     ...area,
     'data-state': state.id,
-    rx: 8,
+    rx: kind === 'any' ? height / 2 : 8,
     fill: colour(isMarked ? 'band' : 'paper'),
     stroke: colour(isMarked ? 'amber' : 'slate'),
     'stroke-width': isMarked ? 3 : 1.3,
-    'stroke-dasharray': isParallel ? '6 4' : undefined,
+    'stroke-dasharray': isParallel ? '6 4' : kind === 'any' ? '1 3' : undefined,
   });
   const text = (content: string, top: number, size: number, fill: 'ink' | 'faint'): string =>
     element(
@@ -240,8 +267,10 @@ function stateBox(state: ChartState, area: Area, isMarked: boolean): string {
       { ...textAnchor, y: y + top, 'font-size': size, fill: colour(fill) },
       escapeHtml(content),
     );
+  const inner = { x: x + 3, y: y + 3, width: width - 6, height: height - 6, rx: 5 };
   return [
     rect,
+    kind === 'final' ? element('rect', { ...inner, fill: 'none', stroke: colour('slate') }) : '',
     text(name, 21, fontSize, 'ink'),
     note === undefined ? '' : text(note, 37, smallFontSize, 'faint'),
   ].join('');
