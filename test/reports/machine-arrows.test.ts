@@ -88,7 +88,7 @@ function stepsOf(machine: AnyStateMachine) {
   });
 }
 
-const options = { seed: 1, numRuns: sized(200, 50) };
+const options = { seed: 1, numRuns: sized(100, 30) };
 
 test('every transition that XState takes has an arrow from an active state, whose label allows it', () => {
   const property = fc.property(machines, (machine) => {

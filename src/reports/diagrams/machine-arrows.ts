@@ -69,7 +69,9 @@ function passesOn(node: AnyStateNode, event: string): boolean {
   if (type === 'history' || (type === 'final' && parent?.parent === undefined)) return false;
   const isTransient =
     always.some(isUnguarded) &&
-    always.every(({ target }) => target?.some((to) => to !== node && to.parent === parent));
+    always.every(({ target }) =>
+      target?.some((to) => to !== node && !isInside(to, node) && !isInside(node, to)),
+    );
   if (isTransient || candidatesOf(node, event).some(isUnguarded)) return false;
   const children = childrenOf(node).filter((child) => child.type !== 'history');
   // Each region looks for eventless transitions on its own, but one region that takes an event hides it.
