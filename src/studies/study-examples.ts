@@ -70,7 +70,12 @@ export const studyExamples: Readonly<Record<string, Example>> = {
     text: 'a partition causes split brain under three-phase commit',
   },
   incidents: retriesInAnOutage,
-  alerts: retriesInAnOutage,
+  alerts: {
+    system: incidentSystem,
+    // The shop of this study has only a timeout.
+    options: { ...retriesInAnOutage.options, parameters: { policy: 'timeout' } },
+    text: 'requests time out during a short outage, which gives the failures that a rule counts',
+  },
   resilience: retriesInAnOutage,
 };
 

@@ -56,6 +56,8 @@ test.each([
   ['orders', 'holds', { refused: 1, undone: 2 }],
   ['orchestrators', 'violated', { 'took-over': 2 }],
   ['incidents', 'holds', { opened: 1, closed: 1 }],
+  // Four of the seven requests arrive during the outage.
+  ['alerts', 'holds', { failed: 4, returned: 3 }],
 ])('the example of %s shows what its link says', (study, verdict, marks) => {
   const { system, options } = studyExamples[study] as (typeof studyExamples)[string];
   expect(run(system, { ...options, seed: 1 })).toMatchObject({ verdict, metrics: { marks } });

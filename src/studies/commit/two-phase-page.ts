@@ -82,7 +82,7 @@ export async function twoPhasePage(data: TwoPhasePageData): Promise<Document> {
 async function doubtSection({ doubt: rows, seed }: TwoPhasePageData): Promise<Section> {
   return {
     heading: 'The time in doubt depends on when the coordinator crashes',
-    text: 'If the coordinator crashes after its first PREPARE and before it sends COMMIT, every participant is left in doubt. A moment later the same crash does no harm, because messages in flight still arrive.',
+    text: 'If the coordinator crashes after its first PREPARE and before it sends COMMIT, each participant that gets a PREPARE and votes yes is left in doubt. A moment later the same crash does no harm, because messages in flight still arrive.',
     charts: [await chart(doubtChart(rows), 'Time in doubt by time of the crash')],
     caption: `Points: measured. Lines: calculated from the protocol. Shaded: a crash blocks the participants, until COMMIT is sent at ${commitSentMs} ms. n = ${2 * rows.length} runs, one for each point, ${sweep.participants} participants, ${delays}, seed ${seed}.`,
     file: 'time-in-doubt.json',

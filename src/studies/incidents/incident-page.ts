@@ -57,12 +57,13 @@ export async function incidentPage(data: IncidentPageData): Promise<Document> {
             'Availability by policy and incident',
           ),
         ],
-        caption: `A solid frame marks the highest availability of an incident, and a dashed frame one that is not significantly lower. A row that starts with + adds its policies to the timeout.${precision} ${sampleRangeText(
+        caption: `A solid frame marks the highest availability of an incident, and a dashed frame one that is not significantly lower. A cell that varies more between runs can have that frame although a higher one has none. A row that starts with + adds its policies to the timeout.${precision} ${sampleRangeText(
           rows.map(({ full }) => full),
           seed,
         )}.`,
         file: 'incidents.json',
         data: rows,
+        note: 'Each policy has its limits. In “retry storm” the users retry, and a budget limits only the retries of the shop. In “service down” both replicas are down, so failover has nowhere to go. A hedge sends a second copy of a slow call to the other replica, and takes the first success.',
       },
       {
         heading: 'The effect of one policy',
