@@ -12,8 +12,8 @@ export interface Span {
 }
 
 export interface Detection {
-  /** Minutes from the start of the incident to the first alert that fires; undefined if none does. */
-  readonly after: number | undefined;
+  /** Minutes from the start of the incident to the next alert. Without one, a false alarm may last into the incident. */
+  readonly after: number | 'already firing' | undefined;
   /** False alarms: alerts that fired before the incident. */
   readonly falseAlarms: number;
 }
@@ -23,15 +23,19 @@ export function detectionOf(alerts: readonly AlertPeriod[], { from }: Span): Det
     firingMs === undefined ? [] : [firingMs / minute],
   );
   const afterStart = firingMinutes.filter((at) => at >= from);
+  const isFiring = alerts.some(
+    ({ firingMs, endMs = Infinity }) => firingMs !== undefined && endMs > from * minute,
+  );
+  const withoutNewAlert = isFiring ? 'already firing' : undefined;
   return {
-    after: afterStart.length === 0 ? undefined : Math.min(...afterStart) - from,
+    after: afterStart.length === 0 ? withoutNewAlert : Math.min(...afterStart) - from,
     falseAlarms: firingMinutes.length - afterStart.length,
   };
 }
 
 /** Formats a duration, such as `3 min 15 s`. */
-export function minutes(durationMinutes: number | undefined): string {
-  if (durationMinutes === undefined) return 'never';
+export function minutes(durationMinutes: Detection['after']): string {
+  if (typeof durationMinutes !== 'number') return durationMinutes ?? 'never';
   const totalSeconds = Math.round(60 * durationMinutes);
   const [wholeMinutes, seconds] = [Math.floor(totalSeconds / 60), totalSeconds % 60];
   const parts = [wholeMinutes > 0 ? `${wholeMinutes} min` : '', seconds > 0 ? `${seconds} s` : ''];

@@ -14,7 +14,8 @@ describeLesson(lesson, (shared) => {
   test('the live saga undoes its steps in reverse order, and only those that were done', async () => {
     const { page, read } = await shared();
     const view = liveView(page, 'An order and its compensation');
-    expect(await view.stepTo(/courier rejects book: no-van/)).toContain(
+    await page.getByRole('radio', { name: 'the carrier' }).check();
+    expect(await read(() => view.stepTo(/courier rejects book: no-van/))).toContain(
       'stock.price and courier.quote in parallel',
     );
     expect(await view.panelOf('payments')).toContain('charged 215');
@@ -35,9 +36,10 @@ describeLesson(lesson, (shared) => {
   });
 
   test('a compensation that meets a crashed service is sent again', async () => {
-    const { page } = await shared();
+    const { page, read } = await shared();
     const view = liveView(page, 'An order and its compensation');
-    await view.stepTo(/it calls payments\.refund/);
+    await page.getByRole('radio', { name: 'the carrier' }).check();
+    await read(() => view.stepTo(/it calls payments\.refund/));
     await view.press('Crash payments');
     await view.stepTo(/sends the call again with the same key/);
     await view.press('Restart payments');
@@ -69,6 +71,14 @@ describeLesson(lesson, (shared) => {
     await page.getByLabel('declines the first call').check();
     expect(await text()).toContain('The order succeeds');
 
+    await workflow.selectOption({ label: 'a timeout: a race against a wait' });
+    expect(await text()).toContain('The order fails (declined)');
+    await page.getByLabel('is slow').check();
+    // The wait takes 60 ms, and the customer's two messages 5 ms each.
+    expect(await text()).toMatch(/The order fails \(timeout\).* after 70 ms\. Cancelled calls: 1/);
+    await page.getByRole('radio', { name: 'succeeds' }).check();
+    expect(await text()).toContain('The order succeeds');
+
     await workflow.selectOption({ label: 'a conditional: valuables go by courier' });
     expect(await read(highlighted)).toEqual(['post']);
     await page.getByRole('radio', { name: 'watch' }).last().check();
@@ -96,13 +106,14 @@ describeLesson(lesson, (shared) => {
       [
         [],
         [],
-        ['order waits in courier'],
+        ['courier is reachable'],
         ...Array.from({ length: 4 }, () => []),
-        ['order waits in payments'],
-        ['order waits in release'],
+        ['payments is reachable'],
+        ['release is reachable'],
       ],
       () => violated(0),
     );
+    expect(await text()).toContain('In this workflow, release is never called.');
     const stockProperty = 'an order that failed leaves the stock as it was';
     await chooseEach(page, 2, [[stockProperty], [], [stockProperty]], () => violated(1));
     expect(await text()).toContain('An order fails and changes the stock');

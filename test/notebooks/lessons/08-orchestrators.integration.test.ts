@@ -53,6 +53,8 @@ describeLesson(lesson, (shared) => {
 
   test('an order is completed or compensated at every crash point, if its orchestrator restarts', async () => {
     const { page, text } = await shared();
+    expect(await text()).toMatch(/all done, after 6 messages.*\b(\d+) of \1 crash points/s);
+    await page.getByRole('radio', { name: 'shipping' }).check();
     expect(await text()).toContain('In the end: nothing done, after 10 messages');
     expect(await text()).toContain('28 of 28 crash points');
     await page.getByLabel('nobody').check();
@@ -98,12 +100,20 @@ describeLesson(lesson, (shared) => {
   test('three-phase commit diverges under a partition, and the text follows the controls', async () => {
     const { page, read, text } = await shared();
     const replicatedRow = () =>
-      page.getByRole('row', { name: /^logs/ }).getByRole('cell').last().innerText();
+      page
+        .getByRole('row', { name: /^no split brain/ })
+        .getByRole('cell')
+        .last()
+        .innerText();
     await page.getByLabel('a partition from the other orchestrators').check();
-    expect(await read(replicatedRow)).toContain('consistent');
+    expect(await read(replicatedRow)).toContain('holds');
     await page.getByLabel('3pc').check();
-    expect(await read(replicatedRow)).toContain('diverged');
-    expect(await text()).toMatch(/agree by\s+three-phase commit\..*end up\s+diverged/s);
+    expect(await read(replicatedRow)).toContain('violated');
+    expect(await text()).toMatch(/agree by\s+three-phase commit\s+have different logs/);
+    expect(await text()).toMatch(
+      /fault\s+crash\s+partition.*longest outage\s+1,0\d\d ms\s+no data/s,
+    );
+    expect(await page.locator('svg text', { hasText: 'split brain' }).count()).toBe(1);
   });
 
   test('three orchestrators are unavailable for one election, a single one for its whole downtime', async () => {
@@ -111,7 +121,7 @@ describeLesson(lesson, (shared) => {
     const table = page.locator('table:has-text("longest outage")');
     const outageMs = async (label: string): Promise<number> => {
       const column = label === 'one orchestrator' ? 2 : 3;
-      const [completed, outage] = await table.locator(`td:nth-child(${column})`).allInnerTexts();
+      const [, completed, outage] = await table.locator(`td:nth-child(${column})`).allInnerTexts();
       expect(completed).toBe('60 of 60');
       return Number(outage?.replace(/\D/g, ''));
     };

@@ -41,6 +41,9 @@ describeLesson(lesson, (shared) => {
     expect(await text()).toMatch(/to the alert: 3 min\..*False alarms before it: 0\./);
     await page.getByLabel('error ratio above (%)').first().fill('90');
     expect(await text()).not.toContain('to the alert: 3 min.');
+    // 3 % of the calls fail on a good day.
+    await page.getByLabel('error ratio above (%)').first().fill('1');
+    expect(await text()).toContain('to the alert: already firing.');
   });
 
   test('some rules never detect an intermittent outage, and a slowdown is not reported as failures', async () => {
