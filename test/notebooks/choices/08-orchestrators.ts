@@ -35,8 +35,8 @@ export const experiments: readonly Experiment[] = [
       ],
       // The restarted saga goes forward over steps that it has undone.
       [{ without: 'log that compensation has begun' }, violated('steps in order')],
-      // The late step stays done in an order that has failed.
-      [{ without: 'also compensate the step that timed out' }, violated('all or nothing')],
+      // The unit is released while the card stays charged.
+      [{ without: 'also compensate the step that timed out' }, violated('steps in order')],
       [{ without: 'services are idempotent' }, violated('each step once')],
     ],
   },
