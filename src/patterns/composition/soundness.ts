@@ -96,7 +96,7 @@ export function soundness(id: string, composition: Composition): readonly Proper
             instancesOf(view, id, (candidate) => candidate === family).some(({ value }) =>
               valueIncludes(value, path),
             ),
-          { description: 'No dead step.' },
+          { description: 'Some execution reaches this step.' },
         ),
       ),
     ),

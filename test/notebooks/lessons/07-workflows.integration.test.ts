@@ -113,7 +113,7 @@ describeLesson(lesson, (shared) => {
       ],
       () => violated(0),
     );
-    expect(await text()).toContain('In this workflow, release is never called.');
+    expect(await text()).toContain('In this check, release is never called.');
     const stockProperty = 'an order that failed leaves the stock as it was';
     await chooseEach(page, 2, [[stockProperty], [], [stockProperty]], () => violated(1));
     expect(await text()).toContain('An order fails and changes the stock');
