@@ -41,7 +41,12 @@ const stem = (word: string): string =>
   word.toLowerCase().replace(/(?<=\p{L}{3})(?:(?<![su])s|i?es|ions?|ings?|i?ed|e|y)$/u, '');
 
 const wordPattern = /[\p{L}\p{N}]+/gu;
-const wordsOf = (text: string): string[] => text.match(wordPattern) ?? [];
+const abbreviations = new Map([
+  ['2pc', ['two', 'phase', 'commit']],
+  ['3pc', ['three', 'phase', 'commit']],
+]);
+const wordsOf = (text: string): string[] =>
+  (text.match(wordPattern) ?? []).flatMap((word) => abbreviations.get(word.toLowerCase()) ?? word);
 const phraseOf = (text: string): string => ` ${wordsOf(text).map(stem).join(' ')}`;
 
 /** Returns a function that finds the best section of each page. */
@@ -97,7 +102,7 @@ const excerptWords = 34;
 /** The part of the text around the place where most of the terms stand together. */
 function excerptOf(text: string, terms: readonly string[]): readonly string[] {
   const words = [...text.matchAll(wordPattern)];
-  const matches = words.map(([word]) => terms.indexOf(stem(word)));
+  const matches = words.map(([word]) => terms.indexOf(stem(wordsOf(word)[0] ?? word)));
   const termsAt = matches.map((match, at) =>
     match < 0 ? 0 : new Set(matches.slice(at, at + 4).filter((term) => term >= 0)).size,
   );

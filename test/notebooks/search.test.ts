@@ -44,6 +44,16 @@ test('a phrase outranks its scattered words, and a page is listed once', () => {
   expect(urlsFor('exit code', ...sections)).toEqual(['b#two', 'a#one']);
 });
 
+test('an abbreviation and its full form find each other', () => {
+  const sections = [
+    section('Lesson', 'full', 'Two-phase commit blocks.'),
+    section('Guide', 'short', '2pc blocks.'),
+    section('Guide', 'other', '3PC does not.'),
+  ];
+  for (const query of ['2PC', 'two-phase commit'])
+    expect(urlsFor(query, ...sections)).toEqual(['full', 'short']);
+});
+
 test('an excerpt is a piece of the text that marks the word, wherever it stands', () => {
   const filler = fc.array(fc.constantFrom('a', 'log,', '<b>', '中文', '(node)'), {
     maxLength: 60,

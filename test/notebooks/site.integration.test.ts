@@ -124,6 +124,10 @@ describeLessons([...coursePages().keys()], (open) => {
       ['compensation', /^(07-|08-|lab-4|manual\/docs\/saga)/],
       ['exit code', /^manual\/docs\/(verdicts|workflows-in-ci)/],
       ['leader election', /^05-raft/],
+      ['property-based testing', /^(13-|manual\/docs\/fuzzing.html#property-tests)/],
+      ['fault injection', /^manual\/docs\/faults/],
+      ['2PC', /^02-/],
+      ['3PC', /^03-/],
     ] as const) {
       await page.getByRole('searchbox').fill(query);
       expect.soft(await first.getAttribute('href'), query).toMatch(url);
