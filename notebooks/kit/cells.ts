@@ -1,4 +1,5 @@
 /** Lessons are Markdown in which every `ts` fence is a cell. Cells run in dependency order, not page order. */
+import { authoredLines } from './generated.ts';
 
 /** One cell of a notebook. */
 export interface Cell {
@@ -34,7 +35,7 @@ export function cellsOf(markdown: string): readonly Cell[] {
     prose = [];
   };
 
-  for (const [index, text] of markdown.split(/\r?\n/).entries()) {
+  for (const [index, text] of authoredLines(markdown).entries()) {
     const line = index + 1;
     if (fence !== undefined) {
       const isClosingFence = text.trim() === fence.mark;

@@ -1,126 +1,115 @@
 /**
- * Evaluates a lesson in Node with all controls at their defaults, to compute the inline values and static pictures that
- * are stored for readers of the Markdown file.
+ * Evaluates a lesson in Node with all controls at their defaults, and stores its values, tables and figures for readers
+ * of the Markdown file.
  */
+import { setTimeout } from 'node:timers/promises';
 import { JSDOM, VirtualConsole } from 'jsdom';
 import { codeOf } from './cell-code.ts';
 import { type Cell, cellsOf, figuresOf, valuesOf } from './cells.ts';
+import { foldEnd, foldStart, outputEnd, outputStart, withoutGenerated } from './generated.ts';
+import { controlBlocks, outputBlocks } from './output-markdown.ts';
+import { cellRunner, type Output } from './run-cells.ts';
 
 export interface Evaluation {
-  /** The file with its inline values updated. */
+  /** The file with current values and output, and with folds around the code that the site hides or collapses. */
   readonly markdown: string;
   /** The SVG text of each figure, by file name. */
   readonly figures: ReadonlyMap<string, string>;
 }
 
-type Body = (...inputs: readonly unknown[]) => unknown;
-
-const defaultControl = (_: unknown, { value }: { readonly value?: unknown }) => ({ value });
-/** Stub for a select or radio control: its value is the initial value, or else the first option. */
-const firstChoice = (
-  choices: readonly unknown[],
-  { value = choices[0] }: { readonly value?: unknown },
-) => ({ value });
-
-/** Computes the lesson's figures and inline values. Each cell that they depend on runs once. */
-export async function evaluate(markdown: string): Promise<Evaluation> {
+/** The result does not depend on what the file has stored. `prefix` begins the names of figures that it does not name. */
+export async function evaluate(stored: string, prefix: string): Promise<Evaluation> {
   // Charts measure text with a canvas if there is one, and otherwise estimate its width.
   const { window } = new JSDOM('', { virtualConsole: new VirtualConsole() });
   Object.assign(globalThis, { document: window.document });
-  const cells = cellsOf(markdown);
-  const compiled = new Map(
-    cells.filter(({ mode }) => mode === 'ts').map((cell) => [cell, compile(cell.value)] as const),
-  );
-  const cellByOutput = new Map(
-    [...compiled].flatMap(([cell, { outputs }]) => outputs.map((name) => [name, cell] as const)),
-  );
-  const results = new Map<Cell, Promise<CellResult>>();
-
-  const resolveName = async (name: string): Promise<unknown> => {
-    const definer = cellByOutput.get(name);
-    if (definer === undefined) return globalThis[name as keyof typeof globalThis];
-    return (await runOnce(definer)).values[name];
-  };
-  const runOnce = (cell: Cell): Promise<CellResult> => {
-    const cached = results.get(cell);
-    if (cached !== undefined) return cached;
-    const run = runCell(compiled.get(cell) as CompiledCell, resolveName).catch((error: unknown) => {
-      throw new Error(`line ${cell.line}: the cell threw an error`, { cause: error });
-    });
-    results.set(cell, run);
-    return run;
+  const authored = withoutGenerated(stored);
+  const cells = cellsOf(authored);
+  const { run } = cellRunner(cells.filter(({ mode }) => mode === 'ts').map(({ value }) => value));
+  const pictures = new Map<Element, string>();
+  const store = (picture: Element): string | undefined => {
+    if (pictures.has(picture)) return undefined;
+    const file = fileNameOf(picture, prefix, [...figuresOf(authored), ...pictures.values()]);
+    pictures.set(picture, file);
+    return `figures/${file}`;
   };
 
-  const figures = new Map<string, string>();
-  let updatedMarkdown = markdown;
-  for (const [index, { mode, value: prose, line }] of cells.entries()) {
-    if (mode !== 'md') continue;
-    for (const { text, expression } of valuesOf(prose)) {
-      const { value } = (await runCell(compile(`const value = (${expression});`), resolveName))
-        .values;
-      const source = `<!--\${${expression}}-->`;
-      updatedMarkdown = updatedMarkdown.replace(
-        `**${text}**${source}`,
-        () => `**${value}**${source}`,
-      );
+  const blocks = new Map<Cell, readonly string[]>();
+  for (const [index, cell] of cells.entries()) {
+    if (cell.mode !== 'ts') continue;
+    const output = await outputOf(cell, run);
+    const page = await rendered(output);
+    const next = cells[index + 1];
+    for (const [nth, file] of figuresOf(next?.mode === 'md' ? next.value : '').entries()) {
+      const picture = page.querySelectorAll('svg')[nth];
+      if (picture === undefined) throw new Error(`the cell above ${file} shows no picture`);
+      pictures.set(picture, file);
     }
-    for (const file of figuresOf(prose)) {
-      const cellAbove = cells.slice(0, index).findLast((cell) => cell.mode === 'ts');
-      const picture =
-        cellAbove &&
-        (await runOnce(cellAbove)).shown.map(pictureIn).find((candidate) => candidate !== null);
-      if (!picture) throw new Error(`line ${line}: the cell above ${file} shows no picture`);
-      figures.set(file, `${new window.XMLSerializer().serializeToString(picture)}\n`);
-    }
+    blocks.set(cell, [...controlBlocks(output.controls), ...outputBlocks(page, store)]);
   }
-  return { markdown: updatedMarkdown, figures };
-}
 
-interface CompiledCell {
-  readonly inputs: readonly string[];
-  readonly outputs: readonly string[];
-  readonly body: Body;
-}
-
-interface CellResult {
-  readonly values: Readonly<Record<string, unknown>>;
-  readonly shown: readonly unknown[];
-}
-
-/** Imports of a cell are relative to the lesson. */
-const load = (from: string): Promise<unknown> =>
-  import(from.startsWith('.') ? new URL(`../${from}`, import.meta.url).href : from);
-
-function compile(value: string): CompiledCell {
-  const { body, inputs, outputs } = codeOf(value);
-  const rewritten = body.replaceAll(/\bimport\("/g, 'load("');
-  return { inputs, outputs, body: new Function('load', `return (${rewritten});`)(load) as Body };
-}
-
-async function runCell(
-  { inputs, body }: CompiledCell,
-  resolveName: (name: string) => Promise<unknown>,
-): Promise<CellResult> {
-  const displayed: unknown[] = [];
-  const pageGlobals: Readonly<Record<string, unknown>> = {
-    display: (value: unknown) => displayed.push(value),
-    view: ({ value }: { readonly value: unknown }) => value,
-    Inputs: {
-      range: defaultControl,
-      toggle: (input: object) => defaultControl(0, { value: false, ...input }),
-      select: firstChoice,
-      radio: firstChoice,
-    },
-  };
-  const inputValues = await Promise.all(
-    inputs.map((name) => pageGlobals[name] ?? resolveName(name)),
+  let markdown = withGenerated(authored, cells, blocks);
+  for (const { text, expression } of valuesOf(authored)) {
+    const { value } = (await run(`const value = (${expression});`)).values;
+    const source = `<!--\${${expression}}-->`;
+    markdown = markdown.replace(`**${text}**${source}`, () => `**${value}**${source}`);
+  }
+  const serializer = new window.XMLSerializer();
+  const figures = [...pictures].map(
+    ([picture, file]) => [file, `${serializer.serializeToString(picture)}\n`] as const,
   );
-  const values = ((await body(...inputValues)) ?? {}) as CellResult['values'];
-  return { values, shown: displayed };
+  return { markdown, figures: new Map(figures) };
 }
 
-function pictureIn(displayed: unknown): Element | null {
-  const isElement =
-    typeof displayed === 'object' && displayed !== null && 'querySelector' in displayed;
-  return isElement ? (displayed as Element).querySelector('svg') : null;
+/** A cell that shows nothing runs only if another one needs it. */
+async function outputOf({ value }: Cell, run: (cell: string) => Promise<Output>): Promise<Output> {
+  if (!codeOf(value).inputs.some((name) => name === 'display' || name === 'view'))
+    return { values: {}, shown: [], controls: [] };
+  return run(value).catch((cause: unknown) => {
+    throw new Error(`this cell threw an error:\n${value}`, { cause });
+  });
+}
+
+/** Some tables fill row by row, and only while they are in the document. */
+async function rendered({ shown }: Output): Promise<Element> {
+  const page = document.createElement('div');
+  page.append(...shown);
+  document.body.replaceChildren(page);
+  while (page.querySelector('[aria-busy=true]') !== null) await setTimeout();
+  return page;
+}
+
+function fileNameOf(picture: Element, prefix: string, taken: readonly string[]): string {
+  const words = picture.getAttribute('aria-label')?.toLowerCase().match(/\w+/g) ?? ['figure'];
+  const name = `${prefix}${words.slice(0, 6).join('-')}`;
+  let file = `${name}.svg`;
+  for (let count = 2; taken.includes(file); count++) file = `${name}-${count}.svg`;
+  return file;
+}
+
+/** Adjacent hidden cells share one fold, which their output follows. */
+function withGenerated(
+  authored: string,
+  cells: readonly Cell[],
+  blocks: ReadonlyMap<Cell, readonly string[]>,
+): string {
+  const lines = authored.split('\n');
+  const isHidden = (cell?: Cell): boolean => cell?.mode === 'ts' && !cell.pinned;
+  const insert = (at: number, parts: readonly string[]): void => {
+    lines[at] = [...parts, lines[at] ?? ''].join('\n\n');
+  };
+  // From the end, so that the output of a cell comes before the fold of the next one.
+  for (let last = cells.length - 1; last >= 0; last--) {
+    const cell = cells[last] as Cell;
+    if (cell.mode !== 'ts' || (isHidden(cell) && isHidden(cells[last + 1]))) continue;
+    let first = last;
+    while (isHidden(cell) && isHidden(cells[first - 1])) first--;
+    const output = cells.slice(first, last + 1).flatMap((each) => blocks.get(each) ?? []);
+    const afterFence = cell.line + cell.value.split('\n').length;
+    insert(lines[afterFence] === '' ? afterFence + 1 : afterFence, [
+      ...(isHidden(cell) ? [foldEnd] : []),
+      ...(output.length > 0 ? [outputStart, ...output, outputEnd] : []),
+    ]);
+    if (isHidden(cell)) insert((cells[first] as Cell).line - 2, [foldStart]);
+  }
+  return `${lines.join('\n').trimEnd()}\n`;
 }

@@ -1,12 +1,15 @@
 /**
- * Every lesson must type-check, and store the values and figures that its cells compute. The folder `lessons` tests
- * the pages. UPDATE_GOLDEN=1 rewrites the values and figures in the files.
+ * Every lesson must type-check, and store the values, tables and figures that its cells compute. The folder `lessons` tests
+ * the pages. UPDATE_GOLDEN=1 rewrites them in the files, and folds the code.
  */
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import fc from 'fast-check';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { predictionsIn } from '../../notebooks/kit/cells.ts';
+import { cellsOf, predictionsIn } from '../../notebooks/kit/cells.ts';
 import { lessonNames, textOf } from '../../notebooks/kit/course.ts';
 import { evaluate } from '../../notebooks/kit/evaluate.ts';
+import { foldEnd, outputEnd, withoutGenerated } from '../../notebooks/kit/generated.ts';
+import { markdownHtml } from '../../notebooks/kit/markdown.ts';
 import { checkLessons } from '../../notebooks/kit/type-check.ts';
 import { deepSampled } from '../sizes.ts';
 
@@ -67,6 +70,56 @@ test.each(lessonNames())('%s has all parts of a lesson', (name) => {
     }
 });
 
+describe('stored output', () => {
+  const cell = (flag: string, code: string) => `\`\`\`ts ${flag}\n${code}\n\`\`\``;
+  const imports = cell('hide', "import { rowByRow } from './page/one-by-one.ts';");
+  const updated = async (text: string) => (await evaluate(text, '99-')).markdown;
+  const textsIn = (markdown: string, selector: string) => {
+    document.body.innerHTML = markdownHtml(markdown);
+    return [...document.querySelectorAll(selector)].map(({ textContent }) => textContent?.trim());
+  };
+
+  test('is the same for a new, a current and a stale lesson, and leaves its cells as they are', async () => {
+    const part = fc.constantFrom(
+      'Words.',
+      cell('', "display('result');"),
+      cell('hide', "display('result'); // hidden"),
+      cell('folded', '// hidden'),
+      cell('static', 'shown'),
+    );
+    const contentOf = (text: string) => cellsOf(text).map(({ line: _, ...content }) => content);
+    const property = fc.asyncProperty(fc.array(part), async (parts) => {
+      const lesson = `${['# Title', ...parts, 'End.'].join('\n\n')}\n`;
+      const stored = await updated(lesson);
+      const count = (word: string) => parts.filter((text) => text.includes(word)).length;
+      expect(textsIn(stored, 'details pre')).toEqual(
+        Array(count('hidden')).fill(expect.stringContaining('hidden')),
+      );
+      expect(textsIn(stored, 'body > p').filter((text) => text === 'result')).toHaveLength(
+        count('result'),
+      );
+      expect(contentOf(stored)).toEqual(contentOf(lesson));
+      expect(withoutGenerated(stored)).toBe(lesson);
+      const stale = stored.replace(/^result$/m, 'old').replace(`${foldEnd}\n\n`, '');
+      expect(await updated(stale)).toBe(stored);
+    });
+    await fc.assert(property, { seed: 1, numRuns: 15 });
+  });
+
+  test('has every row of a table, with its text as text', async () => {
+    const texts = ['a | b', '<b>*c*</b>', '[d](e) &amp; `f`', outputEnd];
+    const code = `display(rowByRow(['text'], ${JSON.stringify(texts)}, (text) => [text]));`;
+    expect(textsIn(await updated(`${imports}\n\n${cell('hide', code)}\n`), 'td')).toEqual(texts);
+  });
+
+  test('is rejected without its end, which would swallow the prose', async () => {
+    const stored = await updated(`${cell('', "display('a');")}\n\nWords.\n\n`.repeat(2));
+    await expect(updated(stored.replace(outputEnd, ''))).rejects.toThrow(
+      'line 5: the stored output',
+    );
+  });
+});
+
 const isUpdate = process.env.UPDATE_GOLDEN === '1';
 
 test.each(isUpdate ? lessonNames() : deepSampled(lessonNames(), 3))(
@@ -74,16 +127,18 @@ test.each(isUpdate ? lessonNames() : deepSampled(lessonNames(), 3))(
   async (name) => {
     const file = new URL(`${name}.md`, notebooks);
     const text = readFileSync(file, 'utf8');
-    const { markdown, figures } = await evaluate(text);
+    const number = name.slice(0, 'NN-'.length);
+    const { markdown, figures } = await evaluate(text, number);
     const pictures = new URL('figures/', notebooks);
+    const storedPictures = () =>
+      readdirSync(pictures).filter((picture) => picture.startsWith(number));
     if (isUpdate) {
+      for (const picture of storedPictures()) rmSync(new URL(picture, pictures));
       writeFileSync(file, markdown);
       for (const [picture, svg] of figures) writeFileSync(new URL(picture, pictures), svg);
     }
     expect(readFileSync(file, 'utf8')).toBe(markdown);
-    const number = name.slice(0, 'NN-'.length);
-    const storedPictures = readdirSync(pictures).filter((picture) => picture.startsWith(number));
-    expect(storedPictures.sort()).toEqual([...figures.keys()].sort());
+    expect(storedPictures().sort()).toEqual([...figures.keys()].sort());
     for (const [picture, svg] of figures)
       expect(readFileSync(new URL(picture, pictures), 'utf8') === svg, picture).toBe(true);
   },

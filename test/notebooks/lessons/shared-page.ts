@@ -2,6 +2,7 @@
 import { afterAll, expect, test } from 'vitest';
 import { valuesOf } from '../../../notebooks/kit/cells.ts';
 import { textOf } from '../../../notebooks/kit/course.ts';
+import { markdownHtml } from '../../../notebooks/kit/markdown.ts';
 import { expectAccessible } from '../../accessibility.ts';
 import { describeLessons, type OpenLesson, type OpenPage, waitUntilIdle } from '../lesson-pages.ts';
 import { layoutProblems } from './layout.ts';
@@ -17,6 +18,11 @@ const resetOneControl = `${controls}.some((control, index) => {
   control.value = window.initialValues[index];
   return control.dispatchEvent(new Event('input', { bubbles: true }));
 })`;
+
+/** The text of each table, without the white space and the quotation marks that Markdown changes. */
+const tablesIn = (root: string): string =>
+  `[...${root}.querySelectorAll('table')].map((table) =>
+    [...table.querySelectorAll('th, td')].map((cell) => cell.textContent.replace(/[\\s'"‘’“”]/g, '')).join('|'))`;
 
 const phone = { width: 400, colorScheme: 'dark' } as const;
 
@@ -48,6 +54,15 @@ export function describeLesson(
       const shown = await page.locator('main strong').allTextContents();
       const stated = valuesOf(textOf(`notebooks/${name}.md`)).map(({ text }) => text);
       expect(shown).toEqual(expect.arrayContaining(stated));
+    });
+
+    test('the page shows the tables that the file stores', async () => {
+      const { page } = await shared();
+      const stored = markdownHtml(textOf(`notebooks/${name}.md`));
+      const parsed = `new DOMParser().parseFromString(${JSON.stringify(stored)}, 'text/html')`;
+      const shown: string[] = await page.evaluate(tablesIn('document'));
+      for (const table of await page.evaluate<string[]>(tablesIn(parsed)))
+        expect(shown).toContain(table);
     });
 
     test('nothing is cut off or overlaps, and each control has an output beside it', async () => {
