@@ -41,6 +41,7 @@ export const isolatedFiles: readonly string[] = [
   'test/notebooks/lessons/10-monitoring.integration.test.ts',
   'test/notebooks/lessons/11-histories.integration.test.ts',
   'test/notebooks/lessons/12-your-own-system.integration.test.ts',
+  'test/notebooks/lessons/13-test-your-own-protocol.integration.test.ts',
   'test/notebooks/lessons/desktop.deep.test.ts',
   'test/notebooks/lessons/exercises.integration.test.ts',
   'test/notebooks/pasted-designs.integration.test.ts',

@@ -195,7 +195,8 @@ export const system = defineSystem({
   },
 });
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) {
+// A lesson imports this file in the browser, which has no `process`.
+if (typeof process !== 'undefined' && process.argv[1] === fileURLToPath(import.meta.url)) {
   const forgetful = variant(system, 'forgetful', {
     provide: { server: { guards: { isNew: () => true } } },
   });

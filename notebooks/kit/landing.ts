@@ -20,6 +20,7 @@ const questions: Readonly<Record<string, string>> = {
   '10': 'A service is down. When does anybody notice?',
   '11': 'You know only the requests and responses of the clients. Was the store correct?',
   '12': 'How do you get from an idea to a checked system?',
+  '13': 'Your protocol passes your tests. What about the faults that you did not think of?',
 };
 
 const uses = [
