@@ -63,6 +63,6 @@ describeLesson('01-bad-network', (shared, open) => {
     await page.getByLabel('the bank deduplicates requests').last().uncheck();
     expect(await read(verdicts)).toEqual(['violated']);
     await page.getByLabel('crashes at most', { exact: true }).first().fill('0');
-    expect(await text()).toContain('distinct states with no crash');
+    expect(await text()).toMatch(/Bounds\s+no crash/);
   });
 });

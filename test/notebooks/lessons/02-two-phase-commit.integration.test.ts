@@ -51,8 +51,8 @@ const suite = (shared: SharedPage): void => {
         parameters: { participants },
         scope: { crashes: 0, loss: true, duplication: false },
       });
-      const states = `${distinct.toLocaleString('en')} distinct states with no crash`;
-      expect(await text()).toContain(states);
+      const states = `${distinct.toLocaleString('en')} distinct states.*\\sBounds\\s+no crash`;
+      expect(await text()).toMatch(new RegExp(states));
     }
   });
 

@@ -37,7 +37,7 @@ const suite = (shared: SharedPage): void => {
   test('accurate timeouts hold under crashes, and not under a partition', async () => {
     const { page, text } = await shared();
     await page.getByLabel('crashes at most').first().fill('0');
-    expect(await text()).toContain('distinct states with no crash, under synchronous');
+    expect(await text()).toMatch(/Bounds\s+no crash.*\(synchronous\)/);
     expect(await text()).not.toContain('A shortest counterexample');
     await page.getByLabel('partitions at most').first().fill('1');
     expect(await text()).toContain('A shortest counterexample');
