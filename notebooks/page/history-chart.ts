@@ -122,15 +122,18 @@ function widthFor(bars: readonly Bar[]): number {
 
 /** The checker's verdict on a history, with the reason. `successReason` is the reason shown if it holds. */
 export function judgement(
-  { verdict: verdictName, explanation }: HistoryResult,
+  { verdict: verdictName, explanation, exercised }: HistoryResult,
   successReason: string,
 ): HTMLElement {
+  const reason = {
+    holds: exercised
+      ? successReason
+      : 'That is vacuous: no operation is known to have taken effect.',
+    violated: explanation?.sentence ?? 'No order explains every response.',
+    unknown: 'The search ran out of budget.',
+  }[verdictName];
   const paragraph = document.createElement('p');
-  paragraph.append(
-    'The checker says: ',
-    verdict(verdictName),
-    `. ${explanation?.sentence ?? successReason}`,
-  );
+  paragraph.append('The checker says: ', verdict(verdictName), `. ${reason}`);
   return paragraph;
 }
 

@@ -43,7 +43,6 @@ export const experiments: readonly Experiment[] = [
   {
     // "Which process decides differently from the others?"
     cell: 'findings(found',
-    isSlow: true,
     cases: [
       [{ without: 'none: the protocol as it is' }, holds(agreement)],
       [
@@ -59,7 +58,7 @@ export const experiments: readonly Experiment[] = [
       // Exercise 3.
       [
         { without: 'no prepared record means that no yes was sent' },
-        { ...violated(agreement), shows: [/p\d crashes/] },
+        { ...violated(agreement), shows: [/p\d restarts/] },
       ],
     ],
   },

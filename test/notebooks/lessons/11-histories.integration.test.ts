@@ -54,6 +54,8 @@ describeLesson(lesson, (shared) => {
     const editor = page.getByLabel('the history');
     await editor.fill((await editor.inputValue()).replace(/"c1.1 "(?=.*\n?$)/, '"something else"'));
     expect(await read(() => editedVerdictLine.innerText())).toContain('violated');
+    await editor.fill((await editor.inputValue()).split('\n')[0] ?? '');
+    expect(await read(() => editedVerdictLine.innerText())).toContain('vacuous');
     await editor.fill('nonsense');
     expect(await read(() => page.locator('main').innerText())).toContain('Invalid history');
   });
