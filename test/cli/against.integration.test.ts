@@ -46,3 +46,9 @@ test('a scenario that only the second system has asks for the other order', asyn
   );
   expect([code, err]).toEqual([2, expect.stringContaining('swap')]);
 });
+
+test('a difference over fewer pairs than its means says so', async () => {
+  const line = 'run two-phase-commit --set participants=5 --against paxos-commit --runs 4';
+  expect((await command(`${line} --faults crash`)).out).toContain('only the pairs');
+  expect((await command(line)).out).not.toContain('only the pairs');
+});

@@ -250,3 +250,17 @@ test('a crash at a message that only the first system has is named', () => {
   expect(second.faults).toEqual([]);
   expect(notShared.join()).toContain('PRE_COMMIT');
 });
+
+test.each(['servers', 'replicas'])('a declared quorum grows with the %s', (size) => {
+  const copy = echo();
+  const scaling: AnySystem = {
+    ...copy,
+    parameters: { [size]: 2, quorum: 2 },
+    nodes: (values) => copy.nodes({ servers: values[size] }),
+    benchmark: { parameters: (nodes) => ({ [size]: nodes, quorum: Math.floor(nodes / 2) + 1 }) },
+  };
+  const { second, notShared } = compared(echo(), scaling, { parameters: { servers: 4 } });
+  expect(second.parameters).toEqual({ [size]: 4, quorum: 3 });
+  expect(notShared).toEqual([expect.stringContaining('quorum=3')]);
+  expect(compared(scaling, scaling, { parameters: { [size]: 4 } }).notShared).toEqual([]);
+});

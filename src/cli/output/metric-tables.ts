@@ -3,7 +3,7 @@ import type { Durations } from '../../index.ts';
 import type { Estimate, ManyRuns } from '../../statistics/index.ts';
 import type { Io } from '../io.ts';
 import { formatCount, milliseconds } from './formatting.ts';
-import { table } from './layout.ts';
+import { table, wrapText } from './layout.ts';
 
 /** The sum of a count over all runs. */
 export function totalOf({ figures }: ManyRuns, name: string): number {
@@ -122,7 +122,8 @@ export function differenceTable(
     differing.flatMap(([name, difference]) => (name === wanted ? { name, label, difference } : [])),
   );
   const all = differing.map(([name, difference]) => ({ name, label: name, difference }));
-  const rows = (isVerbose || main.length === 0 ? all : main).map(({ name, label, difference }) => [
+  const shown = isVerbose || main.length === 0 ? all : main;
+  const rows = shown.map(({ name, label, difference }) => [
     label,
     ...sides.map(({ figures }) => formatNumber(figures[name]?.mean ?? 0)),
     formatSigned(difference.mean),
@@ -131,9 +132,20 @@ export function differenceTable(
   ]);
   const names = sides.map(({ system }) => system);
   const systems =
-    names.join('').length + otherColumnsWidth > io.width ? ['first', 'second'] : names;
-  return table(['metric per run', ...systems, 'difference', 'interval', 'pairs'], rows, io);
+    names[0] === names[1] || names.join('').length + otherColumnsWidth > io.width
+      ? ['first', 'second']
+      : names;
+  const hasUnpaired = shown.some(({ name, difference }) =>
+    sides.some(({ figures }) => (figures[name]?.n ?? 0) > difference.n),
+  );
+  return (
+    table(['metric per run', ...systems, 'difference', 'interval', 'pairs'], rows, io) +
+    (hasUnpaired ? wrapText(unpairedNote, io.width) : '')
+  );
 }
+
+const unpairedNote =
+  'A difference covers only the pairs in which both runs have the metric, so it need not equal the difference of the means.';
 
 function formatSigned(value: number): string {
   return value > 0 ? `+${formatNumber(value)}` : formatNumber(value);

@@ -4,7 +4,7 @@ import type { NodeId } from '../../model/machine/effects.ts';
 import type { Schedule } from '../../model/situation/faults.ts';
 import type { LinkRule } from '../../model/situation/latency.ts';
 import type { Scenario } from '../../model/situation/scenario.ts';
-import { withWorkload } from '../../model/situation/workload.ts';
+import { addedParameters, withWorkload } from '../../model/situation/workload.ts';
 import { type Instance, instantiate } from '../../model/system/instance.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import { validateSystem } from '../../model/system/validate-system.ts';
@@ -59,7 +59,15 @@ export function shareConditions(
   const hasNamesake = named !== undefined && Object.hasOwn(second.scenarios ?? {}, named.name);
   const own = scenarioOf(second, hasNamesake ? named.name : undefined)?.scenario;
   const chosen = { ...named?.scenario.parameters, ...options.parameters };
-  const parameters = sharedParameters(instance, second, { chosen, own: own?.parameters }, report);
+  let parameters = sharedParameters(instance, second, { chosen, own: own?.parameters }, report);
+  // A design gets the client of a handler only from a workload that calls it.
+  const refusal = rejectionOf(() => {
+    parameters = { ...parameters, ...addedParameters(instantiate(second, parameters), settings) };
+  });
+  if (refusal !== undefined) {
+    report(`The second system keeps its own load: ${refusal.replace(/[^?]$/, '$&.')}`);
+    parameters = { ...parameters, ...addedParameters(instantiate(second, parameters), own ?? {}) };
+  }
   const other = instantiate(second, parameters);
   const pair = {
     first: instance,
@@ -75,7 +83,7 @@ export function shareConditions(
     sharedLinks(pair, rules, (rule) =>
       validateLinks(other, { ...settings, latency, links: [rule] }),
     );
-  const { operations, workload } = sharedLoad(pair, settings) ?? own ?? {};
+  const { operations, workload } = (refusal ? undefined : sharedLoad(pair, settings)) ?? own ?? {};
   const { parameters: _, operations: _list, workload: _loops, ...general } = named?.scenario ?? {};
   const scenario: Scenario = {
     ...general,

@@ -30,9 +30,12 @@ export function sharedParameters(
     if (validInstance(second, extended)) values = extended;
   }
   const renamed = new Set<string>();
-  for (const name of Object.keys(chosen).filter((key) => !Object.hasOwn(defaults, key))) {
+  for (const name of Object.keys(chosen).filter((key) => setsSize(first, key))) {
     const size = sharedSize(first, name, second, values);
     if (size === undefined) continue;
+    for (const [key, value] of Object.entries(size))
+      if (value !== chosen[name] && value !== (values[key] ?? defaults[key]))
+        report(`For ${name}=${chosen[name]}, the second system has ${key}=${value}.`);
     values = size;
     renamed.add(name);
   }
@@ -51,34 +54,56 @@ export function sharedParameters(
   return values;
 }
 
-/** A number of nodes goes to the parameter with another name that leaves the fewest nodes without a counterpart. */
+function setsSize({ system, parameters, nodes }: Instance, name: string): boolean {
+  const size = parameters[name];
+  if (typeof size !== 'number' || size > nodes.length) return false;
+  return [-2, -1, 1].some((by) => {
+    const resized = validInstance(system, { ...parameters, [name]: size + by });
+    return resized !== undefined && resized.nodes.length !== nodes.length;
+  });
+}
+
+/**
+ * The values that leave the fewest nodes without a counterpart. Those that the system declares for a size come first,
+ * since a quorum may have to grow too. Otherwise the size goes to one parameter with another name.
+ */
 function sharedSize(
   first: Instance,
   name: string,
   second: AnySystem,
   values: Values,
 ): Values | undefined {
+  const current = instantiate(second, values);
+  const isCommon = Object.hasOwn(current.parameters, name);
   const size = first.parameters[name];
-  if (typeof size !== 'number' || size > first.nodes.length) return undefined;
-  const setsSize = [-2, -1, 1].some((by) => {
-    const { nodes } =
-      validInstance(first.system, { ...first.parameters, [name]: size + by }) ?? first;
-    return nodes.length !== first.nodes.length;
+  const isFree = ([key, value]: [string, unknown]): boolean =>
+    typeof value === 'number' && !Object.hasOwn(first.parameters, key);
+  const declared = first.nodes.flatMap((_, index) => {
+    try {
+      const scaled: Values | undefined = second.benchmark?.parameters?.(index + 1);
+      if (scaled === undefined || (isCommon && scaled[name] !== size)) return [];
+      return Object.fromEntries(
+        Object.entries(scaled).filter((entry) => entry[0] === name || isFree(entry)),
+      );
+    } catch {
+      // A system need not exist in every size.
+      return [];
+    }
   });
-  if (!setsSize) return undefined;
+  const single = Object.entries(isCommon ? {} : current.parameters)
+    .filter(isFree)
+    .map(([key]) => ({ [key]: size }));
   const unmatched = (other: Instance): number =>
     first.nodes.length + other.nodes.length - 2 * nodeCounterparts(first, other).size;
-  const current = instantiate(second, values);
-  let best: { readonly values?: Values; readonly unmatched: number } = {
-    unmatched: unmatched(current),
-  };
-  for (const [key, value] of Object.entries(current.parameters)) {
-    if (typeof value !== 'number' || Object.hasOwn(first.parameters, key)) continue;
-    const changed = { ...values, [key]: size };
-    const count = unmatched(validInstance(second, changed) ?? current);
-    if (count < best.unmatched) best = { values: changed, unmatched: count };
+  let best: Values | undefined;
+  // A common parameter has set the size already, so the declared values only have to keep it.
+  let fewest = unmatched(current) + (isCommon ? 1 : 0);
+  for (const change of [...declared, ...single]) {
+    const changed = { ...values, ...change };
+    const instance = validInstance(second, changed);
+    if (instance && unmatched(instance) < fewest) [best, fewest] = [changed, unmatched(instance)];
   }
-  return best.values;
+  return best;
 }
 
 function validInstance(system: AnySystem, values: Values): Instance | undefined {
