@@ -76,7 +76,7 @@ export function runSlice(
       ...(isTraced && { trace: 'decisions' }),
     });
     if (isTraced) onFirstRun(result);
-    runs.push(recordOf(result, index));
+    runs.push(recordOf(result, index, options.preset));
   }
   return { runs, distributions: distributions.data() };
 }
@@ -103,9 +103,9 @@ export function optionsOfRun(system: AnySystem, options: ManyOptions, seed: stri
   };
 }
 
-export function recordOf(result: Run, index: number): RunRecord {
+export function recordOf(result: Run, index: number, preset?: string): RunRecord {
   const { verdict, outcome, reason, properties, unreached, digest } = result;
-  const inert = inertnessOf(result);
+  const inert = inertnessOf(result, preset);
   return {
     index,
     verdict,

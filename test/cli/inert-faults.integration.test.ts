@@ -58,3 +58,9 @@ test('a single run has the faults of the same seed in a batch', async () => {
     optionsOfRun(twoPhaseCommit, { seed: 1, runs: 2, preset: 'chaos' }, '1/2').faults,
   );
 });
+
+test.each(['', '--runs 2'])('a crash where no node may crash is no recovery: %s', async (flags) => {
+  const text = await output(`run docs/examples/order.ts --faults crash ${flags}`);
+  expect(text).toMatch(/Verdict holds.*no fault took effect/);
+  expect(text).not.toContain('recovered');
+});

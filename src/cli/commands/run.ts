@@ -219,6 +219,7 @@ async function singleRun(
         {
           system,
           command,
+          preset,
           settings,
           trace,
           alerts,

@@ -234,10 +234,11 @@ function describeTraceFile(trace: string, file: string | undefined, width: numbe
 
 function outcomeTable(many: ManyRuns, isVerbose: boolean, io: Io): string {
   const { outcomes, reasons, unreached, runs } = many;
+  const hadFault = hasFaults(many) && many.inertRuns?.all !== runs;
   const rows = Object.entries(outcomes)
     .filter(([, { count }]) => count > 0)
     .map(([outcome, share]) => [
-      outcome === 'recovered' && !hasFaults(many) ? 'completed' : outcome,
+      outcome === 'recovered' && !hadFault ? 'completed' : outcome,
       ...shareCells(share),
     ]);
   const sortedReasons = Object.entries(reasons).sort(([, a], [, b]) => b - a);

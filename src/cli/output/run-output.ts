@@ -70,6 +70,7 @@ export function runJson(result: Run, settings: PresetSettings | undefined) {
 interface OutputOptions {
   readonly system: AnySystem;
   readonly command: string;
+  readonly preset?: string | undefined;
   readonly settings: PresetSettings | undefined;
   /** For a violation: its causes, unless the run is too long to analyse. */
   readonly explained: ExplainedReplay | undefined;
@@ -120,7 +121,7 @@ export function runText(result: Run, output: OutputOptions, io: Io): string {
       : commandsText([['Reproduce', command]], io),
     summaryText(
       verdict,
-      describeRunVerdict(result),
+      describeRunVerdict(result, output.preset),
       // A violation stops the run early, so there is no outcome to report.
       violated === undefined
         ? [

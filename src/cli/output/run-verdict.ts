@@ -25,7 +25,8 @@ export function nothingEvaluatedMessage(context: string): string {
   return `unknown: no property was evaluated ${context}; add an invariant, or use \`check\` for properties of all runs`;
 }
 
-export const describeRunVerdict = (run: Run): string => verdictText(run) + noEffectClause(run);
+export const describeRunVerdict = (run: Run, preset?: string): string =>
+  verdictText(run) + noEffectClause(run, preset);
 
 function verdictText({ verdict, properties, metrics, audit }: Run): string {
   const noResponseNote = (conjunction: string) => noResponseClause(metrics.operations, conjunction);

@@ -16,8 +16,8 @@ export const inertSentence = (fault: Fault): string =>
   `This fault had no effect: ${faultClause(fault)}.`;
 
 /** The end of the verdict line of a run. */
-export const noEffectClause = (run: Run): string =>
-  inertnessOf(run) === 'all' ? `; ${noEffect}` : '';
+export const noEffectClause = (run: Run, preset?: string): string =>
+  inertnessOf(run, preset) === 'all' ? `; ${noEffect}` : '';
 
 /** The end of the verdict line of many runs, which has their number. */
 export function noEffectInRunsClause(inert: InertRuns | null | undefined, runs: number): string {

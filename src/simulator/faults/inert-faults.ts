@@ -78,10 +78,12 @@ const clockKinds: readonly Kind[] = ['clock-offset', 'clock-drift', 'clock-jump'
 /** Whether all faults of a run were inert, or only some. */
 export type Inertness = 'some' | 'all';
 
-/** Undefined if no fault of the run was inert. */
+/** Undefined if no fault of the run was inert. A preset that found nothing to strike is inert too. */
 export function inertnessOf(
   run: Record<'faults' | 'inertFaults', Schedule>,
+  preset = 'none',
 ): Inertness | undefined {
+  if (preset !== 'none' && run.faults.length === 0) return 'all';
   const { length } = run.inertFaults;
   if (length === 0) return undefined;
   return length === run.faults.filter(({ fault }) => fault !== 'heal').length ? 'all' : 'some';

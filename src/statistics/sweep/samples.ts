@@ -93,7 +93,7 @@ function sampleRun(system: AnySystem, options: ManyOptions, index: number): RunS
   const violated = properties.filter((property) => property.verdict === 'violated');
   const undecided = verdict === 'unknown' ? 'a property could not be decided' : undefined;
   const doubt = audit === undefined ? undecided : audit.doubt;
-  const inert = inertnessOf(result);
+  const inert = inertnessOf(result, options.preset);
   return {
     index,
     violated:

@@ -131,7 +131,7 @@ export function measureFaults(
     runs,
     violated: violated.length,
     unfinished: unfinished.length,
-    inertRuns: countInertRuns(results.map(inertnessOf)),
+    inertRuns: countInertRuns(results.map((result) => inertnessOf(result, preset))),
     properties: [...new Set(names)],
     seed,
     shown: run(system, { ...optionsOfRun(system, options, seed), trace: true }),
