@@ -40,6 +40,13 @@ test.each(['picture', 'dashboard'])('the page of --%s names them', async (flag) 
   expect(readFileSync(page, 'utf8')).toMatch(/had no effect: p1 cut off[^.]*2,?000 ms/);
 });
 
+test('a page calls no run recovered whose faults were all inert', async () => {
+  const page = folder.file('late.html');
+  await runWith('late.json', `--picture ${page}`);
+  expect(readFileSync(page, 'utf8')).toContain('The run has completed');
+  expect(readFileSync(page, 'utf8')).not.toContain('recovered');
+});
+
 test('a sweep and a comparison count them', async () => {
   const flags = `--set participants=2,3 --runs 5 --out ${folder.file('sweep')}`;
   expect(

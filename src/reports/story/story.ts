@@ -6,6 +6,7 @@ import type { Executed } from '../../model/node/node.ts';
 import { isActing } from '../../model/relation/decision.ts';
 import type { TraceEntry } from '../../model/relation/trace.ts';
 import { describeValue, type View } from '../../model/system/view.ts';
+import { inertnessOf } from '../../simulator/faults/inert-faults.ts';
 import type { Run } from '../../simulator/options.ts';
 import type { Replay } from '../../simulator/replay/replay.ts';
 import { actsOf } from './acts.ts';
@@ -214,7 +215,8 @@ export function describeEnd(source: TraceSource): string | undefined {
   const ending = 'outcome' in source ? source : source.ending;
   if (ending === undefined) return undefined;
   const { outcome, reason } = ending;
-  if (outcome === 'recovered' && !source.trace.some(isFault)) return 'completed';
+  if (outcome === 'recovered' && (isUntouched(source) || !source.trace.some(isFault)))
+    return 'completed';
   return reason === undefined ? outcome : `${outcome}: ${reason}`;
 }
 
@@ -244,9 +246,14 @@ export function finalSentences(given: TraceSource): readonly string[] {
   ].filter((sentence) => sentence !== undefined);
 }
 
+const isUntouched = (source: TraceSource): boolean =>
+  'inertFaults' in source && inertnessOf(source) === 'all' && source.metrics.messages.dropped === 0;
+
 function endingOf(source: TraceSource): readonly string[] {
   const { end } = source;
-  const hadFault = source.trace.some(isFault) || ('faults' in source && source.faults.length > 0);
+  const hadFault =
+    !isUntouched(source) &&
+    (source.trace.some(isFault) || ('faults' in source && source.faults.length > 0));
   const sentences: (string | undefined)[] = [...finalSentences(source)];
   if ('outcome' in source) {
     // Do not report the outcome after a violation. The run stops there, so a process that is still waiting may not be
