@@ -78,7 +78,7 @@ function sharedSize(
   const size = first.parameters[name];
   const isFree = ([key, value]: [string, unknown]): boolean =>
     typeof value === 'number' && !Object.hasOwn(first.parameters, key);
-  const declared = first.nodes.flatMap((_, index) => {
+  const declared = first.nodes.flatMap<Values>((_, index) => {
     try {
       const scaled: Values | undefined = second.benchmark?.parameters?.(index + 1);
       if (scaled === undefined || (isCommon && scaled[name] !== size)) return [];
