@@ -8,6 +8,7 @@ import type { StateMachine } from '../key-value-store/state-machine.ts';
 import { logAgreement, logIntegrity, logPrefix, logValidity } from '../properties.ts';
 import { type PersistentState, recoverState } from './core/persistence.ts';
 import type { ServerEvent, ServerInput } from './core/state.ts';
+import { electionTimeout } from './election-timeout.ts';
 import { parseCandidates, parseLogs } from './parse-parameters.ts';
 import {
   durability,
@@ -33,6 +34,12 @@ export const clusterParameters = {
     default: '' as string,
     description:
       'the only candidates of each term, such as "s1 s2,s3 s1"; empty: any server in any term',
+  },
+  firstCandidates: {
+    kind: 'parameter',
+    default: '' as string,
+    description:
+      'the server with the shortest election timeout before each term, such as "s1 s2"; empty: all timeouts are random',
   },
   electionMinMs: integer(150, { min: 1, max: 600_000, description: 'shortest election timeout' }),
   electionMaxMs: integer(300, { min: 1, max: 600_000, description: 'longest election timeout' }),
@@ -147,6 +154,7 @@ export function raftServers(
     );
   const names = serverNames(servers);
   const disks = parseLogs(parameters.logs, servers);
+  const firstCandidates = parseCandidates(parameters.firstCandidates, names, 'firstCandidates');
   const machine = serverOf(stateMachine);
   const shared = {
     servers: names.slice(0, members),
@@ -164,7 +172,7 @@ export function raftServers(
   };
   return replicate('s', servers, (self, index) =>
     defineProcess({
-      ...serverProcess(machine, { ...shared, self }, parameters, disks[index - 1]),
+      ...serverProcess(machine, { ...shared, self }, parameters, disks[index - 1], firstCandidates),
       // Omit `operations` if there are none, so that workloads do not treat the server as a client.
       ...(operations === undefined ? {} : { operations: operations(self) }),
       ...(leases && { clock: true }),
@@ -187,6 +195,7 @@ export function serverProcess(
     readonly tickMs?: number;
   },
   initialDisk: PersistentState = emptyDisk,
+  firstCandidates: readonly (readonly Address[])[] = [],
 ): ProcessOptions<typeof server> {
   return {
     machine,
@@ -194,7 +203,11 @@ export function serverProcess(
     delays: {
       // Subtract one tick, because a timer is reset between ticks: its first tick comes after only a random fraction of
       // `tickMs`.
-      electionTimeout: uniform(electionMinMs - tickMs, electionMaxMs - tickMs),
+      electionTimeout: electionTimeout(
+        electionMinMs - tickMs,
+        electionMaxMs - tickMs,
+        firstCandidates,
+      ),
       shortestTimeout:
         tickMs === 0 ? constant(electionMinMs) : uniform(electionMinMs - tickMs, electionMinMs),
       quorumTimeout: constant(electionMaxMs),

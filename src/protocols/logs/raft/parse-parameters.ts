@@ -54,6 +54,7 @@ export function parseLogs(text: string, servers: number): readonly PersistentSta
 export function parseCandidates(
   text: string,
   servers: readonly Address[],
+  parameter = 'standing',
 ): readonly (readonly Address[])[] {
   const tokens = text.trim().split(/\s+/).filter(Boolean);
   return tokens.map((token) => (token === '-' ? [] : token.split(',').map(requireServer)));
@@ -61,7 +62,7 @@ export function parseCandidates(
   function requireServer(name: string): Address {
     if (!servers.includes(name))
       throw new UserError(
-        `standing "${text}": unknown server "${name}"${suggestion(name, servers)}`,
+        `${parameter} "${text}": unknown server "${name}"${suggestion(name, servers)}`,
         'invalid-parameter',
       );
     return name;

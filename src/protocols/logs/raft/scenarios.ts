@@ -6,8 +6,8 @@ import type { Scenario } from '../../../model/situation/scenario.ts';
 const fixedDelays = { latency: constant(10), forceLatency: constant(5), horizonMs: 4000 } as const;
 /** Clients start after the first election. */
 const afterFirstElection = { ...fixedDelays, think: constant(400) } as const;
-/** The candidates of each term, so that every seed gives the same leaders. */
-const rotatingCandidates = { standing: 's1 s2 s3 s1 s2 s3' } as const;
+/** Every seed gives the same first two leaders. */
+const s1ThenS2 = { firstCandidates: 's1 s2' } as const;
 
 const crash = (node: string, moment: 'before' | 'after', nth: number, message: string) =>
   ({ fault: 'crash', node, point: { moment, nth, message } }) as const;
@@ -39,19 +39,19 @@ export const scenarios = {
   'leader-crash': {
     description:
       'The leader crashes after applying a command, before it responds: the next leader responds.',
-    parameters: rotatingCandidates,
+    parameters: s1ThenS2,
     ...afterFirstElection,
     faults: [{ ...crash('s1', 'before', 1, 'Response'), forMs: 1500 }],
   },
   'candidate-crash': {
     description: 'A candidate crashes before its own vote is durable, and restarts.',
-    parameters: { standing: 's1 s2 s3' },
+    parameters: s1ThenS2,
     ...fixedDelays,
     faults: [{ ...crash('s1', 'after', 2, 'RequestVote'), forMs: 500 }],
   },
   'follower-crash': {
     description: 'A follower is down for a second, and catches up after it restarts.',
-    parameters: { ...rotatingCandidates, commands: 5 },
+    parameters: { ...s1ThenS2, commands: 5 },
     ...fixedDelays,
     think: constant(200),
     faults: [{ fault: 'crash', node: 's3', atMs: 350, forMs: 1000 }],
@@ -59,7 +59,7 @@ export const scenarios = {
   'snapshot-installed': {
     description:
       'A follower is down while the others compact their logs, and catches up by a snapshot.',
-    parameters: { ...rotatingCandidates, commands: 6, snapshotEvery: 2 },
+    parameters: { ...s1ThenS2, commands: 6, snapshotEvery: 2 },
     ...fixedDelays,
     think: constant(200),
     faults: [{ fault: 'crash', node: 's3', atMs: 350, forMs: 1000 }],
@@ -67,13 +67,13 @@ export const scenarios = {
   'leader-cut-off': {
     description:
       'The leader is partitioned away: its unreplicated entries are overwritten when it reconnects.',
-    parameters: { ...rotatingCandidates, commands: 3 },
+    parameters: { ...s1ThenS2, commands: 3 },
     ...afterFirstElection,
     faults: [{ fault: 'partition', groups: [['s1', 'c1']], atMs: 390, forMs: 1200 }],
   },
   'no-majority': {
     description: 'Two of three servers crash: as expected, nothing is committed any more.',
-    parameters: { ...rotatingCandidates, commands: 3 },
+    parameters: { ...s1ThenS2, commands: 3 },
     ...afterFirstElection,
     faults: [
       { fault: 'crash', node: 's2', atMs: 500 },
@@ -85,7 +85,7 @@ export const scenarios = {
       'A leader whose followers have missing or conflicting entries (figure 7 of the paper).',
     parameters: {
       servers: 7,
-      standing: '- - - - - - - s1',
+      firstCandidates: '- - - - - - - s1',
       logs: '1.1.1.4.4.5.5.6.6.6 1.1.1.4.4.5.5.6.6 1.1.1.4 1.1.1.4.4.5.5.6.6.6.6 1.1.1.4.4.5.5.6.6.6.7.7 1.1.1.4.4.4.4 1.1.1.2.2.2.3.3.3.3.3',
     },
     ...fixedDelays,
@@ -100,10 +100,8 @@ export const scenarios = {
       clients: 0,
       commands: 0,
       batch: 1,
-      electionMinMs: 150,
-      electionMaxMs: 150,
       logs: '1.2 1.2 1 1 1.3',
-      standing: '- - - s1 s5 s5',
+      firstCandidates: '- - - s1 s5',
     },
     ...fixedDelays,
     // s1 leads term 4 and replicates its term 2 entry to s3, but no entry of term 4. Then s5 leads term 5.
@@ -128,7 +126,7 @@ export const scenarios = {
   },
   'leader-without-quorum': {
     description: 'With CheckQuorum, a leader that gets no responses steps down.',
-    parameters: { preVote: true, checkQuorum: true, standing: 's1 s2 s3' },
+    parameters: { preVote: true, checkQuorum: true, ...s1ThenS2 },
     ...afterFirstElection,
     faults: [{ fault: 'partition', groups: [['s1']], atMs: 500, forMs: 1500 }],
   },
@@ -145,7 +143,7 @@ export const scenarios = {
   'storage-loss': {
     description:
       'A follower restarts with an empty disk and votes for a candidate that lacks entries it had acknowledged.',
-    parameters: { standing: 's1 s3', commands: 1 },
+    parameters: { firstCandidates: 's1 s3', commands: 1 },
     ...afterFirstElection,
     faults: [
       { fault: 'partition', groups: [['s1', 's2', 'c1']], atMs: 380, forMs: 400 },

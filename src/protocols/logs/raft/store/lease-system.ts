@@ -13,9 +13,9 @@ const fastTiming = { latency: constant(1), forceLatency: constant(1), horizonMs:
 
 /** Parameters that make s1 the first leader and s2 the second. */
 const parameters = {
-  standing: 's1 s2 s3',
+  firstCandidates: 's1 s2',
   electionMinMs: 150,
-  electionMaxMs: 150,
+  electionMaxMs: 160,
   heartbeatMs: 50,
 } as const;
 
@@ -23,7 +23,8 @@ const drift = (node: string, percent: number): Fault => ({
   fault: 'clock-drift',
   node,
   rate: (100 + percent) / 100,
-  atMs: 0,
+  // Earlier, a server with a fast clock would win the first election.
+  atMs: 253,
 });
 
 /** The worst case: the leader's clock is slow by the full drift, and the other clocks are fast by it. */
@@ -38,7 +39,7 @@ const get = { type: 'GET', key: 'k1' } as const;
 
 /**
  * s1 sends its last heartbeat at 253 ms and is then partitioned together with c1. c2 gets no response from s1 and
- * retries 150 ms later at s2, the leader since 382 ms. Meanwhile c1 keeps reading from s1.
+ * retries 160 ms later at s2, the leader since 382 ms. Meanwhile c1 keeps reading from s1.
  */
 const deposedLeaderScenario = (driftPercent: number): Omit<Scenario, 'description'> => ({
   parameters: { ...parameters, driftPercent },

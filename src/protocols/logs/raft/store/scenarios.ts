@@ -25,18 +25,13 @@ export const storeScenarios = {
   'fault-free': faultFree,
   'lost-answer': {
     ...lostResponse({ atMs: 580, forMs: 120 }),
-    parameters: {
-      standing: 's1 s2 s3 s1 s2 s3',
-      clients: 1,
-      electionMinMs: 150,
-      electionMaxMs: 150,
-    },
+    parameters: { firstCandidates: 's1', clients: 1 },
   },
   'read-after-leader-change': {
     description:
       'A write is acknowledged and its leader is partitioned away; the next leader gets a read before it has ' +
       'committed an entry.',
-    parameters: { standing: 's1 s2 s3', electionMinMs: 150, electionMaxMs: 150 },
+    parameters: { firstCandidates: 's1 s2', electionMaxMs: 200 },
     ...fixedDelays,
     operations: [
       { process: 'c1', operation: append, afterMs: 200 },
@@ -46,7 +41,7 @@ export const storeScenarios = {
       { fault: 'partition', groups: [['s1', 'c1']], atMs: 292, forMs: 1000 },
       // Drop messages from s2 to s3 briefly, so that the new leader s2 cannot yet commit an entry and learn the commit
       // index.
-      { fault: 'loss', probability: 1, links: [['s2', 's3']], atMs: 446, forMs: 10 },
+      { fault: 'loss', probability: 1, links: [['s2', 's3']], atMs: 446, forMs: 60 },
     ],
   },
   'reads-beside-writes': readsBesideWrites,
