@@ -151,7 +151,7 @@ export class InteractiveSimulation {
   }
 
   #apply(intervention: Intervention): void {
-    const { execution } = this.#simulation;
+    const { execution, faults } = this.#simulation;
     switch (intervention.type) {
       case 'crash':
         execution.crash({ fault: 'crash', node: intervention.node });
@@ -162,6 +162,20 @@ export class InteractiveSimulation {
       case 'invoke':
         this.#invoke(intervention);
         return;
+      case 'cut':
+        // As a partition of its own, the cut outlasts one of the scenario on the same links.
+        faults.begin(
+          { fault: { fault: 'partition', links: intervention.links } },
+          intervention.links,
+        );
+        break;
+      case 'mend':
+        for (const occurrence of faults.all())
+          if (occurrence.fault.fault === 'partition')
+            faults.endOn(occurrence, (from, to) =>
+              intervention.links.some((link) => link[0] === from && link[1] === to),
+            );
+        break;
       case 'drop':
         this.#timeline.cancelArrival(intervention);
     }

@@ -194,6 +194,10 @@ export class Simulation {
     return this.#execution;
   }
 
+  get faults(): ActiveFaults {
+    return this.#faults;
+  }
+
   get trace(): readonly TraceEntry[] {
     return this.#execution.trace;
   }
