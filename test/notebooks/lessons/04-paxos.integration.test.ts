@@ -5,9 +5,17 @@
 import { expect, test } from 'vitest';
 import { check, variant } from '../../../src/index.ts';
 import { paxosOverSet } from '../../../src/protocols/index.ts';
+import { liveView } from './live-view.ts';
 import { describeLesson } from './shared-page.ts';
 
 describeLesson('04-paxos', (shared) => {
+  test('a ballot goes through both phases, one sentence at a time', async () => {
+    const view = liveView((await shared()).page, 'One value is chosen');
+    expect(await view.stepTo(/v1 is chosen/)).toMatch(
+      /Prepare.*a1 promises.*Accept with.*Accepted/s,
+    );
+  });
+
   test('every control changes what it should', async () => {
     const { page, text } = await shared();
     expect(await text()).toContain('Both proposers learn v1');
@@ -17,7 +25,8 @@ describeLesson('04-paxos', (shared) => {
     });
     expect(await text()).toContain(`${distinct.toLocaleString('en')} distinct states`);
 
-    const setControl = (label: string, value: string) => page.getByLabel(label).first().fill(value);
+    const setControl = (label: string, value: string) =>
+      page.getByLabel(label, { exact: true }).first().fill(value);
     await setControl('acceptors', '5');
     expect(await text()).toContain('20 messages, four for each acceptor');
     await setControl('p2 begins after (ms)', '10');

@@ -5,9 +5,17 @@ import type { Locator } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { run } from '../../../src/index.ts';
 import { raft } from '../../../src/protocols/index.ts';
+import { liveView } from './live-view.ts';
 import { describeLesson } from './shared-page.ts';
 
 describeLesson('05-raft', (shared) => {
+  test('a command goes from request to commit, one sentence at a time', async () => {
+    const view = liveView((await shared()).page, 'One command is replicated');
+    expect(await view.stepTo(/s3 learns from a heartbeat that entry 2/)).toMatch(
+      /c1 sends a command.*s1 appends c1\.1.*s2 copies.*acknowledges.*s1 commits.*c1 learns/s,
+    );
+  });
+
   test('every control changes what it should', async () => {
     const { page, read, text } = await shared();
     const setControl = (label: string, value: string, nth = 0) =>
@@ -24,7 +32,7 @@ describeLesson('05-raft', (shared) => {
     await setControl('seed', '4');
     expect(await text()).toContain(`Here ${winner} wins`);
 
-    const [cutOff, figure8] = [0, 1].map((nth) => page.locator('.cluster-view').nth(nth)) as [
+    const [cutOff, figure8] = [1, 2].map((nth) => page.locator('.cluster-view').nth(nth)) as [
       Locator,
       Locator,
     ];
@@ -33,6 +41,7 @@ describeLesson('05-raft', (shared) => {
     await cutOff.getByRole('button', { name: 'Go to end' }).click();
     expect(await read(oldLeader)).toMatch(/follower term 2.*#2 T2\s+no-op/s);
 
+    await page.getByLabel('count entries of every term').check();
     expect(await text()).toContain('Violated in this run: leader completeness');
     await figure8.getByLabel('Speed').selectOption('1');
     await figure8.getByRole('button', { name: 'Play' }).click();
@@ -41,6 +50,7 @@ describeLesson('05-raft', (shared) => {
     expect(await text()).toContain('Violated in this run: nothing');
 
     const violated = () => page.locator('td .violated').allInnerTexts();
+    await page.getByLabel('remove it').check();
     expect(await text()).toContain('election safety');
     expect(await violated()).toHaveLength(1);
     await page.getByLabel('remove it').uncheck();

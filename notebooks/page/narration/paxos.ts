@@ -1,0 +1,34 @@
+/** Narrates the ballots of Paxos. The sentences follow the run, whatever the reader does to it. */
+import type { Message } from '../../../src/protocols/consensus/paxos/messages.ts';
+import { contextOf, marked, type Narrator, narratorOf, sent } from './step.ts';
+
+export const paxosNarrator = (opening: string): Narrator => narratorOf(opening, [ballots]);
+
+const ballots: Narrator = (step) => {
+  const decided = marked<{ value: string }>(step, 'decided');
+  if (decided)
+    return `${decided.node} learns that a majority has voted: ${decided.value} is chosen.`;
+  const [traffic] = sent(step, '1a', '1b', '2a', '2b', 'NACK');
+  if (traffic === undefined) return undefined;
+  const { from, to } = traffic;
+  const message = traffic as unknown as Message;
+  switch (message.type) {
+    case '1a':
+      return `${from} sends Prepare, and asks for promises for ballot ${message.ballot}.`;
+    case '1b': {
+      const report = message.vote ? `its vote for ${message.vote.value}` : 'that it has not voted';
+      return `${from} promises to reject ballots below ${message.ballot}, and reports ${report}.`;
+    }
+    case '2a': {
+      const own = contextOf<{ value: string }>(step.view, (one) => one === `${from}/proposer`);
+      const whose = own?.value === message.value ? 'its own' : 'the reported';
+      return `${from} has promises from a majority, and sends Accept with ${whose} value ${message.value}.`;
+    }
+    case '2b':
+      return `${from} has its vote for ${message.value} on disk, and responds with Accepted.`;
+    case 'NACK':
+      return `${from} rejects ballot ${message.ballot} of ${to}, because it has promised ballot ${message.promised}.`;
+    default:
+      return undefined;
+  }
+};
