@@ -30,14 +30,18 @@ const narrate: Narrator = ({ decision, effects, view, previous }) => {
   return undefined;
 };
 
+export const homeRun = {
+  scenario: 'leader-crash',
+  parameters: { servers: 5 },
+  seed: 1,
+  untilMs: 2200,
+  narrate,
+};
+
 export function mountHomeCluster(): void {
   const view = clusterView(raft as unknown as AnySystem, {
     title: 'A Raft cluster whose leader crashes',
-    scenario: 'leader-crash',
-    parameters: { servers: 5 },
-    seed: 1,
-    untilMs: 2200,
-    narrate,
+    ...homeRun,
     autoplay: true,
     compact: true,
   });
