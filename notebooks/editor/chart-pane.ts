@@ -4,7 +4,7 @@ import type { Outliner } from './outliner.ts';
 import type { Problem } from './protocol.ts';
 import { JobError } from './worker-client.ts';
 
-/** A chart shrinks to the width of the pane, but not below this scale; then it scrolls. */
+/** A chart shrinks to the width of the pane and the height of the window, but not below this scale; then it scrolls. */
 const minScale = 0.7;
 
 export const describeProblem = ({ line, message }: Problem): string =>
@@ -35,8 +35,11 @@ export function chartPane(outliner: Outliner): {
       if (key !== drawn) return;
       // The names in the pictures are escaped.
       charts.innerHTML = pictures.join('');
-      for (const svg of charts.querySelectorAll('svg'))
-        svg.style.minWidth = `${minScale * svg.viewBox.baseVal.width}px`;
+      for (const svg of charts.querySelectorAll('svg')) {
+        const { width, height } = svg.viewBox.baseVal;
+        svg.style.minWidth = `${minScale * width}px`;
+        svg.style.width = `min(${width}px, ${(75 * width) / height}vh)`;
+      }
     } catch (error) {
       if (!(error instanceof JobError)) throw error;
       message.className = 'editor-error';

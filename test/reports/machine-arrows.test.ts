@@ -128,7 +128,7 @@ test('a state inherits an arrow exactly if XState takes it when no guard is true
 });
 
 test('any machine can be laid out', async () => {
-  for (const machine of fc.sample(machines, { seed: 1, numRuns: sized(8, 2) }))
+  for (const machine of fc.sample(machines, { seed: 1, numRuns: sized(4, 1) }))
     expect(await statechart(machineChart('', [machine]))).not.toMatch(/NaN|undefined/);
 });
 

@@ -270,8 +270,8 @@ function stateBox(state: ChartState, area: Area, isMarked: boolean): string {
   const inner = { x: x + 3, y: y + 3, width: width - 6, height: height - 6, rx: 5 };
   return [
     rect,
-    kind === 'final' ? element('rect', { ...inner, fill: 'none', stroke: colour('slate') }) : '',
     text(name, 21, fontSize, 'ink'),
     note === undefined ? '' : text(note, 37, smallFontSize, 'faint'),
+    kind === 'final' ? element('rect', { ...inner, fill: 'none', stroke: colour('slate') }) : '',
   ].join('');
 }
