@@ -10,20 +10,27 @@ export interface Draft {
   readonly settings?: Partial<Settings>;
 }
 
-const keyOf = (file: string): string => `counterpoint:editor:${file}`;
+/** An example has one draft in its lesson, and another in the playground. */
+export type Place = 'lesson' | 'playground';
 
-export function loadDraft(file: string): Draft {
+const keyOf = (file: string, place: Place): string =>
+  `counterpoint:${place === 'lesson' ? 'editor' : place}:${file}`;
+
+/** The playground starts from the lesson's draft. Earlier versions stored the drafts of both there. */
+export function loadDraft(file: string, place: Place): Draft {
   try {
-    return (JSON.parse(localStorage.getItem(keyOf(file)) ?? '{}') ?? {}) as Draft;
+    const text =
+      localStorage.getItem(keyOf(file, place)) ?? localStorage.getItem(keyOf(file, 'lesson'));
+    return (JSON.parse(text ?? '{}') ?? {}) as Draft;
   } catch {
     return {};
   }
 }
 
 /** Returns false if the browser denies storage or the storage is full. */
-export function saveDraft(file: string, draft: Draft): boolean {
+export function saveDraft(file: string, place: Place, draft: Draft): boolean {
   try {
-    localStorage.setItem(keyOf(file), JSON.stringify(draft));
+    localStorage.setItem(keyOf(file, place), JSON.stringify(draft));
     return true;
   } catch {
     return false;

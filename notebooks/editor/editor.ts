@@ -7,7 +7,7 @@ import { chartPane, describeProblem } from './chart-pane.ts';
 import { codeArea } from './code-area.ts';
 import { libraryCompletion } from './completion.ts';
 import { button, create } from './dom.ts';
-import { loadDraft, saveDraft } from './draft.ts';
+import { loadDraft, type Place, saveDraft } from './draft.ts';
 import { createOutliner } from './outliner.ts';
 import type { Action, Example, Job, Report, Settings } from './protocol.ts';
 import { reportView } from './report-view.ts';
@@ -29,14 +29,16 @@ interface EditorOptions {
   readonly link?: string | undefined;
   /** Draws the statechart at once. Otherwise nothing is run or loaded until the reader asks for it. */
   readonly showsChart?: boolean;
+  /** Whose draft is edited. */
+  readonly place?: Place;
 }
 
 export function createEditor(
   example: Example,
-  { link, showsChart = false }: EditorOptions = {},
+  { link, showsChart = false, place = 'lesson' }: EditorOptions = {},
 ): Editor {
   const { file, lab, actions = ['check', 'run', 'fuzz'] } = example;
-  const draft = loadDraft(file);
+  const draft = loadDraft(file, place);
   const status = create('p', { className: 'editor-status', role: 'status' });
   const results = create('div', { className: 'editor-results' });
   const footer = create('p', { className: 'editor-note editor-footer' });
@@ -60,7 +62,7 @@ export function createEditor(
     settings.follow(source);
     const changes = { settings: settings.values(), ...(source !== example.source && { source }) };
     command.textContent = commandFor(example, changes.settings);
-    if (!saveDraft(file, changes))
+    if (!saveDraft(file, place, changes))
       footer.textContent = 'This browser does not save your edits: download the file to keep them.';
     // Mark the previous verdict as stale, since it does not apply to the edited code.
     element.classList.toggle('is-stale', status.textContent !== '');
@@ -103,7 +105,7 @@ export function createEditor(
       if (report.problem?.line !== undefined)
         results.append(create('p', { className: 'editor-error' }, describeProblem(report.problem)));
       // A lab's runs use the grader's systems, so they cannot be opened in the playground.
-      const linkTo = lab === undefined ? (run: RunFile) => runUrl(file, run) : undefined;
+      const linkTo = lab === undefined ? (run: RunFile) => runUrl(file, place, run) : undefined;
       const view = (finding: number, title: string) =>
         mountCluster((request) => jobWorker.request({ kind: 'cluster', finding, request }), {
           title,
@@ -216,8 +218,9 @@ function commandFor(
 }
 
 /** The playground's URL for a run of an example. It holds no code. */
-async function runUrl(example: string, run: RunFile): Promise<string> {
+async function runUrl(example: string, place: Place, run: RunFile): Promise<string> {
   const hash = new URLSearchParams({ example, run: await linkOf(run) });
+  if (place === 'lesson') hash.set('draft', place);
   return new URL(`playground.html#${hash}`, location.href).href;
 }
 

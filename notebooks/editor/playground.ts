@@ -1,10 +1,27 @@
 /**
  * The playground: an editor with a choice of examples. The URL fragment is `#example=FILE`, with `&run=...` for a
- * linked run.
+ * linked run, and `&draft=lesson` if that is a run of the code in a lesson's editor.
  */
 import { create } from './dom.ts';
 import { createEditor, type Editor } from './editor.ts';
 import type { Example } from './protocol.ts';
+
+const ownModule: Example = {
+  file: 'my-system.ts',
+  title: 'Your own module',
+  source: `// Write or paste a module that exports \`system\`, or one XState machine.
+import { createMachine } from 'xstate';
+
+export const machine = createMachine({
+  id: 'order',
+  initial: 'open',
+  states: {
+    open: { on: { PAY: 'paid' } },
+    paid: { type: 'final' },
+  },
+});
+`,
+};
 
 export function createPlayground(examples: readonly Example[]): HTMLElement {
   const group = (label: string, members: readonly Example[]) =>
@@ -16,6 +33,7 @@ export function createPlayground(examples: readonly Example[]): HTMLElement {
   const select = create(
     'select',
     {},
+    create('option', { value: ownModule.file }, ownModule.title),
     group(
       'Cookbook',
       examples.filter(({ bugs }) => bugs !== undefined),
@@ -31,12 +49,19 @@ export function createPlayground(examples: readonly Example[]): HTMLElement {
   function open(): void {
     const hashParameters = new URLSearchParams(location.hash.slice(1));
     const file = hashParameters.get('example');
-    const example = file === null ? examples[0] : examples.find((example) => example.file === file);
+    const example =
+      file === null
+        ? examples[0]
+        : [ownModule, ...examples].find((example) => example.file === file);
     editor?.dispose();
     select.value = example?.file ?? '';
     editor =
       example &&
-      createEditor(example, { link: hashParameters.get('run') ?? undefined, showsChart: true });
+      createEditor(example, {
+        link: hashParameters.get('run') ?? undefined,
+        showsChart: true,
+        place: hashParameters.get('draft') === 'lesson' ? 'lesson' : 'playground',
+      });
     host.replaceChildren(
       editor?.element ??
         create(
