@@ -8,27 +8,14 @@ import {
   runFileOf,
   verify,
 } from 'counterpoint';
+import { describeVerdict, summaryEntries } from '../../src/cli/output/check-summary.ts';
 import {
-  blindSpots,
-  describeDesignBounds,
-  processKinds,
-} from '../../src/cli/output/design-bounds.ts';
-import {
-  describeCheckVerdict,
-  describeHolds,
   formatSettings as describeSettings,
   describeStateCounts,
-  describeUnknown,
   notEvaluatedNote,
   pluralize,
   propertyNote,
 } from '../../src/cli/output/formatting.ts';
-import { describeProtocolBounds } from '../../src/cli/output/protocol-bounds.ts';
-import {
-  describeLargest,
-  describeProved,
-  describeUnproved,
-} from '../../src/cli/output/proved-bounds.ts';
 import {
   describeRunCount,
   describeRunVerdict,
@@ -37,10 +24,10 @@ import {
   withReportedVerdict,
 } from '../../src/cli/output/run-verdict.ts';
 import { stageSummary } from '../../src/cli/output/stages-output.ts';
-import { unhandledWarning } from '../../src/cli/output/unhandled.ts';
 import type { Lab, Rules } from '../../src/labs/index.ts';
 import { callReaderOf } from '../../src/model/calls/reader.ts';
 import { linkedRun } from '../../src/reports/page/run-link.ts';
+import { warningsAndNotes } from '../../src/reports/verdict/warnings.ts';
 import { counterexampleOf, findingOf, rowsOf } from './findings.ts';
 import type { Exports } from './module.ts';
 import { type Finding, type Job, pairsOf, type Report, type Settings } from './protocol.ts';
@@ -143,66 +130,34 @@ function checkSystem(
     parameters: pairsOf(settings.set, 'Parameters'),
     scope: pairsOf(settings.scope, 'Scope'),
   };
-  const {
-    result,
-    stage,
-    stages = [],
-    chosenParameters,
-  } = verify(system, {
+  const verification = verify(system, {
     ...given,
     maxStates,
     stopAtGrowth: true,
     onProgress: ({ distinct }) => progress(() => `Checking: ${pluralize(distinct, 'state')}`),
   });
+  const { result, stages = [] } = verification;
+  const { skipped } = result;
   const parameters = describeSettings(result.parameters);
-  const { growth, skipped, lostContexts = [], remarks = [], assumptions = [], calls } = result;
-  const reportedStage = stage === undefined ? undefined : stages[stage];
-  const verdict = describeCheckVerdict(
-    result,
-    describeProtocolBounds(result, system),
-    reportedStage,
+  const entries = summaryEntries(verification, system).flatMap(([label, text]) =>
+    text
+      ? {
+          isBound: label === 'Stage' || label === 'Bounds',
+          line: label ? `${label}: ${text}` : `– ${text}`,
+        }
+      : [],
   );
-  const violated = result.properties
-    .filter((each) => each.verdict === 'violated')
-    .map(({ name }) => name);
-  const summary = {
-    holds: describeHolds(result),
-    violated: `violated: ${violated.join(', ')}`,
-    unknown: `unknown: ${describeUnknown(result, undefined, reportedStage)}`,
-  }[result.verdict];
-  const [proved, size] = [describeProved(result, chosenParameters), describeLargest(result)];
-  const unproved = proved && describeUnproved(result).join('; ');
-  const isClaim = result.verdict === 'holds' || proved !== '';
-  const { missed, others } = calls?.isDesign
-    ? blindSpots(result, processKinds(system, result))
-    : { missed: [], others: assumptions };
   return analysisFor(system as AnySystem, {
     verdict: result.verdict,
-    summary,
-    scope: calls?.isDesign
-      ? describeDesignBounds(result)
-      : verdict.slice(summary.length).replace(/^;? /, ''),
+    summary: describeVerdict(verification),
+    scope: entries.flatMap(({ isBound, line }) => (isBound ? line : [])).join('. '),
     notes: nonEmpty([
       `${describeStateCounts(result)}.`,
       parameters && `Parameters: ${parameters}`,
       ...stages.map((searched, index) => `Stage ${index + 1} ${stageSummary(searched)}.`),
-      result.verdict === 'unknown' && growth !== undefined
-        ? `${growth.value} rose from ${growth.from} to ${growth.to} and may be unbounded; bound it in the machine.`
-        : '',
-      proved && `Proved: ${proved}.`,
-      unproved && `Unproved: ${unproved}.`,
-      size && `Size: ${size}.`,
-      isClaim && missed.length > 0
-        ? `Can miss a bug that needs one of these: ${missed.join('; ')}.`
-        : '',
-      isClaim && others.length > 0 ? `Assumes: ${others.join('; ')}.` : '',
-      ...remarks.map(({ message }) => `Note: ${message}`),
-      unhandledWarning(result.unhandledMessages, noWrapWidth),
-      ...lostContexts.map(
-        ({ property, process }) =>
-          `Warning: "${property}" reads the context of ${process}, which a crash erases. Read its log instead.`,
-      ),
+      ...warningsAndNotes(result),
       skipped.length === 0 ? '' : `Not checked under this timing and scope: ${skipped.join(', ')}.`,
+      ...entries.flatMap(({ isBound, line }) => (isBound ? [] : line)),
     ]),
     properties: propertyRows(result.properties).map((row) =>
       row.verdict === 'unknown' && row.note === '' && result.verdict === 'violated'

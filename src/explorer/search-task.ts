@@ -10,9 +10,10 @@ import {
   withContinuation,
 } from './search.ts';
 import {
-  describeFaultBudget,
+  caveatsOf,
   describeProgress,
   describeResult,
+  describeSearchBounds,
   nearestViolation,
   notesOf,
   type PropertyResult,
@@ -134,7 +135,7 @@ export class SearchTask {
 
   #finish(outcome: SearchOutcome, onResult: OnResult): void {
     if (!this.isRunning) return;
-    const { position } = this.#origin;
+    const { position, system } = this.#origin;
     this.#status = 'done';
     if (!('result' in outcome)) {
       const reason =
@@ -148,10 +149,8 @@ export class SearchTask {
     const next =
       run && run.decisions.length > position ? withContinuation(this.#origin, run) : undefined;
     this.#results = propertyResults(result, position);
-    this.#notes = notesOf(result);
-    const { scope, timing } = result;
-    this.#boundsText =
-      scope === undefined ? '' : `${timing} timing, ${describeFaultBudget(scope, faults)}`;
+    this.#notes = [...notesOf(result), ...caveatsOf(result, system)];
+    this.#boundsText = describeSearchBounds(result, system, faults);
     const isCounterexampleShown = onResult(this.#origin, next);
     this.#text = describeResult(result, position, isCounterexampleShown);
     if (result.verdict === 'unknown' && !result.complete)

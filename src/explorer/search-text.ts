@@ -1,7 +1,11 @@
 /** Describes the result of a search from the current state. */
 import type { CheckedProperty, CheckResult, Progress } from '../checker/index.ts';
-import type { FullScope, RunFile } from '../model/index.ts';
+import type { AnySystem, RunFile } from '../model/index.ts';
 import type { FaultCount } from '../model/system/state.ts';
+import { assumptionsOf, limitsOf } from '../reports/verdict/limits.ts';
+import { formatCount } from '../reports/verdict/phrases.ts';
+import { describeFaults, describeProtocolBounds } from '../reports/verdict/protocol-bounds.ts';
+import { warningsAndNotes } from '../reports/verdict/warnings.ts';
 
 /** The result for one property. */
 export interface PropertyResult {
@@ -164,37 +168,27 @@ export function describeProgress({ distinct, depth }: Progress): string {
   return `${formatCount(distinct)} states, up to ${steps} ${steps === 1 ? 'step' : 'steps'} from here`;
 }
 
-/** The remaining fault budget of the search: `1 more restart, no more crashes, loss`. */
-export function describeFaultBudget(scope: FullScope, faults: FaultCount): string {
-  const faultBudgets = (Object.keys(faultNouns) as (keyof FaultCount)[]).flatMap((name) => {
-    const [singular, plural] = faultNouns[name];
-    // Users can inject crashes and partitions on the page, so these two are mentioned even if the scope has none.
-    if (scope[name] + faults[name] === 0 && name !== 'crashes' && name !== 'partitions') return [];
-    const remaining = Math.max(0, scope[name] - faults[name]);
-    const more = faults[name] > 0 ? 'more ' : '';
-    return [
-      remaining === 0
-        ? `no ${more}${plural}`
-        : `at most ${remaining} ${more}${remaining === 1 ? singular : plural}`,
-    ];
-  });
-  const network = [
-    scope.loss ? 'messages can be lost' : 'no message is lost',
-    ...(scope.duplication ? ['messages can be duplicated'] : []),
-    `at most ${scope.copies} equal ${scope.copies === 1 ? 'message' : 'messages'} in flight`,
-  ];
-  return [...faultBudgets, ...network].join(', ');
+/** The bounds count the faults of the path so far, on which the user may have exceeded the scope. */
+export function describeSearchBounds(
+  result: CheckResult,
+  system: AnySystem,
+  faults: FaultCount,
+): string {
+  if (result.scope === undefined) return '';
+  const scope = { ...result.scope };
+  for (const name of Object.keys(faults) as (keyof FaultCount)[])
+    scope[name] = Math.max(scope[name], faults[name]);
+  const used = describeFaults(faults);
+  return `${describeProtocolBounds({ ...result, scope }, system)}${used && `; the path to here has already used ${used}`}`;
 }
 
-const faultNouns: Readonly<Record<keyof FaultCount, readonly [string, string]>> = {
-  crashes: ['crash', 'crashes'],
-  restarts: ['restart', 'restarts'],
-  partitions: ['partition', 'partitions'],
-  diskLosses: ['lost disk', 'lost disks'],
-  lostForces: ['lost force', 'lost forces'],
-  failedWrites: ['failed write', 'failed writes'],
-};
-
-function formatCount(number: number): string {
-  return String(number).replace(/\B(?=(\d{3})+$)/g, ',');
+/** The command's warnings, and the assumptions and limits of a proof. */
+export function caveatsOf(result: CheckResult, system: AnySystem): readonly string[] {
+  const entries = { Assumes: assumptionsOf(result), Limits: limitsOf({ result }, system) };
+  return [
+    ...warningsAndNotes(result),
+    ...Object.entries(entries).flatMap(([label, items]) =>
+      result.verdict === 'holds' && items.length > 0 ? `${label}: ${items.join('; ')}.` : [],
+    ),
+  ];
 }

@@ -3,17 +3,12 @@
  * unbounded state space, so a search from the current state rarely ends; its stages do.
  */
 import { joinWithAnd } from '../model/data/join-with-and.ts';
-import {
-  describeScope,
-  instantiate,
-  isUserError,
-  type RunFile,
-  UserError,
-} from '../model/index.ts';
+import { instantiate, isUserError, type RunFile, UserError } from '../model/index.ts';
+import { describeProtocolBounds } from '../reports/verdict/protocol-bounds.ts';
 import type { StageResult, Verification } from '../verify/index.ts';
 import type { Search, Searcher, SearchOutcome } from './search.ts';
 import type { SearchView } from './search-task.ts';
-import { describeStates, nearestViolation } from './search-text.ts';
+import { caveatsOf, describeStates, nearestViolation } from './search-text.ts';
 import { type ExplorerSession, openFile } from './session.ts';
 
 /**
@@ -111,8 +106,10 @@ export class StageTask {
         ...rowStyles[verdict],
         note: describeStates(result.distinct),
       });
-      this.#within = result.scope ? `${result.timing} timing, ${describeScope(result.scope)}` : '';
     }
+    const { system } = this.#origin;
+    const description = stage !== undefined && stages[stage]?.description;
+    this.#within = [description, describeProtocolBounds(result, system)].filter(Boolean).join('; ');
     const violation = nearestViolation(result);
     this.#counterexample = violation?.counterexample as RunFile | undefined;
     this.#rows = rows;
@@ -120,7 +117,10 @@ export class StageTask {
       const note = `${violation.name}, after ${this.#counterexample?.decisions.length} steps`;
       this.#rows = rows.with(stage ?? -1, { ...(rows.at(stage ?? -1) as Row), note, hasRun: true });
     }
-    if (verdict === 'holds') this.#notes = this.#uncheckedNote(outcome);
+    this.#notes = [
+      ...(verdict === 'holds' ? this.#uncheckedNote(outcome) : []),
+      ...caveatsOf(result, system),
+    ];
     const count = Math.max(stages.length, this.#origin.stages.length);
     return summaryOf(outcome, stage === undefined ? '' : ` in stage ${stage + 1} of ${count}`);
   }

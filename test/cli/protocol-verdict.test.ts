@@ -2,7 +2,6 @@
 import { expect, test } from 'vitest';
 import { createMachine } from 'xstate';
 import { describeParameters } from '../../src/cli/output/parameters-text.ts';
-import { describeProtocolBounds } from '../../src/cli/output/protocol-bounds.ts';
 import {
   type CheckOptions,
   check,
@@ -12,6 +11,7 @@ import {
   variant,
 } from '../../src/index.ts';
 import type { NetworkOptions } from '../../src/model/system/network.ts';
+import { describeProtocolBounds } from '../../src/reports/verdict/protocol-bounds.ts';
 
 const idle = defineSystem({
   name: 'idle',

@@ -79,7 +79,7 @@ describe('after the coordinator of two-phase commit has crashed following the vo
       /^No run from here violates a property: \d+ states are reachable/,
     );
     expect(finding?.within).toMatch(
-      /^asynchronous timing, no more crashes, at most 1 restart, no partitions, /,
+      /^up to 1 crash and 1 restart; no partition; .*\(asynchronous\); .* already used 1 crash$/,
     );
 
     const noRestarts = pageOn(twoPhaseCommit, { parameters, scope: { restarts: 0 } });
@@ -139,7 +139,25 @@ test('a search follows a simulated run, on which equal messages were in flight',
   page.act('jump', { step: file.decisions.length });
   const finding = await page.find('AC1 agreement');
   expect(finding?.words).toContain('No run from here violates AC1 agreement');
-  expect(finding?.within).toContain('at most 2 equal messages in flight');
+  expect(finding?.within).toContain('up to 2 copies of each in flight');
+});
+
+test('a proof on a message set has the bounds, warnings and limits of the command', async () => {
+  const system = defineSystem({
+    name: 'unheard',
+    network: { order: 'set' },
+    nodes: () => ({
+      a: defineProcess({ machine: createMachine({ entry: emit(send('b', { type: 'PING' })) }) }),
+      b: defineProcess({ machine: createMachine({}) }),
+    }),
+    properties: ({ invariant }) => [
+      invariant('first', () => true),
+      invariant('second', () => true),
+    ],
+  });
+  const finding = await pageOn(system, {}).find('first');
+  expect(finding?.within).toContain('messages can be lost, duplicated and reordered');
+  expect(finding?.notes.join()).toMatch(/Warning: a sends PING to b.*Limits: second not checked/);
 });
 
 test('a lasso shows where its cycle begins', async () => {

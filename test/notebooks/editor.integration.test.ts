@@ -40,7 +40,7 @@ describeLessons(['playground', 'lab-3'], (open) => {
     await expectBesideCode('.editor-actions .primary');
     await press(page, 'Check');
     await page.locator('.view .status', { hasText: 'Violated: booked or compensated' }).waitFor();
-    expect(await status(page)).toBe('violated: booked or compensated');
+    expect(await status(page)).toMatch(/^violated: booked or compensated( \(.*\))?$/);
     await expectBesideCode('.trace-viewer .cell:has-text("the late request bank.charge")');
     await expectBesideCode('.trace-viewer .facts');
     const sourceLine = page.locator('.trace-viewer .source .current');
@@ -50,7 +50,9 @@ describeLessons(['playground', 'lab-3'], (open) => {
 
     await page.getByLabel('Bug').selectOption('');
     await press(page, 'Check');
-    await expect.poll(() => status(page), pollOptions).toBe('holds in every reachable state');
+    await expect
+      .poll(() => status(page), pollOptions)
+      .toMatch(/^holds in every reachable state \([\d,]+ states\)$/);
     expect(await page.locator('.editor-results').innerText()).toMatch(/1 crash and 4 timeouts/);
 
     // Completion offers the operations of a service, and imports a name of the library. The chart follows the edit.
@@ -77,10 +79,30 @@ describeLessons(['playground', 'lab-3'], (open) => {
     const { page, close } = await open('playground');
     await replaceCode(page, blocksOf('README.md', 'booking.ts')[0] ?? '');
     await press(page, 'Check');
-    await expect.poll(() => status(page), pollOptions).toBe('violated: never oversold');
+    await expect
+      .poll(() => status(page), pollOptions)
+      .toMatch(/^violated: never oversold( \(.*\))?$/);
     expect(await page.locator('.editor-bug').isVisible()).toBe(false);
     await press(page, 'Reset');
     expect(await page.getByLabel('Bug').inputValue()).toBe('remembersRefunds=false');
+    await close();
+  });
+
+  test("Raft's roles fit one screen, and a module of one's own changes no lesson", async () => {
+    const { page, close } = await open('playground', { width: 1280 });
+    await page.setViewportSize({ width: 1280, height: 800 });
+    await page.getByLabel('Example').selectOption('raft-voting.ts');
+    const roles = await page.locator('.editor-charts [data-state=server]').boundingBox();
+    expect(roles && roles.y + roles.height).toBeLessThanOrEqual(800);
+    await replaceCode(page, textOf('docs/examples/first.ts'));
+    await page.getByLabel('Parameters').fill('reads=tail');
+    expect(await page.evaluate('Object.keys(localStorage)')).toEqual([
+      'counterpoint:playground:raft-voting.ts',
+    ]);
+    await page.getByLabel('Example').selectOption('Your own module');
+    await page.getByLabel('Code of my-system.ts').waitFor();
+    await press(page, 'Check');
+    await expect.poll(() => status(page), pollOptions).toMatch(/^holds/);
     await close();
   });
 
@@ -197,7 +219,7 @@ test('a check of an unbounded log ends with unknown before the memory is full', 
   expect(outcome).toMatchObject({
     report: {
       verdict: 'unknown',
-      notes: expect.arrayContaining([expect.stringContaining('may be unbounded')]),
+      notes: expect.arrayContaining([expect.stringContaining('may grow without bound')]),
     },
   });
 });
@@ -235,6 +257,27 @@ test.each(deepSampled(checkedPaths, 6))('the editor and the command agree on %s'
   expect(outcome.report.notes[0]).toContain(
     `${JSON.parse(out).distinct.toLocaleString('en')} distinct`,
   );
+});
+
+test("the editor has the command's summary of Paxos, whose messages form a set", async () => {
+  const { source, file } = exampleAt('notebooks/examples/paxos-rules.ts');
+  const settings = { set: '', scope: 'crashes=0', scenario: '', seed: '1' };
+  const outcome = await runJob({ action: 'check', source, file, settings }, () => {});
+  if (!('report' in outcome)) throw new Error(outcome.message);
+  const { summary, scope, notes } = outcome.report;
+  expect(scope).toContain('messages can be lost, duplicated and reordered');
+  const folder = createUserFolder();
+  const { out } = await counterpoint([
+    'check',
+    folder.file(file, source),
+    '--scope',
+    settings.scope,
+    '--workers',
+    '1',
+  ]);
+  folder.remove();
+  for (const entry of out.slice(out.indexOf('Verdict  ')).split(/[A-Z]\w+ {2}/))
+    expect([summary, scope, ...notes].join()).toContain(entry.replace(/\s+/g, ' ').trim());
 });
 
 /** The results that the lessons state for their exercises. */

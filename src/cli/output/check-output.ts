@@ -3,13 +3,13 @@ import { isSafety } from '../../checker/config.ts';
 import type { CheckedProperty, CheckResult, ConfigurationResult } from '../../index.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import { isTemporalKind } from '../../model/system/property.ts';
+import { warningsOf } from '../../reports/verdict/warnings.ts';
 import type { CheckResponse } from '../arguments/check-request.ts';
 import { type Confirmation, describeConfirmation } from '../commands/confirm.ts';
 import { activityText } from './activity-text.ts';
 import { counterexampleCommands, counterexampleText } from './check-counterexample.ts';
 import type { CheckDetails } from './check-details.ts';
 import { checkSummary, remarksText } from './check-summary.ts';
-import { warningsText } from './check-warnings.ts';
 import { otherCounterexamples } from './counterexamples.ts';
 import {
   describeBounds,
@@ -136,7 +136,7 @@ export function checkText(response: CheckResponse, details: CheckDetails): strin
     showsFairness && wrapText(`Fairness: ${result.fairness}.`, width),
     isVerbose && verboseNotes.join(''),
     [
-      warningsText(result, width),
+      ...warningsOf(result).map((warning) => `\n${wrapText(warning, width)}`),
       stagesText(response, details.typed, io),
       stages.length > 0 ? '' : smallerScopeHint(result, details, io),
       ...(showsProperties ? skippedNote(response, details) : []),

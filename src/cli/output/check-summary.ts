@@ -1,13 +1,11 @@
 /** The summary of a check: its verdict, its bounds, and everything that limits a `holds`. */
-import type { Remark } from '../../checker/remarks.ts';
-import type { AnySystem, AnyTransitionSystem, CheckResult, Property } from '../../index.ts';
-import { joinWithAnd } from '../../model/data/join-with-and.ts';
+import type { AnySystem, AnyTransitionSystem, CheckResult } from '../../index.ts';
+import { assumptionsOf, describeUnchecked, limitsOf } from '../../reports/verdict/limits.ts';
+import { describeProtocolBounds } from '../../reports/verdict/protocol-bounds.ts';
 import type { CheckResponse } from '../arguments/check-request.ts';
 import { blindSpots, describeDesignBounds, processKinds } from './design-bounds.ts';
 import { stopReasonText } from './endings.ts';
 import {
-  describeAssumptions,
-  describeBounds,
   describeHolds,
   describeUnknown,
   formatSettings,
@@ -15,7 +13,6 @@ import {
   scopeOptionOf,
 } from './formatting.ts';
 import { wrapText } from './layout.ts';
-import { describeProtocolBounds } from './protocol-bounds.ts';
 import { describeLargest, describeProved, describeUnproved } from './proved-bounds.ts';
 import { schedulesSummary } from './schedules-output.ts';
 import { ranOutOfBudget } from './smaller-scope.ts';
@@ -46,7 +43,7 @@ export function summaryEntries(
   nextCommands: readonly Entry[] = [],
 ): readonly Entry[] {
   const { result, stage, stages = [], chosenParameters } = evidence;
-  const { verdict, fairness, calls } = result;
+  const { verdict, calls } = result;
   const ofStage: Entry = ['Stage', stage !== undefined && stages[stage]?.description];
   const bounds = [
     chosenParameters && formatSettings(chosenParameters),
@@ -67,10 +64,7 @@ export function summaryEntries(
           .filter(Boolean)
           .join('; '),
   ];
-  const assumptions = [
-    ...(fairness === undefined ? [] : ['fair scheduling']),
-    ...describeAssumptions(result),
-  ];
+  const assumptions = assumptionsOf(result);
   return calls?.isDesign
     ? designEntries(evidence, processKinds(system, result), [
         ...nextCommands,
@@ -150,74 +144,4 @@ export function describeVerdict({ result, stop, stage, stages = [] }: Evidence):
     [namesOf('unknown').length, 'undecided'],
   ].flatMap(([count, words]) => (count === 0 ? [] : `${count} ${words}`));
   return `violated: ${namesOf('violated').join(', ')}${others.length === 0 ? '' : ` (${others.join(', ')})`}`;
-}
-
-/** What a `holds` does not cover, apart from its bounds. */
-export function limitsOf(
-  { result, omitted = [] }: Evidence,
-  system: AnySystem | AnyTransitionSystem,
-): readonly string[] {
-  const { properties, outside, bounds, collisionProbability, remarks = [] } = result;
-  const declared = (system.properties ?? []) as readonly Property[];
-  const isChecked = ({ name }: Property) => properties.some((checked) => checked.name === name);
-  const vacuous = properties.filter(({ exercised }) => !exercised);
-  return [
-    mayBlock(result, declared.filter(isChecked)) &&
-      'does not exclude blocking while a node is down',
-    describeUnchecked(result, system),
-    omitted.length > 0 &&
-      `these options leave out ${joinWithAnd(omitted.map((search) => omittedSearches[search]))}`,
-    vacuous.length > 0 &&
-      (result.calls?.isDesign === true
-        ? `never exercised: ${listed(vacuous)}`
-        : `${listed(vacuous)} never applied`),
-    ...unexercised(remarks),
-    remarks.some(({ subjects }) => subjects === undefined) &&
-      `see the ${remarks.length === 1 ? 'note' : 'notes'} above`,
-    outside > 0 && `nothing checked beyond ${describeBounds(bounds)}`,
-    collisionProbability !== undefined &&
-      `a hash collision hid a state with probability ${collisionProbability.toExponential(0)}`,
-  ].filter((limit) => limit !== false);
-}
-
-const listed = (items: readonly { readonly name: string }[]): string =>
-  items.length > 2 ? `${items.length} properties` : joinWithAnd(items.map(({ name }) => name));
-
-function describeUnchecked(
-  { properties, safetyOnly }: CheckResult,
-  system: AnySystem | AnyTransitionSystem,
-): string | false {
-  if (safetyOnly === true) return 'safety properties only';
-  const declared = (system.properties ?? []) as readonly Property[];
-  const unchecked = declared.filter(({ name }) => !properties.some((one) => one.name === name));
-  return unchecked.length > 0 && `${listed(unchecked)} not checked`;
-}
-
-const omittedSearches = { stages: 'the stages', smallest: 'the smallest parameter values' };
-
-/** For each kind of remark: the plural of its subjects, and what is said of one and of several. */
-const unexercisedPhrases = [
-  ['never-called', 'operations', 'is never called', 'are never called'],
-  ['never-succeeds', 'operations', 'never succeeds', 'never succeed'],
-  ['never-completes', 'processes', 'never completes', 'never complete'],
-  ['missing-field', 'fields', 'exists in no state', 'exist in no state'],
-] as const;
-
-function unexercised(remarks: readonly Remark[]): readonly string[] {
-  return unexercisedPhrases.flatMap(([kind, plural, ofOne, ofSeveral]) => {
-    const names = [
-      ...new Set(remarks.flatMap((remark) => (remark.kind === kind && remark.subjects) || [])),
-    ];
-    if (names.length === 0) return [];
-    const subject = names.length > 2 ? `${names.length} ${plural}` : joinWithAnd(names);
-    return `${subject} ${names.length === 1 ? ofOne : ofSeveral}`;
-  });
-}
-
-/** Whether every goal that must stay reachable may be reached by restarting a crashed node. */
-function mayBlock({ scope }: CheckResult, checked: readonly Property[]): boolean {
-  const goals = checked.filter((property) => property.kind === 'alwaysPossible');
-  if (scope === undefined || scope.crashes === 0 || scope.restarts === 0 || goals.length === 0)
-    return false;
-  return goals.every(({ without }) => without?.({ type: 'restart', node: '', tail: 0 }) !== true);
 }

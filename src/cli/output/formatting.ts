@@ -14,8 +14,17 @@ import type {
 import { formatDuration } from '../../model/data/format-duration.ts';
 import { describeScope } from '../../model/system/scope.ts';
 import { describeSettled } from '../../reports/story/framing.ts';
+import {
+  describeAssumptions,
+  describeBounds,
+  formatCount,
+  milliseconds,
+  pluralize,
+} from '../../reports/verdict/phrases.ts';
 import type { StageResult } from '../../verify/index.ts';
 import { nonBreakingSpace, wrapText } from './layout.ts';
+
+export { describeAssumptions, describeBounds, formatCount, milliseconds, pluralize };
 
 /** Lists the properties that no run evaluated. */
 export function notEvaluatedNote(
@@ -49,32 +58,6 @@ export function describeOutcome(
   }
 }
 
-/** The verdict of a check with its scope and timing, in one sentence, for pages that have no room for a summary. */
-export function describeCheckVerdict(
-  result: CheckResult,
-  boundsInWords: string,
-  stage?: StageResult,
-): string {
-  const { verdict, fairness, properties, safetyOnly } = result;
-  const bounds = boundsInWords && ` with ${stage ? `${stage.description}; ` : ''}${boundsInWords}`;
-  const namesOf = (items: typeof properties) => items.map(({ name }) => name).join(', ');
-  if (verdict === 'violated')
-    return `violated: ${namesOf(properties.filter((each) => each.verdict === 'violated'))}${bounds && `;${bounds}`}`;
-  if (verdict === 'unknown')
-    return `unknown: ${describeUnknown(result, undefined, stage)}${bounds && `;${bounds}`}`;
-  const assumptions = describeAssumptions(result);
-  const vacuous = properties.filter(({ exercised }) => !exercised);
-  return [
-    `${describeHolds(result)}${bounds}`,
-    fairness !== undefined && `fairness: ${fairness}`,
-    assumptions.length > 0 && `assuming that ${assumptions.join(' and that ')}`,
-    safetyOnly && 'safety properties only',
-    vacuous.length > 0 && `${namesOf(vacuous)} never applied`,
-  ]
-    .filter(Boolean)
-    .join('; ');
-}
-
 /** The option that shows what a remark describes. */
 export const scopeOptionOf = ({ scope, startsWithinMs }: Remark): string | undefined =>
   (scope ?? startsWithinMs) &&
@@ -101,14 +84,6 @@ export function describeTiming({ timing, calls }: CheckResult): string | undefin
       : startsWithinMs && `within ${formatDuration(startsWithinMs)}`;
   const downtime = restartsAfterMs ? `after ${formatDuration(restartsAfterMs)} and ` : '';
   return `calls within ${formatDuration(durations.callsWithinMs)}, ${starts ? `starts ${starts}, ` : ''}restarts ${downtime}within ${formatDuration(durations.restartsWithinMs)}, pauses <= ${durations.pauses}`;
-}
-
-export function describeAssumptions({ assumptions = [] }: CheckResult): readonly string[] {
-  return assumptions.map((assumption) =>
-    assumption.includes('the order of keys in an object')
-      ? 'your code ignores key order and object identity (spot-checked)'
-      : assumption,
-  );
 }
 
 /** Why a check has the verdict `unknown`. */
@@ -152,16 +127,6 @@ function describeUnknownReason(result: CheckResult): string {
   return boundedNames.length === 0
     ? 'the budget for checking a history was exhausted'
     : `whether ${boundedNames.join(' and ')} ${boundedNames.length === 1 ? 'holds' : 'hold'} depends on states beyond ${describeBounds(bounds)}`;
-}
-
-/** Names the bounds that the search reached, as a phrase such as `its constraint and its boundary`. */
-export function describeBounds(bounds: CheckResult['bounds']): string {
-  const labels = {
-    constraint: 'its constraint',
-    boundary: 'its boundary',
-    ticks: 'its last tick',
-  };
-  return bounds.map((bound) => labels[bound]).join(' and ') || 'its bounds';
 }
 
 /** The meaning of each kind of property. */
@@ -221,11 +186,6 @@ export function describeStateCounts(
   return `${pluralize(result.distinct, 'distinct state')}, ${formatCount(result.generated)} generated, depth ${result.depth}`;
 }
 
-/** Formats 1234567 as 1,234,567. */
-export function formatCount(value: number): string {
-  return String(value).replace(/\B(?=(\d{3})+$)/g, ',');
-}
-
 /** The pairs `name=value`, as `--set` and `--scope` accept them. */
 export function formatSettings(values: Readonly<Record<string, unknown>>): string {
   return Object.entries(values)
@@ -255,17 +215,7 @@ export function percent(fraction: number): string {
   return `${rounded} %`;
 }
 
-/** Formats milliseconds without trailing zeros. */
-export function milliseconds(value: number): string {
-  return `${Math.round(value * 1000) / 1000} ms`;
-}
-
 export const exitCodeByVerdict = { holds: 0, violated: 1, unknown: 3 } as const satisfies Record<
   Verdict,
   number
 >;
-
-/** Formats a count with its noun: `1 decision`, `7 decisions`. */
-export function pluralize(count: number, noun: string): string {
-  return `${formatCount(count)} ${noun}${count === 1 ? '' : 's'}`;
-}

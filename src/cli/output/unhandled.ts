@@ -2,19 +2,14 @@
 import { type UnhandledMessage, unhandledMessages } from '../../checker/unhandled-messages.ts';
 import { type AnySystem, type RunOptions, run, situationOf } from '../../index.ts';
 import type { RoutedEnvelope } from '../../model/node/node.ts';
+import { describeUnhandled } from '../../reports/verdict/warnings.ts';
 import { wrapText } from './layout.ts';
 
 export function unhandledWarning(
   unhandled: readonly UnhandledMessage[] = [],
   width: number,
 ): string {
-  const lines = unhandled.map(({ from, to, type, suggestion }) =>
-    wrapText(
-      `Warning: ${from} sends ${type} to ${to}, and no state of ${to} has a transition for it, so it is ignored${suggestion || '.'}`,
-      width,
-    ),
-  );
-  return lines.map((line) => `\n${line}`).join('');
+  return unhandled.map((message) => `\n${wrapText(describeUnhandled(message), width)}`).join('');
 }
 
 type Listener = NonNullable<RunOptions['listener']>;

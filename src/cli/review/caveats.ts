@@ -2,9 +2,9 @@
 import type { Remark } from '../../checker/remarks.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import type { Property } from '../../model/system/property.ts';
+import { limitsOf } from '../../reports/verdict/limits.ts';
 import type { NamedSystem } from '../arguments/system-argument.ts';
 import { withConstantData } from '../output/check-output.ts';
-import { limitsOf } from '../output/check-summary.ts';
 import { blindSpots, processKinds } from '../output/design-bounds.ts';
 import { describeAssumptions, formatSettings, scopeOptionOf } from '../output/formatting.ts';
 import type { Search } from './column.ts';

@@ -1,6 +1,7 @@
 /** The scope, the network and the timing of a check in plain words, for any system but a design. */
-import type { AnySystem, AnyTransitionSystem, CheckResult } from '../../index.ts';
+import type { CheckResult } from '../../checker/index.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
+import type { AnySystem, AnyTransitionSystem } from '../../model/index.ts';
 import {
   isQueue,
   keepsDelivered,
@@ -8,7 +9,8 @@ import {
   networkSemantics,
 } from '../../model/system/network.ts';
 import type { FullScope } from '../../model/system/scope.ts';
-import { milliseconds, pluralize } from './formatting.ts';
+import type { FaultCount } from '../../model/system/state.ts';
+import { milliseconds, pluralize } from './phrases.ts';
 
 /** `up to 1 crash and 1 restart; no partition; messages can be lost…`. Empty for a transition system. */
 export function describeProtocolBounds(
@@ -28,11 +30,17 @@ export function describeProtocolBounds(
     .join('; ');
 }
 
-const canStop = ({ crashes, failedWrites }: FullScope): boolean => crashes + failedWrites > 0;
+const canStop = ({ crashes, failedWrites }: FaultCount): boolean => crashes + failedWrites > 0;
+
+/** The faults that have happened, such as `1 crash and 1 restart`. */
+export function describeFaults(faults: FaultCount): string {
+  const counts = counted(faultNouns(faults));
+  return counts.length === 0 ? '' : joinWithAnd(counts);
+}
 
 /** Disk faults are named only if they are on. The others are also named if they are off, since a reader expects them. */
-function faultBounds(scope: FullScope, timeouts: number | undefined) {
-  const faults = [
+function faultNouns(scope: FaultCount, timeouts?: number) {
+  return [
     [scope.crashes, 'crash', 'crashes'],
     [canStop(scope) ? scope.restarts : undefined, 'restart', 'restarts'],
     [scope.partitions, 'partition', 'partitions'],
@@ -41,9 +49,14 @@ function faultBounds(scope: FullScope, timeouts: number | undefined) {
     [scope.lostForces || undefined, 'lost fsync', 'lost fsyncs'],
     [scope.failedWrites || undefined, 'failed write', 'failed writes'],
   ] as const;
-  const on = faults.flatMap(([count, one, many]) =>
-    count ? `${count} ${count === 1 ? one : many}` : [],
-  );
+}
+
+const counted = (faults: ReturnType<typeof faultNouns>): readonly string[] =>
+  faults.flatMap(([count, one, many]) => (count ? `${count} ${count === 1 ? one : many}` : []));
+
+function faultBounds(scope: FullScope, timeouts: number | undefined) {
+  const faults = faultNouns(scope, timeouts);
+  const on = counted(faults);
   const off = faults.flatMap(([count, one]) => (count === 0 ? one : []));
   return [on.length > 0 && `up to ${joinWithAnd(on)}`, off.length > 0 && `no ${off.join(' or ')}`];
 }

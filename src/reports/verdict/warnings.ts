@@ -1,0 +1,48 @@
+/** The warnings of a check: signs that the model or the search does not do what its author expects. */
+import type { CheckResult } from '../../checker/index.ts';
+import type { UnhandledMessage } from '../../checker/unhandled-messages.ts';
+import { formatCount } from './phrases.ts';
+
+export function warningsOf(result: CheckResult): readonly string[] {
+  return [
+    ...randomWalkNote(result),
+    ...lostContextsWarning(result),
+    ...(result.unhandledMessages ?? []).map(describeUnhandled),
+    ...growthNote(result),
+  ];
+}
+
+/** The warnings and the remarks, as the paragraphs of a page. */
+export const warningsAndNotes = (result: CheckResult): readonly string[] => [
+  ...warningsOf(result),
+  ...(result.remarks ?? []).map(({ message }) => `Note: ${message}`),
+];
+
+export const describeUnhandled = ({ from, to, type, suggestion }: UnhandledMessage): string =>
+  `Warning: ${from} sends ${type} to ${to}, and no state of ${to} has a transition for it, so it is ignored${suggestion || '.'}`;
+
+function randomWalkNote({ randomWalks, keyOrder, calls }: CheckResult): readonly string[] {
+  // The call level explains its run in a remark.
+  if (randomWalks?.violated === undefined || calls !== undefined) return [];
+  const cause = {
+    exact: 'The search ran out of budget before it reached that state.',
+    sampled:
+      'The search missed it, probably because it depends on key order: --exact-key-order shows that.',
+    none: 'The search missed it. Either the system depends on something outside its state, or this is a bug in Counterpoint: please report it.',
+  }[keyOrder ?? 'none'];
+  return [`A random walk after the search violated ${randomWalks.violated}. ${cause}`];
+}
+
+function growthNote({ verdict, growth }: CheckResult): readonly string[] {
+  if (verdict !== 'unknown' || growth === undefined) return [];
+  const { value, from, to } = growth;
+  return [
+    `${value} rose from ${from} to ${formatCount(to)} and may grow without bound; bound it in the machine, or by a \`constraint\` of the system.`,
+  ];
+}
+
+function lostContextsWarning({ lostContexts = [] }: CheckResult): readonly string[] {
+  return lostContexts.flatMap(({ property, process }) => [
+    `Warning: ${property} reads the context of ${process}, and a crash erases it: ${process} has no recover. So it does not see what ${process} did before the crash. Read durable data instead: records('${process}'), or marks that the system observes.`,
+  ]);
+}
