@@ -50,10 +50,10 @@ describeLesson(lesson, (shared) => {
   test('the statechart follows the order, and services decide how it ends', async () => {
     const { page, read, text } = await shared();
     const workflow = page.getByLabel('the workflow', { exact: true }).first();
-    /** The names of the highlighted states, which have a thick border. */
+    /** The names of the highlighted states, which have a thick border. A final state has a second one inside it. */
     const highlighted = (): Promise<string[]> =>
       page
-        .locator('.statechart rect[stroke-width="3"] + text')
+        .locator('.statechart :is(rect[stroke-width="3"], rect[stroke-width="3"] + rect) + text')
         .evaluateAll((names) => names.map(({ textContent }) => String(textContent)));
     expect(await read(highlighted)).toEqual(['stock']);
     await page.getByLabel('moment of the order').first().fill('4');

@@ -54,7 +54,7 @@ describeLesson(lesson, (shared) => {
   test('an order is completed or compensated at every crash point, if its orchestrator restarts', async () => {
     const { page, text } = await shared();
     expect(await text()).toMatch(/all done, after 6 messages.*\b(\d+) of \1 crash points/s);
-    await page.getByRole('radio', { name: 'shipping' }).check();
+    await page.getByRole('radio', { name: 'shipping', exact: true }).check();
     expect(await text()).toContain('In the end: nothing done, after 10 messages');
     expect(await text()).toContain('28 of 28 crash points');
     await page.getByLabel('nobody').check();
