@@ -142,7 +142,7 @@ function checkSystem(
   const entries = summaryEntries(verification, system).flatMap(([label, text]) =>
     text
       ? {
-          isBound: label === 'Stage' || label === 'Bounds',
+          isBound: ['Stage', 'Bounds', 'Limits'].includes(label),
           line: label ? `${label}: ${text}` : `– ${text}`,
         }
       : [],
@@ -150,7 +150,10 @@ function checkSystem(
   return analysisFor(system as AnySystem, {
     verdict: result.verdict,
     summary: describeVerdict(verification),
-    scope: entries.flatMap(({ isBound, line }) => (isBound ? line : [])).join('. '),
+    scope: entries
+      .flatMap(({ isBound, line }) => (isBound ? line : []))
+      .join('. ')
+      .replace(/(see the notes?) above/, '$1 below'),
     notes: nonEmpty([
       `${describeStateCounts(result)}.`,
       parameters && `Parameters: ${parameters}`,
