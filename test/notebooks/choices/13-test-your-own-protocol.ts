@@ -26,6 +26,13 @@ export const experiments: readonly Experiment[] = [
     ],
   },
   {
+    expression: 'checked.verdict',
+    cases: [
+      [{ logging: ['none', 'unforced'], crashes: 1 }, { value: 'violated' }],
+      [{ logging: 'forced', crashes: 2 }, { value: 'holds' }],
+    ],
+  },
+  {
     expression: 'retested.failures.length > 0',
     isSlow: true,
     cases: [
