@@ -24,7 +24,10 @@ export async function evaluate(stored: string, prefix: string): Promise<Evaluati
   Object.assign(globalThis, { document: window.document });
   const authored = withoutGenerated(stored);
   const cells = cellsOf(authored);
-  const { run } = cellRunner(cells.filter(({ mode }) => mode === 'ts').map(({ value }) => value));
+  const { run } = cellRunner(
+    cells.filter(({ mode }) => mode === 'ts').map(({ value }) => value),
+    { './page/cluster.ts': { cluster: clusterStub } },
+  );
   const pictures = new Map<Element, string>();
   const store = (picture: Element): string | undefined => {
     if (pictures.has(picture)) return undefined;
@@ -59,6 +62,13 @@ export async function evaluate(stored: string, prefix: string): Promise<Evaluati
   );
   return { markdown, figures: new Map(figures) };
 }
+
+/** A live cluster needs a browser. */
+const clusterStub = (_: unknown, { title = 'A run', atMs = 0 }) =>
+  Object.assign(document.createElement('p'), {
+    textContent: `The site has a live cluster here: “${title}”.`,
+    value: atMs,
+  });
 
 /** A cell that shows nothing runs only if another one needs it. */
 async function outputOf({ value }: Cell, run: (cell: string) => Promise<Output>): Promise<Output> {

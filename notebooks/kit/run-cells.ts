@@ -21,8 +21,15 @@ export interface Output {
 /** Values of controls, by the names of their variables. The other controls keep their initial values. */
 type Choice = Readonly<Record<string, unknown>>;
 
-/** A cell is identified by its source. It runs once for each choice of the controls that it depends on. */
-export function cellRunner(cells: readonly string[]) {
+/**
+ * A cell is identified by its source. It runs once for each choice of the controls that it depends on. `stubs` replace
+ * the modules of these names.
+ */
+export function cellRunner(cells: readonly string[], stubs: Readonly<Record<string, object>> = {}) {
+  // Imports of a cell are relative to the lesson.
+  const load = async (from: string): Promise<unknown> =>
+    stubs[from] ??
+    import(from.startsWith('.') ? new URL(`../${from}`, import.meta.url).href : from);
   const definerOf = (name: string) => cells.find((cell) => codeOf(cell).outputs.includes(name));
   const outputs = new Map<string, Promise<Output>>();
 
@@ -66,19 +73,6 @@ export function cellRunner(cells: readonly string[]) {
 
   return { definerOf, dependenciesOf, run };
 }
-
-/** Imports of a cell are relative to the lesson. */
-async function load(from: string): Promise<unknown> {
-  if (from === './page/cluster.ts') return { cluster: clusterStub };
-  return import(from.startsWith('.') ? new URL(`../${from}`, import.meta.url).href : from);
-}
-
-/** A live cluster needs a browser. */
-const clusterStub = (_: unknown, { title = 'A run', atMs = 0 }) =>
-  Object.assign(document.createElement('p'), {
-    textContent: `The site has a live cluster here: “${title}”.`,
-    value: atMs,
-  });
 
 const menu = (entries: readonly unknown[], options: Partial<Control>): Control => ({
   value: entries[0],
