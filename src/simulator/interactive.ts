@@ -172,8 +172,10 @@ export class InteractiveSimulation {
       case 'mend':
         for (const occurrence of faults.all())
           if (occurrence.fault.fault === 'partition')
-            faults.endOn(occurrence, (from, to) =>
-              intervention.links.some((link) => link[0] === from && link[1] === to),
+            faults.endOn(
+              occurrence,
+              (from, to) =>
+                intervention.links?.some((link) => link[0] === from && link[1] === to) ?? true,
             );
         break;
       case 'drop':
