@@ -225,7 +225,7 @@ function useOwnCompiler(folder) {
   );
 }
 
-/** Copies the code of the last lesson into a file and runs the lesson's commands, as a reader would. */
+/** Copies the code of lesson 12 into a file and runs the lesson's commands, as a reader would. */
 function followLesson(projectDir) {
   step('lesson 12, followed to its end');
   const test = 'the file and the commands of the lesson end with a proof';
