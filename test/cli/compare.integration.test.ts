@@ -152,6 +152,13 @@ describe('compare', () => {
     expect(properties).toEqual(['nobody commits']);
   });
 
+  test('says how to compare systems whose names select studies, before any work', async () => {
+    // A file cannot be the output folder, which ends the command.
+    const argv = ['compare', 'raft', 'paxos', '--out', 'good.mts'];
+    const { err } = await counterpoint(argv, { cwd: folder.path, width: 200 });
+    expect(err).toContain('add --set nodes=3');
+  });
+
   test('does no work for an unknown name', async () => {
     await counterpoint(['compare', 'nonsense', '--out', 'never'], { cwd: folder.path });
     expect(existsSync(folder.file('never'))).toBe(false);

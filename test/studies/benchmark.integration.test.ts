@@ -19,11 +19,13 @@ import { adviceOf } from '../../src/studies/benchmark/advice.ts';
 import { type BenchmarkSettings, benchmark } from '../../src/studies/benchmark/benchmark.ts';
 import type { MeasuredRow } from '../../src/studies/benchmark/columns.ts';
 import type { Figure } from '../../src/studies/benchmark/figure.ts';
+import { reportOn } from '../../src/studies/own/user-systems-report.ts';
 import { type Candidate, candidates } from '../../src/studies/protocols/candidates.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
 import { experimentOf } from '../../src/studies/protocols/experiment.ts';
 import { measureLatency } from '../../src/studies/protocols/measure-commit-latency.ts';
 import { measureFailures } from '../../src/studies/protocols/measure-failures.ts';
+import { primaryCopy } from './primary-copy.ts';
 
 const fixed = { p50Ms: 10, p99Ms: 10, fsyncMs: 5 };
 
@@ -132,7 +134,7 @@ const peers = (prefix: string, { needsAll = false, isDeduplicated = false } = {}
 
 describe('without a declaration', () => {
   test('a write to client-side quorums takes two round trips, one fsync and 4(N − 1) messages', () => {
-    const { operation, figures, otherOperations } = measure(register, { ...fixed, nodes: 5 });
+    const { operation, figures, otherOperations, runs } = measure(register, { ...fixed, nodes: 5 });
     expect(operation).toBe('WRITE');
     const { p50Ms, messages, fsyncs, crashOutageMs, partitionOutageMs } = figures;
     expect(
@@ -142,6 +144,8 @@ describe('without a declaration', () => {
     ).toEqual([45, 16, 5, 45, 45, 40]);
     expect(figures.crashFailoverMs).toHaveProperty('reason');
     expect(otherOperations[0]?.fsyncs).toEqual({ reason: 'no durable write' });
+    for (const file of [runs['READ p50Ms'], runs['READ messages'], runs['READ fsyncs']])
+      expect(file?.header.operations?.at(-1)?.operation).toEqual({ type: 'READ' });
   });
 
   test('peers scale by F, and the outage is that of a survivor', () => {
@@ -194,7 +198,8 @@ describe('the protocol table agrees', () => {
 
   test('with Raft in three regions, whose runs replay', () => {
     const set = { regions: 'eu-west-1,us-west-2,us-east-1' };
-    const { figures, runs, waits } = measure(raft, set);
+    const { figures, runs, waits, kinds } = measure(raft, set);
+    expect(kinds).toEqual(['retry']);
     // No client is served between the crash and the shortest election timeout.
     const isStalled = waits.crash.map((stalls) =>
       stalls.some(([from, until]) => from < 800 && 800 < (until ?? 0)),
@@ -247,6 +252,7 @@ test('the fastest system wins, unless it is violated', () => {
   expect(advice(slow, { ...fast, verdict: 'violated' })).toEqual([
     'Do not use fast: a bug.',
     'Only slow remains to choose.',
+    'After the worst crash, slow: no service within 12,000 ms.',
   ]);
 });
 
@@ -259,4 +265,66 @@ test.each([
   expect(() => measure(defineSystem({ ...peers('n'), benchmark: declared as never }))).toThrow(
     message,
   );
+});
+
+describe('primary copy', () => {
+  const three = { parameters: { backups: 2 } };
+  const synchronous = () => measure(primaryCopy('sync'), fixed, three);
+
+  test('has one backup less than nodes', () => {
+    const { parameters, figures } = measure(primaryCopy('sync'), { ...fixed, nodes: 5 });
+    expect([parameters.backups, numberOf(figures.messages)]).toEqual([4, 8]);
+  });
+
+  test('is fastest if it waits for no backup', () => {
+    const local = measure(primaryCopy('async', { acks: 0 }), fixed, three);
+    expect(advice(synchronous(), local)[0]).toContain('latency: async,');
+  });
+
+  test('is not the only choice because another system has no rank', () => {
+    const row = synchronous();
+    expect(advice(row, { ...row, system: 'other', unanswered: 1 }).join()).not.toContain('Only');
+  });
+
+  test('is named for not surviving a crash', () => {
+    expect(advice(synchronous(), measure(peers('n'), fixed)).join()).toContain(
+      'After the worst crash, sync: no service',
+    );
+  });
+
+  test.each([100, 30_000])('has no rank by a batch timer scaled from %d ms', (timeoutMs) => {
+    const scaled = { ...primaryCopy('scaled', { batchMs: 5 }), benchmark: { timeoutMs } };
+    const rows = [scaled, primaryCopy('own', { batchMs: 3 })].map((one) =>
+      measure(one, fixed, three),
+    );
+    expect(advice(...rows)[0]).toContain('latency is not ranked');
+  });
+
+  test('has no failover of zero if its leader rotates', () => {
+    const primaries: AnySystem['primaries'] = ({ all }) => [
+      `n${1 + (((all[0]?.context as { serial: number } | undefined)?.serial ?? 0) % 3)}`,
+    ];
+    const { figures } = measure({ ...primaryCopy('ring'), primaries }, fixed, three);
+    expect(figures.partitionFailoverMs).toEqual({ reason: 'its leader changes without a fault' });
+  });
+
+  test('is not measured after a heal has ended the loss of the deployment', () => {
+    const faults = [{ fault: 'heal', atMs: 1 }] as const;
+    expect(() => measure(primaryCopy('sync'), { lossPercent: 5 }, { faults })).toThrow('forMs');
+  });
+
+  test.each([
+    [4, false],
+    [5, true],
+  ])('on five nodes, %d acknowledgements are too many: %s', (acks, isViolated) => {
+    const deployment = deploymentFrom({ ...fixed, nodes: 5 });
+    const settings = { deployment, parameters: { acks }, seed: 1, quick: true, lacks: [] };
+    const { check } = reportOn(primaryCopy('sync'), {
+      typed: 'sync',
+      quick: true,
+      explored: [],
+      settings,
+    });
+    expect(check.verdict === 'violated').toBe(isViolated);
+  });
 });

@@ -2,7 +2,7 @@
 import { suggestion, UserError } from '../../model/data/errors.ts';
 import { instantiate } from '../../model/system/instance.ts';
 import type { AnySystem } from '../../model/system/system.ts';
-import type { SystemSettings } from '../../studies/own/user-systems-report.ts';
+import { checkedParameters, type SystemSettings } from '../../studies/own/user-systems-report.ts';
 import { deploymentFrom, deploymentSettings } from '../../studies/protocols/deployment.ts';
 import { scalingOf } from '../../studies/protocols/placement.ts';
 import type { Io } from '../io.ts';
@@ -59,10 +59,8 @@ export async function benchmarkSettings(
   return subjects.map((subject) => {
     const system = requireMachines(subject);
     const own = Object.fromEntries(parameters.filter(([name]) => namesOf(system).includes(name)));
-    // Rejects an invalid value before any work starts.
-    instantiate(system, own);
     const lacks = parameters.map(([name]) => name).filter((name) => !Object.hasOwn(own, name));
-    return {
+    const result = {
       deployment,
       parameters: own,
       lacks,
@@ -71,6 +69,9 @@ export async function benchmarkSettings(
       quick,
       obstacle: obstacleOf(subject),
     };
+    // Rejects an invalid value before any work starts.
+    instantiate(system, checkedParameters(system, result));
+    return result;
   });
 }
 

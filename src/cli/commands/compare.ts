@@ -36,6 +36,8 @@ export interface ComparePageArguments extends SweepArguments {
   readonly full?: boolean;
 }
 
+const deploymentHint = 'add --set nodes=3 to measure these systems in one deployment';
+
 export async function compareCommand(
   systems: readonly string[],
   flags: ComparePageArguments,
@@ -68,6 +70,8 @@ export async function compareCommand(
   // Rejects an unknown name before any work starts, and suggests the closest match.
   const pageNames = systems.length === 0 ? startPagesOf(quick, full) : pagesOf(systems);
   validateSelection({ systems, quick, full, assumptions: set });
+  if (!json && deployedSystems(systems, { ...flags, set: {} }))
+    io.err(wrapText(`${systems.join(' and ')} select studies; ${deploymentHint}.`, io.width));
   const out = await reportFolder(flags.out, systems, io);
   const pages = pageNames.map((file) => join(out, file));
   const data = join(out, 'data.json');
@@ -165,7 +169,7 @@ function sweptSystem(
   if (system !== undefined && others.length === 0 && study === undefined) return system;
   if (option === 'workers' && study === undefined && others.length > 0)
     throw new UserError(
-      `${systems.join(' and ')} select studies, which take no --workers; add --set nodes=3 to measure these systems in one deployment`,
+      `${systems.join(' and ')} select studies, which take no --workers; ${deploymentHint}`,
       'invalid-usage',
     );
   const problem =

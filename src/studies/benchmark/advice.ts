@@ -35,8 +35,14 @@ export function adviceOf({ rows }: BenchmarkData): readonly Advice[] {
     return reason === undefined ? [] : `${row.system} is not ranked: ${reason}.`;
   });
   const ranked = others.filter(isMeasured).filter((row) => whyUnranked(row) === undefined);
-  const findings = rows.length === 1 ? [] : findingsOf(ranked);
-  return [...violations, ...[...findings, ...unranked].map((text) => ({ text }))];
+  const findings =
+    violations.length > 0 && others.length === 1 && ranked.length === 1
+      ? [`Only ${namesOf(ranked)} remains to choose.`]
+      : findingsOf(ranked);
+  return [
+    ...violations,
+    ...[...findings, ...ranked.flatMap(stoppageOf), ...unranked].map((text) => ({ text })),
+  ];
 }
 
 function whyUnranked(row: BenchmarkRow): string | undefined {
@@ -48,8 +54,17 @@ function whyUnranked(row: BenchmarkRow): string | undefined {
   return undefined;
 }
 
+/** A wait without an end has no rank, but it matters more than any. Its note says in which runs. */
+function stoppageOf({ system, isOnce, figures }: MeasuredRow): readonly string[] {
+  for (const fault of ['crash', 'partition'] as const) {
+    const figure = figures[`${fault}${isOnce ? 'Settled' : 'Outage'}Ms`];
+    if (!hasValue(figure) && figure.note !== undefined)
+      return [`After the worst ${fault}, ${system}: ${figure.reason}.`];
+  }
+  return [];
+}
+
 function findingsOf(rows: readonly MeasuredRow[]): readonly string[] {
-  if (rows.length === 1) return [`Only ${namesOf(rows)} remains to choose.`];
   const groups = [
     rows.filter(({ isOnce }) => !isOnce),
     rows.filter(({ isOnce }) => isOnce),
@@ -81,6 +96,11 @@ function lowest(rows: readonly MeasuredRow[], name: FigureName, label: string): 
     .sort((a, b) => a.value - b.value || (a.row.system < b.row.system ? -1 : 1));
   const [best] = entries;
   if (best === undefined || rows.length < 2) return [];
+  const distorted = rows.filter((row) => has(row, 'scaledWait'));
+  if (name === 'p50Ms' && distorted.length > 0)
+    return [
+      `The ${label} is not ranked, because the requests of ${namesOf(distorted)} wait for a timer that is scaled with the timeout.`,
+    ];
   const tied = entries.filter(
     ({ low, value }) => low <= best.high || value <= clearLead * best.value,
   );

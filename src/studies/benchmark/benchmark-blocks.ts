@@ -12,7 +12,7 @@ import {
 import { regionWarning } from '../protocols/deployment.ts';
 import { cellText } from '../protocols/protocol-table.ts';
 import { adviceOf, inequalitiesOf, situationOf } from './advice.ts';
-import type { FigureName } from './benchmark.ts';
+import type { CellName } from './benchmark.ts';
 import { benchmarkCharts } from './benchmark-charts.ts';
 import {
   type BenchmarkData,
@@ -24,7 +24,7 @@ import {
   type MeasuredRow,
 } from './columns.ts';
 
-export type CellLinks = Readonly<Partial<Record<FigureName | 'verdict', string>>>;
+export type CellLinks = Readonly<Partial<Record<CellName | 'verdict', string>>>;
 
 export async function benchmarkBlocks(
   data: BenchmarkData,
@@ -72,7 +72,7 @@ export async function benchmarkBlocks(
     ),
     ...(warning === undefined ? [] : [paragraph(withTone('unknown', warning))]),
     ...(inequalities.length === 0 ? [] : [heading('What is not equal'), list(inequalities)]),
-    ...otherOperations(measured),
+    ...otherOperations(measured, linksOf),
     ...(await benchmarkCharts(measured)),
     details('Method and placement', [
       ...method.map((text) => paragraph(text)),
@@ -82,10 +82,14 @@ export async function benchmarkBlocks(
   ];
 }
 
-function otherOperations(rows: readonly MeasuredRow[]): readonly Block[] {
+function otherOperations(
+  rows: readonly MeasuredRow[],
+  linksOf: (system: string) => CellLinks,
+): readonly Block[] {
   const entries = rows.flatMap(({ system, verdict, otherOperations }) =>
     otherOperations.map((entry) => ({
       ...entry,
+      links: linksOf(system),
       system: verdict === 'violated' ? `${system} (violated)` : system,
     })),
   );
@@ -97,7 +101,8 @@ function otherOperations(rows: readonly MeasuredRow[]): readonly Block[] {
       { head: 'operation', cell: ({ operation }) => operation },
       ...(['p50Ms', 'messages', 'fsyncs'] as const).map((name) => ({
         head: name.replace('Ms', ''),
-        cell: (entry: (typeof entries)[number]) => cellText(figureCell(entry[name], name)),
+        cell: (entry: (typeof entries)[number]) =>
+          cellText(figureCell(entry[name], name), entry.links[`${entry.operation} ${name}`]),
       })),
     ]),
   ];

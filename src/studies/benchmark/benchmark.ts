@@ -1,10 +1,12 @@
 /** Measures one system in a deployment. The result depends on no other system of the comparison. */
 import { isUserError } from '../../model/data/errors.ts';
+import { memoize } from '../../model/data/memoize.ts';
 import { nodeOfAddress } from '../../model/machine/effects.ts';
 import type { RunFile } from '../../model/relation/trace.ts';
 import type { Schedule } from '../../model/situation/faults.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
+import type { Run } from '../../simulator/options.ts';
 import { runFileOf } from '../../simulator/replay/run-file.ts';
 import { quantile } from '../../statistics/order-statistics.ts';
 import { type Deployment, slowRoundMs } from '../protocols/deployment.ts';
@@ -33,6 +35,9 @@ export type FigureName =
   | 'abortRate'
   | `${'crash' | 'partition'}${'Failover' | 'Outage' | 'Settled'}Ms`;
 
+/** A figure of the compared operation, or of the other operation that precedes its name. */
+export type CellName = FigureName | `${string} ${FigureName}`;
+
 export interface Measurement {
   readonly operation: string;
   readonly parameters: Values;
@@ -46,7 +51,7 @@ export interface Measurement {
   /** A property that the run of a figure violates. It is not certain if a repeated request may be the cause. */
   readonly violation?: {
     readonly property: string;
-    readonly figure: FigureName;
+    readonly figure: CellName;
     readonly isCertain: boolean;
   };
   readonly distribution: readonly { readonly percent: number; readonly ms: number }[];
@@ -60,7 +65,7 @@ export interface Measurement {
 
 export interface BenchmarkResult {
   readonly measurement: Measurement | { readonly reason: string };
-  readonly runs: Readonly<Partial<Record<FigureName, RunFile>>>;
+  readonly runs: Readonly<Partial<Record<CellName, RunFile>>>;
 }
 
 const benchmarkSizes = {
@@ -109,11 +114,8 @@ function measure(
   };
   const requestsAt = (requests: Requests, perSecond: number, count: number) =>
     measureRequests(underLoad(requests.testbed, perSecond, parameters), count, faults);
-  const medianAt = (requests: Requests, perSecond: number): Figure =>
-    attempt(
-      () => requestsAt(requests, perSecond, sizes.perPoint).percentile(0.5),
-      (reason) => ({ reason }),
-    );
+  const orReason = (experiment: () => Shown): Shown =>
+    attempt(experiment, (reason) => ({ reason }));
   const latency = requestsAt(main, deployment.perSecond, sizes.requests);
   const { messages, fsyncs, work } = measureWork(testbed, sizes.costRuns);
   const crash = attempt(() => measureOutages(testbed, 'crash'), noOutages);
@@ -137,16 +139,39 @@ function measure(
     partitionOutageMs: partition.outage,
     partitionSettledMs: partition.settled,
   };
-  const figures = {} as Record<FigureName, Figure>;
-  const runs: Partial<Record<FigureName, RunFile>> = {};
+  const runs: Partial<Record<CellName, RunFile>> = {};
+  const fileOf = memoize((run: Run) => runFileOf(run));
   let violation: Measurement['violation'];
-  const isCertain = testbed.isOnce || testbed.system.benchmark?.operation !== undefined;
-  for (const [name, { run, ...figure }] of Object.entries(shown) as [FigureName, Shown][]) {
+  const record = (
+    name: CellName,
+    { run, ...figure }: Shown,
+    isCertain = testbed.isOnce,
+  ): Figure => {
+    if (run !== undefined) runs[name] = fileOf(run);
     const property = violatedIn(run);
-    figures[name] = property === undefined ? figure : { reason: `violates ${property}` };
-    if (property !== undefined) violation ??= { property, figure: name, isCertain };
-    if (run !== undefined) runs[name] = runFileOf(run);
-  }
+    if (property === undefined) return figure;
+    violation ??= { property, figure: name, isCertain };
+    return { reason: `violates ${property}` };
+  };
+  const figures = {} as Record<FigureName, Figure>;
+  const areDistinct = testbed.isOnce || testbed.system.benchmark?.operation !== undefined;
+  for (const name of Object.keys(shown) as FigureName[])
+    figures[name] = record(name, shown[name], areDistinct);
+  const otherOperations = others.map((other) => {
+    const { name: operation, obstacle } = other;
+    const none = { reason: `a repeated one ${obstacle}` };
+    if (obstacle) return { operation, p50Ms: none, messages: none, fsyncs: none };
+    const cost = measureWork(other.testbed, 1);
+    const run = cost.work.run();
+    const median = orReason(() => requestsAt(other, 0, sizes.perPoint).shownPercentile(0.5));
+    const cell = (name: FigureName, shown: Shown) => record(`${operation} ${name}`, shown);
+    return {
+      operation,
+      p50Ms: cell('p50Ms', median),
+      messages: cell('messages', { ...cost.messages, run }),
+      fsyncs: cell('fsyncs', { ...cost.fsyncs, run }),
+    };
+  });
   const { regions } = deployment;
   const measurement: Measurement = {
     operation: main.name,
@@ -163,15 +188,12 @@ function measure(
     caveats: caveatsOf(main, work, latency.areFaultsInert()),
     ...(violation && { violation }),
     distribution: hasValue(figures.p50Ms) ? distributionOf(latency.sortedMs) : [],
-    load: ratesOf(deployment).map((perSecond) => ({ perSecond, p50Ms: medianAt(main, perSecond) })),
+    load: ratesOf(deployment).map((perSecond) => ({
+      perSecond,
+      p50Ms: orReason(() => requestsAt(main, perSecond, sizes.perPoint).percentile(0.5)),
+    })),
     waits: { crash: crash.waits, partition: partition.waits },
-    otherOperations: others.map((other) => {
-      const none = { reason: `a repeated one ${other.obstacle}` };
-      if (other.obstacle)
-        return { operation: other.name, p50Ms: none, messages: none, fsyncs: none };
-      const { work: _, ...cost } = measureWork(other.testbed, 1);
-      return { operation: other.name, p50Ms: medianAt(other, 0), ...cost };
-    }),
+    otherOperations,
   };
   return { measurement, runs };
 }

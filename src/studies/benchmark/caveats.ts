@@ -1,9 +1,9 @@
 /** What the benchmark could not make equal for a system. */
 import { nodeOfAddress } from '../../model/machine/effects.ts';
 import { formatMs } from '../protocols/protocol-cells.ts';
-import type { Work } from './count-work.ts';
+import { countWork, type Work } from './count-work.ts';
 import { hasWorkDelays, type Requests, timersOf } from './deploy.ts';
-import { isLocal } from './testbed.ts';
+import { isLocal, type Testbed } from './testbed.ts';
 
 export interface Caveat {
   readonly kind: keyof ReturnType<typeof textsOf>;
@@ -21,6 +21,17 @@ export function caveatsOf(
   );
 }
 
+/** The testbed with the system's own timeout. */
+function unscaled(testbed: Testbed): Testbed {
+  const { clockRate, detectionMs, startUpMs } = testbed;
+  return {
+    ...testbed,
+    clockRate: 1,
+    detectionMs: clockRate * detectionMs,
+    startUpMs: clockRate * startUpMs,
+  };
+}
+
 function textsOf({ name, testbed, obstacle }: Requests, work: Work, areFaultsInert: boolean) {
   const { system, instance, deployment, sites, positions, clients, isOnce, clientMs } = testbed;
   const [caller = ''] = testbed.callers;
@@ -33,6 +44,12 @@ function textsOf({ name, testbed, obstacle }: Requests, work: Work, areFaultsIne
   const extra = sites.filter((_, at) => positions.indexOf(positions[at] ?? 0) < at);
   const hasLoss = deployment.lossPercent > 0;
   const { loss, reliable } = instance.network;
+  const waitMs = work.timerWaitMs;
+  const ownWaitMs =
+    testbed.clockRate === 1
+      ? waitMs
+      : countWork(unscaled(testbed), isOnce ? 1 : 5, testbed.seeds[0] ?? 1).timerWaitMs;
+  const isWaitScaled = Math.abs(waitMs - ownWaitMs) > 1 + 10 * clientMs;
   return {
     size:
       size !== deployment.nodes &&
@@ -55,9 +72,13 @@ function textsOf({ name, testbed, obstacle }: Requests, work: Work, areFaultsIne
         ? 'keeps its own timers, because scaling them would stretch its processing times too.'
         : system.benchmark?.timeoutMs === undefined &&
           'keeps its own timers, which decide its recovery from loss and faults. Declare benchmark.timeoutMs to scale them.'),
+    scaledWait:
+      isWaitScaled &&
+      `waits about ${formatMs(waitMs)} in each request for a scaled timer, and ${formatMs(ownWaitMs)} with its own. Give the system and the deployment the same timeoutMs.`,
     timerWait:
-      work.timerWaitMs > 1 + 10 * clientMs &&
-      `waits about ${formatMs(work.timerWaitMs)} in each request for timers or processing.`,
+      !isWaitScaled &&
+      waitMs > 1 + 10 * clientMs &&
+      `waits about ${formatMs(waitMs)} in each request for timers or processing.`,
     retry:
       isClient &&
       !isOnce &&

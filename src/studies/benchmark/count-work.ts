@@ -6,7 +6,8 @@ import { nodeOfAddress } from '../../model/machine/effects.ts';
 import { withoutProperties } from '../../model/system/without-properties.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import { RequestLog, type Response } from '../protocols/sample-requests.ts';
-import { hostsOf, optionsOf, readyMsOf, type Testbed, traced, watch } from './testbed.ts';
+import { watch } from '../protocols/watch.ts';
+import { hostsOf, optionsOf, readyMsOf, type Testbed, traced } from './testbed.ts';
 
 const stepMs = 0.01;
 

@@ -9,8 +9,9 @@ import type { Seed } from '../../simulator/kernel/random.ts';
 import { prepareSystem } from '../../simulator/prepared.ts';
 import { type Deployment, slowRoundMs } from '../protocols/deployment.ts';
 import { declaredTimeoutMs, placementOf, type Values } from '../protocols/placement.ts';
+import { watch } from '../protocols/watch.ts';
 import { countWork, type Work } from './count-work.ts';
-import { isLocal, optionsOf, readyMsOf, type Testbed, watch } from './testbed.ts';
+import { isLocal, optionsOf, readyMsOf, type Testbed } from './testbed.ts';
 
 /** A kind of request, and the testbed that makes it. */
 export interface Requests {

@@ -8,9 +8,10 @@ import { OutageTracker } from '../../simulator/metrics/outages.ts';
 import type { RunOptions } from '../../simulator/options.ts';
 import { slowRoundMs } from '../protocols/deployment.ts';
 import { linksBetween, RequestLog } from '../protocols/sample-requests.ts';
+import { hasOtherLeader, watch } from '../protocols/watch.ts';
 import { runUntil } from '../run-until.ts';
 import { callersOf } from './deploy.ts';
-import { gapMsOf, optionsOf, patienceMsOf, readyMsOf, type Testbed, watch } from './testbed.ts';
+import { gapMsOf, optionsOf, patienceMsOf, readyMsOf, type Testbed } from './testbed.ts';
 
 export interface SingleFault {
   readonly nodes: readonly NodeId[];
@@ -94,13 +95,16 @@ export function runTrial(deployed: Testbed, fault: SingleFault, moment: Moment):
       isServed ||= atMs - response.ms > faultMs + 2.5 * detectionMs;
     },
     (atMs, view) => {
-      if (atMs < faultMs) return false;
-      endMs = atMs;
+      // A leader that was replaced before the fault has no failover.
       if (
         failoverMs === Infinity &&
-        system.primaries?.(view()).some((node) => !fault.nodes.includes(node))
+        atMs >= requestMs &&
+        hasOtherLeader(system, view(), fault.nodes)
       )
-        failoverMs = atMs - faultMs;
+        failoverMs =
+          toMicroseconds(atMs) < toMicroseconds(faultMs) ? undefined : Math.max(0, atMs - faultMs);
+      if (atMs < faultMs) return false;
+      endMs = atMs;
       if (isOnce) isServed = system.settled?.(view()) === true;
       return isServed && (isOnce || (failoverMs !== Infinity && !stalls.wasLastSlow));
     },

@@ -31,9 +31,12 @@ export function measureOutages(testbed: Testbed, kind: 'crash' | 'partition'): O
     if (system.primaries === undefined) return { reason: 'declares no leader' };
     if (leader === undefined) return { reason: 'has no single leader' };
     if (atLeader.length === 0) return { reason: 'its leader is in no fault domain' };
+    const deposed = atLeader.filter(({ failoverMs }) => failoverMs !== undefined);
+    if (deposed.length < Math.min(minTrials, atLeader.length))
+      return { reason: 'its leader changes without a fault' };
     return medianOf(
       testbed,
-      atLeader,
+      deposed,
       ({ failoverMs = Infinity }) => failoverMs,
       `no new leader ${within}`,
     );

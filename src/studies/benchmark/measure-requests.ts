@@ -1,4 +1,5 @@
 /** The latency, the aborts and the cost of the requests in a testbed. */
+import { UserError } from '../../model/data/errors.ts';
 import type { Fault, Schedule } from '../../model/situation/faults.ts';
 import { resolvePreset } from '../../simulator/aiming/resolve-preset.ts';
 import { prepareSystem } from '../../simulator/prepared.ts';
@@ -53,7 +54,15 @@ export function measureRequests(testbed: Testbed, count: number, faults: string 
   const delayed = (fault: Fault): Fault =>
     'point' in fault || 'mark' in fault ? fault : { ...fault, atMs: readyMs + (fault.atMs ?? 0) };
   const loss = lossOf(deployment, hostsOf(testbed), readyMs);
-  const schedule = [...loss, ...(typeof faults === 'string' ? [] : faults.map(delayed))];
+  const withAdded = (added: Schedule): Schedule => {
+    if (added.some(({ fault }) => fault === 'heal') && (loss.length > 0 || testbed.clockRate !== 1))
+      throw new UserError(
+        'the fault heal would also end the loss and the scaled timers of the deployment; end each fault with forMs or restart instead',
+        'invalid-option',
+      );
+    return [...loss, ...added];
+  };
+  const schedule = withAdded(typeof faults === 'string' ? [] : faults.map(delayed));
   const target: LoadTarget = {
     system,
     deployment,
@@ -65,7 +74,7 @@ export function measureRequests(testbed: Testbed, count: number, faults: string 
       const drawn = resolvePreset(system, faults, options).faults.filter(
         (fault) => !('node' in fault && testbed.clients.includes(fault.node)),
       );
-      return optionsOf(testbed, seed, arrivalsMs, [...schedule, ...drawn]);
+      return optionsOf(testbed, seed, arrivalsMs, withAdded(drawn));
     },
     trace: (options, untilMs) => traced(testbed, options, untilMs),
   };
@@ -91,8 +100,9 @@ export function measureRequests(testbed: Testbed, count: number, faults: string 
         reason: `serves only ${Number(sustainedPerSecond.toPrecision(2))}/s with ${callers.length} ${callers.length === 1 ? 'client' : 'clients'}`,
       };
     const figure = clusteredQuantile(load, sortedMs, level);
-    if (figure.value === 0) return { reason: 'answered within the client’s site' };
-    return Number.isFinite(figure.high) ? figure : { reason: silence };
+    if (!Number.isFinite(figure.high)) return { reason: silence };
+    if (figure.value === 0) return { ...figure, note: 'answered within the client’s site' };
+    return figure;
   };
   const shown = (figure: Figure, sample = samples.at(-1)): Shown => ({
     ...figure,

@@ -2,22 +2,16 @@
 
 import { constant } from '../../model/data/distribution.ts';
 import { type Address, type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
-import { withoutClockOrRandom } from '../../model/machine/purity.ts';
-import { viewOf } from '../../model/relation/state-view.ts';
 import type { Fault } from '../../model/situation/faults.ts';
 import type { Operation } from '../../model/situation/loops.ts';
 import type { Instance } from '../../model/system/instance.ts';
 import type { AnySystem } from '../../model/system/system.ts';
-import type { View } from '../../model/system/view.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
-import { Timeline } from '../../simulator/kernel/timeline.ts';
 import type { Run, RunOptions } from '../../simulator/options.ts';
 import { simulate } from '../../simulator/run.ts';
 import { type Deployment, latencyOf, slowRoundMs } from '../protocols/deployment.ts';
 import { idleGapMs } from '../protocols/experiment.ts';
 import type { Placement, Sites } from '../protocols/placement.ts';
-import { simulationOf } from '../protocols/shared-disks.ts';
-import type { Observer } from '../run-until.ts';
 
 export interface Testbed extends Placement {
   /** The system without its scenarios. */
@@ -98,21 +92,6 @@ export function optionsOf(
       return { process, operation: testbed.operation(process, nth, turn), atMs };
     }),
   };
-}
-
-/** Runs until the horizon, or until `isDone` after some step. Returns the last state. */
-export function watch(
-  { system }: Testbed,
-  options: RunOptions,
-  observe: Observer<void>,
-  isDone: (atMs: number, view: () => View) => boolean = () => false,
-): View {
-  return withoutClockOrRandom(() => {
-    const simulation = simulationOf(system, options, new Timeline(), observe);
-    const view = (): View => viewOf(simulation.instance, simulation.state);
-    simulation.run(options.horizonMs ?? 0, () => !isDone(simulation.now / 1000, view));
-    return view();
-  });
 }
 
 /** Repeats a run up to a time, with its trace and its properties. */

@@ -7,17 +7,18 @@ import type { Verdict } from '../../model/system/property.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import { formatCount } from '../../reports/page/cells.ts';
 import { explorerAddress } from '../../reports/page/explorer-link.ts';
+import { runFileOf } from '../../simulator/replay/run-file.ts';
 import { type BenchmarkResult, type BenchmarkSettings, benchmark } from '../benchmark/benchmark.ts';
 import type { CellLinks } from '../benchmark/benchmark-blocks.ts';
 import type { BenchmarkRow } from '../benchmark/columns.ts';
-import type { Values } from '../protocols/placement.ts';
+import { scalingOf, type Values } from '../protocols/placement.ts';
 import {
   type CheckedSystem,
   cellVerdict,
   checkUserSystem,
   comparedPresets,
   comparisonSizes,
-  type FaultCell,
+  type FaultCellWithRun,
   measureFaults,
   presetDescription,
   worstFirst,
@@ -50,7 +51,11 @@ export function reportOn(
   show: (task: string, isNew: boolean) => void = () => {},
 ): SystemReport {
   const sizes = comparisonSizes[quick ? 'quick' : 'usual'];
-  const subject = { typed, system, parameters: settings?.parameters ?? {} };
+  const subject = {
+    typed,
+    system,
+    parameters: settings ? checkedParameters(system, settings) : {},
+  };
   const cells = comparedPresets.map((preset) => {
     show(presetDescription(preset), true);
     return measureFaults(subject, preset, sizes.runs);
@@ -100,6 +105,17 @@ export function reportOn(
   };
 }
 
+/** A number that the user has set, such as a quorum, may be right only at the deployed size. */
+export function checkedParameters(
+  system: AnySystem,
+  { parameters, deployment, obstacle }: SystemSettings,
+): Values {
+  const defaults = instantiate(system).parameters;
+  const hasNumber = Object.keys(parameters).some((name) => typeof defaults[name] === 'number');
+  if (!hasNumber || obstacle !== undefined) return parameters;
+  return { ...changedParameters(system, scalingOf(system)(deployment.nodes)), ...parameters };
+}
+
 interface Finding {
   readonly verdict: Verdict;
   readonly text: string;
@@ -112,7 +128,7 @@ function checkFinding({ verdict, properties, complete }: CheckedSystem): Finding
   return { verdict, text: `check: ${verdict === 'unknown' && !complete ? 'incomplete' : verdict}` };
 }
 
-function cellFindings(cell: FaultCell): readonly Finding[] {
+function cellFindings(cell: FaultCellWithRun): readonly Finding[] {
   const {
     preset,
     properties: [property],
@@ -125,6 +141,7 @@ function cellFindings(cell: FaultCell): readonly Finding[] {
     {
       verdict,
       text: verdict === 'unknown' ? `${unknown}` : `a run with --faults ${preset} ${problem}`,
+      run: runFileOf(cell.shown),
     },
   ];
 }

@@ -18,7 +18,7 @@ import { serverNames } from '../../protocols/logs/raft/cluster.ts';
 import { raft } from '../../protocols/logs/raft/system.ts';
 import { isAbort as reportsAbort } from '../../simulator/metrics/requests.ts';
 import { prepareSystem } from '../../simulator/prepared.ts';
-import { type Observer, sentType } from '../run-until.ts';
+import type { Observer } from '../run-until.ts';
 import { declaredGroups, placementOf, type Sites, scalingOf, type Values } from './placement.ts';
 
 export type Problem = 'atomic commit' | 'consensus' | 'workflow';
@@ -47,8 +47,6 @@ export interface Candidate {
   readonly safety: string;
   /** Returns the time at which these surviving nodes have finished the request. */
   readonly finished: (survivors: readonly NodeId[]) => Observer<number>;
-  /** Returns the time at which a new leader acts. Default: `finished`. */
-  readonly replaced?: Observer<number>;
   /** The assumptions and reasons that stand in the row's cells, because a cell would mislead without them. */
   readonly notes?: Readonly<
     Partial<
@@ -118,7 +116,7 @@ function commitProtocol(name: string, system: AnySystem, leader: NodeId) {
   } satisfies Candidate;
 }
 
-function replicatedLog(name: string, system: AnySystem, leaderMessages: readonly string[]) {
+function replicatedLog(name: string, system: AnySystem) {
   return {
     name,
     problem: 'consensus',
@@ -130,14 +128,6 @@ function replicatedLog(name: string, system: AnySystem, leaderMessages: readonly
     isLearnt: (effect) => isMark(effect, 'applied') && dataOf(effect).command !== null,
     safety: logAgreement.name,
     finished: () => responded,
-    // Detect a new leader by its first message. The response to the client would be a worse signal, since its time also
-    // depends on the client's retry timer.
-    replaced: (effect, atMs) =>
-      effect.type === 'send' &&
-      effect.envelope.from !== 's1' &&
-      leaderMessages.includes(sentType(effect) ?? '')
-        ? atMs
-        : undefined,
     notes: { failover: randomTimeout },
   } satisfies Partial<Candidate>;
 }
@@ -186,12 +176,12 @@ export const candidates: readonly Candidate[] = [
     notes: { tolerated: needsEveryVote, failover: 'two timeouts: asks the old leader first' },
   },
   {
-    ...replicatedLog('Multi-Paxos', multiPaxos, ['HEARTBEAT', '2a']),
+    ...replicatedLog('Multi-Paxos', multiPaxos),
     lastMessage: { message: 'REPLY', nth: 1 },
     notes: { failover: randomTimeout, underLoss: 'resends only on a timer' },
   },
   {
-    ...replicatedLog('Raft', raft, ['AppendEntries']),
+    ...replicatedLog('Raft', raft),
     lastMessage: { message: 'Response', nth: 1 },
   },
   saga('Saga', 'central'),

@@ -4,12 +4,14 @@
  */
 import { type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import type { CrashPoint, Fault } from '../../model/situation/faults.ts';
+import { withoutProperties } from '../../model/system/without-properties.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import type { Run, RunOptions } from '../../simulator/options.ts';
 import { type QuantileEstimate, quantileEstimate } from '../../statistics/order-statistics.ts';
 import { runUntil, seedsOf, sentType } from '../run-until.ts';
 import { isAbort, isRequest, isResponse } from './candidates.ts';
 import { type Experiment, optionsOf, runTraced, type WithRun } from './experiment.ts';
+import { hasOtherLeader, watch } from './watch.ts';
 
 /**
  * What the live nodes on the majority side do with the request, best first: they all reach an outcome without a repair,
@@ -190,11 +192,22 @@ function medianFailover(
     .flatMap((runSeed) => {
       const options = { ...optionsOf(experiment, runSeed), faults };
       let crashMs: number | undefined;
-      const crashed = (_: NodeId, atUs: number): void => {
-        crashMs = atUs / 1000;
-      };
-      const observe = candidate.replaced ?? candidate.finished(sites.flat());
-      const endMs = runUntil(system, { ...options, listener: { crashed } }, observe);
+      let endMs: number | undefined;
+      const finished = candidate.finished(sites.flat());
+      // The response of a log would also depend on the retry timer of its client.
+      const isLog = candidate.problem === 'consensus';
+      watch(
+        { system: withoutProperties(system) },
+        options,
+        (effect, atMs) => {
+          if (!isLog) endMs ??= finished(effect, atMs);
+        },
+        (atMs, view) => {
+          if (crashMs === undefined && !view().isUp(leader)) crashMs = atMs;
+          if (isLog && hasOtherLeader(system, view(), [leader])) endMs = atMs;
+          return endMs !== undefined;
+        },
+      );
       // With a heavy-tailed latency, a run may abort before it reaches the crash point.
       if (crashMs === undefined) return [];
       if (endMs === undefined)

@@ -73,7 +73,7 @@ export function scalingOf(system: AnySystem): (nodes: number) => Values {
   if (only === undefined || others.length > 0) return () => ({});
   const { name, value, count, step } = only;
   // A larger step is that of F in 2F + 1.
-  return (nodes) => ({ [name]: step === 1 ? nodes : value + Math.floor((nodes - count) / step) });
+  return (nodes) => ({ [name]: value + Math.floor((nodes - count) / step) });
 }
 
 /** The parameters that raise the number of clients to `count`, or as near to it as the system allows. */
