@@ -8,13 +8,13 @@ import { linkedRun } from '../../src/reports/page/run-link.ts';
 import type { compare } from '../../src/studies/compare.ts';
 import { counterpoint, folderWith, modules } from './terminal.ts';
 
+// Small enough for the checker to find the violation within the budget of --quick.
+const small = modules.broken.replace('properties:', 'parameters: { participants: 1 }, properties:');
 const folder = folderWith({
+  'a.mts': small,
+  'b.mts': small,
   'good.mts': modules.good,
-  // Small enough for the checker to find the violation within the budget of --quick.
-  'broken.mts': modules.broken.replace(
-    'properties:',
-    'parameters: { participants: 1 }, properties:',
-  ),
+  'broken.mts': small,
 });
 afterAll(() => folder.remove());
 
@@ -150,6 +150,17 @@ describe('compare', () => {
     const repeated = JSON.parse((await counterpoint(line, { cwd: folder.path })).out);
     expect(repeated.verdict).toBe('violated');
     expect(properties).toEqual(['nobody commits']);
+  });
+
+  test('--workers measures the systems at the same time, and writes the same page', async () => {
+    const pages: string[] = [];
+    for (const workers of ['1', '2']) {
+      const argv = ['compare', 'a.mts', 'b.mts', '--quick', '--out', 'pool', '--workers', workers];
+      const { err } = await counterpoint(argv, { cwd: folder.path });
+      expect(err.includes('a.mts, b.mts')).toBe(workers === '2');
+      pages.push(readFileSync(folder.file('pool/index.html'), 'utf8'));
+    }
+    expect(pages[1]).toBe(pages[0]);
   });
 
   test('says how to compare systems whose names select studies, before any work', async () => {

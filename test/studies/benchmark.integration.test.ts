@@ -215,7 +215,7 @@ describe('the protocol table agrees', () => {
     expect([figures.messages, figures.fsyncs].map(numberOf)).toEqual([4, 3]);
     expect(Object.keys(runs)).toHaveLength(9);
     for (const file of Object.values(runs))
-      expect(replay(raft, file)).toMatchObject({ same: true });
+      expect(file && replay(raft, file)).toMatchObject({ same: true });
   });
 
   test('with two-phase commit that declares neither a benchmark nor a leader', () => {
@@ -252,7 +252,7 @@ test('the fastest system wins, unless it is violated', () => {
   expect(advice(slow, { ...fast, verdict: 'violated' })).toEqual([
     'Do not use fast: a bug.',
     'Only slow remains to choose.',
-    'After the worst crash, slow: no service within 12,000 ms.',
+    'After the worst crash, slow: no service within 12,000\u00a0ms.',
   ]);
 });
 
@@ -265,6 +265,22 @@ test.each([
   expect(() => measure(defineSystem({ ...peers('n'), benchmark: declared as never }))).toThrow(
     message,
   );
+});
+
+test('a request that waits for the end of an epoch takes half an epoch', () => {
+  const machine = setup({ delays: { epoch: 25 } }).createMachine({
+    initial: 'open',
+    states: {
+      open: {
+        initial: 'idle',
+        after: { epoch: { target: 'open', reenter: true } },
+        states: { idle: { on: { SET: 'asked' } }, asked: { exit: emit(mark('returned')) } },
+      },
+    },
+  });
+  const nodes = () => ({ n: defineProcess({ machine, operations: [{ type: 'SET' }] }) });
+  const { figures } = measure(defineSystem({ name: 'epochs', nodes }), fixed);
+  expectOverlap(figures.p50Ms, { value: 12.5, low: 12.5, high: 12.5 });
 });
 
 describe('primary copy', () => {
@@ -286,6 +302,13 @@ describe('primary copy', () => {
     expect(advice(row, { ...row, system: 'other', unanswered: 1 }).join()).not.toContain('Only');
   });
 
+  test('has no rank under a load that queues at its only client', () => {
+    const at = (perSecond: number) =>
+      advice(measure(primaryCopy('sync'), { ...fixed, perSecond })).join();
+    expect(at(35)).toContain('too few clients');
+    expect(at(2)).not.toContain('too few clients');
+  });
+
   test('is named for not surviving a crash', () => {
     expect(advice(synchronous(), measure(peers('n'), fixed)).join()).toContain(
       'After the worst crash, sync: no service',
@@ -301,8 +324,8 @@ describe('primary copy', () => {
   });
 
   test('has no failover of zero if its leader rotates', () => {
-    const primaries: AnySystem['primaries'] = ({ all }) => [
-      `n${1 + (((all[0]?.context as { serial: number } | undefined)?.serial ?? 0) % 3)}`,
+    const primaries: AnySystem['primaries'] = ({ all: [first] }) => [
+      `n${1 + (first?.up ? first.context.serial % 3 : 0)}`,
     ];
     const { figures } = measure({ ...primaryCopy('ring'), primaries }, fixed, three);
     expect(figures.partitionFailoverMs).toEqual({ reason: 'its leader changes without a fault' });

@@ -70,7 +70,7 @@ export const primaryCopy = (name: string, { acks = 1, batchMs = 0 } = {}): AnySy
       }),
     properties: [
       invariant('a quorum exists', ({ all }) =>
-        all.every(({ context }) => ((context as Input | undefined)?.acks ?? 0) < all.length),
+        all.every((one) => !one.up || (one.context as Input).acks < all.length),
       ),
     ],
   });

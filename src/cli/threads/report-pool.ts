@@ -18,7 +18,7 @@ export async function makeReports(
   io: Io,
 ): Promise<readonly SystemReport[]> {
   const areDeployed = jobs.every(({ request: { settings } }) => settings && !settings.obstacle);
-  const size = io.hasThreads && areDeployed ? Math.min(workers, jobs.length) : 1;
+  const size = areDeployed ? Math.min(workers, jobs.length) : 1;
   const filename = size > 1 ? threadEntry('report').href : undefined;
   const pool =
     filename === undefined

@@ -49,6 +49,7 @@ function whyUnranked(row: BenchmarkRow): string | undefined {
   if (!isMeasured(row)) return row.reason;
   if (row.violation !== undefined) return row.evidence;
   if (has(row, 'size')) return 'it has another number of nodes';
+  if (has(row, 'clients')) return 'it has too few clients for the load';
   if (row.unanswered > 0)
     return `${row.unanswered} of its ${row.requests} requests get no response`;
   return undefined;

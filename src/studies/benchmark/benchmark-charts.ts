@@ -71,7 +71,7 @@ export async function benchmarkCharts(rows: readonly MeasuredRow[]): Promise<rea
         );
         return { marks, line: marks.map(({ x, y }) => ({ x, y })) };
       },
-      `Poisson arrivals, without the wait for a free client. Nodes have no CPU limit.${omitted.join('')}`,
+      `Poisson arrivals, without the wait for a free client, so a system with one client has a flat line. Nodes have no CPU limit.${omitted.join('')}`,
     ),
     service('crash'),
     service('partition'),

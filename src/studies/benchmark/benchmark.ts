@@ -185,7 +185,7 @@ function measure(
     requests: latency.sortedMs.length,
     unanswered: latency.unanswered,
     figures,
-    caveats: caveatsOf(main, work, latency.areFaultsInert()),
+    caveats: caveatsOf(main, work, latency),
     ...(violation && { violation }),
     distribution: hasValue(figures.p50Ms) ? distributionOf(latency.sortedMs) : [],
     load: ratesOf(deployment).map((perSecond) => ({

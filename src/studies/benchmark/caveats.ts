@@ -3,7 +3,10 @@ import { nodeOfAddress } from '../../model/machine/effects.ts';
 import { formatMs } from '../protocols/protocol-cells.ts';
 import { countWork, type Work } from './count-work.ts';
 import { hasWorkDelays, type Requests, timersOf } from './deploy.ts';
+import type { measureRequests } from './measure-requests.ts';
 import { isLocal, type Testbed } from './testbed.ts';
+
+type Latency = ReturnType<typeof measureRequests>;
 
 export interface Caveat {
   readonly kind: keyof ReturnType<typeof textsOf>;
@@ -11,12 +14,8 @@ export interface Caveat {
   readonly text: string;
 }
 
-export function caveatsOf(
-  requests: Requests,
-  work: Work,
-  areFaultsInert: boolean,
-): readonly Caveat[] {
-  return Object.entries(textsOf(requests, work, areFaultsInert)).flatMap(([kind, text]) =>
+export function caveatsOf(requests: Requests, work: Work, latency: Latency): readonly Caveat[] {
+  return Object.entries(textsOf(requests, work, latency)).flatMap(([kind, text]) =>
     text ? [{ kind: kind as Caveat['kind'], text }] : [],
   );
 }
@@ -32,7 +31,7 @@ function unscaled(testbed: Testbed): Testbed {
   };
 }
 
-function textsOf({ name, testbed, obstacle }: Requests, work: Work, areFaultsInert: boolean) {
+function textsOf({ name, testbed, obstacle }: Requests, work: Work, latency: Latency) {
   const { system, instance, deployment, sites, positions, clients, isOnce, clientMs } = testbed;
   const [caller = ''] = testbed.callers;
   const isClient = clients.includes(nodeOfAddress(caller));
@@ -93,7 +92,10 @@ function textsOf({ name, testbed, obstacle }: Requests, work: Work, areFaultsIne
     clientLink:
       clientMs > 0 &&
       `has a client that asks again without a pause, so it is ${clientMs} ms away from the first site.`,
-    inertFaults: areFaultsInert && 'is not touched by the added faults.',
+    clients:
+      latency.lacksClients &&
+      'has too few clients for the load, and its latency omits the wait for a free one.',
+    inertFaults: latency.areFaultsInert() && 'is not touched by the added faults.',
     loss: hasLoss && !loss && 'assumes a network without loss, but loses messages here.',
     reliable:
       hasLoss &&

@@ -68,6 +68,7 @@ export function measureRequests(testbed: Testbed, count: number, faults: string 
     deployment,
     readyMs,
     gapMs: gapMsOf(testbed),
+    jitterMs: gapMsOf(testbed),
     options(seed, arrivalsMs) {
       const options = optionsOf(testbed, seed, arrivalsMs, schedule);
       if (typeof faults !== 'string') return options;
@@ -130,7 +131,21 @@ export function measureRequests(testbed: Testbed, count: number, faults: string 
       return run.faults.slice(ownCount).every((fault) => run.inertFaults.includes(fault));
     });
   };
-  return { areFaultsInert, percentile, shownPercentile, aborts, sortedMs, unanswered };
+  // By Little's law; the load is meant to have four times as many clients as requests in flight.
+  const inFlight = (deployment.perSecond * (samples[samples.length >> 1]?.ms ?? 0)) / 1000;
+  const lacksClients =
+    !testbed.isOnce &&
+    testbed.spacingMs === undefined &&
+    callers.length < Math.min(4 * inFlight, loadClients(deployment));
+  return {
+    lacksClients,
+    areFaultsInert,
+    percentile,
+    shownPercentile,
+    aborts,
+    sortedMs,
+    unanswered,
+  };
 }
 
 /**

@@ -1,6 +1,6 @@
 /** Times the requests of any system under a deployment's load: for the protocol table, and for `compare A B`. */
 import { Digest } from '../../model/data/digest.ts';
-import { exponential } from '../../model/data/distribution.ts';
+import { exponential, uniform } from '../../model/data/distribution.ts';
 import type { Executed } from '../../model/node/node.ts';
 import type { Fault, LinkList } from '../../model/situation/faults.ts';
 import { callOf } from '../../model/situation/loops.ts';
@@ -22,6 +22,8 @@ export interface LoadTarget {
   readonly readyMs: number;
   /** The time between two requests without load. */
   readonly gapMs: number;
+  /** The most that is added to it at random, so that the requests meet every phase of a periodic timer. */
+  readonly jitterMs?: number;
   readonly options: (seed: Seed, arrivalsMs: readonly number[]) => RunOptions;
   readonly trace: (options: RunOptions, untilMs: number) => Run;
 }
@@ -103,11 +105,13 @@ export function runSeparately(target: LoadTarget, requests: number, seed: Seed):
 
 /** Many requests in each run. The commands of a log depend on each other, and its model does its own group commit. */
 export function runTogether(target: LoadTarget, perRun: number, seeds: readonly Seed[]): Load {
-  const { system, deployment, readyMs, gapMs } = target;
+  const { system, deployment, readyMs, gapMs, jitterMs } = target;
   const samples: Sample[] = [];
   let [arrivalSpreadMs, completionSpreadMs, started] = [0, 0, 0];
   for (const seed of seeds) {
-    const arrivalsMs = arrivalsOf(deployment, perRun, seed, gapMs).map((atMs) => readyMs + atMs);
+    const arrivalsMs = arrivalsOf(deployment, perRun, seed, gapMs, jitterMs).map(
+      (atMs) => readyMs + atMs,
+    );
     const base = target.options(seed, arrivalsMs);
     // An overloaded system needs time to drain its queue.
     const options = { ...base, horizonMs: (base.horizonMs ?? 0) + perRun * deployment.timeoutMs };
@@ -138,11 +142,18 @@ const interquartileRange = (sorted: readonly number[]): number =>
   sorted.length === 0 ? 0 : quantile(sorted, 0.75) - quantile(sorted, 0.25);
 
 /** Poisson arrivals from time 0. Without load they are `withoutLoadMs` apart, so that they do not overlap. */
-function arrivalsOf({ perSecond }: Deployment, count: number, seed: Seed, withoutLoadMs: number) {
+function arrivalsOf(
+  { perSecond }: Deployment,
+  count: number,
+  seed: Seed,
+  withoutLoadMs: number,
+  jitterMs = 0,
+) {
   const streams = createStreams(seed, new Digest());
   const gapMs = (): number =>
     perSecond === 0
-      ? withoutLoadMs
+      ? withoutLoadMs +
+        (jitterMs && streams.duration('arrival', 'load', uniform(0, jitterMs)) / 1000)
       : streams.duration('arrival', 'load', exponential(1000 / perSecond)) / 1000;
   const arrivalsMs = [0];
   while (arrivalsMs.length < count) arrivalsMs.push((arrivalsMs.at(-1) as number) + gapMs());
