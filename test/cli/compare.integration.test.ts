@@ -6,6 +6,7 @@ import { replay } from '../../src/index.ts';
 import { twoPhaseCommit } from '../../src/protocols/index.ts';
 import { linkedRun } from '../../src/reports/page/run-link.ts';
 import type { compare } from '../../src/studies/compare.ts';
+import { deep } from '../sizes.ts';
 import { counterpoint, folderWith, modules } from './terminal.ts';
 
 // Small enough for the checker to find the violation within the budget of --quick.
@@ -120,8 +121,9 @@ describe('compare', () => {
   });
 
   test('runs systems of the user under the same faults, checks them, and exits 1 when one is violated', async () => {
-    const argv = ['compare', 'good.mts', 'broken.mts', '--quick', '--out', 'own'];
-    const { code, out } = await counterpoint(argv, { cwd: folder.path });
+    const argv = ['compare', 'good.mts', 'broken.mts', '--quick', '--out', 'own', '--workers', '2'];
+    const { code, out, err } = await counterpoint(argv, { cwd: folder.path });
+    expect(err).toContain('good.mts, broken.mts');
     expect(code).toBe(1);
     expect(out).toMatch(/^no faults +holds +violated in 5 of 5$/m);
     expect(out).toMatch(/^the checker .*violated/m);
@@ -152,16 +154,28 @@ describe('compare', () => {
     expect(properties).toEqual(['nobody commits']);
   });
 
-  test('--workers measures the systems at the same time, and writes the same page', async () => {
-    const pages: string[] = [];
-    for (const workers of ['1', '2']) {
-      const argv = ['compare', 'a.mts', 'b.mts', '--quick', '--out', 'pool', '--workers', workers];
-      const { err } = await counterpoint(argv, { cwd: folder.path });
-      expect(err.includes('a.mts, b.mts')).toBe(workers === '2');
-      pages.push(readFileSync(folder.file('pool/index.html'), 'utf8'));
-    }
-    expect(pages[1]).toBe(pages[0]);
-  });
+  deep.test(
+    '--workers measures the systems at the same time, and writes the same page',
+    async () => {
+      const pages: string[] = [];
+      for (const workers of ['1', '2']) {
+        const argv = [
+          'compare',
+          'a.mts',
+          'b.mts',
+          '--quick',
+          '--out',
+          'pool',
+          '--workers',
+          workers,
+        ];
+        const { err } = await counterpoint(argv, { cwd: folder.path });
+        expect(err.includes('a.mts, b.mts')).toBe(workers === '2');
+        pages.push(readFileSync(folder.file('pool/index.html'), 'utf8'));
+      }
+      expect(pages[1]).toBe(pages[0]);
+    },
+  );
 
   test('says how to compare systems whose names select studies, before any work', async () => {
     // A file cannot be the output folder, which ends the command.

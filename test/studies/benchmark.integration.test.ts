@@ -309,6 +309,12 @@ describe('primary copy', () => {
     expect(at(2)).not.toContain('too few clients');
   });
 
+  test('is not given the figure of a system that it ties with', () => {
+    const row = synchronous();
+    const figures = { ...row.figures, p50Ms: { value: 30, low: 19, high: 40 } };
+    expect(advice(row, { ...row, system: 'other', figures })[0]).toMatch(/20\.0\sms to 30\.0/);
+  });
+
   test('is named for not surviving a crash', () => {
     expect(advice(synchronous(), measure(peers('n'), fixed)).join()).toContain(
       'After the worst crash, sync: no service',

@@ -106,7 +106,9 @@ function lowest(rows: readonly MeasuredRow[], name: FigureName, label: string): 
     ({ low, value }) => low <= best.high || value <= clearLead * best.value,
   );
   const winners = tied.map(({ row }) => row);
-  const value = formatMs(best.value);
+  const value = [...new Set([best, tied.at(-1) ?? best].map(({ value }) => formatMs(value)))].join(
+    ' to ',
+  );
   if (winners.length === rows.length)
     return [`No clear difference in ${label}: ${namesOf(winners)} take about ${value}.`];
   // A system that masks the fault waits for no timer.
