@@ -65,10 +65,16 @@ const events = ['X', 'y.z', 'y.other', 'other'].flatMap((type) =>
 );
 
 /** Reads a label as a person would. */
-function allows(label: string, { type, p, q }: (typeof events)[number]): boolean {
+function allows(
+  label: string,
+  { type, p, q }: (typeof events)[number],
+  active: readonly AnyStateNode[],
+): boolean {
   const [names = '', guard = 'else'] = label.split(/ \[|\]/);
   const operators: Record<string, string> = { and: '&&', or: '||', not: '!', else: 'true' };
-  const code = guard.replace(/\w+/g, (word) => operators[word] ?? word);
+  const code = guard
+    .replace(/in (\w+)/g, (_, state) => String(active.some(({ key }) => key === state)))
+    .replace(/\w+/g, (word) => operators[word] ?? word);
   return (
     names.split(', ').some((name) => type.startsWith(name.replace('*', ''))) &&
     new Function('p', 'q', `return ${code}`)(p, q)
@@ -100,7 +106,7 @@ test('every transition that XState takes has an arrow from an active state, whos
             active.includes(from) &&
             [from.id, from.parent?.id].includes(source) &&
             to.id === target &&
-            labels.some((label) => allows(label, event)),
+            labels.some((label) => allows(label, event, active)),
         ),
     );
     expect(undrawn.map(({ active: _, ...step }) => step)).toEqual([]);
@@ -173,4 +179,36 @@ test('a Raft server has the arrows of Figure 4 of the paper, and names each even
   expect(label('server', 'follower')?.match(/AppendEntries.*/g)).toEqual([
     'AppendEntries [isHigherTerm or isCurrentTerm]',
   ]);
+});
+
+const labelsOf = (machine: AnyStateMachine) =>
+  machineChart('', [machine]).ways.map(({ label }) => label);
+
+test('an arrow from any state excludes the states that override its event', () => {
+  const steps = Object.fromEntries([...'abcdefghi'].map((name) => [name, {}]));
+  const order = createMachine({
+    initial: 'a',
+    on: { CANCEL: '.cancelled' },
+    states: { ...steps, shipped: { on: { CANCEL: {} } }, cancelled: { type: 'final' } },
+  });
+  expect(labelsOf(order)).toEqual(['CANCEL [not in shipped]']);
+});
+
+test('guards that differ in their parameters are different guards', () => {
+  const is = (role: string) => ({ type: 'is', params: { role } });
+  const door = createMachine({
+    initial: 'closed',
+    states: {
+      closed: {
+        on: {
+          OPEN: [
+            { guard: is('owner'), target: 'open' },
+            { guard: and([is('guest'), 'hasPaid']), target: 'open' },
+          ],
+        },
+      },
+      open: {},
+    },
+  });
+  expect(labelsOf(door)).toEqual(['OPEN [is(role: owner) or (is(role: guest) and hasPaid)]']);
 });

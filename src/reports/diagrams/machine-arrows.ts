@@ -25,12 +25,21 @@ export function machineArrows(root: AnyStateNode): readonly Arrow[] {
       const lines = mergedLabels(group.map((transition) => triggerAt(node, transition, to)));
       const heirs = group.map((transition) => heirsOf(transition, to));
       const isCrowded = new Set(heirs.flat()).size * lines.length > maxRepeatedLines;
-      for (const [index, transition] of group.entries())
-        for (const from of isCrowded ? [node] : (heirs[index] ?? [])) {
+      for (const [index, transition] of group.entries()) {
+        const sources = heirs[index] ?? [];
+        const isShared = isCrowded && !sources.includes(node);
+        const exceptions = isShared
+          ? childrenOf(node).filter((child) => isStable(child) && !sources.includes(child))
+          : [];
+        for (const from of isShared ? [node] : sources) {
           const targets = arrows.get(from) ?? new Map<AnyStateNode, Trigger[]>();
-          targets.set(to, [...(targets.get(to) ?? []), triggerAt(from, transition, to)]);
+          targets.set(to, [
+            ...(targets.get(to) ?? []),
+            triggerAt(from, transition, to, exceptions),
+          ]);
           arrows.set(from, targets);
         }
+      }
     }
   };
   visit(root);
@@ -63,8 +72,8 @@ function heirsOf({ source, eventType }: Transition, to: AnyStateNode): readonly 
   return childrenOf(source).filter((child) => passesOn(child, eventType));
 }
 
-/** Whether the event can reach the parent of this state while the state is active. */
-function passesOn(node: AnyStateNode, event: string): boolean {
+/** Whether the running machine can stay in this state. */
+function isStable(node: AnyStateNode): boolean {
   const { type, parent, always = [] } = node;
   if (type === 'history' || (type === 'final' && parent?.parent === undefined)) return false;
   const isTransient =
@@ -72,10 +81,15 @@ function passesOn(node: AnyStateNode, event: string): boolean {
     always.every(({ target }) =>
       target?.some((to) => to !== node && !isInside(to, node) && !isInside(node, to)),
     );
-  if (isTransient || candidatesOf(node, event).some(isUnguarded)) return false;
+  return !isTransient;
+}
+
+/** Whether the event can reach the parent of this state while the state is active. */
+function passesOn(node: AnyStateNode, event: string): boolean {
+  if (!isStable(node) || candidatesOf(node, event).some(isUnguarded)) return false;
   const children = childrenOf(node).filter((child) => child.type !== 'history');
   // Each region looks for eventless transitions on its own, but one region that takes an event hides it.
-  return children.length === 0 || (type === 'parallel' && event !== '')
+  return children.length === 0 || (node.type === 'parallel' && event !== '')
     ? children.every((child) => passesOn(child, event))
     : children.some((child) => passesOn(child, event));
 }
@@ -91,13 +105,17 @@ function candidatesOf(
   return [...new Set([event, ...wildcards, '*'])].flatMap((key) => transitions.get(key) ?? []);
 }
 
-function triggerAt(from: AnyStateNode, transition: Transition, to: AnyStateNode): Trigger {
+function triggerAt(
+  from: AnyStateNode,
+  transition: Transition,
+  to: AnyStateNode,
+  exceptions: readonly AnyStateNode[] = [],
+): Trigger {
   const candidates = [...new Set([from, transition.source])].flatMap((node) =>
     candidatesOf(node, transition.eventType),
   );
   const earlier = candidates.slice(0, candidates.indexOf(transition));
-  return triggerOf(
-    transition,
-    earlier.filter(({ target }) => !target?.includes(to)),
-  );
+  const rivals = earlier.filter(({ target }) => !target?.includes(to));
+  const { event, conjuncts } = triggerOf(transition, rivals);
+  return { event, conjuncts: [...conjuncts, ...exceptions.map(({ key }) => `not in ${key}`)] };
 }

@@ -1,5 +1,5 @@
 /** The labels of a machine's transitions, in the notation of UML: `EVENT, OTHER [guard]`. */
-import type { AnyTransitionDefinition, StateValue } from 'xstate';
+import type { AnyStateNode, AnyTransitionDefinition, StateValue } from 'xstate';
 import { combinatorChecks } from '../../model/machine/instructions.ts';
 
 /** An event, and the guards that must all be true. An eventless transition has the empty event. */
@@ -10,6 +10,7 @@ export interface Trigger {
 
 interface GuardObject {
   readonly type?: string;
+  readonly params?: unknown;
   readonly check?: unknown;
   readonly guards?: readonly unknown[];
   readonly stateValue?: StateValue;
@@ -24,7 +25,8 @@ export function triggerOf(
   rivals: readonly AnyTransitionDefinition[] = [],
 ): Trigger {
   const event = eventOf(transition);
-  if (transition.guard !== undefined) return { event, conjuncts: conjunctsOf(transition.guard) };
+  if (transition.guard !== undefined)
+    return { event, conjuncts: conjunctsOf(transition.guard, transition.source) };
   if (rivals.length === 0) return { event, conjuncts: [] };
   const guard = rivals.length === 1 && rivals[0]?.guard;
   return { event, conjuncts: [typeof guard === 'string' ? `not ${guard}` : 'else'] };
@@ -63,18 +65,49 @@ function disjunction(triggers: readonly Trigger[]): string {
     .join(' or ');
 }
 
-function conjunctsOf(guard: unknown): readonly string[] {
+function conjunctsOf(guard: unknown, state: AnyStateNode): readonly string[] {
   const { check, guards = [] } = guard as GuardObject;
-  return check === combinatorChecks.and ? guards.flatMap(conjunctsOf) : [guardText(guard)];
+  return check === combinatorChecks.and
+    ? guards.flatMap((each) => conjunctsOf(each, state))
+    : [guardText(guard, state)];
 }
 
-function guardText(guard: unknown): string {
+function guardText(guard: unknown, state: AnyStateNode): string {
   if (typeof guard === 'string') return guard;
-  const { type, check, guards, stateValue } = guard as GuardObject;
+  const { check, guards, stateValue } = guard as GuardObject;
   if (stateValue !== undefined) return `in ${pathsOf(stateValue).join(', ')}`;
-  if (guards === undefined) return type ?? unnamed;
-  if (check === combinatorChecks.not) return `not ${guardText(guards[0])}`;
-  return `(${guards.map(guardText).join(check === combinatorChecks.or ? ' or ' : ' and ')})`;
+  if (guards === undefined) return nameOf(guard as GuardObject, state);
+  if (check === combinatorChecks.not) return `not ${guardText(guards[0], state)}`;
+  return `(${guards.map((each) => guardText(each, state)).join(check === combinatorChecks.or ? ' or ' : ' and ')})`;
+}
+
+/** Has parameters only if they tell the guard from another one of its state. */
+function nameOf({ type, params }: GuardObject, { always = [], transitions }: AnyStateNode): string {
+  const text = parametersText(params);
+  const differs = (guard: unknown = {}): boolean => {
+    const other = guard as GuardObject;
+    return (
+      other.guards?.some(differs) ?? (other.type === type && parametersText(other.params) !== text)
+    );
+  };
+  const isAmbiguous =
+    text !== '' && [always, ...transitions.values()].flat().some(({ guard }) => differs(guard));
+  return (type ?? unnamed) + (isAmbiguous ? text : '');
+}
+
+/** `(role: owner)`. Parameters that a function computes are left out. */
+function parametersText(params: unknown): string {
+  if (params === undefined || typeof params === 'function') return '';
+  const textOf = (value: unknown, depth: number): string => {
+    if (typeof value === 'function') return '…';
+    if (typeof value !== 'object' || value === null) return String(value);
+    if (depth > 2) return '…';
+    const fields = Object.entries(value).map(
+      ([key, inner]) => (Array.isArray(value) ? '' : `${key}: `) + textOf(inner, depth + 1),
+    );
+    return depth === 0 ? fields.join(', ') : `(${fields.join(', ')})`;
+  };
+  return `(${textOf(params, 0)})`;
 }
 
 const pathsOf = (value: StateValue = {}): readonly string[] =>
