@@ -157,6 +157,7 @@ export class InteractiveSimulation {
         execution.crash({ fault: 'crash', node: intervention.node });
         return;
       case 'restart':
+        this.#timeline.cancelRestart(intervention.node);
         execution.restart(intervention.node);
         return;
       case 'invoke':

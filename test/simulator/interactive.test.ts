@@ -76,3 +76,20 @@ test('a message that is dropped by hand never arrives', () => {
   expect(forked.step(index)?.decision.type).toBe('drop');
   expect(stepsOf(forked, 60)).not.toContainEqual({ atUs, decision });
 });
+
+test("after a restart by hand, the scenario's restart does not undo a crash by hand", () => {
+  // The scenario has s3 down from 350 to 1,350 ms.
+  let { simulation } = simulationOf('raft', 'follower-crash');
+  for (const [type, us] of [
+    ['restart', 500_500],
+    ['crash', 700_500],
+  ] as const) {
+    const before = stepsOf(simulation, 200).findIndex(({ atUs }) => atUs > us);
+    simulation = simulation.fork(before, us, { type, node: 's3' });
+  }
+  const steps = stepsOf(simulation, 300);
+  expect(steps.at(-1)?.atUs).toBeGreaterThan(1_350_000);
+  expect(steps.filter(({ decision }) => decision.type === 'restart')).toMatchObject([
+    { atUs: 500_500 },
+  ]);
+});

@@ -1,4 +1,4 @@
-/** A timeline that can stop before a given time, and cancel the arrival of a message that the user has dropped. */
+/** A timeline that can stop before a given time, and cancel the events that an intervention has made obsolete. */
 import type { Envelope } from '../../model/node/node.ts';
 import { sameEnvelope } from '../../model/system/network.ts';
 import type { PendingEvent } from './pending.ts';
@@ -13,6 +13,7 @@ export class PausableTimeline extends Timeline {
    */
   readonly #lookahead: PendingEvent[] = [];
   readonly #cancelled: Envelope[] = [];
+  readonly #cancelledRestarts = new Set<PendingEvent>();
 
   /** Whether an event other than a monitor's is pending outside the queue. */
   get hasLookahead(): boolean {
@@ -24,9 +25,19 @@ export class PausableTimeline extends Timeline {
     this.#cancelled.push(envelope);
   }
 
+  /** Cancels the restart that would end the node's current crash. */
+  cancelRestart(node: string): void {
+    for (const event of [...this.#lookahead, ...this.events]) {
+      if (event.kind !== 'fault' || event.moment !== 'end') continue;
+      const { fault } = event.occurrence;
+      if (fault.fault === 'crash' && fault.node === node) this.#cancelledRestarts.add(event);
+    }
+  }
+
   override takeNext(): PendingEvent | undefined {
     for (;;) {
       const event = this.#takeEarliest();
+      if (event !== undefined && this.#cancelledRestarts.delete(event)) continue;
       if (event?.kind !== 'arrival') return event;
       const index = this.#cancelled.findIndex((cancelled) =>
         sameEnvelope(cancelled, event.envelope),
