@@ -26,6 +26,7 @@ export const isolatedFiles: readonly string[] = [
   'test/notebooks/alert-chart.test.ts',
   'test/notebooks/cells.test.ts',
   'test/notebooks/choices.integration.test.ts',
+  'test/notebooks/draft.test.ts',
   'test/notebooks/editor.integration.test.ts',
   'test/notebooks/editor.test.ts',
   'test/notebooks/lessons.integration.test.ts',
