@@ -86,7 +86,6 @@ test.each(Object.keys(raft.scenarios ?? {}))(
 );
 
 test.each([
-  ['leader-crash', { 1: 's1', 2: 's2' }],
   ['leader-cut-off', { 1: 's1', 2: 's2' }],
   ['figure-8', { 4: 's1', 5: 's5' }],
 ])('%s has the same leaders with every seed', (scenario, leaders) => {
@@ -95,4 +94,32 @@ test.each([
       'leaders',
       leaders,
     );
+});
+
+test('the failover of leader-crash takes the shorter of two random election timeouts', () => {
+  const seeds = Array.from({ length: 20 }, (_, index) => index + 1);
+  const timeoutsMs = seeds.map((seed) => {
+    const parameters = { electionMaxMs: 1050 };
+    const done = run(raft, {
+      seed,
+      scenario: 'leader-crash',
+      parameters,
+      horizonMs: 1600,
+      trace: true,
+    });
+    expect(done.end.observed).toHaveProperty('leaders.1', 's1');
+    // The followers last hear from s1 at 420 ms.
+    return (marksOf(done, 'candidate')[1]?.atUs ?? Number.NaN) / 1000 - 420;
+  });
+  // The minimum of two draws from 150 to 1,050 has a mean of 450 and a standard deviation of 212.
+  const meanMs = timeoutsMs.reduce((sum, ms) => sum + ms) / seeds.length;
+  expect(Math.abs(meanMs - 450)).toBeLessThan((3 * 212) / Math.sqrt(seeds.length));
+});
+
+test('disjoint-majorities keeps its second leader until a late added fault', () => {
+  const faults = [{ fault: 'crash', node: 's2', atMs: 1900 }] as const;
+  const system = builtInSystem('raft-members') as AnySystem;
+  const { end } = run(system, { seed: 1, scenario: 'disjoint-majorities', faults });
+  expect(end.isUp('s2')).toBe(false);
+  expect(end.observed).toHaveProperty('leaders', { 2: 's3', 3: 's1' });
 });

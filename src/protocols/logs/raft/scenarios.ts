@@ -39,7 +39,8 @@ export const scenarios = {
   'leader-crash': {
     description:
       'The leader crashes after applying a command, before it responds: the next leader responds.',
-    parameters: s1ThenS2,
+    // A chosen successor would always time out after `electionMinMs`, which understates the failover.
+    parameters: { firstCandidates: 's1' },
     ...afterFirstElection,
     faults: [{ ...crash('s1', 'before', 1, 'Response'), forMs: 1500 }],
   },

@@ -85,12 +85,11 @@ export const membershipScenarios = {
       clients: 0,
       commands: 0,
       firstCandidates: '- s3 s1',
-      ...withoutSafeguards,
+      preVote: false,
     },
     ...fixedDelays,
     think: constant(1),
-    // Later, the removed s4 begins to depose leaders.
-    horizonMs: 650,
+    horizonMs: 2000,
     // The partition begins once s3 has been elected: s3 then reaches only s4, and s1 only s2.
     faults: [{ fault: 'partition', groups: [['s3', 's4']], atMs: 176, forMs: 300 }],
   },
