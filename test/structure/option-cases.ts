@@ -163,6 +163,14 @@ export const optionCases: Readonly<Record<string, OptionCase>> = {
     horizonMs: 5,
     workload,
   }),
+  // It passes the options on, so the runs reject an unknown one.
+  shareConditions: caseOf(
+    (options) => {
+      const paired = statistics.shareConditions(system, system, options);
+      return statistics.runMany(paired.system, paired.options);
+    },
+    { seed: 1, runs: 1, horizonMs: 5, workload },
+  ),
   runSlice: caseOf((options) => statistics.runSlice(system, options, 1, 1), { seed: 1, runs: 1 }),
 
   defineService: caseOf((options) => patterns.defineService('card', options), {
