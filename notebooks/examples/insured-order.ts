@@ -53,7 +53,7 @@ export const system = defineDesign({
   processes: (clients) => ({ order: workflow(items, (item) => order(clients, item)) }),
   properties: ({ invariant, reachable, allOrNothing }) => [
     invariant('no watch is sent uninsured', (view) => !view.carrier.watch || !!view.insurer.watch),
-    invariant('the pen is never insured', ({ insurer }) => !insurer.pen),
+    invariant('the pen is never insured', ({ insurer }) => !Object.keys(insurer).includes('pen')),
     allOrNothing('sent or compensated', 'order', ({ id, value }, view) => [
       id in view.payments,
       id in view.carrier,

@@ -33,6 +33,7 @@ const suite = (shared: SharedPage): void => {
 
     expect(await text()).toContain('The run ends blocked: p1, p2, p3 are in doubt');
     await page.getByRole('checkbox', { name: 'it restarts' }).check();
+    expect(await text()).toContain('right after the first VOTE and restarts after 500 ms');
     expect(await text()).toContain('The run ends recovered');
     await page.getByRole('checkbox', { name: 'it restarts' }).uncheck();
     await page.getByLabel('crash point').first().fill('16');
