@@ -123,11 +123,11 @@ describeLessons([...coursePages().keys()], (open) => {
       ['idempotency key', /^(0\d-|lab-|manual\/docs\/(saga|cookbook|designs))/],
       ['compensation', /^(07-|08-|lab-4|manual\/docs\/saga)/],
       ['exit code', /^manual\/docs\/(verdicts|workflows-in-ci)/],
-      ['leader election', /^05-raft/],
       ['property-based testing', /^(13-|manual\/docs\/fuzzing.html#property-tests)/],
       ['fault injection', /^manual\/docs\/faults/],
       ['2PC', /^02-/],
       ['3PC', /^03-/],
+      ['leader election', /^05-raft/],
     ] as const) {
       await page.getByRole('searchbox').fill(query);
       expect.soft(await first.getAttribute('href'), query).toMatch(url);
