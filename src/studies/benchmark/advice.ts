@@ -48,7 +48,7 @@ export function adviceOf({ rows }: BenchmarkData): readonly Advice[] {
 function whyUnranked(row: BenchmarkRow): string | undefined {
   if (!isMeasured(row)) return row.reason;
   if (row.violation !== undefined) return row.evidence;
-  if (has(row, 'size')) return 'it has another number of nodes';
+  if (has(row, 'size')) return 'it has another number of nodes than the deployment';
   if (has(row, 'clients')) return 'it has too few clients for the load';
   if (row.unanswered > 0)
     return `${row.unanswered} of its ${row.requests} requests get no response`;
