@@ -28,7 +28,8 @@ test('a holds names a field that exists in no state, and what it assumes of a co
   const outcome = await runJob({ action: 'check', source, file: 'prices.ts', settings }, () => {});
   const notes = expect.arrayContaining([
     expect.stringContaining('prices.entries.pn, which exists in no state'),
-    expect.stringMatching(/^Can miss .*an entry of prices that is evicted/),
+    expect.stringMatching(/^Can miss: /),
+    expect.stringMatching(/^– an entry of prices that is evicted/),
   ]);
   expect(outcome).toMatchObject({ report: { verdict: 'holds', notes } });
 });
@@ -47,7 +48,7 @@ test('an unfinished check says what it has proved, and what grows', async () => 
   const settings = { set: '', scope: '', scenario: '', seed: '1' };
   const outcome = await runJob({ action: 'check', source, file: 'clock.ts', settings }, () => {});
   const notes = expect.arrayContaining([
-    'Proved: "natural" with no fault and no expiry.',
+    'Proved: "natural" with no fault and no expiry',
     expect.stringContaining('Size: the service clock has the most states'),
   ]);
   expect(outcome).toMatchObject({ report: { verdict: 'unknown', notes } });
