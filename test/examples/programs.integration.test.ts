@@ -69,7 +69,12 @@ test('a full disk stops a participant, unless it handles the failure and votes n
   ]);
 });
 
-const wholeProtocols = ['1-define-and-run.ts', '9-clients-and-marks.ts', 'order-saga.ts'];
+const wholeProtocols = [
+  'quorum-register.ts',
+  '1-define-and-run.ts',
+  '9-clients-and-marks.ts',
+  'order-saga.ts',
+];
 
 test('no program is longer than two screens, except designs and whole protocols', () => {
   const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' });
