@@ -42,7 +42,7 @@ function takenTransitions(
 function coverageOf(system: AnySystem): Record<string, number> {
   const received = new Map<string, Map<string, AnyEventObject>>();
   for (const scenario of Object.keys(system.scenarios ?? {}))
-    for (const { effects } of run(system, { seed: 1, scenario, trace: true, horizonMs: 1000 })
+    for (const { effects } of run(system, { seed: 1, scenario, trace: true, horizonMs: 2000 })
       .trace)
       for (const effect of effects)
         if (effect.type === 'step') {
