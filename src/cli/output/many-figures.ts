@@ -68,7 +68,7 @@ function describeOutage(many: ManyRuns): string | undefined {
   const unended = totalOf(many, 'availability.endsInOutage');
   // A mean of lower bounds has no confidence interval.
   return unended > 0
-    ? `at least ${formatNumber(outage.mean)} ms ${outageMeaning}; none followed in ${pluralize(unended, 'run')}`
+    ? `mean at least ${formatNumber(outage.mean)} ms ${outageMeaning}; none followed in ${pluralize(unended, 'run')}`
     : `${describeMean(outage, ' ms')} ${outageMeaning}, max ${formatNumber(outage.max)} ms`;
 }
 
