@@ -3,12 +3,13 @@ import { JSDOM, VirtualConsole } from 'jsdom';
 import { expect, test } from 'vitest';
 import { lessonNames, textOf } from '../../notebooks/kit/course.ts';
 import { homeRun } from '../../notebooks/kit/home-cluster.ts';
+import type { Control } from '../../notebooks/kit/run-cells.ts';
 import { type ClusterOptions, clusterHandler } from '../../src/explorer/cluster/handler.ts';
 import type { ClusterAction, Frame } from '../../src/explorer/cluster/protocol.ts';
 import type { AnySystem } from '../../src/index.ts';
 import { patternDisplay } from '../../src/patterns/display.ts';
 import { raft } from '../../src/protocols/index.ts';
-import { deepSampled } from '../sizes.ts';
+import { deepSampled, isDeep } from '../sizes.ts';
 import { lessonOf } from './choices/lesson.ts';
 import { theories } from './cluster-theories.ts';
 
@@ -17,16 +18,23 @@ type Arguments = [AnySystem, ClusterOptions & { readonly title: string }];
 const { document } = new JSDOM('', { virtualConsole: new VirtualConsole() }).window;
 Object.assign(globalThis, { document });
 
-const clusters: [string, ...Arguments][] = [
-  ['home', raft as AnySystem, { ...homeRun, title: 'Raft' }],
+const clusters: [page: string, ...Arguments, choice: string][] = [
+  ['home', raft as AnySystem, { ...homeRun, title: 'Raft' }, ''],
 ];
 for (const name of lessonNames()) {
   const lesson = lessonOf(textOf(`notebooks/${name}.md`));
   for (const cell of lesson.cells.filter((code) => /\bcluster\(/.test(code))) {
-    // The cell displays the arguments of the view in its place.
-    const { shown } = await lesson.run(cell.replaceAll(/\bcluster\(/g, 'Array.of('), {});
-    for (const [system, options] of shown.filter(Array.isArray) as unknown as Arguments[])
-      clusters.push([name, { ...system, display: system.display ?? patternDisplay }, options]);
+    for (const choice of [{}, ...(isDeep ? otherChoices(await lesson.controlsOf(cell)) : [])]) {
+      // The cell displays the arguments of the view in its place.
+      const { shown } = await lesson.run(cell.replaceAll(/\bcluster\(/g, 'Array.of('), choice);
+      for (const [system, options] of shown.filter(Array.isArray) as unknown as Arguments[])
+        clusters.push([
+          name,
+          { ...system, display: system.display ?? patternDisplay },
+          options,
+          Object.entries(choice).flat().join('='),
+        ]);
+    }
   }
 }
 
@@ -34,7 +42,7 @@ test('the pages with a theory are those with a live cluster', () => {
   expect(new Set(clusters.map(([page]) => page))).toEqual(new Set(Object.keys(theories)));
 });
 
-for (const [page, system, { title, ...options }] of clusters) {
+for (const [page, system, { title, ...options }, choice] of clusters) {
   const theory = theories[page];
   if (theory === undefined) continue;
   const nodes = readerOf(system, options)
@@ -45,7 +53,8 @@ for (const [page, system, { title, ...options }] of clusters) {
       (['crash', 'isolation'] as const).map((kind) => [kind, node, atMs] as const),
     ),
   );
-  test.each(deepSampled(faults, 17))(`${page}, ${title}: %s of %s at %i ms`, (kind, node, atMs) => {
+  const name = [page, title, choice].filter(Boolean).join(', ');
+  test.each(deepSampled(faults, 17))(`${name}: %s of %s at %i ms`, (kind, node, atMs) => {
     const reader = readerOf(system, options);
     const isUp = (frame: Frame) => frame.nodes.some((one) => one.id === node && one.isUp);
     const links = nodes
@@ -62,6 +71,15 @@ for (const [page, system, { title, ...options }] of clusters) {
     const after = reader.playTo(atMs + 2 * theory.waitMs);
     theory.expect({ kind, node, before, during, after });
   });
+}
+
+/** Moves one control to each other entry of its menu, or to an end of its slider. The switches plant bugs, so they stay. */
+function otherChoices(controls: ReadonlyMap<string, Control>) {
+  return [...controls].flatMap(([name, { value, entries, extent }]) =>
+    (entries ?? extent ?? [])
+      .filter((other) => other !== value && typeof other !== 'boolean')
+      .map((other) => ({ [name]: other })),
+  );
 }
 
 /** Sends the requests of the view's controls. */
