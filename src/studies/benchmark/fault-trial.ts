@@ -7,8 +7,9 @@ import { toMicroseconds } from '../../simulator/kernel/sampling.ts';
 import { OutageTracker } from '../../simulator/metrics/outages.ts';
 import type { RunOptions } from '../../simulator/options.ts';
 import { slowRoundMs } from '../protocols/deployment.ts';
+import { Recovery } from '../protocols/recovery.ts';
 import { linksBetween, RequestLog } from '../protocols/sample-requests.ts';
-import { hasOtherLeader, watch } from '../protocols/watch.ts';
+import { watch } from '../protocols/watch.ts';
 import { runUntil } from '../run-until.ts';
 import { callersOf } from './deploy.ts';
 import { gapMsOf, optionsOf, patienceMsOf, readyMsOf, type Testbed } from './testbed.ts';
@@ -76,7 +77,7 @@ export function runTrial(deployed: Testbed, fault: SingleFault, moment: Moment):
   const outages = new OutageTracker();
   const stalls = new Stalls(faultMs, moment.latencyMs + 2 * slowRoundMs(testbed.deployment));
   const hitsLeader = fault.nodes.some((node) => node === testbed.leader);
-  let failoverMs = hitsLeader ? Infinity : undefined;
+  const recovery = new Recovery(system, { ...fault, ...moment, hitsLeader, isOnce });
   let [isServed, endMs] = [false, faultMs];
   const end = watch(
     testbed,
@@ -95,22 +96,15 @@ export function runTrial(deployed: Testbed, fault: SingleFault, moment: Moment):
       isServed ||= atMs - response.ms > faultMs + 2.5 * detectionMs;
     },
     (atMs, view) => {
-      // A leader that was replaced before the fault has no failover.
-      if (
-        failoverMs === Infinity &&
-        atMs >= requestMs &&
-        hasOtherLeader(system, view(), fault.nodes)
-      )
-        failoverMs =
-          toMicroseconds(atMs) < toMicroseconds(faultMs) ? undefined : Math.max(0, atMs - faultMs);
+      recovery.add(atMs, view);
       if (atMs < faultMs) return false;
       endMs = atMs;
-      if (isOnce) isServed = system.settled?.(view()) === true;
-      return isServed && (isOnce || (failoverMs !== Infinity && !stalls.wasLastSlow));
+      if (isOnce) isServed = recovery.settledMs < Infinity;
+      return isServed && (isOnce || (recovery.failoverMs !== Infinity && !stalls.wasLastSlow));
     },
   );
-  const result = { fault, failoverMs, options, endMs, cause: undefined };
-  const waitMs = isOnce ? endMs - faultMs : (outages.metrics().longestOutageMs ?? 0);
+  const result = { fault, failoverMs: recovery.failoverMs, options, endMs, cause: undefined };
+  const waitMs = isOnce ? recovery.settledMs : (outages.metrics().longestOutageMs ?? 0);
   if (isServed) return { ...result, waitMs, stalls: stalls.ended };
   const cause = isOnce
     ? system.blocked?.(end)

@@ -41,8 +41,6 @@ export interface Candidate {
   /** The nodes that wait for the outcome of a request, and the effect by which a node learns it. */
   readonly learners: (nodes: number) => readonly NodeId[];
   readonly isLearnt: (effect: Executed) => boolean;
-  /** The leader's message that reveals the outcome. To measure failover, the leader crashes just before sending it. */
-  readonly lastMessage: { readonly message: string; readonly nth: number };
   /** The property whose violation means that nodes disagree. */
   readonly safety: string;
   /** Returns the time at which these surviving nodes have finished the request. */
@@ -103,7 +101,6 @@ function commitProtocol(name: string, system: AnySystem, leader: NodeId) {
     leader,
     learners: participantNames,
     isLearnt: (effect) => effect.type === 'step' && effect.event.type === 'COMMIT',
-    lastMessage: { message: 'COMMIT', nth: 1 },
     safety: agreement.name,
     finished(survivors) {
       const undecided = new Set(survivors.filter((node) => /^p\d+$/.test(node)));
@@ -129,7 +126,7 @@ function replicatedLog(name: string, system: AnySystem) {
     safety: logAgreement.name,
     finished: () => responded,
     notes: { failover: randomTimeout },
-  } satisfies Partial<Candidate>;
+  } satisfies Candidate;
 }
 
 /** An order that calls three services in turn. */
@@ -145,7 +142,6 @@ function saga(name: string, coordination: 'central' | 'raft'): Candidate {
     needsWarmUp: coordination === 'raft',
     learners: () => ['client1'],
     isLearnt: isResponse,
-    lastMessage: { message: 'reply', nth: 3 },
     safety: 'all or nothing',
     finished: () => responded,
     notes: {
@@ -177,13 +173,9 @@ export const candidates: readonly Candidate[] = [
   },
   {
     ...replicatedLog('Multi-Paxos', multiPaxos),
-    lastMessage: { message: 'REPLY', nth: 1 },
     notes: { failover: randomTimeout, underLoss: 'resends only on a timer' },
   },
-  {
-    ...replicatedLog('Raft', raft),
-    lastMessage: { message: 'Response', nth: 1 },
-  },
+  replicatedLog('Raft', raft),
   saga('Saga', 'central'),
   saga('Saga over Raft', 'raft'),
 ];

@@ -4,14 +4,16 @@
  */
 import { type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import type { CrashPoint, Fault } from '../../model/situation/faults.ts';
-import { withoutProperties } from '../../model/system/without-properties.ts';
+import type { View } from '../../model/system/view.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import type { Run, RunOptions } from '../../simulator/options.ts';
 import { type QuantileEstimate, quantileEstimate } from '../../statistics/order-statistics.ts';
 import { runUntil, seedsOf, sentType } from '../run-until.ts';
 import { isAbort, isRequest, isResponse } from './candidates.ts';
 import { type Experiment, optionsOf, runTraced, type WithRun } from './experiment.ts';
-import { hasOtherLeader, watch } from './watch.ts';
+import { Recovery } from './recovery.ts';
+import { RequestLog } from './sample-requests.ts';
+import { watch } from './watch.ts';
 
 /**
  * What the live nodes on the majority side do with the request, best first: they all reach an outcome without a repair,
@@ -178,41 +180,39 @@ function worst(experiment: Experiment, trials: readonly Trial[]): WithRun<FaultR
   };
 }
 
+/** The leader crashes just before it would respond. */
 function medianFailover(
   experiment: Experiment,
   runs: number,
   seed: Seed,
 ): WithRun<QuantileEstimate> {
-  const { candidate, system, sites, deployment } = experiment;
-  const { leader, lastMessage } = candidate;
-  const faults: readonly Fault[] = [
-    { fault: 'crash', node: leader, point: { moment: 'before', ...lastMessage } },
-  ];
+  const { candidate, deployment, readyMs: requestMs } = experiment;
+  const { leader } = candidate;
+  const system = { ...experiment.system, properties: [] };
+  // The response of a log would also depend on the retry timer of its client.
+  const isLog = candidate.problem === 'consensus';
   const samples = seedsOf(seed, runs)
     .flatMap((runSeed) => {
-      const options = { ...optionsOf(experiment, runSeed), faults };
-      let crashMs: number | undefined;
-      let endMs: number | undefined;
-      const finished = candidate.finished(sites.flat());
-      // The response of a log would also depend on the retry timer of its client.
-      const isLog = candidate.problem === 'consensus';
-      watch(
-        { system: withoutProperties(system) },
-        options,
-        (effect, atMs) => {
-          if (!isLog) endMs ??= finished(effect, atMs);
-        },
-        (atMs, view) => {
-          if (crashMs === undefined && !view().isUp(leader)) crashMs = atMs;
-          if (isLog && hasOtherLeader(system, view(), [leader])) endMs = atMs;
-          return endMs !== undefined;
-        },
-      );
-      // With a heavy-tailed latency, a run may abort before it reaches the crash point.
-      if (crashMs === undefined) return [];
-      if (endMs === undefined)
+      const faultFree = optionsOf(experiment, runSeed);
+      const log = new RequestLog(requestMs);
+      const response = runUntil(system, faultFree, (effect, atMs) => log.add(effect, atMs));
+      // With a heavy-tailed latency, a request may abort without a fault.
+      if (response === undefined || response.isAborted) return [];
+      const faultMs = response.endMs - microsecondInMs;
+      const faults = [{ fault: 'crash', node: leader, atMs: faultMs }] as const;
+      const options = { ...faultFree, faults };
+      const fault = { nodes: [leader], requestMs, faultMs, hitsLeader: isLog, isOnce: !isLog };
+      const recovery = new Recovery(system, fault);
+      const recoveryMs = () => (isLog ? recovery.failoverMs : recovery.settledMs);
+      const isRecovered = (atMs: number, view: () => View): boolean => {
+        recovery.add(atMs, view);
+        return recoveryMs() !== Infinity;
+      };
+      watch({ system }, options, () => {}, isRecovered);
+      const ms = recoveryMs();
+      if (ms === Infinity)
         throw new Error(`invariant broken: ${candidate.name} has no failover in run ${runSeed}`);
-      return [{ ms: endMs - crashMs, endMs, options }];
+      return ms === undefined ? [] : [{ ms, endMs: faultMs + ms, options }];
     })
     .sort((a, b) => a.ms - b.ms);
   const sortedMs = samples.map(({ ms }) => ms);

@@ -1,5 +1,4 @@
 /** Follows the states of a run: for the protocol table, and for `compare A B`. */
-import type { NodeId } from '../../model/machine/effects.ts';
 import { withoutClockOrRandom } from '../../model/machine/purity.ts';
 import { viewOf } from '../../model/relation/state-view.ts';
 import type { AnySystem } from '../../model/system/system.ts';
@@ -23,7 +22,3 @@ export function watch(
     return view();
   });
 }
-
-/** Whether a node other than these leads, which ends a failover. */
-export const hasOtherLeader = (system: AnySystem, view: View, nodes: readonly NodeId[]): boolean =>
-  system.primaries?.(view).some((node) => !nodes.includes(node)) === true;
