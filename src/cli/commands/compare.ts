@@ -166,7 +166,13 @@ function sweptSystem(
       '--full applies only to the built-in studies; give a sweep more seeds with --runs',
       'invalid-usage',
     );
-  if (system !== undefined && others.length === 0 && study === undefined) return system;
+  if (system !== undefined && others.length === 0 && study === undefined) {
+    if (option !== 'workers' || !studyNames.includes(system)) return system;
+    throw new UserError(
+      `${system} selects a study, which takes no --workers; omit it, or sweep the system with --set NAME=A,B,C`,
+      'invalid-usage',
+    );
+  }
   if (option === 'workers' && study === undefined && others.length > 0)
     throw new UserError(
       `${systems.join(' and ')} select studies, which take no --workers; ${deploymentHint}`,
