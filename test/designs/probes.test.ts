@@ -56,6 +56,11 @@ const verdictOf = (...inputs: Parameters<typeof designOf>) =>
 test.each([
   'pay();',
   'try { pay(); } catch {}',
+  'pay`now`;',
+  'for (const row of pay()) yield* sleep(1);',
+  'const rows = log.write([1]); for (const row of rows) yield* sleep(1);',
+  'if (pay() !== undefined) yield* pay();',
+  'const get = () => pay(); if (get()) yield* get();',
   '[1].forEach(pay);',
   'new Set([1]).forEach(() => pay());',
   'return [1].filter(pay);',
@@ -99,6 +104,11 @@ describe.each([true, false])('with probes: %s', (hasProbes) => {
   test.each([
     "const batch = log.batch(); batch.add('a'); yield* batch.flush();",
     'yield* db.transaction(insertAll);',
+    'yield* pay`now`;',
+    'for (const n of numbers()) { yield* sleep(n); break; }',
+    'function* plan() { yield sleep(1); yield pay(); } for (const steps of plan()) yield* steps;',
+    'const undoOf = (n) => (n ? pay() : undefined); for (const n of [0, 1]) if (undoOf(n) !== undefined) yield* undoOf(n);',
+    "yield* all([{ id: 1 }, { id: 2 }].map(db.select.bind(db, 'items')));",
     "for (const step of [1, 2].map((id) => db.delete('items', { id }))) { yield* step; break; }",
     'yield* race([insertAll(db), sleep(0)]);',
     "yield* all(Array.from(new Set('abc'), log.write));",
@@ -235,6 +245,8 @@ test.each([
 
 test.each([
   'return [null?.f().g(), null?.rows.some(f), 4/f(2), (0,[1]).some(f)]',
+  'const error = 1; try{try{f(null).a}catch({ name }){throw name + error}}catch(e){return e}finally{f(1)}',
+  'const seen = []; function* a() { try { yield 1; } finally { seen.push(2); } } function* b() { for(const n of a()) { yield* [n]; break; } } return [...b(), seen]',
   'const a = f(1)\nf(2)\nreturn[a].map(f).length',
   'class A extends Array { constructor() { super(); super.forEach(f); } } return new (f(A))().length',
   'let n = 0, B = Map; const set = () => { n++; B = Set; }, get = () => { [n] = [3]; ({ n } = { n }); for (n of [4]); return [{ n }, new B()]; }; set(); return get()',
@@ -272,4 +284,42 @@ test('jobs and workers can be mapped from bodies with an optional parameter', ()
   // @ts-expect-error The memory would take the place of the parameter.
   designs.job(poll, { memory: { count: 0 } });
   expect(() => designs.job(poll, 3)).toThrow('options');
+});
+
+const notesOf = (...inputs: Parameters<typeof designOf>) =>
+  (verify(designOf(...inputs), { scope: { crashes: 0, timeouts: 0 } }).result.remarks ?? [])
+    .map(({ message }) => message)
+    .join('\n');
+
+test.each([
+  ['new Plan().add(pay);', true],
+  ['const plan = () => new Plan(); plan().add(pay).add(pay);', true],
+  ['const plan = new Plan(); plan.add(pay); yield* plan;', false],
+  ['const plan = new Plan(), get = () => plan; get().add(pay); yield* plan;', false],
+])('a check names a builder only if it never runs: %s', (body, isNamed) => {
+  const outside =
+    'class Plan { all = []; add(make) { this.all.push(make); return this; } *[Symbol.iterator]() { for (const make of this.all) yield* make(); } }';
+  expect(/never runs plan/i.test(notesOf(body, { outside }))).toBe(isNamed);
+});
+
+test.each([
+  ['try { (yield* log.write({})).items.length; } catch {}', ['TypeError']],
+  ['try { yield* pay(); missing(); } catch ({ code }) {}', ['ReferenceError']],
+  ['try { try { null.a; } catch (error) { throw error; } } catch {}', ['TypeError']],
+  ["try { yield* log.write(1); designs.reject('no'); } catch {}", []],
+])('a check notes the programming errors that are caught: %s', (body, names) => {
+  for (const holds of ['true', "main.status !== 'completed'"])
+    expect(notesOf(body, { holds }).match(/(?<=the job main hides a )\w+/g) ?? []).toEqual(names);
+});
+
+test('a mistake after the first step is not said to come before any', () => {
+  expect(() => notesOf('yield* log.write(1); pay();')).toThrow(/all\(\[\.{3}\]\)$/);
+});
+
+test('a file with an import assertion is instrumented, and one with unknown syntax says that it is not', () => {
+  const body = 'function* main() { pay(); }';
+  const asserting = `import a from './a.json' assert { type: 'json' }; ${body}`;
+  expect(instrumentFile(asserting, 'a.js')).toContain('dropped');
+  expect(instrumentFile(`@sealed class A {} ${body}`, 'a.js')).toMatch(/a\.js .* not instrumented/);
+  expect(instrumentFile('pay(', 'a.js')).toBe('pay(');
 });

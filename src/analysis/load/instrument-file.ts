@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import type { LoadFnOutput } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { insertionsFor } from '../../designs/guards/instrument.ts';
-import type { Insertion } from '../../designs/guards/markers.ts';
+import { type Insertion, marked } from '../../designs/guards/markers.ts';
 
 const inlineMap = /(?<=\/\/# sourceMappingURL=data:application\/json;base64,)[\w+/=]+(?=\s*$)/;
 
@@ -11,6 +11,7 @@ export function instrumentFile(code: string, path: string): string {
   // Without a map, TypeScript has not been compiled yet.
   if (isLibrary(path) || (/\.[cm]?tsx?$/.test(path) && !inlineMap.test(code))) return code;
   const insertions = insertionsFor(code);
+  if (insertions === undefined) return withUnparsedNote(code, path);
   if (insertions.length === 0) return code;
   const parts = insertions.map(
     ({ at, text }, index) => code.slice(insertions[index - 1]?.at, at) + text,
@@ -21,6 +22,13 @@ export function instrumentFile(code: string, path: string): string {
     return Buffer.from(JSON.stringify(map)).toString('base64');
   });
   return parts.join('') + rest;
+}
+
+/** The module prints the note itself, so one that Node cannot parse either gets only its syntax error. */
+function withUnparsedNote(code: string, path: string): string {
+  const note = `Note: ${path} has syntax that is not standard JavaScript, so it is not instrumented, and a forgotten yield* in it can go unnoticed.`;
+  const statement = marked(`;console.warn(${JSON.stringify(note)});`);
+  return code.replace(/(?=\/\/# sourceMappingURL=\S+\s*$)|$/, () => `\n${statement}\n`);
 }
 
 /** The same for the result of a `load` hook. */

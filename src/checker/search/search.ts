@@ -300,7 +300,11 @@ export function resumableSearch<L, V>(
       );
     } catch (error) {
       const subject = reader?.subject ?? currentState;
-      throw withPathToState(error, () => describePath(stepsTo(subject).map(options.describeLabel)));
+      throw withPathToState(error, () => {
+        const path = stepsTo(subject).map(options.describeLabel);
+        // Once the initial states exist, the error is within a step, which may have had effects.
+        return path.length === 0 && findings.generated > 0 ? '' : describePath(path);
+      });
     }
     const audit = (): boolean => {
       space.audit(findings.generated);

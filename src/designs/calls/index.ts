@@ -23,6 +23,7 @@ import { excessOf, printedBounds } from '../bounds/monitor.ts';
 import { isDatabase } from '../components/database-notation.ts';
 import { retryAssumptions } from '../components/database-retries.ts';
 import type { Design } from '../design.ts';
+import { withCaughtErrors } from '../guards/caught-errors.ts';
 import { type DesignOrigin, recoverDesign } from '../origin.ts';
 import { designReaderOf } from '../trace/trace.ts';
 import { crossChecked } from './cross-check.ts';
@@ -41,7 +42,7 @@ export function searchOfDesign(
   return {
     design,
     original: { ...original, properties: original.properties.map((one) => ({ ...one })) },
-    run: checkLevels,
+    run: (system, options) => withCaughtErrors(() => checkLevels(system, options)),
     excessOf(instance, result, decisions, copies) {
       const run = decisions.map((decision) => ({ decision }));
       const parts = design.build(instance.parameters);

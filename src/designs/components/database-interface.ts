@@ -61,8 +61,15 @@ export function statementsOf<T>(send: Send): Statements<T> {
     validateCondition(table, where);
     return send({ kind, table, where, ...others });
   };
-  const select = (kind: Statement['kind']) => (table: string, where?: Row, options?: object) =>
-    withWhere(kind, table, where, options && validSelection(kind, options));
+  // As the callback of `map`, it gets an index and a list in place of options.
+  const select =
+    (kind: Statement['kind']) => (table: string, where?: Row, options?: object, list?: unknown) =>
+      withWhere(
+        kind,
+        table,
+        where,
+        Array.isArray(list) ? {} : options && validSelection(kind, options),
+      );
   return {
     select: select('select'),
     selectForUpdate: select('selectForUpdate'),

@@ -142,6 +142,29 @@ export function usageOf(
   return (isParameter ? ofTarget : ofValue)(expression, []);
 }
 
+/**
+ * As in `if (undoOf(step)) yield* undoOf(step)`: a plain function with branches may return steps or nothing, and the
+ * code asks which before it runs them.
+ */
+export function isTestedBeforeUse(call: AnyNode, scopes: Scopes): boolean {
+  const target = call.type === 'CallExpression' && scopes.functionNamedBy(call.callee);
+  const parent = scopes.parentOf(call);
+  if (!target || target.generator || parent === undefined) return false;
+  const own = (code: AnyNode | undefined) =>
+    scopes.nodes.filter(({ start, end }) => code && start >= code.start && end <= code.end);
+  return (
+    (Object(parent).test === call || /^(?:[!=]==?|!|&&)$/.test(Object(parent).operator)) &&
+    own(target).some(({ type }) => /^(?:If|Switch|Conditional|Logical|Chain)/.test(type)) &&
+    own(scopes.functionOf(call)).some(
+      (node) =>
+        node.type === 'YieldExpression' &&
+        node.start > call.start &&
+        node.argument?.type === 'CallExpression' &&
+        scopes.functionNamedBy(node.argument.callee) === target,
+    )
+  );
+}
+
 /** Destructuring and spreading hand on the steps in an object, but only read steps themselves. */
 const ofFields = (fields: Fields): Usage => (fields.length > 0 ? 'kept' : 'dropped');
 

@@ -1,15 +1,17 @@
 /** Finds the places in a module of a design at which the loader inserts calls of `probes.ts`. */
 import { type AnyNode, type CallExpression, parse } from 'acorn';
-import { calleeName, fieldOf, isMapping, usageOf } from './escapes.ts';
+import { calleeName, fieldOf, isMapping, isTestedBeforeUse, usageOf } from './escapes.ts';
 import { flagProbes } from './flags.ts';
 import { type Insertion, isInstrumented, marked, type Probe, probesName } from './markers.ts';
 import { isNameKeeper, Scopes } from './scopes.ts';
 import { fieldProbes, variableProbes } from './shared-data.ts';
 
-/** The insertions for this JavaScript, by offset. None after a syntax error, which Node then reports. */
-export function insertionsFor(code: string): readonly Insertion[] {
-  const tree = isInstrumented(code) ? undefined : parseModule(code);
-  if (tree === undefined) return [];
+/** The insertions for this JavaScript, by offset. Undefined if it has syntax that the parser does not know. */
+export function insertionsFor(code: string): readonly Insertion[] | undefined {
+  if (isInstrumented(code)) return [];
+  const tree = parseModule(code);
+  // Node reports a file that ends too early.
+  if ('errorAt' in tree) return tree.errorAt < code.length ? undefined : [];
   const scopes = new Scopes(tree);
   const inFunctions = scopes.nodes.filter((node) => scopes.functionOf(node) !== undefined);
   const variables = variableProbes(inFunctions, scopes);
@@ -18,6 +20,7 @@ export function insertionsFor(code: string): readonly Insertion[] {
     ...flagProbes(inFunctions, scopes),
     ...fieldProbes(inFunctions, scopes),
     ...inFunctions.flatMap((node) => resultProbes(node, scopes)),
+    ...inFunctions.flatMap((node) => [...builderProbes(node), ...loopProbes(node, scopes)]),
     ...inFunctions.flatMap((node) =>
       node.type === 'CallExpression' ? callbackProbes(node, scopes) : [],
     ),
@@ -33,19 +36,31 @@ export function insertionsFor(code: string): readonly Insertion[] {
     const key = parent?.type === 'Property' && parent.shorthand ? `${calleeName(node)}:` : '';
     return { at: node.start, text: `${key}${probesName}.${name}(` };
   });
-  return [...closings, ...variables.declarations, ...openings]
+  return [...closings, ...inFunctions.flatMap(catchProbe), ...variables.declarations, ...openings]
     .sort((a, b) => a.at - b.at)
     .map(({ at, text }) => ({ at, text: marked(text) }));
 }
 
-function parseModule(code: string): AnyNode | undefined {
+function parseModule(code: string): AnyNode | { readonly errorAt: number } {
+  // Node 20 still accepts import assertions. The replacement keeps all offsets.
+  const standard = code.replace(/(?<=['"][ \t]*)assert(?=\s*\{)/g, 'with  ');
+  let errorAt = 0;
   for (const sourceType of ['module', 'commonjs'] as const)
     try {
-      return parse(code, { ecmaVersion: 'latest', sourceType });
-    } catch {
-      // The other type is tried.
+      return parse(standard, { ecmaVersion: 'latest', sourceType });
+    } catch (error) {
+      errorAt = Math.max(errorAt, Object(error).pos ?? 0);
     }
-  return undefined;
+  return { errorAt };
+}
+
+/** An inner `try` sees the error whether or not the `catch` gives it a name. */
+function catchProbe(node: AnyNode): Insertion[] {
+  if (node.type !== 'TryStatement' || !node.handler) return [];
+  return [
+    { at: node.block.start, text: '{try' },
+    { at: node.block.end, text: `catch(error){throw ${probesName}.caught(error,${node.start})}}` },
+  ];
 }
 
 /** A call would end the short circuit of `a?.b().c`, take the `new` of `new a.B()`, and split `(a, b)`. */
@@ -67,7 +82,7 @@ function canWrap(node: AnyNode, scopes: Scopes): boolean {
 /** Steps reach a function as the result of a call or of a `yield*`. */
 function resultProbes(node: AnyNode, scopes: Scopes): Probe[] {
   const call = node.type === 'YieldExpression' && node.delegate ? node.argument : node;
-  if (!call || (call === node && node.type !== 'CallExpression') || isNameKeeper(node)) return [];
+  if (!call || (call === node && !calleeOf(node)) || isNameKeeper(node)) return [];
   const receivers: string[] = [];
   const usage = usageOf(node, scopes, (callee, index) => {
     const path = pathAt(node, callee, scopes);
@@ -75,11 +90,11 @@ function resultProbes(node: AnyNode, scopes: Scopes): Probe[] {
     return path === undefined ? 'kept' : 'dropped';
   });
   if (usage === 'passed' && receivers.length === 0) return [];
-  const callee = call.type === 'CallExpression' && calleeName(call.callee);
-  const name = callee ? `${callee}(...)` : 'this expression';
+  const name = nameOf(call);
   const subject = call === node ? name : `the call that ${name} returns`;
   const inputs = [JSON.stringify(subject), String(node.start)];
-  if (usage !== 'dropped') return [{ node, name: 'kept', inputs }];
+  if (usage !== 'dropped' || isTestedBeforeUse(node, scopes))
+    return [{ node, name: 'kept', inputs }];
   if (receivers.length > 0)
     return [{ node, name: 'lent', inputs: [...inputs, `()=>[${receivers}]`] }];
   const use = scopes.parentOf(node);
@@ -89,6 +104,39 @@ function resultProbes(node: AnyNode, scopes: Scopes): Probe[] {
     node.type === 'CallExpression' &&
     !isMapping(node);
   return [{ node, name: isCounted ? 'counted' : 'dropped', inputs: inputs.slice(0, 1) }];
+}
+
+const calleeOf = (node: AnyNode): AnyNode | false =>
+  node.type === 'CallExpression'
+    ? node.callee
+    : node.type === 'TaggedTemplateExpression' && node.tag;
+
+function nameOf(node: AnyNode): string {
+  const callee = node.type === 'NewExpression' ? node.callee : calleeOf(node);
+  const name = callee && calleeName(callee);
+  return name ? `${name}(...)` : 'this expression';
+}
+
+/** A statement whose chain of methods starts at a call or at `new`, so that no variable has its object. */
+function builderProbes(statement: AnyNode): Probe[] {
+  if (statement.type !== 'ExpressionStatement') return [];
+  const node = statement.expression;
+  let first: AnyNode = node;
+  while (first.type === 'CallExpression' && first.callee.type === 'MemberExpression')
+    first = first.callee.object;
+  if (!('callee' in first) || isNameKeeper(first)) return [];
+  return [{ node, name: 'built', inputs: [JSON.stringify(nameOf(first)), String(node.start)] }];
+}
+
+/** The stepper notices a loop over steps that never waits. One with a plain `yield` hands the steps on. */
+function loopProbes(loop: AnyNode, scopes: Scopes): Probe[] {
+  if (loop.type !== 'ForOfStatement' || loop.await) return [];
+  const { body, right: node } = loop;
+  const yields = scopes.nodes
+    .filter((one) => one.type === 'YieldExpression')
+    .filter(({ start, end }) => start >= body.start && end <= body.end);
+  if (yields.length === 0 || yields.some(({ delegate }) => !delegate)) return [];
+  return [{ node, name: 'iterated', inputs: [JSON.stringify(calleeName(node) || nameOf(node))] }];
 }
 
 /** The text of a name with its fields, if it means the same at `place`. */

@@ -4,6 +4,7 @@ import { memoize } from '../../model/data/memoize.ts';
 import { isEqualData } from '../../model/data/plain-data.ts';
 import { isGenerator, isRunningBody, isStep, keepForLater, observeCalls } from '../steps.ts';
 import { dataParametersOf } from './call-sites.ts';
+import { noteCaught } from './caught-errors.ts';
 import { probesName } from './markers.ts';
 import { overlap } from './outer-names.ts';
 import { watchStored } from './stored-steps.ts';
@@ -14,7 +15,18 @@ export function installProbes(): void {
   Object.defineProperty(globalThis, probesName, { value: probes, configurable: true });
 }
 
-const probes = { kept, lent, counted, dropped, dropping, accessed, flagged };
+const probes = {
+  kept,
+  lent,
+  counted,
+  dropped,
+  dropping,
+  built,
+  iterated,
+  caught,
+  accessed,
+  flagged,
+};
 
 /** Code may drop steps that it has stored before, as `compensations.pop()` does. */
 const stored = new WeakSet<object>();
@@ -59,6 +71,36 @@ function dropped<T>(value: T, subject: string): T {
   throw Array.isArray(value)
     ? forgotten(`the calls in the list from ${subject}`, 'write yield* all(...) around the list')
     : forgotten(subject);
+}
+
+/** The discarded result of a builder, as in `new Saga().step(pay);`. Other code may still have it, so it is only watched. */
+function built<T>(value: T, subject: string, offset: number): T {
+  if (!isRunningBody() || isStep(value) || stored.has(value as object)) return value;
+  if (!/\byield\s*\*/.test(String(Object(value)[Symbol.iterator]))) return value;
+  stored.add(value as object);
+  watchStored(value as object, subject, offset);
+  return value;
+}
+
+/** What a `for...of` loops over. A generator of data reaches no step. */
+function iterated(value: Iterable<unknown>, subject: string): Iterable<unknown> {
+  if (typeof value?.[Symbol.iterator] !== 'function')
+    throw new TypeError(`${subject} is not iterable`);
+  if (!isRunningBody() || Array.isArray(value)) return value;
+  const iterator = value[Symbol.iterator]();
+  const next = () => {
+    const { result, hasCalled } = observeCalls(() => iterator.next());
+    if (hasCalled) throw forgotten(subject, 'write yield* before it, to loop over its result');
+    return result;
+  };
+  const end = () => iterator.return?.() ?? { done: true as const, value: undefined };
+  return { [Symbol.iterator]: () => ({ next, return: end }) };
+}
+
+function caught(error: unknown, offset: number): unknown {
+  const owner = currentOwner();
+  if (owner !== undefined) noteCaught(error, owner, offset);
+  return error;
 }
 
 /** Stands for the receiver of a method such as `forEach`. One that the design has written may run its callback's steps. */
@@ -116,6 +158,9 @@ const maxAccesses = 50;
 
 let isInPredicate = false;
 
+const currentOwner = (): string | undefined =>
+  runningOwner() ?? (isInPredicate ? 'a property or the constraint' : undefined);
+
 /** The same predicate, whose reads the probes can tell from those of the program around a design. */
 export const probedPredicate =
   <A, B = void>(predicate: (first: A, second: B) => boolean) =>
@@ -130,7 +175,7 @@ export const probedPredicate =
 
 /** Rejects a variable or field that carries data from one body, operation or predicate to another. */
 function accessed<T>(value: T, path: string, use: Access['role'], instance: unknown = value): T {
-  const owner = runningOwner() ?? (isInPredicate ? 'a property or the constraint' : undefined);
+  const owner = currentOwner();
   if (owner === undefined || Object(instance) !== instance) return value;
   const all = accessesOf(instance as object);
   // Most probed fields are constants, which are read in every state.

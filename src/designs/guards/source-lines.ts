@@ -49,6 +49,12 @@ export function lineOf(stack: Error | undefined): string | undefined {
   return source?.file.includes('/') ? shortLine(source) : undefined;
 }
 
+/** The line of the user's code at which this error was thrown. */
+export function throwingLine(error: Error): string | undefined {
+  const [ownFrame] = /^\s+at .*$/m.exec(captureStack().stack ?? '') ?? [];
+  return lineOf({ ...error, stack: `${ownFrame}\n${error.stack}` });
+}
+
 /** The innermost frame in the user's code. */
 export function sourceLineOf({ stack = '' }: Error): SourceLine | undefined {
   const frames = stack.replaceAll('\\', '/').matchAll(/^\s+at (?:.*?\()?(.+):(\d+):\d+\)?$/gm);

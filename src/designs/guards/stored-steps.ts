@@ -11,8 +11,8 @@ interface Site {
 
 const sitesOf = memoize((_body: object) => new Map<string, Site>());
 
-/** Notes a generator of the running body. `offset` tells the calls with one subject apart. */
-export function watchStored(generator: Generator, subject: string, offset: number): void {
+/** Notes a generator or another iterable of the running body. `offset` tells the calls with one subject apart. */
+export function watchStored(steps: object, subject: string, offset: number): void {
   const [sites, key] = [sitesOf(runningDefinition() as object), `${offset} ${subject}`];
   const site = sites.get(key) ?? {
     description: `${runningOwner()} never runs ${subject}`,
@@ -20,12 +20,14 @@ export function watchStored(generator: Generator, subject: string, offset: numbe
     hasRun: false,
   };
   if (site.hasRun) return;
-  sites.set(key, site);
-  const { next } = generator;
-  generator.next = (value) => {
+  const method = 'next' in steps ? 'next' : Symbol.iterator;
+  const start = Reflect.get(steps, method);
+  const value = (input: unknown) => {
     site.hasRun = true;
-    return next.call(generator, value);
+    return start.call(steps, input);
   };
+  if (Reflect.defineProperty(steps, method, { value, writable: true, configurable: true }))
+    sites.set(key, site);
 }
 
 /** A sentence for each call in the body whose generators no execution has started. */

@@ -20,6 +20,6 @@ export class SourceError extends UserError {}
 /** Appends how the state was reached to a {@link StateError}. Other errors are returned unchanged. */
 export function withPathToState(error: unknown, describePath: () => string): unknown {
   return error instanceof StateError
-    ? new UserError(`${error.message}; ${describePath()}`, error.code)
+    ? new UserError([error.message, describePath()].filter(Boolean).join('; '), error.code)
     : error;
 }
