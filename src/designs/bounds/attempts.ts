@@ -1,10 +1,12 @@
 /** Follows the attempts of all calls along a run, and counts their timeouts as the call level does. */
+
 import type { Message } from '../../model/machine/effects.ts';
 import type { Executed } from '../../model/node/node.ts';
 import type { State } from '../../model/system/state.ts';
 import type { RunStep } from '../../patterns/calls/replay/bounds-monitor.ts';
 import { isLimit } from '../../patterns/calls/replay/policy-timers.ts';
 import type { Call, Cancel, Failed } from '../../patterns/services/messages.ts';
+import type { Due } from './pauses.ts';
 import { nodeOf, type Requests } from './requests.ts';
 
 interface Attempt {
@@ -13,17 +15,21 @@ interface Attempt {
   readonly call: Call;
   phase: 'request' | 'service' | 'response';
   isAwaited: boolean;
+  readonly sentUs: number;
+  /** Its last resend, and whether that has counted as a timeout. */
+  resent?: { readonly atUs: number; readonly isCounted: boolean } | undefined;
   /** When it was sent or last had to wait. */
   sinceUs: number;
   /** How many copies of its request may still arrive without a further timeout. */
   arrivals: number;
   /** Whether its loss is counted already, as a timeout or as the crash of its handler. */
   isLost: boolean;
-  isOverdue?: boolean;
+  overdue?: Due;
   /** The last deadline that it was found to have missed. */
   missedUs?: number;
   /** After an overdue copy of its request, which looks like the later ones: how many of those have yet to arrive. */
   timelyCopies?: number | undefined;
+  overdueCopy?: Due | undefined;
   hasWaited?: boolean;
   /** Whether a free timeout has not cancelled it, so that its arrival is no fault either. */
   isLeftWaiting?: boolean;
@@ -39,38 +45,70 @@ export class Attempts {
   timeouts = 0;
   /** The timeouts among them that a long wait or the least time of a service has caused. */
   slowTimeouts = 0;
+  /** Those among them for a message that is overdue, and that a pause may only have delayed. */
+  missing: readonly Due[] = [];
   readonly #requests: Requests;
+  readonly #hasDurations: boolean;
   readonly #open = new Map<string, Attempt>();
   /** Until when a crashed handler may be down. */
   #downUntilUs: ReadonlyMap<string, number> = new Map();
 
-  constructor(requests: Requests) {
+  constructor(requests: Requests, hasDurations: boolean) {
+    this.#hasDurations = hasDurations;
     this.#requests = requests;
   }
 
   copy(): Attempts {
-    const copy = Object.assign(new Attempts(this.#requests), this);
+    const copy = Object.assign(new Attempts(this.#requests, this.#hasDurations), this);
     for (const [id, attempt] of this.#open) copy.#open.set(id, { ...attempt });
     copy.#downUntilUs = this.#downUntilUs;
     return copy;
   }
 
-  /** Lets time pass. An attempt that exceeds its time is lost, or else its slow service is returned. */
-  advance(state: State, toUs: number, withinUs: number): readonly string[] {
-    const slow = new Set<string>();
+  /** Lets time pass. An attempt that exceeds its time is lost, or else is returned because its service is slow. */
+  advance(state: State, toUs: number, withinUs: number): readonly Due[] {
+    const slow: Due[] = [];
     for (const attempt of this.#open.values()) {
-      const deadlineUs = attempt.sinceUs + withinUs;
-      const isWaiting = this.#isWaiting(state, attempt);
-      if (isWaiting) [attempt.sinceUs, attempt.hasWaited] = [toUs, true];
-      if (isWaiting || deadlineUs >= toUs || deadlineUs === attempt.missedUs) continue;
-      attempt.missedUs = deadlineUs;
-      if (attempt.phase === 'service' && !attempt.isLost) slow.add(attempt.callee);
+      const hasWaitingCopy =
+        !attempt.isAwaited && attempt.arrivals > 0 && this.#requests.wouldWait(state, attempt.call);
+      if (hasWaitingCopy || this.#isWaiting(state, attempt))
+        [attempt.sinceUs, attempt.hasWaited] = [Math.max(toUs, attempt.sinceUs), true];
+      if (attempt.sinceUs + withinUs < toUs) this.#followResend(attempt);
+      const atUs = attempt.sinceUs + withinUs;
+      if (atUs >= toUs || atUs === attempt.missedUs) continue;
+      attempt.missedUs = atUs;
+      const text = `a call of ${attempt.callee} takes longer than callsWithinMs`;
+      const due = {
+        owner: this.#requests.ownerOf(attempt.caller),
+        fromUs: attempt.sentUs,
+        atUs,
+        text,
+      };
+      if (attempt.phase === 'service' && !attempt.isLost) slow.push(due);
       else {
-        if (attempt.isAwaited && !attempt.isLost) this.timeouts++;
-        [attempt.isLost, attempt.isOverdue] = [true, true];
+        if (attempt.isAwaited && !attempt.isLost && attempt.overdue === undefined) {
+          this.timeouts++;
+          this.missing = [...this.missing, due];
+        }
+        attempt.isLost = true;
+        attempt.overdue ??= due;
       }
     }
-    return [...slow];
+    return slow;
+  }
+
+  /** The request may have been lost, so the time runs from its resend. */
+  #followResend(attempt: Attempt): void {
+    const { resent, sinceUs, isAwaited, isLost } = attempt;
+    if (resent === undefined || resent.atUs <= sinceUs) return;
+    if (isAwaited && !isLost && !resent.isCounted) this.timeouts++;
+    attempt.sinceUs = resent.atUs;
+  }
+
+  /** Moves the start of each attempt's time. */
+  postpone(startOf: (caller: string, sinceUs: number) => number): void {
+    for (const attempt of this.#open.values())
+      attempt.sinceUs = startOf(attempt.caller, attempt.sinceUs);
   }
 
   /** An overdue response to an abandoned attempt counts as lost once a bulkhead rejects a call for lack of its permit. */
@@ -87,11 +125,20 @@ export class Attempts {
     }
   }
 
-  /** The callee, if this message belongs to an attempt that has exceeded its time. */
-  overdueAt(envelope: Envelope): string | undefined {
+  /** The wait that the arrival of this message shows to be too long. Its message was not lost then. */
+  arriveLate(envelope: Envelope): Due | undefined {
     const attempt = this.#open.get(idOf(envelope));
-    if (attempt?.timelyCopies === 0 && this.#isRequest(envelope)) return attempt.callee;
-    return attempt?.isOverdue && envelope.message.type !== 'cancel' ? attempt.callee : undefined;
+    if (attempt === undefined || envelope.message.type === 'cancel') return undefined;
+    if (attempt.timelyCopies === 0 && this.#isRequest(envelope)) return attempt.overdueCopy;
+    if (this.#settleMissing(attempt)) this.timeouts--;
+    return attempt.overdue;
+  }
+
+  /** Returns whether a message of the attempt was missing. */
+  #settleMissing({ overdue }: Attempt): boolean {
+    const { length } = this.missing;
+    this.missing = this.missing.filter((due) => due !== overdue);
+    return this.missing.length < length;
   }
 
   /** `downUntilUs` is known only with declared durations. */
@@ -154,9 +201,12 @@ export class Attempts {
   #begin(envelope: Envelope, sinceUs: number, arrivals: number): void {
     const callee = nodeOf(envelope.to);
     const earlier = this.#open.get(idOf(envelope));
-    const timely = earlier?.isOverdue && earlier.phase === 'request' ? 0 : earlier?.timelyCopies;
+    if (earlier?.isAwaited) this.#settleMissing(earlier);
+    const timely = earlier?.overdue && earlier.phase === 'request' ? 0 : earlier?.timelyCopies;
     this.#open.set(idOf(envelope), {
       timelyCopies: timely === undefined ? undefined : timely + 1,
+      overdueCopy: earlier?.overdue ?? earlier?.overdueCopy,
+      sentUs: sinceUs,
       caller: nodeOf(envelope.from),
       callee,
       call: envelope.message as Call,
@@ -206,9 +256,16 @@ export class Attempts {
     );
     const [last, waiting] = [attempts.at(-1), attempts.find((one) => this.#isWaiting(before, one))];
     if (last === undefined) this.timeouts += Number(atUs === undefined);
-    else if (waiting === undefined && !last.isLost) this.#count(last, atUs);
+    else if (last.isLost) this.#settleMissing(last);
+    else if (waiting === undefined && this.#isUnavoidable(last, atUs)) last.isLeftWaiting = true;
+    else if (waiting === undefined) this.#count(last, atUs);
     const cancels = sentIn(effects).some(({ message }) => message.type === 'cancel');
     if (last && waiting && !cancels && /timeout\d*-limit/.test(process)) last.isLeftWaiting = true;
+  }
+
+  /** Only a search with durations knows that the service cannot have answered yet. */
+  #isUnavoidable({ call, sentUs }: Attempt, atUs = Infinity): boolean {
+    return this.#hasDurations && atUs - sentUs <= (1000 * this.#requests.minServiceMs(call) || -1);
   }
 
   /** A resend that is not counted here is counted when its copy takes effect. */
@@ -228,6 +285,7 @@ export class Attempts {
         const waitedUs = (atUs ?? Infinity) - attempt.sinceUs;
         if (waitedUs === 0 || waitedUs > 1000 * requests.minServiceMs(call)) counted = attempt;
       }
+      attempt.resent = { atUs: atUs ?? 0, isCounted: counted === attempt };
     }
     if (counted !== undefined) this.#count(counted, atUs);
   }

@@ -17,6 +17,7 @@ import { startsOf } from '../calls/durations.ts';
 import { isOrchestrator, type Parts } from '../design.ts';
 import { stateOf } from '../messages/registry.ts';
 import { Attempts, hasMark } from './attempts.ts';
+import { countPaused, type Due, pausesFor } from './pauses.ts';
 import { nodeOf, requestsOf } from './requests.ts';
 import { deadlineOf, isArmed, isDeclared, isFirstStart, type TimerDeadline } from './timers.ts';
 
@@ -28,7 +29,7 @@ export function excessOf(
   run: RunFile['decisions'],
   network: { readonly copies?: number } = {},
 ): string | undefined {
-  let monitor = boundsMonitor(instance, parts, bounds).offSchedule();
+  let monitor = boundsMonitor(instance, parts, bounds);
   let before = initialState(instance, network).state;
   for (const { decision, atUs } of run) {
     if (bounds.constraint?.(viewOf(instance, before)) === false) return 'it leaves the constraint';
@@ -52,56 +53,99 @@ export const printedBounds = ({ scope, calls }: CheckResult): RunBounds => ({
 /** What a monitor knows of the run so far. A step changes a copy. */
 interface Past {
   readonly attempts: Attempts;
-  readonly timers: Map<string, TimerDeadline>;
+  readonly timers: Map<string, TimerDeadline & Due>;
   /** The time by which each node that is down must restart. */
-  readonly restarts: Map<string, number>;
+  readonly restarts: Map<string, Due>;
+  /** The same for the outcome of each program that has finished. */
+  readonly outcomes: Map<string, Due>;
+  /** The last restart of each owner, and how late it could have been. What it begins can be that late too. */
+  readonly recoveries: Map<string, { readonly atUs: number; readonly latestUs: number }>;
   nowUs: number;
-  isOnSchedule: boolean;
   crashes: number;
   /** Whether an orchestrator leads, and none has crashed since it took over. */
   hasLeader: boolean;
   /** The delays that only a pause allows. */
-  stalls: readonly string[];
+  stalls: readonly Due[];
   /** What no bound allows. */
   breach?: string;
   lateTimer?: Fire | undefined;
 }
 
 export function boundsMonitor(instance: Instance, parts: Parts, bounds: RunBounds): BoundsMonitor {
-  const { durations } = bounds;
+  const { durations, omitted } = bounds;
   const requests = requestsOf(instance, parts);
   const hasElections = (parts.parameters.engine ?? 'central') !== 'central';
 
-  function passTime(past: Past, { decision, before, isPlanned }: RunStep, toUs: number): void {
-    // The zones assume that an election takes no more time than a restart.
-    const isElection =
-      hasElections && decision.type === 'fire' && !past.timers.has(keyOf(decision));
-    past.isOnSchedule &&= isPlanned === true || isElection;
-    const withinMs = past.isOnSchedule ? Infinity : (durations?.callsWithinMs ?? Infinity);
-    const stalls = new Map<string, string>();
-    for (const callee of past.attempts.advance(before, toUs, 1000 * withinMs))
-      stalls.set(callee, slowCall(callee));
-    const passed = [...past.timers.values()].filter(({ atUs }) => atUs < toUs);
-    for (const { fire, isOfPolicy } of passed.sort((a, b) => a.atUs - b.atUs)) {
-      past.timers.delete(keyOf(fire));
-      if ((past.isOnSchedule && !isOfPolicy) || !isArmed(instance, before, fire)) continue;
-      const node = nodeOf(fire.process);
-      if (!stalls.has(node)) stalls.set(node, `${node} takes longer than declared`);
-      if (isOfPolicy) past.lateTimer ??= fire;
+  const { ownerOf } = requests;
+  const withinUs = 1000 * (durations?.callsWithinMs ?? Infinity);
+  /** A replay cannot choose how long an election takes, and the bounds assume that it takes no longer than a restart. */
+  const skipsElections = hasElections && omitted !== undefined;
+
+  function passTime(past: Past, state: State, toUs: number): void {
+    if (toUs <= past.nowUs) return;
+    const idle = (omitted ?? [])
+      .filter(({ fromMs, untilMs }) => 1000 * fromMs < toUs && past.nowUs < 1000 * untilMs)
+      .flatMap(({ owners }) => owners.map(ownerOf));
+    past.attempts.postpone((caller, sinceUs) =>
+      idle.includes(ownerOf(caller)) ? toUs : startOf(past, caller, sinceUs),
+    );
+    const stalls = [...past.attempts.advance(state, toUs, withinUs)];
+    const passed = [...past.timers.values()].filter(
+      ({ atUs, owner }) => atUs < toUs || idle.includes(owner),
+    );
+    for (const timer of passed.sort((a, b) => a.atUs - b.atUs)) {
+      past.timers.delete(keyOf(timer.fire));
+      // The bounds say nothing of evictions and probes, and a key may be kept for longer.
+      const { isAnyTime, probe, key } = requests.serviceTimer(state, timer.fire.process) ?? {};
+      if (idle.includes(timer.owner) || isAnyTime || probe || key) continue;
+      stalls.push(timer);
+      if (timer.isOfPolicy) past.lateTimer ??= timer.fire;
     }
-    for (const [node, byUs] of past.isOnSchedule ? [] : past.restarts)
-      if (past.nowUs <= byUs && byUs < toUs)
-        stalls.set(node, `${node} is down for longer than restartsWithinMs`);
-    past.stalls = [...past.stalls, ...stalls.values()];
+    for (const due of [...past.restarts.values(), ...past.outcomes.values()])
+      if (past.nowUs <= due.atUs && due.atUs < toUs) stalls.push(due);
+    past.stalls = [...past.stalls, ...stalls];
     past.nowUs = toUs;
   }
+
+  /** From when a wait counts that a node begins at this time. */
+  function startOf({ recoveries }: Past, node: string, atUs: number): number {
+    const recovery = recoveries.get(ownerOf(node));
+    return recovery?.atUs === atUs ? Math.max(atUs, recovery.latestUs) : atUs;
+  }
+
+  /** Whether a replay waits for a timer that the bounds let fire at any time. */
+  function isArbitrary({ timers }: Past, { decision, before, plannedUs }: RunStep): boolean {
+    if (decision.type !== 'fire') return false;
+    if (skipsElections && !timers.has(keyOf(decision))) return true;
+    const timer =
+      plannedUs === undefined ? undefined : requests.serviceTimer(before, decision.process);
+    return Boolean(timer?.isAnyTime || timer?.probe);
+  }
+
+  /** Lets time pass that counts for no wait. */
+  function skipTime(past: Past, toUs: number): void {
+    const us = toUs - past.nowUs;
+    past.attempts.postpone((caller, sinceUs) => startOf(past, caller, sinceUs) + us);
+    for (const dues of [past.timers, past.restarts, past.outcomes] as Map<string, Due>[])
+      for (const [key, due] of dues) dues.set(key, { ...due, atUs: due.atUs + us });
+    past.nowUs = toUs;
+  }
+
+  const dueBy = ({ nowUs }: Past, name: string, atUs: number, excess: string): Due => ({
+    owner: ownerOf(name),
+    fromUs: nowUs,
+    atUs,
+    text: `${name} ${excess}`,
+  });
 
   function crash(past: Past, node: string): void {
     const upByUs = durations && past.nowUs + 1000 * durations.restartsWithinMs;
     past.attempts.crash(node, durations?.pauses ? Infinity : upByUs);
     past.hasLeader &&= !isOrchestrator(parts, node);
     if (upByUs === undefined) return;
-    past.restarts.set(node, upByUs);
+    for (const [id, { owner }] of past.outcomes)
+      if (owner === ownerOf(node)) past.outcomes.delete(id);
+    past.restarts.set(node, dueBy(past, node, upByUs, 'is down for longer than restartsWithinMs'));
     if (requests.isService(node)) past.breach ??= `the service ${node} crashes`;
   }
 
@@ -111,48 +155,45 @@ export function boundsMonitor(instance: Instance, parts: Parts, bounds: RunBound
       service?.recovery?.isLikeTimers(stateOf(service, viewOf(instance, before)) as never) === false
     )
       past.breach ??= `a crash of ${node} ends a session or a statement`;
-    const { restartsAfterMs = 0, restartsWithinMs = 0 } = durations ?? {};
-    const earliestUs = (past.restarts.get(node) ?? 0) - 1000 * (restartsWithinMs - restartsAfterMs);
-    if (!past.isOnSchedule && past.nowUs < earliestUs)
+    const down = past.restarts.get(node);
+    if (down === undefined) return;
+    past.recoveries.set(down.owner, { atUs: past.nowUs, latestUs: down.atUs });
+    if (!skipsElections && past.nowUs < down.fromUs + 1000 * (durations?.restartsAfterMs ?? 0))
       past.breach ??= `${node} is down for less than restartsAfterMs`;
     past.restarts.delete(node);
   }
 
-  function arm({ timers, nowUs }: Past, effects: readonly Executed[], state: State): void {
+  function arm(past: Past, effects: readonly Executed[], state: State): void {
     if (durations === undefined) return;
+    const { timers, nowUs } = past;
     for (const effect of effects)
-      if (effect.type === 'cancel') timers.delete(keyOf(effect));
-      else if (effect.type === 'arm' && isDeclared(effect.process, effect.timer)) {
+      if (effect.type === 'arm' && isDeclared(effect.process, effect.timer)) {
+        const node = nodeOf(effect.process);
         const deadline = deadlineOf(
           effect.process,
           effect.timer,
-          nowUs,
+          startOf(past, node, nowUs),
           durations.callsWithinMs,
-          isOrchestrator(parts, nodeOf(effect.process)),
+          isOrchestrator(parts, node),
         );
         const { startsWithinMs = 0 } = durations;
         const isFree = startsWithinMs > 0 && isFirstStart(instance, state, effect.process);
         const atUs = isFree ? 1000 * startsWithinMs : deadline.atUs;
-        timers.set(keyOf(deadline.fire), { ...deadline, atUs });
+        timers.set(keyOf(deadline.fire), { ...deadline, ...dueBy(past, node, atUs, isLate) });
       }
+    for (const [key, { fire }] of timers) if (!isArmed(instance, state, fire)) timers.delete(key);
   }
-
-  /** Whether the times of a process depend on when this step is taken, even if it takes no time. */
-  const shiftsProcess = ({ decision, before }: RunStep): boolean =>
-    durations !== undefined &&
-    (decision.type === 'crash' ||
-      decision.type === 'restart' ||
-      (decision.type === 'fire' && isFirstStart(instance, before, decision.process)));
 
   function take(past: Past, step: RunStep): void {
     const { decision, effects, before, after, atUs = 0 } = step;
-    if (step.isPlanned !== true && shiftsProcess(step)) past.isOnSchedule = false;
-    if (atUs > past.nowUs) passTime(past, step, atUs);
-    const overdue = decision.type === 'deliver' && past.attempts.overdueAt(decision);
-    if (overdue) past.stalls = [...past.stalls, slowCall(overdue)];
+    if (atUs > past.nowUs && isArbitrary(past, step)) {
+      passTime(past, before, step.plannedUs ?? 0);
+      skipTime(past, atUs);
+    } else passTime(past, before, atUs);
+    const overdue = decision.type === 'deliver' && past.attempts.arriveLate(decision);
+    if (overdue) past.stalls = [...past.stalls, overdue];
     if (decision.type === 'restart') restart(past, decision.node, before);
-    if (durations?.pauses === 0)
-      past.attempts.countLostPermits(step, 1000 * durations.callsWithinMs);
+    if (durations?.pauses === 0) past.attempts.countLostPermits(step, withinUs);
     past.attempts.take(step);
     arm(past, effects, after);
     past.crashes = after.faults.crashes;
@@ -161,39 +202,66 @@ export function boundsMonitor(instance: Instance, parts: Parts, bounds: RunBound
     if (!hasMark(effects, 'took-over')) return;
     if (past.hasLeader) past.attempts.timeouts++;
     past.hasLeader = true;
-    if (durations && !past.isOnSchedule)
+    if (durations === undefined) return;
+    past.recoveries.set('', { atUs, latestUs: atUs + 1000 * durations.restartsWithinMs });
+    if (omitted === undefined)
       past.breach ??= 'an election may have taken longer than callsWithinMs';
   }
 
   function monitorOf(past: Past): BoundsMonitor {
-    const { attempts, crashes, stalls, breach, lateTimer, isOnSchedule } = past;
-    const timeouts = attempts.timeouts - (bounds.allowsSlowCalls ? attempts.slowTimeouts : 0);
+    const { attempts, crashes, stalls, breach, lateTimer } = past;
+    const [pauses, maxPauses] = [pausesFor(stalls), durations?.pauses ?? 0];
+    const timeouts =
+      attempts.timeouts -
+      (bounds.allowsSlowCalls ? attempts.slowTimeouts : 0) -
+      countPaused(attempts.missing, stalls, maxPauses);
     const needed = [
       ...(timeouts > bounds.timeouts ? [`timeouts=${timeouts}`] : []),
       ...(crashes > bounds.crashes ? [`crashes=${crashes}`] : []),
     ];
     const faults = needed.length > 0 ? `to cover it, add --scope ${needed.join(' ')}` : undefined;
     return {
-      excess: breach ?? stalls[durations?.pauses ?? 0] ?? faults,
+      excess: breach ?? pauses[maxPauses]?.text ?? faults,
       lateTimer,
-      key: [timeouts, stalls.length, isOnSchedule].join(),
-      offSchedule: () => monitorOf({ ...past, isOnSchedule: false }),
-      after(step) {
-        const [timers, restarts] = [new Map(past.timers), new Map(past.restarts)];
-        const next = { ...past, attempts: attempts.copy(), timers, restarts, lateTimer: undefined };
-        take(next, step);
-        return monitorOf(next);
-      },
+      key: [timeouts, pauses.length, past.outcomes.size].join(),
+      after: (step) => changed(past, (next) => take(next, step)),
+      until: (state, atUs) =>
+        changed(past, (next) => {
+          // The state of a policy matters only to later calls.
+          for (const [key, { isOfPolicy }] of next.timers) if (isOfPolicy) next.timers.delete(key);
+          passTime(next, state, atUs);
+        }),
+      awaitingOutcomes: (programs) =>
+        changed(past, ({ outcomes, nowUs }) => {
+          outcomes.clear();
+          for (const id of programs)
+            outcomes.set(id, past.outcomes.get(id) ?? dueBy(past, id, nowUs + withinUs, isLate));
+        }),
     };
+  }
+
+  function changed(past: Past, change: (copy: Past) => void): BoundsMonitor {
+    const copy = {
+      ...past,
+      attempts: past.attempts.copy(),
+      timers: new Map(past.timers),
+      restarts: new Map(past.restarts),
+      outcomes: new Map(past.outcomes),
+      recoveries: new Map(past.recoveries),
+      lateTimer: undefined,
+    };
+    change(copy);
+    return monitorOf(copy);
   }
 
   const { effects, state } = initialState(instance);
   const start: Past = {
-    attempts: new Attempts(requests),
+    attempts: new Attempts(requests, durations !== undefined),
     timers: new Map(),
     restarts: new Map(),
     nowUs: 0,
-    isOnSchedule: true,
+    outcomes: new Map(),
+    recoveries: new Map(),
     crashes: 0,
     hasLeader: false,
     stalls: [],
@@ -205,4 +273,4 @@ export function boundsMonitor(instance: Instance, parts: Parts, bounds: RunBound
 
 const keyOf = ({ process, timer }: Pick<Fire, 'process' | 'timer'>) => `${process} ${timer}`;
 
-const slowCall = (callee: string) => `a call of ${callee} takes longer than callsWithinMs`;
+const isLate = 'takes longer than declared';

@@ -1,20 +1,22 @@
 /** What the service or handler of a request does with it. */
 
+import { keyOfInstance } from '../../model/data/instance-names.ts';
 import { findProcess } from '../../model/node/node.ts';
 import type { Instance } from '../../model/system/instance.ts';
 import { nodeAt, type State } from '../../model/system/state.ts';
-import { boundsOf } from '../../model/system/ticks.ts';
 import type { BulkheadContext } from '../../patterns/resilience/bulkhead.ts';
 import type { Call } from '../../patterns/services/messages.ts';
-import type { Parts } from '../design.ts';
-import { applyRequest } from '../store.ts';
+import { minServiceMsOf } from '../calls/service-times.ts';
+import { isOrchestrator, type Parts } from '../design.ts';
+import { applyRequest, timersOf } from '../store.ts';
 import { deskOf } from '../trace/services.ts';
 
 export type Requests = ReturnType<typeof requestsOf>;
 
 export const nodeOf = (address: string): string => address.split('/', 1)[0] as string;
 
-export function requestsOf(instance: Instance, { services, hosts, processes }: Parts) {
+export function requestsOf(instance: Instance, parts: Parts) {
+  const { services, hosts, processes, programs } = parts;
   const handlerAt = (node: string) => hosts.find(({ name }) => name === node)?.handler;
   const isService = (node: string): boolean => Object.hasOwn(services, node);
 
@@ -28,6 +30,23 @@ export function requestsOf(instance: Instance, { services, hosts, processes }: P
 
   return {
     isService,
+
+    /** What a pause stops with this node or program. The workflows count as one with their orchestrators. */
+    ownerOf: (name: string): string =>
+      isOrchestrator(parts, name) ||
+      programs.some(({ id, process }) => id === name && process.kind === 'workflow')
+        ? ''
+        : name,
+
+    /** The timer of a service that this process is, if any. */
+    serviceTimer(state: State, process: string) {
+      const [node = '', family, name = ''] = process.split('/');
+      const service = family === 'timer' && isService(node) && services[node];
+      const store = service && deskAt(state, node)?.store;
+      if (!service || !store) return undefined;
+      return timersOf(service, store).find((timer) => timer.name === keyOfInstance(name));
+    },
+
     isHandler: (node: string): boolean => handlerAt(node) !== undefined,
 
     /** Whether it is blocked at its service, or is queued or running at its handler. */
@@ -73,11 +92,7 @@ export function requestsOf(instance: Instance, { services, hosts, processes }: P
 
     minServiceMs(call: Call): number {
       const { service, operation } = targetOf(call);
-      const time = service?.options.time;
-      if (time === undefined) return 0;
-      return boundsOf(
-        typeof time === 'function' ? time({ operation, input: call.input }) : time,
-      )[0];
+      return service ? minServiceMsOf(service, operation, call.input) : 0;
     },
   };
 }

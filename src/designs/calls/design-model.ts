@@ -44,6 +44,7 @@ import { connectedCall } from './connection-calls.ts';
 import { hostModel } from './host-model.ts';
 import { handlerCall, poolModel } from './pool.ts';
 import { serviceModel } from './service-model.ts';
+import { minServiceMsOf } from './service-times.ts';
 import { Targets } from './targets.ts';
 
 /**
@@ -204,6 +205,8 @@ function callBuilder(
       retention,
       executesDuplicates: keyOf === undefined && !isReadOnly,
       isReadOnly,
+      minServiceMs: minServiceMsOf(named, operation, input),
+      mayShareWork: keyOf !== undefined && (keyOf !== true || isReadOnly),
       onSent() {
         if (!isInGraph) graph.add(id, name, written?.operation ?? operation, notesOf(parts, step));
         isInGraph = true;

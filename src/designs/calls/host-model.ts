@@ -1,5 +1,7 @@
 /** A node with memory, several processes or a handler as one caller, whose position is the state of `../host.ts`. */
+
 import { describeCall, describeOutcome, describeResult } from '../../model/data/call-text.ts';
+import { boundsOf } from '../../model/system/ticks.ts';
 import type {
   Actor,
   Call,
@@ -84,8 +86,12 @@ export function hostModel(
   );
   const poolCrash = reset && stop && start && { reset, stop, start };
   const length = Math.min(host.handler?.capacity.concurrency ?? 1, lastOwnSlot);
+  const { time } = host.handler?.capacity ?? {};
+  const minServiceMs = typeof time === 'object' ? boundsOf(time)[0] : 0;
   const taking = Array.from({ length }, (_, at) => at + 1).flatMap((from) =>
-    local(`${take}:${from}`, { action: 'take', from, ...(from < lastOwnSlot && { to: from }) }),
+    local(`${take}:${from}`, { action: 'take', from, ...(from < lastOwnSlot && { to: from }) }).map(
+      (call) => (from < lastOwnSlot ? { ...call, minServiceMs } : call),
+    ),
   );
 
   /** A key that is pending before and after a step must mean the same call or sleep. Otherwise rounds are alike. */

@@ -32,6 +32,7 @@ import {
   withoutDurations,
   withScopeOf,
 } from './durations.ts';
+import { mayOutlastTimeout } from './service-times.ts';
 import { asStuck, terminationProperties } from './stuck.ts';
 
 /** The model of the design, with the bounds and the properties that the options select. */
@@ -80,7 +81,7 @@ export function prepareCheck(
   const observed = observedModel();
   const { model, reduction } = observed;
   const untimed =
-    durations && !model.constraint && !hasFreeFailures(parts, crashes)
+    durations && !model.constraint && !hasFreeFailures(parts, crashes) && !mayOutlastTimeout(parts)
       ? observedModel()
       : undefined;
   const faults = {

@@ -30,6 +30,10 @@ export interface Call {
   readonly executesDuplicates: boolean;
   /** Whether the request never changes the state of the service, so that a late copy of it needs no exploration. */
   readonly isReadOnly: boolean;
+  /** The least time for which its service works on a request before that takes effect. */
+  readonly minServiceMs?: number;
+  /** Whether the service can answer without that work, from a key that the caller's state does not have. */
+  readonly mayShareWork?: boolean;
   /** Absent if no policy can send the call elsewhere, or compute its response. */
   readonly target?: Target;
   /**

@@ -60,7 +60,7 @@ test.each([
 ])('a counterexample with %s waits for each resend', (_, system) => {
   const { verdict, calls } = checked(system) ?? {};
   expect([slowRun(system), verdict]).toEqual(['violated', 'violated']);
-  expect([...new Set(calls?.timesMs)]).toEqual([0, 100, 200]);
+  expect([...new Set(calls?.timesMs)]).toEqual([0, 1, 100, 101, 200, 201]);
 });
 
 test.each([
@@ -89,7 +89,7 @@ test('a resend is found behind the rounds of a worker', () => {
     properties: ({ invariant }) => [invariant('once each', ({ api }) => api.used <= 2)],
   });
   const { verdict, calls } = checked(system) ?? {};
-  expect([verdict, calls?.timesMs?.at(-1)]).toEqual(['violated', 100]);
+  expect([verdict, calls?.timesMs?.at(-1)]).toEqual(['violated', 101]);
 });
 
 test('an attempt that keeps its permit is resent after its timeout', () => {

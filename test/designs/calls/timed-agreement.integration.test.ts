@@ -105,7 +105,7 @@ function missedRuns(seed: number, callsWithinMs: number): readonly string[] {
     const counter = new TimeoutCounter(parts);
     let { state } = initialState(instance);
     let losses = 0;
-    let bounds = boundsMonitor(instance, parts, { timeouts: 1, crashes, durations }).offSchedule();
+    let bounds = boundsMonitor(instance, parts, { timeouts: 1, crashes, durations });
     for (const { decision, atUs } of trace) {
       const step = apply(instance, state, decision);
       bounds = bounds.after({ ...step, decision, atUs, before: state, after: step.state });

@@ -13,6 +13,7 @@ import { quickResendOf, quickRestartOf } from '../engines/zones/quick-restarts.t
 import { hasEarlyResend, idleResend, sharesResendTimer } from '../engines/zones/resend-times.ts';
 import { stallOf } from '../engines/zones/stalls.ts';
 import { replayPath } from '../replay/replay.ts';
+import { idleSpansOf } from '../replay/run-times.ts';
 import { type Counterexample, type Finding, type Goal, modelOf, type Task } from './task.ts';
 
 export function findingOf(given: Goal, task: Task, found: EngineVerdict): Finding {
@@ -24,7 +25,8 @@ export function findingOf(given: Goal, task: Task, found: EngineVerdict): Findin
   // A cycle may be fair only through an idle step with a cached response, which the replay would not test.
   const mayNeedCache = !task.isExact && !isSafety(property.kind) && cacheSize(goal.model) > 0;
   const isEarly = isMistimed(goal, task, witness);
-  const replay = (path: Witness<PathStep>) => replayed(goal, task, property, path);
+  const replay = (path: Witness<PathStep>, withIdling = path) =>
+    replayed(goal, task, property, path, withIdling);
   return {
     property,
     witness: {
@@ -38,7 +40,7 @@ export function findingOf(given: Goal, task: Task, found: EngineVerdict): Findin
       hasEarlyResend: isEarly,
       isOffPeriod: isOffPeriod(goal, witness),
       calls: lazy(() => callsOf(goal, task, witness)),
-      replay: lazy(() => (mayNeedCache ? undefined : replay(witness))),
+      replay: lazy(() => (mayNeedCache ? undefined : replay(witness, whole))),
       otherCounterexamples: lazy(() =>
         others.flatMap((other) => replay(other)?.counterexample ?? []),
       ),
@@ -96,19 +98,19 @@ function replayed(
   task: Task,
   { name, kind }: CheckedProperty,
   witness: Witness<PathStep>,
+  withIdling: Witness<PathStep>,
 ): Counterexample | undefined {
   if (isOffPeriod(goal, witness) || awaitsLostExecution(witness)) return undefined;
   const { config, model, copies } = goal;
   const bounds = { ...task.faults, timeouts: task.faults.timeouts ?? Infinity };
   const { instance = config.instance, monitor } =
-    goal.design?.messageLevel(bounds, task.purpose) ?? {};
-  const isOffSchedule = isMistimed(goal, task, witness);
+    goal.design?.messageLevel({ ...bounds, omitted: idleSpansOf(withIdling) }, task.purpose) ?? {};
   const scope = { ...config.scope, copies };
   // The replay evaluates only a property that a finite execution decides.
   const { properties } = isSafety(kind) ? instance : task;
   const property = properties.find((candidate) => candidate.name === name) as Property;
   const replay = replayPath(
-    { instance, scope, model, monitor, durations: bounds.durations, isOffSchedule },
+    { instance, scope, model, monitor, durations: bounds.durations },
     property,
     witness.path,
     witness.loopsFrom,

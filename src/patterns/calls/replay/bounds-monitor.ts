@@ -12,6 +12,15 @@ export interface RunBounds {
   readonly constraint?: ((view: View) => boolean) | undefined;
   /** Whether a timeout is free if it follows a wait, or comes before the least time of its service. */
   readonly allowsSlowCalls?: boolean;
+  /** Present for a replay: the idle rounds that it leaves out. */
+  readonly omitted?: readonly IdleSpan[];
+}
+
+/** A time in which these callers and services only repeat steps that change nothing. */
+export interface IdleSpan {
+  readonly owners: readonly string[];
+  readonly fromMs: number;
+  readonly untilMs: number;
 }
 
 export interface RunStep {
@@ -20,8 +29,8 @@ export interface RunStep {
   readonly before: State;
   readonly after: State;
   readonly atUs: number | undefined;
-  /** Whether its time comes from a path of zones. */
-  readonly isPlanned?: boolean;
+  /** When a replay would take the step if it did not have to wait for its timer. */
+  readonly plannedUs?: number | undefined;
 }
 
 /** The judgement on a run so far. It is immutable, so that a search can branch. */
@@ -33,6 +42,8 @@ export interface BoundsMonitor {
   /** Equal for runs that have used the same part of the bounds. */
   readonly key: string;
   after(step: RunStep): BoundsMonitor;
-  /** The monitor for a run whose times no path of zones vouches for. */
-  offSchedule(): BoundsMonitor;
+  /** The monitor after a last wait in this state. */
+  until(state: State, atUs: number): BoundsMonitor;
+  /** The monitor once just these programs have finished without a visible outcome. */
+  awaitingOutcomes(programs: readonly string[]): BoundsMonitor;
 }

@@ -20,6 +20,12 @@ export interface Hint {
   readonly result?: Result | undefined;
   readonly isResend?: boolean;
   readonly isSleep?: boolean;
+  /** Whether the request only reaches its service, which takes time to work on it. */
+  readonly startsWork?: boolean;
+  /** For the last move of a program: whether it is only judged here, or is taken; see endings.ts. */
+  readonly ending?: 'judged' | 'taken';
+  /** For work: how long it takes. */
+  readonly workMs?: number;
   /** The states of the services afterwards, if the move can change them. */
   readonly states?: readonly unknown[];
   /** With declared durations: the time of the step, and for a crash that of the restart. */
@@ -44,7 +50,22 @@ export function hintsFor(
       return { ...hint, atMs: step.atMs, restartAtMs: (restart ?? path.at(-1))?.atMs };
     }),
   );
-  return inOrderOfAdmission(path, byStep, new Set(heldBack));
+  return withArrivals(inOrderOfAdmission(path, byStep, new Set(heldBack)));
+}
+
+/** A request arrives early enough for the work on it. If it has not been sent by then, it arrives just before its effect. */
+function withArrivals(hints: readonly Hint[]): readonly Hint[] {
+  const all: Hint[] = [];
+  for (const hint of hints) {
+    const { states: _, workMs, atMs = 0, ...request } = hint;
+    if (workMs !== undefined) {
+      const arrivesAtMs = Math.round(1000 * (atMs - workMs)) / 1000;
+      const at = all.findLastIndex((one) => (one.atMs ?? 0) <= arrivesAtMs) + 1;
+      all.splice(at, 0, { ...request, startsWork: true, atMs: Math.max(0, arrivesAtMs) });
+    }
+    all.push(hint);
+  }
+  return all;
 }
 
 /**
@@ -70,8 +91,8 @@ export function withEndsAtTimeouts(path: readonly PathStep[]): readonly PathStep
 }
 
 /**
- * The workflows that start only with their first step, since the state of their policies depends on that. If a replay
- * may not skip anything, one without a step has started, and waits.
+ * The workflows that start only with their first step, since their times or the state of their policies depend on that. If a replay
+ * without times may not skip anything, one without a step has started, and waits.
  */
 export const heldBackWorkflows = (
   { services, callers }: CallModel,
@@ -81,8 +102,9 @@ export const heldBackWorkflows = (
   callers.filter(
     (caller) =>
       caller.kind === 'workflow' &&
-      services.some(({ isOfPolicies }) => isOfPolicies) &&
-      (maySkip || path.some((step) => step.of === 'caller' && step.caller === caller)),
+      (path[0]?.atMs !== undefined ||
+        (services.some(({ isOfPolicies }) => isOfPolicies) &&
+          (maySkip || path.some((step) => step.of === 'caller' && step.caller === caller)))),
   );
 
 /** A policy decides within the move that sends the call. So that move waits for the step `admit`, unless time passes. */
@@ -121,11 +143,18 @@ function hintsOfStep(step: PathStep, endings: Map<CallerModel, Hint>): readonly 
   const service = call?.service.id;
   if (call?.closesWithinMs !== undefined) return [{ kind: 'service timer', service, states }];
   if (isExpired === true) hints.push({ kind: 'service timer', service });
-  if (reachesService(step.step)) hints.push({ kind: 'request', caller, service, result, states });
+  const isTimed = step.atMs !== undefined;
+  const work = isTimed &&
+    !step.step.isStored &&
+    call?.minServiceMs && { workMs: call.minServiceMs };
+  if (reachesService(step.step))
+    hints.push({ kind: 'request', caller, service, result, states, ...(work || {}) });
   const own = type === 'end' ? endings.get(step.caller) : hintAtCaller(step);
   const isEnding = type !== 'end' && next.position.outcome !== undefined;
-  if (own !== undefined && isEnding) endings.set(step.caller, own);
-  else if (own !== undefined) hints.push(own);
+  if (own !== undefined && isEnding) {
+    endings.set(step.caller, { ...own, ending: 'taken' });
+    if (isTimed) hints.push({ ...own, ending: 'judged' });
+  } else if (own !== undefined) hints.push(own);
   // With declared durations, the end of a backoff is a step of its own.
   const isIdle = next.open.some((one) => one.call.key === key && one.idle !== undefined);
   if ((continuation === 'retry' && !isIdle) || (type === 'ready' && key !== undefined))
@@ -190,8 +219,9 @@ export function mayOpen({ caller, service, result, isSleep }: Hint, decision: De
 }
 
 /** Whether the move has done what the hint expects, apart from the states of the services. */
-export function fulfils({ kind, caller, result, isResend }: Hint, move: Move): boolean {
+export function fulfils({ kind, caller, result, isResend, startsWork }: Hint, move: Move): boolean {
   const effects = move.effects.flat();
+  if (startsWork) return !effects.some(({ type }) => type === 'send');
   if (kind === 'request' && fateOf(result) === 'admitted')
     return effects.some(
       (effect) =>

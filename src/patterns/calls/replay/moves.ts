@@ -2,22 +2,25 @@
  * The message level in moves of about the size of a call-level step. A move is one decision that the call level also
  * has, such as the arrival of a request, followed by all the internal decisions that it enables.
  */
-import { findTimer } from '../../../model/machine/timers.ts';
+
+import { findTimer, type Timer } from '../../../model/machine/timers.ts';
 import { type Executed, findProcess } from '../../../model/node/node.ts';
 import { openImmediateChoices } from '../../../model/relation/choices.ts';
-import { type Decision, isActing } from '../../../model/relation/decision.ts';
+import { type Decision, type Fire, isActing } from '../../../model/relation/decision.ts';
 import { type DecisionLimits, enabledDecisions } from '../../../model/relation/enabled.ts';
 import { apply } from '../../../model/relation/relation.ts';
 import type { Instance } from '../../../model/system/instance.ts';
 import { isQueue } from '../../../model/system/network.ts';
 import type { FullScope } from '../../../model/system/scope.ts';
 import { nodeAt, type State } from '../../../model/system/state.ts';
+import { boundsOf } from '../../../model/system/ticks.ts';
 import type { Actor, ServiceModel } from '../model.ts';
 import { changesPolicy } from './policy-timers.ts';
 
 export type MoveKind =
   | 'start'
   | 'request'
+  | 'work'
   | 'response'
   | 'timer'
   | 'backoff'
@@ -93,10 +96,11 @@ export function messageMoves(
     decision: Extract<Decision, { type: 'fire' }>,
   ): MoveKind | undefined {
     const running = findProcess(nodeAt(state, nodeOf(decision.process)), decision.process);
-    const delay = findTimer(running?.state.timers ?? [], decision.timer)?.delay as string;
+    const { delay, distribution } = findTimer(running?.state.timers ?? [], decision.timer) as Timer;
     if (changesPolicy(decision.process, delay)) return 'policy timer';
     // The node of a handler is a caller too, and the end of a service time starts a body there.
     if (isPool(decision.process) && delay !== 'backoff') return 'timer';
+    if (isTimed && delay === 'service' && boundsOf(distribution)[0] > 0) return 'work';
     if (internalDelays.includes(delay) || (!isTimed && decision.process.endsWith('/timer/pause')))
       return undefined;
     if (delay === 'backoff') return 'backoff';
@@ -131,16 +135,34 @@ export function messageMoves(
     return [];
   }
 
+  /** The move, continued to the end of the work that its request has begun. */
+  function withWork(move: Move): readonly Move[] {
+    const work = openings(lastState(move)).find(
+      ({ kind, decision }) =>
+        kind === 'work' &&
+        move.effects
+          .flat()
+          .some((effect) => effect.type === 'arm' && effect.process === (decision as Fire).process),
+    );
+    return work ? settle(extend(move, work.decision)) : [move];
+  }
+
+  /** The decisions with which a move can begin. */
+  const openings = (state: State) =>
+    enabledDecisions(instance, state, limits).flatMap((decision) => {
+      const kind = kindOf(state, decision);
+      return kind === undefined ? [] : [{ kind, decision }];
+    });
+
   const empty = (state: State): Move => ({ decisions: [], states: [state], effects: [] });
   return {
     start: (state: State) => settle(empty(state)),
-    /** The decisions with which a move can begin. */
-    openings: (state: State) =>
-      enabledDecisions(instance, state, limits).flatMap((decision) => {
-        const kind = kindOf(state, decision);
-        return kind === undefined ? [] : [{ kind, decision }];
-      }),
-    take: (state: State, decision: Decision) => settle(extend(empty(state), decision)),
+    openings,
+    take(state: State, decision: Decision, onlyStartsWork = false) {
+      const moves = settle(extend(empty(state), decision));
+      const endsWork = isTimed && !onlyStartsWork && kindOf(state, decision) === 'request';
+      return endsWork ? moves.flatMap(withWork) : moves;
+    },
   };
 }
 

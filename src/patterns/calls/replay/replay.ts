@@ -19,6 +19,7 @@ import type { Call } from '../../services/messages.ts';
 import { isApproximate, type PathStep } from '../engines/explicit/space.ts';
 import type { CallModel, Durations, Visible } from '../model.ts';
 import type { BoundsMonitor } from './bounds-monitor.ts';
+import { type Endings, endingsAfter } from './endings.ts';
 import {
   fulfils,
   type Hint,
@@ -37,8 +38,6 @@ interface Setting {
   /** Absent for compositions, whose timeouts have no bound. */
   readonly monitor: BoundsMonitor | undefined;
   readonly durations?: Durations | undefined;
-  /** Whether no run can keep to the times of the path, so that the monitor must test each duration. */
-  readonly isOffSchedule?: boolean;
 }
 
 interface Candidate {
@@ -51,6 +50,8 @@ interface Candidate {
   readonly isTried?: boolean;
   /** Present if the path has times. */
   readonly clock: Clock | undefined;
+  /** Undefined if the move contradicts them. */
+  readonly endings: Endings | undefined;
   readonly monitor: BoundsMonitor | undefined;
 }
 
@@ -87,7 +88,7 @@ export function replayPath(
 }
 
 function followPath(
-  { instance, scope, model, monitor, durations, isOffSchedule }: Setting,
+  { instance, scope, model, monitor, durations }: Setting,
   property: Property,
   path: readonly PathStep[],
   loopsFrom: number,
@@ -115,21 +116,22 @@ function followPath(
   const queue = new PriorityStack<Candidate>();
   const push = (candidate: Candidate, penalty = 0): void => {
     const cost = deviationCost * (candidate.deviations + penalty);
-    if (candidate.monitor?.excess === undefined)
+    if (candidate.endings && candidate.monitor?.excess === undefined)
       queue.push(hints.length - candidate.progress + cost, candidate);
   };
   /** The candidate after a move, which follows the hint if there is one. */
-  const after = (
-    parent: Candidate,
-    move: Move,
-    hint?: Hint,
-    isPlanned = hint !== undefined,
-  ): Candidate => {
+  const after = (parent: Candidate, move: Move, hint?: Hint): Candidate => {
     const progress = parent.progress + Number(hint !== undefined);
     const nextMs = hints[progress]?.atMs ?? endMs ?? 0;
     const clock = parent.clock && clockAfter(parent.clock, move, hint, nextMs);
-    const monitor = parent.monitor && monitorAfter(parent.monitor, move, clock, isPlanned);
-    return { move, parent, progress, deviations: parent.deviations, clock, monitor };
+    const endings = endingsAfter(parent.endings ?? [], move, hint);
+    let monitor = parent.monitor && monitorAfter(parent.monitor, move, clock, hint);
+    if (endings && endings !== parent.endings)
+      monitor = monitor?.awaitingOutcomes(endings.map(({ caller }) => caller.id));
+    const next = { move, parent, progress, deviations: parent.deviations, clock, monitor, endings };
+    if (hint?.ending !== 'judged') return next;
+    const none = { decisions: [], states: [lastState(parent.move)], effects: [] };
+    return { ...next, move: none, clock: clock && { ...clock, atUs: [] } };
   };
   const { state: initial, effects } = initialState(instance, { copies: scope.copies });
   const end = path.at(-1)?.after ?? project(initial);
@@ -145,11 +147,15 @@ function followPath(
     progress: 0,
     deviations: 0,
     clock: endMs === undefined ? undefined : startClock(effects),
+    endings: [],
     monitor,
   };
-  const started = (first: Candidate): Candidate =>
-    isOffSchedule ? { ...first, monitor: first.monitor?.offSchedule() } : first;
-  for (const move of moves.start(initial)) push(started(after(root, move, undefined, true)));
+  for (const move of moves.start(initial)) push(after(root, move));
+  /** Whether nothing has to happen before the deadline passes. */
+  const canWait = ({ monitor, move, clock }: Candidate): boolean =>
+    !clock ||
+    !hasDeadline(property) ||
+    monitor?.until(lastState(move), missedAtUs(clock, endMs ?? 0)).excess === undefined;
   /** The execution up to this many decisions of the last move. */
   const replayed = (last: Candidate, count: number, isFaithful: boolean): Replayed => {
     const taken = [
@@ -168,10 +174,10 @@ function followPath(
   const seen = new Set<string>();
   let budget = maxMoves + 4 * hints.length;
   /** Each move that begins with the decision, with the services' states after it. */
-  const successors = (parent: Candidate, decision: Decision) => {
+  const successors = (parent: Candidate, decision: Decision, onlyStartsWork = false) => {
     budget--;
     return moves
-      .take(lastState(parent.move), decision)
+      .take(lastState(parent.move), decision, onlyStartsWork)
       .map((move) => ({ move, states: project(lastState(move)).states }));
   };
 
@@ -179,9 +185,11 @@ function followPath(
   function follow(from: Candidate, hint: Hint, visible: Visible): void {
     const expected = hint.states ?? visible.states;
     const openings = moves.openings(lastState(from.move));
+    if (hint.startsWork || hint.ending === 'judged') push({ ...from, progress: from.progress + 1 });
     for (const { kind, decision } of openings) {
-      if (kind !== hint.kind || !mayOpen(hint, decision)) continue;
-      for (const { move, states } of successors(from, decision)) {
+      const isMeant = kind === 'work' ? hint.workMs !== undefined : kind === hint.kind;
+      if (!isMeant || !mayOpen(hint, decision)) continue;
+      for (const { move, states } of successors(from, decision, hint.startsWork)) {
         if (!isEqualData(states, expected) || !fulfils(hint, move)) continue;
         const next = after(from, move, hint);
         // A breaker that rejects a retry of the path has to become half-open first.
@@ -193,7 +201,7 @@ function followPath(
         );
         push(next, Number(isRejected && due.length > 0));
         for (const timer of due.flatMap((one) => successors(from, one.decision)))
-          push(after(from, timer.move, undefined, true));
+          push(after(from, timer.move));
       }
     }
   }
@@ -203,7 +211,7 @@ function followPath(
     const expected = hint?.states ?? visible.states;
     const [progress, deviations] = [from.progress + 1, from.deviations + 1];
     if (maySkip && hint !== undefined && isEqualData(expected, visible.states))
-      push({ ...from, progress, deviations, isTried: false, monitor: from.monitor?.offSchedule() });
+      push({ ...from, progress, deviations, isTried: false });
     for (const { decision } of moves.openings(lastState(from.move)))
       for (const { move, states } of successors(from, decision)) {
         if (isEqualData(states, visible.states)) push({ ...after(from, move), deviations });
@@ -232,9 +240,9 @@ function followPath(
       unfaithful ??= { replay: replayed(at, index, false), deviations: at.deviations };
       continue;
     }
-    if (!maySkip && hint === undefined && isEqualData(visible, end))
+    if (!maySkip && hint === undefined && isEqualData(visible, end) && canWait(at))
       return replayed(at, at.move.decisions.length, true);
-    const key = `${at.progress} ${at.monitor?.key} ${stateKey(instance, state)}`;
+    const key = `${at.progress} ${at.clock?.nowUs} ${at.monitor?.key} ${stateKey(instance, state)}`;
     if (seen.has(key)) continue;
     seen.add(key);
     push({ ...at, isTried: true }, 1);
@@ -258,13 +266,14 @@ function monitorAfter(
   start: BoundsMonitor,
   { decisions, states, effects }: Move,
   clock: Clock | undefined,
-  isPlanned: boolean,
+  hint: Hint | undefined,
 ): BoundsMonitor {
+  const plannedUs = hint?.atMs === undefined ? undefined : Math.round(1000 * hint.atMs);
   return decisions.reduce((monitor, decision, at) => {
     if (monitor.excess !== undefined) return monitor;
     const [before, after] = states.slice(at, at + 2) as [State, State];
     const atUs = clock?.atUs[at];
-    return monitor.after({ decision, effects: effects[at] ?? [], before, after, atUs, isPlanned });
+    return monitor.after({ decision, effects: effects[at] ?? [], before, after, atUs, plannedUs });
   }, start);
 }
 

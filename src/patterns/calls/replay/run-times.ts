@@ -1,7 +1,10 @@
 /** The times of the decisions that replay a timed path at the message level. */
+import type { Witness } from '../../../checker/search/paths.ts';
 import type { Executed } from '../../../model/node/node.ts';
 import { boundsOf } from '../../../model/system/ticks.ts';
 import { toMicroseconds } from '../../../simulator/kernel/sampling.ts';
+import type { PathStep } from '../engines/explicit/space.ts';
+import type { IdleSpan } from './bounds-monitor.ts';
 import type { Hint } from './hints.ts';
 import type { Move } from './moves.ts';
 
@@ -53,6 +56,18 @@ export function clockAfter(
 /** A time at which a deadline that the path misses at `endMs` is missed in the replay too. */
 export const missedAtUs = ({ nowUs, longestDelayUs }: Clock, endMs: number): number =>
   Math.max(nowUs, toMicroseconds(endMs) + longestDelayUs);
+
+/** What a counterexample omits: the rounds that are only counted, and the idle steps of its cycle. */
+export const idleSpansOf = ({ path, loopsFrom = path.length }: Witness<PathStep>) =>
+  path.flatMap((step, at): readonly IdleSpan[] => {
+    const counted = (step.idleRounds ?? [])
+      .filter(({ isListed }) => !isListed)
+      .map(({ owners, fromMs }) => ({ owners, fromMs, untilMs: step.atMs ?? 0 }));
+    const owner = step.of === 'caller' ? step.caller : step.of === 'service' && step.service;
+    if (at < loopsFrom || !step.isIdle || !owner) return counted;
+    const fromMs = path[loopsFrom - 1]?.atMs ?? 0;
+    return [...counted, { owners: [owner.id], fromMs, untilMs: Infinity }];
+  });
 
 function noteTimers(dueAt: Map<string, number>, effects: readonly Executed[], nowUs: number): void {
   for (const effect of effects) {

@@ -205,6 +205,7 @@ function actionOf(step: CallerStep, hasEffect: boolean): string | undefined {
   if (type === 'route') return type;
   if (type === 'late' && step.call.closesWithinMs !== undefined)
     return `close ${step.call.connection?.orphan}`;
+  if (step.isExpected) return type;
   if (step.isLost === true && isApproximate !== true) return 'respond';
   if (isStale === true || (isApproximate === true && step.isCached !== true)) return undefined;
   if (type === 'wake' || whileBlocked === true) return 'expiry';

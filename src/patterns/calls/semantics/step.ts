@@ -14,8 +14,11 @@ type Action =
   | ({ readonly type: 'execute' } & OfOpenCall & ServiceResponse)
   // After a restart, the orchestrator waits for an execution that a handler had admitted before.
   | ({ readonly type: 'respond'; readonly result: Result; readonly isStale: true } & OfOpenCall)
-  // The service executes a request that no attempt waits for.
-  | ({ readonly type: 'late'; readonly call: Call } & Pick<ServiceResponse, 'result' | 'isExpired'>)
+  // The service executes a request that no attempt waits for. It is expected if no fault has made it late.
+  | ({ readonly type: 'late'; readonly call: Call; readonly isExpected?: true } & Pick<
+      ServiceResponse,
+      'result' | 'isExpired'
+    >)
   // Without a key, the step removes or adds a late request, and the current attempt goes on.
   | ({ readonly type: 'lose' | 'resend'; readonly call: Call; readonly key?: string } & Loss)
   // The resend only joins a request that a handler has had for longer than `resendAfter`.

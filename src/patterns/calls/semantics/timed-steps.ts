@@ -2,6 +2,7 @@
  * The steps of a caller that matter only with declared durations. A request or response is lost before anyone notices,
  * and a start, a restart and a backoff take time. `clocks.ts` says when each step may and must happen.
  */
+
 import { fateOf } from '../../../model/data/call-data.ts';
 import { UserError } from '../../../model/data/errors.ts';
 import { boundsOf } from '../../../model/system/ticks.ts';
@@ -10,6 +11,7 @@ import type { TimeoutOptions } from '../../resilience/timeout.ts';
 import { type Call, type CallerModel, type Durations, downtimeMsOf } from '../model.ts';
 import type { Arrival } from './arrivals.ts';
 import { atTarget, isSent } from './attempts.ts';
+import { freeIfUnavoidable, isTooSlow, retriesAfter } from './call-times.ts';
 import {
   awaitsStart,
   type CallerState,
@@ -73,8 +75,12 @@ export function withDurations(
     // A durable timer that expires during a restart takes effect after it.
     if (type === 'wake' && from.delay !== undefined)
       return { ...step, next: withDelay(next, from.delay) };
+    if (step.type === 'late' && isTooSlow(step.call)) return { ...step, isExpected: true };
     if (continuation !== 'retry') return step;
-    return { ...step, next: withCall(next, key, { idle: attemptLayer as number }) };
+    const callIn = ({ open }: CallerState) => open.find(({ call }) => call.key === key) as OpenCall;
+    const layer = attemptLayer as number;
+    const route = callIn(next).route.with(layer, retriesAfter(callIn(from), layer));
+    return { ...step, next: withCall(next, key, { idle: layer, route }) };
   }
 
   function* localSteps(state: CallerState): Generator<CallerStep> {
@@ -102,7 +108,8 @@ export function withDurations(
       const resend = { type: 'resend', call: step.call, cost: step.cost, next } as const;
       return awaitsResendTimer(own, durations) ? { ...resend, isOnTimer: true } : resend;
     }
-    if (idle === undefined) return step;
+    if (idle === undefined)
+      return own && step.type === 'timeout' ? freeIfUnavoidable(step, own, durations) : step;
     // The loss has been counted, and the end of a backoff is no fault.
     return isTimeoutWhile(idle, step) ? { ...step, cost: undefined } : undefined;
   }
@@ -135,6 +142,10 @@ export function withDurations(
     yield { type: 'resend', call, key, isApproximate: true, next };
   }
 
+  /** Only a node that is up can tell a service that it has left a session. */
+  const awaitsRestart = ({ delay }: CallerState, { closesWithinMs }: Call): boolean =>
+    !isDurable && delay === 'restart' && closesWithinMs !== undefined;
+
   return {
     ...rules,
     initial: initial(),
@@ -142,10 +153,12 @@ export function withDurations(
     // The loss of any request costs time.
     mayRepeat: () => true,
     arrivals: (state) =>
-      [...rules.arrivals(state), ...restartOfHandler(state)].map((arrival) => ({
-        ...arrival,
-        steps: (result) => arrival.steps(result).map((step) => withWait(state, step)),
-      })),
+      [...rules.arrivals(state), ...restartOfHandler(state)]
+        .filter(({ call }) => !awaitsRestart(state, call))
+        .map((arrival) => ({
+          ...arrival,
+          steps: (result) => arrival.steps(result).map((step) => withWait(state, step)),
+        })),
     afterRestart(state) {
       if (!isDurable || state.hasEnded) return state;
       if (state.delay === undefined)

@@ -33,6 +33,9 @@ export type PathStep = Step & {
     readonly process: string;
     readonly count: number;
     readonly isListed: boolean;
+    /** When they begin, and the caller and the services whose timers they start again. */
+    readonly fromMs: number;
+    readonly owners: readonly string[];
   }[];
 };
 

@@ -197,7 +197,7 @@ export class Automaton {
         due === undefined
           ? 0
           : 1 + clocks.findIndex((one) => one.owner === actor && one.name === due);
-      if (due !== undefined && (guard === 0 || !mayBeDue(guard))) return;
+      if (guard > 0 ? !mayBeDue(guard) : due !== undefined && !isFailure(step)) return;
       const to = this.rows.addTarget();
       found.push({
         step,
@@ -405,6 +405,9 @@ export class Automaton {
     return entry.value;
   }
 }
+
+/** A request can fail while it would be blocked, and may have no clock for its work then. */
+const isFailure = (step: Step): boolean => step.of === 'caller' && step.step.isFailure === true;
 
 function costOf(step: Step): FaultCounts {
   if (step.of === 'caller')

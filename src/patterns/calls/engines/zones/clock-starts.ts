@@ -2,6 +2,7 @@
 
 import type { CallerModel } from '../../model.ts';
 import { isUnderWay } from '../../semantics/attempts.ts';
+import { needsServiceTime } from '../../semantics/call-times.ts';
 import { type CallerState, type LateRequest, requestKey } from '../../semantics/caller-state.ts';
 import { type CallerStep, reachesService } from '../../semantics/step.ts';
 import { endedRound } from '../../semantics/timed-steps.ts';
@@ -32,6 +33,8 @@ export function startsOf(
   if (isNewRound) for (const { key } of to.position.sleeps) starts.set(clockName('sleep', key), {});
   for (const { call, route } of to.open) {
     const layer = isNewRound ? 0 : call.key === own ? step?.attemptLayer : undefined;
+    const isAtWork = from.open.some((one) => one.call.key === call.key && needsServiceTime(one));
+    if (layer !== undefined || !isAtWork) starts.set(clockName('work', call.key), {});
     if (layer === undefined) continue;
     starts.set(clockName('call', call.key), {});
     starts.set(clockName('attempt', call.key), {});

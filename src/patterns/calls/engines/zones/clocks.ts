@@ -1,10 +1,6 @@
 /** The clocks of a caller: one for each thing that it waits for. docs/call-level.md states their bounds. */
-import { constant, type Distribution } from '../../../../model/data/distribution.ts';
+import { constant } from '../../../../model/data/distribution.ts';
 import { boundsOf } from '../../../../model/system/ticks.ts';
-import { delayAt } from '../../../resilience/backoff.ts';
-import type { Policy } from '../../../resilience/policy.ts';
-import type { ResolvedRetryOptions } from '../../../resilience/retry-machine.ts';
-import type { TimeoutOptions } from '../../../resilience/timeout.ts';
 import {
   type Call,
   type CallerModel,
@@ -14,6 +10,7 @@ import {
 } from '../../model.ts';
 import { isInstant } from '../../semantics/admissions.ts';
 import { awaitedOf, halvesOf, isUnderWay } from '../../semantics/attempts.ts';
+import { backoffOf, limitsOf, needsServiceTime } from '../../semantics/call-times.ts';
 import {
   type CallerState,
   hasKeptResponse,
@@ -24,7 +21,7 @@ import {
 } from '../../semantics/caller-state.ts';
 import { isHeldBack } from '../../semantics/handovers.ts';
 import { passUp } from '../../semantics/policies.ts';
-import { depthOf, replacementOf, reroutes } from '../../semantics/routes.ts';
+import { reroutes } from '../../semantics/routes.ts';
 import type { CallerStep } from '../../semantics/step.ts';
 import { awaitsResendTimer, maxResends } from '../../semantics/timed-steps.ts';
 
@@ -40,6 +37,7 @@ export type ClockKind =
   | 'backoff'
   | 'late' // A late request that is under way.
   | 'attempt' // The age of a workflow's request, which decides whether it can be resent.
+  | 'work' // The age of a request, which must reach the least time of its service.
   | 'sent' // The time since it was last sent; see resend-times.ts.
   | 'key' // The age of an open call's idempotency key.
   | 'late key' // The same for an abandoned call.
@@ -49,6 +47,7 @@ export type ClockKind =
 /** Whether the clock only measures an age, so that no step has to end it. */
 export const isAge = (kind: ClockKind): boolean =>
   kind === 'attempt' ||
+  kind === 'work' ||
   kind === 'sent' ||
   kind === 'key' ||
   kind === 'late key' ||
@@ -70,6 +69,8 @@ export interface Wait {
   readonly unlessBlocked?: Call | undefined;
   /** Whether the clock only goes on if it is running, and does not start. */
   readonly isKeptOnly?: boolean;
+  /** Whether the clock has any value once its request is unblocked. */
+  readonly isUnknownIfUnblocked?: boolean;
 }
 
 export function waitsOf(caller: CallerModel, state: CallerState, durations: Durations): Wait[] {
@@ -148,9 +149,17 @@ function waitsOfCall(caller: CallerModel, open: OpenCall, durations: Durations):
   const unlessBlocked = mayBlock ? call : awaitedOf(open, isDurable);
   if (idle === undefined)
     waits.push({ ...wait('call', call.key, 0, callsWithinMs), unlessBlocked });
+  if (needsServiceTime(open)) waits.push(waitForWork(open, durations));
   if (isDurable) waits.push(...waitsForResend(open, durations));
   if (typeof idle === 'number') waits.push(wait('backoff', call.key, ...backoffOf(open, idle)));
   return waits;
+}
+
+/** A handler works from the admission on. A later attempt can join one that is blocked, whose work is done. */
+function waitForWork({ call, route }: OpenCall, { callsWithinMs }: Durations): Wait {
+  const work = wait('work', call.key, Math.min(call.minServiceMs ?? 0, callsWithinMs), Infinity);
+  if (call.isLocal === true) return { ...work, unlessBlocked: call };
+  return route.some(Boolean) ? { ...work, unlessBlocked: call, isUnknownIfUnblocked: true } : work;
 }
 
 function waitsForResend(open: OpenCall, durations: Durations): Wait[] {
@@ -175,6 +184,12 @@ export function guardOf(from: CallerState, step: CallerStep): string | undefined
   if (step.type === 'timeout') return clockName('timeout', timeoutKey(step.key, step.timeoutLayer));
   if (step.isJoined === true || step.isOnTimer === true) return clockName('attempt', call?.key);
   if (type === 'ready') return key === undefined ? clockName('delay') : clockName('backoff', key);
+  // A full queue answers at once.
+  const isTurnedAway = step.isFailure && step.isApproximate;
+  const isWorkedOn =
+    (type === 'call' || type === 'execute') && !step.isStored && !isTurnedAway && !step.isExpired;
+  if (isWorkedOn && from.open.some((one) => one.call.key === key && needsServiceTime(one)))
+    return clockName('work', key);
   // A call has only one clock for its key, so with several targets a key may expire at any time.
   if (call?.keys !== 'expiring' || call.policies.some(reroutes)) return undefined;
   if (step.isExpired === true) return clockName('key', call.key);
@@ -182,31 +197,8 @@ export function guardOf(from: CallerState, step: CallerStep): string | undefined
   return isAbandoned ? clockName('late key', requestKey(call)) : undefined;
 }
 
-/** The time limits that run for a call. */
-export function limitsOf({ call, route, idle }: OpenCall) {
-  const depth = typeof idle === 'number' ? idle : depthOf(route);
-  return call.policies.slice(0, depth).flatMap((policy, layer) => {
-    const fallback = route[layer] === 0 ? undefined : replacementOf(policy);
-    const after =
-      policy.kind === 'timeout'
-        ? (policy.options as TimeoutOptions).after
-        : fallback?.kind === 'service' && fallback.within;
-    return after ? [{ layer, after: after as Distribution }] : [];
-  });
-}
-
 const mayEndCall = (open: OpenCall, timeoutLayer: number): boolean =>
   passUp(open, timeoutLayer + 1, { error: 'timeout' }).some((next) => 'result' in next);
-
-/** With unlimited attempts or decorrelated jitter the state does not tell the wait, so it can be any up to the cap. */
-export function backoffOf({ call, route }: OpenCall, layer: number): readonly [number, number] {
-  const { backoff, attempts } = (call.policies[layer] as Policy).options as ResolvedRetryOptions;
-  if (!('jitter' in backoff))
-    return [0, 'capMs' in backoff ? (backoff.capMs as number) : backoff.ms];
-  const retries = (route[layer] as number) - 1;
-  const [first, last] = attempts === null ? [0, 1e6] : [retries, retries];
-  return [delayAt(backoff, first, 0), delayAt(backoff, last, 1)];
-}
 
 /** The late requests of open and of abandoned calls, by their `requestKey`. */
 export const lateOf = ({ open, late }: CallerState): ReadonlyMap<string, LateRequest> =>

@@ -56,7 +56,7 @@ export class LocalClocks {
     const clocks: Clock[] = [];
     const sources: number[] = [];
     const numberOf = (wanted?: string) => 1 + running.findIndex(({ name }) => name === wanted);
-    for (const { kind, name, minMs, maxMs, isKeptOnly } of waits) {
+    for (const { kind, name, minMs, maxMs, isKeptOnly, isUnknownIfUnblocked } of waits) {
       const start = starts?.get(name);
       const kept = start === undefined ? running[numberOf(name) - 1] : undefined;
       if (kept === undefined && isKeptOnly === true) continue;
@@ -72,7 +72,8 @@ export class LocalClocks {
       const [id, min] = [this.#idOf(`${owner} ${name}`), toMicroseconds(minMs)];
       clocks.push(kept ?? { owner, kind, name, id, min, max, isPaused });
       const source = numberOf(kept === undefined ? start?.from : name);
-      sources.push(source || (start?.isUnknown === true ? fromAny : fromZero));
+      const isUnknown = start ? start.isUnknown : isUnknownIfUnblocked;
+      sources.push(source || (isUnknown ? fromAny : fromZero));
     }
     return { to: this.#setOf(clocks), sources };
   }

@@ -5,11 +5,11 @@ import { boundsOf } from '../../../../model/system/ticks.ts';
 import { describeStep } from '../../describe.ts';
 import { type Actor, actorOf, type Call, type CallerModel, type CallModel } from '../../model.ts';
 import { awaitedOf, isUnderWay } from '../../semantics/attempts.ts';
+import { backoffOf, limitsOf } from '../../semantics/call-times.ts';
 import { type CallerState, type OpenCall, requestKey } from '../../semantics/caller-state.ts';
 import { type CallerStep, reachesService } from '../../semantics/step.ts';
 import type { CallerEdge } from '../../tables.ts';
 import type { PathStep } from '../explicit/space.ts';
-import { backoffOf, limitsOf } from './clocks.ts';
 
 export type Stall = NonNullable<NonNullable<CheckedProperty['calls']>['stall']>;
 

@@ -29,14 +29,16 @@ export class TimedFairness {
   /**
    * A lower precision enables steps that a real cycle does not, and fairness must not exclude that cycle
    * for ignoring them. Only a step with a guard can be one, so it has no fairness beyond that of its wait.
-   * Nor has the timer of a service at any precision, since another step can start it again.
+   * Nor has the timer of a service at any precision, since another step can start it again. A call that only
+   * waits for the work of its service keeps its fairness, which the verdict names as an assumption.
    */
   kindOf(from: Location, { step, guard }: Transition, { location, sources }: Target): number {
     const restarted = location.shape.clocks.filter(({ id }, at) => {
       const source = sources[at] as number;
       return source <= 0 || from.shape.clocks[source - 1]?.id !== id;
     });
-    const mayBeDisabled = guard > 0 && (!this.#isExact || step.of === 'service');
+    const isGuarded = guard > 0 && from.shape.clocks[guard - 1]?.kind !== 'work';
+    const mayBeDisabled = isGuarded && (!this.#isExact || step.of === 'service');
     const entry = restarted.reduce(
       (trie, { id }) => trie.at(id),
       this.#kinds.at(2 * step.kind + Number(mayBeDisabled)),

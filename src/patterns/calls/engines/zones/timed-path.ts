@@ -49,9 +49,13 @@ export function withTimes(
     const inserted = idle.filter(({ before }) => before === at + 1).sort((a, b) => a.time - b.time);
     const idleRounds = needed
       .filter(({ before }) => before === at + 1)
-      .map(({ edges: [first], count }) => {
-        const { caller, step } = (first as IdleRound['edges'][number]).step;
-        return { process: actorOf(caller, step.key).id, count, isListed };
+      .map(({ edges, count, start, writes }) => {
+        const { caller, step } = (edges[0] as IdleRound['edges'][number]).step;
+        const written = writes
+          ? edges.flatMap((edge) => edge.step.step.call?.service.id ?? [])
+          : [];
+        const [process, owners] = [actorOf(caller, step.key).id, [caller.id, ...written]];
+        return { process, count, isListed, fromMs: start / 1000, owners };
       });
     return [
       ...inserted.map((one) => ({ ...one.step, after, isIdle: false, atMs: one.time / 1000 })),

@@ -1,0 +1,207 @@
+/** Service times and backoffs in the search and in the judge of its replays. The expected times are sums by hand. */
+import { describe, expect, test } from 'vitest';
+import { boundsMonitor } from '../../../src/designs/bounds/monitor.ts';
+import { durationsOf } from '../../../src/designs/calls/durations.ts';
+import type { Design } from '../../../src/designs/design.ts';
+import {
+  database,
+  defineDesign,
+  handler,
+  job,
+  race,
+  service,
+  sleep,
+  withPolicies,
+  worker,
+  workflow,
+} from '../../../src/designs/index.ts';
+import { designOf } from '../../../src/designs/origin.ts';
+import {
+  type AnySystem,
+  type CheckOptions,
+  constant,
+  instantiate,
+  type RunFile,
+  replay,
+  run,
+  verify,
+} from '../../../src/index.ts';
+import { initialState } from '../../../src/model/relation/relation.ts';
+import { retry, timeout } from '../../../src/patterns/index.ts';
+import type { Backoff } from '../../../src/patterns/resilience/backoff.ts';
+
+const noFault = { crashes: 0, timeouts: 0, startsWithinMs: 'any' } as const;
+const checked = (system: AnySystem, scope: CheckOptions['scope'] = {}) =>
+  verify(system, { scope, randomWalks: false }).result;
+const limit = (ms: number) => timeout({ after: constant(ms) });
+
+const slowService = (ms: number) =>
+  service({
+    state: { isSet: false },
+    operations: {
+      set(state) {
+        state.isSet = true;
+        return 'done';
+      },
+    },
+    time: constant(ms),
+    concurrency: 9,
+  });
+
+describe('the least time of a service', () => {
+  const racing = (sleepMs: number, isHandler: boolean) =>
+    defineDesign({
+      name: 'racing',
+      services: { api: slowService(isHandler ? 0 : 80) },
+      processes({ api }) {
+        const front = handler(() => api.set(), { time: constant(80) });
+        const ask = job(() => race([isHandler ? front(undefined) : api.set(), sleep(sleepMs)]));
+        return { front, ask };
+      },
+      scope: { ...noFault, callsWithinMs: 100 },
+      properties: ({ invariant }) => [
+        invariant('the sleep wins', ({ ask }) => !('output' in ask && ask.output === 'done')),
+      ],
+    });
+
+  test.each([false, true])('loses against a shorter sleep (handler: %s)', (isHandler) => {
+    expect([79, 80].map((ms) => checked(racing(ms, isHandler)).verdict)).toEqual([
+      'holds',
+      'violated',
+    ]);
+  });
+
+  const copying = (timeoutMs: number) =>
+    defineDesign({
+      name: 'copying',
+      services: { api: slowService(300), out: slowService(0) },
+      processes({ api, out }) {
+        const set = withPolicies(api.set, [limit(timeoutMs)]);
+        return {
+          sync: worker(function* () {
+            yield* set();
+            yield* out.set();
+            yield* sleep(1000);
+          }),
+        };
+      },
+      scope: { ...noFault, callsWithinMs: 400 },
+      properties: ({ eventually, reachable }) => [
+        eventually('in time', ({ out }) => out.isSet, { withinMs: 1500 }),
+        eventually('in the end', ({ out }) => out.isSet),
+        reachable('at all', ({ out }) => out.isSet),
+        eventually('has an effect', ({ api }) => api.isSet),
+      ],
+    });
+
+  test.each([
+    ['in time', 'violated'],
+    ['in the end', 'violated'],
+    ['at all', 'violated'],
+    ['has an effect', 'holds'],
+  ])('makes a shorter timeout certain, and no fault: "%s" is %s', (name, expected) => {
+    const verdictWith = (ms: number) =>
+      verify(copying(ms), { properties: [name], randomWalks: false }).result.verdict;
+    expect([100, 500].map(verdictWith)).toEqual([expected, 'holds']);
+  });
+
+  test('and a run agrees', () => {
+    expect(run(copying(100), { seed: 1, horizonMs: 4000 }).verdict).toBe('violated');
+  });
+});
+
+describe('a deadline over retries', () => {
+  const retrying = (
+    backoff: Backoff,
+    withinMs: number,
+    { serviceMs = 0, isDurable = false } = {},
+  ) =>
+    defineDesign({
+      name: 'retrying',
+      services: { api: slowService(serviceMs) },
+      processes({ api }) {
+        const set = withPolicies(api.set, [retry({ attempts: null, backoff }), limit(500)]);
+        return { ask: isDurable ? workflow([1], () => set()) : job(() => set()) };
+      },
+      scope: { ...noFault, callsWithinMs: 50, timeouts: 2 },
+      properties: ({ endsWithin }) => [endsWithin('in time', 'ask', withinMs)],
+    });
+  const doubling = { kind: 'exponential', ms: 100 } as const;
+
+  // Two timeouts, the last call and the end take 1,100 ms.
+  test.each<[Backoff, number]>([
+    [doubling, 300],
+    [{ ...doubling, capMs: 150 }, 250],
+    [{ kind: 'linear', ms: 70, jitter: 'full' }, 210],
+    [{ kind: 'constant', ms: 40 }, 80],
+  ])('counts the backoffs of %j as %d ms', (backoff, ms) => {
+    const verdicts = [1100, 1099].map((rest) => checked(retrying(backoff, rest + ms)).verdict);
+    expect(verdicts).toEqual(['holds', 'violated']);
+  });
+
+  test('counts at most 300 and 900 ms of decorrelated jitter', () => {
+    const verdictAt = (ms: number) =>
+      checked(retrying({ kind: 'decorrelated', ms: 100 }, ms)).verdict;
+    expect([2300, 1600, 1250].map(verdictAt)).toEqual(['holds', 'violated', 'violated']);
+  });
+
+  test.each([
+    [{}, 1399],
+    [{ timeouts: 0 }, 99],
+    [{ timeouts: 1, crashes: 1 }, 799],
+    [{ timeouts: 0, pauses: 1 }, 9000],
+  ])('is missed in a replay with a slow service and %j', (scope, ms) => {
+    for (const isDurable of [false, true]) {
+      const system = retrying(doubling, ms, { serviceMs: 40, isDurable });
+      const [missed] = checked(system, scope).properties;
+      expect(missed?.verdict, missed?.calls?.steps.join('\n')).toBe('violated');
+      expect(replay(system, missed?.counterexample as RunFile).violated).toEqual(['in time']);
+    }
+  });
+});
+
+test('the judge allows no last wait beyond a sleep, except in a pause', () => {
+  const system = defineDesign({
+    name: 'nap',
+    services: {},
+    processes: () => ({ nap: job(() => sleep(100)) }),
+  });
+  const [design, instance] = [designOf(system) as Design, instantiate(system)];
+  const excessAt = (ms: number, pauses = 0) => {
+    const durations = durationsOf(design, { callsWithinMs: 10, pauses });
+    const bounds = { timeouts: 0, crashes: 0, durations, omitted: [] };
+    const monitor = boundsMonitor(instance, design.build(instance.parameters), bounds);
+    return monitor.until(initialState(instance).state, 1000 * ms).excess;
+  };
+  expect([excessAt(100), excessAt(101), excessAt(101, 1)]).toEqual([
+    undefined,
+    'nap takes longer than declared',
+    undefined,
+  ]);
+});
+
+test('a session outlasts a late write if its node restarts slowly', () => {
+  const system = defineDesign({
+    name: 'session',
+    services: { db: database({}), api: slowService(0) },
+    processes: ({ db, api }) => ({
+      write: job(() =>
+        db.session(function* (session) {
+          yield* session.advisoryLock('key');
+          yield* api.set();
+        }),
+      ),
+    }),
+    scope: { ...noFault, callsWithinMs: 50, crashes: 1 },
+    properties: ({ transition }) => [
+      transition(
+        'in a session',
+        (before, after) =>
+          before.api.isSet === after.api.isSet ||
+          Object.keys(before.db.openTransactions).length > 0,
+      ),
+    ],
+  });
+  const verdicts = [1000, 0].map((restartsAfterMs) => checked(system, { restartsAfterMs }).verdict);
+  expect(verdicts).toEqual(['holds', 'violated']);
+});
