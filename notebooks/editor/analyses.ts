@@ -15,6 +15,7 @@ import {
   notEvaluatedNote,
   pluralize,
   propertyNote,
+  withConstantData,
 } from '../../src/cli/output/formatting.ts';
 import {
   describeRunCount,
@@ -162,7 +163,7 @@ function checkSystem(
       skipped.length === 0 ? '' : `Not checked under this timing and scope: ${skipped.join(', ')}.`,
       ...entries.flatMap(({ isBound, line }) => (isBound ? [] : line)),
     ]),
-    properties: propertyRows(result.properties).map((row) =>
+    properties: propertyRows(withConstantData(result)).map((row) =>
       row.verdict === 'unknown' && row.note === '' && result.verdict === 'violated'
         ? { ...row, note: 'the search stopped at the first violation' }
         : row,

@@ -15,7 +15,7 @@ import {
   story,
   type TraceSource,
 } from 'counterpoint/reports';
-import { propertyNote } from '../../src/cli/output/formatting.ts';
+import { propertyNote, withConstantData } from '../../src/cli/output/formatting.ts';
 import { summaryOf } from './check-summary.ts';
 import { explorerLink } from './in-explorer.ts';
 
@@ -146,7 +146,7 @@ export function verdict(verdictName: string): HTMLElement {
 export function verdictTable(result: CheckResult, system: AnySystem): HTMLElement {
   const declared = system.properties as readonly Property[];
   // The search stops at a violation, and the summary counts the properties that this leaves undecided.
-  const rows = result.properties
+  const rows = withConstantData(result)
     .filter((property) => result.verdict !== 'violated' || property.verdict !== 'unknown')
     .map((property) => {
       const meaning = declared.find(({ name }) => name === property.name)?.description;

@@ -57,7 +57,7 @@ export interface CheckOptions<TParameters = Readonly<Record<string, unknown>>> {
   readonly maxStates?: number;
   /**
    * Budget: stop with `unknown` once a list or log has grown by 500 entries, or a number has kept rising on a path of
-   * 100,000 steps. Such a search would take hours to exhaust its state budget. Default false; `verify` sets
+   * 100,000 steps (200 in a large search of a design without faults). Such a search would take hours to exhaust its state budget. Default false; `verify` sets
    * it unless a budget is given.
    */
   readonly stopAtGrowth?: boolean;
@@ -174,6 +174,8 @@ export interface CheckedProperty extends PropertyVerdict {
   readonly calls?: {
     readonly steps: readonly string[];
     readonly loopsFrom?: number;
+    /** With the reason `not replayed`: the step, counted from 1, that the real engine did not take, if it is known. */
+    readonly unreplayedStep?: number;
     /** With declared durations: the earliest time of each step. */
     readonly timesMs?: readonly number[];
     /** With them: a restart within this time meets a message from before the crash. */

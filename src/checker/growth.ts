@@ -51,6 +51,9 @@ export function isRunaway({ value, from, to }: Growth, depth: number): boolean {
   return value.startsWith(lengthPrefix) ? to - from >= 500 : depth >= 100_000;
 }
 
+/** Whether the value has risen further than the lists and counters of most finite models. */
+export const isNotable = ({ from, to }: Growth): boolean => to - from >= 12;
+
 const lengthPrefix = 'the length of ';
 
 /**

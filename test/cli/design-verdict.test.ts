@@ -51,6 +51,38 @@ const folder = folderWith({
       scope: { crashes: 0, timeouts: 0, callsWithinMs: 50 },
       properties: ({ invariant }) => [invariant('none dead', ({ inbox }) => inbox.deadLetters.length === 0)],
     });`,
+  'release.mjs': `${imports}
+    export const system = defineDesign({
+      name: 'release', services: { bank: service({ state: { n: 0 }, operations: { charge: (s) => void s.n++, paid: (s) => s.n } }) },
+      processes: ({ bank }) => ({
+        one: job(function* (_, memory) { yield* bank.charge(); memory.knows = true; }, { memory: { knows: false } }),
+        two: job(() => bank.paid()),
+      }),
+      scope: { crashes: 0, timeouts: 0 },
+      properties: ({ invariant }) => [invariant('known', ({ one, two }) => !two.output || one.memory.knows)],
+    });`,
+  'idle.mjs': `${imports}
+    export const system = defineDesign({
+      name: 'idle', services: { bank, seen: cache() },
+      processes: ({ bank, seen }) => ({
+        poll: worker(function* () { yield* sleep(1000); yield* seen.get('a'); yield* seen.get('b'); }),
+        order: job(function* () { yield* sleep(5500); yield* bank.charge(); }),
+      }),
+      scope: { crashes: 0, timeouts: 0, callsWithinMs: 10 },
+      properties: ({ invariant }) => [invariant('unpaid', ({ bank }) => !bank.paid)],
+    });`,
+  'lost.mjs': `${imports}
+    const jobs = service({ state: { left: 2, done: 0 }, operations: { pop: (s) => s.left > 0 && s.left--, claim() {}, finish: (s) => void s.done++ } });
+    export const system = defineDesign({
+      name: 'lost', services: { jobs },
+      processes: ({ jobs }) => ({ one: worker(function* () {
+        if (!(yield* jobs.pop())) return;
+        for (let n = 0; n < 6; n++) yield* jobs.claim(n);
+        yield* jobs.finish();
+      }) }),
+      scope: { crashes: 1, timeouts: 1 },
+      properties: ({ eventually }) => [eventually('done', ({ jobs }) => jobs.done === 2)],
+    });`,
   'stall.mjs': `${imports}
     export const system = defineDesign({
       name: 'stall', services: { bank, inbox: queue({ messages: ['a'], visibilityMs: 60000 }) },
@@ -93,6 +125,25 @@ test('an unfinished check says what is proved, what is not, and gives a command 
 full.test('a check that proves nothing warns of polling, and recommends fuzz first', async () => {
   const { out } = await command('check polling.mjs --max-states 200 --no-stages');
   expect(out).toMatch(/Try {2}counterpoint fuzz.*\n +Polling .*block\(\).*\n +counterpoint check/);
+});
+
+test('a trace says that a node with memory still lacks a response', async () => {
+  expect((await command('check release.mjs')).out).toContain(
+    'one: bank.charge() succeeds, but the response has not arrived yet',
+  );
+});
+
+test('the idle rounds of a worker take one row', async () => {
+  const { out } = await command('check idle.mjs');
+  expect(out.match(/poll: .*/g), out).toEqual([
+    expect.stringMatching(/5 idle rounds, until 5 s: sleep.*"a".*"b"/),
+  ]);
+});
+
+test('a cycle from an unfinished search has one fault if that suffices', async () => {
+  const { out } = await command('check lost.mjs --max-states 150 --verbose');
+  expect(out).toContain('fewer faults');
+  expect(out.match(/times out|: crashes/g), out).toHaveLength(1);
 });
 
 test('a partial proof names its conditions', () => {

@@ -95,6 +95,37 @@ test('a table goes on after a search that fills the heap, and repeats none', () 
   expect([status, stdout]).toEqual([3, expect.stringMatching(/holds.*unknown.*holds/s)]);
 });
 
+/** A design that counts to 100. `onAdd` runs for each new count `n`. */
+const design = (onAdd: string) => `
+  import { defineDesign, job, service } from 'counterpoint/designs';
+  export const system = defineDesign({
+    name: 'adding',
+    services: { log: service({ state: { n: 0 }, operations: { add(state) { const n = ++state.n; ${onAdd}; } } }) },
+    processes: ({ log }) => ({ main: job(function* () { for (let i = 0; i < 100; i++) yield* log.add(); }) }),
+    properties: ({ invariant }) => [invariant('positive', ({ log }) => log.n >= 0)],
+  });`;
+
+test.each([
+  ['at once', `if (n === 30) ${fillHeap}`, [], smallHeap, ''],
+  ['in the heap', 'keep(new Array(100_000).fill(0))', [], smallHeap, "MB of Node's heap"],
+  [
+    'in buffers',
+    'keep(Buffer.alloc(4e6, 1))',
+    ['--max-memory', '400'],
+    [],
+    '400 MB of --max-memory',
+  ],
+])(
+  'a design that runs out of memory %s has the summary of a design',
+  (_, onAdd, args, options, limit) => {
+    const source = `const keep = [].push.bind([]); ${design(onAdd)}`;
+    const { status, stdout } = check({ 'mine.ts': source }, args, options);
+    expect([status, stdout]).toEqual([3, expect.stringContaining(limit)]);
+    expect(stdout).toMatch(/it ran out of memory.*Proved.*Try.*calls can take any time/s);
+    expect(stdout).not.toMatch(/asynchronous|precondition/);
+  },
+);
+
 test('a module that fills the heap while it loads gives no result', () => {
   expect(check({ 'mine.ts': `${fillHeap}; ${counter()}` }, [], smallHeap)).toMatchObject({
     status: 3,

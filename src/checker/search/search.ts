@@ -41,6 +41,8 @@ export interface Progress {
   };
   /** @internal Present while states are stored as sets. Until they are counted, the other numbers stand still. */
   readonly sets?: { readonly operations: number; readonly areCounted: boolean };
+  /** @internal A value that grew along one of the longest paths when that was last examined. */
+  readonly growth?: Growth;
   /** @internal For a design: what this search is for, and in which configuration. */
   readonly task?: {
     readonly purpose: string;
@@ -110,6 +112,8 @@ const statesPerBudgetCheck = 1024;
 
 /** A search is first tested for unbounded growth at this size, and again whenever it has doubled. */
 export const firstGrowthCheck = 1024;
+/** From this size on, it is tested for the sake of its progress too. */
+const firstGrowthReport = 8192;
 /** The minimum depth at which growth ends a search. */
 const runawayDepth = 100;
 
@@ -199,9 +203,16 @@ export function resumableSearch<L, V>(
     outside: (from, target) => findings.outOfBounds(from, target),
     take: (log) => findings.addLog(log),
   };
+  let growth: Growth | undefined;
   const progress = (): Progress => {
     const { depth, queued } = frontier;
-    return { distinct: space.size, generated: findings.generated, depth, queued };
+    return {
+      distinct: space.size,
+      generated: findings.generated,
+      depth,
+      queued,
+      ...(growth && { growth }),
+    };
   };
   const mayContinue = pulse && (() => pulse(progress()));
   let isOutOfBudget = false;
@@ -257,8 +268,11 @@ export function resumableSearch<L, V>(
     nextGrowthCheck = 2 * space.size;
     const mayBeViolated = steps !== undefined && stopAtViolation;
     const mayRunAway = options.stopAtGrowth && frontier.depth >= runawayDepth;
-    const growth =
-      mayBeViolated || mayRunAway ? options.growthAlong?.(samplePath(parents)) : undefined;
+    const mayBeShown = pulse !== undefined && space.size >= firstGrowthReport;
+    growth =
+      mayBeViolated || mayRunAway || mayBeShown
+        ? options.growthAlong?.(samplePath(parents))
+        : undefined;
     if (growth === undefined) return false;
     if (mayRunAway && isRunaway(growth, frontier.depth)) stoppedAtGrowth = true;
     if (stoppedAtGrowth) return true;

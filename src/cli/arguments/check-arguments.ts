@@ -20,6 +20,7 @@ export interface CheckArguments {
   readonly scope?: Readonly<Record<string, string>>;
   readonly maxStates?: number;
   readonly maxSeconds?: number;
+  readonly maxMemory?: number;
   readonly stages?: boolean;
   readonly counterexamples?: number;
   readonly fingerprints?: boolean;
@@ -111,6 +112,7 @@ export async function checkRequestOf(
       ...(flags.exactKeyOrder === true && { exactKeyOrder: true }),
     },
     workers: flags.workers,
+    maxMemory: flags.maxMemory,
     save: flags.save,
     ...(folder !== undefined && {
       parts: { folder, shard, isMerge, flags: { set, workload, setAside } },
@@ -194,6 +196,7 @@ export function reproduceCommand({ typed }: NamedSystem, flags: CheckArguments, 
   if (flags.maxStates !== undefined && !flags.isMerge)
     args.push('--max-states', String(flags.maxStates));
   if (flags.maxSeconds !== undefined) args.push('--max-seconds', String(flags.maxSeconds));
+  if (flags.maxMemory !== undefined) args.push('--max-memory', String(flags.maxMemory));
   if (flags.stages === false) args.push('--no-stages');
   if (flags.confirm !== undefined) args.push('--confirm', flags.confirm);
   if (flags.counterexamples !== undefined)

@@ -11,6 +11,7 @@ import {
   type VerifyOptions,
   verify,
 } from '../../index.ts';
+import type { MemoryLimit } from '../threads/memory-budget.ts';
 import { openSavedCheck } from './saved-check.ts';
 import { asUserError, type NamedSystem } from './system-argument.ts';
 
@@ -22,6 +23,8 @@ export interface CheckRequest {
   readonly options: VerifyOptions;
   /** The number of threads for a long search. Default: one per core, up to a limit. */
   readonly workers?: number | undefined;
+  /** The limit on all memory, in megabytes. Default: that of the container or the machine. */
+  readonly maxMemory?: number | undefined;
   /** The checkpoint file: an unfinished check is saved to it and resumed from it. */
   readonly save?: string | undefined;
   /** Where a check of real services stores its outcomes. `flags` are the options with which `merge` repeats it. */
@@ -39,6 +42,8 @@ export interface CheckResponse extends Omit<Verification, 'stop'> {
   readonly seconds: number;
   /** The reason why the check ended before every state was visited, other than a violation. */
   readonly stop?: Verification['stop'] | 'memory';
+  /** With `memory`: the limit, if it is known. */
+  readonly memoryLimit?: MemoryLimit;
   /** For a check of real services that was stopped: an estimate of the time that it still needed. */
   readonly secondsLeft?: number | undefined;
   /** Whether a shard has made all of its runs, and found nothing. */

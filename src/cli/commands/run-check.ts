@@ -4,6 +4,7 @@ import {
   type CheckResult,
   instantiate,
   type Progress,
+  type Property,
   scopeUnder,
 } from '../../index.ts';
 import { parameterValues } from '../../model/data/parameters.ts';
@@ -20,6 +21,7 @@ import type { Io } from '../io.ts';
 import { checkProgress } from '../output/check-progress.ts';
 import { statusLine } from '../output/progress.ts';
 import { stageSummary } from '../output/stages-output.ts';
+import { MemoryBudget } from '../threads/memory-budget.ts';
 
 /** Runs the check in this thread. `label` tells its progress from that of others. */
 export async function runCheck(
@@ -43,65 +45,90 @@ export async function runCheck(
       const { checkSchedules } = await import('./check-schedules.ts');
       return await checkSchedules(divided, request, subject, line, io);
     }
-    return await supervised(request, subject, io, async (report) => {
+    return await supervised(request, subject, io, async (poll, spentSeconds = 0) => {
+      const memory = new MemoryBudget(request.maxMemory);
       let isStopped = false;
       const unsubscribe = io.onInterrupt(() => {
         isStopped = true;
       });
       const shouldStop = (progress: Progress): boolean => {
         show(progress);
-        report(progress);
+        isStopped ||= poll(progress) || memory.isExhausted();
         return isStopped || io.supervisor?.isInterrupted() === true;
       };
-      return executeCheck(request, shouldStop, {
+      const response = await executeCheck(withTimeSpent(request, spentSeconds), shouldStop, {
         subject,
         ...(io.hasThreads && {
           threads: threadsFor(request),
           onStage: (stage) => line.show(() => stageSummary(stage), true),
         }),
       }).finally(unsubscribe);
+      const memoryLimit = memory.reached;
+      return memoryLimit ? { ...response, stop: 'memory', memoryLimit } : response;
     });
   } finally {
     line.end();
   }
 }
 
-/** A search that has left only its progress has run out of memory. */
-type Outcome = CheckResponse | { readonly progress: Progress; readonly seconds: number };
+/** A search that has left only its progress has filled the heap between two polls. */
+type Outcome =
+  | CheckResponse
+  | { readonly progress: Progress; readonly polls: number; readonly seconds: number };
 
 const recordIntervalMs = 200;
 
-/** Runs the search and records how far it gets, unless an earlier worker has done so. */
+/** The share of its polls that is repeated, which leaves memory for the result. */
+const repeatedShare = 0.9;
+
+/** Runs the search and records how far it gets, unless an earlier worker has done so. `poll` says whether to stop. */
 async function supervised(
   request: CheckRequest,
   subject: NamedSystem,
   { supervisor }: Io,
-  search: (report: (progress: Progress) => void) => Promise<CheckResponse>,
+  search: (poll: (progress: Progress) => boolean, spentSeconds?: number) => Promise<CheckResponse>,
 ): Promise<CheckResponse> {
-  if (supervisor === undefined) return search(() => {});
+  if (supervisor === undefined) return search(() => false);
   // In a table, the time limit of a search depends on when it starts.
   const key = JSON.stringify({ ...request.options, maxSeconds: undefined });
+  const recorded = (response: CheckResponse): CheckResponse => {
+    supervisor.record(key, response);
+    return response;
+  };
   const earlier = supervisor.outcomes.get(key) as Outcome | undefined;
+  let polls = 0;
   if (earlier !== undefined) {
     if ('result' in earlier) return earlier;
-    const result = outOfMemoryResult(request.options, subject, earlier.progress);
-    return { verdict: result.verdict, result, seconds: earlier.seconds, stop: 'memory' };
+    const { progress, seconds } = earlier;
+    if (progress.task === undefined || supervisor.outcomes.has(`repeated ${key}`)) {
+      const result = outOfMemoryResult(request.options, subject, progress);
+      return { verdict: result.verdict, result, seconds, stop: 'memory' };
+    }
+    // The plan of a design is deterministic, so this gets back its partial proofs with their assumptions.
+    supervisor.record(`repeated ${key}`, true);
+    const repeated = await search(() => ++polls >= repeatedShare * earlier.polls, seconds);
+    const isCut = repeated.stop !== undefined && !supervisor.isInterrupted();
+    return recorded(isCut ? { ...repeated, stop: 'memory' } : repeated);
   }
   const startedAt = performance.now();
-  let recordedAt = Number.NEGATIVE_INFINITY;
-  const report = (progress: Progress): void => {
+  let recordedAt = startedAt;
+  const poll = (progress: Progress): boolean => {
     const now = performance.now();
-    if (now - recordedAt < recordIntervalMs) return;
+    if (++polls > 2 && now - recordedAt < recordIntervalMs) return false;
     recordedAt = now;
-    supervisor.record(key, {
-      progress,
-      seconds: Math.round(now - startedAt) / 1000,
-    } satisfies Outcome);
+    const seconds = Math.round(now - startedAt) / 1000;
+    supervisor.record(key, { progress, polls, seconds } satisfies Outcome);
+    return false;
   };
-  report({ distinct: 0, generated: 0, depth: 0, queued: 0 });
-  const response = await search(report);
-  supervisor.record(key, response);
-  return response;
+  poll({ distinct: 0, generated: 0, depth: 0, queued: 0 });
+  return recorded(await search(poll));
+}
+
+function withTimeSpent(request: CheckRequest, seconds: number): CheckRequest {
+  const { options } = request;
+  if (options.maxSeconds === undefined || seconds === 0) return request;
+  const maxSeconds = Math.max(0.001, options.maxSeconds - seconds);
+  return { ...request, options: { ...options, maxSeconds } };
 }
 
 /** The result of a check that ran out of memory: its last counts, and no verdicts. */
@@ -112,14 +139,12 @@ function outOfMemoryResult(
 ): CheckResult {
   const isAbstract = system.kind === 'transition-system';
   const instance = isAbstract ? undefined : instantiate(system, options.parameters);
-  const timing = instance && (options.timing ?? instance.timing);
+  // A system with a search of its own, such as a design, has other bounds than its message level.
+  const timing = options.timing ?? (instance?.system.search ? undefined : instance?.timing);
   const bounds = Object.entries(options.scope ?? {}).filter(
     ([name]) => !designBounds.includes(name),
   );
-  const properties = (system.properties ?? []) as readonly Pick<
-    CheckResult['properties'][number],
-    'name' | 'kind'
-  >[];
+  const properties = (system.properties ?? []) as readonly Property[];
   return {
     system: system.name,
     parameters: instance?.parameters ?? {},
@@ -136,11 +161,11 @@ function outOfMemoryResult(
     merged: false,
     reduced: false,
     order: options.order ?? 'breadth-first',
-    properties: properties.map(({ name, kind }) => ({
+    properties: properties.map(({ name, kind, premise }) => ({
       name,
       kind,
       verdict: 'unknown',
-      exercised: false,
+      exercised: premise === undefined,
     })),
     skipped: [],
     notAsked: [],

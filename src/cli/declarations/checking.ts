@@ -47,6 +47,11 @@ export function declareChecking({ add, io, finish }: Declarations): void {
       durationParser('--max-seconds', 'seconds'),
     )
     .option(
+      '--max-memory <n>',
+      'the memory limit in megabytes; default that of the container or machine',
+      positiveIntegerParser('--max-memory', 'megabytes'),
+    )
+    .option(
       '--no-stages',
       'search only the default configuration: no stages, sampling or smallest parameter values',
     )

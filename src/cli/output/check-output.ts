@@ -19,6 +19,7 @@ import {
   formatCount,
   formatSettings,
   pluralize,
+  withConstantData,
 } from './formatting.ts';
 import { wrapText } from './layout.ts';
 import { describeParameters } from './parameters-text.ts';
@@ -28,6 +29,7 @@ import { nextCommands, ranOutOfBudget, smallerScopeHint } from './smaller-scope.
 import { stagesText } from './stages-output.ts';
 import { sections } from './summary.ts';
 import { unhandledField } from './unhandled.ts';
+import { unreplayedText } from './unreplayed.ts';
 
 /** The fields of `check --json`. The deprecated `notAsked`, `omission` and `unheard` repeat their successors. */
 export function checkJson(
@@ -129,6 +131,7 @@ export function checkText(response: CheckResponse, details: CheckDetails): strin
   ];
   return sections(
     counterexample,
+    unreplayedText(result, io),
     otherCounterexamples(result, details).join(''),
     searchText(response, details),
     isVerbose && result.searches !== undefined && searchTable(result.searches, io),
@@ -146,19 +149,7 @@ export function checkText(response: CheckResponse, details: CheckDetails): strin
     remarksText(result, io, details.command),
     details.notes.map((note) => wrapText(note, width)).join(''),
     counterexampleCommands(result, details),
-    checkSummary(response, details.system, io, nextCommands(result, details)),
-  );
-}
-
-/** Gives the table the reason why a property of a design was not exercised. */
-export function withConstantData({ properties, remarks = [], schedules }: CheckResult) {
-  const names = remarks.flatMap(({ kind, subjects = [] }) =>
-    kind === 'constant-data' ? subjects : [],
-  );
-  return properties.map((property) =>
-    names.includes(property.name) || (schedules && !property.exercised)
-      ? { ...property, reason: 'constant data' }
-      : property,
+    checkSummary(response, details.system, io, nextCommands(result, details, response.stop)),
   );
 }
 

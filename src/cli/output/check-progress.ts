@@ -1,4 +1,5 @@
 /** The progress of a check: its phase, how far that has come, and each bound as it is proved. */
+import { type Growth, isNotable } from '../../checker/growth.ts';
 import type { Progress } from '../../index.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import type { VerifyOptions } from '../../verify/index.ts';
@@ -16,7 +17,7 @@ export function checkProgress(
 ): (progress: Progress, seconds: number) => Status {
   const announced = new Set<string>();
   return (progress, seconds) => {
-    const { task, proved = [], needsCommonStart } = progress;
+    const { task, proved = [], needsCommonStart, growth } = progress;
     const other = Object.entries(task?.parameters ?? {}).filter(
       ([name, value]) => value !== requested()[name],
     );
@@ -30,6 +31,8 @@ export function checkProgress(
         if (!announced.has(key)) news.set(bounds, [...(news.get(bounds) ?? []), `"${name}"`]);
         announced.add(key);
       }
+    const isNew = growth !== undefined && isNotable(growth) && !announced.has(growth.value);
+    if (isNew) announced.add(growth.value);
     const race = needsCommonStart ? 'Violated with a later start (Ctrl-C shows how). ' : '';
     const condition = needsCommonStart ? ', if all start together' : '';
     return {
@@ -38,15 +41,19 @@ export function checkProgress(
       results: Array.from(
         news,
         ([bounds, names]) => `Proved with ${bounds}${condition}: ${joinWithAnd(names)}${suffix}`,
-      ),
+      ).concat(isNew ? describeGrowth(growth) + suffix : []),
     };
   };
 }
+
+const describeGrowth = ({ value, from, to }: Growth): string =>
+  `Growing: ${value} rose from ${from} to ${formatCount(to)}; if it has no bound, the search cannot finish`;
 
 const purposes: Readonly<Record<string, string>> = {
   stuck: ' for a stuck process',
   untimed: ' without durations',
   'no stall': ' for a counterexample without a stall',
+  'fewer faults': ' for a counterexample with fewer faults',
   'better witness': ' for a better counterexample',
   'more timeouts': ' beyond the bound on timeouts',
   'later starts': ' later starts',

@@ -8,6 +8,7 @@ import { stopReasonText } from './endings.ts';
 import {
   describeHolds,
   describeUnknown,
+  formatCount,
   formatSettings,
   pluralize,
   scopeOptionOf,
@@ -20,7 +21,14 @@ import { type Entry, summaryText, type Terminal } from './summary.ts';
 
 type Evidence = Pick<
   CheckResponse,
-  'result' | 'stage' | 'stages' | 'chosenParameters' | 'stop' | 'omitted' | 'sampling'
+  | 'result'
+  | 'stage'
+  | 'stages'
+  | 'chosenParameters'
+  | 'stop'
+  | 'omitted'
+  | 'sampling'
+  | 'memoryLimit'
 >;
 
 /** `nextCommands` follow what an unfinished check of a design has left open. */
@@ -33,7 +41,19 @@ export function checkSummary(
   const { schedules, verdict } = evidence.result;
   if (schedules) return schedulesSummary(evidence, schedules, system, io);
   const entries = summaryEntries(evidence, system, nextCommands);
-  return summaryText(verdict, describeVerdict(evidence), entries, io);
+  return summaryText(verdict, describeVerdict(evidence), [memoryEntry(evidence), ...entries], io);
+}
+
+function memoryEntry({ memoryLimit, result }: Evidence): Entry | undefined {
+  if (memoryLimit === undefined || result.verdict !== 'unknown') return undefined;
+  const { kind, megabytes } = memoryLimit;
+  const source = {
+    option: '--max-memory',
+    machine: 'this container or machine',
+    data: 'ulimit -d',
+    heap: `Node's heap; raise it with NODE_OPTIONS=--max-old-space-size=${2 * megabytes}`,
+  }[kind];
+  return ['Memory', `it came close to the ${formatCount(megabytes)} MB of ${source}`];
 }
 
 /** What follows the verdict of a search, in the terminal and in the lessons. */

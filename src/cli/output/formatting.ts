@@ -146,6 +146,18 @@ const kindDescriptions: Readonly<Record<string, string>> = {
   linearizable: 'of every history',
 };
 
+/** The properties for {@link propertyNote}, each with the reason why it was not exercised. */
+export function withConstantData({ properties, remarks = [], schedules }: CheckResult) {
+  const names = remarks.flatMap(({ kind, subjects = [] }) =>
+    kind === 'constant-data' ? subjects : [],
+  );
+  return properties.map((property) =>
+    names.includes(property.name) || (schedules && !property.exercised)
+      ? { ...property, reason: 'constant data' }
+      : property,
+  );
+}
+
 /** A note that qualifies a property's verdict, such as why it is unknown or vacuous. */
 export function propertyNote({
   verdict,

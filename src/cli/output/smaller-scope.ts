@@ -1,9 +1,11 @@
 /** The hint after a check that has exhausted its budget. */
 import type { CheckedProperty, FaultBounds } from '../../checker/check-contract.ts';
 import { isSafety } from '../../checker/config.ts';
+import type { Growth } from '../../checker/growth.ts';
 import type { CheckResult } from '../../index.ts';
 import { shellCommand } from '../arguments/arguments.ts';
 import type { CheckChanges } from '../arguments/check-arguments.ts';
+import type { CheckResponse } from '../arguments/check-request.ts';
 import type { Io } from '../io.ts';
 import type { CheckDetails } from './check-details.ts';
 import { wrapText } from './layout.ts';
@@ -37,16 +39,21 @@ export function smallerScopeHint(
   return `\n${wrapText(`${sizeHint} If it is still too large, use fuzz.`, width)}`;
 }
 
-const pollingHint =
-  'a loop that polls keeps a check from finishing, so wait with block() instead. Without such a loop, try the smallest check:';
+const pollingHint = 'a loop that polls keeps a check from finishing, so wait with block() instead.';
 
 /** What to run after the check of a design has not finished. The fallback proves nothing new, but finishes. */
 export function nextCommands(
   result: CheckResult,
   { commandWith, fuzzCommand }: CheckDetails,
+  stop?: CheckResponse['stop'],
 ): readonly Entry[] {
-  if (!ranOutOfBudget(result) || !result.calls?.isDesign) return [];
-  const { properties, scope, calls } = result;
+  const { verdict, properties, scope, calls, growth, stoppedAtGrowth } = result;
+  if (verdict !== 'unknown' || !calls?.isDesign) return [];
+  const reasons = properties.map(({ reason }) => reason);
+  // No smaller or longer search would replay the same path.
+  if (reasons.includes('not replayed') && !reasons.includes('unfinished'))
+    return alternatives([['', fuzzCommand, 'command']]);
+  if (!ranOutOfBudget(result)) return [];
   const full = { crashes: scope?.crashes ?? 0, timeouts: calls.timeouts ?? 0 };
   // With fewer faults, a goal may be out of reach.
   const skip = properties.filter(({ kind }) => kind === 'reachable').map(({ name }) => name);
@@ -56,20 +63,45 @@ export function nextCommands(
     .sort((a, b) => a.crashes + a.timeouts - b.crashes - b.timeouts || b.crashes - a.crashes);
   const proved = !hasOnlyProofs(properties) && provedCheck(claims, full);
   const check = commandWith(next ? { scope: next, skip } : { scope: full });
+  const isEndless = stoppedAtGrowth || (growth && next && next.crashes + next.timeouts === 0);
+  // The check that would prove more is the search that has just failed.
+  const wouldFail = isEndless || stop === 'memory';
   if (
     next &&
+    growth === undefined &&
     claims.every(({ verdict, provedWithin }) => verdict === 'unknown' && !provedWithin?.length)
   )
     return [
       ['Try', fuzzCommand, 'command'],
-      ['Polling', pollingHint],
-      ['', check, 'command'],
+      [
+        'Polling',
+        `${pollingHint}${wouldFail ? '' : ' Without such a loop, try the smallest check:'}`,
+      ],
+      ['', !wouldFail && check, 'command'],
     ];
   return [
-    ['Try', check, 'command'],
-    ['or', fuzzCommand, 'command'],
+    ...alternatives([
+      ['', !wouldFail && check, 'command'],
+      ['', growth && constraintAdvice(growth)],
+      ['', stoppedAtGrowth && 'if the value has a bound, add --max-seconds 10m to search on'],
+      ['', fuzzCommand, 'command'],
+    ]),
     ['Fallback', proved && commandWith({ ...proved, skip }), 'command'],
   ];
+}
+
+const alternatives = (entries: readonly Entry[]): readonly Entry[] =>
+  entries
+    .filter(([, text]) => text)
+    .map(([, text, form], at) => [at === 0 ? 'Try' : 'or', text, form]);
+
+function constraintAdvice({ value, from, to }: Growth): string {
+  const path = value.replace(/^the length of (.*)/, '$1.length');
+  const [, service] = /^([a-z_]\w*)(?:\.[a-z_]\w*)*$/i.exec(path) ?? [];
+  if (service === undefined) return `add a constraint on ${value} to the design`;
+  // The search has come to this value, and each fault multiplies its states.
+  const limit = Math.ceil(from + Math.min((to - from) / 2, 10));
+  return `add to the design: constraint: ({ ${service} }) => ${path} <= ${limit}`;
 }
 
 /** The largest bounds within which all claims were proved, or else all safety properties. */

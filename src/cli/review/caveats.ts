@@ -4,9 +4,13 @@ import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import type { Property } from '../../model/system/property.ts';
 import { limitsOf } from '../../reports/verdict/limits.ts';
 import type { NamedSystem } from '../arguments/system-argument.ts';
-import { withConstantData } from '../output/check-output.ts';
 import { blindSpots, processKinds } from '../output/design-bounds.ts';
-import { describeAssumptions, formatSettings, scopeOptionOf } from '../output/formatting.ts';
+import {
+  describeAssumptions,
+  formatSettings,
+  scopeOptionOf,
+  withConstantData,
+} from '../output/formatting.ts';
 import type { Search } from './column.ts';
 import type { Guarantees } from './guarantees.ts';
 

@@ -2,7 +2,6 @@
 import { stuck } from '../../designs/calls/stuck.ts';
 import type { Verdict } from '../../index.ts';
 import { describeScope } from '../../model/system/scope.ts';
-import { withConstantData } from '../output/check-output.ts';
 import { otherDesignBounds } from '../output/design-bounds.ts';
 import { stopReasonText } from '../output/endings.ts';
 import {
@@ -12,6 +11,7 @@ import {
   formatSettings,
   onlyWithCommonStart,
   propertyNote,
+  withConstantData,
 } from '../output/formatting.ts';
 import { describeFaults } from '../output/proved-bounds.ts';
 import type { Guarantee } from './column.ts';

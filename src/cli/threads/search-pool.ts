@@ -1,10 +1,11 @@
 /** Executes the tasks of a divided search in a worker pool. This thread only merges their outcomes, so Ctrl-C works at once. */
-import { availableParallelism, totalmem } from 'node:os';
+import { availableParallelism } from 'node:os';
 import { Tinypool } from 'tinypool';
 import type { DividedSearch } from '../../checker/own-search.ts';
 import { threadEntry } from '../../files/installation.ts';
 import type { CheckRequest, CheckResponse } from '../arguments/check-request.ts';
 import type { Io } from '../io.ts';
+import { MemoryBudget, machineBytes } from './memory-budget.ts';
 import type { TaskRequest } from './search-worker.ts';
 import { deserializeError, type SerializedError } from './serialized-error.ts';
 
@@ -24,12 +25,12 @@ export interface TaskStore {
 /** Returns why the search has been stopped, if it has. */
 export async function runTasks(
   search: DividedSearch,
-  { typed, cwd, options, workers }: CheckRequest,
+  { typed, cwd, options, workers, maxMemory }: CheckRequest,
   onProgress: () => void,
   io: Pick<Io, 'onInterrupt' | 'hasThreads'>,
   store: TaskStore,
 ): Promise<CheckResponse['stop']> {
-  const memory = Math.min(totalmem(), process.constrainedMemory() || Infinity);
+  const memory = maxMemory === undefined ? machineBytes() : maxMemory * 2 ** 20;
   const threads = Math.min(
     workers ?? Math.max(1, Math.floor(memory / bytesPerThread)),
     Math.max(workers === undefined ? 1 : 2, availableParallelism()),
@@ -58,7 +59,12 @@ export async function runTasks(
   };
   const unsubscribe = io.onInterrupt(stopper('interrupt'));
   const limitMs = Math.min(1000 * (options.maxSeconds ?? Infinity), 2 ** 31 - 1);
-  const timers = [setTimeout(stopper('seconds'), limitMs), setInterval(onProgress, 1000)];
+  const budget = new MemoryBudget(maxMemory);
+  const timers = [
+    setTimeout(stopper('seconds'), limitMs),
+    setInterval(onProgress, 1000),
+    setInterval(() => budget.isExhausted() && stopper('memory')(), 200),
+  ];
   const usage = process.cpuUsage();
   let storedTasks = 0;
   let hasGrown = workers !== undefined;

@@ -61,7 +61,7 @@ export function crossChecked(
     const options = { seed: ++sample.count, parameters, faults, ...speed };
     const timeline = new EvaluationLimit(evaluations);
     const limits = { maxSteps, timeline, mayContinue, hasLateGoals, isLong: sample.count === 1 };
-    const { run, whole, unfinished } = sampledRun(system, options, limits);
+    const { run, whole, unfinished, isCut } = sampledRun(system, options, limits);
     if (isStopped) return interrupted;
     const { trace, continuation: { steps = 0 } = {} } = run;
     sample.steps += trace.length + steps;
@@ -73,7 +73,7 @@ export function crossChecked(
     if (reachedAtMs !== undefined)
       notes.alerts ??= `A simulated run stopped evaluating alert rules after ${formatRoughly(reachedAtMs)}, and went on with the alerts unchanged.`;
     const found = violationOf(run, result.safetyOnly === true);
-    const isOpen = unfinished !== undefined || fullHandlers(parts, run.end).length > 0;
+    const isOpen = isCut || unfinished !== undefined || fullHandlers(parts, run.end).length > 0;
     if (isOpen && !result.safetyOnly && found === undefined)
       unreached ??= unreachedGoal(system, parts, options, limits);
     if (isStopped) return interrupted;

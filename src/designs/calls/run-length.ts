@@ -49,6 +49,19 @@ export function horizonsOfTimers(hasLateGoals: boolean) {
   };
 }
 
+/** The longest duration among the design's own timers that are armed now. */
+export const longestTimerMs = (simulation: Simulation): number =>
+  Math.max(
+    0,
+    ...simulation
+      .pendingEvents()
+      .map((event) =>
+        event.kind === 'timer' && isDeclared(event.process, event.timer)
+          ? (event.at - event.armedAt) / 1000
+          : 0,
+      ),
+  );
+
 function positionsAt({ instance, state }: Simulation, index: number): number[] {
   const all = viewOf(instance, state).all.filter(({ node }) => node === instance.nodes[index]?.id);
   return bodiesOf({ all }).map(({ history }) => Math.min(history.length, maxAwaitedValues));

@@ -89,6 +89,14 @@ export class Calls {
     return sent.length > 0 && !sent.some(({ hasArrived }) => hasArrived) ? 'request' : undefined;
   }
 
+  /** At the end of a trace: says that the code has not seen the result of a call, if other steps have followed it. */
+  noteUnanswered(key: string): void {
+    for (const { unanswered } of this.#calls.get(key)?.attempts.values() ?? [])
+      for (const { step } of unanswered)
+        if (step !== this.#drafts.all.at(-1) && !step.remark?.includes(delayed))
+          addRemark(step, ', but', 'the response has not arrived yet');
+  }
+
   /** A handler starts to work on a request. */
   begin(attempt: Attempt, target: string): Draft | undefined {
     const sent = this.#sent(attempt);

@@ -35,6 +35,10 @@ function designTrace(design: Design, instance: Instance, path: Path, failure: Fa
     reader.read(entry, nodesAt(index + 1), () => path.viewAt(index + 1));
   const { loopsFrom = Infinity, isAboutProgress, causes } = failure;
   const { all } = reader.drafts;
+  // Memory shows what a node knows, and a property may compare that with a service.
+  for (const { key, node } of isAboutProgress ? [] : reader.callers.awaited.values())
+    if (parts.hosts.some(({ name, memory }) => name === node && Object.keys(memory).length > 0))
+      reader.calls.noteUnanswered(key);
   const prefix = withoutIdlePolling(
     withoutIdleRounds(
       all.filter(({ decisions }) => decisions <= loopsFrom),

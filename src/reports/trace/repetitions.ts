@@ -1,5 +1,5 @@
 /** Finds the rounds of a design's trace that repeat the one before them, such as the deliveries of one message. */
-import type { CallTrace } from '../../model/calls/call-trace.ts';
+import type { CallTrace, TraceStep } from '../../model/calls/call-trace.ts';
 
 /** The steps from `from` up to, but not including, `to` repeat the `period` steps before them. */
 export interface Repetition {
@@ -30,5 +30,32 @@ export function repetitionsOf({ steps, lanes, loopsFrom }: CallTrace): readonly 
       start = from + rounds * period - 1;
       break;
     }
+  return found;
+}
+
+/** A round with fewer steps is as short in rows of its own. */
+const minIdlePeriod = 3;
+
+/** The folded rounds of idle polling, each of which ends at `to`, with the part of a round that precedes them. */
+export function idleStretchesOf({ steps, lanes, loopsFrom }: CallTrace): readonly Repetition[] {
+  if (lanes.some(({ kind }) => kind === 'program')) return [];
+  const found: Repetition[] = [];
+  for (let to = loopsFrom ?? steps.length - 1; to > 0; to--) {
+    const { lane, repeats: rounds } = steps[to - 1] as TraceStep;
+    if (rounds === undefined) continue;
+    const startOf = (end: number, belongs: (step: TraceStep) => boolean): number =>
+      1 +
+      steps
+        .slice(0, end)
+        .findLastIndex(
+          (step) => step.lane !== lane || step.isMinor || step.changes.length > 0 || !belongs(step),
+        );
+    const start = startOf(to, ({ repeats }) => repeats === rounds || repeats === rounds - 1);
+    const round = steps.slice(start, to).map(({ text }) => text);
+    if (round.length < minIdlePeriod) continue;
+    const from = startOf(start, ({ text, repeats }) => !repeats && round.includes(text));
+    found.push({ from, to, period: round.length });
+    to = from + 1;
+  }
   return found;
 }

@@ -5,7 +5,7 @@ import { changesBetween, changeText, stateAfter, withoutMoves } from '../../mode
 import { formatDuration } from '../../model/data/format-duration.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import { shortLine } from '../../model/data/source-line.ts';
-import { type Repetition, repetitionsOf } from './repetitions.ts';
+import { idleStretchesOf, type Repetition, repetitionsOf } from './repetitions.ts';
 
 export interface TraceRow {
   /** `3.`; empty for a line that is no step. */
@@ -52,11 +52,17 @@ export function timeTexts(steps: readonly TraceStep[]): readonly string[] {
 export function traceRows(trace: CallTrace): readonly TraceRow[] {
   const { steps, loopsFrom } = trace;
   const repetitions = repetitionsOf(trace);
+  // A repetition refers to steps by their numbers, so those keep their rows.
+  const idle = idleStretchesOf(trace).filter((one) =>
+    repetitions.every(({ from, to, period }) => one.to <= from - period || one.from >= to),
+  );
   const shown = [...steps.entries()].filter(([, { isMinor }]) => !isMinor);
   const times = timeTexts(shown.map(([, step]) => step));
   return shown.flatMap(([index, step], at): TraceRow[] => {
     const repetition = repetitions.find(({ from, to }) => index >= from && index < to);
     if (repetition) return index === repetition.from ? [repetitionRow(trace, repetition)] : [];
+    const stretch = idle.find(({ from, to }) => index >= from && index < to);
+    if (stretch) return index === stretch.from ? [idleRow(trace, stretch)] : [];
     return [
       ...(index === loopsFrom
         ? [{ when: '', text: 'The rest repeats forever:', changes: [] }]
@@ -78,14 +84,29 @@ function repetitionRow(trace: CallTrace, { from, to, period }: Repetition): Trac
     changesBetween([name], before[name], after[name]),
   );
   const step = trace.steps[to - 1] as TraceStep;
-  const until = step.atMs ? `, until ${formatDuration(Math.round(step.atMs))}` : '';
   return {
     when: `${from + 1}-${to}.`,
-    text: `Steps ${from - period + 1} to ${from} happen ${(to - from) / period} more times${until}`,
+    text: `Steps ${from - period + 1} to ${from} happen ${(to - from) / period} more times${untilText(step)}`,
     changes: changeTexts({ changes }),
     step,
   };
 }
+
+function idleRow({ steps }: CallTrace, { from, to, period }: Repetition): TraceRow {
+  const round = steps.slice(to - period, to);
+  const step = steps[to - 1] as TraceStep;
+  const texts = round.map(({ text }) => text).join('; ');
+  return {
+    when: `${from + 1}-${to}.`,
+    text: printable(`${step.lane}: ${round[0]?.repeats} idle rounds${untilText(step)}: ${texts}`),
+    changes: [],
+    ...(step.source && { source: shortLine(step.source) }),
+    step,
+  };
+}
+
+const untilText = ({ atMs }: TraceStep): string =>
+  atMs ? `, until ${formatDuration(Math.round(atMs))}` : '';
 
 /** `4 steps`, or `12 of 90 steps: the faults and the nearest causes`. */
 export function describeExtent({ steps }: CallTrace): string {

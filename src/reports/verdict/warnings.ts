@@ -33,11 +33,11 @@ function randomWalkNote({ randomWalks, keyOrder, calls }: CheckResult): readonly
   return [`A random walk after the search violated ${randomWalks.violated}. ${cause}`];
 }
 
-function growthNote({ verdict, growth }: CheckResult): readonly string[] {
+function growthNote({ verdict, growth, calls }: CheckResult): readonly string[] {
   if (verdict !== 'unknown' || growth === undefined) return [];
   const { value, from, to } = growth;
   return [
-    `${value} rose from ${from} to ${formatCount(to)} and may grow without bound; bound it in the machine, or by a \`constraint\` of the system.`,
+    `${value} rose from ${from} to ${formatCount(to)} and may grow without bound; bound it ${calls?.isDesign ? 'in the code, or by a `constraint` of the design' : 'in the machine, or by a `constraint` of the system'}.`,
   ];
 }
 

@@ -64,6 +64,8 @@ export interface Outcome {
   readonly verdicts: readonly EngineVerdict[];
   /** Absent until the symbolic engine has the reachable states. */
   readonly summary: Summary | undefined;
+  /** If hulls have ended before their last level: the faults that they had come to. */
+  readonly level?: { readonly timeouts: number; readonly crashes: number };
   readonly largest: ReturnType<typeof largestPart> | undefined;
   /** What the liveness properties that hold assume beyond fair scheduling. */
   readonly assumptions: readonly string[];

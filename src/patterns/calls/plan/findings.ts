@@ -25,24 +25,33 @@ export function findingOf(given: Goal, task: Task, found: EngineVerdict): Findin
   // A cycle may be fair only through an idle step with a cached response, which the replay would not test.
   const mayNeedCache = !task.isExact && !isSafety(property.kind) && cacheSize(goal.model) > 0;
   const isEarly = isMistimed(goal, task, witness);
-  const replay = (path: Witness<PathStep>, withIdling = path) =>
-    replayed(goal, task, property, path, withIdling);
+  let failedAt: number | undefined;
+  const onFailure = (step: number | undefined): void => {
+    failedAt = step;
+  };
+  const replay = lazy(() =>
+    mayNeedCache ? undefined : replayed(goal, task, property, witness, whole, onFailure),
+  );
   return {
     property,
     witness: {
       hasAddedRounds: witness.path.some(({ idleRounds }) => idleRounds !== undefined),
       length: witness.path.length,
       timeouts: witness.path.filter(isTimeout).length,
+      crashes: witness.path.filter(isCrash).length,
       isApproximate:
         mayNeedCache ||
         witness.path.some(isApproximate) ||
         (isEarly && witness.path.some(sharesResendTimer)),
       hasEarlyResend: isEarly,
       isOffPeriod: isOffPeriod(goal, witness),
-      calls: lazy(() => callsOf(goal, task, witness)),
-      replay: lazy(() => (mayNeedCache ? undefined : replay(witness, whole))),
+      calls: lazy(() => {
+        const at = replay() ? -1 : (failedAt ?? witness.path.findIndex(isDoubtful));
+        return { ...callsOf(goal, task, witness), ...(at >= 0 && { unreplayedStep: at + 1 }) };
+      }),
+      replay,
       otherCounterexamples: lazy(() =>
-        others.flatMap((other) => replay(other)?.counterexample ?? []),
+        others.flatMap((other) => replayed(goal, task, property, other)?.counterexample ?? []),
       ),
     },
   };
@@ -76,6 +85,13 @@ function lazy<T>(compute: () => T): () => T {
   };
 }
 
+const isDoubtful = (step: PathStep): boolean => isApproximate(step) || step.isOffPeriod === true;
+
+const isCrash = (step: PathStep): boolean =>
+  step.of === 'caller'
+    ? step.step.type === 'crash'
+    : step.of === 'orchestrator' && step.cost === 'crashes';
+
 const isTimeout = (step: PathStep): boolean =>
   step.of === 'caller' ? step.timeouts > 0 : step.of === 'orchestrator' && step.cost === 'timeouts';
 
@@ -98,7 +114,8 @@ function replayed(
   task: Task,
   { name, kind }: CheckedProperty,
   witness: Witness<PathStep>,
-  withIdling: Witness<PathStep>,
+  withIdling = witness,
+  onFailure?: (step: number | undefined) => void,
 ): Counterexample | undefined {
   if (isOffPeriod(goal, witness) || awaitsLostExecution(witness)) return undefined;
   const { config, model, copies } = goal;
@@ -110,7 +127,7 @@ function replayed(
   const { properties } = isSafety(kind) ? instance : task;
   const property = properties.find((candidate) => candidate.name === name) as Property;
   const replay = replayPath(
-    { instance, scope, model, monitor, durations: bounds.durations },
+    { instance, scope, model, onFailure, monitor, durations: bounds.durations },
     property,
     witness.path,
     witness.loopsFrom,

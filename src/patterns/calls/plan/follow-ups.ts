@@ -1,8 +1,9 @@
 /** The tasks that follow from the result on a design's own properties. */
 import type { CheckedProperty } from '../../../checker/check-contract.ts';
 import { isSafety } from '../../../checker/config.ts';
+import { isTemporal } from '../../../model/system/property.ts';
 import { isViolated } from '../engines/engine.ts';
-import { noFault } from './stages.ts';
+import { boundsBelow, noFault } from './stages.ts';
 import {
   type Attempt,
   type Goal,
@@ -11,7 +12,7 @@ import {
   type Task,
   withFaults,
 } from './task.ts';
-import { resultOf, type TaskResult, timeoutsOf } from './task-result.ts';
+import { replayedFinding, resultOf, type TaskResult, timeoutsOf } from './task-result.ts';
 
 /** Looks for a workflow or job that waits forever, unless each call is known to end. */
 export function stuckTask(goal: Goal, main: TaskResult): Task | undefined {
@@ -21,6 +22,44 @@ export function stuckTask(goal: Goal, main: TaskResult): Task | undefined {
   return main.summary?.mayWaitForever
     ? followUp(goal, 'stuck', design.termination, { timeouts: timeoutsOf(main) })
     : undefined;
+}
+
+/** A search that ends early has only the cycles nearest to its start, which faults reach by cutting all work short. */
+export function tasksWithOneFault(
+  goal: Goal,
+  main: TaskResult,
+  attempts: readonly Attempt[],
+): readonly Task[] {
+  const { design, faults, options } = goal;
+  if (!design || main.summary?.complete || faults.durations || options.counterexamples > 1)
+    return [];
+  const property = goal.properties.find(
+    ({ name }) => name === main.properties.find(isViolated)?.name,
+  );
+  if (property === undefined || !isTemporal(property)) return [];
+  const { timeouts = 0, crashes = 0 } =
+    replayedFinding(mainTask(goal), property, attempts)?.witness ?? {};
+  return boundsBelow({ timeouts, crashes })
+    .filter((bounds) => bounds.timeouts + bounds.crashes === 1)
+    .map((bounds) => followUp(goal, 'fewer faults', [property], bounds));
+}
+
+/** The result with the counterexample that one of those tasks has found. */
+export function withFewerFaults(
+  goal: Goal,
+  main: TaskResult,
+  attempts: readonly Attempt[],
+): TaskResult {
+  for (const task of tasksWithOneFault(goal, main, attempts)) {
+    const found = resultOf(goal, task, attempts).properties.find(isViolated);
+    if (found === undefined) continue;
+    const { timeouts = 0, crashes } = task.faults;
+    const properties = main.properties.map((one) =>
+      one.name === found.name ? { ...found, foundWithin: { timeouts, crashes } } : one,
+    );
+    return { ...main, properties };
+  }
+  return main;
 }
 
 /** If a counterexample needs a process to stall: the tasks that look for one that does not. */

@@ -8,9 +8,12 @@ import {
   anyTimeoutsTask,
   moreTimeoutsTask,
   stuckTask,
+  tasksWithOneFault,
   tasksWithoutStall,
+  withFewerFaults,
   withTighterStall,
 } from './follow-ups.ts';
+import { growthOf, seemsEndless } from './growth.ts';
 import { turnsWithLaterStarts } from './later-starts.ts';
 import {
   boundsBelow,
@@ -50,6 +53,7 @@ function* turnsOfCheck(goal: Goal, attempts: readonly Attempt[]): Turns {
   const task = mainTask(goal);
   if (goal.design === undefined) return yield { task, states: Infinity };
   for (const turn of new Schedule(goal, task, attempts).toFullBounds()) {
+    if (turn.states > thresholds.turns[1] && seemsEndless(goal, attempts)) break;
     // A long search may be interrupted, so the race is looked for before it.
     if (turn.states > thresholds.turns[0] && goal.design.laterStarts) {
       const result = resultWithStages(goal, task, attempts);
@@ -58,7 +62,11 @@ function* turnsOfCheck(goal: Goal, attempts: readonly Attempt[]): Turns {
     }
     yield turn;
   }
-  const main = resultWithStages(goal, task, attempts);
+  const first = resultWithStages(goal, task, attempts);
+  for (const simpler of tasksWithOneFault(goal, first, attempts))
+    if (withFewerFaults(goal, first, attempts) === first)
+      yield { task: simpler, states: thresholds.smallSearch };
+  const main = withFewerFaults(goal, first, attempts);
   const stuck = stuckTask(goal, main);
   if (stuck !== undefined) {
     const schedule = new Schedule(goal, stuck, attempts);
@@ -134,7 +142,7 @@ class Schedule {
     // bounds were too large, only a short counterexample can still be found.
     const allowsSets = tooLarge.length === 0;
     const hasSets = allowsSets && whyNoSets(this.#goal, this.#full, this.#attempts) === undefined;
-    if (hasSets || this.#full.faults.durations !== undefined)
+    if (hasSets || this.#full.faults.durations !== undefined || growthOf(this.#attempts))
       for (const states of this.#budgets()) yield* this.#turn(this.#full, states, allowsSets);
     yield* this.#turn(this.#full, Infinity, allowsSets);
   }

@@ -3,6 +3,7 @@ import type { FaultBounds } from '../../../checker/check-contract.ts';
 import type { Progress } from '../../../checker/search/search.ts';
 import { cacheSize } from '../caches.ts';
 import { maximalOf } from '../fault-counts.ts';
+import { isShortHistory } from './growth.ts';
 import type { Attempt, Goal, Task } from './task.ts';
 
 export class ProgressOfCheck {
@@ -23,7 +24,7 @@ export class ProgressOfCheck {
       else if (property.verdict === 'holds' && !witness) this.#add(property.name, [task.stage]);
   }
 
-  of(task: Task, { proved = new Map(), ...own }: Progress): Progress {
+  of(task: Task, { proved = new Map(), growth, ...own }: Progress): Progress {
     const { design, model, config } = this.#goal;
     const progress = task.stage ? { ...own, bounds: task.stage } : own;
     if (design === undefined) return progress;
@@ -32,7 +33,13 @@ export class ProgressOfCheck {
       for (const [name, bounds] of proved) this.#add(name, bounds);
     const purpose = task.isExact ? 'better witness' : task.purpose;
     const { parameters } = config.instance;
-    return { ...progress, task: { purpose, parameters }, proved: this.#proved };
+    const grows = growth && isProof(task) && !isShortHistory(growth);
+    return {
+      ...progress,
+      ...(grows && { growth }),
+      task: { purpose, parameters },
+      proved: this.#proved,
+    };
   }
 
   #add(name: string, bounds: readonly FaultBounds[]): void {

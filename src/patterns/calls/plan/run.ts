@@ -40,7 +40,11 @@ export function runSearches(
 /** What `--verbose` lists for an attempt. */
 export function reportOf(attempt: Attempt): SearchReport {
   const { task, engine, precision, summary, work, ending, isInterrupted } = attempt;
-  const { timeouts = summary?.timeouts, crashes, nothingExpires } = task.faults;
+  const {
+    timeouts = summary?.timeouts,
+    crashes,
+    nothingExpires,
+  } = { ...task.faults, ...attempt.level };
   return {
     purpose: task.isExact ? 'better witness' : task.purpose,
     engine,

@@ -175,7 +175,7 @@ function confirmed(
   const isPending = found?.witness?.hasEarlyResend && awaitsWitness(goal, task, wanted, attempts);
   if (found === undefined || isPending) {
     const seen = own.flatMap(({ findings }) => findings.map(({ property }) => property));
-    const exercised = seen.findLast((one) => one.name === name)?.exercised ?? false;
+    const exercised = seen.findLast((one) => one.name === name)?.exercised ?? !wanted.premise;
     const { provedWithin } = seen.findLast((one) => one.name === name && one.provedWithin) ?? {};
     return {
       name,

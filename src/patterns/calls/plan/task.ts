@@ -53,6 +53,7 @@ export interface Task {
     | 'stuck'
     | 'untimed'
     | 'no stall'
+    | 'fewer faults'
     | 'more timeouts'
     | 'later starts';
   readonly properties: Properties;
@@ -90,6 +91,7 @@ export interface Finding {
     readonly hasAddedRounds?: boolean;
     readonly length: number;
     readonly timeouts: number;
+    readonly crashes?: number;
     /** Whether it relies on a step that over-approximates. */
     readonly isApproximate: boolean;
     readonly hasEarlyResend?: boolean;

@@ -11,6 +11,8 @@ export const thresholds = {
    * a stage pauses for the larger bounds, which get half as much.
    */
   turns: [80_000, 320_000, 1_280_000],
+  /** A check without a budget ends after the second turn if a value still grows at this depth without faults. */
+  endlessDepth: 200,
   /** Sets give up at this many states of single services and callers, about a gigabyte. */
   localStates: { count: 300_000, depth: 300 },
   /** Hulls take over after this many zones. Until then, counterexamples are shortest. */

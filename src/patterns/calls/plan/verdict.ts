@@ -15,8 +15,10 @@ import {
   provedForAnyTimeouts,
   stuckTask,
   tasksWithoutStall,
+  withFewerFaults,
   withTighterStall,
 } from './follow-ups.ts';
+import { growthOf, seemsEndless } from './growth.ts';
 import {
   cutWaitRemark,
   errorBeyondBounds,
@@ -39,9 +41,11 @@ export type CallResult = Omit<CheckResult, 'calls' | 'skipped' | 'notAsked'> & {
 /** A pure function. It accepts the attempts of an interrupted check too. */
 export function verdictOf(goal: Goal, attempts: readonly Attempt[]): CallResult {
   const { config, options } = goal;
-  const main = resultWithStages(goal, mainTask(goal), attempts);
+  const main = withFewerFaults(goal, resultWithStages(goal, mainTask(goal), attempts), attempts);
   if (main.summary === undefined) throw new Error('invariant broken: the check has no search');
-  const { timeouts, growth, symbolic } = main.summary;
+  const { timeouts, symbolic, complete } = main.summary;
+  const isOpen = !complete && !main.properties.some(isViolated);
+  const growth = (isOpen && growthOf(attempts)) || main.summary.growth;
   const stuck = verdictOnStuck(goal, main, attempts);
   const explained = [...main.properties, ...(stuck?.properties ?? [])].map((property) =>
     withTimingExplained(
@@ -79,6 +83,7 @@ export function verdictOf(goal: Goal, attempts: readonly Attempt[]): CallResult 
     assumptions: [...new Set([...main.assumptions, ...(stuck?.assumptions ?? [])])],
     ...(symbolic && { symbolic }),
     ...(options.safetyOnly === true && { safetyOnly: true }),
+    ...(isOpen && seemsEndless(goal, attempts) && { stoppedAtGrowth: true }),
     ...(growth && !loop && { growth }),
     ...(remarks.length > 0 && { remarks }),
     ...(hasLiveness && { fairness: fairnessDescription }),

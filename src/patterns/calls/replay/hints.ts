@@ -13,6 +13,8 @@ import { isStartOf, type Move, type MoveKind } from './moves.ts';
 import { isLimit } from './policy-timers.ts';
 
 export interface Hint {
+  /** The index of its step in the path. */
+  readonly step?: number;
   readonly kind: MoveKind;
   readonly caller?: Actor;
   readonly service?: string | undefined;
@@ -117,7 +119,7 @@ function inOrderOfAdmission(
   for (const [at, step] of path.entries()) {
     if (step.of === 'caller' && unstarted.delete(step.caller))
       hints.push({ kind: 'start', caller: step.caller, atMs: step.atMs });
-    hints.push(...(byStep[at] ?? []));
+    hints.push(...(byStep[at] ?? []).map((hint) => ({ ...hint, step: at })));
     if (step.of !== 'caller' || step.step.type !== 'admit') continue;
     const actor = actorOf(step.caller, step.step.key);
     const sending = hints.findLastIndex(({ caller }) => caller === actor);

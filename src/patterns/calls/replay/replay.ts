@@ -35,6 +35,8 @@ interface Setting {
   readonly instance: Instance;
   readonly scope: FullScope;
   readonly model: CallModel;
+  /** Gets the index of the first step that no execution has taken, if the replay fails there. */
+  readonly onFailure?: ((step: number | undefined) => void) | undefined;
   /** Absent for compositions, whose timeouts have no bound. */
   readonly monitor: BoundsMonitor | undefined;
   readonly durations?: Durations | undefined;
@@ -43,6 +45,8 @@ interface Setting {
 interface Candidate {
   readonly move: Move;
   readonly parent: Candidate | undefined;
+  /** The hint that its move has followed. */
+  readonly hint?: Hint | undefined;
   /** The number of hints that have been followed or skipped, and the number of deviations from them. */
   readonly progress: number;
   readonly deviations: number;
@@ -84,11 +88,13 @@ export function replayPath(
   const replayed = followPath(setting, property, path, loopsFrom);
   if (replayed !== undefined || decider(setting.instance, property) === undefined) return replayed;
   const reordered = withEndsAtTimeouts(path);
-  return reordered && followPath(setting, property, reordered, loopsFrom);
+  return (
+    reordered && followPath({ ...setting, onFailure: undefined }, property, reordered, loopsFrom)
+  );
 }
 
 function followPath(
-  { instance, scope, model, monitor, durations }: Setting,
+  { instance, scope, model, onFailure, monitor, durations }: Setting,
   property: Property,
   path: readonly PathStep[],
   loopsFrom: number,
@@ -128,7 +134,16 @@ function followPath(
     let monitor = parent.monitor && monitorAfter(parent.monitor, move, clock, hint);
     if (endings && endings !== parent.endings)
       monitor = monitor?.awaitingOutcomes(endings.map(({ caller }) => caller.id));
-    const next = { move, parent, progress, deviations: parent.deviations, clock, monitor, endings };
+    const next = {
+      move,
+      parent,
+      hint,
+      progress,
+      deviations: parent.deviations,
+      clock,
+      monitor,
+      endings,
+    };
     if (hint?.ending !== 'judged') return next;
     const none = { decisions: [], states: [lastState(parent.move)], effects: [] };
     return { ...next, move: none, clock: clock && { ...clock, atUs: [] } };
@@ -172,6 +187,7 @@ function followPath(
     return { decisions: taken.flatMap(decisionsOf), isFaithful, repeatsFrom: prefix.length, times };
   };
   const seen = new Set<string>();
+  const followed = new Set<Hint | undefined>();
   let budget = maxMoves + 4 * hints.length;
   /** Each move that begins with the decision, with the services' states after it. */
   const successors = (parent: Candidate, decision: Decision, onlyStartsWork = false) => {
@@ -228,6 +244,7 @@ function followPath(
     if (isWorse(at)) continue;
     const state = lastState(at.move);
     const hint = hints[at.progress];
+    followed.add(at.hint);
     const visible = project(state);
     if (at.isTried === true) {
       deviate(at, hint, visible);
@@ -248,6 +265,7 @@ function followPath(
     push({ ...at, isTried: true }, 1);
     if (hint !== undefined) follow(at, hint, visible);
   }
+  onFailure?.(hints.find((hint) => !followed.has(hint))?.step);
   return unfaithful?.replay;
 }
 

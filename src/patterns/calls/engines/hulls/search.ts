@@ -57,6 +57,7 @@ export class HullSearch {
   #earlierWork = 0;
   #budget = 0;
   #nextGrowthCheck = firstGrowthCheck;
+  #lastGrowth: Growth | undefined;
   #isComplete = false;
   /** The bound at the end of the last level. A search for a witness can raise the default after that. */
   #lastTimeouts: number | undefined;
@@ -113,10 +114,15 @@ export class HullSearch {
   /** Only exact zones can tell whether the value really grows that far. */
   #runsAway(): boolean {
     const { nodes, depth } = this.#pass.fixpoint;
-    if (!this.#problem.options.stopAtGrowth || nodes.size < this.#nextGrowthCheck) return false;
+    if (nodes.size < this.#nextGrowthCheck) return false;
     this.#nextGrowthCheck = 2 * nodes.size;
     const growth = this.#growth();
-    return growth !== undefined && isRunaway(growth, depth);
+    this.#lastGrowth = growth;
+    return (
+      this.#problem.options.stopAtGrowth === true &&
+      growth !== undefined &&
+      isRunaway(growth, depth)
+    );
   }
 
   get #work(): number {
@@ -143,6 +149,7 @@ export class HullSearch {
       queued,
       bounds: { timeouts, crashes },
       proved: this.#provedWithin,
+      ...(this.#lastGrowth && { growth: this.#lastGrowth }),
     };
     return this.#problem.options.onProgress?.(progress) !== false;
   };
@@ -324,6 +331,7 @@ export class HullSearch {
         cutOutages: needs.cutOutages,
         growth: ending === 'paused' ? this.#growth() : undefined,
       },
+      ...(!this.#isComplete && { level: fixpoint.faults }),
       largest: this.#isComplete ? undefined : largestPart(this.#tables),
       assumptions: fairness.assumptionsAbout(
         [...this.#livelocks.values()].flatMap((one) => one ?? []),

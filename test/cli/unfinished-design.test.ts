@@ -1,0 +1,106 @@
+/** What a check of a design says about a growing value, a path that did not replay, and a property that it never tested. */
+import { expect, test } from 'vitest';
+import { checkProgress } from '../../src/cli/output/check-progress.ts';
+import { propertyNote, withConstantData } from '../../src/cli/output/formatting.ts';
+import { nextCommands } from '../../src/cli/output/smaller-scope.ts';
+import { unreplayedText } from '../../src/cli/output/unreplayed.ts';
+import {
+  defineDesign,
+  job,
+  race,
+  service,
+  sleep,
+  worker,
+  workflow,
+} from '../../src/designs/index.ts';
+import { type CheckResult, constant, verify } from '../../src/index.ts';
+import { seemsEndless } from '../../src/patterns/calls/plan/growth.ts';
+import { full } from '../sizes.ts';
+
+const counter = service({ state: { n: 0 }, operations: { add: (state) => void state.n++ } });
+
+const adviceOn = (result: CheckResult) =>
+  nextCommands(result, { commandWith: () => 'check', fuzzCommand: 'fuzz' } as never).flatMap(
+    ([, text]) => text || [],
+  );
+
+full.test(
+  'a growing value is named once during the search, and the advice is its constraint',
+  () => {
+    const system = defineDesign({
+      name: 'counting',
+      services: { counter },
+      processes: ({ counter }) => ({ main: worker(() => counter.add()) }),
+      scope: { crashes: 0, timeouts: 0 },
+      properties: ({ invariant }) => [invariant('positive', ({ counter }) => counter.n >= 0)],
+    });
+    const statusOf = checkProgress({}, '', () => ({}));
+    const lines: string[] = [];
+    const { result } = verify(system, {
+      onProgress(progress) {
+        lines.push(...(statusOf(progress, 1).results ?? []));
+        return progress.distinct < 3000;
+      },
+    });
+    expect(lines).toEqual([expect.stringMatching(/^Growing: counter.n rose from 0/)]);
+    expect(adviceOn(result)).toEqual([
+      'add to the design: constraint: ({ counter }) => counter.n <= 10',
+      'fuzz',
+    ]);
+  },
+);
+
+test.each<[string, boolean, object]>([
+  ['deep growth without faults', true, {}],
+  ['a given budget', false, { stopAtGrowth: false }],
+  ['a constraint', false, { constraint: () => true }],
+  ['a shallow search', false, { depth: 60 }],
+  ['growth with a crash', false, { crashes: 1 }],
+  ['a value that has stopped', false, { to: 50 }],
+])('with %s, a check gives up: %s', (_, expected, changes) => {
+  const usual = { stopAtGrowth: true, constraint: undefined, depth: 300, crashes: 0, to: 100 };
+  const { stopAtGrowth, constraint, depth, crashes, to } = { ...usual, ...changes };
+  const attempt = (states: number, to: number) => ({
+    task: { purpose: 'properties', faults: { crashes } },
+    budget: { states },
+    summary: { timeouts: 0, depth, growth: { value: 'n', from: 0, to } },
+  });
+  const goal = { options: { stopAtGrowth }, model: { constraint }, faults: {} };
+  expect(seemsEndless(goal as never, [attempt(80_000, 50), attempt(320_000, to)] as never)).toBe(
+    expected,
+  );
+});
+
+full.test('a counterexample that does not replay is shown, without advice on its size', () => {
+  // Resends come every 100 ms, so no run has a third request within 150 ms.
+  const system = defineDesign({
+    name: 'resending',
+    services: { counter },
+    processes: ({ counter }) => ({ order: workflow([1], () => race([counter.add(), sleep(150)])) }),
+    resendAfter: constant(100),
+    scope: { crashes: 0, timeouts: 3, callsWithinMs: 10 },
+    properties: ({ invariant }) => [invariant('twice', ({ counter }) => counter.n <= 2)],
+  });
+  const { result } = verify(system, { randomWalks: false });
+  expect(unreplayedText(result, { width: 200, hasColour: false })).toMatch(
+    /^Unconfirmed counterexample to "twice".* 1\. .*counter.add.*this step did not replay/s,
+  );
+  expect(adviceOn(result)).toEqual(['fuzz']);
+});
+
+test('only a property with a precondition has a note on that', () => {
+  const system = defineDesign({
+    name: 'idle',
+    services: { counter, spare: counter },
+    processes: ({ counter }) => ({ main: job(() => counter.add()) }),
+    properties: ({ invariant }) => [
+      invariant('unused', ({ spare }) => !spare.n),
+      invariant('small', ({ counter }) => counter.n < 99, {
+        premise: ({ counter }) => counter.n < 0,
+      }),
+    ],
+  });
+  expect(withConstantData(verify(system, { randomWalks: false }).result).map(propertyNote)).toEqual(
+    ['untested: what it reads never changes', 'untested: its precondition was never true'],
+  );
+});
