@@ -119,7 +119,7 @@ function describeUnknownReason(result: CheckResult): string {
   if (hasReason('unconfirmed'))
     return 'a simulated run suggests a violation but is too long to confirm it';
   if (hasReason('approximation'))
-    return 'a goal stays possible only if a policy or a full queue rejects a call, which the call level allows at any time; use --timing asynchronous';
+    return 'a goal stays possible only if a policy or a bounded queue admits or rejects a call, which the call level allows at any time; use --timing asynchronous';
   if (hasReason('late timers'))
     return 'a timer fires only when no message or choice is pending, and here one can always be pending; use --timing asynchronous or timed';
   if (result.calls !== undefined && boundedNames.join() === 'stuck')
@@ -168,7 +168,7 @@ export function propertyNote({
 }: PropertyVerdict & { readonly reason?: string; readonly anyTimeouts?: true }): string {
   if (reason === 'not replayed') return 'a counterexample of calls did not replay with messages';
   if (reason === 'unconfirmed') return 'a simulated run suggests a violation';
-  if (reason === 'approximation') return 'depends on a rejection that may be impossible';
+  if (reason === 'approximation') return 'depends on the state of a policy or queue';
   if (reason === 'bounds') return 'depends on states beyond the bounds';
   if (reason === 'late timers') return 'depends on a timer that may never fire';
   if (reason === 'constant data') return 'untested: what it reads never changes';

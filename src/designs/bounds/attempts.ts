@@ -42,6 +42,8 @@ interface Attempt {
 type Envelope = { readonly from: string; readonly to: string; readonly message: Message };
 
 export class Attempts {
+  /** The calls that got a permit from the last timeout, if that was free. A write to the disk can delay their requests. */
+  handedOver: readonly string[] = [];
   timeouts = 0;
   /** The timeouts among them that a long wait or the least time of a service has caused. */
   slowTimeouts = 0;
@@ -162,7 +164,12 @@ export class Attempts {
       const attempt = this.#open.get(idOf(decision));
       if (attempt && this.#requests.isHandler(attempt.callee)) attempt.isLost = true;
     }
-    if (decision.type === 'fire' && isLimit(decision.process)) this.#expire(decision.process, step);
+    if (decision.type === 'fire' && isLimit(decision.process)) {
+      this.#expire(decision.process, step);
+      const queuedIn = (state: State) => this.#requests.queuedAt(state, decision.process);
+      const left = queuedIn(step.before).filter((key) => !queuedIn(step.after).includes(key));
+      this.handedOver = this.timeouts === before ? left : [];
+    }
     if (decision.type === 'fire' && hasMark(effects, 'asked-again')) this.#resend(step);
     else this.send(effects, atUs, this.timeouts === before ? step : undefined);
     for (const [id, { isAwaited, phase, arrivals, orphanedAtUs }] of this.#open)
@@ -192,7 +199,11 @@ export class Attempts {
     attempt.isAwaited = false;
     if (freeStep === undefined || !isUnderWay || attempt.isLeftWaiting) return;
     const { decision } = freeStep;
-    const hasTimedOut = decision.type === 'fire' && isLimit(decision.process);
+    const { call } = attempt;
+    const isHandedOver =
+      this.handedOver.includes(call.key) &&
+      sentIn(freeStep.effects).some(({ message }) => message === call);
+    const hasTimedOut = isHandedOver || (decision.type === 'fire' && isLimit(decision.process));
     if (!hasTimedOut && !this.#requests.hasEndlessCaller(attempt.call)) return;
     attempt.arrivals--;
     attempt.abandonedIn = freeStep;
@@ -250,7 +261,7 @@ export class Attempts {
         ? (sent.message as Call).key
         : [];
     });
-    if (key === undefined) return;
+    if (key === undefined || this.#requests.queuedAt(before, process).includes(key)) return;
     const attempts = [...this.#open.values()].filter(
       ({ isAwaited, caller, call }) => isAwaited && caller === nodeOf(process) && call.key === key,
     );

@@ -74,6 +74,13 @@ export function requestsOf(instance: Instance, parts: Parts) {
       return using.some(({ key }) => key === call.key);
     },
 
+    /** The keys of the calls in the queues of this node's bulkheads and rate limits. */
+    queuedAt: (state: State, process: string): readonly string[] =>
+      nodeAt(state, instance.placeOf(process).node)
+        .running.filter(({ address }) => /(bulkhead|rate-limit)\d*$/.test(address))
+        .flatMap((one) => (one.state.snapshot.context as Partial<BulkheadContext>).waiting ?? [])
+        .map(({ key }) => key),
+
     isReadOnly(call: Call): boolean {
       const { service, operation } = targetOf(call);
       return service?.readOnly.includes(operation) === true;

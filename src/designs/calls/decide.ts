@@ -1,4 +1,4 @@
-/** The searches within the bounds: without the state of breakers and rate limits, and with it if that leaves a verdict open. */
+/** The searches within the bounds: without the state of policies, and with it if that leaves a verdict open. */
 import type { ValidatedOptions } from '../../checker/check-contract.ts';
 import type { Remark } from '../../checker/remarks.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
@@ -26,7 +26,7 @@ export function decide(system: AnySystem, design: Design, options: ValidatedOpti
     ? searched(plain, runSearches(goal, [], nextSearchBeforeState))
     : undefined;
   const second =
-    first && needsPolicyState(first.result, first.attempts)
+    first && needsPolicyState(goal, first.result, first.attempts)
       ? searched(prepareCheck(system, design, options, true))
       : undefined;
   const result = first && second && refinedResult(goal, first.result, second.result);

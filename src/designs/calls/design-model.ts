@@ -7,6 +7,7 @@ import {
   pureBound,
   withPropertyContext,
 } from '../../model/system/predicate-errors.ts';
+import { Limits } from '../../patterns/calls/limits.ts';
 import type {
   Call,
   CallerModel,
@@ -76,6 +77,7 @@ export function designModel(
   return {
     services,
     cachedResponses: targets.cachedResponses,
+    limits: new Limits(),
     callers: [
       ...programs.map((program) =>
         callerModel(

@@ -156,8 +156,8 @@ export function fuzzWithin(durations: Durations, fuzz: FuzzSpace = {}): FuzzSpac
 }
 
 const timedFairness =
-  'strong for calls (one that can succeed again and again eventually does); time passes, and a pause ends; ' +
-  'no policy blocks a call forever; none for faults and late requests';
+  'strong for calls that their policies admit (one that can succeed again and again eventually does); time passes, and a pause ends; ' +
+  'none for faults and late requests';
 
 const servicesStayUp = 'services stay up: only a job, worker, handler or orchestrator can crash';
 

@@ -68,7 +68,7 @@ export function prepareCheck(
   /** A model, and what its searches record. */
   function observedModel(startsLater = hasLaterStarts) {
     const graph = new CallGraph();
-    const policies = hasPolicyState ? policyState({ durations, failover }) : undefined;
+    const policies = hasPolicyState ? policyState({ durations, failover, crashes }) : undefined;
     const coverage = new Coverage(
       design,
       parameters,

@@ -1,14 +1,15 @@
 /**
  * The responses that a cached fallback may hold. Calls share a cache, so it may return any response
  * that an equal call gets anywhere in the search. Those are known only afterwards, so a search
- * counts only if it has added none.
+ * counts only if it has added none. The same goes for the limits that it finds reachable; see limits.ts.
  */
 import type { CallModel } from './model.ts';
 import { Unsupported } from './semantics/routes.ts';
 
 export const maxOutdatedSearches = 10;
 
-export const cacheSize = (model: CallModel): number => model.cachedResponses?.() ?? 0;
+export const cacheSize = (model: CallModel): number =>
+  (model.cachedResponses?.() ?? 0) + (model.limits?.revisions ?? 0);
 
 /** Throws if so many searches in a row have added responses that the caches seem unbounded. */
 export function validateCacheGrowth(outdatedSearches: number): void {

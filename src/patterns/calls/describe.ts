@@ -90,7 +90,9 @@ function describeCallerStep({ from: { position, delay, open }, step }: CallerEdg
     case 'timeout':
       return `${call} times out${step.whileBlocked === true ? ' while it waits' : ''}${describeContinuation(step)}`;
     case 'admit':
-      return `${call} ${step.isRefused ? 'is stopped by' : 'passes'} the ${step.gate.policy.kind.replace('-', ' ')}`;
+      return `${call} ${step.isRefused ? 'is stopped by' : step.isQueued ? 'waits in' : 'passes'} the ${step.gate.policy.kind.replace('-', ' ')}`;
+    case 'queue':
+      return `${call} waits in the bulkhead`;
     case 'reject':
       if (step.gate) return `${call} ${result}${describeContinuation(step)}`;
       return `a policy rejects ${call} with ${step.result.error}${describeContinuation(step)}`;

@@ -7,6 +7,7 @@ import { boundsOf } from '../../model/system/ticks.ts';
 import type { View } from '../../model/system/view.ts';
 import type { Policy } from '../resilience/policy.ts';
 import type { ServiceEffects } from '../services/options.ts';
+import type { Limits } from './limits.ts';
 
 export interface Call {
   /** Identifies the call among the open calls and sleeps of its program. */
@@ -60,12 +61,14 @@ export interface Call {
   readonly countsAsEffect?: boolean;
 }
 
-/** A breaker or rate limit whose state `service` keeps under this name; see policy-state.ts. */
+/** A policy whose state `service` keeps under this name; see policy-state.ts. */
 export interface Gate {
   readonly name: string;
   readonly layer: number;
   readonly policy: Policy;
   readonly service: ServiceModel;
+  /** Whether that state has determined all that the policy did in the searches so far. */
+  isExact(): boolean;
 }
 
 /** How a call uses a connection of its caller; see semantics/handovers.ts. */
@@ -127,6 +130,8 @@ export interface Failure {
   readonly error: string;
   /** Whether the error depends on a state that the call level omits, such as the length of a queue. */
   readonly isApproximate: boolean;
+  /** Set if the error needs more requests than this at the service. */
+  readonly capacity?: number;
 }
 
 /** A point at which a program waits or has finished. Positions with equal keys behave alike. */
@@ -202,6 +207,7 @@ export interface CallModel<V = unknown> {
   readonly constraint?: ((view: V) => boolean) | undefined;
   /** The number of responses that the caches of fallbacks are known to hold. */
   cachedResponses?(): number;
+  readonly limits?: Limits;
   view(visible: Visible): V;
   /**
    * For fields of a view: the indices of the services, and after them of the callers, on which alone they depend. Only a

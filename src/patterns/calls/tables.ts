@@ -5,11 +5,18 @@
 
 import { Interner } from '../../checker/rows/interner.ts';
 import type { Result } from '../../model/data/call-data.ts';
-import type { Call, CallerModel, CallFaults, CallModel, ServiceModel } from './model.ts';
+import {
+  actorOf,
+  type Call,
+  type CallerModel,
+  type CallFaults,
+  type CallModel,
+  type ServiceModel,
+} from './model.ts';
 import { Needs } from './needs.ts';
 import type { PolicyEvent } from './policy-state.ts';
 import type { ReducedCaller } from './reduction.ts';
-import { policyCall, policyEventsOf } from './semantics/admissions.ts';
+import { policyCall, policyEventsOf, withLostPermits } from './semantics/admissions.ts';
 import type { Arrival } from './semantics/arrivals.ts';
 import { type CallerState, callerKey, requestKey } from './semantics/caller-state.ts';
 import { callerRules } from './semantics/caller-steps.ts';
@@ -50,7 +57,7 @@ export interface CallerEdge {
   readonly crashes: number;
   /** The request that must be unable to execute. */
   readonly blocked: Request | undefined;
-  /** What the step tells the state of the policies. It has exactly one execution. */
+  /** What the step tells the state of the policies. It has one execution, or none if that state excludes the step. */
   readonly notice: Request | undefined;
 }
 
@@ -89,14 +96,21 @@ export function largestPart({ services, callers }: Tables) {
   ].reduce((largest, part) => (part.states > largest.states ? part : largest));
 }
 
-/** With `isExact`, the steps that over-approximate the real system are left out. */
+/** With `isExact`, the steps that over-approximate the real system are left out. Without `isBoundFixed`, the default bound on timeouts may apply. */
 export function createTables(
   model: CallModel,
   faults: CallFaults,
-  { hasLosses, isExact }: { readonly hasLosses: boolean; readonly isExact: boolean },
+  {
+    hasLosses,
+    isExact,
+    isBoundFixed,
+  }: { readonly hasLosses: boolean; readonly isExact: boolean; readonly isBoundFixed?: boolean },
 ) {
   const fairness = new CallFairness();
   const needs = new Needs(faults.durations !== undefined && model.constraint !== undefined);
+  const { limits } = model;
+  const reviseLimits = () =>
+    limits?.revise(faults, Math.max(faults.timeouts, isBoundFixed ? 0 : needs.timeouts));
   const shared = model.services.map(serviceTable);
   const tableOf = (call: Call) =>
     shared.find(({ service }) => service.id === call.service.id) as ServiceTable;
@@ -121,7 +135,11 @@ export function createTables(
     let hasWaited = false;
     const executionsIn = (before: number) => {
       const executions = sharedIn(before);
-      if (executions.length === 0 && !hasWaited) needs.noteBlocked(written);
+      if (executions.length === 0 && !hasWaited) {
+        needs.noteBlocked(written);
+        limits?.noteBlocked(written);
+        reviseLimits();
+      }
       hasWaited ||= executions.length === 0;
       return executions;
     };
@@ -157,20 +175,31 @@ export function createTables(
       steps: readonly CallerStep[],
       hasEffect = false,
     ): readonly CallerEdge[] => {
-      return steps
+      const possible = limits?.possible(caller, from, steps) ?? steps;
+      needs.mayWaitForever ||= possible.some(
+        (step) =>
+          (step.type === 'queue' || step.isQueued) && actorOf(caller, step.key).kind !== 'worker',
+      );
+      const found = (
+        policies ? possible.flatMap((step) => withLostPermits(caller, from, step)) : possible
+      )
         .filter(({ isApproximate }) => !(isExact && isApproximate))
-        .map((step) => ({
-          of: 'caller',
-          kind: fairness.ofStep(caller, from, step, hasEffect),
-          caller,
-          from,
-          step,
-          target: idOf(step.next),
-          timeouts: step.cost === 'timeouts' ? 1 : 0,
-          crashes: step.cost === 'crashes' ? 1 : 0,
-          blocked: step.whileBlocked === true ? waitOf(step.awaited ?? step.call) : undefined,
-          notice: policies && noticeOf(policyEventsOf(caller, from, step)),
-        }));
+        .map(
+          (step): CallerEdge => ({
+            of: 'caller',
+            kind: fairness.ofStep(caller, from, step, hasEffect),
+            caller,
+            from,
+            step,
+            target: idOf(step.next),
+            timeouts: step.cost === 'timeouts' ? 1 : 0,
+            crashes: step.cost === 'crashes' ? 1 : 0,
+            blocked: step.whileBlocked === true ? waitOf(step.awaited ?? step.call) : undefined,
+            notice: policies && noticeOf(policyEventsOf(caller, from, step)),
+          }),
+        );
+      reviseLimits();
+      return found;
     };
     const moves = byIndex((id): CallerMoves => {
       const state = states.all[id] as CallerState;

@@ -34,7 +34,7 @@ import type { CallerModel } from '../../../src/patterns/calls/model.ts';
 import type { CallerState } from '../../../src/patterns/calls/semantics/caller-state.ts';
 import { callerRules } from '../../../src/patterns/calls/semantics/caller-steps.ts';
 import type { CallerStep } from '../../../src/patterns/calls/semantics/step.ts';
-import { bulkhead, fallback, hedge, retry, timeout } from '../../../src/patterns/index.ts';
+import { fallback, hedge, rateLimit, retry, timeout } from '../../../src/patterns/index.ts';
 import { blocksOf } from '../../examples/pages.ts';
 import { full } from '../../sizes.ts';
 
@@ -305,14 +305,18 @@ describe('the attempts of a call', () => {
   });
 });
 
-describe('a bulkhead may reject any call', () => {
+describe('a policy that can have no state may reject any call', () => {
+  const stateless = [
+    rateLimit({ every: constant(1), tokens: 9 }),
+    hedge({ after: constant(50), calls: () => false }),
+  ];
   const guarded = (inner: (typeof limit)[]) => (append: Append) => {
-    const call = withPolicies(append, [bulkhead({ limit: 1 }), ...inner]);
+    const call = withPolicies(append, [...stateless, ...inner]);
     return workflow([0], () => call('a'));
   };
   const neverFails = (_: string, status: string) => status !== 'failed';
 
-  full.test('so a counterexample that the real bulkhead prevents is unknown', () => {
+  full.test('so a counterexample that the real policy prevents is unknown', () => {
     const result = checked(design(guarded([]) as never, neverFails));
     const { verdict, properties } = result;
     expect(verdict).toBe('unknown');
@@ -326,7 +330,7 @@ describe('a bulkhead may reject any call', () => {
       name: 'lost',
       services: { log: journal() },
       processes({ log }) {
-        const append = withPolicies(log.append, [bulkhead({ limit: 1 })]);
+        const append = withPolicies(log.append, stateless);
         return {
           main: workflow([0], function* () {
             yield* tolerating(append('a'));
@@ -352,7 +356,7 @@ describe('a bulkhead may reject any call', () => {
     const retried = [retry({ attempts: 3 }), limit];
     const foundWithin = (process: (append: Append) => unknown) =>
       checked(design(process as never, neverFails)).properties[0]?.foundWithin;
-    expect(foundWithin(guarded(retried))).toEqual({ timeouts: 3, crashes: 1 });
+    expect(foundWithin(guarded(retried))).toEqual({ timeouts: 6, crashes: 1 });
     const unguarded = (append: Append) => {
       const call = withPolicies(append, retried);
       return workflow([0], () => call('a'));

@@ -126,7 +126,7 @@ describe.each(['job', 'workflow'])('a %s that abandons a call in a bulkhead', (k
       properties: ({ invariant }) => [invariant('admitted', ({ api }) => api.used < 10)],
     });
 
-  // The call level lets a bulkhead reject any call, so it cannot prove the property.
+  // The call level lets the permit of a cancelled call return at any time, so it cannot prove the property.
   test.each([
     [1, 'violated', 'violated'],
     [1000, 'holds', 'unknown'],

@@ -1,4 +1,4 @@
-/** Random small designs whose calls meet at a breaker or rate limit. Each process returns the results of its calls. */
+/** Random small designs whose calls meet at a policy with state. Each process returns the results of its calls. */
 import {
   all,
   defineDesign,
@@ -17,6 +17,7 @@ import {
   type BreakerOptions,
   bulkhead,
   circuitBreaker,
+  failover,
   fallback,
   rateLimit,
   retry,
@@ -100,6 +101,38 @@ function generatedStack(pick: Pick, spare: unknown) {
   ];
 }
 
+/** Seeds from here on have a bulkhead, a queue, a budget or a failover. */
+export const firstOtherSeed = 1001;
+
+/** A check with durations takes no queue and no `totalTime`. */
+export const allowsDurations = (seed: number): boolean => seed < firstOtherSeed || seed % 3 !== 1;
+
+function otherStack(pick: Pick, isTimed: boolean) {
+  const again = { attempts: 3, backoff: { kind: 'constant', ms: 5 } } as const;
+  const timed = () =>
+    pick(
+      bulkhead({ limit: 1 }),
+      retry({ ...again, budget: { kind: 'tokens', capacity: 1, callsPerRetry: pick(1, 2) } }),
+      retry({ ...again, budget: { kind: 'share', ratio: 0, floor: 1 } }),
+      failover({
+        targets: ['api.call', 'api.spare'],
+        choose: pick('priority', 'round-robin', 'sticky'),
+        attempts: pick(1, 2),
+        window: { kind: 'consecutive', failures: pick(1, 2) },
+        eject: constant(25),
+      }),
+    );
+  const queue = { queue: 1, ...pick({}, { queueTimeout: constant(10) }) };
+  const untimed = pick(
+    bulkhead({ limit: 1, ...queue }),
+    rateLimit({ every: constant(25), ...queue }),
+    retry({ ...again, totalTime: constant(20) }),
+  );
+  const own = isTimed ? timed() : untimed;
+  const other = pick([], [timeout({ after: constant(15) })], [timed()], [generatedBreaker(pick)]);
+  return pick([own, ...other], [...other, own]);
+}
+
 /** With `forbidden`, the property says that the view with this text is never reached. */
 export function generatedGates(seed: number, forbidden?: string): AnySystem {
   return defineDesign({
@@ -109,7 +142,11 @@ export function generatedGates(seed: number, forbidden?: string): AnySystem {
       const draw = seededRandom(Math.imul(seed, 2_654_435_761));
       draw(2);
       const pick = pickWith(draw);
-      const guarded = withPolicies(api.call, generatedStack(pick, api.spare));
+      const stack =
+        seed < firstOtherSeed
+          ? generatedStack(pick, api.spare)
+          : otherStack(pick, allowsDurations(seed));
+      const guarded = withPolicies(api.call, stack);
       function body(length: number, isPlain = true) {
         const parts = Array.from({ length }, (_, at) => {
           const succeeds = at === 0 ? pick(false, false, true) : pick(false, true, true);

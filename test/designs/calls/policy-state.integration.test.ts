@@ -1,4 +1,4 @@
-/** With the state of breakers and rate limits, the call level still reaches all that the real policies do. */
+/** With the state of policies, the call level still reaches all that the real policies do. */
 import { describe, expect, test } from 'vitest';
 import { designModel } from '../../../src/designs/calls/design-model.ts';
 import type { Design } from '../../../src/designs/design.ts';
@@ -14,6 +14,7 @@ import {
 } from '../../../src/index.ts';
 import { apply, initialState } from '../../../src/model/relation/relation.ts';
 import { viewOf } from '../../../src/model/relation/state-view.ts';
+import { withFullCaches } from '../../../src/patterns/calls/caches.ts';
 import { engines } from '../../../src/patterns/calls/engines/index.ts';
 import type { CallModel, Durations } from '../../../src/patterns/calls/model.ts';
 import {
@@ -23,7 +24,7 @@ import {
 } from '../../../src/patterns/calls/policy-state.ts';
 import { isDeep } from '../../sizes.ts';
 import { textOf } from './generated-designs.ts';
-import { generatedGates } from './generated-gates.ts';
+import { allowsDurations, firstOtherSeed, generatedGates } from './generated-gates.ts';
 import { levelsOf } from './levels.ts';
 import { goalOf } from './single-search.ts';
 import { TimeoutCounter } from './timeout-counter.ts';
@@ -31,7 +32,7 @@ import { TimeoutCounter } from './timeout-counter.ts';
 type Mistake = (state: PolicyState) => void;
 
 function modelOf(system: AnySystem, durations: Durations | undefined, plant?: Mistake) {
-  const state = policyState({ durations, failover: false });
+  const state = policyState({ durations, failover: false, crashes: 1 });
   plant?.(state);
   return designModel(
     designOf(system) as Design,
@@ -85,7 +86,9 @@ function missedWithTimes(seed: number, plant?: Mistake) {
       missed.delete(textOf(view));
       return missed.size > 0;
     });
-    engines.zones.start({ ...goal, model, properties: [collect] }, 'exact')({ states: 1e6 });
+    withFullCaches(model, () =>
+      engines.zones.start({ ...goal, model, properties: [collect] }, 'exact')({ states: 1e6 }),
+    );
     return [...missed];
   });
 }
@@ -111,16 +114,22 @@ const withSlowTimers: Mistake = ({ service }) => {
 
 const seeds = (count: number) => Array.from({ length: count }, (_, index) => index + 1);
 
-const designs = isDeep ? seeds(400) : [11, 12, 13, 15, 24, 292];
+const designs = [
+  ...(isDeep ? seeds(400) : [11, 12, 13, 15, 24, 292]),
+  ...seeds(isDeep ? 200 : 4).map((seed) => firstOtherSeed + seed),
+];
 
 describe('the state of policies excludes nothing', { timeout: 3_600_000 }, () => {
   test.each(designs)('that walks of design %d reach', (seed) => {
     expect(missedWithoutTimes(seed)).toEqual([]);
   });
 
-  test.each(designs)('that runs of design %d reach within the durations', (seed) => {
-    expect(missedWithTimes(seed)).toEqual([]);
-  });
+  test.each(designs.filter(allowsDurations))(
+    'that runs of design %d reach within the durations',
+    (seed) => {
+      expect(missedWithTimes(seed)).toEqual([]);
+    },
+  );
 
   test.each([
     ['nodes share a policy', 14, sharingAcrossNodes],

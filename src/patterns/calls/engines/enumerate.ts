@@ -12,6 +12,7 @@ import { isUserError } from '../../../model/data/errors.ts';
 import type { Property } from '../../../model/system/property.ts';
 import { describeStep } from '../describe.ts';
 import type { Visible } from '../model.ts';
+import { needsOmittedState } from '../omitted-state.ts';
 import { largestPart, type Step, type Tables } from '../tables.ts';
 import {
   isSoundAtLowerPrecision,
@@ -190,7 +191,7 @@ function startWithCurrentBound(
     ...searchOptions<Step>(options, shapeOf, describeStep),
     needsRestart,
     growthAlong: growthOf,
-    forbids: (_, step) => isApproximate(step),
+    forbids: (_, step) => isApproximate(step) || needsOmittedState(problem.model, step),
     fairness,
   });
   const visibleOf = (view: number) => space.visible(timed?.space.partsOf(view)[0] ?? view);

@@ -17,7 +17,11 @@ export function tablesOf({ model, faults, properties, isExact = false }: Problem
     known.tables.services.every(({ service, states }) => serviceTable(service).states === states);
   const tables = isValid
     ? known.tables
-    : createTables(model, { ...faults, timeouts: faults.timeouts ?? 0 }, { hasLosses, isExact });
+    : createTables(
+        model,
+        { ...faults, timeouts: faults.timeouts ?? 0 },
+        { hasLosses, isExact, isBoundFixed: faults.timeouts !== undefined },
+      );
   latest.set(model, { key, tables });
   return tables;
 }

@@ -5,13 +5,13 @@ import { isSafety } from '../../../checker/config.ts';
 import { toRunFile } from '../../../checker/counterexample.ts';
 import type { Witness } from '../../../checker/search/paths.ts';
 import type { Property } from '../../../model/system/property.ts';
-import { cacheSize } from '../caches.ts';
 import { describeStep, describeWaits } from '../describe.ts';
 import type { EngineVerdict } from '../engines/engine.ts';
 import { isApproximate, type PathStep } from '../engines/explicit/space.ts';
 import { quickResendOf, quickRestartOf } from '../engines/zones/quick-restarts.ts';
 import { hasEarlyResend, idleResend, sharesResendTimer } from '../engines/zones/resend-times.ts';
 import { stallOf } from '../engines/zones/stalls.ts';
+import { mayNeedRejection, needsOmittedState } from '../omitted-state.ts';
 import { replayPath } from '../replay/replay.ts';
 import { idleSpansOf } from '../replay/run-times.ts';
 import { type Counterexample, type Finding, type Goal, modelOf, type Task } from './task.ts';
@@ -23,14 +23,18 @@ export function findingOf(given: Goal, task: Task, found: EngineVerdict): Findin
   if (whole === undefined || task.purpose === 'untimed') return { property, cutWait };
   const witness = withoutIdling(whole);
   // A cycle may be fair only through an idle step with a cached response, which the replay would not test.
-  const mayNeedCache = !task.isExact && !isSafety(property.kind) && cacheSize(goal.model) > 0;
+  const mayNeedCache = !isSafety(property.kind) && Boolean(goal.model.cachedResponses?.());
+  const mayBeUnfair = !task.isExact && (mayNeedCache || mayNeedRejection(goal.model, whole));
+  const mayRepeat = ({ path, loopsFrom = path.length }: Witness<PathStep>) =>
+    !path.slice(loopsFrom).some((step) => needsOmittedState(goal.model, step));
+  const isUnconfirmable = mayBeUnfair || !mayRepeat(whole);
   const isEarly = isMistimed(goal, task, witness);
   let failedAt: number | undefined;
   const onFailure = (step: number | undefined): void => {
     failedAt = step;
   };
   const replay = lazy(() =>
-    mayNeedCache ? undefined : replayed(goal, task, property, witness, whole, onFailure),
+    isUnconfirmable ? undefined : replayed(goal, task, property, witness, whole, onFailure),
   );
   return {
     property,
@@ -40,7 +44,7 @@ export function findingOf(given: Goal, task: Task, found: EngineVerdict): Findin
       timeouts: witness.path.filter(isTimeout).length,
       crashes: witness.path.filter(isCrash).length,
       isApproximate:
-        mayNeedCache ||
+        mayBeUnfair ||
         witness.path.some(isApproximate) ||
         (isEarly && witness.path.some(sharesResendTimer)),
       hasEarlyResend: isEarly,
@@ -51,7 +55,9 @@ export function findingOf(given: Goal, task: Task, found: EngineVerdict): Findin
       }),
       replay,
       otherCounterexamples: lazy(() =>
-        others.flatMap((other) => replayed(goal, task, property, other)?.counterexample ?? []),
+        others
+          .filter(mayRepeat)
+          .flatMap((other) => replayed(goal, task, property, other)?.counterexample ?? []),
       ),
     },
   };

@@ -1,8 +1,9 @@
-/** When a check is repeated with the state of breakers and rate limits, and what the two results say together. */
+/** When a check is repeated with the state of its policies, and what the two results say together. */
 import type { CheckedProperty } from '../../../checker/check-contract.ts';
 import { isViolated } from '../engines/engine.ts';
+import { needsCycles } from '../engines/zones/deadlines.ts';
 import { nextSearch } from './next-search.ts';
-import { type Attempt, type Goal, mainTask, type Search } from './task.ts';
+import { type Attempt, type Goal, isOptional, mainTask, type Search } from './task.ts';
 import { resultOf } from './task-result.ts';
 import type { CallResult } from './verdict.ts';
 
@@ -20,16 +21,27 @@ export function nextSearchBeforeState(
 ): Search | undefined {
   const search = nextSearch(goal, attempts);
   if (search === undefined || !goal.properties.every(isRefinable)) return search;
-  const { properties } = resultOf(goal, mainTask(goal), attempts);
-  return !search.task.isExact && properties.some(isSuspect) ? undefined : search;
+  // A short path may have a better witness without state, but a cycle seldom has.
+  if (search.task.isExact && !search.task.properties.some(needsCycles)) return search;
+  return hasSuspect(goal, attempts) ? undefined : search;
+}
+
+function hasSuspect(goal: Goal, attempts: readonly Attempt[]): boolean {
+  const tasks = attempts
+    .slice(-1)
+    .flatMap(({ task }) => (isOptional(task) || task.isExact ? [] : task));
+  return [mainTask(goal), ...tasks].some((task) =>
+    resultOf(goal, task, attempts).properties.some(isSuspect),
+  );
 }
 
 export const needsPolicyState = (
+  goal: Goal,
   { verdict, properties, growth }: CallResult,
   attempts: readonly Attempt[],
 ): boolean =>
   verdict === 'unknown' &&
-  (properties.some(isSuspect) || growth !== undefined) &&
+  (properties.some(isSuspect) || hasSuspect(goal, attempts) || growth !== undefined) &&
   !attempts.some(({ isInterrupted }) => isInterrupted);
 
 /** Undefined if the second result decides no more than the first, which is that of `goal`. */
@@ -53,6 +65,6 @@ export function refinedResult(
     verdict: isRefuted ? 'violated' : open > 0 ? 'unknown' : 'holds',
     properties,
     assumptions: [...new Set([first, second].flatMap(({ assumptions = [] }) => assumptions))],
-    whyNoSets: 'the check needs the state of a breaker or rate limit',
+    whyNoSets: 'the check needs the state of a policy',
   };
 }

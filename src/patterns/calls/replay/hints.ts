@@ -15,7 +15,8 @@ import { isLimit } from './policy-timers.ts';
 export interface Hint {
   /** The index of its step in the path. */
   readonly step?: number;
-  readonly kind: MoveKind;
+  /** `permit` is any response or timer that reaches a bulkhead. */
+  readonly kind: MoveKind | 'permit';
   readonly caller?: Actor;
   readonly service?: string | undefined;
   /** The response that the service sends, or that the caller receives. */
@@ -121,6 +122,8 @@ function inOrderOfAdmission(
       hints.push({ kind: 'start', caller: step.caller, atMs: step.atMs });
     hints.push(...(byStep[at] ?? []).map((hint) => ({ ...hint, step: at })));
     if (step.of !== 'caller' || step.step.type !== 'admit') continue;
+    const { key } = step.step;
+    if (step.from.open.some(({ call, isQueued }) => isQueued && call.key === key)) continue;
     const actor = actorOf(step.caller, step.step.key);
     const sending = hints.findLastIndex(({ caller }) => caller === actor);
     const { kind = '', atMs } = hints[sending] ?? {};
@@ -132,7 +135,8 @@ function inOrderOfAdmission(
 
 function hintsOfStep(step: PathStep, endings: Map<CallerModel, Hint>): readonly Hint[] {
   const { states } = step.after;
-  if (step.of === 'service' && step.service.isOfPolicies) return [{ kind: 'policy timer' }];
+  if (step.of === 'service' && step.service.isOfPolicies)
+    return [{ kind: step.name.startsWith('the bulkhead') ? 'permit' : 'policy timer' }];
   if (step.of === 'service')
     return [{ kind: step.isAlert ? 'alert' : 'service timer', service: step.service.id, states }];
   if (step.of === 'orchestrator') return [{ kind: step.cost === 'crashes' ? 'crash' : 'timer' }];
@@ -189,6 +193,8 @@ function hintAtCaller(edge: CallerEdge): Hint | undefined {
     case 'wake':
     case 'resend':
       return { kind: 'timer', caller, isResend: type === 'resend', isSleep: type === 'wake' };
+    case 'reject':
+      return edge.step.whileBlocked ? { kind: 'timer', caller, isResend: false } : undefined;
     case 'ready':
       return hasTimer ? { kind: 'timer', caller, isResend: false } : undefined;
     case 'cancel':
@@ -224,6 +230,13 @@ export function mayOpen({ caller, service, result, isSleep }: Hint, decision: De
 export function fulfils({ kind, caller, result, isResend, startsWork }: Hint, move: Move): boolean {
   const effects = move.effects.flat();
   if (startsWork) return !effects.some(({ type }) => type === 'send');
+  if (kind === 'permit')
+    return effects.some(
+      (effect) =>
+        effect.type === 'step' &&
+        /bulkhead\d*$/.test(effect.process) &&
+        ['reply', 'failed'].includes(effect.event.type),
+    );
   if (kind === 'request' && fateOf(result) === 'admitted')
     return effects.some(
       (effect) =>

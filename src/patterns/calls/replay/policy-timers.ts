@@ -9,4 +9,4 @@ export const changesPolicy = (process: string, delay: string): boolean =>
   delay === 'refill' ||
   delay === 'open' ||
   (delay === 'probe' && /circuit-breaker\d*$/.test(process)) ||
-  /\/[^/]*(failover\d*-(ejection|forgiveness)|fallback\d*-age)\//.test(process);
+  /\/[^/]*(failover\d*-(ejection|forgiveness)|fallback\d*-age|retry\d*-total)\//.test(process);

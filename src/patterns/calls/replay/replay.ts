@@ -203,8 +203,9 @@ function followPath(
     const openings = moves.openings(lastState(from.move));
     if (hint.startsWork || hint.ending === 'judged') push({ ...from, progress: from.progress + 1 });
     for (const { kind, decision } of openings) {
+      const isPermit = hint.kind === 'permit' && (kind === 'response' || kind === 'timer');
       const isMeant = kind === 'work' ? hint.workMs !== undefined : kind === hint.kind;
-      if (!isMeant || !mayOpen(hint, decision)) continue;
+      if (!isPermit && !(isMeant && mayOpen(hint, decision))) continue;
       for (const { move, states } of successors(from, decision, hint.startsWork)) {
         if (!isEqualData(states, expected) || !fulfils(hint, move)) continue;
         const next = after(from, move, hint);

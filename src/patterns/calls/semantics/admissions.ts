@@ -1,16 +1,21 @@
 /**
- * The steps of a call whose breakers and rate limits have state; see ../policy-state.ts. An attempt asks each of them for
- * admission, outermost first, before it is sent. They learn of its end within the step that ends it.
+ * The steps of a call whose policies have state; see ../policy-state.ts. An attempt asks each of them for
+ * admission, outermost first, before it is sent. They learn of its end within the step that ends it, and exclude that step if
+ * they would have done something else with the result.
  */
 
 import type { Result } from '../../../model/data/call-data.ts';
+import type { BulkheadOptions } from '../../resilience/bulkhead.ts';
+import type { Admission, CallEvent } from '../gates/gate.ts';
 import type { Call, CallerModel, Gate, ServiceModel } from '../model.ts';
-import type { Admission, PolicyEvent } from '../policy-state.ts';
-import { gateOf, withOpen } from './attempts.ts';
+import type { PolicyEvent } from '../policy-state.ts';
+import { gateOf, gatesAbove, isSent, withAttempt, withOpen } from './attempts.ts';
 import type { CallerContext } from './caller-context.ts';
-import type { CallerState, OpenCall } from './caller-state.ts';
+import { type CallerState, isLoss, type OpenCall } from './caller-state.ts';
 import { conclude } from './conclusions.ts';
 import { passUp, rejectionsOf } from './policies.ts';
+import { timeoutsInQueue } from './policy-steps.ts';
+import { callAt, routeWith, targetOf } from './routes.ts';
 import { advances, type CallerStep } from './step.ts';
 
 /** After so many rejections without a wait, the next takes time like a call. So no loop of them can stop the time. */
@@ -22,13 +27,74 @@ export function admissions({ caller }: CallerContext, state: CallerState, open: 
   if (gate === undefined || open.isRefused || open.idle !== undefined) return [];
   const steps = (result: Result): readonly CallerStep[] => {
     const { output } = result as { readonly output: Admission };
-    const isRefused = output !== 'admitted';
-    const passed = open.passed + Number(!isRefused);
-    const next = withOpen(state, { ...open, isRefused, passed });
     const isApproximate = output === 'perhaps refused';
-    return [{ type: 'admit', call, key: call.key, gate, isRefused, isApproximate, next }];
+    const [isRefused, isQueued] = [isApproximate || output === 'refused', output === 'queued'];
+    const routed =
+      typeof output === 'string'
+        ? open
+        : withAttempt(open, { route: routeWith(open.route, gate.layer, [output.target]) });
+    const passed = open.passed + Number(!isRefused && !isQueued);
+    const next = withOpen(state, { ...routed, isRefused, isQueued, passed, retried: undefined });
+    return [
+      {
+        type: 'admit',
+        call: routed.call,
+        key: call.key,
+        gate,
+        isRefused,
+        isQueued,
+        isApproximate,
+        next,
+      },
+    ];
   };
-  return [{ call: policyCall(gate.service, [{ type: 'call', ...at(gate, caller, call) }]), steps }];
+  return [{ call: requestAt(gate, caller, open), steps }];
+}
+
+function requestAt(gate: Gate, caller: CallerModel, open: OpenCall): Call {
+  const type = open.isQueued ? 'dequeue' : 'call';
+  const target = targetAt(gate, open, gate.layer);
+  return policyCall(gate.service, [{ type, ...at(gate, caller, open.call), target }]);
+}
+
+const targetAt = ({ policy }: Gate, { written, route }: OpenCall, layer: number) =>
+  policy.kind === 'failover' ? targetOf(callAt(written, route, layer)).id : undefined;
+
+/** The steps in which a time limit ends the wait in the queue of a gate. */
+export function stepsInQueue(
+  context: CallerContext,
+  state: CallerState,
+  open: OpenCall,
+  gate: Gate,
+): readonly CallerStep[] {
+  const { policy, layer } = gate;
+  const errors = (policy.options as BulkheadOptions).queueTimeout
+    ? rejectionsOf(policy).slice(-1)
+    : [];
+  const awaited = requestAt(gate, context.caller, open);
+  return [
+    ...timeoutsInQueue(context, state, open, layer),
+    ...errors.flatMap((error) =>
+      conclude(context, state, open, layer, { type: 'reject', result: { error }, gate } as const),
+    ),
+  ].map((step) => ({ ...step, whileBlocked: true, awaited }));
+}
+
+/** The steps in which the `totalTime` of a retry ends during its backoff, which has no state of its own without durations. */
+export function expiredBackoffs(
+  context: CallerContext,
+  state: CallerState,
+  open: OpenCall,
+): readonly CallerStep[] {
+  if (open.retried === undefined || open.response !== undefined) return [];
+  const { layer, error } = open.retried;
+  const gate = open.call.gates?.[gatesAbove(open.call, layer)] as Gate;
+  return conclude(context, state, open, layer, {
+    type: 'reject',
+    result: { error },
+    gate,
+    isApproximate: true,
+  } as const);
 }
 
 /** The steps in which the policies above a gate get its refusal. */
@@ -67,21 +133,59 @@ export function policyEventsOf(
   step: CallerStep,
 ): readonly PolicyEvent[] {
   if (step.type === 'crash') return [{ type: 'crash', node: caller.id }];
-  const events: PolicyEvent[] = [];
-  for (const { call, passed } of from.open) {
-    const after = step.next.open.find((one) => one.call.key === call.key);
-    for (const gate of call.gates?.slice(after?.passed ?? 0, passed) ?? []) {
-      const place = at(gate, caller, call);
-      const { key, result, timeoutLayer = Infinity } = step;
-      if (key !== call.key || result === undefined)
-        events.push({ type: 'cancel', ...place, cancelledAt: -1 });
-      else if (timeoutLayer < gate.layer)
-        events.unshift({ type: 'cancel', ...place, cancelledAt: timeoutLayer });
-      else if ('error' in result) events.unshift({ type: 'failed', ...place, error: result.error });
-      else events.unshift({ type: 'reply', ...place });
+  const events = from.open.flatMap((open) => eventsOfCall(caller, open, step));
+  const isAbandoned = ({ cancelledAt }: CallEvent) => Number(cancelledAt === -1);
+  return events.sort((a, b) => isAbandoned(a) - isAbandoned(b));
+}
+
+function eventsOfCall(caller: CallerModel, open: OpenCall, step: CallerStep): readonly CallEvent[] {
+  const { call } = open;
+  const after = step.next.open.find((one) => one.call.key === call.key);
+  const result = step.key === call.key ? step.result : undefined;
+  const error = result && 'error' in result ? result.error : undefined;
+  return (call.gates ?? []).slice(0, enteredBy(open)).flatMap((gate, index): CallEvent | [] => {
+    const { layer, policy } = gate;
+    const place = at(gate, caller, call);
+    if (after !== undefined && index < enteredBy(after)) {
+      if (error !== undefined && step.attemptLayer === layer)
+        return { type: 'again', ...place, error, target: targetAt(gate, after, layer + 1) };
+      const isUnlogged = result && step.type === 'execute' && caller.kind === 'workflow';
+      return isUnlogged && policy.kind === 'bulkhead' ? { type: 'executed', ...place } : [];
     }
-  }
-  return events;
+    const cancelledAt = result === undefined ? -1 : (step.timeoutLayer ?? Infinity);
+    if (cancelledAt < layer) {
+      const isFault = step.cost === 'timeouts' || step.isLost === true || isLoss(open.idle);
+      return {
+        type: 'cancel',
+        ...place,
+        cancelledAt,
+        ...(mayLeak(gate, open) && { isLost: isFault }),
+      };
+    }
+    if (error === undefined) return { type: 'reply', ...place };
+    if (policy.kind === 'retry' && step.gate?.layer === layer) return { type: 'expire', ...place };
+    return { type: 'failed', ...place, error, givesUp: step.gaveUp?.includes(layer) === true };
+  });
+}
+
+const enteredBy = ({ passed, isQueued }: OpenCall): number => passed + Number(isQueued);
+
+/** Whether only the response to the attempt frees its permit. */
+const mayLeak = ({ policy, layer }: Gate, open: OpenCall): boolean =>
+  policy.kind === 'bulkhead' &&
+  isSent(open) &&
+  !open.call.policies.slice(layer).some(({ kind }) => kind === 'timeout');
+
+/** The step, and if it cancels a call whose permit can leak, the same with the loss of that response as a fault. */
+export function withLostPermits(
+  caller: CallerModel,
+  from: CallerState,
+  step: CallerStep,
+): readonly CallerStep[] {
+  const isReturned = (event: PolicyEvent) => event.type === 'cancel' && event.isLost === false;
+  return policyEventsOf(caller, from, step).some(isReturned)
+    ? [step, { ...step, cost: 'timeouts' }]
+    : [step];
 }
 
 const at = ({ name }: Gate, { id }: CallerModel, { key }: Call) => ({ name, key: `${id} ${key}` });

@@ -158,7 +158,9 @@ function withdraw(
 ): readonly CallerStep[] {
   const expired = allTimeouts(context, state, open);
   if (open.call.isUnlimited === true) return expired;
-  return expired.map((timeout) => ({ ...timeout, cost: undefined, whileBlocked: true, awaited }));
+  return expired.map((timeout) =>
+    timeout.isOutlived ? timeout : { ...timeout, cost: undefined, whileBlocked: true, awaited },
+  );
 }
 
 function executed(open: OpenCall, result: Result): OpenCall {

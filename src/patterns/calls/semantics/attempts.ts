@@ -3,7 +3,7 @@
  * target, so the rules for a plain call apply once another attempt or target has been brought there.
  */
 import { fateOf } from '../../../model/data/call-data.ts';
-import type { Call, Gate } from '../model.ts';
+import type { Actor, Call, Gate } from '../model.ts';
 import {
   type CallerState,
   type LateRequest,
@@ -13,6 +13,7 @@ import {
   withCopies,
   withLate,
 } from './caller-state.ts';
+import { hasUnlimitedAttempts } from './policies.ts';
 import { callAt, choosingLayer, depthOf, hedgeLayer, type Route } from './routes.ts';
 
 /** The same call, with `copies` and `stored` describing this target. */
@@ -47,6 +48,7 @@ export const withAttempt = (open: OpenCall, { route, response }: Sibling): OpenC
   route,
   response,
   resends: 0,
+  retried: undefined,
   idle: undefined,
 });
 
@@ -84,6 +86,13 @@ export function gateOf({ written, route, passed }: OpenCall): Gate | undefined {
 
 export const gatesAbove = ({ gates }: Call, layer: number): number =>
   gates?.filter((gate) => gate.layer < layer).length ?? 0;
+
+/** The number of targets that a failover with state has tried. */
+export function failoverAttemptOf({ written, route }: OpenCall): number | undefined {
+  const gate = written.gates?.find(({ policy }) => policy.kind === 'failover');
+  const tried = gate && route[gate.layer];
+  return typeof tried === 'object' ? tried.length : undefined;
+}
 
 /** Whether the current attempt has passed all its policies. */
 export const isSent = (open: OpenCall): boolean =>
@@ -128,10 +137,14 @@ export function withNextAttempt(
   if (layer < hedge) return withAttempt({ ...withoutSiblings(open), hedges: 0 }, { route });
   if (layer === hedge) return withAttempt({ ...open, hedges: open.hedges + 1 }, { route });
   return withAttempt(
-    { ...open, passed: gatesAbove(open.written, layer), isRefused: false },
+    { ...open, passed: gatesAbove(open.written, layer + 1), isRefused: false, isQueued: false },
     { route },
   );
 }
+
+/** Whether the actor can make ever new attempts of this call. */
+export const isEndless = ({ kind, isExecution }: Actor, { policies }: Call): boolean =>
+  kind === 'worker' || isExecution === true || hasUnlimitedAttempts(policies);
 
 /** Adds the earlier requests of a call to the late ones. */
 export const withEarlierRequests = (late: readonly LateRequest[], open: OpenCall) =>

@@ -15,6 +15,10 @@ export interface OpenCall {
   /** The number of gates that have admitted the attempt, and whether the next has refused it. */
   readonly passed: number;
   readonly isRefused: boolean;
+  /** Whether the attempt is in the queue of the next gate. */
+  readonly isQueued: boolean;
+  /** The failure that a retry with state passes on if its `totalTime` ends the backoff before this attempt. */
+  readonly retried?: { readonly layer: number; readonly error: string } | undefined;
   /** The number of further copies that a hedge has sent, and the other attempts that it still waits for. */
   readonly hedges: number;
   readonly siblings: readonly Sibling[];
@@ -24,6 +28,8 @@ export interface OpenCall {
   readonly response?: Result | undefined;
   /** The responses that were under way when the orchestrator restarted. The call may still accept them. */
   readonly earlier: readonly Result[];
+  /** A failover with state accepts them only for the attempt with this number. */
+  readonly earlierAttempt?: number | undefined;
   /** The response that the service has stored under the call's key. */
   readonly stored?: Result | undefined;
   /** The number of earlier requests of this call that can still arrive. */
@@ -150,11 +156,14 @@ export function openCall(call: Call): OpenCall {
     route: call.policies.map(() => 0),
     passed: 0,
     isRefused: false,
+    isQueued: false,
+    retried: undefined,
     hedges: 0,
     siblings: [],
     elsewhere: [],
     response: undefined,
     earlier: [],
+    earlierAttempt: undefined,
     stored: undefined,
     copies: 0,
     hasSucceeded: false,

@@ -1,4 +1,8 @@
+import type { Result } from '../../../model/data/call-data.ts';
+import type { ResolvedRetryOptions } from '../../resilience/retry-machine.ts';
+import type { Position } from '../model.ts';
 import {
+  gateOf,
   withAttempt,
   withEarlierRequests,
   withNextAttempt,
@@ -38,7 +42,14 @@ function conclusionsOf(
   return passUp(open, layer, step.result).flatMap((decision): readonly Concluded[] => {
     const isApproximate = step.isApproximate === true || decision.isApproximate === true;
     const isCached = decision.isCached === true;
-    const common = { cost: step.cost, call, key: call.key, isApproximate, isCached };
+    const common = {
+      cost: step.cost,
+      call,
+      key: call.key,
+      isApproximate,
+      isCached,
+      gaveUp: decision.gaveUp,
+    };
     if ('isDropped' in decision) {
       const [first, ...siblings] = open.siblings;
       if (first === undefined)
@@ -47,7 +58,8 @@ function conclusionsOf(
       return [{ ...common, continuation: 'wait', next }];
     }
     if ('route' in decision) {
-      const next = withOpen(state, withNextAttempt(open, decision));
+      const retried = retriedAt(open, decision.layer, step.result);
+      const next = withOpen(state, { ...withNextAttempt(open, decision), retried });
       const isRetry = call.policies[decision.layer]?.kind === 'retry';
       return [
         {
@@ -70,7 +82,18 @@ function conclusionsOf(
     return results.flatMap(({ result: continuation, copies, isFinal, ...approximation }) => {
       const position = state.position.resume(call.key, continuation);
       const late = isFinal ? state.late : withEarlierRequests(state.late, { ...ended, copies });
-      return advance(context, common, position, others, late).map((successor) => ({
+      const left = others.map((other) => withPermitOf(open, other, position));
+      const after = (calls: readonly OpenCall[]) => advance(context, common, position, calls, late);
+      const mayOutlive =
+        step.type === 'timeout' && !context.isDurable && left.some((one, at) => one !== others[at]);
+      // A request that outlives a timeout makes it a fault.
+      const successors = mayOutlive
+        ? [
+            ...after(others),
+            ...after(left).map((one) => ({ ...one, cost: 'timeouts', isOutlived: true }) as const),
+          ]
+        : after(left);
+      return successors.map((successor) => ({
         ...common,
         continuation,
         ...approximation,
@@ -78,4 +101,19 @@ function conclusionsOf(
       }));
     });
   });
+}
+
+function retriedAt({ call }: OpenCall, layer: number, result: Result): OpenCall['retried'] {
+  const { options } = call.gates?.find((gate) => gate.layer === layer)?.policy ?? {};
+  const hasTotalTime = (options as ResolvedRetryOptions | undefined)?.totalTime !== undefined;
+  return hasTotalTime && 'error' in result ? { layer, error: result.error } : undefined;
+}
+
+/** A bulkhead hands over the permit of a call that ends before the program can abandon the calls in its queue. */
+function withPermitOf(ended: OpenCall, other: OpenCall, { calls }: Position): OpenCall {
+  if (!other.isQueued || calls.some(({ key }) => key === other.call.key)) return other;
+  const isHeld = ended.call.gates
+    ?.slice(0, ended.passed)
+    .some(({ name, policy }) => policy.kind === 'bulkhead' && name === gateOf(other)?.name);
+  return isHeld ? { ...other, passed: Infinity } : other;
 }

@@ -1,7 +1,7 @@
 /** The crash of a process, and the restart of an orchestrator. */
 
 import type { Call } from '../model.ts';
-import { withAttempt, withoutAttempt, withoutSiblings } from './attempts.ts';
+import { failoverAttemptOf, withAttempt, withoutAttempt, withoutSiblings } from './attempts.ts';
 import type { CallerContext } from './caller-context.ts';
 import { type CallerState, hasKeptResponse, type OpenCall } from './caller-state.ts';
 import { abandon, enter } from './program-steps.ts';
@@ -28,8 +28,10 @@ export function afterRestart(context: CallerContext, state: CallerState): Caller
     return {
       ...withAttempt(left, { route: open.route.map(() => 0) }),
       earlier: isStored ? [] : responses.length > 0 ? responses : open.earlier,
+      earlierAttempt: responses.length > 0 ? failoverAttemptOf(open) : open.earlierAttempt,
       passed: 0,
       isRefused: false,
+      isQueued: false,
       hedges: 0,
       hasTimedOut: false,
       isRepeated: false,
@@ -54,9 +56,9 @@ export function afterRestart(context: CallerContext, state: CallerState): Caller
  */
 export function isAffectedByRestart(
   { mayResume, isTimed }: CallerContext,
-  { keys, policies }: Call,
+  { keys, policies, gates = [] }: Call,
 ): boolean {
   if (!mayResume) return false;
-  if (isTimed || keys !== 'kept') return true;
+  if (isTimed || keys !== 'kept' || gates.length > 0) return true;
   return policies.some(({ kind }) => kind !== 'retry' && kind !== 'timeout');
 }

@@ -11,10 +11,24 @@ export function failuresOf(options: ResolvedOptions): readonly Failure[] {
     waited: queueTimeout !== undefined,
     unavailable: breakdowns !== undefined,
   };
+  const places = options.concurrency + (queue ?? 0);
+  const capacities: Readonly<Record<string, number>> = {
+    full: places,
+    shed: loadShedding === undefined ? places : options.concurrency,
+    waited: options.concurrency,
+  };
   return [
     ...(errorRate > 0 ? [{ error: 'error', isApproximate: false }] : []),
     ...Object.entries(dependOnState).flatMap(([error, isPossible]) =>
-      isPossible ? [{ error, isApproximate: true }] : [],
+      isPossible
+        ? [
+            {
+              error,
+              isApproximate: true,
+              ...(error in capacities && { capacity: capacities[error] as number }),
+            },
+          ]
+        : [],
     ),
   ];
 }

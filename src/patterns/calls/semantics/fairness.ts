@@ -10,8 +10,8 @@ import type { CallerState } from './caller-state.ts';
 import { advances, type CallerStep, remainingAfter, unwrapped } from './step.ts';
 
 export const fairnessDescription =
-  'strong for calls (one that can succeed again and again eventually does); weak for sleeps and timers, ' +
-  'but no timer of a service always expires too early; no policy blocks a call forever; a crashed process restarts; ' +
+  'strong for calls that their policies admit (one that can succeed again and again eventually does); weak for sleeps and timers, ' +
+  'but no timer of a service always expires too early; a crashed process restarts; ' +
   'none for faults and late requests';
 
 /** How far an attempt gets: no execution, a rejection, a success without and with an effect. */
@@ -137,10 +137,20 @@ export class CallFairness implements FairnessClasses<Labelled> {
     const ended = (advances(step) ? [...position.calls, ...position.sleeps] : [])
       .filter(({ key }) => !remaining.some((other) => other.key === key))
       .map(({ key }) => this.#class('expiry', caller.id, key));
+    if (step.mayLast === true) {
+      // A call that is not admitted is owed nothing.
+      const owed = [
+        ...ranks.slice(1).map((rank) => [rank, `${step.key} ${step.call?.text}`] as const),
+        ...['route', 'admit'].map((action) => [action, `${step.key} `] as const),
+        ['expiry', `${step.key}`] as const,
+      ].map(([action, key]) => this.#class(action, caller.id, key));
+      return this.#kind({ action: 0, discharged: [...owed, ...ended] });
+    }
     const name = actionOf(step, hasEffect || step.call?.countsAsEffect === true);
-    if (name === undefined) return this.#kind({ action: 0, discharged: ended });
+    if (name === undefined || (name === 'expiry' && step.cost))
+      return this.#kind({ action: 0, discharged: ended });
     const text = name === 'route' ? '' : (step.call?.text ?? '');
-    const subject = step.gate?.name ?? text;
+    const subject = name === 'admit' ? '' : (step.gate?.name ?? text);
     const classOf = (action: string) =>
       this.#class(
         action,
@@ -161,10 +171,7 @@ export class CallFairness implements FairnessClasses<Labelled> {
         text,
         response: executions[0] as number,
         better: executions.slice(rank),
-        isSilent:
-          name === 'success' &&
-          step.type !== 'admit' &&
-          (step.result as { output?: unknown }).output === undefined,
+        isSilent: name === 'success' && (step.result as { output?: unknown }).output === undefined,
       },
     });
   }
@@ -197,17 +204,21 @@ const maxCallsNamed = 4;
 const operationOf = (text: string): string => text.split('(')[0] as string;
 
 function actionOf(step: CallerStep, hasEffect: boolean): string | undefined {
-  const { type, result, isFailure, isStale, isApproximate, whileBlocked } = step;
-  if (type === 'admit') return isApproximate ? 'failure' : step.isRefused ? 'rejection' : 'success';
-  if (step.gate !== undefined) return 'respond';
+  const { type, result, isFailure, isStale, whileBlocked } = step;
+  // A policy may give up, or use its cache, every time.
+  const isApproximate = step.isApproximate === true && step.isCached !== true && !step.gaveUp;
+  // A policy may refuse a call every time, so its answers share a class.
+  if (type === 'admit') return type;
+  if (step.gate !== undefined)
+    return whileBlocked ? 'expiry' : isApproximate ? undefined : 'respond';
   if (isFailure === true || type === 'reject') return 'failure';
   // A failover may make the same choice every time, so its choices share a class.
   if (type === 'route') return type;
   if (type === 'late' && step.call.closesWithinMs !== undefined)
     return `close ${step.call.connection?.orphan}`;
   if (step.isExpected) return type;
-  if (step.isLost === true && isApproximate !== true) return 'respond';
-  if (isStale === true || (isApproximate === true && step.isCached !== true)) return undefined;
+  if (step.isLost === true && !isApproximate) return 'respond';
+  if (isStale === true || isApproximate) return undefined;
   if (type === 'wake' || whileBlocked === true) return 'expiry';
   if (type === 'respond' || type === 'end') return type;
   if (result === undefined || (type !== 'call' && type !== 'execute')) return undefined;

@@ -2,11 +2,12 @@
 
 import { fateOf } from '../../../model/data/call-data.ts';
 import type { Call } from '../model.ts';
-import { refusals } from './admissions.ts';
+import { expiredBackoffs, refusals, stepsInQueue } from './admissions.ts';
 import {
   atTarget,
   eachAttempt,
   eachLateTarget,
+  failoverAttemptOf,
   gateOf,
   withOpen,
   withoutAttempt,
@@ -68,6 +69,8 @@ function* stepsOfAttempt(
   const choosing = choosingLayer(written, route);
   const gate = gateOf(open);
   if (gate !== undefined && open.isRefused) return yield* refusals(context, state, open, gate);
+  if (gate !== undefined && open.isQueued) return yield* stepsInQueue(context, state, open, gate);
+  yield* expiredBackoffs(context, state, open);
   if (gate !== undefined) {
     // Without durations, a backoff can still be running.
     for (let layer = 0; layer < gate.layer; layer++) {
@@ -88,9 +91,17 @@ function* stepsOfAttempt(
     yield* respond(context, state, open, { result: stored, isStored: true });
   yield* staleResponses(context, state, open);
   const isPending = response === undefined && !hasKeptResponse(open);
-  for (const { error, isApproximate } of isPending ? call.service.failures : [])
+  for (const failure of isPending ? call.service.failures : []) {
+    const { error, isApproximate, capacity } = failure;
+    const limit = capacity === undefined ? undefined : failure;
     if (!(call.isContinuation && error === 'error'))
-      yield* respond(context, state, open, { result: { error }, isFailure: true, isApproximate });
+      yield* respond(context, state, open, {
+        result: { error },
+        isFailure: true,
+        isApproximate,
+        limit,
+      });
+  }
   const mayWait = isPending && call.waitProbe !== null;
   for (let layer = 0; layer < depth; layer++) {
     yield* rejections(context, state, open, layer);
@@ -109,6 +120,7 @@ function* staleResponses(
   open: OpenCall,
 ): Generator<CallerStep> {
   const { call, route, earlier } = open;
+  if (open.earlierAttempt !== failoverAttemptOf(open)) return;
   const depth = depthOf(route);
   for (const [at, result] of earlier.entries()) {
     const accepted = { ...withoutAttempt(open), earlier: earlier.toSpliced(at, 1) };

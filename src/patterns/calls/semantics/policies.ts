@@ -5,7 +5,7 @@
  */
 
 import type { Result } from '../../../model/data/call-data.ts';
-import { isPlainRetry } from '../../orchestrators/failures.ts';
+import type { BulkheadOptions } from '../../resilience/bulkhead.ts';
 import type { ResolvedFallbackOptions } from '../../resilience/fallback-machine.ts';
 import type { ResolvedHedgeOptions } from '../../resilience/hedge-machine.ts';
 import type { ResolvedFailoverOptions } from '../../resilience/placements.ts';
@@ -45,7 +45,11 @@ export type PolicyDecision = (
   | { readonly route: Route; readonly layer: number }
   | { readonly isDropped: true }
   | { readonly result: Result }
-) & { readonly isApproximate?: boolean; readonly isCached?: boolean };
+) & {
+  readonly isApproximate?: boolean;
+  readonly isCached?: boolean;
+  readonly gaveUp?: readonly number[];
+};
 
 const limiterErrors: Readonly<Record<string, readonly [full: string, waited: string]>> = {
   bulkhead: ['bulkhead-full', 'bulkhead-waited'],
@@ -100,7 +104,19 @@ export function rejectionsOf({ kind, options }: Policy): readonly string[] {
     return (options as ResolvedFailoverOptions).panic === 'reject' ? ['all-ejected'] : [];
   const errors = limiterErrors[kind];
   if (errors === undefined) return [];
-  return (options as { readonly queue: number | null }).queue === 0 ? [errors[0]] : errors;
+  const { queue, queueTimeout } = options as BulkheadOptions;
+  const [full, waited] = errors;
+  return [...(queue === null ? [] : [full]), ...(queue !== 0 && queueTimeout ? [waited] : [])];
+}
+
+export const hasQueue = ({ kind, options }: Policy): boolean =>
+  kind in limiterErrors && (options as BulkheadOptions).queue !== 0;
+
+/** Whether the route of a call does not tell if the policy passes it on, or makes another attempt. */
+export function hasSharedState({ kind, options }: Policy): boolean {
+  if (kind === 'circuit-breaker' || kind === 'failover' || kind in limiterErrors) return true;
+  const { budget, totalTime } = options as ResolvedRetryOptions;
+  return (kind === 'retry' || kind === 'hedge') && (budget ?? totalTime) !== undefined;
 }
 
 /** Passes a result up through the policies, starting with the one above `layer`. */
@@ -126,6 +142,16 @@ const policyAt = ({ written }: Attempt, layer: number) => written.policies[layer
 const approximate = (decisions: readonly PolicyDecision[]): readonly PolicyDecision[] =>
   decisions.map((next) => ({ ...next, isApproximate: true }));
 
+const hasGate = ({ written }: Attempt, layer: number): boolean =>
+  written.gates?.some((gate) => gate.layer === layer) === true;
+
+/** The decisions after the policy at this layer gives up. If it has a gate, that says when it does. */
+const givingUp = (attempt: Attempt, layer: number, decisions: readonly PolicyDecision[]) =>
+  (hasGate(attempt, layer) ? decisions : approximate(decisions)).map((next) => ({
+    ...next,
+    gaveUp: [layer, ...(next.gaveUp ?? [])],
+  }));
+
 const onFailure: Readonly<Record<string, FailureRule>> = {
   retry(attempt, layer, error, above) {
     const policy = policyAt(attempt, layer);
@@ -135,21 +161,18 @@ const onFailure: Readonly<Record<string, FailureRule>> = {
     if (isFinal || (isRejection(error) && !onRejection) || made + 1 >= (attempts ?? Infinity))
       return above();
     const route = routeWith(attempt.route, layer, attempts === null ? 0 : made + 1);
-    const mayGiveUp = !isPlainRetry({
-      ...policy,
-      options: { ...policy.options, onRejection: false },
-    });
-    return [{ route, layer }, ...(mayGiveUp ? approximate(above()) : [])];
+    return [{ route, layer }, ...(hasSharedState(policy) ? givingUp(attempt, layer, above()) : [])];
   },
 
   failover(attempt, layer, error, above) {
     const { on } = policyAt(attempt, layer).options as ResolvedFailoverOptions;
     const tried = attempt.route[layer] as 0 | readonly string[];
     if (tried === 0 || !includesError(on, error)) return above();
-    const [first, second] = choicesAt(attempt.written, attempt.route, layer);
-    if (first === undefined) return above();
-    const route = second ? routeWith(attempt.route, layer, [...tried, unchosen]) : first;
-    return [{ route, layer }, ...approximate(above())];
+    const choices = choicesAt(attempt.written, attempt.route, layer);
+    if (choices.length === 0) return above();
+    const isChosen = choices.length === 1 || hasGate(attempt, layer);
+    const routes = isChosen ? choices : [routeWith(attempt.route, layer, [...tried, unchosen])];
+    return [...routes.map((route) => ({ route, layer })), ...givingUp(attempt, layer, above())];
   },
 
   hedge(attempt, layer, error, above) {
@@ -159,7 +182,10 @@ const onFailure: Readonly<Record<string, FailureRule>> = {
       attempt.siblings.length > 0 ? [{ isDropped: true } as const] : above();
     const route = nextCopy(attempt.written, attempt.route, attempt.hedges);
     if (route === undefined) return withoutCopy();
-    return [{ route, layer }, ...(budget === undefined ? [] : approximate(withoutCopy()))];
+    return [
+      { route, layer },
+      ...(budget === undefined ? [] : givingUp(attempt, layer, withoutCopy())),
+    ];
   },
 
   fallback(attempt, layer, error, above) {

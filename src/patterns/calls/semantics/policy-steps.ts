@@ -1,5 +1,6 @@
 /** The steps that a policy takes by itself: it chooses a target, rejects, times out or hedges. */
 
+import type { BulkheadOptions } from '../../resilience/bulkhead.ts';
 import type { ResolvedHedgeOptions } from '../../resilience/hedge-machine.ts';
 import type { Policy } from '../../resilience/policy.ts';
 import type { TimeoutOptions } from '../../resilience/timeout.ts';
@@ -8,6 +9,7 @@ import {
   awaitedOf,
   currentAttempt,
   gatesAbove,
+  isEndless,
   withAttempt,
   withNextAttempt,
   withOpen,
@@ -16,7 +18,7 @@ import {
 import type { CallerContext } from './caller-context.ts';
 import { type CallerState, type OpenCall, requestKey } from './caller-state.ts';
 import { conclude } from './conclusions.ts';
-import { hasUnlimitedAttempts, passUp, rejectionsOf } from './policies.ts';
+import { hasQueue, passUp, rejectionsOf } from './policies.ts';
 import { callAt, choicesAt, depthOf, hedgeLayer, nextCopy, replacementOf } from './routes.ts';
 import type { CallerStep, TimeoutStep } from './step.ts';
 
@@ -47,13 +49,33 @@ export function* rejections(
   if (!isUnsent || (open.hedges > 0 && layer <= hedgeLayer(call))) return;
   if (open.passed !== gatesAbove(call, layer) || open.passed !== gatesAbove(call, layer + 1))
     return;
-  for (const error of rejectionsOf(call.policies[layer] as Policy))
+  const limit = call.policies[layer] as Policy;
+  const approximation = { isApproximate: true, limit };
+  for (const error of rejectionsOf(limit))
     yield* conclude(context, state, open, layer, {
       type: 'reject',
       result: { error },
-      isApproximate: true,
+      ...approximation,
     });
+  if (!hasQueue(limit)) return;
+  const expired = timeoutsInQueue(context, state, open, layer);
+  for (const step of expired) yield { ...step, ...approximation };
+  const isLimited = expired.length > 0 || (limit.options as BulkheadOptions).queueTimeout;
+  if (limit.kind === 'bulkhead' && !isLimited)
+    yield { type: 'queue', call, key: call.key, next: state, ...approximation };
 }
+
+/** The timeouts around the policy at this layer while the attempt is in its queue. They are no faults. */
+export const timeoutsInQueue = (
+  context: CallerContext,
+  state: CallerState,
+  open: OpenCall,
+  layer: number,
+): readonly TimeoutStep[] =>
+  open.call.policies.slice(0, layer).flatMap(({ kind }, timeoutLayer) => {
+    const timeout = { type: 'timeout', result: { error: 'timeout' }, timeoutLayer } as const;
+    return kind === 'timeout' ? conclude(context, state, open, timeoutLayer + 1, timeout) : [];
+  });
 
 export function* timeouts(
   context: CallerContext,
@@ -96,11 +118,9 @@ function staysAtService(
   // An orchestrator cancels the requests of a call that has ended.
   if (isDurable && passUp(open, layer + 1, { error: 'timeout' }).every((one) => 'result' in one))
     return false;
-  const { kind, isExecution } = actorOf(caller, call.key);
-  const isEndless =
-    kind === 'worker' || isExecution === true || hasUnlimitedAttempts(call.policies);
   return (
-    !isEndless || (copies === 0 && late.every((one) => requestKey(one.call) !== requestKey(call)))
+    !isEndless(actorOf(caller, call.key), call) ||
+    (copies === 0 && late.every((one) => requestKey(one.call) !== requestKey(call)))
   );
 }
 

@@ -32,7 +32,7 @@ export function respond(
 
 /**
  * Whether something can come between an execution and its response, and make a difference:
- * another response, a sleep, a restart of the orchestrator, a declared duration, or another call through its breaker.
+ * another response, a sleep, a restart of the orchestrator, a declared duration, or another call through its policies.
  *
  * Reduction: otherwise the two are merged, and the state between them is omitted. The response
  * then commutes with every step that could precede it, so it can be moved back to its execution
@@ -56,6 +56,7 @@ function mayBeOvertaken(
     [...atOnce, ...(isWatched ? allTimeouts(context, state, open) : [])].every(({ continuation }) =>
       isIndependent(call.key, typeof continuation === 'object' ? continuation : undefined),
     );
-  const hasBreaker = call.gates?.some(({ policy }) => policy.kind === 'circuit-breaker');
-  return !isAlone || hasBreaker || context.isTimed || isAffectedByRestart(context, call);
+  const sharesNode = context.isDurable || context.caller.actorOf !== undefined;
+  const sharesGate = sharesNode && call.gates?.some(({ policy }) => policy.kind !== 'rate-limit');
+  return !isAlone || sharesGate || context.isTimed || isAffectedByRestart(context, call);
 }

@@ -1,7 +1,8 @@
 /** A step of one caller at the call level. */
 import { type Handover, type Result, unwrap } from '../../../model/data/call-data.ts';
-import type { Call, CallerModel, Gate } from '../model.ts';
-import type { CallerState } from './caller-state.ts';
+import type { Policy } from '../../resilience/policy.ts';
+import type { Call, CallerModel, Failure, Gate } from '../model.ts';
+import type { CallerState, OpenCall } from './caller-state.ts';
 
 /** A step, discriminated by `type`. A field that its type does not have reads as undefined. */
 export type CallerStep = Exclusive<Action> & Successor & Approximation;
@@ -25,8 +26,15 @@ type Action =
   | ({ readonly type: 'resend'; readonly isJoined: true } & OfOpenCall)
   // With declared durations: the resend adds a late request once the attempt is as old as `resendAfter`.
   | { readonly type: 'resend'; readonly call: Call; readonly isOnTimer: true }
-  // A breaker or rate limit with state decides. A refusal ends the attempt in a step of its own.
-  | ({ readonly type: 'admit'; readonly gate: Gate; readonly isRefused: boolean } & OfOpenCall)
+  // A policy with state decides. A refusal ends the attempt in a step of its own.
+  | ({
+      readonly type: 'admit';
+      readonly gate: Gate;
+      readonly isRefused: boolean;
+      readonly isQueued: boolean;
+    } & OfOpenCall)
+  // The attempt stays in the queue of a bulkhead without state.
+  | ({ readonly type: 'queue' } & OfOpenCall)
   // A failover chooses a target.
   | ({ readonly type: 'route' } & OfOpenCall)
   | ({ readonly type: 'hedge' } & OfOpenCall & Blocking)
@@ -44,7 +52,11 @@ export type AttemptEnd = Approximation &
     | ({ readonly type: 'call' } & ServiceResponse)
     // The second half of `call`. A stale response was sent before a restart of the orchestrator.
     | { readonly type: 'respond'; readonly result: Result; readonly isStale?: boolean }
-    | { readonly type: 'reject'; readonly result: { readonly error: string }; readonly gate?: Gate }
+    | ({
+        readonly type: 'reject';
+        readonly result: { readonly error: string };
+        readonly gate?: Gate;
+      } & Blocking)
     | ({
         readonly type: 'timeout';
         readonly result: Result;
@@ -57,6 +69,8 @@ export interface Successor {
   readonly next: CallerState;
   /** Set if the service has opened a connection in the step. */
   readonly handover?: Handover;
+  /** Whether a timeout leaves the request of another call under way. */
+  readonly isOutlived?: true;
   /** The bound that the step counts against. */
   readonly cost?: 'timeouts' | 'crashes' | undefined;
 }
@@ -64,6 +78,10 @@ export interface Successor {
 interface Approximation {
   /** Whether the real system may be unable to take the step. */
   readonly isApproximate?: boolean;
+  /** The policy or queue whose omitted state the step needs; see ../limits.ts. */
+  readonly limit?: Policy | Failure | undefined;
+  /** Whether that may keep the call from its service forever. */
+  readonly mayLast?: boolean;
 }
 
 interface OfOpenCall {
@@ -90,6 +108,8 @@ export interface Conclusion extends OfOpenCall {
   readonly attemptLayer?: number;
   /** Whether a cached response replaces the failure. It can do so every time. */
   readonly isCached: boolean;
+  /** The layers of the policies whose state keeps them from another attempt. */
+  readonly gaveUp?: readonly number[] | undefined;
 }
 
 interface Blocking {
@@ -127,6 +147,12 @@ export const unwrapped = (result: Result, { call }: CallerStep): Result =>
 /** Whether the program gets the result of a call or a sleep. */
 export const advances = ({ type, continuation }: CallerStep): boolean =>
   type === 'wake' || typeof continuation === 'object';
+
+/** Whether the program stops waiting for the call without its result. A worker's next round can reuse its key. */
+export const abandons = (step: CallerStep, open: OpenCall): boolean =>
+  step.key !== open.call.key &&
+  (advances(step) || step.type === 'cancel') &&
+  !step.next.open.some(({ route }) => route === open.route);
 
 /** The calls and sleeps after a step, except one that only reuses the key of what has ended, as in a merged history. */
 export function remainingAfter(caller: CallerModel, step: CallerStep) {

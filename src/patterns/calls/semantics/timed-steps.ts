@@ -21,7 +21,7 @@ import {
   withCopies,
 } from './caller-state.ts';
 import type { CallerRules } from './caller-steps.ts';
-import { bulkheadAbove, rejectionsOf } from './policies.ts';
+import { bulkheadAbove, hasQueue } from './policies.ts';
 import { depthOf, reroutes } from './routes.ts';
 import type { CallerStep } from './step.ts';
 
@@ -250,7 +250,7 @@ function validateTimed({ policies, text }: Call): void {
         ? 'a hedge'
         : kind === 'retry' && (options as ResolvedRetryOptions).totalTime !== undefined
           ? 'a retry with totalTime'
-          : rejectionsOf(policy).length > 1 && `a ${kind} with a queue`;
+          : hasQueue(policy) && `a ${kind} with a queue`;
     if (what !== false)
       throw new UserError(
         `${text} has ${what}, whose waits a check with callsWithinMs does not cover; leave out one of the two`,

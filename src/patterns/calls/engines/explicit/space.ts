@@ -339,13 +339,16 @@ export class CallSpace implements Space<Step, number> {
 
   #take(edge: CallerEdge, column: number, timeouts: number, crashes: number, emit: Emit): void {
     this.#rows.set(column, edge.target);
-    if (edge.notice !== undefined) this.#notify(edge.notice);
-    emit(edge, timeouts + this.#perTimeout * edge.timeouts, crashes + edge.crashes);
+    if (edge.notice === undefined || this.#notify(edge.notice))
+      emit(edge, timeouts + this.#perTimeout * edge.timeouts, crashes + edge.crashes);
     this.#rows.reset();
   }
 
-  #notify({ service, executionsIn }: Request): void {
-    for (const { state } of executionsIn(this.#rows.get(service))) this.#rows.set(service, state);
+  /** False if the state of the policies excludes the step. */
+  #notify({ service, executionsIn }: Request): boolean {
+    const [execution] = executionsIn(this.#rows.get(service));
+    if (execution !== undefined) this.#rows.set(service, execution.state);
+    return execution !== undefined;
   }
 
   /** The crash and the failover of the orchestrator. One that changes nothing only wastes a fault. */

@@ -1,0 +1,50 @@
+/**
+ * Where a search relies on a policy whose state it omits. A replay confirms a finite path through such a policy, but not
+ * that a cycle can repeat: the breaker opens, the budget runs out, or the failover turns to another target.
+ */
+import type { Witness } from '../../checker/search/paths.ts';
+import type { ResolvedBreakerOptions } from '../resilience/breaker-machine.ts';
+import type { Policy } from '../resilience/policy.ts';
+import type { Call, CallModel } from './model.ts';
+import { hasSharedState } from './semantics/policies.ts';
+import type { CallerEdge, Step } from './tables.ts';
+
+/** Whether the real policies may stop allowing a step that they allow once. */
+export function needsOmittedState({ limits }: CallModel, edge: Step): boolean {
+  if (edge.of !== 'caller' || edge.step.call === undefined) return false;
+  const { call, result, attemptLayer } = edge.step;
+  return omittedOf(call).some(([layer, policy]) => {
+    if (policy.kind === 'retry' || policy.kind === 'hedge') return attemptLayer === layer;
+    if (policy.kind !== 'circuit-breaker') return limits?.isReached(policy) !== false;
+    const { onSuccess } = policy.options as ResolvedBreakerOptions;
+    return result !== undefined && ('error' in result || onSuccess);
+  });
+}
+
+/**
+ * Whether a cycle may be fair only through an approximate step of a policy or queue. A path names one of the steps between
+ * two states, so this looks at the calls that are open in the cycle.
+ */
+export function mayNeedRejection(
+  { callers, limits }: CallModel,
+  { path, loopsFrom }: Witness<Step>,
+): boolean {
+  if (loopsFrom === undefined || limits === undefined) return false;
+  const mayReject = (call: Call) =>
+    omittedOf(call).some(([, policy]) => limits.isReached(policy)) ||
+    call.service.failures.some((one) => one.capacity !== undefined && limits.isReached(one));
+  return callers.some((caller) => {
+    const isOwn = (step: Step): step is CallerEdge =>
+      step.of === 'caller' && step.caller === caller;
+    const last = path.findLast(isOwn);
+    if (last === undefined) return caller.start.calls.some(mayReject);
+    const edges = [last, ...path.slice(loopsFrom).filter(isOwn)];
+    return edges.some(({ step }) => step.next.open.some(({ call }) => mayReject(call)));
+  });
+}
+
+const omittedOf = ({ policies, gates }: Call): readonly (readonly [number, Policy])[] =>
+  [...policies.entries()].filter(
+    ([layer, policy]) =>
+      hasSharedState(policy) && !gates?.some((gate) => gate.layer === layer && gate.isExact()),
+  );

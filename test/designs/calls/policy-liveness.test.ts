@@ -1,0 +1,244 @@
+/** Verdicts that a policy without its state gets wrong. The expected results follow from docs/policies.md. */
+import { describe, expect, test } from 'vitest';
+import {
+  all,
+  block,
+  defineDesign,
+  handler,
+  job,
+  reject,
+  type Steps,
+  service,
+  sleep,
+  withPolicies,
+  worker,
+  workflow,
+} from '../../../src/designs/index.ts';
+import { type AnySystem, type CheckOptions, constant, verify } from '../../../src/index.ts';
+import {
+  bulkhead,
+  circuitBreaker,
+  failover,
+  hedge,
+  type Policy,
+  rateLimit,
+  retry,
+  timeout,
+} from '../../../src/patterns/index.ts';
+import { full, sampled } from '../../sizes.ts';
+import { resultOf } from './generated-gates.ts';
+
+const checked = (system: AnySystem, scope: CheckOptions['scope'] = {}) =>
+  verify(system, { scope, randomWalks: false }).result;
+
+const noFault = { crashes: 0, timeouts: 0 };
+
+const store = (options = {}) =>
+  service({
+    state: { isSaved: false },
+    operations: {
+      fail: () => reject('down'),
+      ping() {},
+      await: ({ isSaved }) => (isSaved ? undefined : block()),
+      save(state) {
+        state.isSaved = true;
+      },
+    },
+    ...options,
+  });
+
+type Client = Record<'fail' | 'ping' | 'await' | 'save', () => Steps<unknown>>;
+type Main = (guarded: Client, plain: Client) => unknown;
+
+const saving = (
+  policies: readonly Policy[],
+  main: Main,
+  options = {},
+  kind: 'eventually' | 'alwaysPossible' = 'eventually',
+) =>
+  defineDesign({
+    name: 'saving',
+    services: { api: store(options) },
+    processes: ({ api }) => ({
+      main: main(policies.length > 0 ? withPolicies(api, policies) : api, api) as never,
+    }),
+    properties: (make) => [make[kind]('saved', ({ api }) => api.isSaved)],
+  });
+
+const everySecond = (work: () => Steps<unknown>) =>
+  worker(function* () {
+    yield* sleep(1000);
+    yield* work();
+  });
+
+const ifOpen: Main = (guarded, plain) =>
+  everySecond(function* () {
+    if ((yield* resultOf(guarded.fail())) === 'breaker-open') yield* plain.save();
+  });
+const afterGivingUp: Main = (guarded, plain) =>
+  workflow([1], function* () {
+    yield* resultOf(guarded.fail());
+    yield* plain.save();
+  });
+const afterFailure: Main = ({ fail, save }) =>
+  everySecond(function* () {
+    yield* resultOf(fail());
+    yield* save();
+  });
+const failing: Main = ({ fail }) => everySecond(fail);
+const repeated: Main = ({ save }) => everySecond(save);
+const waiting: Main = (guarded) => workflow([1], () => all([guarded.await(), guarded.save()]));
+
+const within = timeout({ after: constant(500) });
+const single = bulkhead({ limit: 1 });
+const targets = ['api.fail', 'api.save'];
+const budget = { kind: 'tokens', capacity: 5, callsPerRetry: 10 } as const;
+const manyResults = { kind: 'count', size: 20, minimum: 3, ratio: 1 } as const;
+
+const rows: readonly (readonly [string, string, readonly Policy[], Main])[] = [
+  ['a breaker opens', 'holds', [circuitBreaker()], ifOpen],
+  [
+    'a breaker ends unlimited retries',
+    'holds',
+    [retry({ attempts: null }), circuitBreaker()],
+    afterGivingUp,
+  ],
+  ['a budget ends them', 'holds', [retry({ attempts: null, budget })], afterGivingUp],
+  [
+    'a total time ends them',
+    'holds',
+    [retry({ attempts: null, totalTime: constant(9000) })],
+    afterGivingUp,
+  ],
+  ['a bulkhead does not end them', 'violated', [retry({ attempts: null }), single], afterGivingUp],
+  [
+    'a round robin reaches the next target',
+    'holds',
+    [failover({ targets, choose: 'round-robin', attempts: 1 })],
+    failing,
+  ],
+  ['so does an ejection', 'holds', [failover({ targets, attempts: 1 })], failing],
+  [
+    'so does a workflow, despite a crash',
+    'holds',
+    [failover({ targets })],
+    ({ fail }) => workflow([1], () => fail()),
+  ],
+  ['a timeout around a bulkhead leaks its permit', 'violated', [within, single], repeated],
+  ['a timeout inside does not', 'holds', [single, within], repeated],
+  ['a call takes every token', 'violated', [rateLimit({ every: constant(500) })], afterFailure],
+  [
+    'unless the next can wait for one',
+    'holds',
+    [rateLimit({ every: constant(500), queue: 1 })],
+    afterFailure,
+  ],
+  [
+    'a call takes every probe',
+    'violated',
+    [circuitBreaker({ window: { kind: 'consecutive', failures: 1 } })],
+    afterFailure,
+  ],
+  ['a call waits for one in the queue', 'violated', [bulkhead({ limit: 1, queue: 1 })], waiting],
+  ['unless both have a permit', 'holds', [bulkhead({ limit: 2, queue: 1 })], waiting],
+  ['a large window is only counted', 'unknown', [circuitBreaker({ window: manyResults })], ifOpen],
+  [
+    'a hedge hides the state',
+    'unknown',
+    [circuitBreaker(), hedge({ after: constant(50) })],
+    ifOpen,
+  ],
+];
+
+test.each(sampled(rows, 4))('%s: %s', (_, verdict, policies, main) => {
+  expect(checked(saving(policies, main)).verdict).toBe(verdict);
+});
+
+test('a goal is not always possible behind a permit that can leak', () => {
+  const verdictOf = (policies: Policy[]) =>
+    checked(saving(policies, repeated, {}, 'alwaysPossible')).verdict;
+  expect([verdictOf([within, single]), verdictOf([single, within])]).toEqual(['unknown', 'holds']);
+});
+
+describe('no state is needed', () => {
+  const both: Main = ({ ping, save }) =>
+    workflow([1], function* () {
+      yield* all([ping(), ping()]);
+      yield* save();
+    });
+
+  test.each([
+    ['for a bulkhead that cannot fill', saving([bulkhead({ limit: 2 })], both)],
+    ['for a queue that cannot fill', saving([], both, { concurrency: 4, queue: 100 })],
+    [
+      'for a breaker before transient errors',
+      saving([circuitBreaker()], repeated, { errorRate: 0.1 }),
+    ],
+  ])('%s', (_, system) => {
+    const { verdict, searches } = checked(system);
+    expect(verdict).toBe('holds');
+    expect(JSON.stringify(searches)).not.toContain('policy state');
+  });
+
+  test('but a queue can fill with the requests that a fault leaves behind', () => {
+    const system = saving([], both, { concurrency: 1, queue: 1 });
+    const verdicts = [{}, { crashes: 1 }, { timeouts: 1 }].map(
+      (faults) => checked(system, { ...noFault, ...faults }).verdict,
+    );
+    expect(verdicts).toEqual(['holds', 'unknown', 'unknown']);
+  });
+});
+
+full.describe('a bulkhead of one before a handler', () => {
+  const exclusive = (queue: number, main: (call: (n: number) => Steps<unknown>) => unknown) =>
+    defineDesign({
+      name: 'exclusive',
+      services: {},
+      processes() {
+        const api = handler((_: number) => sleep(100), { concurrency: 3 });
+        return { api, main: main(withPolicies(api, [bulkhead({ limit: 1, queue })])) as never };
+      },
+      scope: noFault,
+      properties: ({ invariant }) => [invariant('alone', ({ api }) => api.running <= 1)],
+    });
+
+  test('lets one workflow in at a time', () => {
+    expect(checked(exclusive(0, (call) => workflow([1, 2], (n) => call(n)))).verdict).toBe('holds');
+  });
+
+  test('lets a second request in only after a timeout', () => {
+    const system = exclusive(5, (call) => job(() => all([call(1), call(2)])));
+    expect([0, 1].map((timeouts) => checked(system, { timeouts }).verdict)).toEqual([
+      'holds',
+      'violated',
+    ]);
+  });
+});
+
+full.test('a rate limit leaves a quiet time', () => {
+  const log = service({
+    state: { turn: 0 },
+    operations: { write: (state) => void Object.assign(state, { turn: 1 + (state.turn % 2) }) },
+    timers: ({ turn }) =>
+      turn > 0 ? [{ name: `quiet ${turn}`, afterMs: 2000, fire: (state) => (state.turn = 0) }] : [],
+  });
+  const limited = (everyMs: number) =>
+    defineDesign({
+      name: 'quiet',
+      services: { log },
+      processes: ({ log }) => ({
+        main: everySecond(
+          withPolicies(log.write, [rateLimit({ every: constant(everyMs), tokens: 10 })]),
+        ),
+      }),
+      scope: { ...noFault, callsWithinMs: 20 },
+      properties: ({ leadsTo }) => [
+        leadsTo(
+          'compacted',
+          ({ log }) => log.turn > 0,
+          ({ log }) => log.turn === 0,
+        ),
+      ],
+    });
+  expect([60_000, 500].map((ms) => checked(limited(ms)).verdict)).toEqual(['holds', 'violated']);
+});
