@@ -327,6 +327,12 @@ export interface CheckResult {
       readonly restartsAfterMs?: number;
       readonly pauses: number;
     };
+    /** The timeouts that shape the verdict although the design has not chosen them, each with the option that sets it. */
+    readonly defaultLimits?: readonly {
+      readonly option: 'timeout' | 'transactionTimeoutMs';
+      readonly ms: number;
+      readonly service?: string;
+    }[];
     /** Present if the design can hold only if all jobs and workers start together: what a later start violates. */
     readonly violatedWithLaterStarts?: CheckedProperty;
     /** If the search of a design did not finish: the service or process with the most states of its own. */

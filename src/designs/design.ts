@@ -76,6 +76,8 @@ export interface Design {
   readonly name: string;
   readonly scope: AnyOptions['scope'] & { readonly crashes: number };
   readonly resendAfter: Distribution;
+  /** Set in the copy whose search counts unlimited retries; see calls/counted-retries.ts. */
+  readonly countsRetries?: true;
   readonly properties: readonly Property<AnyDesignView>[];
   readonly constraint: ((view: AnyDesignView) => boolean) | undefined;
   /** The parts for the values of all parameters. Equal values give the same object. */

@@ -40,6 +40,8 @@ export interface NamedService extends Service {
     operation: string,
     input: never,
   ) => ConnectionUse | undefined;
+  /** Present if it aborts transactions after a time that the design has not chosen. */
+  readonly defaultTransactionTimeoutMs?: number;
   /** The operation that only continues an earlier request, so that `errorRate` does not apply to it again. */
   readonly continuesWith?: string;
   /** Builds the client, if that depends on the policies around its calls. `behind` gives an operation other policies. */

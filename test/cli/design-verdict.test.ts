@@ -200,7 +200,7 @@ test('a trace names rows by their key, and shows no bookkeeping of components', 
 test('a trace has no idle polls, and folds repeated deliveries', async () => {
   const { out } = await command('check poison.mjs');
   expect(out).toMatch(/3-8\. +Steps 1 to 2 happen 3 more times, until .*\n.*failures: 1 -> 4\n/);
-  expect(out).not.toContain('times out');
+  expect(out.split('Verdict')[0]).not.toContain('times out');
 });
 
 test.each([

@@ -3,7 +3,12 @@ import type { AnySystem, AnyTransitionSystem, CheckResult } from '../../index.ts
 import { assumptionsOf, describeUnchecked, limitsOf } from '../../reports/verdict/limits.ts';
 import { describeProtocolBounds } from '../../reports/verdict/protocol-bounds.ts';
 import type { CheckResponse } from '../arguments/check-request.ts';
-import { blindSpots, describeDesignBounds, processKinds } from './design-bounds.ts';
+import {
+  blindSpots,
+  describeDefaultLimits,
+  describeDesignBounds,
+  processKinds,
+} from './design-bounds.ts';
 import { stopReasonText } from './endings.ts';
 import {
   describeHolds,
@@ -90,6 +95,7 @@ export function summaryEntries(
         ...nextCommands,
         ofStage,
         ofBounds,
+        ['Defaults', describeDefaultLimits(result).join('; ')],
         limits,
       ])
     : [ofStage, ofBounds, ['Assumes', isClaim(result) && assumptions.join('; ')], limits];

@@ -23,6 +23,14 @@ export function describeDesignBounds(result: CheckResult): string {
   return [describeUpTo(faults), ...otherDesignBounds(result)].join('; ');
 }
 
+/** The timeouts that the design has not chosen, each with its option. */
+export const describeDefaultLimits = ({ calls }: CheckResult): readonly string[] =>
+  (calls?.defaultLimits ?? []).map(({ option, ms, service }) =>
+    option === 'timeout'
+      ? `a call without a timeout() policy times out after ${formatDuration(ms)}`
+      : `a transaction of ${service} times out after ${formatDuration(ms)} (${option})`,
+  );
+
 /** All but the numbers of crashes and timeouts. */
 export function otherDesignBounds(
   { calls, scope }: CheckResult,

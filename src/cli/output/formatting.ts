@@ -65,8 +65,12 @@ export const scopeOptionOf = ({ scope, startsWithinMs }: Remark): string | undef
 
 export const onlyWithCommonStart = 'only if all start together';
 
-export const describeHolds = ({ remarks }: CheckResult): string =>
-  `holds ${remarks?.some((one) => one.needsCommonStart) ? onlyWithCommonStart : 'in every reachable state'}`;
+export function describeHolds({ remarks, bounds, calls }: CheckResult): string {
+  const isCut = calls?.isDesign && bounds.includes('constraint');
+  if (remarks?.some((one) => one.needsCommonStart))
+    return `holds ${onlyWithCommonStart}${isCut ? ', and within the constraint' : ''}`;
+  return `holds in every ${isCut ? 'state within the constraint' : 'reachable state'}`;
+}
 
 export function describeCheckScope({ scope }: CheckResult): string | undefined {
   return (

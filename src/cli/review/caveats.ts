@@ -4,7 +4,7 @@ import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import type { Property } from '../../model/system/property.ts';
 import { limitsOf } from '../../reports/verdict/limits.ts';
 import type { NamedSystem } from '../arguments/system-argument.ts';
-import { blindSpots, processKinds } from '../output/design-bounds.ts';
+import { blindSpots, describeDefaultLimits, processKinds } from '../output/design-bounds.ts';
 import {
   describeAssumptions,
   formatSettings,
@@ -91,7 +91,8 @@ export function caveatsOf({ variants, scopes }: Guarantees, { system }: NamedSys
         properties: declared.filter(({ name }) => names.includes(name)),
       };
       const own = { ...response, result: { ...result, properties, remarks: [], outside: 0 } };
-      return verdict === 'holds' ? limitsOf(own, checked as typeof system) : [];
+      const ofProof = verdict === 'holds' ? limitsOf(own, checked as typeof system) : [];
+      return [...ofProof, ...describeDefaultLimits(result)];
     }),
     unexercised: [...remarks(isCoverage), ...labelled(asked, vacuous)],
     remarks: remarks((remark) => !isCoverage(remark)),

@@ -2,6 +2,7 @@
  * Tests a result of the call level with a few simulated runs. They share no table with the search, and they know the
  * declared durations, which can exclude a success that fairness assumes.
  */
+
 import type { CheckedProperty, CheckOptions, CheckResult } from '../../checker/check-contract.ts';
 import { isSafety } from '../../checker/config.ts';
 import { withRemark } from '../../checker/with-remark.ts';
@@ -14,8 +15,10 @@ import { runFileOf } from '../../simulator/replay/run-file.ts';
 import { excessOf, printedBounds } from '../bounds/monitor.ts';
 import type { Parts } from '../design.ts';
 import { waitsForHandlers } from '../messages/view.ts';
+import { badLuckIn } from './bad-luck.ts';
 import { speedWithin } from './durations.ts';
 import { EvaluationLimit } from './evaluation-limit.ts';
+import { withDefaultLimits } from './hidden-limits.ts';
 import { horizonMs } from './run-length.ts';
 import { maxEvaluations, sampledRun } from './sampled-run.ts';
 import { fullHandlers, type Goal, unreachedGoal } from './skipping-run.ts';
@@ -44,7 +47,7 @@ export function crossChecked(
   const speed = result.calls?.durations && speedWithin(result.calls.durations);
   const hasLateGoals = canGoalsAriseLate(system, parts);
   const sample = { count: 0, steps: 0 };
-  const notes: { beyond?: string; unfinished?: string; alerts?: string } = {};
+  const notes: { beyond?: string; unfinished?: string; alerts?: string; luck?: string } = {};
   const maxSteps = Math.max(minSteps, generated);
   const interrupted = { ...result, verdict: 'unknown', complete: false } as const;
   let isStopped = false;
@@ -56,8 +59,7 @@ export function crossChecked(
   let spent = 0;
   let evaluations = maxEvaluations.shared;
   for (const faults of schedules(instance, parts, result)) {
-    if (spent >= maxSteps) break;
-    if (!mayContinue()) return interrupted;
+    if (spent >= maxSteps || !mayContinue()) break;
     const options = { seed: ++sample.count, parameters, faults, ...speed };
     const timeline = new EvaluationLimit(evaluations);
     const limits = { maxSteps, timeline, mayContinue, hasLateGoals, isLong: sample.count === 1 };
@@ -76,18 +78,19 @@ export function crossChecked(
     const isOpen = isCut || unfinished !== undefined || fullHandlers(parts, run.end).length > 0;
     if (isOpen && !result.safetyOnly && found === undefined)
       unreached ??= unreachedGoal(system, parts, options, limits);
-    if (isStopped) return interrupted;
     if (found === undefined) continue;
-    // Work that never succeeds in time repeats without end, so it leaves any constraint.
-    const isTooSlow = faults.length === 0 && !isSafety(found.kind);
-    const bounds = {
-      ...printedBounds(result),
-      ...(isTooSlow ? { allowsSlowCalls: true } : { constraint: system.constraint }),
-    };
-    const excess = excessOf(instance, parts, bounds, whole().trace);
+    const wholeRun = whole();
+    const luck = badLuckIn(wholeRun, found, system, parts, options, limits);
+    if (isStopped) break;
+    if (luck !== undefined) {
+      notes.luck ??= luck;
+      continue;
+    }
+    const bounds = boundsOfRun(result, system, faults, found);
+    const excess = excessOf(instance, parts, bounds, wholeRun.trace);
     if (excess === undefined)
       return reachedAtMs === undefined
-        ? refuted(result, found, run, sample)
+        ? withDefaultLimits(refuted(result, found, run, sample), parts, [], wholeRun.trace)
         : unconfirmed(
             result,
             found,
@@ -96,9 +99,21 @@ export function crossChecked(
           );
     notes.beyond ??= `A simulated run beyond the bounds violates "${found.name}": ${excess}.`;
   }
+  if (isStopped) return interrupted;
   if (unreached !== undefined)
     return unconfirmed(result, unreached, sample, whyUnreached(unreached));
   return Object.values(notes).reduce<CheckResult>(withRemark, { ...result, randomWalks: sample });
+}
+
+/** Work that never succeeds in time repeats without end, so it leaves any constraint. */
+function boundsOfRun(
+  result: CheckResult,
+  { constraint }: Instance['system'],
+  faults: Schedule,
+  { kind }: Goal,
+) {
+  const isTooSlow = faults.length === 0 && !isSafety(kind);
+  return { ...printedBounds(result), ...(isTooSlow ? { allowsSlowCalls: true } : { constraint }) };
 }
 
 const canGoalsAriseLate = (

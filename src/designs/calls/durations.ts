@@ -26,7 +26,7 @@ export const withScopeOf = ({ scope }: Pick<AnySystem, 'scope'>, design: Design)
 
 /** Undefined without `callsWithinMs`, or if the caller has set it to `any`. */
 export function durationsOf(
-  { scope, resendAfter }: Pick<Design, 'scope' | 'resendAfter'>,
+  { scope, resendAfter, countsRetries }: Pick<Design, 'scope' | 'resendAfter' | 'countsRetries'>,
   given: CheckOptions['scope'] = {},
 ): Durations | undefined {
   if (given.callsWithinMs === 'any') return undefined;
@@ -59,6 +59,7 @@ export function durationsOf(
     pauses: numberAt('pauses') ?? 0,
     resendAfter,
     pauseAfterFailureMs,
+    ...(countsRetries && { countsRetries }),
   };
 }
 

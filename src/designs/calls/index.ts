@@ -26,10 +26,11 @@ import type { Design } from '../design.ts';
 import { withCaughtErrors } from '../guards/caught-errors.ts';
 import { type DesignOrigin, recoverDesign } from '../origin.ts';
 import { designReaderOf } from '../trace/trace.ts';
+import { decideWithBackoffs } from './counted-retries.ts';
 import { crossChecked } from './cross-check.ts';
-import { decide } from './decide.ts';
 import { withDurationsStated, withoutDurations } from './durations.ts';
 import { endStates, type HasEndStates } from './end-states.ts';
+import { withCutOffTimers, withDefaultLimits } from './hidden-limits.ts';
 import { checkMessages } from './message-level.ts';
 import { validateDesignOptions } from './options.ts';
 
@@ -76,7 +77,13 @@ const callAssumption =
   'call level: each operation is atomic and durable, and a crashed process restarts';
 
 function checkDesign(system: AnySystem, design: Design, options: ValidatedOptions): CheckResult {
-  const { check, observed, attempts, result: found, searchesOf } = decide(system, design, options);
+  const {
+    check,
+    observed,
+    attempts,
+    result: found,
+    searchesOf,
+  } = decideWithBackoffs(system, design, options);
   const { request: goal, hasWorkflows, instanceWithin } = check;
   const { model, coverage, graph } = observed;
   const { faults, config } = goal;
@@ -107,16 +114,13 @@ function checkDesign(system: AnySystem, design: Design, options: ValidatedOption
   const isSuspect =
     result.verdict === 'unknown' &&
     result.properties.some(({ reason }) => reason === 'not replayed');
-  if (result.verdict !== 'holds' && !isSuspect) return withLaterStarts(result, goal, attempts);
   const looksBeyondBounds = options.randomWalks === true;
-  const tested = !looksBeyondBounds
-    ? result
-    : crossChecked(
-        instanceWithin(durations?.startsWithinMs),
-        design.build(parameters),
-        result,
-        options.onProgress,
-      );
+  const parts = design.build(parameters);
+  const sampled =
+    looksBeyondBounds && (result.verdict === 'holds' || isSuspect)
+      ? crossChecked(instanceWithin(durations?.startsWithinMs), parts, result, options.onProgress)
+      : result;
+  const tested = withDefaultLimits(withCutOffTimers(sampled, attempts), parts, attempts);
   if (tested.verdict !== 'holds') return withLaterStarts(tested, goal, attempts);
   // These searches come last, since coverage and the call graph describe only what is within the bounds.
   const all = runSearches({ ...goal, looksBeyondBounds, triesLaterStarts: true }, attempts);

@@ -98,6 +98,9 @@ export const holdsLock = ({ before, checkedKeys }: Claim): boolean =>
 
 export const timeoutName = (name: string): string => `the ${name} times out`;
 
+/** At the message level, the name ends with the step that has opened the connection. */
+export const isTimeoutName = (timer: string): boolean => / times out( \(.*\))?$/.test(timer);
+
 /** Puts a transaction on the connection, and leaves its previous one behind. */
 export function open(state: State, connection: string, own: Transaction): void {
   const left = abandon(state, connection, state.openTransactions[connection]);

@@ -87,6 +87,9 @@ export function database<T extends object>(
     connectionUse: (caller: string, operation: string, input: object) =>
       connectionUse(caller, operation, input, transactionTimeoutMs),
     clientWith,
+    ...(options.transactionTimeoutMs === undefined && {
+      defaultTransactionTimeoutMs: transactionTimeoutMs,
+    }),
     continuesWith: 'resume',
     assumptions: databaseAssumptions(defaultIsolation),
     allAssumptions: [

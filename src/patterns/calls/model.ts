@@ -256,6 +256,8 @@ export interface Durations {
   readonly pauses: number;
   readonly resendAfter: Distribution;
   readonly pauseAfterFailureMs: number;
+  /** Whether unlimited retries are counted. Otherwise each of their backoffs can be any from the first to the cap. */
+  readonly countsRetries?: boolean;
   /**
    * Narrows the search for a witness. With `after restart`, nothing is resent to a handler that is down.
    * With `periodic`, each tick of a resend timer is a step, which costs more.

@@ -52,6 +52,14 @@ export class Needs {
     this.#mayCutWaits = mayCutWaits;
   }
 
+  readonly #callsThatMustEnd = new Set<Call>();
+
+  waitingCalls(): readonly Call[] {
+    return [...this.#callsThatMustEnd].filter(
+      (call) => call.halves !== undefined || this.#blocked.has(requestKey(call)),
+    );
+  }
+
   noteBlocked(call: Call): void {
     this.#blocked.add(requestKey(call));
     this.mayWaitForever ||= this.#awaited.has(requestKey(call));
@@ -77,6 +85,7 @@ export class Needs {
       if (toExhaust > 0)
         needed.outage = Math.max(needed.outage, this.#outage(actor.id, position, call));
       if (actor.kind === 'worker') continue;
+      this.#callsThatMustEnd.add(call);
       const isAwaited = toExhaust === 0 || this.#mayCutWaits;
       if (isAwaited) this.#awaited.add(requestKey(call));
       this.mayWaitForever ||=

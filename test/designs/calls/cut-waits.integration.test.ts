@@ -28,7 +28,7 @@ test.each([
   ['cell', 1, 'holds'],
   ['ticks', 200, 'holds'],
 ] as const)(
-  'a sleep beyond the constraint, then a wait until %s is %i: %s',
+  'a sleep beyond the constraint, then a wait until %s is %i: stuck is %s',
   (name, least, verdict) => {
     const design = defineDesign({
       name: 'asleep',
@@ -53,7 +53,12 @@ test.each([
       properties: ({ invariant }) => [invariant('once', ({ cell }) => cell.n < 2)],
     });
     const { result } = verify(design);
-    expect(result.verdict).toBe(verdict);
+    // What follows the sleep could violate the invariant.
+    expect(JSON.stringify(result.remarks)).toContain('before a sleep of order:1 (5 s) can expire');
+    const open = result.properties
+      .filter((one) => one.verdict === 'unknown')
+      .map((one) => one.name);
+    expect(open).toEqual(verdict === 'holds' ? ['once'] : ['once', 'stuck']);
     if (verdict === 'unknown')
       expect(JSON.stringify(result.remarks)).toContain('order:1 waits in cell.await(2)');
     else expect(result.remarks?.[0]?.subjects).toContain(`${name}.await`);

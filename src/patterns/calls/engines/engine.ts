@@ -5,11 +5,12 @@ import type { Growth } from '../../../checker/growth.ts';
 import type { SearchResult } from '../../../checker/search/search.ts';
 import type { VerdictWithWitness } from '../../../checker/search/verdicts.ts';
 import type { Property } from '../../../model/system/property.ts';
-import type { CallFaults, CallModel } from '../model.ts';
+import type { Call, CallFaults, CallModel } from '../model.ts';
 import type { CutOutage } from '../needs.ts';
 import type { Reduction } from '../reduction.ts';
 import type { largestPart } from '../tables.ts';
 import type { PathStep } from './explicit/space.ts';
+import type { TimerSummary } from './zones/timer-record.ts';
 
 /**
  * The first two add executions. What `coarse` omits is up to the engine. `widened`: a cycle that only lets time pass is
@@ -81,6 +82,9 @@ export type EngineVerdict = VerdictWithWitness<PathStep> &
 export interface Summary extends Omit<SearchResult<PathStep>, 'verdicts' | 'trail'> {
   readonly timeouts: number;
   readonly mayWaitForever: boolean;
+  readonly timers?: TimerSummary | undefined;
+  /** The calls of workflows, jobs and handlers that can have to wait. */
+  readonly waitingCalls?: readonly Call[];
   readonly cutOutages?: readonly CutOutage[];
   readonly growth: Growth | undefined;
 }

@@ -136,6 +136,8 @@ export function enumerate(problem: Problem, precision: Precision, corridor?: Cor
         levels: [...counts.levels],
         timeouts: current.timeouts,
         mayWaitForever: tables.needs.mayWaitForever,
+        timers: current.timed?.space.timers.summary(tables),
+        waitingCalls: tables.needs.waitingCalls(),
         cutOutages: tables.needs.cutOutages,
         growth: result && current.growthOf(trail),
       },

@@ -1,6 +1,8 @@
 /** The tasks that follow from the result on a design's own properties. */
+
 import type { CheckedProperty } from '../../../checker/check-contract.ts';
 import { isSafety } from '../../../checker/config.ts';
+import { hasDeadline } from '../../../model/system/deadlines.ts';
 import { isTemporal } from '../../../model/system/property.ts';
 import { isViolated } from '../engines/engine.ts';
 import { boundsBelow, noFault } from './stages.ts';
@@ -117,11 +119,14 @@ export function provedForAnyTimeouts(goal: Goal, attempts: readonly Attempt[]): 
   return isClosed && properties.every(({ verdict }) => verdict === 'holds') ? task.properties : [];
 }
 
-/** Looks for a violation just beyond the default bound. A goal that was reached stays reachable. */
+/** Looks for a violation just beyond the default bound. A goal that was reached stays reachable, and enough timeouts miss nearly any deadline. */
 export function moreTimeoutsTask(goal: Goal, main: TaskResult, attempts: readonly Attempt[]): Task {
   const proved = provedForAnyTimeouts(goal, attempts);
-  const open = goal.properties.filter((one) => one.kind !== 'reachable' && !proved.includes(one));
-  return followUp(goal, 'more timeouts', open, { timeouts: 2 * timeoutsOf(main) + 2 });
+  const open = goal.properties.filter(
+    (one) => one.kind !== 'reachable' && !hasDeadline(one) && !proved.includes(one),
+  );
+  const timeouts = (goal.faults.durations ? 1 : 2) * (timeoutsOf(main) + 1);
+  return followUp(goal, 'more timeouts', open, { timeouts });
 }
 
 const followUp = (

@@ -96,13 +96,14 @@ function* turnsWithoutStall(
 
 function* turnsBeyondBounds(goal: Goal, main: TaskResult, attempts: readonly Attempt[]): Turns {
   const { distinct = Infinity, timeouts } = main.summary ?? {};
-  const isDefault = goal.faults.timeouts === undefined && goal.faults.durations === undefined;
-  if (!isDefault || timeouts === 0 || distinct > thresholds.quickProof) return;
+  const isTimed = goal.faults.durations !== undefined;
+  const isQuick = distinct <= (isTimed ? thresholds.quickTimedProof : thresholds.quickProof);
+  if (goal.faults.timeouts !== undefined || timeouts === 0 || !isQuick) return;
   const unbounded = anyTimeoutsTask(goal);
-  if (unbounded.properties.length > 0) yield { task: unbounded, states: 2 * distinct };
+  if (unbounded.properties.length > 0 && !isTimed) yield { task: unbounded, states: 2 * distinct };
   const task = moreTimeoutsTask(goal, main, attempts);
-  if (task.properties.length > 0)
-    yield { task, states: 2 * distinct + thresholds.extraBeyondBounds };
+  const extra = isTimed ? thresholds.beforeHulls : thresholds.extraBeyondBounds;
+  if (task.properties.length > 0) yield { task, states: 2 * distinct + extra };
 }
 
 /** Expiries are no faults, but with transactions or leases they account for nearly all states. */

@@ -29,6 +29,8 @@ export const thresholds = {
   laterStarts: { first: 20_000, others: 5000, untimed: 80_000 },
   /** Only a `holds` in at most this many states is followed by searches with more timeouts. */
   quickProof: 5000,
-  /** Those get twice its states, and the search for a violation this many more. */
+  /** The same in zones, each of which costs more. */
+  quickTimedProof: 500,
+  /** Those get twice its states, and the search for a violation this many more, or enough zones to get to the hulls. */
   extraBeyondBounds: 1000,
 } as const;

@@ -76,23 +76,35 @@ const lateRetry = 1e6;
 const retryAt = ({ call }: OpenCall, layer: number) =>
   (call.policies[layer] as Policy).options as ResolvedRetryOptions;
 
+/** Whether it makes a difference to count the retries of this policy. */
+export function hasUncountedBackoff({ kind, options }: Policy): boolean {
+  const { attempts, backoff } = options as ResolvedRetryOptions;
+  return kind === 'retry' && attempts === null && !isSteadyFrom(backoff, 0);
+}
+
+const isSteadyFrom = (backoff: Backoff, n: number): boolean =>
+  rangeOf(backoff, n).join() === rangeOf(backoff, lateRetry).join();
+
 /** The progress of the retry at a layer after one more. Unlimited retries count while their backoff changes. */
-export function retriesAfter(open: OpenCall, layer: number): number {
+export function retriesAfter(open: OpenCall, layer: number, countsRetries = false): number {
   const { backoff, attempts } = retryAt(open, layer);
   const made = open.route[layer] as number;
   // `freeIfUnavoidable` must know a later attempt from the first.
   if (attempts !== null || (made === 0 && open.call.minServiceMs)) return made + 1;
-  const isSteady =
-    rangeOf(backoff, Math.max(0, made - 1)).join() === rangeOf(backoff, lateRetry).join();
-  return isSteady ? made : Math.min(made + 1, maxCountedRetries);
+  const isSteady = isSteadyFrom(backoff, Math.max(0, made - 1));
+  return isSteady || !countsRetries ? made : Math.min(made + 1, maxCountedRetries);
 }
 
 /** The least and the greatest wait before the current attempt. */
-export function backoffOf(open: OpenCall, layer: number): readonly [number, number] {
+export function backoffOf(
+  open: OpenCall,
+  layer: number,
+  countsRetries = false,
+): readonly [number, number] {
   const { backoff, attempts } = retryAt(open, layer);
   const made = open.route[layer] as number;
   const [minMs, maxMs] = rangeOf(backoff, Math.max(0, made - 1));
-  const isCounted = attempts !== null || (made > 0 && made < maxCountedRetries);
+  const isCounted = attempts !== null || (countsRetries && made < maxCountedRetries);
   return [minMs, isCounted ? maxMs : rangeOf(backoff, lateRetry)[1]];
 }
 

@@ -79,7 +79,10 @@ export function withDurations(
     if (continuation !== 'retry') return step;
     const callIn = ({ open }: CallerState) => open.find(({ call }) => call.key === key) as OpenCall;
     const layer = attemptLayer as number;
-    const route = callIn(next).route.with(layer, retriesAfter(callIn(from), layer));
+    const route = callIn(next).route.with(
+      layer,
+      retriesAfter(callIn(from), layer, durations.countsRetries),
+    );
     return { ...step, next: withCall(next, key, { idle: layer, route }) };
   }
 

@@ -1,4 +1,5 @@
 /** One pass of hulls through the fault bounds, which starts again whenever a spurious suspect has refined it. */
+
 import { type FaultBounds, searchOptions } from '../../../../checker/check-contract.ts';
 import { type Growth, growthAlong, isRunaway } from '../../../../checker/growth.ts';
 import { pollBudget, withBudget } from '../../../../checker/search/budget.ts';
@@ -24,6 +25,7 @@ import { indexedViews } from '../views.ts';
 import { Automaton } from '../zones/automaton.ts';
 import { deadlinesOf, needsCycles } from '../zones/deadlines.ts';
 import { TimedFairness } from '../zones/timed-fairness.ts';
+import { TimerRecord } from '../zones/timer-record.ts';
 import { Examiner, type Suspect } from './examiner.ts';
 import { Fixpoint } from './fixpoint.ts';
 import { type GraphStep, LocationGraph } from './location-graph.ts';
@@ -155,6 +157,7 @@ export class HullSearch {
   };
 
   #newPass() {
+    this.#automaton.timers = new TimerRecord();
     const isDecided = ({ name }: Property<number>) =>
       this.#verdicts.has(name) || this.#known.includes(name);
     const graph = this.#properties.some((one) => needsCycles(one) && !isDecided(one))
@@ -328,6 +331,7 @@ export class HullSearch {
         bounds: seen.cut.length > 0 ? ['constraint'] : [],
         timeouts: this.#lastTimeouts ?? this.#bounds.timeouts,
         mayWaitForever: needs.mayWaitForever,
+        timers: this.#automaton.timers.summary(this.#tables),
         cutOutages: needs.cutOutages,
         growth: ending === 'paused' ? this.#growth() : undefined,
       },

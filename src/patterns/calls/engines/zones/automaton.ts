@@ -2,6 +2,7 @@
  * A design with declared durations as a timed automaton (Alur and Dill 1994). A location is a row of the call level with
  * its running clocks.
  */
+
 import { formatDuration } from '../../../../model/data/format-duration.ts';
 import { type FaultCounts, noFaults } from '../../fault-counts.ts';
 import type { CallFaults, Durations } from '../../model.ts';
@@ -13,6 +14,7 @@ import { guardOf, type Wait } from './clocks.ts';
 import { columnWaits } from './column-waits.ts';
 import { type Clock, type ClockChange, type ClockSet, LocalClocks } from './local-clocks.ts';
 import { allowsIdleResend, idleResend, isResendWhileDown, resendGuard } from './resend-times.ts';
+import { TimerRecord } from './timer-record.ts';
 import { Trie } from './trie.ts';
 import { suspendsDeadlines, unstartedOf } from './unstarted.ts';
 import { fromZero } from './zone.ts';
@@ -89,6 +91,8 @@ interface Action {
 export class Automaton {
   /** The rows, without any bound on faults. */
   readonly rows: CallSpace;
+  /** Of the transitions that have been resolved. */
+  timers = new TimerRecord();
   readonly #tables: Tables;
   readonly #options: AutomatonOptions;
   readonly #mayPause: boolean;
@@ -203,7 +207,7 @@ export class Automaton {
         step,
         cost,
         guard,
-        resolve: to < 0 ? undefined : () => this.#target(from, to, action),
+        resolve: to < 0 ? undefined : () => this.#target(from, to, action, guard),
       });
     });
     if (this.#options.deadlines.length > 0 && hasCost(noFaults) && !this.#isSuspended(from.row))
@@ -275,7 +279,7 @@ export class Automaton {
     return action;
   }
 
-  #target(from: Location, row: number, action: Action): Target {
+  #target(from: Location, row: number, action: Action, guard: number): Target {
     const before = this.#before;
     if (before.row !== from.row) {
       this.rows.unpack(from.row, before.values);
@@ -302,7 +306,9 @@ export class Automaton {
     }
     const view = this.rows.view(row);
     const cutView = from.cutView ?? (this.#options.admits(view) ? undefined : view);
-    return { location: this.#location(row, sets, -1, cutView), sources };
+    const target = { location: this.#location(row, sets, -1, cutView), sources };
+    this.timers.note(from, action.step, guard, target);
+    return target;
   }
 
   /** Undefined if all clocks of the column keep running. */

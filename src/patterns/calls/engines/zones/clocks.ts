@@ -151,7 +151,8 @@ function waitsOfCall(caller: CallerModel, open: OpenCall, durations: Durations):
     waits.push({ ...wait('call', call.key, 0, callsWithinMs), unlessBlocked });
   if (needsServiceTime(open)) waits.push(waitForWork(open, durations));
   if (isDurable) waits.push(...waitsForResend(open, durations));
-  if (typeof idle === 'number') waits.push(wait('backoff', call.key, ...backoffOf(open, idle)));
+  if (typeof idle === 'number')
+    waits.push(wait('backoff', call.key, ...backoffOf(open, idle, durations.countsRetries)));
   return waits;
 }
 

@@ -104,6 +104,10 @@ export class TimedSpace implements Space<Step, number> {
     return this.#isErrorReal;
   }
 
+  get timers() {
+    return this.#automaton.timers;
+  }
+
   audit(): void {}
 
   begin(onState: (index: number) => void): number {

@@ -1,0 +1,88 @@
+/** The limits of a verdict that its design does not show: default timeouts, and a constraint that ends the time. */
+
+import type { CheckResult } from '../../checker/check-contract.ts';
+import { isSafety } from '../../checker/config.ts';
+import { withRemark } from '../../checker/with-remark.ts';
+import { keyOfInstance } from '../../model/data/instance-names.ts';
+import { joinWithAnd } from '../../model/data/join-with-and.ts';
+import type { RunFile } from '../../model/relation/trace.ts';
+import { boundsOf } from '../../model/system/ticks.ts';
+import { type Attempt, isOptional } from '../../patterns/calls/plan/task.ts';
+import type { TimeoutOptions } from '../../patterns/resilience/timeout.ts';
+import { isTimeoutName } from '../components/database-connections.ts';
+import { isOrchestrator, type Parts } from '../design.ts';
+import { defaultTimeout } from '../messages/job-node.ts';
+
+/** A timer that never fires before the constraint ends the search can cause anything after it. */
+export function withCutOffTimers(result: CheckResult, attempts: readonly Attempt[]): CheckResult {
+  const proof = attempts.findLast(
+    ({ task, ending, summary }) =>
+      task.purpose === 'properties' &&
+      !task.stage &&
+      !task.isExact &&
+      ending === 'finished' &&
+      summary?.complete,
+  );
+  const cutOff = proof?.summary?.timers?.cutOff ?? [];
+  const proved = result.properties.filter(
+    ({ verdict, kind }) => verdict === 'holds' && kind !== 'reachable',
+  );
+  if (result.verdict === 'violated' || cutOff.length === 0 || proved.length === 0) return result;
+  const properties = result.properties.map((one) =>
+    proved.includes(one) ? ({ ...one, verdict: 'unknown', reason: 'bounds' } as const) : one,
+  );
+  return withRemark(
+    { ...result, verdict: 'unknown', properties },
+    `The constraint ends the search before ${joinWithAnd(cutOff)} can expire, so what follows is not checked. Loosen the constraint, shorten that time, or check with --scope callsWithinMs=any.`,
+  );
+}
+
+/** Names the default timeouts that a counterexample has, or else that the search has met. The file of a simulated run lacks the end of `wholeRun`. */
+export function withDefaultLimits(
+  result: CheckResult,
+  parts: Parts,
+  attempts: readonly Attempt[],
+  wholeRun?: RunFile['decisions'],
+): CheckResult {
+  const { calls, properties, fairness } = result;
+  if (calls === undefined || calls.defaultLimits) return result;
+  const summaries = attempts.flatMap(({ task, summary }) => (!isOptional(task) && summary) || []);
+  const refuted = properties.filter((one) => one.verdict === 'violated' && one.counterexample);
+  const fired = refuted
+    .flatMap(({ counterexample }) => wholeRun ?? (counterexample as RunFile).decisions)
+    .flatMap(({ decision }) => (decision.type === 'fire' ? [decision.process.split('/')] : []));
+  // A deadline can pass while a timeout is still running.
+  const isOnlyRun =
+    refuted.length > 0 && (!calls.durations || refuted.every(({ kind }) => isSafety(kind)));
+  const timers = isOnlyRun ? [] : summaries.flatMap((summary) => summary.timers ?? []);
+  const endsCallOfRun = fired.some((address) => isDefaultTimeout(parts, address));
+  // Without durations its length is of no account, and any call has to notice a loss. But it also ends a wait.
+  const endsWait = summaries
+    .flatMap(({ waitingCalls = [] }) => waitingCalls)
+    .some(({ policies, isUnlimited }) => !isUnlimited && policies.includes(defaultTimeout));
+  const shapesCalls =
+    calls.durations || wholeRun
+      ? endsCallOfRun || timers.some(({ limits }) => limits.includes(defaultTimeout))
+      : endsWait && (isOnlyRun ? endsCallOfRun : fairness !== undefined);
+  const ofTransactions = Object.values(parts.services).flatMap(
+    ({ name: service, defaultTransactionTimeoutMs: ms }) => {
+      if (ms === undefined) return [];
+      const hasFired =
+        timers.some((seen) => seen.fired.some((one) => one.service === service && one.ms === ms)) ||
+        fired.some(([node, , name = '']) => node === service && isTimeoutName(keyOfInstance(name)));
+      return hasFired ? ({ option: 'transactionTimeoutMs', ms, service } as const) : [];
+    },
+  );
+  const [ms] = boundsOf((defaultTimeout.options as TimeoutOptions).after);
+  const defaultLimits = [
+    ...(shapesCalls ? [{ option: 'timeout', ms } as const] : []),
+    ...ofTransactions,
+  ];
+  return defaultLimits.length === 0 ? result : { ...result, calls: { ...calls, defaultLimits } };
+}
+
+function isDefaultTimeout(parts: Parts, [node = '', family = '']: readonly string[]): boolean {
+  const [isLimit, stack = ''] = /^(?:(.+)-)?timeout-limit$/.exec(family) ?? [];
+  if (!isLimit || isOrchestrator(parts, node)) return false;
+  return !parts.stacks[stack]?.policies.some(({ kind }) => kind === 'timeout');
+}

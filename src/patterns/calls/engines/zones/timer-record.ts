@@ -1,0 +1,65 @@
+/** Which timers a timed search has seen end, and which were running where the constraint cut it off. */
+import { formatDuration } from '../../../../model/data/format-duration.ts';
+import type { Policy } from '../../../resilience/policy.ts';
+import type { Step, Tables } from '../../tables.ts';
+import type { Location, Target } from './automaton.ts';
+import type { Clock } from './local-clocks.ts';
+
+export interface TimerSummary {
+  /** The policies of the calls that were lost or have timed out. */
+  readonly limits: readonly Policy[];
+  /** The timers of services that have fired. */
+  readonly fired: readonly { readonly service: string; readonly ms: number }[];
+  /** In words: those that were cut off, and have fired nowhere. */
+  readonly cutOff: readonly string[];
+}
+
+/** Names have tokens and ids, so the timers of one owner, kind and duration count as one. */
+const keyOf = ({ owner, kind, min }: Clock): string => `${owner} ${kind} ${min}`;
+
+export class TimerRecord {
+  readonly #fired = new Set<Clock>();
+  readonly #cut = new Set<Clock>();
+  readonly #limits = new Set<readonly Policy[]>();
+
+  note(from: Location, step: Step, guard: number, { location, sources }: Target): void {
+    if (step.of === 'caller' && (step.step.type === 'timeout' || step.step.type === 'lose')) {
+      const { isUnlimited, policies } = step.step.call;
+      if (!isUnlimited) this.#limits.add(policies);
+    }
+    if (from.cutView !== undefined) return;
+    if (guard > 0) this.#fired.add(from.shape.clocks[guard - 1] as Clock);
+    if (location.cutView === undefined) return;
+    const { clocks } = location.shape;
+    // A timer that this very step starts lies beyond the constraint.
+    for (const [at, clock] of clocks.entries())
+      if ((sources[at] as number) > 0 && isAwaited(clock, clocks)) this.#cut.add(clock);
+  }
+
+  summary({ services, callers }: Tables): TimerSummary {
+    const ids = [
+      ...services.map(({ service }) => service.id),
+      ...callers.map(({ caller }) => caller.id),
+    ];
+    const unfired = new Map([...this.#cut].reverse().map((clock) => [keyOf(clock), clock]));
+    for (const clock of this.#fired) unfired.delete(keyOf(clock));
+    return {
+      limits: [...new Set([...this.#limits].flat())],
+      fired: [...this.#fired]
+        .filter(({ kind }) => kind === 'timer')
+        .map(({ owner, min }) => ({ service: ids[owner] as string, ms: min / 1000 })),
+      cutOff: [...unfired.values()].map(({ owner, kind, name, min }) => {
+        const timer =
+          kind === 'timer' ? `the timer "${name}"` : `a ${kind === 'delay' ? 'restart' : kind}`;
+        return `${timer} of ${ids[owner]} (${formatDuration(min / 1000)})`;
+      }),
+    };
+  }
+}
+
+/** The timeout of a call that is under way is not awaited, since its response comes first. */
+function isAwaited({ kind, owner, min }: Clock, clocks: readonly Clock[]): boolean {
+  if (min === 0) return false;
+  if (kind === 'timeout') return !clocks.some((one) => one.owner === owner && one.kind === 'call');
+  return kind === 'timer' || kind === 'sleep' || kind === 'backoff' || kind === 'delay';
+}

@@ -1,0 +1,204 @@
+/** What a verdict says of default timeouts, of its constraint, and of what lies just beyond its bounds. */
+import { describe, expect, test } from 'vitest';
+import { describeDefaultLimits } from '../../../src/cli/output/design-bounds.ts';
+import { describeHolds } from '../../../src/cli/output/formatting.ts';
+import {
+  block,
+  database,
+  defineDesign,
+  job,
+  queue,
+  service,
+  sleep,
+  withPolicies,
+  worker,
+} from '../../../src/designs/index.ts';
+import {
+  type AnySystem,
+  type CheckOptions,
+  type CheckResult,
+  constant,
+  verify,
+} from '../../../src/index.ts';
+import { retry, timeout } from '../../../src/patterns/index.ts';
+import type { Policy } from '../../../src/patterns/resilience/policy.ts';
+
+const timed = { callsWithinMs: 50, startsWithinMs: 0, crashes: 0, timeouts: 0 };
+const checked = (system: AnySystem, scope: CheckOptions['scope'] = {}, randomWalks = false) =>
+  verify(system, { scope, randomWalks }).result;
+const notesOf = ({ remarks = [] }: CheckResult) => remarks.map(({ message }) => message).join('\n');
+const limitsOf = (result: CheckResult) => [result.verdict, ...describeDefaultLimits(result)];
+
+const flag = (errorRate = 0) =>
+  service({
+    state: { isSet: false },
+    operations: {
+      get: () => 1,
+      set(state) {
+        state.isSet = true;
+      },
+    },
+    errorRate,
+  });
+
+describe('a default timeout', () => {
+  const waiting = (policies: readonly Policy[], status: string) =>
+    defineDesign({
+      name: 'waiting',
+      services: { api: service({ operations: { get: () => block() } }) },
+      processes({ api }) {
+        const get = policies.length > 0 ? withPolicies(api.get, policies) : api.get;
+        return { ask: job(() => get()) };
+      },
+      properties: ({ eventually }) => [eventually('ends', ({ ask }) => ask.status === status)],
+    });
+
+  test.each([timed, { crashes: 0, timeouts: 0 }])(
+    'of a call is named with %j, unless the call has its own',
+    (scope) => {
+      const named = 'a call without a timeout() policy times out after 1 s';
+      for (const [status, verdict] of [
+        ['failed', 'holds'],
+        ['completed', 'violated'],
+      ] as const) {
+        const stacks = [[], [retry({ attempts: 2 })], [timeout({ after: constant(1000) })]];
+        expect(stacks.map((stack) => limitsOf(checked(waiting(stack, status), scope)))).toEqual([
+          [verdict, named],
+          [verdict, named],
+          [verdict],
+        ]);
+      }
+    },
+  );
+
+  const working = (ms: number, options = {}) =>
+    defineDesign({
+      name: 'working',
+      services: {
+        db: database<{ jobs: { id: number } }>({ jobs: { rows: [{ id: 1 }] } }, options),
+      },
+      processes: ({ db }) => ({
+        runner: worker(function* () {
+          yield* sleep(1000);
+          yield* db.transaction(function* (tx) {
+            yield* sleep(ms);
+            yield* tx.delete('jobs', { id: 1 });
+          });
+        }),
+      }),
+      properties: ({ eventually }) => [eventually('done', ({ db }) => db.jobs.length === 0)],
+    });
+
+  test('of a transaction is named if it expires, in the search or in a simulated run', () => {
+    const named = ['violated', 'a transaction of db times out after 2 s (transactionTimeoutMs)'];
+    expect(limitsOf(checked(working(5000), timed))).toEqual(named);
+    expect(limitsOf(checked(working(5000), { crashes: 0, timeouts: 0 }, true))).toEqual(named);
+    expect(limitsOf(checked(working(100), timed))).toEqual(['holds']);
+    expect(limitsOf(checked(working(5000, { transactionTimeoutMs: 2000 }), timed))).toEqual([
+      'violated',
+    ]);
+  });
+});
+
+describe('a constraint on the rounds of a worker', () => {
+  const ticking = (afterMs: number) =>
+    defineDesign({
+      name: 'ticking',
+      services: {
+        clock: service({
+          state: { ticks: 0, rings: 0 },
+          operations: { tick: (state) => void state.ticks++ },
+          timers: ({ rings }) => [
+            { name: `alarm ${rings}`, afterMs, fire: (state) => void state.rings++ },
+          ],
+        }),
+      },
+      processes: ({ clock }) => ({
+        ticker: worker(function* () {
+          yield* sleep(1000);
+          yield* clock.tick();
+        }),
+      }),
+      constraint: ({ clock }) => clock.ticks <= 3,
+      properties: ({ invariant }) => [invariant('rare', ({ clock }) => clock.rings <= clock.ticks)],
+    });
+
+  test('leaves the verdict unknown if a timer never gets to fire', () => {
+    const result = checked(ticking(60_000), timed);
+    expect(result).toMatchObject({ verdict: 'unknown', properties: [{ reason: 'bounds' }] });
+    expect(notesOf(result)).toContain('before the timer "alarm 0" of clock (1 minute) can expire');
+  });
+
+  test('is otherwise in the line of the verdict', () => {
+    const result = checked(ticking(2500), timed);
+    expect([result.verdict, describeHolds(result)]).toEqual([
+      'holds',
+      'holds in every state within the constraint',
+    ]);
+  });
+});
+
+test('a proof with durations notes the dead letter that one more timeout makes', () => {
+  const system = defineDesign({
+    name: 'dead-letter',
+    services: { inbox: queue({ messages: [1], maxReceives: 2, visibilityMs: 5000 }), api: flag() },
+    processes: ({ inbox, api }) => ({
+      consumer: worker(function* () {
+        const { id } = yield* inbox.receive();
+        yield* api.set();
+        yield* inbox.ack(id);
+      }),
+    }),
+    properties: ({ eventually }) => [eventually('sent', ({ api }) => api.isSet)],
+  });
+  const result = checked(system, { callsWithinMs: 50, crashes: 0 }, true);
+  expect(notesOf(result)).toContain('"sent" is violated with 2 timeouts');
+});
+
+describe('the simulated runs', () => {
+  test('do not take a rare success for none', () => {
+    const system = defineDesign({
+      name: 'flaky',
+      services: { api: flag(0.95) },
+      processes: ({ api }) => ({
+        sync: worker(function* () {
+          yield* sleep(1000);
+          yield* api.get();
+          yield* api.get();
+          yield* api.set();
+        }),
+      }),
+      properties: ({ eventually }) => [eventually('done', ({ api }) => api.isSet)],
+    });
+    const result = checked(system, {}, true);
+    expect([result.verdict, notesOf(result)]).toEqual([
+      'holds',
+      expect.stringContaining('api kept failing'),
+    ]);
+  });
+
+  test('have no note on a lease that is always renewed', () => {
+    const lock = service({
+      state: { beat: 0 },
+      operations: {
+        renew(state) {
+          state.beat = 1 - state.beat;
+        },
+      },
+      timers: ({ beat }) => [{ name: `expiry ${beat}`, afterMs: 15_000, fire() {} }],
+    });
+    const system = defineDesign({
+      name: 'renewed',
+      services: { lock },
+      processes: ({ lock }) => ({
+        holder: worker(function* () {
+          yield* sleep(2000);
+          yield* lock.renew();
+        }),
+      }),
+      properties: ({ invariant }) => [invariant('a bit', ({ lock }) => lock.beat <= 1)],
+    });
+    const result = checked(system, timed, true);
+    expect([result.verdict, notesOf(result)]).toEqual(['holds', '']);
+  });
+});
