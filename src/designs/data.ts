@@ -1,5 +1,5 @@
 /** Copies of the plain data that services and processes exchange, so that no two of them share an object. */
-import { canonical, isEqualData } from '../model/data/plain-data.ts';
+import { canonical } from '../model/data/plain-data.ts';
 
 /**
  * An immutable copy with sorted keys. A search merges states that differ only in the order of their keys, so that order
@@ -12,73 +12,13 @@ export function snapshotOf<T>(value: T, label: string): T {
   return copy(value, true) as T;
 }
 
-/**
- * The snapshot of a changed copy of the snapshot `base`. It shares the parts that are unchanged, and is `base` itself if
- * all are.
- */
-export function revisionOf(base: unknown, draft: unknown, label: string): unknown {
-  return revise(base, draft, () => canonical(draft, label));
-}
+/** The snapshot of a value that is known to be plain data. */
+export const frozenCopyOf = (value: unknown): unknown => copy(value, true);
 
-/** `validate` is called if a part may not be plain data. */
-function revise(base: unknown, value: unknown, validate: () => void): unknown {
-  if (value === base) return base;
-  if (Array.isArray(value)) {
-    if (Array.isArray(base)) return reviseList(base, value, validate);
-  } else if (isRecord(value) && isRecord(base)) return reviseFields(base, value, validate);
-  if (!isSurelyPlain(value, 100)) validate();
-  return copy(value, true);
-}
-
-function isRecord(value: unknown): value is Fields {
+export function isRecord(value: unknown): value is Fields {
   if (typeof value !== 'object' || value === null) return false;
   const prototype: unknown = Object.getPrototypeOf(value);
   return prototype === Object.prototype || prototype === null;
-}
-
-/** After an insertion or a removal, each element is compared with the one that is as far from the end. */
-function reviseList(
-  frozenBase: readonly unknown[],
-  list: readonly unknown[],
-  validate: () => void,
-) {
-  // V8 reads a frozen array slowly, except by spreading it.
-  const base = [...frozenBase];
-  const growth = list.length - base.length;
-  const shorter = growth === 0 ? 0 : Math.min(list.length, base.length);
-  let prefix = 0;
-  while (prefix < shorter && isEqualData(list[prefix], base[prefix])) prefix++;
-  const result = base.slice(0, prefix);
-  let hasChanged = growth !== 0;
-  for (let at = prefix; at < list.length; at++) {
-    // No element of the base is used twice, so that no two parts of a state are one object.
-    const old = at - growth < prefix ? undefined : base[at - growth];
-    const element = revise(old, list[at] ?? null, validate);
-    hasChanged ||= element !== old;
-    result.push(element);
-  }
-  return hasChanged ? Object.freeze(result) : frozenBase;
-}
-
-function reviseFields(base: Fields, fields: Fields, validate: () => void): Fields {
-  let changes: Map<string, unknown> | undefined;
-  let kept = 0;
-  for (const key in fields) {
-    const field = fields[key];
-    if (field === undefined) continue;
-    const old = Object.hasOwn(base, key) ? base[key] : undefined;
-    const revised = field === old ? old : revise(old, field, validate);
-    if (revised === old) kept++;
-    else changes = (changes ?? new Map()).set(key, revised);
-  }
-  if (changes === undefined && kept === Object.keys(base).length) return base;
-  const valueAt = (key: string) => (changes?.has(key) ? changes.get(key) : base[key]);
-  const keys = Object.keys(fields).filter((key) => fields[key] !== undefined);
-  if (!isAssignableInOrder(fields))
-    return Object.freeze(Object.fromEntries(keys.sort().map((key) => [key, valueAt(key)])));
-  const result: Fields = {};
-  for (const key of keys) result[key] = valueAt(key);
-  return Object.freeze(result);
 }
 
 /** A mutable deep copy of plain data, with sorted keys. As in JSON, `undefined` is no field, and `null` in a list. */
@@ -121,7 +61,7 @@ function copyFields(fields: Fields, freezes: boolean): Fields {
 }
 
 /** An assignment to an inherited name would go to that property, such as the setter of `__proto__`. */
-function isAssignableInOrder(fields: Fields): boolean {
+export function isAssignableInOrder(fields: Fields): boolean {
   let previous = '';
   for (const key in fields) {
     if ((key < previous && !isArrayIndex(previous)) || inherited.has(key)) return false;
@@ -134,7 +74,7 @@ function isAssignableInOrder(fields: Fields): boolean {
 export const isArrayIndex = (key: string): boolean =>
   key.charCodeAt(0) <= 57 && String(Number(key) >>> 0) === key && key !== '4294967295';
 
-function isSurelyPlain(value: unknown, maxDepth: number): boolean {
+export function isSurelyPlain(value: unknown, maxDepth: number): boolean {
   if (typeof value === 'number') return Number.isFinite(value);
   if (typeof value !== 'object')
     return typeof value === 'string' || typeof value === 'boolean' || value === undefined;

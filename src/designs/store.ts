@@ -14,24 +14,29 @@ import {
   positionOf,
   withHandover,
 } from './connections.ts';
-import { copyOf, revisionOf, snapshotOf } from './data.ts';
+import { copyOf, snapshotOf } from './data.ts';
 import { CallError, unexpected } from './errors.ts';
 import { runUserCode } from './guards/user-code.ts';
 import type { Service, Timer } from './service.ts';
 import {
+  comparedPartOf,
+  readState,
+  type SharingOwner,
+  stateAfter,
+  withDraft,
+} from './sharing/state-changes.ts';
+import {
   keysOf,
   resultOf,
   type Store,
+  sharedStateOf,
   withoutResult,
   withResult,
   withState,
 } from './stored-results.ts';
 
 /** A service with the name that a design gives it. */
-export interface NamedService extends Service {
-  readonly name: string;
-  /** Set by a component whose operations need only part of the state copied, since they replace the rest. */
-  readonly draftOf?: (state: never) => unknown;
+export interface NamedService extends Service, SharingOwner {
   readonly recovery?: Recovery<never>;
   /** Whether the operations of `readsCaller` also tell the parallel branches of a program apart. */
   readonly readsBranch?: boolean;
@@ -213,20 +218,22 @@ export function attemptRequest(
       `${label} calls choose more than ${maxChoices} times; bound its loop`,
       'invalid-system',
     );
+  const handler = service.handlers[request.operation] as object;
   const { draft, result, handover } = runUserCode(
     label,
-    service.handlers[request.operation] as object,
-    () => {
-      const draft = draftOf(service, store);
-      const current: typeof running = { choices: [...choices] };
-      const result = runOperation(service, draft, received(service, store, request), current);
-      return { draft, result, handover: current.handover };
-    },
-    ({ draft, result }) => ({ state: draft, response: result }),
+    handler,
+    () =>
+      withDraft(service, store, handler, (draft: unknown) => {
+        const current: typeof running = { choices: [...choices] };
+        const result = runOperation(service, draft, received(service, store, request), current);
+        return { draft, result, handover: current.handover };
+      }),
+    ({ draft, result }) => ({ state: comparedPartOf(service, store, draft), response: result }),
   );
   if ('isBlocked' in result || 'alternatives' in result) return result;
-  const state = 'error' in result ? store.state : stateAfter(service, store, draft);
-  if (state !== store.state && service.readOnly.includes(request.operation))
+  const before = sharedStateOf(store);
+  const state = 'error' in result ? before : stateAfter(service, store, draft);
+  if (state !== before && service.readOnly.includes(request.operation))
     throw new UserError(
       `${label} changes the state, but is listed in readOnly; remove it there`,
       'invalid-system',
@@ -264,17 +271,12 @@ function runOperation(
   }
 }
 
-const draftOf = (service: NamedService, { state }: Store): unknown =>
-  (service.draftOf ?? copyOf)(state as never);
-
-const stateAfter = ({ name }: NamedService, { state }: Store, draft: unknown): unknown =>
-  revisionOf(state, draft, `${name}: state`);
-
 /** The store after crash recovery. */
 export function recovered(service: NamedService, store: Store): Store {
-  const draft = draftOf(service, store);
-  service.recovery?.recover(draft as never);
-  return withState(store, stateAfter(service, store, draft));
+  return withDraft(service, store, service, (draft) => {
+    service.recovery?.recover(draft);
+    return withState(store, stateAfter(service, store, draft));
+  });
 }
 
 /** A running timer of a service. */
@@ -301,7 +303,7 @@ export function timersOf(
   store: Store,
   keys?: readonly string[],
 ): readonly ArmedTimer[] {
-  const own = declaredTimers(service, store.state).map(
+  const own = declaredTimers(service, store).map(
     ({ name, afterMs, isAnyTime, of }, index): ArmedTimer => ({
       name,
       ...(of && armedOn(store, of)),
@@ -310,12 +312,17 @@ export function timersOf(
       after: constant(afterMs),
       fire() {
         const owner = `the timer "${name}" of ${service.name}`;
-        const state = guarded(owner, service.timers as object, () => {
+        const fired = (draft: never): unknown => {
           // The timer is taken from the draft, so that `fire` can also change objects that `timers` has captured.
-          const draft = draftOf(service, store);
-          service.timers?.(draft as never)[index]?.fire(draft as never);
+          service.timers?.(draft)[index]?.fire(draft);
           return draft;
-        });
+        };
+        const state = guarded(
+          owner,
+          service.timers as object,
+          () => withDraft(service, store, service, fired),
+          (draft) => comparedPartOf(service, store, draft),
+        );
         return withState(store, stateAfter(service, store, state));
       },
     }),
@@ -340,10 +347,10 @@ export const expiringKeyOf = (timer: string): string | undefined =>
 
 function declaredTimers(
   { name, timers }: NamedService,
-  state: unknown,
+  store: Store,
 ): readonly ServiceTimer<never>[] {
   if (timers === undefined) return [];
-  const list = guarded(`timers of ${name}`, timers, () => timers(state as never));
+  const list = guarded(`timers of ${name}`, timers, () => readState(store, timers));
   const isTimer = (timer: Timer<never> | undefined) =>
     typeof timer?.name === 'string' &&
     timer.name !== '' &&
@@ -368,9 +375,14 @@ function declaredTimers(
 }
 
 /** Runs user code that has no caller, and so cannot reject. */
-export function guarded<T>(owner: string, definition: object, userCode: () => T): T {
+export function guarded<T>(
+  owner: string,
+  definition: object,
+  userCode: () => T,
+  compared = (result: T): unknown => result,
+): T {
   try {
-    return runUserCode(owner, definition, userCode, (result) => ({ result }));
+    return runUserCode(owner, definition, userCode, (result) => ({ result: compared(result) }));
   } catch (error) {
     if (error instanceof CallError)
       throw new UserError(

@@ -1,4 +1,5 @@
 /** What the properties of a design read, at both levels: the state of each service and the outcome of each execution. */
+
 import { suggestion, UserError } from '../model/data/errors.ts';
 import { formatValue } from '../model/data/fields.ts';
 import { toBoolean } from '../model/data/user-functions.ts';
@@ -11,8 +12,11 @@ import {
   type Property,
   type PropertyKinds,
 } from '../model/system/property.ts';
+import { runCache } from '../model/system/run-caches.ts';
 import type { ServicesByName } from './clients.ts';
 import type { DesignProcess, Handler, Job, Worker, Workflow } from './process.ts';
+import { preferringProxies } from './sharing/fallback.ts';
+import { IncrementalEvery } from './sharing/tracked-reads.ts';
 import type { Outcome } from './stepper.ts';
 
 export type ProcessesByName = Readonly<Record<string, DesignProcess | undefined>>;
@@ -120,15 +124,34 @@ export function allOrNothing(
       );
     return present.every((effect) => toBoolean(effect, label) === (status === 'completed'));
   };
-  return invariant(name, (view) => ended(view).every((execution) => isAtomic(execution, view)), {
-    premise: (view) => ended(view).length > 0,
-  });
+  const createTracker = () =>
+    new IncrementalEvery<Execution>((one, view) => one.status === 'running' || isAtomic(one, view));
+  const isKnownToHold = (view: AnyDesignView): boolean => {
+    const tracker = runCache(createTracker);
+    if (tracker === undefined) return false;
+    const executions = view[workflow] as readonly Execution[] | undefined;
+    if (executions?.[maxUntrackedExecutions]?.status === undefined) return false;
+    return preferringProxies(
+      tracker,
+      () => tracker.holds(executions, view),
+      () => false,
+    );
+  };
+  return invariant(
+    name,
+    (view) => isKnownToHold(view) || ended(view).every((execution) => isAtomic(execution, view)),
+    { premise: (view) => ended(view).length > 0 },
+  );
 }
+
+/** So few are faster to test again than to track. */
+const maxUntrackedExecutions = 32;
 
 /** The same property of states from which `viewOf` computes the view of a design. */
 export function liftProperty<T>(
   property: Property<AnyDesignView>,
   viewOf: (state: T) => AnyDesignView,
+  wrap = (predicate: object) => predicate,
 ): Property<T> {
   type Predicate = (...views: AnyDesignView[]) => boolean;
   const fields = property as unknown as Readonly<Record<string, Predicate | undefined>>;
@@ -138,7 +161,10 @@ export function liftProperty<T>(
     if (predicate === undefined) return [];
     // A premise that is the same function as `from` stays so.
     if (!lifted.has(predicate))
-      lifted.set(predicate, throughAbstraction({ viewOf, predicate }, field === 'allows' ? 2 : 1));
+      lifted.set(
+        predicate,
+        wrap(throughAbstraction({ viewOf, predicate }, field === 'allows' ? 2 : 1)),
+      );
     return [[field, lifted.get(predicate)]];
   });
   return { ...property, ...Object.fromEntries(changes) };

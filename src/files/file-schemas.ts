@@ -141,6 +141,7 @@ export const footerSchema = v.strictObject({
   untilUs: v.exactOptional(countSchema),
   undecided: v.exactOptional(stringSchema),
   digest: v.exactOptional(digestSchema),
+  digestVersion: v.exactOptional(v.picklist([1, 2])),
   result: v.exactOptional(
     v.strictObject({
       system: nameSchema,

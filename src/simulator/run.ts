@@ -1,6 +1,7 @@
 /** Runs one deterministic simulation and evaluates the system's properties. */
 
 import { MutableCopies } from '../model/data/aliasing.ts';
+import type { DigestVersion } from '../model/data/digest.ts';
 import { rejectUnknownFields } from '../model/data/fields.ts';
 import { withPathToState } from '../model/data/state-error.ts';
 import { withoutClockOrRandom } from '../model/machine/purity.ts';
@@ -48,7 +49,16 @@ export function run<TSystem extends AnySystem>(
   options: RunOptions<GivenParameters<TSystem>>,
 ): Run;
 export function run(system: AnySystem, options: RunOptions): Run {
-  const result = simulate(system, options);
+  return runWithDigest(system, options);
+}
+
+/** {@link run} with the digest that a stored run has. */
+export function runWithDigest(
+  system: AnySystem,
+  options: RunOptions,
+  version?: DigestVersion,
+): Run {
+  const result = simulate(system, options, true, undefined, undefined, version);
   if (result.verdict !== 'violated') rejectPartialRerun(system, options);
   return result;
 }
@@ -67,6 +77,7 @@ export function simulate(
   continues: boolean | RunLength = true,
   timeline?: Timeline,
   request?: LookAheadRequest,
+  digestVersion?: DigestVersion,
 ): Run {
   validateSystem(system);
   rejectUnknownFields(options, runOptionFields, 'the options of a run');
@@ -93,6 +104,7 @@ export function simulate(
     answerWithinMs: settings.answerWithinMs,
     histograms,
     listener,
+    digestVersion,
   } as const;
   const execute = (recording: RecordingOptions) => {
     const newSimulation = new Simulation(prepared, settings, faults, seed, recording, timeline);

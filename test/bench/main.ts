@@ -283,6 +283,8 @@ const comparisons: Readonly<Record<string, () => void | Promise<void>>> = {
   long: oneLongRun,
   growth,
   orders: async () => (await import('./design-load.ts')).orderCost(...process.argv.slice(3)),
+  entries: async () => (await import('./design-load.ts')).entryCost(...process.argv.slice(3)),
+  actor: async () => (await import('./plain-actor.ts')).besidePlainActors(),
   workflows: memoryOfWorkflows,
   workers: twoWorkers,
   runs: () =>

@@ -1,9 +1,11 @@
 /** The shortcuts for stores that grow, each against the plain computation. */
+
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { merged, mergedIntoSorted } from '../../src/designs/components/database-rows.ts';
-import { copyOf, revisionOf, snapshotOf } from '../../src/designs/data.ts';
+import { copyOf, snapshotOf } from '../../src/designs/data.ts';
 import { database } from '../../src/designs/index.ts';
+import { revisionOf } from '../../src/designs/sharing/revision.ts';
 import {
   keysOf,
   resultOf,

@@ -1,6 +1,9 @@
 /** The rows of the database: conditions on them, changes to them, and tables as sorted multisets. */
+
 import { UserError } from '../../model/data/errors.ts';
+import { minTrackedLength, recordVersion } from '../../model/data/list-versions.ts';
 import { partitionPoint } from '../../model/data/sorted.ts';
+import { rowsWith } from '../sharing/row-index.ts';
 
 export type Row = Readonly<Record<string, unknown>>;
 export type Tables = Record<string, Row[]>;
@@ -112,17 +115,50 @@ export function mergedIntoSorted(
 ): Row[] {
   const result = [...rows];
   const placeOf = (row: Row) => partitionPoint(result, (other) => compareRows(other, row) < 0);
+  let [head, tail] = [rows.length, rows.length];
+  const splice = (at: number, count: number, ...inserted: Row[]) => {
+    head = Math.min(head, at);
+    tail = Math.min(tail, result.length - at - count);
+    result.splice(at, count, ...inserted);
+  };
   for (const row of removed) {
     const at = placeOf(row);
-    if (isSame(result[at], row)) result.splice(at, 1);
+    if (isSame(result[at], row)) splice(at, 1);
   }
-  for (const row of added) result.splice(placeOf(row), 0, row);
+  for (const row of added) splice(placeOf(row), 0, row);
+  if (result.length >= minTrackedLength) recordVersion(rows, result, head, tail);
   return result;
 }
 
-/** The rows of a table that pass the test. V8 reads a frozen array slowly, except by spreading it. */
-export const rowsWhere = (rows: readonly Row[] | undefined, test: (row: Row) => boolean): Row[] =>
-  [...(rows ?? [])].filter(test);
+/** At least the rows that have the strings, numbers and booleans of `values`, in any order. A unique key selects best. */
+export function candidatesIn(
+  rows: readonly Row[] = [],
+  values: Row,
+  keys: readonly (readonly string[])[] = [],
+): readonly Row[] {
+  const isExact = (name: string) => ['string', 'number', 'boolean'].includes(typeof values[name]);
+  const column =
+    rows.length < minTrackedLength
+      ? undefined
+      : [...keys.flat(), ...Object.keys(values)].find(isExact);
+  // V8 reads a frozen array slowly, except by spreading it.
+  return column === undefined ? [...rows] : rowsWith(rows, column, values[column]);
+}
+
+/** The rows that satisfy `where`, in any order. */
+export function rowsWhere(
+  rows: readonly Row[] | undefined,
+  where: Row,
+  keys?: readonly (readonly string[])[],
+): Row[] {
+  // A misspelt comparison is reported for any row that reaches it.
+  const mayThrow = Object.values(where).some(
+    (condition) =>
+      isObject(condition) &&
+      Object.keys(condition).some((name) => !Object.hasOwn(comparisons, name)),
+  );
+  return candidatesIn(rows, mayThrow ? {} : where, keys).filter((row) => matches(row, where));
+}
 
 /** The sorted rows, each of them once. */
 export const distinct = <T extends Row>(rows: readonly T[]): T[] =>

@@ -3,7 +3,7 @@
  * with `resume`. So it keeps its locks while it waits, and others can run between two of its rows.
  */
 import { UserError } from '../../model/data/errors.ts';
-import { copyOf } from '../data.ts';
+import { copyOf, mapValues } from '../data.ts';
 import { CallError, reject } from '../errors.ts';
 import type { FromCaller } from '../service.ts';
 import { block, choose, type ServiceTimer } from '../store.ts';
@@ -30,6 +30,7 @@ import {
   advisoryLocks,
   begin,
   commit,
+  draftOfEntry,
   type Isolation,
   type Schema,
   type Statement,
@@ -72,7 +73,7 @@ export function lockHolders(state: State, schema: Schema, caller: string): strin
 /** Operations replace a table and never change it in place, so a draft can share the tables. */
 export const draftOfDatabase = (state: State): State => ({
   ...state,
-  openTransactions: copyOf(state.openTransactions),
+  openTransactions: mapValues(state.openTransactions, draftOfEntry),
 });
 
 export const timedOut = { error: 'transaction-timeout' };

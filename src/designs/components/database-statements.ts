@@ -5,6 +5,7 @@
 import { reject } from '../errors.ts';
 import { anyOf, maxPermuted, ranked, reversedTies, selected, tiesOf } from './database-order.ts';
 import {
+  candidatesIn,
   changed,
   distinct,
   includes,
@@ -75,7 +76,7 @@ function pausesFirst(
 function find(own: Transaction, { table, where = {} }: Statement, around: Surroundings): Target[] {
   const { tables } = own.snapshot ?? around;
   const base =
-    table === advisoryLocks ? [where] : rowsWhere(tables[table], (row) => matches(row, where));
+    table === advisoryLocks ? [where] : rowsWhere(tables[table], where, around.schema.keys[table]);
   return [
     ...merged(base, versions(own.claims, table, 'before')).map((row): Target => ({ row })),
     ...own.claims.flatMap((claim) =>
@@ -224,10 +225,9 @@ function checkKeys(own: Transaction, around: Surroundings): boolean {
   const removed = versions(own.claims, table, 'before');
   for (const key of around.schema.keys[table]?.slice(claim.checkedKeys) ?? []) {
     if (isKeyContended(claim, around)) return false;
-    const [first] = key;
-    const candidates = rowsWhere(
-      around.tables[table],
-      (row) => first === undefined || isSame(row[first], after[first]),
+    const values = Object.fromEntries(key.map((column) => [column, after[column]]));
+    const candidates = candidatesIn(around.tables[table], values).filter((row) =>
+      sharesKey(key, after, row),
     );
     if (merged(candidates, removed, added).some((row) => sharesKey(key, after, row)))
       reject(isUnserializable(own) ? 'serialization-failure' : 'duplicate-key');

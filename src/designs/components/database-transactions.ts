@@ -2,7 +2,9 @@
  * The transactions of the database, after PostgreSQL (chapter 13 of its manual). A row is identified by its value, since
  * no statement can tell equal rows apart. All lists are sorted, so that states differ only in what can be observed.
  */
+import { copyOf } from '../data.ts';
 import {
+  candidatesIn,
   distinct,
   includes,
   isSame,
@@ -119,6 +121,17 @@ export function begin(isolation: Isolation, owner: string, tables: Tables): Tran
   };
 }
 
+/** A mutable copy of a transaction or an outcome. It shares the tables of a snapshot, which never change. */
+export function draftOfEntry<T extends object>(entry: T): T {
+  const { snapshot } = entry as Partial<Transaction>;
+  if (snapshot === undefined) return copyOf(entry);
+  const { outdated, tables } = snapshot;
+  return {
+    ...copyOf({ ...entry, snapshot: null }),
+    snapshot: { outdated: copyOf(outdated), tables },
+  };
+}
+
 export const isUnchecked = ({ checkedKeys }: Claim): boolean => checkedKeys !== undefined;
 
 /** One version of each of the claims on the table that have it. */
@@ -134,7 +147,9 @@ export function commit(own: Transaction, { tables, others, schema }: Surrounding
     const merge = schema.isSorted ? mergedIntoSorted : merged;
     next[table] = merge(tables[table], removed, versions(writes, table, 'after'));
     for (const { snapshot, waiting, claims } of others) {
-      const outdated = removed.filter((row) => includes(snapshot?.tables[table], row));
+      const outdated = removed.filter((row) =>
+        includes(candidatesIn(snapshot?.tables[table], row, schema.keys[table]), row),
+      );
       if (snapshot !== undefined && outdated.length > 0)
         snapshot.outdated[table] = distinct([...(snapshot.outdated[table] ?? []), ...outdated]);
       if (snapshot === undefined && waiting?.statement.table === table)

@@ -1,7 +1,11 @@
 /** A message queue with at-least-once delivery, after Amazon SQS. */
+
 import { UserError } from '../../model/data/errors.ts';
+import { minTrackedLength, spliced } from '../../model/data/list-versions.ts';
+import { copyOf } from '../data.ts';
 import { reject } from '../errors.ts';
 import { type Capacity, type FromCaller, service } from '../service.ts';
+import { rowsWith } from '../sharing/row-index.ts';
 import type { Steps } from '../steps.ts';
 import { block, choose } from '../store.ts';
 import { isSuperseded, noteDeletion, noteDelivery } from './queue-branches.ts';
@@ -56,6 +60,30 @@ const receiptOf = (id: number, receiver: string): string => `${id} to ${receiver
 export const expiryOfMessage = (name: number | string): string =>
   `the visibility timeout of message ${name} expires`;
 
+/** In the order of the queue. */
+export function hiddenMessages<M>(messages: readonly Message<M>[]): Message<M>[] {
+  const hidden = rowsWith(messages, 'isHidden', true);
+  return messages.length < minTrackedLength ? hidden : hidden.sort((a, b) => a.id - b.id);
+}
+
+/** Operations replace these lists and their messages, and never change them in place, so a draft can share them. */
+const draftOfQueue = ({ messages, deadLetters, ...others }: AnyQueueState): AnyQueueState => ({
+  deadLetters,
+  messages,
+  ...copyOf(others),
+});
+
+const withLast = <T>(list: T[], element: T) => spliced(list, list.length, 0, [element]) as T[];
+
+function replace<M>(state: QueueState<M>, message: Message<M>, ...others: Message<M>[]): void {
+  state.messages = spliced(
+    state.messages,
+    state.messages.indexOf(message),
+    1,
+    others,
+  ) as Message<M>[];
+}
+
 /**
  * A queue with `send(body)`, `receive()`, which waits for a message, and `ack(id)`.
  *
@@ -86,20 +114,23 @@ export function queue<M>(options: QueueOptions<M> = {}) {
     } as QueueState<M>,
     operations: {
       send(state, body: M) {
-        state.messages.push(messageOf(body, ++state.sent));
+        state.messages = withLast(state.messages, messageOf(body, ++state.sent));
       },
       receive(state, { caller, branch = '' }: FromCaller<undefined>) {
         const seenKeys = new Set<string>();
-        const ready = state.messages.filter(({ body, isHidden }) => {
-          const key = fifoKey?.(body);
+        const ready = [...state.messages].filter(({ body, isHidden }) => {
+          const key = fifoKey?.(copyOf(body));
           const isBehind = key !== undefined && seenKeys.has(key);
           if (key !== undefined) seenKeys.add(key);
           return !isHidden && !isBehind;
         });
         const message = ready.length > 0 ? choose(ready) : block();
-        message.isHidden = true;
+        replace(state, message, {
+          ...message,
+          isHidden: true,
+          ...(state.expiredReceipts && { receiver: caller }),
+        });
         if (state.expiredReceipts !== undefined) {
-          message.receiver = caller;
           const receipt = receiptOf(message.id, caller);
           noteDelivery(state, receipt, branch, state.expiredReceipts.includes(receipt));
           state.expiredReceipts = state.expiredReceipts.filter((other) => other !== receipt);
@@ -107,33 +138,32 @@ export function queue<M>(options: QueueOptions<M> = {}) {
         return { id: message.id, body: message.body };
       },
       ack(state, { caller, branch = '', input: id }: FromCaller<number>) {
-        const isVisible = state.messages.some((message) => message.id === id && !message.isHidden);
+        const [message] = rowsWith(state.messages, 'id', id);
+        const isVisible = message?.isHidden === false;
         const receipt = receiptOf(id, caller);
         const isExpired =
           state.expiredReceipts?.includes(receipt) || isSuperseded(state, receipt, branch);
         if (isFifo && (isVisible || isExpired)) reject('receipt-expired');
         noteDeletion(state, receipt);
-        state.messages = state.messages.filter((message) => message.id !== id);
+        if (message !== undefined) replace(state, message);
       },
     },
     idempotent: deduplicationKey === undefined ? false : { send: deduplicationKey as never },
     timers: ({ messages }) =>
-      messages
-        .filter(({ isHidden }) => isHidden)
-        .map((message) => ({
-          name: expiryOfMessage(message.id),
-          afterMs: visibilityMs,
-          fire(state) {
-            message.isHidden = false;
-            state.expiredReceipts?.push(receiptOf(message.id, message.receiver ?? ''));
-            state.expiredReceipts?.sort();
-            delete message.receiver;
-            // Without a limit failures are not counted, so that redeliveries lead back to known states.
-            if (maxReceives === undefined || ++message.failures < maxReceives) return;
-            state.messages = state.messages.filter(({ id }) => id !== message.id);
-            state.deadLetters.push(message.body);
-          },
-        })),
+      hiddenMessages(messages).map((message) => ({
+        name: expiryOfMessage(message.id),
+        afterMs: visibilityMs,
+        fire(state) {
+          const { receiver = '', ...visible } = { ...message, isHidden: false };
+          state.expiredReceipts?.push(receiptOf(message.id, receiver));
+          state.expiredReceipts?.sort();
+          // Without a limit failures are not counted, so that redeliveries lead back to known states.
+          if (maxReceives === undefined || ++visible.failures < maxReceives)
+            return replace(state, message, visible);
+          replace(state, message);
+          state.deadLetters = withLast(state.deadLetters, message.body);
+        },
+      })),
     client: (calls) => calls as unknown as QueueClient<M>,
   });
   const assumptions = (operation: string): string[] => {
@@ -148,6 +178,7 @@ export function queue<M>(options: QueueOptions<M> = {}) {
   return {
     ...server,
     component: 'queue',
+    draftOf: draftOfQueue,
     visibleState: ({ expiredReceipts: _, branches: __, ...state }: AnyQueueState) => state,
     isIdlePoll: (operation: string, state: AnyQueueState) =>
       operation === 'receive' && state.messages.every(({ isHidden }) => isHidden),

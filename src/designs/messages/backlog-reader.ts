@@ -1,7 +1,8 @@
 /** Reads the backlog of a message queue from its disk, which is there also while its node is down. */
+import { editsBetween } from '../../model/data/list-edits.ts';
 import { type Disk, recordsOf } from '../../model/node/storage.ts';
 import type { Backlog } from '../../model/system/meter.ts';
-import type { AnyQueueState } from '../components/queue.ts';
+import { type AnyQueueState, hiddenMessages } from '../components/queue.ts';
 import type { Store } from '../store.ts';
 
 export class BacklogReader {
@@ -12,7 +13,7 @@ export class BacklogReader {
   #state: AnyQueueState;
   #deadLetters = 0;
   /** By id. A state has no times, since they would make the states of a check infinite. */
-  #storedUs = new Map<number, number>();
+  readonly #storedUs = new Map<number, number>();
   readonly #deliveries = new Map<number, Backlog['deliveries'][number]>();
   #inFlight = new Set<number>();
 
@@ -20,26 +21,31 @@ export class BacklogReader {
     this.#address = address;
     this.#initial = initial as AnyQueueState;
     this.#state = this.#initial;
-    this.backlog = this.#measure(0);
+    this.backlog = this.#measure([], 0);
   }
 
   read(disk: Disk, atUs: number): Backlog {
     const store = recordsOf(disk, this.#address, disk.durable).at(-1) as Store | undefined;
     const state = (store?.state ?? this.#initial) as AnyQueueState;
     if (state !== this.#state) {
+      const { messages } = this.#state;
       this.#state = state;
-      this.backlog = this.#measure(atUs);
+      this.backlog = this.#measure(messages, atUs);
     }
     return this.backlog;
   }
 
-  #measure(atUs: number): Backlog {
+  #measure(before: AnyQueueState['messages'], atUs: number): Backlog {
     const { messages, sent, deadLetters } = this.#state;
-    this.#storedUs = new Map(messages.map(({ id }) => [id, this.#storedUs.get(id) ?? atUs]));
-    const [oldestSinceUs = null] = this.#storedUs.values();
+    const edits = editsBetween(before, messages);
+    const present = new Set(edits.flatMap(({ added }) => added.map(({ id }) => id)));
+    for (const edit of edits)
+      for (const { id } of edit.removed) if (!present.has(id)) this.#storedUs.delete(id);
+    for (const id of present) if (!this.#storedUs.has(id)) this.#storedUs.set(id, atUs);
+    const oldestSinceUs = (messages[0] && this.#storedUs.get(messages[0].id)) ?? null;
     const hasNewDeadLetter = deadLetters.length > this.#deadLetters;
     this.#deadLetters = deadLetters.length;
-    const inFlight = messages.filter(({ isHidden }) => isHidden).map(({ id }) => id);
+    const inFlight = hiddenMessages(messages).map(({ id }) => id);
     for (const id of inFlight)
       if (!this.#inFlight.has(id))
         this.#deliveries.set(id, { atUs, count: (this.#deliveries.get(id)?.count ?? 0) + 1 });

@@ -3,6 +3,7 @@
  * the disk before each response. A request that must wait is parked: it gives up its worker, and runs again whenever
  * the store changes.
  */
+
 import { type Effect, mark, replaceRecords, send } from '../../model/machine/effects.ts';
 import type { AlertChange } from '../../model/machine/process.ts';
 import { callersOf, type Held } from '../../patterns/services/held.ts';
@@ -25,6 +26,7 @@ import {
   type Store,
   timersOf,
 } from '../store.ts';
+import { sharedStateOf } from '../stored-results.ts';
 import type { Probe } from './session-probes.ts';
 import { startTimer, stopTimer } from './timer.ts';
 
@@ -114,12 +116,12 @@ export class Execution implements StoreContext {
       const request = requestOf(call);
       const attempt = attemptRequest(this.#service, this.store, request, call.choices);
       if ('result' in attempt) {
-        const { state } = this.store;
+        const state = sharedStateOf(this.store);
         this.#replace(call);
         const expires = this.#service.retention !== undefined;
         this.#commit(attempt.store, expires ? idempotencyKeyOf(this.#service, request) : undefined);
         const service = `${this.#service.name}.${request.operation}`;
-        if (this.store.state !== state)
+        if (sharedStateOf(this.store) !== state)
           this.effects.push(mark('effect', { service, key: call.key }));
         for (const caller of callersOf(call))
           this.effects.push(send(caller.from, responseOf(call.key, caller, attempt.result)));

@@ -2,6 +2,8 @@
  * The executions of a design's workflows at the message level: the observer that records their outcomes, and the lists
  * that properties read. The lists are updated from state to state, so a step costs the same however many there are.
  */
+import { spliced } from '../../model/data/list-versions.ts';
+import { partitionPoint } from '../../model/data/sorted.ts';
 import { markReadOnly } from '../../model/data/user-functions.ts';
 import type { Observer } from '../../model/system/system.ts';
 import {
@@ -57,11 +59,13 @@ function withAdded(added: Table<number>, id: string): Table<number> {
   return withRow(withRow(added, id, count), workflow, count + 1);
 }
 
-export interface Executions {
+interface Executions {
   /** The declared executions, and then the added ones in the order of their starts. */
   readonly list: readonly Execution[];
   /** The ids of those that have ended. */
   readonly ended: ReadonlySet<string>;
+  /** The ids of those that have started and not ended, by number. A change replaces this list. */
+  readonly open: readonly string[];
 }
 
 export interface AllExecutions {
@@ -72,7 +76,9 @@ export interface AllExecutions {
 
 /** The next call for these parts changes the result in place. */
 export function executionsIn(parts: Parts, outcomes: Outcomes): AllExecutions {
-  const index = indexes.get(parts) ?? new ExecutionIndex(parts);
+  const known = indexes.get(parts);
+  if (known?.isAt(outcomes)) return known;
+  const index = known ?? new ExecutionIndex(parts);
   // A generated input can throw, which leaves the index half updated.
   indexes.delete(parts);
   index.moveTo(outcomes);
@@ -86,6 +92,7 @@ interface Indexed {
   readonly process: Workflow;
   readonly list: Execution[];
   readonly ended: Set<string>;
+  open: readonly string[];
 }
 
 /** It follows the differences between two tables, so the states can come in any order, as they do in a search. */
@@ -98,13 +105,16 @@ class ExecutionIndex implements AllExecutions {
     for (const [name, process] of Object.entries(processes)) {
       if (process.kind !== 'workflow') continue;
       const list = process.inputs.map((input) => executionOf(input, undefined));
-      this.byWorkflow.set(name, { process, list, ended: new Set() });
+      this.byWorkflow.set(name, { process, list, ended: new Set(), open: [] });
     }
+  }
+
+  isAt(outcomes: Outcomes): boolean {
+    return outcomes === this.#outcomes;
   }
 
   moveTo(outcomes: Outcomes): void {
     const before = this.#outcomes;
-    if (outcomes === before) return;
     const { added = emptyTable } = outcomes;
     const ids = [
       ...changedKeys(before, outcomes),
@@ -124,7 +134,13 @@ class ExecutionIndex implements AllExecutions {
     const workflow = this.byWorkflow.get(name);
     // A copy of the system can have flows of its own.
     if (workflow === undefined) return;
-    const { process, list, ended } = workflow;
+    const { process, list, ended, open } = workflow;
+    // A longer id has a higher number.
+    const place = partitionPoint(open, (one) =>
+      one.length === id.length ? one < id : one.length < id.length,
+    );
+    if (outcome === null && open[place] !== id) workflow.open = spliced(open, place, 0, [id]);
+    if (outcome !== null && open[place] === id) workflow.open = spliced(open, place, 1, []);
     if (outcome) ended.add(id);
     else ended.delete(id);
     const { length } = process.inputs;

@@ -1,5 +1,7 @@
 /** Services with state as a registry, whose ids are their operations. */
+
 import { suggestion, UserError } from '../../model/data/errors.ts';
+import { memoize } from '../../model/data/memoize.ts';
 import { send } from '../../model/machine/effects.ts';
 import type { View } from '../../model/system/view.ts';
 import type { ServiceEffects } from '../../patterns/services/options.ts';
@@ -7,7 +9,7 @@ import type { NodesById, Services } from '../../patterns/services/services.ts';
 import type { ServicesByName } from '../clients.ts';
 import { mapValues } from '../data.ts';
 import { namedServices } from '../design.ts';
-import type { NamedService, Store } from '../store.ts';
+import { initialStore, type NamedService, type Store } from '../store.ts';
 import { serviceNode } from './service-node.ts';
 
 type OperationId<S extends ServicesByName> = {
@@ -78,7 +80,11 @@ export function effectsOf(service: NamedService, operation: string): ServiceEffe
   return service.idempotent.has(operation) ? 'once' : 'every';
 }
 
-/** The state on the service's disk, which can be read while its node is down. */
-export function stateOf({ name, state }: NamedService, view: Pick<View, 'records'>): unknown {
-  return (view.records(`${name}/desk`).durable.at(-1) as Store | undefined)?.state ?? state;
-}
+/** The store on the service's disk, which can be read while its node is down. */
+export const storeOf = (service: NamedService, view: Pick<View, 'records'>): Store =>
+  (view.records(deskOf(service)).durable.at(-1) as Store | undefined) ?? initialStore(service);
+
+const deskOf = memoize(({ name }: NamedService) => `${name}/desk`);
+
+export const stateOf = (service: NamedService, view: Pick<View, 'records'>): unknown =>
+  storeOf(service, view).state;

@@ -2,6 +2,7 @@
  * The node of a service with state. It is the node of `defineService`, whose dispatcher keeps its admission, queue and
  * workers, and executes an operation in place of its stateless effect.
  */
+
 import { type AnyStateMachine, enqueueActions, setup } from 'xstate';
 import { suggestion, UserError } from '../../model/data/errors.ts';
 import { type Received, send } from '../../model/machine/effects.ts';
@@ -23,6 +24,7 @@ import { callersOf, isSameCaller } from '../../patterns/services/held.ts';
 import { attemptOf, type Call, type Cancel } from '../../patterns/services/messages.ts';
 import { defineService } from '../../patterns/services/services.ts';
 import { changesAlert } from '../alerts.ts';
+import { withLargeParts } from '../sharing/state-changes.ts';
 import { initialStore, type NamedService, type Store, storedResult, timersOf } from '../store.ts';
 import {
   choosingCall,
@@ -48,7 +50,8 @@ function choicesUpTo(count: number): readonly Choice<Choose>[] {
   return chooseChoices.slice(0, count);
 }
 
-export function serviceNode(service: NamedService): Node {
+export function serviceNode(definition: NamedService): Node {
+  const service = { usesProxies: true, ...definition };
   const effects = service.idempotent.size > 0 ? 'once' : 'every';
   const node = defineService(service.name, { ...service.options, effects });
   const { machine, queuedCopies } = node.processes.desk as Process;
@@ -56,7 +59,7 @@ export function serviceNode(service: NamedService): Node {
     machine: withStore(machine, service),
     isMain: true,
     qualifiesSenders: true,
-    input: initialStore(service),
+    input: withLargeParts(service, initialStore(service)),
     recover: (records: readonly unknown[], initial: unknown) => records.at(-1) ?? initial,
     dynamicChoices: ({ context }) => choicesUpTo(choosingCall(context)?.alternatives ?? 0),
     ...(queuedCopies && { queuedCopies }),

@@ -20,14 +20,16 @@ import {
 } from '../host.ts';
 import type { Outcome } from '../stepper.ts';
 import type { NamedService } from '../store.ts';
+import { sharedStateOf } from '../stored-results.ts';
 import { type AnyDesignView, deadlineSubjectOf, liftProperty } from '../view.ts';
+import { cachedInRuns, type ViewField } from './cached-predicates.ts';
 import { openCalls } from './client-calls.ts';
-import { type Executions, executionsIn, type Outcomes } from './executions.ts';
+import { executionsIn, type Outcomes } from './executions.ts';
 import { type HostRecord, isUnlimited } from './host-node.ts';
 import { type HostContext, stepsOf } from './host-steps.ts';
 import type { JobRecord } from './job-node.ts';
 import { startedJobs } from './job-starter.ts';
-import { stateOf } from './registry.ts';
+import { stateOf, storeOf } from './registry.ts';
 import { startBoundOf } from './starts.ts';
 
 export { outcomeObserver } from './executions.ts';
@@ -73,11 +75,11 @@ const workflowNamesOf = memoize(({ processes }: Parts) =>
 );
 
 /** The list of a workflow is copied when a property reads it, so one that does not pays nothing for it. */
-export function designView(design: Design, view: View): AnyDesignView {
+export function designView(design: Design, view: View, stateIn = stateOf): AnyDesignView {
   const parts = design.build(view.parameters);
   const result = viewOf(
     withoutExecutions(parts),
-    (service) => stateOf(parts.services[service] as NamedService, view),
+    (service) => stateIn(parts.services[service] as NamedService, view),
     ({ id }) => outcomeOfJob(view, id),
     (host) => withLatestOutcomes(view, host),
   );
@@ -89,6 +91,35 @@ export function designView(design: Design, view: View): AnyDesignView {
     });
   }
   return result;
+}
+
+const sharedStateIn: typeof stateOf = (service, view) => sharedStateOf(storeOf(service, view));
+
+function fieldsOf(design: Design, state: View): ViewField[] {
+  const parts = design.build(state.parameters);
+  return Object.keys(designView(design, state, sharedStateIn)).map((name): ViewField => {
+    if (Object.hasOwn(parts.services, name))
+      return {
+        name,
+        versionIn: (view) => sharedStateIn(parts.services[name] as NamedService, view),
+      };
+    if (name === 'parameters') return { name, versionIn: () => parts.parameters };
+    if (workflowNamesOf(parts).includes(name))
+      return {
+        name,
+        versionIn: (view) => view.observed,
+        valueIn: (view) =>
+          executionsIn(parts, view.observed as Outcomes)
+            .byWorkflow.get(name)
+            ?.list.slice(),
+      };
+    // The view of a job or handler is built anew for each state.
+    return {
+      name,
+      valueIn: (view) => designView(design, view, sharedStateIn)[name],
+      versionIn: () => ({}),
+    };
+  });
 }
 
 /** The jobs and workers that have yet to start. */
@@ -114,7 +145,11 @@ export function messageProperty(design: Design, property: Property<AnyDesignView
       (name) => design.build(view.parameters).processes[name]?.kind === 'worker',
     );
   const lifted = {
-    ...liftProperty(property, (view: View) => designView(design, view)),
+    ...liftProperty(
+      property,
+      (view: View) => designView(design, view),
+      (predicate) => cachedInRuns(predicate, (view) => fieldsOf(design, view)),
+    ),
     ...(hasDeadline(property) && { isSuspended }),
   };
   const running = property.kind === 'eventually' && property.running;
@@ -125,8 +160,7 @@ export function messageProperty(design: Design, property: Property<AnyDesignView
   const executionsOf = (view: View) => {
     const parts = design.build(view.parameters);
     if (subject === undefined || !workflowNamesOf(parts).includes(subject)) return undefined;
-    const { byWorkflow, open } = executionsIn(parts, view.observed as Outcomes);
-    return { ...(byWorkflow.get(subject) as Executions), open };
+    return executionsIn(parts, view.observed as Outcomes).byWorkflow.get(subject);
   };
   const openJobs = (view: View) => openExecutions(design.build(view.parameters), view, subject);
   const hasStarted = (id: string, view: View) =>
@@ -142,17 +176,11 @@ export function messageProperty(design: Design, property: Property<AnyDesignView
         ? executions.ended.size === executions.list.length
         : !openJobs(view)?.length && goal(view);
     }, goal),
-    running(view) {
-      const open = executionsOf(view)?.open;
-      if (open === undefined)
-        return (openJobs(view) ?? running(designView(design, view))).filter((id) =>
-          hasStarted(id, view),
-        );
-      // By number: a longer id has a higher one.
-      return [...open]
-        .filter((id) => id.startsWith(`${subject}:`))
-        .sort((a, b) => a.length - b.length || (a < b ? -1 : 1));
-    },
+    running: (view) =>
+      executionsOf(view)?.open ??
+      (
+        openJobs(view) ?? running(designView(design, view, subject ? sharedStateIn : stateOf))
+      ).filter((id) => hasStarted(id, view)),
   };
 }
 

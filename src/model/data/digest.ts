@@ -1,8 +1,19 @@
 /** An incremental 64-bit hash of numbers, strings and plain data, used to compare runs. It is not cryptographic. */
+
 import { commonPrefixLength } from './memoize.ts';
 import { deepFreeze } from './plain-data.ts';
+import { concatenated, listHasher, type SequenceHash, singleton } from './sequence-hash.ts';
+
+/**
+ * Version 1 reads every entry of a list or record. Version 2 differs only for those of 512 or more entries, of which it
+ * takes a {@link SequenceHash}, so that a change costs only the changed entries.
+ */
+export type DigestVersion = 1 | 2;
+
+export const latestDigestVersion = 2;
 
 export class Digest {
+  readonly version: DigestVersion;
   #high = 0x9e3779b9 | 0;
   #low = 0x85ebca6b | 0;
   /**
@@ -10,6 +21,12 @@ export class Digest {
    * cached.
    */
   #collectedWords: number[] | undefined;
+  /** Whether objects are looked up in `recordHashers`, which would slow down the hashing of messages. */
+  #usesHashers = false;
+
+  constructor(version: DigestVersion = latestDigestVersion) {
+    this.version = version;
+  }
 
   /** Hashes a number, including all bits of fractions and of integers beyond 32 bits. */
   number(value: number): void {
@@ -47,38 +64,77 @@ export class Digest {
     if (value === null) return this.#mix(11);
     if (Array.isArray(value)) {
       this.#mix(13 + value.length);
+      if (this.isSequence(value.length)) return this.sequence(hashOfList(value));
       if (value.length >= minCachedListLength && this.#collectedWords === undefined)
         return this.#hashLongList(value);
       for (const element of value) this.data(element);
       return;
     }
+    const hash = this.#usesHashers ? recordHashers.get(value) : undefined;
+    if (hash !== undefined) return hash(this, value as never);
     this.#mix(17);
     const entries = value as Record<string, unknown>;
+    const high = this.#high;
+    const low = this.#low;
+    const collected = this.#collectedWords?.length ?? 0;
+    let count = 0;
     for (const key in entries) {
+      // To count the keys first would slow down every small object, so a large one starts again.
+      if (this.isSequence(++count)) {
+        this.#high = high;
+        this.#low = low;
+        this.#collectedWords?.splice(collected);
+        return this.sequence(hashOfFields(entries));
+      }
       this.text(key);
       this.data(entries[key]);
     }
   }
 
-  /** The same as `data(records)`, for the records of a log. */
-  records(records: readonly unknown[]): void {
-    const hash = records.length === 1 ? recordHashers.get(records[0] as object) : undefined;
-    if (hash === undefined) return this.data(records);
-    this.#mix(13 + 1);
-    hash(this, records[0] as never);
+  field(key: string, value: unknown): void {
+    this.text(key);
+    this.data(value);
   }
 
-  /** The 32-bit words that `feed` gives to a digest. */
-  static wordsOf(feed: (digest: Digest) => void): readonly number[] {
+  /** The same as `data(records)`, for the records of a log. */
+  records(records: readonly unknown[]): void {
+    this.#usesHashers = true;
+    this.data(records);
+    this.#usesHashers = false;
+  }
+
+  /** Whether a list or record of this size is hashed with {@link sequence}. */
+  isSequence(size: number): boolean {
+    return size >= 512 && this.version > 1;
+  }
+
+  sequence({ high, low, highPower }: SequenceHash): void {
+    this.#mix(high);
+    this.#mix(low);
+    this.#mix(highPower);
+  }
+
+  /** The hash of a field as an element of a sequence. */
+  static ofField(key: string, value: unknown): SequenceHash {
     const digest = new Digest();
+    digest.#usesHashers = true;
+    digest.field(key, value);
+    return singleton(finalizeHash(digest.#high), finalizeHash(digest.#low ^ digest.#high));
+  }
+
+  /** The 32-bit words that a field gives to a digest of the latest version. */
+  static wordsOfField(key: string, value: unknown): readonly number[] {
+    const digest = new Digest();
+    digest.#usesHashers = true;
     digest.#collectedWords = [];
-    feed(digest);
+    digest.field(key, value);
     return digest.#collectedWords;
   }
 
-  /** Hashes words from {@link wordsOf}, which is many times as fast as hashing their data again. */
+  /** Hashes words from {@link wordsOfField}, which is many times as fast as hashing their data again. */
   words(words: Int32Array): void {
-    this.#mixAll(words, words.length);
+    if (this.#collectedWords === undefined) this.#mixAll(words, words.length);
+    else for (const word of words) this.#mix(word);
   }
 
   /** Sixteen hexadecimal digits. */
@@ -97,12 +153,12 @@ export class Digest {
       for (const element of list) this.data(element);
       return;
     }
-    const cached = cachedLists.get(first) ?? {
+    const cached = cachedLists[this.version].get(first) ?? {
       elements: [],
       ends: [],
       words: new Int32Array(1024),
     };
-    cachedLists.set(first, cached);
+    cachedLists[this.version].set(first, cached);
     const prefixLength = commonPrefixLength(cached.elements, list);
     const suffix = sharedSuffix(cached, list, prefixLength);
     cached.elements.length = prefixLength;
@@ -111,7 +167,7 @@ export class Digest {
     for (const element of list.slice(prefixLength, list.length - (suffix?.elements.length ?? 0))) {
       this.#collectedWords = [];
       this.data(element);
-      cacheElement(cached, deepFreeze(element), this.#collectedWords);
+      cacheElement(cached, frozen(element), this.#collectedWords);
       this.#collectedWords = undefined;
     }
     if (suffix === undefined) return;
@@ -142,9 +198,18 @@ export class Digest {
   }
 }
 
+/** A cached element must not change. One with a hasher cannot, and would have to be built to be frozen. */
+const frozen = (element: unknown) =>
+  recordHashers.has(element as object) ? element : deepFreeze(element);
+
+const hashOfList = listHasher((element) => Digest.ofField('', frozen(element)));
+
+const hashOfFields = (fields: Record<string, unknown>): SequenceHash =>
+  concatenated(Object.keys(fields).map((key) => Digest.ofField(key, fields[key])));
+
 const recordHashers = new WeakMap<object, (digest: Digest, record: never) => void>();
 
-/** Gives a large record of a log a faster way to be hashed, which must have the effect of `digest.data(record)`. */
+/** Gives an immutable object in a log a faster way to be hashed, which must have the effect of `digest.data(record)`. */
 export function hashRecordWith<R extends object>(
   record: R,
   hash: (digest: Digest, record: R) => void,
@@ -173,7 +238,7 @@ interface CachedList {
   words: Int32Array;
 }
 
-const cachedLists = new WeakMap<object, CachedList>();
+const cachedLists = { 1: new WeakMap<object, CachedList>(), 2: new WeakMap<object, CachedList>() };
 
 /** The part after the prefix with which both the cached array and `list` end; undefined if it is empty. */
 function sharedSuffix(

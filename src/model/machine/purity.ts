@@ -194,6 +194,9 @@ export function areClocksForbidden(): boolean {
   return patchLevel > 0;
 }
 
+/** Whether the caller runs within {@link withoutSideEffects}, as every repeated call does. */
+export const isCheckingPurity = (): boolean => patchLevel === 2;
+
 /** Runs `step` with clocks and random numbers forbidden, and always restores them. */
 export function withoutClockOrRandom<T>(step: () => T): T {
   return patchLevel > 0 ? step() : withPatches(patchedGlobals()[0], 1, step);

@@ -170,7 +170,7 @@ function startInstance(
       'invalid-machine',
     );
   const address = `${family.address}/${effect.key}`;
-  if (draft.running.some((running) => running.address === address))
+  if (findProcess(draft, address) !== undefined)
     throw new UserError(
       `${parent} starts ${address}, which is already running; stop it first, or use another key`,
       'invalid-machine',

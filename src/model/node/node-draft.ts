@@ -6,6 +6,8 @@ export interface NodeDraft {
   /** The node's clock in ms, for processes that read it. */
   readonly now: number | undefined;
   running: readonly RunningProcess[];
+  /** Whether the step has copied `running`, and so may change it in place. */
+  ownsRunning: boolean;
   disk: NodeState['disk'];
   /** The effects to execute. All of them run before the next event is handled. */
   readonly effects: BlockedWork['effects'][number][];

@@ -68,6 +68,7 @@ export function runNode(
     definition,
     now: trigger.now,
     running: node.running,
+    ownsRunning: false,
     disk: node.disk,
     effects: [],
     events: [],

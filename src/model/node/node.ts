@@ -2,8 +2,10 @@
  * A node: a host in the network with a disk and a clock, which crashes as a whole. This file defines its processes, its
  * state, and the record of its effects.
  */
+
 import type { EventObject, StateValue } from 'xstate';
 import { mergeFields } from '../data/merge-fields.ts';
+import { partitionPoint } from '../data/sorted.ts';
 import type { Address, Durability, Effect, Message, NodeId, Received } from '../machine/effects.ts';
 import type { ProcessState, StepCoverage, Stepper } from '../machine/local-step.ts';
 import type { Process } from '../machine/process.ts';
@@ -162,9 +164,26 @@ export function findProcess(
   node: Pick<NodeState, 'running'>,
   address: Address,
 ): RunningProcess | undefined {
-  for (const running of node.running) if (running.address === address) return running;
-  return undefined;
+  const at = indexOfProcess(node.running, address);
+  return at < 0 ? undefined : node.running[at];
 }
+
+/** -1 if it is not running. Many instances are found by binary search. */
+export function indexOfProcess(running: NodeState['running'], address: Address): number {
+  for (let at = 0; at < running.length; at++) {
+    const process = running[at] as RunningProcess;
+    if (process.address === address) return at;
+    if (running.length >= 32 && process.parent !== undefined) {
+      const place = placeOfInstance(running, address);
+      return running[place]?.address === address ? place : -1;
+    }
+  }
+  return -1;
+}
+
+/** Where the instance is, or would be inserted. */
+export const placeOfInstance = (running: NodeState['running'], address: Address): number =>
+  partitionPoint(running, (other) => other.parent === undefined || other.address < address);
 
 /** The definition of the process at this address: a declared process, or an instance's family. */
 export function definitionOf(node: NodeDefinition, address: Address): ProcessDefinition {

@@ -1,7 +1,6 @@
 /** Steps the processes of a node, and queues the effects of each step. */
 
 import type { EventObject } from 'xstate';
-import { withElement } from '../data/arrays.ts';
 import { UserError } from '../data/errors.ts';
 import { mergeFields } from '../data/merge-fields.ts';
 import type { Address } from '../machine/effects.ts';
@@ -9,7 +8,7 @@ import type { LocalStep } from '../machine/local-step.ts';
 import type { Process } from '../machine/process.ts';
 import type { Timer } from '../machine/timers.ts';
 import type { RunningProcess } from './node.ts';
-import { definitionOf, findProcess } from './node.ts';
+import { definitionOf, findProcess, indexOfProcess, placeOfInstance } from './node.ts';
 import type { NodeDraft } from './node-draft.ts';
 
 /** A process of the node handles an event. If the process has ended meanwhile, the event is ignored. */
@@ -61,11 +60,9 @@ export function startProcess(
   // Declared processes come first, in their order. Instances follow, sorted by address: the order in which they
   // were started must not matter.
   const position =
-    parent === undefined
-      ? -1
-      : draft.running.findIndex((other) => other.parent !== undefined && other.address > address);
-  draft.running =
-    position < 0 ? [...draft.running, running] : draft.running.toSpliced(position, 0, running);
+    parent === undefined ? draft.running.length : placeOfInstance(draft.running, address);
+  draft.running = draft.running.toSpliced(position, 0, running);
+  draft.ownsRunning = true;
   recordStep(draft, running, { type: 'xstate.init' }, step, undefined);
 }
 
@@ -80,7 +77,7 @@ function applyStep(
   let next = running;
   if (state.snapshot !== before.snapshot || state.timers !== before.timers) {
     next = parent === undefined ? { address, state } : { address, state, parent };
-    draft.running = withElement(draft.running, draft.running.indexOf(running), next);
+    ownRunning(draft)[indexOfProcess(draft.running, address)] = next;
   }
   recordStep(draft, next, event, step, before.snapshot.value);
 }
@@ -119,5 +116,12 @@ function finishInstance(draft: NodeDraft, { address, state, parent }: RunningPro
 }
 
 export function removeInstance(draft: NodeDraft, address: Address): void {
-  draft.running = draft.running.filter((running) => running.address !== address);
+  const at = indexOfProcess(draft.running, address);
+  if (at >= 0) ownRunning(draft).splice(at, 1);
+}
+
+function ownRunning(draft: NodeDraft): RunningProcess[] {
+  if (!draft.ownsRunning) draft.running = draft.running.slice();
+  draft.ownsRunning = true;
+  return draft.running as RunningProcess[];
 }

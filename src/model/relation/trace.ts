@@ -64,6 +64,8 @@ export interface RunFooter {
   readonly undecided?: string;
   /** Digest of the whole run: its random draws, times, decisions and effects. Only simulated runs have one. */
   readonly digest?: string;
+  /** How `digest` was computed. Absent in files up to 0.5.0, which have version 1. */
+  readonly digestVersion?: 1 | 2;
   /** The recorded verdict and final states. Absent in files from version 0.1.0. */
   readonly result?: RecordedResult;
   /** Digest of the file's content, without `system` and `module` of the header. Absent in files of 0.1.0. */

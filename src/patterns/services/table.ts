@@ -117,14 +117,25 @@ export function entriesOf<T>({ rows }: Table<T>): readonly (readonly [string, T]
 export function changedKeys<T>(before: Table<T>, after: Table<T>): string[] {
   if (before === after) return [];
   const [left, right] = [before.rows, after.rows];
-  if (isBranch(left) && isBranch(right))
-    return left.flatMap((subtable, digit) => changedKeys(subtable, right[digit] as Table<T>));
-  const rows = new Map(entriesOf(before));
-  const changed = entriesOf(after).filter(([key, row]) => {
-    const earlier = rows.get(key);
-    return !rows.delete(key) || earlier !== row;
-  });
-  return [...changed.map(([key]) => key), ...rows.keys()];
+  const keys: string[] = [];
+  if (isBranch(left) && isBranch(right)) {
+    for (let digit = 0; digit < branchingFactor; digit++)
+      if (left[digit] !== right[digit])
+        for (const key of changedKeys(left[digit] as Table<T>, right[digit] as Table<T>))
+          keys.push(key);
+    return keys;
+  }
+  const old = isBranch(left) ? mergeLeaves(left) : left;
+  const fresh = isBranch(right) ? mergeLeaves(right) : right;
+  let kept = 0;
+  for (const key of Object.keys(fresh)) {
+    const isKept = Object.hasOwn(old, key);
+    if (isKept) kept++;
+    if (!isKept || old[key] !== fresh[key]) keys.push(key);
+  }
+  return kept === before.size
+    ? keys
+    : keys.concat(Object.keys(old).filter((key) => !Object.hasOwn(fresh, key)));
 }
 
 /** A table of these rows. If a key appears twice, the last row counts. */

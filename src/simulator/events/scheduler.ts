@@ -113,7 +113,7 @@ export class Scheduler {
     const skipsInstances = schedule.hasChoices && !hasFamilyChoices(definition);
     if (schedule.hasChoices)
       for (const running of state.running) {
-        if (skipsInstances && running.parent !== undefined) continue;
+        if (skipsInstances && running.parent !== undefined) break;
         const { address } = running;
         const enabled = enabledChoices(definition, running);
         const nextChoice = schedule.choices.next(address, enabled, this.#streams);

@@ -3,7 +3,7 @@
  * handles it. Events for a node that is writing to its disk, paused or busy are deferred.
  */
 
-import { Digest } from '../../model/data/digest.ts';
+import { Digest, type DigestVersion } from '../../model/data/digest.ts';
 import { UserError } from '../../model/data/errors.ts';
 import type { NodeId } from '../../model/machine/effects.ts';
 import type { Envelope, Executed, NodeDefinition } from '../../model/node/node.ts';
@@ -58,6 +58,7 @@ export interface RecordingOptions {
   readonly answerWithinMs: number;
   readonly histograms: Histograms | undefined;
   readonly listener: RunListener | undefined;
+  readonly digestVersion?: DigestVersion | undefined;
 }
 
 /** Called with each new state; false ends the run. */
@@ -70,7 +71,7 @@ export interface SteeringTimeline extends Timeline {
 
 export class Simulation {
   readonly instance: Instance;
-  readonly digest = new Digest();
+  readonly digest: Digest;
   readonly start: readonly Executed[];
   /** Whether the run ended because no event was left. */
   isDrained = false;
@@ -96,11 +97,12 @@ export class Simulation {
     settings: RunSettings,
     faults: Schedule,
     seed: Seed,
-    { traceLevel, answerWithinMs, histograms, listener }: RecordingOptions,
+    { traceLevel, answerWithinMs, histograms, listener, digestVersion }: RecordingOptions,
     timeline = new Timeline(),
   ) {
     const { instance, first, nodes } = prepared;
-    const { digest } = this;
+    const digest = new Digest(digestVersion);
+    this.digest = digest;
     this.#timeline = timeline;
     const streams = createStreams(seed, digest, instance.system.pairedWith?.streamName);
     const active = new ActiveFaults(instance, (fault, isActive) =>

@@ -45,7 +45,11 @@ export function withMigratedTransactions(system: AnySystem, file: RunFile): RunF
       return { ...entry, decision };
     });
     if (isEqualData(decisions, file.decisions)) return file;
-    const { digest: _, ...end } = { ...footer, state: stateDigest(instance, state) };
+    const {
+      digest: _,
+      digestVersion: __,
+      ...end
+    } = { ...footer, state: stateDigest(instance, state) };
     return sealRunFile({ header, decisions, footer: end }, footer.result, viewOf(instance, state));
   } catch (error) {
     if (error instanceof ImpossibleDecision || isUserError(error)) return file;

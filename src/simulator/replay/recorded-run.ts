@@ -11,7 +11,7 @@ import type { State } from '../../model/system/state.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import { presetSettings } from '../faults/presets.ts';
 import type { Run } from '../options.ts';
-import { run } from '../run.ts';
+import { runWithDigest } from '../run.ts';
 import { scenarioOf, situationOf } from '../run-settings.ts';
 
 export function matchesRecording(
@@ -56,15 +56,19 @@ export function reproduce(system: AnySystem, { header, footer }: RunFile): Run |
     // without and with those latencies.
     const swarm = presetSettings(situationOf(system, situation).instance, 'swarm', seed);
     for (const settings of [{}, swarm]) {
-      const rerun = run(system, {
-        ...settings,
-        ...situation,
-        seed,
-        trace: 'decisions',
-        faults: faults.slice(scenarioFaultCount),
-        ...(operations === undefined ? {} : { operations }),
-        ...(workload === undefined ? {} : { workload }),
-      });
+      const rerun = runWithDigest(
+        system,
+        {
+          ...settings,
+          ...situation,
+          seed,
+          trace: 'decisions',
+          faults: faults.slice(scenarioFaultCount),
+          ...(operations === undefined ? {} : { operations }),
+          ...(workload === undefined ? {} : { workload }),
+        },
+        footer.digestVersion ?? 1,
+      );
       if (rerun.digest === footer.digest) return rerun;
     }
   } catch {

@@ -1,4 +1,5 @@
 /** Converts a run to a run file: what `run --trace` writes and `replay` reads. */
+import { latestDigestVersion } from '../../model/data/digest.ts';
 import { sealRunFile } from '../../model/relation/run-checksum.ts';
 import type { RunFile, RunHeader } from '../../model/relation/trace.ts';
 import { isTemporalKind, type PropertyVerdict } from '../../model/system/property.ts';
@@ -34,6 +35,7 @@ export function runFileOf(run: Run, module?: string): RunFile {
       ...(untilMs >= 0 ? { untilUs: toMicroseconds(untilMs) + 1 } : {}),
       ...(run.outcome === 'unknown' && run.reason !== undefined ? { undecided: run.reason } : {}),
       digest: run.digest,
+      digestVersion: latestDigestVersion,
     },
   };
   const result = {

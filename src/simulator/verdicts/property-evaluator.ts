@@ -15,6 +15,7 @@ import { hasResponses } from '../../model/system/client-history.ts';
 import { hasDeadline } from '../../model/system/deadlines.ts';
 import type { Instance } from '../../model/system/instance.ts';
 import { isTemporal, type Property, type PropertyVerdict } from '../../model/system/property.ts';
+import { withRunCaches } from '../../model/system/run-caches.ts';
 import type { State } from '../../model/system/state.ts';
 import { livenessProperties } from './dead-ends.ts';
 import { DeadlineMonitor, type RunClock } from './deadline-monitor.ts';
@@ -56,30 +57,34 @@ export function createPropertyEvaluator(instance: Instance, clock?: RunClock): P
   let previousView: StateView | undefined;
   let previousState: State | undefined;
   let stateCount = 0;
+  const caches = new WeakMap<object, unknown>();
+
+  function evaluate(state: State): boolean {
+    // A predicate that mutates the state would change the run. Freezing the 1st, 2nd, 4th, 8th, ... state is enough
+    // to catch that.
+    if ((++stateCount & (stateCount - 1)) === 0) {
+      deepFreeze(state.observed);
+      for (const node of state.nodes) frozenNode(node);
+    }
+    const view = new StateView(instance, state, views);
+    let changed = previousState === undefined ? allParts : changedParts(previousState, state);
+    if (stateCount <= distrustedStates && state.nodes !== previousState?.nodes)
+      changed |= stateParts.processes;
+    let isSafe = true;
+    for (const monitor of safetyMonitors) {
+      monitor.update(previousView, view, changed);
+      if (monitor.isViolated) isSafe = false;
+    }
+    for (const monitor of livenessMonitors) monitor.update(previousView, view, changed);
+    for (const monitor of deadlines) if (!monitor.update(view)) isSafe = false;
+    previousState = state;
+    previousView = view;
+    return isSafe;
+  }
 
   return {
-    evaluateState(state) {
-      // A predicate that mutates the state would change the run. Freezing the 1st, 2nd, 4th, 8th, ... state is enough
-      // to catch that.
-      if ((++stateCount & (stateCount - 1)) === 0) {
-        deepFreeze(state.observed);
-        for (const node of state.nodes) frozenNode(node);
-      }
-      const view = new StateView(instance, state, views);
-      let changed = previousState === undefined ? allParts : changedParts(previousState, state);
-      if (stateCount <= distrustedStates && state.nodes !== previousState?.nodes)
-        changed |= stateParts.processes;
-      let isSafe = true;
-      for (const monitor of safetyMonitors) {
-        monitor.update(previousView, view, changed);
-        if (monitor.isViolated) isSafe = false;
-      }
-      for (const monitor of livenessMonitors) monitor.update(previousView, view, changed);
-      for (const monitor of deadlines) if (!monitor.update(view)) isSafe = false;
-      previousState = state;
-      previousView = view;
-      return isSafe;
-    },
+    evaluateState: (state) =>
+      withRunCaches(stateCount < distrustedStates ? undefined : caches, evaluate, state),
     verdicts: () =>
       safety
         .map((property): PropertyVerdict => {

@@ -1,0 +1,59 @@
+/** Decides whether a user's function gets proxies or plain data. It is pure, so its result is the same with both. */
+import { memoize } from '../../model/data/memoize.ts';
+
+/** How much has been read through proxies, in whole collections. */
+let collectionsRead = 0;
+let hasFailed = false;
+
+/** A proxy is slower than a copy for code that reads more than this share of it. */
+const maxShare = 0.25;
+
+const historyOf = memoize((_: object) => ({ calls: 0, misses: 0 }));
+
+/**
+ * The result of `withProxies`, unless that throws, or tries what a proxy cannot do, even if it catches the error. If the
+ * code of `owner` often does so, or reads most of its data, only one call in 32 tries proxies again.
+ */
+export function preferringProxies<T>(
+  owner: object,
+  withProxies: () => T,
+  withPlainData: () => T,
+): T {
+  const history = historyOf(owner);
+  if (history.misses > 8 + ++history.calls / 32) return withPlainData();
+  const [readBefore, hadFailed, clone] = [collectionsRead, hasFailed, globalThis.structuredClone];
+  hasFailed = false;
+  globalThis.structuredClone = (...inputs) => {
+    try {
+      return clone(...inputs);
+    } catch {
+      return needPlainData();
+    }
+  };
+  try {
+    const result = withProxies();
+    if (collectionsRead - readBefore > maxShare) history.misses++;
+    if (!hasFailed) return result;
+  } catch {
+    // An error of the code itself comes again below.
+  } finally {
+    hasFailed = hadFailed;
+    globalThis.structuredClone = clone;
+  }
+  history.misses++;
+  return withPlainData();
+}
+
+export function noteRead(share: number): void {
+  collectionsRead += share;
+}
+
+export function needPlainData(): never {
+  hasFailed = true;
+  throw new Error('this call is repeated with plain data');
+}
+
+/** Throws again what the user's code has caught, so that its result is not remembered. */
+export function rejectIfFailed(): void {
+  if (hasFailed) needPlainData();
+}

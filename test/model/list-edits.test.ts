@@ -1,0 +1,70 @@
+/** What follows the edits of a list equals what is computed from the list alone. */
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { rowsWith } from '../../src/designs/sharing/row-index.ts';
+import { Digest } from '../../src/model/data/digest.ts';
+import { editsBetween } from '../../src/model/data/list-edits.ts';
+import { spliced } from '../../src/model/data/list-versions.ts';
+
+function digestOf(value: unknown, version?: 1): string {
+  const digest = new Digest(version);
+  digest.data(value);
+  return digest.hex();
+}
+
+test('edits turn one list into the other', () => {
+  const list = fc.array(fc.constantFrom(1, 2, 3, undefined), { maxLength: 90, size: 'max' });
+  fc.assert(
+    fc.property(list, list, (before, after) => {
+      const result = [...before];
+      for (const { at, removed, added } of editsBetween(before, after).toReversed())
+        expect(result.splice(at, removed.length, ...added)).toEqual(removed);
+      expect(result).toEqual(after);
+    }),
+    { seed: 1 },
+  );
+});
+
+test('digests and indexes follow versions that branch and come in any order', () => {
+  const rows = (length: number) => Array.from({ length }, (_, at) => ({ kind: at % 7 }));
+  const size = fc.constantFrom(0, 1, 2, 70);
+  const versions: (readonly { kind: number }[])[] = [Object.freeze(rows(600))];
+  for (const [from, at, removed, added] of fc.sample(fc.tuple(fc.nat(), fc.nat(700), size, size), {
+    seed: 1,
+    numRuns: 120,
+  })) {
+    const base = versions[from % versions.length] ?? [];
+    const next = spliced(base, Math.min(at, base.length), removed, rows(added));
+    const list = Object.freeze(from % 5 ? next : [...next]);
+    versions.push(list);
+    expect(digestOf(list)).toBe(digestOf(structuredClone(list)));
+    const places = rowsWith(list, 'kind', 0).map((row) => list.indexOf(row));
+    expect(places.sort((a, b) => a - b)).toEqual(
+      list.flatMap(({ kind }, index) => (kind === 0 ? index : [])),
+    );
+  }
+});
+
+test('the digest of a large collection depends on its order, also among equal elements', () => {
+  const lists = Array.from({ length: 40 }, (_, place) =>
+    Array.from({ length: 600 }, (_, at) => ({ is: at === 8 * place })),
+  );
+  expect(new Set(lists.map((list) => digestOf(list))).size).toBe(40);
+  const entries = Array.from({ length: 600 }, (_, at) => [`k${at}`, 1]);
+  expect(digestOf(Object.fromEntries(entries))).not.toBe(
+    digestOf(Object.fromEntries(entries.toReversed())),
+  );
+});
+
+test('the versions of the digest agree below 512 entries, and both keep their values', () => {
+  const data = (length: number) => {
+    const list = Array.from({ length }, (_, at) => ({ at }));
+    return [list, { ...list }];
+  };
+  expect(digestOf(data(511))).toBe(digestOf(data(511), 1));
+  // Regression pins. The first is from the code that had only version 1.
+  expect([digestOf(data(512), 1), digestOf(data(512))]).toEqual([
+    '5d9f5657f1bbce84',
+    '4f717a952d398866',
+  ]);
+});
