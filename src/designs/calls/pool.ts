@@ -20,7 +20,7 @@ interface Slot {
   readonly request?: { readonly input: unknown } | undefined;
 }
 
-interface Pool {
+export interface Pool {
   readonly slots: Readonly<Record<string, Slot>>;
   readonly responses: Readonly<Record<string, Result>>;
   readonly isDown?: true;

@@ -79,6 +79,7 @@ export function database<T extends object>(
   return {
     ...server,
     component: 'database',
+    schema,
     draftOf: draftOfDatabase,
     recovery: databaseRecovery,
     notation: databaseNotation,

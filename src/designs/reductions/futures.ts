@@ -36,12 +36,16 @@ const lookahead = { positions: 2000, steps: 30 };
 
 const stepsOf = ({ calls, sleeps }: Position) => [...calls, ...sleeps];
 
-/**
- * The steps of the body itself come one at a time, so one key serves for all, however many have come before.
- * But a session is known by the key of the call that opens it.
- */
-const mergedKey = ({ key, connection }: Pick<Call, 'key' | 'connection'>): string =>
-  key.includes('.') || connection?.closing ? key : '1';
+/** The steps of the body itself come one at a time, so one key serves for all, however many have come before. */
+const mergedKey = (step: Call | Position['sleeps'][number]): string =>
+  step.key.includes('.') || ('request' in step && needsKey(step)) ? step.key : '1';
+
+/** A session, the response of a handler and a request that is left at a limit are known by the key of their call. */
+const needsKey = ({ connection, halves, policies, service }: Call): boolean =>
+  connection?.closing !== undefined ||
+  halves !== undefined ||
+  policies.some(({ kind }) => kind === 'bulkhead') ||
+  service.failures.some(({ capacity }) => capacity !== undefined);
 
 const after = (position: Position, at: number, result: Result): Position =>
   position.resume(stepsOf(position)[at]?.key as string, result);

@@ -1,4 +1,4 @@
-/** The smaller model of a design with components, which the sets search first; see README.md. */
+/** The smaller model of a design with components or handlers, which the sets search first; see README.md. */
 import type { Result } from '../../model/data/call-data.ts';
 import type { Property } from '../../model/system/property.ts';
 import type { Call, CallModel, Position, ServiceModel } from '../../patterns/calls/model.ts';
@@ -6,22 +6,48 @@ import { type Reduction, Refined } from '../../patterns/calls/reduction.ts';
 import { dataKey, requestKey } from '../../patterns/calls/semantics/caller-state.ts';
 import { reroutes } from '../../patterns/calls/semantics/routes.ts';
 import { serviceTable } from '../../patterns/calls/service-tables.ts';
+import type { Schema } from '../components/database-transactions.ts';
 import type { Parts } from '../design.ts';
+import {
+  type Database,
+  transactionFields,
+  withFewerLateRequests,
+  withoutOrphans,
+  withPlainOrphans,
+  withUncountedTimeouts,
+} from './abandoned-transactions.ts';
 import { type Guesses, withMergedHistories } from './futures.ts';
+import { hiddenFields } from './hidden-fields.ts';
 import { PredicateGuard } from './predicates.ts';
 import { queueWithReceipts, withoutReceipts } from './queue-model.ts';
 import { Programs } from './receipts.ts';
+import { hasSeparateSlots, withoutCrash, withSlots } from './slots.ts';
 
 /** Undefined if nothing is to be gained. Without a queue or a database, programs have few histories. */
 export function reductionOf(model: CallModel, parts: Parts): Reduction | undefined {
   const services = Object.values(parts.services);
   const queues = services.flatMap(({ name, isStandardQueue }) => (isStandardQueue ? name : []));
-  // A request to a handler or to another target is built from the key of its step.
-  const needsKeys =
-    model.services.some(({ isPool }) => isPool) ||
-    Object.values(parts.stacks).some(({ policies }) => policies.some(reroutes));
+  // A request to another target is built from the key of its step.
+  const needsKeys = Object.values(parts.stacks).some(({ policies }) => policies.some(reroutes));
   const merges = !needsKeys && services.some(({ readsCaller }) => readsCaller !== undefined);
-  return merges || queues.length > 0 ? new DesignReduction(model, queues, merges) : undefined;
+  // Beyond a constraint, the waits of an execution are followed, and those of a worker are not.
+  const handlers = model.constraint
+    ? []
+    : parts.hosts.filter(hasSeparateSlots).map(({ name }) => name);
+  const databases = needsKeys ? [] : services.filter(({ component }) => component === 'database');
+  return merges || queues.length + handlers.length > 0
+    ? new DesignReduction(model, { queues, handlers, databases, merges })
+    : undefined;
+}
+
+interface Choices {
+  /** The queues whose messages lose their identity. */
+  readonly queues: readonly string[];
+  /** The handlers whose slots become callers. */
+  readonly handlers?: readonly string[];
+  /** The databases whose abandoned transactions keep only their locks. */
+  readonly databases?: readonly Database[];
+  readonly merges: boolean;
 }
 
 /** Each wrong guess starts a search again. After so many, histories are no longer merged. */
@@ -33,37 +59,82 @@ export class DesignReduction implements Reduction {
   readonly #programs: Programs;
   readonly #guard: PredicateGuard;
   readonly #firstMembers = new WeakMap<Position, Position>();
+  readonly #ofNodes = new WeakMap<Position, Position>();
   /** By the keys of the request and of the response. */
   readonly #responses = new Map<string, Map<string, Result>>();
+  readonly #databases = new Map<
+    string,
+    { service: ServiceModel; guard: ReturnType<typeof hiddenFields> }
+  >();
   #guessesLeft: number;
   #withReceipts: CallModel | undefined;
   #model: CallModel | undefined;
 
-  /** `queues` are those whose messages lose their identity. */
-  constructor(original: CallModel, queues: readonly string[], mergesHistories: boolean) {
-    this.#original = original;
+  constructor(original: CallModel, { queues, handlers = [], databases = [], merges }: Choices) {
+    this.#original = handlers.reduce(
+      (model, name) => withSlots(model, name, (own, ofNode) => this.#ofNodes.set(own, ofNode)),
+      original,
+    );
     this.#queues = queues;
+    for (const { name, schema } of databases) {
+      const whole = original.services.find(({ id }) => id === name) as ServiceModel;
+      const onNoticed = () => this.#keepWhole(name);
+      this.#databases.set(name, {
+        service: withPlainOrphans(whole, schema as Schema, onNoticed),
+        guard: hiddenFields(name, transactionFields, onNoticed),
+      });
+    }
     this.#programs = new Programs(queues);
     this.#guard = new PredicateGuard(queues);
-    this.#guessesLeft = mergesHistories ? maxWrongGuesses : 0;
+    this.#guessesLeft = merges ? maxWrongGuesses : 0;
   }
 
   get model(): CallModel {
     this.#withReceipts ??= this.#queues.length > 0 ? this.#withoutIds() : this.#original;
-    this.#model ??= this.#guessesLeft > 0 ? this.#merged(this.#withReceipts) : this.#withReceipts;
+    this.#model ??= this.#withoutAbandonedWork(
+      this.#guessesLeft > 0 ? this.#merged(this.#withReceipts) : this.#withReceipts,
+    );
     return this.#model;
   }
 
   propertyOf(property: Property<unknown>): Property<unknown> {
-    return this.#queues.length > 0 ? this.#guard.property(property) : property;
+    return [...this.#databases.values()].reduce(
+      (inner, { guard }) => guard.property(inner),
+      this.#queues.length > 0 ? this.#guard.property(property) : property,
+    );
   }
 
   originalOf(position: Position): Position {
-    return this.#programs.originalOf(this.#firstMembers.get(position) ?? position);
+    const own = this.#programs.originalOf(this.#firstMembers.get(position) ?? position);
+    return this.#ofNodes.get(own) ?? own;
   }
 
-  outlineOf({ id }: ServiceModel, state: unknown): unknown {
+  outlineOf({ id, isPool }: ServiceModel, state: unknown): unknown {
+    if (isPool) return withoutCrash(state);
+    if (this.#databases.has(id)) return withoutOrphans(state);
     return this.#queues.includes(id) ? withoutReceipts(state) : state;
+  }
+
+  #withoutAbandonedWork(whole: CallModel): CallModel {
+    const names = [...this.#databases.keys()];
+    // Without handlers, the states that uncounted timeouts add cost more than the counts do.
+    const relaxes = names.length > 0 && whole.callers.some(({ node }) => node);
+    return [...this.#databases.values()].reduce<CallModel>(
+      (model, { guard }) => guard.model(model),
+      {
+        ...whole,
+        services: whole.services.map((one) => this.#databases.get(one.id)?.service ?? one),
+        callers: whole.callers.map((one) =>
+          names.reduce(withFewerLateRequests, relaxes ? withUncountedTimeouts(one, names) : one),
+        ),
+      },
+    );
+  }
+
+  #keepWhole(database: string): never {
+    this.#databases.delete(database);
+    this.#model = undefined;
+    throw new Refined();
   }
 
   #withoutIds(): CallModel {
@@ -106,7 +177,9 @@ export class DesignReduction implements Reduction {
   /** The earlier searches of the check have seen most responses. */
   #knownResponses({ services }: CallModel, call: Call): readonly Result[] {
     const service = services.find(({ id }) => id === call.service.id) as ServiceModel;
-    for (const result of serviceTable(service).resultsOf(call))
+    // A pool responds to the request for a handler only with its admission.
+    const asked = call.halves ? [] : [service, this.#databases.get(service.id)?.service ?? service];
+    for (const result of asked.flatMap((one) => serviceTable(one).resultsOf(call)))
       this.#learn(call, 'error' in result ? result : { output: result.output });
     return [...this.#learn(call, { error: 'timeout' }).values()];
   }

@@ -4,7 +4,7 @@
  */
 import type { Result } from '../../model/data/call-data.ts';
 import { isUserError } from '../../model/data/errors.ts';
-import type { Call, CallerModel, Position } from '../../patterns/calls/model.ts';
+import type { Call, Position } from '../../patterns/calls/model.ts';
 import { NotReducible, type ReducedCaller } from '../../patterns/calls/reduction.ts';
 import type { Arrival } from '../../patterns/calls/semantics/arrivals.ts';
 import {
@@ -46,7 +46,7 @@ export class Programs {
   }
 
   /** A node with several tasks has no history. It stays as it is, and the queue refuses its `receive` and `ack`. */
-  withReceipts(caller: CallerModel): ReducedCaller {
+  withReceipts(caller: ReducedCaller): ReducedCaller {
     if (caller.actorOf !== undefined) return caller;
     const extend = () => [{ position: caller.start, ids: [] }];
     return {
@@ -57,7 +57,7 @@ export class Programs {
         !arrival.isAbandoned &&
         requestOf(arrival.call).receipt === 0
           ? this.#withFreeReceipt(arrival, state)
-          : arrival,
+          : (caller.adapt?.(arrival, state) ?? arrival),
     };
   }
 

@@ -20,6 +20,8 @@ interface Load {
   readonly capacity: number;
   /** The most attempts that each caller awaits at once. */
   readonly awaited: Map<string, number>;
+  /** The same for each slot of a handler, by its node. */
+  readonly ofSlots: Map<string, Map<string, number>>;
   /** The most attempts that each call abandons without a fault. Some need a request that waits at a service. */
   readonly abandoned: Map<
     string,
@@ -60,7 +62,7 @@ export class Limits {
         const load = this.#loadOf(limit);
         if (load === undefined) continue;
         const count = attempts.filter(({ call }) => hasLimit(call, limit)).length;
-        load.awaited.set(caller.id, Math.max(count, load.awaited.get(caller.id) ?? 0));
+        noteAwaited(load, caller, count);
         for (const step of steps) noteAbandoned(load, caller, open, layer, step);
       }
     }
@@ -106,6 +108,7 @@ export class Limits {
       this.#loads.set(limit, {
         capacity,
         awaited: new Map(),
+        ofSlots: new Map(),
         abandoned: new Map(),
         feelsFaults: !isPolicy,
       });
@@ -137,6 +140,19 @@ const hasLimit = ({ policies, service }: Call, limit: Limit): boolean =>
 /** With declared durations, the loss before a timeout has been counted. */
 const isFree = ({ cost, isLost }: CallerStep, { idle }: OpenCall): boolean =>
   cost === undefined && isLost !== true && idle !== 'lost' && idle !== 'unanswered';
+
+/** The slots of a reduced model stand for their node, which other searches see as a whole. */
+function noteAwaited(load: Load, { id, node }: CallerModel, count: number): void {
+  const counts = node ? (load.ofSlots.get(node.id) ?? new Map<string, number>()) : load.awaited;
+  counts.set(id, Math.max(count, counts.get(id) ?? 0));
+  if (node === undefined) return;
+  load.ofSlots.set(node.id, counts);
+  noteAwaited(
+    load,
+    node,
+    [...counts.values()].reduce((sum, one) => sum + one),
+  );
+}
 
 function noteAbandoned(
   load: Load,

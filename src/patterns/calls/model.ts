@@ -168,7 +168,7 @@ export interface Position {
   /** Whether the time of this result matters to no other call or sleep. Default: if there is no other. */
   isIndependent?(key: string, result: Result | undefined): boolean;
   /** The position after a crash, if that is not the start, and what the crash does to its handler. */
-  crash?(): { readonly position: Position; readonly pool: PoolCrash | undefined };
+  crash?(): { readonly position?: Position; readonly pool: PoolCrash | undefined };
   /** The end of a sleep or of a local call in words, if it is the start or the end of a task. */
   describe?(key: string, result: Result | undefined): string | undefined;
 }
@@ -182,6 +182,8 @@ export interface CallerModel extends Actor {
   timedStart?(isCommon: boolean): Position;
   /** For a node with several tasks: the one that has the call or sleep with this key. */
   actorOf?(key: string): Actor;
+  /** For a slot of a handler that a reduction has made a caller: the caller that has all slots. */
+  readonly node?: CallerModel;
 }
 
 export const actorOf = (caller: CallerModel, key: string | undefined): Actor =>

@@ -76,7 +76,7 @@ export class Needs {
       if (call.isLocal === true) continue;
       const actor = actorOf(caller, call.key);
       // The executions of a handler count as one.
-      const counted = actor.isExecution === true ? caller : actor;
+      const counted = actor.isExecution === true ? (caller.node ?? caller) : actor;
       const needed = this.#callers.get(counted) ?? { oneCall: 0, outage: 0 };
       this.#callers.set(counted, needed);
       const toExhaust = timeoutsToExhaust(call.policies);

@@ -15,7 +15,7 @@ import {
 } from './model.ts';
 import { Needs } from './needs.ts';
 import type { PolicyEvent } from './policy-state.ts';
-import type { ReducedCaller } from './reduction.ts';
+import { type ReducedCaller, withRelevantCopies } from './reduction.ts';
 import { policyCall, policyEventsOf, withLostPermits } from './semantics/admissions.ts';
 import type { Arrival } from './semantics/arrivals.ts';
 import { type CallerState, callerKey, requestKey } from './semantics/caller-state.ts';
@@ -55,6 +55,8 @@ export interface CallerEdge {
   readonly target: number;
   readonly timeouts: number;
   readonly crashes: number;
+  /** See {@link ReducedCaller.isUncounted}. */
+  readonly isUncounted?: boolean | undefined;
   /** The request that must be unable to execute. */
   readonly blocked: Request | undefined;
   /** What the step tells the state of the policies. It has one execution, or none if that state excludes the step. */
@@ -191,9 +193,10 @@ export function createTables(
             caller,
             from,
             step,
-            target: idOf(step.next),
+            target: idOf(withRelevantCopies(caller, step.next)),
             timeouts: step.cost === 'timeouts' ? 1 : 0,
             crashes: step.cost === 'crashes' ? 1 : 0,
+            isUncounted: step.type === 'timeout' && caller.isUncounted?.(step.call, from),
             blocked: step.whileBlocked === true ? waitOf(step.awaited ?? step.call) : undefined,
             notice: policies && noticeOf(policyEventsOf(caller, from, step)),
           }),

@@ -8,6 +8,8 @@ import { Diagrams } from '../../../src/checker/diagrams/diagrams.ts';
 import { fairGraph } from '../../../src/checker/search/preemption.ts';
 import { Steps } from '../../../src/checker/search/steps.ts';
 import { DesignReduction } from '../../../src/designs/reductions/index.ts';
+import { withPredicates } from '../../../src/model/system/predicates.ts';
+import type { Property } from '../../../src/model/system/property.ts';
 import type { EngineVerdict, Problem } from '../../../src/patterns/calls/engines/engine.ts';
 import { enumerate } from '../../../src/patterns/calls/engines/enumerate.ts';
 import { CallSpace } from '../../../src/patterns/calls/engines/explicit/space.ts';
@@ -23,6 +25,7 @@ import { seededRandom } from '../../histories/simulated-histories.ts';
 import { deepSized } from '../../sizes.ts';
 import { cyclicDesign } from './cyclic-designs.ts';
 import { generatedConsumers } from './generated-consumers.ts';
+import { generatedHandlers } from './generated-handlers.ts';
 import { randomProperties, type View } from './random-properties.ts';
 import { goalOf } from './single-search.ts';
 
@@ -33,7 +36,8 @@ const variants = {
   all: { queues: ['inbox'], merges: true, statesWithoutRule2: 0 },
 };
 
-type Variant = keyof typeof variants;
+/** `checked` is the reduction that a check chooses, with slots and with abandoned transactions. */
+type Variant = keyof typeof variants | 'checked';
 
 /** Plants a mistake in the reduced side only. */
 type Mistake = (tables: Tables) => void;
@@ -45,8 +49,17 @@ const withoutIdentity = (key: string, value: unknown) =>
     ? (value as object[]).map((one) => JSON.stringify({ ...one, id: 0 })).sort()
     : value;
 
+const withoutTransactions = (key: string, value: unknown) =>
+  key === 'openTransactions' || key === '#outcomes' ? undefined : withoutIdentity(key, value);
+
 /** Undefined beyond `limit` states. */
-function explore(model: CallModel, faults: CallFaults, limit: number, mistake?: Mistake) {
+function explore(
+  model: CallModel,
+  faults: CallFaults,
+  limit: number,
+  replacer: typeof withoutIdentity,
+  mistake?: Mistake,
+) {
   const tables = createTables(model, faults, { hasLosses: false, isExact: false });
   mistake?.(tables);
   const space = new CallSpace(tables, faults, {
@@ -54,7 +67,7 @@ function explore(model: CallModel, faults: CallFaults, limit: number, mistake?: 
     stutters: true,
     admits: () => true,
   });
-  const textOf = byIndex((view) => JSON.stringify(space.visible(view), withoutIdentity));
+  const textOf = byIndex((view) => JSON.stringify(model.view(space.visible(view)), replacer));
   const targets = new Map<string, Set<string>>();
   const graph = new Steps({ forbidden: false, classes: true });
   space.begin(() => {});
@@ -121,29 +134,53 @@ function losesCycle(
 const explicitVerdicts = (problem: Problem, tables: Tables) =>
   enumerate(problem, 'exact', { tables, has: () => true }).search({ states: Infinity }).verdicts;
 
-function caseOf(seed: number) {
+const withOnlyRows = (view: View): View => ({
+  ...view,
+  db: { tasks: view.db?.tasks, keys: view.db?.keys },
+});
+
+/** Any other property would end the reduction of abandoned transactions. */
+const onRows = (property: Property<unknown>) =>
+  property.kind === 'transition'
+    ? []
+    : withPredicates<unknown, unknown>(property, {
+        ofState: (predicate) => (view) => predicate(withOnlyRows(view as View)),
+        ofStep: (allows) => allows,
+      });
+
+function caseOf(seed: number, hasHandler = false) {
   const draw = seededRandom(Math.imul(seed, 2_654_435_761) + 11);
   draw(2);
   const shape = seed % 8 === 1 ? 'alone' : seed % 16 === 5 ? 'contended' : 'any';
-  const system = seed % 4 === 0 ? cyclicDesign(seed) : generatedConsumers(seed, shape);
-  const { model, options } = goalOf(system, { stopAtViolation: false });
+  const system = hasHandler
+    ? generatedHandlers(seed)
+    : seed % 4 === 0
+      ? cyclicDesign(seed)
+      : generatedConsumers(seed, shape);
+  const { model, options, reduction, design } = goalOf(system, { stopAtViolation: false });
   const faults = {
     timeouts: Math.max(draw(2), Number(shape === 'alone')),
     crashes: draw(2),
     duplication: draw(6) === 0,
     failover: false,
   };
-  const original = explore(model, faults, maxStates);
+  if (hasHandler && faults.crashes === 0) faults.timeouts++;
+  const replacer = hasHandler ? withoutTransactions : withoutIdentity;
+  const original = explore(model, faults, hasHandler ? 5 * maxStates : maxStates, replacer);
   if (original === undefined) return undefined;
   const { space, tables } = original;
   function sample(): View {
     const view = model.view(space.visible(space.view(draw(space.size)))) as View;
     const { messages: _, ...inbox } = view.inbox ?? {};
-    return { ...view, inbox };
+    return hasHandler ? withOnlyRows({ ...view, inbox }) : { ...view, inbox };
   }
-  const properties = [...model.properties, ...randomProperties(draw, sample)];
+  const random = randomProperties(draw, sample);
+  const properties = [
+    ...model.properties,
+    ...(hasHandler ? [...random.flatMap(onRows), ...(design?.termination ?? [])] : random),
+  ];
   const problem = { model, options, faults, properties };
-  return { ...original, problem, expected: explicitVerdicts(problem, tables) };
+  return { ...original, replacer, reduction, problem, expected: explicitVerdicts(problem, tables) };
 }
 
 type Case = NonNullable<ReturnType<typeof caseOf>>;
@@ -151,9 +188,14 @@ type Case = NonNullable<ReturnType<typeof caseOf>>;
 /** A note for each property: `equal`, `equal by rule 2`, or why the planner would go on without the reduction. */
 function compare(original: Case, variant: Variant, mistake?: Mistake): string[] {
   const { problem, expected } = original;
-  const { queues, merges, statesWithoutRule2 } = variants[variant];
-  const reduction = new DesignReduction(problem.model, queues, merges);
-  const reduced = untilSettled(() => explore(reduction.model, problem.faults, Infinity, mistake));
+  const { queues, merges, statesWithoutRule2 } = variants[variant === 'checked' ? 'all' : variant];
+  const reduction =
+    variant === 'checked'
+      ? (original.reduction as DesignReduction)
+      : new DesignReduction(problem.model, { queues, merges });
+  const reduced = untilSettled(() =>
+    explore(reduction.model, problem.faults, Infinity, original.replacer, mistake),
+  );
   if (reduced?.steps !== original.steps) return ['wrong views or steps'];
   if (reduced.tables.needs.mayWaitForever !== original.tables.needs.mayWaitForever)
     return ['wrong about waits'];
@@ -250,6 +292,19 @@ test('no reduction changes the views or verdicts of generated designs', {
   expect(notes.filter((note) => note === 'too coarse').length).toBeLessThan(notes.length / 100);
 });
 
+test('nor do those of handlers and of abandoned transactions', { timeout: 3_600_000 }, () => {
+  const notes: string[] = [];
+  for (let seed = 1, compared = 0; compared < deepSized(200, 10); seed++) {
+    const original = caseOf(seed, true);
+    if (original === undefined) continue;
+    compared++;
+    const found = compare(original, 'checked');
+    expect(found.filter(isWrong), `seed ${seed}`).toEqual([]);
+    notes.push(...found);
+  }
+  expect(notes.filter((note) => note === 'too coarse').length).toBeLessThan(notes.length / 20);
+});
+
 type Timer = ReturnType<Tables['services'][number]['timers']>[number];
 
 const withLateAcks =
@@ -292,6 +347,12 @@ test.each<[string, Variant, number, Mistake]>([
     1,
     withLateAcks((ack, { fairness }) => [{ ...ack, kind: fairness.ofTimer('inbox', ack.name) }]),
   ],
+  [
+    'the commit of an orphan never arrives',
+    'checked',
+    11,
+    withLateAcks((one) => (one.service.id === 'db' ? [] : [one])),
+  ],
   ['a sleep is joined to the call before it', 'histories', 21, joinSleeps],
   [
     'a step discharges only its own class',
@@ -315,7 +376,7 @@ test.each<[string, Variant, number, Mistake]>([
   ],
 ])('the comparison notices that %s', { timeout: 600_000 }, (_, variant, first, mistake) => {
   const isNoticed = (seed: number) => {
-    const original = caseOf(seed);
+    const original = caseOf(seed, variant === 'checked');
     return original !== undefined && compare(original, variant, mistake).some(isWrong);
   };
   expect(Array.from({ length: 50 }, (_, index) => first + 16 * index).some(isNoticed)).toBe(true);

@@ -70,7 +70,9 @@ function* turnsOfCheck(goal: Goal, attempts: readonly Attempt[]): Turns {
   const stuck = stuckTask(goal, main);
   if (stuck !== undefined) {
     const schedule = new Schedule(goal, stuck, attempts);
-    yield* main.summary?.complete ? schedule.toFullBounds() : schedule.withFewFaults();
+    yield* main.summary?.complete
+      ? schedule.toFullBounds(main.summary.symbolic)
+      : schedule.withFewFaults();
   }
   for (const property of main.properties) {
     yield* turnsWithoutStall(goal, main, property, attempts);
@@ -126,13 +128,16 @@ class Schedule {
     this.#attempts = attempts;
   }
 
-  *toFullBounds(): Turns {
+  /** If sets have the states of the full bounds already, only the stages with short counterexamples are worth their cost. */
+  *toFullBounds(hasAllStates = false): Turns {
     if (hasHulls(this.#goal, this.#full, this.#attempts)) return yield* this.#withHulls();
     yield* this.#untimedTurn(thresholds.turns[0]);
     const first = yield* this.#turn(this.#full, thresholds.smallSearch);
     const tooLarge: FaultBounds[] = [];
     if (first?.properties.some(isUnfinished)) {
-      const stages = yield* this.#stagesAfterNoExpiry();
+      const stages = (yield* this.#stagesAfterNoExpiry()).filter(
+        (bounds) => !hasAllStates || hasFewFaults(bounds),
+      );
       for (const [at, bounds] of stages.entries()) {
         if (tooLarge.some((smaller) => isWithin(smaller, bounds))) continue;
         const result = yield* this.#turnsOfStage(bounds, stages.slice(at + 1));

@@ -33,6 +33,11 @@ function originalCorridor(
 ) {
   const tables = createTables(model, layout.faults, { hasLosses: false, isExact });
   const ids = new Map<string, number>();
+  // The slots of a handler have no columns in the original. Its pool stands for them.
+  const compared = [
+    ...model.services.keys(),
+    ...reduction.model.callers.flatMap(({ node }, at) => (node ? [] : model.services.length + at)),
+  ];
   function outlinesIn({ services, callers }: Tables) {
     const idOf = dense((column) =>
       dense((value) => {
@@ -47,7 +52,7 @@ function originalCorridor(
       }),
     );
     return (values: ArrayLike<number>) =>
-      Array.from(values, (value, column) => idOf(column)(value)).join();
+      compared.map((column) => idOf(column)(values[column] as number)).join();
   }
   const [ofReduced, ofOriginal] = [outlinesIn(layout.moves.tables), outlinesIn(tables)];
   const outlines = new Set<string>();

@@ -111,12 +111,20 @@ class SymbolicSearch {
     try {
       const ending = withBudget(mayContinue, () => {
         const problem = { ...this.#problem, model: this.#model() };
-        this.#decide(this.#explorer.explore(problem, (moves) => this.#poll(moves, budget)));
+        this.#decide(
+          this.#explorer.explore(
+            problem,
+            (moves) => this.#poll(moves, budget),
+            this.#previous?.summary?.timeouts,
+          ),
+        );
         return 'finished' as const;
       });
       return { ending: ending ?? 'paused' };
     } catch (error) {
-      if (error instanceof Refined) {
+      const hasFailed = [NotReducible, GaveUp, DiagramsFull].some((kind) => error instanceof kind);
+      if (error instanceof Refined || (hasFailed && this.#explorer.tighten())) {
+        this.#summary = undefined;
         this.#explorer.forget();
         return this.#search(budget);
       }
@@ -143,7 +151,7 @@ class SymbolicSearch {
   }
 
   #decide(reachable: Reachable): void {
-    const { model, reduction, options } = this.#problem;
+    const { reduction, options } = this.#problem;
     const Failure = reduction ? NotReducible : GaveUp;
     const { moves } = reachable.layout;
     this.#moves = moves;
@@ -152,7 +160,7 @@ class SymbolicSearch {
     // Moves that throw are missing from the tables, so these prove nothing any longer.
     if (moves.failure !== undefined)
       throw new Failure('the code of the design has thrown an error');
-    if (this.#summary === undefined) showValues(model, reachable);
+    if (this.#summary === undefined) showValues(this.#model(), reachable);
     this.#summary = summaryOf(reachable, this.#previous?.summary, reduction);
     const safetyFirst = this.#undecided().sort(
       (a, b) => Number(isTemporal(a)) - Number(isTemporal(b)),

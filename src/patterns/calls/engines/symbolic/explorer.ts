@@ -1,6 +1,7 @@
 /** Computes the reachable states of one model for any bounds, and keeps what later searches can use. */
 import { Diagrams } from '../../../../checker/diagrams/diagrams.ts';
 import type { CallFaults, CallModel } from '../../model.ts';
+import { NotReducible, type ReducedCaller } from '../../reduction.ts';
 import { createTables } from '../../tables.ts';
 import type { Problem } from '../engine.ts';
 import { Layout } from './layout.ts';
@@ -25,6 +26,9 @@ const trials = [
 /** The order of a search that costs less does not matter. */
 const minTunedCost = 5000;
 
+/** A relaxed search may be endless, so it stops at this multiple of the local states before it, and some more. */
+const relaxedGrowth = { factor: 1.5, extra: 2000 };
+
 export class Explorer {
   readonly #moves = new Map<string, Moves>();
   readonly #reachable = new Map<string, () => Reachable>();
@@ -33,32 +37,57 @@ export class Explorer {
   #groups: Groups | undefined;
   #trialsDone = 0;
   #cachedResponses = 0;
+  #mayRelax = true;
+  /** Set while the latest search is relaxed. */
+  #maxLocalStates: number | undefined;
 
-  /** As in the explicit search, the default bound on timeouts can grow with the calls that are seen. */
-  explore({ model, faults: given, isExact = false }: Problem, poll: Poll): Reachable {
+  /** As in the explicit search, the default bound on timeouts grows from `leastTimeouts` with the calls that are seen. */
+  explore(
+    { model, faults: given, isExact = false }: Problem,
+    poll: Poll,
+    leastTimeouts = 0,
+  ): Reachable {
     this.#poll = poll;
+    this.#maxLocalStates = undefined;
     const faults = { ...given, timeouts: given.timeouts ?? 0 };
     // The rules of a caller depend on which kinds of faults there are, but not on their finite numbers.
     const rules = [faults.crashes > 0, faults.duplication, faults.failover, isExact].join();
     const moves = this.#movesFor(rules, model, faults, isExact);
     const { needs } = moves.tables;
-    const bound = () => given.timeouts ?? needs.timeouts;
+    const bound = () => given.timeouts ?? Math.max(needs.timeouts, leastTimeouts);
     const order = this.#tunedOrder(model, moves, faults, bound);
     for (;;) {
       const timeouts = bound();
       const key = [rules, timeouts, faults.crashes].join();
+      const isRelaxed = this.#mayRelax && timeouts > 1 && isRelaxable(model);
+      if (isRelaxed) this.#maxLocalStates = relaxedGrowth.factor * moves.size + relaxedGrowth.extra;
       let resume = this.#reachable.get(key);
       if (resume === undefined) {
         // Only the search for stuck calls returns to earlier bounds.
         if (!needs.mayWaitForever) this.#reachable.clear();
-        const sets = new Diagrams(() => this.#poll(moves));
-        resume = reachability(model, new Layout(sets, moves, { ...faults, timeouts }, order));
+        const sets = new Diagrams(() => {
+          if (moves.size > (this.#maxLocalStates ?? Infinity))
+            throw new NotReducible('uncounted timeouts add too many states');
+          this.#poll(moves);
+        });
+        resume = reachability(
+          model,
+          new Layout(sets, moves, { ...faults, timeouts }, order, isRelaxed),
+        );
         this.#reachable.set(key, resume);
       }
       const reachable = resume();
       if (bound() === timeouts) return reachable;
       this.#reachable.delete(key);
     }
+  }
+
+  /** Makes later searches count all timeouts. False if the latest has done so already. */
+  tighten(): boolean {
+    if (this.#maxLocalStates === undefined) return false;
+    this.#maxLocalStates = undefined;
+    this.#mayRelax = false;
+    return true;
   }
 
   /** Frees the tables and the diagrams, so that the explicit search has the memory. */
@@ -81,6 +110,8 @@ export class Explorer {
 
   #tunedOrder(model: CallModel, moves: Moves, faults: CallFaults, bound: () => number): number[] {
     this.#groups ??= firstOrder(model, moves.tables, faults);
+    // The trials have no timeouts, and so favour orders that cost a relaxed search ten times as much.
+    if (isRelaxable(model)) return this.#groups.flat();
     for (const { timeouts, crashes, factor, maxWork } of trials.slice(this.#trialsDone)) {
       if (faults.crashes < crashes || bound() + faults.crashes <= crashes) break;
       const costOf = (groups: Groups, limit: number) =>
@@ -111,3 +142,6 @@ export class Explorer {
     return cost();
   }
 }
+
+const isRelaxable = ({ callers }: CallModel): boolean =>
+  callers.some(({ isUncounted }: ReducedCaller) => isUncounted);

@@ -11,6 +11,7 @@ import type { Moves } from './moves.ts';
 export interface Cost {
   readonly timeouts: number;
   readonly crashes: number;
+  readonly isUncounted?: boolean | undefined;
 }
 
 export class Layout {
@@ -24,8 +25,17 @@ export class Layout {
   readonly restarts: readonly Cost[];
   readonly #afterTimeout: SetFunction;
   readonly #afterCrash: SetFunction;
+  readonly #isRelaxed: boolean;
 
-  constructor(sets: Diagrams, moves: Moves, faults: CallFaults, order: readonly number[]) {
+  /** With `isRelaxed`, the timeouts that are marked as uncounted need no budget. They are still on no cycle. */
+  constructor(
+    sets: Diagrams,
+    moves: Moves,
+    faults: CallFaults,
+    order: readonly number[],
+    isRelaxed = false,
+  ) {
+    this.#isRelaxed = isRelaxed;
     this.sets = sets;
     this.moves = moves;
     this.faults = faults;
@@ -33,7 +43,7 @@ export class Layout {
     const all = this.#encode(faults);
     this.initial = sets.product([[...Array(all + 1).keys()], ...order.map(() => [0])]);
     this.restarts = [crash, ...(faults.failover ? [timeout] : [])];
-    const spend = (cost: Cost, fault: keyof Cost) =>
+    const spend = (cost: Cost, fault: 'timeouts' | 'crashes') =>
       sets.rewriter(0, (left) =>
         sets.push(left - this.#encode(cost), this.#decode(left)[fault] > 0 ? terminal : empty),
       );
@@ -50,12 +60,14 @@ export class Layout {
   }
 
   /** The states that can afford a step, after paying for it. A step costs at most one fault. */
-  pay({ timeouts, crashes }: Cost, set: number): number {
+  pay({ timeouts, crashes, isUncounted }: Cost, set: number): number {
+    if (isUncounted && this.#isRelaxed) return set;
     return timeouts > 0 ? this.#afterTimeout(set) : crashes > 0 ? this.#afterCrash(set) : set;
   }
 
   /** The value of level 0 before a step with this cost; -1 if that exceeds the bounds. */
   refund(cost: Cost, left: number): number {
+    if (cost.isUncounted && this.#isRelaxed) return left;
     const used = this.used(left);
     const fits = used.timeouts >= cost.timeouts && used.crashes >= cost.crashes;
     return fits ? left + this.#encode(cost) : -1;

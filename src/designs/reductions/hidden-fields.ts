@@ -1,0 +1,51 @@
+/** Checks that no predicate reads the fields of a service's state that a reduction changes. */
+import { memoize } from '../../model/data/memoize.ts';
+import { withFieldsWatched } from '../../model/system/compared-states.ts';
+import { withPredicates } from '../../model/system/predicates.ts';
+import type { Property } from '../../model/system/property.ts';
+import type { CallModel } from '../../patterns/calls/model.ts';
+
+export function hiddenFields(service: string, fields: readonly string[], onRead: () => never) {
+  let hasRead = false;
+  const guarded = memoize((state: Readonly<Record<string, unknown>>) => {
+    const copy = { ...state };
+    for (const field of fields)
+      Object.defineProperty(copy, field, {
+        get() {
+          hasRead = true;
+          return state[field];
+        },
+      });
+    return Object.freeze(copy);
+  });
+
+  const ofState = (predicate: (view: unknown) => boolean) => (view: unknown) => {
+    hasRead = false;
+    const holds = predicate(view);
+    return hasRead ? onRead() : holds;
+  };
+
+  return {
+    model: (model: CallModel): CallModel => ({
+      ...model,
+      view(visible) {
+        const view = model.view(visible) as Record<string, never>;
+        return { ...view, [service]: guarded(view[service] as never) };
+      },
+      constraint: model.constraint && ofState(model.constraint),
+    }),
+    property: (property: Property<unknown>) =>
+      withPredicates<unknown, unknown>(property, {
+        ofState,
+        // A transition property can compare two whole states without reading a field.
+        ofStep: (allows) => (before, after) => {
+          const read = new Set<string | undefined>();
+          const isAllowed = withFieldsWatched(
+            (field) => read.add(field),
+            () => allows(before, after),
+          );
+          return read.has(service) || read.has(undefined) ? onRead() : isAllowed;
+        },
+      }),
+  };
+}
