@@ -15,7 +15,6 @@ import {
 } from '../../src/designs/index.ts';
 import { type CheckResult, constant, verify } from '../../src/index.ts';
 import { seemsEndless } from '../../src/patterns/calls/plan/growth.ts';
-import { full } from '../sizes.ts';
 
 const counter = service({ state: { n: 0 }, operations: { add: (state) => void state.n++ } });
 
@@ -24,31 +23,28 @@ const adviceOn = (result: CheckResult) =>
     ([, text]) => text || [],
   );
 
-full.test(
-  'a growing value is named once during the search, and the advice is its constraint',
-  () => {
-    const system = defineDesign({
-      name: 'counting',
-      services: { counter },
-      processes: ({ counter }) => ({ main: worker(() => counter.add()) }),
-      scope: { crashes: 0, timeouts: 0 },
-      properties: ({ invariant }) => [invariant('positive', ({ counter }) => counter.n >= 0)],
-    });
-    const statusOf = checkProgress({}, '', () => ({}));
-    const lines: string[] = [];
-    const { result } = verify(system, {
-      onProgress(progress) {
-        lines.push(...(statusOf(progress, 1).results ?? []));
-        return progress.distinct < 3000;
-      },
-    });
-    expect(lines).toEqual([expect.stringMatching(/^Growing: counter.n rose from 0/)]);
-    expect(adviceOn(result)).toEqual([
-      'add to the design: constraint: ({ counter }) => counter.n <= 10',
-      'fuzz',
-    ]);
-  },
-);
+test('a growing value is named once during the search, and the advice is its constraint', () => {
+  const system = defineDesign({
+    name: 'counting',
+    services: { counter },
+    processes: ({ counter }) => ({ main: worker(() => counter.add()) }),
+    scope: { crashes: 0, timeouts: 0 },
+    properties: ({ invariant }) => [invariant('positive', ({ counter }) => counter.n >= 0)],
+  });
+  const statusOf = checkProgress({}, '', () => ({}));
+  const lines: string[] = [];
+  const { result } = verify(system, {
+    onProgress(progress) {
+      lines.push(...(statusOf(progress, 1).results ?? []));
+      return progress.distinct < 3000;
+    },
+  });
+  expect(lines).toEqual([expect.stringMatching(/^Growing: counter.n rose from 0/)]);
+  expect(adviceOn(result)).toEqual([
+    'add to the design: constraint: ({ counter }) => counter.n <= 10',
+    'fuzz',
+  ]);
+});
 
 test.each<[string, boolean, object]>([
   ['deep growth without faults', true, {}],
@@ -71,7 +67,7 @@ test.each<[string, boolean, object]>([
   );
 });
 
-full.test('a counterexample that does not replay is shown, without advice on its size', () => {
+test('a counterexample that does not replay is shown, without advice on its size', () => {
   // Resends come every 100 ms, so no run has a third request within 150 ms.
   const system = defineDesign({
     name: 'resending',
@@ -103,4 +99,53 @@ test('only a property with a precondition has a note on that', () => {
   expect(withConstantData(verify(system, { randomWalks: false }).result).map(propertyNote)).toEqual(
     ['untested: what it reads never changes', 'untested: its precondition was never true'],
   );
+});
+
+test('the row of unfinished hulls has the faults that they have come to', () => {
+  const system = defineDesign({
+    name: 'counting',
+    services: { counter },
+    processes: ({ counter }) => ({ main: worker(() => counter.add()) }),
+    scope: { crashes: 1, timeouts: 1, callsWithinMs: 10 },
+    properties: ({ eventually }) => [eventually('counted', ({ counter }) => counter.n > 0)],
+  });
+  const { searches } = verify(system, { onProgress: ({ bounds }) => bounds === undefined }).result;
+  expect(searches?.[0]).toMatchObject({ engine: 'zones', crashes: 1, timeouts: 1 });
+  expect(searches?.at(-1)).toMatchObject({ engine: 'hulls', crashes: 0, timeouts: 0 });
+});
+
+test('a timer that is always renewed is no untested duration', () => {
+  const lock = service({
+    state: { beat: false, isLost: false },
+    operations: {
+      renew(state) {
+        state.beat = !state.beat;
+      },
+    },
+    timers: ({ beat }) => [
+      {
+        name: `expiry ${beat}`,
+        afterMs: 15_000,
+        fire(state) {
+          state.isLost = true;
+        },
+      },
+    ],
+  });
+  const system = defineDesign({
+    name: 'renewing',
+    services: { lock },
+    processes: ({ lock }) => ({
+      main: worker(function* () {
+        yield* sleep(2000);
+        yield* lock.renew();
+      }),
+    }),
+    scope: { crashes: 0, timeouts: 0, callsWithinMs: 200, startsWithinMs: 0 },
+    properties: ({ invariant }) => [invariant('kept', ({ lock }) => !lock.isLost)],
+  });
+  const { verdict, randomWalks, remarks = [] } = verify(system).result;
+  expect(verdict).toBe('holds');
+  expect(randomWalks?.steps).toBeGreaterThanOrEqual(5000);
+  expect(remarks.map(({ message }) => message).join()).not.toContain('did not finish');
 });
