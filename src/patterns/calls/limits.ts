@@ -6,8 +6,8 @@
 import type { ResolvedBreakerOptions } from '../resilience/breaker-machine.ts';
 import type { BulkheadOptions } from '../resilience/bulkhead.ts';
 import type { Policy } from '../resilience/policy.ts';
+import type { TimeoutOptions } from '../resilience/timeout.ts';
 import { actorOf, type Call, type CallerModel, type CallFaults, type Failure } from './model.ts';
-import { canHaveState } from './policy-state.ts';
 import { eachAttempt, isEndless } from './semantics/attempts.ts';
 import type { CallerState, OpenCall } from './semantics/caller-state.ts';
 import { bulkheadAbove, timeoutsToExhaust } from './semantics/policies.ts';
@@ -127,9 +127,9 @@ export class Limits {
       return step.result !== undefined && 'error' in step.result && !isTransient;
     };
     const mayLoseProbe =
-      !canHaveState(breaker, layer, policies) ||
-      ((breaker.options as ResolvedBreakerOptions).probe === null &&
-        bulkheadAbove(policies, layer) >= 0);
+      (breaker.options as ResolvedBreakerOptions).probe === null &&
+      (bulkheadAbove(policies, layer) >= 0 ||
+        policies.some(({ options }) => (options as TimeoutOptions).cancelLosers === false));
     if (mayLoseProbe || service.isPool || steps.some(mayRecur)) this.#reach(breaker);
   }
 }

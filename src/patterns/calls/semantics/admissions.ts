@@ -6,6 +6,7 @@
 
 import type { Result } from '../../../model/data/call-data.ts';
 import type { BulkheadOptions } from '../../resilience/bulkhead.ts';
+import type { Policy } from '../../resilience/policy.ts';
 import type { Admission, CallEvent } from '../gates/gate.ts';
 import type { Call, CallerModel, Gate, ServiceModel } from '../model.ts';
 import type { PolicyEvent } from '../policy-state.ts';
@@ -13,7 +14,7 @@ import { gateOf, gatesAbove, isSent, withAttempt, withOpen } from './attempts.ts
 import type { CallerContext } from './caller-context.ts';
 import { type CallerState, isLoss, type OpenCall } from './caller-state.ts';
 import { conclude } from './conclusions.ts';
-import { passUp, rejectionsOf } from './policies.ts';
+import { hasUnlimitedAttempts, passUp, rejectionsOf } from './policies.ts';
 import { timeoutsInQueue } from './policy-steps.ts';
 import { callAt, routeWith, targetOf } from './routes.ts';
 import { advances, type CallerStep } from './step.ts';
@@ -49,6 +50,16 @@ export function admissions({ caller }: CallerContext, state: CallerState, open: 
     ];
   };
   return [{ call: requestAt(gate, caller, open), steps }];
+}
+
+/** Whether the attempt reaches its next gate within the step that has started it. Without durations, a retry may be in its backoff. */
+export function isBeingAdmitted({ isDurable, isTimed }: CallerContext, open: OpenCall): boolean {
+  const gate = gateOf(open);
+  if (!gate || isDurable || open.isRefused || open.isQueued || open.idle !== undefined)
+    return false;
+  const mayBackOff = (policy: Policy, layer: number) =>
+    policy.kind === 'retry' && (open.route[layer] !== 0 || hasUnlimitedAttempts([policy]));
+  return isTimed || !open.call.policies.slice(0, gate.layer).some(mayBackOff);
 }
 
 function requestAt(gate: Gate, caller: CallerModel, open: OpenCall): Call {

@@ -3,7 +3,7 @@
 import { fateOf, type Result } from '../../../model/data/call-data.ts';
 import { reportedError } from '../../orchestrators/failures.ts';
 import type { Call } from '../model.ts';
-import { admissions } from './admissions.ts';
+import { admissions, isBeingAdmitted } from './admissions.ts';
 import {
   atTarget,
   eachAttempt,
@@ -39,6 +39,8 @@ export interface Arrival {
 
 export function arrivals(context: CallerContext, state: CallerState): readonly Arrival[] {
   const found: Arrival[] = [];
+  // The policies of a node decide on calls that start together before any of them is answered.
+  const isAdmitting = state.open.some((open) => isBeingAdmitted(context, open));
   for (const open of state.open) {
     found.push(...admissions(context, state, open));
     for (const attempt of eachAttempt(open)) {
@@ -51,7 +53,7 @@ export function arrivals(context: CallerContext, state: CallerState): readonly A
             steps: () => withdraw(context, state, attempt, halves.response),
           },
         );
-      if (hasKeptResponse(attempt) || !isUnderWay(attempt)) continue;
+      if (isAdmitting || hasKeptResponse(attempt) || !isUnderWay(attempt)) continue;
       const isExpired = attempt.stored !== undefined;
       const steps = onConnection(state, attempt.call, false, (from, result) =>
         fateOf(result) === 'lost'
