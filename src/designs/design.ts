@@ -88,6 +88,8 @@ export interface Parts {
   readonly parameters: Parameters;
   readonly services: Readonly<Record<string, NamedService>>;
   readonly processes: Readonly<Record<string, DesignProcess>>;
+  /** The function `processes` of the design. */
+  readonly factory: object;
   readonly stacks: Readonly<Record<string, Stack>>;
   /** Mistakes in the source text that these parameters may never reach, as sentences. */
   readonly suspicions: readonly string[];
@@ -179,6 +181,7 @@ function partsOf(options: AnyOptions, parameters: Parameters): Parts {
     parameters,
     services,
     processes,
+    factory: options.processes,
     stacks,
     suspicions,
     programs,

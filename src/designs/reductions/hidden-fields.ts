@@ -1,4 +1,4 @@
-/** Checks that no predicate reads the fields of a service's state that a reduction changes. */
+/** Checks that no predicate reads the fields of a service's state that a reduction changes, at any depth. */
 import { memoize } from '../../model/data/memoize.ts';
 import { withFieldsWatched } from '../../model/system/compared-states.ts';
 import { withPredicates } from '../../model/system/predicates.ts';
@@ -7,15 +7,19 @@ import type { CallModel } from '../../patterns/calls/model.ts';
 
 export function hiddenFields(service: string, fields: readonly string[], onRead: () => never) {
   let hasRead = false;
-  const guarded = memoize((state: Readonly<Record<string, unknown>>) => {
-    const copy = { ...state };
-    for (const field of fields)
-      Object.defineProperty(copy, field, {
-        get() {
-          hasRead = true;
-          return state[field];
-        },
-      });
+  const guarded = memoize((data: object): object => {
+    const copy = Array.isArray(data) ? [] : {};
+    for (const [field, value] of Object.entries(data)) {
+      const get = (): unknown => {
+        hasRead = true;
+        return value;
+      };
+      const isNested = typeof value === 'object' && value !== null;
+      const access = fields.includes(field)
+        ? { get }
+        : { value: isNested ? guarded(value) : value };
+      Object.defineProperty(copy, field, { enumerable: true, ...access });
+    }
     return Object.freeze(copy);
   });
 

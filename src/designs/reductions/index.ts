@@ -22,6 +22,8 @@ import { PredicateGuard } from './predicates.ts';
 import { queueWithReceipts, withoutReceipts } from './queue-model.ts';
 import { Programs } from './receipts.ts';
 import { hasSeparateSlots, withoutCrash, withSlots } from './slots.ts';
+import { onlyReturnsTokens } from './token-uses.ts';
+import { reusingTokens, tokenFields, withoutTokens, withTokensInUse } from './tokens.ts';
 
 /** Undefined if nothing is to be gained. Without a queue or a database, programs have few histories. */
 export function reductionOf(model: CallModel, parts: Parts): Reduction | undefined {
@@ -35,8 +37,16 @@ export function reductionOf(model: CallModel, parts: Parts): Reduction | undefin
     ? []
     : parts.hosts.filter(hasSeparateSlots).map(({ name }) => name);
   const databases = needsKeys ? [] : services.filter(({ component }) => component === 'database');
-  return merges || queues.length + handlers.length > 0
-    ? new DesignReduction(model, { queues, handlers, databases, merges })
+  // Only a worker needs ever new tokens.
+  const isEndless =
+    !model.constraint && Object.values(parts.processes).some(({ kind }) => kind === 'worker');
+  const leases = services.flatMap(({ name, component }) =>
+    component === 'lease' && isEndless && !needsKeys && onlyReturnsTokens(parts.factory, name)
+      ? name
+      : [],
+  );
+  return merges || queues.length + handlers.length + leases.length > 0
+    ? new DesignReduction(model, { queues, handlers, databases, leases, merges })
     : undefined;
 }
 
@@ -47,7 +57,15 @@ interface Choices {
   readonly handlers?: readonly string[];
   /** The databases whose abandoned transactions keep only their locks. */
   readonly databases?: readonly Database[];
+  /** The leases whose tokens are reused. */
+  readonly leases?: readonly string[];
   readonly merges: boolean;
+}
+
+/** A service in place of the original, for as long as no predicate can tell. */
+interface Replacement {
+  readonly service: ServiceModel;
+  readonly guard: ReturnType<typeof hiddenFields>;
 }
 
 /** Each wrong guess starts a search again. After so many, histories are no longer merged. */
@@ -62,15 +80,16 @@ export class DesignReduction implements Reduction {
   readonly #ofNodes = new WeakMap<Position, Position>();
   /** By the keys of the request and of the response. */
   readonly #responses = new Map<string, Map<string, Result>>();
-  readonly #databases = new Map<
-    string,
-    { service: ServiceModel; guard: ReturnType<typeof hiddenFields> }
-  >();
+  readonly #databases = new Map<string, Replacement>();
+  readonly #leases = new Map<string, Replacement>();
   #guessesLeft: number;
   #withReceipts: CallModel | undefined;
   #model: CallModel | undefined;
 
-  constructor(original: CallModel, { queues, handlers = [], databases = [], merges }: Choices) {
+  constructor(
+    original: CallModel,
+    { queues, handlers = [], databases = [], leases = [], merges }: Choices,
+  ) {
     this.#original = handlers.reduce(
       (model, name) => withSlots(model, name, (own, ofNode) => this.#ofNodes.set(own, ofNode)),
       original,
@@ -84,6 +103,11 @@ export class DesignReduction implements Reduction {
         guard: hiddenFields(name, transactionFields, onNoticed),
       });
     }
+    for (const lease of original.services.filter(({ id }) => leases.includes(id)))
+      this.#leases.set(lease.id, {
+        service: reusingTokens(lease),
+        guard: hiddenFields(lease.id, tokenFields, () => this.#keepWhole(lease.id)),
+      });
     this.#programs = new Programs(queues);
     this.#guard = new PredicateGuard(queues);
     this.#guessesLeft = merges ? maxWrongGuesses : 0;
@@ -91,14 +115,18 @@ export class DesignReduction implements Reduction {
 
   get model(): CallModel {
     this.#withReceipts ??= this.#queues.length > 0 ? this.#withoutIds() : this.#original;
-    this.#model ??= this.#withoutAbandonedWork(
+    this.#model ??= this.#withReplacements(
       this.#guessesLeft > 0 ? this.#merged(this.#withReceipts) : this.#withReceipts,
     );
     return this.#model;
   }
 
+  get boundsGrowth(): boolean {
+    return this.#leases.size > 0;
+  }
+
   propertyOf(property: Property<unknown>): Property<unknown> {
-    return [...this.#databases.values()].reduce(
+    return this.#replacements().reduce(
       (inner, { guard }) => guard.property(inner),
       this.#queues.length > 0 ? this.#guard.property(property) : property,
     );
@@ -111,28 +139,40 @@ export class DesignReduction implements Reduction {
 
   outlineOf({ id, isPool }: ServiceModel, state: unknown): unknown {
     if (isPool) return withoutCrash(state);
+    if (this.#leases.has(id)) return withoutTokens(state);
     if (this.#databases.has(id)) return withoutOrphans(state);
     return this.#queues.includes(id) ? withoutReceipts(state) : state;
   }
 
-  #withoutAbandonedWork(whole: CallModel): CallModel {
-    const names = [...this.#databases.keys()];
-    // Without handlers, the states that uncounted timeouts add cost more than the counts do.
-    const relaxes = names.length > 0 && whole.callers.some(({ node }) => node);
-    return [...this.#databases.values()].reduce<CallModel>(
-      (model, { guard }) => guard.model(model),
-      {
-        ...whole,
-        services: whole.services.map((one) => this.#databases.get(one.id)?.service ?? one),
-        callers: whole.callers.map((one) =>
-          names.reduce(withFewerLateRequests, relaxes ? withUncountedTimeouts(one, names) : one),
-        ),
-      },
-    );
+  #replacements(): readonly Replacement[] {
+    return [...this.#databases.values(), ...this.#leases.values()];
   }
 
-  #keepWhole(database: string): never {
-    this.#databases.delete(database);
+  #replaced(service: ServiceModel): ServiceModel {
+    return (this.#databases.get(service.id) ?? this.#leases.get(service.id))?.service ?? service;
+  }
+
+  #withReplacements(whole: CallModel): CallModel {
+    const databases = [...this.#databases.keys()];
+    // Without handlers, the states that uncounted timeouts add cost more than the counts do.
+    const relaxes = databases.length > 0 && whole.callers.some(({ node }) => node);
+    const callers = whole.callers.map((original, at, { length }) => {
+      let caller = relaxes ? withUncountedTimeouts(original, databases) : original;
+      for (const lease of this.#leases.keys())
+        caller = withTokensInUse(caller, lease, { first: at + 1, stride: length });
+      return databases.reduce(withFewerLateRequests, caller);
+    });
+    const services = whole.services.map((service) => this.#replaced(service));
+    return this.#replacements().reduce<CallModel>((model, { guard }) => guard.model(model), {
+      ...whole,
+      services,
+      callers,
+    });
+  }
+
+  #keepWhole(service: string): never {
+    this.#databases.delete(service);
+    this.#leases.delete(service);
     this.#model = undefined;
     throw new Refined();
   }
@@ -178,7 +218,7 @@ export class DesignReduction implements Reduction {
   #knownResponses({ services }: CallModel, call: Call): readonly Result[] {
     const service = services.find(({ id }) => id === call.service.id) as ServiceModel;
     // A pool responds to the request for a handler only with its admission.
-    const asked = call.halves ? [] : [service, this.#databases.get(service.id)?.service ?? service];
+    const asked = call.halves ? [] : [service, this.#replaced(service)];
     for (const result of asked.flatMap((one) => serviceTable(one).resultsOf(call)))
       this.#learn(call, 'error' in result ? result : { output: result.output });
     return [...this.#learn(call, { error: 'timeout' }).values()];

@@ -10,6 +10,8 @@ import type { CallerState, LateRequest } from './semantics/caller-state.ts';
  */
 export interface Reduction {
   readonly model: CallModel;
+  /** Whether it can be finite although a value of the original grows forever. */
+  readonly boundsGrowth?: boolean;
   propertyOf(original: Property<unknown>): Property<unknown>;
   /** One of the positions for which this one stands. */
   originalOf(position: Position): Position;

@@ -53,6 +53,10 @@ function continuation(goal: Goal, turn: Turn, attempts: readonly Attempt[]): Sea
   const { task } = turn;
   const own = attemptsOn(task, attempts);
   const sets = own.findLast(({ engine }) => engine === 'symbolic');
+  if (sets === undefined && needsSetsAtOnce(goal, task, attempts)) {
+    const budget = { states: thresholds.smallSearch, localStates: thresholds.localStates };
+    return { task, engine: 'symbolic', precision: 'coarse', budget };
+  }
   if (own.some(hasDecided)) return undefined;
   const enumerateUpTo = (limit: number) =>
     enumeration(goal, task, Math.min(limit, turn.states, goal.options.maxStates), own);
@@ -85,6 +89,18 @@ function continuation(goal: Goal, turn: Turn, attempts: readonly Attempt[]): Sea
       precision: precisionOfSets(goal, task, attempts),
       budget: { states: turn.states, localStates },
     }
+  );
+}
+
+/** Whether a small search has left the task open, and only the reduction may have an end. */
+function needsSetsAtOnce(goal: Goal, task: Task, attempts: readonly Attempt[]): boolean {
+  const last = attemptsOn(task, attempts).at(-1);
+  if (last === undefined || !problemOf(goal, task).reduction?.boundsGrowth) return false;
+  const isLarge = last.ending === 'paused' && last.budget.states >= thresholds.smallSearch;
+  return (
+    (isLarge || last.summary?.stoppedAtGrowth === true) &&
+    precisionOfSets(goal, task, attempts) === 'coarse' &&
+    whyNoSets(goal, task, attempts) === undefined
   );
 }
 
