@@ -61,13 +61,15 @@ export function plainOf(value: unknown): unknown {
   const map = mapOf(value);
   if (!map && Object.values(value).every((part) => plainOf(part) === part)) return value;
   const plain = map
-    ? Object.fromEntries(entriesOf(map).map((entry) => [entry.key, plainOf(entry.value)]))
+    ? Object.fromEntries(entriesOf(map).map(plainEntryOf))
     : Array.isArray(value)
       ? value.map(plainOf)
       : mapValues(value as Fields, plainOf);
   plainForms.set(value, Object.freeze(plain));
   return plain;
 }
+
+const plainEntryOf = (entry: SortedMap) => (entry.plain ??= [entry.key, plainOf(entry.value)]);
 
 /** The prototype of an empty target. Node's `console.log` reads the target of a proxy, and not its traps. */
 export const inspectable = {

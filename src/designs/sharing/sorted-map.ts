@@ -14,6 +14,8 @@ export interface SortedMap {
   /** What it adds to the digest of a small and of a large record, once that is known. */
   words: Int32Array | readonly number[] | undefined;
   hash: SequenceHash | undefined;
+  /** The key and the plain value of an entry, once something has read those. */
+  plain: readonly [string, unknown] | undefined;
 }
 
 const nodeOf = (
@@ -21,7 +23,15 @@ const nodeOf = (
   value: unknown,
   size = 1,
   children?: readonly SortedMap[],
-): SortedMap => ({ key, value, children, size, words: undefined, hash: undefined });
+): SortedMap => ({
+  key,
+  value,
+  children,
+  size,
+  words: undefined,
+  hash: undefined,
+  plain: undefined,
+});
 
 function parentOf(children: readonly SortedMap[]): SortedMap {
   const size = children.reduce((sum, child) => sum + child.size, 0);
