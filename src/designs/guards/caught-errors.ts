@@ -19,6 +19,17 @@ export function withCaughtErrors(check: () => CheckResult): CheckResult {
   }
 }
 
+/** Runs programs with responses that they may never get. */
+export function withoutNotes<T>(compute: () => T): T {
+  const outer = notes;
+  notes = undefined;
+  try {
+    return compute();
+  } finally {
+    notes = outer;
+  }
+}
+
 export function noteCaught(error: unknown, owner: string, offset: number): void {
   if (!(error instanceof TypeError || error instanceof ReferenceError)) return;
   const key = `${offset} ${owner}`;

@@ -10,6 +10,7 @@ import type { Call, CallerModel, Position } from '../../patterns/calls/model.ts'
 import { NotReducible } from '../../patterns/calls/reduction.ts';
 import { dataKey, requestKey } from '../../patterns/calls/semantics/caller-state.ts';
 import { timeoutsToExhaust, Unsupported } from '../../patterns/calls/semantics/policies.ts';
+import { withoutNotes } from '../guards/caught-errors.ts';
 import { shapeOf } from './shapes.ts';
 
 export interface Guesses {
@@ -136,7 +137,7 @@ function outageOf({ timedOut = [], calls }: Position) {
 /** A response may never come after this history. If it does, the search meets the same error. */
 function unlessFailing<T>(compute: () => T): T | undefined {
   try {
-    return compute();
+    return withoutNotes(compute);
   } catch (error) {
     if (isUserError(error) || error instanceof Unsupported || error instanceof NotReducible)
       return undefined;

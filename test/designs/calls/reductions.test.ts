@@ -1,6 +1,7 @@
 /** Designs whose bugs a careless reduction would hide, and the points at which the sets go on without theirs. */
 import { expect, test } from 'vitest';
 import { checkCalls } from '../../../src/designs/calls/index.ts';
+import { noteCaught, withCaughtErrors } from '../../../src/designs/guards/caught-errors.ts';
 import {
   all,
   block,
@@ -190,6 +191,29 @@ test('histories that were merged by mistake are told apart again', () => {
     'coarse',
   )({ states: Infinity });
   expect(verdicts).toMatchObject([{ verdict: 'holds' }, { verdict: 'holds' }]);
+});
+
+test('an error that a program catches only after a guessed response gets no note', () => {
+  const system = defineDesign({
+    name: 'read-back',
+    services: { db: database<{ rows: { n: number } }>({ rows: {} }) },
+    processes: ({ db }) => ({
+      writer: job(function* () {
+        yield* db.select('rows');
+        yield* db.insert('rows', { n: 1 });
+        if ((yield* db.select('rows')).length === 0)
+          noteCaught(new TypeError('no row'), 'writer', 0);
+      }),
+    }),
+    scope: { timeouts: 0, crashes: 0 },
+    properties: ({ invariant }) => [invariant('one row', ({ db }) => db.rows.length < 2)],
+  });
+  const { remarks } = withCaughtErrors(() => {
+    const goal = goalOf(system);
+    for (const engine of [engines.explicit, engines.symbolic]) searchWith(goal, engine);
+    return {} as never;
+  });
+  expect(remarks).toBeUndefined();
 });
 
 const cell = service({
