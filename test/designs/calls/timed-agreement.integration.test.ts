@@ -12,6 +12,7 @@ import { viewOf } from '../../../src/model/relation/state-view.ts';
 import type { Schedule } from '../../../src/model/situation/faults.ts';
 import type { Property } from '../../../src/model/system/property.ts';
 import type { AnySystem } from '../../../src/model/system/system.ts';
+import { withFullCaches } from '../../../src/patterns/calls/caches.ts';
 import type { CallModel } from '../../../src/patterns/calls/model.ts';
 import { deepSized } from '../../sizes.ts';
 import {
@@ -43,7 +44,9 @@ function search(
     store: 'exact',
     order: 'breadth-first',
   } as const;
-  return searchWith({ model, faults, options, properties: properties as Property<unknown>[] });
+  return withFullCaches(model, () =>
+    searchWith({ model, faults, options, properties: properties as Property<unknown>[] }),
+  );
 }
 
 const seeds = (count: number) => Array.from({ length: count }, (_, index) => index + 1);
