@@ -177,6 +177,15 @@ describe('compare', () => {
     },
   );
 
+  test('the progress advances within one system, and a long list item is indented', async () => {
+    const argv = ['compare', 'deployment', 'a.mts', '--quick', '--out', 'one'];
+    const { out, err } = await counterpoint(argv, { cwd: folder.path, width: 50 });
+    const percentages = [...err.matchAll(/\] (\d+) %/g)].map(([, percent]) => Number(percent));
+    expect(percentages).toEqual(percentages.toSorted((a, b) => a - b));
+    expect(err).toContain('50 % a.mts: the deployment');
+    expect(out).toMatch(/^Not equal:\n- .*\n {2}\S/m);
+  });
+
   test('says how to compare systems whose names select studies, before any work', async () => {
     // A file cannot be the output folder, which ends the command.
     const argv = ['compare', 'raft', 'paxos', '--out', 'good.mts'];
@@ -193,6 +202,14 @@ describe('compare', () => {
     ['deployment --set nodes=2', 'nodes is "2"; it must be a whole number from 3 to 9'],
     ['--set nodes=5', 'compare deployment --set'],
     ['--quick --full', 'contradict'],
+    ['incidents --workers 1', 'incidents selects a study, which takes no --workers; omit it'],
+    ['orders --workers 1', 'orders selects a study, which takes no --workers; omit it\n'],
+    [
+      'deployment --set nodes=5 --workers 1',
+      'deployment selects a study, which takes no --workers',
+    ],
+    ['--workers 1', 'the report of all studies takes no --workers; omit it'],
+    ['raft paxos --workers 1', 'raft and paxos select studies, which take no --workers'],
     ['kv-raft primary-backup --set server=5', 'did you mean "servers"'],
     ['raft paxos --set servers=5 nodes=3', 'the deployment has 3 nodes'],
     ['deployment good.mts --set votes=perhaps', 'perhaps'],

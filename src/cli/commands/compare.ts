@@ -166,18 +166,9 @@ function sweptSystem(
       '--full applies only to the built-in studies; give a sweep more seeds with --runs',
       'invalid-usage',
     );
-  if (system !== undefined && others.length === 0 && study === undefined) {
-    if (option !== 'workers' || !studyNames.includes(system)) return system;
-    throw new UserError(
-      `${system} selects a study, which takes no --workers; omit it, or sweep the system with --set NAME=A,B,C`,
-      'invalid-usage',
-    );
-  }
-  if (option === 'workers' && study === undefined && others.length > 0)
-    throw new UserError(
-      `${systems.join(' and ')} select studies, which take no --workers; ${deploymentHint}`,
-      'invalid-usage',
-    );
+  if (option === 'workers' && systems.every((name) => studyNames.includes(name)))
+    throw new UserError(workersProblem(systems, study === undefined), 'invalid-usage');
+  if (system !== undefined && others.length === 0 && study === undefined) return system;
   const problem =
     study === undefined
       ? `${systems.length === 0 ? 'none is' : `${systems.length} are`} named`
@@ -186,6 +177,14 @@ function sweptSystem(
     `--${option} belongs to a sweep of one system, but ${problem}; write ${io.commandName} compare SYSTEM --set NAME=A,B,C`,
     'invalid-usage',
   );
+}
+
+function workersProblem(studies: readonly string[], areSystems: boolean): string {
+  if (studies.length === 0) return 'the report of all studies takes no --workers; omit it';
+  if (studies.length > 1)
+    return `${studies.join(' and ')} select studies, which take no --workers; ${areSystems ? deploymentHint : 'omit it'}`;
+  const sweepHint = areSystems ? ', or sweep the system with --set NAME=A,B,C' : '';
+  return `${studies[0]} selects a study, which takes no --workers; omit it${sweepHint}`;
 }
 
 function setArguments(set: Readonly<Record<string, string>>): readonly string[] {

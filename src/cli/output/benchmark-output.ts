@@ -16,14 +16,14 @@ export function benchmarkText(data: BenchmarkData, io: Io): string {
     group === 'per operation' ? head : `${group.replace('worst ', '')}\u00a0${head}`,
     ...rows.map((row) => cellText(cellOf(row, name))),
   ]);
-  const inequalities = inequalitiesOf(data).map((text) => `- ${text}`);
+  const inequalities = inequalitiesOf(data).map((text) => wrapText(`- ${text}`, io.width, 0, 2));
   return [
     lines(adviceOf(data).map(({ text }) => text)),
     lines([
       `${situationOf(data)} Costs are per operation, and ranges are 95\u00a0% confidence intervals.`,
     ]),
     table(['', ...rows.map(({ system }) => system)], [['verdict', ...verdicts], ...figures], io),
-    inequalities.length === 0 ? '' : lines(['Not equal:', ...inequalities]),
+    inequalities.length === 0 ? '' : `Not equal:\n${inequalities.join('')}`,
   ]
     .map((part) => part && `${part.replaceAll('\u00a0', ' ')}\n`)
     .join('');

@@ -26,15 +26,15 @@ export async function makeReports(
       : new Tinypool({ filename, name: 'executeReport', minThreads: size, maxThreads: size });
   const line = statusLine(io, json);
   const open = new Set(jobs.map(({ subject }) => subject.typed));
-  const show = (task: string, isNew = true): void =>
-    line.show(() => `${progressBar(1 - open.size / jobs.length)} ${task}`, isNew);
+  const show = (task: string, share = 0, isNew = true): void =>
+    line.show(() => `${progressBar(1 - (open.size - share) / jobs.length)} ${task}`, isNew);
   const showOpen = (): void => show(`measuring and checking ${[...open].join(', ')}`);
   try {
     if (pool === undefined)
       return jobs.map(({ subject, request }) => {
         try {
-          return reportOn(requireMachines(subject), request, (task, isNew) =>
-            show(`${subject.typed}: ${task}`, isNew),
+          return reportOn(requireMachines(subject), request, (task, share, isNew) =>
+            show(`${subject.typed}: ${task}`, share, isNew),
           );
         } catch (error) {
           throw asUserError(subject, error);

@@ -45,30 +45,34 @@ export interface SystemReport extends SystemSections {
   readonly links?: CellLinks;
 }
 
+/** `onProgress` gets the share of the phases that is done: faults, checker and, with settings, deployment and fuzzer. */
 export function reportOn(
   system: AnySystem,
   { typed, quick, explored, settings }: ReportRequest,
-  show: (task: string, isNew: boolean) => void = () => {},
+  onProgress: (task: string, share: number, isNew: boolean) => void = () => {},
 ): SystemReport {
+  const phases = settings === undefined ? 2 : 4;
+  const show = (task: string, phasesDone: number, isNew = true): void =>
+    onProgress(task, phasesDone / phases, isNew);
   const sizes = comparisonSizes[quick ? 'quick' : 'usual'];
   const subject = {
     typed,
     system,
     parameters: settings ? checkedParameters(system, settings) : {},
   };
-  const cells = comparedPresets.map((preset) => {
-    show(presetDescription(preset), true);
+  const cells = comparedPresets.map((preset, index) => {
+    show(presetDescription(preset), index / comparedPresets.length);
     return measureFaults(subject, preset, sizes.runs);
   });
-  show('the checker', true);
+  show('the checker', 1);
   const checked = checkUserSystem(subject, sizes.maxStates, (distinct) =>
-    show(`${formatCount(distinct)} states`, false),
+    show(`${formatCount(distinct)} states`, 1, false),
   );
   const { counterexample, ...check } = checked;
   const report = { check, ...sectionsOf(subject, cells, checked, explored) };
   if (settings === undefined) return report;
 
-  show('the deployment', true);
+  show('the deployment', 2);
   const { obstacle, lacks } = settings;
   const result: BenchmarkResult =
     obstacle === undefined
@@ -81,7 +85,7 @@ export function reportOn(
     ...runFindings(result),
   ];
   if (check.verdict !== 'violated' && system.execution === undefined) {
-    show('the fuzzer', true);
+    show('the fuzzer', 3);
     const deployed =
       'reason' in measurement ? {} : changedParameters(system, measurement.parameters);
     findings.splice(
