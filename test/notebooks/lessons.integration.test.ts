@@ -143,3 +143,8 @@ test.each(isUpdate ? lessonNames() : deepSampled(lessonNames(), 3))(
       expect(readFileSync(new URL(picture, pictures), 'utf8') === svg, picture).toBe(true);
   },
 );
+
+test.each(['05-cut-off', '05-figure-8'])('%s omits nothing of the change of leader', (name) => {
+  const svg = readFileSync(new URL(`figures/${name}.svg`, notebooks), 'utf8');
+  expect(svg.includes('left out here')).toBe(false);
+});
