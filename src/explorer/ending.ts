@@ -24,7 +24,7 @@ export function endingAt(instance: Instance, path: readonly Visit[], step: numbe
   const { system } = instance;
   const { state } = path[step] as Visit;
   if (system.settled === undefined)
-    return { kind: 'unknown', words: 'The system has no `settled` predicate.' };
+    return { kind: 'unknown', words: 'The system does not declare when its work is done.' };
   const view = viewOf(instance, state);
   if (isSettled(system, view) !== true) {
     const reason: string | undefined = isMakingProgress(state) ? undefined : system.blocked?.(view);

@@ -73,6 +73,17 @@ export function evaluateProperties(session: ExplorerSession): readonly PropertyS
   });
 }
 
+/** No single state shows a liveness violation, so it is taken from the counterexample and reported at its last step. */
+export function recordedViolationAt(
+  { instance, path, claim }: ExplorerSession,
+  step: number,
+): string | undefined {
+  if (claim === undefined || claim.last !== path[step]) return undefined;
+  return instance.properties.find(
+    ({ name, kind }) => name === claim.property && kind !== 'reachable',
+  )?.name;
+}
+
 interface EvaluatedStep {
   readonly index: number;
   readonly before: View | undefined;

@@ -32,7 +32,7 @@ import {
 } from './labels.ts';
 import { activeStates, chartKey } from './machine-charts.ts';
 import { hasFewCuts, type Offer, offersOf, uninterruptedEffects } from './offers.ts';
-import { evaluateProperties } from './property-status.ts';
+import { evaluateProperties, recordedViolationAt } from './property-status.ts';
 import { toShownReplay } from './save.ts';
 import {
   commonPrefixLength,
@@ -66,20 +66,31 @@ export function sessionView(session: ExplorerSession, offers: readonly Offer[]) 
     offers: groupOffers(session, offers),
     hasStages: session.stages.length > 0,
     fewCuts: hasFewCuts(session),
-    properties: evaluateProperties(session).map((propertyStatus) => ({
-      name: propertyStatus.name,
-      kind: propertyStatus.kind,
-      description: propertyStatus.description ?? '',
-      status: propertyStatus.status,
-      isViolatedNow: propertyStatus.isViolatedNow,
-      exercised: propertyStatus.exercised,
-      at: propertyStatus.at,
-      note: statusNote(propertyStatus),
-    })),
+    properties: propertiesOf(session),
     history: historyOf(session),
     story: traceTextOf(session),
     comparison: comparisonView(session),
   };
+}
+
+function propertiesOf(session: ExplorerSession) {
+  const recorded = recordedViolationAt(session, session.position);
+  return evaluateProperties(session).map((propertyStatus) => {
+    const { name, kind, description = '', status, isViolatedNow, exercised, at } = propertyStatus;
+    const isRecorded = name === recorded && status === 'open';
+    return {
+      name,
+      kind,
+      description,
+      status: isRecorded ? 'violated' : status,
+      isViolatedNow: isRecorded || isViolatedNow,
+      exercised: isRecorded || exercised,
+      at,
+      note: isRecorded
+        ? 'as recorded in the counterexample that ends here'
+        : statusNote(propertyStatus),
+    };
+  });
 }
 
 function originOf({ loaded, path, position }: ExplorerSession) {

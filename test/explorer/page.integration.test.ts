@@ -3,8 +3,8 @@
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type ExplorerServer, openFile, openSession, serve } from '../../src/explorer/index.ts';
-import { run, runFileOf } from '../../src/index.ts';
-import { twoPhaseCommit } from '../../src/protocols/index.ts';
+import { check, run, runFileOf } from '../../src/index.ts';
+import { nonBlockingQuestion, twoPhaseCommit } from '../../src/protocols/index.ts';
 import { launchBrowser, newPage } from '../browser.ts';
 import { hasTool } from '../prerequisites.ts';
 
@@ -191,6 +191,23 @@ describe.skipIf(!hasChromium)('the page', () => {
     await page.getByRole('button', { name: 'Back to the file’s path' }).click();
     await waitForPosition(page, `step 1 of ${recorded.trace.length}`);
     expect(errors).toEqual([]);
+    await page.close();
+  });
+
+  test('shows a liveness violation at the end of its counterexample', async () => {
+    const { properties } = check(nonBlockingQuestion, { parameters: { participants: 1 } });
+    const file = properties.find(({ name }) => name === 'non-blocking')?.counterexample;
+    if (file === undefined || !('header' in file)) throw new Error('expected a counterexample');
+    const { page } = await openPage(openFile(nonBlockingQuestion, file));
+    await page.getByRole('button', { name: 'Go to end' }).click();
+    await waitForPosition(page, `step ${file.decisions.length} of`);
+    await page.getByText('decisions, for the property “non-blocking”.').waitFor();
+    expect(await page.locator('#ending').textContent()).toMatch(
+      /^Violated: non-blocking\.( Blocked: .*)?$/,
+    );
+    expect(await page.locator('[data-property=non-blocking] .status').textContent()).toBe(
+      'violated',
+    );
     await page.close();
   });
 

@@ -221,7 +221,10 @@ describe('a run file', () => {
     const session = openFile(nonBlockingQuestion, counterexample);
     const { shown } = present(jumpTo(session, session.path.length - 1));
     expect(shown.origin).toMatchObject({ kind: 'counterexample', property: 'non-blocking' });
-    expect(shown.properties.at(-1)).toMatchObject({ status: 'open' });
+    const violated = shown.properties.filter(({ status }) => status === 'violated');
+    expect(violated).toMatchObject([{ name: 'non-blocking', isViolatedNow: true }]);
+    const earlier = present(jumpTo(session, session.path.length - 2)).shown;
+    expect(earlier.properties.at(-1)).toMatchObject({ name: 'non-blocking', status: 'open' });
     expect(session.copies).toBe(1);
   });
 

@@ -26,9 +26,12 @@ function drawStatus(page: Page, { properties, ending }: PageState): void {
   const violated = properties
     .filter(({ status, isViolatedNow }) => isViolatedNow && status === 'violated')
     .map(({ name }) => name);
-  const prefix = violated.length > 0 ? `Violated: ${violated.join(', ')}. ` : '';
+  const reason = ending.kind === 'blocked' ? ` ${ending.words}` : '';
   page.byId('ending').dataset.kind = violated.length > 0 ? 'violated' : ending.kind;
-  page.setText('ending', prefix + ending.words);
+  page.setText(
+    'ending',
+    violated.length > 0 ? `Violated: ${violated.join(', ')}.${reason}` : ending.words,
+  );
 }
 
 /** Fills the property menu. It is filled only once, so that the user's selection is kept. */
@@ -76,7 +79,7 @@ function drawOrigin(page: Page, { origin }: PageState): void {
   if (origin === undefined) return;
   const { kind, property, decisions, isOnPath, leftAt, loopsFrom } = origin;
   const path = isOnPath
-    ? `On the path of ${originLabels[kind]}${property ? ` to “${property}”` : ''} of ${decisions} decisions. Forward follows it; any other choice leaves it.`
+    ? `On the path of ${originLabels[kind]} of ${decisions} decisions${property ? `, for the property “${property}”` : ''}. Forward follows it; any other choice leaves it.`
     : `This path left the file’s path after step ${leftAt}.`;
   const cycle =
     loopsFrom === undefined

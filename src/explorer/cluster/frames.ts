@@ -8,7 +8,7 @@ import { nodeAt } from '../../model/system/state.ts';
 import { endingAt } from '../ending.ts';
 import { cutLinks } from '../labels.ts';
 import { timersAt } from '../live.ts';
-import { isViolated } from '../property-status.ts';
+import { isViolated, recordedViolationAt } from '../property-status.ts';
 import type { ExplorerSession, Visit } from '../session.ts';
 import { captionAt, type Narrator } from './captions.ts';
 import { nodePanel } from './panels.ts';
@@ -77,11 +77,9 @@ function statusAt(
   if (violated.length > 0)
     return { kind: 'violated', words: `Violated: ${joinWithAnd(violated)}.` };
   const ending = endingAt(instance, path, step);
-  if (claim === undefined || claim.last !== path[step]) return ending;
-  // No single state shows a liveness violation, so it is taken from the counterexample and reported at its last step.
-  const { property, loopsFrom = step } = claim;
-  const kind = instance.properties.find(({ name }) => name === property)?.kind;
-  if (kind === undefined || kind === 'reachable') return ending;
+  const property = recordedViolationAt(session, step);
+  if (property === undefined) return ending;
+  const loopsFrom = claim?.loopsFrom ?? step;
   const cycle = loopsFrom < step ? ` Steps ${loopsFrom + 1} to ${step} can repeat forever.` : '';
   const reason = ending.kind === 'blocked' ? ` ${ending.words}` : '';
   return { kind: 'violated', words: `Violated: ${property}.${cycle}${reason}` };
