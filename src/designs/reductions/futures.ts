@@ -16,6 +16,8 @@ import { shapeOf } from './shapes.ts';
 export interface Guesses {
   /** The same list for equal requests, for as long as the merged caller is used. */
   responsesTo(call: Call): readonly Result[];
+  /** What another reduction reads of a history, and merged ones must therefore share. */
+  keptOf(position: Position): unknown;
   /** Receives each new position with its first member. */
   onMerged(merged: Position, member: Position): void;
   /** Receives each response that the search gives to a program. */
@@ -98,7 +100,7 @@ export function withMergedHistories(caller: CallerModel, guesses: Guesses): Call
 }
 
 /** Numbers the positions, so that those with equal numbers have equal shapes, also after the known responses. */
-function futures({ start, kind }: CallerModel, { responsesTo }: Guesses) {
+function futures({ start, kind }: CallerModel, { responsesTo, keptOf }: Guesses) {
   const known = new Map<Position, number>();
   const ids = new Interner<null>();
   let budget = lookahead.positions;
@@ -113,7 +115,7 @@ function futures({ start, kind }: CallerModel, { responsesTo }: Guesses) {
       ),
     );
     const keys = stepsOf(position).map(mergedKey);
-    return dataKey([keys, shapeOf(position), outageOf(position), successors]);
+    return dataKey([keys, shapeOf(position), outageOf(position), keptOf(position), successors]);
   }
 
   function futureOf(position: Position, depth = 0): number {

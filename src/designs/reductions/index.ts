@@ -23,7 +23,13 @@ import { queueWithReceipts, withoutReceipts } from './queue-model.ts';
 import { Programs } from './receipts.ts';
 import { hasSeparateSlots, withoutCrash, withSlots } from './slots.ts';
 import { onlyReturnsTokens } from './token-uses.ts';
-import { reusingTokens, tokenFields, withoutTokens, withTokensInUse } from './tokens.ts';
+import {
+  reusingTokens,
+  tokenFields,
+  tokensToAvoid,
+  withoutTokens,
+  withTokensInUse,
+} from './tokens.ts';
 
 /** Undefined if nothing is to be gained. Without a queue or a database, programs have few histories. */
 export function reductionOf(model: CallModel, parts: Parts): Reduction | undefined {
@@ -200,6 +206,7 @@ export class DesignReduction implements Reduction {
         lists.set(requestKey(call), list);
         return list;
       },
+      keptOf: (position) => [...this.#leases.keys()].map((lease) => tokensToAvoid(position, lease)),
       onMerged: (merged, member) => this.#firstMembers.set(merged, member),
       onResponse: (call, result) => this.#learn(call, result),
       onWrongGuess: () => {

@@ -26,9 +26,13 @@ export function onlyReturnsTokens(processes: object, lease: string): boolean {
     if (operation !== 'acquire' || step?.type !== 'YieldExpression') return false;
     if (target?.type === 'ExpressionStatement') continue;
     const isConstant = declaration?.type === 'VariableDeclaration' && declaration.kind === 'const';
-    const token = target?.type === 'VariableDeclarator' && scopes.variableOf(target.id);
-    if (!isConstant || !token) return false;
-    reads.push(...token.reads);
+    const token = target?.type === 'VariableDeclarator' ? target.id : undefined;
+    if (!isConstant || token?.type !== 'Identifier') return false;
+    // An inner variable of the same name counts as a use too.
+    const scope = scopes.variableOf(token)?.scope as AnyNode;
+    reads.push(
+      ...named(token.name).filter((one) => one !== token && scopes.pathTo(one).includes(scope)),
+    );
   }
   return reads.length === returned.length && reads.every((read) => returned.includes(read));
 }

@@ -1,5 +1,5 @@
 /** A lease that gives a caller the lowest of its own tokens that is no longer in use. */
-import type { ServiceModel } from '../../patterns/calls/model.ts';
+import type { Call, Position, ServiceModel } from '../../patterns/calls/model.ts';
 import type { ReducedCaller } from '../../patterns/calls/reduction.ts';
 import type { Request, Store } from '../store.ts';
 import { withState } from '../stored-results.ts';
@@ -20,6 +20,18 @@ interface State {
   readonly held: readonly { readonly resource: string; readonly token: number }[];
 }
 
+const acquires = ({ service, request }: Call, lease: string): boolean =>
+  service.id === lease && (request as Request).operation === 'acquire';
+
+const outputOf = (result: unknown): unknown => Object(result).output;
+
+const numbersIn = (values: readonly unknown[]) =>
+  [...new Set(values.filter((value) => typeof value === 'number'))].sort();
+
+/** The numbers of a history that its next token must differ from. */
+export const tokensToAvoid = ({ calls, history = [] }: Position, lease: string) =>
+  calls.some((call) => acquires(call, lease)) ? numbersIn(history.map(outputOf)) : [];
+
 /** Tells each `acquire` the numbers that the caller has got in its present round, or that are under way. */
 export const withTokensInUse = (
   caller: ReducedCaller,
@@ -29,21 +41,16 @@ export const withTokensInUse = (
   ...caller,
   adapt(arrival, state) {
     const { call } = arrival;
-    if (call.service.id !== lease || (call.request as Request).operation !== 'acquire')
-      return caller.adapt?.(arrival, state) ?? arrival;
+    if (!acquires(call, lease)) return caller.adapt?.(arrival, state) ?? arrival;
     const results = [
       ...(state.position.history ?? []),
       ...state.open.flatMap(({ response, earlier }) => [response, ...earlier]),
     ];
-    const numbers = [
-      ...results.map((result): unknown => Object(result).output),
+    const inUse = numbersIn([
+      ...results.map(outputOf),
       ...state.late.map((late) => (late.call.request as Request).input),
-    ].filter((value) => typeof value === 'number');
-    const request = {
-      ...(call.request as Request),
-      ...tokens,
-      inUse: [...new Set(numbers)].sort(),
-    };
+    ]);
+    const request = { ...(call.request as Request), ...tokens, inUse };
     return { ...arrival, call: { ...call, request } };
   },
 });

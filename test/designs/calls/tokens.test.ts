@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { checkCalls } from '../../../src/designs/calls/index.ts';
 import {
   all,
+  choose,
   defineDesign,
   job,
   lease,
@@ -34,6 +35,7 @@ test.each([
   ['{ lock }', `${acquire} yield* lock.acquire(t);`, false],
   ['{ lock }', `${acquire} { const lock = spy; lock.release(t); }`, false],
   ['{ lock }', `${acquire} eval('t');`, false],
+  ['{ lock }', `${acquire} switch (t) { case 4: const t = 1; }`, false],
   ['{ lock }', 'let t = yield* lock.acquire(); t = 1; yield* lock.release(t);', false],
   ['{ lock }', 'return yield* lock.acquire();', false],
   ['{ lock }', 'yield* helper({ lock });', false],
@@ -142,4 +144,34 @@ full.test('a worker that takes a lease in each round needs no constraint', () =>
   expect(checkCalls(sweepers, { properties: ['swept'] })).toMatchObject({
     result: { verdict: 'holds' },
   });
+});
+
+test('a merged history does not take a stale token for the next one', () => {
+  const system = defineDesign({
+    name: 'wrong-release',
+    services: {
+      lock: lease(),
+      orders: service({ state: {}, operations: { isSimple: () => choose([true, false]) } }),
+    },
+    processes: ({ lock, orders }) => ({
+      app: job(function* () {
+        if (yield* orders.isSimple()) {
+          const token = yield* lock.acquire('b');
+          return yield* lock.release(token);
+        }
+        const stale = yield* lock.acquire('a');
+        yield* lock.release(stale);
+        yield* lock.acquire('b');
+        return yield* lock.release(stale);
+      }),
+    }),
+    scope: { timeouts: 0, crashes: 0 },
+    properties: ({ invariant }) => [
+      invariant('released', ({ app, lock }) => app.status === 'running' || lock.held.length === 0),
+    ],
+  });
+  const goal = goalOf(system);
+  const reduction = new DesignReduction(goal.model, { queues: [], leases: ['lock'], merges: true });
+  const { verdicts } = engines.symbolic.start({ ...goal, reduction }, 'coarse')({ states: 5000 });
+  expect(verdicts).toMatchObject([{ verdict: 'violated' }]);
 });
