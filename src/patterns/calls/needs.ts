@@ -32,6 +32,15 @@ export interface CutOutage {
   readonly call: Call;
 }
 
+/** The longest outages of one slot of a handler. */
+interface SlotOutages {
+  /** The most timeouts on the way to a position, and with those that exhaust its next call. */
+  past: number;
+  withNext: number;
+  /** By request: its most repetitions in one outage. */
+  readonly repetitions: Map<string, readonly Call[]>;
+}
+
 export class Needs {
   /** The first of each actor and request. */
   readonly cutOutages: CutOutage[] = [];
@@ -95,6 +104,7 @@ export class Needs {
         (isAwaited && this.#blocked.has(requestKey(call))) ||
         (toExhaust === 0 && call.policies.some(reroutes));
     }
+    if (caller.node !== undefined) this.#noteSlot(caller, caller.node, position);
     let [sum, ofWorkers, extra] = [0, 0, 0];
     for (const [{ kind }, { oneCall, outage }] of this.#callers)
       if (kind === 'worker') ofWorkers = Math.max(ofWorkers, oneCall);
@@ -106,22 +116,63 @@ export class Needs {
 
   readonly #endless = new Map<string, boolean>();
 
+  readonly #slots = new Map<CallerModel, SlotOutages>();
+
+  /** The outage of a node spans its executions. Those in separate slots are taken to have their longest at once. */
+  #noteSlot(slot: CallerModel, node: CallerModel, { timedOut = [], calls }: Position): void {
+    const needed = this.#callers.get(node);
+    if (needed === undefined) return;
+    const own: SlotOutages = this.#slots.get(slot) ?? {
+      past: 0,
+      withNext: 0,
+      repetitions: new Map(),
+    };
+    this.#slots.set(slot, own);
+    own.past = Math.max(own.past, timeoutsOf(timedOut));
+    for (const outage of calls.map((next) => [...timedOut, next])) {
+      own.withNext = Math.max(own.withNext, timeoutsOf(outage));
+      for (const [key, same] of byRequest(outage))
+        if (timeoutsOf(same) > timeoutsOf(own.repetitions.get(key) ?? []))
+          own.repetitions.set(key, same);
+    }
+    const slots = [...this.#slots].flatMap(([one, outages]) => (one.node === node ? outages : []));
+    const next = Math.max(...slots.map(({ past, withNext }) => withNext - past));
+    const together = slots.reduce((sum, { past }) => sum + past, next);
+    if (together <= needed.outage) return;
+    const costliest = [
+      ...byRequest(slots.flatMap(({ repetitions }) => [...repetitions.values()].flat())),
+    ]
+      .map(([key, same]) => this.#counted(key, same))
+      .sort((a, b) => timeoutsOf(b) - timeoutsOf(a))
+      .slice(0, maxCallsInOutage);
+    needed.outage = Math.max(needed.outage, Math.min(together, timeoutsOf(costliest.flat())));
+  }
+
+  #counted(key: string, repetitions: readonly Call[]): readonly Call[] {
+    return repetitions.slice(0, this.#endless.get(key) ? 2 : maxRepetitions);
+  }
+
   /** The timeouts that have exhausted calls on the way to this position, and those that exhaust this one too. */
   #outage(actor: string, position: Position, next: Call): number {
-    const repetitions = new Map<string, Call[]>();
-    for (const call of [...(position.timedOut ?? []), next])
-      repetitions.set(requestKey(call), [...(repetitions.get(requestKey(call)) ?? []), call]);
+    const repetitions = byRequest([...(position.timedOut ?? []), next]);
     const key = requestKey(next);
     if (repetitions.get(key)?.length === 3 && !this.#endless.has(key))
       this.#endless.set(key, isRepeatedWithoutLimit(position, key));
     const counted = [...repetitions]
       .slice(0, maxCallsInOutage)
-      .flatMap(([key, calls]) => calls.slice(0, this.#endless.get(key) ? 2 : maxRepetitions));
+      .flatMap(([key, calls]) => this.#counted(key, calls));
     const isKnown = (cut: CutOutage) => cut.actor === actor && requestKey(cut.call) === key;
     if (counted.length <= (position.timedOut?.length ?? 0) && !this.cutOutages.some(isKnown))
       this.cutOutages.push({ actor, position, call: next });
     return timeoutsOf(counted);
   }
+}
+
+function byRequest(calls: readonly Call[]): ReadonlyMap<string, readonly Call[]> {
+  const groups = new Map<string, Call[]>();
+  for (const call of calls)
+    groups.set(requestKey(call), [...(groups.get(requestKey(call)) ?? []), call]);
+  return groups;
 }
 
 const timeoutsOf = (calls: readonly Call[]): number =>

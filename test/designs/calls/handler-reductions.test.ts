@@ -183,3 +183,30 @@ test.each([
     expect(goal.model.limits?.revisions).toBe(Number(isReached));
   }
 });
+
+test.each([
+  ['the same calls', 1, 7],
+  ['more than four different calls', 2, 6],
+])('separate slots do not lower the default bound on timeouts, with %s', (_, second, timeouts) => {
+  const system = defineDesign({
+    name: 'replicas',
+    services: {
+      store: service({ state: {}, operations: { get: (_, _key: string) => 0 }, readOnly: ['get'] }),
+    },
+    processes({ store }) {
+      const api = handler(
+        function* (id: number) {
+          for (const replica of 'abc')
+            if (!(yield* timesOut(() => store.get(replica + id)))) return;
+        },
+        { concurrency: 2 },
+      );
+      return { api, a: job(() => api(1)), b: job(() => api(second)) };
+    },
+    scope: { crashes: 0 },
+    properties: ({ invariant }) => [invariant('two at most', ({ api }) => api.running <= 2)],
+  });
+  expect(searchWith(goalOf(system)).summary).toMatchObject({ timeouts });
+  // Either slot can get either input, so the sets reckon with the same calls in both.
+  expect(searchWith(goalOf(system), engines.symbolic).summary).toMatchObject({ timeouts: 7 });
+});

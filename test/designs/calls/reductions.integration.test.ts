@@ -199,6 +199,8 @@ function compare(original: Case, variant: Variant, mistake?: Mistake): string[] 
   if (reduced?.steps !== original.steps) return ['wrong views or steps'];
   if (reduced.tables.needs.mayWaitForever !== original.tables.needs.mayWaitForever)
     return ['wrong about waits'];
+  if (variant === 'checked' && reduced.tables.needs.timeouts < original.tables.needs.timeouts)
+    return ['wrong default bound'];
   const moves = new Moves(reduced.tables);
   const order = [...Array(moves.columnCount).keys()];
   const layout = new Layout(
