@@ -52,11 +52,11 @@ export async function checkSchedules(
     return { text, phase: `${stage} ${left === undefined}` };
   };
   const work = () => runTasks(search, request, () => line.show(status), io, store);
-  const stop = await (parts?.recording(work) ?? work());
+  const ending = await (parts?.recording(work) ?? work());
   const result = search.result();
   const { verdict, schedules } = result;
   const response = { verdict, result, seconds: seconds() };
-  if (stop !== undefined) return { ...response, stop, secondsLeft: secondsLeft() };
+  if (ending !== undefined) return { ...response, ...ending, secondsLeft: secondsLeft() };
   if (verdict !== 'unknown' || schedules === undefined || schedules.reason !== undefined)
     return response;
   const because = (reason: string) => ({

@@ -44,7 +44,7 @@ export function checkSummary(
   nextCommands: readonly Entry[] = [],
 ): string {
   const { schedules, verdict } = evidence.result;
-  if (schedules) return schedulesSummary(evidence, schedules, system, io);
+  if (schedules) return schedulesSummary(evidence, schedules, system, io, memoryEntry(evidence));
   const entries = summaryEntries(evidence, system, nextCommands);
   return summaryText(verdict, describeVerdict(evidence), [memoryEntry(evidence), ...entries], io);
 }

@@ -10,7 +10,7 @@ import { stopReasonText } from './endings.ts';
 import { formatCount, pluralize } from './formatting.ts';
 import { table } from './layout.ts';
 import { formatDuration } from './progress.ts';
-import { sections, summaryText, type Terminal } from './summary.ts';
+import { type Entry, sections, summaryText, type Terminal } from './summary.ts';
 
 const stageTitles: Readonly<Record<ScheduleStage['name'], string>> = {
   orders: 'orders of operations',
@@ -29,6 +29,7 @@ export function schedulesSummary(
   report: ScheduleReport,
   system: AnySystem | AnyTransitionSystem,
   io: Terminal,
+  memory?: Entry,
 ): string {
   const { verdict, assumptions = [], properties } = result;
   const {
@@ -65,6 +66,7 @@ export function schedulesSummary(
       verdict,
       sentence,
       [
+        memory,
         ['Set aside', setAside.map(describeSetAside).join('; ')],
         [
           'If known',

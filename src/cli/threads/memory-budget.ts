@@ -32,7 +32,9 @@ export class MemoryBudget {
     const resident: Gauge = {
       kind: megabytes === undefined ? 'machine' : 'option',
       megabytes: megabytes ?? machineBytes() / megabyte,
-      usedBytes: process.memoryUsage.rss,
+      // The pages of files, such as Node's own code, are dropped when memory is short.
+      usedBytes: () =>
+        process.memoryUsage.rss() - 1024 * numberIn('/proc/self/status', /^RssFile:\s+(\d+)/m),
     };
     this.#gauges = [resident, heapGauge(), ...dataGauges()];
   }
@@ -73,10 +75,11 @@ function heapGauge(): Gauge {
   };
 }
 
+const numberIn = (file: string, pattern: RegExp): number =>
+  existsSync(file) ? Number(pattern.exec(readFileSync(file, 'utf8'))?.[1] ?? 0) : 0;
+
 /** Linux also counts pages that were never touched against this limit. */
 function dataGauges(): readonly Gauge[] {
-  const numberIn = (file: string, pattern: RegExp): number =>
-    existsSync(file) ? Number(pattern.exec(readFileSync(file, 'utf8'))?.[1] ?? 0) : 0;
   const megabytes = numberIn('/proc/self/limits', /^Max data size +(\d+)/m) / megabyte;
   const usedBytes = () => 1024 * numberIn('/proc/self/status', /^VmData:\s+(\d+)/m);
   return megabytes > 0 ? [{ kind: 'data', megabytes, usedBytes }] : [];

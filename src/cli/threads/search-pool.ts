@@ -29,7 +29,7 @@ export async function runTasks(
   onProgress: () => void,
   io: Pick<Io, 'onInterrupt' | 'hasThreads'>,
   store: TaskStore,
-): Promise<CheckResponse['stop']> {
+): Promise<Pick<CheckResponse, 'stop' | 'memoryLimit'> | undefined> {
   const memory = maxMemory === undefined ? machineBytes() : maxMemory * 2 ** 20;
   const threads = Math.min(
     workers ?? Math.max(1, Math.floor(memory / bytesPerThread)),
@@ -97,7 +97,8 @@ export async function runTasks(
       if (reply.outcome === undefined) search.skip();
       else search.add(reply.outcome);
     }
-    return search.tasks.length > 0 ? stop : undefined;
+    if (search.tasks.length === 0 || stop === undefined) return undefined;
+    return { stop, ...(budget.reached && { memoryLimit: budget.reached }) };
   } finally {
     unsubscribe();
     for (const timer of timers) clearTimeout(timer);
