@@ -293,13 +293,18 @@ const notesOf = (...inputs: Parameters<typeof designOf>) =>
 
 test.each([
   ['new Plan().add(pay);', true],
+  ['const plan = new Plan(); plan.add(pay).add(pay);', true],
+  ['const plan = () => new Plan(); const unused = plan().add(pay);', true],
+  ['const make = { plan: () => new Plan() }; let p = make.plan(); p = p.add(pay);', true],
+  ['const plan = new Plan().add(pay); yield* plan.all[0]();', false],
+  ['const plan = new Plan(), same = plan.add(pay); yield* plan;', false],
   ['const plan = () => new Plan(); plan().add(pay).add(pay);', true],
   ['const plan = new Plan(); plan.add(pay); yield* plan;', false],
   ['const plan = new Plan(), get = () => plan; get().add(pay); yield* plan;', false],
 ])('a check names a builder only if it never runs: %s', (body, isNamed) => {
   const outside =
     'class Plan { all = []; add(make) { this.all.push(make); return this; } *[Symbol.iterator]() { for (const make of this.all) yield* make(); } }';
-  expect(/never runs plan/i.test(notesOf(body, { outside }))).toBe(isNamed);
+  expect(/never runs (make.)?plan/i.test(notesOf(body, { outside }))).toBe(isNamed);
 });
 
 test.each([

@@ -20,7 +20,7 @@ export function insertionsFor(code: string): readonly Insertion[] | undefined {
     ...flagProbes(inFunctions, scopes),
     ...fieldProbes(inFunctions, scopes),
     ...inFunctions.flatMap((node) => resultProbes(node, scopes)),
-    ...inFunctions.flatMap((node) => [...builderProbes(node), ...loopProbes(node, scopes)]),
+    ...inFunctions.flatMap((node) => [...builderProbes(node, scopes), ...loopProbes(node, scopes)]),
     ...inFunctions.flatMap((node) =>
       node.type === 'CallExpression' ? callbackProbes(node, scopes) : [],
     ),
@@ -117,15 +117,35 @@ function nameOf(node: AnyNode): string {
   return name ? `${name}(...)` : 'this expression';
 }
 
-/** A statement whose chain of methods starts at a call or at `new`, so that no variable has its object. */
-function builderProbes(statement: AnyNode): Probe[] {
-  if (statement.type !== 'ExpressionStatement') return [];
-  const node = statement.expression;
+/** A chain of methods from a call or `new`, whose result is discarded, or goes to a variable that is only built on. */
+function builderProbes(place: AnyNode, scopes: Scopes): Probe[] {
+  const node =
+    place.type === 'ExpressionStatement'
+      ? place.expression
+      : place.type === 'VariableDeclarator' && isOnlyBuiltOn(place.id, scopes) && place.init;
+  if (!node) return [];
   let first: AnyNode = node;
   while (first.type === 'CallExpression' && first.callee.type === 'MemberExpression')
     first = first.callee.object;
+  // A statement that starts at a variable leaves its object there.
+  if (place.type === 'VariableDeclarator' && !('callee' in first)) first = node;
   if (!('callee' in first) || isNameKeeper(first)) return [];
   return [{ node, name: 'built', inputs: [JSON.stringify(nameOf(first)), String(node.start)] }];
+}
+
+/** Whether each use is like `query.where(a);` or `query = query.where(a);`. */
+function isOnlyBuiltOn(name: AnyNode, scopes: Scopes): boolean {
+  const variable = name.type === 'Identifier' && scopes.variableOf(name);
+  const isBuiltOn = (use: AnyNode): boolean => {
+    const parent = scopes.parentOf(use);
+    if (parent === undefined || parent.type === 'ExpressionStatement') return true;
+    const goesOn =
+      parent.type === 'AssignmentExpression'
+        ? scopes.variableOf(parent.left) === variable
+        : (parent.type === 'MemberExpression' ? parent.object : calleeOf(parent)) === use;
+    return goesOn && isBuiltOn(parent);
+  };
+  return !!variable && variable.reads.every(isBuiltOn);
 }
 
 /** The stepper notices a loop over steps that never waits. One with a plain `yield` hands the steps on. */
