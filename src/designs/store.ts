@@ -290,6 +290,8 @@ export interface ArmedTimer {
   /** Set for the expiry of this idempotency key. */
   readonly key?: string;
   readonly isAnyTime?: true | undefined;
+  /** The function that the design has given it. */
+  readonly action?: object;
   /** The store after the timer has fired. */
   fire(): Store;
 }
@@ -304,11 +306,12 @@ export function timersOf(
   keys?: readonly string[],
 ): readonly ArmedTimer[] {
   const own = declaredTimers(service, store).map(
-    ({ name, afterMs, isAnyTime, of }, index): ArmedTimer => ({
+    ({ name, afterMs, isAnyTime, of, fire: action }, index): ArmedTimer => ({
       name,
       ...(of && armedOn(store, of)),
       text: name,
       isAnyTime,
+      action,
       after: constant(afterMs),
       fire() {
         const owner = `the timer "${name}" of ${service.name}`;

@@ -268,14 +268,16 @@ export class Attempts {
     const [last, waiting] = [attempts.at(-1), attempts.find((one) => this.#isWaiting(before, one))];
     if (last === undefined) this.timeouts += Number(atUs === undefined);
     else if (last.isLost) this.#settleMissing(last);
-    else if (waiting === undefined && this.#isUnavoidable(last, atUs)) last.isLeftWaiting = true;
+    else if (waiting === undefined && this.#isUnavoidable(before, last, atUs))
+      last.isLeftWaiting = true;
     else if (waiting === undefined) this.#count(last, atUs);
     const cancels = sentIn(effects).some(({ message }) => message.type === 'cancel');
     if (last && waiting && !cancels && /timeout\d*-limit/.test(process)) last.isLeftWaiting = true;
   }
 
   /** Only a search with durations knows that the service cannot have answered yet. */
-  #isUnavoidable({ call, sentUs }: Attempt, atUs = Infinity): boolean {
+  #isUnavoidable(state: State, { call, sentUs }: Attempt, atUs = Infinity): boolean {
+    if (this.#requests.storedKey(state, call) !== undefined) return false;
     return this.#hasDurations && atUs - sentUs <= (1000 * this.#requests.minServiceMs(call) || -1);
   }
 

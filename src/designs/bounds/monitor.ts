@@ -13,6 +13,7 @@ import type {
   RunBounds,
   RunStep,
 } from '../../patterns/calls/replay/bounds-monitor.ts';
+import type { Call } from '../../patterns/services/messages.ts';
 import { startsOf } from '../calls/durations.ts';
 import { isOrchestrator, type Parts } from '../design.ts';
 import { stateOf } from '../messages/registry.ts';
@@ -94,10 +95,12 @@ export function boundsMonitor(instance: Instance, parts: Parts, bounds: RunBound
       ({ atUs, owner }) => atUs < toUs || idle.includes(owner),
     );
     for (const timer of passed.sort((a, b) => a.atUs - b.atUs)) {
-      past.timers.delete(keyOf(timer.fire));
-      // The bounds say nothing of evictions and probes, and a key may be kept for longer.
       const { isAnyTime, probe, key } = requests.serviceTimer(state, timer.fire.process) ?? {};
-      if (idle.includes(timer.owner) || isAnyTime || probe || key) continue;
+      const isIdle = idle.includes(timer.owner);
+      if (key !== undefined && !isIdle) continue;
+      past.timers.delete(keyOf(timer.fire));
+      // The bounds say nothing of evictions and probes.
+      if (isIdle || isAnyTime || probe) continue;
       stalls.push(timer);
       if (timer.isOfPolicy) past.lateTimer ??= timer.fire;
     }
@@ -105,6 +108,19 @@ export function boundsMonitor(instance: Instance, parts: Parts, bounds: RunBound
       if (past.nowUs <= due.atUs && due.atUs < toUs) stalls.push(due);
     past.stalls = [...past.stalls, ...stalls];
     past.nowUs = toUs;
+  }
+
+  /** A key that has outlasted its retention matters only once it answers a request. */
+  function overdueKey({ timers, nowUs }: Past, { decision, before }: RunStep): Due | undefined {
+    if (decision.type !== 'deliver' || decision.message.type !== 'call') return undefined;
+    const node = nodeOf(decision.to);
+    const overdue = [...timers.values()].filter(
+      ({ owner, atUs }) => owner === node && atUs < nowUs,
+    );
+    const key = overdue[0] && requests.storedKey(before, decision.message as Call);
+    return overdue.find(
+      ({ fire }) => key && requests.serviceTimer(before, fire.process)?.key === key,
+    );
   }
 
   /** From when a wait counts that a node begins at this time. */
@@ -191,7 +207,8 @@ export function boundsMonitor(instance: Instance, parts: Parts, bounds: RunBound
       skipTime(past, atUs);
     } else passTime(past, before, atUs);
     const overdue = decision.type === 'deliver' && past.attempts.arriveLate(decision);
-    if (overdue) past.stalls = [...past.stalls, overdue];
+    for (const due of [overdue, overdueKey(past, step)])
+      if (due) past.stalls = [...past.stalls, due];
     if (decision.type === 'restart') restart(past, decision.node, before);
     if (durations?.pauses === 0) past.attempts.countLostPermits(step, withinUs);
     past.attempts.take(step);

@@ -8,7 +8,7 @@ import type { BulkheadContext } from '../../patterns/resilience/bulkhead.ts';
 import type { Call } from '../../patterns/services/messages.ts';
 import { minServiceMsOf } from '../calls/service-times.ts';
 import { isOrchestrator, type Parts } from '../design.ts';
-import { applyRequest, timersOf } from '../store.ts';
+import { applyRequest, idempotencyKeyOf, storedResult, timersOf } from '../store.ts';
 import { deskOf } from '../trace/services.ts';
 
 export type Requests = ReturnType<typeof requestsOf>;
@@ -65,6 +65,15 @@ export function requestsOf(instance: Instance, parts: Parts) {
       if (service && desk.store) return applyRequest(service, desk.store, request).length === 0;
       const { concurrency = 1, queue } = handlerAt(name)?.capacity ?? {};
       return desk.working.length >= concurrency && queue !== 0;
+    },
+
+    /** The key under which its service has a response for it now, if any. */
+    storedKey(state: State, call: Call): string | undefined {
+      const { name, operation, service } = targetOf(call);
+      const store = service?.idempotent.has(operation) && deskAt(state, name)?.store;
+      if (!service || !store) return undefined;
+      const request = { operation, input: call.input, key: call.key };
+      return storedResult(service, store, request) && idempotencyKeyOf(service, request);
     },
 
     /** Whether the process is a bulkhead that has given this call a permit. */

@@ -16,6 +16,7 @@ import type {
   ServiceModel,
 } from '../../patterns/calls/model.ts';
 import type { PolicyState } from '../../patterns/calls/policy-state.ts';
+import { leavesResponse } from '../../patterns/calls/semantics/call-times.ts';
 import { dataKey } from '../../patterns/calls/semantics/caller-state.ts';
 import { hasUnlimitedFallback, Unsupported } from '../../patterns/calls/semantics/policies.ts';
 import { shortened } from '../continuations.ts';
@@ -208,9 +209,14 @@ function callBuilder(
       executesDuplicates: keyOf === undefined && !isReadOnly,
       isReadOnly,
       minServiceMs: minServiceMsOf(named, operation, input),
-      mayShareWork: keyOf !== undefined && (keyOf !== true || isReadOnly),
+      mayShareWork:
+        keyOf !== undefined && named.options.errorRate !== 1 && (keyOf !== true || isReadOnly),
       onSent() {
         if (!isInGraph) graph.add(id, name, written?.operation ?? operation, notesOf(parts, step));
+        if (!isInGraph && leavesResponse(call))
+          service.assumptions?.add(
+            'an idempotent request that times out in its queue and is retried counts against the bound on timeouts',
+          );
         isInGraph = true;
       },
       ...(operation === named.continuesWith && { isContinuation: true }),

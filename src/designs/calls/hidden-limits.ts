@@ -23,17 +23,26 @@ export function withCutOffTimers(result: CheckResult, attempts: readonly Attempt
       ending === 'finished' &&
       summary?.complete,
   );
-  const cutOff = proof?.summary?.timers?.cutOff ?? [];
+  const { cutOff = [], cutAgain = [] } = proof?.summary?.timers ?? {};
   const proved = result.properties.filter(
     ({ verdict, kind }) => verdict === 'holds' && kind !== 'reachable',
   );
-  if (result.verdict === 'violated' || cutOff.length === 0 || proved.length === 0) return result;
+  if (result.verdict === 'violated' || proved.length === 0) return result;
+  const cuts = (timers: readonly string[]) =>
+    `The constraint ends the search before ${joinWithAnd(timers)} can expire`;
+  if (cutOff.length === 0)
+    return cutAgain.length === 0
+      ? result
+      : withRemark(
+          result,
+          `${cuts(cutAgain)}. An earlier one of that length does; if this one leads to something else, loosen the constraint.`,
+        );
   const properties = result.properties.map((one) =>
     proved.includes(one) ? ({ ...one, verdict: 'unknown', reason: 'bounds' } as const) : one,
   );
   return withRemark(
     { ...result, verdict: 'unknown', properties },
-    `The constraint ends the search before ${joinWithAnd(cutOff)} can expire, so what follows is not checked. Loosen the constraint, shorten that time, or check with --scope callsWithinMs=any.`,
+    `${cuts(cutOff)}, so what follows is not checked. Loosen the constraint, shorten that time, allow a fault that lets it expire, or check with --scope callsWithinMs=any.`,
   );
 }
 

@@ -57,7 +57,11 @@ export function serviceModel(service: NamedService): ServiceModel {
         })),
     ],
     timerDurations: (state) =>
-      ownTimers(state).map((timer) => (timer.isAnyTime ? { ...timer, after: anyTime } : timer)),
+      ownTimers(state).map(({ name, after, isAnyTime, action }) => ({
+        name,
+        after: isAnyTime ? anyTime : after,
+        code: service.component ? undefined : action?.toString(),
+      })),
     visible: (state) => (state as Store).state,
   };
 }

@@ -116,14 +116,16 @@ export interface ServiceModel {
   timers(
     state: unknown,
   ): readonly { readonly name: string; readonly state: unknown; readonly isAlert?: true }[];
-  /** The same timers with their durations. */
-  timerDurations?(
-    state: unknown,
-  ): readonly { readonly name: string; readonly after: Distribution }[];
+  /** The same timers with their durations, and for a user's timer the text of its function. */
+  timerDurations?(state: unknown): readonly {
+    readonly name: string;
+    readonly after: Distribution;
+    readonly code?: string | undefined;
+  }[];
   /** The part of a state that properties see. */
   visible(state: unknown): unknown;
   /** Where a component is kinder than its original, as far as that concerns the requests executed so far. */
-  readonly assumptions?: ReadonlySet<string>;
+  readonly assumptions?: Set<string>;
 }
 
 export interface Failure {

@@ -149,7 +149,21 @@ export function createTables(
     return requestOf(call);
   }
 
-  const waitOf = (call: Call): Request => requestOf(call.waitProbe ?? call);
+  function blockedOf({
+    call,
+    awaited = call,
+    whileBlocked,
+    unlessStored,
+  }: CallerStep): Request | undefined {
+    if (awaited && whileBlocked) return requestOf(awaited.waitProbe ?? awaited);
+    if (unlessStored !== 'input') return undefined;
+    // Any other execution stores its response, and so changes the state.
+    const { service, executionsIn } = requestOf(call as Call);
+    return {
+      service,
+      executionsIn: (before) => executionsIn(before).filter(({ state }) => state === before),
+    };
+  }
 
   const policies = model.services.find(({ isOfPolicies }) => isOfPolicies);
   const noticeOf = (events: readonly PolicyEvent[]) =>
@@ -197,7 +211,7 @@ export function createTables(
             timeouts: step.cost === 'timeouts' ? 1 : 0,
             crashes: step.cost === 'crashes' ? 1 : 0,
             isUncounted: step.type === 'timeout' && caller.isUncounted?.(step.call, from),
-            blocked: step.whileBlocked === true ? waitOf(step.awaited ?? step.call) : undefined,
+            blocked: blockedOf(step),
             notice: policies && noticeOf(policyEventsOf(caller, from, step)),
           }),
         );

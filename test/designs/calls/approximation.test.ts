@@ -223,7 +223,7 @@ describe('after a day beside a worker', () => {
     const { verdict, remarks = [] } = checked(day('counts'));
     expect([verdict, remarks.at(-1)?.message]).toEqual([
       'unknown',
-      expect.stringContaining('before order'),
+      expect.stringContaining('before a sleep of order (1 day)'),
     ]);
   });
 });
@@ -258,7 +258,7 @@ test('a rejection that may be impossible keeps no goal possible', () => {
 describe('beside a worker that the constraint bounds', () => {
   test.each([
     [5000, 'violated'],
-    [9000, 'holds'],
+    [9000, 'unknown'],
   ])('a deadline of %d ms for a timeout of 8 s: %s', (withinMs, verdict) => {
     const system = defineDesign({
       name: 'cut-deadline',
@@ -276,6 +276,10 @@ describe('beside a worker that the constraint bounds', () => {
     });
     const result = checked(system, { maxStates: 5000 });
     expect([result.verdict, result.properties[0]?.verdict]).toEqual([verdict, verdict]);
+    if (verdict === 'unknown')
+      expect(JSON.stringify(result.remarks)).toContain(
+        'before a timeout of order:1 (8 s) can expire',
+      );
   });
 
   const waiting = (awaited: 'cell' | 'rounds') =>

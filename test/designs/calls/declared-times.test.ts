@@ -110,6 +110,74 @@ describe('the least time of a service', () => {
   });
 });
 
+describe('a service of 300 ms under a timeout of 100 ms', () => {
+  const twice = retry({ attempts: 2, backoff: { kind: 'constant', ms: 1000 } });
+  const paying = (options: object, { policies = [twice], isRepeat = false, jobs = 1 } = {}) =>
+    defineDesign({
+      name: 'paying',
+      services: {
+        api: service({
+          state: { n: 0 },
+          operations: { add: (state) => ++state.n },
+          time: constant(300),
+          ...options,
+        }),
+      },
+      processes({ api }) {
+        const add = withPolicies(api.add, [...policies, limit(100)]);
+        const pay = job(function* () {
+          if (isRepeat) yield* api.add();
+          yield* add();
+        });
+        return {
+          pay,
+          other: job(function* () {
+            if (jobs > 1) yield* add();
+          }),
+        };
+      },
+      scope: { ...noFault, startsWithinMs: 0, callsWithinMs: 400 },
+      properties: ({ invariant, eventually }) => [
+        invariant(
+          'succeeds',
+          ({ pay, other }) => pay.status !== 'failed' && other.status !== 'failed',
+        ),
+        eventually('soon', ({ pay }) => pay.status === 'completed', { withinMs: 900 }),
+        invariant('fails', ({ pay }) => pay.status !== 'completed'),
+      ],
+    });
+  const resultOf = (system: AnySystem, name: string, scope = {}) =>
+    verify(system, { properties: [name], scope, randomWalks: false }).result;
+  const byInput = { idempotent: { add: () => 'key' } };
+
+  test.each([
+    ['the key of its call', paying({ idempotent: true })],
+    ['a key that has not expired', paying({ idempotent: true, retention: constant(60_000) })],
+    ['the key of its input', paying(byInput)],
+    ['the key of an earlier call', paying(byInput, { policies: [], isRepeat: true })],
+  ])('answers at once from %s, unless there is a fault', (_, system) => {
+    const verdicts = [0, 1].map((timeouts) => resultOf(system, 'succeeds', { timeouts }).verdict);
+    expect(verdicts).toEqual(['holds', 'violated']);
+  });
+
+  test.each([{ idempotent: true }, byInput])('does not answer from an expired key (%#)', (keys) => {
+    const system = paying({ ...keys, retention: constant(200) });
+    expect(resultOf(system, 'succeeds').verdict).toBe('violated');
+    expect(resultOf(system, 'fails').verdict).not.toBe('violated');
+  });
+
+  test('takes its time for a late request of a counterexample', () => {
+    expect(resultOf(paying({ idempotent: true }), 'soon').verdict).toBe('violated');
+  });
+
+  test('is assumed not to cancel that request in its queue, and the simulated runs test that', () => {
+    const system = paying({ idempotent: true }, { jobs: 2 });
+    const { result } = verify(system, { properties: ['succeeds'] });
+    expect(result.verdict).toBe('violated');
+    expect(result.assumptions?.join()).toContain('times out in its queue');
+  });
+});
+
 describe('a deadline over retries', () => {
   const retrying = (
     backoff: Backoff,

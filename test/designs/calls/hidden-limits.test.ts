@@ -101,7 +101,7 @@ describe('a default timeout', () => {
 });
 
 describe('a constraint on the rounds of a worker', () => {
-  const ticking = (afterMs: number) =>
+  const ticking = (afterMs: number, hasTwoKinds = false) =>
     defineDesign({
       name: 'ticking',
       services: {
@@ -109,7 +109,15 @@ describe('a constraint on the rounds of a worker', () => {
           state: { ticks: 0, rings: 0 },
           operations: { tick: (state) => void state.ticks++ },
           timers: ({ rings }) => [
-            { name: `alarm ${rings}`, afterMs, fire: (state) => void state.rings++ },
+            hasTwoKinds && rings > 0
+              ? {
+                  name: 'siren',
+                  afterMs,
+                  fire(state) {
+                    state.rings = 99;
+                  },
+                }
+              : { name: `alarm ${rings}`, afterMs, fire: (state) => void state.rings++ },
           ],
         }),
       },
@@ -127,6 +135,15 @@ describe('a constraint on the rounds of a worker', () => {
     const result = checked(ticking(60_000), timed);
     expect(result).toMatchObject({ verdict: 'unknown', properties: [{ reason: 'bounds' }] });
     expect(notesOf(result)).toContain('before the timer "alarm 0" of clock (1 minute) can expire');
+  });
+
+  test('tells timers of one length apart by their functions, and notes a repetition', () => {
+    const result = checked(ticking(2500, true), timed);
+    expect([result.verdict, notesOf(result)]).toEqual([
+      'unknown',
+      expect.stringContaining('"siren"'),
+    ]);
+    expect(notesOf(checked(ticking(2500), timed))).toMatch(/"alarm 1".*An earlier one/);
   });
 
   test('is otherwise in the line of the verdict', () => {

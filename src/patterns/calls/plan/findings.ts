@@ -46,6 +46,7 @@ export function findingOf(given: Goal, task: Task, found: EngineVerdict): Findin
       isApproximate:
         mayBeUnfair ||
         witness.path.some(isApproximate) ||
+        (!task.isExact && witness.path.some((one) => one.of === 'caller' && one.step.isExpected)) ||
         (isEarly && witness.path.some(sharesResendTimer)),
       hasEarlyResend: isEarly,
       isOffPeriod: isOffPeriod(goal, witness),

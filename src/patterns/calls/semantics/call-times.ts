@@ -7,7 +7,13 @@ import type { ResolvedRetryOptions } from '../../resilience/retry-machine.ts';
 import type { TimeoutOptions } from '../../resilience/timeout.ts';
 import type { Call, Durations } from '../model.ts';
 import { isUnderWay } from './attempts.ts';
-import { hasKeptResponse, isLoss, type OpenCall, requestKey } from './caller-state.ts';
+import {
+  type CallerState,
+  hasKeptResponse,
+  isLoss,
+  type OpenCall,
+  requestKey,
+} from './caller-state.ts';
 import { depthOf, replacementOf } from './routes.ts';
 import type { CallerStep, TimeoutStep } from './step.ts';
 
@@ -41,18 +47,32 @@ export const isTooSlow = ({ policies, minServiceMs }: Call): boolean =>
       kind === 'timeout' && boundsOf((options as TimeoutOptions).after)[0] <= (minServiceMs || -1),
   );
 
+/** Whether a later attempt can rely on the response that a request stores after its free timeout. */
+export const leavesResponse = (call: Call): boolean =>
+  isTooSlow(call) &&
+  !call.executesDuplicates &&
+  !call.isReadOnly &&
+  call.connection === undefined &&
+  call.service.failures.length === 0;
+
+/** The loss of a late request belongs to the fault that has made it late, and a free timeout is none. */
+export const mustArrive = ({ delay, open }: CallerState, call: Call): boolean =>
+  leavesResponse(call) &&
+  delay !== 'restart' &&
+  open.some((one) => one.call === call && one.copies > 0 && one.stored === undefined);
+
 /** The timeout as no fault, if it can come before the service can answer. Earlier attempts may have used any part of it. */
 export function freeIfUnavoidable(
   step: TimeoutStep,
   open: OpenCall,
   { callsWithinMs }: Durations,
-): CallerStep {
+): readonly CallerStep[] {
   const { call, route } = open;
   const limit = limitsOf(open).find(({ layer }) => layer === step.timeoutLayer);
   if (!call.minServiceMs || !limit || !step.cost || !isUnderWay(open) || hasKeptResponse(open))
-    return step;
+    return [step];
   const [minMs] = boundsOf(limit.after);
-  if (minMs > call.minServiceMs && !route.slice(limit.layer + 1).some(Boolean)) return step;
+  if (minMs > call.minServiceMs && !route.slice(limit.layer + 1).some(Boolean)) return [step];
   // Equal late requests share the clock of the newest, so only this ends the older ones.
   const { next } = step;
   const maxCopies = (1 + next.open.length) * Math.ceil(callsWithinMs / Math.max(minMs, 1));
@@ -60,11 +80,16 @@ export function freeIfUnavoidable(
     one.copies > maxCopies && requestKey(one.call) === requestKey(call)
       ? { ...one, copies: maxCopies }
       : one;
-  return {
+  const hasKeyOfInput = call.mayShareWork && !call.isReadOnly;
+  const unlessStored = hasKeyOfInput ? 'input' : open.stored && 'call';
+  const free: TimeoutStep = {
     ...step,
+    unlessStored,
     cost: undefined,
     next: { ...next, open: next.open.map(capped), late: next.late.map(capped) },
   };
+  // A stored response comes at once.
+  return unlessStored ? [free, step] : [free];
 }
 
 /** Unlimited retries are counted up to here. A later backoff can be any from this one to the cap. */

@@ -22,6 +22,8 @@ type Action =
     >)
   // Without a key, the step removes or adds a late request, and the current attempt goes on.
   | ({ readonly type: 'lose' | 'resend'; readonly call: Call; readonly key?: string } & Loss)
+  // A late request is cancelled while it waits at its service.
+  | { readonly type: 'lose'; readonly call: Call; readonly whileBlocked: true }
   // The resend only joins a request that a handler has had for longer than `resendAfter`.
   | ({ readonly type: 'resend'; readonly isJoined: true } & OfOpenCall)
   // With declared durations: the resend adds a late request once the attempt is as old as `resendAfter`.
@@ -61,6 +63,8 @@ export type AttemptEnd = Approximation &
         readonly type: 'timeout';
         readonly result: Result;
         readonly timeoutLayer: number;
+        /** Whether it needs the service to have no response under the key of the call, or under that of its input. */
+        readonly unlessStored?: 'call' | 'input' | undefined;
       } & Blocking &
         Loss)
   );

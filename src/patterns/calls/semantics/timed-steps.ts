@@ -11,7 +11,7 @@ import type { TimeoutOptions } from '../../resilience/timeout.ts';
 import { type Call, type CallerModel, type Durations, downtimeMsOf } from '../model.ts';
 import type { Arrival } from './arrivals.ts';
 import { atTarget, isSent } from './attempts.ts';
-import { freeIfUnavoidable, isTooSlow, retriesAfter } from './call-times.ts';
+import { freeIfUnavoidable, isTooSlow, mustArrive, retriesAfter } from './call-times.ts';
 import {
   awaitsStart,
   type CallerState,
@@ -90,15 +90,16 @@ export function withDurations(
     const { open, delay } = state;
     for (const { written } of open) validateTimed(written);
     if (delay !== undefined && restartOfHandler(state).length === 0) yield ready(state);
-    for (const step of rules.localSteps(state)) {
-      const enabled = ifEnabled(state, step);
-      if (enabled !== undefined) yield withWait(state, enabled);
-    }
+    for (const step of rules.localSteps(state))
+      for (const enabled of [ifEnabled(state, step) ?? []].flat()) yield withWait(state, enabled);
     if (delay === undefined) for (const one of open) yield* stepsOfCall(state, one);
   }
 
   /** A step of the untimed rules, unless its caller is delayed or its call is idle. */
-  function ifEnabled({ open, delay }: CallerState, step: CallerStep): CallerStep | undefined {
+  function ifEnabled(
+    { open, delay }: CallerState,
+    step: CallerStep,
+  ): CallerStep | readonly CallerStep[] | undefined {
     // A crash before the start is like one just after it.
     if (step.type === 'crash') return delay === 'restart' || delay === 'start' ? undefined : step;
     if (delay !== undefined)
@@ -153,6 +154,14 @@ export function withDurations(
     ...rules,
     initial: initial(),
     localSteps,
+    *losses(state) {
+      for (const step of rules.losses(state)) {
+        const { call, next } = step;
+        yield call && next.late === state.late && mustArrive(state, call)
+          ? { type: 'lose', call, next, whileBlocked: true }
+          : step;
+      }
+    },
     // The loss of any request costs time.
     mayRepeat: () => true,
     arrivals: (state) =>

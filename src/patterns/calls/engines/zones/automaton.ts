@@ -10,7 +10,7 @@ import type { CallerState } from '../../semantics/caller-state.ts';
 import { byIndex, type Step, type Tables } from '../../tables.ts';
 import { beyond, CallSpace, type SpaceOptions } from '../explicit/space.ts';
 import { startsOf, timerStartsOf } from './clock-starts.ts';
-import { guardOf, type Wait } from './clocks.ts';
+import { guardOf, lateGuard, type Wait } from './clocks.ts';
 import { columnWaits } from './column-waits.ts';
 import { type Clock, type ClockChange, type ClockSet, LocalClocks } from './local-clocks.ts';
 import { allowsIdleResend, idleResend, isResendWhileDown, resendGuard } from './resend-times.ts';
@@ -269,7 +269,9 @@ export class Automaton {
       step.of === 'caller'
         ? [
             services.length + callers.findIndex(({ caller }) => caller === step.caller),
-            (isExact && resendGuard(step, this.#hasDuplication)) || guardOf(step.from, step.step),
+            (isExact && resendGuard(step, this.#hasDuplication)) ||
+              guardOf(step.from, step.step) ||
+              (isExact ? lateGuard(step.step) : undefined),
           ]
         : step.of === 'service'
           ? [restarted, step.isAlert ? undefined : step.name]

@@ -10,7 +10,7 @@ import {
 } from '../../model.ts';
 import { isInstant } from '../../semantics/admissions.ts';
 import { awaitedOf, halvesOf, isUnderWay } from '../../semantics/attempts.ts';
-import { backoffOf, limitsOf, needsServiceTime } from '../../semantics/call-times.ts';
+import { backoffOf, isTooSlow, limitsOf, needsServiceTime } from '../../semantics/call-times.ts';
 import {
   type CallerState,
   hasKeptResponse,
@@ -65,6 +65,8 @@ export interface Wait {
   readonly name: string;
   readonly minMs: number;
   readonly maxMs: number;
+  /** For a user's timer: the text of its function. */
+  readonly code?: string | undefined;
   /** The wait has no clock while this request is blocked at its service. */
   readonly unlessBlocked?: Call | undefined;
   /** Whether the clock only goes on if it is running, and does not start. */
@@ -85,7 +87,12 @@ export function waitsOf(caller: CallerModel, state: CallerState, durations: Dura
   for (const [request, { call }] of lateOf(state))
     if (!isHeldBack(state, call))
       waits.push({
-        ...wait('late', request, 0, lateWithinMs(call, durations)),
+        ...wait(
+          'late',
+          request,
+          isTooSlow(call) ? (call.minServiceMs as number) : 0,
+          lateWithinMs(call, durations),
+        ),
         unlessBlocked: call,
       });
   for (const { call } of state.late)
@@ -182,6 +189,9 @@ function waitsForResend(open: OpenCall, durations: Durations): Wait[] {
 export function guardOf(from: CallerState, step: CallerStep): string | undefined {
   const { type, key, call } = step;
   if (type === 'wake') return clockName('sleep', key);
+  // A step has only one guard, so this timeout can come early.
+  if (step.unlessStored === 'call' && !step.call.policies.some(reroutes))
+    return clockName('key', key);
   if (step.type === 'timeout') return clockName('timeout', timeoutKey(step.key, step.timeoutLayer));
   if (step.isJoined === true || step.isOnTimer === true) return clockName('attempt', call?.key);
   if (type === 'ready') return key === undefined ? clockName('delay') : clockName('backoff', key);
@@ -197,6 +207,10 @@ export function guardOf(from: CallerState, step: CallerStep): string | undefined
   const isAbandoned = type === 'late' && from.late !== step.next.late;
   return isAbandoned ? clockName('late key', requestKey(call)) : undefined;
 }
+
+/** A late request needs the time of its service too. Its clock can be that of a newer one, so this is only for witnesses. */
+export const lateGuard = (step: CallerStep): string | undefined =>
+  step.isExpected && clockName('late', requestKey(step.call));
 
 const mayEndCall = (open: OpenCall, timeoutLayer: number): boolean =>
   passUp(open, timeoutLayer + 1, { error: 'timeout' }).some((next) => 'result' in next);

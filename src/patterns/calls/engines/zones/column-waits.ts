@@ -18,9 +18,9 @@ export function columnWaits(
     const known = new Map<string, readonly Wait[]>();
     const waitsIn = byIndex((state) => {
       const waits = (service.timerDurations?.(states.all[state]) ?? []).map(
-        ({ name, after }): Wait => {
+        ({ name, after, code }): Wait => {
           const [minMs, maxMs] = boundsOf(after);
-          return { kind: 'timer', name, minMs, maxMs };
+          return { kind: 'timer', name, minMs, maxMs, code };
         },
       );
       const key = JSON.stringify(waits);

@@ -10,6 +10,7 @@ export interface Clock {
   readonly owner: number;
   readonly kind: ClockKind;
   readonly name: string;
+  readonly code?: Wait['code'];
   /** Equal for equal owners and names. */
   readonly id: number;
   readonly min: number;
@@ -56,7 +57,7 @@ export class LocalClocks {
     const clocks: Clock[] = [];
     const sources: number[] = [];
     const numberOf = (wanted?: string) => 1 + running.findIndex(({ name }) => name === wanted);
-    for (const { kind, name, minMs, maxMs, isKeptOnly, isUnknownIfUnblocked } of waits) {
+    for (const { kind, name, code, minMs, maxMs, isKeptOnly, isUnknownIfUnblocked } of waits) {
       const start = starts?.get(name);
       const kept = start === undefined ? running[numberOf(name) - 1] : undefined;
       if (kept === undefined && isKeptOnly === true) continue;
@@ -70,7 +71,7 @@ export class LocalClocks {
         ? Infinity
         : toMicroseconds(maxMs) || (kind === 'instant' ? 0 : toMicroseconds(this.#callsWithinMs));
       const [id, min] = [this.#idOf(`${owner} ${name}`), toMicroseconds(minMs)];
-      clocks.push(kept ?? { owner, kind, name, id, min, max, isPaused });
+      clocks.push(kept ?? { owner, kind, name, code, id, min, max, isPaused });
       const source = numberOf(kept === undefined ? start?.from : name);
       const isUnknown = start ? start.isUnknown : isUnknownIfUnblocked;
       sources.push(source || (isUnknown ? fromAny : fromZero));

@@ -12,10 +12,12 @@ export interface TimerSummary {
   readonly fired: readonly { readonly service: string; readonly ms: number }[];
   /** In words: those that were cut off, and have fired nowhere. */
   readonly cutOff: readonly string[];
+  /** The same for the user's timers and sleeps of which only another like them has fired. */
+  readonly cutAgain: readonly string[];
 }
 
-/** Names have tokens and ids, so the timers of one owner, kind and duration count as one. */
-const keyOf = ({ owner, kind, min }: Clock): string => `${owner} ${kind} ${min}`;
+/** Names have tokens and ids, so the timers of one owner, kind, duration and function count as one. */
+const keyOf = ({ owner, kind, min, code }: Clock): string => `${owner} ${kind} ${min} ${code}`;
 
 export class TimerRecord {
   readonly #fired = new Set<Clock>();
@@ -41,18 +43,24 @@ export class TimerRecord {
       ...services.map(({ service }) => service.id),
       ...callers.map(({ caller }) => caller.id),
     ];
-    const unfired = new Map([...this.#cut].reverse().map((clock) => [keyOf(clock), clock]));
-    for (const clock of this.#fired) unfired.delete(keyOf(clock));
+    const nameOf = ({ id, min }: Clock) => `${id} ${min}`;
+    const fired = new Set([...this.#fired].flatMap((clock) => [keyOf(clock), nameOf(clock)]));
+    const cut = [...this.#cut].filter((clock) => !fired.has(nameOf(clock))).reverse();
+    const unfired = [...new Map(cut.map((clock) => [keyOf(clock), clock])).values()];
+    const describe = ({ owner, kind, name, min }: Clock): string => {
+      const timer =
+        kind === 'timer' ? `the timer "${name}"` : `a ${kind === 'delay' ? 'restart' : kind}`;
+      return `${timer} of ${ids[owner]} (${formatDuration(min / 1000)})`;
+    };
     return {
       limits: [...new Set([...this.#limits].flat())],
       fired: [...this.#fired]
         .filter(({ kind }) => kind === 'timer')
         .map(({ owner, min }) => ({ service: ids[owner] as string, ms: min / 1000 })),
-      cutOff: [...unfired.values()].map(({ owner, kind, name, min }) => {
-        const timer =
-          kind === 'timer' ? `the timer "${name}"` : `a ${kind === 'delay' ? 'restart' : kind}`;
-        return `${timer} of ${ids[owner]} (${formatDuration(min / 1000)})`;
-      }),
+      cutOff: unfired.filter((one) => !fired.has(keyOf(one))).map(describe),
+      cutAgain: unfired
+        .filter((one) => fired.has(keyOf(one)) && (one.code || one.kind === 'sleep'))
+        .map(describe),
     };
   }
 }
