@@ -151,7 +151,7 @@ const maxUntrackedExecutions = 32;
 export function liftProperty<T>(
   property: Property<AnyDesignView>,
   viewOf: (state: T) => AnyDesignView,
-  wrap = (predicate: object) => predicate,
+  wrap = (predicate: object, _field: string) => predicate,
 ): Property<T> {
   type Predicate = (...views: AnyDesignView[]) => boolean;
   const fields = property as unknown as Readonly<Record<string, Predicate | undefined>>;
@@ -163,7 +163,7 @@ export function liftProperty<T>(
     if (!lifted.has(predicate))
       lifted.set(
         predicate,
-        wrap(throughAbstraction({ viewOf, predicate }, field === 'allows' ? 2 : 1)),
+        wrap(throughAbstraction({ viewOf, predicate }, field === 'allows' ? 2 : 1), field),
       );
     return [[field, lifted.get(predicate)]];
   });

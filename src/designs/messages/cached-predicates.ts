@@ -12,9 +12,9 @@ export interface ViewField {
   readonly valueIn?: (view: View) => unknown;
 }
 
-type Predicate = (...views: View[]) => boolean;
+type Predicate = (view: View) => boolean;
 
-/** `lifted` is a result of `throughAbstraction`. */
+/** `lifted` is a result of `throughAbstraction`, for one state. */
 export function cachedInRuns(
   lifted: object,
   fieldsIn: (view: View) => readonly ViewField[],
@@ -22,59 +22,49 @@ export function cachedInRuns(
   const abstraction = abstractionOf(lifted) as Abstraction<View>;
   const plain = lifted as Predicate;
   const create = () => cached(plain, abstraction.predicate, fieldsIn);
-  const predicate =
-    plain.length === 1
-      ? (view: View) => (runCache(create) ?? plain)(view)
-      : (before: View, after: View) => (runCache(create) ?? plain)(before, after);
-  return Object.assign(predicate, plain);
+  return Object.assign((view: View) => (runCache(create) ?? plain)(view), plain);
 }
 
 function cached(
   plain: Predicate,
-  predicate: (...views: AnyDesignView[]) => boolean,
+  predicate: (view: AnyDesignView) => boolean,
   fieldsIn: (view: View) => readonly ViewField[],
 ): Predicate {
-  let states: View[] = [];
-  let getters: PropertyDescriptorMap[] | undefined;
-  let reads: { field: ViewField; side: number; version: unknown; value: unknown }[] = [];
+  let state: View;
+  let getters: (PropertyDescriptor & { name: string })[] | undefined;
+  let reads: { field: ViewField; version: unknown; value: unknown }[] = [];
   let last: { result: boolean } | undefined;
 
-  function read(field: ViewField, side: number): unknown {
-    for (const one of reads) if (one.field === field && one.side === side) return one.value;
-    const version = field.versionIn(states[side] as View);
-    const value = field.valueIn ? field.valueIn(states[side] as View) : version;
-    reads.push({ field, side, version, value });
+  function read(field: ViewField): unknown {
+    for (const one of reads) if (one.field === field) return one.value;
+    const version = field.versionIn(state);
+    const value = field.valueIn ? field.valueIn(state) : version;
+    reads.push({ field, version, value });
     return value;
   }
 
-  const gettersOf = (state: View, side: number): PropertyDescriptorMap =>
-    Object.fromEntries(
-      fieldsIn(state).map((field) => [
-        field.name,
-        { enumerable: true, get: () => read(field, side) },
-      ]),
-    );
-
   function withProxies(): boolean {
-    getters ??= states.map(gettersOf);
+    getters ??= fieldsIn(state).map((field) => ({
+      name: field.name,
+      enumerable: true,
+      get: () => read(field),
+    }));
     // Each view is a new object, since a predicate can memoise by it.
-    const views = getters.map((fields) => Object.defineProperties({}, fields));
+    const view = {};
+    for (const getter of getters) Object.defineProperty(view, getter.name, getter);
     reads = [];
-    last = { result: predicate(...views) };
+    last = { result: predicate(view) };
     return last.result;
   }
 
   function withPlainData(): boolean {
     last = undefined;
-    return plain(...states);
+    return plain(state);
   }
 
-  return (...current) => {
-    states = current;
-    if (
-      last &&
-      reads.every(({ field, side, version }) => field.versionIn(current[side] as View) === version)
-    )
+  return (current) => {
+    state = current;
+    if (last && reads.every(({ field, version }) => field.versionIn(current) === version))
       return last.result;
     return preferringProxies(withProxies, withProxies, withPlainData);
   };

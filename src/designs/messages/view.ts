@@ -24,6 +24,7 @@ import { sharedStateOf } from '../stored-results.ts';
 import { type AnyDesignView, deadlineSubjectOf, liftProperty } from '../view.ts';
 import { cachedInRuns, type ViewField } from './cached-predicates.ts';
 import { openCalls } from './client-calls.ts';
+import { comparingContents } from './compared-views.ts';
 import { executionsIn, type Outcomes } from './executions.ts';
 import { type HostRecord, isUnlimited } from './host-node.ts';
 import { type HostContext, stepsOf } from './host-steps.ts';
@@ -148,7 +149,10 @@ export function messageProperty(design: Design, property: Property<AnyDesignView
     ...liftProperty(
       property,
       (view: View) => designView(design, view),
-      (predicate) => cachedInRuns(predicate, (view) => fieldsOf(design, view)),
+      (predicate, field) =>
+        field === 'allows'
+          ? comparingContents(property, predicate)
+          : cachedInRuns(predicate, (view) => fieldsOf(design, view)),
     ),
     ...(hasDeadline(property) && { isSuspended }),
   };

@@ -133,6 +133,36 @@ test('a predicate that is memoised by its view sees each state', () => {
   expect(memoisedRun).toEqual({ ...plainRun, verdict: 'violated' });
 });
 
+test.each([3, 130])('in a transition, === compares the contents of %i entries', (length) => {
+  const log = Array.from({ length }, (_, n) => ({ n }));
+  const byNumber = Object.fromEntries(log.entries());
+  const store = service({
+    state: { log, left: byNumber, right: byNumber },
+    operations: { add: (state, n: number) => state.log.push({ n }) },
+  });
+  const system = defineDesign({
+    name: 'log',
+    services: { store },
+    processes: ({ store }) => ({
+      order: workflow(
+        (id) => id,
+        function* (id) {
+          yield* store.add(id);
+        },
+      ),
+    }),
+    properties: ({ transition }) => [
+      transition('only appends', (a, b) => a.store.log.every((one, at) => one === b.store.log[at])),
+      transition('equal records', (a, b) => a.store.left === b.store.right),
+      transition(
+        'equal executions',
+        (a, b) => (a.order === b.order) === (JSON.stringify(a.order) === JSON.stringify(b.order)),
+      ),
+    ],
+  });
+  expect(run(system, options).properties.filter(({ verdict }) => verdict !== 'holds')).toEqual([]);
+});
+
 test('a property that changes a large record is rejected', () => {
   const effect = (paid: Paid, id: number) => id !== 60 || delete paid.k2;
   expect(() => run(payments({ effect }), options)).toThrow(/mutates/);
