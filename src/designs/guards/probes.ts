@@ -2,6 +2,7 @@
 
 import { memoize } from '../../model/data/memoize.ts';
 import { isEqualData } from '../../model/data/plain-data.ts';
+import { noteFailedClone } from '../sharing/fallback.ts';
 import { isGenerator, isRunningBody, isStep, keepForLater, observeCalls } from '../steps.ts';
 import { dataParametersOf } from './call-sites.ts';
 import { noteCaught } from './caught-errors.ts';
@@ -99,6 +100,7 @@ function iterated(value: Iterable<unknown>, subject: string): Iterable<unknown> 
 
 function caught(error: unknown, offset: number): unknown {
   const owner = currentOwner();
+  noteFailedClone(error);
   if (owner !== undefined) noteCaught(error, owner, offset);
   return error;
 }

@@ -3,7 +3,7 @@ import { minTrackedLength } from '../../model/data/list-versions.ts';
 import { isEqualData } from '../../model/data/plain-data.ts';
 import { isRecord, mapValues } from '../data.ts';
 import { noteRead } from './fallback.ts';
-import { mapOf, recordDraft, touchedFields } from './large-records.ts';
+import { mapOf, recordDraft, recordOf, touchedFields } from './large-records.ts';
 
 /** Behaves as `copyOf(snapshot)`. */
 export function lazyCopyOf(snapshot: unknown): unknown {
@@ -11,9 +11,20 @@ export function lazyCopyOf(snapshot: unknown): unknown {
   if (isLongList(snapshot)) return listDraft(snapshot);
   if (Array.isArray(snapshot)) return [...snapshot].map(lazyCopyOf);
   const map = mapOf(snapshot);
-  if (map !== undefined) return recordDraft(map, lazyCopyOf);
+  return map ? recordDraft(map, lazyCopyOf) : copyFields(snapshot, lazyCopyOf);
+}
+
+/** The same without proxies. */
+export function fullCopyOf(snapshot: unknown): unknown {
+  if (!isObject(snapshot)) return snapshot;
+  if (Array.isArray(snapshot)) return [...snapshot].map(fullCopyOf);
+  const map = mapOf(snapshot);
+  return map ? recordOf(map, ({ value }) => fullCopyOf(value)) : copyFields(snapshot, fullCopyOf);
+}
+
+function copyFields(snapshot: object, copyOf: (field: unknown) => unknown): object {
   const copy: Record<string, unknown> = { ...snapshot };
-  for (const key in copy) copy[key] = lazyCopyOf(copy[key]);
+  for (const key in copy) if (isObject(copy[key])) copy[key] = copyOf(copy[key]);
   return copy;
 }
 
@@ -102,11 +113,11 @@ export function changesIn(base: unknown, draft: unknown, sharesLists: boolean): 
     return mapValues(draft, (field, key) => changesIn(Object(base)[key], field, sharesLists));
   const changed = touchedFields(map, draft).filter(({ old, value }) => !isEqualData(value, old));
   changed.sort((a, b) => (a.key < b.key ? -1 : 1));
-  return Object.fromEntries(
-    changed.map(({ key, value }) =>
-      value === undefined ? [`${key} (deleted)`, true] : [key, value],
-    ),
-  );
+  const fields: Record<string, unknown> = Object.create(null);
+  for (const { key, value } of changed)
+    if (value === undefined) fields[`${key} (deleted)`] = true;
+    else fields[key] = value;
+  return fields;
 }
 
 function changedRange(base: readonly unknown[], list: readonly unknown[]): object {

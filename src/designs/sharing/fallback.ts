@@ -8,11 +8,15 @@ let hasFailed = false;
 /** A proxy is slower than a copy for code that reads more than this share of it. */
 const maxShare = 0.25;
 
-const historyOf = memoize((_: object) => ({ calls: 0, misses: 0 }));
+/** A `catch` could hide that a native function has refused a proxy. */
+const historyOf = memoize((owner: object) => ({
+  calls: 0,
+  misses: typeof owner === 'function' && /\bcatch\b/.test(String(owner)) ? Infinity : 0,
+}));
 
 /**
  * The result of `withProxies`, unless that throws, or tries what a proxy cannot do, even if it catches the error. If the
- * code of `owner` often does so, or reads most of its data, only one call in 32 tries proxies again.
+ * code of `owner` often does so, or reads most of its data, only one call in 128 tries proxies again.
  */
 export function preferringProxies<T>(
   owner: object,
@@ -20,7 +24,7 @@ export function preferringProxies<T>(
   withPlainData: () => T,
 ): T {
   const history = historyOf(owner);
-  if (history.misses > 8 + ++history.calls / 32) return withPlainData();
+  if (history.misses > 8 + ++history.calls / 128) return withPlainData();
   const [readBefore, hadFailed, clone] = [collectionsRead, hasFailed, globalThis.structuredClone];
   hasFailed = false;
   globalThis.structuredClone = (...inputs) => {
@@ -46,6 +50,11 @@ export function preferringProxies<T>(
 
 export function noteRead(share: number): void {
   collectionsRead += share;
+}
+
+/** Takes an error that instrumented code is about to catch. */
+export function noteFailedClone(error: unknown): void {
+  hasFailed ||= error instanceof Error && /could not be cloned/.test(error.message);
 }
 
 export function needPlainData(): never {

@@ -6,7 +6,7 @@ import { type Digest, hashRecordWith } from '../../model/data/digest.ts';
 import { minTrackedLength } from '../../model/data/list-versions.ts';
 import { mapValues } from '../data.ts';
 import { noteRead } from './fallback.ts';
-import { entriesOf, hashMap, type SortedMap, valueAt } from './sorted-map.ts';
+import { entriesOf, hashMap, precedes, type SortedMap, valueAt } from './sorted-map.ts';
 
 type Fields = Record<PropertyKey, unknown>;
 
@@ -43,13 +43,30 @@ export function touchedFields(map: SortedMap, record: Fields) {
       value: value === absent ? undefined : value,
     }));
   const fields: { key: string; old: unknown; value: unknown }[] = [];
-  const added = new Set(Object.keys(record));
-  for (const { key, value: old } of entriesOf(map)) {
-    const value = added.delete(key) ? record[key] : undefined;
+  const entries = entriesOf(map);
+  // Most keys come in the order of the map, and so need no search.
+  let next = 0;
+  const passEntry = (): void => {
+    const { key, value: old } = entries[next++] as SortedMap;
+    const value = Object.hasOwn(record, key) ? record[key] : undefined;
     if (value !== old) fields.push({ key, old, value });
-  }
-  for (const key of added) fields.push({ key, old: undefined, value: record[key] });
+  };
+  for (const key of Object.keys(record))
+    if (key === entries[next]?.key) passEntry();
+    else if (valueAt(map, key) === undefined)
+      fields.push({ key, old: undefined, value: record[key] });
+    else
+      while (next < entries.length && !precedes(key, (entries[next] as SortedMap).key)) passEntry();
+  while (next < entries.length) passEntry();
   return fields;
+}
+
+/** A plain object with the keys of the map. */
+export function recordOf(map: SortedMap, valueIn: (entry: SortedMap) => unknown): Fields {
+  // Without a prototype, it is a hash table from the start, and `__proto__` is an ordinary key.
+  const record: Fields = Object.create(null);
+  for (const entry of entriesOf(map)) record[entry.key] = valueIn(entry);
+  return Object.setPrototypeOf(record, Object.prototype);
 }
 
 const plainForms = new WeakMap<object, unknown>();
@@ -61,7 +78,7 @@ export function plainOf(value: unknown): unknown {
   const map = mapOf(value);
   if (!map && Object.values(value).every((part) => plainOf(part) === part)) return value;
   const plain = map
-    ? Object.fromEntries(entriesOf(map).map(plainEntryOf))
+    ? recordOf(map, plainValueIn)
     : Array.isArray(value)
       ? value.map(plainOf)
       : mapValues(value as Fields, plainOf);
@@ -69,7 +86,7 @@ export function plainOf(value: unknown): unknown {
   return plain;
 }
 
-const plainEntryOf = (entry: SortedMap) => (entry.plain ??= [entry.key, plainOf(entry.value)]);
+const plainValueIn = (entry: SortedMap) => (entry.plain ??= plainOf(entry.value));
 
 /** The prototype of an empty target. Node's `console.log` reads the target of a proxy, and not its traps. */
 export const inspectable = {

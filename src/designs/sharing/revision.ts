@@ -5,7 +5,7 @@ import { canonical, isEqualData } from '../../model/data/plain-data.ts';
 import { frozenCopyOf, isAssignableInOrder, isRecord, isSurelyPlain } from '../data.ts';
 import { elementsOf, isLongList } from './drafts.ts';
 import { largeRecord, mapOf, touchedFields } from './large-records.ts';
-import { type SortedMap, sortedMapOf, withValue } from './sorted-map.ts';
+import { type SortedMap, sortedMapOf, withValues } from './sorted-map.ts';
 
 type Fields = Record<string, unknown>;
 
@@ -75,12 +75,12 @@ function newPart(value: unknown, revision: Revision): unknown {
 }
 
 function reviseMap(base: SortedMap, fields: Fields, revision: Revision): SortedMap {
-  let map = base;
+  const changes = new Map<string, unknown>();
   for (const { key, old, value } of touchedFields(base, fields)) {
     const revised = revise(old, value, revision);
-    if (revised !== old) map = withValue(map, key, revised);
+    if (revised !== old) changes.set(key, revised);
   }
-  return map;
+  return withValues(base, changes);
 }
 
 function reviseLongList(base: readonly unknown[], list: readonly unknown[], revision: Revision) {

@@ -14,8 +14,8 @@ export interface SortedMap {
   /** What it adds to the digest of a small and of a large record, once that is known. */
   words: Int32Array | readonly number[] | undefined;
   hash: SequenceHash | undefined;
-  /** The key and the plain value of an entry, once something has read those. */
-  plain: readonly [string, unknown] | undefined;
+  /** The plain value of an entry, once something has read it. */
+  plain: unknown;
 }
 
 const nodeOf = (
@@ -67,6 +67,20 @@ export function valueAt(map: SortedMap, key: string): unknown {
 /** `undefined` removes the key. */
 export const withValue = (map: SortedMap, key: string, value: unknown): SortedMap =>
   rootOf(childrenWith(map, key, value));
+
+/** The same for many keys. If they are a large share of the map, one pass replaces the values of those that it has. */
+export function withValues(map: SortedMap, values: ReadonlyMap<string, unknown>): SortedMap {
+  const left = new Map(values);
+  let result = map;
+  if (16 * values.size > map.size) {
+    const entries = entriesOf(map).map((entry) =>
+      left.delete(entry.key) ? nodeOf(entry.key, values.get(entry.key)) : entry,
+    );
+    result = rootOf(entries.filter(({ value }) => value !== undefined));
+  }
+  for (const [key, value] of left) result = withValue(result, key, value);
+  return result;
+}
 
 function childrenWith({ children = [] }: SortedMap, key: string, value: unknown): SortedMap[] {
   const at = placeOf(children, key);

@@ -1,7 +1,7 @@
 /** Runs the code of a service on its state, which it reads or changes, in the form that is cheapest for that code. */
 import { copyOf } from '../data.ts';
 import { type Store, sharedStateOf, withState } from '../stored-results.ts';
-import { changesIn, isLongList, lazyCopyOf } from './drafts.ts';
+import { changesIn, fullCopyOf, isLongList, lazyCopyOf } from './drafts.ts';
 import { preferringProxies } from './fallback.ts';
 import { largePartsOf, revisionOf, type Sharing } from './revision.ts';
 
@@ -34,7 +34,7 @@ export function withDraft<T>(
   return preferringProxies(
     code,
     () => change(lazyCopyOf(base) as never),
-    () => change(copyOf(store.state) as never),
+    () => change(fullCopyOf(base) as never),
   );
 }
 

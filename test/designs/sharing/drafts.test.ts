@@ -4,6 +4,8 @@ import { serialize } from 'node:v8';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { copyOf } from '../../../src/designs/data.ts';
+import { probesName } from '../../../src/designs/guards/markers.ts';
+import { installProbes } from '../../../src/designs/guards/probes.ts';
 import { reject, service } from '../../../src/designs/index.ts';
 import { largePartsOf } from '../../../src/designs/sharing/revision.ts';
 import {
@@ -72,6 +74,9 @@ const steps: Record<string, (state: State, key: string, at: number) => unknown> 
     set(at % 2 ? list : record, at % 2 ? 0 : key, { n: 0, inner: stateOf(128).record }),
   changeNested: ({ list }) => bump(Object(list[0]?.inner).k1),
   spread: (state) => set(state, 'record', { ...state.record }),
+  changeAll: ({ record }) => Object.values(record).map(bump),
+  rebuild: (state, _, at) =>
+    set(state, 'record', Object.fromEntries(Object.entries(state.record).slice(at).reverse())),
   filter: (state, _, at) =>
     set(
       state,
@@ -162,6 +167,27 @@ test('an operation can clone, serialise and print a large state, even if it catc
   ];
   for (const use of uses)
     expect(apply(storeOf(stateOf(130)), use).result).toEqual({ output: use(copyOf(stateOf(130))) });
+});
+
+test('a caught error of a native serialiser does not change the result', () => {
+  const clone = structuredClone;
+  const own = (state: State) => {
+    try {
+      return clone(state).list.length;
+    } catch {
+      return reject('failed');
+    }
+  };
+  installProbes();
+  const instrumentedHelper = (state: State) => {
+    try {
+      return serialize(state) && state.list.length;
+    } catch (error) {
+      return Reflect.get(globalThis, probesName).caught(error, 0).name;
+    }
+  };
+  for (const use of [own, (state: State) => instrumentedHelper(state)])
+    expect(apply(storeOf(stateOf(130)), use).result).toEqual({ output: 130 });
 });
 
 test('errors, data that is not plain and impurity are reported in a large state', () => {
