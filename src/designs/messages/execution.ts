@@ -4,6 +4,7 @@
  * the store changes.
  */
 
+import { mergeFields } from '../../model/data/merge-fields.ts';
 import { type Effect, mark, replaceRecords, send } from '../../model/machine/effects.ts';
 import type { AlertChange } from '../../model/machine/process.ts';
 import { callersOf, type Held } from '../../patterns/services/held.ts';
@@ -74,7 +75,7 @@ export class Execution implements StoreContext {
 
   execute(call: Held): void {
     // The worker's slot is dropped, so that equal parked calls are equal states.
-    this.parked = [...this.parked, { ...call, place: '', choices: [] }];
+    this.parked = [...this.parked, mergeFields(call, { place: '', choices: [] })];
     this.#runParked();
   }
 
@@ -125,7 +126,7 @@ export class Execution implements StoreContext {
           this.effects.push(mark('effect', { service, key: call.key }));
         for (const caller of callersOf(call))
           this.effects.push(send(caller.from, responseOf(call.key, caller, attempt.result)));
-      } else if ('alternatives' in attempt) this.#replace(call, { ...call, ...attempt });
+      } else if ('alternatives' in attempt) this.#replace(call, mergeFields(call, attempt));
       else {
         const hasOtherWay =
           call.choices.length > 0 && applyRequest(this.#service, this.store, request).length > 0;

@@ -2,7 +2,9 @@
  * The executions of a design's workflows at the message level: the observer that records their outcomes, and the lists
  * that properties read. The lists are updated from state to state, so a step costs the same however many there are.
  */
+
 import { spliced } from '../../model/data/list-versions.ts';
+import { mergeFields } from '../../model/data/merge-fields.ts';
 import { partitionPoint } from '../../model/data/sorted.ts';
 import { markReadOnly } from '../../model/data/user-functions.ts';
 import type { Observer } from '../../model/system/system.ts';
@@ -49,7 +51,7 @@ export const outcomeObserver: Observer<Outcomes> = {
     if (outcome === null && hasRow(outcomes, key)) return outcomes;
     const next = withRow(outcomes, key, outcome);
     const added = isAdded ? withAdded(outcomes.added ?? emptyTable, key) : outcomes.added;
-    return added === undefined ? next : { ...next, added };
+    return added === undefined ? next : mergeFields(next, { added });
   }),
 };
 
@@ -120,7 +122,7 @@ class ExecutionIndex implements AllExecutions {
       ...changedKeys(before, outcomes),
       ...changedKeys(before.added ?? emptyTable, added).filter((key) => key.includes(':')),
     ];
-    for (const id of ids) this.#update(id, outcomes);
+    for (const id of new Set(ids)) this.#update(id, outcomes);
     for (const [name, { process, list }] of this.byWorkflow)
       list.length = process.inputs.length + (rowOf(added, name) ?? 0);
     this.#outcomes = outcomes;

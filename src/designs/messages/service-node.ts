@@ -5,6 +5,7 @@
 
 import { type AnyStateMachine, enqueueActions, setup } from 'xstate';
 import { suggestion, UserError } from '../../model/data/errors.ts';
+import { mergeFields } from '../../model/data/merge-fields.ts';
 import { type Received, send } from '../../model/machine/effects.ts';
 import {
   type AlertChange,
@@ -142,7 +143,7 @@ function storeRules(service: NamedService) {
     addOperation: enqueueActions(({ event, enqueue }) => {
       const call = event as Received<Call>;
       const input = { operation: operationOf(service, call), input: call.input };
-      enqueue.raise({ ...call, input, hasOperation: true } as Call);
+      enqueue.raise(mergeFields(call, { input, hasOperation: true }) as Call);
     }),
     answerAgain: action<Received<Call>>((args, { effects }) => {
       const { key, from } = args.event;

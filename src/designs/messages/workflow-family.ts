@@ -1,6 +1,8 @@
 /** A workflow of a design, as a workflow of the orchestrators. They log its events and replay them after a crash. */
+
 import { enqueueActions, setup } from 'xstate';
 import { constant } from '../../model/data/distribution.ts';
+import { mergeFields } from '../../model/data/merge-fields.ts';
 import { type Effect, mark } from '../../model/machine/effects.ts';
 import { defineFamily, type Family } from '../../model/machine/process.ts';
 import type { FlowInput, Outcome as FlowOutcome } from '../../patterns/composition/flow.ts';
@@ -49,7 +51,7 @@ function familyOf(name: string, process: Workflow, directory: Directory): Family
     emit(mark(`flow-${outcome.status}`, { key }));
     emit(mark('flow-ended', { key, outcome }));
     const response = 'output' in outcome ? { ...outcome, output: outcome.output ?? null } : outcome;
-    return { ...position, outcome: { ...response, abandoned: {} } };
+    return mergeFields(position, { outcome: mergeFields(response, { abandoned: {} }) });
   };
   const response = { guard: 'isAwaited', actions: 'receive' } as const;
   const machine = setup({
