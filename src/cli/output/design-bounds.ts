@@ -97,6 +97,10 @@ const negations = (
     'a job that starts after a crash of its node (--scope startsWithinMs=any)',
   ],
   [/^calls of (.+) eventually succeed$/, 'calls of $1 that never succeed'],
+  [
+    /^calls of (.+) are not always abandoned$/,
+    'calls of $1 that are abandoned every time, as the loser of a race is',
+  ],
   [/^it is not always too early when (.+)$/, 'a timer that comes too early every time: $1'],
   [/^no execution leaves the constraint$/, 'a state beyond the constraint'],
   [

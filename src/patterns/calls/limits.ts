@@ -1,27 +1,35 @@
 /**
  * What the steps seen so far prove about limits whose state a search omits. A bulkhead or bounded queue rejects nothing
- * if too few requests can be there at once. A breaker that sees only transient errors and counted faults closes again.
+ * if too few requests can be there at once. A breaker stops rejecting; see breaker-recovery.ts.
  * Both are assumed until a step refutes them, which outdates the search; see caches.ts.
  */
-import type { ResolvedBreakerOptions } from '../resilience/breaker-machine.ts';
 import type { BulkheadOptions } from '../resilience/bulkhead.ts';
 import type { Policy } from '../resilience/policy.ts';
-import type { TimeoutOptions } from '../resilience/timeout.ts';
+import { keptBy, mayMissProbe } from './breaker-recovery.ts';
 import { actorOf, type Call, type CallerModel, type CallFaults, type Failure } from './model.ts';
 import { eachAttempt, isEndless } from './semantics/attempts.ts';
 import type { CallerState, OpenCall } from './semantics/caller-state.ts';
-import { bulkheadAbove, timeoutsToExhaust } from './semantics/policies.ts';
-import { abandons, type CallerStep } from './semantics/step.ts';
+import { timeoutsToExhaust } from './semantics/policies.ts';
+import { abandons, type CallerStep, isFreeFor } from './semantics/step.ts';
 
 /** A bulkhead, a breaker, or a failure of a service with a `capacity`. */
 type Limit = Policy | Failure;
 
-interface Load {
-  readonly capacity: number;
+interface Awaited {
   /** The most attempts that each caller awaits at once. */
   readonly awaited: Map<string, number>;
   /** The same for each slot of a handler, by its node. */
   readonly ofSlots: Map<string, Map<string, number>>;
+}
+
+interface Guarded extends Awaited {
+  /** A probe that waits at one of them keeps the breaker from closing. */
+  readonly services: Set<string>;
+  mayStayHalfOpen: boolean;
+}
+
+interface Load extends Awaited {
+  readonly capacity: number;
   /** The most attempts that each call abandons without a fault. Some need a request that waits at a service. */
   readonly abandoned: Map<
     string,
@@ -35,8 +43,7 @@ export class Limits {
   /** How often an assumption has been refuted. */
   revisions = 0;
   readonly #loads = new Map<Limit, Load>();
-  /** The services behind each breaker. A probe that waits there keeps it from closing. */
-  readonly #guarded = new Map<Limit, Set<string>>();
+  readonly #guarded = new Map<Limit, Guarded>();
   readonly #blocked = new Set<string>();
   readonly #reached = new Set<Limit>();
   readonly #assumed = new Set<Limit>();
@@ -51,21 +58,29 @@ export class Limits {
     caller: CallerModel,
     from: CallerState,
     steps: readonly CallerStep[],
+    { durations }: CallFaults,
   ): readonly CallerStep[] {
     const attempts = from.open.flatMap(eachAttempt);
+    const countAt = (limit: Limit) => attempts.filter(({ call }) => hasLimit(call, limit)).length;
     for (const open of attempts) {
       const { policies, service, gates } = open.call;
       for (const [layer, limit] of [...policies, ...service.failures].entries()) {
         if (gates?.some((gate) => gate.layer === layer)) continue;
-        if ('kind' in limit && limit.kind === 'circuit-breaker')
-          this.#noteBreaker(open, layer, steps);
         const load = this.#loadOf(limit);
         if (load === undefined) continue;
-        const count = attempts.filter(({ call }) => hasLimit(call, limit)).length;
-        noteAwaited(load, caller, count);
+        noteAwaited(load, caller, countAt(limit));
         for (const step of steps) noteAbandoned(load, caller, open, layer, step);
       }
     }
+    const real = steps.filter(
+      ({ limit }) => !limit || !this.#loads.has(limit) || this.isReached(limit),
+    );
+    for (const open of attempts)
+      for (const [layer, policy] of open.call.policies.entries()) {
+        if (policy.kind !== 'circuit-breaker') continue;
+        noteAwaited(this.#noteBreaker(policy, open, real), caller, countAt(policy));
+        if (mayMissProbe(open.call, layer, durations)) this.#reach(policy);
+      }
     return steps.flatMap((step) => {
       const { limit } = step;
       if (limit === undefined) return step;
@@ -83,10 +98,14 @@ export class Limits {
 
   /** Tests the assumptions against all that has been noted. */
   revise({ crashes, failover }: CallFaults, timeouts: number): void {
-    for (const [breaker, services] of this.#guarded)
-      if ([...services].some((id) => this.#blocked.has(id))) this.#reach(breaker);
+    for (const [breaker, { services, mayStayHalfOpen, awaited }] of this.#guarded)
+      if (
+        [...services].some((id) => this.#blocked.has(id)) ||
+        (mayStayHalfOpen && sumOf(awaited) > 1)
+      )
+        this.#reach(breaker);
     for (const [limit, { capacity, awaited, abandoned, feelsFaults }] of this.#loads) {
-      const all = [...awaited.values()].reduce((sum, count) => sum + count, 0);
+      const all = sumOf(awaited);
       const restarts = crashes + (failover ? timeouts : 0);
       let most =
         all + (feelsFaults ? restarts * all + timeouts * Math.max(...awaited.values()) : 0);
@@ -115,43 +134,35 @@ export class Limits {
     return this.#loads.get(limit);
   }
 
-  #noteBreaker(open: OpenCall, layer: number, steps: readonly CallerStep[]): void {
-    const { policies, service, key } = open.call;
-    const breaker = policies[layer] as Policy;
-    this.#guarded.set(breaker, (this.#guarded.get(breaker) ?? new Set<string>()).add(service.id));
-    const mayRecur = (step: CallerStep): boolean => {
-      if (step.key !== key) return step.cost === undefined && abandons(step, open);
-      if (step.type === 'timeout') return isFree(step, open) && step.whileBlocked !== true;
-      if (step.type === 'respond' || step.limit === breaker) return false;
-      const isTransient = step.isFailure === true && step.limit === undefined;
-      return step.result !== undefined && 'error' in step.result && !isTransient;
+  #noteBreaker(breaker: Policy, open: OpenCall, steps: readonly CallerStep[]): Guarded {
+    const guarded: Guarded = this.#guarded.get(breaker) ?? {
+      services: new Set(),
+      awaited: new Map(),
+      ofSlots: new Map(),
+      mayStayHalfOpen: false,
     };
-    const mayLoseProbe =
-      (breaker.options as ResolvedBreakerOptions).probe === null &&
-      (bulkheadAbove(policies, layer) >= 0 ||
-        policies.some(({ options }) => (options as TimeoutOptions).cancelLosers === false));
-    if (mayLoseProbe || service.isPool || steps.some(mayRecur)) this.#reach(breaker);
+    this.#guarded.set(breaker, guarded);
+    guarded.services.add(open.call.service.id);
+    const kept = steps.map((step) => keptBy(step, open, breaker));
+    guarded.mayStayHalfOpen ||= kept.includes('half-open');
+    if (kept.includes('open')) this.#reach(breaker);
+    return guarded;
   }
 }
 
 const hasLimit = ({ policies, service }: Call, limit: Limit): boolean =>
   'kind' in limit ? policies.includes(limit) : service.failures.includes(limit);
 
-/** With declared durations, the loss before a timeout has been counted. */
-const isFree = ({ cost, isLost }: CallerStep, { idle }: OpenCall): boolean =>
-  cost === undefined && isLost !== true && idle !== 'lost' && idle !== 'unanswered';
+const sumOf = (counts: ReadonlyMap<string, number>): number =>
+  [...counts.values()].reduce((sum, count) => sum + count, 0);
 
 /** The slots of a reduced model stand for their node, which other searches see as a whole. */
-function noteAwaited(load: Load, { id, node }: CallerModel, count: number): void {
+function noteAwaited(load: Awaited, { id, node }: CallerModel, count: number): void {
   const counts = node ? (load.ofSlots.get(node.id) ?? new Map<string, number>()) : load.awaited;
   counts.set(id, Math.max(count, counts.get(id) ?? 0));
   if (node === undefined) return;
   load.ofSlots.set(node.id, counts);
-  noteAwaited(
-    load,
-    node,
-    [...counts.values()].reduce((sum, one) => sum + one),
-  );
+  noteAwaited(load, node, sumOf(counts));
 }
 
 function noteAbandoned(
@@ -168,7 +179,7 @@ function noteAbandoned(
     : abandons(step, open);
   if (!isLeft || step.type === 'crash' || step.limit !== undefined) return;
   load.feelsFaults = true;
-  if (!isFree(step, open)) return;
+  if (!isFreeFor(step, open)) return;
   // The copy of a hedge is a fault too, unless the request waits.
   const ifBlocked =
     step.whileBlocked || (isOwn && step.type !== 'timeout') ? service.id : undefined;

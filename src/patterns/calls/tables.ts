@@ -191,7 +191,7 @@ export function createTables(
       steps: readonly CallerStep[],
       hasEffect = false,
     ): readonly CallerEdge[] => {
-      const possible = limits?.possible(caller, from, steps) ?? steps;
+      const possible = limits?.possible(caller, from, steps, faults) ?? steps;
       needs.mayWaitForever ||= possible.some(
         (step) =>
           (step.type === 'queue' || step.isQueued) && actorOf(caller, step.key).kind !== 'worker',

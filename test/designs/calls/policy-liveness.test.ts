@@ -6,6 +6,7 @@ import {
   defineDesign,
   handler,
   job,
+  race,
   reject,
   type Steps,
   service,
@@ -89,11 +90,18 @@ const failing: Main = ({ fail }) => everySecond(fail);
 const repeated: Main = ({ save }) => everySecond(save);
 const waiting: Main = (guarded) => workflow([1], () => all([guarded.await(), guarded.save()]));
 
+const together =
+  (...names: (keyof Client)[]): Main =>
+  (guarded) =>
+    everySecond(() => all(names.map((name) => resultOf(guarded[name]()))));
+
 const within = timeout({ after: constant(500) });
 const single = bulkhead({ limit: 1 });
 const targets = ['api.fail', 'api.save'];
 const budget = { kind: 'tokens', capacity: 5, callsPerRetry: 10 } as const;
 const manyResults = { kind: 'count', size: 20, minimum: 3, ratio: 1 } as const;
+const oneFailure = { kind: 'consecutive', failures: 1 } as const;
+const ignoring = circuitBreaker({ on: ['timeout'], window: { ...manyResults, minimum: 1 } });
 
 const rows: readonly (readonly [string, string, readonly Policy[], Main])[] = [
   ['a breaker opens', 'holds', [circuitBreaker()], ifOpen],
@@ -133,12 +141,7 @@ const rows: readonly (readonly [string, string, readonly Policy[], Main])[] = [
     [rateLimit({ every: constant(500), queue: 1 })],
     afterFailure,
   ],
-  [
-    'a call takes every probe',
-    'violated',
-    [circuitBreaker({ window: { kind: 'consecutive', failures: 1 } })],
-    afterFailure,
-  ],
+  ['a call takes every probe', 'violated', [circuitBreaker({ window: oneFailure })], afterFailure],
   ['a call waits for one in the queue', 'violated', [bulkhead({ limit: 1, queue: 1 })], waiting],
   ['unless both have a permit', 'holds', [bulkhead({ limit: 2, queue: 1 })], waiting],
   ['a large window is only counted', 'unknown', [circuitBreaker({ window: manyResults })], ifOpen],
@@ -148,10 +151,57 @@ const rows: readonly (readonly [string, string, readonly Policy[], Main])[] = [
     [circuitBreaker(), hedge({ after: constant(50) })],
     ifOpen,
   ],
+  ['the first of two calls gets the permit', 'holds', [single], together('save', 'ping')],
+  ['the second never does', 'violated', [single], together('ping', 'save')],
+  ['a breaker ignores an error', 'holds', [ignoring], afterFailure],
+  [
+    'but stays half-open if every probe has it',
+    'violated',
+    [circuitBreaker({ on: ['timeout'], window: oneFailure })],
+    (guarded) =>
+      everySecond(function* () {
+        yield* resultOf(guarded.fail());
+        yield* all([resultOf(guarded.fail()), resultOf(guarded.save())]);
+      }),
+  ],
 ];
 
 test.each(sampled(rows, 4))('%s: %s', (_, verdict, policies, main) => {
   expect(checked(saving(policies, main)).verdict).toBe(verdict);
+});
+
+test('a breaker never closes if its probes outlast their timeout', () => {
+  const main: Main = ({ ping, save }) =>
+    everySecond(function* () {
+      yield* ping();
+      yield* save();
+    });
+  const verdicts = [200, 400].map((ms) => {
+    const breaker = circuitBreaker({ window: oneFailure, probe: constant(ms) });
+    const system = saving([breaker, within], main, { time: constant(300), concurrency: 2 });
+    return checked(system, { crashes: 0, timeouts: 1, callsWithinMs: 320 }).verdict;
+  });
+  expect(verdicts).toEqual(['violated', 'holds']);
+});
+
+test('a breaker that is only counted closes again, beside a rate limit that needs its state', () => {
+  const policies = [circuitBreaker({ window: manyResults }), rateLimit({ every: constant(100) })];
+  expect(checked(saving(policies, repeated, { errorRate: 0.1 }), noFault).verdict).toBe('holds');
+});
+
+test('a proof names a call that has to win its race', () => {
+  const racing: Main = ({ save }) => everySecond(() => race([save(), sleep(2)]));
+  const indifferent: Main = ({ ping, save }) =>
+    everySecond(function* () {
+      yield* race([ping(), sleep(2)]);
+      yield* save();
+    });
+  const named = (main: Main) =>
+    checked(saving([], main), noFault).assumptions?.filter((text) => text.includes('abandoned'));
+  expect([racing, indifferent].map(named)).toEqual([
+    ['calls of api.save are not always abandoned'],
+    [],
+  ]);
 });
 
 test('a goal is not always possible behind a permit that can leak', () => {

@@ -128,12 +128,10 @@ test.each(deepSampled(policyCases, 41).map((one) => [one.name, one] as const))(
       const { verdict = 'unknown', counterexample, calls } = found?.result.properties[0] ?? {};
       const claim = `${kind} of ${outcome}`;
       verdicts.push(verdict);
-      // Without durations, fairness lets a call win its race in the end, and only the runs of a check test that.
+      // Without durations, a proof may assume that a call wins its race in the end. The runs of a check test that.
       const assumesWin =
-        one.caller === 'cancelling' &&
-        !one.isTimed &&
         verdict === 'holds' &&
-        (kind === 'eventually' || kind === 'leadsTo');
+        found?.result.assumptions?.some((text) => text.endsWith('are not always abandoned'));
       expect
         .soft(
           runs.map((notes) => excludedBy(notes, kind, outcome)),

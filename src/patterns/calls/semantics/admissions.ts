@@ -8,7 +8,7 @@ import type { Result } from '../../../model/data/call-data.ts';
 import type { BulkheadOptions } from '../../resilience/bulkhead.ts';
 import type { Policy } from '../../resilience/policy.ts';
 import type { Admission, CallEvent } from '../gates/gate.ts';
-import type { Call, CallerModel, Gate, ServiceModel } from '../model.ts';
+import { actorOf, type Call, type CallerModel, type Gate, type ServiceModel } from '../model.ts';
 import type { PolicyEvent } from '../policy-state.ts';
 import { gateOf, gatesAbove, isSent, withAttempt, withOpen } from './attempts.ts';
 import type { CallerContext } from './caller-context.ts';
@@ -23,9 +23,10 @@ import { advances, type CallerStep } from './step.ts';
 const maxInstantRejections = 20;
 
 /** The arrival of the attempt at its next gate, if it is due. */
-export function admissions({ caller }: CallerContext, state: CallerState, open: OpenCall) {
+export function admissions(context: CallerContext, state: CallerState, open: OpenCall) {
   const [gate, { call }] = [gateOf(open), open];
   if (gate === undefined || open.isRefused || open.idle !== undefined) return [];
+  if (isBehindAnother(context, state, open)) return [];
   const steps = (result: Result): readonly CallerStep[] => {
     const { output } = result as { readonly output: Admission };
     const isApproximate = output === 'perhaps refused';
@@ -45,11 +46,24 @@ export function admissions({ caller }: CallerContext, state: CallerState, open: 
         isRefused,
         isQueued,
         isApproximate,
+        limit: isApproximate ? gate.policy : undefined,
         next,
       },
     ];
   };
-  return [{ call: requestAt(gate, caller, open), steps }];
+  return [{ call: requestAt(gate, context.caller, open), steps }];
+}
+
+/** Calls that a program starts together reach each gate in its order. */
+function isBehindAnother(context: CallerContext, state: CallerState, open: OpenCall): boolean {
+  const actorAt = ({ call }: OpenCall) => actorOf(context.caller, call.key);
+  const isAhead = (other: OpenCall) =>
+    isBeingAdmitted(context, other) &&
+    gateOf(other)?.name === gateOf(open)?.name &&
+    actorAt(other) === actorAt(open);
+  return (
+    isBeingAdmitted(context, open) && state.open.slice(0, state.open.indexOf(open)).some(isAhead)
+  );
 }
 
 /** Whether the attempt reaches its next gate within the step that has started it. Without durations, a retry may be in its backoff. */

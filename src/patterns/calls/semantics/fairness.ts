@@ -7,7 +7,7 @@ import type { FairnessClasses, Livelocks } from '../../../checker/search/fairnes
 import { joinWithAnd } from '../../../model/data/join-with-and.ts';
 import type { CallerModel } from '../model.ts';
 import type { CallerState } from './caller-state.ts';
-import { advances, type CallerStep, remainingAfter, unwrapped } from './step.ts';
+import { abandons, advances, type CallerStep, remainingAfter, unwrapped } from './step.ts';
 
 export const fairnessDescription =
   'strong for calls that their policies admit (one that can succeed again and again eventually does); weak for sleeps and timers, ' +
@@ -22,6 +22,8 @@ interface Kind {
   readonly discharged: readonly number[];
   /** For a timer of a service: its description. It preempts the classes of all callers. */
   readonly timer?: string;
+  /** The calls that the step abandons, with the classes of their next steps. */
+  readonly losers?: readonly { readonly text: string; readonly classes: readonly number[] }[];
   /** For an attempt: its call, the class of any response to it, and the classes of better results, which it preempts. */
   readonly attempt?: {
     readonly text: string;
@@ -63,7 +65,7 @@ export class CallFairness implements FairnessClasses<Labelled> {
     return attempt?.better.includes(fairness) === true;
   };
 
-  /** Fair scheduling alone: each call gets a response, which may be an error every time. */
+  /** Fair scheduling alone: each call is abandoned or gets a response, which may be an error every time. */
   readonly scheduling: FairnessClasses<Labelled> = {
     kindOf: this.kindOf,
     isStrong: this.isStrong,
@@ -72,20 +74,24 @@ export class CallFairness implements FairnessClasses<Labelled> {
       return action === 0 ? 0 : (attempt?.response ?? action);
     },
     dischargedBy: (kind) => {
-      const { action, attempt, discharged } = this.#at(kind);
-      return action === 0 && attempt ? [attempt.response, ...discharged] : discharged;
+      const { action, attempt, discharged, losers } = this.#at(kind);
+      const ended = losers ? [...discharged, ...losers.flatMap((one) => one.classes)] : discharged;
+      return action === 0 && attempt ? [attempt.response, ...ended] : ended;
     },
   };
 
   /** What a `holds` assumes beyond fair scheduling, given the cycles that this would allow. */
   assumptionsAbout(livelocks: readonly Livelocks[]): readonly string[] {
-    const [calls, timers] = [new Set<string>(), new Set<string>()];
+    const [calls, timers, racing] = [new Set<string>(), new Set<string>(), new Set<string>()];
     for (const { taken, enabled, awaited = [] } of livelocks) {
       for (const { attempt } of [...awaited].map((kind) => this.#at(kind)))
         if (attempt !== undefined) calls.add(attempt.text);
       const classes = new Set([...enabled].map(this.actionOf));
       const repeated = new Set([...taken].map(this.actionOf));
-      for (const { attempt, timer } of [...taken].map((kind) => this.#at(kind))) {
+      const due = new Set([...enabled].map(this.scheduling.actionOf));
+      for (const { attempt, timer, losers = [] } of [...taken].map((kind) => this.#at(kind))) {
+        for (const loser of losers)
+          if (loser.classes.some((one) => due.has(one))) racing.add(operationOf(loser.text));
         if (timer !== undefined) timers.add(timer);
         if (attempt === undefined) continue;
         const isAwaited = (better: number) =>
@@ -97,6 +103,7 @@ export class CallFairness implements FairnessClasses<Labelled> {
     const listed = (texts: Iterable<string>) => joinWithAnd([...new Set(texts)].sort());
     return [
       ...(calls.size > 0 ? [`calls of ${listed(names)} eventually succeed`] : []),
+      ...(racing.size > 0 ? [`calls of ${listed(racing)} are not always abandoned`] : []),
       ...(timers.size > 0 ? [`it is not always too early when ${listed(timers)}`] : []),
     ];
   }
@@ -113,7 +120,8 @@ export class CallFairness implements FairnessClasses<Labelled> {
 
   /** A kind that discharges the same classes, but enables none. */
   withoutClass(kind: number): number {
-    return this.#kind({ action: 0, discharged: this.#at(kind).discharged });
+    const { discharged, losers } = this.#at(kind);
+    return this.#kind({ action: 0, discharged, ...(losers && { losers }) });
   }
 
   /** A kind that also starts these waits again. With declared durations, no timer is assumed to let others go first. */
@@ -123,8 +131,22 @@ export class CallFairness implements FairnessClasses<Labelled> {
     return this.#kind({ ...others, discharged: [...discharged, ...classes] });
   }
 
+  ofStep(caller: CallerModel, from: CallerState, step: CallerStep, hasEffect: boolean): number {
+    const kind = this.#ofOwnCall(caller, from, step, hasEffect);
+    const losers = from.open
+      .filter((open) => advances(step) && !open.call.isLocal && abandons(step, open))
+      .map(({ call: { key, text } }) => ({
+        text,
+        classes: [
+          ...['rejection', 'respond'].map((one) => this.#class(one, caller.id, `${key} ${text}`)),
+          ...['route', 'admit'].map((one) => this.#class(one, caller.id, `${key} `)),
+        ],
+      }));
+    return losers.length > 0 ? this.#kind({ ...this.#at(kind), losers }) : kind;
+  }
+
   /** A step that ends a sleep or a waiting call of its program also ends the obligation to let that expire. */
-  ofStep(
+  #ofOwnCall(
     caller: CallerModel,
     { position }: CallerState,
     step: CallerStep,
@@ -137,7 +159,7 @@ export class CallFairness implements FairnessClasses<Labelled> {
     const ended = (advances(step) ? [...position.calls, ...position.sleeps] : [])
       .filter(({ key }) => !remaining.some((other) => other.key === key))
       .map(({ key }) => this.#class('expiry', caller.id, key));
-    if (step.mayLast === true) {
+    if (step.mayLast === true && step.type !== 'admit') {
       // A call that is not admitted is owed nothing.
       const owed = [
         ...ranks.slice(1).map((rank) => [rank, `${step.key} ${step.call?.text}`] as const),
@@ -190,7 +212,7 @@ export class CallFairness implements FairnessClasses<Labelled> {
   }
 
   #kind(kind: Kind): number {
-    const name = `${kind.action} ${kind.attempt?.response} ${kind.attempt?.isSilent} ${kind.discharged} ${kind.timer}`;
+    const name = `${kind.action} ${kind.attempt?.response} ${kind.attempt?.isSilent} ${kind.discharged} ${kind.timer} ${kind.losers?.map((one) => one.classes)}`;
     const known = this.#kindIds.get(name);
     if (known !== undefined) return known;
     this.#kindIds.set(name, this.#kinds.length);
@@ -203,12 +225,14 @@ const maxCallsNamed = 4;
 
 const operationOf = (text: string): string => text.split('(')[0] as string;
 
+/** A policy may refuse a call every time, so its answers share a class, unless it is known to stop refusing. */
+const admissionOf = ({ limit, mayLast }: CallerStep) => (limit && !mayLast ? undefined : 'admit');
+
 function actionOf(step: CallerStep, hasEffect: boolean): string | undefined {
   const { type, result, isFailure, isStale, whileBlocked } = step;
   // A policy may give up, or use its cache, every time.
   const isApproximate = step.isApproximate === true && step.isCached !== true && !step.gaveUp;
-  // A policy may refuse a call every time, so its answers share a class.
-  if (type === 'admit') return type;
+  if (type === 'admit') return admissionOf(step);
   if (step.gate !== undefined)
     return whileBlocked ? 'expiry' : isApproximate ? undefined : 'respond';
   if (isFailure === true || type === 'reject') return 'failure';

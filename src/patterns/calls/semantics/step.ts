@@ -158,6 +158,10 @@ export const abandons = (step: CallerStep, open: OpenCall): boolean =>
   (advances(step) || step.type === 'cancel') &&
   !step.next.open.some(({ route }) => route === open.route);
 
+/** Whether the step ends the attempt without a fault. With declared durations, the loss before a timeout has been counted. */
+export const isFreeFor = ({ cost, isLost }: CallerStep, { idle }: OpenCall): boolean =>
+  cost === undefined && isLost !== true && idle !== 'lost' && idle !== 'unanswered';
+
 /** The calls and sleeps after a step, except one that only reuses the key of what has ended, as in a merged history. */
 export function remainingAfter(caller: CallerModel, step: CallerStep) {
   const { calls, sleeps } = step.next.position;
