@@ -7,6 +7,7 @@ import {
   needsPolicyState,
   nextSearchBeforeState,
   refinedResult,
+  withRefinedWitnesses,
 } from '../../patterns/calls/plan/policy-refinement.ts';
 import { reportOf, runSearches } from '../../patterns/calls/plan/run.ts';
 import type { Attempt } from '../../patterns/calls/plan/task.ts';
@@ -37,8 +38,10 @@ export function decide(system: AnySystem, design: Design, options: ValidatedOpti
       searchesOf: (all: readonly Attempt[]) => reports(first.attempts, all),
     };
   const isInterrupted = second?.attempts.some((attempt) => attempt.isInterrupted);
+  const last = first && isInterrupted ? first : searched(plain, runSearches(goal, first?.attempts));
   return {
-    ...(first && isInterrupted ? first : searched(plain, runSearches(goal, first?.attempts))),
+    ...last,
+    result: withRefinedWitnesses(last.result, second?.result),
     searchesOf: (all: readonly Attempt[]) => reports(all, second?.attempts),
   };
 }

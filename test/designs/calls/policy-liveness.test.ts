@@ -204,6 +204,13 @@ test('a proof names a call that has to win its race', () => {
   ]);
 });
 
+full.test('a witness has no rejection that the state of its policy excludes', () => {
+  const main: Main = ({ ping, save }) => job(() => all([save(), ping()]));
+  const system = saving([within, bulkhead({ limit: 1, queue: 100 })], main);
+  const steps = checked(system, noFault).properties[0]?.calls?.steps.join();
+  expect(steps).toContain('api.ping() waits in the bulkhead');
+});
+
 test('a goal is not always possible behind a permit that can leak', () => {
   const verdictOf = (policies: Policy[]) =>
     checked(saving(policies, repeated, {}, 'alwaysPossible')).verdict;

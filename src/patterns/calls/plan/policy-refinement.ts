@@ -44,6 +44,15 @@ export const needsPolicyState = (
   (properties.some(isSuspect) || hasSuspect(goal, attempts) || growth !== undefined) &&
   !attempts.some(({ isInterrupted }) => isInterrupted);
 
+/** The first result with the unconfirmed witnesses of the second, which have no step that a policy's state excludes. */
+export const withRefinedWitnesses = (first: CallResult, second?: CallResult): CallResult => ({
+  ...first,
+  properties: first.properties.map((one) => {
+    const refined = second?.properties.find(({ name }) => name === one.name);
+    return refined && isSuspect(one) && isSuspect(refined) ? refined : one;
+  }),
+});
+
 /** Undefined if the second result decides no more than the first, which is that of `goal`. */
 export function refinedResult(
   goal: Goal,
