@@ -33,6 +33,8 @@ interface Attempt {
   hasWaited?: boolean;
   /** Whether a free timeout has not cancelled it, so that its arrival is no fault either. */
   isLeftWaiting?: boolean;
+  /** Whether it timed out only because its service is slow, so that the loss of its request is still a fault. */
+  mustArrive?: boolean;
   /** The step that has abandoned it. All late requests of one step count as one timeout. */
   abandonedIn?: RunStep;
   /** When it was abandoned without a fault, if a bulkhead still awaits its response. */
@@ -50,18 +52,16 @@ export class Attempts {
   /** Those among them for a message that is overdue, and that a pause may only have delayed. */
   missing: readonly Due[] = [];
   readonly #requests: Requests;
-  readonly #hasDurations: boolean;
   readonly #open = new Map<string, Attempt>();
   /** Until when a crashed handler may be down. */
   #downUntilUs: ReadonlyMap<string, number> = new Map();
 
-  constructor(requests: Requests, hasDurations: boolean) {
-    this.#hasDurations = hasDurations;
+  constructor(requests: Requests) {
     this.#requests = requests;
   }
 
   copy(): Attempts {
-    const copy = Object.assign(new Attempts(this.#requests, this.#hasDurations), this);
+    const copy = Object.assign(new Attempts(this.#requests), this);
     for (const [id, attempt] of this.#open) copy.#open.set(id, { ...attempt });
     copy.#downUntilUs = this.#downUntilUs;
     return copy;
@@ -88,7 +88,11 @@ export class Attempts {
       };
       if (attempt.phase === 'service' && !attempt.isLost) slow.push(due);
       else {
-        if (attempt.isAwaited && !attempt.isLost && attempt.overdue === undefined) {
+        if (
+          (attempt.isAwaited || isOwed(attempt)) &&
+          !attempt.isLost &&
+          attempt.overdue === undefined
+        ) {
           this.timeouts++;
           this.missing = [...this.missing, due];
         }
@@ -268,17 +272,18 @@ export class Attempts {
     const [last, waiting] = [attempts.at(-1), attempts.find((one) => this.#isWaiting(before, one))];
     if (last === undefined) this.timeouts += Number(atUs === undefined);
     else if (last.isLost) this.#settleMissing(last);
-    else if (waiting === undefined && this.#isUnavoidable(before, last, atUs))
+    else if (waiting === undefined && this.#isUnavoidable(before, last, atUs)) {
       last.isLeftWaiting = true;
-    else if (waiting === undefined) this.#count(last, atUs);
+      last.mustArrive = !this.#requests.isReadOnly(last.call);
+    } else if (waiting === undefined) this.#count(last, atUs);
     const cancels = sentIn(effects).some(({ message }) => message.type === 'cancel');
     if (last && waiting && !cancels && /timeout\d*-limit/.test(process)) last.isLeftWaiting = true;
   }
 
-  /** Only a search with durations knows that the service cannot have answered yet. */
+  /** Whether the service cannot have answered yet. A replay without times never shows that. */
   #isUnavoidable(state: State, { call, sentUs }: Attempt, atUs = Infinity): boolean {
     if (this.#requests.storedKey(state, call) !== undefined) return false;
-    return this.#hasDurations && atUs - sentUs <= (1000 * this.#requests.minServiceMs(call) || -1);
+    return atUs - sentUs <= (1000 * this.#requests.minServiceMs(call) || -1);
   }
 
   /** A resend that is not counted here is counted when its copy takes effect. */
@@ -319,6 +324,9 @@ export class Attempts {
     return message.type === 'call' && (isService(nodeOf(to)) || isHandler(nodeOf(to)));
   }
 }
+
+const isOwed = ({ mustArrive, phase }: Attempt): boolean =>
+  mustArrive === true && phase === 'request';
 
 const isResponse = ({ type }: Message): boolean => type === 'reply' || type === 'failed';
 

@@ -273,7 +273,7 @@ export function boundsMonitor(instance: Instance, parts: Parts, bounds: RunBound
 
   const { effects, state } = initialState(instance);
   const start: Past = {
-    attempts: new Attempts(requests, durations !== undefined),
+    attempts: new Attempts(requests),
     timers: new Map(),
     restarts: new Map(),
     nowUs: 0,

@@ -95,7 +95,6 @@ describe('the least time of a service', () => {
     });
 
   test.each([
-    ['in time', 'violated'],
     ['in the end', 'violated'],
     ['at all', 'violated'],
     ['has an effect', 'holds'],
@@ -103,6 +102,13 @@ describe('the least time of a service', () => {
     const verdictWith = (ms: number) =>
       verify(copying(ms), { properties: [name], randomWalks: false }).result.verdict;
     expect([100, 500].map(verdictWith)).toEqual([expected, 'holds']);
+  });
+
+  test('misses a deadline, which takes a simulated run if equal late requests overlap', () => {
+    const verdictWith = (ms: number, randomWalks: boolean) =>
+      verify(copying(ms), { properties: ['in time'], randomWalks }).verdict;
+    expect([verdictWith(100, true), verdictWith(500, false)]).toEqual(['violated', 'holds']);
+    expect(verdictWith(100, false)).not.toBe('holds');
   });
 
   test('and a run agrees', () => {
@@ -144,6 +150,8 @@ describe('a service of 300 ms under a timeout of 100 ms', () => {
         ),
         eventually('soon', ({ pay }) => pay.status === 'completed', { withinMs: 900 }),
         invariant('fails', ({ pay }) => pay.status !== 'completed'),
+        eventually('has an effect', ({ api }) => api.n > 0),
+        eventually('has an effect soon', ({ api }) => api.n > 0, { withinMs: 600 }),
       ],
     });
   const resultOf = (system: AnySystem, name: string, scope = {}) =>
@@ -164,6 +172,20 @@ describe('a service of 300 ms under a timeout of 100 ms', () => {
     const system = paying({ ...keys, retention: constant(200) });
     expect(resultOf(system, 'succeeds').verdict).toBe('violated');
     expect(resultOf(system, 'fails').verdict).not.toBe('violated');
+  });
+
+  test.each(['has an effect', 'has an effect soon'])(
+    'loses a request only by a fault: "%s"',
+    (name) => {
+      const system = paying({}, { policies: [] });
+      expect(resultOf(system, name).verdict).not.toBe('violated');
+      expect(resultOf(system, name, { timeouts: 1 }).verdict).toBe('violated');
+    },
+  );
+
+  test('times out without a fault, also if no durations are declared', () => {
+    const scope = { callsWithinMs: 'any', startsWithinMs: 'any' } as const;
+    expect(verify(paying({}), { properties: ['succeeds'], scope }).verdict).toBe('violated');
   });
 
   test('takes its time for a late request of a counterexample', () => {

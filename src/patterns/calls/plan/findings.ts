@@ -14,6 +14,7 @@ import { stallOf } from '../engines/zones/stalls.ts';
 import { mayNeedRejection, needsOmittedState } from '../omitted-state.ts';
 import { replayPath } from '../replay/replay.ts';
 import { idleSpansOf } from '../replay/run-times.ts';
+import { isFreeLoss } from '../semantics/call-times.ts';
 import { type Counterexample, type Finding, type Goal, modelOf, type Task } from './task.ts';
 
 export function findingOf(given: Goal, task: Task, found: EngineVerdict): Finding {
@@ -46,7 +47,12 @@ export function findingOf(given: Goal, task: Task, found: EngineVerdict): Findin
       isApproximate:
         mayBeUnfair ||
         witness.path.some(isApproximate) ||
-        (!task.isExact && witness.path.some((one) => one.of === 'caller' && one.step.isExpected)) ||
+        (!task.isExact &&
+          witness.path.some(
+            (one) =>
+              one.of === 'caller' &&
+              (one.step.isExpected || (goal.faults.durations && isFreeLoss(one.step))),
+          )) ||
         (isEarly && witness.path.some(sharesResendTimer)),
       hasEarlyResend: isEarly,
       isOffPeriod: isOffPeriod(goal, witness),

@@ -18,6 +18,7 @@ import type { State } from '../../../model/system/state.ts';
 import type { Call } from '../../services/messages.ts';
 import { isApproximate, type PathStep } from '../engines/explicit/space.ts';
 import type { CallModel, Durations, Visible } from '../model.ts';
+import { isFreeLoss } from '../semantics/call-times.ts';
 import type { BoundsMonitor } from './bounds-monitor.ts';
 import { type Endings, endingsAfter } from './endings.ts';
 import {
@@ -166,11 +167,16 @@ function followPath(
     monitor,
   };
   for (const move of moves.start(initial)) push(after(root, move));
-  /** Whether nothing has to happen before the deadline passes. */
-  const canWait = ({ monitor, move, clock }: Candidate): boolean =>
-    !clock ||
-    !hasDeadline(property) ||
-    monitor?.until(lastState(move), missedAtUs(clock, endMs ?? 0)).excess === undefined;
+  const restsAfterLoss =
+    loopsFrom === path.length && path.some((one) => one.of === 'caller' && isFreeLoss(one.step));
+  /** Whether nothing has to happen before the deadline passes, or before a lost request counts as a fault. */
+  const canWait = ({ monitor, move, clock }: Candidate): boolean => {
+    if (!clock || !(hasDeadline(property) || restsAfterLoss)) return true;
+    const untilUs = hasDeadline(property)
+      ? missedAtUs(clock, endMs ?? 0)
+      : clock.nowUs + 1000 * (durations?.callsWithinMs ?? 0) + 1;
+    return monitor?.until(lastState(move), untilUs).excess === undefined;
+  };
   /** The execution up to this many decisions of the last move. */
   const replayed = (last: Candidate, count: number, isFaithful: boolean): Replayed => {
     const taken = [

@@ -61,6 +61,10 @@ export const mustArrive = ({ delay, open }: CallerState, call: Call): boolean =>
   delay !== 'restart' &&
   open.some((one) => one.call === call && one.copies > 0 && one.stored === undefined);
 
+/** Whether a request that may have had a free timeout is lost for free. Only a queue, which cancels it, can do that. */
+export const isFreeLoss = ({ type, call, cost }: CallerStep): boolean =>
+  type === 'lose' && cost === undefined && isTooSlow(call) && !call.isReadOnly;
+
 /** The timeout as no fault, if it can come before the service can answer. Earlier attempts may have used any part of it. */
 export function freeIfUnavoidable(
   step: TimeoutStep,

@@ -11,7 +11,13 @@ import type { TimeoutOptions } from '../../resilience/timeout.ts';
 import { type Call, type CallerModel, type Durations, downtimeMsOf } from '../model.ts';
 import type { Arrival } from './arrivals.ts';
 import { atTarget, isSent } from './attempts.ts';
-import { freeIfUnavoidable, isTooSlow, mustArrive, retriesAfter } from './call-times.ts';
+import {
+  freeIfUnavoidable,
+  isFreeLoss,
+  isTooSlow,
+  mustArrive,
+  retriesAfter,
+} from './call-times.ts';
 import {
   awaitsStart,
   type CallerState,
@@ -157,7 +163,8 @@ export function withDurations(
     *losses(state) {
       for (const step of rules.losses(state)) {
         const { call, next } = step;
-        yield call && next.late === state.late && mustArrive(state, call)
+        const isOwed = isExact && isFreeLoss(step);
+        yield call && (isOwed || (next.late === state.late && mustArrive(state, call)))
           ? { type: 'lose', call, next, whileBlocked: true }
           : step;
       }
