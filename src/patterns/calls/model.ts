@@ -7,7 +7,6 @@ import { boundsOf } from '../../model/system/ticks.ts';
 import type { View } from '../../model/system/view.ts';
 import type { Policy } from '../resilience/policy.ts';
 import type { ServiceEffects } from '../services/options.ts';
-import type { Limits } from './limits.ts';
 
 export interface Call {
   /** Identifies the call among the open calls and sleeps of its program. */
@@ -211,7 +210,8 @@ export interface CallModel<V = unknown> {
   readonly constraint?: ((view: V) => boolean) | undefined;
   /** The number of responses that the caches of fallbacks are known to hold. */
   cachedResponses?(): number;
-  readonly limits?: Limits;
+  /** What the searches have learnt about limits without state; see limits.ts. */
+  readonly limits?: { readonly revisions: number; isReached(limit: Policy | Failure): boolean };
   view(visible: Visible): V;
   /**
    * For fields of a view: the indices of the services, and after them of the callers, on which alone they depend. Only a

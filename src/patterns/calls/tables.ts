@@ -5,6 +5,7 @@
 
 import { Interner } from '../../checker/rows/interner.ts';
 import type { Result } from '../../model/data/call-data.ts';
+import { Limits } from './limits.ts';
 import {
   actorOf,
   type Call,
@@ -110,7 +111,7 @@ export function createTables(
 ) {
   const fairness = new CallFairness();
   const needs = new Needs(faults.durations !== undefined && model.constraint !== undefined);
-  const { limits } = model;
+  const limits = model.limits instanceof Limits ? model.limits : undefined;
   const reviseLimits = () =>
     limits?.revise(faults, Math.max(faults.timeouts, isBoundFixed ? 0 : needs.timeouts));
   const shared = model.services.map(serviceTable);

@@ -2,8 +2,15 @@
 import { formatDuration } from '../../../../model/data/format-duration.ts';
 import type { Policy } from '../../../resilience/policy.ts';
 import type { Step, Tables } from '../../tables.ts';
-import type { Location, Target } from './automaton.ts';
 import type { Clock } from './local-clocks.ts';
+
+/** What the record reads of a location of the automaton. */
+interface Location {
+  readonly shape: { readonly clocks: readonly Clock[] };
+  readonly cutView: number | undefined;
+}
+
+type Target = { readonly location: Location; readonly sources: ArrayLike<number> };
 
 export interface TimerSummary {
   /** The policies of the calls that were lost or have timed out. */
