@@ -11,6 +11,8 @@ export type CallEdges = NonNullable<CheckResult['callGraph']>;
 type Call = NonNullable<CallEdges[number]['calls']>[number];
 
 export class CallGraph {
+  /** The operations with a timeout that can be over before their service can answer. */
+  readonly tooSlow = new Set<string>();
   /** By process, then by callee, and then by their text. */
   readonly #calls = new Map<string, Map<string, Map<string, Call>>>();
 

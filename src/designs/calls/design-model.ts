@@ -16,7 +16,7 @@ import type {
   ServiceModel,
 } from '../../patterns/calls/model.ts';
 import type { PolicyState } from '../../patterns/calls/policy-state.ts';
-import { leavesResponse } from '../../patterns/calls/semantics/call-times.ts';
+import { isTooSlow, leavesResponse } from '../../patterns/calls/semantics/call-times.ts';
 import { dataKey } from '../../patterns/calls/semantics/caller-state.ts';
 import { hasUnlimitedFallback, Unsupported } from '../../patterns/calls/semantics/policies.ts';
 import { shortened } from '../continuations.ts';
@@ -213,6 +213,8 @@ function callBuilder(
         keyOf !== undefined && named.options.errorRate !== 1 && (keyOf !== true || isReadOnly),
       onSent() {
         if (!isInGraph) graph.add(id, name, written?.operation ?? operation, notesOf(parts, step));
+        if (!isInGraph && isTooSlow(call))
+          graph.tooSlow.add(`${name}.${written?.operation ?? operation}`);
         if (!isInGraph && leavesResponse(call))
           service.assumptions?.add(
             'an idempotent request that times out in its queue and is retried counts against the bound on timeouts',

@@ -30,7 +30,7 @@ import { decideWithBackoffs } from './counted-retries.ts';
 import { crossChecked } from './cross-check.ts';
 import { withDurationsStated, withoutDurations } from './durations.ts';
 import { endStates, type HasEndStates } from './end-states.ts';
-import { withCutOffTimers, withDefaultLimits } from './hidden-limits.ts';
+import { withCutOffTimers, withDefaultLimits, withSlowCalls } from './hidden-limits.ts';
 import { checkMessages } from './message-level.ts';
 import { validateDesignOptions } from './options.ts';
 
@@ -120,7 +120,8 @@ function checkDesign(system: AnySystem, design: Design, options: ValidatedOption
     looksBeyondBounds && (result.verdict === 'holds' || isSuspect)
       ? crossChecked(instanceWithin(durations?.startsWithinMs), parts, result, options.onProgress)
       : result;
-  const tested = withDefaultLimits(withCutOffTimers(sampled, attempts), parts, attempts);
+  const limited = withSlowCalls(withCutOffTimers(sampled, attempts), graph.tooSlow);
+  const tested = withDefaultLimits(limited, parts, attempts);
   if (tested.verdict !== 'holds') return withLaterStarts(tested, goal, attempts);
   // These searches come last, since coverage and the call graph describe only what is within the bounds.
   const all = runSearches({ ...goal, looksBeyondBounds, triesLaterStarts: true }, attempts);

@@ -143,7 +143,8 @@ describe('a service of 300 ms under a timeout of 100 ms', () => {
         };
       },
       scope: { ...noFault, startsWithinMs: 0, callsWithinMs: 400 },
-      properties: ({ invariant, eventually }) => [
+      properties: ({ invariant, eventually, reachable }) => [
+        reachable('can fail', ({ pay }) => pay.status === 'failed'),
         invariant(
           'succeeds',
           ({ pay, other }) => pay.status !== 'failed' && other.status !== 'failed',
@@ -186,6 +187,18 @@ describe('a service of 300 ms under a timeout of 100 ms', () => {
   test('times out without a fault, also if no durations are declared', () => {
     const scope = { callsWithinMs: 'any', startsWithinMs: 'any' } as const;
     expect(verify(paying({}), { properties: ['succeeds'], scope }).verdict).toBe('violated');
+  });
+
+  test('is named if the search has no durations, and so counts its timeouts as faults', () => {
+    const untimed = { callsWithinMs: 'any', startsWithinMs: 'any' };
+    const notes = (system: AnySystem, name: string, scope: object) =>
+      (resultOf(system, name, scope).remarks ?? []).filter(({ message }) =>
+        message.startsWith('A timeout of api.add '),
+      );
+    expect(notes(paying({}), 'succeeds', untimed)).toHaveLength(1);
+    expect(notes(paying({}), 'can fail', untimed)).toHaveLength(1);
+    expect(notes(paying({ time: constant(50) }), 'succeeds', untimed)).toEqual([]);
+    expect(notes(paying({}), 'fails', {})).toEqual([]);
   });
 
   test('takes its time for a late request of a counterexample', () => {
