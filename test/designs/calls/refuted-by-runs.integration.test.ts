@@ -187,9 +187,13 @@ describe('the default bound on timeouts', () => {
   });
 
   test('is not raised by a run with more timeouts, which is a remark', () => {
-    const { verdict, result } = verify(order({ chargeMs: 150 }), { scope: { timeouts: 1 } });
+    const { verdict, result } = verify(order({ chargeMs: 99 }), { scope: { timeouts: 1 } });
     expect(verdict).toBe('holds');
     expect(result.remarks?.map(({ message }) => message).join()).toMatch(/--scope timeouts=2/);
+  });
+
+  test('is not used up by a service that is slower than the timeout', () => {
+    expect(verify(order({ chargeMs: 150 }), { scope: { timeouts: 1 } }).verdict).toBe('violated');
   });
 });
 
