@@ -23,7 +23,8 @@ import type { Steps } from './steps.ts';
  * beyond the system's constraint or boundary; `history`: the budget for one history ran out; `late timers`: a timer can
  * starve under synchronous timing; `not replayed`: the system does not reproduce a counterexample of the call level;
  * `approximation`: a goal stays possible only through a failure that the call level allows at any time;
- * `unconfirmed`: a simulated run suggests a violation, but is too long to confirm it.
+ * `unconfirmed`: a simulated run suggests a violation, but is too long to confirm it; `service time`: a timeout is shorter
+ * than the time of its service, which a search without durations ignores.
  */
 export type UnknownReason =
   | 'unfinished'
@@ -32,7 +33,8 @@ export type UnknownReason =
   | 'late timers'
   | 'not replayed'
   | 'approximation'
-  | 'unconfirmed';
+  | 'unconfirmed'
+  | 'service time';
 
 export type VerdictWithWitness<L> = PropertyVerdict & {
   readonly reason?: UnknownReason;

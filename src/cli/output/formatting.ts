@@ -122,6 +122,8 @@ function describeUnknownReason(result: CheckResult): string {
     return 'a counterexample at the call level could not be reproduced with messages within the bounds';
   if (hasReason('unconfirmed'))
     return 'a simulated run suggests a violation but is too long to confirm it';
+  if (hasReason('service time'))
+    return 'a service is slower than its timeout, which only a check with callsWithinMs follows';
   if (hasReason('approximation'))
     return 'a goal stays possible only if a policy or a bounded queue admits or rejects a call, which the call level allows at any time; use --timing asynchronous';
   if (hasReason('late timers'))
@@ -172,6 +174,7 @@ export function propertyNote({
 }: PropertyVerdict & { readonly reason?: string; readonly anyTimeouts?: true }): string {
   if (reason === 'not replayed') return 'a counterexample of calls did not replay with messages';
   if (reason === 'unconfirmed') return 'a simulated run suggests a violation';
+  if (reason === 'service time') return 'depends on the time of a slow service';
   if (reason === 'approximation') return 'depends on the state of a policy or queue';
   if (reason === 'bounds') return 'depends on states beyond the bounds';
   if (reason === 'late timers') return 'depends on a timer that may never fire';

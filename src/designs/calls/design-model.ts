@@ -16,7 +16,11 @@ import type {
   ServiceModel,
 } from '../../patterns/calls/model.ts';
 import type { PolicyState } from '../../patterns/calls/policy-state.ts';
-import { isTooSlow, leavesResponse } from '../../patterns/calls/semantics/call-times.ts';
+import {
+  isTooSlow,
+  leavesResponse,
+  outlastsProbe,
+} from '../../patterns/calls/semantics/call-times.ts';
 import { dataKey } from '../../patterns/calls/semantics/caller-state.ts';
 import { hasUnlimitedFallback, Unsupported } from '../../patterns/calls/semantics/policies.ts';
 import { shortened } from '../continuations.ts';
@@ -213,7 +217,10 @@ function callBuilder(
         keyOf !== undefined && named.options.errorRate !== 1 && (keyOf !== true || isReadOnly),
       onSent() {
         if (!isInGraph) graph.add(id, name, written?.operation ?? operation, notesOf(parts, step));
-        if (!isInGraph && isTooSlow(call))
+        if (
+          !isInGraph &&
+          ((isTooSlow(call) && !isUnlimited(parts, id, step)) || outlastsProbe(call))
+        )
           graph.tooSlow.add(`${name}.${written?.operation ?? operation}`);
         if (!isInGraph && leavesResponse(call))
           service.assumptions?.add(

@@ -120,15 +120,15 @@ function checkDesign(system: AnySystem, design: Design, options: ValidatedOption
     looksBeyondBounds && (result.verdict === 'holds' || isSuspect)
       ? crossChecked(instanceWithin(durations?.startsWithinMs), parts, result, options.onProgress)
       : result;
-  const limited = withSlowCalls(withCutOffTimers(sampled, attempts), graph.tooSlow);
-  const tested = withDefaultLimits(limited, parts, attempts);
-  if (tested.verdict !== 'holds') return withLaterStarts(tested, goal, attempts);
+  const tested = withDefaultLimits(withCutOffTimers(sampled, attempts), parts, attempts);
+  const finished = (one: CheckResult) => withSlowCalls(one, graph.tooSlow);
+  if (tested.verdict !== 'holds') return finished(withLaterStarts(tested, goal, attempts));
   // These searches come last, since coverage and the call graph describe only what is within the bounds.
   const all = runSearches({ ...goal, looksBeyondBounds, triesLaterStarts: true }, attempts);
   const qualified = { ...withLaterStarts(tested, goal, all), searches: searchesOf(all) };
-  if (!looksBeyondBounds) return qualified;
+  if (!looksBeyondBounds) return finished(qualified);
   const beyond = withFindingsBeyondBounds(qualified, goal, all);
-  return faults.timeouts === undefined ? withOutageRemark(beyond, attempts) : beyond;
+  return finished(faults.timeouts === undefined ? withOutageRemark(beyond, attempts) : beyond);
 }
 
 /** Says if the default bound keeps a loop from running out of attempts, unless more timeouts were tried with a result. */

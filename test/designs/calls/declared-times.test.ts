@@ -27,7 +27,7 @@ import {
   verify,
 } from '../../../src/index.ts';
 import { initialState } from '../../../src/model/relation/relation.ts';
-import { retry, timeout } from '../../../src/patterns/index.ts';
+import { circuitBreaker, retry, timeout } from '../../../src/patterns/index.ts';
 import type { Backoff } from '../../../src/patterns/resilience/backoff.ts';
 
 const noFault = { crashes: 0, timeouts: 0, startsWithinMs: 'any' } as const;
@@ -201,6 +201,22 @@ describe('a service of 300 ms under a timeout of 100 ms', () => {
     expect(notes(paying({}), 'fails', {})).toEqual([]);
   });
 
+  test.each(['succeeds', 'can fail', 'has an effect'])(
+    'leaves "%s" undecided by a search without durations',
+    (name) => {
+      const untimed = { callsWithinMs: 'any', startsWithinMs: 'any' };
+      const probed = paying(
+        { time: constant(50) },
+        { policies: [circuitBreaker({ probe: constant(20) })] },
+      );
+      for (const system of [paying({}), probed])
+        expect(resultOf(system, name, untimed)).toMatchObject({
+          verdict: 'unknown',
+          properties: [{ reason: 'service time' }],
+        });
+    },
+  );
+
   test('takes its time for a late request of a counterexample', () => {
     expect(resultOf(paying({ idempotent: true }), 'soon').verdict).toBe('violated');
   });
@@ -211,6 +227,20 @@ describe('a service of 300 ms under a timeout of 100 ms', () => {
     expect(result.verdict).toBe('violated');
     expect(result.assumptions?.join()).toContain('times out in its queue');
   });
+});
+
+test('a handler waits for a slow handler, which no default timeout makes too slow', () => {
+  const system = defineDesign({
+    name: 'nested',
+    services: { api: slowService(0) },
+    processes({ api }) {
+      const back = handler(() => api.set(), { time: constant(2000) });
+      const front = handler(() => back(undefined));
+      return { back, front, order: workflow([1], () => front(undefined)) };
+    },
+    properties: ({ eventually }) => [eventually('is set', ({ api }) => api.isSet)],
+  });
+  expect(checked(system, { crashes: 0, timeouts: 0 }).verdict).toBe('holds');
 });
 
 describe('a deadline over retries', () => {

@@ -2,6 +2,7 @@
 import type { Distribution } from '../../../model/data/distribution.ts';
 import { boundsOf } from '../../../model/system/ticks.ts';
 import { type Backoff, delayAt } from '../../resilience/backoff.ts';
+import type { ResolvedBreakerOptions } from '../../resilience/breaker-machine.ts';
 import type { Policy } from '../../resilience/policy.ts';
 import type { ResolvedRetryOptions } from '../../resilience/retry-machine.ts';
 import type { TimeoutOptions } from '../../resilience/timeout.ts';
@@ -46,6 +47,13 @@ export const isTooSlow = ({ policies, minServiceMs }: Call): boolean =>
     ({ kind, options }) =>
       kind === 'timeout' && boundsOf((options as TimeoutOptions).after)[0] <= (minServiceMs || -1),
   );
+
+/** The same for the probe timeout of one of its breakers. */
+export const outlastsProbe = ({ policies, minServiceMs }: Call): boolean =>
+  policies.some(({ kind, options }) => {
+    const probe = kind === 'circuit-breaker' && (options as ResolvedBreakerOptions).probe;
+    return probe && boundsOf(probe)[0] <= (minServiceMs || -1);
+  });
 
 /** Whether a later attempt can rely on the response that a request stores after its free timeout. */
 export const leavesResponse = (call: Call): boolean =>
