@@ -219,7 +219,8 @@ function callBuilder(
         if (!isInGraph) graph.add(id, name, written?.operation ?? operation, notesOf(parts, step));
         if (
           !isInGraph &&
-          ((isTooSlow(call) && !isUnlimited(parts, id, step)) || outlastsProbe(call))
+          ((isTooSlow(call) && !isUnlimited(parts, id, { ...step, id: key })) ||
+            outlastsProbe(call))
         )
           graph.tooSlow.add(`${name}.${written?.operation ?? operation}`);
         if (!isInGraph && leavesResponse(call))

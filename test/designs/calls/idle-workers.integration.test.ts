@@ -120,7 +120,9 @@ describe.each(
 });
 
 test('a job that gives up on a slow call ends', () => {
-  expect(verdictOf(({ once }) => retrying(day, [once], 6), 150, [1000])).toBe('holds');
+  const givesUp: Body = ({ once }) => retrying(day, [once], 6);
+  // With 99 ms, the latency causes the timeouts. With 150 ms they are no faults, so a proof needs durations.
+  expect([99, 150].map((ms) => verdictOf(givesUp, ms, [1000]))).toEqual(['holds', 'unknown']);
 });
 
 test.each([
