@@ -132,12 +132,18 @@ test.each(deepSampled(policyCases, 41).map((one) => [one.name, one] as const))(
       const assumesWin =
         verdict === 'holds' &&
         found?.result.assumptions?.some((text) => text.endsWith('are not always abandoned'));
+      // Without durations, a check withdraws what the search says about a service that is too slow.
+      const isTooSlow = !one.isTimed && Boolean(found?.observed.graph.tooSlow.size);
+      const reported =
+        assumesWin || isTooSlow
+          ? verify(system, isTooSlow ? { randomWalks: false, maxStates: 5000 } : {}).result.verdict
+          : verdict;
       expect
         .soft(
           runs.map((notes) => excludedBy(notes, kind, outcome)),
           claim,
         )
-        .not.toContain(assumesWin ? verify(system).result.verdict : verdict);
+        .not.toContain(reported);
       if (found === undefined || verdict !== 'violated' || kind === 'reachable') continue;
       expect.soft(() => replay(system, counterexample as RunFile), claim).not.toThrow();
       if (calls?.loopsFrom !== undefined)
