@@ -144,13 +144,15 @@ test.each([127, 132, 512])(
 );
 
 test('an operation that touches few entries runs on proxies alone, and only it and its purity check run', () => {
-  let calls = 0;
+  // The purity check also repeats an operation for each flag that a design has set in this process.
+  let [calls, callsWithoutProxies] = [0, 0];
+  apply(storeOf(stateOf(2)), () => void callsWithoutProxies++);
   apply(storeOf(stateOf(200)), (state) => {
     calls++;
     expect(types.isProxy(state.record) && types.isProxy(state.list)).toBe(true);
     for (const name of Object.keys(steps)) if (name !== 'clone') steps[name]?.(state, 'k1', 2);
   });
-  expect(calls).toBe(2);
+  expect(calls).toBe(callsWithoutProxies);
 });
 
 test('an operation can clone, serialise and print a large state, even if it catches errors', () => {
