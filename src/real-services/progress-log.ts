@@ -10,8 +10,8 @@ import {
   isBackground,
   kindOf,
 } from './background.ts';
-import { type StoreMark, shapeOf, shortened } from './change-log.ts';
 import { advancingFields, isWithin, type Snapshot, snapshotOf, textsOf } from './data-progress.ts';
+import { type StoreMark, shapeOf, shortened } from './journal/change-log.ts';
 import { isStore, type RealNode } from './node/machine.ts';
 import type { Contents, Input, Output } from './node/protocol.ts';
 import { RequestLog } from './request-log.ts';

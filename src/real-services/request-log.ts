@@ -2,9 +2,9 @@
 
 import { hash } from 'node:crypto';
 import { addChange, type Changes, kindOf } from './background.ts';
-import { type StoreMark, shapeOf, shortened } from './change-log.ts';
 import { isBookkeeping, snapshotOf, timeOf } from './data-progress.ts';
-import { bodyOf, type Exchange } from './http-exchanges.ts';
+import { type StoreMark, shapeOf, shortened } from './journal/change-log.ts';
+import { bodyOf, type Exchange } from './journal/http-exchanges.ts';
 import type { Output } from './node/protocol.ts';
 import { splitStatements } from './postgres/sql-text.ts';
 import { statementArguments } from './statement-arguments.ts';

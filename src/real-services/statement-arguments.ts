@@ -1,6 +1,7 @@
 /** The parameters and literals of a statement that may name the item on which it works. */
-import type { StoreMark } from './change-log.ts';
+
 import { isBookkeeping } from './data-progress.ts';
+import type { StoreMark } from './journal/change-log.ts';
 import { tokenize, unquote } from './postgres/sql-tokens.ts';
 
 const assignments =

@@ -9,7 +9,6 @@ import type { Sweep } from '../model/system/sweep.ts';
 import { defineSystem, type System } from '../model/system/system.ts';
 import type { Nodes, View } from '../model/system/view.ts';
 import { defaultLookAheadMs } from '../simulator/look-ahead/pace.ts';
-import { serviceFieldsRead, unchangedConditions } from './audit.ts';
 import {
   type Condition,
   type Observed,
@@ -25,13 +24,14 @@ import { deploy } from './deployment.ts';
 import { inDetail } from './details.ts';
 import { factsAbout, tablesOf } from './facts.ts';
 import { fuzzProfile } from './fuzzing.ts';
+import { serviceFieldsRead, unchangedConditions } from './judge/audit.ts';
+import { vacuityOf } from './judge/vacuity.ts';
 import { parseEpoch } from './node/epoch.ts';
 import type { RealContext } from './node/machine.ts';
 import { segmentOf } from './node/tcp-state.ts';
 import type { ModelNode, NodeDeclaration, ProgramNode } from './nodes.ts';
 import { scheduleSearch } from './search/capability.ts';
 import { TestBed } from './test-bed.ts';
-import { vacuityOf } from './vacuity.ts';
 
 type Declarations = Readonly<Record<string, NodeDeclaration>>;
 

@@ -2,12 +2,12 @@
 import type { Meter, MeteredInstance, MeterOutput } from '../model/system/meter.ts';
 import type { RunWatch } from '../model/system/opaque-execution.ts';
 import type { Nodes, View } from '../model/system/view.ts';
-import { Auditor } from './audit.ts';
+import { HttpMeter } from './activity/meter.ts';
 import type { Observed } from './conditions.ts';
 import { isWithin } from './data-progress.ts';
 import type { Deployment } from './deployment.ts';
-import { HttpMeter } from './meter.ts';
-import { RunLog } from './run-log.ts';
+import { Journal } from './journal/journal.ts';
+import { Auditor } from './judge/audit.ts';
 import { latePorts, runSetUp } from './start-up.ts';
 
 export interface Limits {
@@ -22,7 +22,7 @@ export class TestBed {
   readonly deployment: Deployment;
   readonly nodes: Nodes;
   readonly auditor: Auditor;
-  log = new RunLog();
+  log = new Journal();
   readonly #limits: Limits;
   #meter: HttpMeter | undefined;
   #startMs: number | undefined;
@@ -58,7 +58,7 @@ export class TestBed {
     const startMs = this.#setUp();
     this.#latePorts ??= latePorts(this.deployment, startMs, startWithinMs);
     const { preparations, timeOfDayMs, epochMs } = this.deployment;
-    const [ports, log] = [this.#latePorts, new RunLog(startMs, preparations)];
+    const [ports, log] = [this.#latePorts, new Journal(startMs, preparations)];
     this.log = log;
     const hasStarted = (nowMs: number) =>
       nowMs >= startWithinMs || ports.every((port) => log.ports.has(port));

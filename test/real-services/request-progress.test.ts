@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { RunLog } from '../../src/real-services/run-log.ts';
+import { Journal } from '../../src/real-services/journal/journal.ts';
 
 const epochMs = Date.UTC(2030, 0, 1);
 const iso = (seconds: number) => new Date(epochMs + 1000 * seconds).toISOString();
@@ -42,7 +42,7 @@ const redis = (command: string, ...words: string[]) => ({
 });
 
 function progressOf(stepAt: Step) {
-  const [log, node] = [new RunLog(), { name: 'server', kind: stepAt(0).kind }];
+  const [log, node] = [new Journal(), { name: 'server', kind: stepAt(0).kind }];
   for (let s = 0; s < 600; s++) {
     const { events, output } = stepAt(s);
     log.record(node as never, String(s), { now: 1000 * s, events } as never, output as never);

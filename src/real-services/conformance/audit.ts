@@ -2,14 +2,14 @@
 import type { Activity } from '../../model/system/activity.ts';
 import type { AuditResult } from '../../model/system/opaque-execution.ts';
 import type { Observed } from '../conditions.ts';
-import type { RunLog } from '../run-log.ts';
+import type { Journal } from '../journal/journal.ts';
 import type { ConformanceCondition } from './condition.ts';
 import type { Readable } from './declaration.ts';
 
 /** For a run that has violated nothing, and can be trusted so far. */
 export function auditConformance<V extends Readable>(
   conditions: readonly ConformanceCondition<V>[],
-  { observed, view, log }: { readonly observed: Observed; readonly view: V; readonly log: RunLog },
+  { observed, view, log }: { readonly observed: Observed; readonly view: V; readonly log: Journal },
   changedServices: readonly string[],
   { activity, vacuity }: AuditResult,
 ): AuditResult {

@@ -105,6 +105,8 @@ export interface Output {
   readonly timers?: readonly PendingTimer[];
   /** The tables or keys whose changes the step has committed. */
   readonly writes?: readonly string[];
+  /** What those commits have done, as the store itself counts it. */
+  readonly changes?: readonly RowChanges[];
   /** The tables or keys that each condition reads, once they are known. `*` matches any text. */
   readonly reads?: Readonly<Record<string, readonly string[]>>;
   /** For each statement that has begun to wait: its session, and those that hold the lock. */
@@ -121,6 +123,15 @@ export interface Output {
   readonly handlesSigterm?: true;
   /** The `process.exitCode` of a program, unless it is 0. */
   readonly exitCode?: number;
+}
+
+/** The rows of a table that one commit has changed. Those of a key are its elements, and a string has one. */
+export interface RowChanges {
+  readonly name: string;
+  readonly inserted: number;
+  readonly updated: number;
+  /** A TRUNCATE counts as one. */
+  readonly deleted: number;
 }
 
 export interface PendingTimer {

@@ -2,6 +2,7 @@
  * Takes a batch through its lock waits and commits to its response. A commit takes time, in which its rows are
  * invisible and its locks are held. So commits overtake each other.
  */
+import type { RowChanges } from '../node/protocol.ts';
 import { CatalogOrder } from './catalog-order.ts';
 import type { Connection } from './connection.ts';
 import type { Database } from './database.ts';
@@ -128,9 +129,8 @@ export class BatchRunner {
     output.actions.push({ type: 'work', socket: session.socket });
   }
 
-  #noteWrites(response: WireMessage[], tables: readonly string[]): WireMessage[] {
-    if (countOf(response, 'E') === 0)
-      for (const table of tables) this.#host.output().writes.add(table);
+  #noteWrites(response: WireMessage[], tables: readonly RowChanges[]): WireMessage[] {
+    if (countOf(response, 'E') === 0) this.#host.output().addCommit(tables);
     return response;
   }
 

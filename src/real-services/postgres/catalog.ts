@@ -36,8 +36,8 @@ export interface SharedState {
 /** Which tables a transaction has changed or read. A partition counts as its table. */
 const tableUse = [
   // TRUNCATE is not counted, but gives the table a new file.
-  `create view counterpoint.counts as select oid, pg_stat_get_xact_tuples_inserted(oid)
-      + pg_stat_get_xact_tuples_updated(oid) + pg_stat_get_xact_tuples_deleted(oid) as changes,
+  `create view counterpoint.counts as select oid, pg_stat_get_xact_tuples_inserted(oid) as inserted,
+      pg_stat_get_xact_tuples_updated(oid) as updated, pg_stat_get_xact_tuples_deleted(oid) as deleted,
       relfilenode <> oid and xmin = pg_current_xact_id_if_assigned()::text::xid as is_truncated
     from pg_class where oid >= 16384 and relkind in ('r', 'm') and relpersistence <> 't'`,
   // Counts include earlier transactions until they are flushed. Before version 15 that cannot be forced, so they are subtracted.
@@ -48,7 +48,8 @@ const tableUse = [
       perform real_set_config('counterpoint.transaction_time', at_time, false), setseed(seed),
         real_set_config('counterpoint.statement_time', at_time, false), real_set_config('counterpoint.pid', pid, false);
       if current_setting('server_version_num')::int < 150000 then
-        return (select coalesce(jsonb_object_agg(oid, changes), '{}') from counterpoint.counts where changes > 0);
+        return (select coalesce(jsonb_object_agg(oid, array[inserted, updated, deleted]), '{}')
+          from counterpoint.counts where inserted + updated + deleted > 0);
       end if;
       perform pg_stat_force_next_flush();
       return '{}';
@@ -57,8 +58,13 @@ const tableUse = [
   procedural(
     'changed_tables(before jsonb)',
     `json ${privileged}`,
-    `begin return to_json(array(select distinct coalesce(pg_partition_root(oid), oid)::regclass::text
-      from counterpoint.counts where changes <> coalesce((before ->> oid::text)::bigint, 0) or is_truncated order by 1)); end`,
+    `begin return (select json_agg(t order by name) from (
+      select coalesce(pg_partition_root(oid), oid)::regclass::text as name, sum(i) as inserted, sum(u) as updated,
+        sum(case when i + u + d = 0 then 1 else d end) as deleted
+      from counterpoint.counts, lateral (select inserted - coalesce((before -> oid::text ->> 0)::bigint, 0) as i,
+        updated - coalesce((before -> oid::text ->> 1)::bigint, 0) as u,
+        deleted - coalesce((before -> oid::text ->> 2)::bigint, 0) as d) since
+      where i + u + d <> 0 or is_truncated group by 1) t); end`,
   ),
   procedural(
     'locked_tables()',

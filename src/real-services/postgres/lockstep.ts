@@ -169,12 +169,14 @@ export class Lockstep implements Engine<DatabaseSettings> {
       ...this.#evaluator.timers,
     ];
     const wakeAt = timers.length === 0 ? null : Math.min(...timers.map(({ dueAt }) => dueAt));
-    const { actions, writes, reads, lockWaits, transactionMs, hasFetched, details } = this.#output;
+    const { actions, writes, changes, reads, lockWaits, transactionMs, hasFetched, details } =
+      this.#output;
     return {
       actions,
       wakeAt,
       timers,
       writes: [...writes],
+      ...(changes.length > 0 && { changes }),
       reads,
       ...(lockWaits.length > 0 && { lockWaits }),
       ...(transactionMs > 0 && { transactionMs }),

@@ -1,5 +1,6 @@
 /** One client's session: sends its batches to a backend, with the virtual time before each, and collects the responses. */
 import { Alea } from '../../simulator/kernel/alea.ts';
+import type { RowChanges } from '../node/protocol.ts';
 import { timestampAt } from './catalog.ts';
 import type { Connection } from './connection.ts';
 import {
@@ -198,7 +199,9 @@ export class Session {
   }
 
   /** Whether the open transaction has anything to commit, and the tables that it has changed. */
-  async changes(backend: Connection): Promise<{ hasWritten: boolean; tables: readonly string[] }> {
+  async changes(
+    backend: Connection,
+  ): Promise<{ hasWritten: boolean; tables: readonly RowChanges[] }> {
     const { mayWrite, mayCommit, counts } = this.#transaction;
     if (!mayWrite || this.isReadOnly || backend.status === 'E')
       return { hasWritten: false, tables: [] };
@@ -214,7 +217,7 @@ export class Session {
     const [[hasWritten, tables] = []] = rowsOf(backend.take());
     if (hasWritten === undefined)
       throw new Error('invariant broken: a transaction tells its changes');
-    return { hasWritten: hasWritten === 't', tables: JSON.parse(tables ?? '[]') as string[] };
+    return { hasWritten: hasWritten === 't', tables: JSON.parse(tables ?? '[]') as RowChanges[] };
   }
 
   /** An empty Sync makes an idle backend deliver its notifications. */

@@ -1,6 +1,6 @@
 /** Collects what a step of a PostgreSQL node sends and reports. */
 import type { StoreDetail } from '../../model/system/opaque-execution.ts';
-import type { Action, Output } from '../node/protocol.ts';
+import type { Action, Output, RowChanges } from '../node/protocol.ts';
 import type { Batch } from './frontend.ts';
 import type { Session } from './session.ts';
 
@@ -8,6 +8,7 @@ export class StepOutput {
   readonly now: number;
   readonly actions: Action[] = [];
   readonly writes = new Set<string>();
+  readonly changes: RowChanges[] = [];
   readonly lockWaits: NonNullable<Output['lockWaits']>[number][] = [];
   readonly details: StoreDetail[] = [];
   reads: Readonly<Record<string, readonly string[]>> = {};
@@ -20,6 +21,11 @@ export class StepOutput {
 
   write({ socket }: Session, data: string, label: string): void {
     this.actions.push({ type: 'write', socket, data, label });
+  }
+
+  addCommit(tables: readonly RowChanges[]): void {
+    this.changes.push(...tables);
+    for (const { name } of tables) this.writes.add(name);
   }
 
   markStatement(session: Session, { executions }: Batch, outcome: object): void {

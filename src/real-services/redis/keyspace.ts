@@ -1,8 +1,9 @@
 /** The data of a Redis node: which keys change, when they expire in virtual time, and the reset before each run. */
 import { epochMs } from '../node/epoch.ts';
+import type { RowChanges } from '../node/protocol.ts';
 import { Connection } from './connection.ts';
 import { type OptionsByCommand, uncontrolledOptions } from './options.ts';
-import { type Command, isError, itemsOf, type Reply, textOf } from './resp.ts';
+import { type Command, fromUtf8, isError, itemsOf, type Reply, textOf } from './resp.ts';
 import { type Server, startServer } from './server.ts';
 import { expiryOffsetMs } from './shim.ts';
 
@@ -32,6 +33,12 @@ const readExpiries = inEachDatabase(`for _, key in ipairs(ARGV) do
     end
   end
 end`);
+
+const readSizes = inEachDatabase(`
+  local commands = { hash = 'HLEN', list = 'LLEN', set = 'SCARD', zset = 'ZCARD', stream = 'XLEN' }
+  for at, key in ipairs(ARGV) do
+    rows[at] = (rows[at] or 0) + redis.call(commands[redis.call('TYPE', key).ok] or 'EXISTS', key)
+  end`);
 
 /** Deletes a key, or else the given fields of it, and notifies subscribers as the server would. */
 const expireScript = `local db, key, flags = unpack(ARGV, 1, 3)
@@ -64,6 +71,7 @@ export interface Expiry {
 
 export interface Changes {
   readonly keys: readonly string[];
+  readonly rows: readonly RowChanges[];
   /** Also true if no key is named, as after FLUSHALL or XACK. */
   readonly hasChanged: boolean;
 }
@@ -77,6 +85,8 @@ export class Keyspace {
   readonly #tracker: Connection;
   /** By key, with an element for each database and time at which the key or some of its fields expire. */
   readonly #expiries = new Map<string, Expiry[]>();
+  /** The number of elements of each key. */
+  readonly #sizes = new Map<string, number>();
   #initial: (readonly string[])[] = [];
   #changeCount = '';
 
@@ -111,6 +121,7 @@ export class Keyspace {
 
   reset(): Promise<void> {
     this.#expiries.clear();
+    this.#sizes.clear();
     return this.#run([
       ['FLUSHALL', 'SYNC'],
       ...this.#initial.flatMap(([database = '', key = '', at = '', value = '']) => [
@@ -143,11 +154,14 @@ export class Keyspace {
     const isFlushed = invalidated.some((reply) => reply?.type === '_');
     const hasChanged = invalidated.length > 0 || changeCount !== this.#changeCount;
     this.#changeCount = changeCount ?? '';
-    await this.#readExpiries(
-      isFlushed ? [...new Set([...keys, ...this.#expiries.keys()])] : keys,
-      now,
+    const stale = isFlushed ? [...new Set([...keys, ...this.#sizes.keys()])] : keys;
+    if (stale.length === 0) return { keys, rows: [], hasChanged };
+    const [expiries, sizes] = await this.control.exchange(
+      [readExpiries, readSizes].map((script) => ['EVAL', script, '0', ...stale]),
     );
-    return { keys, hasChanged };
+    this.#noteExpiries(stale, rowsOf(expiries as Reply), now);
+    const rows = stale.map((key, at) => this.#resize(key, Number(textOf(itemsOf(sizes)[at]))));
+    return { keys, rows: rows.slice(0, keys.length), hasChanged };
   }
 
   /** Which keyspace notifications the programs have turned on. */
@@ -178,9 +192,14 @@ export class Keyspace {
     return due;
   }
 
-  async #readExpiries(keys: readonly string[], now: number): Promise<void> {
-    if (keys.length === 0) return;
-    const rows = rowsOf(await this.control.call('EVAL', readExpiries, '0', ...keys));
+  #resize(key: string, size: number): RowChanges {
+    const growth = size - (this.#sizes.get(key) ?? 0);
+    this.#sizes.set(key, size);
+    const [inserted, deleted] = [Math.max(0, growth), Math.max(0, -growth)];
+    return { name: fromUtf8(key), inserted, updated: Number(growth === 0), deleted };
+  }
+
+  #noteExpiries(keys: readonly string[], rows: readonly string[][], now: number): void {
     const found = new Map<string, Expiry>();
     for (const [database = '', key = '', at, ...field] of rows) {
       const dueAt = Number(at) - expiryOffsetMs - epochMs + 1;

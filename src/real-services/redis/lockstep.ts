@@ -12,12 +12,13 @@ import type {
   NodeEvent,
   Output,
   PendingTimer,
+  RowChanges,
 } from '../node/protocol.ts';
 import { nameOf, sessionCommands } from './commands.ts';
 import type { Keyspace } from './keyspace.ts';
 import { describeCommand, describeReply, readable } from './marks.ts';
 import { allValues, KeyQueries, type KeyQuery, valuesOf } from './queries.ts';
-import { encode, error, fromUtf8, isError, type Reply, textOf } from './resp.ts';
+import { encode, error, isError, type Reply, textOf } from './resp.ts';
 import type { Session } from './session.ts';
 import { type Outcome, Sessions } from './sessions.ts';
 
@@ -38,7 +39,7 @@ class Step {
   readonly sent = new Map<string, { readonly data: string; readonly label: Label }>();
   readonly accepted: string[] = [];
   readonly closed: string[] = [];
-  readonly writes = new Set<string>();
+  readonly changes: RowChanges[] = [];
   hasChanged = false;
   /** Only while a run is repeated for its trace. */
   details: StoreDetail[] | undefined;
@@ -106,7 +107,8 @@ export class Lockstep implements Engine<RedisSettings> {
       ],
       wakeAt: wakeAt === Infinity ? null : wakeAt,
       timers,
-      writes: [...step.writes],
+      writes: [...new Set(step.changes.map(({ name }) => name))],
+      ...(step.changes.length > 0 && { changes: step.changes }),
       ...(step.details && { details: step.details }),
       ...(start && { reads: Object.fromEntries(queries.map(readsOf)) }),
     };
@@ -176,9 +178,9 @@ export class Lockstep implements Engine<RedisSettings> {
     const served = await this.#sessions.served();
     for (const each of outcome === undefined ? served : [outcome, ...served])
       await this.#sessions.stampDeliveries(each, this.#now);
-    const { keys, hasChanged } = await this.#keyspace.changes(this.#now);
+    const { keys, rows, hasChanged } = await this.#keyspace.changes(this.#now);
     this.#step.hasChanged ||= hasChanged;
-    for (const key of keys) this.#step.writes.add(fromUtf8(key));
+    for (const change of rows) this.#step.changes.push(change);
     if (outcome !== undefined) await this.#report(outcome, keys);
     if (hasChanged && this.#step.details) await this.#inspect(this.#step.marks.at(-1));
     for (const other of served) await this.#report(other, []);

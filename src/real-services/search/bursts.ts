@@ -4,7 +4,7 @@
  * last one that was new.
  */
 
-import { withoutTimesAndIds } from '../write-digest.ts';
+import { withoutTimesAndIds } from '../journal/write-digest.ts';
 import { nameOfPoint } from './names.ts';
 import type { Point, QuiescentPoint, Step } from './plan.ts';
 

@@ -1,7 +1,7 @@
 /** The violations that the user has set aside, so that the search goes on. */
 import { UserError } from '../../model/data/errors.ts';
 import { formatValue } from '../../model/data/fields.ts';
-import type { InterruptionLog } from '../interruption-log.ts';
+import type { InterruptionLog } from '../journal/interruption-log.ts';
 import type { Subject } from './runner.ts';
 
 /** A violating run that was set aside. */

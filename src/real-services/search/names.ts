@@ -1,6 +1,6 @@
 /** What makes points and actions alike, within one run or across runs. */
 
-import { withoutTimesAndIds } from '../write-digest.ts';
+import { withoutTimesAndIds } from '../journal/write-digest.ts';
 import { type Action, kindOf, type Point, type Step } from './plan.ts';
 
 export const nameOfAction = (action: Action): string =>

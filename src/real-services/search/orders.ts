@@ -1,7 +1,7 @@
 /** The undisturbed schedules from which a search starts, and which disturbances each of them gets. */
 import type { PlannedOperation } from '../../model/situation/scenario.ts';
 import type { Observed } from '../conditions.ts';
-import { withoutTimesAndIds } from '../write-digest.ts';
+import { withoutTimesAndIds } from '../journal/write-digest.ts';
 import { contentOfPoint } from './names.ts';
 import { kindOf, type Plan, type Timing } from './plan.ts';
 import type { PlannedRun } from './runner.ts';

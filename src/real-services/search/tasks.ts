@@ -12,7 +12,7 @@ import { type Pace, slowGrowth, withCleanUps } from '../../simulator/look-ahead/
 import type { Run } from '../../simulator/options.ts';
 import { runFileOf } from '../../simulator/replay/run-file.ts';
 import { run } from '../../simulator/run.ts';
-import type { InterruptionLog } from '../interruption-log.ts';
+import type { InterruptionLog } from '../journal/interruption-log.ts';
 import { denseRunOf, pointsOfNewWork } from './dense-runs.ts';
 import { type KnownFinding, knownFindingOf, suggestFinding } from './known-findings.ts';
 import { Prober, probeOf } from './late-operations.ts';

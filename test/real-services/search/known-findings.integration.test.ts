@@ -1,7 +1,7 @@
 /** A finding that is set aside covers no violation that has another cause. */
 import { expect, test } from 'vitest';
 import { client, defineRealServices, program } from '../../../src/real-services/index.ts';
-import { InterruptionLog } from '../../../src/real-services/interruption-log.ts';
+import { InterruptionLog } from '../../../src/real-services/journal/interruption-log.ts';
 import { busyStart } from '../programs/two-bugs.ts';
 import { projects } from '../projects.ts';
 import { explore } from './outcomes.ts';

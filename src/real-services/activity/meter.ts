@@ -1,7 +1,7 @@
 /** Measures the HTTP requests of each program and modelled service, at the sockets of their callers. */
-import { DeskLoads } from '../designs/messages/desk-loads.ts';
-import type { Executed } from '../model/node/node.ts';
-import type { Decision } from '../model/relation/decision.ts';
+import { DeskLoads } from '../../designs/messages/desk-loads.ts';
+import type { Executed } from '../../model/node/node.ts';
+import type { Decision } from '../../model/relation/decision.ts';
 import type {
   Backlog,
   Meter,
@@ -9,12 +9,12 @@ import type {
   MeterOutput,
   OpenRequest,
   RequestOutcome,
-} from '../model/system/meter.ts';
-import type { State } from '../model/system/state.ts';
-import type { Deployment } from './deployment.ts';
-import { finalResponse, routeOf, statusOf } from './http-exchanges.ts';
-import type { RealContext, RealNode } from './node/machine.ts';
-import type { Action, Input, NodeEvent, Output } from './node/protocol.ts';
+} from '../../model/system/meter.ts';
+import type { State } from '../../model/system/state.ts';
+import type { Deployment } from '../deployment.ts';
+import { finalResponse, routeOf, statusOf } from '../journal/http-exchanges.ts';
+import type { RealContext, RealNode } from '../node/machine.ts';
+import type { Action, Input, NodeEvent, Output } from '../node/protocol.ts';
 
 interface Connection {
   readonly service: string;

@@ -1,9 +1,9 @@
 /** Which HTTP requests of the clients' operations are under way at the same time in one run. */
-import { canonical } from '../model/data/plain-data.ts';
-import type { RouteOverlaps } from '../model/system/activity.ts';
-import { finalResponse, procedureOf, routeOf } from './http-exchanges.ts';
-import type { RealNode } from './node/machine.ts';
-import type { ClientOperation, Input, Output } from './node/protocol.ts';
+import { canonical } from '../../model/data/plain-data.ts';
+import type { RouteOverlaps } from '../../model/system/activity.ts';
+import { finalResponse, procedureOf, routeOf } from '../journal/http-exchanges.ts';
+import type { RealNode } from '../node/machine.ts';
+import type { ClientOperation, Input, Output } from '../node/protocol.ts';
 
 interface OpenRequest {
   readonly route: string;

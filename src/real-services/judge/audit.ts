@@ -1,7 +1,7 @@
 /** Decides after each run of real services whether its result can be trusted. */
-import type { Observed, ResolvedCondition } from './conditions.ts';
-import type { RealNode } from './node/machine.ts';
-import type { RunLog } from './run-log.ts';
+import type { Observed, ResolvedCondition } from '../conditions.ts';
+import type { Journal } from '../journal/journal.ts';
+import type { RealNode } from '../node/machine.ts';
 
 /** Each failure is executed again, and of the passing runs the first few and then every tenth. */
 const repeatedRuns = { first: 3, every: 10 };
@@ -49,7 +49,7 @@ interface Readable {
  */
 export function unchangedConditions<V extends Readable>(
   conditions: readonly ResolvedCondition<V>[],
-  { observed, view, log }: { readonly observed: Observed; readonly view: V; readonly log: RunLog },
+  { observed, view, log }: { readonly observed: Observed; readonly view: V; readonly log: Journal },
   changedServices: readonly string[],
 ): string[] {
   const hasNewResults =

@@ -1,5 +1,5 @@
 /** Reads the requests that a server gets, and pairs them with its responses. */
-import type { Input, Output } from './node/protocol.ts';
+import type { Input, Output } from '../node/protocol.ts';
 
 export interface Exchange {
   /** The method and the path, with `:id` for each part that looks like one. */

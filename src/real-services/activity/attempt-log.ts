@@ -1,6 +1,6 @@
 /** Counts the work of one run whose failure no status shows: requests, statements, commands, connections and programs. */
-import type { Successes } from '../model/system/activity.ts';
-import type { Exchange } from './http-exchanges.ts';
+import type { Successes } from '../../model/system/activity.ts';
+import type { Exchange } from '../journal/http-exchanges.ts';
 
 interface Tally {
   count: number;

@@ -1,11 +1,11 @@
 /** The work and the writes of one run, from which a look-ahead tells idle time and clean-ups. */
-import type { Change, Purge } from '../model/system/opaque-execution.ts';
-import type { StoreCall } from './attempt-log.ts';
-import type { Observed } from './conditions.ts';
-import type { RealNode } from './node/machine.ts';
-import type { Input, Output } from './node/protocol.ts';
-import { classifyData, isWork } from './node/roles.ts';
-import { splitStatements } from './postgres/sql-text.ts';
+import type { Change, Purge } from '../../model/system/opaque-execution.ts';
+import type { StoreCall } from '../activity/attempt-log.ts';
+import type { Observed } from '../conditions.ts';
+import type { RealNode } from '../node/machine.ts';
+import type { Input, Output } from '../node/protocol.ts';
+import { classifyData, isWork } from '../node/roles.ts';
+import { splitStatements } from '../postgres/sql-text.ts';
 import { WriteDigest } from './write-digest.ts';
 
 export interface StoreMark extends StoreCall {

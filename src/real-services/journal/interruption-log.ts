@@ -1,7 +1,8 @@
 /** Which work of programs the faults of one run have cut off. A known finding is recognised by that. */
+
+import type { Input, Output } from '../node/protocol.ts';
+import { type Classification, classifyData } from '../node/roles.ts';
 import { routeOf } from './http-exchanges.ts';
-import type { Input, Output } from './node/protocol.ts';
-import { type Classification, classifyData } from './node/roles.ts';
 
 interface Program {
   /** By socket: the request that awaits a response. It is empty while a connection or session opens. */

@@ -1,6 +1,6 @@
 /** The timers of all nodes in one run: which have fired, and which the run should wait for. */
-import type { TimerActivity } from '../model/system/activity.ts';
-import type { PendingTimer } from './node/protocol.ts';
+import type { TimerActivity } from '../../model/system/activity.ts';
+import type { PendingTimer } from '../node/protocol.ts';
 
 /** A run goes on for two quiet seconds anyway, so it need not wait for a shorter timer. */
 const shortestAwaitedMs = 1000;

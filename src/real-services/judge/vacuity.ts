@@ -1,5 +1,5 @@
 /** Decides whether runs have tested nothing, so that their `holds` would be vacuous. */
-import type { Activity, RouteActivity } from '../model/system/activity.ts';
+import type { Activity, RouteActivity } from '../../model/system/activity.ts';
 
 const hasSucceeded = ({ statuses }: RouteActivity): boolean =>
   Object.keys(statuses).some((status) => Number(status) < 400);

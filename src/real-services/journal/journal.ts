@@ -3,15 +3,15 @@
  * the model, which a replay must reach again.
  */
 
-import type { Activity } from '../model/system/activity.ts';
-import { AttemptLog, type StoreCall } from './attempt-log.ts';
+import type { Activity } from '../../model/system/activity.ts';
+import { AttemptLog, type StoreCall } from '../activity/attempt-log.ts';
+import { OverlapLog } from '../activity/overlap-log.ts';
+import type { RealNode } from '../node/machine.ts';
+import type { ClientOperation, Input, Output } from '../node/protocol.ts';
+import { ProgressLog } from '../progress-log.ts';
 import { ChangeLog, matches } from './change-log.ts';
 import { HttpExchanges, procedureOf, routeOf } from './http-exchanges.ts';
 import { InterruptionLog } from './interruption-log.ts';
-import type { RealNode } from './node/machine.ts';
-import type { ClientOperation, Input, Output } from './node/protocol.ts';
-import { OverlapLog } from './overlap-log.ts';
-import { ProgressLog } from './progress-log.ts';
 import { TimerLog } from './timer-log.ts';
 
 interface Tally {
@@ -30,7 +30,7 @@ interface Ending extends ClientOperation, StoreCall {
   readonly substitution?: string;
 }
 
-export class RunLog {
+export class Journal {
   readonly timers = new TimerLog();
   readonly interruptions = new InterruptionLog();
   readonly changes = new ChangeLog();
