@@ -219,6 +219,7 @@ export function attemptRequest(
       'invalid-system',
     );
   const handler = service.handlers[request.operation] as object;
+  const compared = comparedPartOf(service, store, handler);
   const { draft, result, handover } = runUserCode(
     label,
     handler,
@@ -228,7 +229,7 @@ export function attemptRequest(
         const result = runOperation(service, draft, received(service, store, request), current);
         return { draft, result, handover: current.handover };
       }),
-    ({ draft, result }) => ({ state: comparedPartOf(service, store, draft), response: result }),
+    ({ draft, result }) => ({ state: compared(draft), response: result }),
   );
   if ('isBlocked' in result || 'alternatives' in result) return result;
   const before = sharedStateOf(store);
@@ -324,7 +325,7 @@ export function timersOf(
           owner,
           service.timers as object,
           () => withDraft(service, store, service, fired),
-          (draft) => comparedPartOf(service, store, draft),
+          comparedPartOf(service, store, service),
         );
         return withState(store, stateAfter(service, store, state));
       },

@@ -11,8 +11,15 @@ const maxShare = 0.25;
 /** A `catch` could hide that a native function has refused a proxy. */
 const historyOf = memoize((owner: object) => ({
   calls: 0,
+  hits: 0,
   misses: typeof owner === 'function' && /\bcatch\b/.test(String(owner)) ? Infinity : 0,
 }));
+
+/** Whether the next call of this code gets plain data. Its first successes with proxies each excuse a further miss. */
+export function prefersPlainData(owner: object): boolean {
+  const { calls, hits, misses } = historyOf(owner);
+  return misses > Math.min(8, 1 + hits) + calls / 128;
+}
 
 /**
  * The result of `withProxies`, unless that throws, or tries what a proxy cannot do, even if it catches the error. If the
@@ -24,7 +31,8 @@ export function preferringProxies<T>(
   withPlainData: () => T,
 ): T {
   const history = historyOf(owner);
-  if (history.misses > 8 + ++history.calls / 128) return withPlainData();
+  history.calls++;
+  if (prefersPlainData(owner)) return withPlainData();
   const [readBefore, hadFailed, clone] = [collectionsRead, hasFailed, globalThis.structuredClone];
   hasFailed = false;
   globalThis.structuredClone = (...inputs) => {
@@ -37,6 +45,7 @@ export function preferringProxies<T>(
   try {
     const result = withProxies();
     if (collectionsRead - readBefore > maxShare) history.misses++;
+    else if (!hasFailed) history.hits++;
     if (!hasFailed) return result;
   } catch {
     // An error of the code itself comes again below.

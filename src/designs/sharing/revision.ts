@@ -69,17 +69,21 @@ function newPart(value: unknown, revision: Revision): unknown {
   if (sharing === 'lists' && isRecord(value))
     return reviseFields(Object.freeze({}), value, revision);
   if (!isSurelyPlain(value, 100)) revision.validate();
-  if (sharing !== 'proxies' || typeof value !== 'object' || value === null)
-    return frozenCopyOf(value);
+  if (sharing !== 'proxies' || !hasLargePart(value)) return frozenCopyOf(value);
   return revise(Object.freeze(Array.isArray(value) ? [] : {}), value, revision);
 }
 
+function hasLargePart(value: unknown): boolean {
+  if (typeof value !== 'object' || value === null) return false;
+  const parts = Object.values(value);
+  return isLongList(value) || parts.length >= minTrackedLength || parts.some(hasLargePart);
+}
+
 function reviseMap(base: SortedMap, fields: Fields, revision: Revision): SortedMap {
-  const changes = new Map<string, unknown>();
-  for (const { key, old, value } of touchedFields(base, fields)) {
-    const revised = revise(old, value, revision);
-    if (revised !== old) changes.set(key, revised);
-  }
+  const changes = touchedFields(base, fields).filter((field) => {
+    field.value = revise(field.old, field.value, revision);
+    return field.value !== field.old;
+  });
   return withValues(base, changes);
 }
 
@@ -128,6 +132,8 @@ function reviseFields(base: Fields, fields: Fields, revision: Revision): Fields 
     const old = Object.hasOwn(base, key) ? base[key] : undefined;
     const revised = field === old ? old : revise(old, field, revision);
     if (revised === old) kept++;
+    else if (changes === undefined && hasOnlyPrimitives(fields))
+      return frozenCopyOf(fields) as Fields;
     else changes = (changes ?? new Map()).set(key, revised);
   }
   if (changes === undefined && kept === Object.keys(base).length) return base;
@@ -142,4 +148,11 @@ function reviseFields(base: Fields, fields: Fields, revision: Revision): Fields 
   const result: Fields = {};
   for (const key of keys) result[key] = valueAt(key);
   return Object.freeze(result);
+}
+
+/** Whether it is a small record of plain values, such as a row, and so has nothing to share. */
+function hasOnlyPrimitives(fields: Fields): boolean {
+  let count = 0;
+  for (const key in fields) if (++count > 16 || !isSurelyPlain(fields[key], 0)) return false;
+  return true;
 }

@@ -68,17 +68,22 @@ export function valueAt(map: SortedMap, key: string): unknown {
 export const withValue = (map: SortedMap, key: string, value: unknown): SortedMap =>
   rootOf(childrenWith(map, key, value));
 
-/** The same for many keys. If they are a large share of the map, one pass replaces the values of those that it has. */
-export function withValues(map: SortedMap, values: ReadonlyMap<string, unknown>): SortedMap {
-  const left = new Map(values);
-  let result = map;
-  if (16 * values.size > map.size) {
+/** The same for many keys. If they are a large share of the map, one pass replaces those that come in its order. */
+export function withValues(
+  map: SortedMap,
+  changes: readonly { key: string; old: unknown; value: unknown }[],
+): SortedMap {
+  let [result, left] = [map, changes];
+  if (16 * changes.length > map.size) {
+    const known = changes.filter(({ old }) => old !== undefined);
+    let next = 0;
     const entries = entriesOf(map).map((entry) =>
-      left.delete(entry.key) ? nodeOf(entry.key, values.get(entry.key)) : entry,
+      known[next]?.key === entry.key ? nodeOf(entry.key, known[next++]?.value) : entry,
     );
     result = rootOf(entries.filter(({ value }) => value !== undefined));
+    left = known.slice(next).concat(changes.filter(({ old }) => old === undefined));
   }
-  for (const [key, value] of left) result = withValue(result, key, value);
+  for (const { key, value } of left) result = withValue(result, key, value);
   return result;
 }
 

@@ -2,7 +2,7 @@
 import { copyOf } from '../data.ts';
 import { type Store, sharedStateOf, withState } from '../stored-results.ts';
 import { changesIn, fullCopyOf, isLongList, lazyCopyOf } from './drafts.ts';
-import { preferringProxies } from './fallback.ts';
+import { preferringProxies, prefersPlainData } from './fallback.ts';
 import { largePartsOf, revisionOf, type Sharing } from './revision.ts';
 
 export interface SharingOwner {
@@ -49,12 +49,14 @@ export function readState<T>(store: Store, read: (state: never) => T): T {
   );
 }
 
-/** What a purity check compares of a draft. */
-export function comparedPartOf({ draftOf }: SharingOwner, store: Store, draft: unknown): unknown {
+/** Selects what a purity check compares of the drafts of `code`: their changes, unless they are full copies anyway. */
+export function comparedPartOf({ draftOf }: SharingOwner, store: Store, code: object) {
   const base = sharedStateOf(store);
-  if (draftOf ? Object.values(base as object).some(isLongList) : largePartsOf(base))
-    return changesIn(base, draft, draftOf !== undefined);
-  return draft;
+  const isLazy = largePartsOf(base) && !prefersPlainData(code);
+  return (draft: unknown): unknown =>
+    (draftOf ? Object.values(base as object).some(isLongList) : isLazy)
+      ? changesIn(base, draft, draftOf !== undefined)
+      : draft;
 }
 
 /** The next state in its shared form, which is that of the store if the draft equals it. */

@@ -29,7 +29,10 @@ export const singleton = (high: number, low: number): SequenceHash => ({
 });
 
 export function concatenated(parts: readonly SequenceHash[]): SequenceHash {
-  let [high, low, highPower, lowPower] = [0, 0, 1, 1];
+  let high = 0;
+  let low = 0;
+  let highPower = 1;
+  let lowPower = 1;
   for (const part of parts) {
     high = modulo(high * part.highPower + part.high, highPrime);
     low = modulo(low * part.lowPower + part.low, lowPrime);
