@@ -104,6 +104,14 @@ describe.runIf(hasTool('postgres') && hasTool('prisma'))('Prisma', () => {
       'connection_limit=1&pool_timeout=3',
       [[1, 2, 3, 4], { modelName: 'item', connection_limit: 1, timeout: 3 }],
     ],
+    // These three follow `params_to_types` and `postgres/error.rs` in Prisma's crate quaint.
+    [
+      'types',
+      '',
+      'bigint,bigint,numeric,text,boolean,timestamptz,bytea,jsonb,bigint[],text[],timestamptz[]',
+    ],
+    ['raw', '', [{ s: 5, n: 1.5, u: null, e: false }, '42883']],
+    ['target', '', ['shelfId', 'abs(stock)']],
     ['override', '', 7],
     ['starve', '', ['ok', 0]],
     ['starve', 'connection_limit=1&pool_timeout=3', ['KnownRequestError P2024', 3]],

@@ -22,6 +22,8 @@ export interface BehaviourChange {
   readonly timer?: RegExp;
   /** The type of some message that the replay sends within a node, for the same purpose. */
   readonly localMessage?: string;
+  /** The name of some mark of the replay, for the same purpose. */
+  readonly mark?: string;
   /** Completes the sentence "Since 0.2.0, ...". */
   readonly change: string;
 }
@@ -77,6 +79,14 @@ const changedComponents = [
     release: '0.5.0',
     decision: /"type":"HTTP 415"/,
     change: 'a modelled service gets XML and multipart bodies as text',
+  },
+  {
+    release: '0.6.0',
+    mark: 'substituted',
+    // An error, or a statement with a parameter that lacks the qualified names of a generated one.
+    decision: /"type":"SQL error"|^(?=.*"type":"SQL )(?!.*\\"\.\\").*\$1/,
+    change:
+      'Prisma types the parameters of raw queries and reports errors as its native engine does',
   },
 ].flatMap((change) =>
   (['step', 'states', 'data', 'verdict'] as const).map((field) => ({
@@ -198,7 +208,7 @@ export const behaviourChanges: readonly BehaviourChange[] = [
 export function declaredChange(
   system: string,
   recordedBy: string,
-  { field, kind = '', timers = [], localMessages = [] }: Difference,
+  { field, kind = '', timers = [], localMessages = [], marks = [] }: Difference,
   decisions: RunFile['decisions'] = [],
 ): BehaviourChange | undefined {
   return behaviourChanges.find(
@@ -209,6 +219,7 @@ export function declaredChange(
       (entry.kind?.test(kind) ?? true) &&
       (entry.timer === undefined || timers.some((id) => entry.timer?.test(id))) &&
       (entry.localMessage === undefined || localMessages.includes(entry.localMessage)) &&
+      (entry.mark === undefined || marks.includes(entry.mark)) &&
       (entry.decision === undefined ||
         decisions.some(({ decision }) => entry.decision?.test(JSON.stringify(decision)))),
   );

@@ -21,11 +21,18 @@ export interface Difference {
   readonly timers?: readonly string[];
   /** The types of the messages that it has sent within a node. */
   readonly localMessages?: readonly string[];
+  /** The names of its marks. */
+  readonly marks?: readonly string[];
 }
 
 export const armedTimers = (replay: Replay | undefined): string[] =>
   (replay?.trace ?? []).flatMap(({ effects }) =>
     effects.flatMap((effect) => (effect.type === 'arm' ? effect.timer.id : [])),
+  );
+
+export const markNames = (replay: Replay | undefined): string[] =>
+  (replay?.trace ?? []).flatMap(({ effects }) =>
+    effects.flatMap((effect) => (effect.type === 'mark' ? effect.name : [])),
   );
 
 export const localMessages = (replay: Replay | undefined): string[] =>

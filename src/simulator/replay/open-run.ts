@@ -18,6 +18,7 @@ import {
   type Difference,
   firstDifference,
   localMessages,
+  markNames,
 } from './first-difference.ts';
 import { contradictsSeed, reproduce } from './recorded-run.ts';
 import { type Divergence, type Replay, type ReplayedPrefix, replayPrefix } from './replay.ts';
@@ -69,6 +70,7 @@ export function openRun(system: AnySystem, file: RunFile, source: SystemSource):
       ...firstDifference(file, verdict, replay, divergence),
       timers: armedTimers(replay),
       localMessages: localMessages(replay),
+      marks: markNames(replay),
     };
     const isUnsettled = replay?.ending?.outcome === 'stuck' && verdict !== 'violated';
     return {

@@ -45,6 +45,26 @@ export const prismaShop = {
         await prisma.item.count(),
       ];
     }
+    export async function types() {
+      const prisma = connect().$extends({});
+      const typeOf = (value) => prisma.$queryRaw\`select pg_typeof(\${value})::text as type -- of any value\`.then(([row]) => row.type);
+      const values = [1, 2n, 1.5, 'a', true, new Date(0), Buffer.from('a'), { a: 1 }, [1], ['a'], [new Date(0)]];
+      return (await Promise.all(values.map(typeOf))).join().replaceAll(' with time zone', 'tz');
+    }
+    export async function raw() {
+      const prisma = connect();
+      const [, [row]] = await prisma.$transaction([
+        prisma.$executeRaw\`set local time zone 'Asia/Tokyo'\`,
+        prisma.$queryRaw\`select extract(epoch from \${new Date(5000)})::int as s, (id * \${1.5})::float as n, id = \${null} as u, id = any(\${[]}) as e from item\`,
+      ]);
+      return [row, await prisma.$transaction((tx) => tx.$executeRawUnsafe('delete from item where id = $1', '1')).catch((error) => error.meta.code)];
+    }
+    export async function target() {
+      const prisma = connect();
+      await prisma.$executeRaw\`alter table item add "shelfId" int default 1\`;
+      await prisma.$executeRaw\`create unique index on item ("shelfId", abs(stock))\`;
+      return prisma.item.create({ data: { id: 2, stock: -1 } }).catch((error) => error.meta.target);
+    }
     export async function outage() {
       const prisma = connect();
       const codes = [

@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { UserError } from '../../../model/data/errors.ts';
 import { current, unobserved, unsupported } from '../incarnation.ts';
+import { type RawQuery, withTypeComment } from './parameters.ts';
 import { createPool, type Errors, type Pg } from './pool.ts';
 import { parseUrl } from './url.ts';
 
@@ -20,9 +21,18 @@ interface Options {
   readonly datasources?: Record<string, { readonly url?: string }>;
 }
 
+interface Request {
+  readonly action: string;
+  readonly argsMapper?: (args: unknown) => RawQuery;
+}
+
 type ClientClass = new (
   options: Options,
-) => { $connect(): Promise<void>; $disconnect(): Promise<void> };
+) => {
+  $connect(): Promise<void>;
+  $disconnect(): Promise<void>;
+  _request(request: Request): unknown;
+};
 
 /** Three exports of Prisma's runtime, and its file. */
 interface Runtime {
@@ -90,6 +100,16 @@ function clientClassOf(runtime: Runtime, config: Config, report: (mistake: UserE
       if (own) this[poolKey] = own.pool;
       const parts = `the WebAssembly engine of Prisma ${version}${own ? ' and a pool of pg' : ''}`;
       current().mark('substituted', { substitution: `${parts} in place of the native engine` });
+    }
+
+    override _request(request: Request): unknown {
+      const { action, argsMapper } = request;
+      if (!this[poolKey] || !argsMapper || !/^(query|execute)Raw$/.test(action))
+        return super._request(request);
+      return super._request({
+        ...request,
+        argsMapper: (args) => withTypeComment(argsMapper(args)),
+      });
     }
 
     /** Only the native engine opens a connection here. */
@@ -164,16 +184,30 @@ function findAdapter({ file }: Runtime, version: string, report: (mistake: UserE
   throw mistake;
 }
 
+/**
+ * Later adapters classify errors in their own way, and so keep the quotes in `meta.target`. They pass this form on to the
+ * engine, which classifies it with the code of its native build.
+ */
+function forEngine(error: Error): Error {
+  const { code, severity, message, detail, column, hint } = error as Error & Record<string, string>;
+  const cause = { kind: 'postgres', code, severity, message, detail, column, hint };
+  return Object.assign(new Error(message, { cause }), { name: 'DriverAdapterError' });
+}
+
 function adapterOf(path: string, settings: () => ReturnType<typeof parseUrl>, errors: Errors) {
   const require = createRequire(path);
   const { PrismaPg } = require(path);
-  const pool = createPool(require('pg') as Pg, settings, errors);
+  const isFactory = 'connect' in PrismaPg.prototype;
+  const pool = createPool(require('pg') as Pg, settings, {
+    ...errors,
+    ...(isFactory && { ofServer: forEngine }),
+  });
   const options = {
     get schema() {
       return settings().schema;
     },
   };
-  if (!('connect' in PrismaPg.prototype)) return { pool, adapter: new PrismaPg(pool, options) };
+  if (!isFactory) return { pool, adapter: new PrismaPg(pool, options) };
   // From 6.6 on, it is a factory of adapters, and not every version accepts a pool.
   const factory = new PrismaPg({}, options);
   const connect = factory.connect.bind(factory);

@@ -1,5 +1,6 @@
 /** A pool of `pg` with the limits and the error codes of the one in Prisma's native engine. */
 import type { EventEmitter } from 'node:events';
+import { type Statement, typedArguments } from './parameters.ts';
 import type { parseUrl } from './url.ts';
 
 interface Connection extends EventEmitter {
@@ -23,6 +24,8 @@ const ignore = (): void => {};
 export interface Errors {
   ofStart(code: string | undefined, message: string): Error;
   ofRequest(code: string, message: string, meta?: object): Error;
+  /** What the adapter gets in place of the error of a statement. */
+  readonly ofServer?: (error: Error) => Error;
 }
 
 const isFromServer = (error: unknown): boolean => 'severity' in Object(error);
@@ -95,12 +98,11 @@ function lend(connection: Connection, errors: Errors): Connection {
     connection.off('error', release).release(isBroken);
   }
   connection.on('error', release);
-  const query = (statement: { readonly text: string }, values: unknown) =>
-    connection.query(statement, values).catch((error: unknown) => {
+  const query = (statement: Statement, values?: readonly unknown[]) =>
+    connection.query(...typedArguments(statement, values)).catch((error: Error) => {
       if (/^(COMMIT|ROLLBACK)$/.test(statement.text)) release(true);
-      throw isLent || isFromServer(error)
-        ? error
-        : errors.ofRequest('P1017', 'Server has closed the connection.');
+      if (isFromServer(error)) throw errors.ofServer?.(error) ?? error;
+      throw isLent ? error : errors.ofRequest('P1017', 'Server has closed the connection.');
     });
   return { query, release, on: ignore, removeListener: ignore } as unknown as Connection;
 }
