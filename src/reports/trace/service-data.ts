@@ -6,9 +6,11 @@ import { canonical } from '../../model/data/plain-data.ts';
 import type { RunDetails, StoreDetail } from '../../model/system/opaque-execution.ts';
 import type { RedisMark } from '../story/redis-marks.ts';
 import { queuesOf } from './service-connections.ts';
+import { type JobEvent, jobEventsBetween } from './service-jobs.ts';
 
 interface Observation extends StoreDetail {
   readonly changes: Change[];
+  readonly jobs?: readonly JobEvent[];
 }
 
 type Data = Readonly<Record<string, unknown>>;
@@ -25,6 +27,7 @@ export class StoreData {
     const shown = shownNames(details, isRelated);
     const states = new Map<string, Data>();
     const contents = new Map<string, string | undefined>();
+    const keyspaces = new Map<string, ReadonlyMap<string, unknown> | undefined>();
     const observations = details.map((detail) => {
       const { node, values = [], isWhole } = detail;
       if (values.length === 0 && !isWhole) return { ...detail, changes: [] };
@@ -33,6 +36,9 @@ export class StoreData {
       if (content && content === contents.get(node))
         return { ...detail, changes: [], outdates: [] };
       contents.set(node, content);
+      const [oldKeys, keys] = [keyspaces.get(node), content ? new Map(values) : undefined];
+      keyspaces.set(node, keys);
+      const jobs = oldKeys && keys ? jobEventsBetween(oldKeys, keys) : [];
       const before = states.get(node);
       const after = Object.fromEntries(
         [...new Map([...Object.entries((!isWhole && before) || {}), ...values])].filter(([name]) =>
@@ -41,7 +47,7 @@ export class StoreData {
       );
       states.set(node, after);
       if (before === undefined && shown.get(node)?.size) this.initial[node] = after;
-      return { ...detail, changes: changesBetween([node], before ?? after, after) };
+      return { ...detail, jobs, changes: changesBetween([node], before ?? after, after) };
     });
     for (const { path } of observations.flatMap(({ changes }): Change[] => changes))
       if (typeof path[3] === 'string') this.updatedColumns.add(path[3]);

@@ -4,6 +4,7 @@ import { type ApplicationEntry, oneLine, type SqlMark } from '../story/applicati
 import { commandText, type RedisMark } from '../story/redis-marks.ts';
 import type { Connection } from './service-connections.ts';
 import type { StoreData } from './service-data.ts';
+import { isSetback, jobsText } from './service-jobs.ts';
 import { foldStatement, rowsText } from './service-sql.ts';
 import { clip, inParentheses, lateness, maxLength, type Ranked, ranks } from './service-steps.ts';
 
@@ -154,13 +155,19 @@ const bullSignals = /^(HM?SET bull:.*:meta|BZPOPMIN .*:marker)$/;
 /** A script with more keys is taken for that of a library, whose keys tell a reader nothing. */
 const maxOwnKeys = 3;
 
-/** The first clause of its comment. Undefined for a command that is short enough. */
+/** The first clause of its comment, and the prefix of its keys, which names a queue. Undefined for a command that is short enough. */
 function foldScript(mark: RedisMark): string | undefined {
   const { command, script, keys } = mark;
   const isSentence = script !== undefined && /^[A-Z][a-z]+ /.test(script);
   if (!isSentence || (keys.length <= maxOwnKeys && commandText(mark).length <= maxLength))
     return undefined;
-  return `${command} "${oneLine(script).split(/[,.:;](?: |$)| \(| and | by /)[0]}" …`;
+  return `${command} "${oneLine(script).split(/[,.:;](?: |$)| \(| and | by /)[0]}" ${commonPrefixOf(keys)}…`;
+}
+
+function commonPrefixOf(keys: readonly string[]): string {
+  const [first = [], ...others] = keys.filter(Boolean).map((key) => key.match(/[^:]*:/g) ?? []);
+  const end = first.findIndex((part, at) => others.some((other) => other[at] !== part));
+  return oneLine(first.slice(0, end < 0 ? undefined : end).join(''));
 }
 
 export class Commands {
@@ -190,13 +197,18 @@ export class Commands {
     // Libraries answer NOSCRIPT by sending the script.
     const isFailure = mark.isError && !result.startsWith('NOSCRIPT');
     const isWrite = changed.length > 0;
-    const { changes, outdates = changed } = this.#data.take(connection.target ?? '', mark);
+    const {
+      changes,
+      jobs = [],
+      outdates = changed,
+    } = this.#data.take(connection.target ?? '', mark);
     const folded = foldScript(mark);
     const isLibrary = folded !== undefined && keys.length > maxOwnKeys;
-    const isIdle = isLibrary && result === '[]';
+    const isIdle = isLibrary && result === '[]' && jobs.length === 0;
     for (const key of changed) this.housekeeping[isIdle ? 'add' : 'delete'](key);
     const rank = (): number => {
       if (isFailure || (isLate && isRelated)) return ranks.error;
+      if (jobs.length > 0) return isRelated || jobs.some(isSetback) ? ranks.related : ranks.request;
       // Libraries report the failure of a script as a negative number.
       if (isLibrary && /^-\d+$/.test(result)) return ranks.request;
       if (
@@ -212,6 +224,10 @@ export class Commands {
         kind: mark.isWaiting ? 'wait' : command === 'EXEC' && isWrite ? 'commit' : 'call',
         ...connection,
         ...callFields(oneLine(commandText(mark)), result, mark.isError, remark, { call: folded }),
+        ...(jobs.length > 0 &&
+          !mark.isError && {
+            text: clip(oneLine(jobsText(jobs)), 2 * maxLength) + inParentheses(remark),
+          }),
         changes,
       },
       rank: rank(),
