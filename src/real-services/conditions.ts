@@ -1,4 +1,5 @@
 /** Turns the user's invariants and end conditions into properties over the marks of real nodes. */
+import { mapValues } from '../designs/data.ts';
 import { suggestion, UserError } from '../model/data/errors.ts';
 import { formatValue, validateOptions } from '../model/data/fields.ts';
 import { markReadOnly, toBoolean, validateSynchronous } from '../model/data/user-functions.ts';
@@ -23,10 +24,20 @@ export interface OperationResult {
 // biome-ignore lint/suspicious/noExplicitAny: the types of columns are not known here
 export type Row = Readonly<Record<string, any>>;
 
+/** By name: an SQL query, or a pattern of Redis keys. */
+export type NamedQueries = Readonly<
+  Record<
+    string,
+    | string
+    | { readonly sql: string; readonly database?: string }
+    | { readonly keys: string; readonly redis?: string }
+  >
+>;
+
 /**
  * A condition is an SQL query for offending rows, or a predicate, or a query with a predicate over its rows. With
  * several databases, a query names its own. A pattern of Redis `keys` can take the place of the query, and then each key
- * is a row, or stand beside it.
+ * is a row, or stand beside it. With `queries`, a predicate compares any number of stores.
  */
 export type Condition<V> =
   | string
@@ -37,8 +48,9 @@ export type Condition<V> =
       readonly keys?: string;
       /** The node of the keys, if there are several. */
       readonly redis?: string;
-      /** `view.keys` has the value of each key that matches. */
-      readonly holds?: (rows: readonly Row[], view: V & { readonly keys: Row }) => boolean;
+      readonly queries?: NamedQueries;
+      /** With `queries`, `rows` has the rows of each by its name. Otherwise `view.keys` has the value of each key that matches. */
+      readonly holds?: (rows: readonly Row[] & Row, view: V & { readonly keys: Row }) => boolean;
     };
 
 export interface Observed {
@@ -116,6 +128,8 @@ export interface ResolvedCondition<V> {
   readonly query?: ConditionQuery & { readonly database: string | undefined };
   /** Beside a `query`, it has another name than the condition. */
   readonly keyQuery?: KeyQuery & { readonly node: string | undefined };
+  /** For named queries: one condition for each, which always holds. */
+  readonly reads?: Readonly<Record<string, ResolvedCondition<V>>>;
   readonly readsView: boolean;
   /** True if it holds, or has not been evaluated. */
   holds(observed: Observed, view: () => V): boolean;
@@ -138,17 +152,39 @@ export function resolveCondition<V>(name: string, condition: Condition<V>): Reso
     database: true,
     keys: true,
     redis: true,
+    queries: true,
     holds: true,
   });
-  const { sql, database, keys, redis, holds } = options as Exclude<
+  const { sql, database, keys, redis, queries, holds } = options as Exclude<
     Condition<V>,
     string | ((view: V) => boolean)
   >;
+  const reject = (problem: string) => new UserError(`${label} ${problem}`, 'real-service-failed');
+  if (holds !== undefined) validateSynchronous(holds, `${label}: holds`);
+  if (queries !== undefined) {
+    const reads = resolveQueries<V>(name, queries);
+    const names = Object.keys(reads).join(', ');
+    const [other] = Object.entries({ sql, database, keys, redis }).find(([, given]) => given) ?? [];
+    if (other !== undefined) throw reject(`has ${other} beside queries; move it into one of them`);
+    if (names === '') throw reject(`has no queries; name some, as in ${exampleQueries}`);
+    if (holds === undefined)
+      throw reject(`has queries, so it needs holds: ({ ${names} }) => ... to compare them`);
+    return {
+      name,
+      reads,
+      readsView: true,
+      holds(observed, view) {
+        // The predicate may sort its rows.
+        const rows = mapValues(reads, (read) => observed.rows[read.name]?.slice());
+        if (Object.values(rows).includes(undefined)) return true;
+        return toBoolean(holds(rows as never, { ...view(), keys: {} }), label);
+      },
+    };
+  }
   const hasSql = keys === undefined || sql !== undefined;
   const statements = typeof sql === 'string' ? splitStatements(sql) : [];
   const isQuery =
     statements.length === 1 && /^(select|with|table|values|\()$/.test(statements[0]?.verb ?? '');
-  const reject = (problem: string) => new UserError(`${label} ${problem}`, 'real-service-failed');
   if (hasSql && !isQuery)
     throw reject(
       `is ${formatValue(sql)}; it must be one query for the offending rows, such as "select id from orders where total < 0"`,
@@ -161,7 +197,6 @@ export function resolveCondition<V>(name: string, condition: Condition<V>): Reso
     throw reject(`has a database but no sql; name the node of its keys with redis: '${database}'`);
   if (keys === undefined && redis !== undefined)
     throw reject('names a Redis node but no keys; add a pattern, such as keys: "lock:*"');
-  if (holds !== undefined) validateSynchronous(holds, `${label}: holds`);
   const needsAllRows = holds !== undefined;
   const keysName = hasSql ? `${name} (keys)` : name;
   return {
@@ -180,6 +215,38 @@ export function resolveCondition<V>(name: string, condition: Condition<V>): Reso
     },
   };
 }
+
+const exampleQueries = "{ orders: 'select * from orders' }";
+
+/** The `reads` of the condition with this name. */
+export function resolveQueries<V>(
+  name: string,
+  queries: NamedQueries,
+): Readonly<Record<string, ResolvedCondition<V>>> {
+  const label = `the condition "${name}"`;
+  if (typeof queries !== 'object' || queries === null || Array.isArray(queries))
+    throw new UserError(
+      `${label} has ${formatValue(queries)} as queries; each needs a name, as in ${exampleQueries}`,
+      'real-service-failed',
+    );
+  return mapValues(queries, (query, key) => {
+    const source = typeof query === 'string' ? { sql: query } : query;
+    const fields =
+      'keys' in Object(source) ? { keys: true, redis: true } : { sql: true, database: true };
+    validateOptions(`${label}: the query ${key}`, source, fields as never);
+    return resolveCondition<V>(`${name} (${key})`, { ...source, holds: () => true });
+  });
+}
+
+/** The conditions that have its queries. */
+export const partsOf = <V>(condition: ResolvedCondition<V>): ResolvedCondition<V>[] =>
+  condition.reads ? Object.values(condition.reads) : [condition];
+
+/** The names under which the stores report its rows. */
+export const queriesOf = <V>(condition: ResolvedCondition<V>): string[] =>
+  partsOf(condition)
+    .flatMap(({ query, keyQuery }) => [query, keyQuery])
+    .flatMap((read) => read?.name ?? []);
 
 /** The queries of each database. */
 export function queriesByDatabase<V>(

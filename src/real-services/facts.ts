@@ -16,7 +16,7 @@ export const tablesOf = <V>({ query, keyQuery }: ResolvedCondition<V>): string[]
 
 /** Its first rows and keys, and the modelled services if it can read them. */
 export function factsAbout<V>(
-  { query, keyQuery, readsView }: ResolvedCondition<V>,
+  { query, keyQuery, reads = {}, readsView }: ResolvedCondition<V>,
   observed: Observed,
   services: Readonly<Record<string, unknown>>,
 ): string[] {
@@ -29,6 +29,12 @@ export function factsAbout<V>(
   return [
     ...rowsOf(query).map((row) => `${prefix}row ${json(row)}`),
     ...rowsOf(keyQuery).map(({ key, value }) => `${prefix}key ${json(key)} = ${json(value)}`),
+    ...Object.entries(reads).flatMap(([name, read]) => {
+      const count = observed.rows[read.name]?.length ?? 0;
+      const more = count > maxRows ? [`and ${count - maxRows} more`] : [];
+      const facts = count === 0 ? ['no rows'] : [...factsAbout(read, observed, {}), ...more];
+      return facts.map((fact) => `${name}: ${fact}`);
+    }),
     ...Object.entries(readsView ? services : {}).map(([name, state]) => `${name} = ${json(state)}`),
   ];
 }

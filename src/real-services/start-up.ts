@@ -3,6 +3,7 @@
 import { constant } from '../model/data/distribution.ts';
 import { isUserError, UserError } from '../model/data/errors.ts';
 import { SourceError } from '../model/data/state-error.ts';
+import { describeMergedDatabases } from '../model/system/activity.ts';
 import { defineSystem } from '../model/system/system.ts';
 import type { Nodes } from '../model/system/view.ts';
 import { Simulation } from '../simulator/events/simulation.ts';
@@ -11,6 +12,7 @@ import { settingsOf } from '../simulator/run-settings.ts';
 import type { Deployment } from './deployment.ts';
 import { type Environment, isStore, realProcess } from './node/machine.ts';
 import type { Action } from './node/protocol.ts';
+import { DatabaseNames } from './postgres/database-names.ts';
 import type { DatabaseSettings } from './postgres/lockstep.ts';
 import type { RedisSettings } from './redis/lockstep.ts';
 
@@ -68,6 +70,7 @@ function runPrograms({ setUp: { programs }, real }: Deployment): number {
         ? { ...node, settings: { ...(node.settings as RedisSettings), isSetUp: true } }
         : { ...node, settings: { queries: [] } satisfies DatabaseSettings },
     );
+  const names = new DatabaseNames();
   let startMs = 0;
   for (const program of programs) {
     const marks: Extract<Action, { readonly type: 'mark' }>[] = [];
@@ -76,6 +79,7 @@ function runPrograms({ setUp: { programs }, real }: Deployment): number {
       setUp: () => startMs,
       record(node, _, { now }, output) {
         nowMs = now;
+        names.record(node.name, output);
         if (node.name === program.name) exitCode = output.exitCode ?? 0;
         for (const action of output.actions) {
           if (action.type === 'write') spokeAtMs = now;
@@ -97,8 +101,12 @@ function runPrograms({ setUp: { programs }, real }: Deployment): number {
           real.filter((node) => !isStore(node)).map(({ name }) => name),
         )
       : `has not ended after ${setUpLimits.ms / 1000} s of virtual time; it must end by itself`;
+    const merged = describeMergedDatabases(names.activity().databases);
     if (problem !== undefined)
-      throw new UserError(`the set-up program ${program.entry} ${problem}`, 'real-service-failed');
+      throw new UserError(
+        `the set-up program ${program.entry} ${problem}${merged ? `; ${merged}` : ''}`,
+        'real-service-failed',
+      );
     program.executor.forget();
     for (const { executor } of stores) executor.keep();
     startMs = 1000 * Math.ceil((spokeAtMs + 1) / 1000);

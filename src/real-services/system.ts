@@ -5,6 +5,7 @@ import { UserError } from '../model/data/errors.ts';
 import { type FieldsOf, formatValue, validateOptions } from '../model/data/fields.ts';
 import type { ParameterSpecs, ParameterValues } from '../model/data/parameters.ts';
 import type { Scenario } from '../model/situation/scenario.ts';
+import { describeMergedDatabases } from '../model/system/activity.ts';
 import type { Sweep } from '../model/system/sweep.ts';
 import { defineSystem, type System } from '../model/system/system.ts';
 import type { Nodes, View } from '../model/system/view.ts';
@@ -14,6 +15,8 @@ import {
   type Observed,
   type OperationResult,
   observerOf,
+  partsOf,
+  queriesOf,
   type ResolvedCondition,
   resolveCondition,
 } from './conditions.ts';
@@ -171,8 +174,6 @@ export function defineRealServices<
   const conditions = [...always, ...atEnd].flatMap((one): ResolvedCondition<UserView>[] =>
     one instanceof ConformanceCondition ? Object.values(one.reads) : [one],
   );
-  const queriesOf = ({ query, keyQuery }: ResolvedCondition<UserView>) =>
-    [query, keyQuery].flatMap((read) => read?.name ?? []);
   const queries = conditions.flatMap(queriesOf);
   const conditionsOf = (property: string) => {
     const { reads } = conformances.find(({ name }) => name === property) ?? {};
@@ -187,7 +188,7 @@ export function defineRealServices<
         typeof clockStartsAt === 'function' ? clockStartsAt(parameters as never) : clockStartsAt;
       const deployment = deploy(
         typeof nodes === 'function' ? nodes(parameters as never) : nodes,
-        conditions,
+        conditions.flatMap(partsOf),
         typeof setUp === 'function' ? setUp(parameters as never) : setUp,
         conformances.length > 0,
         start === undefined ? undefined : parseEpoch(start),
@@ -281,7 +282,7 @@ export function defineRealServices<
           .real.filter(({ kind }) => kind === 'postgres')
           .map(({ name }) => name),
       ),
-      tablesOf: (property) => conditionsOf(property).flatMap(tablesOf),
+      tablesOf: (property) => conditionsOf(property).flatMap(partsOf).flatMap(tablesOf),
       factsAbout(property, view) {
         const { observed } = view as RunView;
         if (property === exitProperty) return [observed.exit ?? '', supervisorHint];
@@ -303,7 +304,12 @@ export function defineRealServices<
           isJudged ? unchangedConditions(conditions, run, deployment.changedServices(end)) : [],
         );
         const vacuity = hasFailed ? undefined : vacuityOf(activity, hasFaults);
-        const result = { doubt, activity, vacuity };
+        const merged = hasFailed ? describeMergedDatabases(activity.databases) : undefined;
+        const result = {
+          doubt: doubt ?? (merged && `a run fails, possibly only because ${merged}`),
+          activity,
+          vacuity,
+        };
         if (!isJudged || conformances.length === 0 || !isPrepared(end as RunView)) return result;
         return auditConformance(conformances, run, deployment.changedServices(end), result);
       },

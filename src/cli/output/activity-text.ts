@@ -1,11 +1,12 @@
 /** What runs of real services have tested: statuses by route, writes by table, and the timers that never fired. */
 
 import { formatMeasured } from '../../model/data/format-duration.ts';
-import type {
-  Activity,
-  ConformanceActivity,
-  LookAheadActivity,
-  TimerActivity,
+import {
+  type Activity,
+  type ConformanceActivity,
+  describeMergedDatabases,
+  type LookAheadActivity,
+  type TimerActivity,
 } from '../../model/system/activity.ts';
 import type { OpaqueExecution } from '../../model/system/opaque-execution.ts';
 import type { Io } from '../io.ts';
@@ -39,13 +40,23 @@ export function activityText(activity: Activity, io: Io): string {
       .sort()
       .join(', ') || 'nothing',
   ]);
-  const writeRows = byName(writes).map(([name, count]) => [name, formatCount(count)]);
   return sections(
     tableOf(['route', 'statuses (responses)'], statusRows),
     haveOverlapped(activity) && tableOf(['requested by clients', 'overlapped with'], overlapRows),
-    tableOf(['written', 'commits'], writeRows),
+    tableOf(['written', 'commits'], writeRows(byName(writes))),
     ...Object.entries(conformance).map(([name, compared]) => conformanceText(name, compared, io)),
   );
+}
+
+/** If there are too many, the nodes with the fewest come first, so that the keys of a queue displace no table. */
+function writeRows(writes: readonly (readonly [string, number])[]): string[][] {
+  const nodeOf = (name = '') => name.split(' ', 1)[0];
+  const rows = writes.map(([name, count]) => [name, formatCount(count)]);
+  if (rows.length <= maxRows) return rows;
+  return [...new Set(rows.map(([name]) => nodeOf(name)))]
+    .map((node) => rows.filter(([name]) => nodeOf(name) === node))
+    .sort((a, b) => a.length - b.length)
+    .flat();
 }
 
 /** What the runs leave open: the outcomes of the design that none reached, and those of runs beyond its bounds. */
@@ -131,8 +142,11 @@ function describeUntestedRaces(activity: Activity): string | undefined {
   return `No run had two requests to ${serial.join(' or to ')} at once, so no race between them was tested. Look for an operation that fails or waits before that request.`;
 }
 
-export const describeSubstitutions = (activity: Activity | undefined): string =>
-  activity?.substitutions?.map((clause) => `The program ${clause}.`).join(' ') ?? '';
+export function describeSubstitutions(activity: Activity | undefined): string {
+  const programs = activity?.substitutions?.map((clause) => `The program ${clause}.`) ?? [];
+  const merged = describeMergedDatabases(activity?.databases);
+  return [...programs, ...(merged ? [`Unlike on a real server, ${merged}.`] : [])].join(' ');
+}
 
 /** What a `holds` leaves open, including data that never changed and the code behind the timers that never fired. */
 export function describeLimits(

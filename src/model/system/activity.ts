@@ -1,4 +1,5 @@
 /** What real services have done in some runs. It shows what a `holds` has tested, and decides whether it is vacuous. */
+import { joinWithAnd } from '../data/join-with-and.ts';
 
 /** The responses to the requests for one route. */
 export interface RouteActivity {
@@ -84,6 +85,8 @@ export interface Activity {
   readonly preparations?: Readonly<Record<string, Successes>>;
   /** The parts of programs for which something else has run, each as a clause. */
   readonly substitutions?: readonly string[];
+  /** The names under which programs have used the one database of each PostgreSQL node that has several names. */
+  readonly databases?: Readonly<Record<string, readonly string[]>>;
   readonly statements: Successes;
   /**
    * The work whose failure no status shows, by node and name: each kind of request, statement and command, each port,
@@ -101,6 +104,15 @@ export interface Activity {
   readonly lookAhead?: LookAheadActivity;
   /** By the name of the end condition. */
   readonly conformance?: Readonly<Record<string, ConformanceActivity>>;
+}
+
+/** A clause with its fix, if there are any. */
+export function describeMergedDatabases(databases: Activity['databases']): string | undefined {
+  if (databases === undefined) return undefined;
+  const lists = Object.entries(databases).map(
+    ([node, names]) => `${joinWithAnd(names.toSorted().map((name) => `"${name}"`))} of ${node}`,
+  );
+  return `the databases ${lists.join(', and also ')} are simulated as one, with the same tables and locks; give each its own postgres() node, or use one name`;
 }
 
 const sum = (a: number, b: number): number => a + b;
@@ -133,6 +145,9 @@ export function mergeActivities(first: Activity, second: Activity): Activity {
     }),
     ...((first.substitutions ?? second.substitutions) && {
       substitutions: union(first.substitutions ?? [], second.substitutions ?? []),
+    }),
+    ...((first.databases ?? second.databases) && {
+      databases: mergeRecords(first.databases ?? {}, second.databases ?? {}, union),
     }),
     statements: successes(first.statements, second.statements),
     attempts: mergeRecords(first.attempts, second.attempts, successes),

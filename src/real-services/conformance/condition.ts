@@ -2,13 +2,7 @@
 import type { HasEndStates } from '../../designs/calls/end-states.ts';
 import { copyOf, mapValues } from '../../designs/data.ts';
 import type { ConformanceActivity } from '../../model/system/activity.ts';
-import {
-  type Condition,
-  type Observed,
-  type ResolvedCondition,
-  type Row,
-  resolveCondition,
-} from '../conditions.ts';
+import { type Observed, type ResolvedCondition, type Row, resolveQueries } from '../conditions.ts';
 import { type Disturbances, undisturbed } from '../node/disturbances.ts';
 import { type Conformance, type Readable, validateConformance } from './declaration.ts';
 import { NotComparable } from './outcomes.ts';
@@ -50,10 +44,7 @@ export class ConformanceCondition<V extends Readable> implements ResolvedConditi
     this.name = name;
     this.#options = options;
     this.#operationsOf = operationsOf;
-    this.reads = mapValues(options.queries ?? {}, (query, key) => {
-      const source = typeof query === 'string' ? { sql: query } : query;
-      return resolveCondition(`${name} (${key})`, { ...source, holds: () => true } as Condition<V>);
-    });
+    this.reads = resolveQueries(name, options.queries ?? {});
   }
 
   /** Searches the design, unless that has been done. Throws a UserError if the design is wrong. */

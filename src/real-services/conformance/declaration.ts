@@ -4,7 +4,7 @@ import { UserError } from '../../model/data/errors.ts';
 import { type FieldsOf, formatValue, validateOptions } from '../../model/data/fields.ts';
 import { validateReturnsValue } from '../../model/data/user-functions.ts';
 import type { AnySystem } from '../../model/system/system.ts';
-import type { Condition, Observed, Row } from '../conditions.ts';
+import type { Condition, NamedQueries, Observed, Row } from '../conditions.ts';
 
 /**
  * An end condition: the services must end in a state in which the design can end.
@@ -19,14 +19,7 @@ export interface Conformance<V extends { readonly parameters: unknown }> {
   /** The result of `defineDesign`. */
   readonly conformsTo: AnySystem;
   /** By name: an SQL query, or a pattern of Redis keys. */
-  readonly queries?: Readonly<
-    Record<
-      string,
-      | string
-      | { readonly sql: string; readonly database?: string }
-      | { readonly keys: string; readonly redis?: string }
-    >
-  >;
+  readonly queries?: NamedQueries;
   /** From the rows of each query, the results and the modelled services, to the states of some services of the design. */
   readonly abstraction: (rows: Row, view: V) => unknown;
   /** From the view of the design to what the abstraction returns, if that is not whole services and processes. */
@@ -65,7 +58,7 @@ export function validateConformance<V extends Readable>(
   options: Conformance<V>,
 ): void {
   validateOptions(label, options, knownOptions);
-  const { conformsTo, abstraction, projection, queries = {} } = options;
+  const { conformsTo, abstraction, projection } = options;
   const reject = (problem: string) => new UserError(`${label} ${problem}`, 'real-service-failed');
   if ((conformsTo?.search as Partial<HasEndStates> | undefined)?.endStates === undefined)
     throw reject(
@@ -73,14 +66,4 @@ export function validateConformance<V extends Readable>(
     );
   validateReturnsValue(abstraction, `${label}: abstraction`);
   if (projection !== undefined) validateReturnsValue(projection, `${label}: projection`);
-  if (typeof queries !== 'object' || queries === null || Array.isArray(queries))
-    throw reject(
-      `has ${formatValue(queries)} as queries; each needs a name, as in { orders: 'select * from orders' }`,
-    );
-  for (const [name, query] of Object.entries(queries)) {
-    if (typeof query === 'string') continue;
-    const fields =
-      query && 'keys' in query ? { keys: true, redis: true } : { sql: true, database: true };
-    validateOptions(`${label}: the query ${name}`, query, fields as never);
-  }
 }

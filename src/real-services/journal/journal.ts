@@ -8,6 +8,7 @@ import { AttemptLog, type StoreCall } from '../activity/attempt-log.ts';
 import { OverlapLog } from '../activity/overlap-log.ts';
 import type { RealNode } from '../node/machine.ts';
 import type { ClientOperation, Input, Output } from '../node/protocol.ts';
+import { DatabaseNames } from '../postgres/database-names.ts';
 import { ProgressLog } from '../progress-log.ts';
 import { ChangeLog, matches } from './change-log.ts';
 import { HttpExchanges, procedureOf, routeOf } from './http-exchanges.ts';
@@ -71,6 +72,7 @@ export class Journal {
   readonly #started = new Set<string>();
   readonly #failedStarts = new Set<string>();
   readonly #substitutions = new Set<string>();
+  readonly #databases = new DatabaseNames();
   #refusal = '';
   #hasTraffic = false;
 
@@ -114,6 +116,7 @@ export class Journal {
     for (const port of kind === 'program' ? (output.ports ?? []) : [])
       if (!this.ports.has(`${name}:${port}`))
         this.ports.set(`${name}:${port}`, { node: name, atMs: now - this.#startMs });
+    this.#databases.record(name, output);
     for (const table of output.writes ?? []) {
       this.#writes.set(`${name} ${table}`, (this.#writes.get(`${name} ${table}`) ?? 0) + 1);
       this.#changed.set(name, (this.#changed.get(name) ?? new Set<string>()).add(table));
@@ -158,6 +161,7 @@ export class Journal {
       operations: Object.fromEntries(this.#operations),
       ...(this.#preparations.size > 0 && { preparations: Object.fromEntries(this.#preparations) }),
       ...(this.#substitutions.size > 0 && { substitutions: [...this.#substitutions] }),
+      ...this.#databases.activity(),
       statements: this.#statements,
       attempts: this.#attempts.activity(this.hasChangedTables),
       hasTraffic: this.#hasTraffic,

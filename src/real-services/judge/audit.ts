@@ -1,5 +1,5 @@
 /** Decides after each run of real services whether its result can be trusted. */
-import type { Observed, ResolvedCondition } from '../conditions.ts';
+import { type Observed, queriesOf, type ResolvedCondition } from '../conditions.ts';
 import type { Journal } from '../journal/journal.ts';
 import type { RealNode } from '../node/machine.ts';
 
@@ -54,10 +54,9 @@ export function unchangedConditions<V extends Readable>(
 ): string[] {
   const hasNewResults =
     log.haveResultsDiffered || log.hasChangedTables || changedServices.length > 0;
-  const isUnchanged = ({ query, keyQuery, readsView, holds }: ResolvedCondition<V>): boolean => {
-    const changes = [query, keyQuery].flatMap((read) =>
-      read ? log.hasChangedTablesOf(read.name) : [],
-    );
+  const isUnchanged = (condition: ResolvedCondition<V>): boolean => {
+    const { readsView, holds } = condition;
+    const changes = queriesOf(condition).map((query) => log.hasChangedTablesOf(query));
     const services = new Proxy(
       { ...view.services },
       {

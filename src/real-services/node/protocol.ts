@@ -115,6 +115,8 @@ export interface Output {
   readonly transactionMs?: number;
   /** Whether an open portal has returned rows. That takes no statement, so it has no mark. */
   readonly hasFetched?: true;
+  /** The names of the databases that the step has used, and at a start those of the set-up. */
+  readonly databases?: readonly string[];
   /** Only in a detailed step of a store. */
   readonly details?: readonly StoreDetail[];
   /** The ports on which a program listens. */

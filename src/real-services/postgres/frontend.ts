@@ -22,6 +22,7 @@ export interface Batch {
 
 export interface Login {
   readonly user: string;
+  readonly database?: string;
   readonly settings: Readonly<Record<string, string>>;
 }
 
@@ -112,7 +113,7 @@ export class Frontend {
     } = Object.fromEntries(pairs.map(([, name, value]) => [name, value]));
     for (const [, name = '', value] of options.matchAll(/(?:-c\s*|--)([\w.-]+)=((?:\\.|\S)*)/g))
       settings[name.replaceAll('-', '_')] = value.replaceAll(/\\(.)/g, '$1');
-    return { type: 'startup', user, settings };
+    return { type: 'startup', user, database: database || user, settings };
   }
 
   #readMessage({ type, body }: WireMessage): ClientRequest | undefined {

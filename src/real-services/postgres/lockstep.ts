@@ -6,6 +6,7 @@ import type { Contents, Engine, Input, NodeEvent, Output, PendingTimer } from '.
 import { BatchRunner } from './batch-runner.ts';
 import { type Connection, SqlError } from './connection.ts';
 import type { Database } from './database.ts';
+import { isBuiltIn } from './database-names.ts';
 import { Evaluator } from './evaluator.ts';
 import type { Batch, ClientRequest, Login } from './frontend.ts';
 import { Inspector } from './inspector.ts';
@@ -46,6 +47,9 @@ export class Lockstep implements Engine<DatabaseSettings> {
   /** Only while a run is repeated for its trace. */
   #inspector: Inspector | undefined;
   #sessionCount = 0;
+  /** The names of the databases that the set-up has used, and those with this run's. */
+  #keptNames: readonly string[] = [];
+  #names = new Set<string>();
   /** Whether this run has gone on from a checkpoint, with other backends. */
   #isResumed = false;
 
@@ -71,6 +75,7 @@ export class Lockstep implements Engine<DatabaseSettings> {
     await this.#crash();
     await this.#database.reset();
     this.#suspects.clear();
+    this.#names = new Set(this.#keptNames);
     this.#evaluator.prune(false);
     [this.#inputs, this.#isResumed] = [[], false];
   }
@@ -78,6 +83,7 @@ export class Lockstep implements Engine<DatabaseSettings> {
   async keep(): Promise<void> {
     await this.#crash();
     await this.#database.keep();
+    this.#keptNames = [...this.#names];
     this.#evaluator.prune(true);
   }
 
@@ -171,6 +177,8 @@ export class Lockstep implements Engine<DatabaseSettings> {
     const wakeAt = timers.length === 0 ? null : Math.min(...timers.map(({ dueAt }) => dueAt));
     const { actions, writes, changes, reads, lockWaits, transactionMs, hasFetched, details } =
       this.#output;
+    const databases = [...this.#output.databases];
+    for (const name of databases) this.#names.add(name);
     return {
       actions,
       wakeAt,
@@ -180,6 +188,7 @@ export class Lockstep implements Engine<DatabaseSettings> {
       reads,
       ...(lockWaits.length > 0 && { lockWaits }),
       ...(transactionMs > 0 && { transactionMs }),
+      ...(databases.length > 0 && { databases }),
       ...(hasFetched && { hasFetched }),
       ...(isDetailed && { details }),
     };
@@ -209,6 +218,7 @@ export class Lockstep implements Engine<DatabaseSettings> {
   async #start({ queries }: DatabaseSettings): Promise<void> {
     await this.#crash();
     this.#sessionCount = 0;
+    for (const name of this.#keptNames) this.#output.databases.add(name);
     await this.#database.hasCommitted();
     await this.#evaluator.start(queries, this.#output);
     if (this.#inspector) this.#output.details.push(await this.#inspector.atStart(this.#output.now));
@@ -297,6 +307,9 @@ export class Lockstep implements Engine<DatabaseSettings> {
   }
 
   async #respond(session: Session, received: readonly WireMessage[]): Promise<void> {
+    const name = session.login?.database;
+    if (name !== undefined && (!isBuiltIn(name) || this.#output.writes.size > 0))
+      this.#output.databases.add(name);
     const signals = received.filter(
       (message) =>
         message.type === 'N' && Object.values<string>(signalCodes).includes(errorOf(message).code),

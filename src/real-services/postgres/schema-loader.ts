@@ -1,6 +1,7 @@
 /** Applies schema files to the new database, as psql and the migration tools would. */
 import { UserError } from '../../model/data/errors.ts';
 import { type Connection, SqlError } from './connection.ts';
+import { isBuiltIn } from './database-names.ts';
 import { isFlywayPreparation } from './flyway.ts';
 import type { SchemaFile } from './schema-files.ts';
 import { databaseName, type Statement, statementOf } from './sql-text.ts';
@@ -45,9 +46,6 @@ function targetOf(text: string): string | undefined {
     /^\\c(?:onnect)?\s+(?:-reuse\S+\s+"dbname='(.*)'"|("[^"]+"|[^\s;]+))/.exec(text) ?? [];
   return (long ?? short)?.replaceAll('"', '').toLowerCase();
 }
-
-/** pg_dumpall visits the databases that every server has. */
-const isBuiltIn = (name: string): boolean => name === 'template1' || name === 'postgres';
 
 export class SchemaLoader {
   readonly #session: Connection;

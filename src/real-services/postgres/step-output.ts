@@ -5,6 +5,7 @@ import type { Batch } from './frontend.ts';
 import type { Session } from './session.ts';
 
 export class StepOutput {
+  readonly databases = new Set<string>();
   readonly now: number;
   readonly actions: Action[] = [];
   readonly writes = new Set<string>();

@@ -1,0 +1,185 @@
+/** Systems with several databases, on one node or on two, and with queues. */
+import { symlinkSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
+import { activityText, describeLimits } from '../../src/cli/output/activity-text.ts';
+import { type Run, run } from '../../src/index.ts';
+import type { Activity } from '../../src/model/system/activity.ts';
+import type { AnySystem } from '../../src/model/system/system.ts';
+import {
+  client,
+  defineRealServices,
+  postgres,
+  program,
+  redis,
+} from '../../src/real-services/index.ts';
+import { callTrace } from '../../src/reports/trace/build.ts';
+import { runFileOf } from '../../src/simulator/replay/run-file.ts';
+import { frameworkPackages, hasTool } from '../prerequisites.ts';
+import { projects } from './projects.ts';
+
+const project = projects();
+
+const files = {
+  'sql.mjs': `import pg from 'pg';
+    export async function send(statements) {
+      for (const [address, sql] of statements) {
+        const db = new pg.Client('postgres://app@' + address);
+        await db.connect();
+        await db.query(sql);
+        await db.end();
+      }
+    }
+    if (process.argv[2]) await send([process.argv.slice(2)]);`,
+  'jobs.mjs': `import { Queue, Worker } from 'bullmq';
+    export async function work() {
+      const options = { connection: { host: 'cache' }, prefix: 'app:jobs' };
+      const queue = new Queue('mail', options);
+      for (const jobId of ['a', 'a', 'b']) await queue.add('welcome', {}, { jobId });
+      const worker = new Worker('mail', async ({ id }) => { if (id === 'b') throw new Error('no address'); }, options);
+      await new Promise((resolve) => worker.on('failed', resolve));
+      await Promise.all([worker.close(), queue.close()]);
+    }`,
+};
+
+let folder: ReturnType<typeof project> | undefined;
+
+function urlOf(name: keyof typeof files): URL {
+  if (folder === undefined) {
+    folder = project(files);
+    symlinkSync(frameworkPackages, folder.file('node_modules'), 'junction');
+  }
+  return folder.url(name);
+}
+
+const db = postgres('create table items (id int)');
+const insert = 'insert into items values (1)';
+const sending = (...input: string[][]) =>
+  client(urlOf('sql.mjs'), { operations: [{ type: 'send', input }] });
+const traceOf = (system: AnySystem, done: Run) => callTrace(system, runFileOf(done));
+const hasTools = hasTool('postgres') && hasTool('redis') && hasTool('frameworks');
+
+describe.runIf(hasTools)('several names for the database of one node', () => {
+  const systemOf = (statements: string[][], setUp: string[][] = []) =>
+    defineRealServices({
+      name: 'names',
+      setUp: setUp.map((args) => program(urlOf('sql.mjs'), { args })),
+      nodes: { db, user: sending(...statements) },
+      invariants: { 'one item': 'select from items offset 1' },
+    });
+
+  test.each([
+    ['a', insert, 'unknown'],
+    ['b', insert, 'violated'],
+    ['postgres', 'select from pg_database', 'violated'],
+    ['postgres', insert, 'unknown'],
+  ])('after %s has got "%s", a failure in b is %s', (name, sql, verdict) => {
+    const done = run(
+      systemOf([
+        [`db/${name}`, sql],
+        ['db/b', `${insert}, (2)`],
+      ]),
+      { seed: 1 },
+    );
+    expect(done.verdict).toBe(verdict);
+    if (verdict === 'unknown') expect(done.reason).toMatch(/databases "\w+" and "\w+" of db/);
+  });
+
+  test('a system that holds is told of them, also of those of its set-up', () => {
+    const system = systemOf([['db/b', insert]], [['db/a', 'select']]);
+    const { verdict, audit } = run(system, { seed: 1 });
+    expect(verdict).toBe('holds');
+    expect(describeLimits(system.execution, audit?.activity)).toContain('"a" and "b" of db');
+  });
+
+  test('a set-up that fails names them', () => {
+    const setUp = ['db/a', 'db/b'].map((address) => [address, 'create table inbox ()']);
+    expect(() => run(systemOf([], setUp), { seed: 1 })).toThrow(
+      /already exists.*"a" and "b" of db/s,
+    );
+  });
+});
+
+describe.runIf(hasTools)('a condition with several queries', () => {
+  const systemOf = (kind: string, hosts: string[], sql = 'table items') => {
+    const queries = {
+      billed: { database: 'db', sql: 'table items' },
+      shipped: { database: 'other', sql },
+      locks: { keys: 'lock:*' },
+    };
+    const conditions: Parameters<typeof defineRealServices>[0]['invariants'] = {
+      agree: {
+        queries,
+        holds: ({ billed, shipped, locks }) => billed.length === shipped.length + locks.length,
+      },
+    };
+    const user = sending(...hosts.map((host) => [`${host}/${host}`, insert]));
+    return defineRealServices({
+      name: 'stores',
+      nodes: { db, other: db, cache: redis(), user },
+      [kind]: conditions,
+    });
+  };
+
+  test('holds in the end if both stores are written, and has then been exercised', () => {
+    const { verdict, audit } = run(systemOf('endConditions', ['db', 'other']), { seed: 1 });
+    expect([verdict, audit?.activity.unchanged, audit?.activity.databases]).toEqual([
+      'holds',
+      [],
+      undefined,
+    ]);
+  });
+
+  test.each([
+    ['endConditions', ['db']],
+    ['invariants', ['db', 'other']],
+  ])('among the %s, it is violated by writes to %j, and shows each result', (kind, hosts) => {
+    const system = systemOf(kind, hosts);
+    const trace = traceOf(system, run(system, { seed: 1, trace: true }));
+    expect(trace?.violation?.facts).toEqual([
+      'billed: row {"id":1}',
+      'shipped: no rows',
+      'locks: no rows',
+    ]);
+  });
+
+  test('is unknown if one of them fails', () => {
+    expect(run(systemOf('endConditions', ['db'], 'table missing'), { seed: 1 })).toMatchObject({
+      verdict: 'unknown',
+      reason: expect.stringContaining('"agree (shipped)" could not be evaluated'),
+    });
+  });
+});
+
+test.each([
+  [{ queries: { a: 'table a' } }, 'needs holds: ({ a })'],
+  [{ queries: {} }, 'has no queries'],
+  [{ queries: ['table a'] }, 'each needs a name'],
+  [{ queries: { a: 'table a' }, database: 'db' }, 'has database beside queries'],
+  [{ queries: { a: 5 } }, 'the query a'],
+])('the condition %j is rejected', (wrong, message) => {
+  const invariants = { wrong: wrong as never };
+  expect(() => defineRealServices({ name: 'wrong', nodes: { db }, invariants })).toThrow(message);
+});
+
+test.runIf(hasTools)('a trace names the queues and jobs of BullMQ', () => {
+  const user = client(urlOf('jobs.mjs'), { operations: [{ type: 'work' }] });
+  const system = defineRealServices({ name: 'jobs', nodes: { cache: redis(), user } });
+  const texts = traceOf(system, run(system, { seed: 1, trace: true }))?.steps.map(
+    ({ text }) => text,
+  );
+  expect(texts).toContainEqual(expect.stringContaining('stalled jobs to wait" app:jobs:mail:…'));
+  expect(texts?.filter((text) => text.startsWith('job'))).toEqual([
+    'job a of queue mail is added as "welcome"',
+    'job a of queue mail exists already',
+    'job b of queue mail is added as "welcome"',
+    'job a of queue mail is active',
+    'job a of queue mail is completed; job b of queue mail is active',
+    'job b of queue mail has failed (no address) and has no attempts left',
+  ]);
+});
+
+test('the keys of queues displace no table in the summary', () => {
+  const names = [...Array.from({ length: 30 }, (_, id) => `cache bull:mail:${id}`), 'db steps'];
+  const activity = { routes: {}, writes: Object.fromEntries(names.map((name) => [name, 1])) };
+  expect(activityText(activity as Activity, { width: 100 } as never)).toContain('db steps');
+});
