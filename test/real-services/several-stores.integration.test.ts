@@ -30,6 +30,16 @@ const files = {
       }
     }
     if (process.argv[2]) await send([process.argv.slice(2)]);`,
+  'boss.mjs': `import PgBoss from 'pg-boss';
+    export async function work() {
+      const boss = await new PgBoss({ host: 'db', user: 'app' }).start();
+      await boss.createQueue('mail', { retryLimit: 1 });
+      await boss.send('mail', {});
+      await boss.work('mail', async () => {
+        await boss.getDb().executeSql('insert into items values (1)');
+        throw new Error('no receipt');
+      });
+    }`,
   'jobs.mjs': `import { Queue, Worker } from 'bullmq';
     export async function work() {
       const options = { connection: { host: 'cache' }, prefix: 'app:jobs' };
@@ -175,6 +185,24 @@ test.runIf(hasTools)('a trace names the queues and jobs of BullMQ', () => {
     'job a of queue mail is active',
     'job a of queue mail is completed; job b of queue mail is active',
     'job b of queue mail has failed (no address) and has no attempts left',
+  ]);
+});
+
+test.runIf(hasTools)('a short trace has the jobs of pg-boss, and nothing else of it', () => {
+  const user = client(urlOf('boss.mjs'), { operations: [{ type: 'work' }] });
+  const invariants = { once: 'table items offset 1' };
+  const system = defineRealServices({ name: 'boss', nodes: { db, user }, invariants });
+  const { steps = [] } = traceOf(system, run(system, { seed: 1, trace: true })) ?? {};
+  const shown = steps.filter(({ isMinor, text }) => !isMinor && !text.includes('date_part'));
+  expect(shown.flatMap(({ changes }) => changes)).toHaveLength(2);
+  expect(shown.map(({ text }) => text.replace(/[\da-f-]{36}/, 'ID'))).toEqual([
+    'job ID of queue mail is created',
+    'work() returns null',
+    'job ID of queue mail is active',
+    `${insert} → 1 row`,
+    'job ID of queue mail will be retried (no receipt)',
+    'job ID of queue mail is active',
+    `${insert} → 1 row`,
   ]);
 });
 

@@ -6,7 +6,13 @@ import { canonical } from '../../model/data/plain-data.ts';
 import type { RunDetails, StoreDetail } from '../../model/system/opaque-execution.ts';
 import type { RedisMark } from '../story/redis-marks.ts';
 import { queuesOf } from './service-connections.ts';
-import { type JobEvent, jobEventsBetween } from './service-jobs.ts';
+import {
+  type JobEvent,
+  jobEventsBetween,
+  jobStatesBetween,
+  jobTable,
+  ofPgBoss,
+} from './service-jobs.ts';
 
 interface Observation extends StoreDetail {
   readonly changes: Change[];
@@ -28,6 +34,7 @@ export class StoreData {
     const states = new Map<string, Data>();
     const contents = new Map<string, string | undefined>();
     const keyspaces = new Map<string, ReadonlyMap<string, unknown> | undefined>();
+    const jobTables = new Map<string, unknown>();
     const observations = details.map((detail) => {
       const { node, values = [], isWhole } = detail;
       if (values.length === 0 && !isWhole) return { ...detail, changes: [] };
@@ -39,6 +46,11 @@ export class StoreData {
       const [oldKeys, keys] = [keyspaces.get(node), content ? new Map(values) : undefined];
       keyspaces.set(node, keys);
       const jobs = oldKeys && keys ? jobEventsBetween(oldKeys, keys) : [];
+      for (const [name, rows] of values) {
+        if (name !== jobTable) continue;
+        jobs.push(...jobStatesBetween(jobTables.has(node) ? jobTables.get(node) : [], rows));
+        jobTables.set(node, rows);
+      }
       const before = states.get(node);
       const after = Object.fromEntries(
         [...new Map([...Object.entries((!isWhole && before) || {}), ...values])].filter(([name]) =>
@@ -61,14 +73,20 @@ export class StoreData {
   }
 }
 
-/** By store, what the property reads or the run writes. The keys that only scripts write are the internals of a library. */
+/** By store, what the property reads or the run writes. The keys that only scripts write, and the tables of pg-boss, are the internals of a library. */
 function shownNames(details: RunDetails['stores'], isRelated: (name: string) => boolean) {
+  const isInternal = (table: string) =>
+    ofPgBoss.test(table) && !isRelated(table.replace(ofPgBoss, ''));
   const shown = new Map(details.map(({ node }) => [node, new Set<string>()]));
   for (const { node, mark, values = [], isWhole } of details) {
     const { script, keys = [], changed = [], command = '' } = (mark ?? {}) as Partial<RedisMark>;
     const isPlain = script === undefined && !command.startsWith('BZ');
     for (const [name] of values)
-      if (isRelated(name) || !isWhole || (isPlain && [...keys, ...changed].includes(name)))
+      if (
+        isRelated(name) ||
+        (!isWhole && !isInternal(name)) ||
+        (isPlain && [...keys, ...changed].includes(name))
+      )
         shown.get(node)?.add(name);
   }
   for (const { node, values = [] } of details)

@@ -1,7 +1,9 @@
-/** What a command has done to the jobs of BullMQ, according to the stream of events that it keeps for each queue. */
+/** What a step has done to jobs, according to BullMQ's stream of events for each queue, or to the table of pg-boss. */
 
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
+import { oneLine } from '../story/application-trace.ts';
 import { queuesOf } from './service-connections.ts';
+import { clip, maxLength, ranks } from './service-steps.ts';
 
 export interface JobEvent {
   readonly queue: string;
@@ -30,10 +32,27 @@ export function jobEventsBetween(before: Keys, after: Keys): JobEvent[] {
   });
 }
 
+/** Matches the tables of pg-boss, and the statements on them. */
+export const ofPgBoss = /\bpgboss\./;
+
+export const jobTable = 'pgboss.job';
+
+/** The changes of state between two versions of that table. Its own queues are left out. */
+export function jobStatesBetween(before: unknown, after: unknown): JobEvent[] {
+  if (!Array.isArray(before) || !Array.isArray(after)) return [];
+  const states = new Map(before.map(({ name, id, state }) => [`${name} ${id}`, state]));
+  return after.flatMap(({ name: queue, id: jobId, state: event, output }) => {
+    if (states.get(`${queue} ${jobId}`) === event || /^__pgboss__/.test(queue)) return [];
+    const job = { queue, jobId, event };
+    return isSetback(job) ? { ...job, failedReason: (output?.value ?? output)?.message } : job;
+  });
+}
+
 const phrases = new Map([
   ['waiting-children', 'waits for its children'],
   ['progress', 'reports progress'],
   ['duplicated', 'exists already'],
+  ['retry', 'will be retried'],
   ['failed', 'has failed'],
   ['retries-exhausted', 'has no attempts left'],
 ]);
@@ -41,11 +60,12 @@ const phrases = new Map([
 /** `job 7 of queue mail is completed; job 8 of queue mail is active` */
 export function jobsText(events: readonly JobEvent[]): string {
   const byJob = queuesOf(events, ({ queue, jobId }) => `job ${jobId} of queue ${queue}`);
-  return Array.from(byJob, ([job, all]) => {
+  const texts = Array.from(byJob, ([job, all]) => {
     // A job passes through this state on its way to most others.
     const told = all.filter(({ event }) => event !== 'waiting' || all.length === 1);
     return `${job} ${joinWithAnd(told.map(phraseOf))}`;
-  }).join('; ');
+  });
+  return clip(oneLine(texts.join('; ')), 2 * maxLength);
 }
 
 function phraseOf({ queue, event, name = queue, failedReason }: JobEvent): string {
@@ -54,5 +74,8 @@ function phraseOf({ queue, event, name = queue, failedReason }: JobEvent): strin
   return name === queue ? phrase : `${phrase} as "${name}"`;
 }
 
+export const rankOfJobs = (events: readonly JobEvent[]): number =>
+  events.some(isSetback) ? ranks.related : ranks.request;
+
 /** Whether a job has left its usual course. */
-export const isSetback = ({ event }: JobEvent): boolean => ['stalled', 'failed'].includes(event);
+const isSetback = ({ event }: JobEvent): boolean => ['stalled', 'failed', 'retry'].includes(event);

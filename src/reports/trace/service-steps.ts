@@ -39,6 +39,8 @@ export interface Ranked {
   /** For something that was delayed: for how long. */
   readonly lateMs?: number | undefined;
   readonly request?: Origin['request'];
+  /** For a commit: what it has done to jobs. */
+  readonly jobs?: string | undefined;
   /** For a statement or command: its program, and whether it has written, or has found nothing to do. */
   readonly access?: {
     readonly client: string;

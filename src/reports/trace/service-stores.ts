@@ -4,7 +4,7 @@ import { type ApplicationEntry, oneLine, type SqlMark } from '../story/applicati
 import { commandText, type RedisMark } from '../story/redis-marks.ts';
 import type { Connection } from './service-connections.ts';
 import type { StoreData } from './service-data.ts';
-import { isSetback, jobsText } from './service-jobs.ts';
+import { jobsText, ofPgBoss, rankOfJobs } from './service-jobs.ts';
 import { foldStatement, rowsText } from './service-sql.ts';
 import { clip, inParentheses, lateness, maxLength, type Ranked, ranks } from './service-steps.ts';
 
@@ -68,7 +68,13 @@ export class Statements {
     const ending = /^(commit|rollback)\b(?!.*(;|\bto\b))/is.exec(statement)?.[1]?.toLowerCase();
     const isRelated = ending ? this.#related.delete(connection.lane) : this.#tables.test(statement);
     if (isRelated && !ending && !isEmpty) this.#related.add(connection.lane);
-    const { rows = [], changes, reads, outdates } = this.#data.take(connection.target ?? '', mark);
+    const {
+      rows = [],
+      jobs = [],
+      changes,
+      reads,
+      outdates,
+    } = this.#data.take(connection.target ?? '', mark);
     // The statements that a late one frees are not late themselves.
     const lateMs =
       transit?.protocol === 'sql' && mark === statements[0] ? transit.ms : mark.commitMs;
@@ -93,8 +99,10 @@ export class Statements {
       ending === 'commit' && !isError && result !== 'ROLLBACK' ? 'commit' : 'rollback';
     const rank = (): number => {
       if (isError || (isLate && isRelated)) return ranks.error;
+      if (jobs.length > 0) return isRelated ? ranks.related : rankOfJobs(jobs);
       if (isRoutine && !isLate) return ranks.routine;
-      if (!isRelated && sessionSetUp.test(statement)) return ranks.surplus;
+      if (!isRelated && (sessionSetUp.test(statement) || (ofPgBoss.test(statement) && !isWaiting)))
+        return ranks.surplus;
       return isRelated
         ? ranks.related
         : isWrite || isWaiting || changes.length > 0
@@ -116,6 +124,7 @@ export class Statements {
         waitsFor: holders.length === 0 ? undefined : holders,
       },
       rank: rank(),
+      jobs: jobs.length > 0 ? jobsText(jobs) : undefined,
       lateMs: isLate ? lateMs : undefined,
       request,
       access: {
@@ -129,6 +138,7 @@ export class Statements {
         outdates,
       },
     };
+    if (ranked.jobs) ranked.step.text += `: ${ranked.jobs}`;
     if (ending) this.#transactions.delete(connection.lane);
     else if (isBegin || (isWrite && !isWaiting && !isError))
       this.#transactions.set(connection.lane, [...transaction, ranked]);
@@ -208,7 +218,7 @@ export class Commands {
     for (const key of changed) this.housekeeping[isIdle ? 'add' : 'delete'](key);
     const rank = (): number => {
       if (isFailure || (isLate && isRelated)) return ranks.error;
-      if (jobs.length > 0) return isRelated || jobs.some(isSetback) ? ranks.related : ranks.request;
+      if (jobs.length > 0) return isRelated ? ranks.related : rankOfJobs(jobs);
       // Libraries report the failure of a script as a negative number.
       if (isLibrary && /^-\d+$/.test(result)) return ranks.request;
       if (
@@ -226,7 +236,7 @@ export class Commands {
         ...callFields(oneLine(commandText(mark)), result, mark.isError, remark, { call: folded }),
         ...(jobs.length > 0 &&
           !mark.isError && {
-            text: clip(oneLine(jobsText(jobs)), 2 * maxLength) + inParentheses(remark),
+            text: jobsText(jobs) + inParentheses(remark),
           }),
         changes,
       },

@@ -145,7 +145,18 @@ function withImplicitCommits(candidates: Candidate[]): readonly Candidate[] {
     if (!isPrompt || !statement?.access || statement.step.lane !== lane) continue;
     const { isCommitted, outdates } = access;
     statement.step.changes?.push(...changes.splice(0));
-    candidates[before] = { ...statement, access: { ...statement.access, isCommitted, outdates } };
+    const { step } = statement;
+    const isLibrary = statement.rank === ranks.surplus;
+    if (commit.jobs)
+      step.text = isLibrary
+        ? commit.jobs + inParentheses(step.remark)
+        : `${step.text}: ${commit.jobs}`;
+    const rank = commit.jobs || isLibrary ? Math.min(statement.rank, commit.rank) : statement.rank;
+    candidates[before] = {
+      ...statement,
+      rank,
+      access: { ...statement.access, isCommitted, outdates },
+    };
     candidates[at] = { ...commit, rank: ranks.routine };
   }
   return candidates;
