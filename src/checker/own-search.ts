@@ -44,8 +44,8 @@ export interface DividedSearch<TTask = unknown, TOutcome = unknown> {
   restrictTo(shard: Shard): void;
   /** Whether every shard needs the task, to find its own. */
   isShared(task: TTask): boolean;
-  /** A hash of the code that tasks execute, apart from the system's module. */
-  fingerprint(): string;
+  /** A hash of each input of the tasks apart from the system's module, by its name in a message. */
+  fingerprint(): Readonly<Record<string, string>>;
   /** The stage of the first task, the runs so far, the tasks that are known to remain, and an estimate of all further runs. */
   progress(): {
     readonly stage: string;

@@ -117,6 +117,7 @@ export const headerSchema = v.strictObject({
   copies: v.exactOptional(ordinalSchema),
   loopsFrom: v.exactOptional(countSchema),
   repeatsFrom: v.exactOptional(countSchema),
+  regionalSettings: v.exactOptional(v.strictObject({ timeZone: nameSchema, locale: nameSchema })),
   module: v.exactOptional(stringSchema),
   release: v.exactOptional(nameSchema),
 }) satisfies v.GenericSchema<unknown, RunHeader>;

@@ -26,6 +26,12 @@ export function fuzzAgain(
   property: string,
   { near, ...options }: FuzzOptions & { readonly near?: GeneratedRun } = {},
 ): { readonly verdict: Verdict; readonly reason?: string } {
+  if (near?.regionalSettings !== undefined && system.execution !== undefined) {
+    const { regionalSettings, ...rest } = near;
+    return system.execution.asRecorded(regionalSettings, () =>
+      fuzzAgain(system, property, { ...options, near: rest }),
+    );
+  }
   const campaign = new Campaign(system, options);
   const names = propertiesAndLemmas(system).map(({ name }) => name);
   if (![...names, stuckFailure, errorFailure].includes(property))

@@ -5,6 +5,7 @@ import { clientsOf } from '../model/situation/loop-rules.ts';
 import type { Loops } from '../model/situation/loops.ts';
 import type { Workload } from '../model/situation/scenario.ts';
 import { declaredOperations } from '../model/situation/workload.ts';
+import type { RegionalSettings } from '../model/system/opaque-execution.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import { resolvePreset } from '../simulator/aiming/resolve-preset.ts';
 import { type PresetSettings, presetSchedule } from '../simulator/faults/presets.ts';
@@ -35,6 +36,8 @@ export interface GeneratedRun extends PresetSettings {
   readonly operations?: Workload;
   /** Used instead of operations if the workload has retries. */
   readonly workload?: Loops;
+  /** In a regression test of real services: those of the computer that found the run. */
+  readonly regionalSettings?: RegionalSettings;
 }
 
 /**

@@ -39,7 +39,7 @@ export interface Deployment {
   /** The time of day at which the set-up begins. */
   readonly timeOfDayMs: number;
   readonly epochMs: number;
-  readonly fingerprint: () => string;
+  readonly fingerprint: () => Readonly<Record<string, string>>;
   readonly nodesWith: (environment: Environment, hasOperations?: boolean) => Nodes;
   /** The state of each modelled service. */
   readonly statesOf: (view: View) => Readonly<Record<string, unknown>>;
@@ -185,8 +185,10 @@ export function deploy<V>(
           nodeOf({ ...node, ...(hasOperations && operations && { operations }) }, environment),
         ]),
       ),
-    fingerprint: () =>
-      `${fingerprintOf([...entries.map(([, node]) => node), ...setUp])} ${epochMs ?? ''}`,
+    fingerprint: () => ({
+      ...fingerprintOf([...entries.map(([, node]) => node), ...setUp]),
+      clockStartsAt: `${epochMs ?? ''}`,
+    }),
     statesOf,
     changedServices: (view) =>
       services

@@ -1,11 +1,12 @@
 /**
- * A hash of what is known to decide the runs before they begin, so that stored results are not taken for those of a changed
+ * Hashes of what is known to decide the runs before they begin, so that stored results are not taken for those of a changed
  * system. What the programs read while they run, such as their packages, is in the log of files/read-log.ts.
  */
-import { createHash } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { basename, dirname, join, parse } from 'node:path';
+import { hash } from 'node:crypto';
+import { accessSync, constants, existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { basename, dirname, join, parse, relative } from 'node:path';
 import { outputOf } from './node/private-server.ts';
+import { regionalSettings } from './node/regional-settings.ts';
 import type { NodeDeclaration } from './nodes.ts';
 import { findBinaries } from './postgres/server.ts';
 import { findBinary } from './redis/server.ts';
@@ -30,33 +31,55 @@ function isInput(file: string, names: ReadonlySet<string>): boolean {
   );
 }
 
-/** A program can load any file of its project, at any time, so all sources there count. Their location does not. */
-export function fingerprintOf(nodes: readonly NodeDeclaration[]): string {
-  const hash = createHash('sha256')
-    .update(process.version)
-    .update(`${new Intl.DateTimeFormat().resolvedOptions().timeZone}`);
+/** A program can load any file of its project, at any time, so all sources there count. The project's location does not. */
+export function fingerprintOf(nodes: readonly NodeDeclaration[]): Record<string, string> {
+  const hashes: Record<string, string> = {};
+  const add = (input: string, content: string): void => {
+    hashes[input] = hash('sha1', (hashes[input] ?? '') + content, 'base64url');
+  };
+  const { timeZone, locale } = regionalSettings();
+  add('the version of Node', process.version);
+  add('the time zone', timeZone);
+  add('the locale', locale);
   const paths = new Set<string>();
   const settings: string[] = [];
   for (const node of nodes) {
-    hash.update(serverVersionOf(node));
-    if (node.kind === 'postgres')
+    if (node.kind === 'postgres') {
+      add('the version of PostgreSQL', serverVersionOf(node));
       for (const source of node.schema)
         if ('path' in source) paths.add(source.path);
-        else hash.update(source.sql);
-    if (node.kind === 'redis') hash.update(node.persistence);
+        else add('the schema', source.sql);
+    }
+    if (node.kind === 'redis') {
+      add('the version of Redis', serverVersionOf(node));
+      add('the persistence of Redis', node.persistence);
+    }
     if (node.kind !== 'program' && node.kind !== 'client') continue;
-    hash.update(JSON.stringify({ ...node, entry: basename(node.entry) }));
+    add('the declaration of a node', JSON.stringify({ ...node, entry: basename(node.entry) }));
     settings.push(JSON.stringify([node.env, node.args]));
     paths.add(node.entry).add(projectOf(node.entry));
   }
-  const files = [...paths].flatMap(filesIn);
-  const code = files.filter((file) => script.test(file)).map((file) => readFileSync(file, 'utf8'));
+  const files = [...paths].flatMap((path) =>
+    filesIn(path).map((file) => ({ file, name: relative(path, file) || basename(file) })),
+  );
+  const code = files.filter(({ file }) => script.test(file)).map(({ file }) => contentOf(file));
   const names = new Set([...code, ...settings].flatMap((text) => text.match(lastSegments) ?? []));
-  for (const file of files)
-    if (paths.has(file) || isInput(file, names))
-      hash.update(basename(file)).update(readFileSync(file));
-  return hash.digest('hex');
+  for (const { file, name } of files)
+    if (paths.has(file) || isInput(file, names)) add(`the file ${name}`, contentOf(file));
+  return hashes;
 }
+
+/** What this user cannot read, such as the volume of a container, no program can load. */
+function isReadable(path: string): boolean {
+  try {
+    accessSync(path, constants.R_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+const contentOf = (file: string): string => readFileSync(file, 'latin1');
 
 /** The product and its version, without the details of its build. */
 function serverVersionOf({ kind }: NodeDeclaration): string {
@@ -76,6 +99,7 @@ function projectOf(entry: string): string {
 }
 
 function filesIn(path: string): string[] {
+  if (!isReadable(path)) return [];
   const stats = statSync(path, { throwIfNoEntry: false });
   if (!stats?.isDirectory()) return stats?.isFile() ? [path] : [];
   return readdirSync(path, { withFileTypes: true })

@@ -12,6 +12,7 @@ import { settingsOf } from '../simulator/run-settings.ts';
 import type { Deployment } from './deployment.ts';
 import { type Environment, isStore, realProcess } from './node/machine.ts';
 import type { Action } from './node/protocol.ts';
+import { perRegionalSettings } from './node/regional-settings.ts';
 import { DatabaseNames } from './postgres/database-names.ts';
 import type { DatabaseSettings } from './postgres/lockstep.ts';
 import type { RedisSettings } from './redis/lockstep.ts';
@@ -42,7 +43,9 @@ function runUntil(nodes: Nodes, horizonMs: number, isDone: () => boolean): boole
 }
 
 /** How each set-up has ended. Deployments with the same stores and set-up share it, as they share the stores. */
-const endings = new Map<string, { readonly startMs: number } | { readonly error: unknown }>();
+const endings = perRegionalSettings(
+  () => new Map<string, { readonly startMs: number } | { readonly error: unknown }>(),
+);
 
 /**
  * Runs the set-up programs once, one after the other, and lets the stores keep what they commit. Returns the time
@@ -50,14 +53,14 @@ const endings = new Map<string, { readonly startMs: number } | { readonly error:
  */
 export function runSetUp(deployment: Deployment): number {
   const { key } = deployment.setUp;
-  let ending = endings.get(key);
+  let ending = endings().get(key);
   try {
     ending ??= { startMs: runPrograms(deployment) };
   } catch (error) {
     // The node whose start has triggered the set-up is not to blame.
     ending = { error: isUserError(error) ? new SourceError(error.message, error.code) : error };
   }
-  endings.set(key, ending);
+  endings().set(key, ending);
   if ('error' in ending) throw ending.error;
   return ending.startMs;
 }

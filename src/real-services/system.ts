@@ -4,6 +4,7 @@ import { constant, uniform } from '../model/data/distribution.ts';
 import { UserError } from '../model/data/errors.ts';
 import { type FieldsOf, formatValue, validateOptions } from '../model/data/fields.ts';
 import type { ParameterSpecs, ParameterValues } from '../model/data/parameters.ts';
+import { withoutPasswords } from '../model/data/redaction.ts';
 import type { Scenario } from '../model/situation/scenario.ts';
 import { describeMergedDatabases } from '../model/system/activity.ts';
 import type { Sweep } from '../model/system/sweep.ts';
@@ -31,6 +32,8 @@ import { serviceFieldsRead, unchangedConditions } from './judge/audit.ts';
 import { vacuityOf } from './judge/vacuity.ts';
 import { parseEpoch } from './node/epoch.ts';
 import type { RealContext } from './node/machine.ts';
+import { withRecordedHandshakes } from './node/recorded-handshakes.ts';
+import { regionalSettings, withRegionalSettings } from './node/regional-settings.ts';
 import { segmentOf } from './node/tcp-state.ts';
 import type { ModelNode, NodeDeclaration, ProgramNode } from './nodes.ts';
 import { scheduleSearch } from './search/capability.ts';
@@ -259,6 +262,9 @@ export function defineRealServices<
       timersUpToMs,
       rolesOf: (parameters) => deploymentOf(parameters).roles,
       segmentOf,
+      regionalSettings,
+      asRecorded: (settings, work, messages = []) =>
+        withRegionalSettings(settings, () => withRecordedHandshakes(messages, work)),
       inDetail: (parameters, replay) => inDetail(deploymentOf(parameters), replay),
       watch(parameters) {
         for (const conformance of conformances) conformance.prepare(parameters);
@@ -285,7 +291,8 @@ export function defineRealServices<
       tablesOf: (property) => conditionsOf(property).flatMap(partsOf).flatMap(tablesOf),
       factsAbout(property, view) {
         const { observed } = view as RunView;
-        if (property === exitProperty) return [observed.exit ?? '', supervisorHint];
+        if (property === exitProperty)
+          return [withoutPasswords(observed.exit ?? ''), supervisorHint];
         // A run that is stuck names no property.
         const compared = conformances.filter(({ name }) => name === property || property === '');
         if (compared.length > 0)

@@ -8,6 +8,7 @@ import { isWithin } from './data-progress.ts';
 import type { Deployment } from './deployment.ts';
 import { Journal } from './journal/journal.ts';
 import { Auditor } from './judge/audit.ts';
+import { perRegionalSettings } from './node/regional-settings.ts';
 import { latePorts, runSetUp } from './start-up.ts';
 
 export interface Limits {
@@ -25,7 +26,7 @@ export class TestBed {
   log = new Journal();
   readonly #limits: Limits;
   #meter: HttpMeter | undefined;
-  #startMs: number | undefined;
+  readonly #setUp = perRegionalSettings(() => runSetUp(this.deployment));
   #latePorts: readonly string[] | undefined;
 
   /** `queries` are the names of the queries that each run must evaluate. */
@@ -120,10 +121,5 @@ export class TestBed {
         );
       },
     };
-  }
-
-  #setUp(): number {
-    this.#startMs ??= runSetUp(this.deployment);
-    return this.#startMs;
   }
 }

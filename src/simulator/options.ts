@@ -15,7 +15,7 @@ import type {
 import type { Latency, LinkRule } from '../model/situation/latency.ts';
 import type { Loops } from '../model/situation/loops.ts';
 import type { Workload } from '../model/situation/scenario.ts';
-import type { AuditResult } from '../model/system/opaque-execution.ts';
+import type { AuditResult, RegionalSettings } from '../model/system/opaque-execution.ts';
 import type { PropertyVerdict, Verdict } from '../model/system/property.ts';
 import type { View } from '../model/system/view.ts';
 import type { Seed } from './kernel/random.ts';
@@ -54,6 +54,8 @@ export interface RunOptions<TParameters = Readonly<Record<string, unknown>>> {
   readonly histograms?: Histograms;
   /** Receives events during the run. It cannot affect the run. */
   readonly listener?: RunListener;
+  /** For real services: the time zone and the locale of the programs. Default: those of this computer. */
+  readonly regionalSettings?: RegionalSettings;
 }
 
 /** All option names, so that unknown ones are rejected. */
@@ -74,6 +76,7 @@ export const runOptionFields: FieldsOf<RunOptions> = {
   answerWithinMs: true,
   histograms: true,
   listener: true,
+  regionalSettings: true,
 };
 
 /** Receives the events of a run. Times are virtual, in microseconds. */
@@ -163,6 +166,8 @@ export interface Run {
   readonly waits?: readonly Wait[];
   /** For real services: what the run has tested, and what makes it inconclusive, if anything. */
   readonly audit?: AuditResult;
+  /** For real services: the time zone and the locale that the programs had. */
+  readonly regionalSettings?: RegionalSettings;
   /** Present if a violation ended the run, so that its metrics cover only the time until then. */
   readonly stoppedAtViolation?: true;
   /** Whether a paused or very slow node, or held messages, prevented progress at the end of the run. */

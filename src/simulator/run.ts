@@ -81,6 +81,12 @@ export function simulate(
 ): Run {
   validateSystem(system);
   rejectUnknownFields(options, runOptionFields, 'the options of a run');
+  if (system.execution !== undefined && options.regionalSettings !== undefined) {
+    const { regionalSettings, ...rest } = options;
+    return system.execution.asRecorded(regionalSettings, () =>
+      simulate(system, rest, continues, timeline, request, digestVersion),
+    );
+  }
   const seed = validateSeed(options.seed);
   const selected = scenarioOf(system, options.scenario);
   const scenario = selected?.scenario;
@@ -222,6 +228,7 @@ export function simulate(
     faults,
     operations,
     workload,
+    ...(system.execution && { regionalSettings: system.execution.regionalSettings() }),
     unreached,
     // An effect in the continuation counts, since the outcome can depend on it.
     inertFaults: simulation.inertFaults(faults),

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
 import { shellCommand } from '../cli/arguments/arguments.ts';
+import { trafficWarning } from '../cli/output/traffic-warning.ts';
 import { runFileText } from '../files/run-file.ts';
 import { replaceFileSync } from '../files/writing.ts';
 import type { AnySystem, RunFile } from '../index.ts';
@@ -33,5 +34,5 @@ export function replayText(system: AnySystem, file: RunFile, testPath: string | 
     return `The run file could not be written: ${(error as Error).message}`;
   }
   const command = shellCommand(['replay', path, module === undefined ? '--recorded' : '--story']);
-  return `Replay it:\n  npx counterpoint ${command}`;
+  return `${trafficWarning(path, file)}Replay it:\n  npx counterpoint ${command}`;
 }

@@ -2,6 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { chmodSync, cpSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
+import { isDeepStrictEqual } from 'node:util';
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { CheckParts, checkHeaderIn } from '../../src/cli/files/check-parts.ts';
 import { fingerprintOf } from '../../src/real-services/fingerprint.ts';
@@ -29,7 +30,7 @@ test.each([
   const nodes = [program(folder.url('app.cjs'), { args: ['--flags=flags.toml'] })];
   const before = fingerprintOf(nodes);
   folder.write(name, '2');
-  expect(fingerprintOf(nodes) !== before).toBe(isOther);
+  expect(!isDeepStrictEqual(fingerprintOf(nodes), before)).toBe(isOther);
 });
 
 test.skipIf(process.platform === 'win32').each([
@@ -43,8 +44,8 @@ test.skipIf(process.platform === 'win32').each([
     vi.stubEnv('PATH', folder.path);
     return fingerprintOf([node]);
   });
-  expect(rebuilt).toBe(first);
-  expect(newer).not.toBe(first);
+  expect(rebuilt).toEqual(first);
+  expect(newer).not.toEqual(first);
 });
 
 describe('what a program or the system module has read', () => {

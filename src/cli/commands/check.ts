@@ -23,6 +23,7 @@ import { exitCodeByVerdict } from '../output/formatting.ts';
 import { jsonDocument } from '../output/json-document.ts';
 import { wrapText } from '../output/layout.ts';
 import { propertyLocator } from '../output/property-location.ts';
+import { trafficWarning } from '../output/traffic-warning.ts';
 import { unsplitNotes, valueLists } from '../review/value-lists.ts';
 import { explainCounterexample, runFilesOf, withOrigin } from './check-counterexamples.ts';
 import { confirmationToolVersion, validateExport } from './check-with-spin.ts';
@@ -79,8 +80,11 @@ export async function checkCommand(
       ? undefined
       : await confirmWithSpin(checked.result, checked.model, version, limits());
   if (trace !== undefined)
-    for (const [index, file] of files.entries())
+    for (const [index, file] of files.entries()) {
       await writeRunFile(numberedPath(trace, index), file, io);
+      io.err(trafficWarning(numberedPath(trace, index), file));
+    }
+  if (json && firstCounterexample) io.err(trafficWarning('this output', firstCounterexample));
   const notes = checked.result.verdict === 'violated' ? undefined : subject.explain?.();
   if (json) io.out(jsonDocument({ ...checkJson(checked, spinResult), ...(notes && { notes }) }));
   else

@@ -24,6 +24,7 @@ import { progressBar, statusLine } from '../output/progress.ts';
 import { propertyLocator } from '../output/property-location.ts';
 import { writeRegressionTest } from '../output/regression-test.ts';
 import { withReportedVerdict } from '../output/run-verdict.ts';
+import { trafficWarning } from '../output/traffic-warning.ts';
 import { runCampaign } from '../threads/fuzz-pool.ts';
 
 export interface FuzzArguments {
@@ -57,6 +58,7 @@ export async function fuzzCommand(
     for (const violation of result.violations) {
       const runFile = withOrigin(violation.runFile, subject);
       const file = await writeNewRunFile(out, `${system.name} ${violation.property}`, runFile, io);
+      io.err(trafficWarning(file, runFile));
       saved.push({ ...violation, file });
     }
     if (json) io.out(jsonDocument(fuzzJson(result, saved)));

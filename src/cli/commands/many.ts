@@ -35,6 +35,7 @@ import { manyJson, manyText } from '../output/many-output.ts';
 import { worseOf } from '../output/pairing-output.ts';
 import { progressBar, statusLine } from '../output/progress.ts';
 import { withReportedVerdict } from '../output/run-verdict.ts';
+import { trafficWarning } from '../output/traffic-warning.ts';
 import { findUnhandledMessages, unhandledField, unhandledWarning } from '../output/unhandled.ts';
 import { collectSlices } from '../threads/run-pool.ts';
 import type { RunSide } from './run-pair.ts';
@@ -169,6 +170,7 @@ async function writeFirstViolation(
   const rerun = run(system, { ...optionsOfRun(system, options, seed), trace: 'decisions' });
   const file = runFileOf(rerun, subject.module);
   await writeRunFile(trace, { ...file, header: { ...file.header, system: subject.typed } }, io);
+  io.err(trafficWarning(trace, file));
   return trace;
 }
 

@@ -25,6 +25,7 @@ import {
 } from '../output/replay-output.ts';
 import { cannotReplay, replayVerdict } from '../output/replay-verdict.ts';
 import { traceExport, writeExport } from '../output/trace-export.ts';
+import { trafficWarning } from '../output/traffic-warning.ts';
 
 export interface ReplayArguments {
   readonly export?: readonly string[];
@@ -136,6 +137,7 @@ function showRecorded(path: string, file: RunFile, flags: ReplayArguments, io: I
       'invalid-usage',
     );
   const verdict = recordedVerdictOf(file);
+  if (flags.json === true) io.err(trafficWarning('this output', file));
   io.out(
     flags.json === true
       ? jsonDocument(recordedOnlyJson(file, verdict))

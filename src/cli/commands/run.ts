@@ -35,6 +35,7 @@ import { dashboardWriter } from '../output/run-dashboard.ts';
 import { runJson, runText } from '../output/run-output.ts';
 import { withReportedVerdict } from '../output/run-verdict.ts';
 import { traceExport, writeExport } from '../output/trace-export.ts';
+import { trafficWarning } from '../output/traffic-warning.ts';
 import { unhandledField, unhandledWarning, watchUnhandled } from '../output/unhandled.ts';
 import { manyCommand, optionsOf } from './many.ts';
 import { partsCommand } from './many-parts.ts';
@@ -178,6 +179,7 @@ async function singleRun(
   if (trace !== undefined) {
     const file = runFileOf(result, subject.module);
     await writeRunFile(trace, { ...file, header: { ...file.header, system: subject.typed } }, io);
+    io.err(trafficWarning(trace, file));
   }
   const isShown = picture !== undefined || !json;
   const explained =

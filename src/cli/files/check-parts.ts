@@ -20,7 +20,7 @@ export interface CheckHeader {
   /** The options that decide the outcomes of tasks. */
   readonly options: object;
   readonly code: CodeFingerprint;
-  readonly programs: string;
+  readonly programs: Readonly<Record<string, string>>;
   readonly shard: Shard | undefined;
 }
 
@@ -151,8 +151,13 @@ function assertSameCheck(folder: string, stored: CheckHeader, current: CheckHead
     throw reject(`that of ${stored.typed} with ${JSON.stringify(stored.flags)}`);
   const changed = changedCode(stored.code, current.code);
   if (changed === 'counterpoint') throw reject('the version of Counterpoint has changed since');
-  if (changed !== undefined || stored.programs !== current.programs)
-    throw reject(
-      `${current.typed}, its nodes or a source file of their project has changed since, or the time zone, or the version of Node or of a server`,
-    );
+  const [before, now] = [stored.programs, current.programs];
+  const input = Object.keys({ ...before, ...now }).find((name) => before[name] !== now[name]);
+  // Another version may have other inputs.
+  if (input !== undefined && stored.code.own === current.code.own) {
+    const change = !(input in before) ? 'been added' : input in now ? 'changed' : 'been removed';
+    throw reject(`${input} has ${change} since`);
+  }
+  if (changed !== undefined)
+    throw reject(`${current.typed} or a file that it uses has changed since`);
 }

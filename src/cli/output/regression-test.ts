@@ -57,6 +57,7 @@ function regressionTest(violation: Violation, subject: TestSubject, campaign: Fu
     faults,
     ...(operations === undefined ? {} : { operations }),
     ...(workload === undefined ? {} : { workload }),
+    regionalSettings: violation.runFile.header.regionalSettings,
   };
   const { imports, system } = subjectOf(subject, walk === undefined ? ['run'] : []);
   const isRun = walk === undefined;

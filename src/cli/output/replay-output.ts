@@ -1,5 +1,6 @@
 /** The output of `replay`, as text and as JSON. */
 import type { RunFile, Verdict } from '../../index.ts';
+import { withoutTraffic } from '../../model/data/redaction.ts';
 import type { ExplainedReplay } from '../../reports/story/causes.ts';
 import { describeRecordedRun } from '../../reports/story/recorded.ts';
 import { isFault } from '../../reports/story/story.ts';
@@ -33,9 +34,14 @@ export function replayJson(file: RunFile, { system, verdict, replay, mismatch }:
 }
 
 function mismatchJson(file: RunFile, { isCorrected, ...details }: Mismatch) {
+  const decisions = file.decisions.map(({ decision, ...time }) => ({
+    ...time,
+    decision:
+      'message' in decision ? { ...decision, message: withoutTraffic(decision.message) } : decision,
+  }));
   return {
     [isCorrected ? 'corrected' : 'unexplained']: details,
-    recorded: recordedJson(file, details.recordedVerdict),
+    recorded: recordedJson({ ...file, decisions }, details.recordedVerdict),
   };
 }
 

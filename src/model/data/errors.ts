@@ -1,6 +1,7 @@
 /** User errors, and suggestions for misspelt names. A broken internal invariant throws a plain Error instead. */
 import { editDistance } from './edit-distance.ts';
 import type { ErrorCode } from './error-codes.ts';
+import { withoutPasswords } from './redaction.ts';
 
 /**
  * An error in the user's input: a machine, a system, a parameter or a file. Its message is one sentence with the
@@ -16,7 +17,7 @@ export class UserError extends Error {
   constructor(message?: string, options: ErrorCode | (ErrorOptions & { code?: ErrorCode }) = {}) {
     const { code = 'invalid-input', ...rest } =
       typeof options === 'string' ? { code: options } : options;
-    super(message, rest);
+    super(message && withoutPasswords(String(message)), rest);
     // An older copy of this package throws errors without a code.
     this.code = (isUserError(this.cause) && this.cause.code) || code;
   }

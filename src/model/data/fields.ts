@@ -3,6 +3,7 @@
  * it can change a verdict. The CLI does not type-check modules, so unknown keys are rejected at run time.
  */
 import { suggestion, UserError } from './errors.ts';
+import { withoutPasswords } from './redaction.ts';
 
 type KeysOf<T> = T extends unknown ? keyof T : never;
 
@@ -78,6 +79,6 @@ export function formatValue(value: unknown): string {
   } catch {
     // JSON.stringify throws for a cycle or a bigint, so String is used below.
   }
-  text ??= String(value);
+  text = withoutPasswords(text ?? String(value));
   return text.length > 60 ? `${text.slice(0, 60)}...` : text;
 }

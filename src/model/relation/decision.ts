@@ -3,6 +3,7 @@
  * decisions.
  */
 import type { EventObject } from 'xstate';
+import { withoutTraffic } from '../data/redaction.ts';
 import type { Address, Message, NodeId } from '../machine/effects.ts';
 
 /** Options shared by all decisions that run a node's code. */
@@ -185,6 +186,6 @@ export function describeDecision(decision: Decision): string {
 
 /** Formats a message or event in one line: `VOTE {"yes":true}`. */
 export function describeMessage(message: Message): string {
-  const { type, ...payload } = message;
+  const { type, ...payload } = withoutTraffic(message);
   return Object.keys(payload).length === 0 ? type : `${type} ${JSON.stringify(payload)}`;
 }

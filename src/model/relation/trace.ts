@@ -4,6 +4,7 @@ import type { Executed } from '../node/node.ts';
 import type { Schedule } from '../situation/faults.ts';
 import type { Loops } from '../situation/loops.ts';
 import type { Workload } from '../situation/scenario.ts';
+import type { RegionalSettings } from '../system/opaque-execution.ts';
 import type { Verdict } from '../system/property.ts';
 import type { Decision } from './decision.ts';
 
@@ -46,6 +47,8 @@ export interface RunHeader {
   readonly loopsFrom?: number;
   /** For a lasso of a design: the number of decisions before the calls that repeat. Their keys differ in each round. */
   readonly repeatsFrom?: number;
+  /** For real services: those with which the programs ran. Absent in files up to 0.5.0. */
+  readonly regionalSettings?: RegionalSettings;
   /** SHA-256 of the user's module that defined the system, followed by `+` and a hash of its local imports, if any. */
   readonly module?: string;
   /** The version of the package that recorded the run. Absent in files of 0.1.0. */

@@ -144,6 +144,12 @@ export interface RunDetails {
   readonly initial: Readonly<Record<NodeId, unknown>>;
 }
 
+/** What real programs inherit from their computer, such as `{ timeZone: 'Europe/Berlin', locale: 'de-DE' }`. */
+export interface RegionalSettings {
+  readonly timeZone: string;
+  readonly locale: string;
+}
+
 export interface OpaqueExecution {
   /** What the system runs, as messages name it: "real services". */
   readonly subject: string;
@@ -165,6 +171,14 @@ export interface OpaqueExecution {
     parameters: View['parameters'],
     replay: () => T,
   ) => readonly [T, RunDetails];
+  /** Those that the programs have now. */
+  readonly regionalSettings: () => RegionalSettings;
+  /** Calls `work` while the programs have these settings, and the stores repeat their handshakes among these messages. */
+  readonly asRecorded: <T>(
+    settings: RegionalSettings,
+    work: () => T,
+    messages?: readonly { readonly to: string; readonly message: Message }[],
+  ) => T;
   /** Neither the recorded part of a run nor a generated fault outlasts a longer timer. */
   readonly timersUpToMs: number;
   readonly rolesOf: (parameters: View['parameters']) => Readonly<Record<NodeId, NodeRole>>;

@@ -4,6 +4,7 @@
  */
 import { hash } from 'node:crypto';
 import type { Contents, Input, Output } from './protocol.ts';
+import { adoptedSettings, perRegionalSettings } from './regional-settings.ts';
 import { Thread } from './thread.ts';
 
 /** The history before the first step. */
@@ -39,36 +40,41 @@ export class StepCache {
   }
 }
 
+interface ThreadState {
+  /** The steps since `forget`, by the history that they lead to. The simulator computes some steps twice. */
+  readonly steps: Map<string, Step>;
+  /** The inputs of each set-up program, for a thread that starts again. */
+  readonly kept: (readonly string[])[];
+  thread?: Thread | undefined;
+  liveHistory?: string | undefined;
+}
+
 export class Executor {
   /** While it is set, a step that an earlier run has taken is executed only if a new step follows it. */
   cache: StepCache | undefined;
   /** While it is set, it collects the history after each step. */
   visited: Set<string> | undefined;
   readonly #module: URL;
-  readonly #definition: unknown;
-  /** The steps since `forget`, by the history that they lead to. The simulator computes some steps twice. */
-  readonly #steps = new Map<string, Step>();
-  /** The inputs of each set-up program, for a thread that starts again. */
-  readonly #kept: (readonly string[])[] = [];
-  #thread: Thread | undefined;
-  #liveHistory: string | undefined;
+  readonly #definition: object;
+  readonly #state = perRegionalSettings((): ThreadState => ({ steps: new Map(), kept: [] }));
   #difference: string | undefined;
 
-  constructor(module: URL, definition: unknown) {
+  constructor(module: URL, definition: object) {
     this.#module = module;
     this.#definition = definition;
   }
 
   /** Starts the thread, if it does not run yet. Throws a UserError if the program or the schema cannot be loaded. */
   start(): Thread {
-    if (this.#thread !== undefined) return this.#thread;
-    const thread = new Thread(this.#module, this.#definition);
-    for (const inputs of this.#kept) {
+    const running = this.#state().thread;
+    if (running !== undefined) return running;
+    const thread = new Thread(this.#module, { ...this.#definition, ...adoptedSettings() });
+    for (const inputs of this.#state().kept) {
       for (const [index, input] of inputs.entries())
         thread.call({ type: 'step', input, isFirst: index === 0 });
       thread.call({ type: 'keep' });
     }
-    this.#thread = thread;
+    this.#state().thread = thread;
     return thread;
   }
 
@@ -80,19 +86,19 @@ export class Executor {
   /** Makes the data after the recorded steps, which had no crash, the start of all later runs. */
   keep(): void {
     this.start().call({ type: 'keep' });
-    this.#kept.push([...this.#steps.values()].map(({ input }) => input));
+    this.#state().kept.push([...this.#state().steps.values()].map(({ input }) => input));
     this.forget();
   }
 
   step(parent: string, event: Input): { readonly history: string; readonly output: Output } {
     const input = JSON.stringify(event);
     const history = hash('sha1', parent + input, 'base64url').slice(0, 16);
-    let step = this.#steps.get(history) ?? this.cache?.get(history);
+    let step = this.#state().steps.get(history) ?? this.cache?.get(history);
     if (step === undefined) {
       this.#moveTo(parent);
       step = { parent, input, output: this.#execute(parent, input, history) };
     }
-    this.#steps.set(history, step);
+    this.#state().steps.set(history, step);
     this.cache?.add(history, step);
     this.visited?.add(history);
     return { history, output: JSON.parse(step.output) as Output };
@@ -100,19 +106,19 @@ export class Executor {
 
   /** Executes all recorded steps again, including those of crashed incarnations. */
   repeat(): void {
-    const parents = new Set([...this.#steps.values()].map(({ parent }) => parent));
-    for (const history of this.#steps.keys()) {
+    const parents = new Set([...this.#state().steps.values()].map(({ parent }) => parent));
+    for (const history of this.#state().steps.keys()) {
       if (parents.has(history)) continue;
-      this.#liveHistory = undefined;
+      this.#state().liveHistory = undefined;
       this.#moveTo(history);
     }
   }
 
   /** The outputs of recorded steps. With `isDetailed`, they are executed again for a trace. */
   outputsOf(histories: Iterable<string>, isDetailed: boolean): Output[] {
-    if (isDetailed) this.#liveHistory = undefined;
+    if (isDetailed) this.#state().liveHistory = undefined;
     return [...histories].flatMap((history) => {
-      const step = this.#steps.get(history);
+      const step = this.#state().steps.get(history);
       if (step === undefined) return [];
       if (!isDetailed) return JSON.parse(step.output) as Output;
       this.#moveTo(step.parent);
@@ -131,28 +137,31 @@ export class Executor {
       }
     } finally {
       // A scan can prune dead rows, and so change the physical order of later ones.
-      [this.#liveHistory, this.#difference] = [undefined, difference];
+      [this.#state().liveHistory, this.#difference] = [undefined, difference];
     }
   }
 
   /** The uncontrolled sources that the node has used since it last started. */
   suspects(): string {
-    return this.#thread?.call({ type: 'suspects' }) ?? '';
+    return this.#state().thread?.call({ type: 'suspects' }) ?? '';
   }
 
   /** Drops the recorded steps, so that the next run executes anew. Returns the first difference in a replay. */
   forget(): string | undefined {
     const difference = this.#difference;
-    this.#steps.clear();
-    this.#liveHistory = undefined;
+    this.#state().steps.clear();
+    this.#state().liveHistory = undefined;
     this.#difference = undefined;
     return difference;
   }
 
   #moveTo(target: string): void {
     const path: (readonly [history: string, step: Step])[] = [];
-    for (let history = target; history !== emptyHistory && history !== this.#liveHistory; ) {
-      const step = this.#steps.get(history);
+    for (
+      let history = target;
+      history !== emptyHistory && history !== this.#state().liveHistory;
+    ) {
+      const step = this.#state().steps.get(history);
       if (step === undefined)
         throw new Error(
           'invariant broken: a real node cannot continue from a state of an earlier run',
@@ -167,30 +176,33 @@ export class Executor {
   }
 
   #execute(parent: string, input: string, history: string): string {
-    this.#liveHistory = undefined;
+    this.#state().liveHistory = undefined;
     try {
       const output = this.start().call({ type: 'step', input, isFirst: parent === emptyHistory });
-      this.#liveHistory = history;
+      this.#state().liveHistory = history;
       return output;
     } catch (error) {
-      this.#thread = undefined;
+      this.#state().thread = undefined;
       throw error;
     }
   }
 }
 
-function describeDifference(first: string, second: string): string {
-  let index = 0;
-  while (first[index] === second[index]) index++;
-  const excerpt = (text: string): string =>
-    text.slice(Math.max(0, index - 30), index + 20).replaceAll(/\\u00..|\\/g, '');
-  return `first …${excerpt(first)}…, then …${excerpt(second)}…`;
+/** It quotes no data, which may be a credential. */
+function describeDifference(...outputs: readonly string[]): string {
+  const [first = [], second = []] = outputs.map((text) => (JSON.parse(text) as Output).actions);
+  const action =
+    first.find((one, at) => JSON.stringify(one) !== JSON.stringify(second[at])) ??
+    second[first.length];
+  if (action?.type === 'write') return `different messages ("${action.label}")`;
+  if (action?.type !== 'mark') return 'different timers, connections or file calls';
+  return action.name === 'log' ? 'different log lines' : 'different results';
 }
 
 const executors = new Map<string, Executor>();
 
 /** The executor of a definition. Systems and their variants share it, and with it the thread and the database server. */
-export function executorOf(module: URL, definition: unknown, setUp = ''): Executor {
+export function executorOf(module: URL, definition: object, setUp = ''): Executor {
   const key = JSON.stringify([module, definition, setUp]);
   const executor = executors.get(key) ?? new Executor(module, definition);
   executors.set(key, executor);

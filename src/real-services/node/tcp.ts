@@ -5,6 +5,7 @@
 import { mergeFields } from '../../model/data/merge-fields.ts';
 import type { NodeId } from '../../model/machine/effects.ts';
 import type { SocketAction, SocketEvent } from './protocol.ts';
+import { asRecorded } from './recorded-handshakes.ts';
 import {
   type Connection,
   controlLabel,
@@ -200,7 +201,7 @@ export class TcpStep {
     ] as Connection;
     const source = this.#endpoint(socket);
     const ends = { source, ...(remote && { target: remote }), seq: sent, ack: received };
-    const segment = { type, tcp: mergeFields(fields, ends) };
+    const segment = asRecorded(peer, { type, tcp: mergeFields(fields, ends) });
     this.#update(socket, {
       sent: sent + 1,
       unacknowledged: [...unacknowledged, segment],

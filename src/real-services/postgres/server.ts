@@ -77,21 +77,47 @@ export async function startServer(
   };
 }
 
-/** The folder with `initdb` and `postgres`: on the PATH, named by `pg_config`, or Debian's newest. */
+/** The folder with `initdb` and `postgres`: on the PATH, named by `pg_config`, or the newest of an installer. */
 export function findBinaries(): string | undefined {
   if (process.platform === 'win32') return undefined;
-  const debian = '/usr/lib/postgresql';
-  const versions = existsSync(debian) ? readdirSync(debian) : [];
   return [
     ...(process.env.PATH ?? '').split(delimiter),
     outputOf('pg_config', '--bindir'),
-    ...versions.sort((a, b) => Number(b) - Number(a)).map((name) => join(debian, name, 'bin')),
+    ...installedFolders(),
   ].find(
     (folder) =>
       folder.startsWith('/') &&
       existsSync(join(folder, 'initdb')) &&
       Number(/\d+/.exec(outputOf(join(folder, 'postgres'), '--version'))?.[0]) >= oldestVersion,
   );
+}
+
+/** Where Debian, Homebrew and Postgres.app keep their versions, none of which is on the PATH by default. */
+export function installedFolders(root = '/'): string[] {
+  const homebrew = [
+    process.env.HOMEBREW_PREFIX,
+    'opt/homebrew',
+    'usr/local',
+    'home/linuxbrew/.linuxbrew',
+  ];
+  return [
+    ...versionsIn(join(root, 'usr/lib/postgresql'), /^\d/),
+    ...homebrew.flatMap((prefix) =>
+      prefix ? versionsIn(join(root, prefix, 'opt'), /^postgresql(@|$)/) : [],
+    ),
+    ...versionsIn(join(root, 'Applications/Postgres.app/Contents/Versions'), /^\d/),
+  ];
+}
+
+function versionsIn(folder: string, pattern: RegExp): string[] {
+  try {
+    return readdirSync(folder)
+      .filter((name) => pattern.test(name))
+      .sort((a, b) => b.localeCompare(a, 'en', { numeric: true }))
+      .map((name) => join(folder, name, 'bin'));
+  } catch {
+    return [];
+  }
 }
 
 function parentOf(pid: number): number {

@@ -116,7 +116,7 @@ export class ScheduleSearch implements DividedSearch<Task, Outcome> {
     );
   }
 
-  fingerprint(): string {
+  fingerprint(): Readonly<Record<string, string>> {
     return this.#subject.testBed.deployment.fingerprint();
   }
 

@@ -13,6 +13,7 @@ import { isTemporal, type Property } from '../../model/system/property.ts';
 import type { State } from '../../model/system/state.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import type { View } from '../../model/system/view.ts';
+import { asRecorded } from '../../simulator/replay/recorded-run.ts';
 import { type Replay, replay } from '../../simulator/replay/replay.ts';
 import { isWaiting } from '../../simulator/verdicts/outcome.ts';
 import { inApplicationTerms } from '../story/application-trace.ts';
@@ -51,7 +52,9 @@ function explainOpaque(
   file: RunFile,
 ): ExplainedReplay {
   const { parameters, properties } = instantiate(system, file.header.parameters);
-  const [replayed, details] = execution.inDetail(parameters, () => replay(system, file));
+  const [replayed, details] = asRecorded(system, file, () =>
+    execution.inDetail(parameters, () => replay(system, file)),
+  );
   const name = replayed.about?.property ?? replayed.violated[0];
   const { description } =
     (properties as readonly Property[]).find((each) => each.name === name) ?? {};

@@ -3,6 +3,8 @@
  * delivered once, with its text as the type. Handshakes, acknowledgements, retransmissions and the plumbing of nodes
  * are left out.
  */
+
+import { withoutPasswords } from '../../model/data/redaction.ts';
 import { type Message, nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Envelope, Executed } from '../../model/node/node.ts';
 import type { TraceEntry } from '../../model/relation/trace.ts';
@@ -148,7 +150,10 @@ class Projection {
         if (!statement.isImplicit || statement.isError)
           this.#results.set(statement.client, statement.result);
       }
-      return shownMarks.includes(effect.name) && !effect.process.includes('/') ? [effect] : [];
+      if (!shownMarks.includes(effect.name) || effect.process.includes('/')) return [];
+      const text = JSON.stringify(effect.data ?? null);
+      const masked = withoutPasswords(text);
+      return [masked === text ? effect : { ...effect, data: JSON.parse(masked) }];
     });
     const file = this.#fileCall(entry);
     const projected = { ...entry, effects, statements, commands, ...(file && { file }) };

@@ -3,6 +3,7 @@
  * is as readable as the message's field names.
  */
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
+import { withoutTraffic } from '../../model/data/redaction.ts';
 import type { Message } from '../../model/machine/effects.ts';
 import { recordName } from '../../simulator/faults/crash-points.ts';
 
@@ -74,7 +75,7 @@ export function ms(value: number): string {
 }
 
 function withPayload(name: string, payload: object, maxLength: number): string {
-  const fields = formatFields(payload);
+  const fields = formatFields(withoutTraffic(payload));
   return fields === '' ? name : `${name} (${truncateText(fields, maxLength)})`;
 }
 

@@ -20,7 +20,7 @@ import {
   localMessages,
   markNames,
 } from './first-difference.ts';
-import { contradictsSeed, reproduce } from './recorded-run.ts';
+import { asRecorded, contradictsSeed, reproduce } from './recorded-run.ts';
 import { type Divergence, type Replay, type ReplayedPrefix, replayPrefix } from './replay.ts';
 
 export interface OpenedRun {
@@ -111,7 +111,7 @@ function openRepeatedRun(file: RunFile, source: SystemSource, prefix: ReplayedPr
   const wasStuck = footer.result.outcome === 'stuck';
   const isInDoubt =
     wasStuck !== (classified?.outcome === 'stuck') || (wasStuck && header.release !== release);
-  const rerun = isInDoubt ? reproduce(system, file) : undefined;
+  const rerun = isInDoubt ? asRecorded(system, file, () => reproduce(system, file)) : undefined;
   if (rerun === undefined || (rerun.outcome === 'stuck') === wasStuck)
     return { ...matching, runResult: footer.result };
   const { outcome, reason, properties } = rerun;
@@ -144,9 +144,14 @@ function explain(
     file.decisions,
   );
   const cause = upgradeCause(file, source);
+  // The hash of the module does not cover real programs or what they read.
+  const unexplained =
+    file.header.regionalSettings !== undefined && file.header.release === release
+      ? `the services do not behave as recorded: ${symptom}; replay with the code, packages, settings and credentials of the recording, and its major versions of Node and the servers`
+      : `unexplained divergence, which may be a regression: ${cause}, and no intended change accounts for this: ${symptom}`;
   const reason =
     declared === undefined
-      ? `unexplained divergence, which may be a regression: ${cause}, and no intended change accounts for this: ${symptom}`
+      ? unexplained
       : `${cause} (since ${declared.release}, ${declared.change}): ${symptom}`;
   const isCorrected = declared !== undefined;
   return { note: reason, mismatch: { isCorrected, reason, recordedVerdict, divergesAt } };

@@ -14,6 +14,16 @@ import type { Run } from '../options.ts';
 import { runWithDigest } from '../run.ts';
 import { scenarioOf, situationOf } from '../run-settings.ts';
 
+/** Calls `work` while real services run as on the computer that recorded the file. */
+export function asRecorded<T>({ execution }: AnySystem, file: RunFile, work: () => T): T {
+  const settings = file.header.regionalSettings;
+  if (execution === undefined || settings === undefined) return work();
+  const messages = file.decisions.flatMap(({ decision }) =>
+    'message' in decision ? decision : [],
+  );
+  return execution.asRecorded(settings, work, messages);
+}
+
 export function matchesRecording(
   system: AnySystem,
   instance: Instance,

@@ -17,8 +17,9 @@ import type { AnySystem } from '../../model/system/system.ts';
 import type { View } from '../../model/system/view.ts';
 import { DeadlineMonitor } from '../verdicts/deadline-monitor.ts';
 import { classifyFinalState, type Ending } from '../verdicts/outcome.ts';
+import { changedTraffic } from './changed-traffic.ts';
 import { withMigratedTransactions } from './migrate-transactions.ts';
-import { matchesRecording } from './recorded-run.ts';
+import { asRecorded, matchesRecording } from './recorded-run.ts';
 
 export interface Replay {
   readonly system: string;
@@ -86,7 +87,12 @@ export function replayPrefix(system: AnySystem, stored: RunFile): ReplayedPrefix
       `the run file is ${formatValue(stored)}; it must have a header and decisions, as runFileOf returns it`,
       'invalid-run-file',
     );
-  const file = withMigratedTransactions(system, stored);
+  return asRecorded(system, stored, () =>
+    applyDecisions(system, withMigratedTransactions(system, stored)),
+  );
+}
+
+function applyDecisions(system: AnySystem, file: RunFile): ReplayedPrefix {
   const { header, decisions, footer } = file;
   const instance = withWorkload(instantiate(system, header.parameters), header);
   const options = header.copies === undefined ? {} : { copies: header.copies };
@@ -124,7 +130,8 @@ export function replayPrefix(system: AnySystem, stored: RunFile): ReplayedPrefix
     } catch (error) {
       const message = error instanceof Error ? error.message : String(error);
       const obstacle = error instanceof ImpossibleDecision ? error.obstacle : undefined;
-      divergence = { decision: index + 1, message, obstacle };
+      const change = system.execution && changedTraffic(system.execution, trace, decision);
+      divergence = { decision: index + 1, message: change ?? message, obstacle };
       break;
     }
   }

@@ -23,6 +23,7 @@ export function runFileOf(run: Run, module?: string): RunFile {
       faults: run.faults,
       ...(run.operations === undefined ? {} : { operations: run.operations }),
       ...(run.workload === undefined ? {} : { workload: run.workload }),
+      ...(run.regionalSettings && { regionalSettings: run.regionalSettings }),
       ...(violated === undefined ? {} : violationHeader(violated, run.trace.length)),
       ...(module === undefined ? {} : { module }),
     },

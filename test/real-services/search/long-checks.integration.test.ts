@@ -98,9 +98,7 @@ describe('shards', () => {
     expect(await command('merge bug')).toMatchObject(violated);
     expect((await command(`${check} --parts bug`)).err).toContain('holds parts of another check');
     appendFileSync(folder.file('bank.mjs'), '\n');
-    expect((await command('merge bug')).err).toContain(
-      'a source file of their project has changed',
-    );
+    expect((await command('merge bug')).err).toContain('the file bank.mjs has changed');
   });
 
   test.each([

@@ -25,7 +25,9 @@ export function parseUrl(text: string) {
     if (Object.hasOwn(defaults, name) && /^\d+$/.test(value))
       limits[name as keyof typeof defaults] = Number(value);
     else if (!textOptions.includes(name) && !withoutEffect.test(name))
-      throw unsupported(`the option ${name}=${value} in the URL of Prisma (leave it out)`);
+      throw unsupported(
+        `the option ${name}=${name.endsWith('password') ? '***' : value} in the URL of Prisma (leave it out)`,
+      );
   const { schema, options, application_name } = given;
   const searchPath = schema && `-c search_path="${schema.replaceAll(/[ \\]/g, '\\$&')}"`;
   url.search = '';
