@@ -117,6 +117,7 @@ describe('the schemas of files', () => {
 
   test('cover every field of a header', () => {
     const header: Required<RunHeader> = {
+      regionalSettings: { timeZone: 'UTC', locale: 'en-US' },
       counterpoint: 'run',
       version: 1,
       origin: 'check',

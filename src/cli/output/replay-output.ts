@@ -118,7 +118,7 @@ export function replayText(
           'Explore',
           path !== '-' &&
             verdict === 'violated' &&
-            `${commandName} ${shellCommand(['explore', path])}`,
+            `${commandName} ${shellCommand(['explore', path])}${file.header.regionalSettings ? ' --out failure.html' : ''}`,
         ],
       ],
       io,

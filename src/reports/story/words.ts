@@ -3,7 +3,7 @@
  * is as readable as the message's field names.
  */
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
-import { withoutTraffic } from '../../model/data/redaction.ts';
+import { withoutPasswords, withoutTraffic } from '../../model/data/redaction.ts';
 import type { Message } from '../../model/machine/effects.ts';
 import { recordName } from '../../simulator/faults/crash-points.ts';
 
@@ -99,7 +99,7 @@ export function formatPayloadValue(value: unknown): string {
   if (Array.isArray(value))
     return value.length === 0 ? 'none' : joinWithAnd(value.map(formatPayloadValue));
   if (typeof value === 'object' && value !== null) return `{${formatFields(value)}}`;
-  return String(value);
+  return withoutPasswords(String(value));
 }
 
 /** The display name of a timer, such as `electionTimeout`, `retry timer` or `100 ms timer`. */
