@@ -48,4 +48,5 @@ export const isolatedFiles: readonly string[] = [
   'test/notebooks/live-clusters.integration.test.ts',
   'test/notebooks/pasted-designs.integration.test.ts',
   'test/notebooks/site.integration.test.ts',
+  'test/real-services/other-computer.test.ts',
 ];

@@ -1,11 +1,11 @@
 /** An arbitrary for whole runs: the seed, the faults and the operations, as options of `run`. */
 import fc from 'fast-check-4';
+import type { RegionalSettings } from '../model/relation/trace.ts';
 import type { Schedule } from '../model/situation/faults.ts';
 import { clientsOf } from '../model/situation/loop-rules.ts';
 import type { Loops } from '../model/situation/loops.ts';
 import type { Workload } from '../model/situation/scenario.ts';
 import { declaredOperations } from '../model/situation/workload.ts';
-import type { RegionalSettings } from '../model/system/opaque-execution.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import { resolvePreset } from '../simulator/aiming/resolve-preset.ts';
 import { type PresetSettings, presetSchedule } from '../simulator/faults/presets.ts';

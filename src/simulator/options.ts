@@ -5,7 +5,7 @@ import { constant, uniform } from '../model/data/distribution.ts';
 import type { FieldsOf } from '../model/data/fields.ts';
 import type { Address, NodeId } from '../model/machine/effects.ts';
 import type { Executed } from '../model/node/node.ts';
-import type { TraceEntry, TraceLevel } from '../model/relation/trace.ts';
+import type { RegionalSettings, TraceEntry, TraceLevel } from '../model/relation/trace.ts';
 import type {
   CrashFault,
   LastingFault,
@@ -15,7 +15,7 @@ import type {
 import type { Latency, LinkRule } from '../model/situation/latency.ts';
 import type { Loops } from '../model/situation/loops.ts';
 import type { Workload } from '../model/situation/scenario.ts';
-import type { AuditResult, RegionalSettings } from '../model/system/opaque-execution.ts';
+import type { AuditResult } from '../model/system/opaque-execution.ts';
 import type { PropertyVerdict, Verdict } from '../model/system/property.ts';
 import type { View } from '../model/system/view.ts';
 import type { Seed } from './kernel/random.ts';

@@ -6,6 +6,7 @@ import { parseRunFile } from '../../src/files/index.ts';
 import { root } from '../cli/terminal.ts';
 import { commandProcess } from '../command-process.ts';
 import { frameworkPackages, hasTool } from '../prerequisites.ts';
+import { credentials } from './programs/credentials.ts';
 import { type Files, projects } from './projects.ts';
 
 const project = projects();
@@ -94,16 +95,7 @@ describe.skipIf(process.platform === 'win32')('a bug of one zone and locale', ()
 
 describe.runIf(hasTool('redis') && hasTool('frameworks'))('credentials', () => {
   const { command, read, write } = projectWith({
-    key: 'made-up-1',
-    password: 'made-up-2',
-    'bank.mjs': `import http from 'node:http'; http.createServer((_, reply) => reply.end()).listen(80);`,
-    'user.mjs': `import { readFileSync } from 'node:fs'; import Redis from 'ioredis';
-      export async function main() {
-        const [key, password] = ['key', 'password'].map((name) => readFileSync(name, 'utf8'));
-        console.log('using redis://:' + password + '@cache');
-        await new Redis({ host: 'cache', password }).set('k', 1);
-        await fetch('http://bank/charge', { headers: { 'x-key': key } });
-      }`,
+    ...credentials,
     'system.mjs': systemWith(`nodes: { user, cache: redis(), bank: program(file('bank.mjs')) },
       invariants: { never: ({ results }) => results.length === 0 }`),
   });

@@ -4,7 +4,6 @@ import type { Executed } from '../node/node.ts';
 import type { Schedule } from '../situation/faults.ts';
 import type { Loops } from '../situation/loops.ts';
 import type { Workload } from '../situation/scenario.ts';
-import type { RegionalSettings } from '../system/opaque-execution.ts';
 import type { Verdict } from '../system/property.ts';
 import type { Decision } from './decision.ts';
 
@@ -20,6 +19,12 @@ export interface TraceEntry {
   readonly atUs?: number;
   readonly decision: Decision;
   readonly effects: readonly Executed[];
+}
+
+/** What real programs inherit from their computer, such as `{ timeZone: 'Europe/Berlin', locale: 'de-DE' }`. */
+export interface RegionalSettings {
+  readonly timeZone: string;
+  readonly locale: string;
 }
 
 /** The first line of a run file. */

@@ -2,6 +2,7 @@
 import { UserError } from '../data/errors.ts';
 import type { SourceLine } from '../data/source-line.ts';
 import type { Message, NodeId } from '../machine/effects.ts';
+import type { RegionalSettings } from '../relation/trace.ts';
 import { type Activity, mergeActivities } from './activity.ts';
 import type { FuzzProfile } from './fuzz-profile.ts';
 import type { View } from './view.ts';
@@ -142,12 +143,6 @@ export interface RunDetails {
   }[];
   /** The first state of each modelled service. */
   readonly initial: Readonly<Record<NodeId, unknown>>;
-}
-
-/** What real programs inherit from their computer, such as `{ timeZone: 'Europe/Berlin', locale: 'de-DE' }`. */
-export interface RegionalSettings {
-  readonly timeZone: string;
-  readonly locale: string;
 }
 
 export interface OpaqueExecution {

@@ -4,7 +4,7 @@
  */
 import { UserError } from '../../model/data/errors.ts';
 import { formatValue } from '../../model/data/fields.ts';
-import type { RegionalSettings } from '../../model/system/opaque-execution.ts';
+import type { RegionalSettings } from '../../model/relation/trace.ts';
 
 /** During a step, `process.env` is a guard. */
 const { env } = process;
