@@ -6,10 +6,10 @@ import { pick, type Random } from '../model/data/random-choice.ts';
 import type { Fault } from '../model/situation/faults.ts';
 import type { Instance } from '../model/system/instance.ts';
 import type { OpaqueExecution } from '../model/system/opaque-execution.ts';
-import { quietMs } from '../simulator/look-ahead/fast-forward.ts';
+import { baselineOf } from '../simulator/baseline.ts';
 import { simulate } from '../simulator/run.ts';
 import { situationOf } from '../simulator/run-settings.ts';
-import { calibrationOf } from './look-ahead.ts';
+import { quietMs } from '../simulator/verdicts/judged-execution.ts';
 import { failingModels } from './program-faults.ts';
 import { faultAt, type Request, requestsIn } from './requests.ts';
 import type { GeneratedRun, ScenarioOptions } from './scenarios.ts';
@@ -74,13 +74,13 @@ function sampleOf(
     ...(named && { scenario: named.name }),
     ...(operations && { operations }),
   };
-  const { pace, lateWorkMs } = calibrationOf(system, base, operations);
+  const { cleanUpFromMs = Infinity, lateWorkMs } = baselineOf(system, base);
   const { timersUpToMs, settleWithinMs } = system.execution as OpaqueExecution;
   const endUs = work.at(-1)?.atUs ?? 0;
   const polls = work.filter(({ atUs = 0 }) => atUs > Math.max(endUs / 2, 1000 * quietMs));
   const affordableMs = polls.length === 0 ? Infinity : (steps.max * endUs) / 2000 / polls.length;
   // The recorded part of a run knows no clean-ups.
-  const cleanMs = (pace.cleanUpFromMs ?? Infinity) - timersUpToMs - settleWithinMs;
+  const cleanMs = cleanUpFromMs - timersUpToMs - settleWithinMs;
   const lastMs = lateWorkMs.findLast((ms) => ms < Math.min(affordableMs, cleanMs));
   if (lastMs === undefined) return undefined;
   const run = { ...base, faults: [{ fault: 'heal', atMs: Math.ceil(lastMs) + quietMs }] } as const;

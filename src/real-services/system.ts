@@ -10,7 +10,7 @@ import { describeMergedDatabases } from '../model/system/activity.ts';
 import type { Sweep } from '../model/system/sweep.ts';
 import { defineSystem, type System } from '../model/system/system.ts';
 import type { Nodes, View } from '../model/system/view.ts';
-import { defaultLookAheadMs } from '../simulator/look-ahead/pace.ts';
+import type { JudgedExecution } from '../simulator/verdicts/judged-execution.ts';
 import {
   type Condition,
   type Observed,
@@ -28,7 +28,9 @@ import { deploy } from './deployment.ts';
 import { inDetail } from './details.ts';
 import { factsAbout, tablesOf } from './facts.ts';
 import { fuzzProfile } from './fuzzing.ts';
-import { serviceFieldsRead, unchangedConditions } from './judge/audit.ts';
+import { unchangedConditions } from './judge/audit.ts';
+import { finish } from './judge/finish.ts';
+import { defaultLookAheadMs } from './judge/pace.ts';
 import { vacuityOf } from './judge/vacuity.ts';
 import { parseEpoch } from './node/epoch.ts';
 import type { RealContext } from './node/machine.ts';
@@ -268,20 +270,9 @@ export function defineRealServices<
       inDetail: (parameters, replay) => inDetail(deploymentOf(parameters), replay),
       watch(parameters) {
         for (const conformance of conformances) conformance.prepare(parameters);
-        return testBedOf(parameters).watch(
-          (property) => conditionsOf(property).flatMap(queriesOf),
-          (property, view) =>
-            conformances.some(({ name }) => name === property)
-              ? Object.keys(deploymentOf(parameters).services).map((service) => `${service} state`)
-              : conditionsOf(property).flatMap((condition) =>
-                  serviceFieldsRead(
-                    condition,
-                    (view as RunView).observed,
-                    userViewOf(view as RunView),
-                  ),
-                ),
-        );
+        return testBedOf(parameters).watch((property) => conditionsOf(property).flatMap(queriesOf));
       },
+      finish: (run) => testBedOf(run.simulation.instance.parameters).keepingLog(() => finish(run)),
       vacuityOf: (activity) => vacuityOf(activity) ?? nothingConforms(activity),
       fuzzing: fuzzProfile((parameters) =>
         deploymentOf(parameters)
@@ -320,6 +311,6 @@ export function defineRealServices<
         if (!isJudged || conformances.length === 0 || !isPrepared(end as RunView)) return result;
         return auditConformance(conformances, run, deployment.changedServices(end), result);
       },
-    },
+    } satisfies JudgedExecution as JudgedExecution,
   }) as unknown as System<P>;
 }

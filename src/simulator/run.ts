@@ -17,22 +17,18 @@ import { validateSchedule } from './faults/schedule.ts';
 import { beyondHorizon, extendHorizon } from './horizon.ts';
 import { validateSeed } from './kernel/random.ts';
 import type { Timeline } from './kernel/timeline.ts';
-import { withBreaches } from './look-ahead/breaches.ts';
-import {
-  doubtAboutRecovery,
-  type LateProgress,
-  type LookAheadRequest,
-  lookPastEnd,
-  whyStuck,
-} from './look-ahead/ordinary-run.ts';
 import { type Run, type RunOptions, runOptionFields } from './options.ts';
 import { preparedFor, prepareSystem, withOperations } from './prepared.ts';
 import { rejectPartialRerun } from './reruns.ts';
 import { hasEndlessLoop, runPastTimers, runToHorizons } from './run-length.ts';
 import { scenarioOf, settingsOf } from './run-settings.ts';
-import { audited } from './verdicts/audit.ts';
 import type { ContinuationBudget } from './verdicts/continuation.ts';
 import { startsAllOperations } from './verdicts/dead-ends.ts';
+import {
+  type JudgedExecution,
+  type LookAheadRequest,
+  watched,
+} from './verdicts/judged-execution.ts';
 import { classifyRunEnd, isWaiting, needsSlowNodes } from './verdicts/outcome.ts';
 import { judgeProgress, type Progress } from './verdicts/progress.ts';
 import { createPropertyEvaluator } from './verdicts/property-evaluator.ts';
@@ -114,7 +110,7 @@ export function simulate(
   } as const;
   const execute = (recording: RecordingOptions) => {
     const newSimulation = new Simulation(prepared, settings, faults, seed, recording, timeline);
-    const evaluator = withBreaches(createPropertyEvaluator(instance, newSimulation), newSimulation);
+    const evaluator = watched(createPropertyEvaluator(instance, newSimulation), newSimulation);
     try {
       const { watch, state } = newSimulation;
       if (evaluator.evaluateState(state)) {
@@ -180,88 +176,75 @@ export function simulate(
           hasAllOperations: () => startsAllOperations(declared.instance, instance),
         }),
       );
-  const overdue = system.execution && whyStuck(ended);
-  // A search that brings its own timeline has looked ahead already.
-  const looksAhead = system.execution && mayContinue && !timeline && !hasEndlessLoop(settings);
-  const withoutFaults = (request?: LookAheadRequest): Run => {
-    // A `heal` ends the faults of the scenario too.
-    const { listener: _, ...plain } = options;
-    const healed = { ...plain, faults: [{ fault: 'heal' }], trace: false } as const;
-    return simulate(system, healed, request !== undefined, undefined, request);
+  const resultOf = ({ ending, liveness, continuation, waits }: Progress): Run => {
+    const { outcome, reason } = ending;
+    // The continuation may have met a deadline that was still open.
+    const isOpen = ({ kind, verdict }: PropertyVerdict) =>
+      isTemporalKind(kind) && verdict === 'unknown';
+    const later = judged.some(isOpen) ? evaluator.verdicts() : judged;
+    const properties = [
+      ...judged.map((one, at) => (isOpen(one) && later[at]?.verdict === 'holds' ? later[at] : one)),
+      ...liveness,
+    ];
+    // An unreached `reachable` property does not make the verdict unknown, but any other that exhausts a budget does.
+    const isInconclusive =
+      (outcome === 'unknown' && isWaiting(instance, end)) ||
+      properties.some(({ kind, verdict }) => kind !== 'reachable' && verdict === 'unknown');
+    const verdict: Verdict =
+      properties.some(isViolated) || outcome === 'stuck'
+        ? 'violated'
+        : isInconclusive
+          ? 'unknown'
+          : 'holds';
+    return {
+      system: system.name,
+      scenario: selected?.name,
+      parameters: instance.parameters,
+      seed,
+      faults,
+      operations,
+      workload,
+      ...(system.execution && { regionalSettings: system.execution.regionalSettings() }),
+      unreached,
+      // An effect in the continuation counts, since the outcome can depend on it.
+      inertFaults: simulation.inertFaults(faults),
+      verdict,
+      outcome,
+      reason,
+      ...(continuation && { continuation }),
+      ...(waits && { waits }),
+      ...(isCutShort && { stoppedAtViolation: true }),
+      suspended: isSuspended,
+      properties,
+      metrics,
+      digest,
+      // The digest of the final state is expensive, so it is computed only when a run is saved or replayed.
+      get stateDigest() {
+        return stateDigest(instance, state);
+      },
+      virtualMs: now / 1000,
+      traceLevel,
+      trace: simulation.trace,
+      start: simulation.start,
+      // Without a trace, states may be shared with other runs, so the caller gets a copy.
+      end: traceLevel === 'off' ? mappedView(new MutableCopies())(end) : end,
+    };
   };
-  const late: LateProgress = looksAhead
-    ? withoutClockOrRandom(() =>
-        lookPastEnd(ended, progress, {
-          request: mayLastLonger ? request : undefined,
-          hasFaults:
-            faults.length > 0 && !faults.some(({ fault, atMs }) => fault === 'heal' && !atMs),
-          repeat: () => execute({ ...recording, ...unrecorded }),
-          withoutFaults,
-        }),
-      )
-    : progress;
-  const { ending, liveness, continuation, waits } = late;
-  const { outcome, reason } = ending;
-  // The continuation may have met a deadline that was still open.
-  const isOpen = ({ kind, verdict }: PropertyVerdict) =>
-    isTemporalKind(kind) && verdict === 'unknown';
-  const later = judged.some(isOpen) ? evaluator.verdicts() : judged;
-  const properties = [
-    ...judged.map((one, at) => (isOpen(one) && later[at]?.verdict === 'holds' ? later[at] : one)),
-    ...liveness,
-  ];
-  // An unreached `reachable` property does not make the verdict unknown, but any other that exhausts a budget does.
-  const isInconclusive =
-    (outcome === 'unknown' && isWaiting(instance, end)) ||
-    properties.some(({ kind, verdict }) => kind !== 'reachable' && verdict === 'unknown');
-  const verdict: Verdict =
-    properties.some(isViolated) || outcome === 'stuck'
-      ? 'violated'
-      : isInconclusive
-        ? 'unknown'
-        : 'holds';
-  const result: Run = {
-    system: system.name,
-    scenario: selected?.name,
-    parameters: instance.parameters,
-    seed,
-    faults,
-    operations,
-    workload,
-    ...(system.execution && { regionalSettings: system.execution.regionalSettings() }),
-    unreached,
-    // An effect in the continuation counts, since the outcome can depend on it.
-    inertFaults: simulation.inertFaults(faults),
-    verdict,
-    outcome,
-    reason,
-    ...(continuation && { continuation }),
-    ...(waits && { waits }),
-    ...(isCutShort && { stoppedAtViolation: true }),
-    suspended: isSuspended,
-    properties,
-    metrics,
-    digest,
-    // The digest of the final state is expensive, so it is computed only when a run is saved or replayed.
-    get stateDigest() {
-      return stateDigest(instance, state);
-    },
-    virtualMs: now / 1000,
-    traceLevel,
-    trace: simulation.trace,
-    start: simulation.start,
-    // Without a trace, states may be shared with other runs, so the caller gets a copy.
-    end: traceLevel === 'off' ? mappedView(new MutableCopies())(end) : end,
-  };
-  if (system.execution === undefined) return result;
-  const isSingle = looksAhead && mayLastLonger && request === undefined && faults.length > 0;
-  return audited(result, system.execution, {
-    end: viewOf(instance, late.state ?? simulation.state),
-    late,
-    overdue,
+  if (system.execution === undefined) return resultOf(progress);
+  return (system.execution as JudgedExecution).finish({
+    ...ended,
+    system,
+    options,
+    request,
+    progress,
     pastHorizon,
-    ...(continues && { withoutFaults }),
-    ...(isSingle && { lastDoubt: () => doubtAboutRecovery(ended, withoutFaults) }),
+    continues: continues !== false,
+    // A search that brings its own timeline has looked ahead already.
+    mayLookAhead: mayContinue && !timeline && !hasEndlessLoop(settings),
+    mayLastLonger,
+    faults,
+    repeat: () => execute({ ...recording, ...unrecorded }),
+    resultOf,
   });
 }
 

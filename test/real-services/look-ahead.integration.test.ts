@@ -7,16 +7,10 @@ import { fuzz } from '../../src/fuzzing/index.ts';
 import { shrinkFailure } from '../../src/fuzzing/shrink-failure.ts';
 import { type AnySystem, type Fault, type Run, type RunFile, run } from '../../src/index.ts';
 import { instantiate } from '../../src/model/system/instance.ts';
-import {
-  defineRealServices,
-  httpService,
-  postgres,
-  program,
-  redis,
-} from '../../src/real-services/index.ts';
-import { confirmation } from '../../src/simulator/look-ahead/pace.ts';
+import { defineRealServices, program, redis } from '../../src/real-services/index.ts';
+import { confirmation } from '../../src/real-services/judge/pace.ts';
 import { hasTool } from '../prerequisites.ts';
-import { deep, deepSized, isDeep } from '../sizes.ts';
+import { deep, deepSized } from '../sizes.ts';
 import { isDone, noLostUpdate, office } from './search/office.ts';
 import { explore, programFile } from './search/outcomes.ts';
 import { shortLookAhead } from './short-look-ahead.ts';
@@ -108,7 +102,7 @@ describe.runIf(hasTool('postgres'))('a lease', () => {
   });
 
   test('that only a jump lets lapse is no recovery', () => {
-    const system = office('zombie', { deadlineSeconds: 10 });
+    const system = office('zombie', { deadlineSeconds: 10 }, { lookAheadMs: 7_200_000 });
     expect(run(system, { seed: 1, faults: lostResponse }).outcome).toBe('stuck');
   });
 
@@ -116,7 +110,7 @@ describe.runIf(hasTool('postgres'))('a lease', () => {
     const system = office('long', { pollMs: 4000, deadlineSeconds: 6 }, { endConditions: isDone });
     expect(run(system, { seed: 1, faults: lostResponse })).toMatchObject({
       verdict: 'unknown',
-      reason: expect.stringMatching(/timer is due after .*10 hours.*settleWithinMs/),
+      reason: expect.stringMatching(/undisturbed run does not finish.*settleWithinMs/),
     });
   });
 
@@ -126,7 +120,7 @@ describe.runIf(hasTool('postgres'))('a lease', () => {
       const system = office('steps', { deadlineSeconds }, { endConditions: isDone });
       expect(run(system, { seed: 1, faults: lostResponse })).toMatchObject({
         verdict: 'unknown',
-        reason: expect.stringMatching(/keeps changing .db: .*jobs.*settleWithinMs/),
+        reason: expect.stringMatching(/undisturbed run does not finish.*settleWithinMs/),
       });
     },
   );
@@ -401,7 +395,7 @@ describe.runIf(hasTool('postgres'))('a clean-up', () => {
     const system = office(
       'purge',
       { deadlineSeconds: 20 },
-      { endConditions: { kept }, ...shortLookAhead },
+      { endConditions: { kept }, settleWithinMs: 30_000, ...shortLookAhead },
     );
     expect(explore(system).verdict).toBe('violated');
   });
@@ -440,115 +434,3 @@ describe.runIf(hasTool('postgres'))('a clean-up', () => {
     });
   });
 });
-
-describe.runIf(hasTool('postgres'))('a job with a statement in each second', () => {
-  const claim = (sent: boolean) => `update outbox set sent = ${sent}, attempts = attempts + 1
-    where id = (select id from outbox where not sent order by id limit 1 for update skip locked)`;
-  const verdictOf = (SQL: string, faults: Fault[] = [], file = 'repeat-sql') => {
-    const system = defineRealServices({
-      name: 'long-job',
-      ...(!isDeep && { lookAheadMs: 7_200_000 }),
-      nodes: {
-        db: postgres(`create table outbox as select 0 as attempts, false as sent, generate_series(1, 9000) as id;
-          create index on outbox (id); create index on outbox (id) where not sent;
-          create table jobs as select 0 as attempts, timestamptz '2000-01-01' as cursor_at`),
-        app: program(programFile(file), { env: { SQL } }),
-      },
-      endConditions: { sent: 'select 1 from outbox where not sent limit 1' },
-    });
-    const { verdict, reason } = run(system, { seed: 1, faults });
-    expect(reason).toMatch(verdict === 'unknown' ? 'keeps changing (db: ' : 'unfinished');
-    return verdict;
-  };
-
-  test.each([
-    ['a recovery', 'unknown', 'exists (select from outbox where not sent)'],
-    ['a background job', 'violated', 'true'],
-  ])('that misses its time in a crash, with %s in another table, is %s', (_, verdict, filter) => {
-    const sql = `update outbox set sent = true where now() between '2030-01-01 00:00:02Z' and '2030-01-01 00:00:04Z';
-      update jobs set attempts = attempts + 1; update jobs set cursor_at = cursor_at + interval '1 day' where ${filter}`;
-    expect(verdictOf(sql, [{ fault: 'crash', node: 'app', atMs: 1500, forMs: 5000 }])).toBe(
-      verdict,
-    );
-  });
-
-  test('may still reach the end of its cursor', () => {
-    expect(verdictOf('select sent from outbox', [], 'read-portal')).toBe('unknown');
-  });
-
-  test('may still commit its open transaction', () => {
-    expect(verdictOf('begin; update jobs set attempts = attempts + 1')).toBe('unknown');
-  });
-
-  deep.test.each([
-    ['unknown', claim(true)],
-    ['violated', claim(false)],
-    ['violated', 'do $$ begin update jobs set cursor_at = now(); end $$'],
-  ])('is %s: %s', (verdict, sql) => {
-    expect(verdictOf(sql)).toBe(verdict);
-  });
-});
-
-test.each([
-  ['unknown', 1],
-  ['violated', 0],
-])(
-  'a job is %s if each of its calls adds %i to the state of a modelled service',
-  (verdict, step) => {
-    if (step === 0) confirmation.steps = defaultSteps;
-    const mail = model({
-      state: { sent: 0 },
-      operations: {
-        send(state) {
-          state.sent += step;
-        },
-      },
-    });
-    const system = defineRealServices({
-      name: 'newsletter',
-      nodes: {
-        mail: httpService(mail, { 'POST /send': 'send' }),
-        app: program(programFile('repeat-call')),
-      },
-      endConditions: { sent: ({ services }) => services.mail.sent >= 9000 },
-    });
-    const reason = expect.stringContaining(step > 0 ? 'mail: state.sent' : 'unfinished');
-    expect(run(system, { seed: 1 })).toMatchObject({ verdict, reason });
-  },
-);
-
-test.each([
-  ['unknown', 'sent'],
-  ['violated', 'receipts'],
-] as const)(
-  'beside a background job that sends mail, fuzz says %s if a condition reads %s',
-  (verdict, field) => {
-    const mail = model({
-      state: { sent: 0, receipts: 0, isLucky: false },
-      operations: {
-        send: (state) => void state.sent++,
-        draw(state, number: number) {
-          state.isLucky = number < 0.5;
-        },
-      },
-    });
-    const system = defineRealServices({
-      name: 'reminders',
-      ...(!isDeep && { lookAheadMs: 7_200_000 }),
-      nodes: {
-        mail: httpService(mail, { 'POST /send': 'send', 'POST /draw': 'draw' }),
-        app: program(programFile('repeat-call'), { env: { DRAWS: true } }),
-      },
-      endConditions: {
-        done: ({ services }) => services.mail.isLucky || services.mail[field] >= 9000,
-      },
-    });
-    // With seed 1, which measures the background, the work ends. With this one it is stuck without a fault.
-    const { verdict: found, reason } = attempt(system, instantiate(system, {}), {
-      seed: 4,
-      faults: [],
-    }).done as Run;
-    expect(reason).toMatch(verdict === 'unknown' ? 'mail: state.sent' : 'unfinished');
-    expect(found).toBe(verdict);
-  },
-);

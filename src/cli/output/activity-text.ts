@@ -172,7 +172,7 @@ export function describeLimits(
 }
 
 function lookAheadText(
-  { ms, settledAfterMs, settledBy = {} }: LookAheadActivity,
+  { ms, everyPollMs, settledAfterMs, settledBy = {} }: LookAheadActivity,
   { settleWithinMs, timersUpToMs }: OpaqueExecution,
 ): string {
   const recovery =
@@ -183,7 +183,8 @@ function lookAheadText(
     ([property, write]) =>
       ` A late write made "${property}" hold, and counts as a recovery (${write}).`,
   );
-  return `Runs went on for ${formatMeasured(ms)} after their last operation or fault (lookAheadMs), skipping idle polls.${recovery}${writes.join('')} Delays and outages outlast timers of up to ${formatMeasured(timersUpToMs)} (timersUpToMs).`;
+  const polls = everyPollMs === undefined ? '' : ` for at least ${formatMeasured(everyPollMs)}`;
+  return `Runs went on for ${formatMeasured(ms)} after their last operation or fault (lookAheadMs), with every poll${polls}.${recovery}${writes.join('')} Delays and outages outlast timers of up to ${formatMeasured(timersUpToMs)} (timersUpToMs).`;
 }
 
 const seconds = (ms: number): string => `${Number((ms / 1000).toFixed(2)).toLocaleString('en')} s`;

@@ -60,6 +60,8 @@ export interface ConformanceActivity {
 export interface LookAheadActivity {
   /** The time after the last operation or fault. */
   readonly ms: number;
+  /** For how much of that time every poll ran, at least. Absent if none was skipped. */
+  readonly everyPollMs?: number;
   /** The longest that the end conditions took to hold, up to the length of a jump. */
   readonly settledAfterMs: number;
   /** For each end condition that took longer than `settleWithinMs`: an update or deletion that made it hold. */
@@ -187,8 +189,10 @@ const mergeRuns = (a: RunsByOutcome = {}, b: RunsByOutcome = {}): RunsByOutcome 
 
 function mergeLookAheads(a?: LookAheadActivity, b?: LookAheadActivity) {
   if (a === undefined || b === undefined) return a ?? b;
+  const everyPollMs = Math.min(a.everyPollMs ?? Infinity, b.everyPollMs ?? Infinity);
   return {
     ms: Math.min(a.ms, b.ms),
+    ...(everyPollMs < Infinity && { everyPollMs }),
     settledAfterMs: Math.max(a.settledAfterMs, b.settledAfterMs),
     ...((a.settledBy ?? b.settledBy) && { settledBy: { ...b.settledBy, ...a.settledBy } }),
     cutShort: mergeRecords(a.cutShort, b.cutShort, (x, y) => (x.atMs <= y.atMs ? x : y)),

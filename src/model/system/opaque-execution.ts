@@ -39,22 +39,6 @@ export function mergeAudits(first?: AuditResult, second?: AuditResult): AuditRes
 
 export type NodeRole = 'program' | 'client' | 'store' | 'model';
 
-/** A write that has made a property false. */
-export interface Change {
-  readonly text: string;
-  /** `hides`: it deletes nothing, but the property's query returns fewer rows. */
-  readonly removal?: 'deletes' | 'hides';
-  /** Its deletions, expiries and soft deletes, without their values. */
-  readonly purges?: readonly string[] | undefined;
-}
-
-/** A write that may remove data, without its ids. */
-export interface Purge {
-  readonly text: string;
-  /** Whether it only sets rows or keys, as a soft delete by id does, but also most work. */
-  readonly isOverwrite: boolean;
-}
-
 /** Tells a client to make the call that precedes all operations and faults. */
 export interface PreparationEvent {
   readonly type: 'client.prepare';
@@ -78,36 +62,13 @@ export interface RunWatch {
   readonly awaitsTimer: (nowMs: number, disturbedUntilMs: number) => boolean;
   /** When the last grace period or downtime of a termination ends or has ended, which only the program's node knows. */
   readonly terminationsEndAtMs: () => number;
-  /** When an operation last began or ended, or 0. */
-  readonly operatedAtMs: () => number;
-  /** Like `awaitsTimer`, without the timers that close idle connections. */
-  readonly awaitsWork: (nowMs: number, disturbedUntilMs: number) => boolean;
-  /** The pending timers of whose node and length, the `key`, none has fired since then, and those armed before `armedMs`. */
-  readonly timersUnfiredSince: (
-    sinceMs: number,
-    armedMs: number,
-  ) => readonly { readonly key: string; readonly dueAtMs: number }[];
-  readonly timersSoFar: () => Activity['timers'];
-  /** The kinds of messages and writes since the last call, each with its last time. */
-  readonly takeWork: () => readonly (readonly [kind: string, atMs: number])[];
-  /** The deletions, expiries and soft deletes since the last call. */
-  readonly takePurges: () => readonly Purge[];
-  /** Equal for runs that have committed the same writes. Undefined before the first. */
-  readonly writeDigest: () => number | undefined;
-  /** When the data of some node may last have changed. */
-  readonly changedAtMs: () => number;
-  /** The cause of the step that has just made the property false or true, given the observer's states. */
-  readonly changeBetween: (before: unknown, after: unknown, property: string) => Change | undefined;
-  /** Reads the data of the modelled services from each state of a look-ahead. */
-  readonly noteState: (nowMs: number, view: () => View) => void;
-  /** It executes the steps of the stores again, if they have written since. */
-  readonly changesSince: (ms: number) => BackgroundChanges;
-  /** Undefined unless data or requests suggest that the work advances. It executes the steps of the stores again. */
-  readonly doubtAboutStuck: (work: UnfinishedWork) => string | undefined;
-  /** While this is set, late timers are no sign of a slow node. A replay must find it unset. */
-  readonly setJumped: (hasJumped: boolean) => void;
-  /** The time of day at which the run starts. */
-  readonly clockOffsetMs: number;
+  /** Gets the observer's part of each state, with the invariants violated so far and the end conditions that are false. */
+  readonly noteState: (
+    nowMs: number,
+    observed: unknown,
+    violated: readonly string[],
+    unmet: readonly string[],
+  ) => void;
 }
 
 /** What a store knows of a statement, a command or its own start. */
@@ -204,20 +165,3 @@ export function rejectOpaqueStates({ name, execution }: Executable): void {
       'invalid-system',
     );
 }
-
-/** End conditions that stayed false during a period in which no poll was skipped. */
-export interface UnfinishedWork {
-  readonly properties: readonly string[];
-  readonly fromMs: number;
-  readonly untilMs: number;
-  /** The state at the end of the period. */
-  readonly view: View;
-  /** These changes show progress only if the conditions read the data. */
-  readonly backgroundData: BackgroundChanges;
-}
-
-/**
- * What a run without faults still does after its work has ended: the changes of each kind of field or request, and
- * under the name of each store, its writes without their values.
- */
-export type BackgroundChanges = Readonly<Record<string, readonly string[]>>;

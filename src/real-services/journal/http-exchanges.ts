@@ -11,9 +11,6 @@ export interface Exchange {
   readonly reportsError: boolean;
   /** The start of the body, if it is text. */
   readonly body: () => string;
-  /** The first bytes of each message. */
-  readonly request: string;
-  readonly response: string;
 }
 
 const maxBodyLength = 200;
@@ -50,8 +47,6 @@ export class HttpExchanges {
         reportsError:
           /"(errors?|fail(ed|ure)?|ok|success)"/i.test(response) && isError(bodyOf(response)),
         body: () => excerptOf(bodyOf(response)),
-        request: text,
-        response,
       };
     });
   }
@@ -106,7 +101,7 @@ function isError(body: string): boolean {
   }
 }
 
-export function bodyOf(response: string): string {
+function bodyOf(response: string): string {
   const headLength = response.indexOf('\r\n\r\n');
   const head = response.slice(0, headLength);
   if (headLength < 0 || /^content-encoding:/im.test(head)) return '';

@@ -9,7 +9,6 @@ import { OverlapLog } from '../activity/overlap-log.ts';
 import type { RealNode } from '../node/machine.ts';
 import type { ClientOperation, Input, Output } from '../node/protocol.ts';
 import { DatabaseNames } from '../postgres/database-names.ts';
-import { ProgressLog } from '../progress-log.ts';
 import { ChangeLog, matches } from './change-log.ts';
 import { HttpExchanges, procedureOf, routeOf } from './http-exchanges.ts';
 import { InterruptionLog } from './interruption-log.ts';
@@ -35,10 +34,9 @@ export class Journal {
   readonly timers = new TimerLog();
   readonly interruptions = new InterruptionLog();
   readonly changes = new ChangeLog();
-  readonly progress = new ProgressLog();
   /** The programs that listen for SIGTERM now. */
   readonly handlingSigterm = new Set<string>();
-  /** Whether idle time has been fast-forwarded. */
+  /** While this is set, late timers are no sign of a slow node. A replay must find it unset. */
   hasJumped = false;
   /** When each program first listened on each port, by node and port. */
   readonly ports = new Map<string, { readonly node: string; readonly atMs: number }>();
@@ -47,7 +45,7 @@ export class Journal {
   /** The preparations that have not ended, by client. */
   readonly unprepared: Map<string, string>;
   readonly #preparations = new Map<string, Tally>();
-  readonly #startMs: number;
+  readonly startMs: number;
   readonly #steps = new Set<string>();
   readonly #servers = new Map<string, HttpExchanges>();
   readonly #routes = new Map<string, { statuses: Record<string, number>; failure?: string }>();
@@ -81,7 +79,7 @@ export class Journal {
     this.unprepared = new Map(preparations);
     for (const [client, type] of preparations)
       this.#preparations.set(`${type} of ${client}`, { count: 0, failure: 'has not ended' });
-    this.#startMs = startMs;
+    this.startMs = startMs;
   }
 
   record(node: RealNode, history: string, input: Input, output: Output): void {
@@ -89,8 +87,7 @@ export class Journal {
     const step = `${name} ${history}`;
     if (this.#steps.has(step)) return;
     this.#steps.add(step);
-    const committed = this.changes.record(node, input, output);
-    this.progress.record(node, history, input, output, committed);
+    this.changes.record(node, input.now - this.startMs, output);
     if (output.handlesSigterm) this.handlingSigterm.add(name);
     else this.handlingSigterm.delete(name);
     const { now, events } = input;
@@ -115,7 +112,7 @@ export class Journal {
     if (output.ports?.length) this.#started.add(name);
     for (const port of kind === 'program' ? (output.ports ?? []) : [])
       if (!this.ports.has(`${name}:${port}`))
-        this.ports.set(`${name}:${port}`, { node: name, atMs: now - this.#startMs });
+        this.ports.set(`${name}:${port}`, { node: name, atMs: now - this.startMs });
     this.#databases.record(name, output);
     for (const table of output.writes ?? []) {
       this.#writes.set(`${name} ${table}`, (this.#writes.get(`${name} ${table}`) ?? 0) + 1);
@@ -142,6 +139,11 @@ export class Journal {
     if (reads === undefined) return this.hasChangedTables;
     const changed = [...(this.#changed.get(reads.node) ?? [])];
     return reads.tables.some((pattern) => changed.some((table) => matches(pattern, table)));
+  }
+
+  /** In the time of the run, and 0 before the first operation. */
+  get operatedAtMs(): number {
+    return Math.max(0, this.operatedAt - this.startMs);
   }
 
   get hasChangedTables(): boolean {
@@ -182,7 +184,6 @@ export class Journal {
     const server = this.#servers.get(node) ?? new HttpExchanges();
     this.#servers.set(node, server);
     for (const exchange of server.read(input, output)) {
-      this.progress.requestsTo(node).recordExchange(input.now, exchange);
       const { route, procedure, status, body } = exchange;
       const entry = this.#routes.get(`${node} ${route}`) ?? { statuses: {} };
       this.#routes.set(`${node} ${route}`, entry);

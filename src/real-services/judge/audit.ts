@@ -77,34 +77,3 @@ export function unchangedConditions<V extends Readable>(
   };
   return conditions.filter(isUnchanged).map(({ name }) => name);
 }
-
-/** The fields of modelled services that a condition reads in this state, such as `bank state.payments`. */
-export function serviceFieldsRead<V extends Readable>(
-  { holds }: ResolvedCondition<V>,
-  observed: Observed,
-  view: V,
-): string[] {
-  const read = new Set<string>();
-  // Unlike a proxy, getters survive `structuredClone`.
-  const tracked = (data: object, get: (key: string, value: unknown) => unknown): object =>
-    Object.defineProperties(
-      {},
-      Object.fromEntries(
-        Object.entries(data).map(([key, value]) => [
-          key,
-          { enumerable: true, get: () => get(key, value) },
-        ]),
-      ),
-    );
-  const note = (field: string, value: unknown) => {
-    read.add(field);
-    return value;
-  };
-  const services = tracked(view.services, (service, state) =>
-    typeof state === 'object' && state !== null && !Array.isArray(state)
-      ? tracked(state, (key, value) => note(`${service} state.${key}`, value))
-      : note(`${service} state`, state),
-  );
-  holds(observed, () => ({ ...view, services }));
-  return [...read];
-}

@@ -3,7 +3,7 @@
  * its *history*. A step from another history than the thread's begins with a replay, whose outputs must be the same.
  */
 import { hash } from 'node:crypto';
-import type { Contents, Input, Output } from './protocol.ts';
+import type { Input, Output } from './protocol.ts';
 import { adoptedSettings, perRegionalSettings } from './regional-settings.ts';
 import { Thread } from './thread.ts';
 
@@ -125,20 +125,6 @@ export class Executor {
       const input = JSON.stringify({ ...JSON.parse(step.input), isDetailed });
       return JSON.parse(this.#execute(step.parent, input, history)) as Output;
     });
-  }
-
-  /** What a store holds after each of these recorded steps, which are executed again. */
-  *contentsAfter(histories: readonly string[], names: readonly string[]): Generator<Contents> {
-    const difference = this.#difference;
-    try {
-      for (const history of histories) {
-        this.#moveTo(history);
-        yield JSON.parse(this.start().call({ type: 'read', names })) as Contents;
-      }
-    } finally {
-      // A scan can prune dead rows, and so change the physical order of later ones.
-      [this.#state().liveHistory, this.#difference] = [undefined, difference];
-    }
   }
 
   /** The uncontrolled sources that the node has used since it last started. */

@@ -111,10 +111,6 @@ export interface Output {
   readonly reads?: Readonly<Record<string, readonly string[]>>;
   /** For each statement that has begun to wait: its session, and those that hold the lock. */
   readonly lockWaits?: readonly { readonly session: number; readonly holders: readonly number[] }[];
-  /** The age of the transaction in which the step has executed a batch of messages. */
-  readonly transactionMs?: number;
-  /** Whether an open portal has returned rows. That takes no statement, so it has no mark. */
-  readonly hasFetched?: true;
   /** The names of the databases that the step has used, and at a start those of the set-up. */
   readonly databases?: readonly string[];
   /** Only in a detailed step of a store. */
@@ -157,15 +153,9 @@ export interface Engine<TSettings = unknown> {
   suspects(): readonly string[];
   /** For a store: ends all sessions, and makes the committed data the state to which `reset` returns. */
   keep?(): Promise<void>;
-  /** For a store: the committed contents of these tables or keys. */
-  read?(names: readonly string[]): Promise<Contents>;
 }
-
-/** Tables with their rows, or keys with their values. Null stands for a table that is too large or cannot be read. */
-export type Contents = readonly (readonly [name: string, value: unknown])[];
 
 export type Request =
   | { readonly type: 'step'; readonly input: string; readonly isFirst: boolean }
   | { readonly type: 'suspects' }
-  | { readonly type: 'read'; readonly names: readonly string[] }
   | { readonly type: 'keep' };

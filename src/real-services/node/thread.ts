@@ -127,7 +127,6 @@ export async function serve<TDefinition, TSettings>(
           : { type: 'step', input, isFirst: false };
       if (request.type === 'suspects') value = engine.suspects().join(', ');
       else if (request.type === 'keep') await engine.keep?.();
-      else if (request.type === 'read') value = JSON.stringify(await engine.read?.(request.names));
       else {
         if (request.isFirst) await engine.reset();
         value = JSON.stringify(await engine.step(JSON.parse(request.input) as Input<TSettings>));

@@ -69,8 +69,6 @@ export class BatchRunner {
     const response = this.#catalogOrder.stabilise(batch, await session.finish(backend));
     this.#database.noteWork(session.isReadOnly);
     output.markStatement(session, batch, summarise(response));
-    if (batch.executions.length === 0 && response.some(({ type }) => type === 'D'))
-      output.hasFetched = true;
     const inspector = this.#host.inspector();
     if (inspector && batch.executions.length > 0)
       output.addDetail(await inspector.afterStatement(batch, response, output.now));

@@ -3,7 +3,7 @@
  * up to their last DDL, that state is saved. A later run gets the recorded outputs while its inputs are the same, and
  * then goes on from the saved state. One that deviates earlier is executed from its beginning.
  */
-import type { Contents, Engine, Input, Output } from '../node/protocol.ts';
+import type { Engine, Input, Output } from '../node/protocol.ts';
 import type { Database } from './database.ts';
 import { type DatabaseSettings, Lockstep } from './lockstep.ts';
 
@@ -40,12 +40,6 @@ export class Checkpointing implements Engine<DatabaseSettings> {
     await this.#catchUp();
     [this.#run, this.#checkpoint] = [undefined, undefined];
     await this.#engine.keep();
-  }
-
-  async read(tables: readonly string[]): Promise<Contents> {
-    await this.#catchUp();
-    this.#run = undefined;
-    return this.#engine.read(tables);
   }
 
   suspects(): readonly string[] {

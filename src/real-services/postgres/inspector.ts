@@ -59,15 +59,15 @@ export class Inspector {
     }
     const values: [string, unknown][] = [];
     for (const table of tables)
-      values.push([table.replace(/^public\.|"/g, ''), await this.rowsOf(table, now)]);
+      values.push([table.replace(/^public\.|"/g, ''), await this.#rowsOf(table, now)]);
     return { values, outdates };
   }
 
   /** Null if the table has more rows, or cannot be read. */
-  async rowsOf(table: string, now: number, maxRows = limits.rows): Promise<unknown> {
+  async #rowsOf(table: string, now: number): Promise<unknown> {
     const json = await this.#select(
       `select coalesce(json_agg(r.* order by (r.*)::text), '[]')
-      from (select * from ${table} limit ${maxRows + 1}) r having count(*) <= ${maxRows}`,
+      from (select * from ${table} limit ${limits.rows + 1}) r having count(*) <= ${limits.rows}`,
       now,
     );
     // A double would round a long number.

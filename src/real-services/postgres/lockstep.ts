@@ -2,7 +2,7 @@
  * The engine of a PostgreSQL node. Each simulated connection is a session of the real server. At most one backend runs
  * at a time, and between two steps each is idle or paused in a lock wait. So the inputs determine the outputs.
  */
-import type { Contents, Engine, Input, NodeEvent, Output, PendingTimer } from '../node/protocol.ts';
+import type { Engine, Input, NodeEvent, Output, PendingTimer } from '../node/protocol.ts';
 import { BatchRunner } from './batch-runner.ts';
 import { type Connection, SqlError } from './connection.ts';
 import type { Database } from './database.ts';
@@ -27,8 +27,6 @@ export interface DatabaseSettings {
 /** Functions whose results differ between executions, and that cannot be replaced. */
 const uncontrolled =
   /\b(txid_\w+|pg_current_(xact_id|snapshot|wal_\w+)|xm(in|ax)|gen_salt|uuid_generate_v1\w*|pg_stat_\w+|pg_locks|oid)\b/i;
-
-const maxRowsRead = 50_000;
 
 const ready: WireMessage = { type: 'Z', body: 'I' };
 const fatal = (code: string, cause: string): WireMessage =>
@@ -85,14 +83,6 @@ export class Lockstep implements Engine<DatabaseSettings> {
     await this.#database.keep();
     this.#keptNames = [...this.#names];
     this.#evaluator.prune(true);
-  }
-
-  async read(tables: readonly string[]): Promise<Contents> {
-    const inspector = new Inspector(this.#database);
-    const contents: Contents[number][] = [];
-    for (const table of tables)
-      contents.push([table, await inspector.rowsOf(table, this.#output.now, maxRowsRead)]);
-    return contents;
   }
 
   get isAtRest(): boolean {
@@ -175,8 +165,7 @@ export class Lockstep implements Engine<DatabaseSettings> {
       ...this.#evaluator.timers,
     ];
     const wakeAt = timers.length === 0 ? null : Math.min(...timers.map(({ dueAt }) => dueAt));
-    const { actions, writes, changes, reads, lockWaits, transactionMs, hasFetched, details } =
-      this.#output;
+    const { actions, writes, changes, reads, lockWaits, details } = this.#output;
     const databases = [...this.#output.databases];
     for (const name of databases) this.#names.add(name);
     return {
@@ -187,9 +176,7 @@ export class Lockstep implements Engine<DatabaseSettings> {
       ...(changes.length > 0 && { changes }),
       reads,
       ...(lockWaits.length > 0 && { lockWaits }),
-      ...(transactionMs > 0 && { transactionMs }),
       ...(databases.length > 0 && { databases }),
-      ...(hasFetched && { hasFetched }),
       ...(isDetailed && { details }),
     };
   }

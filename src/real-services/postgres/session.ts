@@ -77,7 +77,6 @@ export class Session {
   commit: { readonly since: number; readonly finish: () => Promise<void> } | undefined;
   timeouts: Timeouts = virtualTimeouts;
   idleSince = 0;
-  transactionSince = 0;
   listens = false;
   /** Whether the backend has had no Sync since its last messages, so that their implicit transaction is still open. */
   isInPipeline = false;
@@ -122,7 +121,7 @@ export class Session {
   send(backend: Connection, batch: Batch, now: number, readsTimeouts: boolean): void {
     const statements = batch.executions.map(({ statement }) => statement);
     const isIdle = backend.status === 'I' && !this.isInPipeline;
-    if (isIdle) [this.#transaction, this.transactionSince] = [newTransaction(), now];
+    if (isIdle) this.#transaction = newTransaction();
     const transaction = this.#transaction;
     transaction.hasControl ||= statements.some(({ control }) => control !== undefined);
     transaction.mayWrite ||= statements.some(

@@ -13,8 +13,6 @@ export class StepOutput {
   readonly lockWaits: NonNullable<Output['lockWaits']>[number][] = [];
   readonly details: StoreDetail[] = [];
   reads: Readonly<Record<string, readonly string[]>> = {};
-  transactionMs = 0;
-  hasFetched = false;
 
   constructor(now: number) {
     this.now = now;
@@ -30,7 +28,6 @@ export class StepOutput {
   }
 
   markStatement(session: Session, { executions }: Batch, outcome: object): void {
-    this.transactionMs = Math.max(this.transactionMs, this.now - session.transactionSince);
     if (executions.length === 0) return;
     const statement = executions.map((execution) => execution.statement.text).join('; ');
     const parameters = executions.flatMap((execution) => execution.parameters);

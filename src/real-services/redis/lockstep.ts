@@ -6,7 +6,6 @@ import type { StoreDetail } from '../../model/system/opaque-execution.ts';
 import type { ExpiryMark, RedisMark } from '../../reports/story/redis-marks.ts';
 import type {
   Action,
-  Contents,
   Engine,
   Input,
   NodeEvent,
@@ -17,7 +16,7 @@ import type {
 import { nameOf, sessionCommands } from './commands.ts';
 import type { Keyspace } from './keyspace.ts';
 import { describeCommand, describeReply, readable } from './marks.ts';
-import { allValues, KeyQueries, type KeyQuery, valuesOf } from './queries.ts';
+import { allValues, KeyQueries, type KeyQuery } from './queries.ts';
 import { encode, error, isError, type Reply, textOf } from './resp.ts';
 import type { Session } from './session.ts';
 import { type Outcome, Sessions } from './sessions.ts';
@@ -70,10 +69,6 @@ export class Lockstep implements Engine<RedisSettings> {
   async keep(): Promise<void> {
     await this.#sessions.crash();
     await this.#keyspace.keep();
-  }
-
-  read(keys: readonly string[]): Promise<Contents> {
-    return valuesOf(this.#keyspace.control, new Set(keys));
   }
 
   suspects(): readonly string[] {

@@ -1,5 +1,5 @@
 /** Reads the keys that the user's conditions name, and reports each result that has changed. */
-import type { Action, Contents } from '../node/protocol.ts';
+import type { Action } from '../node/protocol.ts';
 import type { Connection } from './connection.ts';
 import { inEachDatabase } from './keyspace.ts';
 import { fromUtf8, itemsOf, type Reply, textOf, toUtf8 } from './resp.ts';
@@ -64,11 +64,6 @@ export async function allValues(control: Connection): Promise<[string, unknown][
   return rows
     .map(rowOf)
     .map(({ key, value, database }) => [database ? `${key} (database ${database})` : key, value]);
-}
-
-export async function valuesOf(control: Connection, keys: ReadonlySet<string>): Promise<Contents> {
-  const rows = itemsOf(await control.call('EVAL', readKeys, '0', '*', '-1')).map(rowOf);
-  return rows.filter(({ key }) => keys.has(key)).map(({ key, value }) => [key, value]);
 }
 
 const stringOf = (reply: Reply | undefined): string => fromUtf8(textOf(reply));

@@ -1,8 +1,8 @@
 /** The bounds and assumptions of a search, in words. */
 import { formatMeasured } from '../../model/data/format-duration.ts';
 import type { PauseLimit } from '../../model/system/schedule-report.ts';
-import { hourMs, quietMs } from '../../simulator/look-ahead/fast-forward.ts';
-import { maxDenseSteps } from '../../simulator/look-ahead/pace.ts';
+import { hourMs, quietMs } from '../judge/fast-forward.ts';
+import { maxDenseSteps } from '../judge/pace.ts';
 import { maxDenseRuns } from './dense-runs.ts';
 import { longerPausesMs } from './late-operations.ts';
 import { describeOrders } from './orders.ts';

@@ -2,7 +2,7 @@
  * Long jumps miss work that counts polls or waits for a particular minute. So a few runs are
  * repeated with a poll in every minute: an undisturbed one, and then one for each other set of writes.
  */
-import { type Pace, withCleanUps } from '../../simulator/look-ahead/pace.ts';
+import { type Pace, withCleanUps } from '../judge/pace.ts';
 import { keyOfWork } from './names.ts';
 import { behaviourOf } from './orders.ts';
 import type { Job, Proposal, Rules, Step } from './plan.ts';

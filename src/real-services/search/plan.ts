@@ -6,7 +6,7 @@ import { hash } from 'node:crypto';
 import type { NodeId } from '../../model/machine/effects.ts';
 import type { NodeRole } from '../../model/system/opaque-execution.ts';
 import type { ScheduleStage } from '../../model/system/schedule-report.ts';
-import type { Pace } from '../../simulator/look-ahead/pace.ts';
+import type { Pace } from '../judge/pace.ts';
 import type { Classification, Protocol } from '../node/roles.ts';
 
 /**

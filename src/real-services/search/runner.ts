@@ -10,14 +10,15 @@ import type { AuditResult, OpaqueExecution } from '../../model/system/opaque-exe
 import type { AnySystem } from '../../model/system/system.ts';
 import type { View } from '../../model/system/view.ts';
 import { Simulation } from '../../simulator/events/simulation.ts';
-import { withBreaches } from '../../simulator/look-ahead/breaches.ts';
-import { LookAhead } from '../../simulator/look-ahead/look-ahead.ts';
-import { activityOf, conclude, type Outlook } from '../../simulator/look-ahead/outlook.ts';
 import type { Run } from '../../simulator/options.ts';
 import { type PreparedSystem, prepareSystem, withOperations } from '../../simulator/prepared.ts';
 import { simulate } from '../../simulator/run.ts';
 import { settingsOf } from '../../simulator/run-settings.ts';
+import { watched } from '../../simulator/verdicts/judged-execution.ts';
 import { createPropertyEvaluator } from '../../simulator/verdicts/property-evaluator.ts';
+import { LookAhead } from '../judge/look-ahead.ts';
+import { activityOf, conclude, type Outlook } from '../judge/outlook.ts';
+import type { SearchedRequest } from '../judge/unfinished-work.ts';
 import { type Executor, StepCache } from '../node/executor.ts';
 import { runSetUp } from '../start-up.ts';
 import type { TestBed } from '../test-bed.ts';
@@ -103,7 +104,8 @@ export class Runner {
     const timeline = this.#timelineOf(last.plan, times);
     timeline.lastUntil(Math.max(failure.atMs, last.plan.deviations.at(-1)?.atMs ?? 0));
     const options = { ...this.#optionsOf(plan), trace: 'decisions' } as const;
-    const run = simulate(this.#system, options, true, timeline);
+    const request: SearchedRequest = { outlook: last.outlook };
+    const run = simulate(this.#system, options, true, timeline, request);
     const audit = run.audit as AuditResult;
     if (run.verdict === 'violated') return { ...last, audit, end: run.end, failure: run };
     // An ordinary run has more polls, and may settle by them.
@@ -127,7 +129,7 @@ export class Runner {
     return withoutClockOrRandom(() => {
       const simulation = new Simulation(prepared, settings, [], seed, recording, timeline);
       simulation.execution.observer = () => {};
-      const evaluator = withBreaches(createPropertyEvaluator(prepared.instance), simulation);
+      const evaluator = watched(createPropertyEvaluator(prepared.instance), simulation);
       const lookAhead = new LookAhead(simulation, evaluator, {
         pace: plan.pace ?? times.pace,
         hasFaults: plan.deviations.some(({ kind }) => kind !== 'choose'),

@@ -7,12 +7,12 @@ import { sealRunFile } from '../../model/relation/run-checksum.ts';
 import type { RecordedResult, RunFile } from '../../model/relation/trace.ts';
 import type { Activity } from '../../model/system/activity.ts';
 import type { PauseLimit } from '../../model/system/schedule-report.ts';
-import { calibratedPace } from '../../simulator/look-ahead/outlook.ts';
-import { type Pace, slowGrowth, withCleanUps } from '../../simulator/look-ahead/pace.ts';
 import type { Run } from '../../simulator/options.ts';
 import { runFileOf } from '../../simulator/replay/run-file.ts';
 import { run } from '../../simulator/run.ts';
 import type { InterruptionLog } from '../journal/interruption-log.ts';
+import { calibratedPace } from '../judge/outlook.ts';
+import { type Pace, slowGrowth, withCleanUps } from '../judge/pace.ts';
 import { denseRunOf, pointsOfNewWork } from './dense-runs.ts';
 import { type KnownFinding, knownFindingOf, suggestFinding } from './known-findings.ts';
 import { Prober, probeOf } from './late-operations.ts';
@@ -169,7 +169,6 @@ export class TaskRunner {
     const pace = {
       exactUntilMs: execution.settleWithinMs,
       growth: slowGrowth,
-      measuresBackground: true,
     };
     const done = this.#runner.run(plan, { firstOperationMs: leastMs.firstOperation, pace });
     const { doubt } = done.audit;

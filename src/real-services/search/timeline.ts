@@ -10,7 +10,7 @@ import { defaultGraceMs } from '../../simulator/faults/process-faults.ts';
 import type { PendingEvent } from '../../simulator/kernel/pending.ts';
 import { toMicroseconds } from '../../simulator/kernel/sampling.ts';
 import { Timeline } from '../../simulator/kernel/timeline.ts';
-import type { Steering } from '../../simulator/look-ahead/look-ahead.ts';
+import type { Steering } from '../judge/look-ahead.ts';
 import { Bursts } from './bursts.ts';
 import { keyOfWork } from './names.ts';
 import type { Deviation, Point, QuiescentPoint, Step } from './plan.ts';

@@ -1,6 +1,6 @@
 /** The times of a search, as a trial run without disturbances suggests them. */
-import { calibratedPace } from '../../simulator/look-ahead/outlook.ts';
-import { slowGrowth } from '../../simulator/look-ahead/pace.ts';
+import { calibratedPace } from '../judge/outlook.ts';
+import { slowGrowth } from '../judge/pace.ts';
 import type { Timing } from './plan.ts';
 import type { PlannedRun, Subject } from './runner.ts';
 

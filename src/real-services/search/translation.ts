@@ -2,7 +2,7 @@
  * Carries a plan over to another pace. With other jumps, late work follows another number of idle
  * polls, so its points have other indices and times. They are found again by their content.
  */
-import type { Pace } from '../../simulator/look-ahead/pace.ts';
+import type { Pace } from '../judge/pace.ts';
 import { contentOfPoint, nameOfPoint } from './names.ts';
 import type { Deviation, Plan, Point } from './plan.ts';
 

@@ -1,5 +1,5 @@
 /** What a run does after its pause, as multisets. In a set, a similar request would hide a takeover. */
-import { quietMs } from '../../simulator/look-ahead/fast-forward.ts';
+import { quietMs } from '../judge/fast-forward.ts';
 import { keyOfWork } from './names.ts';
 import type { PlannedRun } from './runner.ts';
 

@@ -202,6 +202,13 @@ export const behaviourChanges: readonly BehaviourChange[] = [
     localMessage: 'CRASH_RECOVERY',
     change: 'a crash of a database rolls back its open transactions',
   })),
+  {
+    release: '0.6.0',
+    system: /\.[cm]?[jt]s(#|$)/,
+    field: 'outcome',
+    kind: /^stuck, now unknown: .* the undisturbed run does not finish/,
+    change: 'work of real services that is also unfinished without faults needs settleWithinMs',
+  },
 ];
 
 /** The declared change that explains why a run of this system, recorded by this release, has this difference. */

@@ -1,7 +1,6 @@
 /** The result of a look-ahead, and the repetitions that confirm or refute a suspicion. */
 import { formatMeasured } from '../../model/data/format-duration.ts';
 import type { LookAheadActivity } from '../../model/system/activity.ts';
-import type { BackgroundChanges } from '../../model/system/opaque-execution.ts';
 import type { State } from '../../model/system/state.ts';
 import type { Breach } from './breaches.ts';
 import { defaultPace, type Pace, paceAfter, type Suspicion } from './pace.ts';
@@ -27,10 +26,11 @@ export type Result =
 
 export interface Outlook {
   readonly result: Result;
-  /** Set if the work still advanced after `confirmation.steps`, so that jumps have slowed it down. */
-  readonly doubtAboutStuck: string | undefined;
-  /** Set if the run has passed, and its pace asks for it. */
-  readonly backgroundData: BackgroundChanges | undefined;
+  /** Whether the end conditions held at its end. */
+  readonly isFinished: boolean;
+  /** Whether nothing remained to run. */
+  readonly isDrained: boolean;
+  readonly everyPollMs: number | undefined;
   readonly pace: Pace;
   readonly steps: number;
   readonly hasJumped: boolean;
@@ -76,7 +76,7 @@ function resolve<T extends { readonly outlook: Outlook }>(
   suspicions: Suspicion[],
 ): Conclusion<T> {
   for (let last = first; ; ) {
-    const { result, pace, cleanUps, purged, doubtAboutStuck } = last.outlook;
+    const { result, pace, cleanUps, purged } = last.outlook;
     if (result.kind === 'passed') return { last, doubt: whyPurged(purged, pace.purges) };
     if (result.kind === 'endless') return { last, doubt: whyEndless(suspicions.at(-1)) };
     if (result.kind === 'threw') {
@@ -85,23 +85,16 @@ function resolve<T extends { readonly outlook: Outlook }>(
     }
     if (result.kind === 'deleted') return { last, doubt: whyDeleted(result.breach) };
     if (result.kind === 'failed') {
-      const doubt = doubtAboutStuck ?? (result.breach && whyHidden(result.breach, cleanUps));
+      const doubt = result.breach && whyHidden(result.breach, cleanUps);
       return doubt === undefined ? { last, failure: result } : { last, doubt };
     }
     suspicions.push(result);
     const recoveries = suspicions.filter(({ of }) => of === 'recovery');
-    if (result.of === 'recovery' && recoveries.length > maxRefutedRecoveries) {
-      const doubt = result.pendingTimerMs ? whyPending(result.pendingTimerMs) : doubtAboutStuck;
-      return doubt
-        ? { last, doubt }
-        : { last, failure: { kind: 'failed', atMs: recoveries[0]?.atMs ?? 0 } };
-    }
+    if (result.of === 'recovery' && recoveries.length > maxRefutedRecoveries)
+      return { last, failure: { kind: 'failed', atMs: recoveries[0]?.atMs ?? 0 } };
     last = repeat(paceAfter(pace, suspicions), last);
   }
 }
-
-const whyPending = (dueMs: number): string =>
-  `the work is unfinished while a timer is due after ${formatMeasured(dueMs)}, and skipping the time until then lets a lease lapse; set settleWithinMs to the time that the work may take`;
 
 /** The pace for all runs of a system, from the outlook of one without faults. */
 export function calibratedPace({
@@ -109,12 +102,12 @@ export function calibratedPace({
   cleanUps,
   purges,
   writeDigest,
-  backgroundData,
+  isFinished,
 }: Outlook): Pace {
   const [first] = cleanUps;
   return {
     ...defaultPace,
-    backgroundData,
+    finishesUndisturbed: isFinished,
     purges,
     cleanedUp: [...new Set(cleanUps.map(({ property }) => property))],
     writeDigest,
@@ -124,7 +117,7 @@ export function calibratedPace({
 }
 
 export function activityOf(outlook: Outlook, ms: number): LookAheadActivity {
-  const { pace, cleanUps, unlimitedFromMs, settledAfterMs, purged } = outlook;
+  const { pace, cleanUps, unlimitedFromMs, settledAfterMs, purged, everyPollMs } = outlook;
   const misled = unlimitedFromMs === undefined ? [] : (pace.limit?.properties ?? []);
   const cutShort = Object.fromEntries([
     ...misled.map((property) => [property, { atMs: unlimitedFromMs }]),
@@ -133,6 +126,7 @@ export function activityOf(outlook: Outlook, ms: number): LookAheadActivity {
   const settledBy = Object.fromEntries(purged.map(({ property, purge }) => [property, purge]));
   return {
     ms,
+    ...(everyPollMs !== undefined && { everyPollMs }),
     settledAfterMs: Math.round(settledAfterMs),
     cutShort,
     ...(purged.length > 0 && { settledBy }),

@@ -5,7 +5,7 @@
  * is also part of the early work, or goes on all day as a reconciliation does.
  */
 import { formatMeasured } from '../../model/data/format-duration.ts';
-import type { Purge } from '../../model/system/opaque-execution.ts';
+import type { Purge } from '../journal/writes.ts';
 
 /** For each routine purge: the earliest time at which it may be due. */
 export type RoutinePurges = Readonly<Record<string, number>>;

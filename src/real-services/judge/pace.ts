@@ -1,5 +1,4 @@
 /** How boldly a run jumps over idle time. It becomes more careful when jumps may have misled. */
-import type { BackgroundChanges } from '../../model/system/opaque-execution.ts';
 import type { RoutinePurges } from './purges.ts';
 
 export interface Pace {
@@ -17,14 +16,13 @@ export interface Pace {
   readonly denseFromMs?: number;
   /** Whether unfinished work gets every poll for `confirmation.steps`, and then one in every minute. */
   readonly confirmsStuck?: boolean;
-  /** Undefined if no run without faults has measured it. */
-  readonly backgroundData?: BackgroundChanges | undefined;
-  readonly measuresBackground?: boolean;
+  /** Whether an undisturbed run is known to meet the end conditions. */
+  readonly finishesUndisturbed?: boolean;
   /** Whether a run that seems stuck is left for the caller to confirm. */
   readonly isTentative?: boolean;
   /** Undefined if no run without faults has shown them. */
   readonly purges?: RoutinePurges;
-  /** Of all the writes of a run without faults. */
+  /** The digest of the undisturbed run's writes. A run that matches it may skip time faster. */
   readonly writeDigest?: number | undefined;
 }
 
@@ -64,8 +62,6 @@ export interface Suspicion {
   readonly atMs: number;
   /** The longest jump before it. */
   readonly jumpMs: number;
-  /** When the last timer is due that had yet to fire after `confirmation.steps`. It may end the work. */
-  readonly pendingTimerMs?: number | undefined;
 }
 
 /** A later violation is costly to confirm, so it must first survive shorter jumps. */

@@ -3,19 +3,15 @@
  * or fault, and jumps over idle time. What follows a jump is only a suspicion.
  */
 
-import { viewOf } from '../../model/relation/state-view.ts';
-import type {
-  OpaqueExecution,
-  RunWatch,
-  UnfinishedWork,
-} from '../../model/system/opaque-execution.ts';
+import type { OpaqueExecution } from '../../model/system/opaque-execution.ts';
 import type { State } from '../../model/system/state.ts';
-import type { Simulation } from '../events/simulation.ts';
-import type { PendingEvent } from '../kernel/pending.ts';
-import { toMicroseconds } from '../kernel/sampling.ts';
-import { isPlanned } from '../run-length.ts';
-import { canBeDelayed } from '../verdicts/settle-deadline.ts';
-import type { Breach, BreachEvaluator } from './breaches.ts';
+import type { Simulation } from '../../simulator/events/simulation.ts';
+import type { PendingEvent } from '../../simulator/kernel/pending.ts';
+import { toMicroseconds } from '../../simulator/kernel/sampling.ts';
+import { isPlanned } from '../../simulator/run-length.ts';
+import type { PropertyEvaluator } from '../../simulator/verdicts/property-evaluator.ts';
+import { canBeDelayed } from '../../simulator/verdicts/settle-deadline.ts';
+import type { Breach } from './breaches.ts';
 import { FastForward, hourMs, minuteMs, quietMs, type Stride } from './fast-forward.ts';
 import { type CleanUp, maxSteps, type Outlook, type Result } from './outlook.ts';
 import {
@@ -27,6 +23,8 @@ import {
   type Suspicion,
   slowGrowth,
 } from './pace.ts';
+import { type Phase, transition, type Unsettled } from './phase.ts';
+import { type Watch, watchOf } from './watch.ts';
 
 /** What the timeline of a search knows better than the queue of events. */
 export interface Steering {
@@ -53,47 +51,35 @@ export interface LookAheadOptions {
 /** If messages are in flight for so many steps of idle time, a jump postpones them too. */
 const maxStepsInFlight = 200;
 
-/** A period in which some end condition is false. */
-interface Unsettled {
-  readonly sinceMs: number;
-  /** The number of jumps before it. */
-  readonly jumps: number;
-  readonly isLate: boolean;
-  /** Whether a jump may have delayed a heartbeat that keeps the work from being taken over. */
-  skipsWrites: boolean;
-}
-
 export class LookAhead {
   readonly #simulation: Simulation;
-  readonly #evaluator: BreachEvaluator;
+  readonly #evaluator: PropertyEvaluator;
   readonly #options: LookAheadOptions;
   readonly #execution: OpaqueExecution;
-  readonly #watch: RunWatch;
+  readonly #watch: Watch;
   readonly #forward: FastForward;
   readonly #cleanUps = new Map<Breach, CleanUp>();
   /** The breaches by a late deletion that only this run's faults have led to. */
   readonly #ambiguous = new WeakSet<Breach>();
   readonly #examined = new WeakSet<Breach>();
-  #unsettled: Unsettled | undefined;
+  #phase: Phase = { kind: 'settled' };
+  /** The last state in which all properties held. */
   #settled: State;
   #settledAfterMs = 0;
   /** Whether the time to settle is over, and the timers that the work has armed have fired. */
   #isLate = false;
   #steps = 0;
   #stepsInFlight = 0;
-  #confirmsFromStep: number | undefined;
-  #pendingTimersMs: readonly number[] | undefined;
-  #unfinished: UnfinishedWork | undefined;
 
-  constructor(simulation: Simulation, evaluator: BreachEvaluator, options: LookAheadOptions) {
+  constructor(simulation: Simulation, evaluator: PropertyEvaluator, options: LookAheadOptions) {
     this.#simulation = simulation;
     this.#evaluator = evaluator;
     this.#options = options;
     this.#execution = simulation.instance.system.execution as OpaqueExecution;
-    this.#watch = simulation.watch as RunWatch;
+    this.#watch = watchOf(simulation);
     this.#forward = new FastForward(simulation, this.#watch, options.pace);
     this.#settled = simulation.state;
-    for (const breach of evaluator.breaches.values()) this.#examined.add(breach);
+    for (const breach of this.#watch.breaches.open.values()) this.#examined.add(breach);
   }
 
   run(): Outlook {
@@ -107,23 +93,21 @@ export class LookAhead {
       const message = error instanceof Error ? error.message : String(error);
       result = { kind: 'threw', atMs: this.#nowMs, message };
     }
-    this.#watch.setJumped(false);
-    const idleFromMs = this.#forward.disturbedUntilMs + this.#settledAfterMs + minuteMs;
-    const isMeasured = result.kind === 'passed' && this.#options.pace.measuresBackground;
-    const unfinished = ['failed', 'suspected'].includes(result.kind) ? this.#unfinished : undefined;
+    this.#watch.journal.hasJumped = false;
     return {
       result,
-      doubtAboutStuck: unfinished && this.#watch.doubtAboutStuck(unfinished),
-      backgroundData: isMeasured ? this.#watch.changesSince(idleFromMs) : undefined,
+      isFinished: this.#phase.kind === 'settled' && result.kind !== 'suspected',
+      isDrained: this.#simulation.isDrained,
+      everyPollMs: this.#forward.everyPollMs,
       steps: this.#steps,
       hasJumped: this.#forward.jumps.length > 0,
       pace: this.#options.pace,
       state: ['passed', 'threw'].includes(result.kind) ? this.#settled : this.#simulation.state,
       cleanUps: [...this.#cleanUps.values()],
-      purges: this.#evaluator.purges.routine(this.#execution.lookAheadMs, this.#forward.jumps),
-      purged: this.#evaluator.purges.overdue(this.#forward.disturbedUntilMs),
+      purges: this.#watch.breaches.purges.routine(this.#execution.lookAheadMs, this.#forward.jumps),
+      purged: this.#watch.breaches.purges.overdue(this.#forward.disturbedUntilMs),
       lateWorkMs: this.#forward.newWorkMs.filter((ms) => ms > startMs),
-      writeDigest: this.#watch.writeDigest(),
+      writeDigest: this.#watch.journal.changes.digest.value,
       settledAfterMs: this.#settledAfterMs,
       unlimitedFromMs: this.#forward.unlimitedFromMs,
     };
@@ -131,6 +115,14 @@ export class LookAhead {
 
   get #nowMs(): number {
     return this.#simulation.now / 1000;
+  }
+
+  get #unsettled(): Unsettled | undefined {
+    return this.#phase.kind === 'settled' ? undefined : this.#phase;
+  }
+
+  #enter(phase: Phase): void {
+    if (phase.kind !== this.#phase.kind) this.#phase = transition(this.#phase, phase);
   }
 
   /** Undefined outside the pause. */
@@ -151,8 +143,8 @@ export class LookAhead {
     const [simulation, forward] = [this.#simulation, this.#forward];
     const { steering } = this.#options;
     const faultMs = steering?.disturbedUntilMs ?? simulation.lastFaultAt / 1000;
-    const { operatedAtMs, terminationsEndAtMs } = this.#watch;
-    if (forward.noteDisturbance(Math.max(faultMs, operatedAtMs(), terminationsEndAtMs())))
+    const { journal, terminationsEndAtMs } = this.#watch;
+    if (forward.noteDisturbance(Math.max(faultMs, journal.operatedAtMs, terminationsEndAtMs())))
       this.#isLate = false;
     const quiescence = steering === undefined ? { activeAtMs: 0 } : steering.quiescence();
     if (quiescence === undefined) return true;
@@ -185,31 +177,22 @@ export class LookAhead {
     if (isInFlight && ++this.#stepsInFlight < maxStepsInFlight) return true;
     this.#stepsInFlight = 0;
     const latestMs = this.#isLate || nextMs > lateFromMs ? endMs : Math.min(lateFromMs, endMs);
-    if (forward.jump(pending, this.#stride(isRecovering), latestMs) && isRecovering)
-      unsettled.skipsWrites ||=
-        this.#watch.changedAtMs() > this.#dueMs(unsettled) - settleWithinMs / 2;
+    const hasJumped = forward.jump(pending, this.#stride(isRecovering), latestMs);
+    if (hasJumped && isRecovering && this.#phase.kind === 'skipping')
+      this.#phase.skipsWrites ||=
+        this.#watch.journal.changes.changedAtMs > this.#dueMs(unsettled) - settleWithinMs / 2;
     return true;
   }
 
-  /** A recovery may count its polls, so the time to settle has no jumps. */
+  /** Moves on to the phase in which the next event falls. */
   #getsEveryPoll(unsettled: Unsettled, nextMs: number): boolean {
-    if (nextMs <= this.#dueMs(unsettled)) return true;
-    if (!this.#options.pace.confirmsStuck) return false;
-    this.#confirmsFromStep ??= this.#steps;
-    if (this.#steps < this.#confirmsFromStep + confirmation.steps) return true;
-    if (this.#pendingTimersMs) return false;
-    this.#unfinished = {
-      properties: this.#openBreaches().map(({ property }) => property),
-      fromMs: unsettled.sinceMs,
-      untilMs: this.#nowMs,
-      view: viewOf(this.#simulation.instance, this.#simulation.state),
-      backgroundData: this.#options.pace.backgroundData ?? {},
-    };
-    this.#pendingTimersMs = this.#watch
-      .timersUnfiredSince(this.#dueMs(unsettled), -Infinity)
-      .map(({ dueAtMs }) => dueAtMs)
-      .filter((ms) => ms > nextMs && ms <= this.#endMs());
-    return false;
+    const phase = this.#phase;
+    if (nextMs <= this.#dueMs(unsettled)) this.#enter({ ...unsettled, kind: 'settling' });
+    else if (phase.kind === 'settling' && this.#options.pace.confirmsStuck)
+      this.#enter({ ...phase, kind: 'confirming', untilStep: this.#steps + confirmation.steps });
+    else if (phase.kind !== 'confirming' || this.#steps >= phase.untilStep)
+      this.#enter({ ...unsettled, kind: 'skipping' });
+    return this.#phase.kind !== 'skipping';
   }
 
   /** The run without faults has shown, hour by hour, that nothing follows from its writes. */
@@ -221,7 +204,7 @@ export class LookAhead {
       this.#unsettled === undefined &&
       steering?.isDisturbed !== false &&
       pace.writeDigest !== undefined &&
-      pace.writeDigest === this.#watch.writeDigest();
+      pace.writeDigest === this.#watch.journal.changes.digest.value;
     if (hasConverged) return { growth: convergedGrowth };
     // Most cron jobs run at multiples of five minutes.
     if (isRecovering)
@@ -251,18 +234,18 @@ export class LookAhead {
   #judgeState(): Result | undefined {
     const [{ state }, forward, unsettled] = [this.#simulation, this.#forward, this.#unsettled];
     this.#evaluator.evaluateState(state);
-    this.#watch.noteState(this.#nowMs, () => viewOf(this.#simulation.instance, state));
-    if (this.#evaluator.breaches.size === 0) this.#settled = state;
+    if (this.#watch.breaches.open.size === 0) this.#settled = state;
     const breaches = this.#openBreaches();
     const violated = breaches.filter(({ isInvariant }) => isInvariant);
     const jumps = forward.jumps.length;
     if (violated.length > 0) return this.#failure(violated, this.#nowMs, jumps);
     if (breaches.length > 0) {
       const sinceMs = Math.min(...breaches.map(({ atMs }) => atMs));
-      this.#unsettled ??= { sinceMs, jumps, isLate: this.#isLate, skipsWrites: false };
+      if (unsettled === undefined)
+        this.#enter({ kind: 'settling', sinceMs, jumps, isLate: this.#isLate, skipsWrites: false });
       return undefined;
     }
-    this.#unsettled = undefined;
+    this.#enter({ kind: 'settled' });
     if (unsettled?.skipsWrites) return this.#suspicion('recovery', [], this.#nowMs);
     if (unsettled?.isLate === false)
       this.#settledAfterMs = Math.max(this.#settledAfterMs, this.#nowMs - forward.disturbedUntilMs);
@@ -288,15 +271,14 @@ export class LookAhead {
   #suspicion(of: Suspicion['of'], breaches: readonly Breach[], atMs: number): Result {
     const properties = breaches.map(({ property }) => property);
     const jumpMs = this.#forward.longestJumpMs(atMs);
-    const pendingTimerMs = this.#pendingTimersMs?.toSorted((a, b) => b - a)[0];
-    return { kind: 'suspected', of, properties, atMs, jumpMs, pendingTimerMs };
+    return { kind: 'suspected', of, properties, atMs, jumpMs };
   }
 
   /** Without those that a clean-up has caused, or jumps that are known to be too long for them. */
   #openBreaches(): Breach[] {
     const { unlimitedFromMs = Infinity } = this.#forward;
     const misled = this.#options.pace.limit?.properties ?? [];
-    return [...this.#evaluator.breaches.values()].filter((breach) => {
+    return [...this.#watch.breaches.open.values()].filter((breach) => {
       if (!this.#examined.has(breach)) this.#examine(breach);
       const isMisled = breach.atMs > unlimitedFromMs && misled.includes(breach.property);
       return !this.#cleanUps.has(breach) && !isMisled;

@@ -2,14 +2,15 @@
  * Jumps over idle time. A jump postpones the timers that would fall due in it, so each poller runs
  * once and then sees a much later clock. No clock is set, and no timer is lost.
  */
-import type { RunWatch } from '../../model/system/opaque-execution.ts';
-import type { Simulation } from '../events/simulation.ts';
-import type { PendingEvent } from '../kernel/pending.ts';
-import { toMicroseconds } from '../kernel/sampling.ts';
-import { defaultLookAheadMs, type Pace } from './pace.ts';
 
-/** Time is idle once nothing new has happened for so long. */
-export const quietMs = 2000;
+import type { Simulation } from '../../simulator/events/simulation.ts';
+import type { PendingEvent } from '../../simulator/kernel/pending.ts';
+import { toMicroseconds } from '../../simulator/kernel/sampling.ts';
+import { quietMs } from '../../simulator/verdicts/judged-execution.ts';
+import { defaultLookAheadMs, type Pace } from './pace.ts';
+import type { Watch } from './watch.ts';
+
+export { quietMs };
 
 /** Postponed timers keep their order, and the work of one can end before the next fires. */
 const spacingMs = 20;
@@ -34,7 +35,8 @@ export interface Stride {
 }
 
 export class FastForward {
-  readonly jumps: { readonly fromMs: number; readonly ms: number }[] = [];
+  /** `dueMs` is when the first postponed event should have happened. */
+  readonly jumps: { readonly fromMs: number; readonly dueMs: number; readonly ms: number }[] = [];
   /** When there was new work that may have changed data. */
   readonly newWorkMs: number[] = [];
   /** The number of jumps before the last disturbance. */
@@ -43,7 +45,7 @@ export class FastForward {
   /** When the limit of the pace was lifted. */
   unlimitedFromMs: number | undefined;
   readonly #simulation: Simulation;
-  readonly #watch: RunWatch;
+  readonly #watch: Watch;
   readonly #pace: Pace;
   #exactUntilMs: number;
   #limitedJumps = 0;
@@ -52,11 +54,17 @@ export class FastForward {
   readonly #work = new Map<string, { readonly jumps: number; readonly timesNew: number }>();
   readonly #awaitedTimers = new Set<string>();
 
-  constructor(simulation: Simulation, watch: RunWatch, pace: Pace) {
+  constructor(simulation: Simulation, watch: Watch, pace: Pace) {
     this.#simulation = simulation;
     this.#watch = watch;
     this.#pace = pace;
     this.#exactUntilMs = Math.max(pace.exactUntilMs, quietMs);
+  }
+
+  /** The time from the last disturbance to the next jump, if there was one. */
+  get everyPollMs(): number | undefined {
+    const jump = this.jumps[this.jumpsBeforeDisturbance];
+    return jump && Math.max(0, Math.round(jump.dueMs - this.disturbedUntilMs));
   }
 
   longestJumpMs(beforeMs: number): number {
@@ -77,7 +85,7 @@ export class FastForward {
   /** Work is new unless it has also occurred just before or after the last jump. */
   noteWork(): void {
     const jumps = this.jumps.length;
-    for (const [kind, atMs] of this.#watch.takeWork()) {
+    for (const [kind, atMs] of this.#watch.journal.changes.takeWork()) {
       const known = this.#work.get(kind);
       if (known === undefined && this.#work.size >= novelty.kinds) continue;
       const isNew =
@@ -85,7 +93,7 @@ export class FastForward {
       this.#work.set(kind, { jumps, timesNew: (known?.timesNew ?? 0) + (isNew ? 1 : 0) });
       if (!isNew) continue;
       this.stayExactUntil(atMs + quietMs);
-      if (this.#watch.changedAtMs() < atMs) continue;
+      if (this.#watch.journal.changes.changedAtMs < atMs) continue;
       this.newWorkMs.push(atMs);
       // The next poll is on time, since it may repeat the work within the same window.
       if (jumps === 0) continue;
@@ -134,13 +142,14 @@ export class FastForward {
     toMs = Math.floor(toMs);
     if (lengthMs < Math.min(wantedMs, lastingLimitMs)) this.#limitedJumps++;
     const due = pending.filter(({ at }) => at < toMicroseconds(toMs));
-    if (due.length === 0) return false;
+    if (due[0] === undefined) return false;
+    const dueMs = due[0].at / 1000;
     this.#simulation.postpone(
       new Map(due.map((event, index) => [event, toMicroseconds(toMs + index * spacingMs)])),
     );
     this.stayExactUntil(toMs + (due.length - 1) * spacingMs);
-    this.jumps.push({ fromMs: nowMs, ms: toMs - nowMs });
-    this.#watch.setJumped(true);
+    this.jumps.push({ fromMs: nowMs, dueMs, ms: toMs - nowMs });
+    this.#watch.journal.hasJumped = true;
     return true;
   }
 

@@ -1,0 +1,128 @@
+/** Pairs the rows that a store has changed in a commit with the requests that have changed them. */
+import type { RowChanges } from '../node/protocol.ts';
+import { splitStatements } from '../postgres/sql-text.ts';
+import { significantWords, tokenize, unquote } from '../postgres/sql-tokens.ts';
+import { identityOf, type StoreRequest, withoutIds } from './identity.ts';
+
+/** The data of the mark of a statement, a command, an expiry (`key`) or the rows of a `condition`. */
+export interface StoreMark extends StoreRequest {
+  readonly session?: number;
+  readonly result?: string;
+  readonly isEmpty?: boolean;
+  readonly isImplicit?: boolean;
+  readonly parameters?: unknown;
+  readonly arguments?: unknown;
+  readonly key?: string;
+  readonly condition?: string;
+}
+
+export interface Write {
+  /** The table or key. */
+  readonly target: string;
+  readonly text: string;
+  readonly deletes: boolean;
+  /** Undefined if it only adds rows. */
+  readonly purge: Purge | undefined;
+}
+
+/** A write that may remove data. */
+export interface Purge {
+  /** Its node and call site. That of an overwrite has the values that are no ids or times. */
+  readonly text: string;
+  /** Whether it only sets rows or keys, as a soft delete does, but also most work. */
+  readonly isOverwrite: boolean;
+}
+
+const maxTextLength = 160;
+
+/** The response to these says how many rows they have changed. */
+const countingVerbs = ['insert', 'update', 'delete'];
+
+/** No store counts the rows of a dropped partition or a flushed database. */
+const orUncounted = (changes: readonly RowChanges[]): readonly RowChanges[] =>
+  changes.length > 0 ? changes : [{ name: '', inserted: 0, updated: 1, deleted: 0 }];
+
+/**
+ * The server counts rows for a whole transaction. Those of a table belong to the statements that name it. If none does,
+ * a function has changed them, or the trigger or cascade of a deletion.
+ */
+export function sqlWrites(
+  node: string,
+  marks: readonly StoreMark[],
+  changes: readonly RowChanges[],
+): Write[] {
+  const all = marks.flatMap(({ statement = '', parameters, isEmpty }) =>
+    splitStatements(statement).flatMap(({ text, verb, writes, control }, at, { length }) => {
+      if (control || (isEmpty && at === length - 1 && countingVerbs.includes(verb))) return [];
+      const isDeletion = verb === 'delete' || verb === 'truncate';
+      const tokens = tokenize(text);
+      const literals = tokens.flatMap((token) => (token.kind === 'string' ? token.text : []));
+      const words = writes || isDeletion ? significantWords(tokens).map(unquote) : [];
+      const tables = changes.filter(({ name }) => words.includes(bareName(name)));
+      return { text, verb, values: [literals, parameters ?? []], isDeletion, tables };
+    }),
+  );
+  if (all.length === 0) return [];
+  const indirect = all.filter(
+    ({ isDeletion, tables }, at) => isDeletion || (tables.length === 0 && at === all.length - 1),
+  );
+  const whole = {
+    text: all.map(({ text }) => text).join('; '),
+    verb: '',
+    values: all.flatMap(({ values }) => values),
+    isDeletion: false,
+  };
+  return orUncounted(changes).flatMap((change) => {
+    const { name, inserted, updated, deleted } = change;
+    const direct = all.filter(({ tables }) => tables.includes(change));
+    const statements = [direct, indirect].find(({ length }) => length > 0) ?? [whole];
+    return statements.map(({ text, verb, values, isDeletion }) => {
+      const deletes = isDeletion || inserted + updated === 0;
+      const site = verb !== 'insert' && updated + deleted > 0 && identityOf({ statement: text });
+      return writeOf(node, { target: bareName(name), text, deletes }, site, values);
+    });
+  });
+}
+
+export function redisWrites(
+  node: string,
+  marks: readonly StoreMark[],
+  changes: readonly RowChanges[],
+): Write[] {
+  // A script need not declare its keys.
+  const scripts = marks.filter(({ script }) => script !== undefined);
+  const others = scripts.length > 0 ? scripts : marks.filter(({ command, key }) => command ?? key);
+  return orUncounted(changes).flatMap(({ name: target, deleted }) => {
+    const direct = marks.filter(({ key, keys }) => key === target || keys?.includes(target));
+    return (direct.length > 0 ? direct : others).map((mark) => {
+      const isExpiry = mark.key !== undefined;
+      const text = isExpiry ? `${target} expires` : `${mark.command} ${target}`;
+      const site = isExpiry ? withoutIds(text) : identityOf({ ...mark, keys: [target] });
+      return writeOf(node, { target, text, deletes: deleted > 0 }, site, mark.arguments);
+    });
+  });
+}
+
+function writeOf(
+  node: string,
+  write: Omit<Write, 'purge'>,
+  site: string | false,
+  values: unknown,
+): Write {
+  const isOverwrite = !write.deletes;
+  const words = isOverwrite ? shortened(withoutIds([values ?? []].flat(2).join(' '))) : '';
+  return {
+    ...write,
+    text: `${node}: ${shortened(write.text)}`,
+    purge: site
+      ? { text: `${node}: ${shortened(site)}${words && ` with ${words}`}`, isOverwrite }
+      : undefined,
+  };
+}
+
+export const bareName = (table: string): string => table.replaceAll(/^.*\.|"/g, '').toLowerCase();
+
+function shortened(text: string): string {
+  const line = text.replaceAll(/\s+/g, ' ').trim();
+  return line.length > maxTextLength ? `${line.slice(0, maxTextLength)}…` : line;
+}

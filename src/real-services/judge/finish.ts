@@ -1,0 +1,96 @@
+/** Ends a run of real services: looks ahead, judges unfinished work, and withdraws a verdict that cannot be trusted. */
+import { withoutClockOrRandom } from '../../model/machine/purity.ts';
+import { viewOf } from '../../model/relation/state-view.ts';
+import type { AuditResult, OpaqueExecution } from '../../model/system/opaque-execution.ts';
+import { baselineOf, withoutFaults } from '../../simulator/baseline.ts';
+import type { Run } from '../../simulator/options.ts';
+import { simulate } from '../../simulator/run.ts';
+import type { EndedRun } from '../../simulator/verdicts/judged-execution.ts';
+import { type Calibration, type LateProgress, lookPastEnd } from './ordinary-run.ts';
+import { calibratedPace } from './outlook.ts';
+import { defaultPace } from './pace.ts';
+import { whyPurged } from './purges.ts';
+import { judgeUnfinished, whyUndone } from './unfinished-work.ts';
+import { watchOf } from './watch.ts';
+
+export function finish(ended: EndedRun): Run {
+  const undone = whyUndone(ended);
+  const late: LateProgress = ended.mayLookAhead
+    ? withoutClockOrRandom(() => lookPastEnd(ended))
+    : ended.progress;
+  ended.request?.onBaseline?.(calibrationOf(late));
+  const run = ended.resultOf(late);
+  const audit = auditOf(run, ended, late);
+  if (run.outcome !== 'stuck' || audit.doubt !== undefined) return withAudit(run, audit);
+  const { isViolated, reason } = judgeUnfinished(ended, late.outlook, undone);
+  Object.assign(run, { reason, waits: [] });
+  return withAudit(run, isViolated ? audit : { ...audit, doubt: reason });
+}
+
+function calibrationOf({ outlook, ending }: LateProgress): Calibration {
+  const pace = outlook ? calibratedPace(outlook) : defaultPace;
+  const { isFinished = ending.outcome === 'recovered', lateWorkMs = [] } = outlook ?? {};
+  return { pace, isFinished, lateWorkMs, cleanUpFromMs: pace.cleanUpFromMs };
+}
+
+function auditOf(run: Run, ended: EndedRun, late: LateProgress): AuditResult {
+  const { system, options, simulation, pastHorizon } = ended;
+  const { audit, vacuityOf } = system.execution as OpaqueExecution;
+  const end = viewOf(simulation.instance, (late.outlook ?? simulation).state);
+  const [hasFailed, hasFaults] = [run.verdict === 'violated', run.faults.length > 0];
+  let found = audit({ end, hasFailed, hasFaults });
+  // If it is the faults that make work fail, the run has tested how the programs fail.
+  const isSuspect =
+    found.vacuity === undefined
+      ? !hasFailed && vacuityOf(found.activity) !== undefined
+      : run.metrics.operations.invoked > 0;
+  if (ended.continues && hasFaults && isSuspect && found.undecided === undefined) {
+    const activity = simulate(system, withoutFaults(options), false).audit?.activity;
+    if (activity !== undefined) found = { ...found, vacuity: vacuityOf(activity) };
+  }
+  const gap =
+    pastHorizon !== undefined
+      ? `the run ended at ${run.virtualMs} ms, before ${pastHorizon.what}; raise the horizon`
+      : run.verdict === 'unknown' || run.outcome === 'blocked'
+        ? `the end conditions were not evaluated: ${run.reason}`
+        : undefined;
+  // A violation ends the run early, possibly while messages are held, and stands all the same.
+  const undecided = hasFailed ? undefined : (gap ?? doubtAboutRecovery(ended));
+  const activity = { ...found.activity, ...(late.lookAhead && { lookAhead: late.lookAhead }) };
+  return {
+    ...found,
+    activity,
+    ...(late.recordedTimers && { recordedTimers: late.recordedTimers }),
+    doubt: found.doubt ?? late.doubt ?? undecided,
+  };
+}
+
+/** A single run has no baseline, and needs one only if a purge has made an end condition hold. */
+function doubtAboutRecovery(ended: EndedRun): string | undefined {
+  const { system, options, simulation, request, faults } = ended;
+  if (!ended.mayLookAhead || !ended.mayLastLonger || request || faults.length === 0)
+    return undefined;
+  const { breaches, journal } = watchOf(simulation);
+  const overdue = breaches.purges.overdue(
+    Math.max(simulation.lastFaultAt / 1000, journal.operatedAtMs),
+  );
+  if (overdue.length === 0) return undefined;
+  return whyPurged(overdue, (baselineOf(system, options) as Calibration).pace.purges);
+}
+
+function withAudit(run: Run, result: AuditResult): Run {
+  const reason = result.doubt ?? result.vacuity;
+  if (reason === undefined) return Object.assign(run, { audit: result });
+  // A vacuous run violates nothing, so in a sample its properties leave the verdict to the other runs.
+  const properties =
+    result.doubt === undefined
+      ? run.properties.filter(({ name }) => !result.undecided?.includes(name))
+      : run.properties.map((property) => ({ ...property, verdict: 'unknown' as const }));
+  return Object.assign(run, {
+    audit: result,
+    verdict: 'unknown',
+    outcome: 'unknown',
+    reason,
+    properties,
+  });
+}
