@@ -9,6 +9,7 @@ export const movedSections: Readonly<Record<string, string>> = {
   'fuzzing.md#aimed-faults': '../src/fuzzing/README.md#aimed-faults',
   'fuzzing.md#planted-bugs': 'evidence.md#planted-bugs',
   'histories.md#how-it-works': '../src/histories/README.md#how-it-works',
+  'real-services.md#idle-time-is-skipped': 'real-services.md#the-end-of-a-run',
   'many-runs.md#speed': 'evidence.md#simulator-speed',
   'map.md#a-check-from-the-command-to-the-search':
     '../src/checker/README.md#a-check-from-the-command-to-the-search',

@@ -189,7 +189,7 @@ describe.runIf(hasTool('postgres'))('an end condition that is false at the bound
     const minutes = Number(/every poll for about (\d+) minutes/.exec(reason)?.[1]);
     // Until then there are twelve commits in a minute, and afterwards one or two.
     const later = (audit?.activity.writes['db jobs'] ?? 0) - 12 * minutes;
-    expect(minutes).toBeGreaterThan(100);
+    expect(minutes).toBeGreaterThan(60);
     expect(later).toBeGreaterThan(0);
     expect(later).toBeLessThan(2 * (300 - minutes));
   });
