@@ -6,6 +6,7 @@ import { fuzzProfileOf } from '../model/system/fuzz-profile.ts';
 import type { Property } from '../model/system/property.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import { situationOf } from '../simulator/run-settings.ts';
+import { untilLastWrite } from '../simulator/verdicts/judged-execution.ts';
 import { attempt, errorFailure, stuckFailure, tracedAttempt } from './attempt.ts';
 import type { Batch } from './portfolio.ts';
 import { type GeneratedRun, type ScenarioOptions, scenarios } from './scenarios.ts';
@@ -77,7 +78,13 @@ export function shrinkFailure(
       ? undefined
       : attempt(system, instance, smallest, true, { given: options });
   const confirmed = last?.broken.includes(property) ? tracedAttempt(system, last) : original;
-  return counterexampleOfRun(system, property, confirmed, original.done);
+  const done = untilLastWrite(
+    confirmed.done,
+    (horizonMs) =>
+      attempt(system, instance, { ...confirmed.generated, horizonMs }, true, { given: options })
+        .done,
+  );
+  return counterexampleOfRun(system, property, { ...confirmed, done }, original.done);
 }
 
 /**

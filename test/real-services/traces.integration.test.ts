@@ -1,6 +1,7 @@
 /** What the trace of a failure shows of real stores: the mildest schedule, the stale read, the data and the user's lines. */
 import { symlinkSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { fuzz } from '../../src/fuzzing/index.ts';
 import { run, verify } from '../../src/index.ts';
 import type { CallTrace } from '../../src/model/calls/call-trace.ts';
 import { stateAfter } from '../../src/model/calls/state.ts';
@@ -98,6 +99,63 @@ describe.runIf(hasTool('postgres') && hasTool('frameworks'))('the trace of Postg
         ],
       },
     });
+  });
+
+  const lateWriter = (more: string, limits = {}) => {
+    const folder = folderOf(`import pg from 'pg';
+      const pool = new pg.Pool({ host: 'db', user: 'u' });
+      const add = (id, amount) => pool.query('update wallets set balance = balance + $2 where id = $1', [id, amount]);
+      export async function main() {
+        await add(1, -2);
+        setTimeout(add, 600_000, 1, 1);
+        ${more}
+      }`);
+    return defineRealServices({
+      name: 'late',
+      nodes: { db, user: client(folder.url('app.mjs'), { operations: [{ type: 'main' }] }) },
+      endConditions: { refunded: 'select balance from wallets where id = 1 and balance < 100' },
+      ...limits,
+    });
+  };
+
+  test.each([
+    ['', {}],
+    ['setInterval(add, 200_000, 2, 1)', { settleWithinMs: 2_000_000 }],
+  ])('of a check ends with the last write, beside the heartbeat "%s"', (heartbeat, limits) => {
+    const system = lateWriter(heartbeat, limits);
+    const file = verify(system).result.properties[0]?.counterexample as RunFile;
+    const { steps, violation } = callTrace(system, file) as CallTrace;
+    expect(violation?.facts[0]).toBe('offending row {"balance":99}');
+    expect(violation?.facts.join()).not.toContain('the trace ends');
+    expect(Math.round((steps.at(-1)?.atMs ?? 0) / 1000)).toBe(600);
+  });
+
+  test('of fuzzing ends with the last write', () => {
+    const system = lateWriter('');
+    const [found] = fuzz(system, { seed: 1, runs: 1 }).violations;
+    expect(callTrace(system, found?.runFile as RunFile)?.violation?.facts).toEqual([
+      'offending row {"balance":99}',
+    ]);
+  });
+
+  test('of a fault ends with the last write of its recovery', () => {
+    const folder = folderOf(`import pg from 'pg';
+      const pool = new pg.Pool({ host: 'db', user: 'u' }).on('error', () => {});
+      const set = (balance) => pool.query('update wallets set balance = $1 where id = 1 and balance = $2', [balance, balance === 98 ? 100 : 98]);
+      export const main = () => set(98).then(() => set(100)).then(() => 'ok', () => void setTimeout(set, 600_000, 99));`);
+    const system = defineRealServices({
+      name: 'recovery',
+      nodes: { db, user: client(folder.url('app.mjs'), { operations: [{ type: 'main' }] }) },
+      endConditions: { refunded: 'select balance from wallets where id = 1 and balance < 100' },
+    });
+    const file = verify(system).result.properties[0]?.counterexample as RunFile;
+    expect(callTrace(system, file)?.violation?.facts[0]).toBe('offending row {"balance":99}');
+  });
+
+  test('of a run says if it ends before the last write', () => {
+    const system = lateWriter('');
+    expect(run(system, { seed: 1 }).reason).toContain('before a write at about 10 minutes');
+    expect(run(system, { seed: 1, horizonMs: 700_000 }).reason).toMatch(/nothing remains to run$/);
   });
 
   test('gives the changes of a commit to no earlier one that has changed nothing', () => {

@@ -16,6 +16,8 @@ export interface RunAudit {
 
 /** Either reason makes the verdict of a run unknown. */
 export interface AuditResult {
+  /** For a stuck run with writes after its recorded part: a horizon that shows them. */
+  readonly lastWriteMs?: number;
   /** Why the run cannot be trusted. One such run makes a sample of runs unknown too. */
   readonly doubt: string | undefined;
   /** Why the run has tested nothing. A sample is unknown only if all of its runs are vacuous. */

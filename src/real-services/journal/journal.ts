@@ -12,6 +12,7 @@ import { DatabaseNames } from '../postgres/database-names.ts';
 import { ChangeLog, matches } from './change-log.ts';
 import { HttpExchanges, procedureOf, routeOf } from './http-exchanges.ts';
 import { InterruptionLog } from './interruption-log.ts';
+import { LastWrites } from './last-writes.ts';
 import { TimerLog } from './timer-log.ts';
 
 interface Tally {
@@ -34,6 +35,7 @@ export class Journal {
   readonly timers = new TimerLog();
   readonly interruptions = new InterruptionLog();
   readonly changes = new ChangeLog();
+  readonly lastWrites = new LastWrites();
   /** The programs that listen for SIGTERM now. */
   readonly handlingSigterm = new Set<string>();
   /** While this is set, late timers are no sign of a slow node. A replay must find it unset. */
@@ -87,6 +89,7 @@ export class Journal {
     const step = `${name} ${history}`;
     if (this.#steps.has(step)) return;
     this.#steps.add(step);
+    this.lastWrites.record(node, input.now - this.startMs, output, !this.hasJumped);
     this.changes.record(node, input.now - this.startMs, output);
     if (output.handlesSigterm) this.handlingSigterm.add(name);
     else this.handlingSigterm.delete(name);

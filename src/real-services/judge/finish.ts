@@ -1,17 +1,18 @@
 /** Ends a run of real services: looks ahead, judges unfinished work, and withdraws a verdict that cannot be trusted. */
+import { formatMeasured } from '../../model/data/format-duration.ts';
 import { withoutClockOrRandom } from '../../model/machine/purity.ts';
 import { viewOf } from '../../model/relation/state-view.ts';
 import type { AuditResult, OpaqueExecution } from '../../model/system/opaque-execution.ts';
 import { baselineOf, withoutFaults } from '../../simulator/baseline.ts';
 import type { Run } from '../../simulator/options.ts';
 import { simulate } from '../../simulator/run.ts';
-import type { EndedRun } from '../../simulator/verdicts/judged-execution.ts';
+import { type EndedRun, quietMs } from '../../simulator/verdicts/judged-execution.ts';
 import { type Calibration, type LateProgress, lookPastEnd } from './ordinary-run.ts';
 import { calibratedPace } from './outlook.ts';
 import { defaultPace } from './pace.ts';
 import { whyPurged } from './purges.ts';
-import { judgeUnfinished, whyUndone } from './unfinished-work.ts';
-import { watchOf } from './watch.ts';
+import { judgeUnfinished, type SearchedRequest, whyUndone } from './unfinished-work.ts';
+import { lastWriteOf, watchOf } from './watch.ts';
 
 export function finish(ended: EndedRun): Run {
   const undone = whyUndone(ended);
@@ -23,8 +24,25 @@ export function finish(ended: EndedRun): Run {
   const audit = auditOf(run, ended, late);
   if (run.outcome !== 'stuck' || audit.doubt !== undefined) return withAudit(run, audit);
   const { isViolated, reason } = judgeUnfinished(ended, late.outlook, undone);
-  Object.assign(run, { reason, waits: [] });
-  return withAudit(run, isViolated ? audit : { ...audit, doubt: reason });
+  const { remark = '', ...horizon } = beyondTrace(run, ended, late);
+  Object.assign(run, { reason: reason + remark, waits: [] });
+  return withAudit(run, isViolated ? { ...audit, ...horizon } : { ...audit, doubt: reason });
+}
+
+/** The data at the end of the recorded part need not be the last. */
+function beyondTrace(
+  run: Run,
+  { request, simulation }: EndedRun,
+  late: LateProgress,
+): { readonly remark?: string; readonly lastWriteMs?: number } {
+  const searched = (request as SearchedRequest | undefined)?.outlook;
+  const { atMs, exactMs } = (late.outlook ?? searched)?.lastWrite ?? lastWriteOf(simulation);
+  if (Math.floor(atMs) <= run.virtualMs) return {};
+  return {
+    remark: `; the trace ends before a write at ${formatMeasured(atMs)}${searched ? '' : ', which a later horizon shows'}`,
+    // The commit still has to reach the disk.
+    ...(Math.floor(exactMs) > run.virtualMs && { lastWriteMs: Math.ceil(exactMs) + quietMs }),
+  };
 }
 
 function calibrationOf({ outlook, ending }: LateProgress): Calibration {

@@ -24,7 +24,7 @@ import {
   slowGrowth,
 } from './pace.ts';
 import { type Phase, transition, type Unsettled } from './phase.ts';
-import { type Watch, watchOf } from './watch.ts';
+import { lastWriteOf, type Watch, watchOf } from './watch.ts';
 
 /** What the timeline of a search knows better than the queue of events. */
 export interface Steering {
@@ -106,6 +106,7 @@ export class LookAhead {
       cleanUps: [...this.#cleanUps.values()],
       purges: this.#watch.breaches.purges.routine(this.#execution.lookAheadMs, this.#forward.jumps),
       purged: this.#watch.breaches.purges.overdue(this.#forward.disturbedUntilMs),
+      lastWrite: lastWriteOf(this.#simulation),
       lateWorkMs: this.#forward.newWorkMs.filter((ms) => ms > startMs),
       writeDigest: this.#watch.journal.changes.digest.value,
       settledAfterMs: this.#settledAfterMs,

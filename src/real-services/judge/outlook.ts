@@ -2,6 +2,7 @@
 import { formatMeasured } from '../../model/data/format-duration.ts';
 import type { LookAheadActivity } from '../../model/system/activity.ts';
 import type { State } from '../../model/system/state.ts';
+import type { LastWrite } from '../journal/last-writes.ts';
 import type { Breach } from './breaches.ts';
 import { defaultPace, type Pace, paceAfter, type Suspicion } from './pace.ts';
 import { type PurgedBreach, type RoutinePurges, whyPurged } from './purges.ts';
@@ -39,6 +40,7 @@ export interface Outlook {
   readonly cleanUps: readonly CleanUp[];
   readonly purges: RoutinePurges;
   readonly purged: readonly PurgedBreach[];
+  readonly lastWrite: LastWrite;
   readonly lateWorkMs: readonly number[];
   readonly writeDigest: number | undefined;
   readonly settledAfterMs: number;

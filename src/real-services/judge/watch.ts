@@ -2,6 +2,7 @@
 import type { RunWatch } from '../../model/system/opaque-execution.ts';
 import type { Simulation } from '../../simulator/events/simulation.ts';
 import type { Journal } from '../journal/journal.ts';
+import type { LastWrite } from '../journal/last-writes.ts';
 import { Breaches } from './breaches.ts';
 
 export interface Limits {
@@ -21,6 +22,11 @@ interface WatchOptions extends Limits {
 const aftermathMs = 1000;
 
 export const watchOf = ({ watch }: Simulation): Watch => watch as Watch;
+
+export const lastWriteOf = (simulation: Simulation): LastWrite =>
+  watchOf(simulation).journal.lastWrites.before(
+    simulation.isDrained ? Infinity : simulation.now / 1000,
+  );
 
 export class Watch implements RunWatch {
   readonly journal: Journal;

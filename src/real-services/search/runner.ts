@@ -14,7 +14,7 @@ import type { Run } from '../../simulator/options.ts';
 import { type PreparedSystem, prepareSystem, withOperations } from '../../simulator/prepared.ts';
 import { simulate } from '../../simulator/run.ts';
 import { settingsOf } from '../../simulator/run-settings.ts';
-import { watched } from '../../simulator/verdicts/judged-execution.ts';
+import { untilLastWrite, watched } from '../../simulator/verdicts/judged-execution.ts';
 import { createPropertyEvaluator } from '../../simulator/verdicts/property-evaluator.ts';
 import { LookAhead } from '../judge/look-ahead.ts';
 import { activityOf, conclude, type Outlook } from '../judge/outlook.ts';
@@ -101,17 +101,20 @@ export class Runner {
     );
     if (failure === undefined)
       return { ...last, audit: { ...last.audit, doubt: last.audit.doubt ?? doubt } };
-    const timeline = this.#timelineOf(last.plan, times);
-    timeline.lastUntil(Math.max(failure.atMs, last.plan.deviations.at(-1)?.atMs ?? 0));
-    const options = { ...this.#optionsOf(plan), trace: 'decisions' } as const;
-    const request: SearchedRequest = { outlook: last.outlook };
-    const run = simulate(this.#system, options, true, timeline, request);
+    const { run, timeline } = this.#record(last, times, failure.atMs);
     const audit = run.audit as AuditResult;
     if (run.verdict === 'violated') return { ...last, audit, end: run.end, failure: run };
     // An ordinary run has more polls, and may settle by them.
     const isSame = !failure.breach?.isInvariant && timeline.hasFollowedPlan;
     const difference = isSame ? undefined : differentRun;
     return { ...last, audit: { ...audit, doubt: audit.doubt ?? difference }, end: run.end };
+  }
+
+  /** The same, with a failure that is recorded up to its last write. */
+  withWholeFailure(done: PlannedRun, times: Times): PlannedRun {
+    if (done.failure === undefined) return done;
+    const failure = untilLastWrite(done.failure, (ms) => this.#record(done, times, ms).run);
+    return { ...done, failure, end: failure.end };
   }
 
   /** One run with jumps. What it finds is not confirmed. */
@@ -152,6 +155,14 @@ export class Runner {
         operatedAtMs: testBed.log.operatedAt - this.startMs,
       };
     });
+  }
+
+  #record({ plan, outlook }: PlannedRun, times: Times, untilMs: number) {
+    const timeline = this.#timelineOf(plan, times);
+    timeline.lastUntil(Math.max(untilMs, plan.deviations.at(-1)?.atMs ?? 0));
+    const options = { ...this.#optionsOf(plan), trace: 'decisions' } as const;
+    const request: SearchedRequest = { outlook };
+    return { run: simulate(this.#system, options, true, timeline, request), timeline };
   }
 
   #withCaches<T>(work: () => T): T {

@@ -10,6 +10,7 @@ import type { PauseLimit } from '../../model/system/schedule-report.ts';
 import type { Run } from '../../simulator/options.ts';
 import { runFileOf } from '../../simulator/replay/run-file.ts';
 import { run } from '../../simulator/run.ts';
+import { untilLastWrite } from '../../simulator/verdicts/judged-execution.ts';
 import type { InterruptionLog } from '../journal/interruption-log.ts';
 import { calibratedPace } from '../judge/outlook.ts';
 import { type Pace, slowGrowth, withCleanUps } from '../judge/pace.ts';
@@ -101,7 +102,7 @@ export class TaskRunner {
       const { interruptions } = this.#subject.testBed.log;
       const finding =
         task.stage === 'orders' ? undefined : suggestFinding(nameOf(done.failure), interruptions);
-      const shrunk = this.#shrink(done, task.timing);
+      const shrunk = this.#runner.withWholeFailure(this.#shrink(done, task.timing), task.timing);
       const isMilder = task.stage === 'late message' && isPreemption(shrunk.plan, task.timing);
       const violation = violationOf(shrunk, isMilder ? 'preemption' : undefined);
       return { ...common, finding, violation };
@@ -163,14 +164,19 @@ export class TaskRunner {
     const { failing, vacuity, activity } = surveyOf(system, { parameters }) ?? {};
     if (vacuity !== undefined) return { runs: 0, doubt: vacuity, activity };
     const failure = failing && run(system, { ...failing, trace: 'decisions' });
-    if (failure?.verdict === 'violated')
-      return { runs: 1, activity, violation: { name: nameOf(failure), file: runFileOf(failure) } };
+    if (failing && failure?.verdict === 'violated') {
+      const whole = untilLastWrite(failure, (horizonMs) =>
+        run(system, { ...failing, horizonMs, trace: 'decisions' }),
+      );
+      return { runs: 1, activity, violation: { name: nameOf(failure), file: runFileOf(whole) } };
+    }
     const plan = { order: [...operations.keys()], gapMs: 1, deviations: [] };
     const pace = {
       exactUntilMs: execution.settleWithinMs,
       growth: slowGrowth,
     };
-    const done = this.#runner.run(plan, { firstOperationMs: leastMs.firstOperation, pace });
+    const times = { firstOperationMs: leastMs.firstOperation, pace };
+    const done = this.#runner.withWholeFailure(this.#runner.run(plan, times), times);
     const { doubt } = done.audit;
     if (doubt !== undefined || done.failure)
       return { runs: 1, activity, doubt, violation: violationOf(done) };

@@ -51,6 +51,14 @@ export interface Baseline {
   readonly cleanUpFromMs?: number | undefined;
 }
 
+/** Records a stuck run again, up to its last write. That moves its deadline, so the longer run counts only if it fails alike. */
+export function untilLastWrite(run: Run, record: (horizonMs: number) => Run | undefined): Run {
+  const longer = run.audit?.lastWriteMs === undefined ? undefined : record(run.audit.lastWriteMs);
+  const endingOf = ({ outcome, properties }: Run) =>
+    `${outcome} ${properties.map(({ verdict }) => verdict)}`;
+  return longer && endingOf(longer) === endingOf(run) ? longer : run;
+}
+
 /** Time is idle once nothing new has happened for so long. */
 export const quietMs = 2000;
 
