@@ -33,7 +33,7 @@ interface Attempt {
   hasWaited?: boolean;
   /** Whether a free timeout has not cancelled it, so that its arrival is no fault either. */
   isLeftWaiting?: boolean;
-  /** Whether it timed out only because its service is slow, so that the loss of its request is still a fault. */
+  /** Whether it was abandoned or timed out without a fault, so that the loss of its request is one. */
   mustArrive?: boolean;
   /** The step that has abandoned it. All late requests of one step count as one timeout. */
   abandonedIn?: RunStep;
@@ -89,7 +89,7 @@ export class Attempts {
       if (attempt.phase === 'service' && !attempt.isLost) slow.push(due);
       else {
         if (
-          (attempt.isAwaited || isOwed(attempt)) &&
+          (attempt.isAwaited || this.#isOwed(state, attempt)) &&
           !attempt.isLost &&
           attempt.overdue === undefined
         ) {
@@ -101,6 +101,18 @@ export class Attempts {
       }
     }
     return slow;
+  }
+
+  /** Counts the owed requests as lost, except for this many that can still arrive. */
+  loseOwed(state: State, pending: number): void {
+    const owed = [...this.#open.values()].filter((one) => this.#isOwed(state, one));
+    this.timeouts += Math.max(0, owed.length - pending);
+  }
+
+  /** A request that has had to wait is cancelled, and one without an effect might as well have arrived. */
+  #isOwed(state: State, { mustArrive, phase, hasWaited, isLost, call }: Attempt): boolean {
+    if (!mustArrive || phase !== 'request' || hasWaited || isLost) return false;
+    return this.#requests.wouldTakeEffect(state, call);
   }
 
   /** The request may have been lost, so the time runs from its resend. */
@@ -208,6 +220,11 @@ export class Attempts {
       this.handedOver.includes(call.key) &&
       sentIn(freeStep.effects).some(({ message }) => message === call);
     const hasTimedOut = isHandedOver || (decision.type === 'fire' && isLimit(decision.process));
+    attempt.mustArrive =
+      !isHandedOver &&
+      freeStep.atUs !== undefined &&
+      !this.#requests.isReadOnly(call) &&
+      !this.#isWaiting(freeStep.before, attempt);
     if (!hasTimedOut && !this.#requests.hasEndlessCaller(attempt.call)) return;
     attempt.arrivals--;
     attempt.abandonedIn = freeStep;
@@ -324,9 +341,6 @@ export class Attempts {
     return message.type === 'call' && (isService(nodeOf(to)) || isHandler(nodeOf(to)));
   }
 }
-
-const isOwed = ({ mustArrive, phase }: Attempt): boolean =>
-  mustArrive === true && phase === 'request';
 
 const isResponse = ({ type }: Message): boolean => type === 'reply' || type === 'failed';
 

@@ -248,6 +248,7 @@ export function boundsMonitor(instance: Instance, parts: Parts, bounds: RunBound
           for (const [key, { isOfPolicy }] of next.timers) if (isOfPolicy) next.timers.delete(key);
           passTime(next, state, atUs);
         }),
+      forever: (state, pending) => changed(past, (next) => next.attempts.loseOwed(state, pending)),
       awaitingOutcomes: (programs) =>
         changed(past, ({ outcomes, nowUs }) => {
           outcomes.clear();

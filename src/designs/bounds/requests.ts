@@ -1,6 +1,7 @@
 /** What the service or handler of a request does with it. */
 
 import { keyOfInstance } from '../../model/data/instance-names.ts';
+import { isEqualData } from '../../model/data/plain-data.ts';
 import { findProcess } from '../../model/node/node.ts';
 import type { Instance } from '../../model/system/instance.ts';
 import { nodeAt, type State } from '../../model/system/state.ts';
@@ -65,6 +66,15 @@ export function requestsOf(instance: Instance, parts: Parts) {
       if (service && desk.store) return applyRequest(service, desk.store, request).length === 0;
       const { concurrency = 1, queue } = handlerAt(name)?.capacity ?? {};
       return desk.working.length >= concurrency && queue !== 0;
+    },
+
+    /** Whether it could change its service or handler if it arrived now. */
+    wouldTakeEffect(state: State, call: Call): boolean {
+      const { name, operation, service } = targetOf(call);
+      const store = deskAt(state, name)?.store;
+      if (!service || !store) return true;
+      const request = { operation, input: call.input, key: call.key };
+      return applyRequest(service, store, request).some((way) => !isEqualData(way.store, store));
     },
 
     /** The key under which its service has a response for it now, if any. */

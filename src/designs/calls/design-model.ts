@@ -16,11 +16,7 @@ import type {
   ServiceModel,
 } from '../../patterns/calls/model.ts';
 import type { PolicyState } from '../../patterns/calls/policy-state.ts';
-import {
-  isTooSlow,
-  leavesResponse,
-  outlastsProbe,
-} from '../../patterns/calls/semantics/call-times.ts';
+import { isTooSlow, outlastsPolicy } from '../../patterns/calls/semantics/call-times.ts';
 import { dataKey } from '../../patterns/calls/semantics/caller-state.ts';
 import { hasUnlimitedFallback, Unsupported } from '../../patterns/calls/semantics/policies.ts';
 import { shortened } from '../continuations.ts';
@@ -220,13 +216,9 @@ function callBuilder(
         if (
           !isInGraph &&
           ((isTooSlow(call) && !isUnlimited(parts, id, { ...step, id: key })) ||
-            outlastsProbe(call))
+            outlastsPolicy(call))
         )
           graph.tooSlow.add(`${name}.${written?.operation ?? operation}`);
-        if (!isInGraph && leavesResponse(call))
-          service.assumptions?.add(
-            'an idempotent request that times out in its queue and is retried counts against the bound on timeouts',
-          );
         isInGraph = true;
       },
       ...(operation === named.continuesWith && { isContinuation: true }),

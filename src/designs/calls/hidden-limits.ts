@@ -1,6 +1,6 @@
-/** The limits of a verdict that its design does not show: default timeouts, ignored service times, and a constraint that ends the time. */
+/** The limits of a verdict that its design does not show: default timeouts, and a constraint that ends the time. */
 
-import type { CheckedProperty, CheckResult } from '../../checker/check-contract.ts';
+import type { CheckResult } from '../../checker/check-contract.ts';
 import { isSafety } from '../../checker/config.ts';
 import { withRemark } from '../../checker/with-remark.ts';
 import { keyOfInstance } from '../../model/data/instance-names.ts';
@@ -43,28 +43,6 @@ export function withCutOffTimers(result: CheckResult, attempts: readonly Attempt
   return withRemark(
     { ...result, verdict: 'unknown', properties },
     `${cuts(cutOff)}, so what follows is not checked. Loosen the constraint, shorten that time, allow a fault that lets it expire, or check with --scope callsWithinMs=any.`,
-  );
-}
-
-/**
- * Without durations, the search spends its bound on timeouts that a slow service causes in every run, and lets its calls
- * succeed. So only a counterexample decides, or a proof for any number of timeouts.
- */
-export function withSlowCalls(result: CheckResult, operations: ReadonlySet<string>): CheckResult {
-  if (operations.size === 0 || result.calls?.durations) return result;
-  const properties = result.properties.map((one): CheckedProperty => {
-    const { name, kind, verdict, exercised } = one;
-    const isKept =
-      verdict === 'violated' ? kind !== 'reachable' : verdict === 'unknown' || one.anyTimeouts;
-    return isKept ? one : { name, kind, exercised, verdict: 'unknown', reason: 'service time' };
-  });
-  const verdict =
-    (['violated', 'unknown'] as const).find((worst) =>
-      properties.some((one) => one.verdict === worst),
-    ) ?? result.verdict;
-  return withRemark(
-    { ...result, verdict, properties },
-    `A timeout of ${joinWithAnd([...operations].sort())} can be over before the shortest time of its service. Without durations the search ignores that time: it lets such a call succeed, and counts each of its timeouts against the bound, although a run can have any number. Declare callsWithinMs to check what really happens.`,
   );
 }
 

@@ -30,9 +30,10 @@ import { decideWithBackoffs } from './counted-retries.ts';
 import { crossChecked } from './cross-check.ts';
 import { withDurationsStated, withoutDurations } from './durations.ts';
 import { endStates, type HasEndStates } from './end-states.ts';
-import { withCutOffTimers, withDefaultLimits, withSlowCalls } from './hidden-limits.ts';
+import { withCutOffTimers, withDefaultLimits } from './hidden-limits.ts';
 import { checkMessages } from './message-level.ts';
 import { validateDesignOptions } from './options.ts';
+import { withSlowCalls } from './slow-calls.ts';
 
 /** The search that `original`, the message level of the design, carries. */
 export function searchOfDesign(
@@ -121,14 +122,15 @@ function checkDesign(system: AnySystem, design: Design, options: ValidatedOption
       ? crossChecked(instanceWithin(durations?.startsWithinMs), parts, result, options.onProgress)
       : result;
   const tested = withDefaultLimits(withCutOffTimers(sampled, attempts), parts, attempts);
-  const finished = (one: CheckResult) => withSlowCalls(one, graph.tooSlow);
+  const finished = (one: CheckResult, searches = attempts) =>
+    withSlowCalls(one, graph.tooSlow, parts, searches);
   if (tested.verdict !== 'holds') return finished(withLaterStarts(tested, goal, attempts));
   // These searches come last, since coverage and the call graph describe only what is within the bounds.
   const all = runSearches({ ...goal, looksBeyondBounds, triesLaterStarts: true }, attempts);
   const qualified = { ...withLaterStarts(tested, goal, all), searches: searchesOf(all) };
   if (!looksBeyondBounds) return finished(qualified);
   const beyond = withFindingsBeyondBounds(qualified, goal, all);
-  return finished(faults.timeouts === undefined ? withOutageRemark(beyond, attempts) : beyond);
+  return finished(faults.timeouts === undefined ? withOutageRemark(beyond, attempts) : beyond, all);
 }
 
 /** Says if the default bound keeps a loop from running out of attempts, unless more timeouts were tried with a result. */

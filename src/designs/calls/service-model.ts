@@ -27,6 +27,7 @@ export function serviceModel(service: NamedService): ServiceModel {
     id: service.name,
     assumptions,
     initial: initialStore(service),
+    concurrency: options.concurrency,
     failures: failuresOf(options),
     execute(state, data) {
       const [before, request] = [state as Store, data as Request];

@@ -1,34 +1,33 @@
 /**
  * What the steps seen so far prove about limits whose state a search omits. A bulkhead or bounded queue rejects nothing
- * if too few requests can be there at once. A breaker stops rejecting; see breaker-recovery.ts.
+ * if too few requests can be there at once. Likewise, no request waits for a service with enough concurrency.
  * Both are assumed until a step refutes them, which outdates the search; see caches.ts.
  */
+import { boundsOf } from '../../model/system/ticks.ts';
 import type { BulkheadOptions } from '../resilience/bulkhead.ts';
 import type { Policy } from '../resilience/policy.ts';
-import { keptBy, mayMissProbe } from './breaker-recovery.ts';
-import { actorOf, type Call, type CallerModel, type CallFaults, type Failure } from './model.ts';
-import { eachAttempt, isEndless } from './semantics/attempts.ts';
+import {
+  actorOf,
+  type Call,
+  type CallerModel,
+  type CallFaults,
+  type Durations,
+  type Failure,
+  type ServiceModel,
+} from './model.ts';
+import { eachAttempt, isEndless, isUnderWay } from './semantics/attempts.ts';
 import type { CallerState, OpenCall } from './semantics/caller-state.ts';
 import { timeoutsToExhaust } from './semantics/policies.ts';
 import { abandons, type CallerStep, isFreeFor } from './semantics/step.ts';
 
-/** A bulkhead, a breaker, or a failure of a service with a `capacity`. */
+/** A policy, or a failure of a service with a `capacity`. */
 type Limit = Policy | Failure;
 
-interface Awaited {
+interface Load {
   /** The most attempts that each caller awaits at once. */
   readonly awaited: Map<string, number>;
   /** The same for each slot of a handler, by its node. */
   readonly ofSlots: Map<string, Map<string, number>>;
-}
-
-interface Guarded extends Awaited {
-  /** A probe that waits at one of them keeps the breaker from closing. */
-  readonly services: Set<string>;
-  mayStayHalfOpen: boolean;
-}
-
-interface Load extends Awaited {
   readonly capacity: number;
   /** The most attempts that each call abandons without a fault. Some need a request that waits at a service. */
   readonly abandoned: Map<
@@ -43,14 +42,22 @@ export class Limits {
   /** How often an assumption has been refuted. */
   revisions = 0;
   readonly #loads = new Map<Limit, Load>();
-  readonly #guarded = new Map<Limit, Guarded>();
+  /** With declared durations: the most requests that each caller has under way to a service. */
+  readonly #requests = new Map<ServiceModel, Map<string, number>>();
   readonly #blocked = new Set<string>();
-  readonly #reached = new Set<Limit>();
-  readonly #assumed = new Set<Limit>();
+  readonly #reached = new Set<Limit | ServiceModel>();
+  readonly #assumed = new Set<Limit | ServiceModel>();
 
   /** Whether the limit may keep rejecting calls. */
   isReached(limit: Limit): boolean {
-    return this.#reached.has(limit) || !(this.#loads.has(limit) || this.#guarded.has(limit));
+    return this.#reached.has(limit) || !this.#loads.has(limit);
+  }
+
+  /** Whether the request may wait for the work on others, and so be cancelled before its effect. */
+  mayQueue({ service }: Call): boolean {
+    if (this.#reached.has(service)) return true;
+    this.#assumed.add(service);
+    return false;
   }
 
   /** The steps without impossible rejections, and with those that may go on forever marked. */
@@ -72,15 +79,7 @@ export class Limits {
         for (const step of steps) noteAbandoned(load, caller, open, layer, step);
       }
     }
-    const real = steps.filter(
-      ({ limit }) => !limit || !this.#loads.has(limit) || this.isReached(limit),
-    );
-    for (const open of attempts)
-      for (const [layer, policy] of open.call.policies.entries()) {
-        if (policy.kind !== 'circuit-breaker') continue;
-        noteAwaited(this.#noteBreaker(policy, open, real), caller, countAt(policy));
-        if (mayMissProbe(open.call, layer, durations)) this.#reach(policy);
-      }
+    if (durations) this.#noteRequests(caller, from, durations);
     return steps.flatMap((step) => {
       const { limit } = step;
       if (limit === undefined) return step;
@@ -88,7 +87,7 @@ export class Limits {
       if (this.isReached(limit))
         return step.isFailure && step.call.service.isPool ? step : { ...step, mayLast: true };
       this.#assumed.add(limit);
-      return this.#loads.has(limit) ? [] : step;
+      return [];
     });
   }
 
@@ -98,12 +97,6 @@ export class Limits {
 
   /** Tests the assumptions against all that has been noted. */
   revise({ crashes, failover }: CallFaults, timeouts: number): void {
-    for (const [breaker, { services, mayStayHalfOpen, awaited }] of this.#guarded)
-      if (
-        [...services].some((id) => this.#blocked.has(id)) ||
-        (mayStayHalfOpen && sumOf(awaited) > 1)
-      )
-        this.#reach(breaker);
     for (const [limit, { capacity, awaited, abandoned, feelsFaults }] of this.#loads) {
       const all = sumOf(awaited);
       const restarts = crashes + (failover ? timeouts : 0);
@@ -115,7 +108,7 @@ export class Limits {
     }
   }
 
-  #reach(limit: Limit): void {
+  #reach(limit: Limit | ServiceModel): void {
     this.#reached.add(limit);
     if (this.#assumed.delete(limit)) this.revisions++;
   }
@@ -134,19 +127,35 @@ export class Limits {
     return this.#loads.get(limit);
   }
 
-  #noteBreaker(breaker: Policy, open: OpenCall, steps: readonly CallerStep[]): Guarded {
-    const guarded: Guarded = this.#guarded.get(breaker) ?? {
-      services: new Set(),
-      awaited: new Map(),
-      ofSlots: new Map(),
-      mayStayHalfOpen: false,
-    };
-    this.#guarded.set(breaker, guarded);
-    guarded.services.add(open.call.service.id);
-    const kept = steps.map((step) => keptBy(step, open, breaker));
-    guarded.mayStayHalfOpen ||= kept.includes('half-open');
-    if (kept.includes('open')) this.#reach(breaker);
-    return guarded;
+  #noteRequests(
+    { id, kind }: CallerModel,
+    { open, late }: CallerState,
+    durations: Durations,
+  ): void {
+    const resendMs = kind === 'workflow' ? boundsOf(durations.resendAfter)[0] : Infinity;
+    // The copies of an idempotent call join each other.
+    const ofOpen = open
+      .flatMap((one) => [
+        { call: one.call, copies: one.copies + Number(isUnderWay(one)) },
+        ...one.elsewhere,
+      ])
+      .map(({ call, copies }) => ({
+        call,
+        copies: call.executesDuplicates ? copies : Math.min(copies, 1),
+      }));
+    const counts = new Map<ServiceModel, number>();
+    for (const { call, copies } of [...ofOpen, ...late]) {
+      const { service, minServiceMs = 0, isReadOnly, executesDuplicates } = call;
+      // A state has neither late reads nor the resends that a slow service causes.
+      const hasMore =
+        minServiceMs > 0 && (isReadOnly || (executesDuplicates && minServiceMs >= resendMs));
+      counts.set(service, hasMore ? Infinity : (counts.get(service) ?? 0) + copies);
+    }
+    for (const [service, count] of counts) {
+      const most = this.#requests.get(service) ?? new Map<string, number>();
+      this.#requests.set(service, most.set(id, Math.max(count, most.get(id) ?? 0)));
+      if (sumOf(most) > (service.concurrency ?? 0)) this.#reach(service);
+    }
   }
 }
 
@@ -157,7 +166,7 @@ const sumOf = (counts: ReadonlyMap<string, number>): number =>
   [...counts.values()].reduce((sum, count) => sum + count, 0);
 
 /** The slots of a reduced model stand for their node, which other searches see as a whole. */
-function noteAwaited(load: Awaited, { id, node }: CallerModel, count: number): void {
+function noteAwaited(load: Load, { id, node }: CallerModel, count: number): void {
   const counts = node ? (load.ofSlots.get(node.id) ?? new Map<string, number>()) : load.awaited;
   counts.set(id, Math.max(count, counts.get(id) ?? 0));
   if (node === undefined) return;

@@ -100,6 +100,8 @@ export interface Target {
 }
 
 export interface ServiceModel {
+  /** On how many requests it works at once, if that is known. */
+  readonly concurrency?: number;
   /** The id of the service, and of its node. */
   readonly id: string;
   readonly initial: unknown;

@@ -52,6 +52,8 @@ export interface CallerEdge {
   readonly caller: CallerModel;
   readonly from: CallerState;
   readonly step: CallerStep;
+  /** Whether it changes the state of a service. */
+  readonly hasEffect?: boolean;
   /** The next state of the caller. */
   readonly target: number;
   readonly timeouts: number;
@@ -114,6 +116,7 @@ export function createTables(
   const limits = model.limits instanceof Limits ? model.limits : undefined;
   const reviseLimits = () =>
     limits?.revise(faults, Math.max(faults.timeouts, isBoundFixed ? 0 : needs.timeouts));
+  const mayQueue = (call: Call) => limits?.mayQueue(call) ?? true;
   const shared = model.services.map(serviceTable);
   const tableOf = (call: Call) =>
     shared.find(({ service }) => service.id === call.service.id) as ServiceTable;
@@ -155,7 +158,17 @@ export function createTables(
     awaited = call,
     whileBlocked,
     unlessStored,
+    ifBlocked,
+    unlessBlocked,
   }: CallerStep): Request | undefined {
+    if (ifBlocked) return requestOf(ifBlocked);
+    if (unlessBlocked) {
+      const { service, executionsIn } = requestOf(unlessBlocked);
+      return {
+        service,
+        executionsIn: (state) => (executionsIn(state).length > 0 ? [] : [{ state, outcome: 0 }]),
+      };
+    }
     if (awaited && whileBlocked) return requestOf(awaited.waitProbe ?? awaited);
     if (unlessStored !== 'input') return undefined;
     // Any other execution stores its response, and so changes the state.
@@ -176,7 +189,7 @@ export function createTables(
     const rules =
       faults.durations === undefined
         ? untimed
-        : withDurations(caller, untimed, faults.durations, { ...faults, isExact });
+        : withDurations(caller, untimed, faults.durations, { ...faults, isExact }, mayQueue);
     const states = new Interner<CallerState>();
     const outcomes = dataTable<unknown>();
     outcomes.idOf(undefined);
@@ -208,6 +221,7 @@ export function createTables(
             caller,
             from,
             step,
+            hasEffect,
             target: idOf(withRelevantCopies(caller, step.next)),
             timeouts: step.cost === 'timeouts' ? 1 : 0,
             crashes: step.cost === 'crashes' ? 1 : 0,

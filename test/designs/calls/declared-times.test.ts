@@ -221,11 +221,11 @@ describe('a service of 300 ms under a timeout of 100 ms', () => {
     expect(resultOf(paying({ idempotent: true }), 'soon').verdict).toBe('violated');
   });
 
-  test('is assumed not to cancel that request in its queue, and the simulated runs test that', () => {
+  test('can cancel that request in its queue, which a simulated run shows', () => {
     const system = paying({ idempotent: true }, { jobs: 2 });
     const { result } = verify(system, { properties: ['succeeds'] });
     expect(result.verdict).toBe('violated');
-    expect(result.assumptions?.join()).toContain('times out in its queue');
+    expect(resultOf(system, 'succeeds').verdict).not.toBe('holds');
   });
 });
 

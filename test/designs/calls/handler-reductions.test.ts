@@ -94,7 +94,14 @@ const persistent = defineDesign({
       return 0;
     }),
   }),
-  properties: ({ invariant }) => [invariant('no task', ({ db }) => db.tasks.length === 0)],
+  properties: ({ invariant, leadsTo }) => [
+    invariant('no task', ({ db }) => db.tasks.length === 0),
+    leadsTo(
+      'ends',
+      ({ db }) => db.tasks.length > 0,
+      ({ app }) => app.status !== 'running',
+    ),
+  ],
 });
 
 test.each([
@@ -103,7 +110,19 @@ test.each([
   ['throws', 2, 'holds'],
   ['goes on', 2, 'holds'],
 ])('if a job %s at its third timeout, a bound of %i gives %s', (third, timeouts, verdict) => {
-  expectVerdict(persistent, { parameters: { third }, scope: { timeouts, crashes: 0 } }, verdict);
+  expectVerdict(
+    persistent,
+    { properties: ['no task'], parameters: { third }, scope: { timeouts, crashes: 0 } },
+    verdict,
+  );
+});
+
+test.each([2, 3])('only timeouts within a bound of %i exercise a property', (timeouts) => {
+  const options = { properties: ['ends'], scope: { timeouts, crashes: 0 } };
+  const search = engines.symbolic.start(goalOf(persistent, options), 'coarse');
+  expect(search({ states: Infinity }).verdicts).toMatchObject([
+    { verdict: 'holds', exercised: timeouts === 3 },
+  ]);
 });
 
 const busy = defineDesign({

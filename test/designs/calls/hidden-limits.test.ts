@@ -155,6 +155,32 @@ describe('a constraint on the rounds of a worker', () => {
   });
 });
 
+test('a sleep that the constraint cuts off is not covered by an earlier one of its length', () => {
+  const system = defineDesign({
+    name: 'reminder',
+    services: {
+      api: flag(),
+      clock: service({ state: { ticks: 0 }, operations: { tick: (state) => void state.ticks++ } }),
+    },
+    processes: ({ api, clock }) => ({
+      ticker: worker(function* () {
+        yield* sleep(1000);
+        yield* clock.tick();
+      }),
+      reminder: worker(function* () {
+        yield* sleep(3000);
+        yield* sleep(3000);
+        yield* api.set();
+      }),
+    }),
+    constraint: ({ clock }) => clock.ticks <= 3,
+    properties: ({ invariant }) => [invariant('unset', ({ api }) => !api.isSet)],
+  });
+  const result = checked(system, timed);
+  expect(result.verdict).toBe('unknown');
+  expect(notesOf(result)).toContain('before a sleep of reminder');
+});
+
 test('a proof with durations notes the dead letter that one more timeout makes', () => {
   const system = defineDesign({
     name: 'dead-letter',

@@ -101,7 +101,7 @@ const targets = ['api.fail', 'api.save'];
 const budget = { kind: 'tokens', capacity: 5, callsPerRetry: 10 } as const;
 const manyResults = { kind: 'count', size: 20, minimum: 3, ratio: 1 } as const;
 const oneFailure = { kind: 'consecutive', failures: 1 } as const;
-const ignoring = circuitBreaker({ on: ['timeout'], window: { ...manyResults, minimum: 1 } });
+const ignoring = circuitBreaker({ on: ['timeout'], window: oneFailure });
 
 const rows: readonly (readonly [string, string, readonly Policy[], Main])[] = [
   ['a breaker opens', 'holds', [circuitBreaker()], ifOpen],
@@ -184,9 +184,11 @@ test('a breaker never closes if its probes outlast their timeout', () => {
   expect(verdicts).toEqual(['violated', 'holds']);
 });
 
-test('a breaker that is only counted closes again, beside a rate limit that needs its state', () => {
-  const policies = [circuitBreaker({ window: manyResults }), rateLimit({ every: constant(100) })];
-  expect(checked(saving(policies, repeated, { errorRate: 0.1 }), noFault).verdict).toBe('holds');
+test('a breaker closes again after transient errors, which only its state proves', () => {
+  const verdicts = [oneFailure, manyResults].map(
+    (window) => checked(saving([circuitBreaker({ window })], repeated, { errorRate: 0.1 })).verdict,
+  );
+  expect(verdicts).toEqual(['holds', 'unknown']);
 });
 
 test('a proof names a call that has to win its race', () => {
@@ -227,10 +229,6 @@ describe('no state is needed', () => {
   test.each([
     ['for a bulkhead that cannot fill', saving([bulkhead({ limit: 2 })], both)],
     ['for a queue that cannot fill', saving([], both, { concurrency: 4, queue: 100 })],
-    [
-      'for a breaker before transient errors',
-      saving([circuitBreaker()], repeated, { errorRate: 0.1 }),
-    ],
   ])('%s', (_, system) => {
     const { verdict, searches } = checked(system);
     expect(verdict).toBe('holds');

@@ -14,7 +14,8 @@ import { stallOf } from '../engines/zones/stalls.ts';
 import { mayNeedRejection, needsOmittedState } from '../omitted-state.ts';
 import { replayPath } from '../replay/replay.ts';
 import { idleSpansOf } from '../replay/run-times.ts';
-import { isFreeLoss } from '../semantics/call-times.ts';
+import { abandonedBy } from '../semantics/abandoned-requests.ts';
+import { answersTooSoon, isFreeLoss } from '../semantics/call-times.ts';
 import { type Counterexample, type Finding, type Goal, modelOf, type Task } from './task.ts';
 
 export function findingOf(given: Goal, task: Task, found: EngineVerdict): Finding {
@@ -54,6 +55,8 @@ export function findingOf(given: Goal, task: Task, found: EngineVerdict): Findin
               (one.step.isExpected || (goal.faults.durations && isFreeLoss(one.step))),
           )) ||
         (isEarly && witness.path.some(sharesResendTimer)),
+      mayLoseRequest: task.faults.durations !== undefined && witness.path.some(mayLoseRequest),
+      ignoresServiceTime: !task.faults.durations && whole.path.some(ignoresServiceTime),
       hasEarlyResend: isEarly,
       isOffPeriod: isOffPeriod(goal, witness),
       calls: lazy(() => {
@@ -100,6 +103,15 @@ function lazy<T>(compute: () => T): () => T {
 
 const isDoubtful = (step: PathStep): boolean => isApproximate(step) || step.isOffPeriod === true;
 
+const mayLoseRequest = (edge: PathStep): boolean =>
+  edge.of === 'caller' && (isFreeLoss(edge.step) || abandonedBy(edge.from, edge.step).length > 0);
+
+const ignoresServiceTime = (edge: PathStep): boolean =>
+  edge.of === 'caller' &&
+  edge.step.type !== 'execute' &&
+  !edge.step.isStored &&
+  answersTooSoon(edge.from, edge.step);
+
 const isCrash = (step: PathStep): boolean =>
   step.of === 'caller'
     ? step.step.type === 'crash'
@@ -132,7 +144,13 @@ function replayed(
 ): Counterexample | undefined {
   if (isOffPeriod(goal, witness) || awaitsLostExecution(witness)) return undefined;
   const { config, model, copies } = goal;
-  const bounds = { ...task.faults, timeouts: task.faults.timeouts ?? Infinity };
+  // No bound allows a loss in every lap of a cycle.
+  const cycle = witness.path.slice(witness.loopsFrom ?? Infinity);
+  const timeouts =
+    task.faults.durations && cycle.some(mayLoseRequest)
+      ? witness.path.filter(isTimeout).length
+      : (task.faults.timeouts ?? Infinity);
+  const bounds = { ...task.faults, timeouts };
   const { instance = config.instance, monitor } =
     goal.design?.messageLevel({ ...bounds, omitted: idleSpansOf(withIdling) }, task.purpose) ?? {};
   const scope = { ...config.scope, copies };

@@ -105,7 +105,8 @@ export function witnessTaskOf(
   const { witness, attempt } = findingOn(property.name, attemptsOn(task, attempts)) ?? {};
   if (witness === undefined || attempt === undefined) return undefined;
   const isDoubtful = witness.isApproximate || witness.hasEarlyResend || witness.isOffPeriod;
-  if (!isDoubtful && (attempt.engine !== 'symbolic' || witness.replay())) return undefined;
+  const mayNotReplay = attempt.engine === 'symbolic' || witness.mayLoseRequest;
+  if (!isDoubtful && (!mayNotReplay || witness.replay())) return undefined;
   const timeouts = timeoutsOf(attempt);
   const { durations } = task.faults;
   const exact: Task = { ...withFaults(task, { timeouts }), properties: [property], isExact: true };

@@ -94,6 +94,10 @@ export interface Finding {
     readonly crashes?: number;
     /** Whether it relies on a step that over-approximates. */
     readonly isApproximate: boolean;
+    /** Whether it may lose an abandoned request for free, which its replay counts as a timeout. */
+    readonly mayLoseRequest?: boolean;
+    /** Without durations: whether a call is answered although its timeout always comes first. */
+    readonly ignoresServiceTime?: boolean;
     readonly hasEarlyResend?: boolean;
     readonly isOffPeriod?: boolean;
     /** A replay is costly and often not needed, so these three are computed on first use. */

@@ -44,6 +44,8 @@ export interface BoundsMonitor {
   after(step: RunStep): BoundsMonitor;
   /** The monitor after a last wait in this state. */
   until(state: State, atUs: number): BoundsMonitor;
+  /** The monitor if at most `pending` of the abandoned requests ever arrive. */
+  forever(state: State, pending: number): BoundsMonitor;
   /** The monitor once just these programs have finished without a visible outcome. */
   awaitingOutcomes(programs: readonly string[]): BoundsMonitor;
 }

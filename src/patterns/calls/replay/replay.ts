@@ -18,7 +18,6 @@ import type { State } from '../../../model/system/state.ts';
 import type { Call } from '../../services/messages.ts';
 import { isApproximate, type PathStep } from '../engines/explicit/space.ts';
 import type { CallModel, Durations, Visible } from '../model.ts';
-import { isFreeLoss } from '../semantics/call-times.ts';
 import type { BoundsMonitor } from './bounds-monitor.ts';
 import { type Endings, endingsAfter } from './endings.ts';
 import {
@@ -167,15 +166,14 @@ function followPath(
     monitor,
   };
   for (const move of moves.start(initial)) push(after(root, move));
-  const restsAfterLoss =
-    loopsFrom === path.length && path.some((one) => one.of === 'caller' && isFreeLoss(one.step));
-  /** Whether nothing has to happen before the deadline passes, or before a lost request counts as a fault. */
+  const pending = lateRequestsAfter(path);
+  /** Whether nothing has to happen before the deadline passes, or else the bounds allow the losses of the path. */
   const canWait = ({ monitor, move, clock }: Candidate): boolean => {
-    if (!clock || !(hasDeadline(property) || restsAfterLoss)) return true;
-    const untilUs = hasDeadline(property)
-      ? missedAtUs(clock, endMs ?? 0)
-      : clock.nowUs + 1000 * (durations?.callsWithinMs ?? 0) + 1;
-    return monitor?.until(lastState(move), untilUs).excess === undefined;
+    if (!clock || !monitor) return true;
+    const { excess } = hasDeadline(property)
+      ? monitor.until(lastState(move), missedAtUs(clock, endMs ?? 0))
+      : monitor.forever(lastState(move), pending);
+    return excess === undefined;
   };
   /** The execution up to this many decisions of the last move. */
   const replayed = (last: Candidate, count: number, isFaithful: boolean): Replayed => {
@@ -274,6 +272,13 @@ function followPath(
   }
   onFailure?.(hints.find((hint) => !followed.has(hint))?.step);
   return unfaithful?.replay;
+}
+
+function lateRequestsAfter(path: readonly PathStep[]): number {
+  const edges = path.filter((step) => step.of === 'caller');
+  return [...new Map(edges.map(({ caller, step }) => [caller, step.next])).values()]
+    .flatMap(({ open, late }) => [...open.flatMap((one) => [one, ...one.elsewhere]), ...late])
+    .reduce((sum, { copies }) => sum + copies, 0);
 }
 
 const sendsRetry = ({ effects }: Move): boolean =>

@@ -3,6 +3,7 @@ import type { Distribution } from '../../../model/data/distribution.ts';
 import { boundsOf } from '../../../model/system/ticks.ts';
 import { type Backoff, delayAt } from '../../resilience/backoff.ts';
 import type { ResolvedBreakerOptions } from '../../resilience/breaker-machine.ts';
+import type { HedgeOptions } from '../../resilience/hedge-machine.ts';
 import type { Policy } from '../../resilience/policy.ts';
 import type { ResolvedRetryOptions } from '../../resilience/retry-machine.ts';
 import type { TimeoutOptions } from '../../resilience/timeout.ts';
@@ -37,7 +38,8 @@ export function limitsOf({ call, route, idle }: OpenCall) {
  */
 export function needsServiceTime(open: OpenCall): boolean {
   const { call, idle, copies, isResumed } = open;
-  if (!call.minServiceMs || call.mayShareWork || isResumed || hasKeptResponse(open)) return false;
+  if (!call.minServiceMs || isResumed || hasKeptResponse(open)) return false;
+  if (call.mayShareWork && call.isReadOnly) return false;
   return isUnderWay(open) || (isLoss(idle) && copies > 0);
 }
 
@@ -48,15 +50,28 @@ export const isTooSlow = ({ policies, minServiceMs }: Call): boolean =>
       kind === 'timeout' && boundsOf((options as TimeoutOptions).after)[0] <= (minServiceMs || -1),
   );
 
-/** The same for the probe timeout of one of its breakers. */
-export const outlastsProbe = ({ policies, minServiceMs }: Call): boolean =>
+/** The same for the probe timeout of a breaker, and for the delay of a hedge. */
+export const outlastsPolicy = ({ policies, minServiceMs }: Call): boolean =>
   policies.some(({ kind, options }) => {
-    const probe = kind === 'circuit-breaker' && (options as ResolvedBreakerOptions).probe;
-    return probe && boundsOf(probe)[0] <= (minServiceMs || -1);
+    const limit =
+      kind === 'hedge'
+        ? (options as HedgeOptions).after
+        : kind === 'circuit-breaker' && (options as ResolvedBreakerOptions).probe;
+    return limit && !('percentile' in limit) && boundsOf(limit)[0] <= (minServiceMs || -1);
   });
 
+/** Whether the step answers an attempt whose timeout is always over before its service can do the work. */
+export const answersTooSoon = ({ open }: CallerState, { type, key }: CallerStep): boolean =>
+  (type === 'call' || type === 'execute' || type === 'respond') &&
+  open.some(
+    (one) =>
+      one.call.key === key &&
+      one.call.minServiceMs &&
+      limitsOf(one).some(({ after }) => boundsOf(after)[1] < (one.call.minServiceMs as number)),
+  );
+
 /** Whether a later attempt can rely on the response that a request stores after its free timeout. */
-export const leavesResponse = (call: Call): boolean =>
+const leavesResponse = (call: Call): boolean =>
   isTooSlow(call) &&
   !call.executesDuplicates &&
   !call.isReadOnly &&

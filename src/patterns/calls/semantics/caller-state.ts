@@ -61,6 +61,8 @@ export type Sibling = Pick<OpenCall, 'route' | 'response'>;
 export interface LateRequest {
   readonly call: Call;
   readonly copies: number;
+  /** See abandoned-requests.ts. */
+  readonly isOwed?: boolean;
 }
 
 export interface CallerState {
@@ -103,7 +105,8 @@ export function callerKey({
   const place = position.outcome === undefined ? position.key : [position.outcome.data];
   let key = dataKey([delay ?? hasEnded, open.length > 0 ? (rejections ?? 0) : 0, place]);
   for (const one of open) key += progressKey(one);
-  for (const { call, copies } of late) key += `\n${copies} ${requestKey(call)}`;
+  for (const { call, copies, isOwed } of late)
+    key += `\n${isOwed ? 'owed' : copies} ${requestKey(call)}`;
   return key;
 }
 

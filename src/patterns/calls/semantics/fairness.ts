@@ -132,7 +132,8 @@ export class CallFairness implements FairnessClasses<Labelled> {
   }
 
   ofStep(caller: CallerModel, from: CallerState, step: CallerStep, hasEffect: boolean): number {
-    const kind = this.#ofOwnCall(caller, from, step, hasEffect);
+    const own = this.#ofOwnCall(caller, from, step, hasEffect);
+    const kind = step.mayNeverHappen ? this.withoutClass(own) : own;
     const losers = from.open
       .filter((open) => advances(step) && !open.call.isLocal && abandons(step, open))
       .map(({ call: { key, text } }) => ({
@@ -225,14 +226,12 @@ const maxCallsNamed = 4;
 
 const operationOf = (text: string): string => text.split('(')[0] as string;
 
-/** A policy may refuse a call every time, so its answers share a class, unless it is known to stop refusing. */
-const admissionOf = ({ limit, mayLast }: CallerStep) => (limit && !mayLast ? undefined : 'admit');
-
 function actionOf(step: CallerStep, hasEffect: boolean): string | undefined {
   const { type, result, isFailure, isStale, whileBlocked } = step;
   // A policy may give up, or use its cache, every time.
   const isApproximate = step.isApproximate === true && step.isCached !== true && !step.gaveUp;
-  if (type === 'admit') return admissionOf(step);
+  // A policy may refuse a call every time, so its answers share a class.
+  if (type === 'admit') return type;
   if (step.gate !== undefined)
     return whileBlocked ? 'expiry' : isApproximate ? undefined : 'respond';
   if (isFailure === true || type === 'reject') return 'failure';

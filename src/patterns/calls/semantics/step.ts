@@ -75,6 +75,9 @@ export interface Successor {
   readonly handover?: Handover;
   /** Whether a timeout leaves the request of another call under way. */
   readonly isOutlived?: true;
+  /** A request that the step abandons, and that must be blocked at its service, or must not be. */
+  readonly ifBlocked?: Call;
+  readonly unlessBlocked?: Call;
   /** The bound that the step counts against. */
   readonly cost?: 'timeouts' | 'crashes' | undefined;
 }
@@ -86,6 +89,8 @@ interface Approximation {
   readonly limit?: Policy | Failure | undefined;
   /** Whether that may keep the call from its service forever. */
   readonly mayLast?: boolean;
+  /** Whether the time or the queue of its service may prevent the step every time, so that it has no fairness. */
+  readonly mayNeverHappen?: boolean;
 }
 
 interface OfOpenCall {

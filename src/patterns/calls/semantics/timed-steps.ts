@@ -6,12 +6,15 @@
 import { fateOf } from '../../../model/data/call-data.ts';
 import { UserError } from '../../../model/data/errors.ts';
 import { boundsOf } from '../../../model/system/ticks.ts';
+import type { Policy } from '../../resilience/policy.ts';
 import type { ResolvedRetryOptions } from '../../resilience/retry-machine.ts';
 import type { TimeoutOptions } from '../../resilience/timeout.ts';
 import { type Call, type CallerModel, type Durations, downtimeMsOf } from '../model.ts';
+import { isOwed, withOwedRequests } from './abandoned-requests.ts';
 import type { Arrival } from './arrivals.ts';
 import { atTarget, isSent } from './attempts.ts';
 import {
+  answersTooSoon,
   freeIfUnavoidable,
   isFreeLoss,
   isTooSlow,
@@ -36,6 +39,7 @@ export function withDurations(
   rules: CallerRules,
   durations: Durations,
   { duplication, isExact }: { readonly duplication: boolean; readonly isExact: boolean },
+  mayQueue: (call: Call) => boolean,
 ): CallerRules {
   const { startsWithinMs = 0 } = durations;
   const isDurable = caller.kind === 'workflow';
@@ -72,6 +76,21 @@ export function withDurations(
     return { ...state, open };
   }
 
+  /** A witness must not lose the request for free. A proof must allow that, unless nothing can keep it from its effect. */
+  const isSureToArrive = (call: Call): boolean =>
+    isExact ||
+    (Boolean(call.minServiceMs) &&
+      call.connection === undefined &&
+      call.keys !== 'expiring' &&
+      call.service.failures.length === 0 &&
+      !mayQueue(call));
+
+  function timed(from: CallerState, step: CallerStep): readonly CallerStep[] {
+    // Such an answer needs a stored key, which may have expired.
+    const own = answersTooSoon(from, step) ? { ...step, mayNeverHappen: true } : step;
+    return withOwedRequests(from, own, isSureToArrive).map((one) => withWait(from, one));
+  }
+
   /** The step with the wait that follows it. */
   function withWait(from: CallerState, step: CallerStep): CallerStep {
     const { type, key, continuation, attemptLayer, next } = step;
@@ -81,7 +100,8 @@ export function withDurations(
     // A durable timer that expires during a restart takes effect after it.
     if (type === 'wake' && from.delay !== undefined)
       return { ...step, next: withDelay(next, from.delay) };
-    if (step.type === 'late' && isTooSlow(step.call)) return { ...step, isExpected: true };
+    if (step.type === 'late' && (isTooSlow(step.call) || isOwed(from, step.call)))
+      return { ...step, isExpected: true, mayNeverHappen: !isExact && mayQueue(step.call) };
     if (continuation !== 'retry') return step;
     const callIn = ({ open }: CallerState) => open.find(({ call }) => call.key === key) as OpenCall;
     const layer = attemptLayer as number;
@@ -97,7 +117,7 @@ export function withDurations(
     for (const { written } of open) validateTimed(written);
     if (delay !== undefined && restartOfHandler(state).length === 0) yield ready(state);
     for (const step of rules.localSteps(state))
-      for (const enabled of [ifEnabled(state, step) ?? []].flat()) yield withWait(state, enabled);
+      for (const enabled of [ifEnabled(state, step) ?? []].flat()) yield* timed(state, enabled);
     if (delay === undefined) for (const one of open) yield* stepsOfCall(state, one);
   }
 
@@ -163,8 +183,9 @@ export function withDurations(
     *losses(state) {
       for (const step of rules.losses(state)) {
         const { call, next } = step;
-        const isOwed = isExact && isFreeLoss(step);
-        yield call && (isOwed || (next.late === state.late && mustArrive(state, call)))
+        const isAwaited = (one: Call) =>
+          next.late === state.late ? mustArrive(state, one) && !mayQueue(one) : isOwed(state, one);
+        yield call && ((isExact && isFreeLoss(step)) || isAwaited(call))
           ? { type: 'lose', call, next, whileBlocked: true }
           : step;
       }
@@ -176,7 +197,8 @@ export function withDurations(
         .filter(({ call }) => !awaitsRestart(state, call))
         .map((arrival) => ({
           ...arrival,
-          steps: (result) => arrival.steps(result).map((step) => withWait(state, step)),
+          isAbandoned: arrival.isAbandoned === true && !isOwed(state, arrival.call),
+          steps: (result) => arrival.steps(result).flatMap((step) => timed(state, step)),
         })),
     afterRestart(state) {
       if (!isDurable || state.hasEnded) return state;
@@ -260,16 +282,18 @@ const withCall = (state: CallerState, key: string | undefined, change: Partial<O
   open: state.open.map((one) => (one.call.key === key ? { ...one, ...change } : one)),
 });
 
-/** These policies wait for a time that has no clock here. */
+/** The policy in words, if it waits for a time that has no clock here. */
+export function untimedWaitOf(policy: Policy): string | false {
+  const { kind, options } = policy;
+  if (kind === 'hedge') return 'a hedge';
+  if (kind === 'retry' && (options as ResolvedRetryOptions).totalTime !== undefined)
+    return 'a retry with totalTime';
+  return hasQueue(policy) && `a ${kind} with a queue`;
+}
+
 function validateTimed({ policies, text }: Call): void {
   for (const policy of policies) {
-    const { kind, options } = policy;
-    const what =
-      kind === 'hedge'
-        ? 'a hedge'
-        : kind === 'retry' && (options as ResolvedRetryOptions).totalTime !== undefined
-          ? 'a retry with totalTime'
-          : hasQueue(policy) && `a ${kind} with a queue`;
+    const what = untimedWaitOf(policy);
     if (what !== false)
       throw new UserError(
         `${text} has ${what}, whose waits a check with callsWithinMs does not cover; leave out one of the two`,

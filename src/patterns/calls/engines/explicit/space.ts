@@ -65,7 +65,10 @@ export const isApproximate = (step: Step) =>
 /** The wait of an idle worker does not count, since it ends again and again in every fair cycle. */
 const isExpiry = (step: Step) =>
   (step.of === 'service' && !step.isAlert) ||
-  (step.of === 'caller' && step.blocked !== undefined && step.from.position !== step.caller.start);
+  (step.of === 'caller' &&
+    step.blocked !== undefined &&
+    step.step.type !== 'wake' &&
+    step.from.position !== step.caller.start);
 
 export class CallSpace implements Space<Step, number> {
   readonly representations = { hasAlternatives: false, isExhaustive: true };

@@ -25,7 +25,7 @@ export class Layout {
   readonly restarts: readonly Cost[];
   readonly #afterTimeout: SetFunction;
   readonly #afterCrash: SetFunction;
-  readonly #isRelaxed: boolean;
+  readonly isRelaxed: boolean;
 
   /** With `isRelaxed`, the timeouts that are marked as uncounted need no budget. They are still on no cycle. */
   constructor(
@@ -35,7 +35,7 @@ export class Layout {
     order: readonly number[],
     isRelaxed = false,
   ) {
-    this.#isRelaxed = isRelaxed;
+    this.isRelaxed = isRelaxed;
     this.sets = sets;
     this.moves = moves;
     this.faults = faults;
@@ -61,13 +61,13 @@ export class Layout {
 
   /** The states that can afford a step, after paying for it. A step costs at most one fault. */
   pay({ timeouts, crashes, isUncounted }: Cost, set: number): number {
-    if (isUncounted && this.#isRelaxed) return set;
+    if (isUncounted && this.isRelaxed) return set;
     return timeouts > 0 ? this.#afterTimeout(set) : crashes > 0 ? this.#afterCrash(set) : set;
   }
 
   /** The value of level 0 before a step with this cost; -1 if that exceeds the bounds. */
   refund(cost: Cost, left: number): number {
-    if (cost.isUncounted && this.#isRelaxed) return left;
+    if (cost.isUncounted && this.isRelaxed) return left;
     const used = this.used(left);
     const fits = used.timeouts >= cost.timeouts && used.crashes >= cost.crashes;
     return fits ? left + this.#encode(cost) : -1;

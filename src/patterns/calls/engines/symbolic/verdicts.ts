@@ -22,6 +22,12 @@ type Verdict = VerdictWithWitness<PathStep>;
 export const isSupported = (property: Property<unknown>): boolean =>
   ['invariant', 'transition', 'reachable'].includes(property.kind) || isTemporal(property);
 
+/** What a state must meet to exercise the property. */
+const conditionsOf = (property: Property<unknown>): readonly Predicate[] =>
+  [...new Set([property.premise, property.kind === 'leadsTo' ? property.from : undefined])].filter(
+    (one) => one !== undefined,
+  );
+
 export class SetVerdicts {
   readonly #request: CallSearch;
   readonly #model: CallModel;
@@ -50,9 +56,9 @@ export class SetVerdicts {
       const found = this.#finding(reduced);
       const finding =
         found && 'corridor' in found ? this.#witness(found.corridor, property) : found;
-      return (
-        finding && { ...finding, name, kind, exercised: isExercised || this.#isExercised(reduced) }
-      );
+      if (finding === undefined) return undefined;
+      const exercised = isExercised || this.#isExercised(property, reduced);
+      return exercised === undefined ? undefined : { ...finding, name, kind, exercised };
     } catch (error) {
       if (!(error instanceof PredicateFailed)) throw error;
       // This throws the same error with its path, unless the explicit search has no need to ask there.
@@ -103,16 +109,17 @@ export class SetVerdicts {
     };
   }
 
-  #isExercised(property: Property<unknown>): boolean {
+  /** Undefined if only timeouts beyond the bound may exercise it. */
+  #isExercised(property: Property<unknown>, reduced: Property<unknown>): boolean | undefined {
     const { layout, all } = this.#reachable;
-    const premised = property.premise === undefined ? all : this.#where(property.premise);
-    if (property.kind !== 'leadsTo' || property.from === property.premise)
-      return premised !== empty;
-    return (
-      (premised === all
-        ? this.#where(property.from)
-        : select(this.#model, layout, premised, property.from)) !== empty
+    const states = conditionsOf(reduced).reduce(
+      (set, one) => (set === all ? this.#where(one) : select(this.#model, layout, set, one)),
+      all,
     );
+    if (!layout.isRelaxed || states === empty || states === all) return states !== empty;
+    const holds = (view: unknown) => conditionsOf(property).every((one) => one(view));
+    const corridor = this.#corridorTo(nearest(layout, states));
+    return this.#witness(corridor, { kind: 'reachable', name: property.name, holds }) && true;
   }
 
   readonly #where = (predicate: Predicate): number => {

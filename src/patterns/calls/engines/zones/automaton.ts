@@ -270,7 +270,7 @@ export class Automaton {
         ? [
             services.length + callers.findIndex(({ caller }) => caller === step.caller),
             (isExact && resendGuard(step, this.#hasDuplication)) ||
-              guardOf(step.from, step.step) ||
+              guardOf(step.from, step.step, step.hasEffect) ||
               (isExact ? lateGuard(step.step) : undefined),
           ]
         : step.of === 'service'

@@ -84,13 +84,13 @@ export function waitsOf(caller: CallerModel, state: CallerState, durations: Dura
       waits.push(ageOfKey('key', call.key, call));
     if (state.delay === undefined) waits.push(...waitsOfCall(caller, open, durations));
   }
-  for (const [request, { call }] of lateOf(state))
+  for (const [request, { call, isOwed }] of lateOf(state))
     if (!isHeldBack(state, call))
       waits.push({
         ...wait(
           'late',
           request,
-          isTooSlow(call) ? (call.minServiceMs as number) : 0,
+          isOwed || isTooSlow(call) ? (call.minServiceMs ?? 0) : 0,
           lateWithinMs(call, durations),
         ),
         unlessBlocked: call,
@@ -186,7 +186,11 @@ function waitsForResend(open: OpenCall, durations: Durations): Wait[] {
 }
 
 /** The wait that must be over for the step. */
-export function guardOf(from: CallerState, step: CallerStep): string | undefined {
+export function guardOf(
+  from: CallerState,
+  step: CallerStep,
+  hasEffect = false,
+): string | undefined {
   const { type, key, call } = step;
   if (type === 'wake') return clockName('sleep', key);
   // A step has only one guard, so this timeout can come early.
@@ -197,8 +201,10 @@ export function guardOf(from: CallerState, step: CallerStep): string | undefined
   if (type === 'ready') return key === undefined ? clockName('delay') : clockName('backoff', key);
   // A full queue answers at once.
   const isTurnedAway = step.isFailure && step.isApproximate;
+  // Work under a computed key stores its response, which is an effect.
+  const isStored = step.isStored || (call?.mayShareWork && !hasEffect);
   const isWorkedOn =
-    (type === 'call' || type === 'execute') && !step.isStored && !isTurnedAway && !step.isExpired;
+    (type === 'call' || type === 'execute') && !isStored && !isTurnedAway && !step.isExpired;
   if (isWorkedOn && from.open.some((one) => one.call.key === key && needsServiceTime(one)))
     return clockName('work', key);
   // A call has only one clock for its key, so with several targets a key may expire at any time.

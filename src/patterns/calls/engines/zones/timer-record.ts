@@ -19,12 +19,13 @@ export interface TimerSummary {
   readonly fired: readonly { readonly service: string; readonly ms: number }[];
   /** In words: those that were cut off, and have fired nowhere. */
   readonly cutOff: readonly string[];
-  /** The same for the user's timers and sleeps of which only another like them has fired. */
+  /** The same for the user's timers of which only another like them has fired. */
   readonly cutAgain: readonly string[];
 }
 
-/** Names have tokens and ids, so the timers of one owner, kind, duration and function count as one. */
-const keyOf = ({ owner, kind, min, code }: Clock): string => `${owner} ${kind} ${min} ${code}`;
+/** The names of timers have tokens and ids, so those of one owner, kind, duration and function count as one. Each sleep has its own sequel. */
+const keyOf = ({ owner, kind, min, code, name }: Clock): string =>
+  `${owner} ${kind} ${min} ${kind === 'sleep' ? name : code}`;
 
 export class TimerRecord {
   readonly #fired = new Set<Clock>();
@@ -64,10 +65,8 @@ export class TimerRecord {
       fired: [...this.#fired]
         .filter(({ kind }) => kind === 'timer')
         .map(({ owner, min }) => ({ service: ids[owner] as string, ms: min / 1000 })),
-      cutOff: unfired.filter((one) => !fired.has(keyOf(one))).map(describe),
-      cutAgain: unfired
-        .filter((one) => fired.has(keyOf(one)) && (one.code || one.kind === 'sleep'))
-        .map(describe),
+      cutOff: [...new Set(unfired.filter((one) => !fired.has(keyOf(one))).map(describe))],
+      cutAgain: unfired.filter((one) => fired.has(keyOf(one)) && one.code).map(describe),
     };
   }
 }

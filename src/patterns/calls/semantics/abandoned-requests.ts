@@ -1,0 +1,48 @@
+/**
+ * With declared durations: the requests that a program abandons without a fault, in a `race`, an `all` or a cancellation.
+ * A service cancels only those that are blocked or queued. The others are owed: their loss is a fault, and a step of its own before.
+ */
+import type { Call } from '../model.ts';
+import { isUnderWay } from './attempts.ts';
+import { type CallerState, hasKeptResponse, requestKey } from './caller-state.ts';
+import { abandons, type CallerStep } from './step.ts';
+
+/** The calls that the step abandons before their effect. */
+export const abandonedBy = (from: CallerState, step: CallerStep): readonly Call[] =>
+  from.open
+    .filter((open) => abandons(step, open) && isUnderWay(open) && !hasKeptResponse(open))
+    .flatMap(({ call }) => (call.isReadOnly || call.isLocal ? [] : call));
+
+const lateIn = ({ late }: CallerState, call: Call) =>
+  late.find((one) => requestKey(one.call) === requestKey(call));
+
+export const isOwed = (state: CallerState, call: Call): boolean =>
+  lateIn(state, call)?.isOwed === true;
+
+/** The step with its owed requests marked. A request that `mustArrive` does not select can still be lost for free. */
+export function withOwedRequests(
+  from: CallerState,
+  step: CallerStep,
+  mustArrive: (call: Call) => boolean,
+): readonly CallerStep[] {
+  const calls = abandonedBy(from, step);
+  const [first, second] = calls;
+  if (first === undefined || calls.some((call) => lateIn(from, call))) return [step];
+  const free = (): CallerStep => {
+    const late = step.next.late.map((one) =>
+      one.copies === 1 && calls.includes(one.call) && mustArrive(one.call)
+        ? { ...one, isOwed: true }
+        : one,
+    );
+    return { ...step, cost: undefined, next: { ...step.next, late } };
+  };
+  if (step.type !== 'wake') return [step.cost ? step : free()];
+  // A worker drops its requests or pays for them; see `advance`. But a sleep can end while a service is at work.
+  if (step.cost)
+    return [
+      step,
+      ...calls.flatMap((call) => (call.minServiceMs ? { ...free(), unlessBlocked: call } : [])),
+    ];
+  const isDropped = !second && !lateIn(step.next, first) && mustArrive(first);
+  return [isDropped ? { ...step, ifBlocked: first } : free()];
+}
