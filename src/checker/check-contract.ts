@@ -45,6 +45,8 @@ export interface CheckOptions<TParameters = Readonly<Record<string, unknown>>> {
    * has cut off, or the name of a property.
    */
   readonly setAside?: readonly string[];
+  /** For real services: also run the schedules that resemble another, and larger samples. Default false. */
+  readonly allSchedules?: boolean;
   /**
    * Skip the liveness and always-possible properties. If the network can duplicate messages and the timing is
    * asynchronous, this permits a much stronger reduction; see {@link CheckResult.saturated}. Default false.
@@ -128,6 +130,7 @@ export const checkOptionFields: FieldsOf<CheckOptions> = {
   after: true,
   properties: true,
   setAside: true,
+  allSchedules: true,
   safetyOnly: true,
   maxStates: true,
   stopAtGrowth: true,

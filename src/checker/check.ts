@@ -64,6 +64,11 @@ export function validateCheckOptions(given: CheckOptions): ValidatedOptions {
       'only a check of real services can set a finding aside; for a model, skip its property',
       'invalid-option',
     );
+  if (options.allSchedules)
+    throw new UserError(
+      'only a check of real services leaves out schedules; for a model, omit --all-schedules (allSchedules)',
+      'invalid-option',
+    );
   if (options.checkpoint !== undefined)
     validateOptions('check', options.checkpoint, { from: true, to: true }, 'checkpoint.');
   const { maxStates = 5_000_000, counterexamples = 1, threads = 1 } = options;

@@ -30,6 +30,7 @@ export interface CheckArguments {
   readonly safetyOnly?: boolean;
   readonly skip?: readonly string[];
   readonly setAside?: readonly string[];
+  readonly allSchedules?: boolean;
   readonly parts?: string;
   readonly shard?: Shard;
   /** Set by `merge`, which leaves the runs of missing shards to them. */
@@ -88,7 +89,7 @@ export async function checkRequestOf(
   flags: CheckArguments,
   io: Io,
 ): Promise<CheckRequest> {
-  const { maxStates, maxSeconds, counterexamples, skip, setAside } = flags;
+  const { maxStates, maxSeconds, counterexamples, skip, setAside, allSchedules } = flags;
   const { parts: folder, shard, isMerge = false, set, workload } = flags;
   const timing = parseTiming(flags.timing);
   return {
@@ -101,6 +102,7 @@ export async function checkRequestOf(
       ...(flags.safetyOnly === true && { safetyOnly: true }),
       ...(skip !== undefined && { properties: propertiesWithout(subject, skip) }),
       ...(setAside !== undefined && { setAside }),
+      ...(allSchedules === true && { allSchedules }),
       ...(timing !== undefined && { timing }),
       ...(maxStates !== undefined && { maxStates }),
       ...(maxSeconds !== undefined && { maxSeconds }),
@@ -115,7 +117,7 @@ export async function checkRequestOf(
     maxMemory: flags.maxMemory,
     save: flags.save,
     ...(folder !== undefined && {
-      parts: { folder, shard, isMerge, flags: { set, workload, setAside } },
+      parts: { folder, shard, isMerge, flags: { set, workload, setAside, allSchedules } },
     }),
     isToBeConfirmed: flags.confirm !== undefined,
   };
@@ -207,6 +209,7 @@ export function reproduceCommand({ typed }: NamedSystem, flags: CheckArguments, 
   if (flags.safetyOnly === true) args.push('--safety-only');
   if (flags.skip !== undefined) args.push('--skip', ...flags.skip);
   for (const finding of flags.setAside ?? []) args.push('--set-aside', finding);
+  if (flags.allSchedules === true) args.push('--all-schedules');
   if (flags.parts !== undefined) args.push('--parts', flags.parts);
   if (flags.shard !== undefined) args.push('--shard', `${flags.shard.index}/${flags.shard.of}`);
   if (flags.exactKeyOrder === true) args.push('--exact-key-order');

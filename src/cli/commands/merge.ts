@@ -26,10 +26,10 @@ export async function mergeCommand(
   const check = checkHeaderIn(folder, io.cwd);
   if (check !== undefined) {
     const { checkCommand } = await import('./check.ts');
-    const { set, workload, setAside } = check.flags;
+    const { set, workload, setAside, allSchedules } = check.flags;
     // Each shard has had its own budget.
     const maxStates = Number.MAX_SAFE_INTEGER;
-    const flags = { set, workload, setAside, maxStates } as typeof check.flags;
+    const flags = { set, workload, setAside, allSchedules, maxStates } as typeof check.flags;
     return checkCommand(check.typed, { ...flags, parts: folder, isMerge: true, json, verbose }, io);
   }
   const parts = await readParts(folder, io);

@@ -83,6 +83,7 @@ export function declareChecking({ add, io, finish }: Declarations): void {
       '--set-aside <finding...>',
       'for real services: search on past a known finding, which its verdict names',
     )
+    .option('--all-schedules', 'for real services: leave out no similar schedules, and sample more')
     .option('--parts <dir>', 'for real services: store the runs here, to resume or `merge` them')
     .addOption(shardOption)
     .option(

@@ -48,20 +48,28 @@ export function schedulesSummary(
   const execution = system.kind === 'system' ? system.execution : undefined;
   const runsOf = (name: string) => stages.find((stage) => stage.name === name)?.runs ?? 0;
   const violated = properties.find((property) => property.verdict === 'violated');
+  const single = runs - runsOf('pairs') - runsOf('random');
+  const covered =
+    report.leftOut + report.undisturbedRounds > 0
+      ? `${pluralize(single, 'schedule')} with at most one disturbance`
+      : 'every schedule with one disturbance within these bounds';
+  const omitted = report.leftOut > 0 ? `; ${formatCount(report.leftOut)} left out` : '';
   const sentence = {
-    holds: `holds${exception} in every schedule with one disturbance within these bounds, and in ${pluralize(runsOf('pairs'), 'pair')} and ${pluralize(runsOf('random'), 'random schedule')} (${pluralize(runs, 'run')})`,
+    holds: `holds${exception} in ${covered}, and in ${pluralize(runsOf('pairs'), 'pair')} and ${pluralize(runsOf('random'), 'random schedule')} (${pluralize(runs, 'run')}${omitted})`,
     violated: `violated: ${violated?.name} (in run ${formatCount(runs)}, ${shrunkTo ? 'shrunk to ' : ''}${stageTitles[shrunkTo ?? foundIn]})`,
     unknown: `unknown: ${reason ?? `${stopReasonText[stop ?? 'interrupt']} after ${pluralize(runs, 'run')}`}`,
   }[verdict];
   const isClaim = verdict !== 'violated' && stages.some(({ status }) => status !== 'unfinished');
-  const rows = stages.map(({ name, status, points, runs }) => [
+  const rows = stages.map(({ name, status, points, runs, leftOut }) => [
     stageTitles[name],
     status,
     ['orders', 'pairs', 'random'].includes(name) ? '' : formatCount(points),
     formatCount(runs),
+    ...(omitted ? [leftOut > 0 ? formatCount(leftOut) : ''] : []),
   ]);
+  const header = ['stage', 'status', 'points', 'runs', ...(omitted ? ['left out'] : [])];
   return sections(
-    verdict !== 'violated' && runs > 0 && table(['stage', 'status', 'points', 'runs'], rows, io),
+    verdict !== 'violated' && runs > 0 && table(header, rows, io),
     summaryText(
       verdict,
       sentence,
@@ -74,7 +82,8 @@ export function schedulesSummary(
         ],
         ['Time left', secondsLeft !== undefined && formatDuration(secondsLeft)],
         ['Warning', verdict === 'holds' && describeGaps(activity)],
-        ['Left out', verdict === 'holds' && describePauseLimit(report.pauseLimit)],
+        ['Covered', verdict === 'holds' && report.coverage?.join('; ')],
+        ['Left out', verdict === 'holds' && describeLeftOut(report)],
         ['Bounds', isClaim && bounds.join('; ')],
         ['Assumes', isClaim && assumptions.join('; ')],
         [
@@ -87,6 +96,18 @@ export function schedulesSummary(
       io,
     ),
   );
+}
+
+function describeLeftOut({ leftOut, undisturbedRounds, pauseLimit }: ScheduleReport): string {
+  return [
+    describePauseLimit(pauseLimit),
+    leftOut > 0 &&
+      `${pluralize(leftOut, 'similar schedule')}, and any that would follow from them. --all-schedules (allSchedules: true) runs them, and larger samples.`,
+    undisturbedRounds > 0 &&
+      `Faults and delays in ${pluralize(undisturbedRounds, 'later round')} of long or endless loops that write new values. If they work through rows, start with fewer.`,
+  ]
+    .filter(Boolean)
+    .join(' ');
 }
 
 function describePauseLimit(limit: ScheduleReport['pauseLimit']): string | undefined {

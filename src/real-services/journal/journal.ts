@@ -55,6 +55,7 @@ export class Journal {
   readonly #needed = new Set<string | undefined>();
   readonly #overlaps = new OverlapLog();
   readonly #writes = new Map<string, number>();
+  readonly #lastWrites = new Map<string, { now: number; names: readonly string[] }>();
   /** The tables that were written since the first operation. What a program writes at its start tests nothing. */
   readonly #changed = new Map<string, Set<string>>();
   readonly #reads = new Map<
@@ -117,6 +118,8 @@ export class Journal {
       if (!this.ports.has(`${name}:${port}`))
         this.ports.set(`${name}:${port}`, { node: name, atMs: now - this.startMs });
     this.#databases.record(name, output);
+    if (output.writes?.length && events.some(({ type }) => type !== 'wake'))
+      this.#lastWrites.set(name, { now, names: output.writes });
     for (const table of output.writes ?? []) {
       this.#writes.set(`${name} ${table}`, (this.#writes.get(`${name} ${table}`) ?? 0) + 1);
       this.#changed.set(name, (this.#changed.get(name) ?? new Set<string>()).add(table));
@@ -134,6 +137,13 @@ export class Journal {
       this.#refusal = ` (${name} was not listening on port ${refused.port})`;
       this.#attempts.recordPort(name, refused.port, false);
     }
+  }
+
+  /** The tables or keys that a request has changed within the last millisecond, unless an earlier call has returned them. */
+  takeWrites(node: string, now: number): readonly string[] {
+    const last = this.#lastWrites.get(node);
+    this.#lastWrites.delete(node);
+    return last !== undefined && now - last.now < 1 ? last.names : [];
   }
 
   /** Whether a table that the condition reads has changed; any table, if its store has not named them. */

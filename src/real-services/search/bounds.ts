@@ -33,6 +33,14 @@ export function boundsOf(
   ];
 }
 
+/** What the schedules cover that are not left out. */
+export const coverage = [
+  'each point of work with the same messages and values, once before each different operation and once as the last',
+  'each point of an idle poll once, before work if possible, and delayed past each operation',
+  'of a series of SQL statements that commit nothing, a reset of each and a kill of each side',
+  'a late arrival after each different piece of work, each timeout at its connection, and one poll of each node',
+];
+
 export const assumptionsOf = (hasChoices: boolean): string[] => [
   'fixed random inputs',
   'a poll that repeats itself is idle, and is not disturbed',

@@ -4,6 +4,7 @@ import { check, validateCheckOptions } from '../../checker/check.ts';
 import type { CheckOptions } from '../../checker/check-contract.ts';
 import type { Search } from '../../checker/own-search.ts';
 import { UserError } from '../../model/data/errors.ts';
+import { formatValue } from '../../model/data/fields.ts';
 import { declaredOperations, withWorkload } from '../../model/situation/workload.ts';
 import type { OpaqueExecution } from '../../model/system/opaque-execution.ts';
 import type { AnySystem } from '../../model/system/system.ts';
@@ -11,7 +12,7 @@ import type { View } from '../../model/system/view.ts';
 import { situationOf } from '../../simulator/run-settings.ts';
 import type { TestBed } from '../test-bed.ts';
 import { validateFindings } from './known-findings.ts';
-import { defaultSettings, ScheduleSearch, type Settings } from './search.ts';
+import { allSchedulesSettings, defaultSettings, ScheduleSearch, type Settings } from './search.ts';
 
 export interface RealServicesSearch extends Search {
   divide(system: AnySystem, options: CheckOptions, settings?: Partial<Settings>): ScheduleSearch;
@@ -20,7 +21,14 @@ export interface RealServicesSearch extends Search {
 export function scheduleSearch(
   testBedOf: (parameters: View['parameters']) => TestBed,
 ): RealServicesSearch {
-  const divide: RealServicesSearch['divide'] = (given, { setAside, ...options }, settings) => {
+  const divide: RealServicesSearch['divide'] = (given, checkOptions, settings) => {
+    const { setAside, allSchedules = false, ...options } = checkOptions;
+    if (typeof allSchedules !== 'boolean')
+      throw new UserError(
+        `allSchedules is ${formatValue(allSchedules)}; it must be true or false`,
+        'invalid-option',
+      );
+    const defaults = allSchedules ? allSchedulesSettings : defaultSettings;
     validateOptions(given, options);
     const { named, instance } = situationOf(given, options);
     const { parameters } = instance;
@@ -46,7 +54,7 @@ export function scheduleSearch(
         testBed: testBedOf(parameters),
         setAside: validateFindings(setAside),
       },
-      { ...defaultSettings, maxRuns: options.maxStates ?? defaultSettings.maxRuns, ...settings },
+      { ...defaults, maxRuns: options.maxStates ?? defaults.maxRuns, ...settings },
     );
   };
   return {

@@ -8,6 +8,7 @@ import type { OpaqueExecution } from '../../model/system/opaque-execution.ts';
 import type { PauseLimit } from '../../model/system/schedule-report.ts';
 import type { Observed } from '../conditions.ts';
 import { bisected } from './bisection.ts';
+import { mayWrite } from './names.ts';
 import { precedesPause } from './pauses.ts';
 import {
   deviate,
@@ -178,7 +179,7 @@ export class Prober {
       if (point.kind !== 'message' || bursts.isIdle[at] || at <= lastChoice) return [];
       if (point.isDuringStart || !precedesPause(undisturbed, point, this.#timing)) return [];
       if (!hasLease) {
-        hasLease = point.isWrite === true;
+        hasLease = mayWrite(points, at);
         return [];
       }
       const untilMs = Math.floor(point.atMs) + this.#timing.longMs;

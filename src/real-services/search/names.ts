@@ -16,6 +16,27 @@ export function nameOfPoint(points: readonly Point[], at: number): string {
   return `${nameOf(point)} ${nameOf(points[points[at - 1]?.kind === 'commit' ? at - 2 : at - 1])}`;
 }
 
+/** The types of the messages of stores are fixed, and have no text of the user. */
+export const isFromStore = ({ role, name }: Step): boolean =>
+  (role === 'response' || role === 'notification') && /^(SQL|Redis) /.test(name);
+
+const indexOfRequest = (points: readonly Point[], at: number): number =>
+  points[at - 1]?.kind === 'commit' ? at - 2 : at - 1;
+
+/** The request that this point answers at once, if any. */
+export function requestOf(points: readonly Point[], at: number): Step | undefined {
+  const response = points[at] as Step | undefined;
+  const request = points[indexOfRequest(points, at)] as Step | undefined;
+  const isAnswer = response?.role === 'response' && response.to === request?.from;
+  return isAnswer && response.ends?.[1] === request.ends?.[0] ? request : undefined;
+}
+
+/** Whether it is a request that says that it writes, or after which a store commits, as it does for a function. */
+export function mayWrite(points: readonly Point[], at: number): boolean {
+  const { role, isWrite } = (points[at] ?? {}) as Step;
+  return role === 'request' && (isWrite === true || points[at + 1]?.kind === 'commit');
+}
+
 /** No row of PostgreSQL, or a nil, zero or empty list of Redis. */
 const emptyResponse = /[A-Z] (0 )?0\0|^([$*]-1|[*:]0|_)\r\n$/;
 
@@ -32,12 +53,26 @@ function nameOfRequest(points: readonly Point[], at: number): string {
 
 /** Equal for requests of the same code, whichever program runs it, and for its writes that find data. */
 export function keyOfWork(points: readonly Point[], at: number): string | undefined {
-  const { role, data } = points[at] as Step;
+  const { role, data, writes } = points[at] as Step;
   if (role === 'request') return kindOf(nameOfRequest(points, at));
-  const request = points[at - 1]?.kind === 'commit' ? at - 2 : at - 1;
-  if (role !== 'response' || !(points[request] as Step | undefined)?.isWrite) return undefined;
-  return emptyResponse.test(data) ? undefined : kindOf(nameOfRequest(points, request), role);
+  const request = indexOfRequest(points, at);
+  if (role !== 'response' || !mayWrite(points, request)) return undefined;
+  if (!writes && emptyResponse.test(data)) return undefined;
+  return kindOf(nameOfRequest(points, request), role, writes || '');
 }
+
+/** For work in Redis: equal only if the whole key is, since no spelling tells a name from an id. */
+export function keyOfItem(points: readonly Point[], at: number): string | undefined {
+  const { protocol, data } = requestOf(points, at) ?? (points[at] as Step);
+  const work = protocol === 'redis' ? keyOfWork(points, at) : undefined;
+  if (work === undefined) return undefined;
+  const words = data.split('\r\n', 9);
+  return kindOf(work, words[/^eval/i.test(words[2] ?? '') ? 8 : 4]);
+}
+
+/** What the work at a point is known by: its code, and then its item. */
+export const keysOfWork = (points: readonly Point[], at: number): string[] =>
+  [keyOfWork(points, at), keyOfItem(points, at)].filter((key) => key !== undefined);
 
 /** The name with the sender and the data. */
 export function contentOfPoint(points: readonly Point[], at: number): string {

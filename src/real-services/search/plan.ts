@@ -24,6 +24,8 @@ export interface Step {
   readonly protocol?: Protocol;
   readonly isWrite?: boolean;
   readonly isCommit?: boolean;
+  /** If its sender is a store that has just committed changes: their tables, or an empty text for keys. */
+  readonly writes?: string | undefined;
   /** Those of its nodes that listen for SIGTERM. */
   readonly handlingSigterm?: readonly NodeId[];
   /** For a message: the endpoints of its sender and its receiver. */
@@ -106,6 +108,8 @@ export interface Rules {
   readonly prunes: boolean;
   /** False if the points before the clients are ready get no deviations. */
   readonly disturbsStart: boolean;
+  readonly lookAheadMs: number;
+  readonly allSchedules: boolean;
 }
 
 export interface Job {
@@ -116,6 +120,10 @@ export interface Job {
   /** Whether its point is next to an effect, where most bugs show. */
   readonly isPromising: boolean;
   readonly isDuringStart?: boolean;
+  /** Whether it disturbs an idle poll. */
+  readonly isPoll?: boolean;
+  /** It is left out if earlier jobs have all these goals. */
+  readonly goals?: readonly string[] | undefined;
   /** The work of the run that it varies. For a fault, it is only what comes long after its point. */
   readonly knownWork?: readonly string[];
   /** Whether its plan has run, and is now to be tried with longer pauses. */

@@ -5,7 +5,7 @@ import type { RunFile } from '../../model/relation/trace.ts';
 import type { Activity } from '../../model/system/activity.ts';
 import type { Property } from '../../model/system/property.ts';
 import type { PauseLimit, ScheduleStage } from '../../model/system/schedule-report.ts';
-import { assumptionsOf, boundsOf } from './bounds.ts';
+import { assumptionsOf, boundsOf, coverage } from './bounds.ts';
 import type { KnownFinding } from './known-findings.ts';
 import type { Timing } from './plan.ts';
 import type { Subject } from './runner.ts';
@@ -21,10 +21,14 @@ export interface Violation {
 /** What a search has done so far. */
 export interface Findings {
   /** `open` counts the tasks that are known and not done. */
-  readonly stages: Record<ScheduleStage['name'], { points: number; runs: number; open: number }>;
+  readonly stages: Record<
+    ScheduleStage['name'],
+    { points: number; runs: number; leftOut: number; open: number }
+  >;
   readonly known: KnownFinding[];
   runs: number;
   undecidedRuns: number;
+  undisturbedRounds: number;
   isSampling: boolean;
   hasChoices: boolean;
   timing?: Timing | undefined;
@@ -39,11 +43,12 @@ export interface Findings {
 
 export const newFindings = (): Findings => ({
   stages: Object.fromEntries(
-    stageNames.map((name) => [name, { points: 0, runs: 0, open: 0 }]),
+    stageNames.map((name) => [name, { points: 0, runs: 0, leftOut: 0, open: 0 }]),
   ) as Findings['stages'],
   known: [],
   runs: 0,
   undecidedRuns: 0,
+  undisturbedRounds: 0,
   isSampling: false,
   hasChoices: false,
 });
@@ -56,9 +61,11 @@ export function resultOf(subject: Subject, findings: Findings): CheckResult {
     const isSample = name === 'pairs' || name === 'random';
     // Each undisturbed run adds jobs to the other stages.
     const isKnown = isSample ? findings.isSampling : findings.stages.orders.open === 0;
-    const status = !isKnown || open > 0 ? 'unfinished' : isSample ? 'sampled' : 'exhausted';
+    const covered = counts.leftOut > 0 ? 'reduced' : 'exhausted';
+    const status = !isKnown || open > 0 ? 'unfinished' : isSample ? 'sampled' : covered;
     return { name, status, ...counts };
   });
+  const leftOut = stages.reduce((sum, stage) => sum + stage.leftOut, 0);
   const holds = reason === undefined && stages.every(({ status }) => status !== 'unfinished');
   const others = holds ? 'holds' : 'unknown';
   const declared = (subject.system.properties as readonly Property[])
@@ -94,6 +101,9 @@ export function resultOf(subject: Subject, findings: Findings): CheckResult {
     schedules: {
       stages,
       runs,
+      leftOut,
+      ...(leftOut > 0 && { coverage }),
+      undisturbedRounds: findings.undisturbedRounds,
       undecidedRuns: findings.undecidedRuns,
       bounds: timing ? boundsOf(subject, timing, pauseLimit) : [],
       ...(pauseLimit && { pauseLimit }),

@@ -197,6 +197,8 @@ export class Runner {
       startsMs,
       timerMsOf,
       handlesSigterm,
+      takeWrites: (node, nowMs) => testBed.log.takeWrites(node, startMs + nowMs),
+      epochMs: testBed.deployment.epochMs,
     });
   }
 }

@@ -1,5 +1,5 @@
 /**
- * A bounded, stateless search of the schedules of real services, after CHESS. It exhausts the schedules with one
+ * A bounded, stateless search of the schedules of real services, after CHESS. It covers the schedules with one
  * disturbance, and then samples those with two and random ones.
  */
 import type { CheckResult } from '../../checker/check-contract.ts';
@@ -22,21 +22,32 @@ export interface Settings extends Reductions {
   readonly pairs: number;
   /** The batches of `fuzz`. */
   readonly randomBatches: number;
+  readonly runsPerBatch: number;
 }
 
 export const defaultSettings: Settings = {
   maxRuns: 20_000,
   denseRuns: maxDenseRuns,
-  pairs: 200,
-  randomBatches: 3,
+  pairs: 20,
+  randomBatches: 1,
+  runsPerBatch: 5,
+  allSchedules: false,
   prunes: true,
   keepsSteps: true,
 };
 
-const runsPerBatch = 15;
+export const allSchedulesSettings: Settings = {
+  ...defaultSettings,
+  pairs: 200,
+  randomBatches: 3,
+  runsPerBatch: 15,
+  allSchedules: true,
+};
 
 /** So many tasks are handed out ahead. It is fixed, so that the number of threads does not change their order. */
 const lookahead = 32;
+/** At first they are fewer, so that the faults of the first order need not wait for all other orders. */
+const firstLookahead = 8;
 
 export class ScheduleSearch implements DividedSearch<Task, Outcome> {
   readonly tasks: Task[] = [{ stage: 'orders', isTrial: true }];
@@ -49,6 +60,7 @@ export class ScheduleSearch implements DividedSearch<Task, Outcome> {
   /** The behaviours of the orders that have got faults. */
   readonly #behaviours = new Set<string>();
   readonly #takeovers = new Set<string>();
+  readonly #goals = new Set<string>();
   readonly #probes = new Set<string>();
   readonly #dense: DenseRuns;
   /** The tasks of the sampling stages that have not been handed out. */
@@ -73,7 +85,8 @@ export class ScheduleSearch implements DividedSearch<Task, Outcome> {
   add(outcome: Outcome): void {
     const task = this.tasks.shift() as Task;
     const findings = this.#findings;
-    const { runs, doubt, violation, jobs = [], points = {}, pairs = [] } = outcome;
+    const { runs, doubt, violation, points = {}, pairs = [] } = outcome;
+    const jobs = this.#withNewGoals(outcome.jobs ?? []);
     findings.runs += runs;
     findings.known.push(...(outcome.known ?? []));
     if ('plan' in task && task.stage !== 'pairs') this.#forecast.finish(task, jobs.length);
@@ -148,7 +161,7 @@ export class ScheduleSearch implements DividedSearch<Task, Outcome> {
   }
 
   #runsLeft(): number {
-    const { pairs, randomBatches } = this.#settings;
+    const { pairs, randomBatches, runsPerBatch } = this.#settings;
     if (this.#samples !== undefined)
       return [...this.tasks, ...this.#samples].reduce(
         (sum, task) => sum + ('runs' in task ? task.runs : 1),
@@ -168,9 +181,26 @@ export class ScheduleSearch implements DividedSearch<Task, Outcome> {
     );
   }
 
+  /** Only the jobs of undisturbed runs share goals with those of other runs, so every shard leaves out the same ones. */
+  #withNewGoals(jobs: readonly Job[]): Job[] {
+    return jobs.flatMap(({ goals, ...job }) => {
+      const { size } = this.#goals;
+      for (const goal of goals ?? []) this.#goals.add(goal);
+      if (goals === undefined || this.#goals.size > size) return job;
+      this.#findings.stages[job.stage].leftOut++;
+      return [];
+    });
+  }
+
   #enqueueIfNew({ faults, takeovers = [], probe, dense, denseBaseline }: Outcome): void {
     const isNew = (known: Set<string>, key: string) => known.size < known.add(key).size;
-    if (faults !== undefined && isNew(this.#behaviours, faults.behaviour)) this.#enqueue(faults);
+    if (faults !== undefined && isNew(this.#behaviours, faults.behaviour)) {
+      this.#enqueue({ ...faults, jobs: this.#withNewGoals(faults.jobs) });
+      this.#findings.undisturbedRounds = Math.max(
+        this.#findings.undisturbedRounds,
+        faults.undisturbedRounds ?? 0,
+      );
+    }
     const jobs = takeovers.filter(({ plan }) => isNew(this.#takeovers, JSON.stringify(plan)));
     if (probe !== undefined && isNew(this.#probes, probe.key)) jobs.push(probe.job);
     this.#enqueue({ jobs, points: {} });
@@ -194,7 +224,7 @@ export class ScheduleSearch implements DividedSearch<Task, Outcome> {
     const timing = this.#findings.timing as Timing;
     if (this.tasks.length + this.#frontier.size === 0 && !this.#isPartial)
       this.#enqueue({ jobs: this.#dense.take(), points: {} });
-    while (this.tasks.length < lookahead) {
+    while (this.tasks.length < Math.min(lookahead, firstLookahead + this.#findings.runs)) {
       const job = this.#frontier.take();
       if (job === undefined && this.tasks.length === 0) this.#samples ??= this.#sample(timing);
       const task = job === undefined ? this.#samples?.shift() : { ...job, timing };
@@ -207,7 +237,7 @@ export class ScheduleSearch implements DividedSearch<Task, Outcome> {
     const pairs = selectPairs(this.#proposals.splice(0), this.#settings.pairs);
     const batches = Array.from(
       { length: this.#settings.randomBatches },
-      (_, index): Task => ({ stage: 'random', seed: index + 1, runs: runsPerBatch }),
+      (_, index): Task => ({ stage: 'random', seed: index + 1, runs: this.#settings.runsPerBatch }),
     );
     const { stages } = this.#findings;
     [stages.pairs.open, stages.random.open] = [pairs.length, batches.length];

@@ -2,8 +2,9 @@
  * The plans with at most one disturbance that follow from a run. Each deviates from it once more,
  * after its last deviation. One function for each stage says what that stage does at a point.
  */
+import { goalsIn } from './coverage.ts';
 import { faultsAt } from './faults.ts';
-import { keyOfWork, nameOfAction, nameOfPoint } from './names.ts';
+import { keysOfWork, mayWrite, nameOfAction, nameOfPoint } from './names.ts';
 import { getsPreemptions, isDeclared } from './orders.ts';
 import { overtakings, precedesPause } from './pauses.ts';
 import {
@@ -18,6 +19,7 @@ import {
   type Step,
   shortOutageMs,
 } from './plan.ts';
+import { roundsOf } from './rounds.ts';
 import type { PlannedRun } from './runner.ts';
 import { awaitsTakeover } from './takeovers.ts';
 
@@ -28,6 +30,7 @@ export interface Successors {
   readonly jobs: readonly Job[];
   /** The number of points with disturbances, by stage. */
   readonly points: Partial<Record<Job['stage'], number>>;
+  readonly undisturbedRounds?: number;
 }
 
 /** A point of a run. */
@@ -59,17 +62,29 @@ export const faultSuccessorsOf = (job: Job, run: PlannedRun, rules: Rules): Succ
   expand(job, run, rules, [lateMessages, faults]);
 
 function expand(
-  { stage, kind }: Job,
-  { plan, points, bursts }: PlannedRun,
+  { stage, kind, isPoll }: Job,
+  run: PlannedRun,
   rules: Rules,
   expansions: readonly Expansion[],
 ): Successors {
+  const { plan, points } = run;
+  const last = plan.deviations.at(-1);
+  const hasSuccessors = stage === 'orders' || last?.kind === 'hold' || points.some(isChoice);
+  if (!hasSuccessors) return { jobs: [], points: {} };
+  // Every poll has a round in the second half of a run. The retries during a delay are no loop over rows.
+  const endedByMs =
+    stage === 'orders'
+      ? Math.min(rules.lookAheadMs, run.outlook.unlimitedFromMs ?? Infinity) / 2
+      : 0;
+  const { rounds, undisturbed } = roundsOf(run, endedByMs);
+  const goalsOf = rules.allSchedules ? undefined : goalsIn(plan, points, rounds);
   const jobs: Job[] = [];
   const counts: Successors['points'] = {};
   const workAfter = workIn(points);
   let route = '';
-  for (let at = (plan.deviations.at(-1)?.at ?? -1) + 1; at < points.length; at++) {
-    if (bursts.isIdle[at]) continue;
+  for (let at = (last?.at ?? -1) + 1; at < points.length; at++) {
+    const round = rounds.find(({ from, end }) => from <= at && at <= end);
+    if (round === undefined) continue;
     const point = points[at] as Point;
     if (point.isDuringStart && !rules.disturbsStart) continue;
     // The same statement or status can serve several routes.
@@ -85,20 +100,26 @@ function expand(
           kind: kindOf(kind, branch.stage, nameOfAction(action), nameOfPoint(points, at), route),
           isPromising: isPromising(site, action),
           isDuringStart: point.isDuringStart,
+          isPoll: isPoll || round.kind === 'poll',
+          goals: goalsOf?.({ stage: branch.stage, round, at, action }),
           ...(branch.stage === 'fault' &&
             isShort(action) &&
             plan.pause === undefined && { knownWork: workAfter(point.atMs + rules.timing.longMs) }),
         });
     }
   }
-  return { jobs, points: counts };
+  return { jobs, points: counts, undisturbedRounds: undisturbed };
 }
 
+const isChoice = ({ kind }: Point): boolean => kind === 'choice';
+
 function workIn(points: readonly Point[]): (afterMs: number) => string[] {
-  let lastMs: ReadonlyMap<string | undefined, number> | undefined;
+  let lastMs: ReadonlyMap<string, number> | undefined;
   return (afterMs) => {
-    lastMs ??= new Map(points.map(({ atMs }, at) => [keyOfWork(points, at), atMs]));
-    return [...lastMs].flatMap(([work, ms]) => (work !== undefined && ms > afterMs ? work : []));
+    lastMs ??= new Map(
+      points.flatMap(({ atMs }, at) => keysOfWork(points, at).map((work) => [work, atMs])),
+    );
+    return [...lastMs].flatMap(([work, ms]) => (ms > afterMs ? work : []));
   };
 }
 
@@ -190,4 +211,4 @@ const isPromising = ({ points, at, point }: Site, action: Action): boolean =>
   point.kind === 'call' ||
   points[at - 1]?.kind === 'commit' ||
   points[at + 1]?.kind === 'quiescent' ||
-  (action.kind === 'hold' && (point as Step).isWrite === true);
+  (action.kind === 'hold' && ((point as Step).isWrite === true || mayWrite(points, at)));

@@ -4,8 +4,9 @@
  * this work has taken over: its sender is slow instead of dead.
  */
 import type { Bursts } from './bursts.ts';
-import { keyOfWork } from './names.ts';
-import { deviate, type Job, type Plan, type Point, type Step, type Timing } from './plan.ts';
+import { commitsNothing } from './coverage.ts';
+import { keysOfWork, mayWrite } from './names.ts';
+import { deviate, type Job, type Plan, type Point, type Rules, type Step } from './plan.ts';
 
 /** Later work is more likely a nightly job than the end of a lease. */
 export const longestLeaseMs = 3_600_000;
@@ -14,41 +15,57 @@ export const longestLeaseMs = 3_600_000;
 export function slowHolders(
   { plan, points, bursts }: { plan: Plan; points: readonly Point[]; bursts: Bursts },
   known: readonly string[],
-  { longMs }: Timing,
+  { timing: { longMs }, allSchedules }: Rules,
 ): Job[] {
   const at = plan.deviations.at(-1)?.at ?? -1;
   const point = points[at];
   if (point?.kind !== 'message') return [];
   const untilMs = Math.floor(point.atMs) + longMs;
   const seen = new Set(known);
-  if (isPeriodic(points, at, untilMs)) seen.delete(keyOfWork(points, at) ?? '');
-  const firstOfBursts = new Map<number, string>();
+  for (const work of periodicWork(points, at, untilMs)) seen.delete(work);
+  const firstOfBursts = new Map<number, { readonly work: string; readonly rank: number }>();
   let burst = 0;
   for (const [index, { kind, atMs }] of points.entries()) {
     if (kind === 'quiescent') burst++;
-    if (atMs <= untilMs) continue;
     // A jump may have doubled the time.
-    const work = atMs <= untilMs + 2 * longestLeaseMs ? keyOfWork(points, index) : undefined;
-    if (work === undefined || seen.has(work)) continue;
-    seen.add(work);
-    if (!bursts.isIdle[index] && !firstOfBursts.has(burst)) firstOfBursts.set(burst, work);
+    if (atMs <= untilMs || atMs > untilMs + 2 * longestLeaseMs) continue;
+    for (const [rank, work] of keysOfWork(points, index).entries()) {
+      if (seen.has(work)) continue;
+      seen.add(work);
+      // New code is the better sign, since a new key may be a random one.
+      if (!bursts.isIdle[index] && rank < (firstOfBursts.get(burst)?.rank ?? Infinity))
+        firstOfBursts.set(burst, { work, rank });
+    }
   }
   const undisturbed = { ...plan, deviations: plan.deviations.slice(0, -1) };
-  return [...firstOfBursts.values()].map((outlasts) => ({
-    stage: 'late message',
-    plan: deviate(undisturbed, at, point, { kind: 'hold', untilMs, outlasts }),
-    kind: outlasts,
-    isPromising: true,
-  }));
+  // The fault stands for those at the statements before it, which were left out.
+  const held = [at];
+  for (let last = at; !allSchedules && commitsNothing(points, last - 1); last -= 2)
+    held.push(last - 1);
+  return [...firstOfBursts.values()].flatMap(({ work: outlasts }) =>
+    held.map((index) => ({
+      stage: 'late message',
+      plan: deviate(undisturbed, index, points[index] as Point, {
+        kind: 'hold',
+        untilMs,
+        outlasts,
+      }),
+      kind: outlasts,
+      isPromising: true,
+    })),
+  );
 }
 
-/** Whether the point is a write that next occurs after `untilMs`. That round takes over, although it needs no fault. */
-function isPeriodic(points: readonly Point[], at: number, untilMs: number): boolean {
-  const { isWrite, isCommit } = points[at] as Step;
-  if (!isWrite || isCommit) return false;
-  const work = keyOfWork(points, at);
-  const next = points.find((_, index) => index > at && keyOfWork(points, index) === work);
-  return next !== undefined && next.atMs > untilMs;
+/** The keys of a write that next occurs after `untilMs`. That round takes over, although it needs no fault. */
+function periodicWork(points: readonly Point[], at: number, untilMs: number): string[] {
+  const request = commitsNothing(points, at - 1) ? at - 1 : at;
+  if ((points[request] as Step).isCommit) return [];
+  return keysOfWork(points, request).filter((work) => {
+    const next = points.findIndex(
+      (_, index) => index > at && keysOfWork(points, index).includes(work),
+    );
+    return mayWrite(points, next) && (points[next] as Point).atMs > untilMs;
+  });
 }
 
 export const awaitsTakeover = ({ deviations }: Plan): boolean =>

@@ -59,8 +59,9 @@ export interface Outcome {
   readonly isUndecided?: boolean;
 }
 
-/** Only the tests of the reductions change these. */
 export interface Reductions {
+  readonly allSchedules: boolean;
+  /** Only the tests of the reductions change these two. */
   readonly prunes: boolean;
   readonly keepsSteps: boolean;
 }
@@ -72,13 +73,13 @@ export class TaskRunner {
   last: PlannedRun | undefined;
   readonly #subject: Subject;
   readonly #runner: Runner;
-  readonly #prunes: boolean;
+  readonly #reductions: Reductions;
   #prober: Prober | undefined;
 
-  constructor(subject: Subject, { prunes, keepsSteps }: Reductions) {
+  constructor(subject: Subject, reductions: Reductions) {
     this.#subject = subject;
-    this.#runner = new Runner(subject, keepsSteps);
-    this.#prunes = prunes;
+    this.#runner = new Runner(subject, reductions.keepsSteps);
+    this.#reductions = reductions;
   }
 
   execute(task: Task, mayContinue: () => boolean): Outcome {
@@ -111,7 +112,9 @@ export class TaskRunner {
     const rules = {
       timing: task.timing,
       roles: execution.rolesOf(parameters),
-      prunes: this.#prunes,
+      prunes: this.#reductions.prunes,
+      allSchedules: this.#reductions.allSchedules,
+      lookAheadMs: execution.lookAheadMs,
       disturbsStart: this.#subject.testBed.deployment.preparations.size === 0,
     };
     const judged = withJudgedPoints(task.stage === 'orders' ? asBaseline(done) : done);
@@ -124,7 +127,7 @@ export class TaskRunner {
       ...common,
       ...successorsOf(task, judged, rules),
       ...(isUndisturbed && { faults: faultsOf(task, judged, rules) }),
-      ...(task.knownWork && { takeovers: slowHolders(judged, task.knownWork, task.timing) }),
+      ...(task.knownWork && { takeovers: slowHolders(judged, task.knownWork, rules) }),
       dense: denseRunOf(task, judged, rules),
       probe: probeOf(task, judged),
       pairs: proposePairs(judged, rules),
@@ -235,7 +238,7 @@ const undisturbedJob = (plan: Plan): Job => ({
 });
 
 function faultsOf(job: Job, run: PlannedRun, rules: Rules) {
-  const { jobs, points } = faultSuccessorsOf(job, run, rules);
+  const { jobs, ...counts } = faultSuccessorsOf(job, run, rules);
   const { order, deviations } = job.plan;
   const paused = deviations.length === 0 ? pausedPlans(order, rules.timing) : [];
   // Alternatives of a model that send the same messages may still leave it in other states.
@@ -243,7 +246,7 @@ function faultsOf(job: Job, run: PlannedRun, rules: Rules) {
     each.kind === 'choose' ? [each.at, each.alternative] : [],
   );
   const behaviour = `${behaviourOf(run)} ${choices}`;
-  return { behaviour, jobs: [...paused.map(undisturbedJob), ...jobs], points };
+  return { behaviour, jobs: [...paused.map(undisturbedJob), ...jobs], ...counts };
 }
 
 /** Only the work that long jumps have missed is disturbed. */

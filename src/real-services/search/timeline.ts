@@ -12,7 +12,7 @@ import { toMicroseconds } from '../../simulator/kernel/sampling.ts';
 import { Timeline } from '../../simulator/kernel/timeline.ts';
 import type { Steering } from '../judge/look-ahead.ts';
 import { Bursts } from './bursts.ts';
-import { keyOfWork } from './names.ts';
+import { isFromStore, keysOfWork } from './names.ts';
 import type { Deviation, Point, QuiescentPoint, Step } from './plan.ts';
 import { identityOf, isPoint, linkOf, type PointEvent, stepOf } from './points.ts';
 import { longestLeaseMs } from './takeovers.ts';
@@ -24,6 +24,9 @@ export interface TimelineOptions {
   /** The length of the timer that is due at a node. */
   readonly timerMsOf: (node: NodeId, nowMs: number) => number;
   readonly handlesSigterm: (node: NodeId) => boolean;
+  /** The tables or keys in which a store has committed changes now, each only once. */
+  readonly takeWrites: (node: NodeId, nowMs: number) => readonly string[];
+  readonly epochMs: number;
 }
 
 interface Hold {
@@ -46,7 +49,7 @@ export class PlannedTimeline extends Timeline implements SteeringTimeline, Steer
   /** The number of deviations that have been made. */
   #made = 0;
   #hasJumped = false;
-  readonly #bursts = new Bursts();
+  readonly #bursts: Bursts;
   /** The ends of the holds that were released early. */
   readonly #cancelled = new Set<PendingEvent>();
   /** What happens at once, in this order, and is no point. */
@@ -67,6 +70,7 @@ export class PlannedTimeline extends Timeline implements SteeringTimeline, Steer
   constructor(options: TimelineOptions) {
     super();
     this.#options = options;
+    this.#bursts = new Bursts(options.epochMs);
   }
 
   attach(simulation: Simulation): void {
@@ -194,12 +198,19 @@ export class PlannedTimeline extends Timeline implements SteeringTimeline, Steer
     if (isDead(step.from) || isDead(step.to)) return true;
     this.#burst.cause ??= { node: step.from, timerMs: 0 };
     const handlingSigterm = [...new Set([step.to, step.from])].filter(this.#options.handlesSigterm);
-    const deviation = this.#note({ ...step, handlingSigterm });
+    const deviation = this.#note({ ...step, handlingSigterm, writes: this.#writesBefore(step) });
     if (event.kind === 'choice') {
       const index = deviation?.kind === 'choose' ? deviation.alternative : 0;
       Object.assign(event.choice, { event: event.choice.alternatives[index] });
     } else if (deviation !== undefined) return this.#disturb(event, step, deviation);
     return true;
+  }
+
+  /** Keys have ids, so they are not named. */
+  #writesBefore(step: Step): string | undefined {
+    const written = isFromStore(step) ? this.#options.takeWrites(step.from, this.now / 1000) : [];
+    if (written.length === 0) return undefined;
+    return step.name.startsWith('SQL') ? written.join() : '';
   }
 
   #disturb(event: PointEvent, { from, to, ends }: Step, deviation: Deviation): boolean {
@@ -302,7 +313,7 @@ export class PlannedTimeline extends Timeline implements SteeringTimeline, Steer
     const [hold] = this.#holds;
     if (hold === undefined || hold.end !== undefined) return;
     const { atMs, untilMs, outlasts } = hold.deviation;
-    if (nowMs <= untilMs || keyOfWork(this.points, at) !== outlasts) return;
+    if (nowMs <= untilMs || !keysOfWork(this.points, at).includes(outlasts ?? '')) return;
     hold.end = this.lastUntil(nowMs + untilMs - atMs);
     this.points[at] = { ...(this.points[at] as Point), isTakeover: true };
   }
