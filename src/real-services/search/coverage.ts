@@ -29,7 +29,7 @@ export function goalsIn(plan: Plan, points: readonly Point[], rounds: readonly R
       round.kind === 'poll'
         ? [round.places[offset]]
         : [round.content, repetitionOf(round, points, rounds), offset, !plan.pause];
-    return followersOf(round, rounds, action).map((follower) =>
+    return followersOf(round, rounds, stage).map((follower) =>
       kindOf(stage, nameOfAction(action), plan.gapMs, choices, place, follower),
     );
   };
@@ -42,14 +42,15 @@ function repetitionOf(round: Round, points: readonly Point[], rounds: readonly R
   return rounds.filter(({ content }) => content === round.content).indexOf(round);
 }
 
-/** Later work may suffer from a fault or repair it, so to come last is a goal too. A delay lets the next work overtake. */
-function followersOf(round: Round, rounds: readonly Round[], { kind }: Action): string[] {
+/** Later work may suffer from a fault or repair it, so to come last is a goal too. */
+function followersOf(round: Round, rounds: readonly Round[], stage: Job['stage']): string[] {
   const later = rounds.filter(({ from }) => from > round.from);
   const operations = later.flatMap((other) => (other.kind === 'operation' ? other.content : []));
-  const followers = kind === 'hold' ? operations.slice(0, 1) : operations;
+  // In a preemption, the next operation may be the only one that overtakes.
+  const followers = stage === 'preemption' ? operations.slice(0, 1) : operations;
   const hasWork = operations.length > 0 || later.some((other) => other.kind === 'work');
   if (round.kind === 'poll')
-    return ['any', ...(hasWork ? ['work'] : []), ...(kind === 'hold' ? followers : [])];
+    return ['any', ...(hasWork ? ['work'] : []), ...(stage === 'fault' ? [] : followers)];
   return followers.length > 0 ? followers : [hasWork ? 'work' : 'last'];
 }
 

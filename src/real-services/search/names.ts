@@ -1,5 +1,6 @@
 /** What makes points and actions alike, within one run or across runs. */
 
+import { identityOf } from '../journal/identity.ts';
 import { withoutTimesAndIds } from '../journal/write-digest.ts';
 import { type Action, kindOf, type Point, type Step } from './plan.ts';
 
@@ -42,13 +43,10 @@ const emptyResponse = /[A-Z] (0 )?0\0|^([$*]-1|[*:]0|_)\r\n$/;
 
 /** The name of a Redis command has only the prefix of its key, which a lease may share with the data that it guards. */
 function nameOfRequest(points: readonly Point[], at: number): string {
-  const { protocol, data } = points[at] as Step;
+  const { protocol, to, data } = points[at] as Step;
   const [, , command = '', , key = ''] = protocol === 'redis' ? data.split('\r\n', 5) : [];
-  const segments = /^eval/i.test(command) ? [] : key.split(/[:/.]/);
-  return [
-    nameOfPoint(points, at),
-    ...segments.filter((each) => /^[a-z_-]{1,20}$/i.test(each)),
-  ].join(' ');
+  if (command === '' || /^eval/i.test(command)) return nameOfPoint(points, at);
+  return `${to} ${identityOf({ command: command.toUpperCase(), keys: [key] })}`;
 }
 
 /** Equal for requests of the same code, whichever program runs it, and for its writes that find data. */

@@ -97,12 +97,16 @@ describe('shards', () => {
     expect(await command('check system.mjs --parts bug --shard 1/2')).toMatchObject(violated);
     expect(await command('merge bug')).toMatchObject(violated);
     expect((await command(`${check} --parts bug`)).err).toContain('holds parts of another check');
+    expect((await command('check system.mjs --all-schedules --parts bug')).err).toContain(
+      'holds parts of another check',
+    );
     appendFileSync(folder.file('bank.mjs'), '\n');
     expect((await command('merge bug')).err).toContain('the file bank.mjs has changed');
   });
 
   test.each([
     ['check system.mjs --shard 1/2', 'needs --parts DIR'],
+    ['check two-phase-commit --all-schedules', 'only a check of real services'],
     ['check two-phase-commit --parts x', 'is a model'],
   ])('%s is rejected', async (line, message) => {
     expect((await command(line)).err).toContain(message);

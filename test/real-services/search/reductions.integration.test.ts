@@ -1,4 +1,4 @@
-/** Pruning and kept steps change no set of outcomes, on generated services. */
+/** Pruning, kept steps and the schedules that are left out change no set of outcomes, on generated services. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { client, defineRealServices, postgres, program } from '../../../src/real-services/index.ts';
@@ -48,7 +48,11 @@ describe.runIf(hasTool('postgres'))('a search with pruning and kept steps', () =
         invariants: { row: { sql: 'select n from t', holds: () => true } },
       });
       const outcomesOf = (isReduced: boolean) => {
-        const { verdict, ends } = explore(system, {}, { prunes: isReduced, keepsSteps: isReduced });
+        const { verdict, ends } = explore(
+          system,
+          { allSchedules: !isReduced },
+          { prunes: isReduced, keepsSteps: isReduced },
+        );
         const outcomes = ends.map(({ observed: { rows, results } }) =>
           JSON.stringify([rows, results.map((result) => JSON.stringify(result)).sort()]),
         );

@@ -1,6 +1,8 @@
 /** What the stages of the search cover, and what its verdict claims, on a server without a database. */
 import { describe, expect, test } from 'vitest';
-import { oneOf, type RunFile, replay, verify } from '../../../src/index.ts';
+import { schedulesSummary } from '../../../src/cli/output/schedules-output.ts';
+import { type CheckResult, oneOf, type RunFile, replay, verify } from '../../../src/index.ts';
+import type { ScheduleReport } from '../../../src/model/system/schedule-report.ts';
 import { client, defineRealServices, program } from '../../../src/real-services/index.ts';
 import { matchers } from '../../../src/vitest/matchers.ts';
 import { full } from '../../sizes.ts';
@@ -8,6 +10,8 @@ import { shortLookAhead } from '../short-look-ahead.ts';
 import { explore, programFile } from './outcomes.ts';
 
 expect.extend(matchers);
+
+const terminal = { width: 500, hasColour: false };
 
 const modes = [
   'plain',
@@ -36,8 +40,7 @@ function journal(type: string, inputs: readonly string[], forbidden = /!/) {
   });
 }
 
-const statusesOf = ({ schedules }: ReturnType<typeof explore>) =>
-  schedules?.stages.map(({ status }) => status);
+const statusesOf = ({ schedules }: CheckResult) => schedules?.stages.map(({ status }) => status);
 
 describe('the stages', () => {
   test('interleave two operations in exactly the ways that one preemption allows', () => {
@@ -83,6 +86,34 @@ describe('the stages', () => {
   });
 });
 
+full.describe('the default check', () => {
+  test('disturbs a poll once, and says how many schedules it has left out', () => {
+    const system = journal('write', ['a']);
+    const [result, all] = [false, true].map((allSchedules) =>
+      explore(system, { parameters: { mode: 'poller' }, allSchedules }),
+    ) as [CheckResult, CheckResult];
+    const [report, whole] = [result.schedules, all.schedules] as [ScheduleReport, ScheduleReport];
+    expect([result.verdict, all.verdict, whole.leftOut]).toEqual(['holds', 'holds', 0]);
+    expect(report.runs + report.leftOut).toBeLessThanOrEqual(whole.runs);
+    expect(statusesOf(result)).toContain('reduced');
+    const summaryOf = (of: CheckResult) =>
+      schedulesSummary({ result: of }, of.schedules as ScheduleReport, system, terminal);
+    expect(summaryOf(result)).toContain(`(${report.runs} runs; ${report.leftOut} left out)`);
+    expect(summaryOf(result)).not.toContain('every schedule');
+    expect(summaryOf(all)).toContain('every schedule');
+  });
+
+  test('has a fault among its first runs, however many orders there are', () => {
+    const { ends } = explore(journal('write', ['a', 'b', 'c', 'd']), { maxStates: 12 });
+    expect(ends.map(({ stage }) => stage)).toContain('fault');
+  });
+
+  test('does not merge operations with one path and different inputs', () => {
+    const system = journal('writeWithRetry', ['a', 'b'], /^bb/);
+    expect(explore(system).schedules?.foundIn).toBe('fault');
+  });
+});
+
 describe('the verdict', () => {
   const system = journal('write', ['a']);
 
@@ -91,7 +122,7 @@ describe('the verdict', () => {
     expect(verdict).toBe('holds');
     expect(result.schedules?.stages.slice(4)).toMatchObject([
       { name: 'pairs', status: 'sampled' },
-      { name: 'random', status: 'sampled', runs: 45 },
+      { name: 'random', status: 'sampled', runs: 5 },
     ]);
     expect(result.assumptions?.join()).toMatch(/random inputs.*idle/);
     expect(result.complete).toBe(false);
@@ -130,5 +161,6 @@ describe('the verdict', () => {
   test('is not given for an option that would be ignored', () => {
     expect(() => verify(system, { scope: { crashes: 2 } })).toThrow(/has no option scope/);
     expect(() => verify(system, { safetyOnly: true })).toThrow(/has no option safetyOnly/);
+    expect(() => verify(system, { allSchedules: 1 as never })).toThrow(/is 1; it must be true/);
   });
 });
