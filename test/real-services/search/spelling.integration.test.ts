@@ -34,13 +34,13 @@ function totals({ rows = 3, ids = 'n', columns = ['id', 'done', 'total'], isWrap
 }
 
 /** The disturbances that follow from the undisturbed run, without running them. */
-function plansOf(system: AnySystem) {
+function plansOf(system: AnySystem, untilMs = Infinity) {
   const search = (system.search as RealServicesSearch).divide(system, {}, { denseRuns: 0 });
   const plans: string[] = [];
   const seconds = new Set<number>();
   for (let task = search.tasks[0]; task && task.stage !== 'random'; task = search.tasks[0]) {
     for (const { kind, at, atMs } of 'plan' in task ? task.plan.deviations : []) {
-      plans.push(`${kind} ${at}`);
+      if (atMs < untilMs) plans.push(`${kind} ${at}`);
       seconds.add(Math.round(atMs / 1000));
     }
     search.add(task.stage === 'orders' ? search.execute(task) : { runs: 1 });
@@ -55,8 +55,10 @@ describe.runIf(hasTool('postgres'))('a loop over rows', () => {
     { columns: ['k1', 'attempts', 'updated_at'] },
     { isWrapped: true },
   ])('has the same disturbances with %j, in each round and in one idle poll', (variation) => {
-    const { plans, seconds } = plansOf(totals(variation));
-    expect(plans).toEqual(plansOf(totals({})).plans);
+    // In the idle poll, a bare UPDATE of no row has a commit, and a function has none.
+    const untilMs = variation.isWrapped ? 3500 : Infinity;
+    const { plans, seconds } = plansOf(totals(variation), untilMs);
+    expect(plans).toEqual(plansOf(totals({}), untilMs).plans);
     expect(seconds).toEqual(new Set([1, 2, 3, 4]));
   });
 

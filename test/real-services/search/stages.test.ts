@@ -87,10 +87,10 @@ describe('the stages', () => {
 });
 
 full.describe('the default check', () => {
-  test('disturbs a poll once, and says how many schedules it has left out', () => {
+  test('says how many schedules it has left out', () => {
     const system = journal('write', ['a']);
     const [result, all] = [false, true].map((allSchedules) =>
-      explore(system, { parameters: { mode: 'poller' }, allSchedules }),
+      explore(system, { parameters: { mode: 'counting poller' }, allSchedules }),
     ) as [CheckResult, CheckResult];
     const [report, whole] = [result.schedules, all.schedules] as [ScheduleReport, ScheduleReport];
     expect([result.verdict, all.verdict, whole.leftOut]).toEqual(['holds', 'holds', 0]);
