@@ -17,6 +17,7 @@ const modes = [
   'plain',
   'poller',
   'counting poller',
+  'early poller',
   'slow timer',
   'broken',
   'nondeterministic',
@@ -90,7 +91,7 @@ full.describe('the default check', () => {
   test('says how many schedules it has left out', () => {
     const system = journal('write', ['a']);
     const [result, all] = [false, true].map((allSchedules) =>
-      explore(system, { parameters: { mode: 'counting poller' }, allSchedules }),
+      explore(system, { parameters: { mode: 'early poller' }, allSchedules }),
     ) as [CheckResult, CheckResult];
     const [report, whole] = [result.schedules, all.schedules] as [ScheduleReport, ScheduleReport];
     expect([result.verdict, all.verdict, whole.leftOut]).toEqual(['holds', 'holds', 0]);

@@ -5,11 +5,9 @@ const { MODE } = process.env;
 let journal = '';
 let polls = 0;
 
-const poll = (ms, body) =>
-  setInterval(
-    () => fetch('http://journal/poll', { method: 'POST', body: body() }).catch(() => {}),
-    ms,
-  );
+const ask = (body) => fetch('http://journal/poll', { method: 'POST', body }).catch(() => {});
+const poll = (ms, body) => setInterval(() => ask(body()), ms);
+if (MODE === 'early poller') setTimeout(() => ask('').then(() => poll(1000, () => '')), 50);
 if (MODE === 'poller') poll(200, () => 'anything new?');
 if (MODE === 'counting poller') poll(200, () => `poll ${++polls}`);
 
