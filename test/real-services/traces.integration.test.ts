@@ -20,6 +20,8 @@ import { frameworkPackages, hasTool } from '../prerequisites.ts';
 import {
   fileCounter,
   idleWriter,
+  lateRecovery,
+  lateRefund,
   payer,
   poolWrapper,
   redisPipeline,
@@ -102,14 +104,7 @@ describe.runIf(hasTool('postgres') && hasTool('frameworks'))('the trace of Postg
   });
 
   const lateWriter = (more: string, limits = {}) => {
-    const folder = folderOf(`import pg from 'pg';
-      const pool = new pg.Pool({ host: 'db', user: 'u' });
-      const add = (id, amount) => pool.query('update wallets set balance = balance + $2 where id = $1', [id, amount]);
-      export async function main() {
-        await add(1, -2);
-        setTimeout(add, 600_000, 1, 1);
-        ${more}
-      }`);
+    const folder = folderOf(lateRefund(more));
     return defineRealServices({
       name: 'late',
       nodes: { db, user: client(folder.url('app.mjs'), { operations: [{ type: 'main' }] }) },
@@ -139,10 +134,7 @@ describe.runIf(hasTool('postgres') && hasTool('frameworks'))('the trace of Postg
   });
 
   test('of a fault ends with the last write of its recovery', () => {
-    const folder = folderOf(`import pg from 'pg';
-      const pool = new pg.Pool({ host: 'db', user: 'u' }).on('error', () => {});
-      const set = (balance) => pool.query('update wallets set balance = $1 where id = 1 and balance = $2', [balance, balance === 98 ? 100 : 98]);
-      export const main = () => set(98).then(() => set(100)).then(() => 'ok', () => void setTimeout(set, 600_000, 99));`);
+    const folder = folderOf(lateRecovery);
     const system = defineRealServices({
       name: 'recovery',
       nodes: { db, user: client(folder.url('app.mjs'), { operations: [{ type: 'main' }] }) },

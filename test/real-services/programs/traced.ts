@@ -78,3 +78,19 @@ export const fileCounter = `import { readFile, writeFile } from 'node:fs/promise
       issued.add(next);
       response.end();
     }).listen(3000);`;
+
+/** After ten minutes, it gives back half of what it has taken. */
+export const lateRefund = (more: string) => `import pg from 'pg';
+  const pool = new pg.Pool({ host: 'db', user: 'u' });
+  const add = (id, amount) => pool.query('update wallets set balance = balance + $2 where id = $1', [id, amount]);
+  export async function main() {
+    await add(1, -2);
+    setTimeout(add, 600_000, 1, 1);
+    ${more}
+  }`;
+
+/** The same, but only after an error. */
+export const lateRecovery = `import pg from 'pg';
+  const pool = new pg.Pool({ host: 'db', user: 'u' }).on('error', () => {});
+  const set = (balance) => pool.query('update wallets set balance = $1 where id = 1 and balance = $2', [balance, balance === 98 ? 100 : 98]);
+  export const main = () => set(98).then(() => set(100)).then(() => 'ok', () => void setTimeout(set, 600_000, 99));`;
