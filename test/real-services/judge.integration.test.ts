@@ -31,6 +31,7 @@ const polls = {
   purge: `delete from jobs where ${isOld}`,
   discard: `delete from jobs where pending and ${isOld}`,
   archive: `update jobs set hidden = true where not hidden and ${isOld}`,
+  rearchive: `update jobs set hidden = true where ${isOld}`,
   dequeue: `delete from receipts using jobs where ${isOld}; update jobs set attempts = 9 where ${isOld}`,
 };
 const ends = { endConditions: { ends: 'select id from jobs where pending and not hidden' } };
@@ -85,7 +86,7 @@ function worker(
     name: 'worker',
     nodes: { db: postgres(rewrite(schema)), app: program(programFile('worker'), { env }) },
     lookAheadMs: 900_000,
-    ...(JSON.parse(rewrite(JSON.stringify(options))) as object),
+    ...(rewrite === String ? options : (JSON.parse(rewrite(JSON.stringify(options))) as object)),
   });
 }
 
@@ -122,6 +123,17 @@ describe.runIf(hasTool('postgres')).each(spellings)('SQL %s', (_, spelling) => {
     expect(verdict).toBe(expected);
   });
 });
+
+test.runIf(hasTool('postgres'))(
+  'an update that repeats all day is a clean-up if it also hides finished work',
+  () => {
+    const holds = (rows: { pending: boolean }[]) => !rows[0]?.pending;
+    const endConditions = { ends: { sql: 'select pending from jobs where not hidden', holds } };
+    expect(fuzzOnce(worker('rearchive', { endConditions }), outage).reason).toMatch(
+      /until a clean-up/,
+    );
+  },
+);
 
 describe.runIf(hasTool('redis')).each(['job:17', 's3-lock:17', `job:${uuid}`])(
   'the key %s',
@@ -198,6 +210,6 @@ describe.runIf(hasTool('postgres'))('an end condition that is false at the bound
 test.runIf(hasTool('postgres'))('a holds says for how long every poll ran', () => {
   const system = worker('retry', ends);
   expect(describeLimits(system.execution, fuzzOnce(system).audit?.activity)).toMatch(
-    /15 minutes .* with every poll for at least [\d.]+ s/,
+    /15 minutes .* with every poll for [\d.]+ s or longer/,
   );
 });

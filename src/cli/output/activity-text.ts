@@ -183,7 +183,7 @@ function lookAheadText(
     ([property, write]) =>
       ` A late write made "${property}" hold, and counts as a recovery (${write}).`,
   );
-  const polls = everyPollMs === undefined ? '' : ` for at least ${formatMeasured(everyPollMs)}`;
+  const polls = everyPollMs === undefined ? '' : ` for ${formatMeasured(everyPollMs)} or longer`;
   return `Runs went on for ${formatMeasured(ms)} after their last operation or fault (lookAheadMs), with every poll${polls}.${recovery}${writes.join('')} Delays and outages outlast timers of up to ${formatMeasured(timersUpToMs)} (timersUpToMs).`;
 }
 

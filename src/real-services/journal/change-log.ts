@@ -34,6 +34,8 @@ export class ChangeLog {
   readonly #causes = new Map<string, (Write & Pick<Change, 'purges'>) | undefined>();
   /** By query: the tables that it reads. */
   readonly #tables = new Map<string, readonly string[]>();
+  /** By query: the number of its rows. */
+  readonly #sizes = new Map<string, number>();
   #lastCall: Change | undefined;
   readonly #purges = new Map<string, Purge>();
 
@@ -74,8 +76,13 @@ export class ChangeLog {
     const all =
       kind === 'postgres' ? sqlWrites(name, committed, changes) : redisWrites(name, marks, changes);
     for (const { purge } of all) if (purge) this.#purges.set(purge.text, purge);
-    for (const { condition = '' } of marks.filter((mark) => mark.name === 'rows'))
-      this.#causes.set(condition, causeAmong(all, this.#tables.get(condition) ?? []));
+    for (const { condition = '', rows = [] } of marks.filter((mark) => mark.name === 'rows')) {
+      const cause = causeAmong(all, this.#tables.get(condition) ?? []);
+      if (cause?.purge && rows.length < (this.#sizes.get(condition) ?? 0))
+        this.#purges.set(cause.purge.text, { ...cause.purge, hides: true });
+      this.#causes.set(condition, cause);
+      this.#sizes.set(condition, rows.length);
+    }
   }
 
   /** A deletion or expiry that was the last change of one of these queries. */

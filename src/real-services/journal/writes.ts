@@ -14,6 +14,7 @@ export interface StoreMark extends StoreRequest {
   readonly arguments?: unknown;
   readonly key?: string;
   readonly condition?: string;
+  readonly rows?: readonly unknown[];
 }
 
 export interface Write {
@@ -31,6 +32,8 @@ export interface Purge {
   readonly text: string;
   /** Whether it only sets rows or keys, as a soft delete does, but also most work. */
   readonly isOverwrite: boolean;
+  /** Whether it has taken rows out of a condition's result. */
+  readonly hides?: true;
 }
 
 const maxTextLength = 160;

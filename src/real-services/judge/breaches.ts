@@ -39,7 +39,13 @@ export class Breaches {
     const after = observed as Observed;
     const causeOf = (property: string) =>
       this.#changes.between(this.#observed ?? after, after, this.#queriesOf(property));
-    for (const purge of this.#changes.takePurges()) purges.add(purge, atMs, open.size > 0);
+    for (const purge of this.#changes.takePurges()) {
+      // No work waits for the clean-up that has itself made a property false.
+      const isUnsettled = [...open.values()].some(
+        ({ change }) => !(change?.removal && change.purges?.includes(purge.text)),
+      );
+      purges.add(purge, atMs, isUnsettled);
+    }
     for (const property of [...violated, ...unmet]) {
       if (open.has(property)) continue;
       const isInvariant = violated.includes(property);

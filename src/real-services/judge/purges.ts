@@ -2,7 +2,7 @@
  * A purge removes data: by a deletion, an expiry or a soft delete. It is routine if a run without
  * faults makes it late, and no end condition waits for it. A routine purge is no recovery, since it
  * removes unfinished work along with the finished. Any overwrite may be a soft delete, unless it
- * is also part of the early work, or goes on all day as a reconciliation does.
+ * is also part of the early work, or goes on all day without hiding a row, as a reconciliation does.
  */
 import { formatMeasured } from '../../model/data/format-duration.ts';
 import type { Purge } from '../journal/writes.ts';
@@ -35,8 +35,8 @@ export class PurgeLog {
 
   add(purge: Purge, atMs: number, isUnsettled: boolean): void {
     if (purge.isOverwrite && isUnsettled) this.#awaited.add(purge.text);
-    const { firstMs = atMs } = this.#seen.get(purge.text) ?? {};
-    this.#seen.set(purge.text, { ...purge, firstMs, lastMs: atMs });
+    const known = this.#seen.get(purge.text);
+    this.#seen.set(purge.text, { firstMs: atMs, ...known, ...purge, lastMs: atMs });
   }
 
   addBreach(breach: PurgedBreach): void {
@@ -50,9 +50,9 @@ export class PurgeLog {
   routine(lookAheadMs: number, jumps: readonly { readonly fromMs: number }[]): RoutinePurges {
     const earliest = (ms: number) => jumps.findLast(({ fromMs }) => fromMs < ms)?.fromMs ?? ms;
     const routine = [...this.#seen.values()]
-      .filter(({ isOverwrite, firstMs, lastMs }) =>
+      .filter(({ isOverwrite, hides, firstMs, lastMs }) =>
         isOverwrite
-          ? firstMs > this.#settleWithinMs && lastMs - firstMs < lookAheadMs / 4
+          ? firstMs > this.#settleWithinMs && (hides || lastMs - firstMs < lookAheadMs / 4)
           : lastMs > this.#settleWithinMs,
       )
       .filter(({ text }) => !this.#awaited.has(text));
