@@ -7,6 +7,7 @@ import { pageIndex } from '../../src/studies/front/page-index.ts';
 import { commandsOf, root } from './pages.ts';
 
 const page = 'README.zh.md';
+const glossary = 'docs/terms.zh.md';
 const readText = (file: string): string => readFileSync(join(root, file), 'utf8');
 /** The command blocks, with the trailing description removed from each line. */
 const npmLines = (file: string): readonly string[] =>
@@ -30,7 +31,7 @@ test('its charts are studies of the command', () => {
 
 test('its glossary has the terms of docs/terms.md, in their order', () => {
   const terms = [...readText('docs/terms.md').matchAll(/^\| ([^|]+) \|/gm)].map(([, term]) => term);
-  const chinese = [...readText(page).matchAll(/^\| [^|]+ \| ([^|]+) \| [^|]+ \|$/gm)].map(
+  const chinese = [...readText(glossary).matchAll(/^\| [^|]+ \| ([^|]+) \| [^|]+ \|$/gm)].map(
     ([, term]) => term,
   );
   expect(chinese.slice(chinese.indexOf('English') + 1)).toEqual(terms.slice(1));
