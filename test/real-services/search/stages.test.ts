@@ -30,6 +30,9 @@ function journal(type: string, inputs: readonly string[], forbidden = /!/) {
     parameters: { mode: oneOf(modes) },
     nodes: ({ mode }) => ({
       journal: program(programFile('journal'), { env: { MODE: mode } }),
+      ...(mode === 'early poller' && {
+        poller: program(programFile('journal'), { env: { MODE: mode } }),
+      }),
       writer: client(programFile('writer'), {
         operations: inputs.map((input) => ({ type, input })),
       }),
@@ -90,9 +93,9 @@ describe('the stages', () => {
 full.describe('the default check', () => {
   test('says how many schedules it has left out', () => {
     const system = journal('write', ['a']);
-    const [result, all] = [false, true].map((allSchedules) =>
-      explore(system, { parameters: { mode: 'early poller' }, allSchedules }),
-    ) as [CheckResult, CheckResult];
+    const parameters = { mode: 'early poller' };
+    const result = explore(system, { parameters });
+    const all = explore(system, { parameters, allSchedules: true });
     const [report, whole] = [result.schedules, all.schedules] as [ScheduleReport, ScheduleReport];
     expect([result.verdict, all.verdict, whole.leftOut]).toEqual(['holds', 'holds', 0]);
     expect(report.runs + report.leftOut).toBeLessThanOrEqual(whole.runs);
