@@ -282,6 +282,8 @@ export interface CheckResult {
   readonly keyOrdersTested?: number;
   /** The assumptions of the verdict beyond its scope, timing and fairness. Absent if there are none. */
   readonly assumptions?: readonly string[];
+  /** @internal By the text of an assumption: what a bug needs that the verdict can miss because of it. */
+  readonly excludedBy?: Readonly<Record<string, readonly string[]>>;
   /**
    * The random walks after the search. `violated` names a property that a walk violated although the search did not.
    */

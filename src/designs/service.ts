@@ -117,7 +117,7 @@ export interface Service<S = unknown, C = unknown, TOperation = string> {
     input: unknown,
     stateBefore: never,
     output: unknown,
-  ) => Iterable<string>;
+  ) => Iterable<{ readonly text: string; excludes(service: string): string }>;
   /** @internal The same for any request, since a search of the message level does not report its requests. */
   readonly allAssumptions?: readonly string[];
   /** @internal Set by a monitor, whose state says for each alert whether it fires. */

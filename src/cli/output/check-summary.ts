@@ -119,7 +119,7 @@ function designEntries(
     ...describeUnproved(result),
     ...(mayBeStuck ? ['that nothing gets stuck'] : []),
   ];
-  const { missed, others } = blindSpots(result, kinds);
+  const { missed, others } = blindSpots(result);
   return [
     ['Proved', describeProved(result, chosenParameters)],
     ['Unproved', verdict === 'unknown' && unproved.join('; ')],

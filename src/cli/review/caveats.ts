@@ -4,7 +4,7 @@ import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import type { Property } from '../../model/system/property.ts';
 import { limitsOf } from '../../reports/verdict/limits.ts';
 import type { NamedSystem } from '../arguments/system-argument.ts';
-import { blindSpots, describeDefaultLimits, processKinds } from '../output/design-bounds.ts';
+import { blindSpots, describeDefaultLimits } from '../output/design-bounds.ts';
 import {
   describeAssumptions,
   formatSettings,
@@ -68,7 +68,7 @@ export function caveatsOf({ variants, scopes }: Guarantees, { system }: NamedSys
   );
   const blindSpotsOf = ({ response: { result } }: Search) =>
     result.calls?.isDesign
-      ? blindSpots(result, processKinds(system, result))
+      ? blindSpots(result)
       : {
           missed: [],
           others: [

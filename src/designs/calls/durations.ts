@@ -9,6 +9,7 @@ import type { Property } from '../../model/system/property.ts';
 import { durationKeys } from '../../model/system/scope.ts';
 import type { AnySystem, FuzzSpace } from '../../model/system/system.ts';
 import { boundsOf } from '../../model/system/ticks.ts';
+import { type Assumption, withAssumptions } from '../../patterns/calls/assumptions.ts';
 import type { Durations } from '../../patterns/calls/model.ts';
 import type { Design, Parts } from '../design.ts';
 import { pauseAfterFailureMs } from '../host.ts';
@@ -160,21 +161,33 @@ const timedFairness =
   'strong for calls that their policies admit (one that can succeed again and again eventually does); time passes, and a pause ends; ' +
   'none for faults and late requests';
 
-const servicesStayUp = 'services stay up: only a job, worker, handler or orchestrator can crash';
+const servicesStayUp: Assumption = {
+  text: 'services stay up: only a job, worker, handler or orchestrator can crash',
+  excludes: ['a service that is down'],
+};
 
 /** The result with its durations among the bounds and the assumptions. */
 export function withDurationsStated(
   result: CheckResult,
   { callsWithinMs, startsWithinMs, restartsAfterMs, restartsWithinMs, pauses }: Durations,
+  processes: Parts['processes'],
 ): CheckResult {
   const bound = formatDuration(callsWithinMs);
-  const assumption =
-    `${pauses > 0 ? 'outside a pause, ' : ''}a request takes effect within ${bound} of being sent or unblocked, or never, ` +
+  const when = pauses > 0 ? 'outside a pause, ' : '';
+  const text =
+    `${when}a request takes effect within ${bound} of being sent or unblocked, or never, ` +
     `even after its timeout; all clocks run at one rate, and the timers of services fire on time${startsWithinMs ? '' : '; jobs and workers start together'}`;
+  const excludes = [
+    `${when}a request that takes effect more than ${bound} late, even one that has timed out`,
+    pauses === 0 && 'a process that stalls, as in a long garbage collection (--scope pauses=1)',
+    'clock drift, or a late timer of a service',
+    !startsWithinMs &&
+      Object.values(processes).some(({ kind }) => kind === 'job' || kind === 'worker') &&
+      'jobs or workers that start at different times (--scope startsWithinMs=any)',
+  ].filter((one) => one !== false);
   return {
-    ...result,
+    ...withAssumptions(result, [{ text, excludes }, servicesStayUp]),
     ...(result.fairness && { fairness: timedFairness }),
-    assumptions: [...(result.assumptions ?? []), assumption, servicesStayUp],
     calls: {
       isDesign: true,
       ...result.calls,

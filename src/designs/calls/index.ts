@@ -6,6 +6,7 @@ import type { Search } from '../../checker/own-search.ts';
 import type { HasCallReader } from '../../model/calls/reader.ts';
 import { hasDeadline } from '../../model/system/deadlines.ts';
 import type { AnySystem } from '../../model/system/system.ts';
+import type { Assumption } from '../../patterns/calls/assumptions.ts';
 import { longestOutage } from '../../patterns/calls/needs.ts';
 import { withLaterStarts } from '../../patterns/calls/plan/later-starts.ts';
 import { runSearches } from '../../patterns/calls/plan/run.ts';
@@ -74,8 +75,11 @@ export function checkCalls(system: AnySystem, options: CheckOptions): CallOutcom
   return outcomeOf(() => checkDesign(system, design, validateCheckOptions(options)));
 }
 
-const callAssumption =
-  'call level: each operation is atomic and durable, and a crashed process restarts';
+/** A summary says what this excludes for every design. */
+const callAssumption: Assumption = {
+  text: 'call level: each operation is atomic and durable, and a crashed process restarts',
+  excludes: [],
+};
 
 function checkDesign(system: AnySystem, design: Design, options: ValidatedOptions): CheckResult {
   const {
@@ -92,25 +96,35 @@ function checkDesign(system: AnySystem, design: Design, options: ValidatedOption
   const decided = { ...found, searches: searchesOf(attempts) };
   const assumption = hasWorkflows ? orchestratorAssumption : callAssumption;
   const ofComponents = model.services.flatMap(({ id, assumptions = [] }) =>
-    Array.from(assumptions, (text) => `${id}: ${text}`).sort(),
+    [...assumptions.values()]
+      .sort((a, b) => (a.text < b.text ? -1 : 1))
+      .map((one) => ({ ...one, text: `${id}: ${one.text}` })),
   );
   const { services, stacks, processes } = design.build(parameters);
   const ofRetries = Object.values(stacks)
     .filter(({ service }) => isDatabase(services[service]))
     .flatMap(({ service, policies }) =>
-      retryAssumptions(policies, durations !== undefined).map((text) => `${service}: ${text}`),
+      retryAssumptions(policies, durations !== undefined).map(({ text, excludes }) => ({
+        text: `${service}: ${text}`,
+        excludes: [excludes(service)],
+      })),
     );
-  const assumptions = [...(decided.assumptions ?? []), ...ofComponents, ...new Set(ofRetries)];
+  const assumptions = [...decided.assumptions, ...ofComponents, ...ofRetries];
   if (
     durations?.startsWithinMs === Infinity &&
     goal.properties.some(hasDeadline) &&
     Object.values(processes).some(({ kind }) => kind === 'worker')
   )
-    assumptions.push('no deadline runs before all workers have started');
+    assumptions.push({
+      text: 'no deadline runs before all workers have started',
+      excludes: ['a deadline that runs before all workers have started'],
+    });
   if (!durations && check.commonStart) assumptions.push(check.commonStart);
   const callGraph = graph.edges();
   const untimed = published({ ...decided, assumptions, callGraph }, config, true, assumption);
-  const result = coverage.annotate(durations ? withDurationsStated(untimed, durations) : untimed);
+  const result = coverage.annotate(
+    durations ? withDurationsStated(untimed, durations, processes) : untimed,
+  );
   // A run can show what a replay has not, such as the real times of a rate limit.
   const isSuspect =
     result.verdict === 'unknown' &&

@@ -46,7 +46,11 @@ export function checkWithStarts(
   const found = search(declared === undefined ? options : startingWithin(declared));
   const assumption = commonStartAssumption(parts, isTimed, scope.crashes);
   if (declared || assumption === undefined) return { ...found, parameters };
-  const result = { ...found, parameters, assumptions: [...(found.assumptions ?? []), assumption] };
+  const result = {
+    ...found,
+    parameters,
+    assumptions: [...(found.assumptions ?? []), assumption.text],
+  };
   // A run to continue from has its starts already.
   if (declared === 0 || result.verdict !== 'holds' || options.after !== undefined) return result;
   const maxStates = Math.min(

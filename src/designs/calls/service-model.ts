@@ -1,5 +1,6 @@
 /** A service of a design as the call level sees it. */
 import { exponential } from '../../model/data/distribution.ts';
+import type { Assumption } from '../../patterns/calls/assumptions.ts';
 import type { ServiceModel } from '../../patterns/calls/model.ts';
 import { failuresOf } from '../../patterns/calls/semantics/failures.ts';
 import { resolveOptions } from '../../patterns/services/options.ts';
@@ -19,7 +20,9 @@ const anyTime = exponential(1);
 
 export function serviceModel(service: NamedService): ServiceModel {
   const options = resolveOptions(service.name, service.options);
-  const assumptions = new Set<string>(service.alerts && service.allAssumptions);
+  const assumptions = new Map<string, Assumption>(
+    service.alerts && service.allAssumptions?.map((text) => [text, { text }]),
+  );
   const changes = service.alerts?.changes ?? [];
   const ownTimers = (state: unknown) =>
     timersOf(service, state as Store).filter(({ probe }) => probe === undefined);
@@ -38,9 +41,14 @@ export function serviceModel(service: NamedService): ServiceModel {
       for (const { result } of ways) {
         const output = 'output' in result ? result.output : undefined;
         const { operation, input } = request;
-        for (const text of service.assumptions?.(operation, input, before.state as never, output) ??
-          [])
-          assumptions.add(text);
+        for (const { text, excludes } of service.assumptions?.(
+          operation,
+          input,
+          before.state as never,
+          output,
+        ) ?? [])
+          if (!assumptions.has(text))
+            assumptions.set(text, { text, excludes: [excludes(service.name)] });
       }
       return ways.map(({ store, result, handover }) => ({
         state: hasKeyOfCall ? withState(before, store.state) : store,

@@ -85,12 +85,18 @@ export function cache<V>(options: CacheOptions<V> = {}) {
   const assumptions = () =>
     losesEntries
       ? []
-      : ['no entry is evicted, or lost in a restart (declare that with evictAfterMs)'];
+      : [
+          {
+            text: 'no entry is evicted, or lost in a restart (declare that with evictAfterMs)',
+            excludes: (name: string) =>
+              `an entry of ${name} that is evicted, or lost in a restart (declare that with evictAfterMs)`,
+          },
+        ];
   return {
     ...server,
     component: 'cache',
     visibleState: (state: CacheState<V>) => ({ entries: state.entries }),
     assumptions,
-    allAssumptions: assumptions(),
+    allAssumptions: assumptions().map(({ text }) => text),
   } as typeof server;
 }

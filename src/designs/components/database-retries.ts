@@ -52,9 +52,13 @@ function longestBackoff({ backoff }: ResolvedRetryOptions, attempt: number): num
 }
 
 /** Where these repetitions are kinder than those of the policy itself. */
-export const retryAssumptions = (policies: readonly Policy[], isTimed: boolean): string[] =>
+export const retryAssumptions = (policies: readonly Policy[], isTimed: boolean) =>
   policies.some(({ kind, options }) => kind === 'retry' && (isTimed || Object(options).budget))
     ? [
-        'a retry after a deadlock or a serialization-failure waits for its longest backoff, and has a budget of its own',
+        {
+          text: 'a retry after a deadlock or a serialization-failure waits for its longest backoff, and has a budget of its own',
+          excludes: (name: string) =>
+            `a retry after a conflict in ${name} that comes before its longest backoff, or shares its budget`,
+        },
       ]
     : [];

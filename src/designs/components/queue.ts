@@ -166,13 +166,23 @@ export function queue<M>(options: QueueOptions<M> = {}) {
       })),
     client: (calls) => calls as unknown as QueueClient<M>,
   });
-  const assumptions = (operation: string): string[] => {
+  const assumptions = (operation: string) => {
     if (operation === 'ack' && !isFifo)
       return [
-        'an acknowledged message never comes again, although in a standard queue of SQS it can',
+        {
+          text: 'an acknowledged message never comes again, although in a standard queue of SQS it can',
+          excludes: (name: string) =>
+            `a message of ${name} that comes again after its ack, as it can in a standard queue of SQS`,
+        },
       ];
     if (operation === 'send' && deduplicationKey !== undefined)
-      return ['duplicates are dropped forever, and not only for the five minutes of SQS'];
+      return [
+        {
+          text: 'duplicates are dropped forever, and not only for the five minutes of SQS',
+          excludes: (name: string) =>
+            `a duplicate that ${name} accepts, as SQS does after five minutes`,
+        },
+      ];
     return [];
   };
   return {
@@ -186,6 +196,6 @@ export function queue<M>(options: QueueOptions<M> = {}) {
     readsBranch: isFifo,
     isStandardQueue: !isFifo,
     assumptions,
-    allAssumptions: ['send', 'ack'].flatMap(assumptions),
+    allAssumptions: ['send', 'ack'].flatMap(assumptions).map(({ text }) => text),
   } as typeof server;
 }

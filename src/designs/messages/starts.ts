@@ -6,6 +6,7 @@
 import { constant, type Distribution, logNormal, uniform } from '../../model/data/distribution.ts';
 import { suggestion, UserError } from '../../model/data/errors.ts';
 import type { Parameter } from '../../model/data/parameters.ts';
+import type { Assumption } from '../../patterns/calls/assumptions.ts';
 import { startsOf } from '../calls/durations.ts';
 import type { Design, Parameters, Parts } from '../design.ts';
 import { type Host, oneTimeJobsOf } from '../host.ts';
@@ -67,11 +68,16 @@ export function commonStartAssumption(
   parts: Parts,
   isTimed: boolean,
   crashes: number,
-): string | undefined {
+): Assumption | undefined {
   if (isTimed)
-    return jobsAndWorkers(parts).length > 0 ? 'jobs and workers start together' : undefined;
+    return jobsAndWorkers(parts).length > 0
+      ? { text: 'jobs and workers start together' }
+      : undefined;
   return crashes > 0 && hasOneTimeJobs(parts)
-    ? 'no job starts after a crash of its node'
+    ? {
+        text: 'no job starts after a crash of its node',
+        excludes: ['a job that starts after a crash of its node (--scope startsWithinMs=any)'],
+      }
     : undefined;
 }
 

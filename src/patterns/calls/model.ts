@@ -7,6 +7,7 @@ import { boundsOf } from '../../model/system/ticks.ts';
 import type { View } from '../../model/system/view.ts';
 import type { Policy } from '../resilience/policy.ts';
 import type { ServiceEffects } from '../services/options.ts';
+import type { Assumption } from './assumptions.ts';
 
 export interface Call {
   /** Identifies the call among the open calls and sleeps of its program. */
@@ -125,8 +126,8 @@ export interface ServiceModel {
   }[];
   /** The part of a state that properties see. */
   visible(state: unknown): unknown;
-  /** Where a component is kinder than its original, as far as that concerns the requests executed so far. */
-  readonly assumptions?: Set<string>;
+  /** Where a component is kinder than its original, as far as that concerns the requests executed so far. The key is the text. */
+  readonly assumptions?: ReadonlyMap<string, Assumption>;
 }
 
 export interface Failure {

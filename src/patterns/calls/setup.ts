@@ -7,6 +7,7 @@ import { withRemark } from '../../checker/with-remark.ts';
 import { keepsDelivered } from '../../model/system/network.ts';
 import type { Property } from '../../model/system/property.ts';
 import type { AnySystem } from '../../model/system/system.ts';
+import { type Assumption, withAssumptions } from './assumptions.ts';
 import type { CallModel } from './model.ts';
 import type { CallResult } from './plan/verdict.ts';
 import { Unsupported } from './semantics/policies.ts';
@@ -48,8 +49,10 @@ export function asksForMessages(given: CheckOptions): boolean {
   );
 }
 
-export const orchestratorAssumption =
-  'call level: the orchestrator is correct, so it logs each response once and resends each call until it has one';
+export const orchestratorAssumption: Assumption = {
+  text: 'call level: the orchestrator is correct, so it logs each response once and resends each call until it has one',
+  excludes: ['a mistake of the workflow engine itself'],
+};
 
 export function configOf(system: AnySystem, options: ValidatedOptions): CheckConfig {
   const config = resolveConfig(system, options);
@@ -72,10 +75,10 @@ export const copiesOf = (system: AnySystem, { scope }: ValidatedOptions): number
   Number(scope?.copies ?? system.scope?.copies ?? 64);
 
 export function published(
-  { timeouts, largest, whyNoSets, assumptions = [], ...result }: CallResult,
+  { timeouts, largest, whyNoSets, assumptions, ...result }: CallResult,
   config: CheckConfig,
   isDesign: boolean,
-  assumption: string,
+  assumption: Assumption,
 ): CheckResult {
   const skipped = [...config.inapplicable, ...config.applicable]
     .map(({ name }) => name)
@@ -90,13 +93,10 @@ export function published(
     ...(isTooLarge && largest && { largest }),
     ...(isTooLarge && whyNoSets && { whyNoSets }),
   };
-  return {
-    ...result,
-    skipped,
-    notAsked: skipped,
-    assumptions: [...assumptions, assumption],
-    calls,
-  };
+  return withAssumptions({ ...result, skipped, notAsked: skipped, calls }, [
+    ...assumptions,
+    assumption,
+  ]);
 }
 
 export const withoutCallLevel = (result: CheckResult, whyNot: string): CheckResult =>

@@ -131,7 +131,7 @@ test.each(deepSampled(policyCases, 41).map((one) => [one.name, one] as const))(
       // Without durations, a proof may assume that a call wins its race in the end. The runs of a check test that.
       const assumesWin =
         verdict === 'holds' &&
-        found?.result.assumptions?.some((text) => text.endsWith('are not always abandoned'));
+        found?.result.assumptions.some(({ text }) => text.endsWith('are not always abandoned'));
       // Without durations, a check withdraws what the search says about a service that is too slow.
       const isTooSlow = !one.isTimed && Boolean(found?.observed.graph.tooSlow.size);
       const reported =

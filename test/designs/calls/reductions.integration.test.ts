@@ -253,14 +253,17 @@ function holdsAsStated(
   reduced: Tables,
   tables: Tables,
 ): boolean {
-  const stated = reduced.fairness.assumptionsAbout(livelocks ? [livelocks] : []).join();
+  const stated = reduced.fairness
+    .assumptionsAbout(livelocks ? [livelocks] : [])
+    .map(({ text }) => text)
+    .join();
   const { fairness } = tables;
   const classesOf = byIndex((kind) => {
     const none = new Set<number>();
-    const [own = ''] = fairness.assumptionsAbout([
+    const [own] = fairness.assumptionsAbout([
       { taken: none, enabled: none, awaited: new Set([kind]) },
     ]);
-    const call = own.replace(/^calls of | eventually succeed$/g, '');
+    const call = (own?.text ?? '').replace(/^calls of | eventually succeed$/g, '');
     const isNamed = stated.includes(call) || new RegExp(`${call.split('(')[0]}[, ]`).test(stated);
     return isNamed ? fairness : fairness.scheduling;
   });

@@ -125,7 +125,7 @@ function summary(found: VerdictWithWitness<unknown> | undefined, { fairness }: T
     reason,
     exercised && 'exercised',
     witness && 'with a witness',
-    ...assumptions,
+    ...assumptions.map(({ text }) => text),
   ]
     .filter(Boolean)
     .join(' ');

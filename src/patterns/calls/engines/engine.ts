@@ -5,6 +5,7 @@ import type { Growth } from '../../../checker/growth.ts';
 import type { SearchResult } from '../../../checker/search/search.ts';
 import type { VerdictWithWitness } from '../../../checker/search/verdicts.ts';
 import type { Property } from '../../../model/system/property.ts';
+import type { Assumption } from '../assumptions.ts';
 import type { Call, CallFaults, CallModel } from '../model.ts';
 import type { CutOutage } from '../needs.ts';
 import type { Reduction } from '../reduction.ts';
@@ -69,7 +70,7 @@ export interface Outcome {
   readonly level?: { readonly timeouts: number; readonly crashes: number };
   readonly largest: ReturnType<typeof largestPart> | undefined;
   /** What the liveness properties that hold assume beyond fair scheduling. */
-  readonly assumptions: readonly string[];
+  readonly assumptions: readonly Assumption[];
   /** The transitions, or the operations on sets, since the start of the search. */
   readonly work: number;
 }

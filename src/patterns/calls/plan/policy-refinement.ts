@@ -73,7 +73,7 @@ export function refinedResult(
     ...second,
     verdict: isRefuted ? 'violated' : open > 0 ? 'unknown' : 'holds',
     properties,
-    assumptions: [...new Set([first, second].flatMap(({ assumptions = [] }) => assumptions))],
+    assumptions: [...first.assumptions, ...second.assumptions],
     whyNoSets: 'the check needs the state of a policy',
   };
 }

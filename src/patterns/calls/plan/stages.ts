@@ -65,7 +65,7 @@ export function resultWithStages(goal: Goal, task: Task, attempts: readonly Atte
     properties,
     summary: summaryOf(goal, full, stages),
     largest: tooLarge?.largest ?? full.largest,
-    assumptions: [...new Set([...full.assumptions, ...ofStages])],
+    assumptions: [...full.assumptions, ...ofStages],
   };
 }
 

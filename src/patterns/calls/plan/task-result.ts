@@ -4,6 +4,7 @@
  */
 import type { CheckedProperty } from '../../../checker/check-contract.ts';
 import type { Property } from '../../../model/system/property.ts';
+import type { Assumption } from '../assumptions.ts';
 import { isUnfinished, isViolated, type Summary } from '../engines/engine.ts';
 import {
   type Attempt,
@@ -44,18 +45,23 @@ export function resultOf(goal: Goal, task: Task, attempts: readonly Attempt[]): 
     properties,
     summary: summaryOf(own),
     largest: (last?.engine === 'symbolic' && last.largest) || furthest(own)?.largest,
-    assumptions: [...new Set(assumed)],
+    assumptions: assumed,
     isPaused: own.some(({ ending }) => ending === 'paused') && last?.ending !== 'finished',
   };
 }
+
+const withinConstraint: Assumption = {
+  text: 'no execution leaves the constraint',
+  excludes: ['a state beyond the constraint'],
+};
 
 /** What a proof for smaller bounds assumes. */
 export function assumptionsOf(
   { model }: Goal,
   { assumptions, summary }: Pick<Attempt, 'assumptions' | 'summary'>,
-): readonly string[] {
+): readonly Assumption[] {
   const isCut = model.constraint !== undefined && (summary?.outside ?? 0) > 0;
-  return isCut ? [...assumptions, 'no execution leaves the constraint'] : assumptions;
+  return isCut ? [...assumptions, withinConstraint] : assumptions;
 }
 
 /** The attempt that has got furthest. Sets that have a count have every reachable state. */

@@ -6,6 +6,7 @@ import {
 } from '../../../checker/check-contract.ts';
 import { isSafety } from '../../../checker/config.ts';
 import type { Remark } from '../../../checker/remarks.ts';
+import type { Assumption } from '../assumptions.ts';
 import { isViolated } from '../engines/engine.ts';
 import { needsCycles } from '../engines/zones/deadlines.ts';
 import { fairnessDescription } from '../semantics/fairness.ts';
@@ -32,7 +33,8 @@ import { resultWithStages } from './stages.ts';
 import { type Attempt, attemptsOn, type Goal, mainTask } from './task.ts';
 import { replayedFinding, resultOf, type TaskResult, timeoutsOf } from './task-result.ts';
 
-export type CallResult = Omit<CheckResult, 'calls' | 'skipped' | 'notAsked'> & {
+export type CallResult = Omit<CheckResult, 'calls' | 'skipped' | 'notAsked' | 'assumptions'> & {
+  readonly assumptions: readonly Assumption[];
   readonly timeouts: number;
   readonly largest: TaskResult['largest'];
   readonly whyNoSets: string | undefined;
@@ -80,7 +82,7 @@ export function verdictOf(goal: Goal, attempts: readonly Attempt[]): CallResult 
     timeouts,
     largest: main.largest,
     whyNoSets: whyNoSets(goal, mainTask(goal), attempts),
-    assumptions: [...new Set([...main.assumptions, ...(stuck?.assumptions ?? [])])],
+    assumptions: [...main.assumptions, ...(stuck?.assumptions ?? [])],
     ...(symbolic && { symbolic }),
     ...(options.safetyOnly === true && { safetyOnly: true }),
     ...(isOpen && seemsEndless(goal, attempts) && { stoppedAtGrowth: true }),

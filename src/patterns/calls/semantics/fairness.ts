@@ -5,6 +5,7 @@
  */
 import type { FairnessClasses, Livelocks } from '../../../checker/search/fairness.ts';
 import { joinWithAnd } from '../../../model/data/join-with-and.ts';
+import type { Assumption } from '../assumptions.ts';
 import type { CallerModel } from '../model.ts';
 import type { CallerState } from './caller-state.ts';
 import { abandons, advances, type CallerStep, remainingAfter, unwrapped } from './step.ts';
@@ -81,7 +82,7 @@ export class CallFairness implements FairnessClasses<Labelled> {
   };
 
   /** What a `holds` assumes beyond fair scheduling, given the cycles that this would allow. */
-  assumptionsAbout(livelocks: readonly Livelocks[]): readonly string[] {
+  assumptionsAbout(livelocks: readonly Livelocks[]): readonly Assumption[] {
     const [calls, timers, racing] = [new Set<string>(), new Set<string>(), new Set<string>()];
     for (const { taken, enabled, awaited = [] } of livelocks) {
       for (const { attempt } of [...awaited].map((kind) => this.#at(kind)))
@@ -102,10 +103,21 @@ export class CallFairness implements FairnessClasses<Labelled> {
     const names = calls.size > maxCallsNamed ? [...calls].map(operationOf) : [...calls];
     const listed = (texts: Iterable<string>) => joinWithAnd([...new Set(texts)].sort());
     return [
-      ...(calls.size > 0 ? [`calls of ${listed(names)} eventually succeed`] : []),
-      ...(racing.size > 0 ? [`calls of ${listed(racing)} are not always abandoned`] : []),
-      ...(timers.size > 0 ? [`it is not always too early when ${listed(timers)}`] : []),
-    ];
+      calls.size > 0 && {
+        text: `calls of ${listed(names)} eventually succeed`,
+        excludes: [`calls of ${listed(names)} that never succeed`],
+      },
+      racing.size > 0 && {
+        text: `calls of ${listed(racing)} are not always abandoned`,
+        excludes: [
+          `calls of ${listed(racing)} that are abandoned every time, as the loser of a race is`,
+        ],
+      },
+      timers.size > 0 && {
+        text: `it is not always too early when ${listed(timers)}`,
+        excludes: [`a timer that comes too early every time: ${listed(timers)}`],
+      },
+    ].filter((one) => one !== false);
   }
 
   ofTimer(service: string, name: string): number {
