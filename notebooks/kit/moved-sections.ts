@@ -1,5 +1,8 @@
 /** Sections of earlier releases that have moved, while their pages still exist. Paths are relative to `docs`. */
 export const movedSections: Readonly<Record<string, string>> = {
+  'README.md#protocols': 'README.md#start',
+  'README.md#prove': 'README.md#check-and-simulate',
+  'README.md#simulate-and-monitor': 'README.md#measure-and-compare',
   'alerts.md#watching-within-a-system':
     '../src/monitoring/agents/README.md#watching-within-a-system',
   'bpmn.md#validation': '../src/workflows/bpmn/README.md#validation',

@@ -24,6 +24,8 @@ const redirects = {
   'manual/docs/workflow-defects.html': 'workflows-in-ci.html#what-counts-as-a-defect',
   'manual/src/patterns/calls/symbolic/README.html': '../engines/symbolic/README.html',
   'manual/src/patterns/calls/timed/README.html': '../engines/zones/README.html',
+  'manual/src/simulator/look-ahead/README.html': '../../real-services/judge/README.html',
+  'source/src/designs/calls.html': '../../../manual/src/designs/calls/README.html',
 };
 
 /** The entries of the bundle that no page of the course generates. */
