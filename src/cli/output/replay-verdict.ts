@@ -49,7 +49,8 @@ export function replayVerdict(
   if (runResult?.verdict === 'unknown' && properties.length > 0)
     return verdictWith(
       'unknown',
-      'nothing was violated, but the run did not decide every property',
+      (system.execution && footer.undecided) ??
+        'nothing was violated, but the run did not decide every property',
     );
   if (name === undefined && !properties.some(isEvaluated))
     // For compatibility, files without a `release` keep the verdict `holds` that older versions gave.

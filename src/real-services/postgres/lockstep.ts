@@ -6,7 +6,7 @@ import type { Engine, Input, NodeEvent, Output, PendingTimer } from '../node/pro
 import { BatchRunner } from './batch-runner.ts';
 import { type Connection, SqlError } from './connection.ts';
 import type { Database } from './database.ts';
-import { isBuiltIn } from './database-names.ts';
+import { isBuiltIn, usesDatabase } from './database-names.ts';
 import { Evaluator } from './evaluator.ts';
 import type { Batch, ClientRequest, Login } from './frontend.ts';
 import { Inspector } from './inspector.ts';
@@ -98,7 +98,7 @@ export class Lockstep implements Engine<DatabaseSettings> {
       if (state === undefined) return undefined;
       states.set(session, state);
     }
-    const [inputs, sessionCount] = [this.#inputs, this.#sessionCount];
+    const [inputs, sessionCount, names] = [this.#inputs, this.#sessionCount, [...this.#names]];
     const resumeEvaluator = this.#evaluator.checkpoint();
     await this.#crash();
     const point = await this.#database.checkpoint();
@@ -108,6 +108,7 @@ export class Lockstep implements Engine<DatabaseSettings> {
       this.#evaluator.prune(false);
       resumeEvaluator();
       this.#isResumed = true;
+      this.#names = new Set(names);
       [this.#inputs, this.#sessionCount] = [[...inputs], sessionCount];
       for (const [saved, state] of states) {
         const session = saved.copy();
@@ -147,6 +148,7 @@ export class Lockstep implements Engine<DatabaseSettings> {
     }
     await this.#database.reset();
     this.#isResumed = false;
+    this.#names = new Set(this.#keptNames);
     for (const earlier of this.#inputs.splice(0)) await this.step(earlier);
     return this.step(input);
   }
@@ -270,8 +272,14 @@ export class Lockstep implements Engine<DatabaseSettings> {
   async #execute(session: Session, received: Batch): Promise<void> {
     const batch = session.afterSkipping(received);
     if (batch === undefined) return;
+    const name = session.login?.database ?? '';
     for (const { statement, parameters } of batch.executions) {
       if (statement.unsupported !== undefined) return this.#reject(session, statement.unsupported);
+      if (
+        !this.#names.has(name) &&
+        (!isBuiltIn(name) || (await usesDatabase(this.#database.control, statement.text)))
+      )
+        this.#output.databases.add(name);
       this.#database.notice(statement.text);
       this.#database.usesTimeouts ||= parameters.some((value) => value?.endsWith('_timeout'));
       const suspect = uncontrolled.exec(statement.text)?.[0];
@@ -295,8 +303,7 @@ export class Lockstep implements Engine<DatabaseSettings> {
 
   async #respond(session: Session, received: readonly WireMessage[]): Promise<void> {
     const name = session.login?.database;
-    if (name !== undefined && (!isBuiltIn(name) || this.#output.writes.size > 0))
-      this.#output.databases.add(name);
+    if (name !== undefined && this.#output.writes.size > 0) this.#output.databases.add(name);
     const signals = received.filter(
       (message) =>
         message.type === 'N' && Object.values<string>(signalCodes).includes(errorOf(message).code),

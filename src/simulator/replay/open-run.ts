@@ -103,6 +103,9 @@ function openRepeatedRun(file: RunFile, source: SystemSource, prefix: ReplayedPr
     return isNewlyStuck(file, prefix)
       ? differing(withUnknownEnding, { field: 'outcome', kind: 'not stuck, now stuck' })
       : matching;
+  // The run has seen the same violation, and had a reason not to trust it.
+  if (replay.violated.length > 0 && system.execution && verdict === 'unknown')
+    return { ...matching, replay: { ...replay, violated: [] }, runResult: footer.result };
   if (replay.violated.length > 0)
     return verdict === 'violated'
       ? matching
