@@ -4,7 +4,6 @@ import { constant, uniform } from '../model/data/distribution.ts';
 import { UserError } from '../model/data/errors.ts';
 import { type FieldsOf, formatValue, validateOptions } from '../model/data/fields.ts';
 import type { ParameterSpecs, ParameterValues } from '../model/data/parameters.ts';
-import { withoutPasswords } from '../model/data/redaction.ts';
 import type { Scenario } from '../model/situation/scenario.ts';
 import { describeMergedDatabases } from '../model/system/activity.ts';
 import type { Sweep } from '../model/system/sweep.ts';
@@ -282,8 +281,7 @@ export function defineRealServices<
       tablesOf: (property) => conditionsOf(property).flatMap(partsOf).flatMap(tablesOf),
       factsAbout(property, view) {
         const { observed } = view as RunView;
-        if (property === exitProperty)
-          return [withoutPasswords(observed.exit ?? ''), supervisorHint];
+        if (property === exitProperty) return [observed.exit ?? '', supervisorHint];
         // A run that is stuck names no property.
         const compared = conformances.filter(({ name }) => name === property || property === '');
         if (compared.length > 0)

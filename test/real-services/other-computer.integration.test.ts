@@ -6,7 +6,7 @@ import { parseRunFile } from '../../src/files/index.ts';
 import { root } from '../cli/terminal.ts';
 import { commandProcess } from '../command-process.ts';
 import { frameworkPackages, hasTool } from '../prerequisites.ts';
-import { credentials } from './programs/credentials.ts';
+import { credentials, repeatedCredentials } from './programs/credentials.ts';
 import { type Files, projects } from './projects.ts';
 
 const project = projects();
@@ -125,6 +125,47 @@ describe.runIf(hasTool('redis') && hasTool('frameworks'))('credentials', () => {
   });
 });
 
+test.runIf(hasTool('postgres') && hasTool('redis') && hasTool('frameworks'))(
+  'a trace masks credentials wherever the programs repeat them',
+  () => {
+    const { command } = projectWith({
+      ...credentials,
+      'user.mjs': repeatedCredentials,
+      'system.mjs': systemWith(`invariants: { none: 'table sessions' },
+      nodes: { user, cache: redis(), db: postgres('create table sessions (id text)'), bank: program(file('bank.mjs')) }`),
+    });
+    const { out } = command('run system.mjs --seed 1 --story');
+    expect(out).not.toContain('made-up');
+    expect(out).toContain(
+      '<credential 2> <credential 4> <credential 1> http://bank:80?to=ann@example.com',
+    );
+    expect(out).toContain('offending row {"id":"customer-00002"}');
+    expect(out).toContain('explore run.jsonl --out failure.html');
+    const short = command('run system.mjs --seed 1').out;
+    expect(short).not.toContain('made-up');
+    expect(short).toContain('session:<credential 2>');
+  },
+);
+
+test('in the threads of Vitest, a matcher warns of its run file, and another zone is refused', () => {
+  const { file, node } = projectWith({
+    'user.mjs': 'export const main = async () => 1;',
+    'system.mjs': systemWith(
+      'nodes: { user }, invariants: { never: ({ results }) => !results.length }',
+    ),
+    'vitest.config.mjs': `export default { test: { pool: 'threads', testTimeout: 0, server: { deps: { external: [/dist/] } } } };`,
+    'shop.test.mjs': `import { expect, test } from 'vitest'; import { matchers } from 'counterpoint/vitest';
+      import { system } from './system.mjs';
+      expect.extend(matchers);
+      test.each(['UTC', 'Asia/Tokyo'])('%s', (timeZone) =>
+        expect(system).toHoldInRun({ seed: 1, regionalSettings: { timeZone, locale: 'de-DE' } }));`,
+  });
+  symlinkSync(`${root}/node_modules/vitest`, file('node_modules/vitest'), 'junction');
+  const result = node(['node_modules/vitest/vitest.mjs', 'run'], ci);
+  expect(result).toEqual(saying(1, warning));
+  expect(result).toEqual(saying(1, 'start the process with TZ=Asia/Tokyo'));
+});
+
 test.skipIf(process.platform === 'win32')(
   'parts skip an unreadable folder, and name a new file',
   () => {
@@ -145,7 +186,7 @@ test.skipIf(process.platform === 'win32')(
     rmdirSync(file('pgdata'));
     expect(result).toEqual(saying(0, 'the time zone'));
     const line = 'check system.mjs --workers 1 --parts parts';
-    expect(command(line).status).toBe(1);
+    expect(command(line)).toEqual(saying(1, `parts ${warning}`));
     write('report.js', '');
     expect(command(line)).toEqual(saying(2, 'the file report.js has been added'));
   },

@@ -84,6 +84,8 @@ export async function checkCommand(
       await writeRunFile(numberedPath(trace, index), file, io);
       io.err(trafficWarning(numberedPath(trace, index), file));
     }
+  if (request.parts && firstCounterexample)
+    io.err(trafficWarning(request.parts.folder, firstCounterexample));
   if (json && firstCounterexample) io.err(trafficWarning('this output', firstCounterexample));
   const notes = checked.result.verdict === 'violated' ? undefined : subject.explain?.();
   if (json) io.out(jsonDocument({ ...checkJson(checked, spinResult), ...(notes && { notes }) }));

@@ -16,6 +16,7 @@ import { paint, wrapText } from './layout.ts';
 import type { ReplayVerdict } from './replay-verdict.ts';
 import { commandsText, sections, summaryText } from './summary.ts';
 import { failureText, fullTraceText } from './trace-text.ts';
+import { isOfRealServices } from './traffic-warning.ts';
 
 type ReplayResult = OpenedRun & ReplayVerdict & { readonly system: string };
 
@@ -118,7 +119,7 @@ export function replayText(
           'Explore',
           path !== '-' &&
             verdict === 'violated' &&
-            `${commandName} ${shellCommand(['explore', path])}${file.header.regionalSettings ? ' --out failure.html' : ''}`,
+            `${commandName} ${shellCommand(['explore', path])}${isOfRealServices(file) ? ' --out failure.html' : ''}`,
         ],
       ],
       io,

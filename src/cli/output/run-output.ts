@@ -117,7 +117,10 @@ export function runText(result: Run, output: OutputOptions, io: Io): string {
     backlogTable(metrics, io),
     output.notes,
     trace !== undefined || verdict === 'violated'
-      ? inspectionHints({ file: trace, command, showsAllSteps }, io)
+      ? inspectionHints(
+          { file: trace, command, showsAllSteps, needsPage: result.audit !== undefined },
+          io,
+        )
       : commandsText([['Reproduce', command]], io),
     summaryText(
       verdict,

@@ -18,6 +18,7 @@ import { type Replay, replay } from '../../simulator/replay/replay.ts';
 import { isWaiting } from '../../simulator/verdicts/outcome.ts';
 import { inApplicationTerms } from '../story/application-trace.ts';
 import type { ExplainedReplay } from '../story/causes.ts';
+import { credentialMask } from '../story/credentials.ts';
 import { serviceTrace } from '../trace/service-trace.ts';
 import { isFailure, withCalls } from '../trace/violation.ts';
 import { nodesWithInternals } from './calls.ts';
@@ -59,8 +60,13 @@ function explainOpaque(
   const { description } =
     (properties as readonly Property[]).find((each) => each.name === name) ?? {};
   const projected = inApplicationTerms(replayed);
-  const { calls, rows } = serviceTrace(projected.trace, {
+  const mask = credentialMask(replayed.trace);
+  // A run without traffic is not projected, but has log lines too.
+  const trace = projected === replayed ? mask(replayed.trace) : projected.trace;
+  const { calls, rows } = serviceTrace(trace, {
     ...details,
+    stores: mask(details.stores),
+    initial: mask(details.initial),
     preparedAt: replayed.trace.findLastIndex(({ effects }) =>
       effects.some((effect) => effect.type === 'mark' && effect.name === 'prepared'),
     ),
@@ -74,10 +80,10 @@ function explainOpaque(
     name === undefined ? undefined : { name, ...(description && { description }), isLemma: false };
   // A check has no outcome of a run to print, so the reason is one of its facts.
   const { outcome, reason } = (file.header.origin === 'check' && file.footer.result) || {};
-  const facts = [
+  const facts = mask([
     ...execution.factsAbout(name ?? '', replayed.end),
     ...(outcome === 'stuck' && reason !== undefined ? [reason] : []),
-  ];
+  ]);
   return withCalls(
     { ...projected, causes: { property, facts, rows, isComplete: false } },
     calls,

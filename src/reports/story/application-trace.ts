@@ -4,12 +4,12 @@
  * are left out.
  */
 
-import { withoutPasswords } from '../../model/data/redaction.ts';
 import { type Message, nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Envelope, Executed } from '../../model/node/node.ts';
 import type { TraceEntry } from '../../model/relation/trace.ts';
 import { type FaultEvent, isFaultEvent } from '../../model/situation/faults.ts';
 import type { View } from '../../model/system/view.ts';
+import { credentialMask, type Mask } from './credentials.ts';
 import { type RedisMark, wireText } from './redis-marks.ts';
 
 /** The fields of a segment that matter here; see src/real-services/node/tcp.ts. */
@@ -104,7 +104,7 @@ export function inApplicationTerms<T extends Traced>(source: T): T {
     ),
   );
   if (!isReal) return source;
-  const projection = new Projection();
+  const projection = new Projection(credentialMask(source.trace));
   const trace = source.trace.flatMap((entry, index): ApplicationEntry[] => {
     const projected = projection.project(entry);
     return projected === undefined ? [] : [{ ...projected, decisions: index + 1 }];
@@ -133,6 +133,11 @@ class Projection {
   /** The latest result for each client of a database. */
   readonly #results = new Map<string, string>();
   readonly #fileCallsSinceUs = new Map<string, number>();
+  readonly #mask: Mask;
+
+  constructor(mask: Mask) {
+    this.#mask = mask;
+  }
 
   project(entry: TraceEntry): ApplicationEntry | undefined {
     const { decision, atUs = 0 } = entry;
@@ -140,20 +145,19 @@ class Projection {
     const commands: RedisMark[] = [];
     const effects = entry.effects.flatMap((effect): Executed[] => {
       if (effect.type === 'send') return this.#send(effect, atUs);
-      if (effect.type === 'replace' && effect.process.includes('/')) return stateMark(effect);
+      if (effect.type === 'replace' && effect.process.includes('/'))
+        return this.#mask(stateMark(effect));
       if (effect.type !== 'mark') return [];
       if (effect.name === 'redis' && !(effect.data as RedisMark).isSetUp)
-        commands.push(effect.data as RedisMark);
+        commands.push(this.#mask(effect.data as RedisMark));
       if (effect.name === 'sql') {
-        const statement = effect.data as SqlMark;
+        const statement = this.#mask(effect.data as SqlMark);
         statements.push(statement);
         if (!statement.isImplicit || statement.isError)
           this.#results.set(statement.client, statement.result);
       }
       if (!shownMarks.includes(effect.name) || effect.process.includes('/')) return [];
-      const text = JSON.stringify(effect.data ?? null);
-      const masked = withoutPasswords(text);
-      return [masked === text ? effect : { ...effect, data: JSON.parse(masked) }];
+      return [this.#mask(effect)];
     });
     const file = this.#fileCall(entry);
     const projected = { ...entry, effects, statements, commands, ...(file && { file }) };
@@ -216,7 +220,9 @@ class Projection {
     const key = keyOf(envelope, segment);
     if (this.#sent.has(key)) return [];
     const isResult = /^SQL (result|error)/.test(segment.type);
-    const message = { type: (isResult && this.#results.get(envelope.to)) || textOf(segment) };
+    const message = {
+      type: (isResult && this.#results.get(envelope.to)) || this.#mask(textOf(segment)),
+    };
     this.#sent.set(key, { message, atUs });
     return [{ ...effect, envelope: { ...envelope, ...nodesOf(envelope), message } }];
   }

@@ -11,3 +11,14 @@ export const credentials = {
         await fetch('http://bank/charge', { headers: { 'x-key': key } });
       }`,
 };
+
+/** A client that repeats its credentials in bodies, queries, log lines and stores. */
+export const repeatedCredentials = `import Redis from 'ioredis'; import pg from 'pg';
+  export async function main() {
+    const [token, key, password] = ['made-up-token'.repeat(4), 'made-up-key-1', 'made-up-password'];
+    console.log(token, key, password, 'http://bank:80?to=ann@example.com');
+    await new Redis({ host: 'cache', username: 'app', password }).set('session:' + token, key);
+    for (const authorization of ['Bearer ' + token, 'Basic ' + btoa(key + ':'), 'Bearer ann', 'Bearer customer-00001'])
+      await fetch('http://bank/?key=' + key, { method: 'POST', headers: { authorization }, body: 'redis://:made-up@cache' });
+    await new pg.Pool({ host: 'db', user: 'app' }).query('insert into sessions values ($1), ($2) returning *', [token, 'customer-00002']);
+  }`;
