@@ -34,6 +34,11 @@ export type NamedQueries = Readonly<
   >
 >;
 
+/** Three likely names are also methods of a list, which would hide their rows. */
+type RowsByName = Readonly<
+  Record<string, readonly Row[]> & Record<'entries' | 'keys' | 'values', readonly Row[]>
+>;
+
 /**
  * A condition is an SQL query for offending rows, or a predicate, or a query with a predicate over its rows. With
  * several databases, a query names its own. A pattern of Redis `keys` can take the place of the query, and then each key
@@ -50,7 +55,10 @@ export type Condition<V> =
       readonly redis?: string;
       readonly queries?: NamedQueries;
       /** With `queries`, `rows` has the rows of each by its name. Otherwise `view.keys` has the value of each key that matches. */
-      readonly holds?: (rows: readonly Row[] & Row, view: V & { readonly keys: Row }) => boolean;
+      readonly holds?: (
+        rows: readonly Row[] & RowsByName,
+        view: V & { readonly keys: Row },
+      ) => boolean;
     };
 
 export interface Observed {
@@ -169,6 +177,12 @@ export function resolveCondition<V>(name: string, condition: Condition<V>): Reso
     if (names === '') throw reject(`has no queries; name some, as in ${exampleQueries}`);
     if (holds === undefined)
       throw reject(`has queries, so it needs holds: ({ ${names} }) => ... to compare them`);
+    // The type of the rows allows it, and `!rows.length` would always hold.
+    const notList = {
+      get() {
+        throw reject(`has queries, so its rows are no list; write holds: ({ ${names} }) => ...`);
+      },
+    };
     return {
       name,
       reads,
@@ -177,6 +191,7 @@ export function resolveCondition<V>(name: string, condition: Condition<V>): Reso
         // The predicate may sort its rows.
         const rows = mapValues(reads, (read) => observed.rows[read.name]?.slice());
         if (Object.values(rows).includes(undefined)) return true;
+        if (!('length' in rows)) Object.defineProperty(rows, 'length', notList);
         return toBoolean(holds(rows as never, { ...view(), keys: {} }), label);
       },
     };
@@ -211,7 +226,7 @@ export function resolveCondition<V>(name: string, condition: Condition<V>): Reso
       if (rows === undefined || keyRows === undefined) return true;
       if (holds === undefined) return rows.length === 0;
       const values = Object.fromEntries(keyRows.map(({ key, value }) => [key, value]));
-      return toBoolean(holds(rows, { ...view(), keys: values }), label);
+      return toBoolean(holds(rows as never, { ...view(), keys: values }), label);
     },
   };
 }

@@ -2,6 +2,8 @@
 import { symlinkSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { activityText, describeLimits } from '../../src/cli/output/activity-text.ts';
+import { replayVerdict } from '../../src/cli/output/replay-verdict.ts';
+import { fuzz } from '../../src/fuzzing/index.ts';
 import { type Run, run } from '../../src/index.ts';
 import type { Activity } from '../../src/model/system/activity.ts';
 import type { AnySystem } from '../../src/model/system/system.ts';
@@ -13,8 +15,10 @@ import {
   redis,
 } from '../../src/real-services/index.ts';
 import { callTrace } from '../../src/reports/trace/build.ts';
+import { openRun } from '../../src/simulator/replay/open-run.ts';
 import { runFileOf } from '../../src/simulator/replay/run-file.ts';
 import { frameworkPackages, hasTool } from '../prerequisites.ts';
+import { lateStatement } from './programs/traced.ts';
 import { projects } from './projects.ts';
 
 const project = projects();
@@ -30,6 +34,7 @@ const files = {
       }
     }
     if (process.argv[2]) await send([process.argv.slice(2)]);`,
+  'late.mjs': lateStatement,
   'boss.mjs': `import PgBoss from 'pg-boss';
     export async function work() {
       const boss = await new PgBoss({ host: 'db', user: 'app' }).start();
@@ -94,6 +99,30 @@ describe.runIf(hasTools)('several names for the database of one node', () => {
     if (verdict === 'unknown') expect(done.reason).toMatch(/databases "\w+" and "\w+" of db/);
   });
 
+  test.each([
+    ['select count(*) from ITEMS', 'unknown'],
+    ['insert into "items" select 1 where false', 'unknown'],
+    ['select pg_try_advisory_lock(1)', 'unknown'],
+    ["select now(), version() from pg_database where datname = 'items'", 'violated'],
+  ])('without a write, "%s" in postgres makes a failure %s', (sql, verdict) => {
+    const statements = [
+      ['db/postgres', sql],
+      ['db/postgres', sql],
+      ['db/b', `${insert}, (2)`],
+    ];
+    const done = run(systemOf(statements), { seed: 1 });
+    expect(done.verdict).toBe(verdict);
+    if (verdict === 'unknown') expect(done.reason).toContain('"b" and "postgres" of db');
+  });
+
+  test('a failure is unknown in its replay too', () => {
+    const system = systemOf(['db/a', 'db/b'].map((address) => [address, insert]));
+    const file = runFileOf(run(system, { seed: 1, trace: true }));
+    const opened = openRun(system, file, { named: 'names', module: undefined });
+    expect(replayVerdict(system, file, opened).sentence).toMatch(/^unknown: .*"a" and "b" of db/);
+    expect(opened.note).toBeUndefined();
+  });
+
   test('a system that holds is told of them, also of those of its set-up', () => {
     const system = systemOf([['db/b', insert]], [['db/a', 'select']]);
     const { verdict, audit } = run(system, { seed: 1 });
@@ -150,6 +179,44 @@ describe.runIf(hasTools)('a condition with several queries', () => {
       'shipped: no rows',
       'locks: no rows',
     ]);
+  });
+
+  test.each([
+    ['delete from due; insert into items values (1)', 'violated'],
+    ['delete from due; delete from items', 'holds'],
+  ])('after a late "%s", it is %s in any order of the queries', (input, verdict) => {
+    const nodes = {
+      db: postgres('create table items as select 1 as id; create table due as select 1'),
+      user: sending(),
+      worker: program(urlOf('late.mjs'), { args: [input] }),
+    };
+    const [due, entries] = ['table due', 'table items'];
+    const verdicts = [
+      { due, entries },
+      { entries, due },
+    ].map((queries) => {
+      const system = defineRealServices({
+        name: 'late',
+        nodes,
+        endConditions: {
+          once: {
+            queries,
+            holds: ({ entries }) => entries.filter((row) => row.id !== 2).length === 1,
+          },
+        },
+      });
+      return fuzz(system, { runs: 1, seed: 1 }).verdict;
+    });
+    expect(verdicts).toEqual([verdict, verdict]);
+  });
+
+  test('rejects a predicate that takes the results for one list', () => {
+    const system = defineRealServices({
+      name: 'list',
+      nodes: { db, user: sending(['db/a', insert]) },
+      invariants: { empty: { queries: { items: 'table items' }, holds: (rows) => !rows.length } },
+    });
+    expect(() => run(system, { seed: 1 })).toThrow('({ items })');
   });
 
   test('is unknown if one of them fails', () => {

@@ -106,8 +106,19 @@ export class ChangeLog {
 
   /** The write by which a step has changed what a condition with these queries reads. */
   between(before: Observed, after: Observed, queries: readonly string[]): Change | undefined {
-    const query = queries.find((name) => before.rows[name] !== after.rows[name]);
+    const changed = queries.filter((name) => before.rows[name] !== after.rows[name]);
+    const removals = changed.filter((name) => this.#changeOf(name, before, after)?.removal);
+    const targetOf = (name: string) => this.#causes.get(name)?.target;
+    // As within one query, a write to another table outweighs a removal.
+    const query =
+      changed.find((name) => targetOf(name) && !removals.map(targetOf).includes(targetOf(name))) ??
+      removals[0] ??
+      changed[0];
     if (query === undefined) return before === after ? this.#lastCall : undefined;
+    return this.#changeOf(query, before, after);
+  }
+
+  #changeOf(query: string, before: Observed, after: Observed): Change | undefined {
     const write = this.#causes.get(query);
     const hasFewerRows = (after.rows[query]?.length ?? 0) < (before.rows[query]?.length ?? 0);
     if (write === undefined)

@@ -94,3 +94,7 @@ export const lateRecovery = `import pg from 'pg';
   const pool = new pg.Pool({ host: 'db', user: 'u' }).on('error', () => {});
   const set = (balance) => pool.query('update wallets set balance = $1 where id = 1 and balance = $2', [balance, balance === 98 ? 100 : 98]);
   export const main = () => set(98).then(() => set(100)).then(() => 'ok', () => void setTimeout(set, 600_000, 99));`;
+
+/** Executes its argument after an hour. */
+export const lateStatement = `import pg from 'pg';
+  setTimeout(() => new pg.Pool({ host: 'db', user: 'a' }).on('error', () => {}).query(process.argv[2]).catch(() => {}), 3_600_000);`;
