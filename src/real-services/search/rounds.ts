@@ -2,9 +2,9 @@
  * The bursts of a run that has ended. Only its end tells a loop over rows, which stops changing data, from a poll or a
  * heartbeat, which goes on.
  */
+import type { Bursts } from './bursts.ts';
 import { keyOfItem, requestOf } from './names.ts';
 import { kindOf, type Point, type Step } from './plan.ts';
-import type { PlannedRun } from './runner.ts';
 
 /** Of a loop that comes to an end, so many rounds are disturbed, and the last. */
 export const maxRounds = 32;
@@ -29,7 +29,7 @@ export interface Rounds {
 }
 
 /** A loop has ended if its last round precedes `endedByMs`. */
-export function roundsOf({ points, bursts }: PlannedRun, endedByMs: number): Rounds {
+export function roundsOf(points: readonly Point[], bursts: Bursts, endedByMs: number): Rounds {
   const all = burstsIn(points).map(({ from, end, indices }) => {
     const steps = points.slice(from, end) as Step[];
     const writes = steps.some((step) => step.writes !== undefined);

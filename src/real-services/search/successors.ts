@@ -76,7 +76,7 @@ function expand(
     stage === 'orders'
       ? Math.min(rules.lookAheadMs, run.outlook.unlimitedFromMs ?? Infinity) / 2
       : 0;
-  const { rounds, undisturbed } = roundsOf(run, endedByMs);
+  const { rounds, undisturbed } = roundsOf(points, run.bursts, endedByMs);
   const goalsOf = rules.allSchedules ? undefined : goalsIn(plan, points, rounds);
   const jobs: Job[] = [];
   const counts: Successors['points'] = {};
