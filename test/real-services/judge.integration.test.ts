@@ -1,10 +1,19 @@
 /** The verdict of a run depends on what the stores did, and on no name, type of id or wording of a statement. */
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
 import { describeLimits } from '../../src/cli/output/activity-text.ts';
+import { service } from '../../src/designs/index.ts';
 import { attempt } from '../../src/fuzzing/attempt.ts';
+import { fuzz } from '../../src/fuzzing/index.ts';
 import { type AnySystem, type Fault, type Run, type RunFile, run } from '../../src/index.ts';
 import { instantiate } from '../../src/model/system/instance.ts';
-import { defineRealServices, postgres, program, redis } from '../../src/real-services/index.ts';
+import {
+  client,
+  defineRealServices,
+  httpService,
+  postgres,
+  program,
+  redis,
+} from '../../src/real-services/index.ts';
 import { confirmation } from '../../src/real-services/judge/pace.ts';
 import { hasTool } from '../prerequisites.ts';
 import { explore, programFile } from './search/outcomes.ts';
@@ -24,6 +33,7 @@ const fuzzOnce = (system: AnySystem, faults: Fault[] = []) =>
   attempt(system, instantiate(system, {}), { seed: 1, faults }).done as Run;
 
 const isOld = `created < now() - interval '400 s'`;
+const trim = 'delete from log where line = (select min(line) from log)';
 const polls = {
   retry: 'update jobs set attempts = attempts + 1 where pending',
   give_up: 'update jobs set attempts = attempts + 1, pending = attempts < 7200 where pending',
@@ -32,6 +42,8 @@ const polls = {
   discard: `delete from jobs where pending and ${isOld}`,
   archive: `update jobs set hidden = true where not hidden and ${isOld}`,
   rearchive: `update jobs set hidden = true where ${isOld}`,
+  maintain: `${trim}; update jobs set pending = false where pending and ${isOld}`,
+  release: `${trim}; delete from jobs where pending and ${isOld}`,
   dequeue: `delete from receipts using jobs where ${isOld}; update jobs set attempts = 9 where ${isOld}`,
 };
 const ends = { endConditions: { ends: 'select id from jobs where pending and not hidden' } };
@@ -65,6 +77,7 @@ const spellings: readonly (readonly [string, Spelling])[] = [
 const schema = `create table jobs as select 17::int as id, true as pending, false as hidden, 0 as attempts, now() as created;
   alter table jobs add primary key (id); create table receipts as select id from jobs;
   alter table receipts add foreign key (id) references jobs on delete cascade;
+  create table log as select generate_series(1, 1000) as line;
   ${Object.entries(polls)
     .map(
       ([name, sql]) =>
@@ -109,6 +122,8 @@ describe.runIf(hasTool('postgres')).each(spellings)('SQL %s', (_, spelling) => {
       /does not finish.*settleWithinMs/,
     ],
     ['a late recovery', 'holds', 'sweep', ends, outage, /settledBy/],
+    ['a late update beside the clean-up of a log', 'holds', 'maintain', ends, outage, /settledBy/],
+    ['a late deletion beside the clean-up of a log', 'holds', 'release', ends, outage, /settledBy/],
     ['a clean-up with a cascade', 'holds', 'purge', kept, [], /"cleanUp":"db: /],
     ['a clean-up of unfinished work', 'unknown', 'purge', ends, outage, /until a clean-up/],
     ['a soft delete of unfinished work', 'unknown', 'archive', ends, outage, /until a clean-up/],
@@ -134,6 +149,70 @@ test.runIf(hasTool('postgres'))(
     );
   },
 );
+
+describe.runIf(hasTool('postgres'))('a clean-up is no recovery', () => {
+  const reasonOf = (seeds: string, env: Record<string, string>, conditions: object) =>
+    run(
+      defineRealServices({
+        name: 'worker',
+        nodes: { db: postgres(schema, seeds), app: program(programFile('worker'), { env }) },
+        lookAheadMs: 900_000,
+        ...conditions,
+      }),
+      { seed: 1, faults: outage },
+    ).reason;
+  const finish = 'update jobs set pending = false';
+
+  test.each([polls.purge, 'select run_purge()'])('if %s cascades only after a fault', (POLL) => {
+    const env = { WORK: 'delete from receipts where id = 17', POLL, POLL_MS: '60000' };
+    const endConditions = { ends: 'table receipts' };
+    expect(reasonOf('select 1', env, { endConditions })).toMatch(/until a clean-up/);
+  });
+
+  test('if its function deletes rows all day', () => {
+    const seeds = `insert into jobs select -n, false, false, 0, now() + n * interval '1 min' from generate_series(-8, 8) n`;
+    const env = { WORK: finish, POLL: 'select run_purge()', POLL_MS: '60000' };
+    expect(reasonOf(seeds, env, ends)).toMatch(/until a clean-up/);
+  });
+
+  test('if it also hides rows soon after the start', () => {
+    const seeds = `insert into jobs values (1, false, false, 0, now() - interval '1 day')`;
+    const holds = (rows: { pending: boolean }[]) => rows.every(({ pending }) => !pending);
+    const endConditions = { ends: { sql: 'select pending from jobs where not hidden', holds } };
+    const env = { WORK: finish, POLL: polls.archive, POLL_MS: '20000' };
+    expect(reasonOf(seeds, env, { endConditions })).toMatch(/until a clean-up/);
+  });
+});
+
+describe('the undisturbed run has the', () => {
+  const order = (input: number) => [{ process: 'user', operation: { type: 'order', input } }];
+  const system = defineRealServices({
+    name: 'orders',
+    parameters: { items: 1 },
+    nodes: ({ items }) => ({
+      user: client(programFile('backlog'), { operations: [{ type: 'order', input: items }] }),
+      packer: httpService(
+        service({ state: { packed: 0 }, operations: { pack: (state) => ++state.packed } }),
+      ),
+    }),
+    endConditions: {
+      packed: ({ results, services }) => services.packer.packed >= Number(results[0]?.output ?? 0),
+    },
+    lookAheadMs: 120_000,
+  });
+
+  test.each([
+    ['given operations', { operations: order(1000) }],
+    ['given parameters', { parameters: { items: 1000 } }],
+  ])('%s', (_, options) => {
+    expect({
+      declared: run(system, { seed: 2 }).verdict,
+      run: run(system, { seed: 2, ...options }).verdict,
+      fuzz: fuzz(system, { runs: 2, ...options }).verdict,
+      check: explore(system, options).verdict,
+    }).toEqual({ declared: 'holds', run: 'unknown', fuzz: 'unknown', check: 'unknown' });
+  });
+});
 
 describe.runIf(hasTool('redis')).each(['job:17', 's3-lock:17', `job:${uuid}`])(
   'the key %s',

@@ -31,7 +31,7 @@ export class ChangeLog {
   /** The last statements of each SQL session, by node and number, since its last commit. */
   readonly #statements = new Map<string, StoreMark[]>();
   /** By query: the write after which its rows last changed. The clock needs none. */
-  readonly #causes = new Map<string, (Write & Pick<Change, 'purges'>) | undefined>();
+  readonly #causes = new Map<string, Write | undefined>();
   /** By query: the tables that it reads. */
   readonly #tables = new Map<string, readonly string[]>();
   /** By query: the number of its rows. */
@@ -75,11 +75,12 @@ export class ChangeLog {
     }
     const all =
       kind === 'postgres' ? sqlWrites(name, committed, changes) : redisWrites(name, marks, changes);
-    for (const { purge } of all) if (purge) this.#purges.set(purge.text, purge);
+    for (const purge of all.flatMap(({ purges }) => purges)) this.#purges.set(purge.text, purge);
     for (const { condition = '', rows = [] } of marks.filter((mark) => mark.name === 'rows')) {
       const cause = causeAmong(all, this.#tables.get(condition) ?? []);
-      if (cause?.purge && rows.length < (this.#sizes.get(condition) ?? 0))
-        this.#purges.set(cause.purge.text, { ...cause.purge, hides: true });
+      const [purge] = cause?.purges ?? [];
+      if (purge && rows.length < (this.#sizes.get(condition) ?? 0))
+        this.#purges.set(purge.text, { ...purge, hides: true });
       this.#causes.set(condition, cause);
       this.#sizes.set(condition, rows.length);
     }
@@ -126,7 +127,7 @@ export class ChangeLog {
     const removal = write.deletes ? 'deletes' : hasFewerRows ? 'hides' : undefined;
     return {
       text: write.text,
-      purges: write.purges,
+      purges: write.purges.map(({ text }) => text),
       ...(removal && { removal }),
     };
   }
@@ -152,14 +153,11 @@ export class ChangeLog {
 }
 
 /** A worker may delete its job in the transaction that does the work, which is no clean-up. */
-function causeAmong(writes: readonly Write[], tables: readonly string[]) {
+function causeAmong(writes: readonly Write[], tables: readonly string[]): Write | undefined {
   const read = writes.filter(({ target }) => tables.some((table) => matches(table, target)));
   const deletions = (read.length > 0 ? read : writes).filter(({ deletes }) => deletes);
   const cause = read.findLast(({ deletes }) => !deletes) ?? deletions[0] ?? writes.at(-1);
-  const purges = (cause?.deletes ? deletions : [cause]).flatMap(
-    (write) => write?.purge?.text ?? [],
-  );
-  return cause && { ...cause, purges };
+  return cause?.deletes ? { ...cause, purges: deletions.flatMap(({ purges }) => purges) } : cause;
 }
 
 /** `*` in the pattern matches any text. */

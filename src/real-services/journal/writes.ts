@@ -22,8 +22,8 @@ export interface Write {
   readonly target: string;
   readonly text: string;
   readonly deletes: boolean;
-  /** Undefined if it only adds rows. */
-  readonly purge: Purge | undefined;
+  /** The most specific comes first. There is none if it only adds rows. */
+  readonly purges: readonly Purge[];
 }
 
 /** A write that may remove data. */
@@ -81,8 +81,13 @@ export function sqlWrites(
     const statements = [direct, indirect].find(({ length }) => length > 0) ?? [whole];
     return statements.map(({ text, verb, values, isDeletion }) => {
       const deletes = isDeletion || inserted + updated === 0;
-      const site = verb !== 'insert' && updated + deleted > 0 && identityOf({ statement: text });
-      return writeOf(node, { target: bareName(name), text, deletes }, site, values);
+      const write = { target: bareName(name), text: labelOf(node, text), deletes };
+      if (verb === 'insert' || updated + deleted === 0) return { ...write, purges: [] };
+      const site = labelOf(node, identityOf({ statement: text }));
+      if (isDeletion) return { ...write, purges: [deletionAt(site)] };
+      // One function may trim a log and recover work, so its deletions in each table have their own call site.
+      const deletions = deletes ? [deletionAt(`${site} in ${write.target}`)] : [];
+      return { ...write, purges: [...deletions, overwriteAt(site, values)] };
     });
   });
 }
@@ -100,27 +105,21 @@ export function redisWrites(
     return (direct.length > 0 ? direct : others).map((mark) => {
       const isExpiry = mark.key !== undefined;
       const text = isExpiry ? `${target} expires` : `${mark.command} ${target}`;
-      const site = isExpiry ? withoutIds(text) : identityOf({ ...mark, keys: [target] });
-      return writeOf(node, { target, text, deletes: deleted > 0 }, site, mark.arguments);
+      const identity = isExpiry ? withoutIds(text) : identityOf({ ...mark, keys: [target] });
+      const site = labelOf(node, identity);
+      const purge = deleted > 0 ? deletionAt(site) : overwriteAt(site, mark.arguments);
+      return { target, text: labelOf(node, text), deletes: deleted > 0, purges: [purge] };
     });
   });
 }
 
-function writeOf(
-  node: string,
-  write: Omit<Write, 'purge'>,
-  site: string | false,
-  values: unknown,
-): Write {
-  const isOverwrite = !write.deletes;
-  const words = isOverwrite ? shortened(withoutIds([values ?? []].flat(2).join(' '))) : '';
-  return {
-    ...write,
-    text: `${node}: ${shortened(write.text)}`,
-    purge: site
-      ? { text: `${node}: ${shortened(site)}${words && ` with ${words}`}`, isOverwrite }
-      : undefined,
-  };
+const labelOf = (node: string, text: string): string => `${node}: ${shortened(text)}`;
+
+const deletionAt = (site: string): Purge => ({ text: site, isOverwrite: false });
+
+function overwriteAt(site: string, values: unknown): Purge {
+  const words = shortened(withoutIds([values ?? []].flat(2).join(' ')));
+  return { text: `${site}${words && ` with ${words}`}`, isOverwrite: true };
 }
 
 export const bareName = (table: string): string => table.replaceAll(/^.*\.|"/g, '').toLowerCase();

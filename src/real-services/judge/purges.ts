@@ -2,7 +2,7 @@
  * A purge removes data: by a deletion, an expiry or a soft delete. It is routine if a run without
  * faults makes it late, and no end condition waits for it. A routine purge is no recovery, since it
  * removes unfinished work along with the finished. Any overwrite may be a soft delete, unless it
- * is also part of the early work, or goes on all day without hiding a row, as a reconciliation does.
+ * hides no row late, and is also part of the early work or goes on all day, as a reconciliation does.
  */
 import { formatMeasured } from '../../model/data/format-duration.ts';
 import type { Purge } from '../journal/writes.ts';
@@ -26,6 +26,7 @@ const slackMs = 1000;
 export class PurgeLog {
   readonly #settleWithinMs: number;
   readonly #seen = new Map<string, Purge & { firstMs: number; lastMs: number }>();
+  readonly #lateRemovals = new Set<string>();
   readonly #awaited = new Set<string>();
   readonly #breaches: PurgedBreach[] = [];
 
@@ -35,8 +36,10 @@ export class PurgeLog {
 
   add(purge: Purge, atMs: number, isUnsettled: boolean): void {
     if (purge.isOverwrite && isUnsettled) this.#awaited.add(purge.text);
-    const known = this.#seen.get(purge.text);
-    this.#seen.set(purge.text, { firstMs: atMs, ...known, ...purge, lastMs: atMs });
+    if ((purge.hides || !purge.isOverwrite) && atMs > this.#settleWithinMs)
+      this.#lateRemovals.add(purge.text);
+    const { firstMs = atMs } = this.#seen.get(purge.text) ?? {};
+    this.#seen.set(purge.text, { ...purge, firstMs, lastMs: atMs });
   }
 
   addBreach(breach: PurgedBreach): void {
@@ -50,10 +53,10 @@ export class PurgeLog {
   routine(lookAheadMs: number, jumps: readonly { readonly fromMs: number }[]): RoutinePurges {
     const earliest = (ms: number) => jumps.findLast(({ fromMs }) => fromMs < ms)?.fromMs ?? ms;
     const routine = [...this.#seen.values()]
-      .filter(({ isOverwrite, hides, firstMs, lastMs }) =>
-        isOverwrite
-          ? firstMs > this.#settleWithinMs && (hides || lastMs - firstMs < lookAheadMs / 4)
-          : lastMs > this.#settleWithinMs,
+      .filter(
+        ({ text, firstMs, lastMs }) =>
+          this.#lateRemovals.has(text) ||
+          (firstMs > this.#settleWithinMs && lastMs - firstMs < lookAheadMs / 4),
       )
       .filter(({ text }) => !this.#awaited.has(text));
     return Object.fromEntries(routine.map(({ text, firstMs }) => [text, earliest(firstMs)]));

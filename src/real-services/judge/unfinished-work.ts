@@ -53,10 +53,12 @@ function finishesUndisturbed(run: EndedRun, searched: Outlook | undefined): bool
   const { system, request, mayLookAhead, mayLastLonger } = run;
   if (request?.onBaseline !== undefined) return false;
   const { parameters } = run.simulation.instance;
+  const { operations } = run.options;
   if (searched)
     return (
       searched.pace.finishesUndisturbed ||
-      baselineOf(system, { seed: 1, parameters }, true).isFinished
+      baselineOf(system, { seed: 1, parameters, ...(operations && { operations }) }, true)
+        .isFinished
     );
   // A workload without an end needs its horizon.
   const { horizonMs: _, ...unlimited } = run.options;
