@@ -34,11 +34,6 @@ export type NamedQueries = Readonly<
   >
 >;
 
-/** Three likely names are also methods of a list, which would hide their rows. */
-type RowsByName = Readonly<
-  Record<string, readonly Row[]> & Record<'entries' | 'keys' | 'values', readonly Row[]>
->;
-
 /**
  * A condition is an SQL query for offending rows, or a predicate, or a query with a predicate over its rows. With
  * several databases, a query names its own. A pattern of Redis `keys` can take the place of the query, and then each key
@@ -55,10 +50,7 @@ export type Condition<V> =
       readonly redis?: string;
       readonly queries?: NamedQueries;
       /** With `queries`, `rows` has the rows of each by its name. Otherwise `view.keys` has the value of each key that matches. */
-      readonly holds?: (
-        rows: readonly Row[] & RowsByName,
-        view: V & { readonly keys: Row },
-      ) => boolean;
+      readonly holds?: (rows: readonly Row[] & Row, view: V & { readonly keys: Row }) => boolean;
     };
 
 export interface Observed {
@@ -226,7 +218,7 @@ export function resolveCondition<V>(name: string, condition: Condition<V>): Reso
       if (rows === undefined || keyRows === undefined) return true;
       if (holds === undefined) return rows.length === 0;
       const values = Object.fromEntries(keyRows.map(({ key, value }) => [key, value]));
-      return toBoolean(holds(rows as never, { ...view(), keys: values }), label);
+      return toBoolean(holds(rows, { ...view(), keys: values }), label);
     },
   };
 }

@@ -190,10 +190,10 @@ describe.runIf(hasTools)('a condition with several queries', () => {
       user: sending(),
       worker: program(urlOf('late.mjs'), { args: [input] }),
     };
-    const [due, entries] = ['table due', 'table items'];
+    const [due, items] = ['table due', 'table items'];
     const verdicts = [
-      { due, entries },
-      { entries, due },
+      { due, items },
+      { items, due },
     ].map((queries) => {
       const system = defineRealServices({
         name: 'late',
@@ -201,7 +201,7 @@ describe.runIf(hasTools)('a condition with several queries', () => {
         endConditions: {
           once: {
             queries,
-            holds: ({ entries }) => entries.filter((row) => row.id !== 2).length === 1,
+            holds: ({ items }) => items.length === 1,
           },
         },
       });
