@@ -1,5 +1,6 @@
-import { readFileSync, realpathSync } from 'node:fs';
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
+import { relative } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { compiledLibrary, libraryFile } from './test/compiled-library.ts';
 import { LongestFirst } from './test/longest-first.ts';
@@ -10,6 +11,14 @@ import { filesOfTier, isIsolated, type Tier } from './test/tiers.ts';
 /** Each tier is a `--mode`. Without one, `npx vitest run FILE` finds integration tests too. */
 const tiersOf = (mode: string): Tier[] =>
   mode === 'quick' || mode === 'integration' || mode === 'deep' ? [mode] : ['quick', 'integration'];
+
+/** An example, or a reader's own test in a clone, runs only if the command names it: some fail on purpose. */
+const namedExamples = process.argv
+  .map((argument) => relative(import.meta.dirname, argument).replaceAll('\\', '/'))
+  .filter((file) => /^(?!test\/).*\.test\.ts$/.test(file))
+  .filter((file) => existsSync(new URL(file, import.meta.url)));
+
+const filesOf = (tier: Tier) => [...filesOfTier(tier), ...(tier === 'quick' ? namedExamples : [])];
 
 /** The size that test/sizes.ts reads. */
 function sizeOf(tier: Tier): string {
@@ -58,7 +67,7 @@ export default defineConfig(({ mode }) => ({
         plugins: [compiledLibrary],
         test: {
           name: kind === 'shared' ? tier : `${tier}, ${kind}`,
-          include: filesOfTier(tier).filter((file) => kindOf(file) === kind),
+          include: filesOf(tier).filter((file) => kindOf(file) === kind),
           isolate: kind !== 'shared',
           setupFiles: kind === 'shared' ? ['test/shared-process.ts'] : [],
           server: { deps: { [kind === 'mocking' ? 'inline' : 'external']: [libraryFile] } },

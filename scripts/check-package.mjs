@@ -53,6 +53,7 @@ try {
   checkSite(projectDir);
   step('the types of a system of the user');
   checkTypes(projectDir);
+  followFrontPages(projectDir);
   step('npm install beside older versions of the peers');
   checkOldPeers(tarball);
   if (options.git) installFromGit();
@@ -185,7 +186,7 @@ function checkCommands(projectDir) {
     throw new Error('the report names `npm run`, which the reader of an installed package lacks');
 }
 
-/** The README's commands, and those whose threads and pages find their modules by path. */
+/** The commands whose threads and pages find their modules by path. */
 function checkThreads(projectDir) {
   const examples = 'node_modules/counterpoint/docs/examples';
   // This project is CommonJS. A second instance of the library would give its trace no source lines.
@@ -238,6 +239,19 @@ function followLesson(projectDir) {
   ]);
   if (!output.includes('1 passed'))
     throw new Error(`the test of the lesson did not run:\n${output}`);
+}
+
+/** The pages quote what the repository's version of fast-check draws. */
+function followFrontPages(projectDir) {
+  step('the commands of the README and of the protocol tutorial');
+  const specs = ['fast-check', 'vitest'].map(
+    (name) => `${name}@${packageJson.devDependencies[name]}`,
+  );
+  npm(projectDir, ['install', '--save-dev', ...specs]);
+  const examples = join(projectDir, 'node_modules/counterpoint/docs/examples');
+  for (const file of readdirSync(examples).filter((name) => /^(first|booking)/.test(name)))
+    cpSync(join(examples, file), join(projectDir, 'docs/examples', file));
+  testInstalled(projectDir, ['--mode', 'integration', 'examples/readme', 'protocol-tutorial']);
 }
 
 /** Writes the site from the installed package, and verifies that no build tools were installed with it. */

@@ -18,7 +18,10 @@ try {
   copyFileSync(join(root, 'docs/examples/booking.ts'), join(folder, 'booking.ts'));
   counterpoint(1, 'check', 'booking.ts', '--trace', 'run.jsonl');
   counterpoint(0, 'explore', 'run.jsonl', '--out', 'failure.html');
-  await draw(join(folder, 'failure.html'), 'failure-page.png', '.trace-viewer');
+  await draw(join(folder, 'failure.html'), 'failure-page.png', 860, async (tab) => {
+    const { y, height } = await boxOf(tab, '.trace-viewer');
+    return { x: 0, y: 0, width, height: y + height };
+  });
 } finally {
   rmSync(folder, { recursive: true });
 }
@@ -27,7 +30,7 @@ if (!existsSync(frontPage)) {
   console.error('front-page.png needs report/index.html; run npm start first');
   process.exit(2);
 }
-await draw(frontPage, 'front-page.png');
+await draw(frontPage, 'front-page.png', 1600, (tab) => boxOf(tab, 'table'));
 
 function counterpoint(exitCode, ...line) {
   const command = [join(root, 'bin/counterpoint.mjs'), ...line];
@@ -35,26 +38,33 @@ function counterpoint(exitCode, ...line) {
   if (status !== exitCode) throw new Error(`${line.join(' ')} exits with ${status}: ${stderr}`);
 }
 
-async function draw(page, name, lastElement) {
+async function draw(page, name, height, clipOf) {
   const picture = join(root, 'docs/pictures', name);
-  const { data, size } = await pixelsOf(page, lastElement);
+  const { data, size } = await pixelsOf(page, height, clipOf);
   mkdirSync(join(picture, '..'), { recursive: true });
   writeFileSync(picture, pngOf(data, size));
   console.log(`written: ${picture}`);
 }
 
-/** The pixels of the first screen, or down to the end of an element on it, in the light colour scheme. */
-async function pixelsOf(file, lastElement) {
+/** The box of the first such element with a margin, in whole pixels. */
+async function boxOf(tab, selector) {
+  const box = await tab.locator(selector).first().boundingBox();
+  const [x, y] = [Math.floor(box.x) - 8, Math.floor(box.y) - 8];
+  const [right, bottom] = [Math.ceil(box.x + box.width) + 8, Math.ceil(box.y + box.height) + 8];
+  return { x, y, width: right - x, height: bottom - y };
+}
+
+/** The pixels of a part of the first screen, in the light colour scheme. */
+async function pixelsOf(file, height, clipOf) {
   const chrome = await chromium.launch({
     executablePath: findChromium(),
     args: ['--disable-gpu', '--disable-background-networking', '--disable-lcd-text'],
   });
   try {
-    const tab = await chrome.newPage({ colorScheme: 'light', viewport: { width, height: 860 } });
+    const tab = await chrome.newPage({ colorScheme: 'light', viewport: { width, height } });
     await tab.goto(pathToFileURL(file).href);
-    const box = lastElement && (await tab.locator(lastElement).boundingBox());
-    const height = box ? Math.ceil(box.y + box.height) + 8 : 860;
-    const screenshot = await tab.screenshot({ clip: { x: 0, y: 0, width, height } });
+    const clip = await clipOf(tab);
+    const screenshot = await tab.screenshot({ clip });
     // Decode the screenshot in the browser, and read its pixels from a canvas.
     const canvas = await chrome.newPage();
     const pixels = await canvas.evaluate(
@@ -72,7 +82,7 @@ async function pixelsOf(file, lastElement) {
       },
       `data:image/png;base64,${screenshot.toString('base64')}`,
     );
-    return { data: Buffer.from(pixels, 'base64'), size: { width, height } };
+    return { data: Buffer.from(pixels, 'base64'), size: clip };
   } finally {
     await chrome.close();
   }

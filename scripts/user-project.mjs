@@ -41,7 +41,7 @@ export function useNode(path) {
   process.env.PATH = `${dirname(path)}${delimiter}${process.env.PATH}`;
 }
 
-/** The real service of the README needs no database or framework, unlike the one that `init` writes. */
+/** This real service needs no database or framework, unlike the one that `init` writes. */
 export function copyCheckoutService(projectDir) {
   const example = join(projectDir, 'node_modules/counterpoint/docs/examples/real-services');
   cpSync(example, join(projectDir, 'checkout'), { recursive: true });

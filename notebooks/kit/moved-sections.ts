@@ -3,6 +3,7 @@ export const movedSections: Readonly<Record<string, string>> = {
   'README.md#protocols': 'README.md#start',
   'README.md#prove': 'README.md#check-and-simulate',
   'README.md#simulate-and-monitor': 'README.md#measure-and-compare',
+  '../README.md#compared-with-other-tools': 'choosing.md#compared-with-other-tools',
   'alerts.md#watching-within-a-system':
     '../src/monitoring/agents/README.md#watching-within-a-system',
   'bpmn.md#validation': '../src/workflows/bpmn/README.md#validation',
@@ -31,6 +32,9 @@ export const movedSections: Readonly<Record<string, string>> = {
 
 /** Where the section at this URL of the site is now, relative to its page, if it has moved. */
 export function movedTo(url: string): string | undefined {
+  const [, overviewAnchor] = /\/manual\/index\.html(#.+)$/.exec(url) ?? [];
+  const fromOverview = movedSections[`../README.md${overviewAnchor}`];
+  if (fromOverview !== undefined) return `docs/${fromOverview.replace('.md#', '.html#')}`;
   const [, page, anchor] = /\/manual\/docs\/([\w-]+)\.html(#.+)$/.exec(url) ?? [];
   return movedSections[`${page}.md${anchor}`]?.replace('.md#', '.html#');
 }

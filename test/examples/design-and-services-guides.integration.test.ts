@@ -45,7 +45,7 @@ test.runIf(hasTool('postgres') && hasTool('frameworks'))(
     await followGuide('docs/your-service.md', {
       cwd,
       generated: 'real-services',
-      exitCodes: [0, ifDeep(holds), violated, ifDeep(holds)],
+      exitCodes: [0, ifDeep(holds), violated, ifDeep(holds), undefined],
     });
     if (!isDeep) return;
     // Node loads the library, as it does an installed package.

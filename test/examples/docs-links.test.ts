@@ -103,6 +103,9 @@ test('the address of a moved section leads to a heading that exists', () => {
   const page = 'https://example.org/manual/docs/many-runs.html';
   expect(movedTo(`${page}#speed`)).toBe('evidence.html#simulator-speed');
   expect(movedTo(`${page}#figures`)).toBeUndefined();
+  expect(movedTo('https://example.org/manual/index.html#compared-with-other-tools')).toBe(
+    'docs/choosing.html#compared-with-other-tools',
+  );
 });
 
 test('the map links every folder of src, and their subfolders', () => {

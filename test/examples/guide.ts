@@ -1,8 +1,8 @@
 // Follows a guide as its reader does: saves its files, applies its diffs, and compares the output of its commands.
 import { execFile } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
+import { promisify, stripVTControlCharacters } from 'node:util';
 import { expect } from 'vitest';
 import { commandProcess } from '../command-process.ts';
 import { root } from './pages.ts';
@@ -16,7 +16,8 @@ interface Reader {
   readonly exitCodes: readonly (number | undefined)[];
 }
 
-const stepPattern = /^ {4}npx counterpoint ([^\n]*)$|^```(ts|diff|text) (\S+)\n(.*?)^```$/gms;
+const stepPattern =
+  /^ {4}npx ((?:counterpoint|vitest) [^\n]*)$|^```(ts|diff|text) (\S+)\n(.*?)^```$/gms;
 
 export async function followGuide(page: string, { cwd, generated, exitCodes }: Reader) {
   const steps = [...readFileSync(join(root, page), 'utf8').matchAll(stepPattern)];
@@ -27,8 +28,7 @@ export async function followGuide(page: string, { cwd, generated, exitCodes }: R
     const file = join(cwd, generated ?? '', name);
     if (command !== undefined) {
       const code = remainingCodes.shift();
-      const args = [...commandProcess, ...command.split(' ')];
-      output = code === undefined ? undefined : await outputOfNode(args, cwd, code);
+      output = code === undefined ? undefined : await outputOfNpx(command, cwd, code);
     } else if (language === 'text') {
       if (output !== undefined) expectQuotation(output, text);
     } else if (language === 'diff') writeFileSync(file, patched(readFileSync(file, 'utf8'), text));
@@ -44,6 +44,17 @@ export function expectQuotation(output: string, quotation: string): void {
     expect(rest).toContain(passage);
     rest = rest.slice(rest.indexOf(passage) + passage.length);
   }
+}
+
+/** Runs `counterpoint` or `vitest`. In a project that has installed the package, that copy runs. */
+export async function outputOfNpx(command: string, cwd: string, exitCode: number) {
+  const [name, ...args] = command.split(' ');
+  const script = name === 'vitest' ? 'vitest/vitest.mjs' : 'counterpoint/bin/counterpoint.mjs';
+  const installed = [cwd, root]
+    .map((folder) => join(folder, 'node_modules', script))
+    .find(existsSync);
+  const program = installed === undefined ? commandProcess : [installed];
+  return stripVTControlCharacters(await outputOfNode([...program, ...args], cwd, exitCode));
 }
 
 export async function outputOfNode(args: readonly string[], cwd: string, exitCode: number) {

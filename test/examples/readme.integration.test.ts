@@ -2,12 +2,19 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { sampled } from '../sizes.ts';
-import { expectQuotation } from './guide.ts';
-import { blocksOf, commandsOf, expectExcerpt, root, runProgram } from './pages.ts';
+import { expectQuotation, outputOfNpx } from './guide.ts';
+import { blocksOf, expectExcerpt, root } from './pages.ts';
 
 const page = 'README.md';
 const readText = (file: string): string => readFileSync(join(root, file), 'utf8');
+/** `npm run check:package` sets this to a project with the packed package. */
+const cwd = process.env.COUNTERPOINT_INSTALLED ?? root;
+
+/** The commands of a page, each with the output that follows it. One without must hold. */
+const stepsOf = (file: string) =>
+  [...readText(file).matchAll(/^ {4}npx ([^\n]*)\n(?:\n```text \w+\n(.*?)^```)?/gms)].map(
+    ([, command = '', quotation = 'Verdict  holds']) => ({ command, quotation }),
+  );
 
 test("the first system matches the example file, and its output matches the command's", () => {
   const [program = ''] = blocksOf('docs/first-system.md', 'first.ts');
@@ -20,27 +27,22 @@ test("the first system matches the example file, and its output matches the comm
 
 test.each([page, 'README.zh.md'])('the code of %s is that of the examples', (readme) => {
   expect(blocksOf(readme, 'booking.ts')).toEqual([readText('docs/examples/booking.ts')]);
-  expect(blocksOf(readme, 'says')).toEqual(blocksOf(page, 'says'));
-  expectExcerpt(readme, 'docs/examples/real-services/system.ts');
-  expect(blocksOf(readme, 'charges')).toEqual(blocksOf(page, 'charges'));
+  expectExcerpt(readme, 'docs/examples/first.ts');
+  expectExcerpt(readme, 'docs/examples/first.test.ts');
+  expect(stepsOf(readme)).toEqual(stepsOf(page));
 });
 
 describe('the commands of the page', () => {
-  // The commands on first.ts and checkout.ts are tested with their own pages.
-  const commands = [page, 'docs/first-system.md']
-    .flatMap(commandsOf)
-    .filter((line) => !/first\.ts|checkout\.ts/.test(line));
+  // The check of first.ts has a test of its own.
+  const steps = [page, 'docs/first-system.md']
+    .flatMap(stepsOf)
+    .filter(({ command }) => !command.endsWith('first.ts'));
 
-  test('are not empty', () => expect(commands.length).toBeGreaterThanOrEqual(1));
+  test('are all found', () => expect(steps).toHaveLength(7));
 
-  test.each(sampled(commands, commands.length))('%s', async (line) => {
-    const { code, printed } = await runProgram(line.split(' '));
-    const [failure] = [
-      ...(line.includes('booking.ts') ? blocksOf(page, 'says') : []),
-      ...(line.includes('sendsKey=false') ? blocksOf(page, 'charges') : []),
-    ];
-    expect(code).toBe(failure === undefined ? 0 : 1);
-    expectQuotation(printed, failure ?? 'Verdict');
+  test.each(steps)('$command', async ({ command, quotation }) => {
+    const exitCode = /FAIL|Verdict {2}violated/.test(quotation) ? 1 : 0;
+    expectQuotation(await outputOfNpx(command, cwd, exitCode), quotation);
   });
 
   test('npm scripts of the page exist', () => {

@@ -1,4 +1,4 @@
-// docs/xstate-machines.md and the READMEs quote the example and the commands' output exactly.
+// docs/xstate-machines.md quotes the example and the commands' output exactly.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
@@ -21,10 +21,6 @@ test('the command finds the missing compensation', async () => {
   const { code, printed } = await runCommand(findingsCommand.split(' '));
   expect(code).toBe(1);
   expect(printed).toContain(blocksOf(page, 'says')[0]);
-  for (const readme of ['README.md', 'README.zh.md']) {
-    expect(commandsOf(readme)).toContain(findingsCommand);
-    expect(blocksOf(readme, 'finds')).toEqual(blocksOf(page, 'says'));
-  }
 });
 
 test('so does verifyWorkflow, for the machine and for its file', async () => {
