@@ -238,6 +238,30 @@ describe.runIf(hasTool('redis')).each(['job:17', 's3-lock:17', `job:${uuid}`])(
   },
 );
 
+test.runIf(hasTool('redis')).each([
+  ['holds', `while redis.call('rpoplpush', 'active', 'waiting') do end`],
+  ['unknown', `redis.call('del', 'active')`],
+])('a stalled job %s if a script runs "%s" all day', (verdict, script) => {
+  const WORK = [
+    ['RPUSH', 'active', 'order'],
+    ['BLPOP', 'nothing', '2'],
+    ['LPOP', 'active'],
+  ];
+  const POLL = [
+    ['RPUSH', 'active', 'tick'],
+    ['EVAL', script, '0'],
+  ];
+  const env = { WORK: JSON.stringify(WORK), POLL: JSON.stringify(POLL), POLL_MS: 60_000 };
+  const system = defineRealServices({
+    name: 'queue',
+    nodes: { db: redis(), app: program(programFile('worker'), { env }) },
+    endConditions: { ends: { keys: 'active', holds: ([list]) => !list?.value.includes('order') } },
+    lookAheadMs: 400_000,
+  });
+  const faults: Fault[] = [{ fault: 'reset', node: 'app', atMs: 2000 }];
+  expect(run(system, { seed: 1, faults }).verdict).toBe(verdict);
+});
+
 describe.runIf(hasTool('postgres'))('an end condition that is false at the bound', () => {
   test('is violated if settleWithinMs is set', () => {
     const system = worker('give_up', { ...ends, settleWithinMs: 60_000 });

@@ -79,7 +79,7 @@ export class ChangeLog {
     for (const { condition = '', rows = [] } of marks.filter((mark) => mark.name === 'rows')) {
       const cause = causeAmong(all, this.#tables.get(condition) ?? []);
       const [purge] = cause?.purges ?? [];
-      if (purge && rows.length < (this.#sizes.get(condition) ?? 0))
+      if (kind === 'postgres' && purge && rows.length < (this.#sizes.get(condition) ?? 0))
         this.#purges.set(purge.text, { ...purge, hides: true });
       this.#causes.set(condition, cause);
       this.#sizes.set(condition, rows.length);

@@ -100,14 +100,24 @@ export function redisWrites(
   // A script need not declare its keys.
   const scripts = marks.filter(({ script }) => script !== undefined);
   const others = scripts.length > 0 ? scripts : marks.filter(({ command, key }) => command ?? key);
-  return orUncounted(changes).flatMap(({ name: target, deleted }) => {
+  const writersOf = (target: string) => {
     const direct = marks.filter(({ key, keys }) => key === target || keys?.includes(target));
-    return (direct.length > 0 ? direct : others).map((mark) => {
+    return direct.length > 0 ? direct : others;
+  };
+  return orUncounted(changes).flatMap(({ name: target, deleted }) => {
+    const grown =
+      deleted > 0 ? changes.filter(({ name, inserted }) => inserted > 0 && name !== target) : [];
+    return writersOf(target).map((mark) => {
       const isExpiry = mark.key !== undefined;
       const text = isExpiry ? `${target} expires` : `${mark.command} ${target}`;
-      const identity = isExpiry ? withoutIds(text) : identityOf({ ...mark, keys: [target] });
+      // What a request moves to another key, as a queue does with a stalled job, stays in the store.
+      const removes =
+        deleted > 0 && (isExpiry || !grown.some(({ name }) => writersOf(name).includes(mark)));
+      const identity = isExpiry
+        ? withoutIds(text)
+        : identityOf({ ...mark, keys: removes ? [target] : [] });
       const site = labelOf(node, identity);
-      const purge = deleted > 0 ? deletionAt(site) : overwriteAt(site, mark.arguments);
+      const purge = removes ? deletionAt(site) : overwriteAt(site, mark.arguments);
       return { target, text: labelOf(node, text), deletes: deleted > 0, purges: [purge] };
     });
   });
