@@ -193,8 +193,9 @@ and with callsWithinMs:
   restartsWithinMs  the longest; default restartsAfterMs + callsWithinMs
   pauses            pauses of a process, of any length; default 0
 
-Real services have no scope. The check tries a fault and a delay at every request and statement, and then samples pairs and
-random schedules, within --max-states and --max-seconds. That is no proof; docs/real-services.md has the stages and their assumptions.
+Real services have no scope. The check tries single faults and delays at requests and statements, and leaves out
+similar schedules unless --all-schedules is given. It then samples pairs and random schedules, within --max-states and
+--max-seconds. That is no proof; docs/real-services.md has the stages and their assumptions.
 
 Machines and built-in protocols have the bounds crashes, restarts, partitions, diskLosses, lostForces, failedWrites, copies, loss and
 duplication; with --timing timed also tickMs, latency, forceLatency, drift, skew and ticks.

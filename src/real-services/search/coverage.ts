@@ -2,7 +2,7 @@
  * Which schedules the default check leaves out. Each has *goals*, and runs only if one of them is new. After Filibuster
  * (Meiklejohn et al., SoCC 2021), earlier work is taken to matter only through the messages of the disturbed work.
  */
-import { nameOfAction, requestOf } from './names.ts';
+import { nameOfAction, operationsIn, requestOf } from './names.ts';
 import { type Action, type Job, kindOf, type Plan, type Point, type Step } from './plan.ts';
 import type { Round } from './rounds.ts';
 
@@ -19,33 +19,37 @@ export function goalsIn(plan: Plan, points: readonly Point[], rounds: readonly R
     deviation.kind === 'choose' ? [deviation.at, deviation.alternative] : [],
   );
   const run = kindOf(JSON.stringify(plan));
+  const operations = operationsIn(plan, points);
+  // Equal messages may be for another item each time, so their repetitions are numbered.
+  const nameOf = (round: Round) => {
+    const equal = rounds.filter(({ content }) => content === round.content);
+    return `${round.content} ${operations.get(round.end)} ${equal.indexOf(round)}`;
+  };
   return ({ stage, round, at, action }: Disturbance): readonly string[] | undefined => {
     if (action.kind === 'choose') return undefined;
     if (action.kind === 'release')
       return goalsOfRelease(plan, points, round).map((goal) => kindOf(run, goal));
     if (isMerged(points, at, action)) return [];
+    const isPoll = round.kind === 'poll';
+    // A race may need several operations to overtake, in one order.
+    if (stage === 'preemption' && !isPoll && !plan.pause) return undefined;
     const offset = at - round.from;
-    const place =
-      round.kind === 'poll'
-        ? [round.places[offset]]
-        : [round.content, repetitionOf(round, points, rounds), offset, !plan.pause];
-    return followersOf(round, rounds, stage).map((follower) =>
+    const place = isPoll ? [round.places[offset]] : [nameOf(round), offset, !plan.pause];
+    return followersOf(round, rounds, stage, nameOf).map((follower) =>
       kindOf(stage, nameOfAction(action), plan.gapMs, choices, place, follower),
     );
   };
 }
 
-/** Equal messages may change other rows each time, and an operation is repeated on purpose. */
-function repetitionOf(round: Round, points: readonly Point[], rounds: readonly Round[]): number {
-  const steps = points.slice(round.from, round.end) as Step[];
-  if (round.kind !== 'operation' && steps.every(({ writes }) => writes === undefined)) return 0;
-  return rounds.filter(({ content }) => content === round.content).indexOf(round);
-}
-
 /** Later work may suffer from a fault or repair it, so to come last is a goal too. */
-function followersOf(round: Round, rounds: readonly Round[], stage: Job['stage']): string[] {
+function followersOf(
+  round: Round,
+  rounds: readonly Round[],
+  stage: Job['stage'],
+  nameOf: (round: Round) => string,
+): string[] {
   const later = rounds.filter(({ from }) => from > round.from);
-  const operations = later.flatMap((other) => (other.kind === 'operation' ? other.content : []));
+  const operations = later.filter(({ kind }) => kind === 'operation').map(nameOf);
   // In a preemption, the next operation may be the only one that overtakes.
   const followers = stage === 'preemption' ? operations.slice(0, 1) : operations;
   const hasWork = operations.length > 0 || later.some((other) => other.kind === 'work');

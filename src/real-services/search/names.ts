@@ -2,7 +2,7 @@
 
 import { identityOf } from '../journal/identity.ts';
 import { withoutTimesAndIds } from '../journal/write-digest.ts';
-import { type Action, kindOf, type Point, type Step } from './plan.ts';
+import { type Action, kindOf, type Plan, type Point, type Step } from './plan.ts';
 
 export const nameOfAction = (action: Action): string =>
   `${action.kind} ${'forMs' in action ? action.forMs : ''} ${'node' in action ? action.node : ''}`;
@@ -76,4 +76,12 @@ export const keysOfWork = (points: readonly Point[], at: number): string[] =>
 export function contentOfPoint(points: readonly Point[], at: number): string {
   const { from = '', data = '' } = points[at] as Partial<Step>;
   return `${from} ${nameOfPoint(points, at)} ${withoutTimesAndIds(data)}`;
+}
+
+/** The index of each operation, by the end of its first burst. It tells apart inputs that look like times or random ids. */
+export function operationsIn({ order }: Plan, points: readonly Point[]): Map<number, unknown> {
+  const ends = points.flatMap((point, at) =>
+    point.kind === 'quiescent' && point.cause === 'operation' ? at : [],
+  );
+  return new Map(ends.map((end, position) => [end, order[position]]));
 }

@@ -2,7 +2,7 @@
 import type { PlannedOperation } from '../../model/situation/scenario.ts';
 import type { Observed } from '../conditions.ts';
 import { withoutTimesAndIds } from '../journal/write-digest.ts';
-import { contentOfPoint } from './names.ts';
+import { contentOfPoint, operationsIn } from './names.ts';
 import { kindOf, type Plan, type Timing } from './plan.ts';
 import type { PlannedRun } from './runner.ts';
 
@@ -26,12 +26,13 @@ export const getsFaults = (plan: Plan, timing: Timing): boolean =>
 
 /**
  * Equal for two runs that have the same bursts of messages, in any order and apart from times and
- * ids, and that leave the same rows for the conditions.
+ * ids, for the same operations, and that leave the same rows for the conditions.
  */
-export function behaviourOf({ points, bursts, end }: PlannedRun): string {
+export function behaviourOf({ plan, points, bursts, end }: PlannedRun): string {
   const contents = [''];
+  const operations = operationsIn(plan, points);
   for (const [at, { kind }] of points.entries())
-    if (kind === 'quiescent') contents.push('');
+    if (kind === 'quiescent') contents.push(`${contents.pop()}${operations.get(at) ?? ''}`, '');
     else if (!bursts.isIdle[at]) contents[contents.length - 1] += contentOfPoint(points, at);
   const rows = Object.entries((end.observed as Observed).rows).flatMap(([query, found]) =>
     found.map((row) => query + withoutTimesAndIds(JSON.stringify(row))),

@@ -19,17 +19,20 @@ const modes = [
   'counting poller',
   'early poller',
   'slow timer',
+  'terse',
   'broken',
   'nondeterministic',
 ] as const;
 
-function journal(type: string, inputs: readonly string[], forbidden = /!/) {
+function journal(type: string, inputs: readonly (string | string[])[], forbidden = /!/) {
   return defineRealServices({
     name: 'journal',
     ...shortLookAhead,
     parameters: { mode: oneOf(modes) },
     nodes: ({ mode }) => ({
-      journal: program(programFile('journal'), { env: { MODE: mode } }),
+      journal: program(programFile('journal'), {
+        env: { MODE: mode, FORBIDDEN: forbidden.source },
+      }),
       ...(mode === 'early poller' && {
         poller: program(programFile('journal'), { env: { MODE: mode } }),
       }),
@@ -112,9 +115,25 @@ full.describe('the default check', () => {
     expect(ends.map(({ stage }) => stage)).toContain('fault');
   });
 
-  test('does not merge operations with one path and different inputs', () => {
-    const system = journal('writeWithRetry', ['a', 'b'], /^bb/);
-    expect(explore(system).schedules?.foundIn).toBe('fault');
+  test.each(['', '2031-05-06T10:00:0', '123e4567-e89b-42d3-a456-42661417400'])(
+    'does not merge operations with one path and the inputs "%s" + 1 and 2',
+    (stem) => {
+      const [first, second] = [`item/${stem}1`, `item/${stem}2`];
+      const system = journal('writeWithRetry', [[first], [second]], RegExp(`^(${second}){2}`));
+      expect(explore(system).schedules?.foundIn).toBe('fault');
+    },
+  );
+
+  test.each([/badc/, /bdac/])('lets two operations overtake a third, as in %s', (forbidden) => {
+    const system = journal('write', ['a', 'bc', 'd'], forbidden);
+    const { schedules } = explore(system, { parameters: { mode: 'terse' } });
+    expect(schedules?.foundIn).toBe('preemption');
+  });
+
+  test('disturbs an equal request again if it is for another item', () => {
+    const system = journal('writeSlowly', ['atbtc'], /btt/);
+    const { schedules } = explore(system, { parameters: { mode: 'terse' } });
+    expect(schedules?.foundIn).toBe('fault');
   });
 });
 

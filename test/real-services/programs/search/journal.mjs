@@ -1,7 +1,7 @@
 /** A server that keeps a journal in memory, and with MODE has one more behaviour. */
 import { createServer } from 'node:http';
 
-const { MODE } = process.env;
+const { MODE, FORBIDDEN } = process.env;
 let journal = '';
 let polls = 0;
 
@@ -18,5 +18,6 @@ createServer((request, response) => {
   // Only a repeated request arms this timer.
   if (MODE === 'slow timer' && /(.)\1/.test(journal)) setTimeout(() => process.exit(1), 50_000);
   const noise = MODE === 'nondeterministic' ? process.cpuUsage().user : '';
-  response.end(entry === 'poll' ? '' : journal + noise);
+  const isHidden = MODE === 'terse' && !new RegExp(FORBIDDEN).test(journal);
+  response.end(entry === 'poll' || isHidden ? '' : journal + noise);
 }).listen(80);

@@ -17,3 +17,12 @@ export async function write(letters) {
 export async function writeWithRetry(letter) {
   return post(letter).catch(() => sleep(100).then(() => post(letter)));
 }
+
+export async function writeSlowly(entries) {
+  let journal;
+  for (const entry of entries) {
+    journal = await writeWithRetry(entry);
+    await sleep(10);
+  }
+  return journal;
+}
