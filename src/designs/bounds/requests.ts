@@ -7,7 +7,7 @@ import type { Instance } from '../../model/system/instance.ts';
 import { nodeAt, type State } from '../../model/system/state.ts';
 import type { BulkheadContext } from '../../patterns/resilience/bulkhead.ts';
 import type { Call } from '../../patterns/services/messages.ts';
-import { minServiceMsOf } from '../calls/service-times.ts';
+import { serviceMsOf } from '../calls/service-times.ts';
 import { isOrchestrator, type Parts } from '../design.ts';
 import { applyRequest, idempotencyKeyOf, storedResult, timersOf } from '../store.ts';
 import { deskOf } from '../trace/services.ts';
@@ -118,7 +118,7 @@ export function requestsOf(instance: Instance, parts: Parts) {
 
     minServiceMs(call: Call): number {
       const { service, operation } = targetOf(call);
-      return service ? minServiceMsOf(service, operation, call.input) : 0;
+      return service ? serviceMsOf(service, operation, call.input)[0] : 0;
     },
   };
 }

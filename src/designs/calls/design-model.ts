@@ -46,7 +46,7 @@ import { connectedCall } from './connection-calls.ts';
 import { hostModel } from './host-model.ts';
 import { handlerCall, poolModel } from './pool.ts';
 import { serviceModel } from './service-model.ts';
-import { minServiceMsOf } from './service-times.ts';
+import { serviceMsOf } from './service-times.ts';
 import { Targets } from './targets.ts';
 
 /**
@@ -208,7 +208,8 @@ function callBuilder(
       retention,
       executesDuplicates: keyOf === undefined && !isReadOnly,
       isReadOnly,
-      minServiceMs: minServiceMsOf(named, operation, input),
+      minServiceMs: serviceMsOf(named, operation, input)[0],
+      takesTime: serviceMsOf(named, operation, input)[1] > 0,
       mayShareWork:
         keyOf !== undefined && named.options.errorRate !== 1 && (keyOf !== true || isReadOnly),
       onSent() {

@@ -1,4 +1,4 @@
-/** The least time that a service of a design takes. */
+/** The time that a service of a design takes. */
 import { boundsOf } from '../../model/system/ticks.ts';
 import { reroutes } from '../../patterns/calls/semantics/routes.ts';
 import type { TimeoutOptions } from '../../patterns/resilience/timeout.ts';
@@ -6,10 +6,11 @@ import type { Parts } from '../design.ts';
 import { defaultTimeout } from '../messages/job-node.ts';
 import type { NamedService } from '../store.ts';
 
-export function minServiceMsOf({ options }: NamedService, operation: string, input: unknown) {
+/** The least and the greatest time, as far as they are declared. */
+export function serviceMsOf({ options }: NamedService, operation: string, input: unknown) {
   const { time } = options;
-  if (time === undefined) return 0;
-  return boundsOf(typeof time === 'function' ? time({ operation, input }) : time)[0];
+  if (time === undefined) return [0, 0] as const;
+  return boundsOf(typeof time === 'function' ? time({ operation, input }) : time);
 }
 
 /** Whether some timeout may come before its service can answer. */

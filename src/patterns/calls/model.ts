@@ -33,6 +33,8 @@ export interface Call {
   readonly isReadOnly: boolean;
   /** The least time for which its service works on a request before that takes effect. */
   readonly minServiceMs?: number;
+  /** Whether its service declares a time that can be above zero. */
+  readonly takesTime?: boolean;
   /** Whether the service can answer without that work, from a key that the caller's state does not have. */
   readonly mayShareWork?: boolean;
   /** Absent if no policy can send the call elsewhere, or compute its response. */

@@ -6,7 +6,9 @@ import type { Witness } from '../../checker/search/paths.ts';
 import type { ResolvedBreakerOptions } from '../resilience/breaker-machine.ts';
 import type { Policy } from '../resilience/policy.ts';
 import type { Call, CallModel } from './model.ts';
-import { hasSharedState } from './semantics/policies.ts';
+import { gateOf } from './semantics/attempts.ts';
+import { bulkheadAbove, hasSharedState } from './semantics/policies.ts';
+import { abandons } from './semantics/step.ts';
 import type { CallerEdge, Step } from './tables.ts';
 
 /** Whether the real policies may stop allowing a step that they allow once. */
@@ -41,6 +43,26 @@ export function mayNeedRejection(
     const edges = [last, ...path.slice(loopsFrom).filter(isOwn)];
     return edges.some(({ step }) => step.next.open.some(({ call }) => mayReject(call)));
   });
+}
+
+/**
+ * Without durations: whether the cycle abandons an unsent attempt in a way that no run does. A first attempt reaches all its
+ * policies, but looks like the backoff of unlimited retries. One that a policy holds returns the permit of a bulkhead at once.
+ */
+export function abandonsUnsentAttempt({ path, loopsFrom = path.length }: Witness<Step>): boolean {
+  const edges = path.slice(loopsFrom).filter((edge) => edge.of === 'caller');
+  return edges.some(
+    ({ caller, from, step }) =>
+      caller.kind !== 'workflow' &&
+      from.open.some((open) => {
+        const gate = gateOf(open);
+        if (!gate || !abandons(step, open)) return false;
+        if (open.isRefused || open.isQueued)
+          return bulkheadAbove(open.call.policies, gate.layer) >= 0;
+        const own = edges.filter((one) => one.caller === caller && one.step.key === open.call.key);
+        return own.every((one) => one.step.continuation !== 'retry');
+      }),
+  );
 }
 
 const omittedOf = ({ policies, gates }: Call): readonly (readonly [number, Policy])[] =>

@@ -191,6 +191,37 @@ test('a breaker closes again after transient errors, which only its state proves
   expect(verdicts).toEqual(['holds', 'unknown']);
 });
 
+describe('the loser of a race has passed its policies', () => {
+  const inTurn = failover({ targets, choose: 'round-robin', attempts: 1 });
+  const second: Main = ({ fail }) =>
+    everySecond(function* () {
+      yield* race([resultOf(fail()), sleep(2)]);
+      yield* fail();
+    });
+
+  test('so the next call gets the other target', () => {
+    const system = saving([inTurn], (guarded) =>
+      job(function* () {
+        yield* race([resultOf(guarded.fail()), sleep(2)]);
+        yield* guarded.fail();
+      }),
+    );
+    expect(checked(system, noFault).verdict).toBe('holds');
+    expect(checked(saving([inTurn], second), noFault).verdict).toBe('holds');
+  });
+
+  test('and a sleep still ends unlimited retries', () => {
+    const main: Main = (guarded, plain) =>
+      job(function* () {
+        yield* race([resultOf(guarded.fail()), sleep(500)]);
+        yield* plain.save();
+      });
+    const forever = retry({ attempts: null, onRejection: true, on: ['down', 'breaker-open'] });
+    const system = saving([forever, circuitBreaker({ window: oneFailure })], main);
+    expect(checked(system, noFault).verdict).toBe('holds');
+  });
+});
+
 test('a proof names a call that has to win its race', () => {
   const racing: Main = ({ save }) => everySecond(() => race([save(), sleep(2)]));
   const indifferent: Main = ({ ping, save }) =>

@@ -14,7 +14,15 @@ import {
   worker,
   workflow,
 } from '../../../src/designs/index.ts';
-import { type AnySystem, type CheckOptions, constant, run, verify } from '../../../src/index.ts';
+import {
+  type AnySystem,
+  type CheckOptions,
+  constant,
+  type Distribution,
+  run,
+  uniform,
+  verify,
+} from '../../../src/index.ts';
 import { bulkhead, hedge, type Policy, retry, timeout } from '../../../src/patterns/index.ts';
 import { sampled } from '../../sizes.ts';
 import { resultOf } from './generated-gates.ts';
@@ -162,6 +170,101 @@ test('one fault loses one request, but not that of every round', () => {
   const verdictOf = (main: Main) =>
     checked(designOf(main), 'saved', { ...timed, timeouts: 1 }).verdict;
   expect([once, always].map(verdictOf)).toEqual(['violated', 'holds']);
+});
+
+const hasty = (call: () => Steps<unknown>) => race([call(), sleep(10)]);
+
+test.each<
+  readonly [string, string, Distribution, number, (slow: Client, quick: Client) => Steps<unknown>]
+>([
+  [
+    'an all that fails',
+    'violated',
+    constant(300),
+    1,
+    ({ save }, { fail }) => resultOf(all([save(), fail()])),
+  ],
+  ['a race without a least time', 'unknown', uniform(0, 300), 1, ({ save }) => hasty(save)],
+  [
+    'a race after an equal one',
+    'violated',
+    constant(300),
+    2,
+    function* ({ save }) {
+      yield* hasty(save);
+      yield* hasty(save);
+    },
+  ],
+])('the request of a worker outlasts %s without a fault: %s', (_, verdict, time, count, work) => {
+  const slow = service({
+    state: { isClosed: false, late: 0 },
+    operations: {
+      save(state) {
+        state.late += Number(state.isClosed);
+      },
+      isClosed: (state) => state.isClosed,
+      close: (state) => void Object.assign(state, { isClosed: true }),
+    },
+    concurrency: 9,
+    time: ({ operation }) => (operation === 'save' ? time : constant(0)),
+  });
+  const system = defineDesign({
+    name: 'late',
+    services: { slow, quick: store({}) },
+    processes: ({ slow, quick }) => ({
+      main: worker(function* () {
+        yield* sleep(1000);
+        if (yield* slow.isClosed()) return;
+        yield* work({ ...quick, save: slow.save }, quick);
+        yield* slow.close();
+      }),
+    }),
+    scope: { crashes: 0 },
+    properties: ({ invariant }) => [invariant('in time', ({ slow }) => slow.late < count)],
+  });
+  expect(checked(system, 'in time', timed).verdict).toBe(verdict);
+  expect(run(system, { seed: 1, horizonMs: 1500 }).verdict).toBe('violated');
+});
+
+test('a worker that only races does not lose every request', () => {
+  const racing: Main = ({ save }) => worker(() => hurried(save));
+  const verdictOf = (name: string, concurrency: number) =>
+    checked(designOf(racing, { concurrency }), name, timed).verdict;
+  expect([verdictOf('saved', 9), verdictOf('saved', 1)]).toEqual(['holds', 'unknown']);
+  expect(verdictOf('noted', 9)).toBe('violated');
+});
+
+test('without durations, a slow service leaves no proof for fewer faults', () => {
+  const provedWith = (ms: number) => {
+    const system = designOf(({ save, other }) => inRounds(save, other), { time: constant(ms) }, [
+      twice,
+      limit,
+    ]);
+    const options = {
+      scope: { crashes: 3, timeouts: 9 },
+      randomWalks: false,
+      maxStates: 100,
+    } as const;
+    return verify(system, { ...options, properties: ['never noted'] }).result.properties[0];
+  };
+  expect(provedWith(5)?.provedWithin?.length).toBeGreaterThan(0);
+  expect(provedWith(300)).toMatchObject({ verdict: 'unknown' });
+  expect(provedWith(300)).not.toHaveProperty('provedWithin');
+});
+
+test('nor does it leave a proof that no process is stuck', () => {
+  const waiting: Main = (slow, quick) =>
+    workflow([1], () => all([resultOf(slow.other()), resultOf(quick.take()), quick.other()]));
+  const verdictsWith = (ms: number) =>
+    checked(
+      designOf(waiting, { time: constant(ms), idempotent: true }, [limit]),
+      'never saved',
+    ).properties.map(({ name, verdict, reason }) => [name, reason ?? verdict]);
+  expect(verdictsWith(5)).toEqual([['never saved', 'holds']]);
+  expect(verdictsWith(300)).toEqual([
+    ['never saved', 'holds'],
+    ['stuck', 'service time'],
+  ]);
 });
 
 test('without durations, a counterexample has no success that a timeout excludes', () => {

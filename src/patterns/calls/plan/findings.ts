@@ -11,7 +11,7 @@ import { isApproximate, type PathStep } from '../engines/explicit/space.ts';
 import { quickResendOf, quickRestartOf } from '../engines/zones/quick-restarts.ts';
 import { hasEarlyResend, idleResend, sharesResendTimer } from '../engines/zones/resend-times.ts';
 import { stallOf } from '../engines/zones/stalls.ts';
-import { mayNeedRejection, needsOmittedState } from '../omitted-state.ts';
+import { abandonsUnsentAttempt, mayNeedRejection, needsOmittedState } from '../omitted-state.ts';
 import { replayPath } from '../replay/replay.ts';
 import { idleSpansOf } from '../replay/run-times.ts';
 import { abandonedBy } from '../semantics/abandoned-requests.ts';
@@ -26,9 +26,13 @@ export function findingOf(given: Goal, task: Task, found: EngineVerdict): Findin
   const witness = withoutIdling(whole);
   // A cycle may be fair only through an idle step with a cached response, which the replay would not test.
   const mayNeedCache = !isSafety(property.kind) && Boolean(goal.model.cachedResponses?.());
-  const mayBeUnfair = !task.isExact && (mayNeedCache || mayNeedRejection(goal.model, whole));
+  // Nor would it test an idle step that loses a request.
+  const mayNeedLoss = task.faults.durations !== undefined && whole.path.some(isIdleLoss);
+  const mayBeUnfair =
+    !task.isExact && (mayNeedCache || mayNeedLoss || mayNeedRejection(goal.model, whole));
   const mayRepeat = ({ path, loopsFrom = path.length }: Witness<PathStep>) =>
-    !path.slice(loopsFrom).some((step) => needsOmittedState(goal.model, step));
+    !path.slice(loopsFrom).some((step) => needsOmittedState(goal.model, step)) &&
+    (task.faults.durations !== undefined || !abandonsUnsentAttempt({ path, loopsFrom }));
   const isUnconfirmable = mayBeUnfair || !mayRepeat(whole);
   const isEarly = isMistimed(goal, task, witness);
   let failedAt: number | undefined;
@@ -105,6 +109,12 @@ const isDoubtful = (step: PathStep): boolean => isApproximate(step) || step.isOf
 
 const mayLoseRequest = (edge: PathStep): boolean =>
   edge.of === 'caller' && (isFreeLoss(edge.step) || abandonedBy(edge.from, edge.step).length > 0);
+
+const isIdleLoss = (edge: PathStep): boolean =>
+  edge.of === 'caller' &&
+  edge.isIdle === true &&
+  !edge.step.ifBlocked &&
+  abandonedBy(edge.from, edge.step).some(({ takesTime }) => takesTime);
 
 const ignoresServiceTime = (edge: PathStep): boolean =>
   edge.of === 'caller' &&

@@ -19,30 +19,43 @@ const lateIn = ({ late }: CallerState, call: Call) =>
 export const isOwed = (state: CallerState, call: Call): boolean =>
   lateIn(state, call)?.isOwed === true;
 
+const owedCopies = (state: CallerState, call: Call): number =>
+  isOwed(state, call) ? (lateIn(state, call)?.copies ?? 0) : 0;
+
+/** Equal late requests share one clock, so time does not limit their number. A further one counts as a timeout. */
+const maxFreeCopies = 3;
+
 /** The step with its owed requests marked. A request that `mustArrive` does not select can still be lost for free. */
 export function withOwedRequests(
   from: CallerState,
   step: CallerStep,
   mustArrive: (call: Call) => boolean,
+  isExact: boolean,
 ): readonly CallerStep[] {
   const calls = abandonedBy(from, step);
   const [first, second] = calls;
-  if (first === undefined || calls.some((call) => lateIn(from, call))) return [step];
+  if (first === undefined) return [step];
+  const copies = Math.max(...calls.map((call) => lateIn(from, call)?.copies ?? 0));
   const free = (): CallerStep => {
     const late = step.next.late.map((one) =>
-      one.copies === 1 && calls.includes(one.call) && mustArrive(one.call)
+      one.copies === 1 + owedCopies(from, one.call) &&
+      calls.includes(one.call) &&
+      mustArrive(one.call)
         ? { ...one, isOwed: true }
         : one,
     );
     return { ...step, cost: undefined, next: { ...step.next, late } };
   };
-  if (step.type !== 'wake') return [step.cost ? step : free()];
-  // A worker drops its requests or pays for them; see `advance`. But a sleep can end while a service is at work.
-  if (step.cost)
-    return [
-      step,
-      ...calls.flatMap((call) => (call.minServiceMs ? { ...free(), unlessBlocked: call } : [])),
-    ];
+  if (step.cost) {
+    // A worker drops its requests or pays for them; see `advance`. But it can go on while a service is at work.
+    // A replay gives that work only its least time.
+    const atWork = calls.filter((call) => call.minServiceMs || (call.takesTime && !isExact));
+    if (copies >= maxFreeCopies || atWork.length === 0 || step.type === 'timeout') return [step];
+    if (step.type !== 'wake') return [step, free()];
+    return [step, ...atWork.map((call) => ({ ...free(), unlessBlocked: call }))];
+  }
+  if (copies > 0) return [step];
+  if (step.type !== 'wake') return [free()];
   const isDropped = !second && !lateIn(step.next, first) && mustArrive(first);
   return [isDropped ? { ...step, ifBlocked: first } : free()];
 }

@@ -17,7 +17,7 @@ import { conclude } from './conclusions.ts';
 import { hasUnlimitedAttempts, passUp, rejectionsOf } from './policies.ts';
 import { timeoutsInQueue } from './policy-steps.ts';
 import { callAt, routeWith, targetOf } from './routes.ts';
-import { advances, type CallerStep } from './step.ts';
+import { abandons, advances, type CallerStep } from './step.ts';
 
 /** After so many rejections without a wait, the next takes time like a call. So no loop of them can stop the time. */
 const maxInstantRejections = 20;
@@ -74,6 +74,21 @@ export function isBeingAdmitted({ isDurable, isTimed }: CallerContext, open: Ope
   const mayBackOff = (policy: Policy, layer: number) =>
     policy.kind === 'retry' && (open.route[layer] !== 0 || hasUnlimitedAttempts([policy]));
   return isTimed || !open.call.policies.slice(0, gate.layer).some(mayBackOff);
+}
+
+/** The step, unless it abandons a call on its way through the gates. A cancellation follows the call and cannot overtake it. */
+export function afterAdmissions(
+  context: CallerContext,
+  state: CallerState,
+  step: CallerStep,
+): readonly CallerStep[] {
+  if (context.isTimed || context.isDurable || step.whileBlocked) return [step];
+  const losers = state.open.filter((open) => open.call.gates?.length && abandons(step, open));
+  if (losers.some((open) => isBeingAdmitted(context, open))) return [];
+  // A call that has got its permit goes on at once. A sleep has only weak fairness, so endless retries must not disable it.
+  const queued = losers.find(({ isQueued, call, passed }) => isQueued && call.gates?.[passed + 1]);
+  if (step.type !== 'wake' || !queued || hasUnlimitedAttempts(queued.call.policies)) return [step];
+  return [{ ...step, ifBlocked: requestAt(gateOf(queued) as Gate, context.caller, queued) }];
 }
 
 function requestAt(gate: Gate, caller: CallerModel, open: OpenCall): Call {

@@ -106,7 +106,7 @@ export function callerKey({
   let key = dataKey([delay ?? hasEnded, open.length > 0 ? (rejections ?? 0) : 0, place]);
   for (const one of open) key += progressKey(one);
   for (const { call, copies, isOwed } of late)
-    key += `\n${isOwed ? 'owed' : copies} ${requestKey(call)}`;
+    key += `\n${copies}${isOwed ? ' owed' : ''} ${requestKey(call)}`;
   return key;
 }
 
@@ -189,7 +189,8 @@ export function withLate(
   const total = (same?.copies ?? 0) + copies;
   const others = late.filter((other) => other !== same);
   if (total === 0) return others;
-  return [...others, { call, copies: total }].sort((a, b) =>
-    requestKey(a.call) < requestKey(b.call) ? -1 : 1,
-  );
+  return [
+    ...others,
+    { call, copies: total, ...(copies < 0 && same?.isOwed && { isOwed: true }) },
+  ].sort((a, b) => (requestKey(a.call) < requestKey(b.call) ? -1 : 1));
 }

@@ -1,6 +1,7 @@
 /** The transition relation of one caller. docs/call-level.md states these rules. */
 
 import type { Call, CallerModel, CallFaults } from '../model.ts';
+import { afterAdmissions } from './admissions.ts';
 import { type Arrival, arrivals } from './arrivals.ts';
 import { contextOf } from './caller-context.ts';
 import type { CallerState } from './caller-state.ts';
@@ -23,7 +24,8 @@ export function callerRules(caller: CallerModel, faults: CallFaults): CallerRule
   return {
     initial: enter(context, caller.start, [], []),
     arrivals: (state) => arrivals(context, state),
-    localSteps: (state) => localSteps(context, state),
+    localSteps: (state) =>
+      [...localSteps(context, state)].flatMap((step) => afterAdmissions(context, state, step)),
     losses,
     afterRestart: (state) => afterRestart(context, state),
     mayRepeat: (call) => mayRepeat(context, call),

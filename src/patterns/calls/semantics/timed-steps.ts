@@ -88,7 +88,7 @@ export function withDurations(
   function timed(from: CallerState, step: CallerStep): readonly CallerStep[] {
     // Such an answer needs a stored key, which may have expired.
     const own = answersTooSoon(from, step) ? { ...step, mayNeverHappen: true } : step;
-    return withOwedRequests(from, own, isSureToArrive).map((one) => withWait(from, one));
+    return withOwedRequests(from, own, isSureToArrive, isExact).map((one) => withWait(from, one));
   }
 
   /** The step with the wait that follows it. */
