@@ -253,18 +253,30 @@ test('without durations, a slow service leaves no proof for fewer faults', () =>
 });
 
 test('nor does it leave a proof that no process is stuck', () => {
-  const waiting: Main = (slow, quick) =>
-    workflow([1], () => all([resultOf(slow.other()), resultOf(quick.take()), quick.other()]));
-  const verdictsWith = (ms: number) =>
-    checked(
-      designOf(waiting, { time: constant(ms), idempotent: true }, [limit]),
-      'never saved',
-    ).properties.map(({ name, verdict, reason }) => [name, reason ?? verdict]);
-  expect(verdictsWith(5)).toEqual([['never saved', 'holds']]);
-  expect(verdictsWith(300)).toEqual([
-    ['never saved', 'holds'],
-    ['stuck', 'service time'],
-  ]);
+  const resultWith = (ms: number) => {
+    const system = defineDesign({
+      name: 'waiting',
+      services: { slow: store({ time: constant(ms) }), quick: store({ idempotent: true }) },
+      processes({ slow, quick }) {
+        const save = withPolicies(slow.save, [limit]);
+        return {
+          saving: job(() => save()),
+          waiting: workflow([1], () => all([quick.take(), quick.other()])),
+        };
+      },
+      scope: { crashes: 0 },
+      properties: ({ invariant }) => [invariant('closed', ({ slow }) => !slow.isOpen)],
+    });
+    return verify(system, { randomWalks: true }).result;
+  };
+  expect(resultWith(5).verdict).toBe('holds');
+  expect(resultWith(300)).toMatchObject({
+    verdict: 'unknown',
+    properties: [
+      { verdict: 'holds', anyTimeouts: true },
+      { name: 'stuck', reason: 'service time' },
+    ],
+  });
 });
 
 test('without durations, a counterexample has no success that a timeout excludes', () => {
