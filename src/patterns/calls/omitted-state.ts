@@ -49,8 +49,8 @@ export function mayNeedRejection(
  * Without durations: whether the cycle abandons an unsent attempt in a way that no run does. A first attempt reaches all its
  * policies, but looks like the backoff of unlimited retries. One that a policy holds returns the permit of a bulkhead at once.
  */
-export function abandonsUnsentAttempt({ path, loopsFrom = path.length }: Witness<Step>): boolean {
-  const edges = path.slice(loopsFrom).filter((edge) => edge.of === 'caller');
+export function abandonsUnsentAttempt(cycle: readonly Step[]): boolean {
+  const edges = cycle.filter((edge) => edge.of === 'caller');
   return edges.some(
     ({ caller, from, step }) =>
       caller.kind !== 'workflow' &&

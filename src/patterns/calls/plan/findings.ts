@@ -32,7 +32,7 @@ export function findingOf(given: Goal, task: Task, found: EngineVerdict): Findin
     !task.isExact && (mayNeedCache || mayNeedLoss || mayNeedRejection(goal.model, whole));
   const mayRepeat = ({ path, loopsFrom = path.length }: Witness<PathStep>) =>
     !path.slice(loopsFrom).some((step) => needsOmittedState(goal.model, step)) &&
-    (task.faults.durations !== undefined || !abandonsUnsentAttempt({ path, loopsFrom }));
+    (task.faults.durations !== undefined || !abandonsUnsentAttempt(path.slice(loopsFrom)));
   const isUnconfirmable = mayBeUnfair || !mayRepeat(whole);
   const isEarly = isMistimed(goal, task, witness);
   let failedAt: number | undefined;
