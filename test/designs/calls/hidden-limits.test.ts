@@ -8,6 +8,7 @@ import {
   defineDesign,
   job,
   queue,
+  race,
   service,
   sleep,
   withPolicies,
@@ -244,4 +245,36 @@ describe('the simulated runs', () => {
     const result = checked(system, timed, true);
     expect([result.verdict, notesOf(result)]).toEqual(['holds', '']);
   });
+});
+
+test('a holds says that the late effect of a worker’s abandoned call counts as a timeout', () => {
+  const system = defineDesign({
+    name: 'late write',
+    services: {
+      api: service({
+        state: { isClosed: false, isLate: false },
+        operations: {
+          write(state) {
+            state.isLate = state.isClosed;
+          },
+          close(state) {
+            state.isClosed = true;
+          },
+          isClosed: (state) => state.isClosed,
+        },
+      }),
+    },
+    processes: ({ api }) => ({
+      writer: worker(function* () {
+        if (yield* api.isClosed()) return yield* sleep(1000);
+        yield* race([api.write(), sleep(100)]);
+        yield* api.close();
+      }),
+    }),
+    properties: ({ invariant }) => [invariant('no late write', ({ api }) => !api.isLate)],
+  });
+  expect(checked(system, { crashes: 0, timeouts: 0 }).assumptions).toContain(
+    'a late effect of an abandoned call of api.write can count as a timeout',
+  );
+  expect(checked(system, { crashes: 0, timeouts: 1 }).verdict).toBe('violated');
 });
