@@ -73,9 +73,13 @@ export const keysOfWork = (points: readonly Point[], at: number): string[] =>
   [keyOfWork(points, at), keyOfItem(points, at)].filter((key) => key !== undefined);
 
 /** The name with the sender and the data. */
-export function contentOfPoint(points: readonly Point[], at: number): string {
+export function contentOfPoint(
+  points: readonly Point[],
+  at: number,
+  normalise = withoutTimesAndIds,
+): string {
   const { from = '', data = '' } = points[at] as Partial<Step>;
-  return `${from} ${nameOfPoint(points, at)} ${withoutTimesAndIds(data)}`;
+  return `${from} ${nameOfPoint(points, at)} ${normalise(data)}`;
 }
 
 /** The index of each operation, by the end of its first burst. It tells apart inputs that look like times or random ids. */

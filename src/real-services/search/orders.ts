@@ -1,7 +1,6 @@
 /** The undisturbed schedules from which a search starts, and which disturbances each of them gets. */
 import type { PlannedOperation } from '../../model/situation/scenario.ts';
 import type { Observed } from '../conditions.ts';
-import { withoutTimesAndIds } from '../journal/write-digest.ts';
 import { contentOfPoint, operationsIn } from './names.ts';
 import { kindOf, type Plan, type Timing } from './plan.ts';
 import type { PlannedRun } from './runner.ts';
@@ -25,17 +24,19 @@ export const getsFaults = (plan: Plan, timing: Timing): boolean =>
   getsPreemptions(plan) && plan.gapMs === timing.gapMs && plan.pause === undefined;
 
 /**
- * Equal for two runs that have the same bursts of messages, in any order and apart from times and
- * ids, for the same operations, and that leave the same rows for the conditions.
+ * Equal for two runs that have the same bursts of messages, in any order and apart from times,
+ * for the same operations, and that leave the same rows for the conditions.
  */
 export function behaviourOf({ plan, points, bursts, end }: PlannedRun): string {
   const contents = [''];
+  const withoutTimes = (data: string) => bursts.withoutTimes(data);
   const operations = operationsIn(plan, points);
   for (const [at, { kind }] of points.entries())
     if (kind === 'quiescent') contents.push(`${contents.pop()}${operations.get(at) ?? ''}`, '');
-    else if (!bursts.isIdle[at]) contents[contents.length - 1] += contentOfPoint(points, at);
+    else if (!bursts.isIdle[at])
+      contents[contents.length - 1] += contentOfPoint(points, at, withoutTimes);
   const rows = Object.entries((end.observed as Observed).rows).flatMap(([query, found]) =>
-    found.map((row) => query + withoutTimesAndIds(JSON.stringify(row))),
+    found.map((row) => query + withoutTimes(JSON.stringify(row))),
   );
   return kindOf(...new Set(contents.sort()), ...rows.sort());
 }
