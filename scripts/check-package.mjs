@@ -314,5 +314,7 @@ function installFromGit() {
     ['run two-phase-commit --seed 1 --runs 20 --workers 2', 0, 'holds'],
     ['init real-services', 0, 'system.ts'],
     ['run checkout/system.ts --seed 1', 0, 'holds'],
+    ['site', 0, 'index.html'],
   ]);
+  followFrontPages(projectDir);
 }
