@@ -83,5 +83,5 @@ function noResponseClause(
 function unexercisedClause(properties: readonly PropertyVerdict[]): string {
   return properties.some(({ exercised }) => exercised)
     ? ''
-    : '; but the precondition of no property was ever true';
+    : '; but no property was tested, since no precondition became true';
 }
