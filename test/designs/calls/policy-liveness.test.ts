@@ -231,9 +231,11 @@ test('a proof names a call that has to win its race', () => {
     });
   const named = (main: Main) =>
     checked(saving([], main), noFault).assumptions?.filter((text) => text.includes('abandoned'));
+  const lateEffectOf = (call: string) =>
+    `a late effect of an abandoned call of ${call} can count as a timeout`;
   expect([racing, indifferent].map(named)).toEqual([
-    ['calls of api.save are not always abandoned'],
-    [],
+    ['calls of api.save are not always abandoned', lateEffectOf('api.save')],
+    [lateEffectOf('api.ping')],
   ]);
 });
 
