@@ -294,7 +294,7 @@ const nodes = () => ({ a: defineProcess({ machine }), b: defineProcess({ machine
 export const system = defineSystem({ name: 'typed', nodes });
 `,
   );
-  writeFileSync(join(projectDir, 'package.json'), '{ "type": "module" }\n');
+  npm(projectDir, ['pkg', 'set', 'type=module']);
   // The README's design is compiled alone, since it does not import the main entry point.
   writeFileSync(
     join(projectDir, 'booking.ts'),
