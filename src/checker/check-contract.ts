@@ -177,6 +177,8 @@ export interface CheckedProperty extends PropertyVerdict {
   readonly calls?: {
     readonly steps: readonly string[];
     readonly loopsFrom?: number;
+    /** The operations whose abandoned requests never arrive, if no step says so. */
+    readonly lostRequests?: readonly string[];
     /** With the reason `not replayed`: the step, counted from 1, that the real engine did not take, if it is known. */
     readonly unreplayedStep?: number;
     /** With declared durations: the earliest time of each step. */

@@ -51,6 +51,8 @@ export class Attempts {
   slowTimeouts = 0;
   /** Those among them for a message that is overdue, and that a pause may only have delayed. */
   missing: readonly Due[] = [];
+  /** The operations of the requests that `loseOwed` has counted. */
+  lostRequests: readonly string[] = [];
   readonly #requests: Requests;
   readonly #open = new Map<string, Attempt>();
   /** Until when a crashed handler may be down. */
@@ -106,7 +108,8 @@ export class Attempts {
   /** Counts the owed requests as lost, except for this many that can still arrive. */
   loseOwed(state: State, pending: number): void {
     const owed = [...this.#open.values()].filter((one) => this.#isOwed(state, one));
-    this.timeouts += Math.max(0, owed.length - pending);
+    this.lostRequests = owed.slice(pending).map(({ call }) => call.service);
+    this.timeouts += this.lostRequests.length;
   }
 
   /** A request that has had to wait is cancelled, and one without an effect might as well have arrived. */
@@ -222,7 +225,6 @@ export class Attempts {
     const hasTimedOut = isHandedOver || (decision.type === 'fire' && isLimit(decision.process));
     attempt.mustArrive =
       !isHandedOver &&
-      freeStep.atUs !== undefined &&
       !this.#requests.isReadOnly(call) &&
       !this.#isWaiting(freeStep.before, attempt);
     if (!hasTimedOut && !this.#requests.hasEndlessCaller(attempt.call)) return;

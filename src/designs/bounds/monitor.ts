@@ -240,6 +240,7 @@ export function boundsMonitor(instance: Instance, parts: Parts, bounds: RunBound
     return {
       excess: breach ?? pauses[maxPauses]?.text ?? faults,
       lateTimer,
+      lostRequests: attempts.lostRequests,
       key: [timeouts, pauses.length, past.outcomes.size].join(),
       after: (step) => changed(past, (next) => take(next, step)),
       until: (state, atUs) =>

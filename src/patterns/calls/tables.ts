@@ -17,6 +17,7 @@ import {
 import { Needs } from './needs.ts';
 import type { PolicyEvent } from './policy-state.ts';
 import { type ReducedCaller, withRelevantCopies } from './reduction.ts';
+import { withoutFreeLosses } from './semantics/abandoned-requests.ts';
 import { policyCall, policyEventsOf, withLostPermits } from './semantics/admissions.ts';
 import type { Arrival } from './semantics/arrivals.ts';
 import { type CallerState, callerKey, requestKey } from './semantics/caller-state.ts';
@@ -185,7 +186,8 @@ export function createTables(
   const restartNotice = noticeOf([{ type: 'crash', node: '' }]);
 
   const callers = model.callers.map((caller: ReducedCaller) => {
-    const untimed = callerRules(caller, faults);
+    const plain = callerRules(caller, faults);
+    const untimed = faults.deliversAbandoned ? withoutFreeLosses(plain) : plain;
     const rules =
       faults.durations === undefined
         ? untimed

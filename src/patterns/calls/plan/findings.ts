@@ -12,11 +12,13 @@ import { quickResendOf, quickRestartOf } from '../engines/zones/quick-restarts.t
 import { hasEarlyResend, idleResend, sharesResendTimer } from '../engines/zones/resend-times.ts';
 import { stallOf } from '../engines/zones/stalls.ts';
 import { abandonsUnsentAttempt, mayNeedRejection, needsOmittedState } from '../omitted-state.ts';
-import { replayPath } from '../replay/replay.ts';
+import { type Setting as ReplaySetting, replayPath } from '../replay/replay.ts';
 import { idleSpansOf } from '../replay/run-times.ts';
 import { abandonedBy } from '../semantics/abandoned-requests.ts';
 import { answersTooSoon, isFreeLoss } from '../semantics/call-times.ts';
 import { type Counterexample, type Finding, type Goal, modelOf, type Task } from './task.ts';
+
+type Calls = NonNullable<CheckedProperty['calls']>;
 
 export function findingOf(given: Goal, task: Task, found: EngineVerdict): Finding {
   const goal = { ...given, model: modelOf(given, task) };
@@ -39,9 +41,19 @@ export function findingOf(given: Goal, task: Task, found: EngineVerdict): Findin
   const onFailure = (step: number | undefined): void => {
     failedAt = step;
   };
-  const replay = lazy(() =>
-    isUnconfirmable ? undefined : replayed(goal, task, property, witness, whole, onFailure),
-  );
+  const mayLose = task.faults.durations
+    ? witness.path.some(mayLoseRequest)
+    : goal.design !== undefined && !isSafety(property.kind) && witness.path.some(abandonsRequest);
+  let losses: Pick<Calls, 'lostRequests'> = {};
+  const onLoss = (operations: readonly string[]): void => {
+    losses = operations.length > 0 ? { lostRequests: [...new Set(operations)] } : {};
+  };
+  const observers = { onFailure, ...(mayLose && !task.faults.durations && { onLoss }) };
+  const replay = lazy(() => {
+    if (isUnconfirmable) return undefined;
+    const shown = replayed(goal, task, property, witness, whole, observers);
+    return shown?.calls ? { ...shown, calls: { ...shown.calls, ...losses } } : shown;
+  });
   return {
     property,
     witness: {
@@ -59,13 +71,17 @@ export function findingOf(given: Goal, task: Task, found: EngineVerdict): Findin
               (one.step.isExpected || (goal.faults.durations && isFreeLoss(one.step))),
           )) ||
         (isEarly && witness.path.some(sharesResendTimer)),
-      mayLoseRequest: task.faults.durations !== undefined && witness.path.some(mayLoseRequest),
+      mayLoseRequest: mayLose,
       ignoresServiceTime: !task.faults.durations && whole.path.some(ignoresServiceTime),
       hasEarlyResend: isEarly,
       isOffPeriod: isOffPeriod(goal, witness),
       calls: lazy(() => {
         const at = replay() ? -1 : (failedAt ?? witness.path.findIndex(isDoubtful));
-        return { ...callsOf(goal, task, witness), ...(at >= 0 && { unreplayedStep: at + 1 }) };
+        return {
+          ...callsOf(goal, task, witness),
+          ...losses,
+          ...(at >= 0 && { unreplayedStep: at + 1 }),
+        };
       }),
       replay,
       otherCounterexamples: lazy(() =>
@@ -107,8 +123,11 @@ function lazy<T>(compute: () => T): () => T {
 
 const isDoubtful = (step: PathStep): boolean => isApproximate(step) || step.isOffPeriod === true;
 
+const abandonsRequest = (edge: PathStep): boolean =>
+  edge.of === 'caller' && abandonedBy(edge.from, edge.step).length > 0;
+
 const mayLoseRequest = (edge: PathStep): boolean =>
-  edge.of === 'caller' && (isFreeLoss(edge.step) || abandonedBy(edge.from, edge.step).length > 0);
+  abandonsRequest(edge) || (edge.of === 'caller' && isFreeLoss(edge.step));
 
 const isIdleLoss = (edge: PathStep): boolean =>
   edge.of === 'caller' &&
@@ -150,14 +169,14 @@ function replayed(
   { name, kind }: CheckedProperty,
   witness: Witness<PathStep>,
   withIdling = witness,
-  onFailure?: (step: number | undefined) => void,
+  observers: Pick<ReplaySetting, 'onFailure' | 'onLoss'> = {},
 ): Counterexample | undefined {
   if (isOffPeriod(goal, witness) || awaitsLostExecution(witness)) return undefined;
   const { config, model, copies } = goal;
   // No bound allows a loss in every lap of a cycle.
   const cycle = witness.path.slice(witness.loopsFrom ?? Infinity);
   const timeouts =
-    task.faults.durations && cycle.some(mayLoseRequest)
+    (task.faults.durations || observers.onLoss) && cycle.some(mayLoseRequest)
       ? witness.path.filter(isTimeout).length
       : (task.faults.timeouts ?? Infinity);
   const bounds = { ...task.faults, timeouts };
@@ -168,7 +187,7 @@ function replayed(
   const { properties } = isSafety(kind) ? instance : task;
   const property = properties.find((candidate) => candidate.name === name) as Property;
   const replay = replayPath(
-    { instance, scope, model, onFailure, monitor, durations: bounds.durations },
+    { instance, scope, model, ...observers, monitor, durations: bounds.durations },
     property,
     witness.path,
     witness.loopsFrom,
@@ -200,11 +219,7 @@ const describeUnlistedRounds = ({ idleRounds = [] }: PathStep): string =>
     )
     .join('');
 
-function callsOf(
-  { model }: Goal,
-  { faults }: Task,
-  { path, loopsFrom }: Witness<PathStep>,
-): NonNullable<CheckedProperty['calls']> {
+function callsOf({ model }: Goal, { faults }: Task, { path, loopsFrom }: Witness<PathStep>): Calls {
   const steps = path.map((step) => describeStep(step) + describeUnlistedRounds(step));
   const timesMs = path.flatMap(({ atMs }) => atMs ?? []);
   // A cycle takes the sleeps of idle workers in any order, and by fairness it does not depend on a timer that is early.

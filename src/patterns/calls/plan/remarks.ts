@@ -1,8 +1,10 @@
 /** The sentences of the remarks that the planner adds to a result. */
 
+import type { CheckedProperty } from '../../../checker/check-contract.ts';
 import type { Growth } from '../../../checker/growth.ts';
 import type { Remark } from '../../../checker/remarks.ts';
 import { formatRoughly } from '../../../model/data/format-duration.ts';
+import { joinWithAnd } from '../../../model/data/join-with-and.ts';
 import { historyPrefix } from '../engines/explicit/space.ts';
 import type { QuickResend, QuickRestart } from '../engines/zones/quick-restarts.ts';
 import type { Stall } from '../engines/zones/stalls.ts';
@@ -76,6 +78,20 @@ export const quickResendRemark = (
   remark(
     `To violate "${name}" in this way, the orchestrator must resend ${request} within ${formatRoughly(withinMs)}, while it is still under way: one copy arrives after ${laterCalls} later call${laterCalls === 1 ? '' : 's'}. If it waits longer than a call takes, declare that in the design, as in resendAfter: constant(${2 * withinMs}).`,
   );
+
+/** Undefined unless the counterexample, confirmed or not, loses an abandoned request that no step of it mentions. */
+export function lostRequestRemark(
+  { name, verdict, calls }: CheckedProperty,
+  timeouts: number,
+): Remark | undefined {
+  if (calls?.lostRequests === undefined) return undefined;
+  const loss = `In the counterexample to "${name}", the network loses an abandoned request of ${joinWithAnd(calls.lostRequests)}.`;
+  return verdict === 'violated'
+    ? remark(loss)
+    : remark(`${loss} Each such loss counts as a timeout, and the bounds have none left.`, {
+        timeouts: timeouts + calls.lostRequests.length,
+      });
+}
 
 const withAnyStart = (message: string, scope?: Remark['scope']): Remark => ({
   ...remark(message, scope),

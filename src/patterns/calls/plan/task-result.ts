@@ -117,7 +117,12 @@ export function witnessTaskOf(
   const { durations } = task.faults;
   const exact: Task = { ...withFaults(task, { timeouts }), properties: [property], isExact: true };
   const findingOf = (one: Task) => findingOn(property.name, attemptsOn(one, attempts));
-  if (!durations || !(witness.isOffPeriod || findingOf(exact)?.witness?.isOffPeriod)) return exact;
+  if (!durations) {
+    const { witness: better } = findingOf(exact) ?? {};
+    const needsLoss = better?.mayLoseRequest && !better.replay();
+    return needsLoss ? withFaults(exact, { deliversAbandoned: true }) : exact;
+  }
+  if (!(witness.isOffPeriod || findingOf(exact)?.witness?.isOffPeriod)) return exact;
   const withResends = (resends: 'after restart' | 'periodic') =>
     withFaults(exact, { durations: { ...durations, resends } });
   const found = findingOf(withResends('after restart'));

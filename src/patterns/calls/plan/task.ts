@@ -150,11 +150,12 @@ const keys = new WeakMap<Task, string>();
 export function keyOf(task: Task): string {
   const known = keys.get(task);
   if (known !== undefined) return known;
-  const { timeouts, crashes, nothingExpires, durations } = task.faults;
+  const { timeouts, crashes, nothingExpires, deliversAbandoned, durations } = task.faults;
   const bounds = [
     timeouts,
     crashes,
     nothingExpires,
+    deliversAbandoned,
     durations?.callsWithinMs,
     durations?.startsWithinMs,
     durations?.resends,

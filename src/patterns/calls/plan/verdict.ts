@@ -24,6 +24,7 @@ import {
   cutWaitRemark,
   errorBeyondBounds,
   loopRemark,
+  lostRequestRemark,
   quickResendRemark,
   quickRestartRemark,
   stallRemark,
@@ -65,6 +66,7 @@ export function verdictOf(goal: Goal, attempts: readonly Attempt[]): CallResult 
     isRefuted ? undefined : loop,
     stuck?.remark,
     ...explained.map(({ remark }) => remark),
+    ...properties.map((property) => lostRequestRemark(property, timeouts)),
   ].flatMap((one) => one ?? []);
   const summary = summarizeSearch({ ...main.summary, trail: [], verdicts: properties });
   const hasLiveness = goal.properties.some(needsCycles) || stuck !== undefined;

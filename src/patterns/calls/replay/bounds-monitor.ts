@@ -39,6 +39,8 @@ export interface BoundsMonitor {
   readonly excess: string | undefined;
   /** The first timer of a policy that was due before the last step. */
   readonly lateTimer: Fire | undefined;
+  /** After `forever`: the operations whose abandoned requests count as lost. */
+  readonly lostRequests: readonly string[];
   /** Equal for runs that have used the same part of the bounds. */
   readonly key: string;
   after(step: RunStep): BoundsMonitor;

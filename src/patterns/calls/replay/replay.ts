@@ -31,12 +31,14 @@ import {
 import { lastState, type Move, messageMoves } from './moves.ts';
 import { type Clock, clockAfter, missedAtUs, startClock } from './run-times.ts';
 
-interface Setting {
+export interface Setting {
   readonly instance: Instance;
   readonly scope: FullScope;
   readonly model: CallModel;
   /** Gets the index of the first step that no execution has taken, if the replay fails there. */
   readonly onFailure?: ((step: number | undefined) => void) | undefined;
+  /** Gets the operations whose abandoned requests never arrive. A path without times counts their loss only if this is given. */
+  readonly onLoss?: ((operations: readonly string[]) => void) | undefined;
   /** Absent for compositions, whose timeouts have no bound. */
   readonly monitor: BoundsMonitor | undefined;
   readonly durations?: Durations | undefined;
@@ -94,7 +96,7 @@ export function replayPath(
 }
 
 function followPath(
-  { instance, scope, model, onFailure, monitor, durations }: Setting,
+  { instance, scope, model, onFailure, onLoss, monitor, durations }: Setting,
   property: Property,
   path: readonly PathStep[],
   loopsFrom: number,
@@ -166,13 +168,17 @@ function followPath(
     monitor,
   };
   for (const move of moves.start(initial)) push(after(root, move));
-  const pending = lateRequestsAfter(path);
+  const pending = lateRequestsAfter(path, property);
   /** Whether nothing has to happen before the deadline passes, or else the bounds allow the losses of the path. */
   const canWait = ({ monitor, move, clock }: Candidate): boolean => {
-    if (!clock || !monitor) return true;
-    const { excess } = hasDeadline(property)
-      ? monitor.until(lastState(move), missedAtUs(clock, endMs ?? 0))
-      : monitor.forever(lastState(move), pending);
+    if (!monitor || !(clock || onLoss)) return true;
+    const { excess, lostRequests } =
+      clock && hasDeadline(property)
+        ? monitor.until(lastState(move), missedAtUs(clock, endMs ?? 0))
+        : monitor.forever(lastState(move), pending);
+    onLoss?.(lostRequests);
+    // Another search finds a path without the loss sooner than deviations from this one do.
+    if (!clock && excess !== undefined) budget = 0;
     return excess === undefined;
   };
   /** The execution up to this many decisions of the last move. */
@@ -274,7 +280,9 @@ function followPath(
   return unfaithful?.replay;
 }
 
-function lateRequestsAfter(path: readonly PathStep[]): number {
+/** How many can still arrive. A lasso without times has no step for a loss: its late requests stay under way forever. */
+function lateRequestsAfter(path: readonly PathStep[], { kind }: Property): number {
+  if (path.at(-1)?.atMs === undefined && kind !== 'alwaysPossible') return 0;
   const edges = path.filter((step) => step.of === 'caller');
   return [...new Map(edges.map(({ caller, step }) => [caller, step.next])).values()]
     .flatMap(({ open, late }) => [...open.flatMap((one) => [one, ...one.elsewhere]), ...late])

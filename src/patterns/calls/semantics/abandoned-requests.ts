@@ -1,10 +1,12 @@
 /**
- * With declared durations: the requests that a program abandons without a fault, in a `race`, an `all` or a cancellation.
- * A service cancels only those that are blocked or queued. The others are owed: their loss is a fault, and a step of its own before.
+ * The requests that a program abandons without a fault, in a `race`, an `all` or a cancellation.
+ * A service cancels only those that are blocked or queued. The others are owed: their loss is a fault.
  */
 import type { Call } from '../model.ts';
 import { isUnderWay } from './attempts.ts';
 import { type CallerState, hasKeptResponse, requestKey } from './caller-state.ts';
+import type { CallerRules } from './caller-steps.ts';
+import { hasUnlimitedAttempts } from './policies.ts';
 import { abandons, type CallerStep } from './step.ts';
 
 /** The calls that the step abandons before their effect. */
@@ -25,7 +27,7 @@ const owedCopies = (state: CallerState, call: Call): number =>
 /** Equal late requests share one clock, so time does not limit their number. A further one counts as a timeout. */
 const maxFreeCopies = 3;
 
-/** The step with its owed requests marked. A request that `mustArrive` does not select can still be lost for free. */
+/** With declared durations: the step with its owed requests marked. A request that `mustArrive` does not select can still be lost for free. */
 export function withOwedRequests(
   from: CallerState,
   step: CallerStep,
@@ -58,4 +60,29 @@ export function withOwedRequests(
   if (step.type !== 'wake') return [free()];
   const isDropped = !second && !lateIn(step.next, first) && mustArrive(first);
   return [isDropped ? { ...step, ifBlocked: first } : free()];
+}
+
+/**
+ * Without durations: the rules for a witness that loses no abandoned request. A late request has fairness, and a worker drops
+ * only one that is blocked. Its step waits for the request otherwise, which starves nothing, since that call's attempts end.
+ */
+export function withoutFreeLosses(rules: CallerRules): CallerRules {
+  function ifNothingIsLost(from: CallerState, step: CallerStep): CallerStep {
+    const [call, second] = abandonedBy(from, step);
+    if (!call || second || step.cost || step.whileBlocked || step.ifBlocked) return step;
+    const isDropped = !lateIn(step.next, call) && !hasUnlimitedAttempts(call.policies);
+    return isDropped ? { ...step, ifBlocked: call } : step;
+  }
+  const expected = (step: CallerStep): CallerStep =>
+    step.type === 'late' ? { ...step, isExpected: true } : step;
+  return {
+    ...rules,
+    localSteps: (from) => [...rules.localSteps(from)].map((step) => ifNothingIsLost(from, step)),
+    arrivals: (from) =>
+      rules
+        .arrivals(from)
+        .map((one) =>
+          one.isAbandoned ? { ...one, steps: (result) => one.steps(result).map(expected) } : one,
+        ),
+  };
 }
