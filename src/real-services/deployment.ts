@@ -25,6 +25,7 @@ import type { RedisSettings } from './redis/lockstep.ts';
 export interface Deployment {
   readonly real: readonly RealNode[];
   readonly roles: Readonly<Record<string, NodeRole>>;
+  readonly environments: readonly object[];
   /** The modelled services. */
   readonly services: ServicesByName;
   /** The programs, and the modelled services with their numbers of workers. */
@@ -165,6 +166,9 @@ export function deploy<V>(
   return {
     real,
     roles: Object.fromEntries(entries.map(([name, { kind }]) => [name, roles[kind]])),
+    environments: [...real, ...programs].map(
+      ({ settings }) => (settings as Partial<ProgramSettings>).env ?? {},
+    ),
     services: Object.fromEntries(services),
     capacities: Object.fromEntries([
       ...entries.flatMap(([name, { kind }]) => (kind === 'program' ? [[name, null]] : [])),

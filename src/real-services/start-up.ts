@@ -1,5 +1,6 @@
 /** What precedes the runs of real services: the set-up programs, and a trial start that shows who will listen. */
 
+import { Credentials } from '../model/data/credentials.ts';
 import { constant } from '../model/data/distribution.ts';
 import { isUserError, UserError } from '../model/data/errors.ts';
 import { SourceError } from '../model/data/state-error.ts';
@@ -10,6 +11,7 @@ import { Simulation } from '../simulator/events/simulation.ts';
 import { prepareSystem } from '../simulator/prepared.ts';
 import { settingsOf } from '../simulator/run-settings.ts';
 import type { Deployment } from './deployment.ts';
+import { collectCredentials } from './masking.ts';
 import { type Environment, isStore, realProcess } from './node/machine.ts';
 import type { Action } from './node/protocol.ts';
 import { perRegionalSettings } from './node/regional-settings.ts';
@@ -65,7 +67,7 @@ export function runSetUp(deployment: Deployment): number {
   return ending.startMs;
 }
 
-function runPrograms({ setUp: { programs }, real }: Deployment): number {
+function runPrograms({ setUp: { programs }, real, environments }: Deployment): number {
   const stores = real
     .filter(isStore)
     .map((node) =>
@@ -74,6 +76,7 @@ function runPrograms({ setUp: { programs }, real }: Deployment): number {
         : { ...node, settings: { queries: [] } satisfies DatabaseSettings },
     );
   const names = new DatabaseNames();
+  const credentials = new Credentials().read(environments);
   let startMs = 0;
   for (const program of programs) {
     const marks: Extract<Action, { readonly type: 'mark' }>[] = [];
@@ -83,6 +86,7 @@ function runPrograms({ setUp: { programs }, real }: Deployment): number {
       record(node, _, { now }, output) {
         nowMs = now;
         names.record(node.name, output);
+        collectCredentials(credentials, output);
         if (node.name === program.name) exitCode = output.exitCode ?? 0;
         for (const action of output.actions) {
           if (action.type === 'write') spokeAtMs = now;
@@ -107,7 +111,7 @@ function runPrograms({ setUp: { programs }, real }: Deployment): number {
     const merged = describeMergedDatabases(names.activity().databases);
     if (problem !== undefined)
       throw new UserError(
-        `the set-up program ${program.entry} ${problem}${merged ? `; ${merged}` : ''}`,
+        `the set-up program ${program.entry} ${credentials.mask(problem)}${merged ? `; ${merged}` : ''}`,
         'real-service-failed',
       );
     program.executor.forget();

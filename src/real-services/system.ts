@@ -28,7 +28,6 @@ import { inDetail } from './details.ts';
 import { factsAbout, tablesOf } from './facts.ts';
 import { fuzzProfile } from './fuzzing.ts';
 import { unchangedConditions } from './judge/audit.ts';
-import { finish } from './judge/finish.ts';
 import { defaultLookAheadMs } from './judge/pace.ts';
 import { vacuityOf } from './judge/vacuity.ts';
 import { parseEpoch } from './node/epoch.ts';
@@ -262,6 +261,7 @@ export function defineRealServices<
       lookAheadMs,
       timersUpToMs,
       rolesOf: (parameters) => deploymentOf(parameters).roles,
+      environmentsOf: (parameters) => deploymentOf(parameters).environments,
       segmentOf,
       regionalSettings,
       asRecorded: (settings, work, messages = []) =>
@@ -271,7 +271,7 @@ export function defineRealServices<
         for (const conformance of conformances) conformance.prepare(parameters);
         return testBedOf(parameters).watch((property) => conditionsOf(property).flatMap(queriesOf));
       },
-      finish: (run) => testBedOf(run.simulation.instance.parameters).keepingLog(() => finish(run)),
+      finish: (run) => testBedOf(run.simulation.instance.parameters).finish(run),
       vacuityOf: (activity) => vacuityOf(activity) ?? nothingConforms(activity),
       fuzzing: fuzzProfile((parameters) =>
         deploymentOf(parameters)

@@ -6,7 +6,7 @@ import { parseRunFile } from '../../src/files/index.ts';
 import { root } from '../cli/terminal.ts';
 import { commandProcess } from '../command-process.ts';
 import { frameworkPackages, hasTool } from '../prerequisites.ts';
-import { credentials, repeatedCredentials } from './programs/credentials.ts';
+import { credentials, echoedLogin, repeatedCredentials } from './programs/credentials.ts';
 import { type Files, projects } from './projects.ts';
 
 const project = projects();
@@ -137,15 +137,68 @@ test.runIf(hasTool('postgres') && hasTool('redis') && hasTool('frameworks'))(
     const { out } = command('run system.mjs --seed 1 --story');
     expect(out).not.toContain('made-up');
     expect(out).toContain(
-      '<credential 2> <credential 4> <credential 1> http://bank:80?to=ann@example.com',
+      '<credential 2> <credential 5> <credential 1> http://bank:80?to=ann@example.com',
     );
     expect(out).toContain('offending row {"id":"customer-00002"}');
     expect(out).toContain('explore run.jsonl --out failure.html');
     const short = command('run system.mjs --seed 1').out;
     expect(short).not.toContain('made-up');
+    expect(short).toMatch(/password = '<credential \d>'/);
     expect(short).toContain('session:<credential 2>');
   },
 );
+
+describe('credentials that an error repeats', () => {
+  const env = `{ env: { SIGNING_SECRET: 'made-up-secret-4' } }`;
+  const nodes = `nodes: { user, bank: program(file('bank.mjs'), ${env}) }`;
+  const { command, read, write, node } = projectWith({
+    ...echoedLogin,
+    'system.mjs': systemWith(nodes),
+    'failing.mjs': systemWith(
+      `${nodes}, invariants: { unseen: ({ results }) => !results[0]?.error.includes('up-key-3') }`,
+    ),
+    'seed.mjs': '',
+    'seeded.mjs': systemWith(
+      `nodes: { cache: redis() }, setUp: [program(file('seed.mjs'), ${env})]`,
+    ),
+    'match.mjs': `import { matchers } from 'counterpoint/vitest'; import { system } from './system.mjs';
+      console.log((await matchers.toHoldInRun.call({}, system, { seed: 1 })).message());`,
+  });
+  const quoted = 'sid=*** *** ***';
+  function expectMasked(result: ReturnType<typeof node>, status: number, text = quoted) {
+    expect(result.out).not.toContain('made-up');
+    expect(result).toEqual(saying(status, text));
+  }
+
+  test('are masked in the reason of a run and its replay, and stay in the run file', () => {
+    const body = '{"name":"ann","password":"***","client_secret":"***"}';
+    expectMasked(command('run system.mjs --seed 1 --story --trace run.jsonl'), 3, body);
+    expect(parseRunFile(read('run.jsonl'), '').footer.undecided).toContain('sid=made-up-2');
+    expectMasked(command('replay run.jsonl --story'), 3);
+    expectMasked(command('replay run.jsonl --export shiviz'), 3, 'sid=<credential 1>');
+  });
+
+  test.each(['run --seed 1', 'check --workers 1', 'fuzz --seed 1 --runs 2 --workers 1'])(
+    'are masked in the JSON of %s',
+    (line) => expectMasked(command(`${line} system.mjs --json`), 3),
+  );
+
+  test('are masked in the message of a matcher', () => expectMasked(node(['match.mjs']), 0));
+
+  test('are masked in a counterexample, whose property reads the true values', () =>
+    expectMasked(command('check failing.mjs --workers 1 --story'), 1, 'sid=<credential 1>'));
+
+  test.runIf(hasTool('redis')).each(['fail()', 'setTimeout(fail, 5)'])(
+    'are masked in the error of a set-up that calls %s',
+    (call) => {
+      write(
+        'seed.mjs',
+        `function fail() { throw new Error(process.env.SIGNING_SECRET); } ${call};`,
+      );
+      expectMasked(command('run seeded.mjs --seed 1'), 2, 'Error: ***');
+    },
+  );
+});
 
 test('in the threads of Vitest, a matcher warns of its run file, and another zone is refused', () => {
   const { file, node } = projectWith({

@@ -1,6 +1,8 @@
 /** The output of `replay`, as text and as JSON. */
+
 import type { RunFile, Verdict } from '../../index.ts';
 import { withoutTraffic } from '../../model/data/redaction.ts';
+import { maskedReason } from '../../model/relation/masking.ts';
 import type { ExplainedReplay } from '../../reports/story/causes.ts';
 import { describeRecordedRun } from '../../reports/story/recorded.ts';
 import { isFault } from '../../reports/story/story.ts';
@@ -30,11 +32,16 @@ export function replayJson(file: RunFile, { system, verdict, replay, mismatch }:
     violated: replay?.violated ?? [],
     ...(Object.keys(explanations).length === 0 ? {} : { explanations }),
     same: replay?.same ?? false,
-    ...(mismatch && mismatchJson(file, mismatch)),
+    ...(mismatch && mismatchJson(file, mismatch, replay)),
   };
 }
 
-function mismatchJson(file: RunFile, { isCorrected, ...details }: Mismatch) {
+function mismatchJson(
+  file: RunFile,
+  { isCorrected, ...details }: Mismatch,
+  replay: OpenedRun['replay'],
+) {
+  const reason = maskedReason(file.footer.result?.reason, file, replay?.trace);
   const decisions = file.decisions.map(({ decision, ...time }) => ({
     ...time,
     decision:
@@ -42,7 +49,10 @@ function mismatchJson(file: RunFile, { isCorrected, ...details }: Mismatch) {
   }));
   return {
     [isCorrected ? 'corrected' : 'unexplained']: details,
-    recorded: recordedJson({ ...file, decisions }, details.recordedVerdict),
+    recorded: {
+      ...recordedJson({ ...file, decisions }, details.recordedVerdict),
+      ...(reason && { reason }),
+    },
   };
 }
 

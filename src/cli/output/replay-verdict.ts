@@ -1,5 +1,7 @@
 /** The verdict of a replay, with the sentence that explains it. */
+
 import type { AnySystem, Property, RunFile, Verdict } from '../../index.ts';
+import { maskedReason } from '../../model/relation/masking.ts';
 import { type OpenedRun, withUnknownEnding } from '../../simulator/replay/open-run.ts';
 import { isEvaluatedInReplay } from '../../simulator/replay/replay.ts';
 import { nothingEvaluatedMessage } from './run-verdict.ts';
@@ -27,9 +29,10 @@ export const cannotReplay = verdictWith('unknown', 'the current code cannot repr
  */
 export function replayVerdict(
   system: AnySystem,
-  { header, decisions, footer }: RunFile,
+  file: RunFile,
   { replay, runResult }: OpenedRun,
 ): ReplayVerdict {
+  const { header, decisions, footer } = file;
   if (replay !== undefined && replay.violated.length > 0)
     return verdictWith('violated', replay.violated.join(', '));
   if (replay === undefined || replay.trace.length < decisions.length) return cannotReplay;
@@ -49,7 +52,7 @@ export function replayVerdict(
   if (runResult?.verdict === 'unknown' && properties.length > 0)
     return verdictWith(
       'unknown',
-      (system.execution && footer.undecided) ??
+      (system.execution && maskedReason(footer.undecided, file, replay.trace)) ??
         'nothing was violated, but the run did not decide every property',
     );
   if (name === undefined && !properties.some(isEvaluated))

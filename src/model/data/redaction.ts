@@ -1,8 +1,9 @@
 /** Keeps credentials out of the text that people read, and that CI keeps in its logs. */
 
-/** Masks the password of each URL. A port before a query or another value is none. */
-export const withoutPasswords = (text: string): string =>
-  text.replaceAll(/(:\/\/[^\s:/"\\]*:)(?!\d+[?,'])[^\s/"\\]+@/g, '$1***@');
+/** A port before a query or another value is no password. */
+export const passwordOfUrl = /:(?<=:\/\/[^\s:/"\\]*:)(?!\d+[?,'])([^\s/"\\]+)@/g;
+
+export const withoutPasswords = (text: string): string => text.replaceAll(passwordOfUrl, ':***@');
 
 /** The bytes in a TCP segment of real services. Undefined for any other message. */
 export function trafficOf(message: object): string | undefined {

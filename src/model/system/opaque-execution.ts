@@ -140,6 +140,8 @@ export interface OpaqueExecution {
   /** Neither the recorded part of a run nor a generated fault outlasts a longer timer. */
   readonly timersUpToMs: number;
   readonly rolesOf: (parameters: View['parameters']) => Readonly<Record<NodeId, NodeRole>>;
+  /** The environment variables of each program, among which are credentials to mask. */
+  readonly environmentsOf: (parameters: View['parameters']) => readonly object[];
   /** For a message with data: its connection, as the sender names it, and its place there. */
   readonly segmentOf: (
     message: Message,

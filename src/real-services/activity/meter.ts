@@ -1,5 +1,7 @@
 /** Measures the HTTP requests of each program and modelled service, at the sockets of their callers. */
+
 import { DeskLoads } from '../../designs/messages/desk-loads.ts';
+import type { Mask } from '../../model/data/credentials.ts';
 import type { Executed } from '../../model/node/node.ts';
 import type { Decision } from '../../model/relation/decision.ts';
 import type {
@@ -42,6 +44,7 @@ export class HttpMeter implements Meter {
   readonly capacities: Deployment['capacities'];
   readonly backlogs: ReadonlyMap<string, Backlog>;
   readonly #output: MeterOutput;
+  readonly #mask: Mask;
   readonly #loads: DeskLoads;
   readonly #callers = new Map<string, Caller>();
   /** The outcomes of the requests to which the present step reacts. */
@@ -52,7 +55,9 @@ export class HttpMeter implements Meter {
     { capacities, roles, services }: Deployment,
     instance: MeteredInstance,
     output: MeterOutput,
+    mask: Mask,
   ) {
+    this.#mask = mask;
     this.capacities = capacities;
     this.#output = output;
     const models = Object.keys(roles).filter((name) => roles[name] === 'model');
@@ -89,7 +94,10 @@ export class HttpMeter implements Meter {
     // An operation is rejected if it throws in response to a rejection, and to nothing else that went wrong.
     if (effect.type !== 'mark' || effect.name !== 'failed') return effect;
     const isRejected = this.#causes.has('rejected') && !this.#causes.has('failed');
-    return isRejected ? { ...effect, data: { ...Object(effect.data), rejected: true } } : effect;
+    const data = Object(effect.data);
+    // Metrics count failures by their messages.
+    const error = this.#mask(data.error);
+    return { ...effect, data: { ...data, error, ...(isRejected && { rejected: true }) } };
   }
 
   crashed(node: string, atUs: number): void {

@@ -1,4 +1,5 @@
 /** The engine of a program: gives it one event, and lets it run until it waits for a timer or a socket again. */
+import { Credentials } from '../../model/data/credentials.ts';
 import { suggestion, UserError } from '../../model/data/errors.ts';
 import type {
   Action,
@@ -309,7 +310,11 @@ export class ProgramEngine implements Engine<ProgramSettings> {
     const isMistake = isLoading && !hasLoaded && this.#starts === 1;
     if (reason !== undefined && isMistake && !owner.actions.some(isRejection))
       this.#mistake = new UserError(
-        `it exits while it loads (${reason}); check its env and its installed packages${quoteOutput(owner.actions)}`,
+        new Credentials()
+          .read([owner.settings.env, owner.actions, reason])
+          .mask(
+            `it exits while it loads (${reason}); check its env and its installed packages${quoteOutput(owner.actions)}`,
+          ),
         'real-service-failed',
       );
     // However it ends after SIGTERM, it was asked to.

@@ -100,7 +100,10 @@ export class Runner {
       quickly(translate(previous.plan, previous.points, pace, (each) => quickly(each).points)),
     );
     if (failure === undefined)
-      return { ...last, audit: { ...last.audit, doubt: last.audit.doubt ?? doubt } };
+      return {
+        ...last,
+        audit: this.#subject.testBed.masked({ ...last.audit, doubt: last.audit.doubt ?? doubt }),
+      };
     const { run, timeline } = this.#record(last, times, failure.atMs);
     const audit = run.audit as AuditResult;
     if (run.verdict === 'violated') return { ...last, audit, end: run.end, failure: run };
@@ -150,7 +153,7 @@ export class Runner {
         outlook,
         points: timeline.points,
         bursts: timeline.bursts,
-        audit: { ...audit, doubt, activity },
+        audit: testBed.masked({ ...audit, doubt, activity }),
         end,
         operatedAtMs: testBed.log.operatedAt - this.startMs,
       };

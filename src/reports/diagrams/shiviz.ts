@@ -5,6 +5,7 @@
 
 import type { NodeId } from '../../model/machine/effects.ts';
 import { nodeEvents } from '../../model/relation/causality.ts';
+import { maskedTrace } from '../../model/relation/masking.ts';
 import { describeValue } from '../../model/system/view.ts';
 import { actsOf } from '../story/acts.ts';
 import { actSentence } from '../story/sentences.ts';
@@ -23,7 +24,8 @@ export const shivizExpression = '(?<event>.*)\\n(?<host>\\S*) (?<clock>{.*})';
  */
 export function shiviz(source: TraceSource): string {
   requireTrace(source);
-  const { trace, start } = source;
+  const { start } = source;
+  const trace = maskedTrace(source.trace);
   const tracker = timersAndDisks(start);
   const sentences = trace.map((entry) => {
     const timePrefix = entry.atUs === undefined ? '' : `${ms(entry.atUs / 1000)} ms: `;

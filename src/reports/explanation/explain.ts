@@ -1,6 +1,7 @@
 /** Explains a violation: the values that make the property false, and the steps that caused them. */
 
 import { callReaderOf } from '../../model/calls/reader.ts';
+import { credentialMask, maskedReason } from '../../model/relation/masking.ts';
 import type { Path } from '../../model/relation/path.ts';
 import { apply, initialState } from '../../model/relation/relation.ts';
 import { viewOf } from '../../model/relation/state-view.ts';
@@ -18,7 +19,6 @@ import { type Replay, replay } from '../../simulator/replay/replay.ts';
 import { isWaiting } from '../../simulator/verdicts/outcome.ts';
 import { inApplicationTerms } from '../story/application-trace.ts';
 import type { ExplainedReplay } from '../story/causes.ts';
-import { credentialMask } from '../story/credentials.ts';
 import { serviceTrace } from '../trace/service-trace.ts';
 import { isFailure, withCalls } from '../trace/violation.ts';
 import { nodesWithInternals } from './calls.ts';
@@ -61,9 +61,7 @@ function explainOpaque(
     (properties as readonly Property[]).find((each) => each.name === name) ?? {};
   const projected = inApplicationTerms(replayed);
   const mask = credentialMask(replayed.trace);
-  // A run without traffic is not projected, but has log lines too.
-  const trace = projected === replayed ? mask(replayed.trace) : projected.trace;
-  const { calls, rows } = serviceTrace(trace, {
+  const { calls, rows } = serviceTrace(projected.trace, {
     ...details,
     stores: mask(details.stores),
     initial: mask(details.initial),
@@ -82,11 +80,14 @@ function explainOpaque(
   const { outcome, reason } = (file.header.origin === 'check' && file.footer.result) || {};
   const facts = mask([
     ...execution.factsAbout(name ?? '', replayed.end),
-    ...(outcome === 'stuck' && reason !== undefined ? [reason] : []),
+    ...(outcome === 'stuck' && reason !== undefined
+      ? [maskedReason(reason, file, replayed.trace)]
+      : []),
   ]);
+  // Only the finished steps have parameters and results beside the names of their columns.
   return withCalls(
-    { ...projected, causes: { property, facts, rows, isComplete: false } },
-    calls,
+    { ...projected, causes: { property, facts, rows: mask(rows), isComplete: false } },
+    mask(calls),
     file,
   );
 }

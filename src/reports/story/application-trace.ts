@@ -4,12 +4,13 @@
  * are left out.
  */
 
+import type { Mask } from '../../model/data/credentials.ts';
 import { type Message, nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Envelope, Executed } from '../../model/node/node.ts';
+import { credentialMask, maskedTrace, unmasked } from '../../model/relation/masking.ts';
 import type { TraceEntry } from '../../model/relation/trace.ts';
 import { type FaultEvent, isFaultEvent } from '../../model/situation/faults.ts';
 import type { View } from '../../model/system/view.ts';
-import { credentialMask, type Mask } from './credentials.ts';
 import { type RedisMark, wireText } from './redis-marks.ts';
 
 /** The fields of a segment that matter here; see src/real-services/node/tcp.ts. */
@@ -103,7 +104,9 @@ export function inApplicationTerms<T extends Traced>(source: T): T {
         : effect.type === 'step' && isFileCall(effect.event),
     ),
   );
-  if (!isReal) return source;
+  // A run of real services without traffic has log lines too.
+  if (!isReal)
+    return unmasked.has(source.trace) ? { ...source, trace: maskedTrace(source.trace) } : source;
   const projection = new Projection(credentialMask(source.trace));
   const trace = source.trace.flatMap((entry, index): ApplicationEntry[] => {
     const projected = projection.project(entry);

@@ -4,6 +4,7 @@ import { UserError } from '../../model/data/errors.ts';
 import { formatValue } from '../../model/data/fields.ts';
 import type { Executed } from '../../model/node/node.ts';
 import { openImmediateChoices } from '../../model/relation/choices.ts';
+import { maskedReason, unmasked } from '../../model/relation/masking.ts';
 import { ImpossibleDecision } from '../../model/relation/node-step.ts';
 import { apply, initialState } from '../../model/relation/relation.ts';
 import { viewOf } from '../../model/relation/state-view.ts';
@@ -97,6 +98,8 @@ function applyDecisions(system: AnySystem, file: RunFile): ReplayedPrefix {
   const instance = withWorkload(instantiate(system, header.parameters), header);
   const options = header.copies === undefined ? {} : { copies: header.copies };
   const trace: TraceEntry[] = [];
+  if (system.execution)
+    unmasked.set(trace, { environments: system.execution.environmentsOf(instance.parameters) });
   const violated = new Set<string>();
   const first = initialState(instance, { ...options, start: header.start ?? 0 });
   let { state } = first;
@@ -153,13 +156,13 @@ function applyDecisions(system: AnySystem, file: RunFile): ReplayedPrefix {
       ? undefined
       : footer.undecided === undefined
         ? classifyFinalState(instance, end, footer.suspended)
-        : { outcome: 'unknown', reason: footer.undecided };
+        : { outcome: 'unknown', reason: maskedReason(footer.undecided, file, trace) };
   const replayed: Replay = {
     system: system.name,
     start: first.effects,
     trace,
     end,
-    ending: classified && same ? (recordedEnding(system, footer) ?? classified) : classified,
+    ending: classified && same ? (recordedEnding(system, file, trace) ?? classified) : classified,
     same,
     violated: [...violated],
     explanations,
@@ -177,9 +180,17 @@ function deadlinesIn({ properties }: Instance, { header, decisions }: RunFile) {
     .filter(({ name }) => header.origin !== 'check' || name === header.property);
 }
 
-function recordedEnding(system: AnySystem, { result }: RunFile['footer']): Ending | undefined {
+function recordedEnding(
+  system: AnySystem,
+  file: RunFile,
+  trace: Replay['trace'],
+): Ending | undefined {
+  const { result } = file.footer;
   if (result?.outcome === undefined || result.system !== system.name) return undefined;
-  return { outcome: result.outcome as Ending['outcome'], reason: result.reason };
+  return {
+    outcome: result.outcome as Ending['outcome'],
+    reason: maskedReason(result.reason, file, trace),
+  };
 }
 
 /**

@@ -1,5 +1,7 @@
 /** Converts a run to a run file: what `run --trace` writes and `replay` reads. */
+
 import { latestDigestVersion } from '../../model/data/digest.ts';
+import { unmasked } from '../../model/relation/masking.ts';
 import { sealRunFile } from '../../model/relation/run-checksum.ts';
 import type { RunFile, RunHeader } from '../../model/relation/trace.ts';
 import { isTemporalKind, type PropertyVerdict } from '../../model/system/property.ts';
@@ -11,6 +13,7 @@ export function runFileOf(run: Run, module?: string): RunFile {
   const violations = run.properties.filter(({ verdict }) => verdict === 'violated');
   const [violated] = violations;
   const untilMs = Math.max(...violations.map(({ dueAtMs = -Infinity }) => dueAtMs));
+  const reason = unmasked.get(run.trace)?.reason ?? run.reason;
   const file: RunFile = {
     header: {
       counterpoint: 'run',
@@ -34,7 +37,7 @@ export function runFileOf(run: Run, module?: string): RunFile {
       state: run.stateDigest,
       ...(run.suspended ? { suspended: true } : {}),
       ...(untilMs >= 0 ? { untilUs: toMicroseconds(untilMs) + 1 } : {}),
-      ...(run.outcome === 'unknown' && run.reason !== undefined ? { undecided: run.reason } : {}),
+      ...(run.outcome === 'unknown' && reason !== undefined ? { undecided: reason } : {}),
       digest: run.digest,
       digestVersion: latestDigestVersion,
     },
@@ -44,7 +47,7 @@ export function runFileOf(run: Run, module?: string): RunFile {
     verdict: run.verdict,
     violated: violations.map(({ name }) => name),
     outcome: run.outcome,
-    ...(run.reason === undefined ? {} : { reason: run.reason }),
+    ...(reason === undefined ? {} : { reason }),
   };
   return sealRunFile(file, result, run.end);
 }
