@@ -20,6 +20,12 @@ const cases: Record<string, Files> = {
       add()
       export default [add() === undefined, { count }, all.count, later.count, later === all, Object.keys(all)]`,
   },
+  'a namespace that is exported under the name of an import': {
+    'counter.mjs': counter,
+    'again.mjs':
+      "import * as all from './counter.mjs'; export * as all from './counter.mjs'; all.add()",
+    'main.mjs': "import { all } from './again.mjs'; export default [all.count]",
+  },
   'hidden imports': {
     'counter.mjs': counter,
     'main.mjs': `import { count } from './counter.mjs';

@@ -153,8 +153,10 @@ function rewriteExpressions(
       const { name, start, end } = node;
       const imported = imports.get(name);
       if (imported === undefined || path.some((outer) => scopes.get(outer)?.has(name))) return;
-      needsHoisting ||= start < imported.start;
       const parent = path.at(-2) as AnyNode;
+      // The name in `export * as name` is no variable.
+      if (parent.type === 'ExportAllDeclaration') return;
+      needsHoisting ||= start < imported.start;
       const isCalled =
         (parent.type === 'CallExpression' && parent.callee === node) ||
         (parent.type === 'TaggedTemplateExpression' && parent.tag === node);
