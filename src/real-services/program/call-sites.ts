@@ -64,7 +64,7 @@ function currentSite(): Site {
 }
 
 /** The program may have its own settings for stack traces. */
-function currentFrames(): readonly NodeJS.CallSite[] {
+export function currentFrames(): readonly NodeJS.CallSite[] {
   const { prepareStackTrace, stackTraceLimit } = Error;
   // `Reflect.set` does not throw if the program has frozen them.
   Reflect.set(Error, 'prepareStackTrace', (_: Error, frames: unknown) => frames);

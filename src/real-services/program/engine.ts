@@ -1,4 +1,5 @@
 /** The engine of a program: gives it one event, and lets it run until it waits for a timer or a socket again. */
+
 import { Credentials } from '../../model/data/credentials.ts';
 import { suggestion, UserError } from '../../model/data/errors.ts';
 import type {
@@ -19,6 +20,7 @@ import { rejectFacilities, watchSuspects } from './facilities.ts';
 import { installFiles } from './files.ts';
 import { startGateway } from './gateway.ts';
 import { installHttp, renewAgent } from './http.ts';
+import { installIdleFigures } from './idle-figures.ts';
 import {
   current,
   Incarnation,
@@ -82,6 +84,7 @@ export class ProgramEngine implements Engine<ProgramSettings> {
     installAddons();
     rejectFacilities();
     watchSuspects();
+    installIdleFigures((file) => loader?.isInstalled(file) === true);
     process.setUncaughtExceptionCaptureCallback((error) => this.#onUncaught(error));
     this.#process = new ProcessState(entry, (code) =>
       this.#exit(code === 0 ? undefined : `process.exit(${code})`),

@@ -83,6 +83,8 @@ export const pathOf = (path: unknown): string =>
 
 /** Whether the program has changed what is at a path. If not, the real disk answers for it. */
 export function isChanged(path: string): boolean {
+  // The load of the real computer counts as removed.
+  if (path.startsWith('/sys/fs/cgroup')) return true;
   if (entries.size === 0) return false;
   return entries.has(path) || (dirname(path) !== path && isChanged(dirname(path)));
 }

@@ -126,6 +126,10 @@ export class Loader implements Host {
     return this.#files.get(file)?.isInstalled === false;
   }
 
+  isInstalled(file: string): boolean {
+    return this.#files.get(file)?.isInstalled === true;
+  }
+
   /** The line that was written for a stack frame; undefined outside the program and its dependencies. */
   originOf(frame: NodeJS.CallSite): SourceLine | undefined {
     const name = frame.getFileName() ?? '';
@@ -172,7 +176,7 @@ export class Loader implements Host {
   }
 
   atTopLevel<T>(file: string, evaluate: () => T): T {
-    return whileLoading(this.#files.get(file)?.isInstalled ? file : undefined, evaluate);
+    return whileLoading(this.isInstalled(file) ? file : undefined, evaluate);
   }
 
   #onBuiltin(name: string, exports: object): void {
