@@ -238,7 +238,7 @@ describe.runIf(hasTool('redis'))('in Redis', () => {
     const ends = { keys: 'job:*', holds: ([job]: { value: string }[]) => job?.value !== 'open' };
     const jobs = system(service, { endConditions: { ends } });
     for (const done of [fuzzOnce(jobs, lostReply), run(jobs, { seed: 1, faults: lostReply })])
-      expect([done.verdict, /job:\? expires/.test(done.reason ?? '')]).toEqual([
+      expect([done.verdict, /job:1 expires/.test(done.reason ?? '')]).toEqual([
         verdict,
         verdict === 'unknown',
       ]);

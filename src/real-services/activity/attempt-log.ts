@@ -59,7 +59,7 @@ export class AttemptLog {
     const { statement, command, keys = [], result = '', isError, isWaiting } = call;
     if (isWaiting) return;
     const text = (statement ?? `${command} ${keys[0]?.split(':')[0] ?? ''}`)
-      .replaceAll(/'[^']*'|\$?\b(?=\w*\d)\w+/g, '?')
+      .replaceAll(/'[^']*'|\b[\da-f-]{16,}|\$?\b\d\w*/g, '?')
       .replaceAll(/\s+/g, ' ')
       .trim()
       .slice(0, maxNameLength);

@@ -4,6 +4,7 @@ import type { RealNode } from '../node/machine.ts';
 import type { Output } from '../node/protocol.ts';
 import { classifyData, isWork } from '../node/roles.ts';
 import { splitStatements } from '../postgres/sql-text.ts';
+import { KeyOrigins, matches } from './key-origins.ts';
 import { WriteDigest } from './write-digest.ts';
 import {
   bareName,
@@ -36,6 +37,8 @@ export class ChangeLog {
   readonly #tables = new Map<string, readonly string[]>();
   /** By query: the number of its rows. */
   readonly #sizes = new Map<string, number>();
+  /** By Redis node. */
+  readonly #origins = new Map<string, KeyOrigins>();
   #lastCall: Change | undefined;
   readonly #purges = new Map<string, Purge>();
 
@@ -43,6 +46,8 @@ export class ChangeLog {
     const { actions, writes = [], changes = [], reads = {} } = output;
     for (const [query, tables] of Object.entries(reads))
       this.#tables.set(query, kind === 'redis' ? tables : tables.map(bareName));
+    if (kind === 'redis' && !this.#origins.has(name))
+      this.#origins.set(name, new KeyOrigins(Object.values(reads).flat()));
     const marks: (StoreMark & { readonly name: string })[] = [];
     for (const action of actions) {
       if (action.type === 'mark' && (kind === 'postgres' || kind === 'redis'))
@@ -73,9 +78,13 @@ export class ChangeLog {
       const [text = '', values] = [statement ?? command, parameters ?? words];
       this.digest.add(JSON.stringify([name, text, values]));
     }
-    const all =
-      kind === 'postgres' ? sqlWrites(name, committed, changes) : redisWrites(name, marks, changes);
-    for (const purge of all.flatMap(({ purges }) => purges)) this.#purges.set(purge.text, purge);
+    const origins = this.#origins.get(name);
+    const all = origins
+      ? redisWrites(name, marks, changes, origins)
+      : sqlWrites(name, committed, changes);
+    origins?.record(marks, changes);
+    for (const purge of all.flatMap(({ purges }) => purges))
+      this.#purges.set(purge.ofKey?.text ?? purge.text, purge);
     for (const { condition = '', rows = [] } of marks.filter((mark) => mark.name === 'rows')) {
       const cause = causeAmong(all, this.#tables.get(condition) ?? []);
       const [purge] = cause?.purges ?? [];
@@ -158,12 +167,6 @@ function causeAmong(writes: readonly Write[], tables: readonly string[]): Write 
   const deletions = (read.length > 0 ? read : writes).filter(({ deletes }) => deletes);
   const cause = read.findLast(({ deletes }) => !deletes) ?? deletions[0] ?? writes.at(-1);
   return cause?.deletes ? { ...cause, purges: deletions.flatMap(({ purges }) => purges) } : cause;
-}
-
-/** `*` in the pattern matches any text. */
-export function matches(pattern: string, name: string): boolean {
-  const parts = pattern.split('*').map((part) => part.replaceAll(/[^\w]/g, '\\$&'));
-  return new RegExp(`^${parts.join('.*')}$`, 's').test(name);
 }
 
 const mayWrite = ({ statement = '' }: StoreMark, at: number, all: readonly StoreMark[]): boolean =>

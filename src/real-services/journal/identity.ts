@@ -12,10 +12,9 @@ export interface StoreRequest {
   readonly keys?: readonly string[];
 }
 
-export function identityOf({ statement, command, script, keys = [] }: StoreRequest): string {
+export function identityOf({ statement, command, script }: StoreRequest): string {
   // A script is sent as text or by its hash.
-  if (statement === undefined)
-    return `${script === undefined ? command : `EVAL ${script}`} ${withoutIds(keys.join(' '))}`.trim();
+  if (statement === undefined) return script === undefined ? `${command}` : `EVAL ${script}`;
   return tokenize(statement)
     .map(({ kind, text }) => {
       if (kind === 'body') return withoutIds(text);

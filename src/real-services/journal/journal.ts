@@ -9,9 +9,10 @@ import { OverlapLog } from '../activity/overlap-log.ts';
 import type { RealNode } from '../node/machine.ts';
 import type { ClientOperation, Input, Output } from '../node/protocol.ts';
 import { DatabaseNames } from '../postgres/database-names.ts';
-import { ChangeLog, matches } from './change-log.ts';
+import { ChangeLog } from './change-log.ts';
 import { HttpExchanges, procedureOf, routeOf } from './http-exchanges.ts';
 import { InterruptionLog } from './interruption-log.ts';
+import { matches } from './key-origins.ts';
 import { LastWrites } from './last-writes.ts';
 import { TimerLog } from './timer-log.ts';
 

@@ -3,6 +3,7 @@ import type { RowChanges } from '../node/protocol.ts';
 import { splitStatements } from '../postgres/sql-text.ts';
 import { significantWords, tokenize, unquote } from '../postgres/sql-tokens.ts';
 import { identityOf, type StoreRequest, withoutIds } from './identity.ts';
+import type { KeyOrigins } from './key-origins.ts';
 
 /** The data of the mark of a statement, a command, an expiry (`key`) or the rows of a `condition`. */
 export interface StoreMark extends StoreRequest {
@@ -34,6 +35,15 @@ export interface Purge {
   readonly isOverwrite: boolean;
   /** Whether it has taken rows out of a condition's result. */
   readonly hides?: true;
+  /** For a removal in Redis. */
+  readonly ofKey?: {
+    /** With the key itself, which another run may have created in another way. */
+    readonly text: string;
+    /** The call site without the origin of the key. */
+    readonly family: string;
+    /** The call sites with a similar time to live, which may have jitter. */
+    readonly neighbours: readonly string[];
+  };
 }
 
 const maxTextLength = 160;
@@ -78,7 +88,10 @@ export function sqlWrites(
   return orUncounted(changes).flatMap((change) => {
     const { name, inserted, updated, deleted } = change;
     const direct = all.filter(({ tables }) => tables.includes(change));
-    const statements = [direct, indirect].find(({ length }) => length > 0) ?? [whole];
+    // Others may only read the table, or have a column of its name.
+    const counts: Record<string, number> = { insert: inserted, update: updated, delete: deleted };
+    const counted = direct.filter(({ verb }) => counts[verb] === inserted + updated + deleted);
+    const statements = [counted, direct, indirect].find(({ length }) => length > 0) ?? [whole];
     return statements.map(({ text, verb, values, isDeletion }) => {
       const deletes = isDeletion || inserted + updated === 0;
       const write = { target: bareName(name), text: labelOf(node, text), deletes };
@@ -96,6 +109,7 @@ export function redisWrites(
   node: string,
   marks: readonly StoreMark[],
   changes: readonly RowChanges[],
+  origins: KeyOrigins,
 ): Write[] {
   // A script need not declare its keys.
   const scripts = marks.filter(({ script }) => script !== undefined);
@@ -113,14 +127,27 @@ export function redisWrites(
       // What a request moves to another key, as a queue does with a stalled job, stays in the store.
       const removes =
         deleted > 0 && (isExpiry || !grown.some(({ name }) => writersOf(name).includes(mark)));
-      const identity = isExpiry
-        ? withoutIds(text)
-        : identityOf({ ...mark, keys: removes ? [target] : [] });
-      const site = labelOf(node, identity);
-      const purge = removes ? deletionAt(site) : overwriteAt(site, mark.arguments);
+      const patterns = new Set(mark.keys?.flatMap((key) => origins.of(key).patterns));
+      const site = [labelOf(node, isExpiry ? text : identityOf(mark)), ...patterns].join(' ');
+      const purge = removes
+        ? removalOf(target, node, mark, origins)
+        : overwriteAt(site, mark.arguments);
       return { target, text: labelOf(node, text), deletes: deleted > 0, purges: [purge] };
     });
   });
+}
+
+/** Times to live are similar if they differ by up to 40 %, and never if one is twice the other. */
+function removalOf(key: string, node: string, mark: StoreMark, origins: KeyOrigins): Purge {
+  const { creator, ttlMs = 0, patterns } = origins.of(key);
+  const isExpiry = mark.key !== undefined;
+  const textOf = (keys: string) =>
+    isExpiry ? `${node}: ${keys} expires` : `${labelOf(node, identityOf(mark))} ${keys}`;
+  const family = textOf(patterns.join());
+  const siteAt = (offset: number) =>
+    `${family} ${creator} ${isExpiry ? Math.round(2 * Math.log2(ttlMs)) + offset : ''}`;
+  const ofKey = { text: textOf(key), family, neighbours: [-1, 1].map(siteAt) };
+  return { ...deletionAt(siteAt(0)), ofKey };
 }
 
 const labelOf = (node: string, text: string): string => `${node}: ${shortened(text)}`;

@@ -125,7 +125,7 @@ export function activityOf(outlook: Outlook, ms: number): LookAheadActivity {
     ...misled.map((property) => [property, { atMs: unlimitedFromMs }]),
     ...cleanUps.map(({ property, atMs, change }) => [property, { atMs, cleanUp: change?.text }]),
   ]);
-  const settledBy = Object.fromEntries(purged.map(({ property, purge }) => [property, purge]));
+  const settledBy = Object.fromEntries(purged.map(({ property, text }) => [property, text]));
   return {
     ms,
     ...(everyPollMs !== undefined && { everyPollMs }),

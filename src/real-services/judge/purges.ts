@@ -14,6 +14,8 @@ export type RoutinePurges = Readonly<Record<string, number>>;
 export interface PurgedBreach {
   readonly property: string;
   readonly purge: string;
+  /** What a message calls it. */
+  readonly text: string;
   readonly sinceMs: number;
   readonly atMs: number;
   /** Whether it began late and ended with an overwrite, as when a scheduled job is delayed. */
@@ -40,13 +42,21 @@ export class PurgeLog {
       this.#lateRemovals.add(purge.text);
     const { firstMs = atMs } = this.#seen.get(purge.text) ?? {};
     this.#seen.set(purge.text, { ...purge, firstMs, lastMs: atMs });
+    // This key has outlived the work, even if the work waits for the removal of similar keys.
+    if (purge.ofKey && !isUnsettled)
+      this.add({ text: purge.ofKey.text, isOverwrite: false }, atMs, false);
   }
 
-  addBreach(breach: PurgedBreach): void {
-    const isLateWork =
-      breach.sinceMs > this.#settleWithinMs && this.#seen.get(breach.purge)?.isOverwrite === true;
+  addBreach(breach: Omit<PurgedBreach, 'text'>): void {
+    const { isOverwrite = false, ofKey } = this.#seen.get(breach.purge) ?? {};
+    const isLateWork = breach.sinceMs > this.#settleWithinMs && isOverwrite;
     this.#awaited.add(breach.purge);
-    this.#breaches.push({ ...breach, isLateWork });
+    if (ofKey) this.#awaited.add(ofKey.text);
+    // The condition may have waited for several keys, of which this is only the last.
+    for (const other of ofKey ? this.#seen.values() : [])
+      if (other.ofKey?.family === ofKey?.family && other.firstMs >= breach.sinceMs)
+        this.#awaited.add(other.text);
+    this.#breaches.push({ ...breach, text: ofKey?.text ?? breach.purge, isLateWork });
   }
 
   /** The routine purges, if this run has no faults. */
@@ -59,7 +69,13 @@ export class PurgeLog {
           (firstMs > this.#settleWithinMs && lastMs - firstMs < lookAheadMs / 4),
       )
       .filter(({ text }) => !this.#awaited.has(text));
-    return Object.fromEntries(routine.map(({ text, firstMs }) => [text, earliest(firstMs)]));
+    return Object.fromEntries(
+      routine.flatMap(({ text, ofKey, firstMs }) =>
+        [text, ...(ofKey?.neighbours ?? [])]
+          .filter((each) => !this.#awaited.has(each))
+          .map((each) => [each, earliest(firstMs)]),
+      ),
+    );
   }
 
   /** The breaches that had outlasted the time to settle. */
@@ -74,13 +90,13 @@ export function whyPurged(
   overdue: readonly PurgedBreach[],
   routine: RoutinePurges = {},
 ): string | undefined {
-  const breach = overdue.find(({ purge, sinceMs, isLateWork }) => {
-    const dueMs = routine[purge];
+  const breach = overdue.find(({ purge, text, sinceMs, isLateWork }) => {
+    const dueMs = routine[purge] ?? routine[text];
     // A write that was due when the breach began is the delayed work itself.
     return dueMs !== undefined && !(isLateWork && dueMs <= sinceMs + slackMs);
   });
   return (
     breach &&
-    `"${breach.property}" is false until a clean-up removes data after ${formatMeasured(breach.atMs)} (${breach.purge}); set a shorter settleWithinMs to see that run, or a longer one if the clean-up is the intended recovery`
+    `"${breach.property}" is false until a clean-up removes data after ${formatMeasured(breach.atMs)} (${breach.text}); set a shorter settleWithinMs to see that run, or a longer one if the clean-up is the intended recovery`
   );
 }

@@ -130,6 +130,9 @@ export interface RowChanges {
   readonly updated: number;
   /** A TRUNCATE counts as one. */
   readonly deleted: number;
+  /** For a key: whether it did not exist before, and its time to live. */
+  readonly isNew?: boolean;
+  readonly ttlMs?: number;
 }
 
 export interface PendingTimer {

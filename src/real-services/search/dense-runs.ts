@@ -3,7 +3,7 @@
  * repeated with a poll in every minute: an undisturbed one, and then one for each other set of writes.
  */
 import { type Pace, withCleanUps } from '../judge/pace.ts';
-import { keyOfWork } from './names.ts';
+import { keysOfWork } from './names.ts';
 import { behaviourOf } from './orders.ts';
 import type { Job, Proposal, Rules, Step } from './plan.ts';
 import type { PlannedRun } from './runner.ts';
@@ -32,7 +32,7 @@ export function denseRunOf(job: Job, run: PlannedRun, { roles }: Rules): Proposa
       kind: '',
       isPromising: false,
       ...(isUndisturbed && {
-        knownWork: [...new Set(points.flatMap((_, at) => keyOfWork(points, at) ?? []))],
+        knownWork: [...new Set(points.flatMap((_, at) => keysOfWork(points, at)))],
       }),
     },
   };
@@ -43,8 +43,7 @@ export function pointsOfNewWork({ points }: PlannedRun, known: readonly string[]
   const [seen, found] = [new Set(known), new Set<number>()];
   let [start, size] = [0, seen.size];
   for (const [at, { kind }] of points.entries()) {
-    const work = keyOfWork(points, at);
-    if (work !== undefined) seen.add(work);
+    for (const work of keysOfWork(points, at)) seen.add(work);
     if (kind !== 'quiescent') continue;
     while (seen.size > size && start < at) found.add(start++);
     [start, size] = [at + 1, seen.size];

@@ -1,6 +1,5 @@
 /** What makes points and actions alike, within one run or across runs. */
 
-import { identityOf } from '../journal/identity.ts';
 import { withoutTimesAndIds } from '../journal/write-digest.ts';
 import { type Action, kindOf, type Plan, type Point, type Step } from './plan.ts';
 
@@ -41,12 +40,12 @@ export function mayWrite(points: readonly Point[], at: number): boolean {
 /** No row of PostgreSQL, or a nil, zero or empty list of Redis. */
 const emptyResponse = /[A-Z] (0 )?0\0|^([$*]-1|[*:]0|_)\r\n$/;
 
-/** The name of a Redis command has only the prefix of its key, which a lease may share with the data that it guards. */
+/** Without the prefix of a Redis key, which the name of a point has only for some spellings. */
 function nameOfRequest(points: readonly Point[], at: number): string {
   const { protocol, to, data } = points[at] as Step;
-  const [, , command = '', , key = ''] = protocol === 'redis' ? data.split('\r\n', 5) : [];
+  const [, , command = ''] = protocol === 'redis' ? data.split('\r\n', 3) : [];
   if (command === '' || /^eval/i.test(command)) return nameOfPoint(points, at);
-  return `${to} ${identityOf({ command: command.toUpperCase(), keys: [key] })}`;
+  return `${to} ${command.toUpperCase()}`;
 }
 
 /** Equal for requests of the same code, whichever program runs it, and for its writes that find data. */
@@ -59,13 +58,19 @@ export function keyOfWork(points: readonly Point[], at: number): string | undefi
   return kindOf(nameOfRequest(points, request), role, writes || '');
 }
 
+/** The first key of the Redis command that this point is or answers. */
+export function redisKeyOf(points: readonly Point[], at: number): string | undefined {
+  const { protocol, data } = requestOf(points, at) ?? (points[at] as Step);
+  if (protocol !== 'redis') return undefined;
+  const words = data.split('\r\n', 9);
+  return words[/^eval/i.test(words[2] ?? '') ? 8 : 4] ?? '';
+}
+
 /** For work in Redis: equal only if the whole key is, since no spelling tells a name from an id. */
 export function keyOfItem(points: readonly Point[], at: number): string | undefined {
-  const { protocol, data } = requestOf(points, at) ?? (points[at] as Step);
-  const work = protocol === 'redis' ? keyOfWork(points, at) : undefined;
-  if (work === undefined) return undefined;
-  const words = data.split('\r\n', 9);
-  return kindOf(work, words[/^eval/i.test(words[2] ?? '') ? 8 : 4]);
+  const key = redisKeyOf(points, at);
+  const work = key === undefined ? undefined : keyOfWork(points, at);
+  return work && kindOf(work, key);
 }
 
 /** What the work at a point is known by: its code, and then its item. */

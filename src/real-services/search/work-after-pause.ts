@@ -1,6 +1,6 @@
 /** What a run does after its pause, as multisets. In a set, a similar request would hide a takeover. */
 import { quietMs } from '../judge/fast-forward.ts';
-import { keyOfWork } from './names.ts';
+import { keyOfItem, keyOfWork, redisKeyOf } from './names.ts';
 import type { PlannedRun } from './runner.ts';
 
 /** The difference of two multisets. */
@@ -15,11 +15,11 @@ export function without(all: readonly string[], removed: readonly string[]): str
 }
 
 /** What the operations after the pause do before they wait for a timer, with repetitions. */
-export function directWork(run: PlannedRun | undefined): string[] {
+export function directWork(run: PlannedRun | undefined, workOf = keyOfWork): string[] {
   const burst: string[] = [];
   return (run?.points ?? []).flatMap((point, at, points) => {
     if (point.atMs < (run?.plan.pause?.untilMs ?? 0)) return [];
-    const work = keyOfWork(points, at);
+    const work = workOf(points, at);
     if (work !== undefined) burst.push(work);
     if (point.kind !== 'quiescent') return [];
     return burst.splice(0).filter(() => point.cause === 'operation');
@@ -30,12 +30,19 @@ export function directWork(run: PlannedRun | undefined): string[] {
 export function workAfterPause(run: PlannedRun | undefined, untilMs = Infinity): string[] {
   if (run === undefined) return [];
   const { plan, points, bursts, operatedAtMs } = run;
+  // The key of a lease was in use before the pause. Any other may be random, or have the time in it.
+  const earlier = points.filter(
+    ({ atMs }) => atMs < (plan.pause?.idleFromMs ?? plan.pause?.untilMs ?? 0),
+  );
+  const keys = new Set(earlier.flatMap((_, at) => redisKeyOf(points, at) ?? []));
+  const workOf: typeof keyOfWork = (_, at) =>
+    (keys.has(redisKeyOf(points, at) ?? '') && keyOfItem(points, at)) || keyOfWork(points, at);
   const workWhere = (counts: (atMs: number, at: number) => unknown) =>
-    points.flatMap(({ atMs }, at) => (counts(atMs, at) ? (keyOfWork(points, at) ?? []) : []));
+    points.flatMap(({ atMs }, at) => (counts(atMs, at) ? (workOf(points, at) ?? []) : []));
   const polls = new Set(workWhere((ms, at) => ms > operatedAtMs + quietMs && bursts.isIdle[at]));
   const all = workWhere((ms) => ms >= (plan.pause?.untilMs ?? 0) && ms <= untilMs);
   return [
-    ...directWork(run),
+    ...directWork(run, workOf),
     ...all.filter((work, at) => !polls.has(work) || all.indexOf(work) === at),
   ];
 }

@@ -1,7 +1,13 @@
 /** The points of a search, and the bugs that it finds, do not depend on names, types of ids or the wording of SQL. */
 import { describe, expect, test } from 'vitest';
 import type { AnySystem } from '../../../src/index.ts';
-import { defineRealServices, postgres, program, redis } from '../../../src/real-services/index.ts';
+import {
+  client,
+  defineRealServices,
+  postgres,
+  program,
+  redis,
+} from '../../../src/real-services/index.ts';
 import type { RealServicesSearch } from '../../../src/real-services/search/capability.ts';
 import { maxRounds } from '../../../src/real-services/search/rounds.ts';
 import { hasTool } from '../../prerequisites.ts';
@@ -94,3 +100,28 @@ test.runIf(hasTool('redis')).each(keys.slice(0, deepSized(3, 2)))(
     expect(explore(system).schedules?.foundIn).toBe('late message');
   },
 );
+
+test.runIf(hasTool('redis'))('a later request takes over a lease, whatever its key is', () => {
+  const names = [
+    ['lock:1', 'cache:1'],
+    ['s3:1', 'v2:1'],
+    ['order:alice', 'order:bob'],
+  ] as const;
+  const [first, ...others] = names.slice(0, deepSized(3, 2)).map(([LEASE, OTHER]) => {
+    const user = client(programFile('caller'), {
+      operations: [{ type: 'visit', input: ['claim'] }],
+    });
+    const app = program(programFile('claims'), { env: { LEASE, OTHER } });
+    const system = defineRealServices({
+      name: 'claims',
+      lookAheadMs: 400_000,
+      timersUpToMs: 5000,
+      nodes: { cache: redis({ persistence: 'always' }), app, a: user, b: user },
+      invariants: { once: { keys: '*', holds: (_, view) => view.keys.credits !== '2' } },
+    });
+    const { schedules, ends } = explore(system);
+    return { foundIn: schedules?.foundIn, runs: ends.length };
+  });
+  expect(first?.foundIn).toBe('late message');
+  for (const other of others) expect(other).toEqual(first);
+});
