@@ -273,8 +273,16 @@ test.runIf(hasTools)('a short trace has the jobs of pg-boss, and nothing else of
   ]);
 });
 
-test('the keys of queues displace no table in the summary', () => {
-  const names = [...Array.from({ length: 30 }, (_, id) => `cache bull:mail:${id}`), 'db steps'];
+test.each([
+  ['', /bull:mail:\* +30\n/],
+  ['job', /and 11 more/],
+])('the keys of queues with the prefix %j displace no table in the summary', (prefix, row) => {
+  const names = [
+    ...Array.from({ length: 30 }, (_, id) => `cache bull:mail:${prefix}${id}`),
+    'db steps',
+  ];
   const activity = { routes: {}, writes: Object.fromEntries(names.map((name) => [name, 1])) };
-  expect(activityText(activity as Activity, { width: 100 } as never)).toContain('db steps');
+  const text = activityText(activity as Activity, { width: 100 } as never);
+  expect(text).toContain('db steps');
+  expect(text).toMatch(row);
 });

@@ -48,10 +48,15 @@ export function activityText(activity: Activity, io: Io): string {
   );
 }
 
-/** If there are too many, the nodes with the fewest come first, so that the keys of a queue displace no table. */
+/** If there are too many, numbered keys share a row, and the nodes with the fewest come first, so that a queue displaces no table. */
 function writeRows(writes: readonly (readonly [string, number])[]): string[][] {
   const nodeOf = (name = '') => name.split(' ', 1)[0];
-  const rows = writes.map(([name, count]) => [name, formatCount(count)]);
+  const counts = new Map<string, number>();
+  for (const [name, count] of writes) {
+    const row = writes.length > maxRows ? name.replaceAll(/:\d+(?=:|$)/g, ':*') : name;
+    counts.set(row, (counts.get(row) ?? 0) + count);
+  }
+  const rows = [...counts].map(([name, count]) => [name, formatCount(count)]);
   if (rows.length <= maxRows) return rows;
   return [...new Set(rows.map(([name]) => nodeOf(name)))]
     .map((node) => rows.filter(([name]) => nodeOf(name) === node))
