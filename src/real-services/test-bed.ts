@@ -55,9 +55,9 @@ export class TestBed {
   watch(queriesOf: (property: string) => readonly string[]): Watch {
     const startMs = this.#setUp();
     this.#latePorts ??= latePorts(this.deployment, startMs, this.#limits.startWithinMs);
-    const { preparations, timeOfDayMs } = this.deployment;
+    const { preparations, timeOfDayMs, roles, environments } = this.deployment;
     this.log = new Journal(startMs, preparations);
-    this.#credentials = new Credentials().read(this.deployment.environments);
+    this.#credentials = new Credentials({ nodes: Object.keys(roles) }).read(environments);
     return new Watch(this.log, { ...this.#limits, ports: this.#latePorts, timeOfDayMs, queriesOf });
   }
 

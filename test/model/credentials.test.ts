@@ -59,3 +59,11 @@ test.each([
 test('a credential that begins another is masked in a third value', () => {
   expect(maskAfter(`password=${long}&secret=${long}-ab`)(`${long}-ac`)).toBe('***-ac');
 });
+
+test.each(['notifications', 'notifications-made-up'])(
+  'the password %s leaves the name of a node alone',
+  (password) => {
+    const { mask } = new Credentials({ nodes: ['notifications'] }).read({ password });
+    expect(mask(`notifications logs password=${password}`)).toBe('notifications logs password=***');
+  },
+);

@@ -19,10 +19,12 @@ export class Credentials {
   /** The long spellings, by their first `minLength` characters. */
   readonly #long = new Map<string, string[]>();
   readonly #cookies = new Set<string>();
+  readonly #nodes: readonly string[];
   #count = 0;
 
-  /** With numbers, different values stay different. */
-  constructor({ isNumbered = false } = {}) {
+  /** With numbers, different values stay different. A password is often the name of one of the `nodes`, and then counts as short. */
+  constructor({ isNumbered = false, nodes = [] as readonly string[] } = {}) {
+    this.#nodes = nodes;
     this.#isNumbered = isNumbered;
   }
 
@@ -81,7 +83,7 @@ export class Credentials {
         if (length === spelling.length) wholeEnd = Math.max(wholeEnd, at + length);
       }
       if (end > wholeEnd && goesOn(text, end)) end = wholeEnd;
-      if (end === at) continue;
+      if (end === at || this.#nodes.some((node) => node.includes(text.slice(at, end)))) continue;
       done += text.slice(from, at) + (this.#labels.get(text.slice(at, end)) ?? '***');
       [from, at] = [end, end - 1];
     }
@@ -90,11 +92,12 @@ export class Credentials {
 
   #withoutShort(text: string): string {
     if (this.#labels.size === 0) return text;
+    const maxLength = Math.max(minLength, ...this.#nodes.map(({ length }) => length));
     let [done, from] = ['', 0];
     for (const { 0: before, 1: name, index } of text.matchAll(lead)) {
       if (name !== undefined && !isCredentialName(name) && !this.#cookies.has(before)) continue;
       const at = index + before.length;
-      for (let end = Math.min(at + minLength, text.length); end > at && at >= from; end--) {
+      for (let end = Math.min(at + maxLength, text.length); end > at && at >= from; end--) {
         const label = this.#labels.get(text.slice(at, end));
         if (label === undefined || goesOn(text, end)) continue;
         [done, from] = [done + text.slice(from, at) + label, end];

@@ -42,8 +42,9 @@ export const isMarkOfProgram = (name: string): boolean =>
   ['log', 'returned', 'failed', 'prepared', 'exited', 'unsupported'].includes(name);
 
 function credentialsOf(trace: readonly TraceEntry[], isNumbered: boolean): Credentials {
-  const credentials = new Credentials({ isNumbered });
   const effects = trace.flatMap((entry) => entry.effects);
+  const nodes = new Set(effects.flatMap((effect) => ('process' in effect ? effect.process : [])));
+  const credentials = new Credentials({ isNumbered, nodes: [...nodes] });
   for (const effect of effects)
     if (effect.type === 'send') credentials.readTraffic(trafficOf(effect.envelope.message) ?? '');
   credentials.read(unmasked.get(trace)?.environments);
