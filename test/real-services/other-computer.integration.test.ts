@@ -6,7 +6,12 @@ import { parseRunFile } from '../../src/files/index.ts';
 import { root } from '../cli/terminal.ts';
 import { commandProcess } from '../command-process.ts';
 import { frameworkPackages, hasTool } from '../prerequisites.ts';
-import { credentials, echoedLogin, repeatedCredentials } from './programs/credentials.ts';
+import {
+  credentials,
+  echoedLogin,
+  failingSeeds,
+  repeatedCredentials,
+} from './programs/credentials.ts';
 import { type Files, projects } from './projects.ts';
 
 const project = projects();
@@ -188,13 +193,10 @@ describe('credentials that an error repeats', () => {
   test('are masked in a counterexample, whose property reads the true values', () =>
     expectMasked(command('check failing.mjs --workers 1 --story'), 1, 'sid=<credential 1>'));
 
-  test.runIf(hasTool('redis')).each(['fail()', 'setTimeout(fail, 5)'])(
-    'are masked in the error of a set-up that calls %s',
-    (call) => {
-      write(
-        'seed.mjs',
-        `function fail() { throw new Error(process.env.SIGNING_SECRET); } ${call};`,
-      );
+  test.runIf(hasTool('redis')).each(Object.entries(failingSeeds))(
+    'are masked in the error of a set-up that fails %s',
+    (_, code) => {
+      write('seed.mjs', code);
       expectMasked(command('run seeded.mjs --seed 1'), 2, 'Error: ***');
     },
   );

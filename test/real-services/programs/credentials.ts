@@ -39,3 +39,10 @@ export const repeatedCredentials = `import Redis from 'ioredis'; import pg from 
     await new pg.Pool({ host: 'db', user: 'app' }).query("select 1 from sessions users (password) where password = $1", ['made-up-5']);
     await new pg.Pool({ host: 'db', user: 'app' }).query('insert into sessions values ($1), ($2) returning *', [token, 'customer-00002']);
   }`;
+
+const throwSecret = 'throw new Error(process.env.SIGNING_SECRET)';
+
+export const failingSeeds = {
+  'at once': throwSecret,
+  later: `setTimeout(() => { ${throwSecret} }, 5)`,
+};
