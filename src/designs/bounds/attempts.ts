@@ -35,6 +35,8 @@ interface Attempt {
   isLeftWaiting?: boolean;
   /** Whether it was abandoned or timed out without a fault, so that the loss of its request is one. */
   mustArrive?: boolean;
+  /** Whether its stored response could let a retry finish in time, which only a run with times can show. */
+  mayBeRepeated?: boolean;
   /** The step that has abandoned it. All late requests of one step count as one timeout. */
   abandonedIn?: RunStep;
   /** When it was abandoned without a fault, if a bulkhead still awaits its response. */
@@ -113,9 +115,10 @@ export class Attempts {
   }
 
   /** A request that has had to wait is cancelled, and one without an effect might as well have arrived. */
-  #isOwed(state: State, { mustArrive, phase, hasWaited, isLost, call }: Attempt): boolean {
+  #isOwed(state: State, attempt: Attempt): boolean {
+    const { mustArrive, phase, hasWaited, isLost, call, mayBeRepeated = true } = attempt;
     if (!mustArrive || phase !== 'request' || hasWaited || isLost) return false;
-    return this.#requests.wouldTakeEffect(state, call);
+    return this.#requests.wouldTakeEffect(state, call, mayBeRepeated);
   }
 
   /** The request may have been lost, so the time runs from its resend. */
@@ -223,6 +226,7 @@ export class Attempts {
       this.handedOver.includes(call.key) &&
       sentIn(freeStep.effects).some(({ message }) => message === call);
     const hasTimedOut = isHandedOver || (decision.type === 'fire' && isLimit(decision.process));
+    attempt.mayBeRepeated = freeStep.atUs !== undefined;
     attempt.mustArrive =
       !isHandedOver &&
       !this.#requests.isReadOnly(call) &&

@@ -69,12 +69,16 @@ export function requestsOf(instance: Instance, parts: Parts) {
     },
 
     /** Whether it could change its service or handler if it arrived now. */
-    wouldTakeEffect(state: State, call: Call): boolean {
+    wouldTakeEffect(state: State, call: Call, mayBeRepeated: boolean): boolean {
       const { name, operation, service } = targetOf(call);
       const store = deskAt(state, name)?.store;
       if (!service || !store) return true;
       const request = { operation, input: call.input, key: call.key };
-      return applyRequest(service, store, request).some((way) => !isEqualData(way.store, store));
+      // Only a repetition sees a response that is stored under the key of its call.
+      const isSeen = mayBeRepeated || typeof service.idempotent.get(operation) === 'function';
+      return applyRequest(service, store, request).some((way) =>
+        isSeen ? !isEqualData(way.store, store) : !isEqualData(way.store.state, store.state),
+      );
     },
 
     /** The key under which its service has a response for it now, if any. */

@@ -248,7 +248,7 @@ export interface CallFaults {
   readonly nothingExpires?: boolean;
   /** Whether the default bound on timeouts is that of a search with durations, in which every call can be lost. */
   readonly countsLosses?: boolean;
-  /** For a witness without durations: whether every abandoned request arrives. */
+  /** For a witness without durations: whether an abandoned request arrives unless a fault loses it. */
   readonly deliversAbandoned?: boolean;
   /** Without these, any time can pass between two steps. */
   readonly durations?: Durations | undefined;

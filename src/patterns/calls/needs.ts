@@ -3,8 +3,12 @@
  * a workflow or job that waits forever. The calls of a program are known only once it has made them.
  */
 import { isUserError } from '../../model/data/errors.ts';
+import { joinWithAnd } from '../../model/data/join-with-and.ts';
+import type { Assumption } from './assumptions.ts';
 import { type Actor, actorOf, type Call, type CallerModel, type Position } from './model.ts';
+import { abandonedBy } from './semantics/abandoned-requests.ts';
 import { type CallerState, requestKey } from './semantics/caller-state.ts';
+import { operationOf } from './semantics/fairness.ts';
 import {
   hasUnlimitedAttempts,
   hasUnlimitedFallback,
@@ -12,6 +16,7 @@ import {
   timeoutsToReroute,
 } from './semantics/policies.ts';
 import { reroutes } from './semantics/routes.ts';
+import { advances, type CallerStep } from './semantics/step.ts';
 
 /** One outage exhausts at most so many different calls of a process. */
 const maxCallsInOutage = 4;
@@ -72,6 +77,26 @@ export class Needs {
   noteBlocked(call: Call): void {
     this.#blocked.add(requestKey(call));
     this.mayWaitForever ||= this.#awaited.has(requestKey(call));
+  }
+
+  /** The operations whose abandoned requests need a timeout to stay under way; see `advance`. */
+  readonly #countedAsTimeouts = new Set<string>();
+
+  noteStep(from: CallerState, step: CallerStep): void {
+    if (step.cost !== 'timeouts' || step.type === 'timeout' || !advances(step)) return;
+    for (const { text } of abandonedBy(from, step)) this.#countedAsTimeouts.add(operationOf(text));
+  }
+
+  /** What the bound on timeouts limits besides timeouts. */
+  assumptions(): readonly Assumption[] {
+    if (this.#countedAsTimeouts.size === 0) return [];
+    const names = joinWithAnd([...this.#countedAsTimeouts].sort());
+    return [
+      {
+        text: `a late effect of an abandoned call of ${names} can count as a timeout`,
+        excludes: [`more late effects of abandoned calls of ${names} than the bound on timeouts`],
+      },
+    ];
   }
 
   /** `mayRepeat`: whether a resend of the call makes a difference. It counts as a timeout. */

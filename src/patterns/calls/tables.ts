@@ -212,6 +212,7 @@ export function createTables(
         (step) =>
           (step.type === 'queue' || step.isQueued) && actorOf(caller, step.key).kind !== 'worker',
       );
+      for (const step of possible) needs.noteStep(from, step);
       const found = (
         policies ? possible.flatMap((step) => withLostPermits(caller, from, step)) : possible
       )

@@ -21,8 +21,10 @@ import {
   constant,
   verify,
 } from '../../../src/index.ts';
+import { engines } from '../../../src/patterns/calls/engines/index.ts';
 import { retry, timeout } from '../../../src/patterns/index.ts';
 import type { Policy } from '../../../src/patterns/resilience/policy.ts';
+import { goalOf, searchWith } from './single-search.ts';
 
 const timed = { callsWithinMs: 50, startsWithinMs: 0, crashes: 0, timeouts: 0 };
 const checked = (system: AnySystem, scope: CheckOptions['scope'] = {}, randomWalks = false) =>
@@ -275,6 +277,13 @@ test('a holds says that the late effect of a worker’s abandoned call counts as
   });
   expect(checked(system, { crashes: 0, timeouts: 0 }).assumptions).toContain(
     'a late effect of an abandoned call of api.write can count as a timeout',
+  );
+  const ofSets = searchWith(
+    goalOf(system, { scope: { crashes: 0, timeouts: 0 } }),
+    engines.symbolic,
+  );
+  expect(ofSets.assumptions.map(({ text }) => text).join()).toContain(
+    'abandoned call of api.write',
   );
   expect(checked(system, { crashes: 0, timeouts: 1 }).verdict).toBe('violated');
 });

@@ -3,16 +3,19 @@ import { describe, expect, test } from 'vitest';
 import {
   all,
   block,
+  database,
   defineDesign,
   job,
   race,
   reject,
   service,
   sleep,
+  withPolicies,
   worker,
   workflow,
 } from '../../../src/designs/index.ts';
 import { constant, run, verify } from '../../../src/index.ts';
+import { circuitBreaker } from '../../../src/patterns/index.ts';
 
 const api = service({
   state: { isTaken: false, isDone: false },
@@ -36,26 +39,37 @@ const mail = service({
   },
   time: constant(300),
 });
+const db = database<{ rows: { id: number } }>({ rows: { unique: ['id'] } });
 const bank = service({ state: {}, operations: { pay: () => reject('declined') } });
 
 describe.each(['job', 'workflow', 'worker'] as const)('a %s', (kind) => {
-  const design = (how: 'race' | 'all', goal: 'sent' | 'done', timeouts: number) =>
+  const design = (
+    how: 'race' | 'all' | 'breaker' | 'transaction' | 'two requests',
+    goal: 'sent' | 'done',
+    timeouts: number,
+    property: 'eventually' | 'alwaysPossible' = 'eventually',
+  ) =>
     defineDesign({
       name: 'abandoned',
-      services: { api, mail, bank },
-      processes({ api, mail, bank }) {
+      services: { api, mail, bank, db },
+      processes({ api, mail, bank, db }) {
+        const send = how === 'breaker' ? withPolicies(mail.send, [circuitBreaker()]) : mail.send;
+        const insert = () => db.transaction((tx) => tx.insert('rows', { id: 1 }));
         function* body() {
           yield* api.take();
           if (how === 'all') yield* all([mail.send(), bank.pay()]);
-          else if (yield* race([mail.send(), sleep(100)])) yield* api.finish();
+          else if (how === 'two requests')
+            yield* all([db.insert('rows', { id: 1 }), send(), bank.pay()]);
+          else if (how === 'transaction') yield* race([insert(), sleep(1)]);
+          else if (yield* race([send(), sleep(100)])) yield* api.finish();
         }
         return {
           main: kind === 'job' ? job(body) : kind === 'worker' ? worker(body) : workflow([1], body),
         };
       },
       scope: { crashes: 0, timeouts },
-      properties: ({ eventually }) => [
-        eventually(goal, ({ api, mail }) => (goal === 'sent' ? mail.isSent : api.isDone)),
+      properties: (make) => [
+        make[property](goal, ({ api, mail }) => (goal === 'sent' ? mail.isSent : api.isDone)),
       ],
     });
   const checked = (...options: Parameters<typeof design>) =>
@@ -71,9 +85,29 @@ describe.each(['job', 'workflow', 'worker'] as const)('a %s', (kind) => {
     expect(checked(how, 'sent', 1).verdict).toBe('violated');
   });
 
-  test('still has the violation that needs no loss', () => {
-    const { verdict, properties } = checked('race', 'done', 0);
-    expect(verdict).toBe('violated');
-    expect(properties[0]?.calls?.lostRequests).toBeUndefined();
+  test('loses none behind a policy with state', () => {
+    expect([0, 1].map((timeouts) => checked('breaker', 'sent', timeouts).verdict)).toEqual([
+      'unknown',
+      'violated',
+    ]);
   });
+
+  test('loses none to make a goal impossible', () => {
+    const verdictOf = (timeouts: number) =>
+      checked('race', 'sent', timeouts, 'alwaysPossible').verdict;
+    expect([0, 1].map(verdictOf)).toEqual(['unknown', 'violated']);
+  });
+
+  test('loses one of two requests with one fault', () => {
+    expect(checked('two requests', 'sent', 1).verdict).toBe('violated');
+  });
+
+  test.each(['race', 'all', 'breaker', 'transaction', 'two requests'] as const)(
+    'still has the violation that needs no loss: %s',
+    (how) => {
+      const { verdict, properties } = checked(how, 'done', 0);
+      expect(verdict).toBe('violated');
+      expect(properties[0]?.calls?.lostRequests).toBeUndefined();
+    },
+  );
 });

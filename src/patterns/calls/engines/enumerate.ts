@@ -142,7 +142,10 @@ export function enumerate(problem: Problem, precision: Precision, corridor?: Cor
         growth: result && current.growthOf(trail),
       },
       largest: complete ? undefined : largestPart(tables),
-      assumptions: tables.fairness.assumptionsAbout(verdicts.flatMap((one) => one.livelocks ?? [])),
+      assumptions: [
+        ...tables.fairness.assumptionsAbout(verdicts.flatMap((one) => one.livelocks ?? [])),
+        ...tables.needs.assumptions(),
+      ],
       work: generated,
     };
   }

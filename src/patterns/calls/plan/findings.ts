@@ -14,8 +14,9 @@ import { stallOf } from '../engines/zones/stalls.ts';
 import { abandonsUnsentAttempt, mayNeedRejection, needsOmittedState } from '../omitted-state.ts';
 import { type Setting as ReplaySetting, replayPath } from '../replay/replay.ts';
 import { idleSpansOf } from '../replay/run-times.ts';
-import { abandonedBy } from '../semantics/abandoned-requests.ts';
+import { abandonedBy, abandonedUnsent } from '../semantics/abandoned-requests.ts';
 import { answersTooSoon, isFreeLoss } from '../semantics/call-times.ts';
+import { operationOf } from '../semantics/fairness.ts';
 import { type Counterexample, type Finding, type Goal, modelOf, type Task } from './task.ts';
 
 type Calls = NonNullable<CheckedProperty['calls']>;
@@ -43,7 +44,9 @@ export function findingOf(given: Goal, task: Task, found: EngineVerdict): Findin
   };
   const mayLose = task.faults.durations
     ? witness.path.some(mayLoseRequest)
-    : goal.design !== undefined && !isSafety(property.kind) && witness.path.some(abandonsRequest);
+    : goal.design !== undefined &&
+      !isSafety(property.kind) &&
+      witness.path.some((edge) => abandonsRequest(edge) || abandonsAttempt(edge));
   let losses: Pick<Calls, 'lostRequests'> = {};
   const onLoss = (operations: readonly string[]): void => {
     losses = operations.length > 0 ? { lostRequests: [...new Set(operations)] } : {};
@@ -51,6 +54,10 @@ export function findingOf(given: Goal, task: Task, found: EngineVerdict): Findin
   const observers = { onFailure, ...(mayLose && !task.faults.durations && { onLoss }) };
   const replay = lazy(() => {
     if (isUnconfirmable) return undefined;
+    const unseen = observers.onLoss ? lostBeforeEnd(witness.path) : [];
+    const left = (task.faults.timeouts ?? Infinity) - witness.path.filter(isTimeout).length;
+    onLoss(unseen);
+    if (unseen.length > Math.max(left, 0)) return undefined;
     const shown = replayed(goal, task, property, witness, whole, observers);
     return shown?.calls ? { ...shown, calls: { ...shown.calls, ...losses } } : shown;
   });
@@ -126,8 +133,25 @@ const isDoubtful = (step: PathStep): boolean => isApproximate(step) || step.isOf
 const abandonsRequest = (edge: PathStep): boolean =>
   edge.of === 'caller' && abandonedBy(edge.from, edge.step).length > 0;
 
+const abandonsAttempt = (edge: PathStep): boolean =>
+  edge.of === 'caller' && abandonedUnsent(edge.from, edge.step).length > 0;
+
 const mayLoseRequest = (edge: PathStep): boolean =>
   abandonsRequest(edge) || (edge.of === 'caller' && isFreeLoss(edge.step));
+
+/** The operations whose requests a program's last step abandons, if they are lost before its `end`. A replay omits that step. */
+function lostBeforeEnd(path: readonly PathStep[]): readonly string[] {
+  const edges = path.filter((edge) => edge.of === 'caller');
+  return edges.flatMap(({ caller, from, step }, at) => {
+    if (step.cost || step.next.position.outcome === undefined) return [];
+    const later = edges.slice(at).filter((edge) => edge.caller === caller);
+    if (later.some((edge) => edge.step.type === 'end')) return [];
+    const lost = later.flatMap((edge) => (edge.step.type === 'lose' ? edge.step.call.text : []));
+    return abandonedBy(from, step).flatMap(({ text }) =>
+      lost.includes(text) ? operationOf(text) : [],
+    );
+  });
+}
 
 const isIdleLoss = (edge: PathStep): boolean =>
   edge.of === 'caller' &&

@@ -3,7 +3,7 @@
  * A service cancels only those that are blocked or queued. The others are owed: their loss is a fault.
  */
 import type { Call } from '../model.ts';
-import { isUnderWay } from './attempts.ts';
+import { isSent, isUnderWay } from './attempts.ts';
 import { type CallerState, hasKeptResponse, requestKey } from './caller-state.ts';
 import type { CallerRules } from './caller-steps.ts';
 import { hasUnlimitedAttempts } from './policies.ts';
@@ -14,6 +14,12 @@ export const abandonedBy = (from: CallerState, step: CallerStep): readonly Call[
   from.open
     .filter((open) => abandons(step, open) && isUnderWay(open) && !hasKeptResponse(open))
     .flatMap(({ call }) => (call.isReadOnly || call.isLocal ? [] : call));
+
+/** The calls that the step abandons on their way through their policies, which may send them all the same. */
+export const abandonedUnsent = (from: CallerState, step: CallerStep): readonly Call[] =>
+  from.open
+    .filter((open) => abandons(step, open) && !isSent(open) && !open.isRefused && !open.isQueued)
+    .map(({ call }) => call);
 
 const lateIn = ({ late }: CallerState, call: Call) =>
   late.find((one) => requestKey(one.call) === requestKey(call));
@@ -63,26 +69,43 @@ export function withOwedRequests(
 }
 
 /**
- * Without durations: the rules for a witness that loses no abandoned request. A late request has fairness, and a worker drops
- * only one that is blocked. Its step waits for the request otherwise, which starves nothing, since that call's attempts end.
+ * Without durations: the rules for a witness that pays a timeout for each abandoned request that it loses. A late request has
+ * fairness, and a worker drops only a blocked one for free. A step waits for the request otherwise, and for an attempt to pass
+ * its policies. That starves nothing, since the attempts of these calls end.
  */
 export function withoutFreeLosses(rules: CallerRules): CallerRules {
-  function ifNothingIsLost(from: CallerState, step: CallerStep): CallerStep {
-    const [call, second] = abandonedBy(from, step);
-    if (!call || second || step.cost || step.whileBlocked || step.ifBlocked) return step;
-    const isDropped = !lateIn(step.next, call) && !hasUnlimitedAttempts(call.policies);
-    return isDropped ? { ...step, ifBlocked: call } : step;
+  const ends = ({ policies }: Call) => !hasUnlimitedAttempts(policies);
+  const droppedBy = (from: CallerState, step: CallerStep) =>
+    abandonedBy(from, step).filter((call) => !lateIn(step.next, call) && ends(call));
+  const isEarly = (from: CallerState, step: CallerStep) => abandonedUnsent(from, step).some(ends);
+  const paid = (step: CallerStep): CallerStep => ({ ...step, cost: 'timeouts' });
+
+  function local(from: CallerState, step: CallerStep): readonly CallerStep[] {
+    if (isEarly(from, step)) return [];
+    const [call, second] = droppedBy(from, step);
+    if (!call || step.cost || step.whileBlocked || step.ifBlocked) return [step];
+    return [{ ...step, ifBlocked: call }, ...(second ? [] : [paid(step)])];
   }
+
+  /** A response that has to wait follows its execution as a local step. */
+  function onArrival(from: CallerState, steps: readonly CallerStep[]): readonly CallerStep[] {
+    if (!steps.some(({ type }) => type === 'execute')) return steps;
+    return steps.filter((step) => !isEarly(from, step) && droppedBy(from, step).length === 0);
+  }
+
   const expected = (step: CallerStep): CallerStep =>
     step.type === 'late' ? { ...step, isExpected: true } : step;
   return {
     ...rules,
-    localSteps: (from) => [...rules.localSteps(from)].map((step) => ifNothingIsLost(from, step)),
+    localSteps: (from) => [
+      ...[...rules.localSteps(from)].flatMap((step) => local(from, step)),
+      ...[...rules.losses(from)].map(paid),
+    ],
     arrivals: (from) =>
-      rules
-        .arrivals(from)
-        .map((one) =>
-          one.isAbandoned ? { ...one, steps: (result) => one.steps(result).map(expected) } : one,
-        ),
+      rules.arrivals(from).map((one) => ({
+        ...one,
+        steps: (result) =>
+          one.isAbandoned ? one.steps(result).map(expected) : onArrival(from, one.steps(result)),
+      })),
   };
 }

@@ -7,7 +7,6 @@ import type { FairnessClasses, Livelocks } from '../../../checker/search/fairnes
 import { joinWithAnd } from '../../../model/data/join-with-and.ts';
 import type { Assumption } from '../assumptions.ts';
 import type { CallerModel } from '../model.ts';
-import { abandonedBy } from './abandoned-requests.ts';
 import type { CallerState } from './caller-state.ts';
 import { abandons, advances, type CallerStep, remainingAfter, unwrapped } from './step.ts';
 
@@ -82,9 +81,6 @@ export class CallFairness implements FairnessClasses<Labelled> {
     },
   };
 
-  /** The operations whose abandoned requests have counted as timeouts; see `advance`. */
-  readonly #countedAsTimeouts = new Set<string>();
-
   /** What a `holds` assumes beyond fair scheduling, given the cycles that this would allow. */
   assumptionsAbout(livelocks: readonly Livelocks[]): readonly Assumption[] {
     const [calls, timers, racing] = [new Set<string>(), new Set<string>(), new Set<string>()];
@@ -121,12 +117,6 @@ export class CallFairness implements FairnessClasses<Labelled> {
         text: `it is not always too early when ${listed(timers)}`,
         excludes: [`a timer that comes too early every time: ${listed(timers)}`],
       },
-      this.#countedAsTimeouts.size > 0 && {
-        text: `a late effect of an abandoned call of ${listed(this.#countedAsTimeouts)} can count as a timeout`,
-        excludes: [
-          `more late effects of abandoned calls of ${listed(this.#countedAsTimeouts)} than the bound on timeouts`,
-        ],
-      },
     ].filter((one) => one !== false);
   }
 
@@ -154,9 +144,6 @@ export class CallFairness implements FairnessClasses<Labelled> {
   }
 
   ofStep(caller: CallerModel, from: CallerState, step: CallerStep, hasEffect: boolean): number {
-    if (step.cost === 'timeouts' && step.type !== 'timeout' && advances(step))
-      for (const { text } of abandonedBy(from, step))
-        this.#countedAsTimeouts.add(operationOf(text));
     const own = this.#ofOwnCall(caller, from, step, hasEffect);
     const kind = step.mayNeverHappen ? this.withoutClass(own) : own;
     const losers = from.open
@@ -249,7 +236,7 @@ export class CallFairness implements FairnessClasses<Labelled> {
 /** More calls than this are named by their operations. */
 const maxCallsNamed = 4;
 
-const operationOf = (text: string): string => text.split('(')[0] as string;
+export const operationOf = (text: string): string => text.split('(')[0] as string;
 
 function actionOf(step: CallerStep, hasEffect: boolean): string | undefined {
   const { type, result, isFailure, isStale, whileBlocked } = step;

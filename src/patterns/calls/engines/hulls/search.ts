@@ -337,9 +337,10 @@ export class HullSearch {
       },
       ...(!this.#isComplete && { level: fixpoint.faults }),
       largest: this.#isComplete ? undefined : largestPart(this.#tables),
-      assumptions: fairness.assumptionsAbout(
-        [...this.#livelocks.values()].flatMap((one) => one ?? []),
-      ),
+      assumptions: [
+        ...fairness.assumptionsAbout([...this.#livelocks.values()].flatMap((one) => one ?? [])),
+        ...needs.assumptions(),
+      ],
       work: this.#work,
     };
   }

@@ -84,9 +84,12 @@ class SymbolicSearch {
       verdicts: [...this.#verdicts],
       summary: this.#summary && { ...this.#summary, complete },
       largest: complete ? undefined : tables && largestPart(tables),
-      assumptions: [...this.#livelocks].flatMap(([{ tables }, found]) =>
-        tables.fairness.assumptionsAbout(found),
-      ),
+      assumptions: [
+        ...[...this.#livelocks].flatMap(([{ tables }, found]) =>
+          tables.fairness.assumptionsAbout(found),
+        ),
+        ...(tables?.needs.assumptions() ?? []),
+      ],
       work: this.#work,
     };
   }
