@@ -62,3 +62,15 @@ test('a run outlasts a termination that is longer than any timer it waits for', 
   const result = start('serve()', [{ fault: 'terminate', node: 'app', atMs: 25, forMs: 170_000 }]);
   expect([result.verdict, ...resultsOf(result)]).toEqual(['holds', 200]);
 });
+
+test.each([
+  'process.nextTick(() => { Promise.reject(new Error()); throw new Error(); })',
+  'process.nextTick(() => { Promise.reject(new Error()); process.exit(1); })',
+  'for (const _ of [1, 2, 3, 4]) process.nextTick(() => { Promise.reject(new Error()); throw new Error(); })',
+])('no error of %s reaches the next start', (crash) => {
+  const code = `if (fs.existsSync(lock)) serve();
+    else later(() => { fs.writeFileSync(lock, ''); ${crash}; });`;
+  const result = start(code, [], { restartAfterMs: 100 });
+  expect(marksOf(result, 'exited')).toHaveLength(1);
+  expect([result.verdict, ...resultsOf(result)]).toEqual(['holds', 200]);
+});

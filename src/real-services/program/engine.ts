@@ -85,7 +85,11 @@ export class ProgramEngine implements Engine<ProgramSettings> {
     rejectFacilities();
     watchSuspects();
     installIdleFigures((file) => loader?.isInstalled(file) === true);
-    process.setUncaughtExceptionCaptureCallback((error) => this.#onUncaught(error));
+    process.setUncaughtExceptionCaptureCallback((error) => {
+      // The error has interrupted Node's queues. Without another turn, their rejections would reach the next step or start.
+      realSetImmediate(() => {});
+      this.#onUncaught(error);
+    });
     this.#process = new ProcessState(entry, (code) =>
       this.#exit(code === 0 ? undefined : `process.exit(${code})`),
     );
