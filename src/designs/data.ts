@@ -28,6 +28,8 @@ type Fields = Record<string, unknown>;
 
 const inherited = new Set(Object.getOwnPropertyNames(Object.prototype));
 
+export const isInherited = (key: string): boolean => inherited.has(key);
+
 // A search copies the state of a service for each execution of a request. With `for...in` and indices that is three
 // times as fast as with lists of keys and iterators.
 function copy(value: unknown, freezes: boolean): unknown {

@@ -4,7 +4,8 @@
  */
 
 import type { Result } from '../model/data/call-data.ts';
-import { type Digest, hashRecordWith } from '../model/data/digest.ts';
+import { comparedByDigest } from '../model/data/differences.ts';
+import { Digest, hashRecordWith } from '../model/data/digest.ts';
 import { memoize } from '../model/data/memoize.ts';
 import { plainOf } from './sharing/large-records.ts';
 import { largePartsOf } from './sharing/revision.ts';
@@ -80,11 +81,12 @@ const storeOf = (state: unknown, results: Store['results']): Store =>
 
 function lazyStore(state: unknown, results: SortedMap): Store {
   const start =
-    largePartsOf(state) === 'records' ? Object.defineProperty({}, 'state', lazyState) : { state };
+    largePartsOf(state) === 'records' ? Object.defineProperties({}, lazyState) : { state };
   const store = Object.defineProperty(start, 'results', lazyResults) as Store;
   sharedForms.set(store, { state, results });
   hashRecordWith(store, hashStore);
-  return store;
+  // Otherwise `deepFreeze` would build its fields.
+  return largePartsOf(state) === 'records' ? Object.freeze(store) : store;
 }
 
 const lazyField = (build: (shared: SharedForm) => unknown): PropertyDescriptor => ({
@@ -98,7 +100,14 @@ const plainResults = memoize((results: SortedMap) =>
   Object.freeze(Object.fromEntries(entriesOf(results).map(({ key, value }) => [key, value]))),
 );
 
-const lazyState = lazyField(({ state }) => plainOf(state));
+const lazyState = {
+  state: lazyField(({ state }) => plainOf(state)),
+  toJSON: comparedByDigest((store: Store) => {
+    const digest = new Digest();
+    digest.records([store]);
+    return digest.hex();
+  }),
+};
 const lazyResults = lazyField(({ results }) => plainResults(results));
 
 /** The same as `digest.data` of the plain store. */

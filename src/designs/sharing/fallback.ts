@@ -15,10 +15,10 @@ const historyOf = memoize((owner: object) => ({
   misses: typeof owner === 'function' && /\bcatch\b/.test(String(owner)) ? Infinity : 0,
 }));
 
-/** Whether the next call of this code gets plain data. Its first successes with proxies each excuse a further miss. */
+/** Whether the next call of this code gets plain data. Its first successes with proxies each excuse a miss. */
 export function prefersPlainData(owner: object): boolean {
   const { calls, hits, misses } = historyOf(owner);
-  return misses > Math.min(8, 1 + hits) + calls / 128;
+  return misses > Math.min(8, hits) + calls / 128;
 }
 
 /**

@@ -46,13 +46,13 @@ export function touchedFields(map: SortedMap, record: Fields) {
   const entries = entriesOf(map);
   // Most keys come in the order of the map, and so need no search.
   let next = 0;
-  const passEntry = (): void => {
+  const passEntry = (isOwn = false): void => {
     const { key, value: old } = entries[next++] as SortedMap;
-    const value = Object.hasOwn(record, key) ? record[key] : undefined;
+    const value = isOwn || Object.hasOwn(record, key) ? record[key] : undefined;
     if (value !== old) fields.push({ key, old, value });
   };
   for (const key of Object.keys(record))
-    if (key === entries[next]?.key) passEntry();
+    if (key === entries[next]?.key) passEntry(true);
     else if (valueAt(map, key) === undefined)
       fields.push({ key, old: undefined, value: record[key] });
     else

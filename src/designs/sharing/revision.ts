@@ -2,7 +2,13 @@
 import { editsBetween, rangeOf } from '../../model/data/list-edits.ts';
 import { minTrackedLength, spliced } from '../../model/data/list-versions.ts';
 import { canonical, isEqualData } from '../../model/data/plain-data.ts';
-import { frozenCopyOf, isAssignableInOrder, isRecord, isSurelyPlain } from '../data.ts';
+import {
+  frozenCopyOf,
+  isAssignableInOrder,
+  isInherited,
+  isRecord,
+  isSurelyPlain,
+} from '../data.ts';
 import { elementsOf, isLongList } from './drafts.ts';
 import { largeRecord, mapOf, touchedFields } from './large-records.ts';
 import { type SortedMap, sortedMapOf, withValues } from './sorted-map.ts';
@@ -56,7 +62,7 @@ function revise(base: unknown, value: unknown, revision: Revision): unknown {
     if (Array.isArray(base)) return reviseList(base, value, revision);
   } else if (isRecord(value) && isRecord(base)) {
     const map = revision.largeParts === 'records' ? mapOf(base) : undefined;
-    if (map === undefined) return reviseFields(base, value, revision);
+    if (map === undefined) return reviseRow(base, value) ?? reviseFields(base, value, revision);
     const revised = reviseMap(map, value, revision);
     return revised === map ? base : largeRecord(revised);
   }
@@ -132,8 +138,6 @@ function reviseFields(base: Fields, fields: Fields, revision: Revision): Fields 
     const old = Object.hasOwn(base, key) ? base[key] : undefined;
     const revised = field === old ? old : revise(old, field, revision);
     if (revised === old) kept++;
-    else if (changes === undefined && hasOnlyPrimitives(fields))
-      return frozenCopyOf(fields) as Fields;
     else changes = (changes ?? new Map()).set(key, revised);
   }
   if (changes === undefined && kept === Object.keys(base).length) return base;
@@ -150,9 +154,22 @@ function reviseFields(base: Fields, fields: Fields, revision: Revision): Fields 
   return Object.freeze(result);
 }
 
-/** Whether it is a small record of plain values, such as a row, and so has nothing to share. */
-function hasOnlyPrimitives(fields: Fields): boolean {
+/** A shortcut for the commonest record: a small one with the same keys as before, in which only primitives change. */
+function reviseRow(base: Fields, fields: Fields): Fields | undefined {
+  const keys = Object.keys(base);
+  if (keys.length > 16 || keys.some(isInherited)) return undefined;
   let count = 0;
-  for (const key in fields) if (++count > 16 || !isSurelyPlain(fields[key], 0)) return false;
-  return true;
+  let hasChanged = false;
+  for (const key in fields) {
+    const field = fields[key];
+    if (key !== keys[count++] || Object.is(field, -0)) return undefined;
+    if (field === base[key]) continue;
+    if (field === undefined || !isSurelyPlain(field, 0)) return undefined;
+    hasChanged = true;
+  }
+  if (count < keys.length) return undefined;
+  if (!hasChanged) return base;
+  const row: Fields = {};
+  for (const key in fields) row[key] = fields[key];
+  return Object.freeze(row);
 }

@@ -52,11 +52,14 @@ export function readState<T>(store: Store, read: (state: never) => T): T {
 /** Selects what a purity check compares of the drafts of `code`: their changes, unless they are full copies anyway. */
 export function comparedPartOf({ draftOf }: SharingOwner, store: Store, code: object) {
   const base = sharedStateOf(store);
-  const isLazy = largePartsOf(base) && !prefersPlainData(code);
-  return (draft: unknown): unknown =>
-    (draftOf ? Object.values(base as object).some(isLongList) : isLazy)
-      ? changesIn(base, draft, draftOf !== undefined)
-      : draft;
+  let isLazy: boolean | undefined;
+  return (draft: unknown): unknown => {
+    // Only the first execution may show that the code needs full copies.
+    isLazy ??= draftOf
+      ? Object.values(base as object).some(isLongList)
+      : largePartsOf(base) !== undefined && !prefersPlainData(code);
+    return isLazy ? changesIn(base, draft, draftOf !== undefined) : draft;
+  };
 }
 
 /** The next state in its shared form, which is that of the store if the draft equals it. */

@@ -1,15 +1,28 @@
 /** Describes the difference between two values, for error messages. */
 import { formatValue } from './fields.ts';
 
+let isComparing = false;
+
+/** The `toJSON` of a large immutable object, for which {@link serialize} writes only a digest. */
+export const comparedByDigest = <T>(digestOf: (value: T) => string): PropertyDescriptor => ({
+  value(this: T) {
+    return isComparing ? `data with the digest ${digestOf(this)}` : this;
+  },
+});
+
 /** Serialises a value as JSON. A Map or Set, which simulated runs allow in a context, is written as its entries. */
 export function serialize(value: unknown): string | undefined {
   const isObject = typeof value === 'object' && value !== null;
   const hasEntries = isObject && Object.values(value).some(isCollection);
+  const wasComparing = isComparing;
+  isComparing = true;
   try {
     return JSON.stringify(value, hasEntries ? collectionReplacer : undefined);
   } catch {
     // A cyclic value cannot be serialised, so it is not compared. The model checker rejects such values.
     return undefined;
+  } finally {
+    isComparing = wasComparing;
   }
 }
 

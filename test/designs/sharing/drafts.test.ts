@@ -17,6 +17,7 @@ import {
 import { withLargeParts } from '../../../src/designs/sharing/state-changes.ts';
 import { type Applied, attemptRequest, type Store } from '../../../src/designs/store.ts';
 import { sharedStateOf } from '../../../src/designs/stored-results.ts';
+import { serialize as comparedText } from '../../../src/model/data/differences.ts';
 import { Digest } from '../../../src/model/data/digest.ts';
 import { deepSized } from '../../sizes.ts';
 
@@ -61,6 +62,9 @@ const set = (object: object, key: string | number, value: unknown) =>
 const steps: Record<string, (state: State, key: string, at: number) => unknown> = {
   write: ({ record }, key, n) => set(record, key, { n, inner: { z: -0, a: undefined } }),
   change: ({ record }, key) => Object.hasOwn(record, key) && bump(record[key]),
+  changeField: ({ record }, key, at) =>
+    Object.hasOwn(record, key) &&
+    set(record[key] ?? {}, at % 3 ? 'n' : 'a', [-0, null, 7, 0][at % 4]),
   remove: ({ record }, key) => delete record[key],
   unset: ({ record }, key) => set(record, key, undefined),
   has: ({ record }, key) => [key in record, typeof record[key], record instanceof Object],
@@ -143,16 +147,32 @@ test.each([127, 132, 512])(
   },
 );
 
-test('an operation that touches few entries runs on proxies alone, and only it and its purity check run', () => {
+test('proxies support every step, so only an operation and its purity check run', () => {
   // The purity check also repeats an operation for each flag that a design has set in this process.
   let [calls, callsWithoutProxies] = [0, 0];
   apply(storeOf(stateOf(2)), () => void callsWithoutProxies++);
   apply(storeOf(stateOf(200)), (state) => {
-    calls++;
-    expect(types.isProxy(state.record) && types.isProxy(state.list)).toBe(true);
+    // After a scan, it gets full copies.
+    expect(types.isProxy(state.record) && types.isProxy(state.list)).toBe(calls++ === 0);
     for (const name of Object.keys(steps)) if (name !== 'clone') steps[name]?.(state, 'k1', 2);
   });
   expect(calls).toBe(callsWithoutProxies);
+});
+
+test('an operation that touches few entries runs on proxies alone', () => {
+  const forms = new Set<boolean>();
+  apply(storeOf(stateOf(200)), ({ record }) => forms.add(types.isProxy(record)) && bump(record.k1));
+  expect([...forms]).toEqual([true]);
+});
+
+test('a purity check tells large stores apart by any entry, and JSON still has all their data', () => {
+  const store = storeOf(stateOf(600));
+  const textAfter = (key: string) =>
+    comparedText({ store: apply(store, ({ record }) => bump(record[key])).store });
+  expect(textAfter('k1')).toBe(textAfter('k1'));
+  expect(new Set([comparedText({ store }), ...['k1', 'k599', '0'].map(textAfter)]).size).toBe(4);
+  expect(textAfter('k1')?.length).toBeLessThan(100);
+  expect(JSON.parse(JSON.stringify(store))).toEqual({ state: stateOf(600), results: {} });
 });
 
 test('an operation can clone, serialise and print a large state, even if it catches errors', () => {
