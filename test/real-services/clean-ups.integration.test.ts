@@ -62,6 +62,28 @@ describe.runIf(hasTool('postgres'))('in PostgreSQL', () => {
   );
 });
 
+test.runIf(hasTool('postgres')).each([
+  ['done', 'archived'],
+  ['s2', 's3'],
+  ['2', '3'],
+])(
+  'one statement that sets the state %s, and late the state %s, is then a clean-up',
+  (...states) => {
+    const [WORK = '', POLL = ''] = states.map((state) => `update jobs set state = '${state}'`);
+    const system = defineRealServices({
+      name: 'jobs',
+      nodes: {
+        db: postgres(`create table jobs as select 'open' as state`),
+        app: program(programFile('worker'), { env: { WORK, POLL, POLL_MS: 250_000 } }),
+      },
+      endConditions: { ends: `select from jobs where state = 'open'` },
+      lookAheadMs: 400_000,
+    });
+    const faults: Fault[] = [{ fault: 'kill', node: 'db', atMs: 500, forMs: 1000 }];
+    expect(run(system, { seed: 1, faults }).reason).toMatch(/until a clean-up/);
+  },
+);
+
 describe.runIf(hasTool('redis')).each([
   ['lock:1', 'cache:1'],
   ['s3:1', 'v2:1'],

@@ -4,6 +4,7 @@ import { splitStatements } from '../postgres/sql-text.ts';
 import { significantWords, tokenize, unquote } from '../postgres/sql-tokens.ts';
 import { identityOf, type StoreRequest, withoutIds } from './identity.ts';
 import type { KeyOrigins } from './key-origins.ts';
+import { withoutTimesAndIds } from './write-digest.ts';
 
 /** The data of the mark of a statement, a command, an expiry (`key`) or the rows of a `condition`. */
 export interface StoreMark extends StoreRequest {
@@ -23,7 +24,7 @@ export interface Write {
   readonly target: string;
   readonly text: string;
   readonly deletes: boolean;
-  /** The most specific comes first. There is none if it only adds rows. */
+  /** The one that may hide rows comes first. There is none if it only adds rows. */
   readonly purges: readonly Purge[];
 }
 
@@ -33,6 +34,8 @@ export interface Purge {
   readonly text: string;
   /** Whether it only sets rows or keys, as a soft delete does, but also most work. */
   readonly isOverwrite: boolean;
+  /** For an overwrite with its exact values: the text without those that may be ids. */
+  readonly variantOf?: string;
   /** Whether it has taken rows out of a condition's result. */
   readonly hides?: true;
   /** For a removal in Redis. */
@@ -100,7 +103,7 @@ export function sqlWrites(
       if (isDeletion) return { ...write, purges: [deletionAt(site)] };
       // One function may trim a log and recover work, so its deletions in each table have their own call site.
       const deletions = deletes ? [deletionAt(`${site} in ${write.target}`)] : [];
-      return { ...write, purges: [...deletions, overwriteAt(site, values)] };
+      return { ...write, purges: [...deletions, ...overwritesAt(site, values)] };
     });
   });
 }
@@ -129,10 +132,10 @@ export function redisWrites(
         deleted > 0 && (isExpiry || !grown.some(({ name }) => writersOf(name).includes(mark)));
       const patterns = new Set(mark.keys?.flatMap((key) => origins.of(key).patterns));
       const site = [labelOf(node, isExpiry ? text : identityOf(mark)), ...patterns].join(' ');
-      const purge = removes
-        ? removalOf(target, node, mark, origins)
-        : overwriteAt(site, mark.arguments);
-      return { target, text: labelOf(node, text), deletes: deleted > 0, purges: [purge] };
+      const purges = removes
+        ? [removalOf(target, node, mark, origins)]
+        : overwritesAt(site, mark.arguments);
+      return { target, text: labelOf(node, text), deletes: deleted > 0, purges };
     });
   });
 }
@@ -154,9 +157,15 @@ const labelOf = (node: string, text: string): string => `${node}: ${shortened(te
 
 const deletionAt = (site: string): Purge => ({ text: site, isOverwrite: false });
 
-function overwriteAt(site: string, values: unknown): Purge {
-  const words = shortened(withoutIds([values ?? []].flat(2).join(' ')));
-  return { text: `${site}${words && ` with ${words}`}`, isOverwrite: true };
+/** A word with a digit can be an id or a state, so such an overwrite is recorded both without and with those words. */
+function overwritesAt(site: string, values: unknown): Purge[] {
+  const textOf = (mask: (words: string) => string) => {
+    const words = shortened(mask([values ?? []].flat(2).join(' ')));
+    return `${site}${words && ` with ${words}`}`;
+  };
+  const [text, exact] = [textOf(withoutIds), textOf(withoutTimesAndIds)];
+  const variants = exact === text ? [] : [{ text: exact, isOverwrite: true, variantOf: text }];
+  return [{ text, isOverwrite: true }, ...variants];
 }
 
 export const bareName = (table: string): string => table.replaceAll(/^.*\.|"/g, '').toLowerCase();

@@ -28,6 +28,7 @@ const slackMs = 1000;
 export class PurgeLog {
   readonly #settleWithinMs: number;
   readonly #seen = new Map<string, Purge & { firstMs: number; lastMs: number }>();
+  readonly #firstLateMs = new Map<string, number>();
   readonly #lateRemovals = new Set<string>();
   readonly #awaited = new Set<string>();
   readonly #breaches: PurgedBreach[] = [];
@@ -40,6 +41,8 @@ export class PurgeLog {
     if (purge.isOverwrite && isUnsettled) this.#awaited.add(purge.text);
     if ((purge.hides || !purge.isOverwrite) && atMs > this.#settleWithinMs)
       this.#lateRemovals.add(purge.text);
+    if (atMs > this.#settleWithinMs && !this.#firstLateMs.has(purge.text))
+      this.#firstLateMs.set(purge.text, atMs);
     const { firstMs = atMs } = this.#seen.get(purge.text) ?? {};
     this.#seen.set(purge.text, { ...purge, firstMs, lastMs: atMs });
     // This key has outlived the work, even if the work waits for the removal of similar keys.
@@ -62,11 +65,13 @@ export class PurgeLog {
   /** The routine purges, if this run has no faults. */
   routine(lookAheadMs: number, jumps: readonly { readonly fromMs: number }[]): RoutinePurges {
     const earliest = (ms: number) => jumps.findLast(({ fromMs }) => fromMs < ms)?.fromMs ?? ms;
+    const lateSpanMs = (text: string) =>
+      (this.#seen.get(text)?.lastMs ?? 0) - (this.#firstLateMs.get(text) ?? 0);
     const routine = [...this.#seen.values()]
       .filter(
-        ({ text, firstMs, lastMs }) =>
+        ({ text, firstMs, variantOf = text }) =>
           this.#lateRemovals.has(text) ||
-          (firstMs > this.#settleWithinMs && lastMs - firstMs < lookAheadMs / 4),
+          (firstMs > this.#settleWithinMs && lateSpanMs(variantOf) < lookAheadMs / 4),
       )
       .filter(({ text }) => !this.#awaited.has(text));
     return Object.fromEntries(
