@@ -1,5 +1,6 @@
 // Draws the pictures of the README, which needs Chromium: docs/pictures/failure-page.png from the README's race, and
-// docs/pictures/front-page.png from report/index.html, which `npm start` writes.
+// docs/pictures/front-page*.png, wide and narrow in both colour schemes, from report/index.html,
+// which `npm start` writes.
 
 import { spawnSync } from 'node:child_process';
 import { copyFileSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -18,7 +19,7 @@ try {
   copyFileSync(join(root, 'docs/examples/booking.ts'), join(folder, 'booking.ts'));
   counterpoint(1, 'check', 'booking.ts', '--trace', 'run.jsonl');
   counterpoint(0, 'explore', 'run.jsonl', '--out', 'failure.html');
-  await draw(join(folder, 'failure.html'), 'failure-page.png', 860, async (tab) => {
+  await draw(join(folder, 'failure.html'), 'failure-page.png', { height: 860 }, async (tab) => {
     const { y, height } = await boxOf(tab, '.trace-viewer');
     return { x: 0, y: 0, width, height: y + height };
   });
@@ -30,7 +31,35 @@ if (!existsSync(frontPage)) {
   console.error('front-page.png needs report/index.html; run npm start first');
   process.exit(2);
 }
-await draw(frontPage, 'front-page.png', 1600, (tab) => boxOf(tab, 'table'));
+for (const colorScheme of ['light', 'dark']) {
+  const ending = colorScheme === 'dark' ? '-dark.png' : '.png';
+  const screen = { height: 1600, colorScheme };
+  await draw(frontPage, `front-page${ending}`, screen, (tab) => boxOf(tab, 'table'));
+  await draw(frontPage, `front-page-narrow${ending}`, { ...screen, scale: 2 }, async (tab) => {
+    await tab.locator('table').first().evaluate(fitToPhone);
+    return boxOf(tab, 'table');
+  });
+}
+
+/** Keeps four columns, since the report's own layout for phones is several screens long. Runs in the page. */
+function fitToPhone(table) {
+  const names = [...table.tHead.rows[1].cells].map((cell) => cell.textContent);
+  const kept = ['protocol', 'leader crash', 'partition', 'messages'].map((name) => names.indexOf(name));
+  if (kept.includes(-1)) throw new Error(`the table has other columns: ${names.join(', ')}`);
+  for (const row of table.rows) {
+    let end = 0;
+    for (const cell of [...row.cells]) {
+      const start = end;
+      end += cell.colSpan;
+      const span = kept.filter((column) => column >= start && column < end).length;
+      cell.classList.remove('group-start');
+      if (span === 0) cell.remove();
+      else cell.colSpan = span;
+    }
+  }
+  for (const element of table.querySelectorAll('*')) element.style.whiteSpace = 'normal';
+  table.style.width = '368px';
+}
 
 function counterpoint(exitCode, ...line) {
   const command = [join(root, 'bin/counterpoint.mjs'), ...line];
@@ -38,9 +67,9 @@ function counterpoint(exitCode, ...line) {
   if (status !== exitCode) throw new Error(`${line.join(' ')} exits with ${status}: ${stderr}`);
 }
 
-async function draw(page, name, height, clipOf) {
+async function draw(page, name, screen, clipOf) {
   const picture = join(root, 'docs/pictures', name);
-  const { data, size } = await pixelsOf(page, height, clipOf);
+  const { data, size } = await pixelsOf(page, screen, clipOf);
   mkdirSync(join(picture, '..'), { recursive: true });
   writeFileSync(picture, pngOf(data, size));
   console.log(`written: ${picture}`);
@@ -54,14 +83,14 @@ async function boxOf(tab, selector) {
   return { x, y, width: right - x, height: bottom - y };
 }
 
-/** The pixels of a part of the first screen, in the light colour scheme. */
-async function pixelsOf(file, height, clipOf) {
+/** The pixels of a part of the first screen. */
+async function pixelsOf(file, { height, colorScheme = 'light', scale = 1 }, clipOf) {
   const chrome = await chromium.launch({
     executablePath: findChromium(),
     args: ['--disable-gpu', '--disable-background-networking', '--disable-lcd-text'],
   });
   try {
-    const tab = await chrome.newPage({ colorScheme: 'light', viewport: { width, height } });
+    const tab = await chrome.newPage({ colorScheme, deviceScaleFactor: scale, viewport: { width, height } });
     await tab.goto(pathToFileURL(file).href);
     const clip = await clipOf(tab);
     const screenshot = await tab.screenshot({ clip });
@@ -82,7 +111,8 @@ async function pixelsOf(file, height, clipOf) {
       },
       `data:image/png;base64,${screenshot.toString('base64')}`,
     );
-    return { data: Buffer.from(pixels, 'base64'), size: clip };
+    const size = { width: clip.width * scale, height: clip.height * scale };
+    return { data: Buffer.from(pixels, 'base64'), size };
   } finally {
     await chrome.close();
   }

@@ -23,7 +23,7 @@ export function siteUrl(path: string): string {
 }
 
 /**
- * Rewrites each relative link of a Markdown file to `prefix` followed by the target's site URL, and adds the target to
+ * Rewrites each relative link and image of a Markdown file to `prefix` followed by the target's site URL, and adds the target to
  * `targets`. A link to a missing file is left for the link check to report.
  */
 export function withSiteLinks(
@@ -32,14 +32,14 @@ export function withSiteLinks(
   prefix: string,
   targets: Set<string>,
 ): string {
-  const codeOrLink = /^ *```[\s\S]*?^ *```|\]\((?![a-z]+:|#)([^)#\s]+)(#[^)\s]*)?\)/gm;
-  return markdown.replace(codeOrLink, (fullMatch, link: string | undefined, anchor = '') => {
+  const codeOrLink = /^ *```[\s\S]*?^ *```|(\]\(|^ *<(?:img|source)\b[^>]* src(?:set)?=")(?![a-z]+:|#)([^)"#\s]+)(?=(?:#[^)\s]*)?[)"])/gm;
+  return markdown.replace(codeOrLink, (fullMatch, opening, link: string | undefined) => {
     if (link === undefined) return fullMatch;
     const path = posix.join(posix.dirname(file), link);
     if (!existsSync(join(root, path))) return fullMatch;
     const target = canonicalPath(path);
     targets.add(target);
-    return `](${prefix}${siteUrl(target)}${anchor})`;
+    return `${opening}${prefix}${siteUrl(target)}`;
   });
 }
 

@@ -4,12 +4,16 @@ export const movedSections: Readonly<Record<string, string>> = {
   'README.md#prove': 'README.md#check-and-simulate',
   'README.md#simulate-and-monitor': 'README.md#measure-and-compare',
   '../README.md#compared-with-other-tools': 'choosing.md#compared-with-other-tools',
+  '../README.zh.md#与其他工具的比较': 'choosing.md#compared-with-other-tools',
+  '../README.zh.md#术语': 'terms.zh.md#术语',
+  'adding-a-protocol.md#write-a-system': 'adding-a-protocol.md#write-a-protocol',
   'alerts.md#watching-within-a-system':
     '../src/monitoring/agents/README.md#watching-within-a-system',
   'bpmn.md#validation': '../src/workflows/bpmn/README.md#validation',
   'call-level.md#measurements': 'evidence.md#proofs-of-designs',
   'composition.md#the-statechart': '../src/patterns/composition/README.md#the-statechart',
   'failures.md#the-trace': 'failures.md#other-systems',
+  'faults.md#latencies-and-faults': 'faults.md#fault-injection-and-latencies',
   'fuzzing.md#aimed-faults': '../src/fuzzing/README.md#aimed-faults',
   'fuzzing.md#planted-bugs': 'evidence.md#planted-bugs',
   'histories.md#how-it-works': '../src/histories/README.md#how-it-works',
@@ -32,9 +36,13 @@ export const movedSections: Readonly<Record<string, string>> = {
 
 /** Where the section at this URL of the site is now, relative to its page, if it has moved. */
 export function movedTo(url: string): string | undefined {
-  const [, overviewAnchor] = /\/manual\/index\.html(#.+)$/.exec(url) ?? [];
-  const fromOverview = movedSections[`../README.md${overviewAnchor}`];
-  if (fromOverview !== undefined) return `docs/${fromOverview.replace('.md#', '.html#')}`;
-  const [, page, anchor] = /\/manual\/docs\/([\w-]+)\.html(#.+)$/.exec(url) ?? [];
-  return movedSections[`${page}.md${anchor}`]?.replace('.md#', '.html#');
+  for (const [from, to] of Object.entries(movedSections)) {
+    const isInDocs = !from.startsWith('../');
+    const page = isInDocs ? `docs/${from}` : from.slice('../'.length).replace('README.md', 'index.md');
+    // A browser percent-encodes an anchor that is not ASCII.
+    if (url.endsWith(encodeURI(`/manual/${asHtml(page)}`))) return asHtml(isInDocs ? to : `docs/${to}`);
+  }
+  return undefined;
 }
+
+const asHtml = (link: string): string => link.replace('.md#', '.html#');

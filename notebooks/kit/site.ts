@@ -6,27 +6,10 @@ import { coursePages } from './course.ts';
 import { landingPage, missingReportPage } from './landing.ts';
 import { pageHtml, redirectTo, type SitePage } from './layout.ts';
 import { manualPages } from './manual.ts';
+import { formerlyLinked, redirects } from './moved-pages.ts';
 import { compilePage } from './notebook.ts';
 import { searchPage, sectionsOf } from './search-index.ts';
 import { sourcePages } from './source-pages.ts';
-
-/** Redirects for the page URLs of earlier releases. A target is relative to its page. */
-const redirects = {
-  'two-phase-commit.html': '02-two-phase-commit.html',
-  'three-phase-commit.html': '03-three-phase-commit.html',
-  'api.html': 'manual/modules.html',
-  'manual/docs/open-workflow.html': 'workflows.html#open-workflow',
-  'manual/docs/orders.html': 'report.html#saga-or-two-phase-commit',
-  'manual/docs/planted-bugs.html': 'evidence.html#planted-bugs',
-  'manual/docs/protocol-table.html': 'report.html#the-protocol-table',
-  'manual/docs/public-workflows.html': 'evidence.html#ten-public-workflows',
-  'manual/docs/traces.html': 'failures.html#run-files',
-  'manual/docs/workflow-defects.html': 'workflows-in-ci.html#what-counts-as-a-defect',
-  'manual/src/patterns/calls/symbolic/README.html': '../engines/symbolic/README.html',
-  'manual/src/patterns/calls/timed/README.html': '../engines/zones/README.html',
-  'manual/src/simulator/look-ahead/README.html': '../../real-services/judge/README.html',
-  'source/src/designs/calls.html': '../../../manual/src/designs/calls/README.html',
-};
 
 /** The entries of the bundle that no page of the course generates. */
 const entries = {
@@ -42,7 +25,7 @@ const entries = {
 export async function buildSite(declarations?: string): Promise<SiteFiles> {
   const { buildExplorers } = await import('./explorers.ts');
   const api = declarations ? (await import('./api-model.ts')).readApi(declarations) : [];
-  const linkedFiles = new Set(['docs/report.md']);
+  const linkedFiles = new Set(['docs/report.md', ...formerlyLinked]);
   const course = await compileCourse([...coursePages().keys()], linkedFiles);
   const pages = [...course.pages, ...(await manualPages(linkedFiles)), ...apiPages(api)];
   return new Map([

@@ -52,7 +52,7 @@ describe('the commands of the page', () => {
 });
 
 test('its images are valid image files', () => {
-  const pictures = [...readText(page).matchAll(/!\[[^\]]*\]\(([^)]+)\)/g)].map(
+  const pictures = [...readText(page).matchAll(/ src(?:set)?="([^"]+)"/g)].map(
     ([, path = '']) => path,
   );
   expect(pictures.length).toBeGreaterThan(0);

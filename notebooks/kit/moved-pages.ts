@@ -1,0 +1,28 @@
+/** Keeps the page URLs of earlier releases working. */
+
+/** A target is relative to its page. */
+export const redirects: Readonly<Record<string, string>> = {
+  'two-phase-commit.html': '02-two-phase-commit.html',
+  'three-phase-commit.html': '03-three-phase-commit.html',
+  'api.html': 'manual/modules.html',
+  'manual/docs/open-workflow.html': 'workflows.html#open-workflow',
+  'manual/docs/orders.html': 'report.html#saga-or-two-phase-commit',
+  'manual/docs/planted-bugs.html': 'evidence.html#planted-bugs',
+  'manual/docs/protocol-table.html': 'report.html#the-protocol-table',
+  'manual/docs/public-workflows.html': 'evidence.html#ten-public-workflows',
+  'manual/docs/traces.html': 'failures.html#run-files',
+  'manual/docs/workflow-defects.html': 'workflows-in-ci.html#what-counts-as-a-defect',
+  'manual/src/patterns/calls/symbolic/README.html': '../engines/symbolic/README.html',
+  'manual/src/patterns/calls/timed/README.html': '../engines/zones/README.html',
+  'manual/src/simulator/look-ahead/README.html': '../../real-services/judge/README.html',
+  'source/src/real-services/run-log.ts.html': 'journal/journal.ts.html',
+  ...Object.fromEntries(
+    ['breaches', 'fast-forward', 'look-ahead', 'ordinary-run', 'outlook', 'pace', 'purges'].map((name) => [
+      `source/src/simulator/look-ahead/${name}.ts.html`,
+      `../../real-services/judge/${name}.ts.html`,
+    ]),
+  ),
+};
+
+/** Source files and folders that keep their pages, although the manual no longer links to them. */
+export const formerlyLinked = ['src/designs/calls', 'src/studies/own/user-systems.ts'];
