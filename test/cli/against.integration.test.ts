@@ -52,3 +52,33 @@ test('a difference over fewer pairs than its means says so', async () => {
   expect((await command(`${line} --faults crash`)).out).toContain('only the pairs');
   expect((await command(line)).out).not.toContain('only the pairs');
 });
+
+test.each([
+  ['three-phase-commit', 'three-phase-commit'],
+  ['two-phase-commit', 'two-phase-commit (second system)'],
+])('against %s, each table of outcomes names its system', async (second, name) => {
+  const { out } = await command(`run two-phase-commit --runs 2 --against ${second}`);
+  expect(out.match(/(?<=^outcome of ).*?(?= +runs)/gm)).toEqual(['two-phase-commit', name]);
+});
+
+const crash = '--crash coordinator@before:1:COMMIT';
+
+test.each([
+  [crash, 'faults added to scenario fault-free'],
+  ['--faults crash', 'faults added to scenario fault-free'],
+  ['--faults none', 'scenario fault-free'],
+  ['--scenario coordinator-crash', 'scenario coordinator-crash'],
+  ['--scenario coordinator-crash --faults loss', 'faults added to scenario coordinator-crash'],
+])('the heading of a run with %s says "%s"', async (flags, note) => {
+  for (const mode of ['--seed 1', '--runs 2', '--against three-phase-commit'])
+    expect((await command(`run two-phase-commit ${flags} ${mode}`)).out).toContain(
+      `two-phase-commit, ${note}, seed`,
+    );
+});
+
+test('the heading of a stored run says that it has faults', async () => {
+  await command(`run two-phase-commit ${crash} --trace crashed.jsonl`);
+  await command(`run two-phase-commit ${crash} --runs 2 --workers 1 --parts crashed`);
+  for (const line of ['replay crashed.jsonl', 'merge crashed'])
+    expect((await command(line)).out).toContain('with faults, based on scenario fault-free');
+});

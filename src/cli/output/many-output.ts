@@ -28,6 +28,7 @@ import {
   nothingEvaluatedMessage,
   type RequestCounts,
 } from './run-verdict.ts';
+import { scenarioNote } from './scenario-text.ts';
 import { commandsText, sections, summaryText } from './summary.ts';
 
 /** The comparison with a second system on the same seeds. */
@@ -102,7 +103,8 @@ export function manyText(
   return sections(
     headerLines(many, system, isVerbose, io).join(''),
     comparison ? pairingText(comparison.many.system, comparison.pairing, width) : '',
-    many.runs > 0 && summaryTables(many, isVerbose, io),
+    many.runs > 0 &&
+      summaryTables(many, comparison ? `outcome of ${many.system}` : 'outcome', isVerbose, io),
     comparison === null
       ? wrapText(notComparedMessage, width)
       : comparison && comparisonText(many, comparison, isVerbose, io),
@@ -114,7 +116,7 @@ export function manyText(
   );
 }
 
-function summaryTables(many: ManyRuns, isVerbose: boolean, io: Io): string {
+function summaryTables(many: ManyRuns, heading: string, isVerbose: boolean, io: Io): string {
   // The verdict line has the runs in which all faults were inert.
   const inert = many.inertRuns?.some ? describeInertRuns(many.inertRuns, many.runs) : undefined;
   const rows = [
@@ -123,7 +125,7 @@ function summaryTables(many: ManyRuns, isVerbose: boolean, io: Io): string {
     ...(isVerbose ? [] : propertyRows(many)),
   ];
   return sections(
-    outcomeTable(many, isVerbose, io),
+    outcomeTable(many, heading, isVerbose, io),
     stoppedNote(many, io) + table(undefined, rows, io),
     isVerbose && propertyTable(many.properties, io),
     isVerbose && figureTable(many, io),
@@ -164,14 +166,13 @@ function headerLines(
   isVerbose: boolean,
   { width }: Io,
 ): readonly string[] {
-  const { system, scenario, parameters, seed, preset, faults } = many;
-  const scenarioNote = scenario === undefined ? '' : `, scenario ${scenario}`;
+  const { system, parameters, seed, preset, faults } = many;
   const presetNote = preset === undefined ? '' : `, faults ${preset}`;
   const settings =
     declared && !isVerbose ? describeParameters(parameters, declared) : formatSettings(parameters);
   return [
     wrapText(
-      `${system}${scenarioNote}, seeds ${seed}/1 to ${seed}/${many.asked}${presetNote}${settings === '' ? '' : `, ${settings}`}`,
+      `${system}${scenarioNote(many, declared)}, seeds ${seed}/1 to ${seed}/${many.asked}${presetNote}${settings === '' ? '' : `, ${settings}`}`,
       width,
       0,
       2,
@@ -232,7 +233,7 @@ function describeTraceFile(trace: string, file: string | undefined, width: numbe
   );
 }
 
-function outcomeTable(many: ManyRuns, isVerbose: boolean, io: Io): string {
+function outcomeTable(many: ManyRuns, heading: string, isVerbose: boolean, io: Io): string {
   const { outcomes, reasons, unreached, runs } = many;
   const hadFault = hasFaults(many) && many.inertRuns?.all !== runs;
   const rows = Object.entries(outcomes)
@@ -244,7 +245,7 @@ function outcomeTable(many: ManyRuns, isVerbose: boolean, io: Io): string {
   const sortedReasons = Object.entries(reasons).sort(([, a], [, b]) => b - a);
   const reasonLines = sortedReasons.map(([reason, count]) => `${count}: ${reason}`);
   return [
-    table(['outcome', 'runs', 'share', 'interval'], rows, io),
+    table([heading, 'runs', 'share', 'interval'], rows, io),
     ...listLines(reasonLines, 'reason', isVerbose, io.width),
     unreached > 0
       ? wrapText(
@@ -274,7 +275,12 @@ function comparisonText(
       `Compared with ${many.system} on the same seeds: ${describeManyVerdict(many)}.`,
       io.width,
     ),
-    outcomeTable(many, isVerbose, io),
+    outcomeTable(
+      many,
+      `outcome of ${many.system}${many.system === baseline.system ? ' (second system)' : ''}`,
+      isVerbose,
+      io,
+    ),
     stoppedNote(many, io) + differenceTable([baseline, many], differences, isVerbose, io),
   );
 }

@@ -16,6 +16,7 @@ import type { Io } from '../io.ts';
 import { describeOutcome, formatSettings, pluralize } from './formatting.ts';
 import { paint, wrapText } from './layout.ts';
 import type { ReplayVerdict } from './replay-verdict.ts';
+import { scenarioNote } from './scenario-text.ts';
 import { commandsText, sections, summaryText } from './summary.ts';
 import { failureText, fullTraceText } from './trace-text.ts';
 import { isOfRealServices } from './traffic-warning.ts';
@@ -161,12 +162,12 @@ export function recordedOnlyText(file: RunFile, recordedVerdict: Verdict, io: Io
 }
 
 function titleText(system: string, { header }: RunFile, width: number): string {
-  const { property, scenario, seed } = header;
+  const { property, seed } = header;
   const origin = {
     check: `a counterexample${property === undefined ? '' : ` to ${property}`}`,
     explorer: 'a path chosen by hand in the explorer',
     fuzz: `found by fuzzing${property === undefined ? '' : ` against ${property}`}${seed === undefined ? '' : `, run seed ${seed}`}, and shrunk`,
-    run: `a run${scenario === undefined ? '' : ` of scenario ${scenario}`}, seed ${seed}`,
+    run: `a run${scenarioNote(header)}, seed ${seed}`,
   }[header.origin];
   const settings = formatSettings(header.parameters);
   return wrapText(`${system}${settings === '' ? '' : `, ${settings}`}: ${origin}`, width, 0, 2);

@@ -35,6 +35,7 @@ import {
   unsuccessfulCounts,
 } from './request-output.ts';
 import { describeRunVerdict, violatedNames } from './run-verdict.ts';
+import { scenarioNote } from './scenario-text.ts';
 import { commandsText, failureHeading, sections, summaryText } from './summary.ts';
 import { failureText, fullTraceText } from './trace-text.ts';
 import { describeUnstarted } from './unstarted.ts';
@@ -162,13 +163,10 @@ function toThreeDigits(value: number): string {
   return String(Number(value.toPrecision(3)));
 }
 
-export function describeRunSetup(
-  { system, scenario, seed, parameters }: Run,
-  declared: AnySystem,
-): string {
-  const scenarioNote = scenario === undefined ? '' : `, scenario ${scenario}`;
+export function describeRunSetup(result: Run, declared: AnySystem): string {
+  const { system, seed, parameters } = result;
   const settings = describeParameters(parameters, declared);
-  return `${system}${scenarioNote}, seed ${seed}${settings === '' ? '' : `, ${settings}`}`;
+  return `${system}${scenarioNote(result, declared)}, seed ${seed}${settings === '' ? '' : `, ${settings}`}`;
 }
 
 function metricRows(
