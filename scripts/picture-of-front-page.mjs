@@ -44,7 +44,9 @@ for (const colorScheme of ['light', 'dark']) {
 /** Keeps four columns, since the report's own layout for phones is several screens long. Runs in the page. */
 function fitToPhone(table) {
   const names = [...table.tHead.rows[1].cells].map((cell) => cell.textContent);
-  const kept = ['protocol', 'leader crash', 'partition', 'messages'].map((name) => names.indexOf(name));
+  const kept = ['protocol', 'leader crash', 'partition', 'messages'].map((name) =>
+    names.indexOf(name),
+  );
   if (kept.includes(-1)) throw new Error(`the table has other columns: ${names.join(', ')}`);
   for (const row of table.rows) {
     let end = 0;
@@ -90,7 +92,11 @@ async function pixelsOf(file, { height, colorScheme = 'light', scale = 1 }, clip
     args: ['--disable-gpu', '--disable-background-networking', '--disable-lcd-text'],
   });
   try {
-    const tab = await chrome.newPage({ colorScheme, deviceScaleFactor: scale, viewport: { width, height } });
+    const tab = await chrome.newPage({
+      colorScheme,
+      deviceScaleFactor: scale,
+      viewport: { width, height },
+    });
     await tab.goto(pathToFileURL(file).href);
     const clip = await clipOf(tab);
     const screenshot = await tab.screenshot({ clip });

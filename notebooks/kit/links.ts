@@ -32,7 +32,8 @@ export function withSiteLinks(
   prefix: string,
   targets: Set<string>,
 ): string {
-  const codeOrLink = /^ *```[\s\S]*?^ *```|(\]\(|^ *<(?:img|source)\b[^>]* src(?:set)?=")(?![a-z]+:|#)([^)"#\s]+)(?=(?:#[^)\s]*)?[)"])/gm;
+  const codeOrLink =
+    /^ *```[\s\S]*?^ *```|(\]\(|^ *<(?:img|source)\b[^>]* src(?:set)?=")(?![a-z]+:|#)([^)"#\s]+)(?=(?:#[^)\s]*)?[)"])/gm;
   return markdown.replace(codeOrLink, (fullMatch, opening, link: string | undefined) => {
     if (link === undefined) return fullMatch;
     const path = posix.join(posix.dirname(file), link);

@@ -14,8 +14,14 @@ export function codeBlock(html: string, title?: string): string {
 export function listing(code: string, language = '', title?: string): string {
   const indent = Math.min(...(code.match(/^ *(?=\S)/gm) ?? ['']).map(({ length }) => length));
   const text = code.trimEnd().replace(new RegExp(`^ {${indent}}`, 'gm'), '');
-  return codeBlock(highlighted(text, language), title);
+  // Output and diagrams scroll, since wrapping would break their columns.
+  const wraps = /^(ts|m?js|json)$/.test(language) || (language === '' && /^np[mx] /.test(text));
+  const html = highlighted(text, language);
+  return codeBlock(wraps ? html.replace(/^( *).+$/gm, wrappingLine) : html, title);
 }
+
+const wrappingLine = (line: string, indent: string): string =>
+  `<span class="line" style="--hang:${indent.length + 4}ch">${line}</span>`;
 
 function renderer(html: boolean, indentedLanguage: string): MarkdownIt {
   const markdown = new MarkdownIt({ html, typographer: true }).disable('replacements');

@@ -17,10 +17,12 @@ export const redirects: Readonly<Record<string, string>> = {
   'manual/src/simulator/look-ahead/README.html': '../../real-services/judge/README.html',
   'source/src/real-services/run-log.ts.html': 'journal/journal.ts.html',
   ...Object.fromEntries(
-    ['breaches', 'fast-forward', 'look-ahead', 'ordinary-run', 'outlook', 'pace', 'purges'].map((name) => [
-      `source/src/simulator/look-ahead/${name}.ts.html`,
-      `../../real-services/judge/${name}.ts.html`,
-    ]),
+    ['breaches', 'fast-forward', 'look-ahead', 'ordinary-run', 'outlook', 'pace', 'purges'].map(
+      (name) => [
+        `source/src/simulator/look-ahead/${name}.ts.html`,
+        `../../real-services/judge/${name}.ts.html`,
+      ],
+    ),
   ),
 };
 

@@ -38,9 +38,12 @@ export const movedSections: Readonly<Record<string, string>> = {
 export function movedTo(url: string): string | undefined {
   for (const [from, to] of Object.entries(movedSections)) {
     const isInDocs = !from.startsWith('../');
-    const page = isInDocs ? `docs/${from}` : from.slice('../'.length).replace('README.md', 'index.md');
+    const page = isInDocs
+      ? `docs/${from}`
+      : from.slice('../'.length).replace('README.md', 'index.md');
     // A browser percent-encodes an anchor that is not ASCII.
-    if (url.endsWith(encodeURI(`/manual/${asHtml(page)}`))) return asHtml(isInDocs ? to : `docs/${to}`);
+    if (url.endsWith(encodeURI(`/manual/${asHtml(page)}`)))
+      return asHtml(isInDocs ? to : `docs/${to}`);
   }
   return undefined;
 }

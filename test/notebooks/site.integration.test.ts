@@ -128,6 +128,36 @@ describeLessons([...coursePages().keys()], (open) => {
     }
   });
 
+  test.each([400, 1280])('the files of the tutorial fit their boxes at %i px', async (width) => {
+    const { page, close } = await open('manual/docs/adding-a-protocol', { width });
+    const overflows: number[] = await page.evaluate(
+      "[...document.querySelectorAll('.file + pre')].map((pre) => pre.scrollWidth - pre.clientWidth)",
+    );
+    expect(new Set(overflows)).toEqual(new Set([0]));
+    await close();
+  });
+
+  test('the labels of the first requests for votes on the home page do not overlap', async () => {
+    const { page, close } = await open('index', { width: 1280 });
+    await page.getByRole('button', { name: 'Pause', exact: true }).click();
+    const labels = page.locator('.message:not(.unlabelled) text');
+    for (const timeMs of [153, 154, 155, 156]) {
+      await page.getByLabel('Time', { exact: true }).fill(String(1000 * timeMs));
+      await expect.poll(() => labels.allTextContents(), pollOptions).toContain('RequestVote');
+      const boxes = await labels.evaluateAll((all) =>
+        all.map((label) => label.getBoundingClientRect().toJSON()),
+      );
+      const covered = boxes.filter((a) =>
+        boxes.some(
+          (b) =>
+            a !== b && a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom,
+        ),
+      );
+      expect(covered).toEqual([]);
+    }
+    await close();
+  });
+
   test('the search puts lessons and guides first, with excerpts, and Back returns to the results', async () => {
     const { page, close } = await open('labs', { width: 1280 });
     await page.keyboard.press('/');
@@ -188,15 +218,21 @@ test('every address of the last release leads to a page and a heading', async ()
   const works = (url: URL): boolean => {
     if (!existsSync(url)) return false;
     const html = readFileSync(url, 'utf8');
-    const target = /<meta http-equiv="refresh" content="0; url=([^"]+)"/.exec(html)?.[1] ?? movedTo(url.href);
+    const target =
+      /<meta http-equiv="refresh" content="0; url=([^"]+)"/.exec(html)?.[1] ?? movedTo(url.href);
     if (target !== undefined) return works(new URL(target, url));
     return url.hash === '' || html.includes(` id="${decodeURIComponent(url.hash.slice(1))}"`);
   };
   const list = readFileSync(new URL('../golden/released-addresses.txt', import.meta.url), 'utf8');
-  const addresses = list.trimEnd().split('\n').flatMap((line) => {
-    const [page = '', ...anchors] = line.split(' ');
-    return [page, ...anchors.map((anchor) => `${page}#${anchor}`)];
-  });
+  const addresses = list
+    .trimEnd()
+    .split('\n')
+    .flatMap((line) => {
+      const [page = '', ...anchors] = line.split(' ');
+      return [page, ...anchors.map((anchor) => `${page}#${anchor}`)];
+    });
   const controls = ['absent.html', 'index.html#absent'];
-  expect([...addresses, ...controls].filter((address) => !works(new URL(address, site)))).toEqual(controls);
+  expect([...addresses, ...controls].filter((address) => !works(new URL(address, site)))).toEqual(
+    controls,
+  );
 });

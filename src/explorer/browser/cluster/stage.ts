@@ -2,6 +2,7 @@
 import type { ClusterAction, Flight, Frame, Links, NodePanel } from '../../cluster/protocol.ts';
 import { svg } from '../dom.ts';
 import { crossing, interpolate, offsetFromLine, type Point, pointOnLink } from './geometry.ts';
+import { labelOffsets } from './message-labels.ts';
 import { NodeShape } from './node-shape.ts';
 import { type Ring, ringOf } from './ring.ts';
 
@@ -185,9 +186,7 @@ export class Stage {
       element.remove();
       this.#messages.delete(key);
     }
-    this.#messageLayer.classList.toggle('unlabelled', flights.length > maxLabels);
-    const labelPositions: Point[] = [];
-    for (const flight of flights) {
+    const messages = flights.map((flight) => {
       const element = this.#messages.get(keyOf(flight)) ?? this.#message(flight);
       this.#messages.set(keyOf(flight), element);
       const progress = isStatic ? 0.4 : progressOf(flight, atUs);
@@ -201,23 +200,17 @@ export class Stage {
       );
       const degrees = (Math.atan2(path[1].y - path[0].y, path[1].x - path[0].x) * 180) / Math.PI;
       element.querySelector('path')?.setAttribute('transform', `rotate(${degrees.toFixed()})`);
-      const isBelowNode = [...this.#ring.positions.values()].some(
-        ({ x, y }) =>
-          Math.abs(x - position.x) < this.#ring.nodeWidth / 2 + 24 &&
-          position.y > y &&
-          position.y < y + 56,
-      );
-      element.querySelector('text')?.setAttribute('y', isBelowNode ? '21' : '-11');
-      const isCovered = labelPositions.some(
-        ({ x, y }) => Math.abs(x - position.x) < 70 && Math.abs(y - position.y) < 14,
-      );
-      if (!isCovered) labelPositions.push(position);
       element.setAttribute(
         'transform',
         `translate(${position.x.toFixed(1)} ${position.y.toFixed(1)})`,
       );
       element.classList.toggle('stopped', isStopped);
-      element.classList.toggle('unlabelled', isCovered);
+      return { ...position, label: flight.label, element };
+    });
+    const offsets = flights.length > maxLabels ? [] : labelOffsets(messages, this.#ring);
+    for (const [index, { element }] of messages.entries()) {
+      element.querySelector('text')?.setAttribute('y', String(offsets[index] ?? 0));
+      element.classList.toggle('unlabelled', offsets[index] === undefined);
     }
   }
 
