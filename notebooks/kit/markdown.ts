@@ -15,7 +15,8 @@ export function listing(code: string, language = '', title?: string): string {
   const indent = Math.min(...(code.match(/^ *(?=\S)/gm) ?? ['']).map(({ length }) => length));
   const text = code.trimEnd().replace(new RegExp(`^ {${indent}}`, 'gm'), '');
   // Output and diagrams scroll, since wrapping would break their columns.
-  const wraps = /^(ts|m?js|json)$/.test(language) || (language === '' && /^np[mx] /.test(text));
+  const wraps =
+    /^(ts|m?js|json|diff)$/.test(language) || (language === '' && /^np[mx] /.test(text));
   const html = highlighted(text, language);
   return codeBlock(wraps ? html.replace(/^( *).+$/gm, wrappingLine) : html, title);
 }

@@ -68,7 +68,10 @@ test.each([
   ['--faults crash', 'faults added to scenario fault-free'],
   ['--faults none', 'scenario fault-free'],
   ['--scenario coordinator-crash', 'scenario coordinator-crash'],
-  ['--scenario coordinator-crash --faults loss', 'faults added to scenario coordinator-crash'],
+  [
+    '--scenario coordinator-crash --faults duplication',
+    'faults added to scenario coordinator-crash',
+  ],
 ])('the heading of a run with %s says "%s"', async (flags, note) => {
   for (const mode of ['--seed 1', '--runs 2', '--against three-phase-commit'])
     expect((await command(`run two-phase-commit ${flags} ${mode}`)).out).toContain(
