@@ -67,3 +67,13 @@ test.each(['notifications', 'notifications-made-up'])(
     expect(mask(`notifications logs password=${password}`)).toBe('notifications logs password=***');
   },
 );
+
+test.each([
+  ['access_token_secret', 'access_token'],
+  ['refreshTokenSecret', 'refreshToken'],
+  ['reservations123', 'reservations'],
+])('the secret %s leaves the name %s alone', (secret, name) => {
+  const { mask } = new Credentials().read({ secret });
+  const data = { [name]: `select from ${name} where true` };
+  expect(mask([data, `${secret} or ${name}…`])).toEqual([data, '*** or ***…']);
+});

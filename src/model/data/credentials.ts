@@ -10,6 +10,11 @@ const lead = /(?<![\w-])([\w-]+)\\*["']? ?[:=] ?\\*["']?|\b(?:Bearer|Basic) /g;
 
 const goesOn = (text: string, at: number): boolean => /[\w-]/.test(text[at] ?? '');
 
+/** Whether a beginning consists of whole words, as `access_token` does in the secret `access_token_secret`. */
+const isName = (spelling: string, length: number): boolean =>
+  /^[a-z_-]+$/i.test(spelling.slice(0, length)) &&
+  /[a-z][^a-z]|[A-Z][^A-Za-z]/.test(spelling.slice(length - 1, length + 1));
+
 export type Mask = <T>(data: T) => T;
 
 export class Credentials {
@@ -71,7 +76,7 @@ export class Credentials {
     return Object.fromEntries(Object.entries(data).map(this.mask));
   }
 
-  /** Marks cut long values, so the beginning of a credential counts too, unless it goes on as another value. */
+  /** Marks cut long values, so the beginning of a credential counts too, unless it is a name or goes on as another value. */
   #withoutLong(text: string): string {
     let [done, from] = ['', 0];
     for (let at = 0; this.#long.size > 0 && at + minLength <= text.length; at++) {
@@ -79,6 +84,7 @@ export class Credentials {
       for (const spelling of this.#long.get(text.slice(at, at + minLength)) ?? []) {
         let length = minLength;
         while (length < spelling.length && spelling[length] === text[at + length]) length++;
+        if (text[at + length] !== '…' && isName(spelling, length)) continue;
         end = Math.max(end, at + length);
         if (length === spelling.length) wholeEnd = Math.max(wholeEnd, at + length);
       }
