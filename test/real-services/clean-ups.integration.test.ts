@@ -1,5 +1,6 @@
 /** What tells a clean-up from a recovery, and what cannot. */
 import { describe, expect, test, vi } from 'vitest';
+import { fuzz } from '../../src/fuzzing/index.ts';
 import { type Fault, run } from '../../src/index.ts';
 import { defineRealServices, postgres, program, redis } from '../../src/real-services/index.ts';
 import { Journal } from '../../src/real-services/journal/journal.ts';
@@ -124,4 +125,37 @@ describe.runIf(hasTool('redis')).each([
     const { verdict, reason = '' } = run(system, { seed: 1, faults });
     expect([verdict, /until a clean-up/.test(reason)]).toEqual([expected, expected === 'unknown']);
   });
+});
+
+describe.runIf(hasTool('redis'))('a key that a fault creates in another way', () => {
+  type Rows = readonly Record<string, unknown>[];
+  const commands = (text: string) =>
+    JSON.stringify(text.split('; ').map((line) => line.split(' ')));
+
+  function fuzzWith(fallback: string, holds: (rows: Rows) => boolean) {
+    const WORK = commands('BLPOP nothing 2; SET job:1 done EX 3600');
+    const env = { WORK, FALLBACK: commands(fallback) };
+    const system = defineRealServices({
+      name: 'keys',
+      nodes: { db: redis(), app: program(programFile('worker'), { env }) },
+      endConditions: { ends: { keys: 'job:*', holds } },
+    });
+    return fuzz(system, {
+      runs: 1,
+      seed: 1,
+      faults: [{ fault: 'reset', node: 'app', atMs: 2000 }],
+    });
+  }
+
+  test('does not recover by expiring', () => {
+    const noneOpen = (rows: Rows) => rows.every(({ value }) => value !== 'open');
+    expect(fuzzWith('SET job:2 open EX 600', noneOpen).reason).toMatch(/until a clean-up/);
+  });
+
+  test.each(['SET job:1 failed EX 600', 'SETEX job:2 3600 done'])(
+    'is cleaned up after %s',
+    (fallback) => {
+      expect(fuzzWith(fallback, (rows) => rows.length > 0).verdict).toBe('holds');
+    },
+  );
 });

@@ -22,6 +22,8 @@ export interface Change {
   readonly removal?: 'deletes' | 'hides';
   /** The call sites of its deletions, expiries and overwrites. */
   readonly purges?: readonly string[] | undefined;
+  /** The same without the origins of Redis keys, which a fault may change. */
+  readonly families?: readonly string[];
 }
 
 export class ChangeLog {
@@ -137,6 +139,7 @@ export class ChangeLog {
     return {
       text: write.text,
       purges: write.purges.map(({ text }) => text),
+      families: write.purges.map(({ text, ofKey }) => ofKey?.family ?? text),
       ...(removal && { removal }),
     };
   }

@@ -44,8 +44,9 @@ export interface Purge {
     readonly text: string;
     /** The call site without the origin of the key. */
     readonly family: string;
-    /** The call sites with a similar time to live, which may have jitter. */
-    readonly neighbours: readonly string[];
+    readonly isExpiry: boolean;
+    /** The call sites at which keys of this origin expire. There are several, since a time to live may have jitter. */
+    readonly expiries: readonly string[];
   };
 }
 
@@ -144,13 +145,14 @@ export function redisWrites(
 function removalOf(key: string, node: string, mark: StoreMark, origins: KeyOrigins): Purge {
   const { creator, ttlMs = 0, patterns } = origins.of(key);
   const isExpiry = mark.key !== undefined;
+  const expiryOf = (keys: string) => `${node}: ${keys} expires`;
   const textOf = (keys: string) =>
-    isExpiry ? `${node}: ${keys} expires` : `${labelOf(node, identityOf(mark))} ${keys}`;
+    isExpiry ? expiryOf(keys) : `${labelOf(node, identityOf(mark))} ${keys}`;
   const family = textOf(patterns.join());
-  const siteAt = (offset: number) =>
-    `${family} ${creator} ${isExpiry ? Math.round(2 * Math.log2(ttlMs)) + offset : ''}`;
-  const ofKey = { text: textOf(key), family, neighbours: [-1, 1].map(siteAt) };
-  return { ...deletionAt(siteAt(0)), ofKey };
+  const expiryAt = (offset: number) =>
+    `${expiryOf(patterns.join())} ${creator} ${Math.round(2 * Math.log2(ttlMs)) + offset}`;
+  const ofKey = { text: textOf(key), family, isExpiry, expiries: [-1, 0, 1].map(expiryAt) };
+  return { ...deletionAt(isExpiry ? expiryAt(0) : `${family} ${creator}`), ofKey };
 }
 
 const labelOf = (node: string, text: string): string => `${node}: ${shortened(text)}`;

@@ -307,7 +307,7 @@ export class LookAhead {
     const { cleanUpFromMs = this.#execution.lookAheadMs, purges } = this.#options.pace;
     if (change?.removal === undefined) return false;
     const isRoutine =
-      change.purges?.some((purge) => purges === undefined || purge in purges) === true;
+      change.families?.some((purge) => purges === undefined || purge in purges) === true;
     return atMs >= cleanUpFromMs || (this.#isLate && (isRoutine || !this.#options.hasFaults));
   }
 }

@@ -7,8 +7,11 @@
 import { formatMeasured } from '../../model/data/format-duration.ts';
 import type { Purge } from '../journal/writes.ts';
 
-/** For each routine purge: the earliest time at which it may be due. */
+/** For each routine purge and its family: the earliest time at which it may be due. */
 export type RoutinePurges = Readonly<Record<string, number>>;
+
+/** A further entry, which says that the run has shown how the keys of this origin end. */
+const known = (expiry: string): string => `known ${expiry}`;
 
 /** An end condition that was false from `sinceMs` until a purge at `atMs`. */
 export interface PurgedBreach {
@@ -16,6 +19,8 @@ export interface PurgedBreach {
   readonly purge: string;
   /** What a message calls it. */
   readonly text: string;
+  /** For an expiry. It decides about a key whose origin the run without faults lacks. */
+  readonly family?: string;
   readonly sinceMs: number;
   readonly atMs: number;
   /** Whether it began late and ended with an overwrite, as when a scheduled job is delayed. */
@@ -31,6 +36,7 @@ export class PurgeLog {
   readonly #firstLateMs = new Map<string, number>();
   readonly #lateRemovals = new Set<string>();
   readonly #awaited = new Set<string>();
+  readonly #expiries = new Set<string>();
   readonly #breaches: PurgedBreach[] = [];
 
   constructor(settleWithinMs: number) {
@@ -45,6 +51,7 @@ export class PurgeLog {
       this.#firstLateMs.set(purge.text, atMs);
     const { firstMs = atMs } = this.#seen.get(purge.text) ?? {};
     this.#seen.set(purge.text, { ...purge, firstMs, lastMs: atMs });
+    for (const expiry of purge.ofKey?.expiries ?? []) this.#expiries.add(expiry);
     // This key has outlived the work, even if the work waits for the removal of similar keys.
     if (purge.ofKey && !isUnsettled)
       this.add({ text: purge.ofKey.text, isOverwrite: false }, atMs, false);
@@ -59,7 +66,12 @@ export class PurgeLog {
     for (const other of ofKey ? this.#seen.values() : [])
       if (other.ofKey?.family === ofKey?.family && other.firstMs >= breach.sinceMs)
         this.#awaited.add(other.text);
-    this.#breaches.push({ ...breach, text: ofKey?.text ?? breach.purge, isLateWork });
+    this.#breaches.push({
+      ...breach,
+      text: ofKey?.text ?? breach.purge,
+      isLateWork,
+      ...(ofKey?.isExpiry && { family: ofKey.family }),
+    });
   }
 
   /** The routine purges, if this run has no faults. */
@@ -74,13 +86,14 @@ export class PurgeLog {
           (firstMs > this.#settleWithinMs && lateSpanMs(variantOf) < lookAheadMs / 4),
       )
       .filter(({ text }) => !this.#awaited.has(text));
-    return Object.fromEntries(
-      routine.flatMap(({ text, ofKey, firstMs }) =>
-        [text, ...(ofKey?.neighbours ?? [])]
+    return Object.fromEntries([
+      ...[...this.#expiries].map((expiry) => [known(expiry), 0]),
+      ...routine.flatMap(({ text, ofKey, firstMs }) =>
+        [text, ofKey?.family ?? text, ...(ofKey?.isExpiry ? ofKey.expiries : [])]
           .filter((each) => !this.#awaited.has(each))
           .map((each) => [each, earliest(firstMs)]),
       ),
-    );
+    ]);
   }
 
   /** The breaches that had outlasted the time to settle. */
@@ -95,8 +108,8 @@ export function whyPurged(
   overdue: readonly PurgedBreach[],
   routine: RoutinePurges = {},
 ): string | undefined {
-  const breach = overdue.find(({ purge, text, sinceMs, isLateWork }) => {
-    const dueMs = routine[purge] ?? routine[text];
+  const breach = overdue.find(({ purge, text, family = purge, sinceMs, isLateWork }) => {
+    const dueMs = routine[known(purge) in routine ? purge : family] ?? routine[text];
     // A write that was due when the breach began is the delayed work itself.
     return dueMs !== undefined && !(isLateWork && dueMs <= sinceMs + slackMs);
   });

@@ -1,10 +1,10 @@
-/** Makes the request WORK once, after a second, and the request POLL every POLL_MS. Both are SQL, or else Redis commands as JSON. */
+/** Makes the request WORK once, after a second, FALLBACK if that fails, and the request POLL every POLL_MS. Both are SQL, or else Redis commands as JSON. */
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import pg from 'pg';
 
-const { WORK, POLL, POLL_MS } = process.env;
+const { WORK, FALLBACK, POLL, POLL_MS } = process.env;
 const db = new pg.Pool({ host: 'db', user: 'app' }).on('error', () => {});
 
 async function send(request) {
@@ -18,7 +18,7 @@ async function send(request) {
 }
 
 await sleep(1000);
-if (WORK) await send(WORK).catch(() => {});
+if (WORK) await send(WORK).catch(() => FALLBACK && send(FALLBACK));
 while (POLL) {
   await sleep(Number(POLL_MS));
   await send(POLL).catch(() => {});
