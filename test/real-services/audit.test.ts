@@ -51,6 +51,17 @@ describe('vacuity', () => {
     expect(verdicts).toEqual(['holds', 'unknown']);
   });
 
+  test('a sample in which no operation succeeds is unknown', () => {
+    const system = checkout([{ type: 'demand', input: 'charge' }]);
+    const outcomes = Array.from({ length: 12 }, (_, seed) => {
+      const { verdict, reason = '', activity } = fuzz(system, { seed, runs: 1 });
+      return `${activity?.operations.demand?.count ? 'answered' : reason.split('; ')[1]}: ${verdict}`;
+    });
+    expect(new Set(outcomes)).toEqual(
+      new Set(['answered: holds', 'raise the number of runs: unknown']),
+    );
+  });
+
   full.test('fuzzing says so after a few runs', () => {
     expect(fuzz(checkout(['health', 'unauthorised']))).toMatchObject({
       verdict: 'unknown',
