@@ -82,15 +82,6 @@ function makeSurvey(system: AnySystem, execution: OpaqueExecution, options: Surv
   }
 }
 
-/** Why a generated run is vacuous although the system is not: it has drawn no operation, or faults have stopped them all. */
-export function whyUnanswered(survey: Survey, activity: Activity): string | undefined {
-  const hasResult = ({ operations }: Activity) =>
-    Object.values(operations).some(({ count }) => count > 0);
-  return hasResult(survey.activity) && !hasResult(activity)
-    ? 'no operation of a client succeeded in these runs, although one does without faults; raise the number of runs'
-    : undefined;
-}
-
 function divided(trace: readonly TraceEntry[], { listensAtMs }: Activity) {
   const firstOperationUs = trace.find(({ decision }) => decision.type === 'invoke')?.atUs ?? 0;
   let endUs = 1000 * Math.max(0, ...Object.values(listensAtMs));

@@ -6,7 +6,6 @@ import { fuzzProfileOf } from '../model/system/fuzz-profile.ts';
 import type { Instance } from '../model/system/instance.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import type { Run } from '../simulator/options.ts';
-import { situationOf } from '../simulator/run-settings.ts';
 import { drawAimedRun } from './aimed-runs.ts';
 import { withAimedStarts } from './aimed-starts.ts';
 import { type Attempt, attempt } from './attempt.ts';
@@ -17,7 +16,7 @@ import { drawLateReplies } from './late-replies.ts';
 import { drawNemesisRun } from './nemesis.ts';
 import { type GeneratedRun, type ScenarioOptions, scenarios } from './scenarios.ts';
 import type { RunResult, Strategy } from './strategy.ts';
-import { failsByStart, surveyOf, whyUnanswered } from './survey.ts';
+import { failsByStart, surveyOf } from './survey.ts';
 
 export function faultsStrategy(
   system: AnySystem,
@@ -28,9 +27,6 @@ export function faultsStrategy(
   // fast-check favours extreme values in its first runs, and slow runs are too few for that.
   const unbiased = fuzzProfileOf(system).hasSlowRuns;
   const survey = surveyOf(system, options);
-  const hasGivenFaults =
-    survey &&
-    (options.faults ?? situationOf(system, options).named?.scenario.faults?.[0]) !== undefined;
   return function* (seed, runs, coverage) {
     let hasFailed = false;
     const followUps =
@@ -55,14 +51,6 @@ export function faultsStrategy(
         failsByStart(survey, generated.faults, done);
       hasFailed ||= result.failure !== undefined && !isByStart;
       if (result.failure === undefined && done !== undefined) followUps?.add(generated, done);
-      const { audit } = result;
-      // Given faults may be meant to stop every operation.
-      const isStoppedOnPurpose =
-        hasGivenFaults && Object.keys(audit?.activity.operations ?? {}).length > 0;
-      const unanswered =
-        result.failure || isStoppedOnPurpose
-          ? undefined
-          : survey && audit && whyUnanswered(survey, audit.activity);
       yield {
         ...result,
         // Report the run with its generated horizon, even if `attempt` extended it, because shrinking starts from the
@@ -73,7 +61,7 @@ export function faultsStrategy(
           ...(isByStart && { isByStart }),
         },
         // Only runs without faults show whether a system is vacuous.
-        audit: audit && { ...audit, vacuity: survey?.vacuity ?? unanswered },
+        audit: result.audit && { ...result.audit, vacuity: survey?.vacuity },
       };
     }
   };

@@ -94,7 +94,7 @@ const fuzzing: Engine = (system, isFixed) => {
   // The faults of a few runs can keep the buyer from its seat.
   for (let seed = 1; ; seed++) {
     const result = fuzz(system, { seed, runs: 2 });
-    if ((isFixed && !result.reason) || result.verdict === 'violated' || seed === 30) return result;
+    if (isFixed || result.verdict === 'violated' || seed === 30) return result;
   }
 };
 const checkingCalls: Engine = (system) => searchOf(system, {}).run(system, {}, () => false);

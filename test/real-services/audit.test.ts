@@ -1,6 +1,6 @@
 /** A `holds` of real services is neither vacuous nor blind to the timers and the start of their programs. */
 import { describe, expect, test } from 'vitest';
-import { describeLimits } from '../../src/cli/output/activity-text.ts';
+import { describeLimits, describeSampleGaps } from '../../src/cli/output/activity-text.ts';
 import { fuzz, fuzzing } from '../../src/fuzzing/index.ts';
 import { type AnySystem, type Run, type RunOptions, run } from '../../src/index.ts';
 import { client, defineRealServices } from '../../src/real-services/index.ts';
@@ -51,14 +51,16 @@ describe('vacuity', () => {
     expect(verdicts).toEqual(['holds', 'unknown']);
   });
 
-  test('a sample in which no operation succeeds is unknown', () => {
+  test('a sample in which no operation succeeds gets a warning', () => {
     const system = checkout([{ type: 'demand', input: 'charge' }]);
     const outcomes = Array.from({ length: 12 }, (_, seed) => {
-      const { verdict, reason = '', activity } = fuzz(system, { seed, runs: 1 });
-      return `${activity?.operations.demand?.count ? 'answered' : reason.split('; ')[1]}: ${verdict}`;
+      const result = fuzz(system, { seed, runs: 1 });
+      const answer = result.activity?.operations.demand?.count ? 'answered' : 'unanswered';
+      const warning = describeSampleGaps(system, result)?.match(/Raise --runs/) ?? 'no warning';
+      return `${answer}: ${result.verdict}, ${warning}`;
     });
     expect(new Set(outcomes)).toEqual(
-      new Set(['answered: holds', 'raise the number of runs: unknown']),
+      new Set(['answered: holds, no warning', 'unanswered: holds, Raise --runs']),
     );
   });
 

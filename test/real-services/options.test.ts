@@ -36,7 +36,7 @@ test('a poller reaches its deadline in an hour, unless lookAheadMs is shorter', 
   };
   const verdicts = [{}, { lookAheadMs: 600_000 }].map(
     (options) =>
-      fuzz(defineRealServices({ name: 'x', nodes, ...options }), { seed: 1, runs: 3 }).verdict,
+      fuzz(defineRealServices({ name: 'x', nodes, ...options }), { seed: 1, runs: 1 }).verdict,
   );
   expect(verdicts).toEqual(['violated', 'holds']);
 });

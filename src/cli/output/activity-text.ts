@@ -1,5 +1,6 @@
 /** What runs of real services have tested: statuses by route, writes by table, and the timers that never fired. */
 
+import type { FuzzResult } from '../../fuzzing/index.ts';
 import { formatMeasured } from '../../model/data/format-duration.ts';
 import {
   type Activity,
@@ -9,6 +10,7 @@ import {
   type TimerActivity,
 } from '../../model/system/activity.ts';
 import type { OpaqueExecution } from '../../model/system/opaque-execution.ts';
+import type { AnySystem } from '../../model/system/system.ts';
 import type { Io } from '../io.ts';
 import { formatCount, pluralize } from './formatting.ts';
 import { table, wrapText } from './layout.ts';
@@ -124,6 +126,18 @@ export function describeGaps(activity: Activity | undefined): string | undefined
   return [unprepared, describeCutShort(activity), describeUntestedRaces(activity) ?? [], undecided]
     .flat()
     .join(' ');
+}
+
+/** The gaps of fuzzing. A few runs can all lack operations, or lose them to faults, although the system is not vacuous. */
+export function describeSampleGaps(
+  { execution }: AnySystem,
+  { activity, parameters }: FuzzResult,
+): string | undefined {
+  const gaps = describeGaps(activity);
+  const hasClients = Object.values(execution?.rolesOf(parameters) ?? {}).includes('client');
+  const hasResult = Object.values(activity?.operations ?? {}).some(({ count }) => count > 0);
+  if (hasResult || !hasClients) return gaps;
+  return `No operation succeeded in the sampled runs. Raise --runs, unless the faults are meant to stop them all. ${gaps ?? ''}`.trim();
 }
 
 const describeCutShort = ({ lookAhead }: Activity): string[] =>

@@ -10,8 +10,8 @@ import { shellCommand } from '../arguments/arguments.ts';
 import type { Io } from '../io.ts';
 import {
   activityText,
-  describeGaps,
   describeLimits,
+  describeSampleGaps,
   describeSubstitutions,
 } from './activity-text.ts';
 import { formatCount, formatSettings, notEvaluatedNote, pluralize } from './formatting.ts';
@@ -127,7 +127,7 @@ export function fuzzText(
       verdict,
       describeVerdict(result),
       [
-        ['Warning', verdict === 'holds' && describeGaps(result.activity)],
+        ['Warning', verdict === 'holds' && describeSampleGaps(details.system, result)],
         [
           'Bounds',
           `${pluralize(runs, 'run')} from seed ${seed}${verdict === 'holds' && result.activity?.lookAhead ? leftToCheck : ''}`,
