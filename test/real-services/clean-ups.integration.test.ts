@@ -105,6 +105,7 @@ describe.runIf(hasTool('redis')).each([
     ['holds', 'SET B done EX 200; SET A open EX 200 NX', 'DEL A', '', '*'],
     ['holds', 'SET A open EX 100', 'SET B open EX 300', '', '*'],
     ['holds', 'SET B done; SET A open', 'DEL A', 'DEL A; DEL B', 'A'],
+    ['holds', 'SET B done; SET A open NX', 'UNLINK A', 'DEL A; DEL B', '*'],
     ['holds', 'SET B done; SET A open', 'DEL A', 'SET A off XX; SET B off XX', 'A'],
     ['unknown', 'SET B done EX 200; SET A open EX 200', 'DEL A', '', '*'],
     ['unknown', 'SET B done EX 150; SET A open EX 200', 'DEL A', '', '*'],
@@ -132,9 +133,10 @@ describe.runIf(hasTool('redis'))('a key that a fault creates in another way', ()
   const commands = (text: string) =>
     JSON.stringify(text.split('; ').map((line) => line.split(' ')));
 
-  function fuzzWith(fallback: string, holds: (rows: Rows) => boolean) {
+  function fuzzWith(fallback: string, holds: (rows: Rows) => boolean, sweep = '') {
     const WORK = commands('BLPOP nothing 2; SET job:1 done EX 3600');
-    const env = { WORK, FALLBACK: commands(fallback) };
+    const POLL = sweep && commands(sweep);
+    const env = { WORK, FALLBACK: commands(fallback), POLL, POLL_MS: 250_000 };
     const system = defineRealServices({
       name: 'keys',
       nodes: { db: redis(), app: program(programFile('worker'), { env }) },
@@ -147,8 +149,18 @@ describe.runIf(hasTool('redis'))('a key that a fault creates in another way', ()
     });
   }
 
+  const noneOpen = (rows: Rows) => rows.every(({ value }) => value !== 'open');
+
+  test('does not recover through a sweep that also deletes finished work', () => {
+    const { reason = '' } = fuzzWith('SETNX job:2 open', noneOpen, 'DEL job:1; DEL job:2');
+    expect(reason).toMatch(/until a clean-up.*DEL job:2/);
+  });
+
+  test('recovers through a sweep that deletes nothing else', () => {
+    expect(fuzzWith('SETNX job:2 open', noneOpen, 'DEL job:2').verdict).toBe('holds');
+  });
+
   test('does not recover by expiring', () => {
-    const noneOpen = (rows: Rows) => rows.every(({ value }) => value !== 'open');
     expect(fuzzWith('SET job:2 open EX 600', noneOpen).reason).toMatch(/until a clean-up/);
   });
 

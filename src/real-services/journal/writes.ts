@@ -47,6 +47,8 @@ export interface Purge {
     readonly isExpiry: boolean;
     /** The call sites at which keys of this origin expire. There are several, since a time to live may have jitter. */
     readonly expiries: readonly string[];
+    /** The one of them with this key's own time to live. */
+    readonly origin: string;
   };
 }
 
@@ -151,8 +153,9 @@ function removalOf(key: string, node: string, mark: StoreMark, origins: KeyOrigi
   const family = textOf(patterns.join());
   const expiryAt = (offset: number) =>
     `${expiryOf(patterns.join())} ${creator} ${Math.round(2 * Math.log2(ttlMs)) + offset}`;
-  const ofKey = { text: textOf(key), family, isExpiry, expiries: [-1, 0, 1].map(expiryAt) };
-  return { ...deletionAt(isExpiry ? expiryAt(0) : `${family} ${creator}`), ofKey };
+  const origin = expiryAt(0);
+  const ofKey = { text: textOf(key), family, isExpiry, origin, expiries: [-1, 0, 1].map(expiryAt) };
+  return { ...deletionAt(isExpiry ? origin : `${family} ${creator}`), ofKey };
 }
 
 const labelOf = (node: string, text: string): string => `${node}: ${shortened(text)}`;

@@ -19,8 +19,8 @@ export interface PurgedBreach {
   readonly purge: string;
   /** What a message calls it. */
   readonly text: string;
-  /** For an expiry. It decides about a key whose origin the run without faults lacks. */
-  readonly family?: string;
+  /** Its family decides about a key whose origin the run without faults lacks. */
+  readonly ofKey?: Purge['ofKey'];
   readonly sinceMs: number;
   readonly atMs: number;
   /** Whether it began late and ended with an overwrite, as when a scheduled job is delayed. */
@@ -66,12 +66,7 @@ export class PurgeLog {
     for (const other of ofKey ? this.#seen.values() : [])
       if (other.ofKey?.family === ofKey?.family && other.firstMs >= breach.sinceMs)
         this.#awaited.add(other.text);
-    this.#breaches.push({
-      ...breach,
-      text: ofKey?.text ?? breach.purge,
-      isLateWork,
-      ...(ofKey?.isExpiry && { family: ofKey.family }),
-    });
+    this.#breaches.push({ ...breach, text: ofKey?.text ?? breach.purge, isLateWork, ofKey });
   }
 
   /** The routine purges, if this run has no faults. */
@@ -108,8 +103,9 @@ export function whyPurged(
   overdue: readonly PurgedBreach[],
   routine: RoutinePurges = {},
 ): string | undefined {
-  const breach = overdue.find(({ purge, text, family = purge, sinceMs, isLateWork }) => {
-    const dueMs = routine[known(purge) in routine ? purge : family] ?? routine[text];
+  const breach = overdue.find(({ purge, text, ofKey, sinceMs, isLateWork }) => {
+    const site = ofKey && !(known(ofKey.origin) in routine) ? ofKey.family : purge;
+    const dueMs = routine[site] ?? routine[text];
     // A write that was due when the breach began is the delayed work itself.
     return dueMs !== undefined && !(isLateWork && dueMs <= sinceMs + slackMs);
   });
