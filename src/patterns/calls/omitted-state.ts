@@ -8,7 +8,7 @@ import type { Policy } from '../resilience/policy.ts';
 import type { Call, CallModel } from './model.ts';
 import { gateOf } from './semantics/attempts.ts';
 import { bulkheadAbove, hasSharedState } from './semantics/policies.ts';
-import { abandons } from './semantics/step.ts';
+import { abandons, type CallerStep } from './semantics/step.ts';
 import type { CallerEdge, Step } from './tables.ts';
 
 /** Whether the real policies may stop allowing a step that they allow once. */
@@ -48,6 +48,7 @@ export function mayNeedRejection(
 /**
  * Without durations: whether the cycle abandons an unsent attempt in a way that no run does. A first attempt reaches all its
  * policies, but looks like the backoff of unlimited retries. One that a policy holds returns the permit of a bulkhead at once.
+ * One that has left a queue is sent, and by fairness does not lose every race.
  */
 export function abandonsUnsentAttempt(cycle: readonly Step[]): boolean {
   const edges = cycle.filter((edge) => edge.of === 'caller');
@@ -57,12 +58,26 @@ export function abandonsUnsentAttempt(cycle: readonly Step[]): boolean {
       from.open.some((open) => {
         const gate = gateOf(open);
         if (!gate || !abandons(step, open)) return false;
+        if (open.isQueued && mayHaveLeftQueue(cycle, step, open.call)) return true;
         if (open.isRefused || open.isQueued)
           return bulkheadAbove(open.call.policies, gate.layer) >= 0;
         const own = edges.filter((one) => one.caller === caller && one.step.key === open.call.key);
         return own.every((one) => one.step.continuation !== 'retry');
       }),
   );
+}
+
+/** Whether a timer of a policy fires between the call's arrival in its queue and the step that abandons it. */
+function mayHaveLeftQueue(cycle: readonly Step[], step: CallerStep, { key }: Call): boolean {
+  if (step.ifBlocked?.service.isOfPolicies) return false;
+  const at = cycle.findIndex((edge) => edge.of === 'caller' && edge.step === step);
+  const { caller } = cycle[at] as CallerEdge;
+  const last = [...cycle.slice(at), ...cycle.slice(0, at)].findLast((edge) =>
+    edge.of === 'caller'
+      ? edge.caller === caller && edge.step.key === key
+      : edge.of === 'service' && edge.service.isOfPolicies,
+  );
+  return last?.of === 'service';
 }
 
 const omittedOf = ({ policies, gates }: Call): readonly (readonly [number, Policy])[] =>

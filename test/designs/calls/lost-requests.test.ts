@@ -15,7 +15,7 @@ import {
   workflow,
 } from '../../../src/designs/index.ts';
 import { constant, run, verify } from '../../../src/index.ts';
-import { circuitBreaker } from '../../../src/patterns/index.ts';
+import { bulkhead, circuitBreaker, rateLimit } from '../../../src/patterns/index.ts';
 
 const api = service({
   state: { isTaken: false, isDone: false },
@@ -110,4 +110,27 @@ describe.each(['job', 'workflow', 'worker'] as const)('a %s', (kind) => {
       expect(properties[0]?.calls?.lostRequests).toBeUndefined();
     },
   );
+});
+
+test.each([
+  ['bulkhead', bulkhead({ limit: 1, queue: 1 })],
+  ['rate limit', rateLimit({ every: constant(10), queue: 1 })],
+])('a call that leaves the queue of a %s does not lose every race', (_, policy) => {
+  const system = defineDesign({
+    name: 'queued',
+    services: { api, mail },
+    processes({ api, mail }) {
+      const send = withPolicies(mail.send, [policy]);
+      return {
+        main: worker(function* () {
+          if (yield* race([send(), sleep(500)])) yield* api.finish();
+          yield* sleep(100);
+        }),
+      };
+    },
+    scope: { crashes: 0, timeouts: 0 },
+    properties: ({ eventually }) => [eventually('done', ({ api }) => api.isDone)],
+  });
+  const { verdict, properties } = verify(system, { randomWalks: false }).result;
+  expect([verdict, properties[0]?.reason]).toEqual(['unknown', 'not replayed']);
 });
