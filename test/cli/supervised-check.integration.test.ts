@@ -154,3 +154,15 @@ test.each(['module', 'commonjs'])(
     expect(alone).toBe(withTsx);
   },
 );
+
+test.each(['module', 'commonjs'])('a system of one file (%s) knows its own URL', (type) => {
+  const { stdout, stderr } = check({
+    'package.json': JSON.stringify({ type }),
+    'mine.ts': `${readFileSync(join(root, 'docs/examples/booking.ts'), 'utf8')}
+    console.log(process.getBuiltinModule('fs').readFileSync(new URL('./note.txt', import.meta.url), 'utf8'));
+    console.error('tsx:', process.getBuiltinModule('module')._extensions['.ts'] !== undefined);`,
+    'note.txt': 'beside the system',
+  });
+  expect(stdout).toContain('beside the system');
+  expect(stderr).toContain(`tsx: ${type === 'commonjs'}`);
+});

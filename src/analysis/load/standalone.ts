@@ -23,7 +23,7 @@ export const ownFolder = fileURLToPath(new URL('../../../dist/', import.meta.url
 const ownRequire = createRequire(import.meta.url);
 
 /** Code that can load further files, or that cannot be evaluated synchronously. */
-const needsLoader = /\bimport\s*[.(]|\b(?:require|createRequire|await)\b/;
+const needsLoader = /\bimport\s*(?!\.meta\.url\b)[.(]|\b(?:require|createRequire|await)\b/;
 
 const compiled = new Map<
   string,
@@ -85,13 +85,16 @@ async function compile(path: string, source: string): Promise<StandaloneModule |
   } satisfies BuildOptions;
   const esm = await build({ ...options, format: 'esm', metafile: true });
   const [output] = Object.values(esm.metafile.outputs);
-  if (output === undefined || needsLoader.test(esm.outputFiles[0]?.text ?? '')) return undefined;
+  const code = esm.outputFiles[0]?.text ?? '';
+  if (output === undefined || needsLoader.test(code)) return undefined;
   const imports = output.imports.map((imported) => imported.path);
   const { exports } = output;
   // The loaders differ in what they take for the default export of CommonJS.
   if (exports.length === 0 || exports.includes('default')) return undefined;
   if (!imports.every((name) => isOwn(name, path) && !isAlias(name))) return undefined;
   const format = isNodeModule(path) ? 'module' : 'commonjs';
+  // Only tsx gives CommonJS a URL.
+  if (format === 'commonjs' && code.includes('import.meta')) return undefined;
   const { outputFiles } = format === 'module' ? esm : await build({ ...options, format: 'cjs' });
   return { path, format, code: outputFiles[0]?.text ?? '', imports, exports };
 }
