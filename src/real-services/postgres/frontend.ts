@@ -39,15 +39,7 @@ const cancelCode = 80_877_102;
 const tlsCode = 80_877_103;
 const encryptionCodes = [tlsCode, 80_877_104];
 
-/** Programs repeat a few texts, and lexing one takes longer than executing it. */
-const parsedTexts = new Map<string, readonly Statement[]>();
-
-function parse(bytes: string): readonly Statement[] {
-  if (parsedTexts.size >= 1000) parsedTexts.clear();
-  const statements = parsedTexts.get(bytes) ?? splitStatements(toText(bytes));
-  parsedTexts.set(bytes, statements);
-  return statements;
-}
+const parse = (bytes: string): readonly Statement[] => splitStatements(toText(bytes));
 
 const rewritten = (statements: readonly Statement[]): string =>
   `${toBytes(statements.map((statement) => statement.rewritten).join(';'))}\0`;

@@ -28,10 +28,17 @@ export interface Statement {
   readonly unsupported: string | undefined;
 }
 
-export function splitStatements(sql: string): Statement[] {
+/** Programs repeat a few texts, and lexing one takes longer than executing it. */
+const parsedTexts = new Map<string, readonly Statement[]>();
+
+export function splitStatements(sql: string): readonly Statement[] {
+  const known = parsedTexts.get(sql);
+  if (known !== undefined) return known;
   const statements: Statement[] = [];
   for (let next = nextStatement(sql, 0); next !== undefined; next = nextStatement(sql, next.end))
     statements.push(statementOf(next.tokens));
+  if (parsedTexts.size >= 1000) parsedTexts.clear();
+  parsedTexts.set(sql, statements);
   return statements;
 }
 

@@ -65,19 +65,29 @@ async function moduleThatBecomes(load: () => Promise<unknown>): Promise<vm.Modul
 }
 
 /** The file and line that were written, for a position in compiled code. All numbers start at 1. Undefined in a helper that we have compiled in. */
-export function originOf(file: string, { code, map }: Transpiled, line: number, column: number) {
-  const linked = map === undefined ? linkedMap(file, code) : { text: map, file };
+export function originOf(file: string, compiled: Transpiled, line: number, column: number) {
+  const { map } = compiled;
+  if (!sourceMaps.has(compiled)) sourceMaps.set(compiled, sourceMapOf(file, compiled));
+  const linked = sourceMaps.get(compiled);
   if (linked === undefined) return { file, line };
-  const payload = JSON.parse(linked.text);
-  const found = new SourceMap(payload).findEntry(line - 1, column - 1);
+  const found = linked.entries.findEntry(line - 1, column - 1);
   if (!('originalLine' in found) || found.originalSource === undefined)
     return map === undefined ? { file, line } : undefined;
   const source = found.originalSource.replace(/^file:.*/, (url) => fileURLToPath(url));
   return {
-    file:
-      map === undefined ? resolve(dirname(linked.file), payload.sourceRoot ?? '', source) : file,
+    file: map === undefined ? resolve(linked.root, source) : file,
     line: found.originalLine + 1,
   };
+}
+
+const sourceMaps = new WeakMap<Transpiled, ReturnType<typeof sourceMapOf>>();
+
+function sourceMapOf(file: string, { code, map }: Transpiled) {
+  const linked = map === undefined ? linkedMap(file, code) : { text: map, file };
+  if (linked === undefined) return undefined;
+  const payload = JSON.parse(linked.text);
+  const root = resolve(dirname(linked.file), payload.sourceRoot ?? '');
+  return { entries: new SourceMap(payload), root };
 }
 
 /** The source map that another compiler has left. Packages often name one that they do not ship. */

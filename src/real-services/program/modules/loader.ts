@@ -27,7 +27,11 @@ const internals = Module as unknown as {
   _nodeModulePaths(folder: string): string[];
   _resolveFilename(request: string, parent?: Module, isMain?: boolean, options?: object): string;
 };
-const { _resolveFilename: resolveInNode, _load: loadInNode } = internals;
+const {
+  _resolveFilename: resolveInNode,
+  _load: loadInNode,
+  _nodeModulePaths: pathsInNode,
+} = internals;
 
 export class Loader implements Host {
   readonly entry: string;
@@ -37,7 +41,12 @@ export class Loader implements Host {
     string,
     CompiledFile & { readonly source: string; readonly isInstalled: boolean }
   >();
-  readonly #resolved = new Map<string, string>();
+  /** By importer and specifier. Each start asks again, and a joined key would be hashed each time. */
+  readonly #resolved: Record<ImportKind, Map<string, Map<string, string>>> = {
+    import: new Map(),
+    require: new Map(),
+  };
+  readonly #searchPaths = new Map<string, readonly string[]>();
   readonly #builtins = new Set<string>();
   #esModules = new EsModules(this);
 
@@ -61,6 +70,11 @@ export class Loader implements Host {
         options === undefined && parent?.filename && !isBuiltin(request)
           ? this.#find(request, parent.filename, 'require', parent)
           : resolveInNode.call(Module, request, parent, isMain, options),
+      _nodeModulePaths: (folder: string) => {
+        const paths = this.#searchPaths.get(folder) ?? pathsInNode.call(Module, folder);
+        if (isAbsolute(folder)) this.#searchPaths.set(folder, paths);
+        return [...paths];
+      },
       _load(request: string, parent: Module | null, isMain?: boolean) {
         if (request === 'thread-stream') return LogTransport;
         const exports = loadInNode.call(Module, request, parent, isMain);
@@ -225,11 +239,11 @@ export class Loader implements Host {
 
   /** `require` in JavaScript asks Node first. Everything else asks it last, for its error. */
   #find(specifier: string, importer: string, kind: ImportKind, parent?: Module): string {
-    const key = `${kind} ${importer} ${specifier}`;
     const request = specifier.startsWith('file:') ? fileURLToPath(specifier) : specifier;
     if ((request.startsWith('.') || isAbsolute(request)) && isWritten(request, importer))
       throw unsupported(`loading ${specifier}, which the program has written`);
-    const known = this.#resolved.get(key);
+    const resolved = this.#resolved[kind].get(importer) ?? new Map<string, string>();
+    const known = resolved.get(specifier);
     if (known !== undefined) return known;
     const found = unobserved(() => {
       const find = () => findModule(request, importer, kind);
@@ -246,7 +260,7 @@ export class Loader implements Host {
       }
     });
     logRead(found);
-    this.#resolved.set(key, found);
+    this.#resolved[kind].set(importer, resolved.set(specifier, found));
     return found;
   }
 }
