@@ -101,14 +101,14 @@ describe.runIf(hasTool('redis')).each([
   // A fault prevents the second commands. The third come late.
   test.each([
     ['holds', 'SET B done EX 200; SET A open EX 200', 'DEL A', '', 'A'],
-    ['holds', 'SET B done EX 100; SET A open EX 200', 'DEL A', '', '*'],
     ['holds', 'SET B done EX 200; SET A open EX 200 NX', 'DEL A', '', '*'],
     ['holds', 'SET A open EX 100', 'SET B open EX 300', '', '*'],
     ['holds', 'SET B done; SET A open', 'DEL A', 'DEL A; DEL B', 'A'],
     ['holds', 'SET B done; SET A open NX', 'UNLINK A', 'DEL A; DEL B', '*'],
     ['holds', 'SET B done; SET A open', 'DEL A', 'SET A off XX; SET B off XX', 'A'],
     ['unknown', 'SET B done EX 200; SET A open EX 200', 'DEL A', '', '*'],
-    ['unknown', 'SET B done EX 150; SET A open EX 200', 'DEL A', '', '*'],
+    ['unknown', 'SET B done EX 100; SET A open EX 200', 'DEL A', '', '*'],
+    ['unknown', 'SET A open EX 100', 'DEL A; SET B done EX 300', '', '*'],
     ['unknown', 'SET B open EX 100; SET B done EX 300; SET A open EX 100', 'DEL A', '', '*'],
     ['unknown', 'SET A open EX 100', 'DEL A; SETEX A 300 done', '', 'A'],
     ['unknown', 'SET B done; SET A open', 'SET A done; DEL A', 'DEL A; DEL B', '*'],

@@ -9,35 +9,31 @@ interface Command extends StoreRequest {
 
 interface Origin {
   /** The command or script. A key of the set-up has none. */
-  readonly creator?: string;
-  /** The first one, since finished work may get another. */
-  readonly ttlMs?: number | undefined;
+  readonly creator: string | undefined;
+  readonly patterns: readonly string[];
 }
 
 export class KeyOrigins {
   readonly #patterns: readonly string[];
   readonly #matching = new Map<string, readonly string[]>();
-  readonly #origins = new Map<string, Origin>();
+  readonly #creators = new Map<string, string>();
 
   constructor(patterns: readonly string[]) {
     this.#patterns = patterns;
   }
 
   record(commands: readonly Command[], changes: readonly RowChanges[]): void {
-    for (const { name, isNew, ttlMs } of changes) {
+    for (const { name, isNew } of changes) {
       const command = isNew && commands.find(({ changed }) => changed?.includes(name));
-      const origin: Origin | undefined = command
-        ? { creator: creatorOf(command) }
-        : this.#origins.get(name);
-      this.#origins.set(name, { ...origin, ttlMs: origin?.ttlMs ?? ttlMs });
+      if (command) this.#creators.set(name, creatorOf(command));
     }
   }
 
-  of(key: string): Origin & { readonly patterns: readonly string[] } {
+  of(key: string): Origin {
     const patterns =
       this.#matching.get(key) ?? this.#patterns.filter((pattern) => matches(pattern, key));
     this.#matching.set(key, patterns);
-    return { ...this.#origins.get(key), patterns };
+    return { creator: this.#creators.get(key), patterns };
   }
 }
 

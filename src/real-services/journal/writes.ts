@@ -44,10 +44,7 @@ export interface Purge {
     readonly text: string;
     /** The call site without the origin of the key. */
     readonly family: string;
-    readonly isExpiry: boolean;
-    /** The call sites at which keys of this origin expire. There are several, since a time to live may have jitter. */
-    readonly expiries: readonly string[];
-    /** The one of them with this key's own time to live. */
+    /** Equal for keys that were created alike, however they are removed. */
     readonly origin: string;
   };
 }
@@ -143,19 +140,15 @@ export function redisWrites(
   });
 }
 
-/** Times to live are similar if they differ by up to 40 %, and never if one is twice the other. */
 function removalOf(key: string, node: string, mark: StoreMark, origins: KeyOrigins): Purge {
-  const { creator, ttlMs = 0, patterns } = origins.of(key);
-  const isExpiry = mark.key !== undefined;
-  const expiryOf = (keys: string) => `${node}: ${keys} expires`;
+  const { creator, patterns } = origins.of(key);
   const textOf = (keys: string) =>
-    isExpiry ? expiryOf(keys) : `${labelOf(node, identityOf(mark))} ${keys}`;
+    mark.key === undefined
+      ? `${labelOf(node, identityOf(mark))} ${keys}`
+      : `${node}: ${keys} expires`;
   const family = textOf(patterns.join());
-  const expiryAt = (offset: number) =>
-    `${expiryOf(patterns.join())} ${creator} ${Math.round(2 * Math.log2(ttlMs)) + offset}`;
-  const origin = expiryAt(0);
-  const ofKey = { text: textOf(key), family, isExpiry, origin, expiries: [-1, 0, 1].map(expiryAt) };
-  return { ...deletionAt(isExpiry ? origin : `${family} ${creator}`), ofKey };
+  const ofKey = { text: textOf(key), family, origin: `${node}: ${patterns} ${creator}` };
+  return { ...deletionAt(`${family} ${creator}`), ofKey };
 }
 
 const labelOf = (node: string, text: string): string => `${node}: ${shortened(text)}`;

@@ -11,7 +11,7 @@ import type { Purge } from '../journal/writes.ts';
 export type RoutinePurges = Readonly<Record<string, number>>;
 
 /** A further entry, which says that the run has shown how the keys of this origin end. */
-const known = (expiry: string): string => `known ${expiry}`;
+const known = (origin: string): string => `known ${origin}`;
 
 /** An end condition that was false from `sinceMs` until a purge at `atMs`. */
 export interface PurgedBreach {
@@ -36,7 +36,7 @@ export class PurgeLog {
   readonly #firstLateMs = new Map<string, number>();
   readonly #lateRemovals = new Set<string>();
   readonly #awaited = new Set<string>();
-  readonly #expiries = new Set<string>();
+  readonly #origins = new Set<string>();
   readonly #breaches: PurgedBreach[] = [];
 
   constructor(settleWithinMs: number) {
@@ -51,7 +51,7 @@ export class PurgeLog {
       this.#firstLateMs.set(purge.text, atMs);
     const { firstMs = atMs } = this.#seen.get(purge.text) ?? {};
     this.#seen.set(purge.text, { ...purge, firstMs, lastMs: atMs });
-    for (const expiry of purge.ofKey?.expiries ?? []) this.#expiries.add(expiry);
+    if (purge.ofKey) this.#origins.add(purge.ofKey.origin);
     // This key has outlived the work, even if the work waits for the removal of similar keys.
     if (purge.ofKey && !isUnsettled)
       this.add({ text: purge.ofKey.text, isOverwrite: false }, atMs, false);
@@ -82,9 +82,9 @@ export class PurgeLog {
       )
       .filter(({ text }) => !this.#awaited.has(text));
     return Object.fromEntries([
-      ...[...this.#expiries].map((expiry) => [known(expiry), 0]),
+      ...[...this.#origins].map((origin) => [known(origin), 0]),
       ...routine.flatMap(({ text, ofKey, firstMs }) =>
-        [text, ofKey?.family ?? text, ...(ofKey?.isExpiry ? ofKey.expiries : [])]
+        [text, ofKey?.family ?? text]
           .filter((each) => !this.#awaited.has(each))
           .map((each) => [each, earliest(firstMs)]),
       ),

@@ -130,9 +130,8 @@ export interface RowChanges {
   readonly updated: number;
   /** A TRUNCATE counts as one. */
   readonly deleted: number;
-  /** For a key: whether it did not exist before, and its time to live. */
+  /** For a key: whether it did not exist before. */
   readonly isNew?: boolean;
-  readonly ttlMs?: number;
 }
 
 export interface PendingTimer {

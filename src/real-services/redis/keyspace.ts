@@ -196,9 +196,8 @@ export class Keyspace {
     const growth = size - (this.#sizes.get(key) ?? 0);
     this.#sizes.set(key, size);
     const [inserted, deleted] = [Math.max(0, growth), Math.max(0, -growth)];
-    const [expiry] = this.#expiries.get(key) ?? [];
-    const origin = { isNew: size > 0 && growth === size, ...(expiry && { ttlMs: expiry.ms }) };
-    return { name: fromUtf8(key), inserted, updated: Number(growth === 0), deleted, ...origin };
+    const isNew = size > 0 && growth === size;
+    return { name: fromUtf8(key), inserted, updated: Number(growth === 0), deleted, isNew };
   }
 
   #noteExpiries(keys: readonly string[], rows: readonly string[][], now: number): void {
