@@ -1,6 +1,6 @@
 /** Hashes of all code that a result depends on, so that `--save` and `--parts` never resume the work of other code. */
 import { createHash } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -28,7 +28,8 @@ export async function codeFingerprint(
   cwd: string,
 ): Promise<CodeFingerprint> {
   if (module === undefined) return { files: '', loaded: '', own: hashPackageCode() };
-  const files = await moduleFiles(resolve(cwd, pathOf(typed)), relativePath);
+  const path = resolve(cwd, pathOf(typed));
+  const files = await moduleFiles(existsSync(path) ? realpathSync(path) : path, relativePath);
   return { files: hashOf([...files.values()]), loaded: hashLoadedCode(), own: hashPackageCode() };
 }
 
