@@ -9,6 +9,7 @@ import { folderWith } from './terminal.ts';
 test.each([
   ["new URL('order.ts', import.meta.url)", 'directly'],
   ["'order.ts'", 'directly'],
+  ["file('order.ts')", 'directly'],
   ["new URL('./order.ts', import.meta.url)", 'through a link'],
 ])('an edit of %s changes a system that is given %s', async (file, how) => {
   const app = folderWith({ 'system.ts': `asyncWorkflow(${file}, 'order');`, 'order.ts': '' });

@@ -10,9 +10,9 @@ const indexFiles = ['/index.ts', '/index.js'];
 
 /** A relative path after `from`, `import`, `import(` or `require(`. */
 const relativeImport = /\b(?:from|import|require)\s*\(?\s*['"`](\.{1,2}\/[^'"`\n]+)['"`]/g;
-/** Any relative path in quotes, which includes data files that the module reads. A URL or a workflow needs no `./`. */
+/** Any relative path in quotes, which includes data files that the module reads. A URL or a source file needs no `./`. */
 export const relativePath =
-  /(?:\b(?:URL|asyncWorkflow)\(\s*['"`](?!\/)|['"`](?=\.{1,2}\/))([^'"`\n]+)['"`]/g;
+  /(?:\bURL\(\s*['"`](?!\/)|['"`](?=\.{1,2}\/|[^'"`\s/][^'"`\s]*\.[cm]?[jt]sx?['"`]))([^'"`\n]+)['"`]/g;
 
 /** Any quoted word that may be the name of a file. */
 const fileName = /['"`](\.{1,2}\/[^'"`\n]+|[^'"`\s]+\.\w+)['"`]/g;
