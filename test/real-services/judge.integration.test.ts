@@ -72,6 +72,10 @@ const spellings: readonly (readonly [string, Spelling])[] = [
   ['with UUIDs', { rewrite: (sql) => sql.replaceAll('17::int', `'${uuid}'::uuid`) }],
   ['in a function', { call: 'select run_%()' }],
   ['in a function without a result', { call: 'select from run_%() r where r is null' }],
+  [
+    'in a function within a transaction',
+    { call: 'begin\nselect run_%()\nselect from jobs for update\ncommit' },
+  ],
 ];
 
 const schema = `create table jobs as select 17::int as id, true as pending, false as hidden, 0 as attempts, now() as created;
@@ -167,6 +171,13 @@ describe.runIf(hasTool('postgres'))('a clean-up is no recovery', () => {
     const env = { WORK: 'delete from receipts where id = 17', POLL, POLL_MS: '60000' };
     const endConditions = { ends: 'table receipts' };
     expect(reasonOf('select 1', env, { endConditions })).toMatch(/until a clean-up/);
+  });
+
+  test('if its function shares a transaction with a statement that only a fault needs', () => {
+    const POLL = `begin\ninsert into log select id from jobs where pending\nselect run_purge()\ncommit`;
+    expect(reasonOf('select 1', { WORK: finish, POLL, POLL_MS: '60000' }, ends)).toMatch(
+      /until a clean-up.*run_purge/,
+    );
   });
 
   test('if its function deletes rows all day', () => {

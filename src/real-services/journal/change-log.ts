@@ -3,17 +3,10 @@ import type { Observed } from '../conditions.ts';
 import type { RealNode } from '../node/machine.ts';
 import type { Output } from '../node/protocol.ts';
 import { classifyData, isWork } from '../node/roles.ts';
-import { splitStatements } from '../postgres/sql-text.ts';
+import { bareName } from '../postgres/sql-text.ts';
 import { KeyOrigins, matches } from './key-origins.ts';
 import { WriteDigest } from './write-digest.ts';
-import {
-  bareName,
-  type Purge,
-  redisWrites,
-  type StoreMark,
-  sqlWrites,
-  type Write,
-} from './writes.ts';
+import { type Purge, redisWrites, type StoreMark, sqlWrite, type Write } from './writes.ts';
 
 /** A write that has made a property false or true. */
 export interface Change {
@@ -31,8 +24,6 @@ export class ChangeLog {
   changedAtMs = Number.NEGATIVE_INFINITY;
   readonly digest = new WriteDigest();
   #work = new Map<string, number>();
-  /** The last statements of each SQL session, by node and number, since its last commit. */
-  readonly #statements = new Map<string, StoreMark[]>();
   /** By query: the write after which its rows last changed. The clock needs none. */
   readonly #causes = new Map<string, Write | undefined>();
   /** By query: the tables that it reads. */
@@ -45,7 +36,7 @@ export class ChangeLog {
   readonly #purges = new Map<string, Purge>();
 
   record({ name, kind }: RealNode, nowMs: number, output: Output): void {
-    const { actions, writes = [], changes = [], reads = {} } = output;
+    const { actions, writes = [], changes = [], sqlWrites = [], reads = {} } = output;
     for (const [query, tables] of Object.entries(reads))
       this.#tables.set(query, kind === 'redis' ? tables : tables.map(bareName));
     if (kind === 'redis' && !this.#origins.has(name))
@@ -68,22 +59,17 @@ export class ChangeLog {
     if (writes.length > 0) this.changedAtMs = nowMs;
     // The keys of Redis have ids, so they are no kinds of work.
     for (const table of writes) this.#work.set(`${name} ${kind === 'redis' ? '' : table}`, nowMs);
-    const hasCommitted = actions.some(({ type }) => type === 'sync');
-    const committed = kind === 'postgres' ? this.#committed(name, marks, hasCommitted) : [];
     if (writes.length === 0 && !marks.some((mark) => ['rows', 'expired'].includes(mark.name)))
       return;
-    const commands = marks.filter(({ keys }) => keys?.some((key) => writes.includes(key)));
-    for (const { statement, command, parameters, arguments: words } of [
-      ...committed.filter(({ isEmpty }) => !isEmpty).filter(mayWrite),
-      ...commands,
-    ]) {
-      const [text = '', values] = [statement ?? command, parameters ?? words];
-      this.digest.add(JSON.stringify([name, text, values]));
-    }
+    for (const { statement, parameters } of sqlWrites)
+      this.digest.add(JSON.stringify([name, statement, parameters]));
+    for (const { command, keys, arguments: words } of marks)
+      if (keys?.some((key) => writes.includes(key)))
+        this.digest.add(JSON.stringify([name, command, words]));
     const origins = this.#origins.get(name);
     const all = origins
       ? redisWrites(name, marks, changes, origins)
-      : sqlWrites(name, committed, changes);
+      : sqlWrites.map((write) => sqlWrite(name, write));
     origins?.record(marks, changes);
     for (const purge of all.flatMap(({ purges }) => purges))
       this.#purges.set(purge.ofKey?.text ?? purge.text, purge);
@@ -143,25 +129,6 @@ export class ChangeLog {
       ...(removal && { removal }),
     };
   }
-
-  /** The statements of the transactions that this step has committed. */
-  #committed(node: string, marks: readonly StoreMark[], hasCommitted: boolean): StoreMark[] {
-    const committed: StoreMark[] = [];
-    for (const mark of marks) {
-      const { session, statement, result = '', isImplicit } = mark;
-      if (statement === undefined) continue;
-      const key = `${node} ${session}`;
-      const statements = this.#statements.get(key) ?? [];
-      this.#statements.set(key, statements);
-      // A query outside a block has no mark of its commit, and so is still in the list.
-      if (result === 'COMMIT' && hasCommitted)
-        committed.push(...(isImplicit ? statements.filter(mayWrite) : statements));
-      if (statements.at(-1)?.isEmpty) statements.pop();
-      if (['BEGIN', 'COMMIT', 'ROLLBACK'].includes(result)) statements.length = 0;
-      else statements.push(mark);
-    }
-    return committed;
-  }
 }
 
 /** A worker may delete its job in the transaction that does the work, which is no clean-up. */
@@ -171,6 +138,3 @@ function causeAmong(writes: readonly Write[], tables: readonly string[]): Write 
   const cause = read.findLast(({ deletes }) => !deletes) ?? deletions[0] ?? writes.at(-1);
   return cause?.deletes ? { ...cause, purges: deletions.flatMap(({ purges }) => purges) } : cause;
 }
-
-const mayWrite = ({ statement = '' }: StoreMark, at: number, all: readonly StoreMark[]): boolean =>
-  at === all.length - 1 || splitStatements(statement).some(({ writes }) => writes);

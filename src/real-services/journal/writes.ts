@@ -1,18 +1,13 @@
 /** Pairs the rows that a store has changed in a commit with the requests that have changed them. */
-import type { RowChanges } from '../node/protocol.ts';
-import { splitStatements } from '../postgres/sql-text.ts';
-import { significantWords, tokenize, unquote } from '../postgres/sql-tokens.ts';
+import type { RowChanges, SqlWrite } from '../node/protocol.ts';
+import { bareName } from '../postgres/sql-text.ts';
+import { tokenize } from '../postgres/sql-tokens.ts';
 import { identityOf, type StoreRequest, withoutIds } from './identity.ts';
 import type { KeyOrigins } from './key-origins.ts';
 import { withoutTimesAndIds } from './write-digest.ts';
 
-/** The data of the mark of a statement, a command, an expiry (`key`) or the rows of a `condition`. */
+/** The data of the mark of a command, an expiry (`key`) or the rows of a `condition`. */
 export interface StoreMark extends StoreRequest {
-  readonly session?: number;
-  readonly result?: string;
-  readonly isEmpty?: boolean;
-  readonly isImplicit?: boolean;
-  readonly parameters?: unknown;
   readonly arguments?: unknown;
   readonly key?: string;
   readonly condition?: string;
@@ -51,61 +46,23 @@ export interface Purge {
 
 const maxTextLength = 160;
 
-/** The response to these says how many rows they have changed. */
-const countingVerbs = ['insert', 'update', 'delete'];
-
-/** No store counts the rows of a dropped partition or a flushed database. */
+/** Redis counts no keys for a flushed database. */
 const orUncounted = (changes: readonly RowChanges[]): readonly RowChanges[] =>
   changes.length > 0 ? changes : [{ name: '', inserted: 0, updated: 1, deleted: 0 }];
 
-/**
- * The server counts rows for a whole transaction. Those of a table belong to the statements that name it. If none does,
- * a function has changed them, or the trigger or cascade of a deletion.
- */
-export function sqlWrites(
-  node: string,
-  marks: readonly StoreMark[],
-  changes: readonly RowChanges[],
-): Write[] {
-  const all = marks.flatMap(({ statement = '', parameters, isEmpty }) =>
-    splitStatements(statement).flatMap(({ text, verb, writes, control }, at, { length }) => {
-      if (control || (isEmpty && at === length - 1 && countingVerbs.includes(verb))) return [];
-      const isDeletion = verb === 'delete' || verb === 'truncate';
-      const tokens = tokenize(text);
-      const literals = tokens.flatMap((token) => (token.kind === 'string' ? token.text : []));
-      const words = writes || isDeletion ? significantWords(tokens).map(unquote) : [];
-      const tables = changes.filter(({ name }) => words.includes(bareName(name)));
-      return { text, verb, values: [literals, parameters ?? []], isDeletion, tables };
-    }),
-  );
-  if (all.length === 0) return [];
-  const indirect = all.filter(
-    ({ isDeletion, tables }, at) => isDeletion || (tables.length === 0 && at === all.length - 1),
-  );
-  const whole = {
-    text: all.map(({ text }) => text).join('; '),
-    verb: '',
-    values: all.flatMap(({ values }) => values),
-    isDeletion: false,
-  };
-  return orUncounted(changes).flatMap((change) => {
-    const { name, inserted, updated, deleted } = change;
-    const direct = all.filter(({ tables }) => tables.includes(change));
-    // Others may only read the table, or have a column of its name.
-    const counts: Record<string, number> = { insert: inserted, update: updated, delete: deleted };
-    const counted = direct.filter(({ verb }) => counts[verb] === inserted + updated + deleted);
-    const statements = [counted, direct, indirect].find(({ length }) => length > 0) ?? [whole];
-    return statements.map(({ text, verb, values, isDeletion }) => {
-      const deletes = isDeletion || inserted + updated === 0;
-      const write = { target: bareName(name), text: labelOf(node, text), deletes };
-      if (verb === 'insert' || updated + deleted === 0) return { ...write, purges: [] };
-      const site = labelOf(node, identityOf({ statement: text }));
-      if (isDeletion) return { ...write, purges: [deletionAt(site)] };
-      // One function may trim a log and recover work, so its deletions in each table have their own call site.
-      const deletions = deletes ? [deletionAt(`${site} in ${write.target}`)] : [];
-      return { ...write, purges: [...deletions, ...overwritesAt(site, values)] };
-    });
-  });
+export function sqlWrite(node: string, { statement, parameters, tag, changes }: SqlWrite): Write {
+  const { name, inserted, updated, deleted } = changes;
+  // What the triggers and cascades of a deletion write is part of it.
+  const isDeletion = tag === 'DELETE' || tag === 'TRUNCATE';
+  const deletes = isDeletion || inserted + updated === 0;
+  const write = { target: bareName(name), text: labelOf(node, statement), deletes };
+  if (updated + deleted === 0 || (tag === 'INSERT' && !deletes)) return { ...write, purges: [] };
+  const site = labelOf(node, identityOf({ statement }));
+  if (isDeletion) return { ...write, purges: [deletionAt(site)] };
+  // One function may trim a log and recover work, so its deletions in each table have their own call site.
+  const deletions = deletes ? [deletionAt(`${site} in ${write.target}`)] : [];
+  const literals = tokenize(statement).flatMap(({ kind, text }) => (kind === 'string' ? text : []));
+  return { ...write, purges: [...deletions, ...overwritesAt(site, [literals, parameters])] };
 }
 
 export function redisWrites(
@@ -165,8 +122,6 @@ function overwritesAt(site: string, values: unknown): Purge[] {
   const variants = exact === text ? [] : [{ text: exact, isOverwrite: true, variantOf: text }];
   return [{ text, isOverwrite: true }, ...variants];
 }
-
-export const bareName = (table: string): string => table.replaceAll(/^.*\.|"/g, '').toLowerCase();
 
 function shortened(text: string): string {
   const line = text.replaceAll(/\s+/g, ' ').trim();

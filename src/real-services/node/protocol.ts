@@ -107,6 +107,7 @@ export interface Output {
   readonly writes?: readonly string[];
   /** What those commits have done, as the store itself counts it. */
   readonly changes?: readonly RowChanges[];
+  readonly sqlWrites?: readonly SqlWrite[];
   /** The tables or keys that each condition reads, once they are known. `*` matches any text. */
   readonly reads?: Readonly<Record<string, readonly string[]>>;
   /** For each statement that has begun to wait: its session, and those that hold the lock. */
@@ -132,6 +133,15 @@ export interface RowChanges {
   readonly deleted: number;
   /** For a key: whether it did not exist before. */
   readonly isNew?: boolean;
+}
+
+/** What one statement of a committed transaction has done to one table, with its functions, triggers and cascades. */
+export interface SqlWrite {
+  readonly statement: string;
+  readonly parameters: readonly (string | null)[];
+  /** The first word of the server's command tag, if that describes the whole statement. */
+  readonly tag: string;
+  readonly changes: RowChanges;
 }
 
 export interface PendingTimer {

@@ -2,7 +2,6 @@
  * Takes a batch through its lock waits and commits to its response. A commit takes time, in which its rows are
  * invisible and its locks are held. So commits overtake each other.
  */
-import type { RowChanges } from '../node/protocol.ts';
 import { CatalogOrder } from './catalog-order.ts';
 import type { Connection } from './connection.ts';
 import type { Database } from './database.ts';
@@ -10,7 +9,7 @@ import { type Batch, endsTransaction } from './frontend.ts';
 import type { Inspector } from './inspector.ts';
 import type { LockWaits } from './lock-waits.ts';
 import { summarise } from './responses.ts';
-import { isDataChange, type Running, type Session } from './session.ts';
+import { type Changes, isDataChange, type Running, type Session } from './session.ts';
 import type { StepOutput } from './step-output.ts';
 import { countOf, syncMessage, type WireMessage } from './wire.ts';
 
@@ -89,12 +88,13 @@ export class BatchRunner {
     };
     const isOpen = backend.status === 'T' || session.isInPipeline;
     if (isOpen && batch.executions[0]?.statement.control === 'commit') {
-      const { hasWritten, tables } = await session.changes(backend);
-      const isLate = hasWritten || (backend.status === 'T' && earlier.length === 0);
+      const changes = await session.changes(backend);
+      const isLate = changes.hasWritten || (backend.status === 'T' && earlier.length === 0);
       return this.#commit(session, isLate, () =>
-        send((response) => proceed(this.#noteWrites(response, tables))),
+        send((response) => proceed(this.#noteWrites(response, changes))),
       );
     }
+    if (isOpen && batch.executions.length > 0) await session.countRows(backend);
     const isAlwaysLate = !session.isInPipeline && isDataChange(batch);
     return send(async (response, ending) => {
       if (ending === undefined || backend.isClosed) return proceed(response);
@@ -104,7 +104,7 @@ export class BatchRunner {
       return this.#commit(session, isLate, () => {
         session.sendEnding(backend, ending, this.#host.output().now);
         this.#continuations.set(session, (received) => {
-          const { isError, result } = summarise(this.#noteWrites(received, changes?.tables ?? []));
+          const { isError, result } = summarise(this.#noteWrites(received, changes));
           const fields = { statement: 'commit', result: isError ? result : 'COMMIT', isError };
           if (isLate || isError) {
             this.#host.output().markSql(session, { ...fields, isImplicit: true });
@@ -127,8 +127,8 @@ export class BatchRunner {
     output.actions.push({ type: 'work', socket: session.socket });
   }
 
-  #noteWrites(response: WireMessage[], tables: readonly RowChanges[]): WireMessage[] {
-    if (countOf(response, 'E') === 0) this.#host.output().addCommit(tables);
+  #noteWrites(response: WireMessage[], changes: Changes | undefined): WireMessage[] {
+    if (changes && countOf(response, 'E') === 0) this.#host.output().addCommit(changes);
     return response;
   }
 

@@ -167,3 +167,8 @@ const cutsOf = (executions: readonly Execution[]): number[] => [
 
 export const endsTransaction = ({ control }: Statement): boolean =>
   control === 'commit' || control === 'rollback';
+
+/** Whether it changes no table and takes no snapshot. */
+export const isPassive = ({ control, verb }: Statement): boolean =>
+  control !== undefined ||
+  /^(set|reset|show|lock|listen|unlisten|notify|discard|deallocate|close|checkpoint)$/.test(verb);

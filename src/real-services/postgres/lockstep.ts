@@ -167,7 +167,7 @@ export class Lockstep implements Engine<DatabaseSettings> {
       ...this.#evaluator.timers,
     ];
     const wakeAt = timers.length === 0 ? null : Math.min(...timers.map(({ dueAt }) => dueAt));
-    const { actions, writes, changes, reads, lockWaits, details } = this.#output;
+    const { actions, writes, changes, sqlWrites, reads, lockWaits, details } = this.#output;
     const databases = [...this.#output.databases];
     for (const name of databases) this.#names.add(name);
     return {
@@ -176,6 +176,7 @@ export class Lockstep implements Engine<DatabaseSettings> {
       timers,
       writes: [...writes],
       ...(changes.length > 0 && { changes }),
+      ...(sqlWrites.length > 0 && { sqlWrites }),
       reads,
       ...(lockWaits.length > 0 && { lockWaits }),
       ...(databases.length > 0 && { databases }),

@@ -1,6 +1,6 @@
 /** One client's session: sends its batches to a backend, with the virtual time before each, and collects the responses. */
 import { Alea } from '../../simulator/kernel/alea.ts';
-import type { RowChanges } from '../node/protocol.ts';
+import type { RowChanges, SqlWrite } from '../node/protocol.ts';
 import { timestampAt } from './catalog.ts';
 import type { Connection } from './connection.ts';
 import {
@@ -8,6 +8,7 @@ import {
   type ClientRequest,
   endsTransaction,
   Frontend,
+  isPassive,
   type Login,
 } from './frontend.ts';
 import { sqlString } from './sql-tokens.ts';
@@ -21,6 +22,7 @@ import {
   syncMessage,
   type WireMessage,
 } from './wire.ts';
+import { WriteLog } from './write-log.ts';
 
 const ownName = 'counterpoint';
 const closePortal: WireMessage = { type: 'C', body: `P${ownName}\0` };
@@ -35,9 +37,6 @@ const own = (sql: string): WireMessage[] => [
 const hasId = 'pg_catalog.pg_current_xact_id_if_assigned() is not null';
 
 const dataVerbs = /^(select|insert|update|delete|merge|with)$/;
-/** These change no table and take no snapshot. */
-const passiveVerbs =
-  /^(set|reset|show|lock|listen|unlisten|notify|discard|deallocate|close|checkpoint)$/;
 const timeoutNames = Object.keys(virtualTimeouts);
 
 /** A batch that its backend has received and not yet completed. */
@@ -61,6 +60,13 @@ export interface Running {
   hasCheckedDeadlock?: boolean;
   /** The error that replaces that of our cancellation. */
   failure?: WireMessage;
+}
+
+/** What an open transaction has to commit. */
+export interface Changes {
+  readonly hasWritten: boolean;
+  readonly tables: readonly RowChanges[];
+  readonly writes: readonly SqlWrite[];
 }
 
 export class Session {
@@ -124,9 +130,7 @@ export class Session {
     if (isIdle) this.#transaction = newTransaction();
     const transaction = this.#transaction;
     transaction.hasControl ||= statements.some(({ control }) => control !== undefined);
-    transaction.mayWrite ||= statements.some(
-      ({ control, verb }) => !control && !passiveVerbs.test(verb),
-    );
+    transaction.mayWrite ||= !statements.every(isPassive);
     transaction.mayCommit ||= statements.some(({ verb }) => verb === 'call' || verb === 'do');
     const prelude = this.#prelude(backend, now, readsTimeouts);
     if (statements.some(endsTransaction)) transaction.chainedAt = now;
@@ -183,6 +187,7 @@ export class Session {
     if (isProbed && !backend.isClosed)
       this.#transaction.isReadOnly =
         rowsOf(response.splice(this.#probeStart(response)))[0]?.[0] === 'f';
+    this.#transaction.log.addBatch(batch, response);
     const error = response.findIndex(({ type }) => type === 'E');
     if (error >= 0 && failure !== undefined) response[error] = failure;
     if (backend.isClosed) return response;
@@ -197,13 +202,15 @@ export class Session {
     return response;
   }
 
-  /** Whether the open transaction has anything to commit, and the tables that it has changed. */
-  async changes(
-    backend: Connection,
-  ): Promise<{ hasWritten: boolean; tables: readonly RowChanges[] }> {
-    const { mayWrite, mayCommit, counts } = this.#transaction;
+  /** Counts the rows of the last batch of an open transaction, before the next adds to them. */
+  async countRows(backend: Connection): Promise<void> {
+    if (this.#transaction.log.awaitsCounts) await this.changes(backend);
+  }
+
+  async changes(backend: Connection): Promise<Changes> {
+    const { mayWrite, mayCommit, counts, log } = this.#transaction;
     if (!mayWrite || this.isReadOnly || backend.status === 'E')
-      return { hasWritten: false, tables: [] };
+      return { hasWritten: false, tables: [], writes: [] };
     backend.send([
       ...own(
         `select ${hasId}, case when ${hasId} or ${mayCommit} then counterpoint.changed_tables(${sqlString(counts)}) end`,
@@ -213,10 +220,13 @@ export class Session {
     await backend.waitUntil(
       (received) => countOf(received, '3') === 2 || countOf(received, 'E') > 0,
     );
-    const [[hasWritten, tables] = []] = rowsOf(backend.take());
+    const [[hasWritten, json] = []] = rowsOf(backend.take());
     if (hasWritten === undefined)
       throw new Error('invariant broken: a transaction tells its changes');
-    return { hasWritten: hasWritten === 't', tables: JSON.parse(tables ?? '[]') as RowChanges[] };
+    const tables = JSON.parse(json ?? '[]') as RowChanges[];
+    log.addCounts(tables);
+    const writes = hasWritten === 't' || tables.length > 0 ? log.writes : [];
+    return { hasWritten: hasWritten === 't', tables, writes };
   }
 
   /** An empty Sync makes an idle backend deliver its notifications. */
@@ -307,6 +317,7 @@ const newTransaction = () => ({
   mayCommit: false,
   /** The counts of changed rows at the start. */
   counts: '{}',
+  log: new WriteLog(),
   /** When a transaction ended and the next began at once, as with COMMIT AND CHAIN. */
   chainedAt: undefined as number | undefined,
 });

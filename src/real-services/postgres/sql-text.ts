@@ -12,6 +12,8 @@ import { isTimeout, shownTimeout, type Timeouts, virtualTimeouts } from './timeo
 /** The one database of a node, for which every name stands. */
 export const databaseName = 'app';
 
+export const bareName = (table: string): string => table.replaceAll(/^.*\.|"/g, '').toLowerCase();
+
 export interface Statement {
   /** The text as written, without leading comments and the semicolon. */
   readonly text: string;

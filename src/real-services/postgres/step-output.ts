@@ -1,8 +1,8 @@
 /** Collects what a step of a PostgreSQL node sends and reports. */
 import type { StoreDetail } from '../../model/system/opaque-execution.ts';
-import type { Action, Output, RowChanges } from '../node/protocol.ts';
+import type { Action, Output, RowChanges, SqlWrite } from '../node/protocol.ts';
 import type { Batch } from './frontend.ts';
-import type { Session } from './session.ts';
+import type { Changes, Session } from './session.ts';
 
 export class StepOutput {
   readonly databases = new Set<string>();
@@ -10,6 +10,7 @@ export class StepOutput {
   readonly actions: Action[] = [];
   readonly writes = new Set<string>();
   readonly changes: RowChanges[] = [];
+  sqlWrites: readonly SqlWrite[] = [];
   readonly lockWaits: NonNullable<Output['lockWaits']>[number][] = [];
   readonly details: StoreDetail[] = [];
   reads: Readonly<Record<string, readonly string[]>> = {};
@@ -22,7 +23,8 @@ export class StepOutput {
     this.actions.push({ type: 'write', socket, data, label });
   }
 
-  addCommit(tables: readonly RowChanges[]): void {
+  addCommit({ tables, writes }: Changes): void {
+    this.sqlWrites = this.sqlWrites.concat(writes);
     this.changes.push(...tables);
     for (const { name } of tables) this.writes.add(name);
   }
