@@ -255,6 +255,17 @@ export const queriesOf = <V>(condition: ResolvedCondition<V>): string[] =>
     .flatMap(({ query, keyQuery }) => [query, keyQuery])
     .flatMap((read) => read?.name ?? []);
 
+/** How much the condition has read. It quotes no data, which may be a credential. */
+export function describeSizes<V>(
+  condition: ResolvedCondition<V>,
+  { rows, results }: Observed,
+): string {
+  const sizes = queriesOf(condition).map(
+    (name) => `the number of rows of "${name}" is ${rows[name]?.length}`,
+  );
+  return sizes.join(', and ') || `the number of results is ${results.length}`;
+}
+
 /** The queries of each database. */
 export function queriesByDatabase<V>(
   conditions: readonly ResolvedCondition<V>[],

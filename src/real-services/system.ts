@@ -6,12 +6,14 @@ import { type FieldsOf, formatValue, validateOptions } from '../model/data/field
 import type { ParameterSpecs, ParameterValues } from '../model/data/parameters.ts';
 import type { Scenario } from '../model/situation/scenario.ts';
 import { describeMergedDatabases } from '../model/system/activity.ts';
+import { withErrorContext } from '../model/system/predicate-errors.ts';
 import type { Sweep } from '../model/system/sweep.ts';
 import { defineSystem, type System } from '../model/system/system.ts';
 import type { Nodes, View } from '../model/system/view.ts';
 import type { JudgedExecution } from '../simulator/verdicts/judged-execution.ts';
 import {
   type Condition,
+  describeSizes,
   type Observed,
   type OperationResult,
   observerOf,
@@ -209,11 +211,15 @@ export function defineRealServices<
   const isPrepared = ({ observed, parameters }: RunView): boolean =>
     (observed.prepared ?? 0) === deploymentOf(parameters).preparations.size;
   // After a rejected facility, a program no longer does what it would do in production.
-  const predicateOf =
-    (condition: ResolvedCondition<RealServicesView<Declarations, never>>) => (view: RunView) =>
-      view.observed.unsupported !== undefined ||
-      !isPrepared(view) ||
-      condition.holds(view.observed, () => userViewOf(view));
+  const predicateOf = (condition: ResolvedCondition<RealServicesView<Declarations, never>>) =>
+    withErrorContext(
+      `property "${condition.name}"`,
+      (view: RunView) =>
+        view.observed.unsupported !== undefined ||
+        !isPrepared(view) ||
+        condition.holds(view.observed, () => userViewOf(view)),
+      ({ observed }) => describeSizes(condition, observed),
+    );
   const clientsOf = (view: RunView) =>
     deploymentOf(view.parameters)
       .real.filter(({ kind }) => kind === 'client')

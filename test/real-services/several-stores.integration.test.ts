@@ -286,3 +286,16 @@ test.each([
   expect(text).toContain('db steps');
   expect(text).toMatch(row);
 });
+
+test.runIf(hasTools)('a predicate that throws is told its number of rows, and no traffic', () => {
+  const system = defineRealServices({
+    name: 'throws',
+    nodes: { db, user: sending(['db', insert]) },
+    invariants: {
+      named: { sql: 'table items', holds: (rows) => rows.every(({ name }) => name.length > 0) },
+    },
+  });
+  expect(() => run(system, { seed: 1 })).toThrow(
+    /^property "named" threw .* rows of "named" is 1;[^{]*$/,
+  );
+});
