@@ -94,7 +94,7 @@ export class BatchRunner {
         send((response) => proceed(this.#noteWrites(response, changes))),
       );
     }
-    if (isOpen && batch.executions.length > 0) await session.countRows(backend);
+    if (isOpen) await session.countRows(backend, batch);
     const isAlwaysLate = !session.isInPipeline && isDataChange(batch);
     return send(async (response, ending) => {
       if (ending === undefined || backend.isClosed) return proceed(response);

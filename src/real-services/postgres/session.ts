@@ -203,8 +203,8 @@ export class Session {
   }
 
   /** Counts the rows of the last batch of an open transaction, before the next adds to them. */
-  async countRows(backend: Connection): Promise<void> {
-    if (this.#transaction.log.awaitsCounts) await this.changes(backend);
+  async countRows(backend: Connection, next: Batch): Promise<void> {
+    if (this.#transaction.log.needsCounts(next)) await this.changes(backend);
   }
 
   async changes(backend: Connection): Promise<Changes> {

@@ -1,7 +1,7 @@
 /** Divides the rows that a transaction has changed among its statements, by the server's counts after each batch. */
 import type { RowChanges, SqlWrite } from '../node/protocol.ts';
 import { type Batch, endsTransaction, isPassive } from './frontend.ts';
-import { bareName } from './sql-text.ts';
+import { bareName, type Statement } from './sql-text.ts';
 import { significantWords, tokenize, unquote } from './sql-tokens.ts';
 import type { WireMessage } from './wire.ts';
 
@@ -16,14 +16,21 @@ const counters: Readonly<Record<string, 'inserted' | 'updated' | 'deleted'>> = {
   DELETE: 'deleted',
 };
 
+const adds = ({ verb }: Statement): boolean => /^(insert|create|alter|comment)$/.test(verb);
+
 export class WriteLog {
   #writes: SqlWrite[] = [];
   #uncounted: Executed[] = [];
+  /** Whether all uncounted statements add rows or define the schema. */
+  #onlyAdds = true;
   #last: Executed | undefined;
+  readonly #words = new Map<string, ReadonlySet<string>>();
   #totals: readonly RowChanges[] = [];
 
-  get awaitsCounts(): boolean {
-    return this.#uncounted.length > 0;
+  /** Whether to count before this batch. Seeds and migrations are counted together, since each count scans the catalog. */
+  needsCounts({ executions }: Batch): boolean {
+    const isSeeding = this.#onlyAdds && executions.every(({ statement }) => adds(statement));
+    return this.#uncounted.length > 0 && executions.length > 0 && !isSeeding;
   }
 
   /** The server counts no rows for DDL, such as the drop of a partition. */
@@ -44,6 +51,7 @@ export class WriteLog {
       const [tag = '', rows] = [words[0], Number(words.at(-1)) || 0];
       this.#last = { statement: statement.text, parameters, tag, rows };
       this.#uncounted.push(this.#last);
+      this.#onlyAdds &&= adds(statement);
     }
   }
 
@@ -60,20 +68,26 @@ export class WriteLog {
       if (changes.inserted + changes.updated + changes.deleted === 0) continue;
       for (const writer of this.#writersOf(changes)) this.#writes.push({ ...writer, changes });
     }
-    [this.#totals, this.#uncounted] = [totals, []];
+    [this.#totals, this.#uncounted, this.#onlyAdds] = [totals, [], true];
   }
 
   /** Statements that were sent together are counted together. Their tags and tables narrow down which has written. */
   #writersOf(changes: RowChanges): readonly Executed[] {
     if (this.#uncounted.length === 1) return this.#uncounted;
     const active = this.#uncounted.filter(({ tag, rows }) => rows > 0 || !counters[tag]);
+    const table = bareName(changes.name);
     const direct = active.filter(
-      ({ tag, statement }) =>
-        tag !== 'SELECT' &&
-        significantWords(tokenize(statement)).map(unquote).includes(bareName(changes.name)),
+      ({ tag, statement }) => tag !== 'SELECT' && this.#wordsOf(statement).has(table),
     );
     const counted = direct.filter(({ tag }) => counters[tag] && changes[counters[tag]] > 0);
     const indirect = active.filter(({ tag }) => tag === 'DELETE' || !counters[tag]);
     return [counted, direct, indirect, active].find(({ length }) => length > 0) ?? this.#uncounted;
+  }
+
+  #wordsOf(statement: string): ReadonlySet<string> {
+    const words =
+      this.#words.get(statement) ?? new Set(significantWords(tokenize(statement)).map(unquote));
+    this.#words.set(statement, words);
+    return words;
   }
 }
