@@ -40,6 +40,9 @@ function maskedActivity(activity: Activity, mask: Mask): Activity {
         ...lookAhead,
         cutShort: mapValues(lookAhead.cutShort, mask),
         ...(lookAhead.settledBy && { settledBy: mapValues(lookAhead.settledBy, mask) }),
+        ...(lookAhead.possibleCleanUps && {
+          possibleCleanUps: mapValues(lookAhead.possibleCleanUps, mask),
+        }),
       },
     }),
   };

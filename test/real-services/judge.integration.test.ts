@@ -1,6 +1,6 @@
 /** The verdict of a run depends on what the stores did, and on no name, type of id or wording of a statement. */
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
-import { describeLimits } from '../../src/cli/output/activity-text.ts';
+import { describeGaps, describeLimits } from '../../src/cli/output/activity-text.ts';
 import { service } from '../../src/designs/index.ts';
 import { attempt } from '../../src/fuzzing/attempt.ts';
 import { fuzz } from '../../src/fuzzing/index.ts';
@@ -153,6 +153,26 @@ test.runIf(hasTool('postgres'))(
     );
   },
 );
+
+describe.runIf(hasTool('postgres')).each(spellings)('with SQL %s, a holds', (_, spelling) => {
+  test.each([
+    ['warns of an update that also archives finished work', 'rearchive', true],
+    ['does not warn of one that only a fault needs', 'sweep', false],
+  ] as const)('%s', (_, poll, warns) => {
+    const { verdict, activity } = fuzz(
+      worker(poll, { ...ends, lookAheadMs: 14_400_000 }, spelling),
+      {
+        runs: 2,
+        seed: 1,
+        faults: outage,
+      },
+    );
+    expect([verdict, /only hides unfinished work/.test(describeGaps(activity) ?? '')]).toEqual([
+      'holds',
+      warns,
+    ]);
+  });
+});
 
 describe.runIf(hasTool('postgres'))('a clean-up is no recovery', () => {
   const reasonOf = (seeds: string, env: Record<string, string>, conditions: object) =>

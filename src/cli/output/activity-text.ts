@@ -123,7 +123,17 @@ export function describeGaps(activity: Activity | undefined): string | undefined
   const unprepared = Object.entries(activity.preparations ?? {}).flatMap(([name, { failure }]) =>
     failure ? `Some runs tested nothing, since the preparation ${name} ${failure}.` : [],
   );
-  return [unprepared, describeCutShort(activity), describeUntestedRaces(activity) ?? [], undecided]
+  const hidden = Object.entries(activity.lookAhead?.possibleCleanUps ?? {}).map(
+    ([property, write]) =>
+      `"${property}" holds only through a late write of a kind that also runs without faults (${write}). If that only hides unfinished work, set a shorter settleWithinMs to see the run.`,
+  );
+  return [
+    unprepared,
+    describeCutShort(activity),
+    hidden,
+    describeUntestedRaces(activity) ?? [],
+    undecided,
+  ]
     .flat()
     .join(' ');
 }

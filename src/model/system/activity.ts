@@ -66,6 +66,8 @@ export interface LookAheadActivity {
   readonly settledAfterMs: number;
   /** For each end condition that took longer than `settleWithinMs`: an update or deletion that made it hold. */
   readonly settledBy?: Readonly<Record<string, string>>;
+  /** The same for writes whose like is also made without faults, and so may only hide unfinished work. */
+  readonly possibleCleanUps?: Readonly<Record<string, string>>;
   /**
    * The properties that some run judged only until `atMs`: because of this clean-up, or else
    * because longer jumps made them fail falsely.
@@ -195,6 +197,9 @@ function mergeLookAheads(a?: LookAheadActivity, b?: LookAheadActivity) {
     ...(everyPollMs < Infinity && { everyPollMs }),
     settledAfterMs: Math.max(a.settledAfterMs, b.settledAfterMs),
     ...((a.settledBy ?? b.settledBy) && { settledBy: { ...b.settledBy, ...a.settledBy } }),
+    ...((a.possibleCleanUps ?? b.possibleCleanUps) && {
+      possibleCleanUps: { ...b.possibleCleanUps, ...a.possibleCleanUps },
+    }),
     cutShort: mergeRecords(a.cutShort, b.cutShort, (x, y) => (x.atMs <= y.atMs ? x : y)),
   };
 }

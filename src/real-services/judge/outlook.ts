@@ -5,7 +5,7 @@ import type { State } from '../../model/system/state.ts';
 import type { LastWrite } from '../journal/last-writes.ts';
 import type { Breach } from './breaches.ts';
 import { defaultPace, type Pace, paceAfter, type Suspicion } from './pace.ts';
-import { type PurgedBreach, type RoutinePurges, whyPurged } from './purges.ts';
+import { mayBePurged, type PurgedBreach, type RoutinePurges, whyPurged } from './purges.ts';
 
 export const maxSteps = 200_000;
 
@@ -125,13 +125,16 @@ export function activityOf(outlook: Outlook, ms: number): LookAheadActivity {
     ...misled.map((property) => [property, { atMs: unlimitedFromMs }]),
     ...cleanUps.map(({ property, atMs, change }) => [property, { atMs, cleanUp: change?.text }]),
   ]);
-  const settledBy = Object.fromEntries(purged.map(({ property, text }) => [property, text]));
+  const writesOf = (breaches: readonly PurgedBreach[]) =>
+    Object.fromEntries(breaches.map(({ property, text }) => [property, text]));
+  const doubtful = purged.filter((breach) => mayBePurged(breach, pace.purges));
   return {
     ms,
     ...(everyPollMs !== undefined && { everyPollMs }),
     settledAfterMs: Math.round(settledAfterMs),
     cutShort,
-    ...(purged.length > 0 && { settledBy }),
+    ...(purged.length > 0 && { settledBy: writesOf(purged) }),
+    ...(doubtful.length > 0 && { possibleCleanUps: writesOf(doubtful) }),
   };
 }
 

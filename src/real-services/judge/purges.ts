@@ -13,6 +13,9 @@ export type RoutinePurges = Readonly<Record<string, number>>;
 /** A further entry, which says that the run has shown how the keys of this origin end. */
 const known = (origin: string): string => `known ${origin}`;
 
+/** A further entry, for any late overwrite that has made no end condition hold. */
+const unneeded = (text: string): string => `unneeded ${text}`;
+
 /** An end condition that was false from `sinceMs` until a purge at `atMs`. */
 export interface PurgedBreach {
   readonly property: string;
@@ -81,7 +84,14 @@ export class PurgeLog {
           (firstMs > this.#settleWithinMs && lateSpanMs(variantOf) < lookAheadMs / 4),
       )
       .filter(({ text }) => !this.#awaited.has(text));
+    const needed = new Set(this.#breaches.map(({ purge }) => purge));
     return Object.fromEntries([
+      ...[...this.#seen.values()]
+        .filter(
+          ({ text, isOverwrite, variantOf }) =>
+            isOverwrite && !variantOf && this.#firstLateMs.has(text) && !needed.has(text),
+        )
+        .map(({ text }) => [unneeded(text), 0]),
       ...[...this.#origins].map((origin) => [known(origin), 0]),
       ...routine.flatMap(({ text, ofKey, firstMs }) =>
         [text, ofKey?.family ?? text]
@@ -98,6 +108,10 @@ export class PurgeLog {
     );
   }
 }
+
+/** A reconciliation and a job that archives stuck work both write late without any fault, and look the same. */
+export const mayBePurged = ({ purge, ofKey }: PurgedBreach, routine: RoutinePurges = {}): boolean =>
+  (ofKey?.family ?? unneeded(purge)) in routine;
 
 export function whyPurged(
   overdue: readonly PurgedBreach[],
