@@ -200,6 +200,19 @@ describe.runIf(hasTool('postgres'))('a clean-up is no recovery', () => {
     );
   });
 
+  test.each([
+    [
+      'a function updates its rows first',
+      `begin\nselect run_retry()\n${polls.purge}\ncommit`,
+      '60000',
+    ],
+    ['it is the trigger of an insert', 'insert into log values (0)', '500000'],
+  ])('if %s', (_, POLL, POLL_MS) => {
+    const seeds = `create function hide() returns trigger language plpgsql as 'begin update jobs set hidden = true; return new; end';
+      create trigger hide after insert on log for each row execute function hide()`;
+    expect(reasonOf(seeds, { WORK: finish, POLL, POLL_MS }, ends)).toMatch(/until a clean-up/);
+  });
+
   test('if its function deletes rows all day', () => {
     const seeds = `insert into jobs select -n, false, false, 0, now() + n * interval '1 min' from generate_series(-8, 8) n`;
     const env = { WORK: finish, POLL: 'select run_purge()', POLL_MS: '60000' };

@@ -6,7 +6,7 @@ import { classifyData, isWork } from '../node/roles.ts';
 import { bareName } from '../postgres/sql-text.ts';
 import { KeyOrigins, matches } from './key-origins.ts';
 import { WriteDigest } from './write-digest.ts';
-import { type Purge, redisWrites, type StoreMark, sqlWrite, type Write } from './writes.ts';
+import { type Purge, redisWrites, type StoreMark, sqlWritesOf, type Write } from './writes.ts';
 
 /** A write that has made a property false or true. */
 export interface Change {
@@ -67,9 +67,7 @@ export class ChangeLog {
       if (keys?.some((key) => writes.includes(key)))
         this.digest.add(JSON.stringify([name, command, words]));
     const origins = this.#origins.get(name);
-    const all = origins
-      ? redisWrites(name, marks, changes, origins)
-      : sqlWrites.map((write) => sqlWrite(name, write));
+    const all = origins ? redisWrites(name, marks, changes, origins) : sqlWritesOf(name, sqlWrites);
     origins?.record(marks, changes);
     for (const purge of all.flatMap(({ purges }) => purges))
       this.#purges.set(purge.ofKey?.text ?? purge.text, purge);

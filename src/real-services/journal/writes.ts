@@ -50,7 +50,22 @@ const maxTextLength = 160;
 const orUncounted = (changes: readonly RowChanges[]): readonly RowChanges[] =>
   changes.length > 0 ? changes : [{ name: '', inserted: 0, updated: 1, deleted: 0 }];
 
-export function sqlWrite(node: string, { statement, parameters, tag, changes }: SqlWrite): Write {
+/** A function that prepares rows for their deletion, in its transaction, is part of that deletion. */
+export function sqlWritesOf(node: string, writes: readonly SqlWrite[]): Write[] {
+  const trimmed = new Set(
+    writes.flatMap(({ tag, changes }) =>
+      tag === 'DELETE' && changes.deleted > 0 ? changes.name : [],
+    ),
+  );
+  return writes
+    .filter(
+      ({ tag, changes }) =>
+        !(/^(SELECT|CALL|DO)$/.test(tag) && changes.deleted === 0 && trimmed.has(changes.name)),
+    )
+    .map((write) => sqlWrite(node, write));
+}
+
+function sqlWrite(node: string, { statement, parameters, tag, changes }: SqlWrite): Write {
   const { name, inserted, updated, deleted } = changes;
   // What the triggers and cascades of a deletion write is part of it.
   const isDeletion = tag === 'DELETE' || tag === 'TRUNCATE';

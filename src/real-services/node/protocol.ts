@@ -139,7 +139,7 @@ export interface RowChanges {
 export interface SqlWrite {
   readonly statement: string;
   readonly parameters: readonly (string | null)[];
-  /** The first word of the server's command tag, if that describes the whole statement. */
+  /** The first word of the server's command tag, if that describes these changes. */
   readonly tag: string;
   readonly changes: RowChanges;
 }

@@ -66,7 +66,11 @@ export class WriteLog {
         deleted: Math.max(0, deleted - (before?.deleted ?? 0)),
       };
       if (changes.inserted + changes.updated + changes.deleted === 0) continue;
-      for (const writer of this.#writersOf(changes)) this.#writes.push({ ...writer, changes });
+      for (const { statement, parameters, tag } of this.#writersOf(changes)) {
+        const isTriggered =
+          tag === 'INSERT' && changes.updated > 0 && !this.#wordsOf(statement).has(bareName(name));
+        this.#writes.push({ statement, parameters, tag: isTriggered ? '' : tag, changes });
+      }
     }
     [this.#totals, this.#uncounted, this.#onlyAdds] = [totals, [], true];
   }
