@@ -24,7 +24,7 @@ export interface CheckOptions<TParameters = Readonly<Record<string, unknown>>> {
   readonly parameters?: TParameters;
   /** Default: the system's timing. */
   readonly timing?: Timing;
-  /** The bounds on faults. A bound that is left out has the system's default. */
+  /** The bounds on faults, timeouts and operations. A bound that is left out has the system's default. */
   readonly scope?: Readonly<Record<string, unknown>>;
   /** The clients' operations, in place of those that the processes declare. Their times are ignored. */
   readonly operations?: Workload;
@@ -65,6 +65,8 @@ export interface CheckOptions<TParameters = Readonly<Record<string, unknown>>> {
   readonly stopAtGrowth?: boolean;
   /** @internal Whether a small check that holds tries higher `copies` limits regardless of `maxStates`. */
   readonly finishesCopies?: boolean;
+  /** @internal Leave out the log records that nothing can read. Default: if the scope bounds timeouts or operations. */
+  readonly trimsLogs?: boolean;
   /** A progress callback, called often. Returning false ends the check as if its budget were exhausted. */
   readonly onProgress?: (progress: Progress) => unknown;
   /** @deprecated Use {@link CheckOptions.onProgress}. */
@@ -135,6 +137,7 @@ export const checkOptionFields: FieldsOf<CheckOptions> = {
   maxStates: true,
   stopAtGrowth: true,
   finishesCopies: true,
+  trimsLogs: true,
   onProgress: true,
   pulse: true,
   stopAtViolation: true,
@@ -161,10 +164,13 @@ export function withoutCheckpoint({ checkpoint: _, ...options }: CheckOptions): 
   return options;
 }
 
-export type Bound = 'constraint' | 'boundary' | 'ticks';
+export type Bound = 'constraint' | 'boundary' | 'ticks' | 'timeouts' | 'operations';
 
-/** The numbers of faults in one execution at the call level. */
-export type FaultBounds = NonNullable<Progress['bounds']>;
+/** The numbers of faults in one execution. */
+export type FaultBounds = NonNullable<Progress['bounds']> & {
+  /** For a protocol: the operations of each process, if not all of them. */
+  readonly operations?: number;
+};
 
 export interface CheckedProperty extends PropertyVerdict {
   /** Why the verdict is unknown. */
@@ -210,7 +216,7 @@ export interface CheckedProperty extends PropertyVerdict {
       readonly callsWithinMs: number;
     };
   };
-  /** For a design whose search did not finish: the largest bounds within which the property holds. */
+  /** If the search did not finish: the largest bounds within which the property holds. */
   readonly provedWithin?: readonly FaultBounds[];
   /** Present if the counterexample comes from a part of the executions, so that a shorter one may exist: their bounds. */
   readonly foundWithin?: FaultBounds;
@@ -248,7 +254,7 @@ export interface CheckResult {
   readonly depth: number;
   /** The number of new states at each depth of the breadth-first search. */
   readonly levels: readonly number[];
-  /** The number of steps that left the system's constraint or boundary. The states beyond were not checked. */
+  /** The number of steps that left the system's constraint or boundary, or a bound on steps. The states beyond were not checked. */
   readonly outside: number;
   /** The kinds of bounds that the search ran into. `ticks` is the time limit under timed timing. */
   readonly bounds: readonly Bound[];
@@ -260,6 +266,10 @@ export interface CheckResult {
   readonly needsBudgetForCopies?: true;
   /** Whether dominated transitions were skipped, so that the counts are of the reduced graph. */
   readonly reduced: boolean;
+  /** Present if log records that nothing can read were left out. The verdicts are the same, and the counts smaller. */
+  readonly trimmedLogs?: true;
+  /** @internal Present if an unfinished search has seen a log record. */
+  readonly hasLogs?: true;
   /** Present if only safety and reachability properties were checked. */
   readonly safetyOnly?: true;
   /**

@@ -1,6 +1,8 @@
 /** Model-checks a system of machines. */
+
 import { UserError } from '../model/data/errors.ts';
 import { isTemporal } from '../model/system/property.ts';
+import { boundsSteps } from '../model/system/scope.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import {
   type Bound,
@@ -9,7 +11,7 @@ import {
   type ValidatedOptions,
   withCounterexamples,
 } from './check-contract.ts';
-import { type CheckConfig, isSafety, resolveConfig } from './config.ts';
+import { type CheckConfig, isSafety, rejectStepBounds, resolveConfig } from './config.ts';
 import { toRunFile } from './counterexample.ts';
 import { growthInNodes, growthOnPath } from './growth.ts';
 import { downgradeStarvedVerdicts } from './late-timers.ts';
@@ -21,6 +23,7 @@ import { SavedCheck, validateSavable } from './saved-check.ts';
 import { describeFairness } from './search/fairness.ts';
 import type { Witness } from './search/paths.ts';
 import { type Decisions, SystemChanged } from './search/space.ts';
+import type { VerdictWithWitness } from './search/verdicts.ts';
 import { type SearchMode, withRestarts } from './search-mode.ts';
 import {
   fairnessSettings,
@@ -101,6 +104,10 @@ function checkInMode(
 ): CheckResult {
   const config = resolveConfig(system, options);
   if (options.checkpoint !== undefined) validateSavable(options, config.timing);
+  if (options.checkpoint !== undefined || options.symmetry === true) {
+    const feature = options.symmetry === true ? 'symmetry reduction' : 'a saved check';
+    rejectStepBounds(config.scope, feature, 'bound the system by a `constraint`');
+  }
   const { applicable: properties, lost } = trackLostContexts(config, saved.resumed?.lost);
   const symmetry = options.symmetry === true ? symmetryOf(config, options) : undefined;
   const openSpaces: SystemSpace[] = [];
@@ -151,7 +158,10 @@ function resultOf(
     return toRunFile(instance, name, settings, witness);
   };
   const isSaturated = space instanceof MonotoneSpace;
-  const verdicts = isSaturated ? result.verdicts : downgradeStarvedVerdicts(result, config, space);
+  const found = boundsSteps(scope)
+    ? { ...result, verdicts: result.verdicts.map(withoutLivenessProof) }
+    : result;
+  const verdicts = isSaturated ? found.verdicts : downgradeStarvedVerdicts(found, config, space);
   const outcome = { scope, timing, verdicts, sawMessages: space.queries.sawMessages };
   const hasTrail = options.store === 'exact' && result.trail.length > 0;
   const mayBeGrowing = hasTrail && verdicts.every(({ verdict }) => verdict !== 'violated');
@@ -174,6 +184,8 @@ function resultOf(
     merged: space.moves.hasFullQueue || (space.hasMerged && !isOneCopyEnough(instance, outcome)),
     reduced,
     ...(isSaturated && { saturated: true }),
+    ...(summary.verdict === 'unknown' && space.moves.hasLogs && { hasLogs: true }),
+    ...(space.moves.trimmer?.hasTrimmed && { trimmedLogs: true }),
     ...(symmetry === undefined ? {} : { symmetry: symmetry.sets }),
     order: options.order,
     ...(options.store === 'fingerprints' && { collisionProbability: risk, omission: risk }),
@@ -192,6 +204,13 @@ function resultOf(
       ? { fairness: describeFairness(fairnessSettings(config)) }
       : {}),
   };
+}
+
+/** Bounds on timeouts and operations exclude the long executions that liveness is about. */
+function withoutLivenessProof<L>(found: VerdictWithWitness<L>): VerdictWithWitness<L> {
+  const { name, kind, verdict, exercised } = found;
+  if (isSafety(kind) || verdict !== 'holds') return found;
+  return { name, kind, exercised, verdict: 'unknown', reason: 'bounds' };
 }
 
 /** The bounds that the search ran into. The search reports the time limit as `boundary`; this renames it to `ticks`. */

@@ -2,12 +2,13 @@
 
 import { suggestion, UserError } from '../model/data/errors.ts';
 import { hasClaimedOperations } from '../model/relation/claims.ts';
+import { countsOperations } from '../model/relation/step-bounds.ts';
 import type { Loops } from '../model/situation/loops.ts';
 import type { Workload } from '../model/situation/scenario.ts';
 import { withWorkload } from '../model/situation/workload.ts';
 import { type Instance, instantiate } from '../model/system/instance.ts';
 import type { Property, Timing } from '../model/system/property.ts';
-import type { FullScope } from '../model/system/scope.ts';
+import { boundsSteps, type FullScope } from '../model/system/scope.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import { scopeUnder, type TimedBounds } from '../model/system/timed-scope.ts';
 import { type DecisionPrefix, replayToStartingPoint, type StartingPoint } from './prefix.ts';
@@ -52,9 +53,14 @@ export function resolveConfig(system: AnySystem, options: ConfigOptions): CheckC
       'a timed check must start in the initial state, because decisions do not record the ages of messages and timers; use asynchronous or synchronous timing',
       'invalid-option',
     );
-  const { copies } = scope;
+  if (timing === 'timed') rejectStepBounds(scope, 'timed timing', 'bound the time with ticks');
+  if (scope.operations !== undefined && !countsOperations(instance))
+    throw new UserError(
+      `the scope has operations=${scope.operations}, but an endless workload does not count its operations; give each of its loops a number of \`operations\``,
+      'invalid-scope',
+    );
   const startingPoint =
-    options.after && replayToStartingPoint(instance, options.after, { copies, timing });
+    options.after && replayToStartingPoint(instance, options.after, { scope, timing });
   const isFaultFree = scope.crashes === 0 && scope.partitions === 0 && !scope.loss;
   const selected = selectProperties(system.name, instance.properties, options);
   const applicable = selected.filter(
@@ -67,6 +73,16 @@ export function resolveConfig(system: AnySystem, options: ConfigOptions): CheckC
   );
   const inapplicable = selected.filter((property) => !applicable.includes(property));
   return { instance, timing, scope, bounds, applicable, inapplicable, startingPoint };
+}
+
+/** Throws a {@link UserError} if the scope bounds timeouts or operations, which `feature` cannot enforce. */
+export function rejectStepBounds(scope: FullScope, feature: string, alternative: string): void {
+  if (!boundsSteps(scope)) return;
+  const key = scope.timeouts === undefined ? 'operations' : 'timeouts';
+  throw new UserError(
+    `the scope has ${key}=${scope[key]}, but ${feature} does not count ${key}; leave that bound out, and ${alternative}`,
+    'invalid-scope',
+  );
 }
 
 /** Whether a finite path decides the property. A `reachable` property is the negation of an invariant. */

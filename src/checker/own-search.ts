@@ -64,6 +64,9 @@ export function searchOf(system: AnySystem, options: CheckOptions): Search {
   return (system.search ?? searchOfNodes(system, options) ?? searchOfMessages) as Search;
 }
 
+export const hasOwnSearch = (system: AnySystem, options: CheckOptions): boolean =>
+  searchOf(system, options) !== searchOfMessages;
+
 function searchOfNodes(system: AnySystem, options: CheckOptions): object | undefined {
   const nodes = declaredNodes(system, validateCheckOptions(options).parameters);
   // `check` reports an entry that is no node.

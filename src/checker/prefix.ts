@@ -1,13 +1,16 @@
 /** Replays a prefix of decisions before a check, which then explores every continuation. */
+
 import { UserError } from '../model/data/errors.ts';
 import { openImmediateChoices } from '../model/relation/choices.ts';
 import { applicableClaims, type PathStep } from '../model/relation/claims.ts';
 import type { Decision } from '../model/relation/decision.ts';
 import { apply, initialState } from '../model/relation/relation.ts';
 import { viewOf } from '../model/relation/state-view.ts';
+import { timeoutsAfter } from '../model/relation/step-bounds.ts';
 import type { Instance } from '../model/system/instance.ts';
 import { keepsDelivered } from '../model/system/network.ts';
 import type { Property, Timing } from '../model/system/property.ts';
+import type { FullScope } from '../model/system/scope.ts';
 import type { State } from '../model/system/state.ts';
 import type { View } from '../model/system/view.ts';
 import { outOfBoundsTarget } from './search/space.ts';
@@ -23,6 +26,8 @@ export interface DecisionPrefix {
 export interface StartingPoint {
   readonly past: Required<DecisionPrefix>;
   readonly state: State;
+  /** The timeouts of the prefix, if the scope bounds them. */
+  readonly timeouts: number;
   /** Whether the prefix dropped a message because an identical one was in flight. */
   readonly merged: boolean;
   /** Whether the prefix meets a property's preconditions on timing and faults. */
@@ -35,8 +40,10 @@ export interface StartingPoint {
 export function replayToStartingPoint(
   instance: Instance,
   { decisions, start = 0 }: DecisionPrefix,
-  { copies, timing }: { readonly copies: number; readonly timing: Timing },
+  { scope, timing }: { readonly scope: FullScope; readonly timing: Timing },
 ): StartingPoint {
+  const { copies } = scope;
+  let timeouts = 0;
   const initial = initialState(instance, { copies, start });
   const steps: PathStep[] = [{ entry: undefined, state: initial.state }];
   let hasMergedCopies = countSends(initial.effects) > countInFlight(initial.state);
@@ -44,6 +51,7 @@ export function replayToStartingPoint(
   for (const [index, decision] of decisions.entries())
     try {
       const next = apply(instance, state, decision, { copies });
+      timeouts = timeoutsAfter(instance, scope, state, decision, timeouts) ?? timeouts;
       const consumedCount = consumesMessage(instance, decision) ? 1 : 0;
       hasMergedCopies ||=
         countInFlight(next.state) < countInFlight(state) - consumedCount + countSends(next.effects);
@@ -72,6 +80,7 @@ export function replayToStartingPoint(
   return {
     past: { decisions, start },
     state,
+    timeouts,
     merged: hasMergedCopies,
     isClaimed: applicableClaims(instance, steps, timing),
     hasOpenGoal: (name) =>

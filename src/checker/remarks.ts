@@ -12,6 +12,7 @@ export interface Remark {
     | 'unwritten-log'
     | 'unfired-timeout'
     | 'call-level'
+    | 'fuzzing'
     | 'never-called'
     | 'never-succeeds'
     | 'never-completes'

@@ -1,9 +1,11 @@
 /** The settings of a search that can change when a check restarts, and the loop that restarts it. */
+
 import { UserError } from '../model/data/errors.ts';
 import { withExactKeys } from '../model/data/plain-data.ts';
 import { CoreOutOfMemory } from './core/instance.ts';
 import { RepresentationMismatch } from './representations/audit.ts';
 import { NeedsStates } from './search/space.ts';
+import { LogIsRead } from './states/log-trimmer.ts';
 import { SequenceDetected } from './symmetry/renaming.ts';
 
 /**
@@ -23,6 +25,8 @@ export interface SearchMode {
    * sets.
    */
   readonly sequences: readonly string[];
+  /** If the options trim logs: the processes whose logs must stay whole. */
+  readonly wholeLogs: readonly string[] | 'all';
 }
 
 /** Thrown by a reduced search if skipping steps could change the result of a predicate. */
@@ -47,6 +51,7 @@ export function withRestarts<T>(
     mayDropStates: true,
     mayUseCore: true,
     sequences: [],
+    wholeLogs: options.reduce === false ? 'all' : [],
   };
   for (;;) {
     if (mode.hasExactKeys) rejectSymmetry(system, options);
@@ -70,6 +75,11 @@ function modeAfter(error: unknown, mode: SearchMode): SearchMode {
   if (error instanceof NeedsStates && mode.mayDropStates) return { ...mode, mayDropStates: false };
   if (error instanceof SequenceDetected && !mode.sequences.includes(error.location))
     return { ...mode, sequences: [...mode.sequences, error.location] };
+  if (error instanceof LogIsRead && mode.wholeLogs !== 'all')
+    return {
+      ...mode,
+      wholeLogs: error.process === undefined ? 'all' : [...mode.wholeLogs, error.process],
+    };
   throw error;
 }
 

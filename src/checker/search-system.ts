@@ -1,11 +1,13 @@
 /** One search of a system of machines, in one mode. */
+
 import { UserError } from '../model/data/errors.ts';
 import { describeDecision } from '../model/relation/decision.ts';
 import { isTemporal, type Property } from '../model/system/property.ts';
+import { boundsSteps } from '../model/system/scope.ts';
 import { searchOptions, type ValidatedOptions } from './check-contract.ts';
 import type { CheckConfig } from './config.ts';
 import { systemSpace } from './core/core-space.ts';
-import { growthOnPath } from './growth.ts';
+import { growthInNodes, growthOnPath } from './growth.ts';
 import { isMonotone, MonotoneSpace } from './monotone/monotone-space.ts';
 import type { SearchCheckpoint } from './search/checkpoint.ts';
 import { decisionClasses, progressClass } from './search/fairness.ts';
@@ -17,6 +19,7 @@ import { blockedDecisions } from './states/blocked-decisions.ts';
 import type { Coverage } from './states/coverage.ts';
 import { cachedProperty } from './states/decision-trees.ts';
 import { timersEndedBy } from './states/ended-timers.ts';
+import { LogTrimmer } from './states/log-trimmer.ts';
 import { distinguishesDuplicates, hasDominatedSteps } from './states/reduction.ts';
 import { SystemSpace } from './states/system-space.ts';
 import {
@@ -75,8 +78,18 @@ function maySaturate({ config, options, mode, symmetry }: SystemSearch): boolean
   return safetyOnly === true && mayReduce && isMonotone(config);
 }
 
-function searchSaturated({ config, properties, options, coverage }: SystemSearch): SearchedSystem {
-  const space = new MonotoneSpace(config, properties, coverage, options);
+/** Under other timings, a write can decide whether a timer is due. After a prefix, a node can be down without a crash. */
+function trimmerOf({ config, options, mode }: SystemSearch): LogTrimmer | undefined {
+  const { scope, timing, startingPoint } = config;
+  const { trimsLogs = boundsSteps(scope) } = options;
+  return trimsLogs && mode.wholeLogs !== 'all' && timing === 'asynchronous' && !startingPoint
+    ? new LogTrimmer(scope, mode.wholeLogs)
+    : undefined;
+}
+
+function searchSaturated(request: SystemSearch): SearchedSystem {
+  const { config, properties, options, coverage } = request;
+  const space = new MonotoneSpace(config, properties, coverage, options, trimmerOf(request));
   const { queries } = space;
   try {
     const result = search(space, space.properties, {
@@ -85,7 +98,13 @@ function searchSaturated({ config, properties, options, coverage }: SystemSearch
       forbids: () => false,
       fairness: progressClass(),
     });
-    if (!queries.sawMessages) return { space, result, isReduced: true, hasAddedPrefixes: false };
+    if (!queries.sawMessages)
+      return {
+        space,
+        result: space.withFixpoint(result),
+        isReduced: true,
+        hasAddedPrefixes: false,
+      };
   } catch (error) {
     // This search hides the messages in flight from predicates, so a predicate that reads them may throw for that
     // reason alone.
@@ -103,6 +122,7 @@ function searchOnce(request: SystemSearch, interruptions: InterruptedSteps): Sea
   const space = spaceOf(request, isReduced);
   request.opened.push(space);
   space.moves.coverage = request.coverage;
+  space.moves.trimmer = trimmerOf(request);
   let distinguishesCopies = false;
   const isReductionVisible = (): boolean =>
     isReduced && (distinguishesCopies || space.queries.sawMessages);
@@ -113,7 +133,9 @@ function searchOnce(request: SystemSearch, interruptions: InterruptedSteps): Sea
   const result = search(space, cached, {
     ...searchOptions(options, decisionShape(instance), describeStep),
     needsRestart: isReductionVisible,
+    looksForCycles: true,
     growthAlong: (trail) => space.again && growthOnPath(space, trail),
+    growthInNodes: () => space.again && growthInNodes(space),
     checkpoint: 'save' in space ? request.checkpoint() : undefined,
     forbids(property, label: Decisions) {
       if (property.kind !== 'alwaysPossible' || property.without === undefined) return false;

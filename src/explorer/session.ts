@@ -23,6 +23,7 @@ import {
   UserError,
 } from '../model/index.ts';
 import { type WorkloadOptions, withWorkload } from '../model/situation/workload.ts';
+import { boundsSteps } from '../model/system/scope.ts';
 import { type Stage, stagesOf } from '../model/system/stage.ts';
 import { withMigratedTransactions } from '../simulator/replay/migrate-transactions.ts';
 import { type Mismatch, openRun } from '../simulator/replay/open-run.ts';
@@ -169,6 +170,11 @@ function createSession(
   header: RunHeader | undefined,
 ): ExplorerSession {
   const instance = withWorkload(instantiate(system, parameters), requests);
+  if (system.search === undefined && boundsSteps(options.scope ?? {}))
+    throw new UserError(
+      'the explorer offers every timer and operation, so its scope has no bound on timeouts or operations; leave them out, or use check',
+      'invalid-scope',
+    );
   const scope = fullScope(options.scope ?? {}, system.scope ?? {}, instance.network);
   const copies = header === undefined ? scope.copies : header.copies;
   const startIndex = header?.start ?? 0;

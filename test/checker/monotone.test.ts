@@ -9,74 +9,22 @@ import { emptyCoverage } from '../../src/checker/states/coverage.ts';
 import {
   type AnySystem,
   check,
-  type Decision,
   defineProcess,
   defineSystem,
   type RunFile,
   replay,
   send,
 } from '../../src/index.ts';
-import { openImmediateChoices } from '../../src/model/relation/choices.ts';
-import { enabledDecisions } from '../../src/model/relation/enabled.ts';
-import { apply, initialState } from '../../src/model/relation/relation.ts';
-import { stateKey } from '../../src/model/relation/state-key.ts';
-import { emptyFlight } from '../../src/model/system/network.ts';
-import type { State } from '../../src/model/system/state.ts';
 import { paxosOverSet } from '../../src/protocols/consensus/paxos/system.ts';
 import { raftOverSet } from '../../src/protocols/logs/raft/system.ts';
 import { deepSized, full, sized } from '../sizes.ts';
 import { normalizeRecipe, recipes, type SystemRecipe, systemOf } from './random-systems.ts';
-
-/** What a predicate can see, except for messages. */
-const visible = ({ instance }: CheckConfig, state: State): string =>
-  stateKey(instance, { ...state, flight: emptyFlight(instance.nodes.length) });
-
-/** Every initial state and every change of the visible state; undefined beyond the limit. */
-function naiveChanges(config: CheckConfig, limit: number): ReadonlySet<string> | undefined {
-  const { instance, scope } = config;
-  const { copies, restarts } = scope;
-  const changes = new Set<string>();
-  const states = new Map<string, State>();
-  const arrive = (from: string, state: State): void => {
-    if (openImmediateChoices(instance, state).length > 0) return explore(from, state);
-    const to = visible(config, state);
-    if (to !== from) changes.add(`${from} -> ${to}`);
-    states.set(stateKey(instance, state), state);
-  };
-  const explore = (from: string, state: State): void => {
-    for (const decision of enabledDecisions(instance, state, { scope, timing: 'asynchronous' })) {
-      const step = apply(instance, state, decision, { copies });
-      arrive(from, step.state);
-      const points = state.faults.crashes < scope.crashes ? step.points : 0;
-      for (let crashAfter = 0; crashAfter < points; crashAfter++)
-        arrive(
-          from,
-          apply(instance, state, { ...decision, crashAfter } as Decision, { copies }).state,
-        );
-    }
-  };
-  for (const start of instance.starts.keys())
-    arrive('', initialState(instance, { copies, restarts, start }).state);
-  for (const state of states.values()) {
-    if (states.size > limit) return undefined;
-    explore(visible(config, state), state);
-  }
-  return changes;
-}
+import { changesIn, naiveChanges } from './visible-changes.ts';
 
 function reducedChanges(config: CheckConfig): ReadonlySet<string> {
   const space = new MonotoneSpace(config, [], emptyCoverage(), { maxStates: 100_000 });
   expect(space.isPartial).toBe(false);
-  const changes = new Set<string>();
-  const keyOf = (index: number) => visible(config, space.columns.state(space.row(index)));
-  space.begin((index) => changes.add(` -> ${keyOf(index)}`));
-  for (let source = 0; source < space.size; source++) {
-    const from = keyOf(source);
-    space.expand(source, (target) => {
-      if (keyOf(target) !== from) changes.add(`${from} -> ${keyOf(target)}`);
-    });
-  }
-  return changes;
+  return changesIn(config, space).changes;
 }
 
 const monotoneRecipes: fc.Arbitrary<SystemRecipe> = fc

@@ -1,5 +1,7 @@
 /** The state space of a system, with successors computed by the WebAssembly core. */
+
 import type { Instance } from '../../model/system/instance.ts';
+import { boundsSteps } from '../../model/system/scope.ts';
 import { Int32List } from '../rows/int32-list.ts';
 import { readData, type Sink, type Source, writeData } from '../rows/stored-words.ts';
 import {
@@ -26,11 +28,11 @@ import { nodeThreads, WorkerPool } from './worker-pool.ts';
 
 /**
  * Creates the state space of a system of machines. It uses the core unless the check uses symmetry reduction, timed
- * timing or fingerprints. The core and the JavaScript search find the same states in the same order.
+ * timing, fingerprints or bounds on steps. The core and the JavaScript search find the same states in the same order.
  */
 export function systemSpace(instance: Instance, options: SpaceOptions): SystemSpace {
   const { timing, store, names, order, threads = 1 } = options;
-  if (timing === 'timed' || store !== 'exact' || names !== undefined)
+  if (timing === 'timed' || store !== 'exact' || names !== undefined || boundsSteps(options.scope))
     return new SystemSpace(instance, options);
   // Synchronous timing needs a JavaScript callback for the timers of each state, which only the main thread can make.
   const usesWorkers = threads > 1 && order === 'breadth-first' && timing === 'asynchronous';

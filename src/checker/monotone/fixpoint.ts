@@ -2,15 +2,19 @@
  * Finds the obsolete messages, which can no longer change their receiver, by fixpoint iteration: the graph is explored
  * again until no assumption that a message is obsolete is refuted.
  */
+
 import type { FullScope } from '../../model/system/scope.ts';
 import type { ValidatedOptions } from '../check-contract.ts';
-import { pollBudget, withBudget } from '../search/budget.ts';
+import { countWork, pollBudget, withBudget } from '../search/budget.ts';
+import type { Progress } from '../search/search.ts';
 import type { Columns } from '../states/columns.ts';
 import { Inboxes } from './inboxes.ts';
 import { ObsoleteMessages } from './obsolete-messages.ts';
-import { SaturatedStates } from './saturated-states.ts';
+import { type OutsideTest, SaturatedStates } from './saturated-states.ts';
 
 export type Budget = Pick<ValidatedOptions, 'maxStates' | 'onProgress'>;
+
+type Explored = Pick<Progress, 'distinct' | 'generated' | 'depth'>;
 
 export interface Assumptions {
   readonly inboxes: readonly Inboxes[];
@@ -19,6 +23,8 @@ export interface Assumptions {
    * executions, but some executions may be missing.
    */
   readonly isVerified: boolean;
+  /** If the budget ran out: the size of the largest round, and the steps of all rounds. */
+  readonly explored?: Explored;
 }
 
 /** The state limit of the first round. It is small, since most assumptions are refuted near the initial state. */
@@ -34,14 +40,15 @@ export type EndsSearch = (
 ) => boolean;
 
 /**
- * Returns early, with unverified assumptions, if `endsSearch` is true somewhere. That is tested only in the first round
- * at each state limit, since the later rounds mostly repeat its states.
+ * Returns early, with unverified assumptions, if `endsSearch` is true somewhere. That is tested in every round,
+ * since each may add only a few states, and the rounds may never end.
  */
 export function assumeObsolete(
   columns: Columns,
   scope: FullScope,
   budget: Budget,
-  endsSearch?: EndsSearch,
+  ends: EndsSearch,
+  outside: OutsideTest | undefined,
 ): Assumptions {
   const { moves, instance } = columns;
   const obsolete = instance.nodes.map(({ index }) => new ObsoleteMessages(moves, index));
@@ -49,21 +56,24 @@ export function assumeObsolete(
   let limit = Math.min(initialStateLimit, budget.maxStates);
   const progress = { distinct: 0, generated: 0, depth: 0, queued: 0 };
 
-  const exploreWithinLimit = (states: SaturatedStates, ends: EndsSearch | undefined) => {
+  const exploreWithinLimit = (states: SaturatedStates) => {
     for (const start of instance.starts.keys()) {
       const index = states.begin(start);
-      if (index !== undefined && ends?.(states, undefined, index, true)) return 'ended';
+      if (index !== undefined && ends(states, undefined, index, true)) return 'ended';
     }
     let levelEnd = 0;
     let hasEnded = false;
-    progress.depth = 0;
+    let depth = 0;
     for (let index = 0; index < states.size; index++) {
       if (states.size > limit) return 'too large';
-      if (index === levelEnd) [levelEnd, progress.depth] = [states.size, progress.depth + 1];
-      [progress.distinct, progress.queued] = [states.size, states.size - index];
+      if (index === levelEnd) [levelEnd, depth] = [states.size, depth + 1];
+      if (states.size >= progress.distinct)
+        [progress.distinct, progress.depth] = [states.size, depth];
+      progress.queued = states.size - index;
       states.expand(index, (target, isNew) => {
         progress.generated++;
-        hasEnded ||= ends?.(states, index, target, isNew) === true;
+        countWork(1);
+        hasEnded ||= target >= 0 && ends(states, index, target, isNew);
       });
       if (hasEnded) return 'ended';
       pollBudget(4);
@@ -72,13 +82,12 @@ export function assumeObsolete(
   };
 
   const iterate = (): Assumptions | undefined => {
-    for (let ends = endsSearch; ; ) {
+    for (;;) {
       const inboxes = createInboxes();
-      const outcome = exploreWithinLimit(new SaturatedStates(columns, scope, inboxes), ends);
+      const outcome = exploreWithinLimit(new SaturatedStates(columns, scope, inboxes, outside));
       if (outcome === 'ended') return { inboxes, isVerified: false };
       const isSound = obsolete.map((messages) => messages.verify()).every(Boolean);
       if (outcome === 'complete' && isSound) return { inboxes, isVerified: true };
-      ends = outcome === 'complete' ? undefined : endsSearch;
       if (outcome === 'complete') continue;
       if (limit === budget.maxStates) return undefined;
       limit = Math.min(limit * limitGrowthFactor, budget.maxStates);
@@ -86,5 +95,6 @@ export function assumeObsolete(
   };
   const { onProgress } = budget;
   const assumptions = withBudget(onProgress && (() => onProgress(progress) !== false), iterate);
-  return assumptions ?? { inboxes: createInboxes(), isVerified: false };
+  const { queued: _, ...explored } = progress;
+  return assumptions ?? { inboxes: createInboxes(), isVerified: false, explored };
 }

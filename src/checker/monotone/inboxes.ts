@@ -3,7 +3,9 @@
  * are computed once. An inbox is saturated: it holds no obsolete message, and the node has taken every step that only
  * sends messages.
  */
+
 import type { FaultCount } from '../../model/system/state.ts';
+import { countWork } from '../search/budget.ts';
 import type { ActingMove, LocalMoves, Move } from '../states/move.ts';
 import type { Moves } from '../states/moves.ts';
 import { isStutter, type ObsoleteMessages } from './obsolete-messages.ts';
@@ -112,6 +114,7 @@ export class Inboxes {
     const stutters = moves
       .filter((move) => isStutter(move, state, crash))
       .map(({ uninterrupted }) => uninterrupted);
+    countWork(5 + inbox.length);
     const live = inbox.filter((envelope) => !this.#obsolete.isObsolete(state, envelope));
     const key = `${state}:${live}`;
     let id = this.#ids.get(key);

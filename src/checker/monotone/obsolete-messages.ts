@@ -27,7 +27,7 @@ export function isStutter(
   crash?: Move,
 ): boolean {
   const leadsTo = (next: number | undefined) => (move: Move) =>
-    move.next === next && move.marks === 0 && move.fault === undefined;
+    move.next === next && move.marks === 0 && (move.fault ?? move.bound) === undefined;
   return leadsTo(state)(uninterrupted) && interrupted.every(leadsTo(crash?.next));
 }
 

@@ -13,6 +13,9 @@ import type { Inboxes, InboxStep, SaturatedState } from './inboxes.ts';
 /** Called for each successor: its index, whether it is new, and the move that leads there. */
 export type VisitSuccessor = (target: number, isNew: boolean, move: Move) => void;
 
+/** The negative target index of a state beyond the constraint or the boundary, given as a row of `Columns`. */
+export type OutsideTest = (row: Int32Array) => number | undefined;
+
 export class SaturatedStates {
   /** For each initial state, its index in the system's `starts`. */
   readonly starts: number[] = [];
@@ -21,6 +24,7 @@ export class SaturatedStates {
   readonly #columns: Columns;
   readonly #scope: FullScope;
   readonly #inboxes: readonly Inboxes[];
+  readonly #outside: OutsideTest | undefined;
   readonly #rows: PackedRows;
   readonly #source: Int32Array;
   /** The envelopes that the current step has yet to send. */
@@ -32,7 +36,13 @@ export class SaturatedStates {
   readonly #lastSentInStep: number[] = [];
   #step = 0;
 
-  constructor(columns: Columns, scope: FullScope, inboxes: readonly Inboxes[]) {
+  constructor(
+    columns: Columns,
+    scope: FullScope,
+    inboxes: readonly Inboxes[],
+    outside: OutsideTest | undefined,
+  ) {
+    this.#outside = outside;
     this.#columns = columns;
     this.#scope = scope;
     this.#inboxes = inboxes;
@@ -55,7 +65,8 @@ export class SaturatedStates {
   }
 
   /**
-   * Adds the initial state for an entry of the system's `starts`. Returns its index, or undefined if already visited.
+   * Adds the initial state for an entry of the system's `starts`. Returns its index, or undefined if it was
+   * visited or is out of bounds.
    */
   begin(start: number): number | undefined {
     const { instance, moves, observed, history } = this.#columns;
@@ -63,13 +74,17 @@ export class SaturatedStates {
     const { state } = initialState(instance, { copies, restarts, start });
     const rows = this.#rows;
     rows.reset();
+    rows.set(this.#columns.faults, 0);
     rows.set(observed, moves.observedStates.numberOfObservation(state.observed));
     if (history !== undefined && state.history !== undefined)
       rows.set(history, moves.observedStates.numberOfHistory(state.history));
+    const nodes = state.nodes.map((node, index) => moves.numberOfNode(index, node));
+    const outside = this.#outside?.(this.#source.map((_, at) => nodes[at] ?? rows.get(at)));
+    if (outside !== undefined) return undefined;
     for (const envelope of state.flight.flat(2))
       this.#pending.push(moves.numberOfEnvelope(envelope));
     for (const [node, inboxes] of this.#inboxes.entries())
-      this.#set(node, inboxes.initial(moves.numberOfNode(node, state.nodes[node] as never)));
+      this.#set(node, inboxes.initial(nodes[node] as number));
     const added = this.#saturate();
     if (added < 0) return undefined;
     this.starts.push(start);
@@ -82,6 +97,11 @@ export class SaturatedStates {
     for (let node = 0; node < this.#inboxes.length; node++)
       for (const step of (this.#inboxes[node] as Inboxes).steps(this.#source[node] as number)) {
         if (step.faults.length > 0 && !this.#isInScope(step)) continue;
+        const outside = this.#prepare(node, step);
+        if (outside !== undefined) {
+          visit(outside, false, step.move);
+          continue;
+        }
         const added = this.#take(node, step);
         visit(added < 0 ? -1 - added : added, added >= 0, step.move);
       }
@@ -94,18 +114,33 @@ export class SaturatedStates {
     );
   }
 
-  #take(node: number, step: InboxStep): number {
+  /**
+   * Writes the counters and observations of the step's target, and returns the bound that it exceeds. This precedes
+   * saturation, so that no machine runs beyond the bounds.
+   */
+  #prepare(node: number, step: InboxStep): number | undefined {
     const { moves, digits, faults, observed, history } = this.#columns;
-    const { sends, marks } = step.move;
+    const { next, marks, bound } = step.move;
+    const exceeded = this.#columns.exceeded(step.move, this.#source[faults] as number);
+    if (exceeded !== undefined) return exceeded;
     const rows = this.#rows;
     rows.reset();
+    if (bound === 'timeouts') rows.set(faults, digits.increment(rows.get(faults), bound));
     for (const kind of step.faults) rows.set(faults, digits.increment(rows.get(faults), kind));
     if (marks !== 0) {
       rows.set(observed, moves.observedStates.observe(rows.get(observed), marks));
       if (history !== undefined)
         rows.set(history, moves.observedStates.historyAfter(rows.get(history), marks));
     }
-    for (const envelope of sends) this.#pending.push(envelope);
+    return this.#outside?.(
+      this.#source.map((value, at) =>
+        at === node ? next : (this.#inboxes[at]?.stateOf(value) ?? rows.get(at)),
+      ),
+    );
+  }
+
+  #take(node: number, step: InboxStep): number {
+    for (const envelope of step.move.sends) this.#pending.push(envelope);
     this.#set(node, (this.#inboxes[node] as Inboxes).take(this.#source[node] as number, step));
     return this.#saturate();
   }

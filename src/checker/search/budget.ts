@@ -8,6 +8,7 @@ class BudgetExhausted extends Error {}
 
 let mayContinue: (() => boolean) | undefined;
 let workSincePoll = 0;
+let totalWork = 0;
 
 /**
  * The amount of work between two polls: enough to make polling negligible, yet a search still stops within a second.
@@ -20,9 +21,22 @@ const workPerPoll = 32;
  */
 export function pollBudget(weight = 1): void {
   workSincePoll += weight;
+  totalWork += weight;
   if (workSincePoll < workPerPoll || mayContinue === undefined) return;
   workSincePoll = 0;
   if (!mayContinue()) throw new BudgetExhausted('the budget is exhausted');
+}
+
+/** Counts work that must not be interrupted, such as the step of a machine. */
+export function countWork(weight: number): void {
+  totalWork += weight;
+}
+
+/** Returns a function that gives the work since now. Unlike time, that is the same on every computer. */
+export function measureWork(): () => number {
+  const start = totalWork;
+  workSincePoll = 0;
+  return () => totalWork - start;
 }
 
 /** Runs `work`, polling `shouldContinue` meanwhile. Returns undefined if `shouldContinue` returned false. */

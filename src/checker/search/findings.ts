@@ -1,7 +1,7 @@
 /** The results of a search so far: the parent of each state, the stored steps, and the steps out of bounds. */
 import { Int32List } from '../rows/int32-list.ts';
 import { readData, type Sink, type Source, writeData } from '../rows/stored-words.ts';
-import { outsideBoundary, type SearchLog } from './space.ts';
+import { boundOf, type CrossedBound, outsideBoundary, type SearchLog } from './space.ts';
 import type { StateLabels } from './state-labels.ts';
 import type { Steps } from './steps.ts';
 
@@ -11,7 +11,7 @@ export class Findings {
   generated = 0;
   /** The number of steps that went out of bounds, and the kinds of bounds that they crossed. */
   outside = 0;
-  readonly bounds = new Set<'constraint' | 'boundary'>();
+  readonly bounds = new Set<CrossedBound>();
   /** The states with a step out of bounds, whose successors are not all known. */
   readonly cut = new Set<number>();
   readonly #marks: Pick<StateLabels<never>, 'append' | 'readFrom' | 'writeTo'>;
@@ -28,7 +28,7 @@ export class Findings {
   outOfBounds(source: number, target: number): void {
     if (target !== outsideBoundary) this.generated++;
     this.outside++;
-    this.bounds.add(target === outsideBoundary ? 'boundary' : 'constraint');
+    this.bounds.add(boundOf(target));
     this.cut.add(source);
   }
 
@@ -45,7 +45,7 @@ export class Findings {
     const saved = readData(from) as {
       readonly generated: number;
       readonly outside: number;
-      readonly bounds: readonly ('constraint' | 'boundary')[];
+      readonly bounds: readonly CrossedBound[];
       readonly cut: number;
     };
     this.generated = saved.generated;

@@ -62,10 +62,6 @@ export function createPropertyEvaluator<L, V>(
   const isDecided = (property: Property<V>): boolean =>
     decided.has(property) && (maxCounterexamples === 1 || property.kind === 'reachable');
 
-  const isExercised = (property: Property<V>, view: V): boolean =>
-    isExercisedIn(property, view) &&
-    (property.kind !== 'linearizable' || hasResponses(historyOf(view)));
-
   const recordResult = (property: Property<V>, index: number, isViolated: boolean): void => {
     if (isViolated && !decided.has(property)) decided.set(property, { state: index });
     if (isViolated) hasViolation = true;
@@ -250,3 +246,8 @@ function inconclusiveResult<V>(property: Property<V>): WatchedPredicates<V>['sta
       return [];
   }
 }
+
+/** Whether the property says something in this state, so that it does not hold vacuously. */
+export const isExercised = <V>(property: Property<V>, view: V): boolean =>
+  isExercisedIn(property, view) &&
+  (property.kind !== 'linearizable' || hasResponses(historyOf(view)));

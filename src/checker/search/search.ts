@@ -17,7 +17,7 @@ import { Findings } from './findings.ts';
 import { frontierOf, Queue } from './frontier.ts';
 import { pathFinder } from './paths.ts';
 import { createPropertyEvaluator, type DistinctOptions } from './property-evaluator.ts';
-import type { Reader, ReaderCallbacks, Space, SuccessorVisitor } from './space.ts';
+import type { CrossedBound, Reader, ReaderCallbacks, Space, SuccessorVisitor } from './space.ts';
 import { Steps } from './steps.ts';
 import { computeVerdicts, type VerdictWithWitness } from './verdicts.ts';
 
@@ -75,7 +75,11 @@ export interface SearchOptions<L, V> {
   readonly checkpoint?: SearchCheckpoint | undefined;
   /** Finds a value that grows along these states, so that the search may never finish. */
   readonly growthAlong?: (trail: readonly number[]) => Growth | undefined;
+  /** Finds a value that grows among all states. Only the progress has it, since a wide search is too shallow for a trail. */
+  readonly growthInNodes?: () => Growth | undefined;
   readonly stopAtGrowth: boolean;
+  /** Whether a large search looks for fair cycles before it ends. Default false. */
+  readonly looksForCycles?: boolean;
   /** Formats a step. Used to print the path to a state in which the user's code throws. */
   readonly describeLabel: (label: L) => string;
 }
@@ -96,7 +100,7 @@ export interface SearchResult<L> {
   /** Steps that led out of the space's constraint or boundary. */
   readonly outside: number;
   /** The bounds that those steps crossed. */
-  readonly bounds: readonly ('constraint' | 'boundary')[];
+  readonly bounds: readonly CrossedBound[];
   /** If the search ended early: a sample of the states on the path to the most recently found state. */
   readonly trail: readonly number[];
   /** How states that differ only in their representation were treated; undefined if merging them was proved sound. */
@@ -114,8 +118,12 @@ const statesPerBudgetCheck = 1024;
 export const firstGrowthCheck = 1024;
 /** From this size on, it is tested for the sake of its progress too. */
 const firstGrowthReport = 8192;
+/** From this size on, the states of its nodes are tested too. */
+export const wideSearchStates = 500_000;
 /** The minimum depth at which growth ends a search. */
 const runawayDepth = 100;
+/** The sizes at which a search looks for fair cycles. A smaller search finishes, and so decides every property. */
+const cycleChecks = { first: 100_000, factor: 10 };
 
 /** Searches the space and evaluates the properties. */
 export function search<L, V>(
@@ -243,7 +251,7 @@ export function resumableSearch<L, V>(
     ? (label: L) => forbiddenBitsOf(restricted, label, options)
     : undefined;
   const paths = pathFinder(space, parents);
-  const verdictsSoFar = (complete: boolean) => {
+  const verdictsSoFar = (complete: boolean, judged = properties) => {
     const isInOrder = frontier instanceof Queue && !shouldStop();
     // Exclude the last state, because the search may have stopped while expanding it.
     const expanded = isInOrder && steps !== undefined ? steps.sources - 1 : 0;
@@ -258,7 +266,7 @@ export function resumableSearch<L, V>(
       expanded,
       mayContinue,
     };
-    return computeVerdicts(finishedSearch, properties, options);
+    return computeVerdicts(finishedSearch, judged, options);
   };
   let nextGrowthCheck = firstGrowthCheck;
   let stoppedAtGrowth: true | undefined;
@@ -273,10 +281,20 @@ export function resumableSearch<L, V>(
       mayBeViolated || mayRunAway || mayBeShown
         ? options.growthAlong?.(samplePath(parents))
         : undefined;
-    if (growth === undefined) return false;
+    if (growth === undefined) {
+      if (mayBeShown && space.size >= wideSearchStates) growth = options.growthInNodes?.();
+      return false;
+    }
     if (mayRunAway && isRunaway(growth, frontier.depth)) stoppedAtGrowth = true;
     if (stoppedAtGrowth) return true;
     return mayBeViolated && verdictsSoFar(false).some(({ verdict }) => verdict === 'violated');
+  };
+  const looksForCycles = options.looksForCycles && stopAtViolation && temporal.length > 0;
+  let nextCycleCheck = looksForCycles ? cycleChecks.first : Infinity;
+  const hasFairCycle = (): boolean => {
+    if (space.size <= nextCycleCheck) return false;
+    while (nextCycleCheck < space.size) nextCycleCheck *= cycleChecks.factor;
+    return verdictsSoFar(false, temporal).some(({ verdict }) => verdict === 'violated');
   };
   let hasStarted = false;
   const start = (): void => {
@@ -289,9 +307,10 @@ export function resumableSearch<L, V>(
     if (!hasStarted) start();
     while (frontier.queued > 0) {
       if (isOutOfBudget || shouldStop() || space.size > maxStates || isUnbounded()) return false;
+      if (hasFairCycle()) return false;
       if (reader !== undefined && frontier instanceof Queue) {
         const [from, to] = frontier.nextRange(statesPerBudgetCheck);
-        frontier.advance(reader.advance(from, to, maxStates), space.size);
+        frontier.advance(reader.advance(from, to, Math.min(maxStates, nextCycleCheck)), space.size);
         pollBudget(statesPerBudgetCheck);
         continue;
       }

@@ -17,6 +17,15 @@ export class NeedsStates extends Error {}
 export const outsideConstraint = -1;
 /** The target index of a step that crosses the boundary. The step is neither counted nor explored. */
 export const outsideBoundary = -2;
+/** The target indexes of steps that exceed these bounds of the scope. They are treated like a violated constraint. */
+export const outsideTimeouts = -3;
+export const outsideOperations = -4;
+
+const crossedBounds = ['constraint', 'boundary', 'timeouts', 'operations'] as const;
+export type CrossedBound = (typeof crossedBounds)[number];
+
+/** The bound that a step with this negative target crosses. */
+export const boundOf = (target: number) => crossedBounds[-1 - target] as CrossedBound;
 
 /** The negative target for a state that is out of bounds; undefined if it is within them. */
 export function outOfBoundsTarget<V>(
@@ -43,7 +52,7 @@ export interface Space<L, V> {
   readonly isPartial?: boolean;
   /** Adds the initial states and reports each new one. Returns how many were generated. */
   begin(onState: (index: number) => void): number;
-  /** Reports each successor of a state. An out-of-bounds successor is `outsideConstraint` or `outsideBoundary`. */
+  /** Reports each successor of a state. An out-of-bounds successor is negative; see {@link boundOf}. */
   expand(index: number, visit: SuccessorVisitor<L>): void;
   /**
    * Expands a state again after the search, when all states within the bounds are known. Absent if states are not

@@ -14,7 +14,7 @@ import type { AnyTransitionSystem } from '../../model/system/transition-system.t
 import type { View } from '../../model/system/view.ts';
 import { check } from '../check.ts';
 import { checkOptionFields, withCurrentNames } from '../check-contract.ts';
-import { resolveConfig } from '../config.ts';
+import { rejectStepBounds, resolveConfig } from '../config.ts';
 import { withRestarts } from '../search-mode.ts';
 import { DecisionTree } from '../states/decision-trees.ts';
 import type { Cursor } from '../states/queries.ts';
@@ -65,6 +65,7 @@ export function exportPromela(
 
 function exportSystem(system: AnySystem, options: ExportOptions): PromelaModel | undefined {
   const { instance, scope, timing, applicable } = resolveConfig(system, options);
+  rejectStepBounds(scope, 'the Promela model', 'bound the system by a `constraint`');
   if (timing === 'timed')
     throw new UserError(
       'the Promela model has no clocks, so it does not support timed timing; use asynchronous or synchronous timing',

@@ -12,11 +12,12 @@ import { emptyFlight, type InFlightMessages, laneOf } from '../../model/system/n
 import type { FullScope } from '../../model/system/scope.ts';
 import type { State } from '../../model/system/state.ts';
 import type { Rows } from '../rows/rows.ts';
-import { outOfBoundsTarget } from '../search/space.ts';
+import { outOfBoundsTarget, outsideOperations, outsideTimeouts } from '../search/space.ts';
 import { CutSets } from './cut-sets.ts';
 import { Evaluations } from './evaluations.ts';
 import { FaultCounts } from './fault-counts.ts';
 import { LinkContents } from './links.ts';
+import type { Move } from './move.ts';
 import type { Moves } from './moves.ts';
 import type { TimeModel } from './times.ts';
 
@@ -59,6 +60,7 @@ export class Columns {
   readonly #boundEvaluations: Evaluations;
   readonly #rows: Rows;
   readonly #copies: number;
+  readonly #maxTimeouts: number;
   readonly #linkAt: (Link | undefined)[];
   readonly #linkOf: (Link | undefined)[] = [];
   readonly #emptyFlight: InFlightMessages;
@@ -88,6 +90,7 @@ export class Columns {
     this.times = times;
     this.#rows = rows;
     this.#copies = scope.copies;
+    this.#maxTimeouts = scope.timeouts ?? Infinity;
     this.#linkAt = new Array(nodes * nodes);
     this.#emptyFlight = emptyFlight(nodes);
     this.#boundEvaluations = new Evaluations(
@@ -100,12 +103,24 @@ export class Columns {
   /** The bound that a state violates, encoded as a negative target index; undefined if there is none. */
   outside(row: Int32Array): number | undefined {
     const view = new StateView(this.instance, this.state(row));
-    const result = outOfBoundsTarget(this.instance.system, view);
+    let result: number | undefined;
+    try {
+      result = outOfBoundsTarget(this.instance.system, view);
+    } finally {
+      this.moves.trimmer?.noteReads(view);
+    }
     this.#boundEvaluations.offer(() => {
       const copy = row.slice();
       return { before: copy, after: copy, reads: undefined, result };
     });
     return result;
+  }
+
+  /** The bound of the scope that a move exceeds after these fault counts, as a negative target index. */
+  exceeded({ bound }: Move, faults: number): number | undefined {
+    if (bound === undefined) return undefined;
+    if (bound === 'operations') return outsideOperations;
+    return this.digits.timeouts(faults) < this.#maxTimeouts ? undefined : outsideTimeouts;
   }
 
   /** The link that carries an envelope. It is created on first use. */

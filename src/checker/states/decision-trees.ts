@@ -143,10 +143,14 @@ export class DecisionTree {
   #callPredicate(before: Cursor, after: Cursor, isVerifying = false): boolean {
     const beforeView = before.view(isVerifying);
     const afterView = before === after ? beforeView : after.view(isVerifying);
-    const result = this.#predicate(beforeView, afterView);
-    if (beforeView.hasReadMessages || afterView.hasReadMessages) this.#queries.sawMessages = true;
-    if (!isVerifying) this.#record(before, after, undefined, result);
-    return result;
+    try {
+      const result = this.#predicate(beforeView, afterView);
+      if (!isVerifying) this.#record(before, after, undefined, result);
+      return result;
+    } finally {
+      this.#queries.noteReads(beforeView);
+      this.#queries.noteReads(afterView);
+    }
   }
 
   #record(before: Cursor, after: Cursor, reads: Query[] | undefined, result: boolean): void {
@@ -159,13 +163,13 @@ export class DecisionTree {
   #evaluateAndInsert(before: Cursor, after: Cursor): boolean {
     const path = new Set<Query | undefined>();
     const onQuery = (query: Query | undefined): unknown => path.add(query);
+    const source = before.view();
+    const target = before === after ? source : after.view();
     let result: boolean;
     try {
-      const beforeView = this.#queries.view(before.view(), 0, onQuery, this.#description);
+      const beforeView = this.#queries.view(source, 0, onQuery, this.#description);
       const afterView =
-        before === after
-          ? beforeView
-          : this.#queries.view(after.view(), 1, onQuery, this.#description);
+        before === after ? beforeView : this.#queries.view(target, 1, onQuery, this.#description);
       result = this.#predicate(beforeView, afterView);
     } catch (error) {
       // Rethrow instead of retrying: the error already has a message for the user, and a nondeterministic predicate
@@ -177,6 +181,9 @@ export class DecisionTree {
         'it reads the state in a way that cannot be tracked',
         this.#callPredicate(before, after),
       );
+    } finally {
+      this.#queries.noteReads(source);
+      this.#queries.noteReads(target);
     }
     if (this.#queries.usesProxies) result = this.#verify(result, before, after);
     if (this.reason !== undefined) return result;

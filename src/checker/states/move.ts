@@ -1,5 +1,7 @@
 /** Moves: the effect of one decision on a node, and all moves of a node in one state. */
+
 import type { Decision } from '../../model/relation/decision.ts';
+import type { StepScope } from '../../model/system/scope.ts';
 import type { FaultCount } from '../../model/system/state.ts';
 import { recordEndedTimers, timersEndedBy } from './ended-timers.ts';
 
@@ -19,6 +21,8 @@ export interface Move {
   readonly armed: readonly string[];
   /** The kind of fault that the decision counts as, apart from a crash that interrupts it. */
   readonly fault: keyof FaultCount | undefined;
+  /** `timeouts` if the move counts against that bound of the scope, and `operations` if it exceeds that one. */
+  readonly bound?: keyof StepScope | undefined;
 }
 
 /** The outcomes of a decision that runs a node's code: the complete move, and the variants that a crash interrupts. */

@@ -14,6 +14,7 @@ import {
   type NodeState,
   type RoutedEnvelope,
 } from '../../model/node/node.ts';
+import type { NodeRun } from '../../model/node/node-run.ts';
 import { emptyDisk } from '../../model/node/storage.ts';
 import { immediateChoices, validateChoiceCount } from '../../model/relation/choices.ts';
 import type { ActingDecision, Choose, Decision, Fire } from '../../model/relation/decision.ts';
@@ -22,6 +23,7 @@ import { idleReason } from '../../model/relation/idle.ts';
 import { nodeStep } from '../../model/relation/node-step.ts';
 import { envelopeKey, nodeKey } from '../../model/relation/state-key.ts';
 import { comparableNode } from '../../model/relation/state-view.ts';
+import { exceedsOperations, isObserved, isTimeout } from '../../model/relation/step-bounds.ts';
 import type { Instance } from '../../model/system/instance.ts';
 import { isQueue } from '../../model/system/network.ts';
 import type { FullScope } from '../../model/system/scope.ts';
@@ -30,8 +32,10 @@ import type { ObservedMark } from '../../model/system/system.ts';
 import { areNodesIdentical, MoveComparison } from '../representations/nodes.ts';
 import { Representations } from '../representations/representations.ts';
 import { Interner } from '../rows/interner.ts';
+import { countWork } from '../search/budget.ts';
 import { emptyCoverage } from './coverage.ts';
 import { endedTimers, recordEndedTimers, timerKey, timersEndedBy } from './ended-timers.ts';
+import type { LogTrimmer } from './log-trimmer.ts';
 import {
   type ActingMove,
   type KnownMoves,
@@ -43,6 +47,9 @@ import { ObservedStates } from './observed-states.ts';
 
 /** A function of a node's state and, optionally, of a message to that node. */
 type Computation<T> = (node: NodeState, sent: RoutedEnvelope | undefined) => T;
+
+/** The work of a machine's step, in steps of the search: a fixed part, and one for the encoding of the state. */
+const stepWork = { fixed: 100, perCharacter: 1 / 8 };
 
 /** Interns node states and envelopes, and caches the moves between node states. */
 export class Moves {
@@ -58,6 +65,8 @@ export class Moves {
   /** Whether the limit on queued copies has prevented a delivery or a retransmission. */
   hasFullQueue = false;
   coverage = emptyCoverage();
+  /** Present if the log records that nothing can read are left out. */
+  trimmer: LogTrimmer | undefined;
   readonly #nodes: Interner<NodeState>[];
   readonly nodeRepresentations: readonly Representations<NodeState>[];
   readonly envelopeRepresentations: Representations<RoutedEnvelope>;
@@ -109,6 +118,11 @@ export class Moves {
     const isWaiting = ({ up, running }: NodeState): boolean =>
       up ? running.some(({ state }) => state.timers.length > 0) : mayRestart;
     return this.#nodes.some(({ all }) => all.some(isWaiting));
+  }
+
+  /** Whether any discovered node state has a log record. */
+  get hasLogs(): boolean {
+    return this.#nodes.some(({ all }) => all.some(({ disk }) => disk.log.length > 0));
   }
 
   node(index: number, state: number): NodeState {
@@ -297,7 +311,7 @@ export class Moves {
     const interrupted: Move[] = [];
     const last = this.#scope.crashes > 0 ? points : 0;
     for (let crashAfter = 0; crashAfter < last; crashAfter++)
-      interrupted.push(this.#move(index, before, { ...decision, crashAfter }).move);
+      interrupted.push(this.#move(index, before, { ...decision, crashAfter }, move).move);
     if (!this.instance.hasImmediateChoices) return [{ uninterrupted: move, interrupted }];
     const choices = immediateChoices(this.instance.nodes[index] as NodeDefinition, node);
     const [first] = choices;
@@ -328,6 +342,7 @@ export class Moves {
       marks: 0,
       armed: [],
       fault: faultKindOf(decision),
+      bound: undefined,
     };
   }
 
@@ -346,28 +361,46 @@ export class Moves {
       marks: this.observedStates.concatMarks(first.marks, second.marks),
       armed: [...first.armed, ...second.armed],
       fault: first.fault,
+      bound: first.bound,
     };
   }
 
+  #boundOf(before: NodeState, { type }: ActingDecision, run: NodeRun): Move['bound'] {
+    const { timeouts, operations = Infinity } = this.#scope;
+    if (type === 'invoke' && exceedsOperations(run.node, operations)) return 'operations';
+    const counts =
+      type === 'fire' && timeouts !== undefined && isTimeout(this.instance, before, run);
+    return counts ? 'timeouts' : undefined;
+  }
+
+  /** A move that a crash interrupts counts like its `whole` one. */
   #move(
     index: number,
     before: NodeState,
     decision: ActingDecision,
+    whole?: Move,
   ): { readonly points: number; readonly move: Move; readonly node: NodeState } {
     this.calls++;
-    const { node, effects, points } = nodeStep(this.instance, index, before, decision);
+    const definition = this.instance.nodes[index] as NodeDefinition;
+    if (decision.type === 'restart')
+      this.trimmer?.validateRestart(definition, before, decision.tail);
+    const run = nodeStep(this.instance, index, before, decision);
+    const { effects, points } = run;
+    const node =
+      (run.node.disk !== before.disk && this.trimmer?.trim(definition, run.node)) || run.node;
     const sends: number[] = [];
     const marks: ObservedMark[] = [];
     const armed: string[] = [];
     for (const effect of effects) {
       if (effect.type === 'arm') armed.push(timerKey(effect.process, effect.timer.id));
       else if (effect.type === 'send') sends.push(this.numberOfEnvelope(effect.envelope));
-      else if (effect.type === 'mark' && this.observedStates.isRelevant(effect.name)) {
+      else if (effect.type === 'mark' && isObserved(this.instance, effect.name)) {
         const { name, process, data } = effect;
         marks.push(data === undefined ? { name, process } : { name, process, data });
       }
     }
     const next = this.numberOfNode(index, node);
+    countWork(stepWork.fixed + Math.floor(nodeKey(node).length * stepWork.perCharacter));
     if (node !== before && nodeKey(node) === nodeKey(before) && !areNodesIdentical(before, node))
       (this.nodeRepresentations[index] as Representations<NodeState>).changesInPlace = true;
     const move: Move = {
@@ -378,6 +411,7 @@ export class Moves {
       marks: this.observedStates.numberOfMarks(marks),
       armed,
       fault: faultKindOf(decision),
+      bound: whole ? whole.bound : this.#boundOf(before, decision, run),
     };
     return { points, move, node };
   }

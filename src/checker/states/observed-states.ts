@@ -58,12 +58,6 @@ export class ObservedStates {
     return this.#marks.all;
   }
 
-  /** Whether a mark with this name can change the state. */
-  isRelevant(mark: string): boolean {
-    const { observer, hasHistory } = this.#instance;
-    return observer !== undefined || (hasHistory && isHistoryMark(mark));
-  }
-
   /** The id of a list of marks; 0 for the empty list. */
   numberOfMarks(marks: readonly ObservedMark[]): number {
     const id = this.#marks.of(canonical(marks, 'a mark'), marks);

@@ -96,6 +96,12 @@ export class Queries {
     });
   }
 
+  /** Takes note of what a predicate has read through a view. That can be the reason why it threw. */
+  noteReads(view: StateView): void {
+    if (view.hasReadMessages) this.sawMessages = true;
+    this.#columns.moves.trimmer?.noteReads(view);
+  }
+
   /** Adds the evaluations of a predicate to those that the audit tests. */
   register(evaluations: Evaluations): void {
     // Predicates that read proxies use different queries than the audit does, so they are not audited.

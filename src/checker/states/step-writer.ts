@@ -59,6 +59,11 @@ export class StepWriter {
   writeMove(node: number, move: Move, isInterrupted = false): void {
     const rows = this.#rows;
     rows.reset();
+    if (move.bound !== undefined) {
+      const exceeded = this.#columns.exceeded(move, rows.get(this.#columns.faults));
+      if (exceeded !== undefined) return this.#visit(exceeded, false, move.label);
+      this.#countFault('timeouts');
+    }
     if (this.#extraColumn !== noColumn) rows.set(this.#extraColumn, this.#extraValue);
     rows.set(node, move.next);
     const { sends, times } = move;
@@ -102,7 +107,7 @@ export class StepWriter {
     this.#rows.makeRoom();
   }
 
-  #countFault(fault: keyof FaultCount): void {
+  #countFault(fault: keyof FaultCount | 'timeouts'): void {
     const { faults, digits } = this.#columns;
     this.#rows.set(faults, digits.increment(this.#rows.get(faults), fault));
   }

@@ -3,11 +3,13 @@
  * completes writes, delivers messages, starts operations, repairs faults, and only then fires a timer, choosing timers
  * round-robin. Any other enabled decision, such as a crash or a different message order, is a deviation.
  */
+
 import { openImmediateChoices } from '../../model/relation/choices.ts';
 import type { Decision } from '../../model/relation/decision.ts';
 import { enabledDecisions } from '../../model/relation/enabled.ts';
 import { apply } from '../../model/relation/relation.ts';
 import { stateKey } from '../../model/relation/state-key.ts';
+import { timeoutsAfter } from '../../model/relation/step-bounds.ts';
 import type { State } from '../../model/system/state.ts';
 import type { View } from '../../model/system/view.ts';
 import type { CheckConfig } from '../config.ts';
@@ -34,6 +36,8 @@ interface Prefix {
   readonly path: readonly Decisions[];
   /** The number of timers that the normal schedule has fired, used for round-robin among them. */
   readonly turns: number;
+  /** The timeouts so far, if the scope bounds them. */
+  readonly timeouts: number;
 }
 
 interface DeviationResult {
@@ -58,6 +62,8 @@ export function searchDeviations(
   const shortest = new Map<string, number>();
   let stepCount = 0;
   let violation: WalkViolation<Decisions> | undefined;
+  const timeoutsOf = ({ state, timeouts }: Prefix, decision: Decision) =>
+    timeoutsAfter(instance, scope, state, decision, timeouts);
 
   /** Extends a prefix by a decision. Returns one prefix for each outcome of the immediate choices that follow. */
   const extend = (
@@ -78,6 +84,7 @@ export function searchDeviations(
       view: model.view(state),
       path: [...prefix.path, label],
       turns: timerCount,
+      timeouts: timeoutsOf(prefix, label[0] as Decision) as number,
     };
     if (!model.isWithinBounds(next.view)) return [];
     const property = firstViolatedProperty(model.properties, [prefix.view, next.view]);
@@ -87,7 +94,7 @@ export function searchDeviations(
       stepCount += next.path.length;
       return [];
     }
-    const key = `${timerCount} ${stateKey(instance, state)}`;
+    const key = `${timerCount} ${next.timeouts} ${stateKey(instance, state)}`;
     if ((shortest.get(key) ?? budget.length) <= next.path.length) return [];
     shortest.set(key, next.path.length);
     return [next];
@@ -99,13 +106,16 @@ export function searchDeviations(
     view: model.view(state),
     path: [],
     turns: 0,
+    timeouts: 0,
   }));
   let coverage: DeviationResult = {};
   const shouldStop = (): boolean => violation !== undefined || stepCount > budget.steps;
   for (let deviationCount = 0; level.length > 0; deviationCount++) {
     const deviations: (readonly [Prefix, Decision])[] = [];
     for (const prefix of level) {
-      const enabled = enabledDecisions(instance, prefix.state, config);
+      const enabled = enabledDecisions(instance, prefix.state, config).filter(
+        (decision) => timeoutsOf(prefix, decision) !== undefined,
+      );
       const normal = normalDecision(enabled, prefix.turns);
       for (const decision of enabled) if (decision !== normal) deviations.push([prefix, decision]);
       const timerCount = prefix.turns + (normal?.type === 'fire' ? 1 : 0);

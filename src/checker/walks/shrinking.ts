@@ -1,4 +1,5 @@
 /** Removes the steps that a sampled counterexample does not need. */
+
 import { deltaDebug } from '../../model/data/delta-debugging.ts';
 import { isUserError } from '../../model/data/errors.ts';
 import { openImmediateChoices } from '../../model/relation/choices.ts';
@@ -6,6 +7,7 @@ import type { Decision } from '../../model/relation/decision.ts';
 import { enabledDecisions } from '../../model/relation/enabled.ts';
 import { apply, initialState } from '../../model/relation/relation.ts';
 import { viewOf } from '../../model/relation/state-view.ts';
+import { timeoutsAfter } from '../../model/relation/step-bounds.ts';
 import type { State } from '../../model/system/state.ts';
 import type { CheckConfig } from '../config.ts';
 import { pollBudget } from '../search/budget.ts';
@@ -39,9 +41,13 @@ function prefixToViolation(
   const { instance, scope } = config;
   let { state } = initialState(instance, { copies: scope.copies, start: from });
   const prefix: Decisions[] = [];
+  let timeouts: number | undefined = 0;
   for (const step of path) {
     const next = stateAfter(config, state, step);
     if (next === undefined) continue;
+    // A timer that only resent a message may change its node once other steps are removed.
+    timeouts = timeoutsAfter(instance, scope, state, step[0] as Decision, timeouts);
+    if (timeouts === undefined) return undefined;
     const view = viewOf(instance, next);
     if (outOfBoundsTarget(instance.system, view) !== undefined) return undefined;
     prefix.push(step);

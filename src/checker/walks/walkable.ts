@@ -88,7 +88,12 @@ export function systemWalkable(
   config: CheckConfig,
   { operations, workload }: Pick<CheckOptions, 'operations' | 'workload'>,
 ): Walkable<State, Decisions, View> {
-  const { instance, scope, startingPoint } = config;
+  const { instance, startingPoint } = config;
+  const { timeouts } = config.scope;
+  const scope =
+    timeouts === undefined
+      ? config.scope
+      : { ...config.scope, timeouts: timeouts - (startingPoint?.timeouts ?? 0) };
   const timing = config.timing === 'synchronous' ? 'synchronous' : 'asynchronous';
   const { copies } = scope;
   const work = { transitions: 0, weighted: 0 };

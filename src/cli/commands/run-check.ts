@@ -142,7 +142,7 @@ function outOfMemoryResult(
   // A system with a search of its own, such as a design, has other bounds than its message level.
   const timing = options.timing ?? (instance?.system.search ? undefined : instance?.timing);
   const bounds = Object.entries(options.scope ?? {}).filter(
-    ([name]) => !designBounds.includes(name),
+    ([name]) => !instance?.system.search || !designBounds.includes(name),
   );
   const properties = (system.properties ?? []) as readonly Property[];
   return {

@@ -102,7 +102,7 @@ function rejectLateCrash({ definition, points }: NodeDraft, crashAfter: number |
 }
 
 /** The input of a process at its first start. */
-function initialInput({ inputs }: NodeState, address: Address, { input }: Process): never {
+export function initialInput({ inputs }: NodeState, address: Address, { input }: Process): never {
   return ((inputs && ownField(inputs, address)) ?? input) as never;
 }
 

@@ -2,6 +2,7 @@
  * An untimed random walk over the decisions of a system, biased towards the orders of events that expose bugs. It
  * knows nothing about any protocol. Every decision is one that `enabledDecisions` lists for the same scope and timing.
  */
+
 import { integerBetween, pick, pickWeighted, type Random } from '../data/random-choice.ts';
 import type { Executed, NodeDefinition, NodeState, RoutedEnvelope } from '../node/node.ts';
 import { tailLength } from '../node/storage.ts';
@@ -15,6 +16,7 @@ import { type DecisionLimits, enabledDecisions, localDecisions } from './enabled
 import { idleReason } from './idle.ts';
 import { nodeStep } from './node-step.ts';
 import { type ApplyOptions, apply, isCut } from './relation.ts';
+import { timeoutsAfter } from './step-bounds.ts';
 import type { LocalDecisions } from './synchronous.ts';
 import { WalkNetwork } from './walk-network.ts';
 import { drawProfile, type WalkProfile } from './walk-profile.ts';
@@ -64,6 +66,8 @@ export class RandomWalk {
   /** The node whose disk is stalled, and the step at which the stall ends. */
   #stalled = { node: '', until: 0 };
   #steps = 0;
+  /** The timeouts since the start of this walk, if the scope bounds them. */
+  #timeouts = 0;
 
   constructor(
     instance: Instance,
@@ -228,11 +232,23 @@ export class RandomWalk {
     for (const decision of waiting) candidates.push(this.#weighted(decision));
     for (;;) {
       const chosen = pickWeighted(candidates, this.#random);
-      if (chosen?.envelope === undefined) return chosen?.decision;
-      const delivery = this.#delivery(chosen.decision as Deliver, chosen.envelope);
-      if (delivery !== undefined) return delivery;
+      if (chosen === undefined) return undefined;
+      const { decision, envelope } = chosen;
+      const taken = envelope
+        ? this.#delivery(decision as Deliver, envelope)
+        : this.#counted(decision);
+      if (taken !== undefined) return taken;
       candidates.splice(candidates.indexOf(chosen), 1);
     }
+  }
+
+  /** Counts the decision against the bounds on timeouts and operations. Undefined if it exceeds them. */
+  #counted(decision: Decision): Decision | undefined {
+    const { scope } = this.#options;
+    const timeouts = timeoutsAfter(this.#instance, scope, this.#state, decision, this.#timeouts);
+    if (timeouts === undefined) return undefined;
+    this.#timeouts = timeouts;
+    return decision;
   }
 
   #messageCandidates(): Candidate[] {

@@ -80,6 +80,10 @@ export class StateView implements View {
     return (this.partsRead & stateParts.messages) !== 0;
   }
 
+  get hasReadLogs(): boolean {
+    return (this.partsRead & stateParts.disks) !== 0;
+  }
+
   get parameters(): Instance['parameters'] {
     return this.#instance.parameters;
   }

@@ -20,6 +20,12 @@ export function pureObserver({ name, observe }: AnySystem): Observer<unknown> | 
   return { initial, on: (before, mark) => checkedOn(before, deepCopy(mark)) };
 }
 
+const declaredRecoveries = new WeakMap<object, Process['recover']>();
+
+/** The `recover` of a process without its purity check, which reads every record. */
+export const declaredRecovery = ({ recover }: Process): Process['recover'] =>
+  recover && (declaredRecoveries.get(recover) ?? recover);
+
 export function withPureRecovery(process: Process, address: Address): Process {
   const { recover } = process;
   if (recover === undefined) return process;
@@ -28,7 +34,9 @@ export function withPureRecovery(process: Process, address: Address): Process {
     name: 'the input',
     hint: 'derive the input only from the records, and do not mutate them',
   };
-  return { ...process, recover: withPurityCheck(recover, labels) };
+  const checked = withPurityCheck(recover, labels);
+  declaredRecoveries.set(checked, recover);
+  return { ...process, recover: checked };
 }
 
 interface BoundedSystem {

@@ -49,11 +49,19 @@ interface TimedScope {
   readonly ticks?: number;
 }
 
+/** Bounds for a protocol whose terms or logs grow. A check proves only safety within them. */
+export interface StepScope {
+  /** Firings of timers in one execution that change a node or emit an observed mark. Default: no limit. */
+  readonly timeouts?: number;
+  /** The operations that each process starts. Default: all. */
+  readonly operations?: number;
+}
+
 /** The scope options of a check. Omitted bounds get the system's default, or the general one. */
-export interface Scope extends FaultScope, TimedScope {}
+export interface Scope extends FaultScope, TimedScope, StepScope {}
 
 /** A scope with all defaults filled in, including the time bounds under timed timing. */
-export interface FullScope extends Required<FaultScope>, TimedScope {}
+export interface FullScope extends Required<FaultScope>, TimedScope, StepScope {}
 
 const numericBounds = [
   'crashes',
@@ -76,6 +84,11 @@ export const timedKeys: readonly string[] = [
   'ticks',
 ];
 
+export const stepKeys = ['timeouts', 'operations'] as const;
+
+export const boundsSteps = ({ timeouts, operations }: Partial<Record<keyof StepScope, unknown>>) =>
+  (timeouts ?? operations) !== undefined;
+
 export const durationKeys = [
   'callsWithinMs',
   'startsWithinMs',
@@ -84,7 +97,7 @@ export const durationKeys = [
   'pauses',
 ] as const;
 
-/** Bounds that only the call level of a design has. */
+/** Bounds that a design has only at its call level. */
 export const designBounds: readonly string[] = ['timeouts', ...durationKeys];
 
 /** The bounds of the message level. */
@@ -92,12 +105,12 @@ export const messageBounds: readonly string[] = [...numericBounds, ...booleanBou
 
 /** Rejects unknown bounds. Whether the bounds fit the timing is validated later. */
 export function validateBoundNames(provided: unknown, label: string): void {
-  const validBounds = messageBounds.map((key) => [key, true] as const);
+  const validBounds = [...messageBounds, ...stepKeys].map((key) => [key, true] as const);
   rejectUnknownFields(provided, Object.fromEntries(validBounds), label);
 }
 
 /**
- * Returns the scope with defaults filled in, excluding the time bounds. Throws a {@link UserError} for an unknown key,
+ * Returns the scope with defaults filled in, excluding the bounds on time and steps. Throws a {@link UserError} for an unknown key,
  * an invalid value, or a provided time bound, which requires timed timing.
  */
 export function fullScope(
@@ -112,6 +125,11 @@ export function fullScope(
         `the scope's ${key} is a time bound, which requires timed timing; use timed timing, or leave it out`,
         'invalid-scope',
       );
+    if (key === 'operations')
+      throw new UserError(
+        'the bound "operations" is for the check of a protocol; leave it out, or declare fewer operations',
+        'invalid-scope',
+      );
     if (designBounds.includes(key))
       throw new UserError(
         `a scope has no bound "${key}" at the message level; it is for the check of a design, without options such as --timing, --workload or --save`,
@@ -119,7 +137,7 @@ export function fullScope(
       );
     if (!messageBounds.includes(key))
       throw new UserError(
-        `a scope has no bound "${key}"${suggestion(key, messageBounds)}`,
+        `a scope has no bound "${key}"${suggestion(key, [...messageBounds, ...stepKeys])}`,
         'invalid-scope',
       );
     if (value !== undefined) boundValues[key] = value;
@@ -169,6 +187,7 @@ export function describeScope(scope: FullScope): string {
     if (scope[key] > 0 || key === 'crashes' || key === 'partitions')
       parts.push(`${key} <= ${scope[key]}`);
   }
+  for (const key of stepKeys) if (scope[key] !== undefined) parts.push(`${key} <= ${scope[key]}`);
   for (const key of booleanBounds) parts.push(scope[key] ? key : `no ${key}`);
   const { tickMs, latency, forceLatency, drift, skew, ticks } = scope;
   if (tickMs !== undefined) {

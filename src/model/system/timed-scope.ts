@@ -5,7 +5,7 @@ import { UserError } from '../data/errors.ts';
 import { typedNumber } from '../data/typed-number.ts';
 import type { Instance } from './instance.ts';
 import type { Timing } from './property.ts';
-import { type FullScope, fullScope, timedKeys } from './scope.ts';
+import { type FullScope, fullScope, stepKeys, timedKeys } from './scope.ts';
 import { longestTick, type TickRange } from './ticks.ts';
 
 /** The assumptions that a timed check makes about messages, disks and clocks. */
@@ -34,6 +34,25 @@ export interface TimingScope {
  * timing model.
  */
 export function scopeUnder(
+  timing: Timing,
+  provided: Readonly<Record<string, unknown>>,
+  instance: Instance,
+): TimingScope {
+  const { search, scope: declared } = instance.system;
+  const given = stepKeys.flatMap((key) => {
+    const value = provided[key] ?? declared?.[key];
+    return value === undefined ? [] : [[key, value] as const];
+  });
+  // A design has its own meaning of `timeouts`, so its message level rejects both bounds.
+  if (search !== undefined)
+    return faultsAndTimes(timing, { ...provided, ...Object.fromEntries(given) }, instance);
+  const { timeouts: _, operations: __, ...others } = provided;
+  const { scope, bounds } = faultsAndTimes(timing, others, instance);
+  const steps = given.map(([key, value]) => [key, parseInteger(key, value)]);
+  return { scope: { ...scope, ...Object.fromEntries(steps) }, bounds };
+}
+
+function faultsAndTimes(
   timing: Timing,
   provided: Readonly<Record<string, unknown>>,
   instance: Instance,

@@ -15,6 +15,8 @@ export function describeBounds(bounds: CheckResult['bounds']): string {
     constraint: 'its constraint',
     boundary: 'its boundary',
     ticks: 'its last tick',
+    timeouts: 'its bound on timeouts',
+    operations: 'its bound on operations',
   };
   return bounds.map((bound) => labels[bound]).join(' and ') || 'its bounds';
 }

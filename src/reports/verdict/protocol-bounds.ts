@@ -8,7 +8,7 @@ import {
   type NetworkSemantics,
   networkSemantics,
 } from '../../model/system/network.ts';
-import type { FullScope } from '../../model/system/scope.ts';
+import type { FullScope, StepScope } from '../../model/system/scope.ts';
 import type { FaultCount } from '../../model/system/state.ts';
 import { milliseconds, pluralize } from './phrases.ts';
 
@@ -21,6 +21,7 @@ export function describeProtocolBounds(
   return [
     calls && 'call level',
     ...faultBounds(scope, calls?.timeouts),
+    ...describeStepBounds(scope),
     ...messageBounds(scope, networkSemantics(system.network ?? {}, system.name)),
     timing === 'asynchronous' && 'timers can fire at any time (asynchronous)',
     timing === 'synchronous' && 'timers fire only when no message can arrive (synchronous)',
@@ -28,6 +29,15 @@ export function describeProtocolBounds(
   ]
     .filter(Boolean)
     .join('; ');
+}
+
+function describeStepBounds({ timeouts, operations }: StepScope) {
+  const upTo = (count: number, noun: string) =>
+    count === 0 ? `no ${noun}` : `up to ${pluralize(count, noun)}`;
+  return [
+    timeouts !== undefined && `${upTo(timeouts, 'timeout')}, apart from timers that only send`,
+    operations !== undefined && `${upTo(operations, 'operation')} per process`,
+  ];
 }
 
 const canStop = ({ crashes, failedWrites }: FaultCount): boolean => crashes + failedWrites > 0;

@@ -1,4 +1,5 @@
 /** The search of a system of built-in compositions and services, which combines the message level and the call level. */
+
 import { check, validateCheckOptions } from '../../../checker/check.ts';
 import type {
   CheckOptions,
@@ -10,6 +11,7 @@ import { withRemark } from '../../../checker/with-remark.ts';
 import { isUserError } from '../../../model/data/errors.ts';
 import { joinWithAnd } from '../../../model/data/join-with-and.ts';
 import { type Verdict, worseVerdict } from '../../../model/system/property.ts';
+import { boundsSteps } from '../../../model/system/scope.ts';
 import type { AnySystem } from '../../../model/system/system.ts';
 import { runSearches } from '../plan/run.ts';
 import { verdictOf } from '../plan/verdict.ts';
@@ -32,7 +34,10 @@ import { NotPreserved } from './records-view.ts';
 /** The search that a central orchestrator and the node of a composition bring to their system. */
 export const searchOfCompositions: Search = {
   run: (system, options, isStopped) =>
-    asksForMessages(options) || (system.timing ?? 'asynchronous') !== 'asynchronous'
+    asksForMessages(options) ||
+    boundsSteps(options.scope ?? {}) ||
+    boundsSteps(system.scope ?? {}) ||
+    (system.timing ?? 'asynchronous') !== 'asynchronous'
       ? check(system, options)
       : checkLevels(system, options, isStopped),
 };
