@@ -198,12 +198,14 @@ similar schedules unless --all-schedules is given. It then samples pairs and ran
 --max-seconds. That is no proof; docs/real-services.md has the stages and their assumptions.
 
 Machines and built-in protocols have the bounds crashes, restarts, partitions, diskLosses, lostForces, failedWrites, copies, loss and
-duplication; with --timing timed also tickMs, latency, forceLatency, drift, skew and ticks.
+duplication; with --timing timed also tickMs, latency, forceLatency, drift, skew and ticks. Without it, these bound a proof of safety:
+  timeouts          firings of timers, apart from those that only send
+  operations        the operations that each process starts
 
 The verdict is about the scope that is printed with it. If the budget runs out, the verdict is \`unknown\`.
 Ctrl-C ends a check in the same way; a second Ctrl-C ends it at once.
 
-Without options, a system that is too large is searched within increasing bounds, and then sampled.
+A system that is too large is searched within rising bounds, and then sampled and fuzzed.
 docs/run-and-check.md and docs/verdicts.md explain the search methods and the remarks of --verbose.
 
 A list in --set or --scope, such as fix=a,b, gives a table of guarantees: a check of each combination.

@@ -88,7 +88,7 @@ export function tracedAttempt(
   };
 }
 
-function violationsOf({ properties, outcome, verdict }: Run): readonly string[] {
+export function violationsOf({ properties, outcome, verdict }: Run): readonly string[] {
   const violated = properties
     .filter((property) => property.verdict === 'violated')
     .map(({ name }) => name);

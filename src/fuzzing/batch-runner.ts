@@ -1,17 +1,20 @@
 /** Executes the batches of a portfolio. */
+
 import { propertiesAndLemmas } from '../model/system/lemmas.ts';
 import { type AuditResult, mergeAudits } from '../model/system/opaque-execution.ts';
 import type { PropertyVerdict } from '../model/system/property.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import { situationOf } from '../simulator/run-settings.ts';
 import { mergeVerdicts } from '../simulator/verdicts/merge-verdicts.ts';
+import { configurationGenerator } from './configurations.ts';
 import { type Coverage, recordCoverage } from './coverage.ts';
 import { withParameters } from './given-operations.ts';
 import type { Batch } from './portfolio.ts';
 import type { ScenarioOptions } from './scenarios.ts';
 import type { Failure, Strategy, StrategyName } from './strategy.ts';
 import { faultsStrategy, nemesisStrategy } from './timed-strategies.ts';
-import { guidedStrategy, walksStrategy } from './walk-strategies.ts';
+import { type DrawConfiguration, guidedStrategy, walksStrategy } from './walk-strategies.ts';
+import { startWalk } from './walks.ts';
 
 /** The result of a batch, as plain data that can be sent between threads. */
 export interface BatchResult {
@@ -40,8 +43,8 @@ export function batchRunner(system: AnySystem, options: ScenarioOptions): BatchR
   > = {
     faults: (given) => faultsStrategy(system, instance, given),
     nemesis: (given, batch) => nemesisStrategy(system, given, batch),
-    walks: (given) => walksStrategy(system, given),
-    guided: (given) => guidedStrategy(system, given),
+    walks: (given) => walksStrategy(walkConfigurations(system, given)),
+    guided: (given) => guidedStrategy(walkConfigurations(system, given)),
   };
   const strategies = new Map<string, Strategy>();
   return (batch, shouldStop) => {
@@ -86,4 +89,9 @@ export function batchRunner(system: AnySystem, options: ScenarioOptions): BatchR
       failures,
     };
   };
+}
+
+function walkConfigurations(system: AnySystem, options: ScenarioOptions): DrawConfiguration {
+  const drawConfiguration = configurationGenerator(system, options);
+  return (random) => startWalk.bind(undefined, drawConfiguration(random));
 }

@@ -7,10 +7,9 @@ import type { Workload } from '../model/situation/scenario.ts';
 import { configurationsOf } from '../model/system/configurations.ts';
 import type { Instance } from '../model/system/instance.ts';
 import type { AnySystem } from '../model/system/system.ts';
-import { failingNodes } from '../simulator/faults/failing-nodes.ts';
-import { faultModelOf } from '../simulator/faults/fault-model.ts';
 import { situationOf } from '../simulator/run-settings.ts';
 import { withParameters } from './given-operations.ts';
+import { crashingNodes } from './limits.ts';
 import { type GeneratedRun, type ScenarioOptions, scenarios } from './scenarios.ts';
 
 /** The system with one choice of parameters. */
@@ -101,12 +100,9 @@ function configurationOf(system: AnySystem, options: ScenarioOptions): Configura
   const runOptions = { ...options, order, faults: [] };
   const { instance } = situationOf(system, runOptions);
   const arbitrary = scenarios(system, runOptions);
-  // If the system's scope has no crashes, only nodes that define how to recover may crash.
-  const { recovering } = faultModelOf(instance);
-  const hasCrashes = (system.scope?.crashes ?? 0) > 0;
   return {
     instance,
-    crashing: failingNodes(instance).filter((id) => hasCrashes || recovering.includes(id)),
+    crashing: crashingNodes(instance),
     operations: options.operations,
     drawRun(random) {
       const seed = Math.floor(random() * 2 ** 31);

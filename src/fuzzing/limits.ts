@@ -1,4 +1,5 @@
 /** The faults that a system rules out or limits for fuzzing, and how a counterexample compares with its scope. */
+
 import { suggestion, UserError } from '../model/data/errors.ts';
 import { formatValue, rejectUnknownFields } from '../model/data/fields.ts';
 import type { Decision } from '../model/relation/decision.ts';
@@ -10,6 +11,7 @@ import type { Instance } from '../model/system/instance.ts';
 import { fullScope } from '../model/system/scope.ts';
 import { nodeAt, type State } from '../model/system/state.ts';
 import { allFaultKinds, catalogue } from '../simulator/faults/catalogue.ts';
+import { failingNodes } from '../simulator/faults/failing-nodes.ts';
 import { faultModelOf } from '../simulator/faults/fault-model.ts';
 
 /** Whether the system declares that this kind of fault does not happen. Throws a UserError for an unknown kind. */
@@ -55,6 +57,13 @@ export function allowsFault(instance: Instance, kind: Fault['fault'], count = 0)
     !isExcluded(instance, kind) &&
     count < limitOf(instance, kind)
   );
+}
+
+/** If the system's scope has no crashes, only nodes that define how to recover may crash. */
+export function crashingNodes(instance: Instance): readonly string[] {
+  const { recovering } = faultModelOf(instance);
+  const hasCrashes = (instance.system.scope?.crashes ?? 0) > 0;
+  return failingNodes(instance).filter((id) => hasCrashes || recovering.includes(id));
 }
 
 /** The schedule without the faults that exceed the system's limits, and within its durations. */

@@ -1,31 +1,20 @@
 /** Shrinks a failing run: first its faults and operations, if it has any, then its decisions. */
 
 import fc from 'fast-check-4';
-import type { Decision } from '../model/relation/decision.ts';
 import { fuzzProfileOf } from '../model/system/fuzz-profile.ts';
-import type { Property } from '../model/system/property.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import { situationOf } from '../simulator/run-settings.ts';
 import { untilLastWrite } from '../simulator/verdicts/judged-execution.ts';
-import { attempt, errorFailure, stuckFailure, tracedAttempt } from './attempt.ts';
+import { attempt, tracedAttempt } from './attempt.ts';
 import type { Batch } from './portfolio.ts';
 import { type GeneratedRun, type ScenarioOptions, scenarios } from './scenarios.ts';
-import { shrinkDecisions } from './shrink-decisions.ts';
-import { minimize, smallerRuns, smallerWalks } from './shrink-steps.ts';
+import { maxContinuedSteps, minimize, smallerRuns } from './shrink-steps.ts';
+import { shrinkWalk } from './shrink-walk.ts';
 import type { Failure } from './strategy.ts';
-import {
-  type Counterexample,
-  counterexampleOfRun,
-  counterexampleOfWalk,
-  type FollowedWalk,
-} from './violation.ts';
-import { followWalk, type GeneratedWalk, instanceOf } from './walks.ts';
+import { type Counterexample, counterexampleOfRun } from './violation.ts';
 
 /** The maximum number of runs spent on shrinking one violation, by strategy. */
-const maxTries = { faults: 1000, nemesis: 100, walk: 300 };
-
-/** The steps that continuations may take while one violation is shrunk. Each livelock needs thousands. */
-const maxContinuedSteps = 100_000;
+const maxTries = { faults: 1000, nemesis: 100 };
 
 export function shrinkFailure(
   system: AnySystem,
@@ -133,39 +122,4 @@ function withoutRedundant(
  */
 function isLastOfProcess({ operations = [] }: GeneratedRun, index: number): boolean {
   return operations.slice(index + 1).every(({ process }) => process !== operations[index]?.process);
-}
-
-export function shrinkWalk(
-  system: AnySystem,
-  walk: GeneratedWalk,
-  property: string,
-): Counterexample {
-  const instance = instanceOf(system, walk);
-  let steps = 0;
-  const follow = (candidate: GeneratedWalk): FollowedWalk & { readonly fails: boolean } => {
-    const decisions: Decision[] = [];
-    try {
-      const { broken, progress } = followWalk(instance, candidate, decisions);
-      steps += progress?.continuation?.steps ?? 0;
-      return { fails: broken.includes(property), decisions, progress };
-    } catch (thrown) {
-      const error = thrown instanceof Error ? thrown.message : String(thrown);
-      return { fails: property === errorFailure, decisions, error };
-    }
-  };
-  const violated = instance.properties.find(({ name }) => name === property) as Property;
-  const { continuation: _, ...plain } = walk;
-  if (property !== errorFailure && (walk.continuation === undefined || follow(plain).fails)) {
-    const decisions = shrinkDecisions(instance, walk.decisions, violated, walk.start);
-    return counterexampleOfWalk(instance, property, walk, { ...plain, decisions }, { decisions });
-  }
-  const fails = (candidate: GeneratedWalk) => steps <= maxContinuedSteps && follow(candidate).fails;
-  const smallest = minimize(walk, smallerWalks, fails, maxTries.walk);
-  const followed = follow(smallest);
-  const target = property === stuckFailure ? stuckFailure : violated;
-  const decisions =
-    property === errorFailure
-      ? followed.decisions
-      : shrinkDecisions(instance, followed.decisions, target, walk.start);
-  return counterexampleOfWalk(instance, property, walk, smallest, { ...followed, decisions });
 }

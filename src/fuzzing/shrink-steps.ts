@@ -2,6 +2,9 @@
 import type { GeneratedRun, ScenarioOptions } from './scenarios.ts';
 import type { GeneratedWalk } from './walks.ts';
 
+/** The steps that continuations may take while one violation is shrunk. Each livelock needs thousands. */
+export const maxContinuedSteps = 100_000;
+
 /** Yields the list with one chunk removed: halves, then quarters, down to single items; later chunks first. */
 function* withoutChunks<T>(list: readonly T[]): Generator<readonly T[]> {
   for (let size = Math.ceil(list.length / 2); size >= 1; size = size > 1 ? Math.ceil(size / 2) : 0)

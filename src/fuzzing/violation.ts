@@ -210,15 +210,16 @@ function sizeOf({ faults, operations, workload, metrics, trace }: Run): Size {
   return { faults: faults.length, operations: count, decisions: trace.length };
 }
 
-function untimedFile(
+export function untimedFile(
   instance: Instance,
   { property: _, loopsFrom: __, ...header }: RunHeader,
   property: Property | undefined,
   decisions: readonly Decision[],
   stuckReason: string | undefined,
 ): RunFile {
-  let { state } = initialState(instance, { start: header.start ?? 0 });
-  for (const decision of decisions) ({ state } = apply(instance, state, decision));
+  const { start = 0, copies = Infinity } = header;
+  let { state } = initialState(instance, { start, copies });
+  for (const decision of decisions) ({ state } = apply(instance, state, decision, { copies }));
   const violationFields = property === undefined ? {} : violationHeader(property, decisions.length);
   const file: RunFile = {
     header: { ...header, origin: 'fuzz', ...violationFields },

@@ -2,6 +2,7 @@
  * The fair continuation of a walk. A walk is unfair by design, so it says nothing about progress. After it, its faults
  * are repaired and the simulator takes over from its last state.
  */
+
 import { Digest } from '../model/data/digest.ts';
 import { integerBetween, pick, type Random } from '../model/data/random-choice.ts';
 import type { NodeId } from '../model/machine/effects.ts';
@@ -22,6 +23,7 @@ import { createStreams } from '../simulator/kernel/random.ts';
 import { prepareSystem, withInstance } from '../simulator/prepared.ts';
 import { resumeEffects } from '../simulator/resume.ts';
 import { scenarioOf, settingsOf } from '../simulator/run-settings.ts';
+import type { ContinuationBudget } from '../simulator/verdicts/continuation.ts';
 import { startsAllOperations } from '../simulator/verdicts/dead-ends.ts';
 import { classifyFinalState } from '../simulator/verdicts/outcome.ts';
 import { judgeProgress, type Progress } from '../simulator/verdicts/progress.ts';
@@ -120,6 +122,7 @@ function simulateFrom(
   { seed, losesMessages = false, cut = [] }: WalkContinuation,
   evaluator: PropertyEvaluator,
   applied: Decision[],
+  budget?: ContinuationBudget,
 ): Progress | undefined {
   const { system, parameters } = instance;
   const declared = prepareSystem(system, parameters);
@@ -169,6 +172,7 @@ function simulateFrom(
     startsOperations: true,
     hasAllOperations: () => startsAllOperations(declared.instance, instance),
     onDecision,
+    ...(budget && { budget }),
   });
   if (progress.error !== undefined) throw progress.error;
   applied.length = repairedAt + (progress.stepsWithProgress ?? 0);

@@ -7,13 +7,10 @@ import type { RandomWalk, WalkStep } from '../model/relation/random-walk.ts';
 import { viewOf } from '../model/relation/state-view.ts';
 import type { Instance } from '../model/system/instance.ts';
 import type { State } from '../model/system/state.ts';
-import type { AnySystem } from '../model/system/system.ts';
 import { createPropertyEvaluator } from '../simulator/verdicts/property-evaluator.ts';
 import { errorFailure } from './attempt.ts';
-import { configurationGenerator } from './configurations.ts';
 import type { CoverageRecorder } from './coverage.ts';
 import { featuresOf } from './features.ts';
-import type { ScenarioOptions } from './scenarios.ts';
 import type { RunResult, Strategy } from './strategy.ts';
 import { drawContinuation, type WalkContinuation } from './walk-continuation.ts';
 import {
@@ -21,7 +18,6 @@ import {
   followWalk,
   type GeneratedWalk,
   isWithinBoundary,
-  startWalk,
   type WalkStart,
   type WalkVerdicts,
 } from './walks.ts';
@@ -51,15 +47,17 @@ type Continuer = (
   hasEnded: boolean,
 ) => { readonly continuation: WalkContinuation; readonly after: number } | undefined;
 
-export function walksStrategy(system: AnySystem, options: ScenarioOptions): Strategy {
-  const drawConfiguration = configurationGenerator(system, options);
+/** Draws a configuration, and returns the function that starts its walks. */
+export type DrawConfiguration = (random: Random) => (random: Random) => WalkStart;
+
+export function walksStrategy(drawConfiguration: DrawConfiguration): Strategy {
   return function* (seed, runs, coverage) {
     const random = seedrandom.alea(`walks ${seed}`);
     const recording = { coverage, continuer: continuations('walks', seed) };
-    let configuration = drawConfiguration(random);
+    let startWalk = drawConfiguration(random);
     for (let count = 1; count <= runs; count++) {
-      yield takeWalk(startWalk(configuration, random), [], walkLength(random), recording);
-      if (count % walksPerConfiguration === 0) configuration = drawConfiguration(random);
+      yield takeWalk(startWalk(random), [], walkLength(random), recording);
+      if (count % walksPerConfiguration === 0) startWalk = drawConfiguration(random);
     }
   };
 }
@@ -96,11 +94,10 @@ const freshWalkProbability = 0.1;
  * Coverage-guided walks: keeps a path prefix for each feature reached, and prefers to branch from the least visited
  * features.
  */
-export function guidedStrategy(system: AnySystem, options: ScenarioOptions): Strategy {
-  const drawConfiguration = configurationGenerator(system, options);
+export function guidedStrategy(drawConfiguration: DrawConfiguration): Strategy {
   return function* (seed, runs, coverage) {
     const random = seedrandom.alea(`guided ${seed}`);
-    const configuration = drawConfiguration(random);
+    const startWalk = drawConfiguration(random);
     const recording = { coverage, continuer: continuations('guided', seed) };
     const corpus = new Map<string, CorpusEntry>();
     const visit = (entry: CorpusEntry): void => {
@@ -110,8 +107,7 @@ export function guidedStrategy(system: AnySystem, options: ScenarioOptions): Str
       const parent =
         random() < freshWalkProbability ? undefined : pickWeighted([...corpus.values()], random);
       if (parent !== undefined) visit(parent);
-      const start =
-        parent === undefined ? startWalk(configuration, random) : branchFrom(parent.prefix);
+      const start = parent === undefined ? startWalk(random) : branchFrom(parent.prefix);
       const decisions = parent?.prefix.decisions.slice(0, parent.prefix.length) ?? [];
       yield takeWalk(start, decisions, integerBetween(30, 100, random), recording, (step) => {
         const { length } = decisions;
@@ -140,7 +136,7 @@ const settledSteps = 20;
 
 /** Extends `decisions` by at most `maxSteps` steps. Calls `onStep` after each step that violates no property. */
 function takeWalk(
-  { header, instance, state, walk }: WalkStart,
+  { header, instance, state, walk, budget }: WalkStart,
   decisions: Decision[],
   maxSteps: number,
   { coverage, continuer }: { readonly coverage: CoverageRecorder; readonly continuer: Continuer },
@@ -172,7 +168,7 @@ function takeWalk(
     const states = [state, ...steps.map((step) => step.state)];
     const end = (continuation?: WalkContinuation) =>
       withoutClockOrRandom(() =>
-        endWalk(instance, states.at(-1) as State, evaluator, continuation, []),
+        endWalk(instance, states.at(-1) as State, evaluator, continuation, [], budget),
       );
     const safety = end();
     const failureOf = ({ broken }: WalkVerdicts, failing: GeneratedWalk) =>
@@ -189,7 +185,7 @@ function takeWalk(
     let verdicts = after === steps.length ? end(continuation) : undefined;
     // The evaluator of a branch has not seen its prefix, in which a goal may have been reached.
     if (verdicts === undefined || (prefixLength > 0 && verdicts.progress?.waits !== undefined))
-      verdicts = followWalk(instance, continued, []);
+      verdicts = followWalk(instance, continued, [], budget);
     return {
       steps: coverage.add(steps) + (verdicts.progress?.continuation?.steps ?? 0),
       properties: [...safety.properties, ...verdicts.properties],

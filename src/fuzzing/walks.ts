@@ -1,4 +1,5 @@
 /** Untimed random walks as plain data: how they are generated and replayed. */
+
 import { validateOptions } from '../model/data/fields.ts';
 import { pick, type Random } from '../model/data/random-choice.ts';
 import { withoutClockOrRandom } from '../model/machine/purity.ts';
@@ -19,6 +20,7 @@ import { fullScope, type Scope } from '../model/system/scope.ts';
 import type { State } from '../model/system/state.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import { prepareSystem } from '../simulator/prepared.ts';
+import type { ContinuationBudget } from '../simulator/verdicts/continuation.ts';
 import type { Progress } from '../simulator/verdicts/progress.ts';
 import {
   createPropertyEvaluator,
@@ -102,6 +104,7 @@ export function followWalk(
   instance: Instance,
   { start = 0, decisions, continuation }: GeneratedWalk,
   applied: Decision[],
+  budget?: ContinuationBudget,
 ): WalkVerdicts {
   const evaluator = createPropertyEvaluator(instance);
   return withoutClockOrRandom(() => {
@@ -120,7 +123,7 @@ export function followWalk(
       evaluated = state;
       applied.push(...step.splice(0));
     }
-    return endWalk(instance, evaluated, evaluator, continuation, applied);
+    return endWalk(instance, evaluated, evaluator, continuation, applied, budget);
   });
 }
 
@@ -131,13 +134,14 @@ export function endWalk(
   evaluator: PropertyEvaluator,
   continuation: WalkContinuation | undefined,
   applied: Decision[],
+  budget?: ContinuationBudget,
 ): WalkVerdicts {
   evaluator.confirm();
   const safety = evaluator.verdicts();
   const violated = violatedNames(safety);
   if (continuation === undefined || violated.length > 0)
     return { properties: safety, broken: violated, isUndecided: false, progress: undefined };
-  const progress = continueWalk(instance, state, continuation, evaluator, applied);
+  const progress = continueWalk(instance, state, continuation, evaluator, applied, budget);
   const properties = [...evaluator.verdicts(), ...(progress?.liveness ?? [])];
   const broken = violatedNames(properties);
   const isStuck = broken.length === 0 && progress?.ending.outcome === 'stuck';
@@ -212,6 +216,7 @@ export interface WalkStart {
   readonly instance: Instance;
   readonly state: State;
   readonly walk: RandomWalk;
+  readonly budget?: ContinuationBudget;
 }
 
 /** The bound on each kind of fault that the system tolerates. A check needs small bounds; a walk does not. */

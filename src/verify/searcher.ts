@@ -38,7 +38,10 @@ export class Searcher {
     return this.#stop === undefined;
   };
 
-  /** One search. If it evaluates no property it has only counted states, so its verdict is unknown. */
+  /**
+   * One search. If it evaluates no property it has only counted states, so its verdict is unknown. Its own `onProgress`
+   * ends only this search.
+   */
   search(system: AnySystem | AnyTransitionSystem, options: CheckOptions): CheckResult {
     const isCallersBudget =
       options.maxStates !== undefined && options.maxStates === this.options.maxStates;
@@ -46,16 +49,21 @@ export class Searcher {
     // check resumes them instead.
     const finishesCopies =
       isCallersBudget && canCopyStates(system) && options.checkpoint === undefined;
+    let isEnded = false;
     const polled = {
       ...options,
       ...(finishesCopies && { finishesCopies }),
-      onProgress: this.mayContinue,
+      onProgress: (progress: Progress) => {
+        isEnded ||= options.onProgress?.(progress) === false;
+        return this.mayContinue(progress) && !isEnded;
+      },
     };
     const result =
       system.kind === 'system'
         ? searchOf(system, polled).run(system, polled, () => this.#stop !== undefined)
         : check(system, polled);
-    if (result.verdict === 'holds' && result.needsBudgetForCopies === true && isCallersBudget)
+    const lacksCopies = isEnded || (result.needsBudgetForCopies === true && isCallersBudget);
+    if (result.verdict === 'holds' && lacksCopies)
       return { ...result, verdict: 'unknown', complete: false };
     return result.properties.length === 0 ? { ...result, verdict: 'unknown' } : result;
   }

@@ -1,7 +1,7 @@
 /** A check in stages, for a system whose default configuration is too large to search exhaustively. */
+
 import type { CheckOptions, CheckResult } from '../checker/check-contract.ts';
-import { resolveConfig } from '../checker/config.ts';
-import { isMonotone } from '../checker/monotone/monotone-space.ts';
+import { selectProperties } from '../checker/config.ts';
 import { sampleExecutions } from '../checker/walks/sampling.ts';
 import { withRemark } from '../checker/with-remark.ts';
 import { reachable } from '../model/system/property.ts';
@@ -25,67 +25,15 @@ export function verifyInStages(
   const isViolated = results.at(-1)?.verdict === 'violated';
   const stage = firstUnproved < 0 || isViolated ? results.length - 1 : firstUnproved;
   const result = results[stage] as CheckResult;
+  const unchecked = selectProperties(system.name, system.properties, searcher.options)
+    .map(({ name }) => name)
+    .filter((name) => !summaries.some(({ properties }) => properties.includes(name)));
   return withSampling(
     system,
-    { result, stage, stages: summaries },
+    { result, stage, stages: summaries, ...(unchecked.length > 0 && { unchecked }) },
     searcher,
     stages.at(-1)?.reaches,
   );
-}
-
-/** The state budget of each fallback search, which runs after the default search has exhausted its budget. */
-const fallbackStates = 1_000_000;
-
-/**
- * Searches smaller scopes after the default configuration has exhausted its state budget. A smaller scope can find a
- * violation, but only the declared scope can give `holds`.
- */
-export function verifySmaller(
-  system: AnySystem,
-  unfinished: CheckResult,
-  searcher: Searcher,
-): Evidence {
-  const options = { maxStates: fallbackStates, ...searcher.options };
-  const { results, summaries } = searchStages(
-    system,
-    fallbackStages(system, options),
-    searcher,
-    options,
-  );
-  const stage = results.length - 1;
-  const last = results[stage];
-  const coversAll =
-    last?.safetyOnly === true && last.properties.length === unfinished.properties.length;
-  const isDecisive = last?.verdict === 'violated' || (last?.verdict === 'holds' && coversAll);
-  return isDecisive
-    ? { result: last, stage, stages: summaries }
-    : withSampling(system, { result: unfinished, stages: summaries }, searcher);
-}
-
-/** The fallback stages: no faults, then fewer crashes, then the declared scope without the liveness properties. */
-function fallbackStages(system: AnySystem, options: CheckOptions): readonly Stage[] {
-  const config = resolveConfig(system, options);
-  const { crashes, partitions, diskLosses, lostForces, failedWrites, loss, duplication } =
-    config.scope;
-  const disabledFaults = Object.entries({
-    partitions,
-    diskLosses,
-    lostForces,
-    failedWrites,
-    loss,
-    duplication,
-  })
-    .filter(([, bound]) => bound !== 0 && bound !== false)
-    .map(([name, bound]) => [name, bound === true ? false : 0]);
-  const smallerStages = Array.from(
-    { length: crashes + Math.min(1, disabledFaults.length) },
-    (_, count) => ({
-      description: count === 0 ? 'no faults' : `only crashes, at most ${count}`,
-      scope: { crashes: count, ...Object.fromEntries(disabledFaults) },
-    }),
-  );
-  const safetyStage = { description: 'the declared scope', safetyOnly: true };
-  return isMonotone(config) ? [...smallerStages, safetyStage] : smallerStages;
 }
 
 /** The system and the options that search a stage. The stage's bounds take precedence over the given options. */
@@ -110,7 +58,27 @@ export function stageSearch(
   };
 }
 
-function searchStages(
+export interface SearchedStage {
+  readonly result: CheckResult;
+  readonly summary: StageResult;
+}
+
+export function searchStage(
+  system: AnySystem,
+  stage: Stage,
+  searcher: Searcher,
+  options: CheckOptions,
+): SearchedStage {
+  const { reaches = {}, ...bounds } = stage;
+  const search = stageSearch(system, stage, options);
+  const checked = searcher.search(search.system, search.options);
+  const { result, reached } = withoutMilestones(checked, Object.keys(reaches));
+  const { verdict, distinct } = result;
+  const properties = result.properties.map(({ name }) => name);
+  return { result, summary: { ...bounds, verdict, distinct, properties, reached } };
+}
+
+export function searchStages(
   system: AnySystem,
   stages: readonly Stage[],
   searcher: Searcher,
@@ -119,17 +87,11 @@ function searchStages(
   const results: CheckResult[] = [];
   const summaries: StageResult[] = [];
   for (const stage of stages) {
-    const { reaches = {}, ...bounds } = stage;
-    const search = stageSearch(system, stage, options);
-    const checked = searcher.search(search.system, search.options);
-    const { result, reached } = withoutMilestones(checked, Object.keys(reaches));
-    const { verdict, distinct } = result;
-    const properties = result.properties.map(({ name }) => name);
-    const summary = { ...bounds, verdict, distinct, properties, reached };
+    const { result, summary } = searchStage(system, stage, searcher, options);
     results.push(result);
     summaries.push(summary);
     searcher.onStage(summary);
-    if (verdict === 'violated' || searcher.stop !== undefined) break;
+    if (result.verdict === 'violated' || searcher.stop !== undefined) break;
   }
   return { results, summaries };
 }
@@ -162,7 +124,9 @@ export function withSampling(
   const progress = { distinct, generated, depth, queued: 0, phase: 'random walks' } as const;
   // The message level rejects the bounds of a design. They apply through `bounded`.
   const scope = Object.fromEntries(
-    Object.entries(searcher.options.scope ?? {}).filter(([name]) => !designBounds.includes(name)),
+    Object.entries(searcher.options.scope ?? {}).filter(
+      ([name]) => !system.search || !designBounds.includes(name),
+    ),
   );
   const options = { ...searcher.options, scope, onProgress: () => searcher.mayContinue(progress) };
   const bounded = staged.result.calls?.isDesign === true ? staged.result : undefined;

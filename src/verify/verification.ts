@@ -10,7 +10,7 @@ export interface VerifyOptions<TParameters = Readonly<Record<string, unknown>>>
   /**
    * Whether `verify` chooses bounds of its own: the system's stages or smaller scopes, sampling, and the smallest
    * parameter values. Default: true, unless an option other than a budget, `threads` and the callbacks is given.
-   * With such an option, an unfinished search is still followed by sampling, unless this is false.
+   * With such an option, an unfinished search is still followed by rising bounds, sampling and fuzzing, unless this is false.
    */
   readonly stages?: boolean;
   /** Budget: the wall-clock time for all searches together, beyond which the verdict is `unknown`. */
@@ -30,8 +30,12 @@ export interface Verification {
   readonly stages?: readonly StageResult[];
   /** The index of the stage that gives the verdict. Absent if the verdict is not from a stage. */
   readonly stage?: number;
+  /** The properties that none of the system's stages has checked, if there are any. */
+  readonly unchecked?: readonly string[];
   /** The sampling of the default or given configuration, if that was too large to search. */
   readonly sampling?: Sampling;
+  /** The fuzz campaign that followed. `violated` names the property that it refuted, or `stuck`. */
+  readonly fuzzing?: { readonly runs: number; readonly steps: number; readonly violated?: string };
   /** The system's other default configurations. */
   readonly alsoChecked?: readonly ConfigurationResult[];
   /** The searches for safety violations with the smallest parameter values. */

@@ -1,4 +1,5 @@
 /** Decides the verdict of a check: which searches to run, and what they prove together. */
+
 import {
   type CheckResult,
   checkOptionFields,
@@ -13,9 +14,11 @@ import type { AnySystem, GivenParameters } from '../model/system/system.ts';
 import type { AnyTransitionSystem } from '../model/system/transition-system.ts';
 import { validateSystem } from '../model/system/validate-system.ts';
 import { verifyConfigurations } from './configurations.ts';
+import { searchWithRisingBounds, withFewerFaults } from './fallback.ts';
+import { withFuzzing } from './fuzzing.ts';
 import { Searcher } from './searcher.ts';
 import { smallestSearches, withSmallest } from './smallest.ts';
-import { verifyInStages, verifySmaller, withSampling } from './stages.ts';
+import { verifyInStages, withSampling } from './stages.ts';
 import type { Evidence, Verification, VerifyOptions } from './verification.ts';
 
 /**
@@ -88,11 +91,18 @@ function verifyAsGiven(
   // A saved check would take the same sample each time that it resumes.
   const samples = maySample && randomWalks !== false && checkpoint === undefined;
   const evidence = verifyConfigurations(system, searcher, () => {
-    const searched = search();
+    // Declared stages say which bounds suit the system.
+    const searched =
+      samples && stagesOf(system).length === 0
+        ? searchWithRisingBounds(system, searcher)
+        : search();
+    if (!samples || !canSamplingDecide(searched.result)) return searched;
     const hasSafety = searched.result.properties.some(({ kind }) => isSafety(kind));
-    return samples && hasSafety && canSamplingDecide(searched.result)
-      ? withSampling(system, searched, searcher)
-      : searched;
+    return withFuzzing(
+      system,
+      hasSafety ? withSampling(system, searched, searcher) : searched,
+      searcher,
+    );
   });
   if (evidence.result.verdict === 'violated') return evidence;
   const omitted = [
@@ -104,13 +114,18 @@ function verifyAsGiven(
 
 function verifyWithOwnBounds(system: AnySystem, searcher: Searcher): Evidence {
   const stages = stagesOf(system);
-  if (stages.length > 0) return verifyInStages(system, stages, searcher);
-  const result = searcher.search(system, searcher.options);
-  if (!canSamplingDecide(result) || searcher.stop !== undefined) return { result };
+  if (stages.length > 0)
+    return withFuzzing(system, verifyInStages(system, stages, searcher), searcher);
+  const first = searchWithRisingBounds(system, searcher);
+  const { result } = first;
+  if (!canSamplingDecide(result) || searcher.stop !== undefined) return first;
   // The search of a design has tried smaller bounds by itself.
-  return result.complete || result.calls?.isDesign === true
-    ? withSampling(system, { result }, searcher)
-    : verifySmaller(system, result, searcher);
+  const smaller =
+    result.complete || result.calls?.isDesign === true
+      ? first
+      : withFewerFaults(system, first, searcher);
+  if (smaller.stage !== undefined) return smaller;
+  return withFuzzing(system, withSampling(system, smaller, searcher), searcher);
 }
 
 function canSamplingDecide({ verdict, complete, calls, properties }: CheckResult): boolean {

@@ -19,7 +19,7 @@ import { sections, summaryText } from '../cli/output/summary.ts';
 import { failureText } from '../cli/output/trace-text.ts';
 import { stuckFailure } from '../fuzzing/attempt.ts';
 import { type FuzzOptions, type GeneratedWalk, runWalk } from '../fuzzing/index.ts';
-import { shrinkWalk } from '../fuzzing/shrink-failure.ts';
+import { shrinkWalk } from '../fuzzing/shrink-walk.ts';
 import type { Counterexample } from '../fuzzing/violation.ts';
 import {
   type AnySystem,

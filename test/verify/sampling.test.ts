@@ -92,9 +92,13 @@ test('a design is sampled with a bound that only designs have', () => {
   expect(sampling?.foundBy).toBe('deviations');
 });
 
-test.each<VerifyOptions>([{ stages: false }, { randomWalks: false }, { timing: 'timed' }])(
+test.each<VerifyOptions>([{ stages: false }, { randomWalks: false }])(
   'with %j, the summary says that nothing was sampled',
   (options) => {
     expect(summaryOf({ ...given, ...options })).toMatch(/unknown.*were not sampled/s);
   },
 );
+
+test('under timed timing, the summary says what to bound', () => {
+  expect(summaryOf({ ...given, timing: 'timed' })).toMatch(/rising bounds do not apply.*ticks=/);
+});

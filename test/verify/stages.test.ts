@@ -63,7 +63,7 @@ const inStages = (system: AnySystem, stages: readonly Stage[], options: VerifyOp
   verify(variant(system, 'staged', { stages }), options);
 
 test('holds with the bounds of the last stage, if every stage holds and sampling finds nothing', () => {
-  const staged = inStages(counter(500), [
+  const staged = inStages(counter(5000), [
     stageUpTo(2),
     stageUpTo(5, { three: (view: View) => countOf(view) === 3 }),
   ]);
@@ -93,7 +93,7 @@ test.each([
 });
 
 test('a stage that misses its milestone, or is never searched, gives unknown', () => {
-  const vacuous = inStages(counter(500), [
+  const vacuous = inStages(counter(5000), [
     stageUpTo(2, { three: (view: View) => countOf(view) === 3 }),
   ]);
   expect([vacuous.result.verdict, vacuous.stages?.[0]?.reached]).toEqual([
@@ -104,7 +104,7 @@ test('a stage that misses its milestone, or is never searched, gives unknown', (
   const onStage = () => {
     isStopped = true;
   };
-  const stopped = inStages(counter(500), [stageUpTo(2), stageUpTo(400), stageUpTo(401)], {
+  const stopped = inStages(counter(5000), [stageUpTo(2), stageUpTo(400), stageUpTo(401)], {
     onStage,
     onProgress: () => !isStopped,
   });
@@ -167,6 +167,7 @@ full.test(
     const { result, stages } = verify(system, { stages: true, maxStates });
     expect(result.verdict).toBe('unknown');
     expect(stages?.map(({ verdict, scope }) => [verdict, scope])).toEqual([
+      ['holds', { crashes: 1, timeouts: 0 }],
       ['holds', { crashes: 0 }],
       ['holds', { crashes: 1 }],
     ]);
@@ -194,12 +195,12 @@ test('inherited stages apply only to the model that they were chosen for', () =>
 test('an option of the search turns the stages off, unless they are requested', () => {
   const stages = [stageUpTo(2)];
   const search = { maxStates: 50, order: 'depth-first' } as const;
-  expect(inStages(counter(500), stages, search)).toMatchObject({
+  expect(inStages(counter(5000), stages, search)).toMatchObject({
     verdict: 'unknown',
     omitted: ['stages'],
   });
-  expect(inStages(counter(500), stages, { ...search, stages: true }).verdict).toBe('holds');
-  expect(inStages(counter(500), stages, { stages: false }).verdict).toBe('violated');
+  expect(inStages(counter(5000), stages, { ...search, stages: true }).verdict).toBe('holds');
+  expect(inStages(counter(5000), stages, { stages: false }).verdict).toBe('violated');
 });
 
 test('the time budget ends the verification', () => {

@@ -157,7 +157,7 @@ export function isPlainSearch({
 
 /** How a recommended check differs from the one that was run. */
 export interface CheckChanges extends Pick<CheckArguments, 'skip' | 'safetyOnly'> {
-  readonly scope: { readonly crashes: number; readonly timeouts: number };
+  readonly scope: Readonly<Record<string, number | boolean>>;
 }
 
 /** A new bound replaces the given one, since none may be given twice. The budget was meant for the other check. */

@@ -28,14 +28,15 @@ type Details = Pick<CheckDetails, 'explained' | 'system' | 'showsAllSteps' | 'lo
 
 /** The violated property with its counterexample; empty if none is violated. */
 export function counterexampleText(
-  { result, sampling }: Pick<CheckResponse, 'result' | 'sampling'>,
+  { result, sampling, fuzzing }: Pick<CheckResponse, 'result' | 'sampling' | 'fuzzing'>,
   details: Details,
 ): string {
   const property = reportedProperty(result);
   if (property === undefined) return '';
   const { io, explained, system, showsAllSteps, locate } = details;
   const { name, kind, counterexample: path } = property;
-  const isSampled = result.randomWalks?.violated !== undefined || sampling?.foundBy !== undefined;
+  const isSampled =
+    (result.randomWalks?.violated ?? sampling?.foundBy ?? fuzzing?.violated) !== undefined;
   const isPartial = isSampled || result.saturated === true || property.foundWithin !== undefined;
   const isShortest = result.order === 'breadth-first' && !isPartial && property.symbolic !== true;
   const title =

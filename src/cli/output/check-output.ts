@@ -26,7 +26,7 @@ import { describeParameters } from './parameters-text.ts';
 import { propertyTable } from './property-table.ts';
 import { searchTable } from './search-table.ts';
 import { nextCommands, ranOutOfBudget, smallerScopeHint } from './smaller-scope.ts';
-import { stagesText } from './stages-output.ts';
+import { boundedProofs, proofEntries, stagesText } from './stages-output.ts';
 import { sections } from './summary.ts';
 import { unhandledField } from './unhandled.ts';
 import { unreplayedText } from './unreplayed.ts';
@@ -44,6 +44,8 @@ export function checkJson(
     stage,
     stages,
     sampling,
+    fuzzing,
+    unchecked,
   }: CheckResponse,
   confirmation?: Confirmation,
 ) {
@@ -95,6 +97,9 @@ export function checkJson(
     ...(result.symbolic && { symbolic: true }),
     ...(stages && { stages, stage: stage ?? null }),
     ...(sampling && { sampling }),
+    ...(unchecked && { unchecked }),
+    ...(fuzzing && { fuzzing }),
+    ...(result.trimmedLogs && { trimmedLogs: true }),
   };
 }
 
@@ -140,8 +145,10 @@ export function checkText(response: CheckResponse, details: CheckDetails): strin
     isVerbose && verboseNotes.join(''),
     [
       ...warningsOf(result).map((warning) => `\n${wrapText(warning, width)}`),
-      stagesText(response, details.typed, io),
-      stages.length > 0 ? '' : smallerScopeHint(result, details, io),
+      stagesText(response, details),
+      stages.some(({ verdict }) => details.hasStages || verdict === 'holds')
+        ? ''
+        : smallerScopeHint(result, details, io),
       ...(showsProperties ? skippedNote(response, details) : []),
       ...confirmationNote(details),
       ...savedNote(details),
@@ -149,7 +156,10 @@ export function checkText(response: CheckResponse, details: CheckDetails): strin
     remarksText(result, io, details.command),
     details.notes.map((note) => wrapText(note, width)).join(''),
     counterexampleCommands(result, details),
-    checkSummary(response, details.system, io, nextCommands(result, details, response.stop)),
+    checkSummary(response, details.system, io, [
+      ...proofEntries(boundedProofs(response), details.commandWith),
+      ...nextCommands(result, details, response.stop),
+    ]),
   );
 }
 
@@ -268,9 +278,10 @@ function describeSymmetry({ symmetry }: CheckResult): string {
   return `; symmetry reduction over ${sets.join(', and over ')}`;
 }
 
-function describeReduction({ reduced, saturated }: CheckResult): string {
-  if (saturated) return '; retransmissions and obsolete messages merged';
-  return reduced ? '; steps that cannot change a verdict were skipped' : '';
+function describeReduction({ reduced, saturated, trimmedLogs }: CheckResult): string {
+  const logs = trimmedLogs ? '; log records that nothing reads were left out' : '';
+  if (saturated) return `; retransmissions and obsolete messages merged${logs}`;
+  return reduced ? `; steps that cannot change a verdict were skipped${logs}` : logs;
 }
 
 function describeOutOfBounds({ outside, bounds }: CheckResult): string {
@@ -303,7 +314,7 @@ function copyLimitNote(result: CheckResult, width: number): readonly string[] {
 }
 
 function skippedNote(
-  { result, stages = [] }: CheckResponse,
+  { result, stage, stages = [] }: CheckResponse,
   { system, skipped, io }: CheckDetails,
 ): readonly string[] {
   const note = (reason: string, names: readonly string[]): readonly string[] =>
@@ -315,7 +326,7 @@ function skippedNote(
   const unchecked = declaredProperties.filter(
     ({ name }) => !result.properties.some((property) => property.name === name),
   );
-  if (stages.length > 0) {
+  if (stage !== undefined) {
     const isProved = (name: string) =>
       stages.some(({ verdict, properties }) => verdict === 'holds' && properties.includes(name));
     const names = unchecked.map(({ name }) => name);

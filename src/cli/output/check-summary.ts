@@ -1,6 +1,9 @@
 /** The summary of a check: its verdict, its bounds, and everything that limits a `holds`. */
+
 import type { AnySystem, AnyTransitionSystem, CheckResult } from '../../index.ts';
+import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import { assumptionsOf, describeUnchecked, limitsOf } from '../../reports/verdict/limits.ts';
+import { whyNoBoundedProof } from '../../reports/verdict/no-bounded-proof.ts';
 import { describeProtocolBounds } from '../../reports/verdict/protocol-bounds.ts';
 import type { CheckResponse } from '../arguments/check-request.ts';
 import {
@@ -11,6 +14,7 @@ import {
 } from './design-bounds.ts';
 import { stopReasonText } from './endings.ts';
 import {
+  describeAssumptions,
   describeHolds,
   describeUnknown,
   formatCount,
@@ -22,6 +26,7 @@ import { wrapText } from './layout.ts';
 import { describeLargest, describeProved, describeUnproved } from './proved-bounds.ts';
 import { schedulesSummary } from './schedules-output.ts';
 import { ranOutOfBudget } from './smaller-scope.ts';
+import { boundedProofs, proofEntries } from './stages-output.ts';
 import { type Entry, summaryText, type Terminal } from './summary.ts';
 
 type Evidence = Pick<
@@ -33,15 +38,17 @@ type Evidence = Pick<
   | 'stop'
   | 'omitted'
   | 'sampling'
+  | 'fuzzing'
+  | 'unchecked'
   | 'memoryLimit'
 >;
 
-/** `nextCommands` follow what an unfinished check of a design has left open. */
+/** `nextCommands` say what to run after an unfinished check. */
 export function checkSummary(
   evidence: Evidence,
   system: AnySystem | AnyTransitionSystem,
   io: Terminal,
-  nextCommands: readonly Entry[] = [],
+  nextCommands?: readonly Entry[],
 ): string {
   const { schedules, verdict } = evidence.result;
   if (schedules) return schedulesSummary(evidence, schedules, system, io, memoryEntry(evidence));
@@ -65,7 +72,7 @@ function memoryEntry({ memoryLimit, result }: Evidence): Entry | undefined {
 export function summaryEntries(
   evidence: Evidence,
   system: AnySystem | AnyTransitionSystem,
-  nextCommands: readonly Entry[] = [],
+  nextCommands = proofEntries(boundedProofs(evidence)),
 ): readonly Entry[] {
   const { result, stage, stages = [], chosenParameters } = evidence;
   const { verdict, calls } = result;
@@ -83,13 +90,18 @@ export function summaryEntries(
           describeProved(result) !== '' && describeUnchecked(result, system),
           system.kind === 'system' &&
             ranOutOfBudget(result) &&
-            evidence.sampling === undefined &&
+            (evidence.sampling ?? evidence.fuzzing) === undefined &&
             'longer executions were not sampled',
+          ranOutOfBudget(result) &&
+            evidence.stop === undefined &&
+            stage === undefined &&
+            whyNoBoundedProof(result, stages),
         ]
           .filter(Boolean)
           .join('; '),
   ];
   const assumptions = assumptionsOf(result);
+  const isBounded = boundedProofs(evidence).length > 0;
   return calls?.isDesign
     ? designEntries(evidence, processKinds(system, result), [
         ...nextCommands,
@@ -98,7 +110,28 @@ export function summaryEntries(
         ['Defaults', describeDefaultLimits(result).join('; ')],
         limits,
       ])
-    : [ofStage, ofBounds, ['Assumes', isClaim(result) && assumptions.join('; ')], limits];
+    : [
+        ...nextCommands,
+        ['Unproved', isBounded && describeOpen(result)],
+        ofStage,
+        ofBounds,
+        [
+          'Assumes',
+          (isBounded ? describeAssumptions(result) : isClaim(result) ? assumptions : []).join('; '),
+        ],
+        limits,
+      ];
+}
+
+/** What the bounded proofs of a protocol leave open. */
+function describeOpen({ properties }: CheckResult): string {
+  const open = properties.filter(
+    ({ verdict, provedWithin }) => verdict === 'unknown' && !provedWithin,
+  );
+  return joinWithAnd([
+    ...open.map(({ name }) => `"${name}"`),
+    'safety in any other execution within the bounds below',
+  ]);
 }
 
 /** A counterexample is real whatever was assumed. */
@@ -158,11 +191,24 @@ export function remarksText(
     .join('');
 }
 
-export function describeVerdict({ result, stop, stage, stages = [] }: Evidence): string {
+export function describeVerdict({
+  result,
+  stop,
+  stage,
+  stages = [],
+  unchecked = [],
+}: Evidence): string {
   const { verdict, properties, distinct } = result;
   const namesOf = (wanted: string) =>
     properties.filter((each) => each.verdict === wanted).map(({ name }) => name);
-  if (verdict === 'holds') return `${describeHolds(result)} (${pluralize(distinct, 'state')})`;
+  const gap =
+    unchecked.length === 0
+      ? ''
+      : `, but no stage checked ${joinWithAnd(unchecked.map((name) => `"${name}"`))}`;
+  if (verdict === 'holds')
+    return `${describeHolds(result)} (${pluralize(distinct, 'state')})${gap}`;
+  if (boundedProofs({ result, stages }).length > 0)
+    return `unknown: safety is proved within smaller bounds; beyond them, ${describeUnknown(result, stop && stopReasonText[stop])}`;
   if (verdict === 'unknown')
     return `unknown: ${describeUnknown(result, stop && stopReasonText[stop], stage === undefined ? undefined : stages[stage])}`;
   const others = [

@@ -1,5 +1,6 @@
 /** Sentences that several commands print: verdicts, scopes, notes. */
 
+import { isSafety } from '../../checker/config.ts';
 import type { Remark } from '../../checker/remarks.ts';
 import type {
   AnySystem,
@@ -12,7 +13,7 @@ import type {
   View,
 } from '../../index.ts';
 import { formatDuration } from '../../model/data/format-duration.ts';
-import { describeScope } from '../../model/system/scope.ts';
+import { boundsSteps, describeScope } from '../../model/system/scope.ts';
 import { describeSettled } from '../../reports/story/framing.ts';
 import {
   describeAssumptions,
@@ -69,6 +70,8 @@ export function describeHolds({ remarks, bounds, calls }: CheckResult): string {
   const isCut = calls?.isDesign && bounds.includes('constraint');
   if (remarks?.some((one) => one.needsCommonStart))
     return `holds ${onlyWithCommonStart}${isCut ? ', and within the constraint' : ''}`;
+  if (bounds.includes('timeouts') || bounds.includes('operations'))
+    return 'holds in every state within the bounds';
   return `holds in every ${isCut ? 'state within the constraint' : 'reachable state'}`;
 }
 
@@ -130,6 +133,11 @@ function describeUnknownReason(result: CheckResult): string {
     return 'a timer fires only when no message or choice is pending, and here one can always be pending; use --timing asynchronous or timed';
   if (result.calls !== undefined && boundedNames.join() === 'stuck')
     return `a workflow or job may be stuck beyond ${describeBounds(bounds)}`;
+  if (
+    boundsSteps(result.scope ?? {}) &&
+    properties.some(({ kind, reason }) => reason === 'bounds' && !isSafety(kind))
+  )
+    return 'bounds on timeouts and operations prove no liveness (add --safety-only)';
   return boundedNames.length === 0
     ? 'the budget for checking a history was exhausted'
     : `whether ${boundedNames.join(' and ')} ${boundedNames.length === 1 ? 'holds' : 'hold'} depends on states beyond ${describeBounds(bounds)}`;

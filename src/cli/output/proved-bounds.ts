@@ -7,7 +7,14 @@ import { formatCount, formatSettings, onlyWithCommonStart, pluralize } from './f
 const describeCrashes = (count: number): string => (count === 1 ? '1 crash' : `${count} crashes`);
 
 /** `no fault`, `1 crash and no timeout`. */
-export function describeFaults({ timeouts, crashes, nothingExpires }: FaultBounds): string {
+export function describeFaults({
+  timeouts,
+  crashes,
+  nothingExpires,
+  operations,
+}: FaultBounds): string {
+  if (operations !== undefined)
+    return `${describeFaults({ timeouts, crashes })} in ${pluralize(operations, 'operation')} per process`;
   if (nothingExpires) return 'no fault and no expiry';
   if (timeouts + crashes === 0) return 'no fault';
   return `${crashes === 0 ? 'no crash' : describeCrashes(crashes)} and ${timeouts === 0 ? 'no timeout' : pluralize(timeouts, 'timeout')}`;

@@ -31,7 +31,8 @@ export function smallerScopeHint(
     );
   if (result.calls?.isDesign === true) return '';
   const faults = Object.entries(scope ?? {}).flatMap(([name, value]) => {
-    if (value === true) return `${name}=false`;
+    // The reductions need loss and duplication, so a search without them is larger.
+    if (value === true) return result.reduced ? [] : `${name}=false`;
     return faultBounds.has(name) && value !== 0 ? `${name}=0` : [];
   });
   const faultsHint = faults.length === 0 ? '' : `, or fewer faults (--scope ${faults.join(' ')})`;

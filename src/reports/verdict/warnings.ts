@@ -33,12 +33,20 @@ function randomWalkNote({ randomWalks, keyOrder, calls }: CheckResult): readonly
   return [`A random walk after the search violated ${randomWalks.violated}. ${cause}`];
 }
 
-function growthNote({ verdict, growth, calls }: CheckResult): readonly string[] {
+function growthNote(result: CheckResult): readonly string[] {
+  const { verdict, growth } = result;
   if (verdict !== 'unknown' || growth === undefined) return [];
   const { value, from, to } = growth;
   return [
-    `${value} rose from ${from} to ${formatCount(to)} and may grow without bound; bound it ${calls?.isDesign ? 'in the code, or by a `constraint` of the design' : 'in the machine, or by a `constraint` of the system'}.`,
+    `${value} rose from ${from} to ${formatCount(to)} and may grow without bound${growthAdvice(result)}.`,
   ];
+}
+
+function growthAdvice({ calls, properties, reduced, saturated }: CheckResult): string {
+  if (calls?.isDesign) return '; bound it in the code, or by a `constraint` of the design';
+  if (properties.some(({ provedWithin }) => provedWithin)) return '';
+  // A constraint turns the dominance reduction off, which costs more states than it saves.
+  return `; bound it in the machine${reduced && !saturated ? '' : ', or by a `constraint` of the system'}`;
 }
 
 function lostContextsWarning({ lostContexts = [] }: CheckResult): readonly string[] {

@@ -1,0 +1,48 @@
+/** Shrinks a failing walk, with its continuation. */
+import type { Decision } from '../model/relation/decision.ts';
+import type { Property } from '../model/system/property.ts';
+import type { AnySystem } from '../model/system/system.ts';
+import type { ContinuationBudget } from '../simulator/verdicts/continuation.ts';
+import { errorFailure, stuckFailure } from './attempt.ts';
+import { shrinkDecisions } from './shrink-decisions.ts';
+import { maxContinuedSteps, minimize, smallerWalks } from './shrink-steps.ts';
+import { type Counterexample, counterexampleOfWalk, type FollowedWalk } from './violation.ts';
+import { followWalk, type GeneratedWalk, instanceOf } from './walks.ts';
+
+const maxTries = 300;
+
+export function shrinkWalk(
+  system: AnySystem,
+  walk: GeneratedWalk,
+  property: string,
+  budget?: ContinuationBudget,
+): Counterexample {
+  const instance = instanceOf(system, walk);
+  let steps = 0;
+  const follow = (candidate: GeneratedWalk): FollowedWalk & { readonly fails: boolean } => {
+    const decisions: Decision[] = [];
+    try {
+      const { broken, progress } = followWalk(instance, candidate, decisions, budget);
+      steps += progress?.continuation?.steps ?? 0;
+      return { fails: broken.includes(property), decisions, progress };
+    } catch (thrown) {
+      const error = thrown instanceof Error ? thrown.message : String(thrown);
+      return { fails: property === errorFailure, decisions, error };
+    }
+  };
+  const violated = instance.properties.find(({ name }) => name === property) as Property;
+  const { continuation: _, ...plain } = walk;
+  if (property !== errorFailure && (walk.continuation === undefined || follow(plain).fails)) {
+    const decisions = shrinkDecisions(instance, walk.decisions, violated, walk.start);
+    return counterexampleOfWalk(instance, property, walk, { ...plain, decisions }, { decisions });
+  }
+  const fails = (candidate: GeneratedWalk) => steps <= maxContinuedSteps && follow(candidate).fails;
+  const smallest = minimize(walk, smallerWalks, fails, maxTries);
+  const followed = follow(smallest);
+  const target = property === stuckFailure ? stuckFailure : violated;
+  const decisions =
+    property === errorFailure
+      ? followed.decisions
+      : shrinkDecisions(instance, followed.decisions, target, walk.start);
+  return counterexampleOfWalk(instance, property, walk, smallest, { ...followed, decisions });
+}

@@ -1,0 +1,217 @@
+/** The search of a system without stages, and the smaller searches that follow if it does not finish. */
+import type {
+  CheckedProperty,
+  CheckOptions,
+  CheckResult,
+  FaultBounds,
+} from '../checker/check-contract.ts';
+import { resolveConfig } from '../checker/config.ts';
+import { isMonotone } from '../checker/monotone/monotone-space.ts';
+import { hasOwnSearch } from '../checker/own-search.ts';
+import { measureWork } from '../checker/search/budget.ts';
+import { type Progress, wideSearchStates } from '../checker/search/search.ts';
+import { countsOperations } from '../model/relation/step-bounds.ts';
+import { boundsSteps } from '../model/system/scope.ts';
+import type { Stage } from '../model/system/stage.ts';
+import type { AnySystem } from '../model/system/system.ts';
+import { isWithin } from './next-bounds.ts';
+import { type BoundedProof, RisingBounds } from './rising-bounds.ts';
+import type { Searcher } from './searcher.ts';
+import { type SearchedStage, searchStage, searchStages } from './stages.ts';
+import type { Evidence, StageResult } from './verification.ts';
+
+/** The state budget of each fallback search. */
+const fallbackStates = 1_000_000;
+
+/** The work of all rising bounds, the part of it that may interrupt the first search, and that of a search with trimmed logs. */
+const workBudget = { total: 36_000_000, early: 5_000_000, trimmed: 5_000_000 };
+
+/** Searches as the options ask, and within rising bounds if that does not finish. */
+export function searchWithRisingBounds(system: AnySystem, searcher: Searcher): Evidence {
+  if (!mayRaiseBounds(system, searcher.options))
+    return { result: searcher.search(system, searcher.options) };
+  const options = { maxStates: fallbackStates, ...searcher.options };
+  const rising = new RisingBounds(system, searcher, options);
+  let isTried = false;
+  const onProgress = ({ growth, distinct, phase }: Progress): boolean => {
+    // A small search is never interrupted, since the counters of finite models grow for a while too.
+    if (!isTried && growth !== undefined && distinct >= wideSearchStates && phase === undefined) {
+      isTried = true;
+      rising.searchUpTo(workBudget.early);
+    }
+    return rising.violation === undefined;
+  };
+  const result = searcher.search(system, { ...searcher.options, onProgress });
+  if (result.complete || result.verdict !== 'unknown') return { result };
+  rising.searchUpTo(workBudget.early);
+  const trimmed = rising.violation ? undefined : searchWithTrimmedLogs(system, result, searcher);
+  if (trimmed !== undefined) return { result: trimmed };
+  rising.searchUpTo(workBudget.total);
+  const { proofs, violation, unfinished } = rising;
+  const single = violation ?? (proofs.length === 0 ? unfinished : undefined);
+  const stages = (single ? [single] : proofs).map(({ summary }) => summary);
+  for (const stage of stages) searcher.onStage(stage);
+  if (violation !== undefined) return { result: asFoundWithin(violation), stages, stage: 0 };
+  const stage = proofs.findIndex((proof) => isWithin(rising.declared, proof.covers));
+  const whole = proofs[stage] && wholeProof(system, result, proofs[stage], searcher);
+  if (whole !== undefined) return { result: whole, stages, stage };
+  return { result: withProofs(result, proofs), ...(stages.length > 0 && { stages }) };
+}
+
+function mayRaiseBounds(system: AnySystem, options: CheckOptions): boolean {
+  const {
+    symmetry,
+    store = 'exact',
+    order = 'breadth-first',
+    reduce,
+    counterexamples = 1,
+    stopAtViolation,
+  } = options;
+  const isPlain = !symmetry && store === 'exact' && order === 'breadth-first' && reduce !== false;
+  if (
+    !isPlain ||
+    counterexamples !== 1 ||
+    stopAtViolation === false ||
+    hasOwnSearch(system, options)
+  )
+    return false;
+  const { timing, instance } = resolveConfig(system, options);
+  return timing !== 'timed' && countsOperations(instance);
+}
+
+/** Repeats the search without the records that nothing reads. Undefined unless that decides more. */
+function searchWithTrimmedLogs(
+  system: AnySystem,
+  { scope, hasLogs }: CheckResult,
+  searcher: Searcher,
+): CheckResult | undefined {
+  if (!hasLogs || boundsSteps(scope ?? {}) || searcher.stop !== undefined) return undefined;
+  const work = measureWork();
+  const onProgress = ({ phase }: Progress) => phase !== undefined || work() < workBudget.trimmed;
+  const options = { maxStates: fallbackStates, ...searcher.options, trimsLogs: true, onProgress };
+  const result = searcher.search(system, options);
+  return result.complete || result.verdict === 'violated' ? result : undefined;
+}
+
+function boundsOf({ scope = {} }: StageResult): FaultBounds {
+  const { timeouts, crashes, operations } = scope;
+  return { timeouts, crashes, ...(operations !== undefined && { operations }) } as FaultBounds;
+}
+
+function asFoundWithin({ result, summary }: SearchedStage): CheckResult {
+  const properties = result.properties.map((property) =>
+    property.verdict === 'violated' ? { ...property, foundWithin: boundsOf(summary) } : property,
+  );
+  return { ...result, properties };
+}
+
+const resultOn = ({ properties }: CheckResult, { name }: CheckedProperty) =>
+  properties.find((property) => property.name === name);
+
+/**
+ * The result for the declared scope from a proof in which no bound of ours cut a step. Undefined unless it has all declared
+ * faults, and every other property is a goal that the unfinished search has reached.
+ */
+function wholeProof(
+  system: AnySystem,
+  unfinished: CheckResult,
+  proof: BoundedProof,
+  searcher: Searcher,
+): CheckResult | undefined {
+  const isOpen = (property: CheckedProperty) =>
+    property.verdict !== 'holds' && !resultOn(proof.result, property);
+  if (
+    unfinished.properties.some(isOpen) ||
+    proof.result.scope?.partitions !== unfinished.scope?.partitions
+  )
+    return undefined;
+  // The rising bounds have left out the random walks that follow a proof.
+  const { safetyOnly: _, ...result } = searchStage(
+    system,
+    proof.stage,
+    searcher,
+    searcher.options,
+  ).result;
+  if (result.verdict !== 'holds') return undefined;
+  const { scope, skipped, notAsked } = unfinished;
+  const properties = unfinished.properties.map(
+    (property) => resultOn(result, property) ?? property,
+  );
+  return {
+    ...result,
+    scope,
+    properties,
+    skipped,
+    notAsked,
+    ...(unfinished.safetyOnly && { safetyOnly: true }),
+  };
+}
+
+function withProofs(result: CheckResult, proofs: readonly BoundedProof[]): CheckResult {
+  const properties = result.properties.map((property) => {
+    const own = proofs.filter((proof) => resultOn(proof.result, property));
+    if (own.length === 0) return property;
+    const exercised = own.some((proof) => resultOn(proof.result, property)?.exercised);
+    return { ...property, exercised, provedWithin: own.map(({ summary }) => boundsOf(summary)) };
+  });
+  const assumptions = [...new Set(proofs.flatMap((proof) => proof.result.assumptions ?? []))];
+  return { ...result, properties, ...(assumptions.length > 0 && { assumptions }) };
+}
+
+/** Searches all properties with fewer faults. That can find a violation, but only the declared scope can give `holds`. */
+export function withFewerFaults(
+  system: AnySystem,
+  { result, stages: earlier = [] }: Evidence,
+  searcher: Searcher,
+): Evidence {
+  const options = { maxStates: fallbackStates, ...searcher.options };
+  const { results, summaries } = searchStages(
+    system,
+    fallbackStages(system, options, result),
+    searcher,
+    options,
+  );
+  const stages = [...earlier, ...summaries];
+  const last = results.at(-1);
+  const coversAll =
+    last?.safetyOnly === true && last.properties.length === result.properties.length;
+  const isDeclared = summaries.at(-1)?.scope === undefined;
+  const isDecisive =
+    last?.verdict === 'violated' || (last?.verdict === 'holds' && coversAll && isDeclared);
+  return isDecisive ? { result: last, stage: stages.length - 1, stages } : { result, stages };
+}
+
+/** The fallback stages: no faults, then fewer crashes, then the declared scope without the liveness properties. */
+function fallbackStages(
+  system: AnySystem,
+  options: CheckOptions,
+  { growth, properties }: CheckResult,
+): readonly Stage[] {
+  const config = resolveConfig(system, options);
+  const { crashes, partitions, diskLosses, lostForces, failedWrites, loss, duplication } =
+    config.scope;
+  const disabledFaults = Object.entries({
+    partitions,
+    diskLosses,
+    lostForces,
+    failedWrites,
+    loss,
+    duplication,
+  })
+    .filter(([, bound]) => bound !== 0 && bound !== false)
+    .map(([name, bound]) => [name, bound === true ? false : 0]);
+  // With fewer faults, a goal may be out of reach.
+  const skip = properties.filter(({ kind }) => kind === 'reachable').map(({ name }) => name);
+  const smallerStages = Array.from(
+    { length: crashes + Math.min(1, disabledFaults.length) },
+    (_, count) => ({
+      description: count === 0 ? 'no faults' : `only crashes, at most ${count}`,
+      scope: { crashes: count, ...Object.fromEntries(disabledFaults) },
+      ...(skip.length > 0 && { skip }),
+    }),
+  );
+  const safetyStage = { description: 'the declared scope', safetyOnly: true };
+  // Without the rising bounds, this search would follow the growing value.
+  const isEndless = growth !== undefined && properties.some(({ provedWithin }) => provedWithin);
+  return isMonotone(config) && !isEndless ? [...smallerStages, safetyStage] : smallerStages;
+}

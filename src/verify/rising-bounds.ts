@@ -1,0 +1,189 @@
+/** Searches for safety violations within rising bounds on timeouts, operations and crashes. README.md explains the rules. */
+import type { CheckedProperty, CheckOptions } from '../checker/check-contract.ts';
+import { type CheckConfig, isSafety, resolveConfig } from '../checker/config.ts';
+import { toRunFile } from '../checker/counterexample.ts';
+import { measureWork, withBudget } from '../checker/search/budget.ts';
+import { isUserError } from '../model/data/errors.ts';
+import { joinWithAnd } from '../model/data/join-with-and.ts';
+import type { RunFile } from '../model/relation/trace.ts';
+import type { Stage } from '../model/system/stage.ts';
+import type { AnySystem } from '../model/system/system.ts';
+import { type Bounds, isWithin, nextBounds, type Proof } from './next-bounds.ts';
+import { withRetransmissions } from './retransmissions.ts';
+import type { Searcher } from './searcher.ts';
+import { type SearchedStage, searchStage } from './stages.ts';
+import { replayWithin } from './within-check.ts';
+
+/** The work of one search: at most this much, and this multiple of the dearest proof, unless that is below `min`. */
+const searchBudget = { max: 20_000_000, factor: 50, min: 5_000_000 };
+
+export interface BoundedProof extends Proof, SearchedStage {
+  readonly stage: Stage;
+}
+
+export class RisingBounds {
+  /** A violation on the declared network. */
+  violation: SearchedStage | undefined;
+  /** The last search that did not finish. */
+  unfinished: SearchedStage | undefined;
+  /** The bounds of the user, with Infinity for those that are not set. */
+  readonly declared: Bounds;
+  readonly #system: AnySystem;
+  readonly #searcher: Searcher;
+  readonly #options: CheckOptions;
+  readonly #config: CheckConfig;
+  readonly #proofs: BoundedProof[] = [];
+  #failed: Bounds[] = [];
+  /** The changes of the scope that permit the monotone reduction. Empty once they have turned out not to suit the system. */
+  #network: { readonly duplication?: true; readonly partitions?: 0 };
+  #work = 0;
+
+  constructor(system: AnySystem, searcher: Searcher, options: CheckOptions) {
+    this.#system = system;
+    this.#searcher = searcher;
+    this.#options = { ...options, randomWalks: false };
+    this.#config = resolveConfig(system, options);
+    const { instance, scope, timing } = this.#config;
+    const { timeouts = Infinity, operations = Infinity, crashes } = scope;
+    this.declared = { timeouts, operations, crashes };
+    const { order } = instance.network;
+    const maySaturate = timing === 'asynchronous' && (order === 'unordered' || order === 'set');
+    this.#network = {
+      ...(maySaturate && order === 'unordered' && !scope.duplication && { duplication: true }),
+      ...(maySaturate && scope.partitions > 0 && { partitions: 0 }),
+    };
+  }
+
+  /** The proofs that no other one covers. */
+  get proofs(): readonly BoundedProof[] {
+    return this.#proofs.filter(
+      ({ covers }, at) =>
+        !this.#proofs.slice(at + 1).some((later) => isWithin(covers, later.covers)),
+    );
+  }
+
+  /** Searches until all searches so far have done this much work. A later call repeats the one that this has cut short. */
+  searchUpTo(totalWork: number): void {
+    if (!this.#config.applicable.some(isClaim)) return;
+    while (
+      this.violation === undefined &&
+      this.#searcher.stop === undefined &&
+      this.#work < totalWork
+    ) {
+      const bounds = nextBounds(this.declared, this.#proofs, this.#failed);
+      if (bounds === undefined) return;
+      const { max, factor, min } = searchBudget;
+      const share = Math.min(max, Math.max(min, ...this.#proofs.map(({ work }) => factor * work)));
+      const left = totalWork - this.#work;
+      const work = measureWork();
+      const searched = this.#search(bounds, () => work() < Math.min(share, left));
+      const isCutShort = work() >= left && searched?.result.verdict === 'unknown';
+      if (searched?.result.verdict === 'unknown') this.unfinished = searched;
+      if (!isCutShort) this.#record(bounds, searched, work());
+      this.#work += work();
+    }
+  }
+
+  get #hasOwnNetwork(): boolean {
+    return Object.keys(this.#network).length > 0;
+  }
+
+  /** Undefined if the search failed in a way that the declared network may not allow. */
+  #search(bounds: Bounds, hasBudget: () => boolean): SearchedStage | undefined {
+    const options = { ...this.#options, onProgress: hasBudget };
+    try {
+      const searched = searchStage(this.#system, this.#stageOf(bounds), this.#searcher, options);
+      const needsConfirmation = searched.result.verdict === 'violated' && this.#network.duplication;
+      return needsConfirmation ? this.#withoutDuplication(searched) : searched;
+    } catch (error) {
+      if (isUserError(error) && this.#network.duplication) return undefined;
+      throw error;
+    }
+  }
+
+  #record(bounds: Bounds, searched: SearchedStage | undefined, work: number): void {
+    const { verdict, saturated, growth } = searched?.result ?? {};
+    if (searched !== undefined && verdict === 'holds') this.#addProof(bounds, searched, work);
+    else if (verdict === 'violated') this.violation = searched;
+    else this.#failed.push(bounds);
+    // Duplicates can break a correct protocol, or make a value grow. Without the reduction they only add states.
+    const isUnsuited =
+      !saturated || (verdict === 'unknown' && (growth !== undefined || this.#proofs.length === 0));
+    if (isUnsuited && this.#hasOwnNetwork) [this.#network, this.#failed] = [{}, []];
+  }
+
+  #addProof(bounds: Bounds, { result, summary }: SearchedStage, work: number): void {
+    const reach = (bound: 'timeouts' | 'operations') =>
+      result.bounds.includes(bound) ? bounds[bound] : Infinity;
+    const covers = { ...bounds, timeouts: reach('timeouts'), operations: reach('operations') };
+    const { operations } = covers;
+    const stage = {
+      ...this.#stageOf({ ...bounds, operations }),
+      description: describeBounds(covers),
+    };
+    this.#proofs.push({ covers, work, stage, result, summary: { ...summary, ...stage } });
+  }
+
+  /** A goal may be out of reach within the bounds, and a property that the declared scope excludes stays excluded. */
+  #stageOf(bounds: Bounds): Stage {
+    const { timeouts, operations, crashes } = bounds;
+    const { applicable, inapplicable } = this.#config;
+    const skip = [...applicable.filter((property) => !isClaim(property)), ...inapplicable]
+      .filter(({ kind }) => isSafety(kind))
+      .map(({ name }) => name);
+    return {
+      description: describeBounds(bounds),
+      scope: { timeouts, ...(operations < Infinity && { operations }), crashes, ...this.#network },
+      safetyOnly: true,
+      ...(skip.length > 0 && { skip }),
+    };
+  }
+
+  #withoutDuplication({ result, summary }: SearchedStage): SearchedStage | undefined {
+    const scope = { ...(result.scope as CheckConfig['scope']), duplication: false };
+    const found = result.properties.find(
+      ({ verdict }) => verdict === 'violated',
+    ) as CheckedProperty;
+    const { header, decisions } = found.counterexample as RunFile;
+    const { start = 0, property: name = '' } = header;
+    const applicable = this.#config.applicable.filter((property) => property.name === name);
+    const config = { ...this.#config, scope, applicable };
+    const replayed = withBudget(undefined, () => {
+      const path = withRetransmissions(
+        config,
+        decisions.map(({ decision }) => decision),
+        start,
+      );
+      return path && replayWithin(config, path, start);
+    });
+    if (replayed === undefined || 'exceeds' in replayed || replayed.violated === undefined)
+      return undefined;
+    const settings = { ...this.#options, scope, reduced: false, tickMs: undefined, before: [] };
+    const counterexample = toRunFile(config.instance, name, settings, {
+      path: [replayed.decisions],
+      from: start,
+    });
+    const properties = result.properties.map((property): CheckedProperty => {
+      if (property === found) return { ...property, counterexample };
+      const { name, kind, exercised } = property;
+      return { name, kind, exercised, verdict: 'unknown', reason: 'unfinished' };
+    });
+    return { result: { ...result, scope, properties }, summary };
+  }
+}
+
+const isClaim = ({ kind }: CheckConfig['applicable'][number]): boolean =>
+  isSafety(kind) && kind !== 'reachable';
+
+/** `2 timeouts, 1 operation per process and no crash`. */
+function describeBounds({ timeouts, operations, crashes }: Bounds): string {
+  const counted = (count: number, one: string, many: string): string =>
+    count === Infinity ? `any number of ${many}` : `${count || 'no'} ${count > 1 ? many : one}`;
+  return joinWithAnd([
+    counted(timeouts, 'timeout', 'timeouts'),
+    ...(operations < Infinity
+      ? [`${counted(operations, 'operation', 'operations')} per process`]
+      : []),
+    counted(crashes, 'crash', 'crashes'),
+  ]);
+}
