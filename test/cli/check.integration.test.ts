@@ -296,7 +296,7 @@ test('a check that exhausts its budget suggests a smaller configuration', async 
   const userSystem = await counterpoint(['check', folder.file('broken.ts'), ...budget]);
   expect([userSystem.code, userSystem.out.replace(/\s+/g, ' ')]).toEqual([
     3,
-    expect.stringContaining('or fewer faults (--scope crashes=0 loss=false duplication=false)'),
+    expect.stringContaining('or fewer faults (--scope crashes=0)'),
   ]);
   // A user's system with the same name as a built-in one.
   folder.write('locks.ts', modules.broken.replace("'broken'", "'locks'"));
