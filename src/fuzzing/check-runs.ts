@@ -2,9 +2,11 @@
  * The runs with which a check ends: those of the fuzzer's strategies, but with the parameters and operations of the check,
  * and mostly with its faults. They need no fast-check, which the core entry point does not load.
  */
+
 import seedrandom from 'seedrandom';
 import type { CheckConfig } from '../checker/config.ts';
 import { outOfBoundsTarget } from '../checker/search/space.ts';
+import { constant } from '../model/data/distribution.ts';
 import type { Random } from '../model/data/random-choice.ts';
 import type { Decision } from '../model/relation/decision.ts';
 import { RandomWalk } from '../model/relation/random-walk.ts';
@@ -17,7 +19,7 @@ import { failingNodes } from '../simulator/faults/failing-nodes.ts';
 import type { Run } from '../simulator/options.ts';
 import { simulate } from '../simulator/run.ts';
 import type { ContinuationBudget } from '../simulator/verdicts/continuation.ts';
-import { stuckFailure, violationsOf } from './attempt.ts';
+import { stuckFailure, tracedAttempt, violationsOf } from './attempt.ts';
 import { recordCoverage } from './coverage.ts';
 import { crashingNodes, isExcluded, limitOf } from './limits.ts';
 import { drawNemesisRun } from './nemesis.ts';
@@ -46,11 +48,15 @@ export interface CheckFailure extends FailingPath {
 export interface CheckRun {
   readonly steps: number;
   readonly failure?: CheckFailure | undefined;
-  /** The message of an exception that ended the run. */
-  readonly error?: string;
+  /** An exception that ended the run, with the decisions before it. */
+  readonly error?: {
+    readonly message: string;
+    readonly start: number;
+    prefix(): readonly Decision[];
+  };
 }
 
-interface Subject {
+export interface Subject {
   readonly config: CheckConfig;
   readonly load: WorkloadOptions;
   /** Whether runs are continued fairly, to judge their progress. */
@@ -65,11 +71,8 @@ const withinBounds = 'the constraint and the boundary';
 
 /** Endless sequences of runs, each with its share of the steps. */
 export function checkRuns(subject: Subject) {
-  const { instance, timing, applicable } = subject.config;
-  const properties = (instance.system.properties as readonly Property[]).filter(({ name }) =>
-    applicable.some((property) => property.name === name),
-  );
-  const declared: AnySystem = { ...instance.system, timing, properties };
+  const { instance, timing } = subject.config;
+  const declared = checkedSystem(subject.config);
   const bounded = withFaultsOf(subject.config, declared);
   const timed = [
     { share: 3, runs: timedRuns(subject, bounded, true) },
@@ -87,6 +90,35 @@ export function checkRuns(subject: Subject) {
     { share: 3, runs: walks(subject, walked, guidedStrategy) },
     ...timed,
   ];
+}
+
+/**
+ * Whether the system makes progress after the path once messages and writes take almost no time. It was then held up
+ * only by the simulator's latencies, which a check does not assume.
+ */
+export function progressesWhenFast(
+  subject: Subject,
+  { property, start }: CheckFailure,
+  decisions: readonly Decision[],
+): boolean {
+  const instant = constant(0.01);
+  const fast = { description: 'almost no latency', latency: instant, forceLatency: instant };
+  const instance = instanceOf(
+    { ...checkedSystem(subject.config), scenarios: { fast } },
+    settingsOf(subject),
+  );
+  const walk = { start, decisions, continuation: { seed: 1, keepsFaults: true } };
+  const { progress } = followWalk(instance, walk, [], budgetOf(subject));
+  return property === stuckFailure
+    ? progress?.ending.outcome === 'recovered'
+    : progress?.continuation?.end === 'finished';
+}
+
+function checkedSystem({ instance: { system }, timing, applicable }: CheckConfig): AnySystem {
+  const properties = (system.properties as readonly Property[]).filter(({ name }) =>
+    applicable.some((property) => property.name === name),
+  );
+  return { ...system, timing, properties };
 }
 
 /** The system with only those faults that both its `fuzz` declaration and the check allow. */
@@ -169,7 +201,9 @@ function* walks(
         failure: { property, decisions, reason, start: walk.start ?? 0, wasBounded: true, shrunk },
       };
     } catch (error) {
-      return { error: messageOf(error) };
+      return {
+        error: { message: messageOf(error), start: walk.start ?? 0, prefix: () => decisions },
+      };
     }
   };
   for (const { steps, failure } of strategy(() => startWalk)(1, Infinity, recordCoverage(instance)))
@@ -238,6 +272,16 @@ function attempt(
     const done = simulate(system, options, { budget: budgetOf(subject) });
     return { done, broken: violationsOf(done), steps: steps + (done.continuation?.steps ?? 0) };
   } catch (error) {
-    return steps > maxSteps ? { steps } : { steps, error: messageOf(error) };
+    if (steps > maxSteps) return { steps };
+    const prefix = () => {
+      try {
+        return pathOf(tracedAttempt(system, { generated, done: undefined, broken: [], error }).done)
+          .decisions;
+      } catch {
+        // The run cannot even start.
+        return [];
+      }
+    };
+    return { steps, error: { message: messageOf(error), start: 0, prefix } };
   }
 }

@@ -41,6 +41,8 @@ export interface WalkContinuation {
   readonly losesMessages?: boolean;
   /** Links that are cut for good. The system must then make progress, unless its `blocked` gives a reason. */
   readonly cut?: LinkList;
+  /** @internal Whether crashed nodes stay down, unless restarts are fair, and links stay cut. */
+  readonly keepsFaults?: boolean;
 }
 
 /** The share of continuations with a permanent partial partition, where the system can be judged under one. */
@@ -119,7 +121,7 @@ function isFalseSuspicion(instance: Instance, before: State, decision: Decision)
 function simulateFrom(
   instance: Instance,
   state: State,
-  { seed, losesMessages = false, cut = [] }: WalkContinuation,
+  { seed, losesMessages = false, cut = [], keepsFaults = false }: WalkContinuation,
   evaluator: PropertyEvaluator,
   applied: Decision[],
   budget?: ContinuationBudget,
@@ -129,14 +131,16 @@ function simulateFrom(
   // Under synchronous timing, a node restarts only after the others have noticed its crash.
   const atMs = instance.timing === 'synchronous' ? recoveryMs(instance) / 4 : 0;
   const restarts: Schedule = instance.nodes
-    .filter(({ index }) => state.nodes[index]?.up === false)
+    .filter(
+      ({ index }) => state.nodes[index]?.up === false && (!keepsFaults || system.fairRestarts),
+    )
     .map(({ id }) => ({ fault: 'restart', node: id, atMs }));
   const { scenario } = scenarioOf(system, undefined) ?? {};
   // The timeouts of a system fit the latencies of its first scenario.
   const settings = { ...settingsOf(scenario, { seed, operations: [] }), endsAtRest: false };
   const repairs: Decision[] = [
     ...(losesMessages ? lossesIn(instance, state) : []),
-    ...(state.cuts.length > 0 ? [{ type: 'mend' } as const] : []),
+    ...(state.cuts.length > 0 && !keepsFaults ? [{ type: 'mend' } as const] : []),
     ...(cut.length > 0 ? [{ type: 'cut', links: cut } as const] : []),
   ];
   let start = state;

@@ -151,7 +151,8 @@ function withProofs(result: CheckResult, proofs: readonly BoundedProof[]): Check
   const properties = result.properties.map((property) => {
     const own = proofs.filter((proof) => resultOn(proof.result, property));
     if (own.length === 0) return property;
-    const exercised = own.some((proof) => resultOn(proof.result, property)?.exercised);
+    const exercised =
+      property.exercised || own.some((proof) => resultOn(proof.result, property)?.exercised);
     return { ...property, exercised, provedWithin: own.map(({ summary }) => boundsOf(summary)) };
   });
   const assumptions = [...new Set(proofs.flatMap((proof) => proof.result.assumptions ?? []))];

@@ -1,4 +1,5 @@
 /** Searches for safety violations within rising bounds on timeouts, operations and crashes. README.md explains the rules. */
+
 import type { CheckedProperty, CheckOptions } from '../checker/check-contract.ts';
 import { type CheckConfig, isSafety, resolveConfig } from '../checker/config.ts';
 import { toRunFile } from '../checker/counterexample.ts';
@@ -6,6 +7,7 @@ import { measureWork, withBudget } from '../checker/search/budget.ts';
 import { isUserError } from '../model/data/errors.ts';
 import { joinWithAnd } from '../model/data/join-with-and.ts';
 import type { RunFile } from '../model/relation/trace.ts';
+import { declaredOperations } from '../model/situation/workload.ts';
 import type { Stage } from '../model/system/stage.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import { type Bounds, isWithin, nextBounds, type Proof } from './next-bounds.ts';
@@ -117,22 +119,32 @@ export class RisingBounds {
       result.bounds.includes(bound) ? bounds[bound] : Infinity;
     const covers = { ...bounds, timeouts: reach('timeouts'), operations: reach('operations') };
     const { operations } = covers;
-    const stage = {
-      ...this.#stageOf({ ...bounds, operations }),
-      description: describeBounds(covers),
-    };
+    const vacuous = result.properties
+      .filter(({ exercised }) => !exercised)
+      .map(({ name }) => `"${name}"`);
+    const description = [
+      describeBounds(covers),
+      this.#network.partitions === 0 && 'without partitions',
+      vacuous.length > 0 && `where ${joinWithAnd(vacuous)} never applied`,
+    ]
+      .filter(Boolean)
+      .join(', ');
+    const stage = { ...this.#stageOf({ ...bounds, operations }), description };
     this.#proofs.push({ covers, work, stage, result, summary: { ...summary, ...stage } });
   }
 
   /** A goal may be out of reach within the bounds, and a property that the declared scope excludes stays excluded. */
   #stageOf(bounds: Bounds): Stage {
-    const { timeouts, operations, crashes } = bounds;
-    const { applicable, inapplicable } = this.#config;
+    const { timeouts, crashes } = bounds;
+    const { applicable, inapplicable, instance } = this.#config;
+    const hasOperations =
+      this.#options.workload !== undefined || declaredOperations(instance).size > 0;
+    const operations = hasOperations ? bounds.operations : Infinity;
     const skip = [...applicable.filter((property) => !isClaim(property)), ...inapplicable]
       .filter(({ kind }) => isSafety(kind))
       .map(({ name }) => name);
     return {
-      description: describeBounds(bounds),
+      description: describeBounds({ ...bounds, operations }),
       scope: { timeouts, ...(operations < Infinity && { operations }), crashes, ...this.#network },
       safetyOnly: true,
       ...(skip.length > 0 && { skip }),

@@ -73,9 +73,12 @@ export function searchStage(
   const search = stageSearch(system, stage, options);
   const checked = searcher.search(search.system, search.options);
   const { result, reached } = withoutMilestones(checked, Object.keys(reaches));
-  const { verdict, distinct } = result;
+  const { verdict, distinct, growth } = result;
   const properties = result.properties.map(({ name }) => name);
-  return { result, summary: { ...bounds, verdict, distinct, properties, reached } };
+  return {
+    result,
+    summary: { ...bounds, verdict, distinct, properties, reached, ...(growth && { growth }) },
+  };
 }
 
 export function searchStages(

@@ -53,6 +53,8 @@ export type Evidence = Omit<Verification, 'verdict'>;
 export interface StageResult extends Omit<Stage, 'reaches'> {
   readonly verdict: Verdict;
   readonly distinct: number;
+  /** If the search did not finish: a value that may grow without bound. */
+  readonly growth?: CheckResult['growth'];
   /** The properties that were checked. */
   readonly properties: readonly string[];
   /**

@@ -57,7 +57,7 @@ export function verify(
   return { verdict: result.verdict, ...(stop && { stop }), ...evidence, result };
 }
 
-/** The options that do not change what is searched. A budget can make a verdict unknown, and do nothing else. */
+/** The options that do not change what is searched. A lower budget never hides a violation behind `holds`. */
 const neutralOptions = [
   'maxStates',
   'maxSeconds',

@@ -1,4 +1,5 @@
 /** Tells whether an execution from elsewhere, such as a fuzzed run, is one that a check covers. */
+
 import type { CheckConfig } from '../checker/config.ts';
 import { pollBudget } from '../checker/search/budget.ts';
 import { boundOf, outOfBoundsTarget } from '../checker/search/space.ts';
@@ -14,10 +15,11 @@ import { timeoutsAfter } from '../model/relation/step-bounds.ts';
 import { isQueue } from '../model/system/network.ts';
 import type { Property } from '../model/system/property.ts';
 import { faultKindOf, type State } from '../model/system/state.ts';
+import type { View } from '../model/system/view.ts';
 
 export type Replayed =
   /** The decisions that the check would take. They end at the first violation of a safety property, if there is one. */
-  | { readonly decisions: readonly Decision[]; readonly violated?: Property }
+  | { readonly decisions: readonly Decision[]; readonly end: View; readonly violated?: Property }
   /** What the execution goes beyond, such as `crashes=1` or `the constraint`. */
   | { readonly exceeds: string };
 
@@ -66,10 +68,10 @@ export function replayWithin(
     if (outside === undefined) violated = firstViolatedProperty(applicable, [before, view]);
   }
   if (outside !== undefined) return { exceeds: `the ${boundOf(outside)}` };
-  if (violated !== undefined) return { decisions: taken, violated };
+  if (violated !== undefined) return { decisions: taken, end: view, violated };
   return haveSameNodes(state, original) &&
     networkKey(config, state) === networkKey(config, original)
-    ? { decisions: taken }
+    ? { decisions: taken, end: view }
     : { exceeds: leftOut ?? setting(config, 'copies') };
 }
 

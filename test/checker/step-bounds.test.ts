@@ -16,6 +16,7 @@ import {
   invariant,
   type RunFile,
   reachable,
+  send,
   type View,
   variant,
   verify,
@@ -228,4 +229,19 @@ test('an interrupted fixpoint reports what it has explored', () => {
   const result = check(pair({}, countsTimeouts, { properties }), { ...duplicating, onProgress });
   expect(result.distinct).toBeGreaterThanOrEqual(100);
   expect(result.properties).toMatchObject([{ verdict: 'unknown', exercised: true }]);
+});
+
+test('a hop count that grows only in messages ends the saturation', () => {
+  const echo = {
+    on: {
+      M: {
+        actions: emit(({ event }) => send(event.from, { type: 'M', hops: (event.hops ?? 0) + 1 })),
+      },
+    },
+  };
+  const { verdict, saturated } = check(
+    pair({ ...sendsOnce, ...echo }, echo, { properties: below(1) }),
+    duplicating,
+  );
+  expect([verdict, saturated]).toEqual(['unknown', undefined]);
 });

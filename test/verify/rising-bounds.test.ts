@@ -1,6 +1,8 @@
 /** What follows an unfinished search: rising bounds and the fuzz campaign, on small systems with known verdicts. */
+
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { assign, emit } from 'xstate';
 import { resolveConfig } from '../../src/checker/config.ts';
 import { checkSummary } from '../../src/cli/output/check-summary.ts';
 import {
@@ -11,6 +13,7 @@ import {
   type RunFile,
   reachable,
   replay,
+  send,
   type Verification,
   type View,
   verify,
@@ -26,6 +29,7 @@ import {
   countsMessages,
   countsTimeouts,
   pair,
+  periodically,
   resends,
   saves,
   sendsOnce,
@@ -198,4 +202,42 @@ test('an execution counts only under the timing of the check', () => {
   expect(replayWithin(resolveConfig(system, { timing: 'synchronous' }), decisions, 0)).toEqual({
     exceeds: 'synchronous timing',
   });
+});
+
+full.test(
+  'a timeout that is only shorter than the latency of the simulator refutes nothing',
+  () => {
+    const answers = { on: { M: { actions: emit(send('b', { type: 'M' })) } } };
+    const asking = {
+      entry: emit(send('a', { type: 'M' })),
+      on: { M: 'done' },
+      after: { 1: 'resting' },
+    };
+    const impatient = {
+      initial: 'asking',
+      states: { asking, resting: { after: { 100: 'asking' } }, done: { entry: assign({ n: 1 }) } },
+    };
+    const { verdict, result } = verify(staged({ nodes: pair(answers, impatient, {}).nodes }));
+    expect([verdict, result.remarks?.[0]?.message]).toEqual([
+      'holds',
+      expect.stringContaining('faster'),
+    ]);
+  },
+);
+
+full.test('a stuck run does not count where no progress is claimed', () => {
+  const properties = [...below(2), alwaysPossible('progress', isDone, { from: keepsMessage })];
+  expect(verify(staged({ properties })).verdict).toBe('holds');
+});
+
+full.test('a machine that throws late in a fuzzed run fails the check', () => {
+  const n = ({ context }: { context: Record<string, number> }) => {
+    if (context.n === 300) throw new Error('overflow');
+    return (context.n ?? 0) + 1;
+  };
+  const system = pair({}, periodically(assign({ n })), {
+    properties: below(Infinity),
+    settled: () => false,
+  });
+  expect(() => verify(system, small)).toThrow(/overflow/);
 });

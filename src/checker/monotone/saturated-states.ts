@@ -3,9 +3,11 @@
  * `Columns`, but a node's column holds an id from {@link Inboxes}, which includes its messages. So there are no link
  * columns.
  */
+
 import { initialState } from '../../model/relation/relation.ts';
 import type { FullScope } from '../../model/system/scope.ts';
 import { PackedRows } from '../rows/packed-rows.ts';
+import { ReductionIsVisible } from '../search-mode.ts';
 import { type Columns, fixedColumns } from '../states/columns.ts';
 import type { Move } from '../states/move.ts';
 import type { Inboxes, InboxStep, SaturatedState } from './inboxes.ts';
@@ -15,6 +17,9 @@ export type VisitSuccessor = (target: number, isNew: boolean, move: Move) => voi
 
 /** The negative target index of a state beyond the constraint or the boundary, given as a row of `Columns`. */
 export type OutsideTest = (row: Int32Array) => number | undefined;
+
+/** A saturation with more new messages may never end, as when nodes without state pass on a growing hop count. */
+const maxNewEnvelopes = 2000;
 
 export class SaturatedStates {
   /** For each initial state, its index in the system's `starts`. */
@@ -155,12 +160,14 @@ export class SaturatedStates {
   #saturate(): number {
     const { envelopes } = this.#columns.moves;
     const step = ++this.#step;
+    const limit = envelopes.length + maxNewEnvelopes;
     for (
       let envelope = this.#pending.pop();
       envelope !== undefined;
       envelope = this.#pending.pop()
     ) {
       if (this.#lastSentInStep[envelope] === step) continue;
+      if (envelopes.length > limit) throw new ReductionIsVisible();
       this.#lastSentInStep[envelope] = step;
       const target = envelopes[envelope]?.target as number;
       this.#set(

@@ -146,9 +146,7 @@ export function checkText(response: CheckResponse, details: CheckDetails): strin
     [
       ...warningsOf(result).map((warning) => `\n${wrapText(warning, width)}`),
       stagesText(response, details),
-      stages.some(({ verdict }) => details.hasStages || verdict === 'holds')
-        ? ''
-        : smallerScopeHint(result, details, io),
+      stages.length > 0 ? '' : smallerScopeHint(result, details, io),
       ...(showsProperties ? skippedNote(response, details) : []),
       ...confirmationNote(details),
       ...savedNote(details),

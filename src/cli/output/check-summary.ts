@@ -95,7 +95,8 @@ export function summaryEntries(
           ranOutOfBudget(result) &&
             evidence.stop === undefined &&
             stage === undefined &&
-            whyNoBoundedProof(result, stages),
+            system.kind === 'system' &&
+            whyNoBoundedProof(result, stages, system),
         ]
           .filter(Boolean)
           .join('; '),

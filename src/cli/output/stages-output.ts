@@ -86,6 +86,9 @@ export function proofEntries(
   });
 }
 
+const stuckMeaning =
+  ' A run is stuck if the system is not `settled`, makes no progress, and `blocked` gives no reason. --safety-only leaves that out.';
+
 export function stagesText(
   response: CheckResponse,
   { typed, commandWith, hasStages, io }: CheckDetails,
@@ -93,7 +96,10 @@ export function stagesText(
   const { stages = [], sampling, fuzzing } = response;
   const inSummary = boundedProofs(response);
   const lines = stages
-    .filter((stage) => !inSummary.includes(stage))
+    .filter(
+      (stage) =>
+        inSummary.length === 0 || (stage.verdict === 'holds' && !inSummary.includes(stage)),
+    )
     .flatMap((stage, index) => {
       // Rising bounds also follow a search with the user's options.
       const command =
@@ -111,7 +117,7 @@ export function stagesText(
   const configuration = `${hasStages && stages.length > 0 ? 'the default' : 'this'} configuration`;
   const samples =
     fuzzing?.violated !== undefined
-      ? `The violation was found in ${configuration} by fuzzing, in run ${fuzzing.runs}.`
+      ? `The violation was found in ${configuration} by fuzzing, in run ${fuzzing.runs}.${fuzzing.violated === 'stuck' ? stuckMeaning : ''}`
       : [
           sampling && samplingSummary(sampling, configuration),
           fuzzing &&

@@ -1,11 +1,15 @@
 /** Why the rising bounds have proved nothing about a protocol, and what its author can bound instead. */
+
 import { isSafety } from '../../checker/config.ts';
 import type { CheckResult } from '../../checker/index.ts';
+import type { AnySystem } from '../../model/index.ts';
+import { isQueue, networkSemantics } from '../../model/system/network.ts';
 import type { StageResult } from '../../verify/index.ts';
 
 export function whyNoBoundedProof(
   { scope, timing, calls, properties, growth }: CheckResult,
   stages: readonly StageResult[],
+  system: AnySystem,
 ): string | false {
   if (scope === undefined || calls !== undefined || properties.length === 0) return false;
   if (properties.some(({ provedWithin }) => provedWithin)) return false;
@@ -14,8 +18,12 @@ export function whyNoBoundedProof(
     return `rising bounds do not apply to timed timing, so bound ${value} in the machines, or the time with --scope ticks=${Math.ceil((scope.ticks ?? 40) / 2)}`;
   if (properties.every(({ kind }) => !isSafety(kind) || kind === 'reachable'))
     return `rising bounds apply only to safety properties, so bound ${value} in the machines, or use fuzz`;
-  return (
-    stages.some((stage) => stage.scope?.timeouts !== undefined) &&
-    `even the smallest of the rising bounds is too large, so bound ${value} in the machines, or use fewer nodes`
-  );
+  const smallest = stages.find((stage) => stage.scope?.timeouts !== undefined);
+  if (smallest === undefined) return 'rising bounds do not apply to this system with these options';
+  const cause = 'even the smallest of the rising bounds is too large';
+  if (smallest.growth !== undefined)
+    return `${cause}, so bound ${smallest.growth.value} in the machines`;
+  return isQueue(networkSemantics(system.network ?? {}, system.name))
+    ? `${cause}, since FIFO links permit no reduction; bound the heartbeats and retransmissions that fill them, or use fewer nodes`
+    : `${cause}, so use fewer nodes, or bound the values in messages`;
 }
