@@ -284,6 +284,7 @@ export function defineRealServices<
           .real.filter(({ kind }) => kind === 'postgres')
           .map(({ name }) => name),
       ),
+      queriesOf: (property) => conditionsOf(property).flatMap(queriesOf),
       tablesOf: (property) => conditionsOf(property).flatMap(partsOf).flatMap(tablesOf),
       factsAbout(property, view) {
         const { observed } = view as RunView;

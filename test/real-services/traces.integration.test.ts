@@ -150,6 +150,30 @@ describe.runIf(hasTool('postgres') && hasTool('frameworks'))('the trace of Postg
     expect(run(system, { seed: 1, horizonMs: 700_000 }).reason).toMatch(/nothing remains to run$/);
   });
 
+  test.each([
+    ['a poll', ['select balance from wallets where id = 1'], 5],
+    ['a poll in a transaction', ['begin', 'select balance from wallets where id = 1', 'commit'], 8],
+    ['other writes', ['update wallets set balance = balance + 1 where id = 2'], 20],
+  ])('keeps the write that made a condition false, before 40 rounds of %s', (_, round, maxRows) => {
+    const claim = 'update wallets set balance = 0 where id = 1';
+    const folder =
+      folderOf(`import pg from 'pg'; import { setTimeout as sleep } from 'node:timers/promises';
+      export async function main() {
+        const db = new pg.Pool({ host: 'db', user: 'app' });
+        await db.query('${claim}');
+        for (let n = 0; n < 40; n++, await sleep(100)) for (const sql of ${JSON.stringify(round)}) await db.query(sql);
+      }`);
+    const system = defineRealServices({
+      name: 'claim',
+      nodes: { db, user: client(folder.url('app.mjs'), { operations: [{ type: 'main' }] }) },
+      endConditions: { released: 'select id from wallets where balance = 0' },
+    });
+    const file = verify(system).result.properties[0]?.counterexample as RunFile;
+    const rows = traceRows(callTrace(system, file) as CallTrace);
+    expect(rows.map(({ step }) => step?.call)).toContain(claim);
+    expect(rows.length).toBeLessThanOrEqual(maxRows);
+  });
+
   test('gives the changes of a commit to no earlier one that has changed nothing', () => {
     const { steps } = traceOfMain(idleWriter, db);
     const changing = steps.filter(({ changes }) => changes.length > 0);

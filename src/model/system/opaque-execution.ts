@@ -124,6 +124,8 @@ export interface OpaqueExecution {
   readonly factsAbout: (property: string, view: View) => readonly string[];
   /** The tables that a property reads. */
   readonly tablesOf: (property: string) => readonly string[];
+  /** The names of a property's queries, as in the marks `rows`. */
+  readonly queriesOf: (property: string) => readonly string[];
   /** Calls `replay`, and executes the programs once more to find the source lines of what they send. */
   readonly inDetail: <T>(
     parameters: View['parameters'],

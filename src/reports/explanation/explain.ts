@@ -68,6 +68,7 @@ function explainOpaque(
     preparedAt: replayed.trace.findLastIndex(({ effects }) =>
       effects.some((effect) => effect.type === 'mark' && effect.name === 'prepared'),
     ),
+    lastChange: changesOfRows(replayed, execution.queriesOf(name ?? '')).at(-1),
     isWhole: !isShortened(replayed, file),
     hasLatency: file.header.origin !== 'check',
     roles: execution.rolesOf(parameters),
@@ -157,6 +158,17 @@ export function explainPath(
 /** Only a failure has causes to select. Fuzzing also reports a run that throws. */
 const isShortened = (replayed: Replay, file: RunFile | undefined): boolean =>
   isFailure(replayed) || file?.header.origin === 'fuzz';
+
+const changesOfRows = ({ trace }: Replay, queries: readonly string[]) =>
+  trace.flatMap(({ effects }, at) =>
+    effects.flatMap((effect) =>
+      effect.type === 'mark' &&
+      effect.name === 'rows' &&
+      queries.includes((effect.data as { readonly condition: string }).condition)
+        ? { store: effect.process, decisions: at + 1 }
+        : [],
+    ),
+  );
 
 /** The positions of the last two states that violate a transition property; for any other, one position twice. */
 function violationIn(

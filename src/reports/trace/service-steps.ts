@@ -46,6 +46,8 @@ export interface Ranked {
     readonly client: string;
     readonly isWrite: boolean;
     readonly poll?: string | undefined;
+    /** For an SQL query that returns rows: its text and result. */
+    readonly reading?: string | undefined;
     /** Whether it makes writes visible to others. */
     readonly isCommitted: boolean;
     /** For a commit: the start and the writes of its transaction. */

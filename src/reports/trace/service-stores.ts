@@ -131,6 +131,7 @@ export class Statements {
         client,
         isWrite,
         poll: isEmpty ? call : undefined,
+        reading: rows.length > 0 && !isWrite && !isError ? `${call} ${result}` : undefined,
         isCommitted: endKind === 'commit' && hasWritten,
         transaction: ending ? transaction.map(({ step }) => step) : undefined,
         template: statement,

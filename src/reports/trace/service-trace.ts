@@ -1,6 +1,7 @@
 /**
  * The trace of real services. What a program has read is unknown, so there is no causal slice. A short rendering has the
- * faults, the longest delays and the stale reads, then the statements on the tables that the violated query names, then requests.
+ * faults, the longest delays, the stale reads and the last write to the property's rows,
+ * then the statements on the tables that the violated query names, then requests.
  */
 
 import type { CallTrace, Change, Lane, TraceStep, Wait } from '../../model/calls/call-trace.ts';
@@ -9,7 +10,7 @@ import { changesBetween } from '../../model/calls/state.ts';
 import type { NodeRole, RunDetails } from '../../model/system/opaque-execution.ts';
 import type { ApplicationEntry } from '../story/application-trace.ts';
 import type { Causes } from '../story/causes.ts';
-import { Connections } from './service-connections.ts';
+import { Connections, queuesOf } from './service-connections.ts';
 import { StoreData } from './service-data.ts';
 import { oldSnapshotsIn, racesIn, stepsOfRace } from './service-races.ts';
 import { foldStatement } from './service-sql.ts';
@@ -41,6 +42,8 @@ interface Context extends RunDetails {
   readonly hasLatency: boolean;
   /** The index of the decision that ends the last preparation of a client, or -1. */
   readonly preparedAt: number;
+  /** The store that has last reported other rows for the violated property, and after how many decisions. */
+  readonly lastChange: { readonly store: string; readonly decisions: number } | undefined;
   /** Whether only routine steps are minor. */
   readonly isWhole: boolean;
   /** Whether something should happen and does not. */
@@ -66,7 +69,11 @@ export function serviceTrace(
   const all = withImplicitCommits(candidatesOf(trace, context, connections, data));
   const prepared = trace.findIndex(({ decisions = 0 }) => decisions > context.preparedAt + 1);
   const candidates = withBriefPreparation(withoutIdlePolls(withOpenRequests(all)), prepared);
-  const causes = new Set([...longestDelays(candidates), ...markRaces(candidates)]);
+  const causes = new Set([
+    ...longestDelays(candidates),
+    ...markRaces(candidates),
+    ...lastWrite(candidates, trace, context.lastChange),
+  ]);
   const shown = selected(candidates, causes, context.isWhole ? Infinity : maxShown);
   const steps = candidates.map((candidate) => {
     const { step, index, atMs } = candidate;
@@ -112,6 +119,28 @@ const longestDelays = (candidates: readonly Candidate[]): readonly Ranked[] =>
     .filter(({ lateMs }) => lateMs !== undefined)
     .sort((a, b) => (b.lateMs ?? 0) - (a.lateMs ?? 0))
     .slice(0, maxCauses);
+
+/** The commit behind that change, with the last statements of its transaction on the property's tables. */
+function lastWrite(
+  candidates: readonly Candidate[],
+  trace: readonly ApplicationEntry[],
+  change: Context['lastChange'],
+): readonly Ranked[] {
+  // A store reports its rows only once the commit is durable.
+  const commit =
+    change &&
+    candidates.findLast(
+      ({ index, step, access }) =>
+        (trace[index]?.decisions ?? 0) <= change.decisions &&
+        (step.target ?? step.lane) === change.store &&
+        (access?.isCommitted || step.changes?.length),
+    );
+  if (commit === undefined) return [];
+  const related = candidates.filter(
+    ({ step, rank }) => rank <= ranks.related && commit.access?.transaction?.includes(step),
+  );
+  return [commit, ...related.slice(-maxCauses)];
+}
 
 /** Returns the steps that tell the races. */
 function markRaces(candidates: readonly Candidate[]): readonly Ranked[] {
@@ -260,20 +289,22 @@ const minPollIntervalMs = 10;
 
 /**
  * Of three or more equal reads that find nothing, with no write of their program between them, keeps the last, or one for
- * each open request. A later write may rest on those.
+ * each open request. A later write may rest on those. Equal reads that find the same rows count too, within one request.
  */
 function withoutIdlePolls(candidates: readonly Candidate[]): readonly Candidate[] {
   const runs: Candidate[][] = [];
   const open = new Map<string, Map<string, Candidate[]>>();
   for (const candidate of candidates) {
-    const { access, atMs, lateMs, step } = candidate;
-    if (access?.isWrite) open.delete(access.client);
-    if (access?.poll === undefined || lateMs !== undefined || step.changes?.length) continue;
+    const { access, atMs, lateMs, step, request } = candidate;
+    if (access?.isWrite || access?.isCommitted) open.delete(access.client);
+    if (access === undefined || lateMs !== undefined || step.changes?.length) continue;
+    const poll = access.poll ?? (access.reading && `${request ?? step.lane} ${access.reading}`);
+    if (poll === undefined) continue;
     const polls = open.get(access.client) ?? new Map<string, Candidate[]>();
-    const run = polls.get(access.poll) ?? [];
+    const run = polls.get(poll) ?? [];
     if (atMs - (run.at(-1)?.atMs ?? -Infinity) < minPollIntervalMs) continue;
     if (run.push(candidate) === 1) runs.push(run);
-    open.set(access.client, polls.set(access.poll, run));
+    open.set(access.client, polls.set(poll, run));
   }
   const idle = runs
     .map((run) => run.slice(0, Math.max(0, run.length + 1 - (run.at(-1)?.openRequests || 1))))
@@ -281,6 +312,22 @@ function withoutIdlePolls(candidates: readonly Candidate[]): readonly Candidate[
   for (const run of idle) (run.at(-1) as Candidate).step.repeats = run.length;
   const folded = new Set(idle.flatMap((run) => run.slice(0, -1)));
   return candidates.filter((candidate) => !folded.has(candidate));
+}
+
+/** A step that recurs so often without changing anything belongs to a polling loop. */
+const minRounds = 8;
+
+/** All but the last two occurrences of such steps, as in a poll over HTTP or in a transaction. */
+function earlierRounds(candidates: readonly Candidate[]): readonly Candidate[] {
+  const idle = candidates.filter(
+    ({ rank, step, access }) =>
+      rank > ranks.error && !step.changes?.length && !access?.isWrite && !access?.isCommitted,
+  );
+  const equal = queuesOf(
+    idle,
+    ({ step }) => `${step.lane} ${step.target} ${step.call} ${step.text}`,
+  );
+  return [...equal.values()].flatMap((all) => (all.length < minRounds ? [] : all.slice(0, -2)));
 }
 
 function selected(
@@ -295,10 +342,12 @@ function selected(
     delays.some(
       (delay) => atMs > delay.atMs - (delay.lateMs ?? 0) - delayMs && atMs < delay.atMs + delayMs,
     );
+  const repeated = new Set(count === Infinity ? [] : earlierRounds(candidates));
   const pollsLeft = new Map<string, number>();
   const ranked = [...candidates.entries()].reverse().map(([at, candidate]) => {
     const { access, atMs, openRequests = 0 } = candidate;
     if (causes.has(candidate)) return { candidate, at, rank: ranks.fault };
+    if (repeated.has(candidate)) return { candidate, at, rank: ranks.routine };
     let { rank } = candidate;
     if (rank === ranks.related && isDuringDelay(atMs)) rank = ranks.duringDelay;
     // Between the writes of a busy program the same poll comes again and again. The last ones can be stale.
