@@ -37,7 +37,7 @@ export function boundsOf(
 export const coverage = [
   'each point of work that several orders share, apart from times, once before each different operation and once as the last',
   'each point of an idle poll once, before work if possible, and delayed past each operation',
-  'of a series of SQL statements that commit nothing, a reset of each and a kill of each side',
+  'of a series of SQL statements that commit nothing, a reset and an outage of the database at each, and a kill of the program after the last',
   'a late arrival after each different piece of work, each timeout at its connection, and one poll of each node',
 ];
 
