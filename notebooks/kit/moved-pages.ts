@@ -16,13 +16,14 @@ export const redirects: Readonly<Record<string, string>> = {
   'manual/src/patterns/calls/timed/README.html': '../engines/zones/README.html',
   'manual/src/simulator/look-ahead/README.html': '../../real-services/judge/README.html',
   'source/src/real-services/run-log.ts.html': 'journal/journal.ts.html',
+  'source/src/real-services/journal/key-origins.ts.html': 'identity.ts.html',
+  'source/src/real-services/judge/purges.ts.html': 'breaches.ts.html',
+  'source/src/simulator/look-ahead/purges.ts.html': '../../real-services/judge/breaches.ts.html',
   ...Object.fromEntries(
-    ['breaches', 'fast-forward', 'look-ahead', 'ordinary-run', 'outlook', 'pace', 'purges'].map(
-      (name) => [
-        `source/src/simulator/look-ahead/${name}.ts.html`,
-        `../../real-services/judge/${name}.ts.html`,
-      ],
-    ),
+    ['breaches', 'fast-forward', 'look-ahead', 'ordinary-run', 'outlook', 'pace'].map((name) => [
+      `source/src/simulator/look-ahead/${name}.ts.html`,
+      `../../real-services/judge/${name}.ts.html`,
+    ]),
   ),
 };
 

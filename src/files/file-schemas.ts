@@ -149,6 +149,16 @@ export const footerSchema = v.strictObject({
       verdict: v.picklist(['holds', 'violated', 'unknown']),
       violated: v.array(stringSchema),
       outcome: v.exactOptional(stringSchema),
+      lateWrites: v.exactOptional(
+        v.array(
+          v.strictObject({
+            property: stringSchema,
+            isCleanUp: v.boolean(),
+            write: stringSchema,
+            withinMs: v.number(),
+          }),
+        ),
+      ),
       reason: v.exactOptional(stringSchema),
       // v.record would drop a process named "constructor".
       states: v.custom<RecordedResult['states']>(isStateNameRecord, 'an object of state names'),

@@ -4,6 +4,7 @@
  */
 
 import { Digest } from '../model/data/digest.ts';
+import { type LateWrites, mergeLateWrites } from '../model/system/late-writes.ts';
 import type { PropertyVerdict, Verdict } from '../model/system/property.ts';
 import { countInertRuns, type InertRuns } from '../simulator/faults/inert-faults.ts';
 import type { Outcome } from '../simulator/options.ts';
@@ -18,7 +19,7 @@ import type { RunRecord, Slice } from './slices.ts';
 export const blockSize = 1000;
 
 /** The aggregate of consecutive runs, as plain data. */
-export interface Block {
+export interface Block extends LateWrites {
   readonly runs: number;
   readonly verdicts: Counts<Verdict>;
   readonly outcomes: Counts<Outcome>;
@@ -74,6 +75,7 @@ export function blockOf(slices: readonly Slice[], properties: readonly Named[]):
     reasons: countsOf(blocked.map(({ reason = 'for no reason given' }) => reason)),
     unreached: runs.filter(({ unreached }) => unreached > 0).length,
     inertRuns: countInertRuns(runs.map(({ inert }) => inert)),
+    ...mergeLateWrites(runs),
     properties: merged.verdicts(),
     violations: collectViolations(runs),
     figures: blockFigures(runs),

@@ -1,6 +1,8 @@
 /** Executes a slice of a batch of runs, and summarises each run. */
+
 import { UserError } from '../model/data/errors.ts';
 import { validateOptionalList } from '../model/data/fields.ts';
+import { type LateWrites, mergeLateWrites } from '../model/system/late-writes.ts';
 import type { PropertyVerdict, Verdict } from '../model/system/property.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import { validateSystem } from '../model/system/validate-system.ts';
@@ -23,7 +25,7 @@ export interface ManyOptions<TParameters = Readonly<Record<string, unknown>>>
 }
 
 /** The summary of one run. */
-export interface RunRecord {
+export interface RunRecord extends LateWrites {
   /** The number of the run, from 1. */
   readonly index: number;
   readonly verdict: Verdict;
@@ -120,6 +122,7 @@ export function recordOf(result: Run, index: number, preset?: string): RunRecord
     })),
     unreached: unreached.length,
     ...(inert && { inert }),
+    ...mergeLateWrites([result.audit?.activity]),
     digest,
     figures: figuresOf(result),
   };

@@ -2,6 +2,7 @@
 
 import type { Schedule } from '../model/situation/faults.ts';
 import type { Instance } from '../model/system/instance.ts';
+import { type LateWrites, mergeLateWrites } from '../model/system/late-writes.ts';
 import type { PropertyVerdict, Verdict } from '../model/system/property.ts';
 import type { InertRuns } from '../simulator/faults/inert-faults.ts';
 import type { Seed } from '../simulator/kernel/random.ts';
@@ -53,7 +54,7 @@ export interface ManyConfig {
 }
 
 /** The result of many runs. `holds` means only: not violated in these runs. */
-export interface ManyRuns extends ManyConfig {
+export interface ManyRuns extends ManyConfig, LateWrites {
   /** The number of runs that were requested. */
   readonly requested: number;
   /** @deprecated Use {@link ManyRuns.requested}. */
@@ -84,6 +85,7 @@ export class Total {
   #runs = 0;
   #unreached = 0;
   #inertRuns: InertRuns | null = { all: 0, some: 0 };
+  #lateWrites: LateWrites = {};
   readonly #verdicts = new Map<Verdict, number>();
   readonly #outcomes = new Map<Outcome, number>();
   readonly #reasons = new Map<string, number>();
@@ -107,6 +109,7 @@ export class Total {
     const [sum, added] = [this.#inertRuns, block.inertRuns];
     this.#inertRuns =
       sum && added ? { all: sum.all + added.all, some: sum.some + added.some } : null;
+    this.#lateWrites = mergeLateWrites([this.#lateWrites, block]);
     this.#properties.add(block.properties);
     for (const { property, runs, first } of block.violations) {
       const previous = this.#violations.get(property) ?? { property, runs: 0, first: [] };
@@ -144,6 +147,7 @@ export class Total {
       reasons: Object.fromEntries(this.#reasons),
       unreached: this.#unreached,
       inertRuns: this.#inertRuns,
+      ...this.#lateWrites,
       properties: this.#properties.verdicts(runs >= asked),
       violations: [...this.#violations.values()].map(({ property, runs: count, first }) => ({
         property,

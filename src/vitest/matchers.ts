@@ -30,6 +30,7 @@ import {
   type VerifyOptions,
   verify,
 } from '../index.ts';
+import type { LateWrites } from '../model/system/late-writes.ts';
 import { explain } from '../reports/explanation/explain.ts';
 import { unreachedSentence } from '../reports/story/framing.ts';
 import { runFileOf } from '../simulator/replay/run-file.ts';
@@ -85,10 +86,23 @@ const resultOf = (verdict: string, { isNot }: MatcherContext, message: () => str
   message,
 });
 
+/** Vitest prints no message of a matcher that passes, so a verdict with late writes becomes a warning. */
+function warnOfLateWrites(
+  verdict: string,
+  { isNot }: MatcherContext,
+  activity: LateWrites | undefined,
+  summary: () => string,
+): void {
+  if (verdict === 'holds' && !isNot && activity?.lateWrites) console.warn(summary());
+}
+
 export const matchers = {
   toHold(this: MatcherContext, received: unknown, options: VerifyOptions = {}): MatcherResult {
     const system = isTransitionSystem(received) ? received : requireSystem(received, 'toHold');
     const verification = verify(system, options);
+    warnOfLateWrites(verification.verdict, this, verification.result.schedules?.activity, () =>
+      checkSummary(verification, system, io),
+    );
     const message = () => {
       const path = reportedProperty(verification.result)?.counterexample;
       const isRun = system.kind === 'system' && path !== undefined && 'header' in path;
@@ -123,12 +137,11 @@ export const matchers = {
   ): Promise<MatcherResult> {
     const system = requireSystem(received, 'toHoldInFuzzing');
     const result = withReportedVerdict(await fuzzUntilViolation(system, options));
+    const summary = () => summaryText(result.verdict, describeVerdict(result), [], io);
+    warnOfLateWrites(result.verdict, this, result.activity, summary);
     return resultOf(result.verdict, this, () => {
       const [first] = result.violations;
-      return sections(
-        first && shrunkFailureText(system, first, this),
-        summaryText(result.verdict, describeVerdict(result), [], io),
-      );
+      return sections(first && shrunkFailureText(system, first, this), summary());
     });
   },
 
@@ -146,6 +159,9 @@ export const matchers = {
       return resultOf('unknown', this, () =>
         summaryText('unknown', `unknown: ${unreachedSentence(missed)}`, [], io),
       );
+    warnOfLateWrites(result.verdict, this, result.audit?.activity, () =>
+      summaryText('holds', describeRunVerdict(result), [], io),
+    );
     return resultOf(result.verdict, this, () => {
       const { verdict, reason } = result;
       const summary = summaryText(

@@ -1,6 +1,6 @@
 /** The verdict of a run depends on what the stores did, and on no name, type of id or wording of a statement. */
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
-import { describeGaps, describeLimits } from '../../src/cli/output/activity-text.ts';
+import { describeLimits } from '../../src/cli/output/activity-text.ts';
 import { service } from '../../src/designs/index.ts';
 import { attempt } from '../../src/fuzzing/attempt.ts';
 import { fuzz } from '../../src/fuzzing/index.ts';
@@ -41,7 +41,6 @@ const polls = {
   purge: `delete from jobs where ${isOld}`,
   discard: `delete from jobs where pending and ${isOld}`,
   archive: `update jobs set hidden = true where not hidden and ${isOld}`,
-  rearchive: `update jobs set hidden = true where ${isOld}`,
   maintain: `${trim}; update jobs set pending = false where pending and ${isOld}`,
   release: `${trim}; delete from jobs where pending and ${isOld}`,
   dequeue: `delete from receipts using jobs where ${isOld}; update jobs set attempts = 9 where ${isOld}`,
@@ -129,8 +128,8 @@ describe.runIf(hasTool('postgres')).each(spellings)('SQL %s', (_, spelling) => {
     ['a late update beside the clean-up of a log', 'holds', 'maintain', ends, outage, /settledBy/],
     ['a late deletion beside the clean-up of a log', 'holds', 'release', ends, outage, /settledBy/],
     ['a clean-up with a cascade', 'holds', 'purge', kept, [], /"cleanUp":"db: /],
-    ['a clean-up of unfinished work', 'unknown', 'purge', ends, outage, /until a clean-up/],
-    ['a soft delete of unfinished work', 'unknown', 'archive', ends, outage, /until a clean-up/],
+    ['a deletion of unfinished work', 'holds', 'purge', ends, outage, /settledBy/],
+    ['a soft delete of unfinished work', 'holds', 'archive', ends, outage, /settledBy/],
     ['a deletion that needs a fault', 'unknown', 'discard', kept, outage, /only after a fault/],
     ['a wrong update beside a deletion', 'violated', 'dequeue', once, [], /"once"/],
   ] as const)('%s: %s', (_, expected, poll, conditions, faults, evidence) => {
@@ -140,91 +139,6 @@ describe.runIf(hasTool('postgres')).each(spellings)('SQL %s', (_, spelling) => {
     const violated = properties.filter((property) => property.verdict === 'violated');
     expect(JSON.stringify([reason, audit?.activity.lookAhead, violated])).toMatch(evidence);
     expect(verdict).toBe(expected);
-  });
-});
-
-test.runIf(hasTool('postgres'))(
-  'an update that repeats all day is a clean-up if it also hides finished work',
-  () => {
-    const holds = (rows: { pending: boolean }[]) => !rows[0]?.pending;
-    const endConditions = { ends: { sql: 'select pending from jobs where not hidden', holds } };
-    expect(fuzzOnce(worker('rearchive', { endConditions }), outage).reason).toMatch(
-      /until a clean-up/,
-    );
-  },
-);
-
-describe.runIf(hasTool('postgres')).each(spellings)('with SQL %s, a holds', (_, spelling) => {
-  test.each([
-    ['warns of an update that also archives finished work', 'rearchive', true],
-    ['does not warn of one that only a fault needs', 'sweep', false],
-  ] as const)('%s', (_, poll, warns) => {
-    const { verdict, activity } = fuzz(
-      worker(poll, { ...ends, lookAheadMs: 14_400_000 }, spelling),
-      {
-        runs: 2,
-        seed: 1,
-        faults: outage,
-      },
-    );
-    expect([verdict, /only hides unfinished work/.test(describeGaps(activity) ?? '')]).toEqual([
-      'holds',
-      warns,
-    ]);
-  });
-});
-
-describe.runIf(hasTool('postgres'))('a clean-up is no recovery', () => {
-  const reasonOf = (seeds: string, env: Record<string, string>, conditions: object) =>
-    run(
-      defineRealServices({
-        name: 'worker',
-        nodes: { db: postgres(schema, seeds), app: program(programFile('worker'), { env }) },
-        lookAheadMs: 900_000,
-        ...conditions,
-      }),
-      { seed: 1, faults: outage },
-    ).reason;
-  const finish = 'update jobs set pending = false';
-
-  test.each([polls.purge, 'select run_purge()'])('if %s cascades only after a fault', (POLL) => {
-    const env = { WORK: 'delete from receipts where id = 17', POLL, POLL_MS: '60000' };
-    const endConditions = { ends: 'table receipts' };
-    expect(reasonOf('select 1', env, { endConditions })).toMatch(/until a clean-up/);
-  });
-
-  test('if its function shares a transaction with a statement that only a fault needs', () => {
-    const POLL = `begin\ninsert into log select id from jobs where pending\nselect run_purge()\ncommit`;
-    expect(reasonOf('select 1', { WORK: finish, POLL, POLL_MS: '60000' }, ends)).toMatch(
-      /until a clean-up.*run_purge/,
-    );
-  });
-
-  test.each([
-    [
-      'a function updates its rows first',
-      `begin\nselect run_retry()\n${polls.purge}\ncommit`,
-      '60000',
-    ],
-    ['it is the trigger of an insert', 'insert into log values (0)', '500000'],
-  ])('if %s', (_, POLL, POLL_MS) => {
-    const seeds = `create function hide() returns trigger language plpgsql as 'begin update jobs set hidden = true; return new; end';
-      create trigger hide after insert on log for each row execute function hide()`;
-    expect(reasonOf(seeds, { WORK: finish, POLL, POLL_MS }, ends)).toMatch(/until a clean-up/);
-  });
-
-  test('if its function deletes rows all day', () => {
-    const seeds = `insert into jobs select -n, false, false, 0, now() + n * interval '1 min' from generate_series(-8, 8) n`;
-    const env = { WORK: finish, POLL: 'select run_purge()', POLL_MS: '60000' };
-    expect(reasonOf(seeds, env, ends)).toMatch(/until a clean-up/);
-  });
-
-  test('if it also hides rows soon after the start', () => {
-    const seeds = `insert into jobs values (1, false, false, 0, now() - interval '1 day')`;
-    const holds = (rows: { pending: boolean }[]) => rows.every(({ pending }) => !pending);
-    const endConditions = { ends: { sql: 'select pending from jobs where not hidden', holds } };
-    const env = { WORK: finish, POLL: polls.archive, POLL_MS: '20000' };
-    expect(reasonOf(seeds, env, { endConditions })).toMatch(/until a clean-up/);
   });
 });
 
@@ -281,30 +195,6 @@ describe.runIf(hasTool('redis')).each(['job:17', 's3-lock:17', `job:${uuid}`])(
     });
   },
 );
-
-test.runIf(hasTool('redis')).each([
-  ['holds', `while redis.call('rpoplpush', 'active', 'waiting') do end`],
-  ['unknown', `redis.call('del', 'active')`],
-])('a stalled job %s if a script runs "%s" all day', (verdict, script) => {
-  const WORK = [
-    ['RPUSH', 'active', 'order'],
-    ['BLPOP', 'nothing', '2'],
-    ['LPOP', 'active'],
-  ];
-  const POLL = [
-    ['RPUSH', 'active', 'tick'],
-    ['EVAL', script, '0'],
-  ];
-  const env = { WORK: JSON.stringify(WORK), POLL: JSON.stringify(POLL), POLL_MS: 60_000 };
-  const system = defineRealServices({
-    name: 'queue',
-    nodes: { db: redis(), app: program(programFile('worker'), { env }) },
-    endConditions: { ends: { keys: 'active', holds: ([list]) => !list?.value.includes('order') } },
-    lookAheadMs: 400_000,
-  });
-  const faults: Fault[] = [{ fault: 'reset', node: 'app', atMs: 2000 }];
-  expect(run(system, { seed: 1, faults }).verdict).toBe(verdict);
-});
 
 describe.runIf(hasTool('postgres'))('an end condition that is false at the bound', () => {
   test('is violated if settleWithinMs is set', () => {

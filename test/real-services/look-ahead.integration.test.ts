@@ -227,33 +227,6 @@ describe.runIf(hasTool('redis'))('in Redis', () => {
       nodes: { cache: redis(), app: program(programFile('keys'), { env: { service } }) },
       ...conditions,
     });
-  const lostReply: Fault[] = [
-    { fault: 'reset', node: 'app', point: { ...point, message: 'Redis reply' } },
-  ];
-
-  test.each([
-    ['status', 'unknown'],
-    ['lock', 'holds'],
-  ])('a run in which an unfinished %s expires is %s', (service, verdict) => {
-    const ends = { keys: 'job:*', holds: ([job]: { value: string }[]) => job?.value !== 'open' };
-    const jobs = system(service, { endConditions: { ends } });
-    for (const done of [fuzzOnce(jobs, lostReply), run(jobs, { seed: 1, faults: lostReply })])
-      expect([done.verdict, /job:1 expires/.test(done.reason ?? '')]).toEqual([
-        verdict,
-        verdict === 'unknown',
-      ]);
-  });
-
-  test.each(['SET', 'EVAL'])(
-    'a late %s that archives unfinished work is no recovery',
-    (command) => {
-      const ends = { keys: 'job:*', holds: ([job]: { value: string }[]) => job?.value !== 'open' };
-      expect(fuzzOnce(system(command, { endConditions: { ends } }), lostReply)).toMatchObject({
-        verdict: 'unknown',
-        reason: expect.stringContaining(`cache: ${command}`),
-      });
-    },
-  );
 
   deep.test('a lease runs out under a slow holder whose write looks like a poll', () => {
     const worker = () => program(programFile('keys'), { env: { service: 'rounds' } });
@@ -310,54 +283,6 @@ describe.runIf(hasTool('postgres'))('a clean-up', () => {
   test('is no excuse for an update in the same transaction', () => {
     expect(fuzzOnce(office('dequeue', slowly)).verdict).toBe('violated');
   });
-
-  test('of unfinished work is no recovery, unless settleWithinMs allows for it', () => {
-    const runWith = (options: object) =>
-      fuzzOnce(office('abandon', slowly, { endConditions: isDone, ...options }), lostResponse);
-    expect(runWith({})).toMatchObject({
-      verdict: 'unknown',
-      reason: expect.stringMatching(/delete from jobs.*settleWithinMs/),
-    });
-    expect(runWith({ settleWithinMs: 400_000 }).verdict).toBe('holds');
-  });
-
-  test.each(['abandon', 'shelve', 'shelveById'] as const)(
-    'is no recovery in a single run of %s',
-    (service) => {
-      const endConditions = { ends: `select from jobs where state = 'new'` };
-      expect(
-        run(office(service, slowly, { endConditions }), { seed: 1, faults: lostResponse }),
-      ).toMatchObject({
-        verdict: 'unknown',
-        reason: expect.stringMatching(/"ends" is false until a clean-up.* jobs /),
-      });
-    },
-  );
-
-  test.each([
-    ['discard', 'delete from jobs'],
-    ['reconcile', 'update jobs'],
-  ] as const)('differs from the recovery of %s, which is named', (service, write) => {
-    expect(limitsOf(office(service, slowly, { endConditions: isDone }), lostResponse)).toMatch(
-      new RegExp(`^holds.*counts as a recovery .db: ${write}`),
-    );
-  });
-
-  test.each([
-    ['shelveById', 1000, 'unknown'],
-    ['schedule', 50, 'holds'],
-  ] as const)(
-    'differs from delayed work if a job is overdue late: %s',
-    (service, deadlineSeconds, verdict) => {
-      const ends = `select from jobs where state = 'new' and created < now() - interval '70 s'`;
-      const variation = { pollMs: 60_000, deadlineSeconds, fixed: true };
-      const done = fuzzOnce(office(service, variation, { endConditions: { ends } }), lostResponse);
-      expect([done.verdict, /until a clean-up/.test(done.reason ?? '')]).toEqual([
-        verdict,
-        verdict === 'unknown',
-      ]);
-    },
-  );
 
   test('is no excuse for a property that it breaks only after a fault', () => {
     const holds = (rows: unknown[], { services }: { services: { bank: { payments: number } } }) =>

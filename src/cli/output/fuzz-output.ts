@@ -1,7 +1,9 @@
 /** The output of `fuzz`: each violation, the coverage on request, and the summary. */
+
 import type { FuzzResult, Reached, Violation } from '../../fuzzing/index.ts';
 import type { AnySystem } from '../../index.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
+import { lateWritesClause } from '../../model/system/late-writes.ts';
 
 import { canCopyStates } from '../../model/system/opaque-execution.ts';
 import type { ExplainedReplay } from '../../reports/story/causes.ts';
@@ -180,10 +182,11 @@ export function describeVerdict({
   violations,
   undecidedRuns,
   reason,
+  activity,
 }: FuzzResult): string {
   switch (verdict) {
     case 'holds':
-      return heldInRunsMessage(properties, runs);
+      return heldInRunsMessage(properties, runs) + lateWritesClause(activity);
     case 'violated':
       return `violated: ${[...new Set(violations.map(nameOf))].join(', ')}`;
     case 'unknown':

@@ -4,6 +4,7 @@
  */
 
 import type { AnySystem } from '../../index.ts';
+import { lateWritesClause } from '../../model/system/late-writes.ts';
 import { faultClause } from '../../reports/story/fault-text.ts';
 import { describeInertRuns, noEffectInRunsClause } from '../../reports/story/inert-text.ts';
 import type { Estimate, ManyRuns, Pairing, Share } from '../../statistics/index.ts';
@@ -203,7 +204,7 @@ function verdictText(many: ManyRuns): string {
   const stopNote = runs < asked ? `; stopped, ${formatCount(asked)} were requested` : '';
   switch (verdict) {
     case 'holds':
-      return heldInRunsMessage(properties, runs, requestTotals(many));
+      return heldInRunsMessage(properties, runs, requestTotals(many)) + lateWritesClause(many);
     case 'violated':
       return `violated in ${describeRunCount(runs)}: ${violations.map(({ property }) => property).join(', ')}${stopNote}`;
     case 'unknown':

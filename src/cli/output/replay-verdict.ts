@@ -2,6 +2,7 @@
 
 import type { AnySystem, Property, RunFile, Verdict } from '../../index.ts';
 import { maskedReason } from '../../model/relation/masking.ts';
+import { lateWritesClause } from '../../model/system/late-writes.ts';
 import { type OpenedRun, withUnknownEnding } from '../../simulator/replay/open-run.ts';
 import { isEvaluatedInReplay } from '../../simulator/replay/replay.ts';
 import { nothingEvaluatedMessage } from './run-verdict.ts';
@@ -48,7 +49,8 @@ export function replayVerdict(
   const unseen = runResult?.violated ?? [];
   if (name === undefined && unseen.length > 0) return verdictWith('violated', unseen.join(', '));
   // The library records `holds` for a run of a system without properties, which the commands report as unknown.
-  if (runResult?.verdict === 'holds' && properties.length > 0) return holdsOnPath;
+  if (runResult?.verdict === 'holds' && properties.length > 0)
+    return { ...holdsOnPath, sentence: holdsOnPath.sentence + lateWritesClause(runResult) };
   if (runResult?.verdict === 'unknown' && properties.length > 0)
     return verdictWith(
       'unknown',

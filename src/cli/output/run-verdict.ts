@@ -1,6 +1,7 @@
 /** The verdict line of simulated runs. It states what the runs did not exercise, so that `holds` is never vacuous. */
 
 import type { PropertyVerdict, Run, Verdict } from '../../index.ts';
+import { lateWritesClause } from '../../model/system/late-writes.ts';
 import { noEffectClause } from '../../reports/story/inert-text.ts';
 import { formatCount, pluralize } from './formatting.ts';
 
@@ -31,7 +32,7 @@ export const describeRunVerdict = (run: Run, preset?: string): string =>
 function verdictText({ verdict, properties, metrics, audit }: Run): string {
   const noResponseNote = (conjunction: string) => noResponseClause(metrics.operations, conjunction);
   if (verdict === 'holds')
-    return `holds: no property was violated in this run${noResponseNote('but')}${unexercisedClause(properties)}`;
+    return `holds: no property was violated in this run${noResponseNote('but')}${unexercisedClause(properties)}${lateWritesClause(audit?.activity)}`;
   if ((audit?.doubt ?? audit?.undecided) !== undefined) return 'unknown: this run is inconclusive';
   if (audit?.vacuity !== undefined) return 'unknown: this run is vacuous';
   if (verdict === 'unknown')

@@ -4,6 +4,7 @@ import type { Executed } from '../node/node.ts';
 import type { Schedule } from '../situation/faults.ts';
 import type { Loops } from '../situation/loops.ts';
 import type { Workload } from '../situation/scenario.ts';
+import type { LateWrites } from '../system/late-writes.ts';
 import type { Verdict } from '../system/property.ts';
 import type { Decision } from './decision.ts';
 
@@ -81,7 +82,7 @@ export interface RunFooter {
 }
 
 /** The recorded result of a run. Together with the decisions, it lets a tool display the run without executing it. */
-export interface RecordedResult {
+export interface RecordedResult extends LateWrites {
   /** The name that the system declares. */
   readonly system: string;
   readonly verdict: Verdict;

@@ -1,7 +1,9 @@
 /** The look-ahead after the recorded part of a run of `run` or `fuzz`. It is in no trace or metric. */
+
 import { formatMeasured } from '../../model/data/format-duration.ts';
 import type { Activity, LookAheadActivity } from '../../model/system/activity.ts';
 import type { OpaqueExecution } from '../../model/system/opaque-execution.ts';
+import { baselineOf } from '../../simulator/baseline.ts';
 import type {
   Baseline,
   EndedRun,
@@ -45,7 +47,13 @@ export function lookPastEnd(run: EndedRun): LateProgress {
     return { outlook: new LookAhead(simulation, evaluator, options).run(), simulation };
   };
   const { pace: calibrated = defaultPace } = (request?.baseline ?? {}) as Partial<Calibration>;
-  const first = look(run, { ...calibrated, isTentative: request?.isTentative === true });
+  let first = look(run, { ...calibrated, isTentative: request?.isTentative === true });
+  // A single run has no baseline, and needs one only to tell whether a removal is a clean-up.
+  if (request === undefined && isDisturbed(run) && first.outlook.cleanUps.length > 0) {
+    const { horizonMs: _, ...options } = run.options;
+    const { pace } = baselineOf(run.system, options) as Calibration;
+    first = look(repeat(), pace);
+  }
   const { last, failure, doubt } = conclude(first, (pace) => look(repeat(), pace));
   const { outlook } = last;
   const steps = (continuation?.steps ?? 0) + outlook.steps;

@@ -131,8 +131,6 @@ export interface RowChanges {
   readonly updated: number;
   /** A TRUNCATE counts as one. */
   readonly deleted: number;
-  /** For a key: whether it did not exist before. */
-  readonly isNew?: boolean;
 }
 
 /** What one statement of a committed transaction has done to one table, with its functions, triggers and cascades. */

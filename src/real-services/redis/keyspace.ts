@@ -196,8 +196,7 @@ export class Keyspace {
     const growth = size - (this.#sizes.get(key) ?? 0);
     this.#sizes.set(key, size);
     const [inserted, deleted] = [Math.max(0, growth), Math.max(0, -growth)];
-    const isNew = size > 0 && growth === size;
-    return { name: fromUtf8(key), inserted, updated: Number(growth === 0), deleted, isNew };
+    return { name: fromUtf8(key), inserted, updated: Number(growth === 0), deleted };
   }
 
   #noteExpiries(keys: readonly string[], rows: readonly string[][], now: number): void {

@@ -17,7 +17,7 @@ import { settingsOf } from '../../simulator/run-settings.ts';
 import { untilLastWrite, watched } from '../../simulator/verdicts/judged-execution.ts';
 import { createPropertyEvaluator } from '../../simulator/verdicts/property-evaluator.ts';
 import { LookAhead } from '../judge/look-ahead.ts';
-import { activityOf, conclude, type Outlook } from '../judge/outlook.ts';
+import { activityOf, conclude, lateWritesOf, type Outlook } from '../judge/outlook.ts';
 import type { SearchedRequest } from '../judge/unfinished-work.ts';
 import { type Executor, StepCache } from '../node/executor.ts';
 import { runSetUp } from '../start-up.ts';
@@ -147,7 +147,11 @@ export class Runner {
       const audit = execution.audit({ end, hasFailed: false, hasFaults });
       const isDifferent = outlook.result.kind === 'passed' && !timeline.hasFollowedPlan;
       const doubt = audit.doubt ?? (isDifferent ? differentRun : undefined);
-      const activity = { ...audit.activity, lookAhead: activityOf(outlook, execution.lookAheadMs) };
+      const activity = {
+        ...audit.activity,
+        ...lateWritesOf(outlook),
+        lookAhead: activityOf(outlook, execution.lookAheadMs),
+      };
       return {
         plan,
         outlook,

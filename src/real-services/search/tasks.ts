@@ -260,7 +260,7 @@ function denseSuccessorsOf(job: Job, run: PlannedRun, rules: Rules) {
   };
 }
 
-/** The plans that disturb this run are compared with its writes and purges. */
+/** The plans that disturb this run are compared with its writes and clean-ups. */
 function asBaseline(run: PlannedRun): PlannedRun {
   const { pace, writeDigest } = run.outlook;
   const learned = withCleanUps(pace, calibratedPace(run.outlook));

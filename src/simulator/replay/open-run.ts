@@ -34,7 +34,7 @@ export interface OpenedRun {
   /** Details of the difference, unless the user's changes caused it. */
   readonly mismatch: Mismatch | undefined;
   /** The verdict of the simulated run, if the replay repeats that run and the file records its verdict. */
-  readonly runResult?: Pick<RecordedResult, 'verdict' | 'violated'> | undefined;
+  readonly runResult?: Pick<RecordedResult, 'verdict' | 'violated' | 'lateWrites'> | undefined;
 }
 
 export interface Mismatch {

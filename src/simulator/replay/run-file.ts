@@ -4,6 +4,7 @@ import { latestDigestVersion } from '../../model/data/digest.ts';
 import { unmasked } from '../../model/relation/masking.ts';
 import { sealRunFile } from '../../model/relation/run-checksum.ts';
 import type { RunFile, RunHeader } from '../../model/relation/trace.ts';
+import { mergeLateWrites } from '../../model/system/late-writes.ts';
 import { isTemporalKind, type PropertyVerdict } from '../../model/system/property.ts';
 import { toMicroseconds } from '../kernel/sampling.ts';
 import type { Run } from '../options.ts';
@@ -48,6 +49,7 @@ export function runFileOf(run: Run, module?: string): RunFile {
     violated: violations.map(({ name }) => name),
     outcome: run.outcome,
     ...(reason === undefined ? {} : { reason }),
+    ...(run.verdict === 'holds' && mergeLateWrites([run.audit?.activity])),
   };
   return sealRunFile(file, result, run.end);
 }

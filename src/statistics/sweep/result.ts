@@ -1,5 +1,6 @@
 /** The result of a sweep, as plain data. */
 
+import { type LateWrites, mergeLateWrites } from '../../model/system/late-writes.ts';
 import type { Verdict } from '../../model/system/property.ts';
 import { countInertRuns, type InertRuns } from '../../simulator/faults/inert-faults.ts';
 import { type MetricName, metricNames, metricOf } from './metrics.ts';
@@ -12,7 +13,7 @@ import { type Interval, intervalOf } from './sectioning.ts';
 type Runs = readonly RunSample[];
 
 /** What some runs of one setting show. */
-export interface Measured {
+export interface Measured extends LateWrites {
   readonly parameters: Setting;
   readonly runs: number;
   /** With 95 % confidence intervals. Null if there is no observation. Of the metrics of scopes, it has the outcomes end to end and those of the objectives. */
@@ -104,6 +105,7 @@ function measure(objectives: Objectives, parameters: Setting, runs: Runs): Measu
       return { property, runs: violating.length, firstRun: (violating[0] as RunSample).index };
     }),
     ...(inertRuns.all + inertRuns.some > 0 && { inertRuns }),
+    ...mergeLateWrites(runs),
     ...(doubtful && {
       unknown: { reason: doubtful.doubt ?? doubtful.vacuity ?? '', firstRun: doubtful.index },
     }),

@@ -1,5 +1,6 @@
 /** Reduces runs to the counts that a sweep needs, as plain data that threads and files can hold. */
 
+import { type LateWrites, mergeLateWrites } from '../../model/system/late-writes.ts';
 import { endToEnd } from '../../model/system/meter.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import { type Inertness, inertnessOf } from '../../simulator/faults/inert-faults.ts';
@@ -36,7 +37,7 @@ export interface ScopeSample extends RequestSample {
   readonly backlog?: BacklogMetrics;
 }
 
-export interface RunSample extends RequestSample {
+export interface RunSample extends RequestSample, LateWrites {
   /** The number of the run, from 1. */
   readonly index: number;
   /** The violated properties, or `stuck`. */
@@ -103,6 +104,7 @@ function sampleRun(system: AnySystem, options: ManyOptions, index: number): RunS
     ...(doubt !== undefined && { doubt }),
     ...(audit?.vacuity !== undefined && { vacuity: audit.vacuity }),
     ...(inert && { inert }),
+    ...mergeLateWrites([audit?.activity]),
     requests: arrived,
     decided: availability === null ? 0 : inTime === 0 ? arrived : Math.round(inTime / availability),
     inTime,

@@ -1,5 +1,6 @@
 /** What a sweep has found, in sentences: violations first, then the answer to the objectives, then what limits it. */
 
+import { lateWritesClause, mergeLateWrites } from '../../model/system/late-writes.ts';
 import type { Verdict } from '../../model/system/property.ts';
 import { describeInertRuns } from '../../reports/story/inert-text.ts';
 import { type MetricName, metricOf, splitMetric } from '../../statistics/sweep/metrics.ts';
@@ -34,9 +35,17 @@ export function sweepFindings(result: SweepResult): readonly SweepFinding[] {
   return [
     ...violations(result),
     ...(result.complete && hasObjectives(result) ? answers(result) : []),
+    ...lateWrites(result),
     ...inertFaults(result),
     ...limits(result),
   ];
+}
+
+function lateWrites(result: SweepResult): readonly SweepFinding[] {
+  const settings = result.settings.filter((setting) => setting.lateWrites !== undefined);
+  if (settings.length === 0) return [];
+  const clause = lateWritesClause(mergeLateWrites(settings));
+  return [{ label: 'Late', text: `Writes come late with ${namesOf(result, settings)}${clause}.` }];
 }
 
 function inertFaults(result: SweepResult): readonly SweepFinding[] {

@@ -5,6 +5,11 @@
 
 import { type CheckResult, check, type Progress } from '../../checker/index.ts';
 import type { RunFile } from '../../model/relation/trace.ts';
+import {
+  type LateWrites,
+  lateWritesClause,
+  mergeLateWrites,
+} from '../../model/system/late-writes.ts';
 import { mergeAudits } from '../../model/system/opaque-execution.ts';
 import type { PropertyVerdict, Verdict } from '../../model/system/property.ts';
 import { describeScope } from '../../model/system/scope.ts';
@@ -41,7 +46,7 @@ export const worstFirst = (a: { verdict: Verdict }, b: { verdict: Verdict }): nu
   severities.indexOf(a.verdict) - severities.indexOf(b.verdict);
 
 /** The runs of one system under one preset of faults. */
-export interface FaultCell {
+export interface FaultCell extends LateWrites {
   readonly system: string;
   readonly preset: string;
   readonly runs: number;
@@ -132,6 +137,7 @@ export function measureFaults(
     violated: violated.length,
     unfinished: unfinished.length,
     inertRuns: countInertRuns(results.map((result) => inertnessOf(result, preset))),
+    ...mergeLateWrites([audit?.activity]),
     properties: [...new Set(names)],
     seed,
     shown: run(system, { ...optionsOfRun(system, options, seed), trace: true }),
@@ -209,11 +215,12 @@ export function cellVerdict({ violated, unknown }: FaultCell): Verdict {
 }
 
 /** Summarizes a cell, such as `holds`, `violated in 3 of 20` or `holds, 5 of 20 do not finish`. */
-export function cellSummary({ violated, unfinished, unknown, runs, inertRuns }: FaultCell): string {
+export function cellSummary(cell: FaultCell): string {
+  const { violated, unfinished, unknown, runs, inertRuns } = cell;
   if (violated > 0) return `violated in ${violated} of ${runs}`;
   if (unknown !== undefined) return `unknown: ${unknown.split(':')[0]}`;
   const held = unfinished > 0 ? `holds, ${unfinished} of ${runs} do not finish` : 'holds';
-  return held + noEffectInRunsClause(inertRuns, runs);
+  return held + lateWritesClause(cell) + noEffectInRunsClause(inertRuns, runs);
 }
 
 export function presetDescription(preset: string): string {

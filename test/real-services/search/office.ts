@@ -65,7 +65,6 @@ export function office(
     | 'archive'
     | 'dequeue'
     | 'abandon'
-    | 'shelve'
     | 'discard'
     | 'nightly'
     | 'daily'
@@ -78,9 +77,7 @@ export function office(
     | 'steps'
     | 'rounds'
     | 'parts'
-    | 'window'
-    | 'shelveById'
-    | 'reconcile',
+    | 'window',
   { requests, ...variation }: Variation = {},
   options: object = {},
 ) {

@@ -7,6 +7,10 @@ import type { Settings } from '../../../src/real-services/search/search.ts';
 export const programFile = (name: string): URL =>
   new URL(`../programs/search/${name}.mjs`, import.meta.url);
 
+/** `SET a 1; DEL a` as a request of the program `worker`. */
+export const commands = (text: string): string =>
+  JSON.stringify(text.split('; ').map((line) => line.split(' ')));
+
 /** Without further settings, it samples nothing. */
 export function explore(
   system: AnySystem,

@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const open = () => connect(6379, 'cache').on('error', () => {});
-let socket = open();
+const socket = open();
 
 /** Returns the last reply. */
 async function send(...commands) {
@@ -17,18 +17,7 @@ async function send(...commands) {
   return String(reply);
 }
 
-async function archive(command) {
-  await send('SET job:1 open', 'SET job:1 done').catch(() => {});
-  await sleep(600_000);
-  socket = open();
-  await send(command);
-}
-
 const services = {
-  SET: () => archive('SET job:1 archived'),
-  EVAL: () => archive(`EVAL redis.call('del','job:1') 0`),
-  status: () => send('SET job:1 open EX 600', 'SET job:1 done EX 600'),
-  lock: () => send('SET job:1 open EX 600', 'DEL job:1'),
   scan: () => send(`MSET ${[...Array(60).keys()].join(' ')}`, 'SCAN 0'),
   // The lease and the counter that it guards have the same command and prefix. With long numbers, all rounds look alike.
   async rounds() {

@@ -105,11 +105,6 @@ const starts = {
     }),
   // A failed job is never tried again, and is deleted with the finished ones.
   abandon: () => [tryOnce(), starts.purge()],
-  // Or it is archived with them.
-  shelve: () => [
-    tryOnce(),
-    poll(() => sql(`update jobs set state = 'gone' where state <> 'gone' and ${isDue}`)),
-  ],
   // Only a failed job is deleted.
   discard: () => [tryOnce(), poll(() => sql(`delete from jobs where state = 'new' and ${isDue}`))],
   // A failed job is paid again in one hour of the night.
@@ -134,14 +129,6 @@ const starts = {
   },
   // Two workers count rounds forever, and a slow one overwrites the next round.
   rounds: () => [poll(countRound), sleep(500).then(() => poll(countRound))],
-  // A failed job is archived with the finished ones, by a statement without a range.
-  shelveById: () => [
-    tryOnce(),
-    poll(async () => {
-      if ((await sql(`select from jobs where state <> 'gone' and ${isDue}`)).length > 0)
-        await pool.query('update jobs set state = $1 where credit = $2', ['gone', 0]);
-    }),
-  ],
   // The others are correct.
   // A failed job is paid by every 1,000th poll.
   seldom: () => [tryOnce(), poll(() => ++polls % 1000 === 0 && payIfNew())],
@@ -175,10 +162,6 @@ const starts = {
       ),
     );
   },
-  reconcile: () => [
-    tryOnce(),
-    every(600_000, () => sql(`update jobs set state = 'done', credit = 0`)),
-  ],
   heartbeat: () =>
     poll(() =>
       sql(`update jobs set until = now() + ${deadline}, state = 'taken',
