@@ -18,6 +18,24 @@ export const movedSections: Readonly<Record<string, string>> = {
   'fuzzing.md#planted-bugs': 'evidence.md#planted-bugs',
   'histories.md#how-it-works': '../src/histories/README.md#how-it-works',
   'real-services.md#idle-time-is-skipped': 'real-services.md#the-end-of-a-run',
+  'real-services.md#assumptions-and-cost':
+    '../src/real-services/search/README.md#assumptions-and-cost',
+  'real-services.md#credentials': 'real-services-in-ci.md#credentials',
+  'real-services.md#faults-in-late-work':
+    '../src/real-services/search/README.md#faults-in-late-work',
+  'real-services.md#how-programs-load': '../src/real-services/program/README.md#how-programs-load',
+  'real-services.md#orders-and-lengths-of-disturbances':
+    '../src/real-services/search/README.md#orders-and-lengths-of-disturbances',
+  'real-services.md#postgresql': '../src/real-services/postgres/README.md#postgresql',
+  'real-services.md#prisma': '../src/real-services/program/README.md#prisma',
+  'real-services.md#redis': '../src/real-services/redis/README.md#redis',
+  'real-services.md#replay-on-another-computer':
+    'real-services-in-ci.md#replay-on-another-computer',
+  'real-services.md#resume-or-divide-a-check': 'real-services-in-ci.md#resume-or-divide-a-check',
+  'real-services.md#runs-beyond-the-designs-bounds':
+    '../src/real-services/conformance/README.md#runs-beyond-the-designs-bounds',
+  'real-services.md#set-a-finding-aside': 'real-services-in-ci.md#set-a-finding-aside',
+  'real-services.md#what-is-reused': '../src/real-services/program/README.md#what-is-reused',
   'many-runs.md#speed': 'evidence.md#simulator-speed',
   'map.md#a-check-from-the-command-to-the-search':
     '../src/checker/README.md#a-check-from-the-command-to-the-search',

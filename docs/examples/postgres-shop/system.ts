@@ -53,4 +53,5 @@ export const system = defineRealServices({
       }),
     },
   },
+  settleWithinMs: 30_000,
 });
