@@ -7,6 +7,7 @@ const traceOf = (trace: readonly ApplicationEntry[], context = {}) =>
   serviceTrace(trace, {
     ...{ writes: [], lockWaits: [], initial: {}, roles: { db: 'store' }, tables: ['orders'] },
     preparedAt: -1,
+    lastChange: undefined,
     ...{ stores: [], hasLatency: true, isWhole: false, isAboutProgress: false, ...context },
   });
 
