@@ -9,6 +9,7 @@ export const checks = [
   'released-66b024bf',
   'released-a1e2f886',
   'released-854df3f7',
+  'released-7743c562',
 ];
 
 export interface AlteredRow {
