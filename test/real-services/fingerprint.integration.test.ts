@@ -1,4 +1,5 @@
 /** The stored parts of a check are not reused after a change of anything that decides its runs. */
+
 import { spawnSync } from 'node:child_process';
 import { chmodSync, cpSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
@@ -8,6 +9,7 @@ import { CheckParts, checkHeaderIn } from '../../src/cli/files/check-parts.ts';
 import { fingerprintOf } from '../../src/real-services/fingerprint.ts';
 import { postgres, program, redis } from '../../src/real-services/index.ts';
 import { root } from '../cli/terminal.ts';
+import { commandProcess } from '../command-process.ts';
 import { deep, deepSampled } from '../sizes.ts';
 import { reader, untrackedInputs } from './programs/reader.ts';
 import { projects } from './projects.ts';
@@ -55,7 +57,7 @@ describe('what a program or the system module has read', () => {
     return folder;
   }
   const command = (line: string, cwd: string, env = {}) =>
-    spawnSync(process.execPath, [`${root}/bin/counterpoint.mjs`, ...line.split(' ')], {
+    spawnSync(process.execPath, [...commandProcess, ...line.split(' ')], {
       cwd,
       env: { ...process.env, token: 'a secret', RUNNER: cwd, ...env },
       encoding: 'utf8',
@@ -72,8 +74,24 @@ describe('what a program or the system module has read', () => {
     return command('merge parts', folder.path, env);
   }
 
+  /** Opens the parts as `merge` does, in a copy of the project with this change. */
+  function openWith(file: string, variable = 'UNREAD'): void {
+    onTestFinished(() => void vi.unstubAllEnvs());
+    vi.stubEnv('token', 'a secret').stubEnv(variable, '');
+    const [parts, { path }] = [first.file('parts'), copyWith({ [file]: '{}' })];
+    const header = checkHeaderIn(parts, path);
+    if (header) new CheckParts(parts, header, path);
+  }
+
+  const changedIn = (message: string) => /depends on (.*), which has changed/.exec(message)?.[1];
+
+  test('makes merge fail after a change of a package', () => {
+    const name = 'node_modules/rate/index.js';
+    const { status, stderr } = mergeWith(name);
+    expect([status, changedIn(stderr)]).toEqual([2, name]);
+  });
+
   test.each([
-    'node_modules/rate/index.js',
     'node_modules/retry/index.js',
     'node_modules/fee/package.json',
     'node_modules/fee/node_modules/rate/index.js',
@@ -83,9 +101,8 @@ describe('what a program or the system module has read', () => {
     'rules/b.rule',
     'closed',
   ])('is stale after a change of %s', (name) => {
-    const { status, stderr } = mergeWith(name);
-    expect(status).toBe(2);
-    expect(name).toContain(/depends on (.*), which has changed/.exec(stderr)?.[1]);
+    const message = expect.toSatisfy((text) => name.includes(`${changedIn(text)}`));
+    expect(() => openWith(name)).toThrow(expect.objectContaining({ message }));
   });
 
   test('is stale after a change of a variable', () => {
@@ -103,13 +120,7 @@ describe('what a program or the system module has read', () => {
     ['result.json', 'BOUND1', 'BOUND1'],
     ['result.json', 'STRICT', 'STRICT'],
   ])('after a change of %s and the variable %s, the reason is %s', (file, variable, reason) => {
-    onTestFinished(() => void vi.unstubAllEnvs());
-    vi.stubEnv('token', 'a secret').stubEnv(variable, '');
-    const [parts, { path }] = [first.file('parts'), copyWith({ [file]: '{}' })];
-    const header = checkHeaderIn(parts, path);
-    expect(() => header && new CheckParts(parts, header, path)).toThrow(
-      `${reason}, which has changed`,
-    );
+    expect(() => openWith(file, variable)).toThrow(`${reason}, which has changed`);
   });
 
   const withCode = (code: string) =>

@@ -32,16 +32,23 @@ function project(files: Files) {
   return { ...folder, counterpoint };
 }
 
-/** Fuzzing finds the bug, a second process replays it, and the fix holds. */
-function expectBugAndFix(files: Files, bug: string, property: string, runs: number): void {
-  const { counterpoint, file } = project(files);
-  const fuzz = (...args: string[]) =>
-    counterpoint('fuzz', 'system.mjs', '--workers', '1', '--out', 'found', ...args);
+/** A stall of the first such message shows the bug, a second process replays it, and the fix holds in fuzzing. */
+function expectBugAndFix(
+  files: Files,
+  bug: { readonly set: string; readonly node: string; readonly message: string },
+  property: string,
+  runs: number,
+): void {
+  const point = { moment: 'before', nth: 1, message: bug.message };
+  const faults = [{ fault: 'stall', node: bug.node, point, forMs: 1500 }];
+  const { counterpoint } = project({ ...files, 'faults.json': JSON.stringify(faults) });
   const violated = { status: 1, out: expect.stringContaining(property) };
-  expect(fuzz('--set', bug, '--runs', String(runs))).toMatchObject(violated);
-  const runFile = readdirSync(file('found')).find((name) => name.endsWith('.jsonl'));
-  expect(counterpoint('replay', `found/${runFile}`)).toMatchObject(violated);
-  expect(fuzz('--runs', String(deepSized(runs, 3)))).toEqual({
+  const options = ['--set', bug.set, '--faults', 'faults.json', '--trace', 'bug.jsonl'];
+  expect(counterpoint('run', 'system.mjs', ...options)).toMatchObject(violated);
+  expect(counterpoint('replay', 'bug.jsonl')).toMatchObject(violated);
+  expect(
+    counterpoint('fuzz', 'system.mjs', '--workers', '1', '--runs', String(deepSized(runs, 3))),
+  ).toEqual({
     status: 0,
     out: expect.any(String),
   });
@@ -51,12 +58,14 @@ describe.runIf(hasTool('frameworks'))('libraries', () => {
   test.runIf(hasTool('postgres'))(
     'NestJS with TypeORM, from source and over TLS, oversells without a lock',
     () => {
-      expectBugAndFix(nestShop, 'locks=false', 'never oversold', 10);
+      const bug = { set: 'locks=false', node: 'db', message: 'SQL update' };
+      expectBugAndFix(nestShop, bug, 'never oversold', 10);
     },
   );
 
   test('the Stripe SDK charges twice without an idempotency key', () => {
-    expectBugAndFix(stripeCheckout, 'sendsKey=false', 'charged at most once', 30);
+    const bug = { set: 'sendsKey=false', node: 'user', message: 'HTTP 200' };
+    expectBugAndFix(stripeCheckout, bug, 'charged at most once', 30);
   });
 
   test('bcrypt and argon2 give the hashes of Node, and take virtual time', () => {

@@ -1,4 +1,5 @@
-/** node-redis, ioredis and BullMQ run on a Redis node, and fuzzing finds the bugs that their users know. */
+/** node-redis, ioredis and BullMQ run on a Redis node, and show the bugs that their users know. */
+
 import { execFile } from 'node:child_process';
 import { readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,7 +7,7 @@ import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { fuzz } from '../../../src/fuzzing/index.ts';
-import { type RunOptions, run, type System } from '../../../src/index.ts';
+import { type RunFile, type RunOptions, run, type System } from '../../../src/index.ts';
 import {
   type Condition,
   client,
@@ -17,7 +18,9 @@ import {
   redis,
 } from '../../../src/real-services/index.ts';
 import { explain } from '../../../src/reports/explanation/explain.ts';
+import { runFileOf } from '../../../src/simulator/replay/run-file.ts';
 import { folderWith, root } from '../../cli/terminal.ts';
+import { commandProcess } from '../../command-process.ts';
 import { frameworkPackages, hasTool } from '../../prerequisites.ts';
 import { deepSized } from '../../sizes.ts';
 import { marksOf, resultsOf } from '../results.ts';
@@ -39,31 +42,40 @@ afterAll(() => folder.remove());
 describe.runIf(hasTool('redis') && hasTool('frameworks'))('with a Redis node', () => {
   beforeAll(() => symlinkSync(frameworkPackages, folder.file('node_modules')));
 
-  const cases = [
-    {
-      name: 'counter',
-      fix: 'fenced',
-      property: 'no addition is lost',
-      cause: /the key lock expires after 5000 ms/,
-    },
-    {
-      name: 'mail',
-      fix: 'idempotent',
-      property: 'each mail is sent once',
-      cause: /RPUSH sent (\w+).*:lock expires.*RPUSH sent \1/s,
-    },
-  ];
+  const causesOf = (system: System, file: RunFile): string =>
+    explain(system, file)
+      .causes.rows.map(({ sentence }) => sentence)
+      .join('\n');
 
-  test.each(cases)(
-    'fuzz violates "$property", and shows why',
-    async ({ name, property, cause }) => {
-      const system = await systemOf(name);
-      const { violations } = fuzz(system);
-      expect(violations.map((violation) => violation.property)).toEqual([property]);
-      const rows = violations.flatMap(({ runFile }) => explain(system, runFile).causes.rows);
-      expect(rows.map(({ sentence }) => sentence).join('\n')).toMatch(cause);
-    },
-  );
+  test('fuzz loses an addition of the counter, and shows why', async () => {
+    const system = await systemOf('counter');
+    const { violations } = fuzz(system);
+    expect(violations.map(({ property }) => property)).toEqual(['no addition is lost']);
+    expect(causesOf(system, violations[0]?.runFile as RunFile)).toMatch(
+      /the key lock expires after 5000 ms/,
+    );
+  });
+
+  test('a stalled job sends its mail twice unless it is idempotent, and the trace shows why', async () => {
+    const system = await systemOf('mail');
+    // A counterexample of fuzz, which stalls a script of BullMQ for longer than the job's lock.
+    const point = { moment: 'before', nth: 2, message: 'Redis script 97d8c4' } as const;
+    const faults = [{ fault: 'stall', node: 'queue', point, forMs: 30_556 }] as const;
+    const operations = [
+      { process: 'sender', operation: { type: 'enqueue', input: 'ann', call: '1' }, afterMs: 152 },
+      { process: 'sender', operation: { type: 'enqueue', input: 'bob', call: '2' }, afterMs: 111 },
+    ];
+    const options = { seed: 1376000182, faults, operations };
+    const file = runFileOf(run(system, { ...options, trace: 'decisions' }));
+    expect(file.footer.result?.violated).toEqual(['each mail is sent once']);
+    expect(causesOf(system, file)).toMatch(/RPUSH sent (\w+).*:lock expires.*RPUSH sent \1/s);
+    expect(run(system, { ...options, parameters: { idempotent: true } }).verdict).toBe('holds');
+  });
+
+  const cases = [
+    { name: 'counter', fix: 'fenced' },
+    { name: 'mail', fix: 'idempotent' },
+  ];
 
   test.each(cases)('fuzz accepts the $name that is $fix', async ({ name, fix }) => {
     const options = { runs: deepSized(300, 6), parameters: { [fix]: true } };
@@ -72,12 +84,7 @@ describe.runIf(hasTool('redis') && hasTool('frameworks'))('with a Redis node', (
 
   test.each(cases)('the $name has the same digest in another process', async ({ name, fix }) => {
     const options = `--seed 7 --set ${fix}=true --faults crash --json`.split(' ');
-    const command = [
-      join(root, 'bin/counterpoint.mjs'),
-      'run',
-      folder.file(`${name}-system.mjs`),
-      ...options,
-    ];
+    const command = [...commandProcess, 'run', folder.file(`${name}-system.mjs`), ...options];
     const { faults, digest } = JSON.parse(
       (await promisify(execFile)(process.execPath, command)).stdout,
     );
