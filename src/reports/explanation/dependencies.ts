@@ -103,7 +103,7 @@ function diskHistory() {
 }
 
 /** Returns the step that sent the message which a step delivers or drops. Equal messages arrive in order. */
-function messageHistory(start: readonly Executed[]) {
+export function messageHistory(start: readonly Executed[]) {
   const senders = new Map<string, { readonly steps: (number | undefined)[]; taken: number }>();
   const sendersOf = ({ from, to, message }: Envelope) => {
     const key = `${from} ${to} ${canonical(message)}`;

@@ -24,6 +24,8 @@ import { isFailure, withCalls } from '../trace/violation.ts';
 import { nodesWithInternals } from './calls.ts';
 import { changesIn } from './changes.ts';
 import { abstractParts, factsAbout, partsRead, partsReadBy } from './facts.ts';
+import { outlineOf } from './outline.ts';
+import { outlineRows } from './outline-rows.ts';
 import { rowsOf } from './rows.ts';
 import { slice } from './slice.ts';
 
@@ -123,6 +125,16 @@ export function explainPath(
   const components = nodesWithInternals(path);
   const abstract = property === undefined ? [] : abstractParts(property, viewAt(to));
   const lemmas = (instance.system.lemmas ?? []) as readonly Property[];
+  const readCalls = callReaderOf(instance.system);
+  const changesOf = (row: readonly number[]) =>
+    changesIn(row, path, { parts, abstract, components });
+  const isProtocol = readCalls === undefined && components.size === 0;
+  // A check has no step to spare, and neither has a run whose steps are all causes.
+  const isLong =
+    !isComplete ||
+    (steps.length > maxSliceSteps && steps.length < to && file?.header.origin !== 'check');
+  const isStalled = isAboutProgress && isFailure(replayed) && (loopsFrom ?? to) >= to;
+  const outline = isProtocol && isStalled && isLong ? outlineOf(path, parts) : undefined;
   const explained = {
     ...replayed,
     causes: {
@@ -132,14 +144,13 @@ export function explainPath(
         isLemma: lemmas.some((lemma) => lemma.name === name),
       },
       facts: factsAbout(parts, viewAt(to), viewAt(from)),
-      rows: rowsOf(path, steps, loopsFrom).map((row) => ({
-        ...row,
-        changes: changesIn(row.steps, path, { parts, abstract, components }),
-      })),
-      isComplete,
+      rows: outline
+        ? outlineRows(path, outline, changesOf)
+        : rowsOf(path, steps, loopsFrom).map((row) => ({ ...row, changes: changesOf(row.steps) })),
+      isComplete: isComplete && !outline,
+      ...(outline && { roundFrom: outline.round[0] ?? to }),
     },
   };
-  const readCalls = callReaderOf(instance.system);
   if (readCalls === undefined) return explained;
   const calls = readCalls(instance, path, {
     loopsFrom: file?.header.repeatsFrom ?? loopsFrom,
@@ -187,3 +198,5 @@ function violationIn(
 }
 
 const maxDecisionsPerStep = 8;
+/** A run without progress whose slice has more steps is outlined. */
+const maxSliceSteps = 20;

@@ -27,6 +27,9 @@ interface Row {
   readonly sentence: string;
 }
 
+/** Describes a step, and can leave out a part of it. */
+export type Teller = (entry: TraceEntry, describe: (entry: TraceEntry) => Act, step: number) => Act;
+
 interface Draft {
   readonly steps: number[];
   readonly node: NodeId | undefined;
@@ -40,6 +43,7 @@ export function rowsOf(
   { start, trace }: Path,
   steps: readonly number[],
   loopsFrom = 0,
+  tell: Teller = (entry, describe) => describe(entry),
 ): readonly Row[] {
   const components = componentNodes({ start, trace });
   const crashing = new Set(
@@ -65,7 +69,10 @@ export function rowsOf(
         isComponent && entry.decision.type !== 'restart' ? componentFormat : callFormat;
       const drafts = step < loopsFrom ? prefix : cycle;
       const earlier = takeContinued(drafts, entry, node, isComponent);
-      const act = byNode(actOf({ ...entry, effects }, tracker, format), components);
+      const act = byNode(
+        tell({ ...entry, effects }, (told) => actOf(told, tracker, format), step),
+        components,
+      );
       drafts.push(
         earlier === undefined
           ? { steps: [step], node, entry, act }

@@ -27,6 +27,8 @@ export interface Causes {
   }[];
   /** False if the trace has so many causes that the most remote ones are left out. */
   readonly isComplete: boolean;
+  /** Present if the rows only outline a long run without progress: the step with which one round of its routine begins. */
+  readonly roundFrom?: number;
 }
 
 /** A replay whose story and diagram show only the causes of its violation. */
@@ -58,7 +60,7 @@ export function causesParagraphs({
       ...(step && { decisions: step.decisions }),
     }));
   const cycle = causes.rows.find(
-    ({ steps: [first = 0] }) => first >= (about?.loopsFrom ?? trace.length),
+    ({ steps: [first = 0] }) => first >= (causes.roundFrom ?? about?.loopsFrom ?? trace.length),
   );
   return causes.rows.flatMap((row) => {
     const { steps, sentence, changes } = row;
@@ -73,7 +75,16 @@ export function causesParagraphs({
     };
     return row === cycle
       ? [
-          { when: '', sentences: ['The rest repeats forever:'], moments: 0, isNeeded: true },
+          {
+            when: '',
+            sentences: [
+              causes.roundFrom === undefined
+                ? 'The rest repeats forever:'
+                : 'One round of what repeats:',
+            ],
+            moments: 0,
+            isNeeded: true,
+          },
           paragraph,
         ]
       : [paragraph];
@@ -96,6 +107,8 @@ export function describeSelection({ causes, calls, trace: { length } }: Explaine
   const shown = causes.rows.reduce((sum, { steps }) => sum + steps.length, 0);
   const total = `${length} ${length === 1 ? 'step' : 'steps'}`;
   if (shown === length) return total;
+  if (causes.roundFrom !== undefined)
+    return `${shown} of ${total}: the faults and the last changes of state`;
   return `${shown} of ${total}: the faults and ${causes.isComplete ? 'the' : 'the nearest'} causes`;
 }
 

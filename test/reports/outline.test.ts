@@ -1,0 +1,38 @@
+/** The trace of a long run without progress. */
+import { expect, test } from 'vitest';
+import { failureText } from '../../src/cli/output/trace-text.ts';
+import { run, runFileOf, variant } from '../../src/index.ts';
+import { raft } from '../../src/protocols/index.ts';
+import { explain } from '../../src/reports/index.ts';
+
+type Server = { context: { log: readonly { term: number }[]; commit: number; term: number } };
+const isOfOwnTerm = ({ context }: Server) => context.log[context.commit]?.term === context.term;
+/** The commit index stops at the first entry of an earlier term. */
+const system = variant(raft, 'stops', { provide: { server: { guards: { isOfOwnTerm } } } });
+
+test('a Raft that stops committing shows the crash, the election and one retry on a screen', () => {
+  const faults = [
+    {
+      fault: 'crash',
+      node: 's1',
+      point: { moment: 'after', nth: 2, message: 'Request' },
+      forMs: 1,
+    },
+  ] as const;
+  const done = run(system, { seed: 24, faults, horizonMs: 5000, trace: 'decisions' });
+  const explained = explain(system, runFileOf(done));
+  const textOf = (showsAllSteps: boolean) =>
+    failureText(
+      explained,
+      { title: 'Trace', locate: () => undefined, showsAllSteps },
+      { width: 100, hasColour: false },
+    );
+  const text = textOf(false);
+  expect(done.outcome).toBe('stuck');
+  expect(text).toMatch(
+    /s1 crashes.*s1 restarts.*elected: 2.*what repeats.*receives Request.*commit 2.*receives Appended/s,
+  );
+  expect(text.match(/patience timer of c1/g)).toHaveLength(1);
+  expect(text.split('\n').length).toBeLessThanOrEqual(40);
+  expect(textOf(true).match(/patience timer of c1/g)?.length).toBeGreaterThan(10);
+});
