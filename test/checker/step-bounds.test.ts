@@ -1,13 +1,14 @@
 /** Searches with bounds on timeouts and operations, with a constraint and with trimmed logs, against a naive search. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { emit } from 'xstate';
+import { type AnyEventObject, emit } from 'xstate';
 import { resolveConfig } from '../../src/checker/config.ts';
 import { MonotoneSpace } from '../../src/checker/monotone/monotone-space.ts';
 import { emptyCoverage } from '../../src/checker/states/coverage.ts';
 import { LogTrimmer } from '../../src/checker/states/log-trimmer.ts';
 import { SystemSpace } from '../../src/checker/states/system-space.ts';
 import {
+  type AnySystem,
   alwaysPossible,
   type CheckOptions,
   check,
@@ -180,7 +181,7 @@ const belowAfterRestart = [
   invariant('few', (view: View) => view.faults.restarts === 0 || countOf(view) < 20),
 ];
 
-test.each([
+test.each<readonly [string, AnySystem]>([
   ['a property', pair(resends, saves, { properties: [writtenOnce] })],
   [
     'a constraint',
@@ -235,7 +236,9 @@ test('a hop count that grows only in messages ends the saturation', () => {
   const echo = {
     on: {
       M: {
-        actions: emit(({ event }) => send(event.from, { type: 'M', hops: (event.hops ?? 0) + 1 })),
+        actions: emit(({ event }: { event: AnyEventObject }) =>
+          send(event.from, { type: 'M', hops: (event.hops ?? 0) + 1 }),
+        ),
       },
     },
   };

@@ -50,7 +50,10 @@ export const pair = (a: object, b: object, system: object, processOfB: object = 
     nodes: () => ({
       a: defineProcess({ machine: createMachine(a) }),
       b: defineProcess({
-        machine: createMachine({ context: ({ input }) => ({ n: input ?? 0 }), ...b }),
+        machine: createMachine({
+          context: ({ input }: { input: unknown }) => ({ n: input ?? 0 }),
+          ...b,
+        }),
         ...processOfB,
       }),
     }),
