@@ -64,6 +64,36 @@ test
   expect([timely.verdict, timely.audit?.activity.lateWrites]).toEqual(['holds', undefined]);
 });
 
+test.runIf(hasTool('postgres')).each([
+  [
+    'each retry makes the condition true for a moment',
+    `delete from jobs where due < now()\nupdate jobs set pending = false\nupdate jobs set pending = true`,
+    'pending',
+    'db: delete from jobs where due < now()',
+  ],
+  ['only the clock changes a count', '', 'due > now()', 'rows change by the clock'],
+])('a late end is named if %s', (_, POLL, where, write) => {
+  const env = { WORK: 'update jobs set pending = true', POLL, POLL_MS: 20_000 };
+  const system = defineRealServices({
+    name: 'jobs',
+    nodes: {
+      db: postgres(`create table jobs as select false as pending, now() + interval '200 s' as due`),
+      app: program(programFile('worker'), { env }),
+    },
+    endConditions: {
+      ends: {
+        sql: `select count(*)::int from jobs where ${where}`,
+        holds: (rows) => rows[0]?.count === 0,
+      },
+    },
+    lookAheadMs: 900_000,
+  });
+  expect(fuzz(system, { seed: 1, runs: 1, faults: [] })).toMatchObject({
+    verdict: 'holds',
+    activity: { lateWrites: [{ write }] },
+  });
+});
+
 describe.runIf(hasTool('redis'))('with Redis', () => {
   // A fault prevents the commands after the wait.
   test.each([
