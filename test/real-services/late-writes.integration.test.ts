@@ -94,6 +94,33 @@ test.runIf(hasTool('postgres')).each([
   });
 });
 
+test.runIf(hasTool('postgres')).each([
+  [310, 'holds'],
+  [800, 'violated'],
+])(
+  'a row that is overdue from 300 s and purged at %i s gives %s with a deadline of 60 s',
+  (age, verdict) => {
+    const isOlder = (seconds: number) => `created < now() - interval '${seconds} s'`;
+    const env = {
+      WORK: 'update jobs set pending = false',
+      POLL: `delete from jobs where ${isOlder(age)}`,
+      POLL_MS: 20_000,
+    };
+    const system = defineRealServices({
+      name: 'jobs',
+      nodes: {
+        db: postgres('create table jobs as select true as pending, now() as created'),
+        app: program(programFile('worker'), { env }),
+      },
+      endConditions: { ends: `select from jobs where pending and ${isOlder(300)}` },
+      settleWithinMs: 60_000,
+      lookAheadMs: 1_800_000,
+    });
+    const faults = [{ fault: 'kill', node: 'db', atMs: 500, forMs: 1000 }] as const;
+    expect(fuzz(system, { seed: 1, runs: 1, faults }).verdict).toBe(verdict);
+  },
+);
+
 describe.runIf(hasTool('redis'))('with Redis', () => {
   // A fault prevents the commands after the wait.
   test.each([

@@ -45,7 +45,7 @@ function lateWrites(result: SweepResult): readonly SweepFinding[] {
   const settings = result.settings.filter((setting) => setting.lateWrites !== undefined);
   if (settings.length === 0) return [];
   const clause = lateWritesClause(mergeLateWrites(settings));
-  return [{ label: 'Late', text: `Writes come late with ${namesOf(result, settings)}${clause}.` }];
+  return [{ label: 'Late', text: `With ${namesOf(result, settings)}, writes come late${clause}.` }];
 }
 
 function inertFaults(result: SweepResult): readonly SweepFinding[] {
