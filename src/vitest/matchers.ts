@@ -35,6 +35,7 @@ import { explain } from '../reports/explanation/explain.ts';
 import { unreachedSentence } from '../reports/story/framing.ts';
 import { runFileOf } from '../simulator/replay/run-file.ts';
 import { fuzzUntilViolation } from './campaign.ts';
+import { exportingModule } from './exporting-module.ts';
 import { replayText } from './replay-file.ts';
 
 export { verifyWorkflow } from './verify-workflow.ts';
@@ -63,11 +64,11 @@ interface MatcherResult {
 
 const io = { width: 100, hasColour: false };
 
-/** Looks for a property in the test file and in the modules that it imports. */
+/** Looks for a property in the module of the system, or else the test file, and in what that imports. */
 const locatorFor =
-  ({ testPath }: MatcherContext) =>
+  (system: AnySystem | AnyTransitionSystem, { testPath }: MatcherContext) =>
   (name: string) =>
-    propertyLocation(name, testPath, process.cwd());
+    propertyLocation(name, exportingModule(system, testPath) ?? testPath, process.cwd());
 
 const isTransitionSystem = (received: unknown): received is AnyTransitionSystem =>
   (received as Partial<AnyTransitionSystem> | null)?.kind === 'transition-system';
@@ -112,7 +113,7 @@ export const matchers = {
           system,
           explained,
           showsAllSteps: false,
-          locate: locatorFor(this),
+          locate: locatorFor(system, this),
           io,
         }),
         isRun && verification.verdict !== 'holds' && replayText(system, path, this.testPath),
@@ -175,7 +176,7 @@ export const matchers = {
       return sections(
         failureText(
           explain(system, file),
-          { title: 'Trace', locate: locatorFor(this), showsAllSteps: false },
+          { title: 'Trace', locate: locatorFor(system, this), showsAllSteps: false },
           io,
         ),
         replayText(system, file, this.testPath),
@@ -218,7 +219,7 @@ function shrunkFailureText(
   const options = {
     title: 'Shrunk counterexample',
     name: error ?? property,
-    locate: locatorFor(context),
+    locate: locatorFor(system, context),
     showsAllSteps: false,
   };
   return sections(

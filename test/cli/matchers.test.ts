@@ -46,6 +46,20 @@ test('a counterexample is printed as a trace, and its command replays it', async
   });
 });
 
+test('the command loads the module of the failing system, however that was imported', async () => {
+  const loaded = await import('./exported-variant.js');
+  const { command } = failureOf(() => expect(loaded.system).toHold());
+  expect(await runProgram(command)).toMatchObject({
+    code: 1,
+    printed: expect.stringContaining('the final state matches the recording'),
+  });
+});
+
+test('a system that no module exports is not taken for the imported one', () => {
+  const { command } = failureOf(() => expect({ ...system }).toHold(dualWrite));
+  expect(command.at(-1)).toBe('--recorded');
+});
+
 full.test('a run of a variant is shown as it was recorded', async () => {
   const alwaysViolated = variant(system, 'never', {
     properties: ({ invariant }) => [
