@@ -1,5 +1,5 @@
 /** Defines systems: nodes, network, timing and properties, as a function of parameters. */
-import type { AnyStateMachine, InputFrom } from 'xstate';
+import type { AnyStateMachine, ContextFrom, InputFrom } from 'xstate';
 import type { Distribution } from '../data/distribution.ts';
 import type { ParameterSpecs, ParameterValue, ParameterValues } from '../data/parameters.ts';
 import type { Address, NodeId } from '../machine/effects.ts';
@@ -212,7 +212,7 @@ export type GivenParameters<TSystem> = TSystem extends {
 /** The overrides of a variant: guards and actions, machine configs, recovery functions and parameter defaults. */
 export interface Variation {
   /** Replaced guards, actions and delays, by machine id. */
-  readonly provide?: Readonly<Record<string, Parameters<AnyStateMachine['provide']>[0]>>;
+  readonly provide?: Readonly<Record<string, ProvidedRules>>;
   /** A changed machine config, by machine id: adds or removes transitions. */
   readonly patch?: Readonly<Record<string, (config: MachineConfigData) => MachineConfigData>>;
   /** Replacement `recover` functions, by machine id. */
@@ -232,6 +232,22 @@ export interface Variation {
     provided: Readonly<Record<string, unknown>>,
   ) => readonly Readonly<Record<string, ParameterValue>>[];
 }
+
+/** The type of a machine does not have its id, so its context, events and parameters are unchecked. */
+type Unchecked = ContextFrom<AnyStateMachine>;
+
+/** XState's own type for the guards of any machine gives their arguments no type, which `strict` rejects. */
+type ProvidedRules = Omit<Parameters<AnyStateMachine['provide']>[0], 'guards'> & {
+  readonly guards?: Readonly<
+    Record<
+      string,
+      | ((args: { context: Unchecked; event: Unchecked }, params: Unchecked) => unknown)
+      // Like `unknown`, these accept whatever else XState does, but they leave the signature above in force.
+      | NonNullable<unknown>
+      | undefined
+    >
+  >;
+};
 
 /** A machine's config as XState keeps it: a plain object. */
 export type MachineConfigData = AnyStateMachine['config'];
