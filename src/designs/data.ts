@@ -1,5 +1,6 @@
 /** Copies of the plain data that services and processes exchange, so that no two of them share an object. */
 import { canonical } from '../model/data/plain-data.ts';
+import { hasPlainPrototype } from '../model/data/prototypes.ts';
 
 /**
  * An immutable copy with sorted keys. A search merges states that differ only in the order of their keys, so that order
@@ -17,8 +18,7 @@ export const frozenCopyOf = (value: unknown): unknown => copy(value, true);
 
 export function isRecord(value: unknown): value is Fields {
   if (typeof value !== 'object' || value === null) return false;
-  const prototype: unknown = Object.getPrototypeOf(value);
-  return prototype === Object.prototype || prototype === null;
+  return hasPlainPrototype(value);
 }
 
 /** A mutable deep copy of plain data, with sorted keys. As in JSON, `undefined` is no field, and `null` in a list. */

@@ -2,6 +2,7 @@
  * Checkpoints of objects. They are restored in place, because production code often mutates its context, and the same
  * object can be shared by several states.
  */
+import { hasPlainPrototype } from '../../model/data/prototypes.ts';
 
 type Fields = Record<string, unknown>;
 
@@ -35,7 +36,8 @@ export function checkpointOf(object: object): () => void {
   };
 }
 
-const isPlain = (value: object): boolean => Object.getPrototypeOf(value) === Object.prototype;
+const isPlain = (value: object): boolean =>
+  Object.getPrototypeOf(value) !== null && hasPlainPrototype(value);
 
 /** Deep-copies a sample, so that each use gets fresh data. Class instances and frozen objects are not copied. */
 export function deepCopy<T>(value: T, copyByOriginal = new Map<object, unknown>()): T {
@@ -61,7 +63,7 @@ export interface LostValue {
 export function lostInJson(value: unknown, path: string): readonly LostValue[] {
   if (typeof value === 'function') return [{ path, kind: 'function' }];
   if (typeof value !== 'object' || value === null) return [];
-  if (!Array.isArray(value) && !isPlain(value) && Object.getPrototypeOf(value) !== null)
+  if (!Array.isArray(value) && !hasPlainPrototype(value))
     return [{ path, kind: value instanceof Error ? 'Error' : value.constructor.name }];
   return Object.entries(value).flatMap(([key, fieldValue]) =>
     lostInJson(fieldValue, Array.isArray(value) ? `${path}[]` : `${path}.${key}`),

@@ -2,6 +2,7 @@
  * Aliasing. `[a, a]` and `[a, b]` with equal `a` and `b` are equal data, but code can distinguish them by `===`,
  * `includes` and `indexOf`.
  */
+import { hasPlainPrototype } from './prototypes.ts';
 
 /**
  * Encodes the aliasing within a value: the positions that refer to an object seen earlier. Equal values with equal
@@ -150,7 +151,6 @@ function copyOf(value: object, ancestors: object[]): object {
 function shallowCopy(value: object): Record<string, unknown> | undefined {
   // Preserves the holes of an array.
   if (Array.isArray(value)) return value.slice() as unknown as Record<string, unknown>;
-  const prototype: unknown = Object.getPrototypeOf(value);
-  if (prototype === Object.prototype) return { ...value };
-  return prototype === null ? Object.assign(Object.create(null), value) : undefined;
+  if (Object.getPrototypeOf(value) === null) return Object.assign(Object.create(null), value);
+  return hasPlainPrototype(value) ? { ...value } : undefined;
 }

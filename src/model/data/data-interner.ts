@@ -3,6 +3,7 @@
  * sign of zero. Object identity is ignored. Objects are immutable, so each is interned once, and interning a new object
  * visits only the parts that have not been seen before.
  */
+import { hasPlainPrototype } from './prototypes.ts';
 export class DataInterner {
   readonly #ids = new WeakMap<object, number>();
   readonly #byContents = new Map<string, number>();
@@ -51,8 +52,7 @@ export function hasIdentity(value: unknown): value is object {
 /** Whether the value is an array or a plain object. */
 export function isPlain(value: object): boolean {
   if (Array.isArray(value)) return true;
-  const prototype: unknown = Object.getPrototypeOf(value);
-  return prototype === Object.prototype || (prototype === null && typeof value === 'object');
+  return typeof value === 'object' && hasPlainPrototype(value);
 }
 
 function encodePrimitive(value: unknown): string {

@@ -2,6 +2,7 @@
 
 import { encodeAliasing, haveSameAliasing } from './aliasing.ts';
 import { UserError } from './errors.ts';
+import { hasPlainPrototype } from './prototypes.ts';
 
 /** Strings, finite numbers, booleans, null, and arrays and plain objects of these. */
 export type PlainData =
@@ -112,11 +113,6 @@ function encodeObject(object: object, depth: number): string {
     throw error;
   }
   return `${text}}`;
-}
-
-function hasPlainPrototype(object: object): boolean {
-  const prototype: unknown = Object.getPrototypeOf(object);
-  return prototype === Object.prototype || prototype === null;
 }
 
 /** Insertion sort for small objects, where it is several times faster than `Array.prototype.sort`. */

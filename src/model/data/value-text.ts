@@ -1,12 +1,12 @@
 /** Formats the values of a state, and the differences between two of them. Nothing is truncated. */
+import { hasPlainPrototype } from './prototypes.ts';
 
 type Container = Readonly<Record<string, unknown>>;
 
 /** Whether the value is an array or a plain object. A Map or a Set, which only runs allow, counts as one value. */
 export function isContainer(value: unknown): value is Container {
   if (typeof value !== 'object' || value === null) return false;
-  const prototype: unknown = Object.getPrototypeOf(value);
-  return Array.isArray(value) || prototype === Object.prototype || prototype === null;
+  return Array.isArray(value) || hasPlainPrototype(value);
 }
 
 const isIdentifier = (key: string): boolean => /^[A-Za-z_$][\w$]*$/.test(key);
