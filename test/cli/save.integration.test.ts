@@ -127,3 +127,11 @@ test.each([
   expect(err).toContain(`this check cannot be saved and resumed, because ${reason}`);
   expect(code).toBe(2);
 });
+
+test('warns if it is what selects the message level of a design', async () => {
+  const line = 'check docs/examples/booking.ts --max-states 5 --json';
+  const { err } = await resultOf(`${line} --save ${folder.file('design')}`);
+  expect(err).toContain('--save selects the message level');
+  const asked = await resultOf(`${line} --timing asynchronous --save ${folder.file('asked')}`);
+  expect(asked.err).toBe('');
+});

@@ -2,17 +2,19 @@
 import { createHash } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { hasOwnSearch } from '../../checker/own-search.ts';
 import {
   type CheckOptions,
   instantiate,
   scopeUnder,
   UserError,
   type Verification,
+  type VerifyOptions,
 } from '../../index.ts';
 import { release } from '../../model/release.ts';
 import { type CheckIdentity, openSearchFile, SearchFileWriter } from '../files/search-file.ts';
 import { type CodeFingerprint, changedCode, codeFingerprint } from './code-fingerprint.ts';
-import type { NamedSystem } from './system-argument.ts';
+import { asUserError, type NamedSystem } from './system-argument.ts';
 
 /** The options that affect states and verdicts. */
 interface CheckIdentityOptions {
@@ -57,6 +59,23 @@ export async function openSavedCheck(
       return writer !== undefined;
     },
   };
+}
+
+/** Says so if `--save` is what keeps the check from the call level. A `holds` itself names the stages that it left out. */
+export async function levelNote(
+  subject: NamedSystem,
+  { maxSeconds: _, stages: __, ...options }: VerifyOptions,
+): Promise<string | undefined> {
+  const { system } = subject;
+  try {
+    if (system.kind !== 'system' || !hasOwnSearch(system, options)) return undefined;
+  } catch (error) {
+    throw asUserError(subject, error);
+  }
+  const { asksForMessages } = await import('../../patterns/calls/setup.ts');
+  return asksForMessages(options)
+    ? undefined
+    : 'warning: --save selects the message level, since the call level has no checkpoints. That level has other bounds and usually far more states, so try the check without --save first.';
 }
 
 function rejectMismatch(

@@ -15,6 +15,7 @@ import {
 } from '../arguments/check-arguments.ts';
 import type { CheckRequest } from '../arguments/check-request.ts';
 import { listNotes } from '../arguments/false-lists.ts';
+import { levelNote } from '../arguments/saved-check.ts';
 import { type NamedSystem, namedSystem } from '../arguments/system-argument.ts';
 import type { ExitCode, Io } from '../io.ts';
 import { checkJson, checkText } from '../output/check-output.ts';
@@ -65,6 +66,8 @@ export async function checkCommand(
     flags.confirm === undefined
       ? undefined
       : await confirmationToolVersion(request, subject, flags);
+  const note = flags.save === undefined ? undefined : await levelNote(subject, request.options);
+  if (note !== undefined) io.err(wrapText(note, io.width));
   const startedAt = performance.now();
   const response = await runCheck(request, subject, json, io);
   const limits = (): SpinLimits => ({
