@@ -24,8 +24,11 @@ export interface Io {
   readonly commandName: string;
   /** Whether long work runs in worker threads, so that Ctrl-C can end it. */
   readonly hasThreads: boolean;
-  /** Calls `stop` on Ctrl-C or SIGTERM, until the returned function is called. */
-  onInterrupt(stop: () => void): () => void;
+  /**
+   * Calls `stop` on Ctrl-C or SIGTERM, until the returned function is called. A second signal ends the process, after
+   * `beforeExit`. Both need a free event loop, so a user's code must run in another thread.
+   */
+  onInterrupt(stop: () => void, beforeExit?: () => void): () => void;
   /** Present if the command runs in a worker thread that is replaced when it runs out of memory. */
   readonly supervisor?: Supervisor;
 }
@@ -33,6 +36,8 @@ export interface Io {
 export interface Supervisor {
   /** Whether Ctrl-C was pressed, for work that does not return to the event loop. */
   isInterrupted(): boolean;
+  /** The time from now after which a step that does not return ends the command. `Infinity` lifts the limit. */
+  limitTime(seconds: number): void;
   /** Leaves the outcome of a search for the worker that may replace this one. */
   record(key: string, outcome: unknown): void;
   /** What the earlier workers have recorded last under each key. */

@@ -71,23 +71,32 @@ const stopSignals = ['SIGINT', 'SIGTERM'] as const;
 const duplicateSignalMs = 300;
 
 /** The first signal ends the work with the results so far; the second ends the process at once. */
-function onInterrupt(stop: () => void): () => void {
-  const unsubscribe = (): void => {
-    for (const signal of stopSignals) process.off(signal, onSignal);
+function onInterrupt(stop: () => void, beforeExit?: () => void): () => void {
+  let isSubscribed = true;
+  const exit = (signal: NodeJS.Signals): void => {
+    stopListening();
+    beforeExit?.();
+    // Unlike `process.exit`, the signal does not wait for a thread that is blocked in a system call.
+    process.kill(process.pid, signal);
   };
-  const onSignal = (): void => {
-    unsubscribe();
-    ignoreDuplicateSignals();
+  let stopListening = listen(() => {
+    const stopIgnoring = listen(() => {});
+    stopListening();
+    setTimeout(() => {
+      if (isSubscribed && beforeExit !== undefined) stopListening = listen(exit);
+      stopIgnoring();
+    }, duplicateSignalMs).unref();
     stop();
+  });
+  return () => {
+    isSubscribed = false;
+    stopListening();
   };
-  for (const signal of stopSignals) process.on(signal, onSignal);
-  return unsubscribe;
 }
 
-function ignoreDuplicateSignals(): void {
-  const noop = (): void => {};
-  for (const signal of stopSignals) process.on(signal, noop);
-  setTimeout(() => {
-    for (const signal of stopSignals) process.off(signal, noop);
-  }, duplicateSignalMs).unref();
+function listen(onSignal: (signal: NodeJS.Signals) => void): () => void {
+  for (const signal of stopSignals) process.on(signal, onSignal);
+  return () => {
+    for (const signal of stopSignals) process.off(signal, onSignal);
+  };
 }

@@ -2,6 +2,7 @@
  * Cooperative cancellation: a check polls its budget wherever it spends time. Counting states is not enough, since the
  * cost of a state varies a thousandfold (predicates, permutations under symmetry).
  */
+import { heartbeat } from '../../model/data/heartbeat.ts';
 
 /** Thrown when the budget runs out during some work; {@link withBudget} catches it. */
 class BudgetExhausted extends Error {}
@@ -20,6 +21,7 @@ const workPerPoll = 32;
  * code.
  */
 export function pollBudget(weight = 1): void {
+  heartbeat();
   workSincePoll += weight;
   totalWork += weight;
   if (workSincePoll < workPerPoll || mayContinue === undefined) return;

@@ -7,6 +7,7 @@ import {
   type Property,
   scopeUnder,
 } from '../../index.ts';
+import { heartbeat } from '../../model/data/heartbeat.ts';
 import { parameterValues } from '../../model/data/parameters.ts';
 import { designBounds } from '../../model/system/scope.ts';
 import {
@@ -52,11 +53,14 @@ export async function runCheck(
         isStopped = true;
       });
       const shouldStop = (progress: Progress): boolean => {
+        heartbeat();
         show(progress);
         isStopped ||= poll(progress) || memory.isExhausted();
         return isStopped || io.supervisor?.isInterrupted() === true;
       };
-      const response = await executeCheck(withTimeSpent(request, spentSeconds), shouldStop, {
+      const remaining = withTimeSpent(request, spentSeconds);
+      io.supervisor?.limitTime(remaining.options.maxSeconds ?? Infinity);
+      const response = await executeCheck(remaining, shouldStop, {
         subject,
         ...(io.hasThreads && {
           threads: threadsFor(request),
@@ -67,6 +71,7 @@ export async function runCheck(
       return memoryLimit ? { ...response, stop: 'memory', memoryLimit } : response;
     });
   } finally {
+    io.supervisor?.limitTime(Infinity);
     line.end();
   }
 }

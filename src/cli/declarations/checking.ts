@@ -5,6 +5,7 @@ import type { CheckArguments } from '../arguments/check-arguments.ts';
 import type { ExploreArguments } from '../commands/explore.ts';
 import type { HistoryArguments } from '../commands/history.ts';
 import type { ReplayArguments } from '../commands/replay.ts';
+import { supervise } from '../threads/supervised-check.ts';
 import { compensationOption, undoOption } from './compensation.ts';
 import {
   type Declarations,
@@ -113,13 +114,7 @@ export function declareChecking({ add, io, finish }: Declarations): void {
     .addOption(verboseOption)
     .addOption(jsonOption)
     .action((system: string, flags: CheckArguments) =>
-      finish(
-        io.hasThreads
-          ? import('../threads/supervised-check.ts').then((loaded) =>
-              loaded.supervisedCheck(system, flags, io),
-            )
-          : import('../commands/check.ts').then((loaded) => loaded.checkCommand(system, flags, io)),
-      ),
+      finish(supervise({ name: 'check', specifier: system, flags }, io)),
     );
 
   add('explore', 'SYSTEM|FILE [FILE] [options]')
@@ -139,12 +134,13 @@ export function declareChecking({ add, io, finish }: Declarations): void {
     .option('--out <file>', 'write the page as one HTML file, which contains source code')
     .action((system: string, secondRunFile: string | undefined, flags: ExploreArguments) =>
       finish(
-        import('../commands/explore.ts').then((loaded) =>
-          loaded.exploreCommand(
-            system,
-            { ...flags, ...(secondRunFile === undefined ? {} : { other: secondRunFile }) },
-            io,
-          ),
+        supervise(
+          {
+            name: 'explore',
+            specifier: system,
+            flags: { ...flags, ...(secondRunFile === undefined ? {} : { other: secondRunFile }) },
+          },
+          io,
         ),
       ),
     );

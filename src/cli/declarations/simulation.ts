@@ -9,6 +9,7 @@ import {
 import type { RunArguments } from '../arguments/run-arguments.ts';
 import type { FuzzArguments } from '../commands/fuzz.ts';
 import type { MergeArguments } from '../commands/merge.ts';
+import { supervise } from '../threads/supervised-check.ts';
 import {
   type Declarations,
   jsonOption,
@@ -79,7 +80,12 @@ export function declareSimulation({ add, io, finish }: Declarations): void {
     .option('--verbose', 'with --runs: print all properties and metrics')
     .addOption(jsonOption)
     .action((system: string, flags: RunArguments) =>
-      finish(import('../commands/run.ts').then((loaded) => loaded.runCommand(system, flags, io))),
+      finish(
+        // A single run handles no signal, so the first one ends it.
+        (flags.runs ?? flags.crash) === undefined
+          ? import('../commands/run.ts').then((loaded) => loaded.runCommand(system, flags, io))
+          : supervise({ name: 'run', specifier: system, flags }, io),
+      ),
     );
 
   add('merge', 'DIR [options]')
@@ -113,6 +119,6 @@ export function declareSimulation({ add, io, finish }: Declarations): void {
     .addOption(verboseOption)
     .addOption(jsonOption)
     .action((system: string, flags: FuzzArguments) =>
-      finish(import('../commands/fuzz.ts').then((loaded) => loaded.fuzzCommand(system, flags, io))),
+      finish(supervise({ name: 'fuzz', specifier: system, flags }, io)),
     );
 }

@@ -15,6 +15,7 @@ import {
 } from 'node:fs';
 import { fileReason, isMissing } from '../../files/reading.ts';
 import { UserError } from '../../index.ts';
+import { heartbeat } from '../../model/data/heartbeat.ts';
 
 /** The chunk size, in words. */
 const chunkWords = 1 << 18;
@@ -52,6 +53,7 @@ export function openSearchFile(path: string, displayName: string): SearchFile | 
       const count = readSync(file, bytes, offset, bytes.length - offset, from + offset);
       if (count === 0) reject('is truncated');
       offset += count;
+      heartbeat();
     }
   };
   const { size } = fstatSync(file);
@@ -126,6 +128,7 @@ export class SearchFileWriter {
   }
 
   #append(bytes: Uint8Array): void {
+    heartbeat();
     this.#hash.update(bytes);
     this.#orThrowUserError(() => {
       for (let offset = 0; offset < bytes.length; )

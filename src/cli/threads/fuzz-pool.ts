@@ -36,15 +36,17 @@ export async function runCampaign(
   io: Pick<Io, 'cwd' | 'onInterrupt' | 'hasThreads'>,
 ): Promise<FuzzResult> {
   const { system, options, workers, progress } = request;
-  const campaign = new Campaign(system, options);
-  const runBatch = batchRunner(system, options);
   const threads = io.hasThreads
     ? Math.min(workers ?? availableParallelism(), Math.max(2, availableParallelism()))
     : 1;
-  const startThreadsAt = performance.now() + (workers === undefined ? startupMs : 0);
   const interrupt = new AbortController();
   const unsubscribe = io.onInterrupt(() => interrupt.abort());
+  let campaign: Campaign;
   try {
+    // The preparation already executes steps of the system.
+    campaign = new Campaign(system, options);
+    const runBatch = batchRunner(system, options);
+    const startThreadsAt = performance.now() + (workers === undefined ? startupMs : 0);
     while (!campaign.isDone && !interrupt.signal.aborted) {
       if (threads > 1 && performance.now() >= startThreadsAt) {
         await runInThreads(campaign, request, threads, io.cwd, interrupt.signal);

@@ -4,6 +4,7 @@ import module from 'node:module';
 import { setFlagsFromString } from 'node:v8';
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
 import { trackInputs } from '../../files/inputs.ts';
+import { heartbeat, shareHeartbeat } from '../../model/data/heartbeat.ts';
 import { validateFileArguments } from '../arguments/file-arguments.ts';
 import type { Io } from '../io.ts';
 import { serializeError } from './serialized-error.ts';
@@ -12,8 +13,10 @@ import type {
   SupervisedCheckData,
   SupervisedCheckMessage,
 } from './supervised-check.ts';
+import { loadCommand } from './supervised-commands.ts';
+import { tickMs } from './watchdog.ts';
 
-const { specifier, flags, input, screen, interrupt, outcomes, spentMs } =
+const { command, input, screen, interrupt, beats, outcomes, spentMs } =
   workerData as SupervisedCheckData;
 const port = parentPort as MessagePort;
 const post = (message: SupervisedCheckMessage): void => port.postMessage(message);
@@ -28,13 +31,17 @@ const io: Io = {
   onInterrupt(stop) {
     post({ kind: 'interruptible', isInterruptible: true });
     port.once('message', stop);
+    // The message of an earlier Ctrl-C may have gone to other work.
+    const overdue = isInterrupted() ? setImmediate(stop) : undefined;
     return () => {
+      clearImmediate(overdue);
       port.off('message', stop);
       post({ kind: 'interruptible', isInterruptible: port.listenerCount('message') > 0 });
     };
   },
   supervisor: {
     isInterrupted,
+    limitTime: (seconds) => post({ kind: 'timeLimit', seconds }),
     outcomes,
     spentMs,
     record(key, outcome) {
@@ -47,6 +54,10 @@ const io: Io = {
     },
   },
 };
+
+shareHeartbeat(beats);
+// A thread that waits for others in its event loop can still stop by itself.
+setInterval(heartbeat, tickMs).unref();
 
 forward(process.stdout, io.out);
 forward(process.stderr, io.err);
@@ -67,11 +78,11 @@ process.umask = (mask?: string | number) => {
 Reflect.get(module, 'enableCompileCache')?.();
 
 trackInputs(async () => {
-  const { checkCommand } = await import('../commands/check.ts');
+  const execute = await loadCommand(command);
   // This also registers the files that no output may overwrite.
-  await validateFileArguments([specifier], { ...flags }, io.cwd);
-  optimiseLater();
-  return checkCommand(specifier, flags, io);
+  await validateFileArguments([command.specifier], { ...command.flags }, io.cwd);
+  if (command.name === 'check') optimiseLater();
+  return execute(io);
 }).then(
   (code) => post({ kind: 'done', code }),
   (error: unknown) => post(serializeError(error)),

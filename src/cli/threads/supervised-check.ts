@@ -1,25 +1,27 @@
 /**
- * Runs the command `check` in a worker thread, which alone loads the library and the user's module.
- * A search is one long synchronous call and can fill the heap, so the main thread stays free to
- * print, to receive Ctrl-C, and to replace a worker that has run out of memory.
+ * Runs a check, or another long command, in a worker thread, which alone loads the library and the user's module.
+ * A search is one long synchronous call and can fill the heap, so the main thread stays free to print, to receive
+ * Ctrl-C, to replace a worker that has run out of memory, and to end one whose step does not return.
  */
 import { SHARE_ENV, Worker } from 'node:worker_threads';
 import { threadEntry } from '../../files/installation.ts';
 import { UserError } from '../../model/data/errors.ts';
-import type { CheckArguments } from '../arguments/check-arguments.ts';
 import type { ExitCode, Io } from '../io.ts';
 import { stopReasonText } from '../output/endings.ts';
 import { isOutOfMemory } from './out-of-memory.ts';
 import { deserializeError, type SerializedError } from './serialized-error.ts';
+import { loadCommand, readsStandardInput, type SupervisedCommand } from './supervised-commands.ts';
+import { tickMs, Watchdog } from './watchdog.ts';
 
 export interface SupervisedCheckData {
-  readonly specifier: string;
-  readonly flags: CheckArguments;
+  readonly command: SupervisedCommand;
   /** Standard input, if an argument names it. */
   readonly input: string | Uint8Array;
   readonly screen: Pick<Io, 'cwd' | 'width' | 'hasColour' | 'isLive' | 'commandName'>;
   /** Element 0 becomes 1 on Ctrl-C. A search polls it, since it cannot receive a message. */
   readonly interrupt: Int32Array;
+  /** Element 0 is the heartbeat of the worker. */
+  readonly beats: Int32Array;
   /** The outcomes of the searches of earlier workers, by their keys, and the time that they took. */
   readonly outcomes: Map<string, unknown>;
   readonly spentMs: number;
@@ -34,28 +36,27 @@ export type ProcessChange =
 export type SupervisedCheckMessage =
   | { readonly kind: 'out' | 'err'; readonly text: string }
   | { readonly kind: 'interruptible'; readonly isInterruptible: boolean }
+  | { readonly kind: 'timeLimit'; readonly seconds: number }
   | { readonly kind: 'outcome'; readonly key: string; readonly outcome: unknown }
   | ({ readonly done: Int32Array } & ProcessChange)
   | { readonly kind: 'done'; readonly code: ExitCode }
   | SerializedError;
 
-export async function supervisedCheck(
-  specifier: string,
-  flags: CheckArguments,
-  io: Io,
-): Promise<ExitCode> {
+export async function supervise(command: SupervisedCommand, io: Io): Promise<ExitCode> {
+  if (!io.hasThreads) return (await loadCommand(command))(io);
   const { cwd, width, hasColour, isLive, commandName } = io;
   const screen = { cwd, width, hasColour, isLive, commandName };
   const interrupt = new Int32Array(new SharedArrayBuffer(4));
+  const beats = new Int32Array(new SharedArrayBuffer(4));
   const outcomes = new Map<string, unknown>();
-  const input = flags.workload === '-' ? await io.readInput() : '';
+  const input = readsStandardInput(command) ? await io.readInput() : '';
   const startedAt = performance.now();
   // A new worker repeats no search. It prints the result, or goes on with the next cell of a table.
   for (let known = -1; known < outcomes.size; ) {
     known = outcomes.size;
     const spentMs = performance.now() - startedAt;
     try {
-      return await runWorker({ specifier, flags, input, screen, interrupt, outcomes, spentMs }, io);
+      return await runWorker({ command, input, screen, interrupt, beats, outcomes, spentMs }, io);
     } catch (error) {
       if (!(error instanceof Error && isOutOfMemory(error))) throw error;
       // Erases an unfinished progress line.
@@ -78,14 +79,34 @@ function runWorker(workerData: SupervisedCheckData, io: Io): Promise<ExitCode> {
     worker.postMessage('interrupt');
   };
   let unsubscribe: (() => void) | undefined;
+  let ticker: NodeJS.Timeout | undefined;
+  let deadlineMs = Infinity;
+  const isInterrupted = (): boolean => Atomics.load(workerData.interrupt, 0) === 1;
+  const watchdog = new Watchdog();
+  const reportEnd = (): void => {
+    const reason = stopReasonText[isInterrupted() ? 'interrupt' : 'seconds'];
+    io.err(`${io.isLive ? '\r\u001b[K' : ''}no result: ${reason}${watchdog.clause}\n`);
+  };
+  const { name, specifier } = workerData.command;
   return new Promise<ExitCode>((resolve, reject) => {
+    ticker = setInterval(() => {
+      watchdog.tick(Atomics.load(workerData.beats, 0));
+      if (!watchdog.hasExpired || !(isInterrupted() || performance.now() >= deadlineMs)) return;
+      reportEnd();
+      resolve(3);
+      void worker.removeAllListeners('message').terminate();
+    }, tickMs);
     worker.on('message', (message: SupervisedCheckMessage) => {
       if (message.kind === 'done') resolve(message.code);
       else if (message.kind === 'failed') reject(deserializeError(message));
       else if (message.kind === 'outcome') workerData.outcomes.set(message.key, message.outcome);
+      else if (message.kind === 'timeLimit')
+        deadlineMs = performance.now() + 1000 * message.seconds;
       else if (message.kind === 'interruptible') {
+        // A new subscription would take the second signal for a first one.
+        if (isInterrupted()) return;
         unsubscribe?.();
-        unsubscribe = message.isInterruptible ? io.onInterrupt(interrupt) : undefined;
+        unsubscribe = message.isInterruptible ? io.onInterrupt(interrupt, reportEnd) : undefined;
       } else if ('done' in message) {
         if (message.kind === 'chdir') process.chdir(message.folder);
         else process.umask(message.mask);
@@ -97,10 +118,13 @@ function runWorker(workerData: SupervisedCheckData, io: Io): Promise<ExitCode> {
     worker.on('exit', () =>
       reject(
         new UserError(
-          `${workerData.specifier} ends the check before its verdict; look for process.exit(), or an await that never ends`,
+          `${specifier} ends the ${name === 'check' ? 'check before its verdict' : 'command early'}; look for process.exit(), or an await that never ends`,
           'user-code-failed',
         ),
       ),
     );
-  }).finally(() => unsubscribe?.());
+  }).finally(() => {
+    clearInterval(ticker);
+    unsubscribe?.();
+  });
 }

@@ -1,6 +1,7 @@
 /** The transition relation: the initial state of a system, and the state after a decision. */
 import { withElement } from '../data/arrays.ts';
 import { UserError } from '../data/errors.ts';
+import { heartbeat } from '../data/heartbeat.ts';
 import { mergeFields } from '../data/merge-fields.ts';
 import { canonical } from '../data/plain-data.ts';
 import {
@@ -118,6 +119,7 @@ export function apply(
   decision: Decision,
   options: ApplyOptions = defaultOptions,
 ): Step {
+  heartbeat();
   if (instance.hasImmediateChoices) validateImmediateChoiceFirst(instance, state, decision);
   switch (decision.type) {
     case 'deliver': {
