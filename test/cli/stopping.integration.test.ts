@@ -1,0 +1,83 @@
+/** A long command can be stopped, even in a step that never returns. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { counterpoint, folderWith, root, splitArguments } from './terminal.ts';
+
+const library = (file: string) => new URL(`../../dist/${file}`, import.meta.url).href;
+
+// The invariant blocks its thread as an endless loop does, but takes no CPU time.
+const folder = folderWith({
+  'stuck.mjs': `import { variant } from '${library('index.js')}';
+    import { twoPhaseCommit } from '${library('protocols/index.js')}';
+    export const system = variant(twoPhaseCommit, 'stuck', {
+      properties: ({ invariant }) => [invariant('blocks', () => {
+        console.error('blocked');
+        return Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0) === 'ok';
+      })],
+    });`,
+  'deno.cjs': "process.versions.deno = '2.0.0';",
+});
+afterAll(folder.remove);
+
+/** Once the step is blocked, sends SIGTERM once, or SIGINT again and again. */
+async function ending(line: string, sent?: NodeJS.Signals, nodeOptions: readonly string[] = []) {
+  const argv = [...nodeOptions, join(root, 'bin/counterpoint.mjs'), ...splitArguments(line)];
+  const child = spawn(process.execPath, argv, {
+    cwd: folder.path,
+    timeout: 50_000,
+    killSignal: 'SIGKILL',
+  });
+  let err = '';
+  let timer: NodeJS.Timeout | undefined;
+  child.stderr.on('data', (chunk) => {
+    err += chunk;
+    if (sent !== undefined && err.includes('blocked'))
+      timer ??= (sent === 'SIGINT' ? setInterval : setTimeout)(() => child.kill(sent), 100);
+  });
+  const [code, signal] = await once(child, 'close');
+  clearInterval(timer);
+  return { end: code ?? signal, err };
+}
+
+const silent = (reason: string) => ({
+  end: 3,
+  err: expect.stringContaining(`no result: ${reason}, and no step has returned for`),
+});
+
+test.concurrent('the time limit ends a check', async () => {
+  expect(await ending('check stuck.mjs --max-seconds 2')).toEqual(
+    silent('the time limit was reached'),
+  );
+});
+
+test.concurrent('one SIGTERM ends a campaign', async () => {
+  expect(await ending('fuzz stuck.mjs --workers 1', 'SIGTERM')).toEqual(
+    silent('it was interrupted'),
+  );
+});
+
+test.each(['check stuck.mjs', 'run stuck.mjs --seed 1 --runs 5'])(
+  'a second Ctrl-C ends %s with a message',
+  async (line) => {
+    expect(await ending(line, 'SIGINT')).toEqual({
+      end: 'SIGINT',
+      err: expect.stringContaining('no result: it was interrupted'),
+    });
+  },
+);
+
+test('a supervised command reads its faults from standard input', async () => {
+  const argv = splitArguments('run two-phase-commit --seed 1 --runs 2 --faults - --json');
+  const alone = await counterpoint(argv, { input: '[]' });
+  expect(alone.code).toBe(0);
+  expect(await counterpoint(argv, { input: '[]', hasThreads: true })).toEqual(alone);
+});
+
+test('another runtime gets a warning', async () => {
+  expect(await ending('--version', undefined, ['--require', './deno.cjs'])).toEqual({
+    end: 0,
+    err: expect.stringMatching(/^warning: this is Deno, but the guards .* need Node/),
+  });
+});
