@@ -2,13 +2,12 @@
 
 import { isSafety } from '../../checker/config.ts';
 import type { CheckResult } from '../../checker/index.ts';
-import type { AnySystem } from '../../model/index.ts';
+import type { AnySystem, Stage } from '../../model/index.ts';
 import { isQueue, networkSemantics } from '../../model/system/network.ts';
-import type { StageResult } from '../../verify/index.ts';
 
 export function whyNoBoundedProof(
   { scope, timing, calls, properties, growth }: CheckResult,
-  stages: readonly StageResult[],
+  stages: readonly (Pick<Stage, 'scope'> & { readonly growth?: CheckResult['growth'] })[],
   system: AnySystem,
 ): string | false {
   if (scope === undefined || calls !== undefined || properties.length === 0) return false;
