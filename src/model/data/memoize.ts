@@ -39,6 +39,23 @@ export function memoizeLast<T, R>(
   };
 }
 
+/** Memoises two arguments, such as the states before and after a step. For short-lived ones, a WeakMap costs more than it saves. */
+export function memoizeLastTwo<A extends object, R>(
+  compute: (argument: A) => R,
+): (argument: A) => R {
+  let last: { readonly argument: A; readonly result: R } | undefined;
+  let previous: typeof last;
+  return (argument) => {
+    if (previous?.argument === argument) return previous.result;
+    if (last?.argument !== argument) {
+      const result = compute(argument);
+      previous = last;
+      last = { argument, result };
+    }
+    return last.result;
+  };
+}
+
 /** An incremental fold. If an array extends the previous one, the fold resumes from the previous result. */
 export function incrementalFold<T, S>(
   init: () => S,

@@ -24,7 +24,7 @@ const prototypes = new WeakMap<Instance['nodes'], object>();
 export function unknownProcessTrap(instance: Instance): object {
   let prototype = prototypes.get(instance.nodes);
   if (prototype === undefined) {
-    prototype = new Proxy(Object.prototype, {
+    const trap = new Proxy(Object.prototype, {
       get(target, key, receiver) {
         if (typeof key === 'symbol') return Reflect.get(target, key, receiver);
         const main = instance.mainProcesses.get(key);
@@ -35,6 +35,11 @@ export function unknownProcessTrap(instance: Instance): object {
         return undefined;
       },
     });
+    // Assigning a new property searches the prototypes for a setter, which is slow if it gets as far as the proxy.
+    const placeholders = instance.nodes.flatMap(({ processes }) =>
+      processes.map(({ address }) => [address, { writable: true }]),
+    );
+    prototype = Object.create(trap, Object.fromEntries(placeholders)) as object;
     prototypes.set(instance.nodes, prototype);
   }
   return prototype;

@@ -1,6 +1,8 @@
 /** The parameters, servers and properties that all Raft systems share. */
+
 import { constant, uniform } from '../../../model/data/distribution.ts';
 import { UserError } from '../../../model/data/errors.ts';
+import { memoize } from '../../../model/data/memoize.ts';
 import { integer, type ParameterValues } from '../../../model/data/parameters.ts';
 import type { Address } from '../../../model/machine/effects.ts';
 import { defineProcess, type ProcessOptions, replicate } from '../../../model/machine/process.ts';
@@ -127,6 +129,9 @@ export interface Membership {
   readonly catchUpRounds: number;
 }
 
+/** A new machine must fill its transition table again, so all configurations use the same. */
+const sharedServerOf = memoize(serverOf);
+
 /** The servers of a cluster, with a state machine on each. */
 export function raftServers(
   parameters: ParameterValues<typeof clusterParameters>,
@@ -155,7 +160,7 @@ export function raftServers(
   const names = serverNames(servers);
   const disks = parseLogs(parameters.logs, servers);
   const firstCandidates = parseCandidates(parameters.firstCandidates, names, 'firstCandidates');
-  const machine = serverOf(stateMachine);
+  const machine = sharedServerOf(stateMachine);
   const shared = {
     servers: names.slice(0, members),
     lastTerm: terms,

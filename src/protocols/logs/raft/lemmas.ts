@@ -15,7 +15,7 @@ import {
   termAt,
 } from './core/log.ts';
 import { isMajority } from './core/state.ts';
-import { liveServers, type RaftView, serversOf } from './observer.ts';
+import { type LiveServer, liveServers, type RaftView, serversOf } from './observer.ts';
 import { durableLogs, durableState, leadersOf, missingIndexes } from './properties.ts';
 
 const isOrdered = memoize((log: Log): boolean =>
@@ -92,10 +92,12 @@ const electableHaveCommitted = lemma<RaftView>(
 /** The servers that are up before and after the step, and whose context has changed. */
 export function changedServers(before: RaftView, after: RaftView) {
   const earlierServers = liveServers(before);
-  return liveServers(after).flatMap((now) => {
+  const changes: { readonly earlier: LiveServer; readonly now: LiveServer }[] = [];
+  for (const now of liveServers(after)) {
     const earlier = earlierServers.find(({ address }) => address === now.address);
-    return earlier === undefined || earlier.context === now.context ? [] : [{ earlier, now }];
-  });
+    if (earlier && earlier.context !== now.context) changes.push({ earlier, now });
+  }
+  return changes;
 }
 
 const stateIsMonotonic = stepLemma<RaftView>(

@@ -1,6 +1,7 @@
 /** The observer of Raft, which collects the history that the properties read, and helpers that list the servers. */
 
 import { minTrackedLength, recordVersion } from '../../../model/data/list-versions.ts';
+import { memoizeLastTwo } from '../../../model/data/memoize.ts';
 import { isEqualData, type PlainData } from '../../../model/data/plain-data.ts';
 import type { Address } from '../../../model/machine/effects.ts';
 import type { ObservedMark, Observer } from '../../../model/system/system.ts';
@@ -131,5 +132,9 @@ export const serversOf = ({ all }: RaftView): RaftView['all'] =>
 export type LiveServer = Omit<LiveProcess, 'context'> & { readonly context: ServerContext };
 
 /** The servers that are up. */
-export const liveServers = ({ all }: RaftView): readonly LiveServer[] =>
-  all.filter((process): process is LiveServer => isServer(process.address) && process.up);
+export const liveServers = ({ all }: RaftView): readonly LiveServer[] => liveServersIn(all);
+
+// The key is `all` and not the view, since reading it tells a run that the property depends on the processes.
+const liveServersIn = memoizeLastTwo((all: RaftView['all']) =>
+  all.filter((process): process is LiveServer => isServer(process.address) && process.up),
+);

@@ -13,6 +13,7 @@ import {
   maxLength,
   memoize,
   memoizeLast,
+  memoizeLastTwo,
   memoizePair,
 } from '../../../model/data/memoize.ts';
 import { isEqualData } from '../../../model/data/plain-data.ts';
@@ -25,7 +26,6 @@ import type { ServerContext } from './core/state.ts';
 import type { Entry, ServerRecord, Snapshot } from './messages.ts';
 import {
   type AppliedEntry,
-  isServer,
   type LiveServer,
   liveServers,
   type Observed,
@@ -35,11 +35,11 @@ import {
 import { parseLogs } from './parse-parameters.ts';
 import { quorumOf } from './quorum.ts';
 
-export const leadersOf = ({ all }: RaftView): readonly LiveServer[] =>
-  all.filter(
-    (process): process is LiveServer =>
-      isServer(process.address) && process.up && process.in('leader'),
-  );
+export const leadersOf = (view: RaftView): readonly LiveServer[] => leadersIn(liveServers(view));
+
+const leadersIn = memoizeLastTwo((servers: readonly LiveServer[]) =>
+  servers.filter((server) => server.in('leader')),
+);
 
 const someElected = ({ observed }: RaftView): boolean => Object.keys(observed.leaders).length > 0;
 const someApplied = ({ observed }: RaftView): boolean => Object.keys(observed.entries).length > 0;

@@ -13,7 +13,7 @@ import {
   type Disks,
   storeLinearizable,
 } from '../../key-value-store/properties.ts';
-import { withSessions } from '../../key-value-store/sessions.ts';
+import { type SessionStateMachine, withSessions } from '../../key-value-store/sessions.ts';
 import {
   fuzzedStoreParameters,
   storeFaultModel,
@@ -36,6 +36,8 @@ import { kvRaftStages } from '../stages.ts';
 import { blocked, catchUp, settled } from '../waiting.ts';
 import { storeLemmas } from './lemmas.ts';
 import { storeScenarios } from './scenarios.ts';
+
+const sessionStores = new Map<number, SessionStateMachine>();
 
 type StoreView = RaftView & Pick<View<Record<never, never>, Observed>, 'history'>;
 
@@ -84,7 +86,7 @@ export const kvRaft = defineSystem({
   },
   nodes: (parameters) => {
     const { servers, clients, operations, keys, sessions, transfers, electionMaxMs } = parameters;
-    const machine = sessions ? withSessions(keyValueStore, parameters.sessionsKept) : keyValueStore;
+    const machine = sessions ? storeWithSessions(parameters.sessionsKept) : keyValueStore;
     return {
       ...raftServers(
         parameters,
@@ -123,3 +125,10 @@ export const kvRaft = defineSystem({
     operation: (nth) => ({ type: 'PUT', key: 'k1', value: `x${nth}` }),
   },
 });
+
+/** The same store for the same limit, so that configurations can share their server machine. */
+function storeWithSessions(sessionsKept: number): SessionStateMachine {
+  const store = sessionStores.get(sessionsKept) ?? withSessions(keyValueStore, sessionsKept);
+  sessionStores.set(sessionsKept, store);
+  return store;
+}
