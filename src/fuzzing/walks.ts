@@ -26,6 +26,7 @@ import {
   createPropertyEvaluator,
   type PropertyEvaluator,
 } from '../simulator/verdicts/property-evaluator.ts';
+import { settledVerdicts } from '../simulator/verdicts/settled-sample.ts';
 import { stuckFailure } from './attempt.ts';
 import type { Configuration } from './configurations.ts';
 import { isExcluded, limitOf } from './limits.ts';
@@ -142,7 +143,11 @@ export function endWalk(
   if (continuation === undefined || violated.length > 0)
     return { properties: safety, broken: violated, isUndecided: false, progress: undefined };
   const progress = continueWalk(instance, state, continuation, evaluator, applied, budget);
-  const properties = [...evaluator.verdicts(), ...(progress?.liveness ?? [])];
+  const properties = [
+    ...evaluator.verdicts(),
+    ...(progress?.liveness ?? []),
+    ...settledVerdicts(instance, progress?.ending.outcome),
+  ];
   const broken = violatedNames(properties);
   const isStuck = broken.length === 0 && progress?.ending.outcome === 'stuck';
   const isUndecided = progress?.continuation?.end === 'budget' && progress.waits !== undefined;

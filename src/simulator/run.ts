@@ -32,6 +32,7 @@ import {
 import { classifyRunEnd, isWaiting, needsSlowNodes } from './verdicts/outcome.ts';
 import { judgeProgress, type Progress } from './verdicts/progress.ts';
 import { createPropertyEvaluator } from './verdicts/property-evaluator.ts';
+import { settledVerdicts } from './verdicts/settled-sample.ts';
 
 /**
  * Simulates one run from a seed. Deterministic: the same arguments give the same run, on every version of Node.
@@ -185,6 +186,7 @@ export function simulate(
     const properties = [
       ...judged.map((one, at) => (isOpen(one) && later[at]?.verdict === 'holds' ? later[at] : one)),
       ...liveness,
+      ...settledVerdicts(instance, outcome),
     ];
     // An unreached `reachable` property does not make the verdict unknown, but any other that exhausts a budget does.
     const isInconclusive =

@@ -3,6 +3,7 @@
 import type { PropertyVerdict, Run, Verdict } from '../../index.ts';
 import { lateWritesClause } from '../../model/system/late-writes.ts';
 import { noEffectClause } from '../../reports/story/inert-text.ts';
+import { settledSample } from '../../simulator/verdicts/settled-sample.ts';
 import { formatCount, pluralize } from './formatting.ts';
 
 interface Verdicts {
@@ -82,6 +83,8 @@ function noResponseClause(
 }
 
 function unexercisedClause(properties: readonly PropertyVerdict[]): string {
+  if (properties.some(({ name }) => name === settledSample.name))
+    return '; `settled` was sampled, and not the progress property itself';
   return properties.some(({ exercised }) => exercised)
     ? ''
     : '; but no property was tested, since no precondition became true';

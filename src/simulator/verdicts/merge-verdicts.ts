@@ -1,5 +1,7 @@
 /** Combines the verdicts of each property over many runs. */
+
 import type { PropertyVerdict } from '../../model/system/property.ts';
+import { settledSample } from './settled-sample.ts';
 
 export interface MergedVerdicts {
   readonly add: (properties: readonly PropertyVerdict[]) => void;
@@ -33,7 +35,7 @@ export function mergeVerdicts(properties: readonly { readonly name: string }[]):
       }
     },
     verdicts: (isComplete = true) =>
-      properties.flatMap(({ name }) => {
+      [...properties, settledSample].flatMap(({ name }) => {
         const result = merged.get(name);
         if (result === undefined) return [];
         const isInconclusive =
