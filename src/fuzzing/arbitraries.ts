@@ -6,7 +6,7 @@ import type { Random } from '../model/data/random-choice.ts';
 import type { Decision } from '../model/relation/decision.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import { situationOf } from '../simulator/run-settings.ts';
-import { recoveryMs } from '../simulator/verdicts/quiet-time.ts';
+import { recoveryMs } from '../simulator/topology/topology.ts';
 import { configurationGenerator } from './configurations.ts';
 import { drawNemesisRun } from './nemesis.ts';
 import type { OperationOptions } from './operations.ts';

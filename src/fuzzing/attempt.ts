@@ -3,7 +3,7 @@ import type { Instance } from '../model/system/instance.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import type { Run } from '../simulator/options.ts';
 import { simulate } from '../simulator/run.ts';
-import { recoveryMs } from '../simulator/verdicts/quiet-time.ts';
+import { recoveryMs } from '../simulator/topology/topology.ts';
 import type { LookAheadOptions } from './look-ahead.ts';
 import type { GeneratedRun } from './scenarios.ts';
 import { runUntilStorm } from './storms.ts';

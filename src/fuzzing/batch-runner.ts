@@ -21,6 +21,7 @@ export interface BatchResult {
   readonly runs: number;
   readonly truncatedRuns: number;
   readonly undecidedRuns: number;
+  readonly longestFaultMs: number;
   /** Of real services: why the first undecided run is so, and why the runs tested nothing, if none did. */
   readonly audit?: AuditResult;
   readonly steps: number;
@@ -64,6 +65,7 @@ export function batchRunner(system: AnySystem, options: ScenarioOptions): BatchR
     let runs = 0;
     let truncatedRuns = 0;
     let undecidedRuns = 0;
+    let longestFaultMs = 0;
     let audit: AuditResult | undefined;
     let steps = 0;
     for (const result of strategy(batch.seed, batch.runs, coverage)) {
@@ -71,6 +73,7 @@ export function batchRunner(system: AnySystem, options: ScenarioOptions): BatchR
       runs++;
       if (result.isTruncated) truncatedRuns++;
       if (result.isUndecided) undecidedRuns++;
+      longestFaultMs = Math.max(longestFaultMs, result.longestFaultMs ?? 0);
       audit = mergeAudits(audit, result.audit);
       steps += result.steps;
       mergedVerdicts.add(result.properties);
@@ -82,6 +85,7 @@ export function batchRunner(system: AnySystem, options: ScenarioOptions): BatchR
       runs,
       truncatedRuns,
       undecidedRuns,
+      longestFaultMs,
       ...(audit && { audit }),
       steps,
       properties: mergedVerdicts.verdicts(),

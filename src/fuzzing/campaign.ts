@@ -67,6 +67,8 @@ export interface FuzzResult {
   readonly truncatedRuns: number;
   /** How many of the runs still had pending work or goals when the budget of their fair continuation ran out. */
   readonly undecidedRuns: number;
+  /** For a model: the length of the longest fault that had an effect and ended, if a timed run had one. */
+  readonly longestFaultMs?: number;
   /** The number of runs per strategy. Strategies without runs are omitted. */
   readonly strategies: Readonly<Partial<Record<StrategyName, number>>>;
   /** `unknown` if no run violated a property, but fuzzing was stopped early or some run is undecided. */
@@ -116,6 +118,7 @@ export class Campaign {
   #runs = 0;
   #truncatedRuns = 0;
   #undecidedRuns = 0;
+  #longestFaultMs = 0;
   #audit: AuditResult | undefined;
   /** The number of planned runs that batches skipped because of their step limit. */
   #skippedRuns = 0;
@@ -223,6 +226,7 @@ export class Campaign {
     this.#runs += result.runs;
     this.#truncatedRuns += result.truncatedRuns;
     this.#undecidedRuns += result.undecidedRuns;
+    this.#longestFaultMs = Math.max(this.#longestFaultMs, result.longestFaultMs);
     this.#audit = mergeAudits(this.#audit, result.audit);
     if (result.steps >= (batch.maxSteps ?? Infinity)) this.#skippedRuns += batch.runs - result.runs;
     this.#steps += result.steps;
@@ -256,6 +260,7 @@ export class Campaign {
       runs: this.#runs,
       truncatedRuns: this.#truncatedRuns,
       undecidedRuns: this.#undecidedRuns,
+      ...(this.#longestFaultMs > 0 && !this.#audit && { longestFaultMs: this.#longestFaultMs }),
       strategies: { ...this.#strategies },
       verdict:
         violations.length > 0

@@ -1,6 +1,6 @@
 /**
  * Timed runs in the style of Jepsen's nemesis: rounds of partitions, delays and quick restarts while the clients keep
- * sending requests. Times scale with the longest timeout of the system, and faults stay within its fault model.
+ * sending requests. Times scale with one of the timeouts of the system, and faults stay within its fault model.
  */
 import { type Distribution, exponential, uniform } from '../model/data/distribution.ts';
 import { integerBetween, pick, type Random, shuffled } from '../model/data/random-choice.ts';
@@ -13,19 +13,18 @@ import { faultModelOf } from '../simulator/faults/fault-model.ts';
 import { sample } from '../simulator/kernel/sampling.ts';
 import { defaultSettings } from '../simulator/options.ts';
 import { scenarioOf } from '../simulator/run-settings.ts';
-import { recoveryMs } from '../simulator/verdicts/quiet-time.ts';
 import { livenessOf } from '../simulator/verdicts/unfinished.ts';
 import type { Configuration } from './configurations.ts';
 import { isExcluded, withinDurations, withinLimits } from './limits.ts';
 import type { GeneratedRun } from './scenarios.ts';
-import { serversOf } from './topology.ts';
+import { drawTimeoutMs, nonClientsOf } from './topology.ts';
 
 interface Context {
   readonly instance: Instance;
   readonly crashing: readonly NodeId[];
   /** The nodes that are not clients. */
   readonly servers: readonly NodeId[];
-  /** Approximately the system's longest timeout. */
+  /** The time scale of this run. */
   readonly timeoutMs: number;
   readonly random: Random;
 }
@@ -38,8 +37,8 @@ interface Round {
 export function drawNemesisRun(configuration: Configuration, random: Random): GeneratedRun {
   const { instance, crashing } = configuration;
   const base = configuration.drawRun(random);
-  const timeoutMs = recoveryMs(instance) / 20;
-  const context = { instance, crashing, servers: serversOf(instance), timeoutMs, random };
+  const timeoutMs = drawTimeoutMs(instance, random);
+  const context = { instance, crashing, servers: nonClientsOf(instance), timeoutMs, random };
   const rounds = drawRounds(context);
   const endMs = Math.max(...rounds.map(({ atMs, forMs }) => atMs + forMs));
   const scenario = scenarioOf(instance.system, base.scenario)?.scenario;
@@ -58,11 +57,12 @@ export function drawNemesisRun(configuration: Configuration, random: Random): Ge
   };
 }
 
-function drawRounds({ timeoutMs, random }: Context): readonly Round[] {
+function drawRounds({ instance, timeoutMs, random }: Context): readonly Round[] {
   const meanMs = timeoutMs * pick([0.1, 0.3, 0.7, 1.2, 2], random);
   // The start time varies: a commit protocol ends before its first timeout, while a replicated log needs a timeout to
-  // elect a leader.
-  let atMs = Math.floor(random() * pick([0.1, 0.3, 2], random) * timeoutMs);
+  // elect a leader. A long fault may have to begin during short work.
+  const startScaleMs = drawTimeoutMs(instance, random, timeoutMs);
+  let atMs = Math.floor(random() * pick([0.1, 0.3, 2], random) * startScaleMs);
   return Array.from({ length: integerBetween(1, pick([3, 10, 10], random), random) }, () => {
     const round = { atMs, forMs: Math.ceil(meanMs * (0.3 + 1.7 * random())) };
     // Rounds may overlap, or leave a gap in which the system recovers.

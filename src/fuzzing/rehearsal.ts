@@ -7,16 +7,15 @@ import { declaredOperations, withWorkload } from '../model/situation/workload.ts
 import type { Instance } from '../model/system/instance.ts';
 import { simulate } from '../simulator/run.ts';
 import { scenarioOf } from '../simulator/run-settings.ts';
-import { recoveryMs } from '../simulator/verdicts/quiet-time.ts';
 import type { Configuration } from './configurations.ts';
 import type { GeneratedRun } from './scenarios.ts';
-import { serversOf } from './topology.ts';
+import { drawTimeoutMs, serversOf } from './topology.ts';
 
 export interface Context {
   readonly instance: Instance;
   readonly crashing: readonly NodeId[];
   readonly servers: readonly NodeId[];
-  /** Approximately the system's longest timeout. */
+  /** The time scale of this run. */
   readonly timeoutMs: number;
   readonly random: Random;
 }
@@ -47,7 +46,7 @@ export function rehearse(
 }
 
 export function contextOf({ instance, crashing }: Configuration, random: Random): Context {
-  const timeoutMs = recoveryMs(instance) / 20;
+  const timeoutMs = drawTimeoutMs(instance, random);
   return { instance, crashing, servers: serversOf(instance), timeoutMs, random };
 }
 

@@ -35,6 +35,8 @@ export interface RunResult {
   readonly isTruncated?: boolean;
   /** Whether the budget of the continuation ran out while work or a goal was pending. */
   readonly isUndecided?: boolean;
+  /** The length of the longest fault that ended. A walk has no times. */
+  readonly longestFaultMs?: number;
   readonly audit?: AuditResult | undefined;
 }
 

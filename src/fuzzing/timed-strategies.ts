@@ -13,6 +13,7 @@ import { configurationGenerator } from './configurations.ts';
 import type { CoverageRecorder } from './coverage.ts';
 import { FollowUps } from './follow-ups.ts';
 import { drawLateReplies } from './late-replies.ts';
+import { longestEndedFaultMs } from './longest-fault.ts';
 import { drawNemesisRun } from './nemesis.ts';
 import { type GeneratedRun, type ScenarioOptions, scenarios } from './scenarios.ts';
 import type { RunResult, Strategy } from './strategy.ts';
@@ -103,6 +104,7 @@ function runWithCoverage(coverage: CoverageRecorder, run: () => Attempt): RunRes
     isUndecided:
       done?.audit?.doubt !== undefined ||
       (!isStorm && done?.verdict === 'unknown' && done.continuation?.end === 'budget'),
+    longestFaultMs: done === undefined ? 0 : longestEndedFaultMs(done),
     audit: done?.audit,
   };
 }

@@ -1,19 +1,45 @@
-/** Tells servers from clients, and draws partitions around one server. */
-import { integerBetween, type Random, shuffled } from '../model/data/random-choice.ts';
+/** Draws from the topology of a system: the targets of faults, their time scale, and partitions around one server. */
+
+import {
+  integerBetween,
+  pickWeighted,
+  type Random,
+  shuffled,
+} from '../model/data/random-choice.ts';
 import type { NodeId } from '../model/machine/effects.ts';
 import type { LinkList } from '../model/situation/faults.ts';
-import { declaredOperations } from '../model/situation/workload.ts';
 import type { Instance } from '../model/system/instance.ts';
 import { prepareSystem } from '../simulator/prepared.ts';
+import type { TimeScale } from '../simulator/topology/time-scales.ts';
+import { topologyOf } from '../simulator/topology/topology.ts';
 
-/** The nodes that are not clients; all nodes, if that leaves fewer than two. */
-export function serversOf({ system, parameters, nodes }: Instance): readonly NodeId[] {
-  // A generated workload may leave a client without operations, so the declared ones count.
-  const clients = declaredOperations(prepareSystem(system, parameters).instance);
-  const servers = nodes.filter(({ processes }) =>
-    processes.some(({ address }) => !clients.has(address)),
+/**
+ * The servers, and any node with a process that takes no operations, since it may serve others. All nodes, if that
+ * leaves fewer than two.
+ */
+export function serversOf(instance: Instance): readonly NodeId[] {
+  const { servers } = topologyOf(instance);
+  const { nodes } = prepareSystem(instance.system, instance.parameters).instance;
+  const serving = nodes.filter(
+    ({ id, processes }) =>
+      servers.includes(id) || processes.some(({ process }) => !process.operations?.length),
   );
-  return (servers.length > 1 ? servers : nodes).map(({ id }) => id);
+  return (serving.length > 1 ? serving : nodes).map(({ id }) => id);
+}
+
+/** The nodes that random faults strike: servers and coordinators. */
+export function nonClientsOf(instance: Instance): readonly NodeId[] {
+  const servers = serversOf(instance);
+  const { clients } = topologyOf(instance);
+  return instance.nodes
+    .map(({ id }) => id)
+    .filter((id) => servers.includes(id) || !clients.includes(id));
+}
+
+/** The timeout of one of the system's time scales. A single scale takes no random number. */
+export function drawTimeoutMs(instance: Instance, random: Random, atMostMs = Infinity): number {
+  const scales = topologyOf(instance).timeScales.filter(({ timeoutMs }) => timeoutMs <= atMostMs);
+  return ((scales.length > 1 ? pickWeighted(scales, random) : scales[0]) as TimeScale).timeoutMs;
 }
 
 /** The links in both directions between the two groups. */

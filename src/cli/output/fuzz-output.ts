@@ -2,6 +2,7 @@
 
 import type { FuzzResult, Reached, Violation } from '../../fuzzing/index.ts';
 import type { AnySystem } from '../../index.ts';
+import { formatDuration } from '../../model/data/format-duration.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import { lateWritesClause } from '../../model/system/late-writes.ts';
 
@@ -55,6 +56,7 @@ export function fuzzJson(result: FuzzResult, violations: readonly SavedViolation
     runs,
     truncatedRuns: result.truncatedRuns,
     undecidedRuns: result.undecidedRuns,
+    ...(result.longestFaultMs && { longestFaultMs: result.longestFaultMs }),
     ...(result.reason === undefined ? {} : { reason: result.reason }),
     ...(result.activity && { activity: result.activity }),
     strategies: result.strategies,
@@ -132,7 +134,7 @@ export function fuzzText(
         ['Warning', verdict === 'holds' && describeSampleGaps(details.system, result)],
         [
           'Bounds',
-          `${pluralize(runs, 'run')} from seed ${seed}${verdict === 'holds' && result.activity?.lookAhead ? leftToCheck : ''}`,
+          `${pluralize(runs, 'run')} from seed ${seed}${longestFaultClause(result)}${verdict === 'holds' && result.activity?.lookAhead ? leftToCheck : ''}`,
         ],
         others.length === 0 && early.length > 0
           ? ['Start', result.reason ?? 'Only faults during start-up violated a property.']
@@ -153,6 +155,11 @@ export function fuzzText(
     ),
   );
 }
+
+const longestFaultClause = ({ verdict, longestFaultMs }: FuzzResult): string =>
+  verdict === 'holds' && longestFaultMs !== undefined
+    ? `; the longest fault that ended took ${formatDuration(longestFaultMs)}`
+    : '';
 
 function describeTruncation({ truncatedRuns, runs }: FuzzResult): string | undefined {
   if (truncatedRuns === 0) return undefined;

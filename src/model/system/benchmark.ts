@@ -6,7 +6,7 @@ import type { NodeId } from '../machine/effects.ts';
 import type { Operation } from '../situation/loops.ts';
 
 /**
- * How a system is deployed in a comparison. It affects neither its own runs nor checks.
+ * How a system is deployed in a comparison. Elsewhere only `sites` counts: generated faults treat its nodes as servers.
  *
  *     benchmark: { parameters: (nodes) => ({ replicas: nodes }), timeoutMs: 500 }
  */

@@ -1,4 +1,5 @@
 /** Simulates the beginning of a run, without its properties, to find when and where the system works. */
+import type { Distribution } from '../../model/data/distribution.ts';
 import { type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import { withoutClockOrRandom } from '../../model/machine/purity.ts';
 import type { Decision } from '../../model/relation/decision.ts';
@@ -33,6 +34,8 @@ export interface Rehearsal {
   /** The requests of clients that have ended, except those before the first leader. */
   readonly requests: readonly RequestObservation[];
   readonly callers: ReadonlySet<NodeId>;
+  /** The delays of the timers that were armed. */
+  readonly delays: ReadonlySet<Distribution>;
 }
 
 /** How many events are kept: in all, before the first request, and in each pause between requests. */
@@ -48,12 +51,14 @@ export function rehearse(
   const events: WorkEvent[] = [];
   const requests: RequestObservation[] = [];
   const callers = new Set<NodeId>();
+  const delays = new Set<Distribution>();
   const hasLeaders = declaresLeaders(instance);
   let awaitsLeader = hasLeaders;
   let openRequests = 0;
   let idleBudget = maxEvents.atStart;
   const listener: RunListener = {
     effect(effect, node) {
+      if (effect.type === 'arm') delays.add(effect.timer.distribution);
       if (effect.type !== 'mark' || effect.name !== 'invoked') return;
       callers.add(node);
       openRequests++;
@@ -106,7 +111,7 @@ export function rehearse(
   } catch {
     // If the real run gets this far, it reports the error with its seed and time.
   }
-  return { events, requests, callers };
+  return { events, requests, callers, delays };
 }
 
 const expectsRequests = (simulation: Simulation): boolean =>

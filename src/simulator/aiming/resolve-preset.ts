@@ -1,4 +1,5 @@
 /** Resolves a preset into an ordinary schedule whose faults begin while the system works. */
+
 import { Digest } from '../../model/data/digest.ts';
 import { type Random, shuffled } from '../../model/data/random-choice.ts';
 import type { NodeId } from '../../model/machine/effects.ts';
@@ -13,8 +14,9 @@ import { toMicroseconds } from '../kernel/sampling.ts';
 import type { RunOptions } from '../options.ts';
 import { preparedFor, prepareSystem } from '../prepared.ts';
 import { scenarioOf, workloadOf } from '../run-settings.ts';
+import { clientsAmong } from '../topology/roles.ts';
 import { type Rehearsal, rehearse, type WorkEvent } from './rehearsal.ts';
-import { clientsOf, drawTarget, isDuring, type Target } from './target.ts';
+import { drawTarget, isDuring, type Target } from './target.ts';
 
 /** The shares of the runs whose faults stay at the start, and that aim at any work, also between requests. */
 const shares = { start: 0.05, anyWork: 0.15 };
@@ -120,7 +122,7 @@ function retargeted(faults: Schedule, aim: Aim): Schedule {
   const { instance, rehearsal, first, target } = aim;
   const drawn =
     'node' in first ? first.node : 'groups' in first ? first.groups?.[0]?.[0] : undefined;
-  const clients = clientsOf(instance, rehearsal);
+  const clients = clientsAmong(instance, rehearsal);
   const hasOneNode = faults.some(({ fault }) => fault === 'lost-force' || fault === 'read-error');
   const swapped = (id: NodeId): NodeId =>
     id === drawn ? target.node : id === target.node ? (drawn ?? id) : id;

@@ -1,10 +1,12 @@
 /** Picks the event of a rehearsal, and the node, at which a fault is aimed. */
+
 import type { Random } from '../../model/data/random-choice.ts';
 import type { NodeId } from '../../model/machine/effects.ts';
 import type { Fault } from '../../model/situation/faults.ts';
 import type { Instance } from '../../model/system/instance.ts';
 import { failingNodes } from '../faults/failing-nodes.ts';
 import type { RequestObservation } from '../metrics/requests.ts';
+import { clientsAmong } from '../topology/roles.ts';
 import type { Rehearsal, WorkEvent } from './rehearsal.ts';
 
 export interface Target {
@@ -37,7 +39,7 @@ export function drawTarget(
     const key = keys[Math.floor(random() * keys.length)];
     prefer((target) => keyOf(target) === key);
   };
-  const clients = clientsOf(instance, rehearsal);
+  const clients = clientsAmong(instance, rehearsal);
   const [isForClient, isForLeader] = [random() < shares.client, random() < shares.leader];
   prefer((target) => disturbs(fault, target));
   if (fault.fault === 'crash' && fault.loseDisk === true) {
@@ -87,16 +89,4 @@ function disturbs(fault: Fault, { event, node }: Target): boolean {
     default:
       return crossesLink;
   }
-}
-
-/** The callers that are no part of the system's own work, unlike a leader, a coordinator or the workflow of a design. */
-export function clientsOf({ system }: Instance, { events, callers }: Rehearsal): readonly NodeId[] {
-  if (system.execution !== undefined) return [...callers];
-  if (system.meter !== undefined) return [];
-  const messages = events.filter(({ from, node }) => from !== node);
-  const isStar = messages.every(({ from, node }) => callers.has(from) || callers.has(node));
-  const coordinates = (id: NodeId): boolean =>
-    isStar && new Set(messages.filter(({ from }) => from === id).map(({ node }) => node)).size > 1;
-  const leads = (id: NodeId): boolean => events.some(({ leaders }) => leaders.includes(id));
-  return [...callers].filter((id) => !leads(id) && !coordinates(id));
 }

@@ -16,7 +16,7 @@ import type { AnySystem, GivenParameters } from '../../model/system/system.ts';
 import { createStreams, type Seed, validateSeed } from '../kernel/random.ts';
 import { runOptionFields } from '../options.ts';
 import { situationOf } from '../run-settings.ts';
-import { recoveryMs } from '../verdicts/quiet-time.ts';
+import { recoveryMs } from '../topology/topology.ts';
 import { catalogue, type Field, faultKinds } from './catalogue.ts';
 import { type FaultModel, faultModelOf } from './fault-model.ts';
 

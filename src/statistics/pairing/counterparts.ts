@@ -1,8 +1,8 @@
 /** Finds for the nodes and clients of one system those that take their places in another. */
 import { type Address, type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
-import type { NodeDefinition } from '../../model/node/node.ts';
 import { clientsOf } from '../../model/situation/loop-rules.ts';
 import type { Instance } from '../../model/system/instance.ts';
+import { byRole, takesOperations } from '../../simulator/topology/roles.ts';
 
 /** Two systems, of which the first sets the conditions. */
 export interface Pair {
@@ -25,8 +25,8 @@ export function nodeCounterparts(first: Instance, second: Instance): Map<NodeId,
   const common = new Set(first.nodes.map(({ id }) => id).filter((id) => ids.has(id)));
   const pairs = [...common].map((id) => [id, id] as const);
   const isFree = (id: NodeId): boolean => !common.has(id);
-  for (const isClient of [true, false]) {
-    const [ours, theirs] = [rolesOf(first, isClient), rolesOf(second, isClient)];
+  for (const hasOperations of [true, false]) {
+    const [ours, theirs] = [rolesOf(first, hasOperations), rolesOf(second, hasOperations)];
     const byName = ours.flatMap((role) => {
       const other = theirs.find((members) => members.some((id) => role.includes(id)));
       return other === undefined ? [] : [[role, other] as const];
@@ -42,17 +42,10 @@ export function nodeCounterparts(first: Instance, second: Instance): Map<NodeId,
 
 type Role = readonly NodeId[];
 
-function rolesOf({ nodes }: Instance, isClient: boolean): readonly Role[] {
-  const roles = new Map<string, NodeId[]>();
-  for (const { id, processes } of nodes.filter((node) => hasOperations(node) === isClient)) {
-    const machines = processes.map(({ process }) => process.machine.id).join();
-    roles.set(machines, [...(roles.get(machines) ?? []), id]);
-  }
-  return [...roles.values()];
-}
-
-const hasOperations = ({ processes }: NodeDefinition): boolean =>
-  processes.some(({ process }) => (process.operations?.length ?? 0) > 0);
+const rolesOf = ({ nodes }: Instance, hasOperations: boolean): readonly Role[] =>
+  byRole(nodes.filter((node) => takesOperations(node) === hasOperations)).map((role) =>
+    role.map(({ id }) => id),
+  );
 
 /** Roles of one size correspond in order if both systems have equally many, and so do the last two that remain. */
 function matchRoles(ours: readonly Role[], theirs: readonly Role[]) {

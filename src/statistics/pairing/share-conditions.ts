@@ -12,7 +12,7 @@ import { validateLinks } from '../../simulator/events/links.ts';
 import { validateSchedule } from '../../simulator/faults/schedule.ts';
 import { extendHorizon } from '../../simulator/horizon.ts';
 import { scenarioOf, settingsOf, situationOf } from '../../simulator/run-settings.ts';
-import { recoveryMs } from '../../simulator/verdicts/quiet-time.ts';
+import { recoveryMs } from '../../simulator/topology/topology.ts';
 import type { ManyOptions } from '../slices.ts';
 import { nodeCounterparts, type Pair, streamNamer } from './counterparts.ts';
 import { rejectionOf } from './rejection.ts';

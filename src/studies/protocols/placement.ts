@@ -1,11 +1,12 @@
 /** Sizes a system and places its nodes, by its field `benchmark` or else by its structure, and never by names. */
+
 import { suggestion, UserError } from '../../model/data/errors.ts';
 import { formatValue } from '../../model/data/fields.ts';
 import type { NodeId } from '../../model/machine/effects.ts';
-import type { NodeDefinition } from '../../model/node/node.ts';
 import { validTimeout } from '../../model/system/benchmark.ts';
 import { type Instance, instantiate } from '../../model/system/instance.ts';
 import type { AnySystem } from '../../model/system/system.ts';
+import { byRole, isCaller, roleOf } from '../../simulator/topology/roles.ts';
 
 export type Sites = readonly (readonly NodeId[])[];
 export type Values = Readonly<Record<string, unknown>>;
@@ -25,7 +26,7 @@ export interface Placement {
 export function placementOf(instance: Instance, nodes: number): Placement {
   const declared = declaredGroups(instance, 'sites') ?? [];
   const unplaced = instance.nodes.filter(({ id }) => !declared.flat().includes(id));
-  const clients = unplaced.filter((node) => isClient(instance, node));
+  const clients = unplaced.filter((node) => isCaller(instance, node));
   const servers = unplaced.filter((node) => !clients.includes(node));
   const roles = byRole(servers);
   const isOneRound = declared.length === 0 && (servers.length <= nodes || roles[0]?.length === 1);
@@ -98,7 +99,7 @@ function growthsOf(instance: Instance) {
       if (other === undefined) continue;
       const [small, large] = by > 0 ? [instance, other] : [other, instance];
       const added = large.nodes.filter(({ id }) => small.nodes.every((node) => node.id !== id));
-      const servers = added.filter((node) => !isClient(large, node));
+      const servers = added.filter((node) => !isCaller(large, node));
       const [role = []] = byRole(servers.length > 0 ? servers : added);
       const [first] = role;
       if (first === undefined || large.nodes.length <= small.nodes.length) return [];
@@ -117,25 +118,4 @@ function changed({ system, parameters }: Instance, name: string, value: number) 
     // The system does not allow the value.
     return undefined;
   }
-}
-
-const roleOf = ({ processes }: NodeDefinition): string =>
-  processes.map(({ process: { machine } }) => `${machine.id} ${machine.events}`).join();
-
-/** Groups nodes that run the same machines, the largest group first. */
-function byRole(nodes: readonly NodeDefinition[]): readonly (readonly NodeDefinition[])[] {
-  return [...new Set(nodes.map(roleOf))]
-    .map((role) => nodes.filter((node) => roleOf(node) === role))
-    .sort((a, b) => b.length - a.length);
-}
-
-const takesOperations = ({ processes }: NodeDefinition): boolean =>
-  processes.some(({ process }) => (process.operations?.length ?? 0) > 0);
-
-/** A node with operations is a server if it is in a declared site, has the role of most servers, or if all have operations. */
-function isClient({ nodes, system, parameters }: Instance, node: NodeDefinition): boolean {
-  if ([system.benchmark?.sites?.(parameters)].flat(2).includes(node.id)) return false;
-  const server = byRole(nodes.filter((other) => !takesOperations(other)))[0]?.[0];
-  if (server === undefined || roleOf(server) === roleOf(node)) return false;
-  return nodes.some((other) => takesOperations(other) && roleOf(other) === roleOf(node));
 }

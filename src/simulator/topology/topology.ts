@@ -1,0 +1,68 @@
+/** The servers, clients and time scales of a system, from its declarations and from a run without faults. */
+import { memoize } from '../../model/data/memoize.ts';
+import type { NodeId } from '../../model/machine/effects.ts';
+import type { Instance } from '../../model/system/instance.ts';
+import { type PreparedSystem, prepareSystem } from '../prepared.ts';
+import { declaredDelaysMs, highQuantileMs } from './declared-timers.ts';
+import { clientsAmong, isCaller } from './roles.ts';
+import { type TimeScale, timeScalesOf } from './time-scales.ts';
+import { idleEventsPerMs, runWithoutFaults } from './trial-runs.ts';
+
+/** A node that is neither a server nor a client coordinates: it makes requests, and does a part of their work. */
+export interface Topology {
+  readonly servers: readonly NodeId[];
+  readonly clients: readonly NodeId[];
+  /** The longest first. */
+  readonly timeScales: readonly TimeScale[];
+}
+
+/** A generated workload may leave a client without operations, so the declared ones count. */
+export const topologyOf = memoize(
+  ({ system, parameters }: Instance): Topology => describe(prepareSystem(system, parameters)),
+);
+
+/** The recovery time after generated faults: twenty timeouts, or as few as two of a scale that is costly to wait for. */
+export const recoveryMs = (instance: Instance): number =>
+  Math.max(
+    ...topologyOf(instance).timeScales.map(({ timeoutMs, weight }) =>
+      Math.round(Math.max(2, 20 * weight) * timeoutMs),
+    ),
+  );
+
+/** Only the clients and the time scales need a run, which waits until one of them is read. */
+const describe = memoize((prepared: PreparedSystem): Topology => {
+  const { instance } = prepared;
+  const callers = new Set(
+    instance.nodes.filter((node) => isCaller(instance, node)).map(({ id }) => id),
+  );
+  let observed: Omit<Topology, 'servers'> | undefined;
+  return {
+    servers: instance.nodes.map(({ id }) => id).filter((id) => !callers.has(id)),
+    get clients() {
+      observed ??= observe(prepared, callers);
+      return observed.clients;
+    },
+    get timeScales() {
+      observed ??= observe(prepared, callers);
+      return observed.timeScales;
+    },
+  };
+});
+
+function observe(
+  prepared: PreparedSystem,
+  callers: ReadonlySet<NodeId>,
+): Omit<Topology, 'servers'> {
+  const { instance } = prepared;
+  // Runs of real services are slow, and their fuzzer surveys their timers itself.
+  const isModel = instance.system.execution === undefined;
+  const { events, delays } = isModel ? runWithoutFaults(prepared) : { events: [], delays: [] };
+  const timersMs = [...declaredDelaysMs(instance), ...[...delays].map(highQuantileMs)];
+  return {
+    clients: clientsAmong(instance, { events, callers }),
+    timeScales: timeScalesOf(
+      timersMs.filter((ms) => Number.isFinite(ms) && ms > 0),
+      (horizonMs) => (isModel ? idleEventsPerMs(prepared, horizonMs) : 0),
+    ),
+  };
+}
