@@ -40,6 +40,7 @@ describe('fuzz --json', () => {
       'strategies',
       'truncatedRuns',
       'undecidedRuns',
+      'longestFaultMs',
     ];
     expect(Object.keys(document).sort()).toEqual([...contractKeys, ...extraKeys].sort());
     expect(document).toMatchObject({
