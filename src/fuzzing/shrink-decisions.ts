@@ -56,6 +56,39 @@ export function shrinkDecisions(
   ).decisions;
 }
 
+/** A shorter counterexample is easy enough to read, and a longer one has too many parts to try. */
+const roundsRemovedWithin = { min: 40, max: 100 };
+
+/**
+ * Shortens a violation of safety whose messages carry terms or views. Removing a round renumbers all later messages, so
+ * a delivery takes the latest message of its type and link if its own is not in flight.
+ */
+export function withoutRounds(
+  instance: Instance,
+  decisions: readonly Decision[],
+  violated: Property,
+  start = 0,
+): readonly Decision[] {
+  const { min, max } = roundsRemovedWithin;
+  if (decisions.length < min || decisions.length > max) return decisions;
+  const replay = createReplayer(instance, violated, start, (state, decision) => {
+    if (decision.type !== 'deliver') return decision;
+    const { from, to, message } = decision;
+    const alike = viewOf(instance, state).inFlight.filter(
+      (one) => one.from === from && one.to === to && one.message.type === message.type,
+    );
+    const taken =
+      alike.find((one) => canonical(one.message) === canonical(message)) ?? alike.at(-1);
+    return { ...decision, message: taken?.message ?? message };
+  });
+  let walk = replay(decisions, []);
+  if (walk === undefined) return decisions;
+  for (let count = decisions.length - 1; count > 0; count--)
+    for (let from = 0; from + count <= walk.decisions.length; from++)
+      walk = replay(walk.decisions.toSpliced(from, count), walk.states.slice(0, from + 1)) ?? walk;
+  return walk.decisions;
+}
+
 interface Walk {
   readonly decisions: readonly Decision[];
   /** The state before each decision, followed by the final state. */
@@ -66,7 +99,12 @@ interface Walk {
  * Returns a function that replays decisions from the initial state, or from the last of `prefixStates`, and skips
  * those that are not enabled. That function returns undefined if the path does not show the violation.
  */
-function createReplayer(instance: Instance, violated: TargetViolation, start: number) {
+function createReplayer(
+  instance: Instance,
+  violated: TargetViolation,
+  start: number,
+  adapt = (_: State, decision: Decision) => decision,
+) {
   let appliedCount = 0;
   const initial = initialState(instance, { start }).state;
   return (decisions: readonly Decision[], prefixStates: readonly State[]): Walk | undefined => {
@@ -80,8 +118,9 @@ function createReplayer(instance: Instance, violated: TargetViolation, start: nu
       isViolatedBy(violated, undefined, before)
     )
       return { decisions: [], states };
-    for (const decision of decisions.slice(applied.length)) {
+    for (const planned of decisions.slice(applied.length)) {
       if (++appliedCount > maxAppliedDecisions) return undefined;
+      const decision = adapt(state, planned);
       const next = tryApply(instance, state, decision);
       if (next === undefined) continue;
       state = next;

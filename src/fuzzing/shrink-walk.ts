@@ -4,7 +4,7 @@ import type { Property } from '../model/system/property.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import type { ContinuationBudget } from '../simulator/verdicts/continuation.ts';
 import { errorFailure, stuckFailure } from './attempt.ts';
-import { shrinkDecisions } from './shrink-decisions.ts';
+import { shrinkDecisions, withoutRounds } from './shrink-decisions.ts';
 import { maxContinuedSteps, minimize, smallerWalks } from './shrink-steps.ts';
 import { type Counterexample, counterexampleOfWalk, type FollowedWalk } from './violation.ts';
 import { followWalk, type GeneratedWalk, instanceOf } from './walks.ts';
@@ -33,7 +33,8 @@ export function shrinkWalk(
   const violated = instance.properties.find(({ name }) => name === property) as Property;
   const { continuation: _, ...plain } = walk;
   if (property !== errorFailure && (walk.continuation === undefined || follow(plain).fails)) {
-    const decisions = shrinkDecisions(instance, walk.decisions, violated, walk.start);
+    const needed = shrinkDecisions(instance, walk.decisions, violated, walk.start);
+    const decisions = withoutRounds(instance, needed, violated, walk.start);
     return counterexampleOfWalk(instance, property, walk, { ...plain, decisions }, { decisions });
   }
   const fails = (candidate: GeneratedWalk) => steps <= maxContinuedSteps && follow(candidate).fails;

@@ -2,8 +2,9 @@
 
 import { isSafety } from '../../checker/config.ts';
 import type { CheckResult } from '../../checker/index.ts';
-import type { AnySystem, Stage } from '../../model/index.ts';
+import type { AnySystem } from '../../model/index.ts';
 import { isQueue, networkSemantics } from '../../model/system/network.ts';
+import type { Stage } from '../../model/system/stage.ts';
 
 export function whyNoBoundedProof(
   { scope, timing, calls, properties, growth }: CheckResult,
