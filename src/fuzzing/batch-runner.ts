@@ -54,6 +54,7 @@ export function batchRunner(system: AnySystem, options: ScenarioOptions): BatchR
       batch.parameters,
       batch.isAimed,
       batch.holdsReplies,
+      batch.outlastsMs,
     ]);
     const strategy =
       strategies.get(key) ??

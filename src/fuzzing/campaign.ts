@@ -10,6 +10,7 @@ import type { PropertyVerdict, Verdict } from '../model/system/property.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import { type Seed, validateSeed } from '../simulator/kernel/random.ts';
 import { type Situation, situationOf } from '../simulator/run-settings.ts';
+import { topologyOf } from '../simulator/topology/topology.ts';
 import { type MergedVerdicts, mergeVerdicts } from '../simulator/verdicts/merge-verdicts.ts';
 import { canAim } from './aimed-runs.ts';
 import type { BatchResult } from './batch-runner.ts';
@@ -144,6 +145,7 @@ export class Campaign {
     this.#batches = batchesOf(strategies, this.#seed, {
       timedRuns: () => affordableTimedRuns(system, instance, options),
       smallConfigurations: () => smallConfigurations(system, options),
+      costlyTimersMs: () => topologyOf(instance).longTimers.costlyMs,
       canAim: canAim(instance),
       canHoldReplies: canHoldReplies(instance),
       hasFollowUps: system.execution !== undefined,
@@ -185,7 +187,9 @@ export class Campaign {
       runs,
       ...(this.#usesDefaultBudget && { stepsIfFailed: defaultBudget.stepsIfFailed }),
       ...(this.#usesDefaultBudget &&
-        isTimed(batch.strategy) && { maxSteps: defaultBudget.stepsPerTimedBatch }),
+        isTimed(batch.strategy) && {
+          maxSteps: batch.outlastsMs ? defaultBudget.steps : defaultBudget.stepsPerTimedBatch,
+        }),
     };
   }
 
@@ -229,7 +233,7 @@ export class Campaign {
     this.#longestFaultMs = Math.max(this.#longestFaultMs, result.longestFaultMs);
     this.#audit = mergeAudits(this.#audit, result.audit);
     if (result.steps >= (batch.maxSteps ?? Infinity)) this.#skippedRuns += batch.runs - result.runs;
-    this.#steps += result.steps;
+    if (batch.outlastsMs === undefined) this.#steps += result.steps;
     this.#strategies[batch.strategy] = (this.#strategies[batch.strategy] ?? 0) + result.runs;
     this.#verdicts.add(result.properties);
     this.#coverage = mergeCoverage(this.#coverage, result.coverage);

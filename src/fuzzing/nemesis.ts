@@ -57,6 +57,26 @@ export function drawNemesisRun(configuration: Configuration, random: Random): Ge
   };
 }
 
+/** A run with one fault that outlasts a timer which is too costly for many rounds. */
+export function drawLongFault(
+  configuration: Configuration,
+  random: Random,
+  timerMs: number,
+): GeneratedRun {
+  const { instance, crashing } = configuration;
+  const timeoutMs = drawTimeoutMs(instance, random);
+  const context = { instance, crashing, servers: nonClientsOf(instance), timeoutMs, random };
+  const atMs = Math.floor(
+    random() * pick([0.1, 0.3, 2], random) * drawTimeoutMs(instance, random, timeoutMs),
+  );
+  const round = { atMs, forMs: Math.ceil(1.1 * timerMs) };
+  const faults = withinLimits(
+    instance,
+    drawFaults(context, [round], ['partition', 'pause', 'crash']),
+  );
+  return { ...configuration.drawRun(random), faults, horizonMs: Math.ceil(atMs + 1.2 * timerMs) };
+}
+
 function drawRounds({ instance, timeoutMs, random }: Context): readonly Round[] {
   const meanMs = timeoutMs * pick([0.1, 0.3, 0.7, 1.2, 2], random);
   // The start time varies: a commit protocol ends before its first timeout, while a replicated log needs a timeout to
@@ -109,11 +129,15 @@ const generators: readonly (readonly [Fault['fault'], FaultGenerator])[] = [
 ];
 
 /** Each run enables a random subset of the kinds of faults (swarm testing). */
-function drawFaults(context: Context, rounds: readonly Round[]): Schedule {
+function drawFaults(
+  context: Context,
+  rounds: readonly Round[],
+  kinds?: readonly Fault['fault'][],
+): Schedule {
   const { instance, crashing, random } = context;
   const { tolerates } = faultModelOf(instance);
   const allowed = generators
-    .filter(([kind]) => !isExcluded(instance, kind))
+    .filter(([kind]) => !isExcluded(instance, kind) && kinds?.includes(kind) !== false)
     .filter(([kind]) => (kind === 'crash' ? crashing.length > 0 : tolerates(kind)));
   if (allowed.length === 0) return [];
   const enabled = shuffled(allowed, random).slice(0, integerBetween(1, 5, random));

@@ -35,6 +35,8 @@ export interface Batch {
   readonly isAimed?: boolean;
   /** For `nemesis`: replies to a server are held, and arrive in a later round while it is cut off. */
   readonly holdsReplies?: boolean;
+  /** For `nemesis`: each run has one fault that outlasts this costly timer. Such a batch has a budget of its own. */
+  readonly outlastsMs?: number;
   /** Once a run has failed, the batch ends when it has taken this many steps. Default: never. */
   readonly stepsIfFailed?: number;
   /**
@@ -102,6 +104,7 @@ export const simpleRuns = 50;
 interface SystemFacts {
   readonly timedRuns: () => number;
   readonly smallConfigurations: () => readonly Parameters[];
+  readonly costlyTimersMs: () => readonly number[];
   readonly canAim: boolean;
   readonly canHoldReplies: boolean;
   readonly hasFollowUps: boolean;
@@ -109,6 +112,9 @@ interface SystemFacts {
 
 /** The number of runs in a batch with aimed faults. Two of each kind begin each later round. */
 const aimedBatchSize = 24;
+
+/** The batch for each costly timer follows the second round, so that it hides no other bug, and is repeated rarely. */
+const longFaults = { runs: 20, everyRounds: 100 };
 
 /**
  * Yields an infinite sequence of batches. The first round uses small batches, so that even a short campaign tries every
@@ -156,6 +162,11 @@ export function* batchesOf(
     if (facts.canHoldReplies) yield* aimedBatches('late replies', { holdsReplies: true });
     for (const strategy of round) yield batch(strategy, minTimedRuns);
     yield* smallBatches(small[count % small.length]);
+    if (count % longFaults.everyRounds !== 0 || !strategies.includes('nemesis')) continue;
+    for (const outlastsMs of facts.costlyTimersMs()) {
+      const seed = Math.floor(streams.draw('fuzzing', 'long faults') * 2 ** 31);
+      yield { strategy: 'nemesis', seed, outlastsMs, runs: longFaults.runs };
+    }
   }
 }
 

@@ -14,7 +14,7 @@ import type { CoverageRecorder } from './coverage.ts';
 import { FollowUps } from './follow-ups.ts';
 import { drawLateReplies } from './late-replies.ts';
 import { longestEndedFaultMs } from './longest-fault.ts';
-import { drawNemesisRun } from './nemesis.ts';
+import { drawLongFault, drawNemesisRun } from './nemesis.ts';
 import { type GeneratedRun, type ScenarioOptions, scenarios } from './scenarios.ts';
 import type { RunResult, Strategy } from './strategy.ts';
 import { failsByStart, surveyOf } from './survey.ts';
@@ -75,7 +75,7 @@ const runsPerConfiguration = 3;
 export function nemesisStrategy(
   system: AnySystem,
   options: ScenarioOptions,
-  { isAimed = false, holdsReplies = false } = {},
+  { isAimed = false, holdsReplies = false, outlastsMs = 0 } = {},
 ): Strategy {
   const drawAimed = holdsReplies ? drawLateReplies : isAimed ? drawAimedRun : undefined;
   const drawConfiguration = configurationGenerator(system, options);
@@ -85,7 +85,10 @@ export function nemesisStrategy(
     for (let count = 0; count < runs; count++) {
       if (count > 0 && count % runsPerConfiguration === 0)
         configuration = drawConfiguration(random);
-      const drawn = drawAimed?.(configuration, random) ?? drawNemesisRun(configuration, random);
+      const drawn =
+        outlastsMs > 0
+          ? drawLongFault(configuration, random, outlastsMs)
+          : (drawAimed?.(configuration, random) ?? drawNemesisRun(configuration, random));
       const generated = withAimedStarts(configuration.instance, drawn, random);
       yield runWithCoverage(coverage, () =>
         attempt(system, configuration.instance, generated, true, { given: options }),

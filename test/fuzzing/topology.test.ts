@@ -1,6 +1,8 @@
 /** Generated faults fit the timers and roles of a system, however those are written. */
+
 import fc from 'fast-check-4';
 import { expect, test } from 'vitest';
+import { enqueueActions } from 'xstate';
 import { fuzz, nemesisRuns } from '../../src/fuzzing/index.ts';
 import { longestEndedFaultMs } from '../../src/fuzzing/longest-fault.ts';
 import type { GeneratedRun } from '../../src/fuzzing/scenarios.ts';
@@ -10,8 +12,9 @@ import { twoPhaseCommit } from '../../src/protocols/index.ts';
 import { timeScalesOf } from '../../src/simulator/topology/time-scales.ts';
 import { topologyOf } from '../../src/simulator/topology/topology.ts';
 import { quietMs } from '../../src/simulator/verdicts/quiet-time.ts';
+import { add, below, pair, resends, sendsOnce } from '../checker/timer-systems.ts';
 import { counterpoint } from '../cli/terminal.ts';
-import { sampled, sized } from '../sizes.ts';
+import { full, sampled, sized } from '../sizes.ts';
 import { armings, leaseSystem, lengths } from './lease.ts';
 
 const spellings = lengths.flatMap((length) => armings.map((arming) => ({ length, arming })));
@@ -111,4 +114,29 @@ test('the command prints the longest fault that ended', async () => {
     '1',
   ]);
   expect(out).toMatch(/from seed 1; the longest fault that ended took \d+ ms/);
+});
+
+test('a timer counts although only a step computes it, after a missed deadline', () => {
+  const entry = enqueueActions(({ enqueue }) =>
+    enqueue.raise({ type: 'EXPIRED' }, { delay: 5000 }),
+  );
+  const states = {
+    fresh: { on: { M: 'done' }, after: { 140: 'late' } },
+    late: { entry },
+    done: {},
+  };
+  expect(scalesMs(pair(sendsOnce, { initial: 'fresh', states }, {}))).toContain(5000);
+});
+
+full.test('a session of 45 minutes expires, although heartbeats make it costly to wait for', () => {
+  const open = { on: { M: { target: 'open', reenter: true } }, after: { 2700000: 'freed' } };
+  const server = { initial: 'open', states: { open, freed: { on: { M: { actions: add } } } } };
+  const system = pair(
+    resends,
+    server,
+    { properties: below(1), timing: 'asynchronous' },
+    { clock: true },
+  );
+  expect(scalesMs(system)).toEqual([150]);
+  expect(fuzz(system, { strategies: ['nemesis'] }).verdict).toBe('violated');
 });

@@ -1,9 +1,12 @@
 /** The trace of a long run without progress. */
+
 import { expect, test } from 'vitest';
+import { emit } from 'xstate';
 import { failureText } from '../../src/cli/output/trace-text.ts';
-import { run, runFileOf, variant } from '../../src/index.ts';
+import { run, runFileOf, send, variant } from '../../src/index.ts';
 import { raft } from '../../src/protocols/index.ts';
 import { explain } from '../../src/reports/index.ts';
+import { add, countsMessages, pair } from '../checker/timer-systems.ts';
 
 type Server = { context: { log: readonly { term: number }[]; commit: number; term: number } };
 const isOfOwnTerm = ({ context }: Server) => context.log[context.commit]?.term === context.term;
@@ -35,4 +38,25 @@ test('a Raft that stops committing shows the crash, the election and one retry o
   expect(text.match(/patience timer of c1/g)).toHaveLength(1);
   expect(text.split('\n').length).toBeLessThanOrEqual(40);
   expect(textOf(true).match(/patience timer of c1/g)?.length).toBeGreaterThan(10);
+});
+
+test('a client that gives up shows that step, and no round', () => {
+  const isLast = ({ context }: { context: { n: number } }) => context.n === 60;
+  const again = {
+    target: 'polling',
+    reenter: true,
+    actions: [add, emit(send('b', { type: 'M' }))],
+  };
+  const states = {
+    polling: { after: { 100: [{ guard: isLast, target: 'gaveUp' }, again] } },
+    gaveUp: {},
+  };
+  const polls = pair({ context: { n: 0 }, initial: 'polling', states }, countsMessages, {
+    settled: () => false,
+  });
+  const { causes, trace } = explain(polls, runFileOf(run(polls, { seed: 1, trace: 'decisions' })));
+  expect([causes.roundFrom, causes.rows.at(-1)?.sentence]).toEqual([
+    trace.length,
+    expect.stringContaining('gaveUp'),
+  ]);
 });

@@ -2,13 +2,14 @@
 
 import type { FuzzResult, Reached, Violation } from '../../fuzzing/index.ts';
 import type { AnySystem } from '../../index.ts';
-import { formatDuration } from '../../model/data/format-duration.ts';
+import { formatDuration, formatRoughly } from '../../model/data/format-duration.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
+import { instantiate } from '../../model/system/instance.ts';
 import { lateWritesClause } from '../../model/system/late-writes.ts';
-
 import { canCopyStates } from '../../model/system/opaque-execution.ts';
 import type { ExplainedReplay } from '../../reports/story/causes.ts';
 import { faultClause } from '../../reports/story/fault-text.ts';
+import { topologyOf } from '../../simulator/topology/topology.ts';
 import { shellCommand } from '../arguments/arguments.ts';
 import type { Io } from '../io.ts';
 import {
@@ -134,7 +135,7 @@ export function fuzzText(
         ['Warning', verdict === 'holds' && describeSampleGaps(details.system, result)],
         [
           'Bounds',
-          `${pluralize(runs, 'run')} from seed ${seed}${longestFaultClause(result)}${verdict === 'holds' && result.activity?.lookAhead ? leftToCheck : ''}`,
+          `${pluralize(runs, 'run')} from seed ${seed}${longestFaultClause(result)}${longTimerClause(details.system, result)}${verdict === 'holds' && result.activity?.lookAhead ? leftToCheck : ''}`,
         ],
         others.length === 0 && early.length > 0
           ? ['Start', result.reason ?? 'Only faults during start-up violated a property.']
@@ -158,8 +159,20 @@ export function fuzzText(
 
 const longestFaultClause = ({ verdict, longestFaultMs }: FuzzResult): string =>
   verdict === 'holds' && longestFaultMs !== undefined
-    ? `; the longest fault that ended took ${formatDuration(longestFaultMs)}`
+    ? `; the longest fault that ended took ${(longestFaultMs < 60_000 ? formatDuration : formatRoughly)(longestFaultMs)}`
     : '';
+
+function longTimerClause(
+  system: AnySystem,
+  { verdict, parameters, longestFaultMs = 0 }: FuzzResult,
+): string {
+  if (verdict !== 'holds' || system.search !== undefined) return '';
+  const { costlyMs, unaffordableMs } = topologyOf(instantiate(system, parameters)).longTimers;
+  const missedMs = [...costlyMs, ...unaffordableMs].find((ms) => ms > longestFaultMs);
+  return missedMs === undefined
+    ? ''
+    : `; no fault outlasted a timer of ${formatDuration(missedMs)}, so shorten it to test what follows`;
+}
 
 function describeTruncation({ truncatedRuns, runs }: FuzzResult): string | undefined {
   if (truncatedRuns === 0) return undefined;

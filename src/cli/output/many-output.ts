@@ -7,6 +7,7 @@ import type { AnySystem } from '../../index.ts';
 import { lateWritesClause } from '../../model/system/late-writes.ts';
 import { faultClause } from '../../reports/story/fault-text.ts';
 import { describeInertRuns, noEffectInRunsClause } from '../../reports/story/inert-text.ts';
+import { settledSample } from '../../simulator/verdicts/settled-sample.ts';
 import type { Estimate, ManyRuns, Pairing, Share } from '../../statistics/index.ts';
 import type { Io } from '../io.ts';
 import { formatCount, formatSettings, percent, pluralize } from './formatting.ts';
@@ -137,7 +138,9 @@ function summaryTables(many: ManyRuns, heading: string, isVerbose: boolean, io: 
 /** Counts the properties by their result, so that one that was never tested does not pass as held. */
 function propertyRows({ properties }: ManyRuns): string[][] {
   const counts = { held: 0, violated: 0, untested: 0, 'not reached': 0, unknown: 0 };
-  for (const { verdict, kind, exercised } of properties)
+  for (const { verdict, kind, exercised } of properties.filter(
+    ({ name }) => name !== settledSample.name,
+  ))
     if (verdict === 'holds') counts[exercised ? 'held' : 'untested']++;
     else counts[verdict === 'unknown' && kind === 'reachable' ? 'not reached' : verdict]++;
   const parts = Object.entries(counts).flatMap(([name, count]) =>

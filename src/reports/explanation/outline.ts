@@ -54,8 +54,14 @@ export function outlineOf(path: Path, parts: readonly Part[]): Outline {
     .reverse();
   const read = ofParts.flatMap(({ steps }) => steps.toReversed());
   const involved = ofParts[0]?.part.name.split(/[.[\]"]+/).map(nodeOfAddress) ?? [];
+  // What repeats comes after the last change that happened only once, and needs a timer that is still armed.
+  const unique = all.filter(
+    (step) =>
+      alike(step).length === 1 && (fields[step]?.length || entryAt(step).effects.some(isMove)),
+  );
+  const repeatsAfter = Math.max(lastFault, ...read, ...unique.slice(-1));
   const starts = all.filter(
-    (step) => step > Math.max(lastFault, ...read) && alike(step).length > 1,
+    (step) => step > repeatsAfter && alike(step).length > 1 && canFireAgain(path, entryAt(step)),
   );
   const round = bestRound(path, starts, involved).flatMap((step) => withCompletion(path, step));
   const earlier = lastOfEach(
@@ -69,6 +75,7 @@ export function outlineOf(path: Path, parts: readonly Part[]): Outline {
   const changes = [
     ...read.slice(0, 1),
     ...milestones.slice(0, 1),
+    ...(round.length === 0 ? [...unique.slice(-2), ...all.slice(-3)] : []),
     ...read,
     ...milestones,
     ...marked,
@@ -84,6 +91,12 @@ export function outlineOf(path: Path, parts: readonly Part[]): Outline {
     round,
   };
 }
+
+const canFireAgain = ({ states }: Path, { decision }: TraceEntry): boolean =>
+  decision.type === 'fire' &&
+  (states.at(-1)?.nodes ?? []).some(({ running }) =>
+    running.some(({ address, state }) => address === decision.process && state.timers.length > 0),
+  );
 
 /** The step, and the end of the forced write for which it holds back its messages. */
 function withCompletion({ trace }: Path, step: number): readonly number[] {
@@ -147,9 +160,7 @@ function bestRound(
 ): readonly number[] {
   const senderOf = messageHistory(start);
   const nodeAt = (step: number) => nodeOfDecision((trace[step] as TraceEntry).decision) ?? '';
-  const rounds = new Map(
-    starts.filter((step) => trace[step]?.decision.type === 'fire').map((step) => [step, [step]]),
-  );
+  const rounds = new Map(starts.map((step) => [step, [step]]));
   const roundOf = new Map(rounds);
   const lastWrites = new Map<string, number>();
   for (const [step, entry] of trace.entries()) {

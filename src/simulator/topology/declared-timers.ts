@@ -5,7 +5,7 @@ import { memoize } from '../../model/data/memoize.ts';
 import type { ProcessDefinition } from '../../model/node/node.ts';
 import type { Instance } from '../../model/system/instance.ts';
 
-/** The delays of all timers and choices, however they are written. */
+/** The delays of the timers and choices whose length can be read without a run. */
 export const declaredDelaysMs = (instance: Instance): readonly number[] => [
   ...directDelaysMs(instance),
   ...lengthsMs(instance, ({ machine, delays = {} }) => [

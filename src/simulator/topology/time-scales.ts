@@ -37,3 +37,21 @@ export function timeScalesOf(
   }
   return scales.length > 0 ? scales : [{ timeoutMs: minTimeoutMs, weight: 1 }];
 }
+
+/** Beyond this many events during one timeout, a single run would take minutes. */
+const maxCostlyEvents = 250_000;
+
+/** The timers that get hardly any of the ordinary runs: those that can have a few of their own, and those that cannot. */
+export function longTimersOf(
+  timersMs: readonly number[],
+  eventsPerMs: (horizonMs: number) => number,
+) {
+  const longMs = [...new Set(timersMs)].filter((ms) => ms > affordableMs).sort((a, b) => a - b);
+  const eventsOf = (ms: number) => ms * eventsPerMs(longMs.at(-1) as number);
+  return {
+    costlyMs: longMs.filter(
+      (ms) => eventsOf(ms) > 10 * maxEvents.fullShare && eventsOf(ms) <= maxCostlyEvents,
+    ),
+    unaffordableMs: longMs.filter((ms) => eventsOf(ms) > maxCostlyEvents),
+  };
+}

@@ -5,8 +5,8 @@ import type { Instance } from '../../model/system/instance.ts';
 import { type PreparedSystem, prepareSystem } from '../prepared.ts';
 import { declaredDelaysMs, highQuantileMs } from './declared-timers.ts';
 import { clientsAmong, isCaller } from './roles.ts';
-import { type TimeScale, timeScalesOf } from './time-scales.ts';
-import { idleEventsPerMs, runWithoutFaults } from './trial-runs.ts';
+import { longTimersOf, type TimeScale, timeScalesOf } from './time-scales.ts';
+import { idleEventsPerMs, runWithoutFaults, timersWhenSlow } from './trial-runs.ts';
 
 /** A node that is neither a server nor a client coordinates: it makes requests, and does a part of their work. */
 export interface Topology {
@@ -14,6 +14,7 @@ export interface Topology {
   readonly clients: readonly NodeId[];
   /** The longest first. */
   readonly timeScales: readonly TimeScale[];
+  readonly longTimers: ReturnType<typeof longTimersOf>;
 }
 
 /** A generated workload may leave a client without operations, so the declared ones count. */
@@ -46,6 +47,10 @@ const describe = memoize((prepared: PreparedSystem): Topology => {
       observed ??= observe(prepared, callers);
       return observed.timeScales;
     },
+    get longTimers() {
+      observed ??= observe(prepared, callers);
+      return observed.longTimers;
+    },
   };
 });
 
@@ -57,12 +62,20 @@ function observe(
   // Runs of real services are slow, and their fuzzer surveys their timers itself.
   const isModel = instance.system.execution === undefined;
   const { events, delays } = isModel ? runWithoutFaults(prepared) : { events: [], delays: [] };
-  const timersMs = [...declaredDelaysMs(instance), ...[...delays].map(highQuantileMs)];
+  const knownMs = [...declaredDelaysMs(instance), ...[...delays].map(highQuantileMs)].filter(
+    (ms) => Number.isFinite(ms) && ms > 0,
+  );
+  // A design stalls at its expiries by itself.
+  const isProtocol = instance.system.search === undefined;
+  // A timer that follows a missed deadline, and whose length only a step computes, is in neither list.
+  const beyondMs = 2 * Math.max(100, ...knownMs);
+  const laterMs = isProtocol ? timersWhenSlow(prepared, beyondMs) : [];
+  const timersMs = [...knownMs, ...laterMs.filter((ms) => Number.isFinite(ms) && ms > beyondMs)];
+  let rate = isModel ? undefined : 0;
+  const eventsPerMs = (horizonMs: number) => (rate ??= idleEventsPerMs(prepared, horizonMs));
   return {
     clients: clientsAmong(instance, { events, callers }),
-    timeScales: timeScalesOf(
-      timersMs.filter((ms) => Number.isFinite(ms) && ms > 0),
-      (horizonMs) => (isModel ? idleEventsPerMs(prepared, horizonMs) : 0),
-    ),
+    timeScales: timeScalesOf(timersMs, eventsPerMs),
+    longTimers: longTimersOf(isProtocol ? timersMs : [], eventsPerMs),
   };
 }
