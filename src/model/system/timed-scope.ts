@@ -39,13 +39,19 @@ export function scopeUnder(
   instance: Instance,
 ): TimingScope {
   const { search, scope: declared } = instance.system;
+  // A design has its own meaning of `timeouts`, and none of `operations`.
+  if (search !== undefined) {
+    const { operations } = declared ?? {};
+    return faultsAndTimes(
+      timing,
+      operations === undefined ? provided : { ...provided, operations },
+      instance,
+    );
+  }
   const given = stepKeys.flatMap((key) => {
     const value = provided[key] ?? declared?.[key];
     return value === undefined ? [] : [[key, value] as const];
   });
-  // A design has its own meaning of `timeouts`, so its message level rejects both bounds.
-  if (search !== undefined)
-    return faultsAndTimes(timing, { ...provided, ...Object.fromEntries(given) }, instance);
   const { timeouts: _, operations: __, ...others } = provided;
   const { scope, bounds } = faultsAndTimes(timing, others, instance);
   const steps = given.map(([key, value]) => [key, parseInteger(key, value)]);

@@ -199,4 +199,4 @@ function violationIn(
 
 const maxDecisionsPerStep = 8;
 /** A run without progress whose slice has more steps is outlined. */
-const maxSliceSteps = 20;
+const maxSliceSteps = 40;
