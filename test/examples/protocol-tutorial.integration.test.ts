@@ -1,5 +1,5 @@
 // The protocol tutorial works as written. Its comparison with Raft runs only in the deep tier.
-import { readFileSync } from 'node:fs';
+import { copyFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { isDeep } from '../sizes.ts';
@@ -29,8 +29,21 @@ test.each(['machines.ts', 'chain.ts', 'chain.test.ts'])(
   },
 );
 
-test('the chain survives a crash, fails its property test, and is proved after the fix', () =>
-  followGuide(page, {
-    cwd: process.env.COUNTERPOINT_INSTALLED ?? emptyProject(),
-    exitCodes: [holds, holds, violated, holds, holds, isDeep ? unknown : undefined, holds],
-  }));
+test('the chain survives a crash, fails its property test, and is proved after the fix', () => {
+  const cwd = process.env.COUNTERPOINT_INSTALLED ?? emptyProject();
+  copyFileSync(join(root, 'docs/examples/terms.ts'), join(cwd, 'terms.ts'));
+  return followGuide(page, {
+    cwd,
+    exitCodes: [
+      holds,
+      holds,
+      violated,
+      holds,
+      holds,
+      holds,
+      holds,
+      isDeep ? unknown : undefined,
+      holds,
+    ],
+  });
+});
