@@ -191,9 +191,9 @@ test.each<readonly [string, AnySystem]>([
     }),
   ],
   ...[
-    (records: number[]) => 10 * records.length,
-    (records: number[]) => 10 * (records.at(-2) ?? 0),
-    (records: number[]) => [...records].reduce((sum, one) => sum + 4 * one, 0),
+    (records: number[]) => 7 * records.length,
+    (records: number[]) => 20 * (records.at(-3) ?? 0),
+    (records: number[]) => [...records].reduce((sum, one) => sum + 3.5 * one, 0),
     (records: number[]) => 10 * (records.at(-1) ?? 0),
   ].map(
     (recover) =>
