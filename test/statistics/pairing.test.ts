@@ -264,3 +264,19 @@ test.each(['servers', 'replicas'])('a declared quorum grows with the %s', (size)
   expect(notShared).toEqual([expect.stringContaining('quorum=3')]);
   expect(compared(scaling, scaling, { parameters: { [size]: 4 } }).notShared).toEqual([]);
 });
+
+test('nodes in declared sites correspond to servers, although they take operations', () => {
+  const machine = (id: string) => setup({}).createMachine({ id, on: { ASK: {} } });
+  const peer = defineProcess({ machine: machine('peer'), operations: [{ type: 'ASK' }] });
+  const monitor = defineProcess({ machine: machine('monitor') });
+  const peers = defineSystem({
+    name: 'peers',
+    nodes: () => ({ p1: peer, p2: peer, p3: peer, monitor }),
+    benchmark: { sites: () => [['p1'], ['p2'], ['p3']] },
+  });
+  const { pairing } = shareConditions(echo({ parameters: { servers: 3 } }), peers, {
+    seed: 1,
+    runs: 1,
+  });
+  expect(pairing.counterparts).toEqual({ s1: 'p1', s2: 'p2', s3: 'p3' });
+});

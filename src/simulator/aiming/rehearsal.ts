@@ -29,13 +29,19 @@ export interface WorkEvent {
   readonly leaders: readonly NodeId[];
 }
 
+export interface ArmedTimer {
+  readonly node: NodeId;
+  readonly name: string;
+  readonly length: Distribution;
+}
+
 export interface Rehearsal {
   readonly events: readonly WorkEvent[];
   /** The requests of clients that have ended, except those before the first leader. */
   readonly requests: readonly RequestObservation[];
   readonly callers: ReadonlySet<NodeId>;
-  /** The delays of the timers that were armed. */
-  readonly delays: ReadonlySet<Distribution>;
+  /** An entry for each time that a timer was armed. */
+  readonly timers: readonly ArmedTimer[];
 }
 
 /** How many events are kept: in all, before the first request, and in each pause between requests. */
@@ -51,14 +57,15 @@ export function rehearse(
   const events: WorkEvent[] = [];
   const requests: RequestObservation[] = [];
   const callers = new Set<NodeId>();
-  const delays = new Set<Distribution>();
+  const timers: ArmedTimer[] = [];
   const hasLeaders = declaresLeaders(instance);
   let awaitsLeader = hasLeaders;
   let openRequests = 0;
   let idleBudget = maxEvents.atStart;
   const listener: RunListener = {
     effect(effect, node) {
-      if (effect.type === 'arm') delays.add(effect.timer.distribution);
+      if (effect.type === 'arm')
+        timers.push({ node, name: effect.timer.delay, length: effect.timer.distribution });
       if (effect.type !== 'mark' || effect.name !== 'invoked') return;
       callers.add(node);
       openRequests++;
@@ -111,7 +118,7 @@ export function rehearse(
   } catch {
     // If the real run gets this far, it reports the error with its seed and time.
   }
-  return { events, requests, callers, delays };
+  return { events, requests, callers, timers };
 }
 
 const expectsRequests = (simulation: Simulation): boolean =>

@@ -2,6 +2,7 @@
 import { memoize } from '../../model/data/memoize.ts';
 import type { NodeId } from '../../model/machine/effects.ts';
 import type { Instance } from '../../model/system/instance.ts';
+import type { ArmedTimer } from '../aiming/rehearsal.ts';
 import { type PreparedSystem, prepareSystem } from '../prepared.ts';
 import { declaredDelaysMs, highQuantileMs } from './declared-timers.ts';
 import { clientsAmong, isCaller } from './roles.ts';
@@ -12,6 +13,8 @@ import { idleEventsPerMs, runWithoutFaults, timersWhenSlow } from './trial-runs.
 export interface Topology {
   readonly servers: readonly NodeId[];
   readonly clients: readonly NodeId[];
+  /** The timers that a run without faults arms, each with its first length. */
+  readonly timers: readonly ArmedTimer[];
   /** The longest first. */
   readonly timeScales: readonly TimeScale[];
   readonly longTimers: ReturnType<typeof longTimersOf>;
@@ -30,7 +33,7 @@ export const recoveryMs = (instance: Instance): number =>
     ),
   );
 
-/** Only the clients and the time scales need a run, which waits until one of them is read. */
+/** Only the clients and the timers need a run, which waits until one of them is read. */
 const describe = memoize((prepared: PreparedSystem): Topology => {
   const { instance } = prepared;
   const callers = new Set(
@@ -42,6 +45,10 @@ const describe = memoize((prepared: PreparedSystem): Topology => {
     get clients() {
       observed ??= observe(prepared, callers);
       return observed.clients;
+    },
+    get timers() {
+      observed ??= observe(prepared, callers);
+      return observed.timers;
     },
     get timeScales() {
       observed ??= observe(prepared, callers);
@@ -61,7 +68,8 @@ function observe(
   const { instance } = prepared;
   // Runs of real services are slow, and their fuzzer surveys their timers itself.
   const isModel = instance.system.execution === undefined;
-  const { events, delays } = isModel ? runWithoutFaults(prepared) : { events: [], delays: [] };
+  const { events, timers } = isModel ? runWithoutFaults(prepared) : { events: [], timers: [] };
+  const delays = new Set(timers.map(({ length }) => length));
   const knownMs = [...declaredDelaysMs(instance), ...[...delays].map(highQuantileMs)].filter(
     (ms) => Number.isFinite(ms) && ms > 0,
   );
@@ -75,6 +83,10 @@ function observe(
   const eventsPerMs = (horizonMs: number) => (rate ??= idleEventsPerMs(prepared, horizonMs));
   return {
     clients: clientsAmong(instance, { events, callers }),
+    timers: timers.filter(
+      (timer) =>
+        timer === timers.find(({ node, name }) => node === timer.node && name === timer.name),
+    ),
     timeScales: timeScalesOf(timersMs, eventsPerMs),
     longTimers: longTimersOf(isProtocol ? timersMs : [], eventsPerMs),
   };

@@ -2,7 +2,7 @@
 import { type Address, type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import { clientsOf } from '../../model/situation/loop-rules.ts';
 import type { Instance } from '../../model/system/instance.ts';
-import { byRole, takesOperations } from '../../simulator/topology/roles.ts';
+import { byRole, isCaller, takesOperations } from '../../simulator/topology/roles.ts';
 
 /** Two systems, of which the first sets the conditions. */
 export interface Pair {
@@ -25,8 +25,8 @@ export function nodeCounterparts(first: Instance, second: Instance): Map<NodeId,
   const common = new Set(first.nodes.map(({ id }) => id).filter((id) => ids.has(id)));
   const pairs = [...common].map((id) => [id, id] as const);
   const isFree = (id: NodeId): boolean => !common.has(id);
-  for (const hasOperations of [true, false]) {
-    const [ours, theirs] = [rolesOf(first, hasOperations), rolesOf(second, hasOperations)];
+  for (const areCallers of [true, false]) {
+    const [ours, theirs] = [rolesOf(first, areCallers), rolesOf(second, areCallers)];
     const byName = ours.flatMap((role) => {
       const other = theirs.find((members) => members.some((id) => role.includes(id)));
       return other === undefined ? [] : [[role, other] as const];
@@ -42,10 +42,15 @@ export function nodeCounterparts(first: Instance, second: Instance): Map<NodeId,
 
 type Role = readonly NodeId[];
 
-const rolesOf = ({ nodes }: Instance, hasOperations: boolean): readonly Role[] =>
-  byRole(nodes.filter((node) => takesOperations(node) === hasOperations)).map((role) =>
-    role.map(({ id }) => id),
+/** In a system without other callers, a single coordinator counts as one, whether or not its site is declared. */
+function rolesOf(instance: Instance, areCallers: boolean): readonly Role[] {
+  const roles = byRole(instance.nodes);
+  const asking = roles.filter((role) => role.some(takesOperations)).flat();
+  const callers = asking.length === 1 ? asking : asking.filter((node) => isCaller(instance, node));
+  return byRole(instance.nodes.filter((node) => callers.includes(node) === areCallers)).map(
+    (role) => role.map(({ id }) => id),
   );
+}
 
 /** Roles of one size correspond in order if both systems have equally many, and so do the last two that remain. */
 function matchRoles(ours: readonly Role[], theirs: readonly Role[]) {

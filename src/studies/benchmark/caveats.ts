@@ -1,8 +1,10 @@
 /** What the benchmark could not make equal for a system. */
 import { nodeOfAddress } from '../../model/machine/effects.ts';
+import { highQuantileMs } from '../../simulator/topology/declared-timers.ts';
+import { topologyOf } from '../../simulator/topology/topology.ts';
 import { formatMs } from '../protocols/protocol-cells.ts';
 import { countWork, type Work } from './count-work.ts';
-import { hasWorkDelays, type Requests, timersOf } from './deploy.ts';
+import { hasWorkDelays, type Requests } from './deploy.ts';
 import type { measureRequests } from './measure-requests.ts';
 import { isLocal, type Testbed } from './testbed.ts';
 
@@ -35,10 +37,14 @@ function textsOf({ name, testbed, obstacle }: Requests, work: Work, latency: Lat
   const { system, instance, deployment, sites, positions, clients, isOnce, clientMs } = testbed;
   const [caller = ''] = testbed.callers;
   const isClient = clients.includes(nodeOfAddress(caller));
-  const timers = timersOf(testbed);
+  const { timers } = topologyOf(instance);
   const clientTimers = timers
     .filter(({ node }) => node === nodeOfAddress(caller))
-    .map(({ name, ms }) => (ms === undefined ? name : `${name}, ${formatMs(ms)}`));
+    .map(({ name, length }) =>
+      length.kind === 'constant' || length.kind === 'uniform'
+        ? `${name}, ${formatMs(highQuantileMs(length) / testbed.clockRate)}`
+        : name,
+    );
   const size = Math.max(...positions) + 1;
   const extra = sites.filter((_, at) => positions.indexOf(positions[at] ?? 0) < at);
   const hasLoss = deployment.lossPercent > 0;

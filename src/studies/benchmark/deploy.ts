@@ -7,6 +7,8 @@ import type { Instance } from '../../model/system/instance.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import { prepareSystem } from '../../simulator/prepared.ts';
+import { highQuantileMs } from '../../simulator/topology/declared-timers.ts';
+import { topologyOf } from '../../simulator/topology/topology.ts';
 import { type Deployment, slowRoundMs } from '../protocols/deployment.ts';
 import { declaredTimeoutMs, placementOf, type Values } from '../protocols/placement.ts';
 import { watch } from '../protocols/watch.ts';
@@ -144,27 +146,10 @@ function obstacleOf(first: Work, repeated: Work): string | undefined {
   return isSkipped('messages') || isSkipped('serverFsyncs') ? noWork : undefined;
 }
 
-/** The timers that are armed up to the first request after the warm-up, with their lengths in the deployment. */
-export function timersOf(testbed: Testbed) {
-  const timers = new Map<string, { node: NodeId; name: string; ms: number | undefined }>();
-  const readyMs = readyMsOf(testbed);
-  const options = optionsOf(testbed, testbed.seeds[0] ?? 1, [readyMs]);
-  watch(testbed, { ...options, horizonMs: readyMs + testbed.detectionMs }, (effect) => {
-    if (effect.type !== 'arm') return;
-    const { delay: name, distribution: length } = effect.timer;
-    const ms =
-      length.kind === 'constant' ? length.ms : length.kind === 'uniform' ? length.maxMs : undefined;
-    const node = nodeOfAddress(effect.process);
-    timers.set(`${node} ${name}`, { node, name, ms: ms && ms / testbed.clockRate });
-  });
-  return [...timers.values()];
-}
-
 /** The longest timer, but for those that are too long to detect failures. */
-function timeScaleMs(testbed: Testbed): number {
-  const { deployment } = testbed;
-  const lengthsMs = timersOf(testbed)
-    .map(({ ms = deployment.timeoutMs }) => ms)
+function timeScaleMs({ instance, deployment }: Testbed): number {
+  const lengthsMs = topologyOf(instance)
+    .timers.map(({ length }) => highQuantileMs(length))
     .filter((ms) => ms <= 10 * deployment.timeoutMs);
   return Math.ceil(Math.max(5 * slowRoundMs(deployment), ...lengthsMs));
 }
