@@ -24,10 +24,14 @@ const injected = vi.hoisted(() => ({ found: undefined as string | undefined }));
 
 vi.mock('../../src/studies/index.ts', async (original) => {
   const real = await original<{ readonly compare: typeof compare }>();
+  // Several tests present the same comparison.
+  const results = new Map<string, Awaited<ReturnType<typeof compare>>>();
   return {
     ...real,
     compare: async (options: Parameters<typeof compare>[0]) => {
-      const result = await real.compare(options);
+      const key = JSON.stringify(options);
+      const result = results.get(key) ?? (await real.compare(options));
+      results.set(key, result);
       if (injected.found === undefined) return result;
       const [first, ...others] = result.cells;
       const cells = [{ ...first, found: injected.found, isEqual: false }, ...others];

@@ -40,21 +40,25 @@ function totals({ rows = 3, ids = 'n', columns = ['id', 'done', 'total'], isWrap
 }
 
 /** The disturbances that follow from the undisturbed run, without running them. */
-function plansOf(system: AnySystem, untilMs = Infinity) {
+function plansOf(system: AnySystem) {
   const search = (system.search as RealServicesSearch).divide(system, {}, { denseRuns: 0 });
-  const plans: string[] = [];
+  const plans: { name: string; atMs: number }[] = [];
   const seconds = new Set<number>();
   for (let task = search.tasks[0]; task && task.stage !== 'random'; task = search.tasks[0]) {
     for (const { kind, at, atMs } of 'plan' in task ? task.plan.deviations : []) {
-      if (atMs < untilMs) plans.push(`${kind} ${at}`);
+      plans.push({ name: `${kind} ${at}`, atMs });
       seconds.add(Math.round(atMs / 1000));
     }
     search.add(task.stage === 'orders' ? search.execute(task) : { runs: 1 });
   }
-  return { plans: plans.sort(), seconds, report: search.result().schedules };
+  const plansUntil = (ms: number) =>
+    plans.flatMap(({ name, atMs }) => (atMs < ms ? name : [])).sort();
+  return { plansUntil, seconds, report: search.result().schedules };
 }
 
 describe.runIf(hasTool('postgres'))('a loop over rows', () => {
+  let plain: ReturnType<typeof plansOf> | undefined;
+
   test.each([
     { ids: uuid },
     { ids: 'n + 7000000000000' },
@@ -63,8 +67,9 @@ describe.runIf(hasTool('postgres'))('a loop over rows', () => {
   ])('has the same disturbances with %j, in each round and in one idle poll', (variation) => {
     // In the idle poll, a bare UPDATE of no row has a commit, and a function has none.
     const untilMs = variation.isWrapped ? 3500 : Infinity;
-    const { plans, seconds } = plansOf(totals(variation), untilMs);
-    expect(plans).toEqual(plansOf(totals({}), untilMs).plans);
+    const { plansUntil, seconds } = plansOf(totals(variation));
+    plain ??= plansOf(totals({}));
+    expect(plansUntil(untilMs)).toEqual(plain.plansUntil(untilMs));
     expect(seconds).toEqual(new Set([1, 2, 3, 4]));
   });
 
