@@ -1,6 +1,7 @@
 /** An end condition holds whichever write makes it true, and every verdict names a late one. */
 import { symlinkSync } from 'node:fs';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { describeLimits } from '../../src/cli/output/activity-text.ts';
 import { fuzz } from '../../src/fuzzing/index.ts';
 import { type Fault, run } from '../../src/index.ts';
 import { defineRealServices, postgres, program, redis } from '../../src/real-services/index.ts';
@@ -8,7 +9,7 @@ import { matchers } from '../../src/vitest/matchers.ts';
 import { counterpoint, root } from '../cli/terminal.ts';
 import { hasTool } from '../prerequisites.ts';
 import { projects } from './projects.ts';
-import { commands, programFile } from './search/outcomes.ts';
+import { commands, explore, programFile } from './search/outcomes.ts';
 
 expect.extend(matchers);
 
@@ -121,6 +122,49 @@ test.runIf(hasTool('postgres')).each([
   },
 );
 
+describe.runIf(hasTool('postgres'))('a job that is claimed and put back every 2 s', () => {
+  const faults = [{ fault: 'kill', node: 'db', atMs: 500, forMs: 1000 }] as const;
+
+  function jobs(attempts: number, { newWork = [] as string[], where = `state = 'open'` } = {}) {
+    const POLL = [
+      `update jobs set state = 'trying', n = n + 1 where state = 'open'`,
+      `update jobs set state = case when n < ${attempts} then 'open' else 'done' end where state = 'trying'`,
+      ...newWork,
+    ].join('\n');
+    const env = { WORK: `update jobs set state = 'done'`, POLL, POLL_MS: 2000 };
+    return defineRealServices({
+      name: 'jobs',
+      nodes: {
+        db: postgres(`create table jobs as select 'open' as state, 0 as n`),
+        app: program(programFile('worker'), { env }),
+      },
+      endConditions: { ends: `select from jobs where ${where}` },
+      settleWithinMs: 10_000,
+      lookAheadMs: 120_000,
+    });
+  }
+
+  test.each([
+    ['never ends', 'unknown', () => jobs(1e9)],
+    ['ends long after the deadline', 'unknown', () => jobs(40)],
+    ['has both states in its condition', 'violated', () => jobs(1e9, { where: `state <> 'done'` })],
+    ['ends in time', 'holds', () => jobs(3)],
+    [
+      'is followed by a new one, with or without faults',
+      'holds',
+      () => jobs(1, { newWork: [`insert into jobs values ('open', 0)`] }),
+    ],
+  ])('and %s: %s', (_, verdict, system) => {
+    expect(fuzz(system(), { seed: 1, runs: 1, faults }).verdict).toBe(verdict);
+  });
+
+  test('gets the same verdicts from check, which names the write', () => {
+    const result = explore(jobs(1e9));
+    expect([result.verdict, explore(jobs(3)).verdict]).toEqual(['unknown', 'holds']);
+    expect(JSON.stringify(result)).toMatch(/false again.*db: update jobs set state = case/);
+  });
+});
+
 describe.runIf(hasTool('redis'))('with Redis', () => {
   // A fault prevents the commands after the wait.
   test.each([
@@ -140,6 +184,14 @@ describe.runIf(hasTool('redis'))('with Redis', () => {
         verdict: 'holds',
         activity: { lateWrites: [{ write: `db: ${write}` }] },
       });
+  });
+
+  test('a deadline counts from a pending expiry, and the verdict says so', () => {
+    const system = keys('SET a open EX 100; BLPOP none 2; DEL a', { settleWithinMs: 10_000 });
+    const { verdict, schedules } = explore(system);
+    const activity = schedules?.activity;
+    expect([verdict, activity?.lateWrites]).toMatchObject(['holds', [{ write: 'db: a expires' }]]);
+    expect(describeLimits(system.execution, activity)).toMatch(/100 s.*counts from.*timer/);
   });
 
   const late = /"ends" holds only by a late write, within [^(]+ \(db: a expires\)/;
