@@ -9,7 +9,7 @@ import type { GeneratedRun } from '../../src/fuzzing/scenarios.ts';
 import { type AnySystem, instantiate, run } from '../../src/index.ts';
 import type { Fault } from '../../src/model/situation/faults.ts';
 import { twoPhaseCommit } from '../../src/protocols/index.ts';
-import { timeScalesOf } from '../../src/simulator/topology/time-scales.ts';
+import { longTimersOf, timeScalesOf } from '../../src/simulator/topology/time-scales.ts';
 import { topologyOf } from '../../src/simulator/topology/topology.ts';
 import { quietMs } from '../../src/simulator/verdicts/quiet-time.ts';
 import { add, below, pair, resends, sendsOnce } from '../checker/timer-systems.ts';
@@ -139,4 +139,16 @@ full.test('a session of 45 minutes expires, although heartbeats make it costly t
   );
   expect(scalesMs(system)).toEqual([150]);
   expect(fuzz(system, { strategies: ['nemesis'] }).verdict).toBe('violated');
+});
+
+test('costly timers of similar lengths share their runs, and the longest is also outlasted in series', () => {
+  const lengthsMs = Array.from({ length: 100 }, (_, index) => 60_000 - index);
+  expect(longTimersOf(lengthsMs, () => 1).costlyMs).toEqual([60_000, 240_000]);
+  expect(longTimersOf([200_000], () => 1).costlyMs).toEqual([200_000]);
+});
+
+test('the command names the timer of a design that no fault outlasted', async () => {
+  const file = 'docs/examples/designs/timestamp-lock.ts';
+  const { out } = await counterpoint(['fuzz', file, '--runs', '10', '--workers', '1']);
+  expect(out.replace(/\s+/g, ' ')).toContain('no fault outlasted a timer of 1 minute,');
 });

@@ -166,12 +166,17 @@ function longTimerClause(
   system: AnySystem,
   { verdict, parameters, longestFaultMs = 0 }: FuzzResult,
 ): string {
-  if (verdict !== 'holds' || system.search !== undefined) return '';
-  const { costlyMs, unaffordableMs } = topologyOf(instantiate(system, parameters)).longTimers;
-  const missedMs = [...costlyMs, ...unaffordableMs].find((ms) => ms > longestFaultMs);
-  return missedMs === undefined
-    ? ''
-    : `; no fault outlasted a timer of ${formatDuration(missedMs)}, so shorten it to test what follows`;
+  if (verdict !== 'holds' || system.execution !== undefined) return '';
+  const { lengthsMs } = topologyOf(instantiate(system, parameters)).longTimers;
+  const missedMs = lengthsMs.filter((ms) => ms > longestFaultMs);
+  const longestMs = lengthsMs.at(-1) ?? 0;
+  if (2 * longestMs <= longestFaultMs) return '';
+  const [shortest, longest] = [missedMs[0] ?? longestMs, longestMs].map(formatRoughly);
+  const advice =
+    shortest === longest
+      ? `a timer of ${longest}${missedMs.length === 0 ? ' twice in a row' : ''}, so shorten it`
+      : `the timers of ${shortest} to ${longest}, so shorten them`;
+  return `; no fault outlasted ${advice} to test what follows`;
 }
 
 function describeTruncation({ truncatedRuns, runs }: FuzzResult): string | undefined {

@@ -41,17 +41,25 @@ export function timeScalesOf(
 /** Beyond this many events during one timeout, a single run would take minutes. */
 const maxCostlyEvents = 250_000;
 
-/** The timers that get hardly any of the ordinary runs: those that can have a few of their own, and those that cannot. */
+/** An ordinary fault lasts up to this many timeouts, since one may follow another, as when a suspect is declared dead. */
+const timeoutsInSeries = 4;
+
+/** The long timers, and the times that a few runs of their own must outlast, because ordinary runs hardly do. */
 export function longTimersOf(
   timersMs: readonly number[],
   eventsPerMs: (horizonMs: number) => number,
 ) {
   const longMs = [...new Set(timersMs)].filter((ms) => ms > affordableMs).sort((a, b) => a - b);
   const eventsOf = (ms: number) => ms * eventsPerMs(longMs.at(-1) as number);
-  return {
-    costlyMs: longMs.filter(
-      (ms) => eventsOf(ms) > 10 * maxEvents.fullShare && eventsOf(ms) <= maxCostlyEvents,
-    ),
-    unaffordableMs: longMs.filter((ms) => eventsOf(ms) > maxCostlyEvents),
-  };
+  const costlyMs: number[] = [];
+  for (const ms of longMs.toReversed()) {
+    const isCostly = eventsOf(ms) > 10 * maxEvents.fullShare && eventsOf(ms) <= maxCostlyEvents;
+    // A computed timer can have hundreds of similar lengths, which share their runs.
+    if (isCostly && 1.5 * ms <= (costlyMs[0] ?? Infinity)) costlyMs.unshift(ms);
+  }
+  const seriesMs = costlyMs.slice(-1).flatMap((ms) => {
+    const count = Math.min(timeoutsInSeries, Math.floor(maxCostlyEvents / eventsOf(ms)));
+    return count > 1 ? [count * ms] : [];
+  });
+  return { lengthsMs: longMs, costlyMs: [...costlyMs, ...seriesMs] };
 }

@@ -73,7 +73,6 @@ function observe(
   const knownMs = [...declaredDelaysMs(instance), ...[...delays].map(highQuantileMs)].filter(
     (ms) => Number.isFinite(ms) && ms > 0,
   );
-  // A design stalls at its expiries by itself.
   const isProtocol = instance.system.search === undefined;
   // A timer that follows a missed deadline, and whose length only a step computes, is in neither list.
   const beyondMs = 2 * Math.max(100, ...knownMs);
@@ -88,6 +87,7 @@ function observe(
         timer === timers.find(({ node, name }) => node === timer.node && name === timer.name),
     ),
     timeScales: timeScalesOf(timersMs, eventsPerMs),
-    longTimers: longTimersOf(isProtocol ? timersMs : [], eventsPerMs),
+    // The steps of a design are too slow for the runs of costly timers.
+    longTimers: { ...longTimersOf(timersMs, eventsPerMs), ...(!isProtocol && { costlyMs: [] }) },
   };
 }
