@@ -38,6 +38,8 @@ export interface Supervisor {
   isInterrupted(): boolean;
   /** The time from now after which a step that does not return ends the command. `Infinity` lifts the limit. */
   limitTime(seconds: number): void;
+  /** Leaves a violation, and where to see it, for the message of a forced end. */
+  noteViolation(name: string, where?: string): void;
   /** Leaves the outcome of a search for the worker that may replace this one. */
   record(key: string, outcome: unknown): void;
   /** What the earlier workers have recorded last under each key. */

@@ -17,6 +17,32 @@ const folder = folderWith({
         return Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0) === 'ok';
       })],
     });`,
+  'pool.mjs': `import { variant } from '${library('index.js')}';
+    import { twoPhaseCommit } from '${library('protocols/index.js')}';
+    const wait = (ms) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+    import { writeSync } from 'node:fs';
+    let calls = 0;
+    export const system = variant(twoPhaseCommit, 'pool', {
+      properties: ({ invariant }) => [invariant('blocks', () => {
+        if (!process.__tinypool_state__?.isTinypoolWorker || ++calls < 10) return true;
+        wait(9000);
+        writeSync(2, 'blocked');
+        wait();
+      })],
+    });`,
+  'late.mjs': `import { variant } from '${library('index.js')}';
+    import { twoPhaseCommit } from '${library('protocols/index.js')}';
+    import { existsSync } from 'node:fs';
+    let calls = 0;
+    export const system = variant(twoPhaseCommit, 'late', {
+      properties: ({ invariant }) => [invariant('quiet', ({ inFlight }) => {
+        if (process.argv.includes('fuzz') ? existsSync('found') : ++calls > 200) {
+          console.error('blocked');
+          Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+        }
+        return inFlight.length === 0;
+      })],
+    });`,
   'deno.cjs': "process.versions.deno = '2.0.0';",
 });
 afterAll(folder.remove);
@@ -58,6 +84,16 @@ test.concurrent('one SIGTERM ends a campaign', async () => {
   );
 });
 
+test.concurrent.each([
+  ['fuzz --out found', /violated: quiet \(saved as found.*jsonl\)/],
+  ['run --seed 1', /violated: .*late \(seed 1\/1\)/],
+])('a forced end of %s keeps its violation', async (command, message) => {
+  expect(await ending(`${command} late.mjs --runs 1000 --workers 1`, 'SIGTERM')).toEqual({
+    end: 1,
+    err: expect.stringMatching(message),
+  });
+});
+
 test.each(['check stuck.mjs', 'run stuck.mjs --seed 1 --runs 5'])(
   'a second Ctrl-C ends %s with a message',
   async (line) => {
@@ -81,3 +117,13 @@ test('another runtime gets a warning', async () => {
     err: expect.stringMatching(/^warning: this is Deno, but the guards .* need Node/),
   });
 });
+
+test.concurrent.each(['fuzz', 'run --seed 1'])(
+  '%s names a blocked thread of its pool',
+  async (command) => {
+    expect(await ending(`${command} pool.mjs --runs 20 --workers 2`, 'SIGTERM')).toEqual({
+      end: 3,
+      err: expect.stringContaining('a thread was ended, and no step has returned for'),
+    });
+  },
+);

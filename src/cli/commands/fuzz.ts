@@ -2,8 +2,8 @@
  * `fuzz`: many runs with generated faults, operations and orders of events. Failing runs are shrunk, written and
  * printed.
  */
-import type { FuzzOptions, FuzzProgress, FuzzResult } from '../../fuzzing/index.ts';
-import { type AnySystem, type RunFile, type Schedule, UserError } from '../../index.ts';
+import type { FuzzOptions, FuzzProgress, FuzzResult, Violation } from '../../fuzzing/index.ts';
+import { type RunFile, type Schedule, UserError } from '../../index.ts';
 import { explain } from '../../reports/explanation/explain.ts';
 import { shellCommand } from '../arguments/arguments.ts';
 import { faultsArgument } from '../arguments/faults-argument.ts';
@@ -25,7 +25,7 @@ import { propertyLocator } from '../output/property-location.ts';
 import { writeRegressionTest } from '../output/regression-test.ts';
 import { withReportedVerdict } from '../output/run-verdict.ts';
 import { trafficWarning } from '../output/traffic-warning.ts';
-import { runCampaign } from '../threads/fuzz-pool.ts';
+import { type CampaignRequest, runCampaign } from '../threads/fuzz-pool.ts';
 
 export interface FuzzArguments {
   readonly runs?: number;
@@ -53,14 +53,20 @@ export async function fuzzCommand(
     const faults = await faultsArgument(flags.faults, io);
     await assertFolder(out, io);
     const options = await fuzzOptions(flags, faults, io);
-    const result = withReportedVerdict(await runFuzzer(system, specifier, flags, options, io));
-    const saved: SavedViolation[] = [];
-    for (const violation of result.violations) {
+    const files: string[] = [];
+    const found = async (violation: Violation): Promise<void> => {
       const runFile = withOrigin(violation.runFile, subject);
       const file = await writeNewRunFile(out, `${system.name} ${violation.property}`, runFile, io);
       io.err(trafficWarning(file, runFile));
-      saved.push({ ...violation, file });
-    }
+      io.supervisor?.noteViolation(violation.property, `saved as ${file}`);
+      files.push(file);
+    };
+    const result = withReportedVerdict(
+      await runFuzzer({ system, typed: specifier, options, found }, flags, io),
+    );
+    const saved = result.violations.map(
+      (violation, index): SavedViolation => ({ ...violation, file: files[index] as string }),
+    );
     if (json) io.out(jsonDocument(fuzzJson(result, saved)));
     else {
       const shown: ShownViolation[] = [];
@@ -107,10 +113,8 @@ async function fuzzOptions(
 }
 
 async function runFuzzer(
-  system: AnySystem,
-  specifier: string,
+  request: Omit<CampaignRequest, 'workers' | 'progress'>,
   { runs, workers, json = false }: FuzzArguments,
-  options: FuzzOptions,
   io: Io,
 ): Promise<FuzzResult> {
   const line = statusLine(io, json);
@@ -124,7 +128,7 @@ async function runFuzzer(
     );
   };
   try {
-    return await runCampaign({ system, typed: specifier, options, workers, progress }, io);
+    return await runCampaign({ ...request, workers, progress }, io);
   } finally {
     line.end();
   }

@@ -10,9 +10,11 @@ import {
   type FuzzResult,
 } from '../../fuzzing/campaign.ts';
 import type { Batch } from '../../fuzzing/portfolio.ts';
+import type { Violation } from '../../fuzzing/violation.ts';
 import type { AnySystem } from '../../index.ts';
 import type { Io } from '../io.ts';
 import type { BatchRequest } from './fuzz-worker.ts';
+import { watchPool } from './pool-watch.ts';
 import { deserializeError, type SerializedError } from './serialized-error.ts';
 
 export interface CampaignRequest {
@@ -25,17 +27,16 @@ export interface CampaignRequest {
    */
   readonly workers: number | undefined;
   readonly progress: (progress: FuzzProgress) => void;
+  /** Gets each violation as soon as it is shrunk. */
+  readonly found: (violation: Violation) => Promise<void>;
 }
 
 /** About the time that a thread needs to load its modules and warm up. */
 const startupMs = 2000;
 
 /** Runs the campaign. After Ctrl-C, returns the result of the batches that have finished. */
-export async function runCampaign(
-  request: CampaignRequest,
-  io: Pick<Io, 'cwd' | 'onInterrupt' | 'hasThreads'>,
-): Promise<FuzzResult> {
-  const { system, options, workers, progress } = request;
+export async function runCampaign(request: CampaignRequest, io: Io): Promise<FuzzResult> {
+  const { system, options, workers } = request;
   const threads = io.hasThreads
     ? Math.min(workers ?? availableParallelism(), Math.max(2, availableParallelism()))
     : 1;
@@ -49,11 +50,11 @@ export async function runCampaign(
     const startThreadsAt = performance.now() + (workers === undefined ? startupMs : 0);
     while (!campaign.isDone && !interrupt.signal.aborted) {
       if (threads > 1 && performance.now() >= startThreadsAt) {
-        await runInThreads(campaign, request, threads, io.cwd, interrupt.signal);
+        await runInThreads(campaign, request, threads, io, interrupt.signal);
         break;
       }
       const batch = campaign.nextBatch() as Batch;
-      progress(campaign.add(batch, runBatch(batch)));
+      await merge(campaign, batch, runBatch(batch), request, io);
       // Ctrl-C is handled between two batches.
       await new Promise((resume) => setImmediate(resume));
     }
@@ -63,19 +64,37 @@ export async function runCampaign(
   return campaign.result();
 }
 
+/** Failures are noted first, since shrinking them executes further steps. */
+async function merge(
+  campaign: Campaign,
+  batch: Batch,
+  result: BatchResult,
+  { progress, found }: CampaignRequest,
+  { supervisor }: Io,
+): Promise<void> {
+  const broken = new Set(result.failures.flatMap(({ broken }) => broken));
+  for (const name of broken) supervisor?.noteViolation(name);
+  const violations = () => (broken.size > 0 ? campaign.result().violations : []);
+  const known = violations().length;
+  progress(campaign.add(batch, result));
+  for (const violation of violations().slice(known)) await found(violation);
+}
+
 async function runInThreads(
   campaign: Campaign,
-  { typed, options, progress }: CampaignRequest,
+  request: CampaignRequest,
   threads: number,
-  cwd: string,
+  io: Io,
   interrupt: AbortSignal,
 ): Promise<void> {
+  const { typed, options } = request;
   const pool = new Tinypool({
     filename: threadEntry('fuzz').href,
     name: 'runBatch',
     minThreads: threads,
     maxThreads: threads,
   });
+  const watch = watchPool(threads, io);
   const stopped = new Promise<undefined>((stop) =>
     interrupt.addEventListener('abort', () => stop(undefined)),
   );
@@ -89,18 +108,31 @@ async function runInThreads(
       while (queue.length < 2 * threads) {
         const batch = campaign.nextBatch();
         if (batch === undefined) break;
-        const result = pool.run({ typed, cwd, options, batch } satisfies BatchRequest);
+        const result = pool.run({
+          typed,
+          cwd: io.cwd,
+          options,
+          batch,
+          beats: watch.beats,
+        } satisfies BatchRequest);
         // Batches that turn out not to be needed are rejected when the pool is destroyed.
         result.catch(() => {});
         queue.push({ batch, result });
       }
       const next = queue.shift();
       const result = await Promise.race([stopped, next?.result]);
-      if (next === undefined || result === undefined) return;
+      if (next === undefined || result === undefined) break;
       if ('kind' in result) throw deserializeError(result);
-      progress(campaign.add(next.batch, result));
+      await merge(campaign, next.batch, result, request, io);
+    }
+    // Batches may have failed while an earlier one did not return.
+    for (const { batch, result } of interrupt.aborted ? queue : []) {
+      const finished = await Promise.race([result, undefined]);
+      if (finished !== undefined && 'failures' in finished && finished.failures.length > 0)
+        await merge(campaign, batch, finished, request, io);
     }
   } finally {
+    watch.end();
     await pool.destroy();
   }
 }

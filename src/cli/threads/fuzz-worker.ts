@@ -3,6 +3,7 @@
 import { type BatchResult, type BatchRunner, batchRunner } from '../../fuzzing/batch-runner.ts';
 import type { Batch, PortfolioOptions } from '../../fuzzing/portfolio.ts';
 import { namedSystem, requireMachines } from '../arguments/system-argument.ts';
+import { type PoolBeats, watched } from './pool-watch.ts';
 import { type SerializedError, serializeError } from './serialized-error.ts';
 
 export interface BatchRequest {
@@ -11,6 +12,7 @@ export interface BatchRequest {
   readonly cwd: string;
   readonly options: PortfolioOptions;
   readonly batch: Batch;
+  readonly beats: PoolBeats;
 }
 
 let runner: BatchRunner | undefined;
@@ -20,10 +22,12 @@ export async function runBatch({
   cwd,
   options,
   batch,
+  beats,
 }: BatchRequest): Promise<BatchResult | SerializedError> {
   try {
     runner ??= batchRunner(requireMachines(await namedSystem(typed, cwd)), options);
-    return runner(batch);
+    const run = runner;
+    return watched(beats, () => run(batch));
   } catch (error) {
     return serializeError(error);
   }

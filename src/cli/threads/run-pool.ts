@@ -7,6 +7,7 @@ import type { AnySystem } from '../../index.ts';
 import { type ManyOptions, runSlice, type Slice } from '../../statistics/index.ts';
 import type { SecondSystem } from '../arguments/against-argument.ts';
 import type { Io } from '../io.ts';
+import { type Terminal, watchPool } from './pool-watch.ts';
 import type { SliceRequest, SliceResponse } from './run-worker.ts';
 import { deserializeError } from './serialized-error.ts';
 
@@ -38,7 +39,7 @@ export interface SlicesRequest extends Omit<PoolRequest, 'progress'> {
 /** Executes all runs and returns their results in slices. After Ctrl-C, returns only the finished slices. */
 export async function collectSlices(
   request: PoolRequest,
-  io: Pick<Io, 'cwd' | 'onInterrupt'>,
+  io: Pick<Io, 'cwd' | 'onInterrupt' | 'supervisor'> & Terminal,
   second?: SecondSystem,
 ): Promise<readonly Slice[]> {
   const slices: Slice[] = [];
@@ -48,6 +49,12 @@ export async function collectSlices(
   }));
   const progress = (slice: Slice): void => {
     slices.push(slice);
+    const failed = slice.runs.find(({ verdict }) => verdict === 'violated');
+    if (failed)
+      io.supervisor?.noteViolation(
+        (second ?? request).system.name,
+        `seed ${request.options.seed}/${failed.index}`,
+      );
     request.progress(slice);
   };
   await executeSlices({ ...request, parts, progress }, io);
@@ -57,13 +64,13 @@ export async function collectSlices(
 /** Executes the runs of all ranges in `request.parts`, and stops early on Ctrl-C. */
 export async function executeSlices(
   request: SlicesRequest,
-  io: Pick<Io, 'cwd' | 'onInterrupt'>,
+  io: Pick<Io, 'cwd' | 'onInterrupt'> & Terminal,
 ): Promise<void> {
   const interrupt = new AbortController();
   const unsubscribe = io.onInterrupt(() => interrupt.abort());
   try {
     if (request.workers === 1) await slicesInMainThread(request, interrupt.signal);
-    else await slicesInThreads(request, io.cwd, interrupt.signal);
+    else await slicesInThreads(request, io, interrupt.signal);
   } finally {
     unsubscribe();
   }
@@ -110,7 +117,7 @@ async function slicesInMainThread(
 
 async function slicesInThreads(
   { typed, options, workers, parts, progress }: SlicesRequest,
-  cwd: string,
+  io: Pick<Io, 'cwd'> & Terminal,
   interrupt: AbortSignal,
 ): Promise<void> {
   if (parts.length === 0) return;
@@ -122,11 +129,13 @@ async function slicesInThreads(
     minThreads: threads,
     maxThreads: threads,
   });
+  const watch = watchPool(threads, io);
   const pending = parts.map(async (range) => {
     const { from, count, second } = range;
     const request: SliceRequest = {
       typed,
-      cwd,
+      cwd: io.cwd,
+      beats: watch.beats,
       options,
       from,
       count,
@@ -145,6 +154,7 @@ async function slicesInThreads(
   } finally {
     // Unfinished slices are dropped.
     for (const promise of pending) promise.catch(() => {});
+    watch.end();
     await pool.destroy();
   }
 }

@@ -5,6 +5,7 @@ import { type ManyOptions, runSlice, type Slice } from '../../statistics/index.t
 import { type RunSample, sampleRuns } from '../../statistics/sweep/samples.ts';
 import { againstArgument, type SecondSystem } from '../arguments/against-argument.ts';
 import { namedSystem, requireMachines } from '../arguments/system-argument.ts';
+import { type PoolBeats, watched } from './pool-watch.ts';
 import { type SerializedError, serializeError } from './serialized-error.ts';
 
 /** The system and the runs to execute, as plain data. */
@@ -14,6 +15,7 @@ export interface SliceRequest {
   readonly options: ManyOptions;
   readonly from: number;
   readonly count: number;
+  readonly beats?: PoolBeats;
   /** Runs this system instead, under the conditions of the first. */
   readonly against?: string | undefined;
 }
@@ -33,7 +35,7 @@ export const executeSamples = (request: SliceRequest): Promise<SamplesResponse> 
 
 async function execute<T>(
   simulate: (system: AnySystem, options: ManyOptions, from: number, count: number) => T,
-  { typed, cwd, options, from, count, against }: SliceRequest,
+  { typed, cwd, options, from, count, against, beats }: SliceRequest,
 ): Promise<T | SerializedError> {
   let system = loadedSystems.get(typed);
   if (system === undefined) {
@@ -44,7 +46,7 @@ async function execute<T>(
     const first = { system: await system, options };
     second ??= await againstArgument(against, first.system, options, cwd);
     const side = (against !== undefined && second) || first;
-    return simulate(side.system, side.options, from, count);
+    return watched(beats, () => simulate(side.system, side.options, from, count));
   } catch (error) {
     return serializeError(error);
   }

@@ -6,6 +6,7 @@ import { threadEntry } from '../../files/installation.ts';
 import type { CheckRequest, CheckResponse } from '../arguments/check-request.ts';
 import type { Io } from '../io.ts';
 import { MemoryBudget, machineBytes } from './memory-budget.ts';
+import { type Terminal, watchPool } from './pool-watch.ts';
 import type { TaskRequest } from './search-worker.ts';
 import { deserializeError, type SerializedError } from './serialized-error.ts';
 
@@ -27,7 +28,7 @@ export async function runTasks(
   search: DividedSearch,
   { typed, cwd, options, workers, maxMemory }: CheckRequest,
   onProgress: () => void,
-  io: Pick<Io, 'onInterrupt' | 'hasThreads'>,
+  io: Pick<Io, 'onInterrupt' | 'hasThreads'> & Terminal,
   store: TaskStore,
 ): Promise<Pick<CheckResponse, 'stop' | 'memoryLimit'> | undefined> {
   const memory = maxMemory === undefined ? machineBytes() : maxMemory * 2 ** 20;
@@ -44,10 +45,12 @@ export async function runTasks(
         idleTimeout: 2 ** 31 - 1,
       })
     : undefined;
+  const watch = watchPool(threads, io);
   const start = async (task: unknown): Promise<Reply> => {
     const stored = store.find(task);
     if (stored !== undefined) return { ...stored, isStored: true };
-    if (pool !== undefined) return pool.run({ typed, cwd, options, task } satisfies TaskRequest);
+    if (pool !== undefined)
+      return pool.run({ typed, cwd, options, task, beats: watch.beats } satisfies TaskRequest);
     await new Promise((resume) => setImmediate(resume));
     return { outcome: search.execute(task) };
   };
@@ -102,6 +105,7 @@ export async function runTasks(
   } finally {
     unsubscribe();
     for (const timer of timers) clearTimeout(timer);
+    watch.end();
     await pool?.destroy();
   }
 }

@@ -42,6 +42,7 @@ const io: Io = {
   supervisor: {
     isInterrupted,
     limitTime: (seconds) => post({ kind: 'timeLimit', seconds }),
+    noteViolation: (name, where) => post({ kind: 'violation', name, where }),
     outcomes,
     spentMs,
     record(key, outcome) {

@@ -37,6 +37,7 @@ export type SupervisedCheckMessage =
   | { readonly kind: 'out' | 'err'; readonly text: string }
   | { readonly kind: 'interruptible'; readonly isInterruptible: boolean }
   | { readonly kind: 'timeLimit'; readonly seconds: number }
+  | { readonly kind: 'violation'; readonly name: string; readonly where: string | undefined }
   | { readonly kind: 'outcome'; readonly key: string; readonly outcome: unknown }
   | ({ readonly done: Int32Array } & ProcessChange)
   | { readonly kind: 'done'; readonly code: ExitCode }
@@ -83,9 +84,13 @@ function runWorker(workerData: SupervisedCheckData, io: Io): Promise<ExitCode> {
   let deadlineMs = Infinity;
   const isInterrupted = (): boolean => Atomics.load(workerData.interrupt, 0) === 1;
   const watchdog = new Watchdog();
+  const violations = new Map<string, string | undefined>();
   const reportEnd = (): void => {
     const reason = stopReasonText[isInterrupted() ? 'interrupt' : 'seconds'];
-    io.err(`${io.isLive ? '\r\u001b[K' : ''}no result: ${reason}${watchdog.clause}\n`);
+    const result = violations.size > 0 ? 'incomplete result' : 'no result';
+    io.err(`${io.isLive ? '\r\u001b[K' : ''}${result}: ${reason}${watchdog.clause}\n`);
+    for (const [name, where] of violations)
+      io.err(`violated: ${name}${where ? ` (${where})` : ''}\n`);
   };
   const { name, specifier } = workerData.command;
   return new Promise<ExitCode>((resolve, reject) => {
@@ -93,13 +98,15 @@ function runWorker(workerData: SupervisedCheckData, io: Io): Promise<ExitCode> {
       watchdog.tick(Atomics.load(workerData.beats, 0));
       if (!watchdog.hasExpired || !(isInterrupted() || performance.now() >= deadlineMs)) return;
       reportEnd();
-      resolve(3);
+      resolve(violations.size > 0 ? 1 : 3);
       void worker.removeAllListeners('message').terminate();
     }, tickMs);
     worker.on('message', (message: SupervisedCheckMessage) => {
       if (message.kind === 'done') resolve(message.code);
       else if (message.kind === 'failed') reject(deserializeError(message));
       else if (message.kind === 'outcome') workerData.outcomes.set(message.key, message.outcome);
+      else if (message.kind === 'violation')
+        violations.set(message.name, violations.get(message.name) ?? message.where);
       else if (message.kind === 'timeLimit')
         deadlineMs = performance.now() + 1000 * message.seconds;
       else if (message.kind === 'interruptible') {

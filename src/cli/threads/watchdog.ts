@@ -23,6 +23,11 @@ export class Watchdog {
     this.#beats = beats;
   }
 
+  /** Whether the silence is worth a warning. */
+  get isSilent(): boolean {
+    return this.#silentMs >= patienceMs.least;
+  }
+
   get hasExpired(): boolean {
     const { least, most } = patienceMs;
     return this.#silentMs >= Math.min(most, Math.max(least, this.#workedMs / 2));
