@@ -45,14 +45,18 @@ export function shrinkDecisions(
   start = 0,
 ): readonly Decision[] {
   if (instance.timing === 'timed' || !canCopyStates(instance.system)) return decisions;
-  const replay = createReplayer(instance, violated, start);
+  const budget = { decisions: maxAppliedDecisions };
+  const replay = createReplayer(instance, violated, start, budget);
   const failing = replay(decisions, []);
   if (failing === undefined) return decisions;
   return deltaDebug(
     failing,
     (walk) => walk.decisions.length,
+    // Even copying the remaining candidates would take quadratic time.
     (walk, from, count) =>
-      replay(walk.decisions.toSpliced(from, count), walk.states.slice(0, from + 1)),
+      budget.decisions < 0
+        ? undefined
+        : replay(walk.decisions.toSpliced(from, count), walk.states.slice(0, from + 1)),
   ).decisions;
 }
 
@@ -71,7 +75,8 @@ export function withoutRounds(
 ): readonly Decision[] {
   const { min, max } = roundsRemovedWithin;
   if (decisions.length < min || decisions.length > max) return decisions;
-  const replay = createReplayer(instance, violated, start, (state, decision) => {
+  const budget = { decisions: maxAppliedDecisions };
+  const replay = createReplayer(instance, violated, start, budget, (state, decision) => {
     if (decision.type !== 'deliver') return decision;
     const { from, to, message } = decision;
     const alike = viewOf(instance, state).inFlight.filter(
@@ -103,9 +108,9 @@ function createReplayer(
   instance: Instance,
   violated: TargetViolation,
   start: number,
+  budget: { decisions: number },
   adapt = (_: State, decision: Decision) => decision,
 ) {
-  let appliedCount = 0;
   const initial = initialState(instance, { start }).state;
   return (decisions: readonly Decision[], prefixStates: readonly State[]): Walk | undefined => {
     const states: State[] = prefixStates.length === 0 ? [initial] : [...prefixStates];
@@ -119,7 +124,7 @@ function createReplayer(
     )
       return { decisions: [], states };
     for (const planned of decisions.slice(applied.length)) {
-      if (++appliedCount > maxAppliedDecisions) return undefined;
+      if (--budget.decisions < 0) return undefined;
       const decision = adapt(state, planned);
       const next = tryApply(instance, state, decision);
       if (next === undefined) continue;
