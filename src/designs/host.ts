@@ -4,6 +4,7 @@
  */
 import { UserError } from '../model/data/errors.ts';
 import { isEqualData } from '../model/data/plain-data.ts';
+import { partitionPoint } from '../model/data/sorted.ts';
 import { shortened } from './continuations.ts';
 import type { DesignProcess, Handler } from './process.ts';
 import { type HistoryEvent, type Outcome, type PendingStep, replay } from './stepper.ts';
@@ -63,7 +64,10 @@ export interface HostView extends Omit<HostState, 'tasks'> {
 /** A worker pauses after a failure, since a policy can fail its calls without any time passing. */
 export const pauseAfterFailureMs = 100;
 
-export const processOf = (task: string): string => task.split('#')[0] as string;
+export function processOf(task: string): string {
+  const end = task.indexOf('#');
+  return end < 0 ? task : task.slice(0, end);
+}
 
 export const slotOf = (task: string): string | undefined => task.split('#')[1];
 
@@ -78,6 +82,20 @@ const waitingFor = (step: string, id: string, round = 0, ms = 0): Task => ({
 });
 
 const byId = (tasks: readonly Task[]) => tasks.toSorted((a, b) => (a.id < b.id ? -1 : 1));
+
+const placeOfTask = (tasks: readonly Task[], id: string): number =>
+  partitionPoint(tasks, (task) => task.id < id);
+
+export function findTask({ tasks }: HostState, id: string): Task | undefined {
+  const task = tasks[placeOfTask(tasks, id)];
+  return task?.id === id ? task : undefined;
+}
+
+/** Adds a task, or replaces the one with its id. */
+function putTask(tasks: readonly Task[], task: Task): readonly Task[] {
+  const place = placeOfTask(tasks, task.id);
+  return tasks.toSpliced(place, tasks[place]?.id === task.id ? 1 : 0, task);
+}
 
 export const allUnstarted = (host: Host): readonly string[] =>
   startHost(host).tasks.map(({ id }) => id);
@@ -121,8 +139,10 @@ export const startJob = (
   isRestart = false,
 ): HostState => ({
   ...state,
-  tasks: byId([...state.tasks, newTask(host, id, isRestart)]),
+  tasks: putTask(state.tasks, newTask(host, id, isRestart)),
 });
+
+export const taskInSlot = ({ name }: Host, slot: string): string => `${name}#${slot}`;
 
 /** Starts an execution of the handler. */
 export function startExecution(
@@ -134,7 +154,7 @@ export function startExecution(
     round,
   }: { readonly slot: string; readonly input: unknown; readonly round: number },
 ): HostState {
-  const task = waitingFor('start', `${host.name}#${slot}`, round);
+  const task = waitingFor('start', taskInSlot(host, slot), round);
   return run(host, state, { ...task, ...(input !== undefined && { input }) });
 }
 
@@ -147,7 +167,7 @@ export function resumeTask(
   result: Result,
 ): HostState {
   if (step !== 'end') return run(host, state, ...resumed(task, step, result));
-  const tasks = state.tasks.filter(({ id }) => id !== task.id);
+  const tasks = state.tasks.toSpliced(placeOfTask(state.tasks, task.id), 1);
   if (slotOf(task.id) !== undefined) return { ...state, tasks };
   const outcomes = Object.entries({ ...state.outcomes, [task.id]: task.outcome as Outcome });
   outcomes.sort(([a], [b]) => (a < b ? -1 : 1));
@@ -166,17 +186,20 @@ export const hasUsedMemory = (task: Task): boolean =>
   [task, ...task.history].some(({ memory }) => memory !== undefined);
 
 function withReplaced(task: Task, paths: readonly string[]): Task {
-  if (paths.length === 0 || !hasUsedMemory(task)) return task;
+  if (paths.every((path) => task.replaced?.includes(path)) || !hasUsedMemory(task)) return task;
   return { ...task, replaced: [...new Set([...(task.replaced ?? []), ...paths])].sort() };
 }
 
 /** Runs a task until it waits. Without an event, its round begins. */
 function run(host: Host, state: HostState, task: Task, event?: HistoryEvent): HostState {
   const step = knownStep(host, state, task, event);
-  const others = state.tasks.filter(({ id }) => id !== task.id);
+  const tasks =
+    step.replaced.length === 0
+      ? state.tasks
+      : state.tasks.map((other) => withReplaced(other, step.replaced));
   return {
     memory: step.memory ?? state.memory,
-    tasks: byId([...others.map((other) => withReplaced(other, step.replaced)), step.task]),
+    tasks: putTask(tasks, step.task),
     outcomes: state.outcomes,
   };
 }

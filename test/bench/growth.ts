@@ -152,7 +152,10 @@ const workloads: Readonly<Record<string, Workload>> = {
 let nextSeed = 1;
 
 /** Events per CPU second. Each run has its own seed, so that it cannot benefit from another run's caches. */
-function eventsPerSecond([system, options]: Parameters<typeof run>, runCount: number): number {
+export function eventsPerSecond(
+  [system, options]: Parameters<typeof run>,
+  runCount: number,
+): number {
   const before = process.cpuUsage();
   let events = 0;
   for (let i = 0; i < runCount; i++)

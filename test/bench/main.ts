@@ -12,6 +12,7 @@ import { editToVerdict } from './editor.ts';
 import { logGrowth, measureGrowth } from './growth.ts';
 import { historySeconds } from './histories.ts';
 import { kernelTurns, runBaselineKernel, runKernel } from './kernel.ts';
+import { openRequests } from './open-requests.ts';
 import { reductions } from './reduction.ts';
 import { regressions, search } from './regressions.ts';
 import { longRun, participants, swarm, swarmSeconds, workerSeconds } from './simulator.ts';
@@ -182,6 +183,7 @@ function oneLongRun(): void {
 
 /** Compares the event rates of small and large workloads: log records, pending requests or messages in flight. */
 function growth(): void {
+  openRequests();
   for (const { what, few, many, ratio } of measureGrowth()) {
     const verdict = ratio >= 0.7 ? 'reached' : 'NOT reached';
     const rate = (events: number): string => Math.round(events).toLocaleString('en');

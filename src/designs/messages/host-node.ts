@@ -21,6 +21,7 @@ import { snapshotOf } from '../data.ts';
 import type { Parts } from '../design.ts';
 import {
   allUnstarted,
+  findTask,
   type Host,
   type HostState,
   isOfHandler,
@@ -31,13 +32,23 @@ import {
   startHost,
   startJob,
   type Task,
+  taskInSlot,
   unstartedIn,
 } from '../host.ts';
 import type { Outcome, PendingStep } from '../stepper.ts';
 import type { Result } from '../store.ts';
 import { type Begin, type Done, handlerDesk } from './handler-desk.ts';
 import { type Ping, pingIntervalMs } from './handler-resends.ts';
-import { type Entry, type HostContext, stepsOf } from './host-steps.ts';
+import {
+  type Entry,
+  type HostContext,
+  pingTimer,
+  sleepTimer,
+  stepsOf,
+  stepsOfTask,
+  taskOfKey,
+  taskOfTimer,
+} from './host-steps.ts';
 import { policyStacks } from './job-node.ts';
 import { type JobEnded, jobStarter, type StartJob, starterOf } from './job-starter.ts';
 import { targetOf } from './progress.ts';
@@ -50,13 +61,6 @@ export interface HostRecord {
   readonly outcomes: HostState['outcomes'];
   readonly unstarted?: readonly string[];
 }
-
-/** The report of a stuck run quotes the end of this name. */
-const pingTimer = ([task, step]: Entry) =>
-  `keepalive ${step.id} while ${task.id} waits for ${targetOf(step).split('.')[0]}`;
-
-/** Replays find the task of a timer by the start of its name. */
-const sleepTimer = ([task, { id }]: Entry) => `${task.id}: ${/^\d/.test(id) ? `sleep ${id}` : id}`;
 
 /** Whether a step is a call from one handler to another without policies, which waits as long as the callee has it. */
 export const isUnlimited = ({ processes }: Parts, task: string, step: PendingStep): boolean =>
@@ -115,8 +119,12 @@ function hostMachine(
     ]);
 
   /** Abandons the steps that are no longer pending, and starts the new ones. */
-  function adjust(before: Map<string, Entry>, context: HostContext, emit: Emit, answered?: string) {
-    const after = stepsOf(context);
+  function adjust(
+    before: Map<string, Entry>,
+    after: Map<string, Entry>,
+    emit: Emit,
+    answered?: string,
+  ) {
     const firstHop = (task: Task, step: PendingStep & { kind: 'call' }) =>
       isUnlimited(parts, task.id, step) ? `${step.service}/desk` : addressOf(step.stack);
     for (const [key, [task, step]] of before) {
@@ -144,11 +152,15 @@ function hostMachine(
       }
       if (isUnlimited(parts, task.id, step)) emit(startPing([task, step]));
     }
+  }
+
+  function beginTask(context: HostContext, emit: Emit, task: string): HostContext {
+    adjust(new Map(), stepsOfTask(context, task), emit);
     return context;
   }
 
   function resume(context: HostContext, emit: Emit, key: string, result: Result): HostContext {
-    const before = stepsOf(context);
+    const before = stepsOfTask(context, taskOfKey(key));
     const [task, step] = before.get(key) ?? [];
     if (task === undefined || step === undefined) return context;
     const state = resumeTask(host, context.state, task, step.id, result);
@@ -165,7 +177,9 @@ function hostMachine(
       emit(mark(`job-${outcome.status}`, outcome));
       if (host.startsJobs) emit(reportEnd(task.id, outcome));
     }
-    return adjust(before, { ...context, state }, emit, key);
+    const next = { ...context, state };
+    adjust(before, stepsOfTask(next, task.id), emit, key);
+    return next;
   }
 
   function react(
@@ -177,15 +191,16 @@ function hostMachine(
     if (event.type === 'failed') return resume(context, emit, event.key, { error: event.error });
     if (event.type === 'BEGIN') {
       const { executions: round } = context;
-      const state = startExecution(host, context.state, { ...event, round });
-      return adjust(stepsOf(context), { ...context, executions: round + 1, state }, emit);
+      const { slot, input } = event;
+      const state = startExecution(host, context.state, { slot, input, round });
+      return beginTask({ ...context, executions: round + 1, state }, emit, taskInSlot(host, slot));
     }
     if (event.type === 'start') {
       const state = startJob(host, context.state, event.task, event.isRestart);
-      return adjust(stepsOf(context), { ...context, state }, emit);
+      return beginTask({ ...context, state }, emit, event.task);
     }
     const timer = expiredTimer(event) ?? '';
-    for (const [key, entry] of stepsOf(context)) {
+    for (const [key, entry] of stepsOfTask(context, taskOfTimer(timer))) {
       const [, step] = entry;
       if (step.kind === 'sleep' && sleepTimer(entry) === timer)
         return resume(context, emit, key, { output: null });
@@ -209,16 +224,18 @@ function hostMachine(
       begin: enqueueActions(({ context, enqueue }) => {
         const { restarts, state } = context;
         if (restarts > 0) enqueue.emit(record(restarts, state));
-        adjust(new Map(), context, enqueue.emit);
+        adjust(new Map(), stepsOf(context), enqueue.emit);
         // The crash may have come before the starter has logged these.
         for (const [job, outcome] of host.startsJobs ? Object.entries(state.outcomes) : [])
           enqueue.emit(reportEnd(job, outcome));
       }),
       answerProbe: enqueueActions(({ context: { restarts, state }, event, enqueue }) => {
-        const bodies = state.tasks.map(
-          ({ id, round, pending }) => [`${id}:${restarts}.${round}`, pending] as const,
-        );
-        for (const reset of resetsFor(event as Received<Probe>, bodies)) enqueue.emit(reset);
+        const probe = event as Received<Probe>;
+        const task = findTask(state, taskOfKey(probe.session));
+        const bodies = task
+          ? [[`${task.id}:${restarts}.${task.round}`, task.pending] as const]
+          : [];
+        for (const reset of resetsFor(probe, bodies)) enqueue.emit(reset);
       }),
       react: enqueueActions(({ context, event, enqueue }) =>
         enqueue.assign(react(context, enqueue.emit, event as Reply)),

@@ -3,6 +3,7 @@
 import { UserError } from '../data/errors.ts';
 import { memoize } from '../data/memoize.ts';
 import type { Choice, Process } from '../machine/process.ts';
+import { changedProcesses } from '../node/changed-processes.ts';
 import {
   definitionOf,
   isNodeBlocked,
@@ -47,17 +48,16 @@ export function enabledChoices(
 
 const noChoices: readonly never[] = [];
 
-/** The cached immediate choices of a node's processes. A step changes few processes, so most entries are reused. */
+/** The immediate choices in the state of a node that was examined last. */
 interface ChoiceCache {
   running: readonly RunningProcess[];
-  byProcess: readonly (readonly Choose[])[];
   all: readonly Choose[];
 }
 
 /** The cache of a node's immediate choices; null if none of its processes declares one. */
 const choiceCacheOf = memoize(({ processes, families }: NodeDefinition): ChoiceCache | null =>
   [...processes, ...families.values()].some(({ process }) => process.choices?.some(isImmediate))
-    ? { running: noChoices, byProcess: noChoices, all: noChoices }
+    ? { running: noChoices, all: noChoices }
     : null,
 );
 
@@ -69,19 +69,13 @@ export function immediateChoices(definition: NodeDefinition, node: NodeState): r
   const cache = choiceCacheOf(definition);
   if (cache === null) return noChoices;
   if (cache.running === node.running) return cache.all;
-  const shift = cache.running.length - node.running.length;
+  const choosers = cache.all.map(({ process }) => process);
   let allChoices: readonly Choose[] = noChoices;
-  cache.byProcess = node.running.map((running, index) => {
-    // Starting or stopping an instance shifts the indexes of later processes.
-    const cachedIndex = cache.running[index] === running ? index : Math.max(0, index + shift);
-    const choices =
-      cache.running[cachedIndex] === running
-        ? (cache.byProcess[cachedIndex] as readonly Choose[])
-        : immediateChoicesOf(definition, running);
+  for (const running of changedProcesses(cache.running, node.running, choosers)) {
+    const choices = immediateChoicesOf(definition, running);
     if (choices.length > 0)
       allChoices = allChoices.length === 0 ? choices : [...allChoices, ...choices];
-    return choices;
-  });
+  }
   cache.running = node.running;
   cache.all = allChoices;
   return allChoices;
