@@ -74,6 +74,7 @@ export default defineConfig(({ mode }) => ({
           execArgv: engineFlags(sizeOf(tier)),
           pool: 'forks' as const,
           env: {
+            COUNTERPOINT_CACHE: 'off',
             TEST_SIZE: sizeOf(tier),
             TEST_MISSING_FILE: missingFile,
             TMPDIR: tempFolder,

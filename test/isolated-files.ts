@@ -5,6 +5,7 @@ export const isolatedFiles: readonly string[] = [
   'test/cli/compare.integration.test.ts',
   'test/cli/confirm.integration.test.ts',
   'test/cli/help.integration.test.ts',
+  'test/cli/verdict-cache.test.ts',
   'test/cli/writing.integration.test.ts',
   'test/code/functions/native-promises.integration.test.ts',
   'test/code/temporal/real-server.integration.test.ts',

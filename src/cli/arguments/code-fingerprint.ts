@@ -62,7 +62,7 @@ function hashLoadedCode(): string {
 }
 
 /** Hashes the package's code, since a checkout or a git installation can change without a new version number. */
-function hashPackageCode(): string {
+export function hashPackageCode({ withInterfaces = false } = {}): string {
   const { version } = createRequire(import.meta.url)('xstate/package.json') as {
     readonly version: string;
   };
@@ -73,7 +73,9 @@ function hashPackageCode(): string {
   const files = readdirSync(folder, { recursive: true, encoding: 'utf8' })
     .map((name) => name.replaceAll('\\', '/'))
     // These folders only read arguments and write output.
-    .filter((name) => name.endsWith(extension) && !/^(cli|reports)\//.test(name))
+    .filter(
+      (name) => name.endsWith(extension) && (withInterfaces || !/^(cli|reports)\//.test(name)),
+    )
     .sort();
   return hashOf([version, ...files.map((name) => readFileSync(join(folder, name)))]);
 }
