@@ -4,6 +4,7 @@
  */
 import { setTimeout } from 'node:timers/promises';
 import { JSDOM, VirtualConsole } from 'jsdom';
+import { portableSvg } from '../../src/reports/page/portable-svg.ts';
 import { codeOf } from './cell-code.ts';
 import { type Cell, cellsOf, figuresOf, valuesOf } from './cells.ts';
 import { foldEnd, foldStart, outputEnd, outputStart, withoutGenerated } from './generated.ts';
@@ -58,7 +59,7 @@ export async function evaluate(stored: string, prefix: string): Promise<Evaluati
   }
   const serializer = new window.XMLSerializer();
   const figures = [...pictures].map(
-    ([picture, file]) => [file, `${serializer.serializeToString(picture)}\n`] as const,
+    ([picture, file]) => [file, `${portableSvg(serializer.serializeToString(picture))}\n`] as const,
   );
   return { markdown, figures: new Map(figures) };
 }

@@ -25,6 +25,19 @@ export const commandSummaries = {
   lab: 'Start a lab of the course, or grade submissions.',
 } as const;
 
+const compareModes = `
+compare                    the protocol table and all studies
+compare STUDY              one study, such as raft or latency
+compare deployment         the protocol table for your settings
+compare A B ...            any systems, measured and checked
+compare deployment A       the same for one system
+compare A                  your module under faults
+compare A --set NAME=1,2   a sweep for the best setting`;
+
+/** The text above the options of a command. */
+export const descriptionOf = (command: keyof typeof commandSummaries): string =>
+  commandSummaries[command] + (command === 'compare' ? `\n${compareModes}` : '');
+
 /** The headings under which commands are listed. */
 const commandGroups: Readonly<Record<string, readonly string[]>> = {
   'Get started:': ['demo', 'init', 'list'],
@@ -287,12 +300,10 @@ Examples:
 Exit codes: 0 the rules were evaluated, 1 an expectation or a promtool test failed, 3 an expectation is unknown.
 `,
     compare: (command) =>
-      '\nWithout names, it writes the protocol table and the findings of all studies as index.html, and a page for ' +
-      `each\nstudy; with --quick, only the table and the commit protocols. \`${command} compare deployment\` makes the ` +
-      'table\nfor your settings: nodes, regions (or p50Ms and p99Ms), lossPercent, fsyncMs, perSecond and ' +
-      `timeoutMs.\nExit code 0 means that no number or verdict contradicts its claim. \`${command} compare\nmine.ts ` +
-      'kv-raft` checks any systems, and measures them with those settings; exit code 1 means that one\nviolates a ' +
-      'property. The page is one self-contained file.\n\nWith one system and --set, or a system that declares `sweeps`, it ' +
+      '\nThe settings of a deployment are nodes, regions (or p50Ms and p99Ms), lossPercent, fsyncMs, perSecond and timeoutMs. ' +
+      'Without names, --quick writes only the table and the commit protocols. For studies, exit code 0 means that no number or ' +
+      'verdict contradicts its claim. For systems, exit code 1 means that one violates a property.\n\n' +
+      'With one system and --set, or a system that declares `sweeps`, it ' +
       'runs every combination of the values on the same seeds. An objective is NAME=lowest, NAME=highest, "NAME>=VALUE" or ' +
       '"NAME<=VALUE", for requests, availability, errorRate, degradedRate, abortRate, meanMs, p50Ms, p95Ms, p99Ms or ' +
       'messagesPerRequest; a numeric parameter can also be lowest or highest. In designs and real services, endToEnd.availability and ' +

@@ -9,7 +9,7 @@ import { declarePublishing } from './declarations/publishing.ts';
 import type { Declarations } from './declarations/shared.ts';
 import { declareSimulation } from './declarations/simulation.ts';
 import { declareWorkflow } from './declarations/workflow.ts';
-import { commandSummaries, epilogue, groupItems } from './help.ts';
+import { commandSummaries, descriptionOf, epilogue, groupItems } from './help.ts';
 import type { Io } from './io.ts';
 
 export function createProgram(
@@ -37,7 +37,8 @@ export function createProgram(
   const add = (name: keyof typeof commandSummaries, usage: string): Command =>
     program
       .command(name)
-      .description(commandSummaries[name])
+      .summary(commandSummaries[name])
+      .description(descriptionOf(name))
       .usage(usage)
       .addHelpText('after', () => epilogue(name, io));
 

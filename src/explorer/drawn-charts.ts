@@ -2,7 +2,7 @@
 import { type ParameterSpecs, specificationOf } from '../model/data/parameters.ts';
 import { type Instance, instantiate } from '../model/index.ts';
 import { machineChart } from '../reports/diagrams/machine-chart.ts';
-import { statechart } from '../reports/diagrams/statechart.ts';
+import { inlineStatechart } from '../reports/diagrams/statechart.ts';
 import { chartKey, type DrawnCharts } from './machine-charts.ts';
 
 /** The pages of related systems share most machines, and a key is a digest of the chart. */
@@ -20,7 +20,7 @@ export async function drawCharts(...instances: readonly Instance[]): Promise<Dra
   );
   const chartEntries = [...machines].map(async ([key, machine]) => {
     const svg =
-      drawn.get(key) ?? statechart(machineChart(`Statechart of ${machine.id}`, [machine]));
+      drawn.get(key) ?? inlineStatechart(machineChart(`Statechart of ${machine.id}`, [machine]));
     drawn.set(key, svg);
     return [key, (await svg).replace(/<style>.*?<\/style>/s, '')] as const;
   });

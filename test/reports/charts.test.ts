@@ -43,13 +43,13 @@ describe('a chart', () => {
     }
   });
 
-  it('has no fixed colour, so that one picture serves light and dark', async () => {
+  it('has a rule for each colour, so that one picture serves light and dark', async () => {
     for (const spec of [costChart(cost), doubtChart(doubt)]) {
       const svg = await chartSvg(spec, 'chart');
       const body = svg.slice(svg.indexOf('</style>'));
-      const colours = [...body.matchAll(/(?:fill|stroke)="([^"]*)"/g)].map(([, value]) => value);
-      for (const value of new Set(colours))
-        expect(value).toMatch(/^(?:var\(--cp-\w+\)|none|transparent)$/);
+      const paints = body.matchAll(/(fill|stroke)="(?!none|transparent)[^"]*"/g);
+      for (const [attribute, property] of paints)
+        expect(svg).toContain(`:where(.chart [${attribute}]){${property}:var(--cp-`);
       expect(svg).toContain('prefers-color-scheme:dark');
     }
   });

@@ -1,97 +1,59 @@
-/** Exports for other tools: logs for ShiViz, and sequence diagrams for Mermaid. */
-import { describe, expect, test } from 'vitest';
-import { nodeEvents, type Run, replay, run, runFileOf, UserError } from '../../src/index.ts';
-import { twoPhaseCommit } from '../../src/protocols/index.ts';
-import { mermaid, shiviz, shivizExpression } from '../../src/studies/index.ts';
-import { expectPinned } from './golden.ts';
+/** Tables and pictures work outside the page that they come from. */
 
-const tracedRun = (scenario: string): Run =>
-  run(twoPhaseCommit, { seed: 1, scenario, parameters: { participants: 2 }, trace: true });
-const scenarios = Object.keys(twoPhaseCommit.scenarios ?? {});
+import { readFileSync } from 'node:fs';
+import { globSync } from 'tinyglobby';
+import { expect, test } from 'vitest';
+import { client } from '../../src/protocols/logs/raft/client.ts';
+import { chart, chartSvg } from '../../src/reports/diagrams/charts.ts';
+import { machineChart, statechart } from '../../src/reports/index.ts';
+import { details, figure, paragraph, rowsTable } from '../../src/reports/page/document.ts';
+import { colour } from '../../src/reports/page/palette.ts';
+import { benchmarkFiles } from '../../src/studies/benchmark/benchmark-files.ts';
+import { quantileCell } from '../../src/studies/protocols/protocol-cells.ts';
+import { cellText } from '../../src/studies/protocols/protocol-table.ts';
+import { counterpoint, root } from '../cli/terminal.ts';
 
-describe('a log for ShiViz', () => {
-  test.each(scenarios)('of %s is read whole by its expression, with the clocks', (scenario) => {
-    const result = tracedRun(scenario);
-    const log = shiviz(result);
-    const matches = [...log.matchAll(new RegExp(shivizExpression, 'g'))];
-    expect(matches.map(([full]) => `${full}\n`).join('')).toBe(log);
-    expect(matches.map(({ groups }) => [groups?.host, JSON.parse(groups?.clock ?? '')])).toEqual(
-      nodeEvents(result).map(({ node, clock }) => [node, clock]),
-    );
-    for (const { groups } of matches) expect(groups?.event).not.toBe('');
-  });
+const spec = { data: { values: [{}] }, mark: { type: 'point' as const, color: colour('blue') } };
+const slow = { ...quantileCell({ value: 1190, low: 980, high: 1400 }), notes: ['2 stalls'] };
+const figures = rowsTable(
+  ['system', 'outage'],
+  [
+    ['=a|b', cellText(slow, 'explorer/a.html#run=abc')],
+    ['c', cellText({ value: 'overloaded', notes: ['serves 500/s'] })],
+  ],
+);
+const blocks = [figures, figure([await chart(spec, 'dot')], ''), details('More', [paragraph('x')])];
+const files = Object.fromEntries(
+  benchmarkFiles(['a', 'c'], blocks, 'compare a c').map(({ file, text }) => [file, text]),
+);
 
-  test('is that of the replayed file too', () => {
-    const result = tracedRun('one-informed-cooperative');
-    expect(shiviz(replay(twoPhaseCommit, runFileOf(result)))).toBe(shiviz(result));
-  });
-
-  test('matches its pinned text', () => {
-    expectPinned(
-      shiviz(tracedRun('coordinator-crash-and-return')),
-      'test/golden/exports/shiviz.txt',
-    );
-  });
+test('the Markdown of a comparison has its figures without runs or collapsed sections', () => {
+  expect(files['index.md']).toContain('| =a\\|b | 1,190\u00a0ms<br>980–1,400<br>2 stalls |');
+  expect(files['index.md']).not.toMatch(/explorer|More/);
 });
 
-/** The statements of Mermaid's sequence diagrams (mermaid.js.org/syntax) that we use, line by line. */
-const statements = [
-  /^participant n\d+ as [^#;\n]+$/,
-  /^n\d+(->>|-x)n\d+: \S([^#;\n<>]|#\d+;)*$/,
-  /^Note over n\d+(,n\d+)?: \S([^#;\n<>]|#\d+;|<br\/>)*$/,
-];
-
-describe('a Mermaid sequence diagram', () => {
-  test.each(scenarios)('of %s has nothing but statements of the grammar', (scenario) => {
-    const [first, ...lines] = mermaid(tracedRun(scenario), { decisions: 500 })
-      .trimEnd()
-      .split('\n');
-    expect(first).toBe('sequenceDiagram');
-    for (const line of lines)
-      expect(
-        statements.some((pattern) => pattern.test(line.trim())),
-        line,
-      ).toBe(true);
-  });
-
-  test('has an arrow for each delivery and a cross for each loss, and notes for forced writes and crashes', () => {
-    const result = tracedRun('lost-messages');
-    const text = mermaid(result, { decisions: 10_000 });
-    const count = (pattern: RegExp): number => [...text.matchAll(pattern)].length;
-    const { messages, writes } = result.metrics;
-    expect(count(/->>/g)).toBe(messages.delivered);
-    expect(count(/-x/g)).toBe(messages.dropped);
-    expect(messages.dropped).toBeGreaterThan(0);
-    expect(count(/\bforces /g)).toBe(writes.forced);
-    expect(mermaid(tracedRun('coordinator-crash'))).toContain('crashes');
-  });
-
-  test('says what it leaves out', () => {
-    const text = mermaid(tracedRun('coordinator-crash'), { decisions: 10 });
-    expect(text).toMatch(/Note over n1,n3: \d+ more decisions, until \d+ ms, are omitted here\n/);
-  });
-
-  test('escapes text that Mermaid would read as syntax', () => {
-    const result = tracedRun('fault-free');
-    const messageWithSyntax = { type: 'A;B#<i>\n' };
-    const trace = result.trace.map((entry) =>
-      entry.decision.type === 'deliver'
-        ? { ...entry, decision: { ...entry.decision, message: messageWithSyntax } }
-        : entry,
-    );
-    expect(mermaid({ ...result, trace } as Run)).toContain(': 10 ms: A#59;B#35;#60;i>\n');
-  });
-
-  test('matches its pinned text', () => {
-    expectPinned(
-      mermaid(tracedRun('coordinator-crash-and-return')),
-      'test/golden/exports/mermaid.mmd',
-    );
-  });
+test('the CSV has plain numbers, reasons as notes, and no formula', () => {
+  expect(files['index/table-1.csv']).toBe(`system,outage (ms),outage low,outage high,outage note
+'=a|b,1190,980,1400,2 stalls
+c,,,,"overloaded; serves 500/s"
+`);
 });
 
-test('neither can be made from a run that recorded no effects', () => {
-  for (const trace of ['off', 'decisions'] as const)
-    for (const exporter of [shiviz, mermaid])
-      expect(() => exporter(run(twoPhaseCommit, { seed: 1, trace }))).toThrow(UserError);
+test('no SVG needs custom properties, which librsvg lacks', async () => {
+  const stored = globSync(['docs/pictures/*.svg', 'notebooks/figures/*.svg'], {
+    cwd: root,
+    absolute: true,
+  });
+  for (const svg of [
+    files['index/picture-1.svg'],
+    await chartSvg(spec, 'dot'),
+    await statechart(machineChart('client', [client])),
+    ...stored.map((file) => readFileSync(file, 'utf8')),
+  ])
+    expect(svg?.replace(/@supports.*?<\/style>/, '')).not.toContain('var(');
+});
+
+test('the help of compare has a line for each mode before its options', async () => {
+  const { out } = await counterpoint(['compare', '--help']);
+  expect(out.split('Arguments:')[0]).toMatch(/^compare STUDY .*^compare A B .*^compare A --set/ms);
 });

@@ -15,6 +15,7 @@ import { constant, logNormal } from '../../src/model/data/distribution.ts';
 import { paxos, raft, threePhaseCommit, twoPhaseCommit } from '../../src/protocols/index.ts';
 import { messageLines } from '../../src/reports/diagrams/picture-labels.ts';
 import { textWidth } from '../../src/reports/page/markup.ts';
+import { withFixedColours } from '../../src/reports/page/palette.ts';
 import { run } from '../../src/simulator/index.ts';
 import { commitmentHues, spaceTimeSvg } from '../../src/studies/index.ts';
 import { expectPinned } from './golden.ts';
@@ -334,9 +335,11 @@ describe('a space-time diagram', () => {
     const svg = spaceTimeSvg(run(raft, { seed: 1, horizonMs: 500, trace: true }));
     expect(wordsOf(svg)).toMatch(/follower, term\s1 .*term on disk/);
     expect(svg).not.toMatch(/compacts|replaces/);
-    expect(svg).not.toContain('="var(--cp-red)"');
+    expect(svg).not.toContain(withFixedColours('="var(--cp-red)"'));
     const aborted = run(twoPhaseCommit, { seed: 1, parameters: { votes: 'one-no' }, trace: true });
-    expect(spaceTimeSvg(aborted, { hues: commitmentHues })).not.toContain('="var(--cp-red)"');
+    expect(spaceTimeSvg(aborted, { hues: commitmentHues })).not.toContain(
+      withFixedColours('="var(--cp-red)"'),
+    );
   });
 
   it('has ballots and values on the arrows of Paxos, and promises and votes on its acceptors', () => {

@@ -4,6 +4,7 @@ import type { TopLevelSpec } from 'vega-lite';
 import type { Picture } from '../page/document.ts';
 import { breakIntoLines, escapeHtml, textWidth } from '../page/markup.ts';
 import { colour, paletteCss, withFixedColours } from '../page/palette.ts';
+import { portableSvg } from '../page/portable-svg.ts';
 
 /** Colours are CSS custom properties, so that the page selects the theme. */
 const chartConfig: NonNullable<TopLevelSpec['config']> = {
@@ -46,7 +47,7 @@ const fittedConfig = { axis: { ...chartConfig.axis, labelSeparation: 6, gridOpac
  *     await chartSvg({ data: { values }, mark: 'point', encoding: { ... } }, 'Messages per transaction')
  */
 export async function chartSvg(spec: TopLevelSpec, name: string, width?: number): Promise<string> {
-  return (await draw(spec, name, width)).svg;
+  return portableSvg((await draw(spec, name, width)).svg);
 }
 
 /** The room for a chart, with its axes and labels, in px. */

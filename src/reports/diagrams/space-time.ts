@@ -5,6 +5,7 @@
 import { validateOptions } from '../../model/data/fields.ts';
 import { element } from '../page/markup.ts';
 import { type Hue, paletteCss } from '../page/palette.ts';
+import { portableSvg } from '../page/portable-svg.ts';
 import type { TraceSource } from '../story/story.ts';
 import { pathOf } from './arrow-paths.ts';
 import { type Picture, pictureOf } from './picture.ts';
@@ -68,7 +69,7 @@ export function renderPicture(
 ): string {
   const hueOf = huesOf(picture, options.hues ?? {});
   const { width, height } = layout;
-  return element(
+  const svg = element(
     'svg',
     {
       xmlns: 'http://www.w3.org/2000/svg',
@@ -97,6 +98,7 @@ export function renderPicture(
       headsOf(picture, layout),
     ].join(''),
   );
+  return portableSvg(svg);
 }
 
 const styles = [

@@ -2,6 +2,7 @@
 import ELK, { type ElkNode } from 'elkjs/lib/elk.bundled.js';
 import { element, escapeHtml, textWidth } from '../page/markup.ts';
 import { colour, paletteCss } from '../page/palette.ts';
+import { portableSvg } from '../page/portable-svg.ts';
 import { shortLabels } from './short-labels.ts';
 
 export interface ChartState {
@@ -49,6 +50,11 @@ const smallFontSize = 11;
 
 /** Lays out a statechart and renders it as SVG. The same chart always gives the same SVG. */
 export async function statechart(chart: Chart): Promise<string> {
+  return portableSvg(await inlineStatechart(chart));
+}
+
+/** A statechart that can take its colours from the page around it. */
+export async function inlineStatechart(chart: Chart): Promise<string> {
   const ways = mergeTransitions(chart.ways);
   const short = chart.isMachine ? shortLabels(ways.map(({ label = '' }) => label)) : undefined;
   const drawn = {

@@ -18,7 +18,13 @@ export type Tone = 'holds' | 'violated' | 'unknown' | 'neutral' | 'note';
 
 export type Inline =
   | { readonly kind: 'code'; readonly text: string }
-  | { readonly kind: 'link'; readonly href: string; readonly content: Text }
+  | {
+      readonly kind: 'link';
+      readonly href: string;
+      readonly content: Text;
+      /** Markdown has only the content: for an address that contains a whole run. */
+      readonly isHtmlOnly?: boolean;
+    }
   | { readonly kind: 'toned'; readonly tone: Tone; readonly content: Text }
   | { readonly kind: 'break' }
   /** A file that is embedded in the HTML page, and written next to the Markdown page. */

@@ -11,6 +11,7 @@ import {
 } from './document.ts';
 import { escapeHtml } from './markup.ts';
 import { paletteCss } from './palette.ts';
+import { portableSvg } from './portable-svg.ts';
 
 /** Renders a document as files. For the name `latency`: `latency.md`, then its assets in the folder `latency`. */
 export function markdownFiles(name: string, document: Document): readonly WrittenFile[] {
@@ -51,7 +52,9 @@ class MarkdownRenderer {
         return codeSpan(this.#isInTable ? inline.text.replaceAll('|', '\\|') : inline.text);
       case 'link': {
         const content = this.text(inline.content);
-        return inline.href.startsWith('#') ? content : `[${content}](${inline.href})`;
+        return inline.isHtmlOnly || inline.href.startsWith('#')
+          ? content
+          : `[${content}](${inline.href})`;
       }
       case 'toned':
         return this.text(inline.content);
@@ -127,7 +130,7 @@ class MarkdownRenderer {
       return `${fence}mermaid\n${mermaid.trimEnd()}\n${fence}`;
     }
     const path = `${this.#folder}/picture-${++this.#pictureCount}`;
-    this.files.set(`${path}.svg`, `${toStandaloneSvg(svg)}\n`);
+    this.files.set(`${path}.svg`, `${portableSvg(toStandaloneSvg(svg))}\n`);
     if (specification !== undefined) this.files.set(`${path}.vl.json`, `${specification}\n`);
     return `![${escapedText(label)}](${path}.svg)`;
   }
@@ -136,6 +139,7 @@ class MarkdownRenderer {
 /** GitHub also reads `~` as strikethrough, and `$` as maths. */
 function escapedText(text: string): string {
   return text
+    .replaceAll('\u2060', '')
     .replace(/[\r\n]+/g, ' ')
     .replace(/[\\`*_[\]<>|&$~]/g, (character) => `\\${character}`)
     .replace(/^\s{2,}|^\t/, ' ')

@@ -80,19 +80,19 @@ export async function frontPage(page: FrontPageData): Promise<Document> {
 function overviewBlocks({ data: { protocols, claims }, links }: FrontPageData): Block[] {
   if (protocols === undefined) return [];
   return [
-    paragraph(commitVersusConsensus, 'lead'),
+    protocolAdvice,
     figure(
       [protocolTable(protocols, { runs: links, hasChecks: claims.length > 0 })],
       [
         `Simulated with ${describeDeployment(protocols.deployment)}. `,
         links === undefined
           ? ''
-          : 'Each cell opens the run behind it. Each name opens a live cluster, in which you can crash nodes and cut links. ',
+          : 'In the HTML page, each cell opens the run behind it. Each name opens a live cluster, in which you can crash nodes and cut links. ',
         ['For your own deployment: ', commandLine('compare deployment --set nodes=5 fsyncMs=1')],
         ['. Data: ', dataFile('protocols.json', protocols), '.'],
       ],
     ),
-    protocolAdvice,
+    paragraph(commitVersusConsensus),
     details('How each column is measured', methodNotes(protocols)),
   ];
 }

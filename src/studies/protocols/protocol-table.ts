@@ -1,4 +1,4 @@
-/** The protocol table of a page, the advice under it, and the method of each column. */
+/** The protocol table of a page, the advice above it, and the method of each column. */
 import { formatCount } from '../../reports/page/cells.ts';
 import {
   type Block,
@@ -61,7 +61,7 @@ export function cellText(cell: TableCell, run?: string, check?: string): Text {
   ];
   return notes.reduce<Text>(
     (text, note) => (note ? withNote(text, note) : text),
-    run === undefined ? coloured : link(run, coloured),
+    run === undefined ? coloured : { kind: 'link', href: run, content: coloured, isHtmlOnly: true },
   );
 }
 

@@ -2,6 +2,7 @@
 import { sentenceOf } from '../../findings/finding.ts';
 import { breakIntoLines, element, escapeHtml, textWidth } from '../../reports/page/markup.ts';
 import { colour, paletteCss } from '../../reports/page/palette.ts';
+import { portableSvg } from '../../reports/page/portable-svg.ts';
 import type { Finding } from '../rules/finding.ts';
 import type { Diagram, Shape } from './read/diagram.ts';
 import type { BpmnNode } from './read/graph.ts';
@@ -75,7 +76,7 @@ export function bpmnPicture(
       element('path', { d: 'M0 0L8 4L0 8z', fill: colour(mark) }),
     ),
   );
-  return element(
+  const svg = element(
     'svg',
     {
       xmlns: 'http://www.w3.org/2000/svg',
@@ -101,6 +102,7 @@ export function bpmnPicture(
       ...planes,
     ].join(''),
   );
+  return portableSvg(svg);
 }
 
 function extentOf(shapes: Diagram): Box {

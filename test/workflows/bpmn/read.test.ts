@@ -2,6 +2,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { isUserError } from '../../../src/index.ts';
+import { withFixedColours } from '../../../src/reports/page/palette.ts';
 import { bpmnPicture } from '../../../src/workflows/bpmn/picture.ts';
 import { bpmnFindings, isBpmn, readBpmn } from '../../../src/workflows/index.ts';
 import { sized } from '../../sizes.ts';
@@ -171,9 +172,13 @@ test('the picture marks the counterexample on the coordinates of the file, and n
   );
   const [finding] = bpmnFindings(process).findings;
   const svg = bpmnPicture(process, 'a.bpmn', finding);
-  expect(svg).toMatch(/<rect data-element="a" stroke="var\(--cp-blue\)"[^>]* x="123" y="70"/);
-  expect(svg).toContain('data-element="b" stroke="var(--cp-ink)"');
-  expect(svg).toContain('data-element="join" stroke="var(--cp-red)"');
+  expect(svg).toMatch(
+    new RegExp(
+      withFixedColours('<rect data-element="a" stroke="var(--cp-blue)"[^>]* x="123" y="70"'),
+    ),
+  );
+  expect(svg).toContain(withFixedColours('data-element="b" stroke="var(--cp-ink)"'));
+  expect(svg).toContain(withFixedColours('data-element="join" stroke="var(--cp-red)"'));
   expect(svg).not.toContain('<script');
   expect(bpmnPicture(await readBpmn(deadlocking, 'a.bpmn'), 'a.bpmn', finding)).toBeUndefined();
 });
