@@ -1,5 +1,7 @@
 /** Formats alert results as tables and sentences, for both the terminal and the page. */
+
 import { joinWithAnd } from '../model/data/join-with-and.ts';
+import { describeCut } from '../model/system/caveats.ts';
 import type { MappedMetric } from '../monitoring/mapping/map-metrics.ts';
 import { describeDuration } from '../monitoring/promql/duration.ts';
 import { describeLabels, metricName } from '../monitoring/series.ts';
@@ -211,6 +213,7 @@ export function describeSetup({
   return [
     `The incident begins after ${formatTime(startMs)} and lasts ${length}.`,
     `${runs} takes ${formatTime(horizonMs)}, with about ${requests} requests, and follows ${history}.`,
+    ...(incident.cut ? [describeCut(incident.cut, 'A run', "the scenario's horizonMs")] : []),
     `Prometheus ${version} scrapes every ${describeDuration(scrapeMs)} and evaluates every ${describeDuration(evaluationMs)}${phase}.`,
   ].join(' ');
 }

@@ -138,7 +138,7 @@ export function checkExpectation(
 /** The verdict on the simulated runs, in which the alerts of the `ignored` rules do not count. */
 function checkAlerts(
   expectation: Expectation,
-  { alerts, results, horizonMs }: AlertFigures,
+  { alerts, results, horizonMs, analysis }: AlertFigures,
   ignored: ReadonlySet<AlertRule | undefined>,
 ): ExpectationResult {
   const { text, matchers, verb, claim } = expectation;
@@ -195,6 +195,8 @@ function checkAlerts(
     );
   const failed = matching.find(({ reasons }) => reasons.some(({ kind }) => kind === 'error'));
   if (failed !== undefined) return result('unknown', `${failed.name} could not be evaluated`);
+  const { cut } = analysis.incident;
+  if (cut?.isRequested === false) return result('unknown', `a run ends before ${cut.before}`);
   const healthyText = `none in ${describeDuration(runs.length * horizonMs)} without the incident`;
   return result(
     'holds',

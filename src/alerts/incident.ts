@@ -1,7 +1,10 @@
 /** An incident as a monitor sees it: the traffic of seeded runs with the incident and without it. */
+
 import type { Scenario } from '../model/situation/scenario.ts';
+import type { Cut } from '../model/system/caveats.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import { type TrafficEvent, trafficListener } from '../monitoring/scrape/traffic.ts';
+import { planHorizon } from '../simulator/default-horizon.ts';
 import { run } from '../simulator/index.ts';
 import { situationOf } from '../simulator/run-settings.ts';
 
@@ -23,6 +26,8 @@ export interface Incident {
   readonly setup: Setup | undefined;
   readonly nodes: readonly string[];
   readonly horizonMs: number;
+  /** Present if the runs cover only a part of the scenario. */
+  readonly cut?: Cut | undefined;
   readonly isOwnSystem: boolean;
   /**
    * The healthy run's period of steady load, which is repeated to build the metric history. Undefined: no prior load.
@@ -46,7 +51,17 @@ export function runArguments({ system, scenario, parameters }: Setup, seed: stri
   return [singleScenario, { seed, parameters, horizonMs: horizonOf(scenario) }] as const;
 }
 
-export const horizonOf = ({ horizonMs = 10_000 }: Scenario): number => horizonMs;
+const horizonOf = ({ horizonMs = 10_000 }: Scenario): number => horizonMs;
+
+/** All runs of an incident need one horizon. Unless the scenario has one, it is that of a trial run. */
+export function coveringHorizon(setup: Setup): Pick<Incident, 'horizonMs' | 'cut'> {
+  const [system, fixed] = runArguments(setup, '1');
+  const { horizonMs, ...options } = fixed;
+  if (setup.scenario.horizonMs !== undefined) return { horizonMs, cut: run(system, fixed).cut };
+  const { cut, virtualMs } = run(system, options);
+  const { lastMs } = planHorizon(system, setup.scenario, options);
+  return { horizonMs: Math.ceil(cut?.atMs ?? Math.max(lastMs, virtualMs)), cut };
+}
 
 export const nodesOf = (setup: Setup): readonly string[] =>
   situationOf(...runArguments(setup, '1')).instance.nodes.map(({ id }) => id);

@@ -6,32 +6,34 @@ import type { Fault } from '../model/situation/faults.ts';
 import type { Loop } from '../model/situation/loops.ts';
 import type { Scenario } from '../model/situation/scenario.ts';
 import type { TrafficEvent } from '../monitoring/scrape/traffic.ts';
-import { horizonOf, type Incident, nodesOf, type Setup, simulate } from './incident.ts';
+import { coveringHorizon, type Incident, nodesOf, type Setup, simulate } from './incident.ts';
 import { endOf } from './long-incident.ts';
 
 const never = Number.POSITIVE_INFINITY;
 
-export function scenarioIncident(name: string, setup: Setup): Incident {
-  const { scenario } = setup;
-  const { faults = [], workload = [] } = scenario;
-  const extra = extraLoad(scenario);
+export function scenarioIncident(name: string, declared: Setup): Incident {
+  const { faults = [], workload = [] } = declared.scenario;
+  const extra = extraLoad(declared.scenario);
   const causes = faults.filter(({ fault }) => fault !== 'heal' && fault !== 'restart');
   if (causes.length === 0 && extra.length === 0)
     throw new UserError(
       `the scenario ${name} has no faults, so there is no incident to detect; choose a scenario with a fault`,
       'invalid-option',
     );
+  const { horizonMs, cut } = coveringHorizon(declared);
+  const scenario = { ...declared.scenario, horizonMs };
+  const setup = { ...declared, scenario };
   const baseLoops = workload.filter((loop) => !extra.includes(loop));
   const faultFree: Scenario = {
     ...scenario,
     faults: [],
     ...(extra.length > 0 && { workload: baseLoops }),
   };
-  const horizonMs = horizonOf(scenario);
   return {
     setup,
     nodes: nodesOf(setup),
     horizonMs,
+    cut,
     isOwnSystem: true,
     steadyPeriod:
       baseLoops.length === 0

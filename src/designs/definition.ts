@@ -1,6 +1,6 @@
 /** Validates the options of `defineDesign`, and builds the design and its message level. */
 
-import { constant, validateDistribution } from '../model/data/distribution.ts';
+import { validateDistribution } from '../model/data/distribution.ts';
 import { UserError } from '../model/data/errors.ts';
 import { type FieldsOf, formatValue, validateOptions } from '../model/data/fields.ts';
 import { integer, oneOf, type ParameterSpecs, parameterValues } from '../model/data/parameters.ts';
@@ -9,7 +9,7 @@ import { withPredicates } from '../model/system/predicates.ts';
 import { resolveProperties } from '../model/system/property.ts';
 import { durationsOf, fuzzWithin } from './calls/durations.ts';
 import type { ServicesByName } from './clients.ts';
-import { builderOf, type Design, type DesignOptions } from './design.ts';
+import { builderOf, type Design, type DesignOptions, defaultResendAfter } from './design.ts';
 import { probedPredicate } from './guards/probes.ts';
 import { startChoices } from './messages/starts.ts';
 import { messageLevel } from './messages/system.ts';
@@ -65,7 +65,7 @@ export function resolveDefinition(definition: object) {
   const design: Design = {
     name,
     scope: { ...scope, crashes: scope?.crashes ?? 1 },
-    resendAfter: options.resendAfter ?? constant(200),
+    resendAfter: options.resendAfter ?? defaultResendAfter,
     properties: resolveProperties<AnyDesignView>(
       (kinds) =>
         (options.properties?.({ ...kinds, allOrNothing, endsWithin } as never) ?? []) as never,

@@ -1,5 +1,5 @@
 /** A design as both levels read it: its definition, and its services and processes for given parameters. */
-import type { Distribution } from '../model/data/distribution.ts';
+import { constant, type Distribution } from '../model/data/distribution.ts';
 import { UserError } from '../model/data/errors.ts';
 import { formatValue } from '../model/data/fields.ts';
 import type { ParameterSpecs, ParameterValues } from '../model/data/parameters.ts';
@@ -71,6 +71,8 @@ export interface DesignOptions<
 }
 
 export type Parameters = Readonly<Record<string, unknown>>;
+
+export const defaultResendAfter = constant(200);
 
 export interface Design {
   readonly name: string;

@@ -107,6 +107,8 @@ export interface Service<S = unknown, C = unknown, TOperation = string> {
   readonly component?: 'cache' | 'database' | 'lease' | 'monitor' | 'queue';
   /** @internal Whether it is a queue that can deliver any message next. */
   readonly isStandardQueue?: boolean;
+  /** @internal Whether it is a queue that was given no `visibilityMs`. */
+  readonly hasDefaultVisibility?: boolean;
   /** @internal For a database: its unique keys and serial columns. */
   readonly schema?: object;
   /** @internal The operations that get their input as a {@link FromCaller}, as a server knows its connections. */

@@ -1,4 +1,5 @@
 /** An arbitrary for whole runs: the seed, the faults and the operations, as options of `run`. */
+
 import fc from 'fast-check-4';
 import type { RegionalSettings } from '../model/relation/trace.ts';
 import type { Schedule } from '../model/situation/faults.ts';
@@ -9,7 +10,8 @@ import { declaredOperations } from '../model/situation/workload.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import { resolvePreset } from '../simulator/aiming/resolve-preset.ts';
 import { type PresetSettings, presetSchedule } from '../simulator/faults/presets.ts';
-import { situationOf } from '../simulator/run-settings.ts';
+import { everyQueueOrder, situationOf } from '../simulator/run-settings.ts';
+import { needsDriver } from '../simulator/workload/workload-driver.ts';
 import { generatedLoops, hasRetries } from './generated-loops.ts';
 import { validateFuzzOptions } from './known-options.ts';
 import { latenciesWithinDurations } from './limits.ts';
@@ -83,6 +85,7 @@ export function scenarios(
         ? resolvePreset(system, faultsOption, { seed, ...fixedOptions, ...planned })
         : { faults: faults ?? faultsOption ?? [] }),
       ...planned,
+      ...(needsDriver(planned) && everyQueueOrder(instance)),
     }),
   );
 }

@@ -6,7 +6,7 @@
  */
 import type { AnySystem } from '../model/system/system.ts';
 import type { Run, RunOptions } from '../simulator/options.ts';
-import { run, simulate } from '../simulator/run.ts';
+import { simulate } from '../simulator/run.ts';
 import { type LookAheadOptions, lookAheadOf } from './look-ahead.ts';
 
 /** The message count below which a run is never cut short. A power of two. */
@@ -48,7 +48,7 @@ export function runUntilStorm(
       if (watch.storm === undefined) throw error;
     }
     const { atMs, messages, isExponential } = watch.storm;
-    const done = run(system, { ...options, horizonMs: atMs });
+    const done = simulate(system, { ...options, horizonMs: atMs });
     if (done.verdict === 'violated' || isExponential) return { done, stormAtMs: atMs };
     // Retry with a higher threshold, or with none if the outcome is known: a settled or blocked run can still violate a
     // property later.

@@ -19,7 +19,9 @@ import type { PresetSettings } from '../simulator/faults/presets.ts';
 import type { Run, Wait } from '../simulator/options.ts';
 import { runFileOf, violationHeader } from '../simulator/replay/run-file.ts';
 import { faultsOfCounterexample } from '../simulator/reruns.ts';
+import { everyQueueOrder } from '../simulator/run-settings.ts';
 import type { Progress } from '../simulator/verdicts/progress.ts';
+import { needsDriver } from '../simulator/workload/workload-driver.ts';
 import { stuckFailure, type TracedAttempt } from './attempt.ts';
 import { type ScopeExcess, scopeExcess } from './limits.ts';
 import type { GeneratedRun } from './scenarios.ts';
@@ -107,7 +109,10 @@ export function counterexampleOfRun(
     scenario: done.scenario,
     parameters: done.parameters,
     faults: faultsOfCounterexample(system, smallest),
-    weather: settingsOf(smallest),
+    weather: {
+      ...settingsOf(smallest),
+      ...((smallest.queueOrder ?? needsDriver(done)) && everyQueueOrder(instance)),
+    },
     operations: smallest.operations,
     workload: smallest.workload,
     decisions,

@@ -63,7 +63,7 @@ export function beyondHorizon(
   return unstarted;
 }
 
-function lastPlanned({
+export function lastPlanned({
   faults,
   operations = [],
   workload = [],

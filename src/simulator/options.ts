@@ -15,6 +15,7 @@ import type {
 import type { Latency, LinkRule } from '../model/situation/latency.ts';
 import type { Loops } from '../model/situation/loops.ts';
 import type { Workload } from '../model/situation/scenario.ts';
+import type { Caveats } from '../model/system/caveats.ts';
 import type { AuditResult } from '../model/system/opaque-execution.ts';
 import type { PropertyVerdict, Verdict } from '../model/system/property.ts';
 import type { View } from '../model/system/view.ts';
@@ -42,10 +43,12 @@ export interface RunOptions<TParameters = Readonly<Record<string, unknown>>> {
   readonly forceLatency?: Distribution;
   readonly think?: Distribution;
   /**
-   * The limit of virtual time, in ms. Default: that of the scenario, or 10,000. If a fault or an operation is
-   * planned later, the default counts from then.
+   * The limit of virtual time, in ms. Default: that of the scenario, or 10,000. If the load or a fault lasts longer,
+   * the default counts from its end.
    */
   readonly horizonMs?: number;
+  /** Which message a queue of a design delivers next. Default: the `oldest` under a workload, and otherwise `any`. */
+  readonly queueOrder?: 'oldest' | 'any';
   /** The trace level. `true` is `full`, and `false`, the default, is `off`. */
   readonly trace?: boolean | TraceLevel;
   /** The response deadline for the availability metrics, in ms. Default 1,000. */
@@ -72,6 +75,7 @@ export const runOptionFields: FieldsOf<RunOptions> = {
   forceLatency: true,
   think: true,
   horizonMs: true,
+  queueOrder: true,
   trace: true,
   answerWithinMs: true,
   histograms: true,
@@ -141,7 +145,7 @@ export interface Wait {
 }
 
 /** The result of a run. `holds` means: not violated in this run. */
-export interface Run {
+export interface Run extends Caveats {
   readonly system: string;
   /** The scenario that was run; undefined for a system that declares none. */
   readonly scenario: string | undefined;

@@ -18,6 +18,9 @@ export interface RunSettings {
   readonly forceLatency: Distribution;
   readonly think: Distribution;
   readonly horizonMs: number;
+  /** Until when the loops generate operations. Default: the horizon. */
+  readonly loadUntilMs?: number;
+  readonly queueOrder?: RunOptions['queueOrder'];
   readonly endsAtRest: boolean;
   readonly answerWithinMs: number;
   readonly faults: Schedule;
@@ -100,7 +103,11 @@ export function settingsOf(scenario: Scenario | undefined, options: RunOptions):
       `answerWithinMs is ${answerWithinMs}; it must be a number of milliseconds above zero`,
       'invalid-option',
     );
+  const { queueOrder } = options;
+  if (queueOrder !== undefined && queueOrder !== 'oldest' && queueOrder !== 'any')
+    throw new UserError(`queueOrder is "${queueOrder}"; use "oldest" or "any"`, 'invalid-option');
   return {
+    queueOrder,
     latency: latency.kind === 'regions' ? latency : validateDistribution(latency, 'latency'),
     links,
     messageBytes: { ...scenario?.messageBytes, ...options.messageBytes },
@@ -113,3 +120,9 @@ export function settingsOf(scenario: Scenario | undefined, options: RunOptions):
     faults: [...(scenario?.faults ?? []), ...validateOptionalList(options.faults, 'the faults')],
   };
 }
+
+/** The option with which a generated run keeps every order of the system's queues, if it has any. */
+export const everyQueueOrder = ({ nodes }: Instance): { readonly queueOrder?: 'any' } =>
+  nodes.some(({ processes }) => processes.some(({ process }) => process.isQueue))
+    ? { queueOrder: 'any' }
+    : {};

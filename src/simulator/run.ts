@@ -11,16 +11,18 @@ import { mappedView } from '../model/system/mapped-view.ts';
 import { isTemporalKind, type PropertyVerdict, type Verdict } from '../model/system/property.ts';
 import type { AnySystem, GivenParameters } from '../model/system/system.ts';
 import { validateSystem } from '../model/system/validate-system.ts';
+import { defaultsInEffect } from './defaults-in-effect.ts';
 import { validateLinks } from './events/links.ts';
 import { type RecordingOptions, Simulation } from './events/simulation.ts';
 import { validateSchedule } from './faults/schedule.ts';
-import { beyondHorizon, extendHorizon } from './horizon.ts';
+import { beyondHorizon } from './horizon.ts';
 import { validateSeed } from './kernel/random.ts';
 import type { Timeline } from './kernel/timeline.ts';
 import { type Run, type RunOptions, runOptionFields } from './options.ts';
 import { preparedFor, prepareSystem, withOperations } from './prepared.ts';
 import { rejectPartialRerun } from './reruns.ts';
-import { hasEndlessLoop, runPastTimers, runToHorizons } from './run-length.ts';
+import { RunHorizon } from './run-horizon.ts';
+import { hasEndlessLoop } from './run-length.ts';
 import { scenarioOf, settingsOf } from './run-settings.ts';
 import type { ContinuationBudget } from './verdicts/continuation.ts';
 import { startsAllOperations } from './verdicts/dead-ends.ts';
@@ -46,16 +48,7 @@ export function run<TSystem extends AnySystem>(
   options: RunOptions<GivenParameters<TSystem>>,
 ): Run;
 export function run(system: AnySystem, options: RunOptions): Run {
-  return runWithDigest(system, options);
-}
-
-/** {@link run} with the digest that a stored run has. */
-export function runWithDigest(
-  system: AnySystem,
-  options: RunOptions,
-  version?: DigestVersion,
-): Run {
-  const result = simulate(system, options, true, undefined, undefined, version);
+  const result = simulate(system, options, true, undefined, undefined, { isAsDeclared: true });
   if (result.verdict !== 'violated') rejectPartialRerun(system, options);
   return result;
 }
@@ -67,6 +60,13 @@ export interface RunLength {
   readonly budget: ContinuationBudget;
 }
 
+interface SimulationMode {
+  /** Whether the default horizon covers the scenario, and queues deliver in order under load. A search needs neither. */
+  readonly isAsDeclared?: boolean;
+  /** That of a stored run. */
+  readonly digestVersion?: DigestVersion;
+}
+
 /** The implementation of {@link run}. Without `continues`, the outcome of a run with pending work is unknown. */
 export function simulate(
   system: AnySystem,
@@ -74,20 +74,24 @@ export function simulate(
   continues: boolean | RunLength = true,
   timeline?: Timeline,
   request?: LookAheadRequest,
-  digestVersion?: DigestVersion,
+  mode: SimulationMode = {},
 ): Run {
   validateSystem(system);
   rejectUnknownFields(options, runOptionFields, 'the options of a run');
   if (system.execution !== undefined && options.regionalSettings !== undefined) {
     const { regionalSettings, ...rest } = options;
     return system.execution.asRecorded(regionalSettings, () =>
-      simulate(system, rest, continues, timeline, request, digestVersion),
+      simulate(system, rest, continues, timeline, request, mode),
     );
   }
   const seed = validateSeed(options.seed);
   const selected = scenarioOf(system, options.scenario);
   const scenario = selected?.scenario;
-  const requested = settingsOf(scenario, options);
+  const { isAsDeclared = false, digestVersion } = mode;
+  const requested = settingsOf(
+    scenario,
+    isAsDeclared ? options : { queueOrder: 'any', ...options },
+  );
   const { operations, workload } = requested;
   const parameters = { ...scenario?.parameters, ...options.parameters };
   const declared = preparedFor(prepareSystem(system, parameters), requested);
@@ -95,10 +99,9 @@ export function simulate(
   const { instance } = prepared;
   validateLinks(instance, requested);
   const faults = validateSchedule(instance, requested.faults);
-  const settings = options.horizonMs === undefined ? extendHorizon(requested) : requested;
-  const mayLastLonger =
-    (options.horizonMs ?? scenario?.horizonMs) === undefined && !hasEndlessLoop(settings);
-  let { horizonMs } = settings;
+  const horizon = new RunHorizon(system, scenario, options, requested, isAsDeclared);
+  const { settings, mayLastLonger } = horizon;
+  const nextHorizon = typeof continues === 'object' ? continues.nextHorizon : undefined;
   // Clocks and randomness are forbidden for the whole run, since predicates must be pure too.
   const { histograms, listener, trace = false } = options;
   const traceLevel = typeof trace === 'string' ? trace : trace ? 'full' : 'off';
@@ -113,24 +116,8 @@ export function simulate(
     const newSimulation = new Simulation(prepared, settings, faults, seed, recording, timeline);
     const evaluator = watched(createPropertyEvaluator(instance, newSimulation), newSimulation);
     try {
-      const { watch, state } = newSimulation;
-      if (evaluator.evaluateState(state)) {
-        if (watch !== undefined && mayLastLonger)
-          horizonMs = runPastTimers(
-            newSimulation,
-            watch,
-            settings.horizonMs,
-            evaluator.evaluateState,
-          );
-        else if (typeof continues === 'object' && continues.nextHorizon)
-          horizonMs = runToHorizons(
-            newSimulation,
-            horizonMs,
-            continues.nextHorizon,
-            evaluator.evaluateState,
-          );
-        else newSimulation.run(horizonMs, evaluator.evaluateState);
-      }
+      if (evaluator.evaluateState(newSimulation.state))
+        horizon.run(newSimulation, evaluator.evaluateState, nextHorizon);
       evaluator.confirm();
     } catch (error) {
       throw withPathToState(
@@ -147,6 +134,10 @@ export function simulate(
   const { state, isDrained, now, clockRateOf } = simulation;
   const end = viewOf(instance, state);
   const metrics = simulation.metrics();
+  const defaults =
+    isAsDeclared && simulation.driver
+      ? defaultsInEffect(simulation, settings, [scenario, options], metrics)
+      : [];
   const digest = simulation.digest.hex();
   const unreached = simulation.unreachedCrashes();
   // Linearizability is checked when the run is over. Any other violation ends the run.
@@ -155,7 +146,12 @@ export function simulate(
     simulation.isSuspended || needsSlowNodes(instance, state, simulation.slowNodes);
   const pastHorizon = isDrained
     ? undefined
-    : beyondHorizon({ ...settings, horizonMs }, instance, state, simulation.pausedNodes);
+    : beyondHorizon(
+        { ...settings, horizonMs: horizon.reachedMs },
+        instance,
+        state,
+        simulation.pausedNodes,
+      );
   const runEnd = {
     isDrained,
     isSuspended,
@@ -198,6 +194,8 @@ export function simulate(
         : isInconclusive
           ? 'unknown'
           : 'holds';
+    const endsLater = outcome === 'recovered' && continuation?.end === 'finished';
+    const cut = isAsDeclared && !isCutShort ? horizon.cut(endsLater) : undefined;
     return {
       system: system.name,
       scenario: selected?.name,
@@ -216,6 +214,8 @@ export function simulate(
       ...(continuation && { continuation }),
       ...(waits && { waits }),
       ...(isCutShort && { stoppedAtViolation: true }),
+      ...(cut && { cut }),
+      ...(defaults.length > 0 && { defaults }),
       suspended: isSuspended,
       properties,
       metrics,

@@ -4,6 +4,7 @@
  */
 
 import { Digest } from '../model/data/digest.ts';
+import { type Caveats, mergeCaveats } from '../model/system/caveats.ts';
 import { type LateWrites, mergeLateWrites } from '../model/system/late-writes.ts';
 import type { PropertyVerdict, Verdict } from '../model/system/property.ts';
 import { countInertRuns, type InertRuns } from '../simulator/faults/inert-faults.ts';
@@ -19,7 +20,7 @@ import type { RunRecord, Slice } from './slices.ts';
 export const blockSize = 1000;
 
 /** The aggregate of consecutive runs, as plain data. */
-export interface Block extends LateWrites {
+export interface Block extends LateWrites, Caveats {
   readonly runs: number;
   readonly verdicts: Counts<Verdict>;
   readonly outcomes: Counts<Outcome>;
@@ -76,6 +77,7 @@ export function blockOf(slices: readonly Slice[], properties: readonly Named[]):
     unreached: runs.filter(({ unreached }) => unreached > 0).length,
     inertRuns: countInertRuns(runs.map(({ inert }) => inert)),
     ...mergeLateWrites(runs),
+    ...mergeCaveats(runs),
     properties: merged.verdicts(),
     violations: collectViolations(runs),
     figures: blockFigures(runs),

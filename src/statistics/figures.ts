@@ -1,4 +1,5 @@
 /** The numeric metrics of a run that are averaged over many runs, each named by its path. */
+import { notableIncidents } from '../simulator/metrics/incidents.ts';
 import type { RequestMetrics } from '../simulator/metrics/requests.ts';
 import type { Run } from '../simulator/options.ts';
 import type { Estimate } from './estimate.ts';
@@ -55,6 +56,17 @@ export function figuresOf({ metrics, virtualMs, stoppedAtViolation }: Run): Figu
   for (const [name, ratio] of Object.entries(metrics.ratios)) figures[`ratios.${name}`] = ratio;
   for (const [node, { availability: uptimeShare }] of Object.entries(metrics.nodes))
     figures[`nodes.${node}.availability`] = uptimeShare;
+  if (metrics.incidents !== undefined) {
+    const incidents = notableIncidents(metrics.incidents);
+    const isUnrecovered = incidents.some(({ recoveredMs }) => recoveredMs === null);
+    figures['incident.fromMs'] = incidents[0]?.fromMs ?? null;
+    figures['incident.recoveredMs'] = isUnrecovered ? null : (incidents[0]?.recoveredMs ?? null);
+    figures['incident.unrecovered'] = Number(isUnrecovered);
+    if (metrics.services !== undefined)
+      figures.resends = Object.values(metrics.resends ?? {}).reduce((sum, n) => sum + n, 0);
+  }
+  for (const [node, { utilisation }] of Object.entries(metrics.disks ?? {}))
+    figures[`disks.${node}.utilisation`] = utilisation;
   const addRequests = (path: string, { requests, errorRate, availability }: RequestMetrics) => {
     figures[`${path}.requests`] = requests;
     figures[`${path}.errorRate`] = errorRate;
@@ -85,8 +97,9 @@ export function clampToRange(name: string, estimate: Estimate): Estimate {
   if (low === null || high === null) return estimate;
   const isFraction =
     name === 'stoppedAtViolation' ||
+    name === 'incident.unrecovered' ||
     (name.startsWith('availability.') && !name.endsWith('Ms')) ||
-    /^(nodes|services|endToEnd)\.(.*\.)?(availability|errorRate|utilisation)$/.test(name);
+    /^(nodes|disks|services|endToEnd)\.(.*\.)?(availability|errorRate|utilisation)$/.test(name);
   return { ...estimate, low: Math.max(low, 0), high: isFraction ? Math.min(high, 1) : high };
 }
 

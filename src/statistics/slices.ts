@@ -2,6 +2,7 @@
 
 import { UserError } from '../model/data/errors.ts';
 import { validateOptionalList } from '../model/data/fields.ts';
+import { type Caveats, mergeCaveats } from '../model/system/caveats.ts';
 import { type LateWrites, mergeLateWrites } from '../model/system/late-writes.ts';
 import type { PropertyVerdict, Verdict } from '../model/system/property.ts';
 import type { AnySystem } from '../model/system/system.ts';
@@ -25,7 +26,7 @@ export interface ManyOptions<TParameters = Readonly<Record<string, unknown>>>
 }
 
 /** The summary of one run. */
-export interface RunRecord extends LateWrites {
+export interface RunRecord extends LateWrites, Caveats {
   /** The number of the run, from 1. */
   readonly index: number;
   readonly verdict: Verdict;
@@ -78,9 +79,21 @@ export function runSlice(
       ...(isTraced && { trace: 'decisions' }),
     });
     if (isTraced) onFirstRun(result);
-    runs.push(recordOf(result, index, options.preset));
+    runs.push({
+      ...recordOf(result, index, options.preset),
+      ...caveatsOf(result, options, runOptions),
+    });
   }
   return { runs, distributions: distributions.data() };
+}
+
+/** A horizon that a preset has drawn is not one that the user has asked for. */
+export function caveatsOf({ cut, defaults }: Run, given: ManyOptions, used: RunOptions): Caveats {
+  const isDrawn = given.horizonMs !== used.horizonMs;
+  return {
+    ...(cut && { cut: isDrawn ? { ...cut, isRequested: false } : cut }),
+    ...(defaults && { defaults }),
+  };
 }
 
 /** The seed of the run of that index, counted from 1. */
@@ -123,6 +136,7 @@ export function recordOf(result: Run, index: number, preset?: string): RunRecord
     unreached: unreached.length,
     ...(inert && { inert }),
     ...mergeLateWrites([result.audit?.activity]),
+    ...mergeCaveats([result]),
     digest,
     figures: figuresOf(result),
   };

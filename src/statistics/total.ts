@@ -1,6 +1,7 @@
 /** The total over many runs: the sum of their blocks, with a confidence interval for each proportion and mean. */
 
 import type { Schedule } from '../model/situation/faults.ts';
+import { type Caveats, mergeCaveats } from '../model/system/caveats.ts';
 import type { Instance } from '../model/system/instance.ts';
 import { type LateWrites, mergeLateWrites } from '../model/system/late-writes.ts';
 import type { PropertyVerdict, Verdict } from '../model/system/property.ts';
@@ -54,7 +55,7 @@ export interface ManyConfig {
 }
 
 /** The result of many runs. `holds` means only: not violated in these runs. */
-export interface ManyRuns extends ManyConfig, LateWrites {
+export interface ManyRuns extends ManyConfig, LateWrites, Caveats {
   /** The number of runs that were requested. */
   readonly requested: number;
   /** @deprecated Use {@link ManyRuns.requested}. */
@@ -85,6 +86,7 @@ export class Total {
   #runs = 0;
   #unreached = 0;
   #inertRuns: InertRuns | null = { all: 0, some: 0 };
+  #caveats: Caveats = {};
   #lateWrites: LateWrites = {};
   readonly #verdicts = new Map<Verdict, number>();
   readonly #outcomes = new Map<Outcome, number>();
@@ -110,6 +112,7 @@ export class Total {
     this.#inertRuns =
       sum && added ? { all: sum.all + added.all, some: sum.some + added.some } : null;
     this.#lateWrites = mergeLateWrites([this.#lateWrites, block]);
+    this.#caveats = mergeCaveats([this.#caveats, block]);
     this.#properties.add(block.properties);
     for (const { property, runs, first } of block.violations) {
       const previous = this.#violations.get(property) ?? { property, runs: 0, first: [] };
@@ -148,6 +151,7 @@ export class Total {
       unreached: this.#unreached,
       inertRuns: this.#inertRuns,
       ...this.#lateWrites,
+      ...this.#caveats,
       properties: this.#properties.verdicts(runs >= asked),
       violations: [...this.#violations.values()].map(({ property, runs: count, first }) => ({
         property,

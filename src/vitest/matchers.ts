@@ -30,6 +30,7 @@ import {
   type VerifyOptions,
   verify,
 } from '../index.ts';
+import { describeCut, queueOrderClause } from '../model/system/caveats.ts';
 import type { LateWrites } from '../model/system/late-writes.ts';
 import { explain } from '../reports/explanation/explain.ts';
 import { unreachedSentence } from '../reports/story/framing.ts';
@@ -160,9 +161,11 @@ export const matchers = {
       return resultOf('unknown', this, () =>
         summaryText('unknown', `unknown: ${unreachedSentence(missed)}`, [], io),
       );
-    warnOfLateWrites(result.verdict, this, result.audit?.activity, () =>
-      summaryText('holds', describeRunVerdict(result), [], io),
-    );
+    const cut =
+      result.cut?.isRequested === false && describeCut(result.cut, 'The run', 'horizonMs');
+    const isQualified = cut || queueOrderClause(result) || result.audit?.activity.lateWrites;
+    if (result.verdict === 'holds' && !this.isNot && isQualified)
+      console.warn(summaryText('holds', describeRunVerdict(result), [['Limits', cut]], io));
     return resultOf(result.verdict, this, () => {
       const { verdict, reason } = result;
       const summary = summaryText(

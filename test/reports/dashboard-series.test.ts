@@ -79,7 +79,7 @@ describe('an incident', () => {
   test('has no recovery if it lasts, even if the last requests are good', () => {
     const flaky = (atMs: number) => request(atMs, atMs % 50 === 0 ? 'failed' : 'succeeded');
     for (const requestAt of [during(5000, Infinity, 'failed'), flaky])
-      expect(incidentsOf(intervalsOf(requestAt))).toMatchObject([{ recoveredMs: undefined }]);
+      expect(incidentsOf(intervalsOf(requestAt))).toMatchObject([{ recoveredMs: null }]);
   });
 
   test('has no recovery if only the fast ones of the last requests have ended', () => {
@@ -89,7 +89,7 @@ describe('an incident', () => {
     };
     const recoveryOf = (sinceMs?: number) =>
       incidentsOf(intervalsOf(hangs), sinceMs)[0]?.recoveredMs;
-    expect([recoveryOf(), recoveryOf(9000)]).toEqual([8990, undefined]);
+    expect([recoveryOf(), recoveryOf(9000)]).toEqual([8990, null]);
   });
 
   test('that has not ended is named beside a larger one that has', () => {

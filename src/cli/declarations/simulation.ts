@@ -61,7 +61,7 @@ export function declareSimulation({ add, io, finish }: Declarations): void {
     )
     .option(
       '--horizon <ms>',
-      'time limit of the run, in virtual time; default: that of the scenario, or 10000',
+      'time limit of the run, in virtual time; default: until load and faults are over',
       durationParser('--horizon', 'milliseconds'),
     )
     .option('--trace <file>', 'write the run file, which `replay` reads')

@@ -36,6 +36,7 @@ export function alertJson(figures: AlertFigures, details: AlertDetails) {
     complete: interruptionNote(figures, details) === undefined,
     prometheus: analysis.version,
     incident: { startMs, endMs: Number.isFinite(endMs) ? endMs : null, horizonMs, historyMs },
+    ...(analysis.incident.cut && { cut: analysis.incident.cut }),
     alerts: alerts.map(({ name, rule, ...figure }) => ({
       ...(rule === undefined
         ? { detector: name }

@@ -1,8 +1,10 @@
 /** The main figures of many runs in a few lines: requests, availability, latency, outage, rates and cost. */
+
 import type { Estimate, ManyRuns } from '../../statistics/index.ts';
 import { formatCount, percent, pluralize } from './formatting.ts';
 import { formatNumber, isMeaningful, totalOf } from './metric-tables.ts';
 import { includedNote, outageMeaning, unsuccessfulCounts } from './request-output.ts';
+import { unmarkedText } from './run-verdict.ts';
 
 /** Rows of a label and a text. A figure that the runs do not have is left out. */
 export function figureRows(many: ManyRuns): string[][] {
@@ -12,6 +14,7 @@ export function figureRows(many: ManyRuns): string[][] {
     latency: describeLatency(many),
     outage: describeOutage(many),
     goodput: describeRates(many),
+    resends: many.figures.resends?.max ? describeMean(many.figures.resends, ' per run') : undefined,
     'cost per run': describeCost(many),
   }).flatMap(([label, text]) => (text ? [[label, text]] : []));
 }
@@ -35,7 +38,8 @@ function describeRequests(many: ManyRuns): string | false {
   const successes =
     `${formatCount(returned - aborted)} of ${formatCount(arrived)} ${isDetailed ? 'succeeded' : 'returned'}` +
     (degraded > 0 ? ` (${formatCount(degraded)} degraded)` : '');
-  return arrived > 0 && [successes, ...others].join(', ');
+  const isUnmarked = returned + errors === 0 && !('endToEnd.requests' in many.figures);
+  return arrived > 0 && [successes, ...others].join(', ') + (isUnmarked ? `; ${unmarkedText}` : '');
 }
 
 function describeAvailability(many: ManyRuns): string | undefined {

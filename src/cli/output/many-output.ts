@@ -4,6 +4,7 @@
  */
 
 import type { AnySystem } from '../../index.ts';
+import { mergeCaveats, queueOrderClause } from '../../model/system/caveats.ts';
 import { lateWritesClause } from '../../model/system/late-writes.ts';
 import { faultClause } from '../../reports/story/fault-text.ts';
 import { describeInertRuns, noEffectInRunsClause } from '../../reports/story/inert-text.ts';
@@ -11,6 +12,7 @@ import { settledSample } from '../../simulator/verdicts/settled-sample.ts';
 import type { Estimate, ManyRuns, Pairing, Share } from '../../statistics/index.ts';
 import type { Io } from '../io.ts';
 import { formatCount, formatSettings, percent, pluralize } from './formatting.ts';
+import { caveatEntries, incidentEntriesOfRuns } from './incident-output.ts';
 import { table, wrapText } from './layout.ts';
 import { figureRows } from './many-figures.ts';
 import {
@@ -99,6 +101,15 @@ export function manyText(
       `  ${repeat(seeds[0] ?? '', side !== many)}\n`,
     ]),
   );
+  const sides = [many, ...(comparison ? [comparison.many] : [])];
+  const closing = [
+    ...sides.flatMap((side) =>
+      incidentEntriesOfRuns(side).map(
+        ([label, text]) => [label, text && text + sideNote(side)] as const,
+      ),
+    ),
+    ...caveatEntries(mergeCaveats(sides), worse.verdict, 'A run'),
+  ];
   const details = isVerbose
     ? `Digest of all runs: ${many.digest}`
     : '--verbose prints all properties and metrics.';
@@ -114,7 +125,7 @@ export function manyText(
       (notes ?? '').replace(/^\n/, ''),
     violations.join('') + (trace === undefined ? '' : describeTraceFile(trace, file, width)),
     commandsText([['Reproduce', command]], io),
-    summaryText(worse.verdict, describeManyVerdict(worse) + sideNote(worse), [], io),
+    summaryText(worse.verdict, describeManyVerdict(worse) + sideNote(worse), closing, io),
   );
 }
 
@@ -207,7 +218,11 @@ function verdictText(many: ManyRuns): string {
   const stopNote = runs < asked ? `; stopped, ${formatCount(asked)} were requested` : '';
   switch (verdict) {
     case 'holds':
-      return heldInRunsMessage(properties, runs, requestTotals(many)) + lateWritesClause(many);
+      return (
+        heldInRunsMessage(properties, runs, requestTotals(many)) +
+        lateWritesClause(many) +
+        queueOrderClause(many)
+      );
     case 'violated':
       return `violated in ${describeRunCount(runs)}: ${violations.map(({ property }) => property).join(', ')}${stopNote}`;
     case 'unknown':
@@ -240,12 +255,14 @@ function describeTraceFile(trace: string, file: string | undefined, width: numbe
 function outcomeTable(many: ManyRuns, heading: string, isVerbose: boolean, io: Io): string {
   const { outcomes, reasons, unreached, runs } = many;
   const hadFault = hasFaults(many) && many.inertRuns?.all !== runs;
+  const isUnrecovered = Object.entries(many.figures).some(
+    ([name, { max }]) =>
+      max > 0 && (name === 'incident.unrecovered' || name.endsWith('.backlog.left')),
+  );
+  const settled = isUnrecovered ? 'ended' : hadFault ? 'recovered' : 'completed';
   const rows = Object.entries(outcomes)
     .filter(([, { count }]) => count > 0)
-    .map(([outcome, share]) => [
-      outcome === 'recovered' && !hadFault ? 'completed' : outcome,
-      ...shareCells(share),
-    ]);
+    .map(([outcome, share]) => [outcome === 'recovered' ? settled : outcome, ...shareCells(share)]);
   const sortedReasons = Object.entries(reasons).sort(([, a], [, b]) => b - a);
   const reasonLines = sortedReasons.map(([reason, count]) => `${count}: ${reason}`);
   return [

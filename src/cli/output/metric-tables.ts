@@ -38,7 +38,7 @@ export function isMeaningful(many: ManyRuns, name: string): boolean {
 
 /** The metrics of nodes appear only in `--json`, and so do those of services, except error rates and backlogs. */
 const isPrinted = (name: string): boolean =>
-  !/^(nodes|services)\./.test(name) || /\.errorRate$|^services\..+\.backlog\./.test(name);
+  !/^(nodes|disks|services)\./.test(name) || /\.errorRate$|^services\..+\.backlog\./.test(name);
 
 /** Formats the table of metrics. Constant ones get no interval. */
 export function figureTable(many: ManyRuns, io: Io): string {

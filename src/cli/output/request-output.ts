@@ -1,4 +1,5 @@
 /** The requests of a run: their outcomes, and for a design or real services a table of the services. */
+import { busyDisks } from '../../simulator/metrics/disks.ts';
 import type {
   GroupedRequestMetrics,
   LoadMetrics,
@@ -53,8 +54,9 @@ export function includedNote(counts: Readonly<Record<string, number>>): string {
 
 export const outageMeaning = 'without a success';
 
-/** Each service, with its operations if it has several. Services that nobody called are left out. */
-export function serviceTable({ services = {}, endToEnd }: Metrics, io: Io): string | false {
+/** Each service, with its operations if it has several, and the busy disks. Services that nobody called are left out. */
+export function serviceTable(run: Metrics, io: Io): string | false {
+  const { services = {}, endToEnd, nodes } = run;
   const called = Object.entries(services).filter(
     ([, one]) => one.requests + one.cancelled + one.pending > 0,
   );
@@ -63,6 +65,10 @@ export function serviceTable({ services = {}, endToEnd }: Metrics, io: Io): stri
   const rows = [
     ...(hasWorkflows ? rowsOf('end to end', endToEnd, null) : []),
     ...called.flatMap(([name, metrics]) => rowsOf(name, metrics, metrics.load)),
+    ...busyDisks(run).map(([node, { utilisation }]) => {
+      const writes = formatCount(nodes[node]?.writes.forced ?? 0);
+      return [`${node} (disk)`, writes, '', '', '', '', share(utilisation), ''];
+    }),
   ];
   const head = ['service', 'requests', 'errors', 'available', 'p50 ms', 'p99 ms', 'busy', 'queue'];
   const notes = called.flatMap(([name, { failed, failures, rejected, rejections, ...others }]) => {

@@ -6,6 +6,7 @@ import {
   type PresetSettings,
   type Run,
 } from '../../index.ts';
+import { mergeCaveats } from '../../model/system/caveats.ts';
 import type { ExplainedReplay } from '../../reports/story/causes.ts';
 import { historySentence } from '../../reports/story/framing.ts';
 import { faultLines } from '../../reports/story/inert-text.ts';
@@ -17,11 +18,13 @@ import {
   describeDurations,
   describeMessages,
   describeOutcome,
+  formatCount,
   milliseconds,
   notEvaluatedNote,
   percent,
   pluralize,
 } from './formatting.ts';
+import { caveatEntries, describeUnrecovered, incidentEntries } from './incident-output.ts';
 import { inspectionHints } from './inspection-hints.ts';
 import { table, wrapText } from './layout.ts';
 import { describeParameters } from './parameters-text.ts';
@@ -34,11 +37,10 @@ import {
   serviceTable,
   unsuccessfulCounts,
 } from './request-output.ts';
-import { describeRunVerdict, violatedNames } from './run-verdict.ts';
+import { describeRunVerdict, marksNoResponse, unmarkedText, violatedNames } from './run-verdict.ts';
 import { scenarioNote } from './scenario-text.ts';
 import { commandsText, failureHeading, sections, summaryText } from './summary.ts';
 import { failureText, fullTraceText } from './trace-text.ts';
-import { describeUnstarted } from './unstarted.ts';
 
 /** The JSON output of `run --json`. */
 export function runJson(result: Run, settings: PresetSettings | undefined) {
@@ -59,6 +61,7 @@ export function runJson(result: Run, settings: PresetSettings | undefined) {
     digest,
     virtualMs,
     ...(result.stoppedAtViolation && { stoppedAtViolation: true }),
+    ...mergeCaveats([result]),
     ...(result.continuation && { continuation: result.continuation }),
     ...(result.waits && { waits: result.waits }),
     ...(result.audit && { activity: result.audit.activity }),
@@ -101,6 +104,9 @@ export function runText(result: Run, output: OutputOptions, io: Io): string {
   const story = explained === undefined && showsAllSteps && fullTraceText(result, io);
   const name = violated ?? 'the run is stuck';
   const history = result.properties.find((property) => property.name === violated)?.explanation;
+  const isUnmarked = marksNoResponse(result);
+  const unrecovered =
+    outcome === 'recovered' && !isUnmarked ? describeUnrecovered(metrics) : undefined;
   return sections(
     explained === undefined
       ? verdict === 'violated' &&
@@ -129,8 +135,16 @@ export function runText(result: Run, output: OutputOptions, io: Io): string {
       // A violation stops the run early, so there is no outcome to report.
       violated === undefined
         ? [
-            ['Outcome', describeOutcome(outcome, reason, end, hadFault, metrics.operations)],
-            ['Limits', describeUnstarted(result)],
+            [
+              'Outcome',
+              unrecovered ?? describeOutcome(outcome, reason, end, hadFault, metrics.operations),
+            ],
+            ...(isUnmarked ? [] : incidentEntries(result)),
+            ...caveatEntries(result, verdict),
+            [
+              'Limits',
+              result.workload && metrics.operations.arrived === 0 && !result.cut && noLoadMessage,
+            ],
             [
               'Limits',
               verdict === 'holds'
@@ -144,6 +158,7 @@ export function runText(result: Run, output: OutputOptions, io: Io): string {
   );
 }
 
+const noLoadMessage = 'The run ended before the first operation of its workload; raise --horizon.';
 const stoppedMessage = 'The run stopped at the violation; its figures count only until then.';
 
 function settingLines(settings: PresetSettings | undefined): readonly string[] {
@@ -169,11 +184,10 @@ export function describeRunSetup(result: Run, declared: AnySystem): string {
   return `${system}${scenarioNote(result, declared)}, seed ${seed}${settings === '' ? '' : `, ${settings}`}`;
 }
 
-function metricRows(
-  { metrics, virtualMs, digest, outcome, faults }: Run,
-  alerts: OutputOptions['alerts'],
-): string[][] {
+function metricRows(run: Run, alerts: OutputOptions['alerts']): string[][] {
+  const { metrics, virtualMs, digest, outcome, faults } = run;
   const { messages, writes, crashes, restarts, operations, availability, spans } = metrics;
+  const isMeasured = !marksNoResponse(run);
   const { failedWrites, lostForces } = metrics;
   const failed = failedWrites === 0 ? '' : `, ${failedWrites} failed`;
   const lost = lostForces === 0 ? '' : `, ${lostForces} acknowledged but lost`;
@@ -181,13 +195,25 @@ function metricRows(
     ['messages', describeMessages(messages)],
     ['log writes', `${writes.forced} forced, ${writes.unforced} unforced${failed}${lost}`],
   ];
+  const resends = Object.entries(metrics.resends ?? {}).map(
+    ([node, count]) => `${formatCount(count)} to ${node}`,
+  );
+  if (resends.length > 0) rows.push(['resends', resends.join(', ')]);
   if (crashes > 0) rows.push(['crashes', `${crashes}, with ${pluralize(restarts, 'restart')}`]);
   const { arrived, invoked, returned, aborted, unanswered, attempts, latency, wait } = operations;
-  if (arrived > 0) {
+  if (!isMeasured) rows.push(['operations', `${invoked} started`]);
+  else if (arrived > 0) {
     const attemptsNote = attempts > invoked ? `, in ${pluralize(attempts, 'attempt')}` : '';
     const unstarted = arrived > invoked ? `, ${arrived - invoked} not started yet` : '';
     rows.push(['operations', `${returned} of ${arrived} returned${attemptsNote}${unstarted}`]);
     for (const text of unsuccessfulCounts(arrived, { aborted, unanswered })) rows.push(['', text]);
+    if (
+      returned + operations.errors === 0 &&
+      outcome !== 'blocked' &&
+      !metrics.endToEnd &&
+      !run.stoppedAtViolation
+    )
+      rows.push(['', unmarkedText]);
   }
   const { endToEnd } = metrics;
   if (endToEnd === undefined) {
@@ -200,7 +226,7 @@ function metricRows(
   if (latency.count > 0) rows.push(['latency', describeDurations(latency)]);
   if (wait !== null && (wait.maxMs ?? 0) > 0) rows.push(['wait', describeDurations(wait)]);
   const { offeredPerSecond: offered, goodputPerSecond: goodput } = operations;
-  if (offered !== null && goodput !== null)
+  if (isMeasured && offered !== null && goodput !== null)
     rows.push([
       'goodput',
       `${toThreeDigits(goodput)} timely successes per second, of ${toThreeDigits(offered)} offered`,
@@ -208,7 +234,7 @@ function metricRows(
   for (const [name, ratio] of Object.entries(metrics.ratios))
     if (ratio !== null) rows.push([name, toThreeDigits(ratio)]);
   const { inRequests, everyClient, answerWithinMs, longestOutageMs, endsInOutage } = availability;
-  if (endToEnd === undefined && inRequests !== null && everyClient !== null) {
+  if (isMeasured && endToEnd === undefined && inRequests !== null && everyClient !== null) {
     const clauses = [
       `${percent(inRequests)} of the operations completed within ${milliseconds(answerWithinMs)}${includedNote({ aborts: aborted })}`,
       describeTimeServed(everyClient, operations, virtualMs <= answerWithinMs),
@@ -217,7 +243,7 @@ function metricRows(
     rows.push(['availability', clauses.filter(Boolean).join('; ')]);
   }
   const isDisturbed = faults.length > 0 || (endToEnd?.availability ?? inRequests ?? 1) < 1;
-  if (longestOutageMs !== null && arrived > 1 && isDisturbed) {
+  if (isMeasured && longestOutageMs !== null && arrived > 1 && isDisturbed) {
     const outage = `${milliseconds(longestOutageMs)} ${outageMeaning}`;
     rows.push(['outage', endsInOutage ? `at least ${outage}; none followed` : outage]);
   }

@@ -1,6 +1,7 @@
 /** The verdict line of simulated runs. It states what the runs did not exercise, so that `holds` is never vacuous. */
 
 import type { PropertyVerdict, Run, Verdict } from '../../index.ts';
+import { queueOrderClause } from '../../model/system/caveats.ts';
 import { lateWritesClause } from '../../model/system/late-writes.ts';
 import { noEffectClause } from '../../reports/story/inert-text.ts';
 import { settledSample } from '../../simulator/verdicts/settled-sample.ts';
@@ -30,10 +31,27 @@ export function nothingEvaluatedMessage(context: string): string {
 export const describeRunVerdict = (run: Run, preset?: string): string =>
   verdictText(run) + noEffectClause(run, preset);
 
-function verdictText({ verdict, properties, metrics, audit }: Run): string {
-  const noResponseNote = (conjunction: string) => noResponseClause(metrics.operations, conjunction);
+/** Whether the system has finished its work undisturbed, and marked no response. Then availability cannot be measured. */
+export function marksNoResponse({ outcome, metrics, continuation }: Run): boolean {
+  const { operations, marks, crashes, messages, endToEnd } = metrics;
+  return (
+    outcome === 'recovered' &&
+    operations.arrived > 0 &&
+    crashes + messages.dropped === 0 &&
+    (marks.returned ?? marks.failed ?? endToEnd ?? continuation) === undefined
+  );
+}
+
+export const unmarkedText = "no process has emitted mark('returned')";
+
+function verdictText(run: Run): string {
+  const { verdict, properties, metrics, audit } = run;
+  const noResponseNote = (conjunction: string) =>
+    marksNoResponse(run)
+      ? `, ${conjunction} ${unmarkedText}, so no response was measured`
+      : noResponseClause(metrics.operations, conjunction);
   if (verdict === 'holds')
-    return `holds: no property was violated in this run${noResponseNote('but')}${unexercisedClause(properties)}${lateWritesClause(audit?.activity)}`;
+    return `holds: no property was violated in this run${noResponseNote('but')}${unexercisedClause(properties)}${lateWritesClause(audit?.activity)}${queueOrderClause(run)}`;
   if ((audit?.doubt ?? audit?.undecided) !== undefined) return 'unknown: this run is inconclusive';
   if (audit?.vacuity !== undefined) return 'unknown: this run is vacuous';
   if (verdict === 'unknown')

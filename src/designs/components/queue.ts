@@ -26,6 +26,8 @@ export interface QueueOptions<M> extends Capacity {
   readonly messages?: readonly M[];
 }
 
+export const defaultVisibilityMs = 500;
+
 // These are aliases, because the declaration of a module that exports a queue cannot inline an interface.
 type Message<M> = {
   id: number;
@@ -90,7 +92,13 @@ function replace<M>(state: QueueState<M>, message: Message<M>, ...others: Messag
  *     const { id, body } = yield* broker.receive();   // for broker = queue<Order>({ maxReceives: 3 })
  */
 export function queue<M>(options: QueueOptions<M> = {}) {
-  const { visibilityMs = 500, maxReceives, fifoKey, deduplicationKey, ...others } = options;
+  const {
+    visibilityMs = defaultVisibilityMs,
+    maxReceives,
+    fifoKey,
+    deduplicationKey,
+    ...others
+  } = options;
   const { messages: initial = [], ...capacity } = others;
   if (!(Number.isFinite(visibilityMs) && visibilityMs > 0))
     throw new UserError(
@@ -195,6 +203,7 @@ export function queue<M>(options: QueueOptions<M> = {}) {
     readsCaller: ['receive', 'ack'],
     readsBranch: isFifo,
     isStandardQueue: !isFifo,
+    hasDefaultVisibility: options.visibilityMs === undefined,
     assumptions,
     allAssumptions: ['send', 'ack'].flatMap(assumptions).map(({ text }) => text),
   } as typeof server;

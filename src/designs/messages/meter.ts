@@ -8,6 +8,7 @@ import type { Envelope, Executed } from '../../model/node/node.ts';
 import type { Decision } from '../../model/relation/decision.ts';
 import type {
   Backlog,
+  MeasuredRun,
   Meter,
   MeteredInstance,
   MeterOutput,
@@ -19,10 +20,11 @@ import type { State } from '../../model/system/state.ts';
 import { isRelayed } from '../../patterns/orchestrators/fence.ts';
 import type { Call, Cancel, Failed, Reply } from '../../patterns/services/messages.ts';
 import { handlerOperation } from '../clients.ts';
-import type { Parts } from '../design.ts';
+import type { Design, Parts } from '../design.ts';
 import { AbandonedCalls } from './abandoned-calls.ts';
 import { DeskLoads } from './desk-loads.ts';
 import type { Begin, Done } from './handler-desk.ts';
+import { defaultsOfDesign } from './load-defaults.ts';
 import { type CallOutcomes, ExecutionOutcomes, isDatabase, outcomeOfError } from './outcomes.ts';
 
 interface Attempt extends OpenRequest {
@@ -47,9 +49,17 @@ type Response = Reply | Failed;
 const isResponse = (message: Message): message is Response =>
   message.type === 'reply' || message.type === 'failed';
 
+/** The timers of the client and of the orchestrators whose delay is `resendAfter`. */
+const resendTimer = /\.(again|resend)\./;
+
 export class DesignMeter implements Meter {
   readonly capacities: Readonly<Record<string, number>>;
   readonly backlogs: ReadonlyMap<string, Backlog>;
+  readonly resends = new Map<string, number>();
+  readonly #design: Design;
+  readonly #wiped = new Set<string>();
+  readonly #expired = new Set<string>();
+  #isResending = false;
   readonly #parts: Parts;
   readonly #output: MeterOutput;
   readonly #loads: DeskLoads;
@@ -62,7 +72,8 @@ export class DesignMeter implements Meter {
   #epoch = 0;
   #nowUs = 0;
 
-  constructor(parts: Parts, instance: MeteredInstance, output: MeterOutput) {
+  constructor(design: Design, instance: MeteredInstance, output: MeterOutput) {
+    const parts = design.build(instance.parameters);
     const services = Object.values(parts.services).map(({ name, options }) => [name, options]);
     const handlers = parts.hosts.flatMap(({ name, handler }) =>
       handler === undefined ? [] : [[name, handler.capacity]],
@@ -71,6 +82,7 @@ export class DesignMeter implements Meter {
     this.capacities = Object.fromEntries(
       desks.map(([name, { concurrency = 1 }]) => [name, concurrency]),
     );
+    this.#design = design;
     this.#parts = parts;
     this.#executions = new ExecutionOutcomes(parts);
     this.#output = output;
@@ -97,6 +109,10 @@ export class DesignMeter implements Meter {
 
   decided(decision: Decision, after: State, atUs: number): void {
     this.#nowUs = atUs;
+    this.#isResending = decision.type === 'fire' && resendTimer.test(decision.timer);
+    if (decision.type === 'fire' && decision.timer.includes('.expiry.'))
+      this.#expired.add(nodeOfAddress(decision.process));
+    if (decision.type === 'loseDisk') this.#wiped.add(decision.node);
     if (decision.type === 'deliver') this.#delivered(decision);
     if (decision.type === 'drop') {
       const attempt = this.#attemptOf(decision);
@@ -130,8 +146,15 @@ export class DesignMeter implements Meter {
     return [...this.#open.values()].flat();
   }
 
+  defaultsInEffect(run: MeasuredRun) {
+    const seen = { hasResends: this.resends.size > 0, wiped: this.#wiped, expired: this.#expired };
+    return [...defaultsOfDesign(this.#design, this.#parts, run, seen)];
+  }
+
   #sent(envelope: Envelope): void {
     const { from, to, message } = envelope;
+    if (this.#isResending && (message.type === 'call' || message.type === 'start'))
+      this.resends.set(nodeOfAddress(to), (this.resends.get(nodeOfAddress(to)) ?? 0) + 1);
     const attempt = this.#attemptOf(envelope);
     if (attempt === undefined) {
       if (message.type === 'call') this.#begin(from, to, message as Call);

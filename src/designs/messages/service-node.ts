@@ -63,6 +63,7 @@ export function serviceNode(definition: NamedService): Node {
     input: withLargeParts(service, initialStore(service)),
     recover: (records: readonly unknown[], initial: unknown) => records.at(-1) ?? initial,
     dynamicChoices: ({ context }) => choicesUpTo(choosingCall(context)?.alternatives ?? 0),
+    ...(service.component === 'queue' && { isQueue: true as const }),
     ...(queuedCopies && { queuedCopies }),
     ...(service.alerts && { alerts: service.alerts }),
   });

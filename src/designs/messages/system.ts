@@ -58,8 +58,7 @@ export function messageLevel(
       ...openCalls(design.build(view.parameters), view),
     ],
     display: designDisplay(design),
-    meter: (instance, output) =>
-      new DesignMeter(design.build(instance.parameters), instance, output),
+    meter: (instance, output) => new DesignMeter(design, instance, output),
     ...(description !== undefined && { description }),
     ...(scenarios && { scenarios }),
     ...(sweeps && { sweeps }),

@@ -25,6 +25,7 @@ export const knownFields = {
     commands: true,
     isMain: true,
     qualifiesSenders: true,
+    isQueue: true,
     choices: true,
     dynamicChoices: true,
     suspects: true,

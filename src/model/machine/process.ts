@@ -107,6 +107,11 @@ export interface ProcessOptions<TMachine extends AnyStateMachine> {
    */
   readonly qualifiesSenders?: true;
   /**
+   * Its choices are the messages that it can deliver, the oldest first.
+   * @internal
+   */
+  readonly isQueue?: true;
+  /**
    * The named delays that model processing time rather than waiting: a slow node takes longer for them. This only
    * changes when they fire, so it does not affect a check.
    */

@@ -51,3 +51,17 @@ export interface Scenario {
    */
   readonly endsAtRest?: boolean;
 }
+
+/** How long a run without a given horizon lasts. */
+export interface HorizonPlan {
+  /** The least horizon, which covers the start of every fault and operation. */
+  readonly firstMs: number;
+  /** The horizon that also covers their ends, and `loadEndMs`. */
+  readonly lastMs: number;
+  /** The end of the last loop that only time limits, or 0. */
+  readonly loadEndMs: number;
+  /** The time that follows the last of these ends. */
+  readonly marginMs: number;
+  /** False if the scenario has set the horizon of this load. */
+  readonly coversLoad: boolean;
+}

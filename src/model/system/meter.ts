@@ -1,8 +1,10 @@
 /** How a system tells a run about the requests of its services. A meter reads steps, and is no part of the state. */
+
 import type { ParameterValue } from '../data/parameters.ts';
 import type { NodeId } from '../machine/effects.ts';
 import type { Executed, NodeDefinition } from '../node/node.ts';
 import type { Decision } from '../relation/decision.ts';
+import type { DefaultInEffect } from './caveats.ts';
 import type { State } from './state.ts';
 
 /**
@@ -59,6 +61,20 @@ export interface Meter {
   effect(effect: Executed, atUs: number): Executed;
   crashed(node: NodeId, atUs: number): void;
   openRequests(): Iterable<OpenRequest>;
+  /** For each node, the calls that were sent to it again because they had no response yet. */
+  readonly resends?: ReadonlyMap<NodeId, number>;
+  defaultsInEffect?(run: MeasuredRun): readonly DefaultInEffect[];
+}
+
+/** The part of a run's metrics from which a meter tells whether a default has mattered. */
+export interface MeasuredRun {
+  readonly nodes: Readonly<Record<NodeId, { readonly restarts: number }>>;
+  readonly services?: Readonly<Record<string, MeasuredService>>;
+}
+
+interface MeasuredService {
+  readonly load: Readonly<Record<'utilisation' | 'meanQueueLength', number | null>> | null;
+  readonly backlog?: object;
 }
 
 export interface MeteredInstance {

@@ -5,7 +5,7 @@ import type { ParameterSpecs, ParameterValue, ParameterValues } from '../data/pa
 import type { Address, NodeId } from '../machine/effects.ts';
 import type { Process } from '../machine/process.ts';
 import type { Fault } from '../situation/faults.ts';
-import type { Scenario } from '../situation/scenario.ts';
+import type { HorizonPlan, Scenario } from '../situation/scenario.ts';
 import type { Benchmark } from './benchmark.ts';
 import type { Display } from './display.ts';
 import type { MeterFactory } from './meter.ts';
@@ -163,6 +163,7 @@ export interface SystemOptions<P extends ParameterSpecs, N extends Nodes, O> {
   readonly pairedWith?: {
     readonly timing: Timing;
     readonly recoveryMs: number;
+    readonly horizon: HorizonPlan;
     streamName(name: string): string;
   };
 }

@@ -170,6 +170,8 @@ export class Execution {
     const state = this.node(node);
     if (!state.up) return;
     scheduler.write(node, schedule, state);
+    if (driver !== undefined)
+      recorder.isWriting(node, schedule.writing !== undefined, timeline.now);
     if (isNodeBlocked(state)) return;
     if (schedule.hasImmediate && immediateChoices(schedule.definition, state).length > 0) {
       this.#chooseImmediate(node, state);

@@ -34,6 +34,9 @@ export class Scheduler {
   /** Messages that will be dropped because their link's queue was full. */
   readonly overflowing = new Set<RoutedEnvelope>();
   readonly links: Links;
+  /** The queues that have delivered their oldest message when they had a choice. */
+  readonly orderedQueues = new Set<string>();
+  readonly #isOldestFirst: boolean;
   readonly #driver: WorkloadDriver | undefined;
   readonly #timeline: Timeline;
   readonly #streams: Streams;
@@ -59,6 +62,7 @@ export class Scheduler {
     this.#settings = settings;
     this.#timeline = timeline;
     this.#driver = driver;
+    this.#isOldestFirst = (settings.queueOrder ?? (driver ? 'oldest' : 'any')) === 'oldest';
     this.#streams = streams;
     this.#faults = faults;
     for (const { process, afterMs } of settings.operations ?? []) {
@@ -115,7 +119,15 @@ export class Scheduler {
       for (const running of state.running) {
         if (skipsInstances && running.parent !== undefined) break;
         const { address } = running;
-        const enabled = enabledChoices(definition, running);
+        let enabled = enabledChoices(definition, running);
+        if (
+          enabled.length > 1 &&
+          this.#isOldestFirst &&
+          definitionOf(definition, address).process.isQueue
+        ) {
+          enabled = enabled.slice(0, 1);
+          this.orderedQueues.add(definition.id);
+        }
         const nextChoice = schedule.choices.next(address, enabled, this.#streams);
         if (nextChoice === undefined) continue;
         const { choice, after } = nextChoice;

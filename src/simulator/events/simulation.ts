@@ -76,6 +76,8 @@ export class Simulation {
   /** Whether the run ended because no event was left. */
   isDrained = false;
   readonly watch: RunWatch | undefined;
+  readonly driver: WorkloadDriver | undefined;
+  readonly orderedQueues: ReadonlySet<string>;
   readonly #injector: Injector;
   readonly #timeline: Timeline;
   readonly #faults: ActiveFaults;
@@ -144,6 +146,8 @@ export class Simulation {
     const execution = new Execution(prepared, parts);
     this.instance = instance;
     this.start = first.effects;
+    this.driver = driver;
+    this.orderedQueues = scheduler.orderedQueues;
     this.#faults = active;
     this.#recorder = recorder;
     this.#execution = execution;
@@ -316,6 +320,14 @@ export class Simulation {
     const { ratios = {} } = this.instance.system;
     const metrics = withRatios(this.#recorder.metrics(this.now, this.isDrained), ratios);
     return this.#alerting ? { ...metrics, alerts: this.#alerting.metrics() } : metrics;
+  }
+
+  openWork() {
+    return this.#recorder.openWork();
+  }
+
+  meteredDefaults(metrics: Metrics) {
+    return this.#recorder.meter?.defaultsInEffect?.(metrics) ?? [];
   }
 
   /** The planned faults whose point was never reached. */

@@ -15,7 +15,7 @@ import type { Instance } from '../../model/system/instance.ts';
 import type { AnySystem, GivenParameters } from '../../model/system/system.ts';
 import { createStreams, type Seed, validateSeed } from '../kernel/random.ts';
 import { runOptionFields } from '../options.ts';
-import { situationOf } from '../run-settings.ts';
+import { everyQueueOrder, situationOf } from '../run-settings.ts';
 import { recoveryMs } from '../topology/topology.ts';
 import { catalogue, type Field, faultKinds } from './catalogue.ts';
 import { type FaultModel, faultModelOf } from './fault-model.ts';
@@ -28,6 +28,8 @@ export interface Profile {
   /** The last fault is `heal`, which ends all others. */
   readonly faults: Schedule;
   readonly horizonMs: number;
+  /** Present if the system has a message queue. */
+  readonly queueOrder?: 'any';
 }
 
 /**
@@ -64,8 +66,8 @@ export function swarm(
 
 /** The profile of a seed for an instantiated system. */
 export function profileOf(instance: Instance, seed: Seed): Profile {
-  const { latency, forceLatency, links, horizonMs } = profileSettings(instance, seed);
-  return { latency, forceLatency, links, faults: profileFaults(instance, seed), horizonMs };
+  const { latency, forceLatency, links, ...others } = profileSettings(instance, seed);
+  return { latency, forceLatency, links, faults: profileFaults(instance, seed), ...others };
 }
 
 export function profileFaults(instance: Instance, seed: Seed): Schedule {
@@ -90,6 +92,7 @@ export function profileSettings(instance: Instance, seed: Seed): Omit<Profile, '
       ? [{ msPerByte: roundToTenThousandths(random.between('bandwidth', 0.0005, 0.05)) }]
       : [],
     horizonMs: faultPhaseMs(random) + (pairedWith?.recoveryMs ?? recoveryMs(instance)),
+    ...everyQueueOrder(instance),
   };
 }
 

@@ -7,7 +7,9 @@ import type { Address, NodeId } from '../../model/machine/effects.ts';
 import type { DropCause } from '../../model/relation/decision.ts';
 import type { AlertMetrics } from './alerts.ts';
 import type { BacklogMetrics } from './backlog.ts';
+import type { DiskMetrics } from './disks.ts';
 import type { Durations } from './durations.ts';
+import type { Incident } from './incidents.ts';
 import type { RequestMetrics } from './requests.ts';
 
 /** Counts of messages between nodes. Sends within a node are not counted. */
@@ -157,6 +159,12 @@ export interface Metrics {
   /** For designs and real services: the operations of clients by outcome, and the requests of each service. */
   readonly endToEnd?: GroupedRequestMetrics;
   readonly services?: Readonly<Record<string, ServiceMetrics>>;
+  /** Under a workload: the periods in which the operations of clients failed, were late or were degraded. */
+  readonly incidents?: readonly Incident[];
+  /** Under a workload: the disks that have made forced writes, by node. */
+  readonly disks?: Readonly<Record<NodeId, DiskMetrics>>;
+  /** For a design: the calls that were sent again after `resendAfter`, by receiving node. Absent if none was. */
+  readonly resends?: Readonly<Record<NodeId, number>>;
   readonly clients: Readonly<Record<Address, ClientMetrics>>;
   readonly nodes: Readonly<Record<NodeId, NodeMetrics>>;
   /** The alerts that a design declares, by name. Absent if it has none. */

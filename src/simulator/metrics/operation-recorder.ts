@@ -1,10 +1,12 @@
 /** Records the metrics of operations: counts and latencies by type and by client, and availability. */
+
 import { type Address, nodeOfAddress } from '../../model/machine/effects.ts';
 import { callOf } from '../../model/situation/loops.ts';
 import type { RunListener } from '../options.ts';
 import { Fifo } from '../workload/fifo.ts';
 import { AvailabilityTracker, type OpenOperation } from './availability.ts';
 import type { Histograms } from './durations.ts';
+import { IncidentRecorder } from './incidents.ts';
 import type { Availability, ClientMetrics } from './metrics.ts';
 import { OperationGroup } from './operation-group.ts';
 import { OutageTracker } from './outages.ts';
@@ -35,6 +37,8 @@ export class OperationRecorder {
   readonly #retrying = new Set<string>();
   readonly #services: ServiceRecorder | undefined;
   readonly #listener: RunListener | undefined;
+  /** Only under a workload. */
+  #incidents: IncidentRecorder | undefined;
   #firstArrivalUs: number | undefined;
   #lastArrivalUs = 0;
   #lastResponseUs = 0;
@@ -55,6 +59,7 @@ export class OperationRecorder {
   }
 
   arrived(process: Address, data: unknown, atUs: number): void {
+    this.#incidents ??= new IncidentRecorder();
     let queue = this.#arrived.get(process);
     if (queue === undefined) {
       queue = new Fifo();
@@ -125,6 +130,14 @@ export class OperationRecorder {
     if (operation !== undefined) this.#abandon(operation, atUs);
   }
 
+  open() {
+    const { arrived, returned, errors, unanswered } = this.#total;
+    return {
+      requests: arrived - returned - errors - unanswered,
+      changedAtUs: Math.max(this.#lastArrivalUs, this.#lastResponseUs),
+    };
+  }
+
   /** The arrival times of the operations that are open, and not late yet. */
   pendingSince(atUs: number): readonly number[] {
     const open = this.#availability.openOperations(atUs);
@@ -176,7 +189,9 @@ export class OperationRecorder {
     const operationsByType = Object.fromEntries(
       [...this.#byType].map(([type, group]) => [type, metricsOf(group)]),
     );
-    return { operations, operationsByType, availability, clients };
+    const pendingSinceUs = isOver ? undefined : open.find(({ late }) => !late)?.arrivedAt;
+    const incidents = this.#incidents?.incidents((pendingSinceUs ?? Infinity) / 1000);
+    return { operations, operationsByType, availability, ...(incidents && { incidents }), clients };
   }
 
   #recordArrival(process: Address, data: unknown, atUs: number): OpenOperation {
@@ -215,6 +230,7 @@ export class OperationRecorder {
   }
 
   #report(operation: OpenOperation, result: RequestResult, atUs: number, isLate: boolean): void {
+    this.#incidents?.add(operation.arrivedAt, result.outcome, isLate);
     if (!this.#services && !this.#listener?.request) return;
     const observation: RequestObservation = {
       service: undefined,

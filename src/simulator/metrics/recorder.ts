@@ -1,4 +1,4 @@
-/** Records the metrics of a run incrementally, in constant memory. */
+/** Records the metrics of a run incrementally. */
 
 import { mergeFields } from '../../model/data/merge-fields.ts';
 import type { Address, NodeId } from '../../model/machine/effects.ts';
@@ -6,9 +6,11 @@ import type { Executed, RoutedEnvelope } from '../../model/node/node.ts';
 import type { Decision, DropCause } from '../../model/relation/decision.ts';
 import type { LastingFault, ProcessFault } from '../../model/situation/faults.ts';
 import type { Instance } from '../../model/system/instance.ts';
+import type { Meter } from '../../model/system/meter.ts';
 import type { State } from '../../model/system/state.ts';
 import type { Span } from '../../model/system/system.ts';
 import type { RunListener } from '../options.ts';
+import { DiskRecorder } from './disks.ts';
 import type { Histograms } from './durations.ts';
 import { type MessageCounts, type Metrics, type NodeMetrics, noMessages } from './metrics.ts';
 import { OperationRecorder } from './operation-recorder.ts';
@@ -48,6 +50,8 @@ interface StatusChange {
 }
 
 export class MetricsRecorder {
+  readonly meter: Meter | undefined;
+  readonly #disks: (DiskRecorder | undefined)[] = [];
   readonly #options: RecorderOptions;
   readonly #listener: RunListener | undefined;
   readonly #nodes: readonly NodeCounts[];
@@ -72,6 +76,7 @@ export class MetricsRecorder {
     const { meter } = instance.system;
     const services = meter && new ServiceRecorder(meter, instance, options);
     this.#services = services;
+    this.meter = services?.meter;
     this.#operations = new OperationRecorder(answerWithinMs, histograms, services, listener);
     this.#spans = new SpanRecorder(spans, histograms);
     this.#isUp = nodes.map(() => true);
@@ -150,6 +155,17 @@ export class MetricsRecorder {
     this.#node(node).timersFired++;
   }
 
+  isWriting(node: number, isWriting: boolean, atUs: number): void {
+    if (this.#isClosed) return;
+    this.#disks[node] ??= new DiskRecorder();
+    this.#disks[node].set(isWriting, atUs);
+  }
+
+  /** The open operations, when one last arrived or ended, and the messages in queues. */
+  openWork() {
+    return { ...this.#operations.open(), backlog: this.#services?.backlog() ?? 0 };
+  }
+
   crashed(node: number, atUs: number): void {
     if (this.#isClosed) return;
     this.#services?.meter.crashed(this.#idOf(node), atUs);
@@ -199,6 +215,7 @@ export class MetricsRecorder {
     if (this.#isClosed) return;
     if (up === this.#isUp[node]) return;
     this.#isUp[node] = up;
+    if (!up) this.#disks[node]?.set(false, atUs);
     this.#statusChanges.push({ node, up, atUs });
     this.#services?.isUp(this.#idOf(node), up);
     this.#listener?.isUp?.(this.#idOf(node), up, atUs);
@@ -213,6 +230,11 @@ export class MetricsRecorder {
     const pendingUs = this.#operations.pendingSince(atUs);
     const ofClients = this.#operations.finish(atUs, isOver, this.#loadEndUs?.());
     const periodUs = Math.round(ofClients.operations.measuredMs * 1000);
+    const disks = this.#disks.flatMap((recorder, node) => {
+      const disk = recorder?.finish(atUs, periodUs);
+      return disk ? [[this.#idOf(node), disk] as const] : [];
+    });
+    const { resends } = this.meter ?? {};
     return {
       events: this.#events,
       messages: {
@@ -235,6 +257,8 @@ export class MetricsRecorder {
       timersFired: sum(({ timersFired }) => timersFired),
       ...ofClients,
       ...this.#services?.finish(atUs, isOver, pendingUs, periodUs),
+      ...(disks.length > 0 && { disks: Object.fromEntries(disks) }),
+      ...(resends && resends.size > 0 && { resends: Object.fromEntries(resends) }),
       nodes: Object.fromEntries(
         this.#options.nodes.map((id, index) => [id, nodeMetrics(this.#node(index), atUs)]),
       ),

@@ -129,6 +129,11 @@ export class ServiceRecorder implements MeterOutput {
     };
   }
 
+  /** The messages of all queues. */
+  backlog(): number {
+    return [...this.#backlogs.values()].reduce((sum, one) => sum + (one.current?.messages ?? 0), 0);
+  }
+
   measureAllUntil(atUs: number): void {
     for (const service of this.#services.keys()) this.#measureUntil(service, atUs);
   }

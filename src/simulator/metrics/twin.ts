@@ -7,7 +7,7 @@ type Methods = Record<string, (...args: unknown[]) => void>;
 export function feedTwin(recorder: MetricsRecorder, twin: MetricsRecorder): void {
   const methods = MetricsRecorder.prototype as unknown as Methods;
   for (const name of Object.getOwnPropertyNames(methods)) {
-    if (name === 'constructor' || name === 'metrics') continue;
+    if (['constructor', 'metrics', 'openWork'].includes(name)) continue;
     const method = methods[name] as Methods[string];
     (recorder as unknown as Methods)[name] = (...args) => {
       method.apply(recorder, args);

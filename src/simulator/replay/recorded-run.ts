@@ -11,7 +11,7 @@ import type { State } from '../../model/system/state.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import { presetSettings } from '../faults/presets.ts';
 import type { Run } from '../options.ts';
-import { runWithDigest } from '../run.ts';
+import { simulate } from '../run.ts';
 import { scenarioOf, situationOf } from '../run-settings.ts';
 
 /** Calls `work` while real services run as on the computer that recorded the file. */
@@ -65,8 +65,13 @@ export function reproduce(system: AnySystem, { header, footer }: RunFile): Run |
     // The swarm preset also draws latencies from the seed. The file does not say which preset was used, so try both
     // without and with those latencies.
     const swarm = presetSettings(situationOf(system, situation).instance, 'swarm', seed);
-    for (const settings of [{}, swarm]) {
-      const rerun = runWithDigest(
+    // Runs of `fuzz` and of releases before 0.7.0 have another default horizon and order of queues.
+    for (const [settings, isAsDeclared] of [
+      [{}, true],
+      [{}, false],
+      [swarm, false],
+    ] as const) {
+      const rerun = simulate(
         system,
         {
           ...settings,
@@ -77,7 +82,10 @@ export function reproduce(system: AnySystem, { header, footer }: RunFile): Run |
           ...(operations === undefined ? {} : { operations }),
           ...(workload === undefined ? {} : { workload }),
         },
-        footer.digestVersion ?? 1,
+        true,
+        undefined,
+        undefined,
+        { isAsDeclared, digestVersion: footer.digestVersion ?? 1 },
       );
       if (rerun.digest === footer.digest) return rerun;
     }

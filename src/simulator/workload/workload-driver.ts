@@ -7,10 +7,12 @@
 
 import type { EventObject } from 'xstate';
 import type { Distribution } from '../../model/data/distribution.ts';
+import { formatDuration } from '../../model/data/format-duration.ts';
 import type { Address } from '../../model/machine/effects.ts';
 import { type ClientLoop, clientLoops } from '../../model/situation/loop-rules.ts';
 import { type ClosedLoop, callOf, type OpenLoop } from '../../model/situation/loops.ts';
 import type { PlannedOperation } from '../../model/situation/scenario.ts';
+import type { WorkloadOptions } from '../../model/situation/workload.ts';
 import type { Instance } from '../../model/system/instance.ts';
 import type { PendingWorkload } from '../kernel/pending.ts';
 import type { Streams } from '../kernel/random.ts';
@@ -39,7 +41,7 @@ export interface StartedOperation {
 }
 
 /** Whether a run needs a workload driver: it has load-generating loops, or operations with arrival times. */
-export function needsDriver({ workload, operations = [] }: RunSettings): boolean {
+export function needsDriver({ workload, operations = [] }: WorkloadOptions): boolean {
   return workload !== undefined || operations.some(({ atMs }) => atMs !== undefined);
 }
 
@@ -47,7 +49,7 @@ export class WorkloadDriver {
   readonly #streams: Streams;
   readonly #timeline: Timeline;
   readonly #recorder: MetricsRecorder;
-  readonly #untilUs: number;
+  #untilUs: number;
   readonly #queues = new Map<Address, ClientQueue>();
   readonly #calls = new Map<string, OpenCall>();
   readonly #sources: (User | ArrivalStream)[] = [];
@@ -62,7 +64,7 @@ export class WorkloadDriver {
     this.#streams = streams;
     this.#timeline = timeline;
     this.#recorder = recorder;
-    this.#untilUs = toMicroseconds(settings.horizonMs);
+    this.#untilUs = toMicroseconds(settings.loadUntilMs ?? settings.horizonMs);
     for (const loop of clientLoops(instance, settings.workload ?? [])) {
       const queue = this.#queueOf(instance, loop.process);
       if (loop.loop.loop === 'open') this.#startStream(loop, loop.loop, queue);
@@ -78,7 +80,8 @@ export class WorkloadDriver {
   }
 
   /** Handles an event of the workload. Returns the client at which an operation has arrived, if any. */
-  handleEvent({ cause }: PendingWorkload): Pick<ClientQueue, 'node' | 'position'> | undefined {
+  handleEvent({ at, cause }: PendingWorkload): Pick<ClientQueue, 'node' | 'position'> | undefined {
+    if (at > this.#untilUs && (cause.kind === 'stream' || cause.kind === 'user')) return undefined;
     switch (cause.kind) {
       case 'stream': {
         const template = this.#draw(cause);
@@ -119,6 +122,21 @@ export class WorkloadDriver {
     if (cause.kind !== 'timeout' && cause.kind !== 'again') return false;
     const { stage, attempts } = cause.call;
     return stage === 'over' || (cause.kind === 'timeout' && attempts > cause.attempt);
+  }
+
+  /** Ends the loops. Returns what they would still have generated, to complete "the run ended before ...". */
+  endLoops(horizonMs: number): string | undefined {
+    this.#untilUs = Math.min(this.#untilUs, toMicroseconds(horizonMs));
+    let [endMs, unstarted] = [0, 0];
+    for (const { left, loop } of this.#sources) {
+      const { untilMs } = loop.loop;
+      if (untilMs !== undefined && left > 0) endMs = Math.max(endMs, untilMs);
+      else if (left > 0 && left < Infinity) unstarted += left;
+    }
+    if (1000 * endMs > this.#untilUs + 1) return `the end of the load at ${formatDuration(endMs)}`;
+    return unstarted > 0
+      ? `the last ${unstarted.toLocaleString('en')} of the operations of its workload`
+      : undefined;
   }
 
   /** Whether this driver generates the operations of the process. */

@@ -8,9 +8,9 @@ import { addedParameters, withWorkload } from '../../model/situation/workload.ts
 import { type Instance, instantiate } from '../../model/system/instance.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import { validateSystem } from '../../model/system/validate-system.ts';
+import { planHorizon } from '../../simulator/default-horizon.ts';
 import { validateLinks } from '../../simulator/events/links.ts';
 import { validateSchedule } from '../../simulator/faults/schedule.ts';
-import { extendHorizon } from '../../simulator/horizon.ts';
 import { scenarioOf, settingsOf, situationOf } from '../../simulator/run-settings.ts';
 import { recoveryMs } from '../../simulator/topology/topology.ts';
 import type { ManyOptions } from '../slices.ts';
@@ -107,9 +107,6 @@ export function shareConditions(
     ...(options.latency && { latency }),
     ...(options.links && { links: shareLinks(options.links) }),
   };
-  // A late fault or operation extends the horizon, even if only one side has it.
-  const { horizonMs } = extendHorizon(settings);
-  const endsAlike = extendHorizon(settingsOf(scenario, shared)).horizonMs === horizonMs;
   return {
     system: {
       ...second,
@@ -117,10 +114,12 @@ export function shareConditions(
       pairedWith: {
         timing: instance.timing,
         recoveryMs: recoveryMs(instance),
+        // A late fault or operation extends the horizon, even if only one side has it.
+        horizon: planHorizon(first, named?.scenario, options),
         streamName: streamNamer(pair),
       },
     },
-    options: endsAlike || options.preset === 'swarm' ? shared : { horizonMs, ...shared },
+    options: shared,
     pairing: {
       counterparts: Object.fromEntries([...pair.nodes].filter(([a, b]) => a !== b)),
       notShared: [...notShared],

@@ -64,8 +64,16 @@ export function judgeRace(plan: SweepPlan, samples: readonly Runs[]): Race {
       for (const [index, standing] of standings.entries())
         if (standing === 'best' || standing === 'tied') isOpen[index] = true;
   }
-  return { standings, contenders: isOpen.flatMap((open, index) => (open ? index : [])) };
+  return {
+    standings,
+    contenders: isOpen.flatMap((open, index) =>
+      open && !isCut(samples[index] ?? []) ? index : [],
+    ),
+  };
 }
+
+/** A part of the scenario decides nothing, unless the user has asked for that part. Further runs do not change this. */
+const isCut = (runs: Runs): boolean => runs.some(({ cut }) => cut?.isRequested === false);
 
 /** Whether the runs show that a setting meets all bounds, by two-sided intervals at this confidence. */
 export function judgeBounds(
@@ -74,6 +82,7 @@ export function judgeBounds(
   confidence: number,
 ): Extract<Standing, 'meets' | 'misses' | 'undecided' | 'violated'> {
   if (runs.some(({ violated }) => violated.length > 0)) return 'violated';
+  if (isCut(runs)) return 'undecided';
   const verdicts = bounds.map((bound) =>
     judgeBound(bound, intervalOf(metricOf(bound.metric), runs, confidence)),
   );

@@ -1,5 +1,6 @@
 /** The result of a sweep, as plain data. */
 
+import { type Caveats, mergeCaveats } from '../../model/system/caveats.ts';
 import { type LateWrites, mergeLateWrites } from '../../model/system/late-writes.ts';
 import type { Verdict } from '../../model/system/property.ts';
 import { countInertRuns, type InertRuns } from '../../simulator/faults/inert-faults.ts';
@@ -13,7 +14,7 @@ import { type Interval, intervalOf } from './sectioning.ts';
 type Runs = readonly RunSample[];
 
 /** What some runs of one setting show. */
-export interface Measured extends LateWrites {
+export interface Measured extends LateWrites, Caveats {
   readonly parameters: Setting;
   readonly runs: number;
   /** With 95 % confidence intervals. Null if there is no observation. Of the metrics of scopes, it has the outcomes end to end and those of the objectives. */
@@ -106,6 +107,7 @@ function measure(objectives: Objectives, parameters: Setting, runs: Runs): Measu
     }),
     ...(inertRuns.all + inertRuns.some > 0 && { inertRuns }),
     ...mergeLateWrites(runs),
+    ...mergeCaveats(runs),
     ...(doubtful && {
       unknown: { reason: doubtful.doubt ?? doubtful.vacuity ?? '', firstRun: doubtful.index },
     }),

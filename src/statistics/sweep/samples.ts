@@ -1,18 +1,20 @@
 /** Reduces runs to the counts that a sweep needs, as plain data that threads and files can hold. */
 
+import type { Caveats } from '../../model/system/caveats.ts';
 import { type LateWrites, mergeLateWrites } from '../../model/system/late-writes.ts';
 import { endToEnd } from '../../model/system/meter.ts';
 import type { AnySystem } from '../../model/system/system.ts';
+import { planHorizon } from '../../simulator/default-horizon.ts';
 import { type Inertness, inertnessOf } from '../../simulator/faults/inert-faults.ts';
 import type { BacklogMetrics } from '../../simulator/metrics/backlog.ts';
 import type { Durations, Histograms } from '../../simulator/metrics/durations.ts';
 import type { ServiceMetrics } from '../../simulator/metrics/metrics.ts';
 import type { RequestMetrics } from '../../simulator/metrics/requests.ts';
 import { responseTimeOf } from '../../simulator/metrics/service-recorder.ts';
-import { defaultSettings, type Run } from '../../simulator/options.ts';
+import type { Run } from '../../simulator/options.ts';
 import { run } from '../../simulator/run.ts';
 import { scenarioOf } from '../../simulator/run-settings.ts';
-import { type ManyOptions, optionsOfRun, seedOf } from '../slices.ts';
+import { caveatsOf, type ManyOptions, optionsOfRun, seedOf } from '../slices.ts';
 
 /** The counts of a group of requests in one run. */
 export interface RequestSample {
@@ -37,7 +39,7 @@ export interface ScopeSample extends RequestSample {
   readonly backlog?: BacklogMetrics;
 }
 
-export interface RunSample extends RequestSample, LateWrites {
+export interface RunSample extends RequestSample, LateWrites, Caveats {
   /** The number of the run, from 1. */
   readonly index: number;
   /** The violated properties, or `stuck`. */
@@ -87,8 +89,8 @@ function sampleRun(system: AnySystem, options: ManyOptions, index: number): RunS
   const result = run(system, { ...runOptions, histograms });
   const horizonMs =
     runOptions.horizonMs ??
-    scenarioOf(system, runOptions.scenario)?.scenario.horizonMs ??
-    defaultSettings.horizonMs;
+    result.cut?.atMs ??
+    planHorizon(system, scenarioOf(system, runOptions.scenario)?.scenario, runOptions).lastMs;
   const { verdict, properties, metrics, audit } = result;
   const { arrived, inTime, errors, degraded, aborted, availability, latency } = metrics.operations;
   const violated = properties.filter((property) => property.verdict === 'violated');
@@ -105,6 +107,7 @@ function sampleRun(system: AnySystem, options: ManyOptions, index: number): RunS
     ...(audit?.vacuity !== undefined && { vacuity: audit.vacuity }),
     ...(inert && { inert }),
     ...mergeLateWrites([audit?.activity]),
+    ...caveatsOf(result, options, runOptions),
     requests: arrived,
     decided: availability === null ? 0 : inTime === 0 ? arrived : Math.round(inTime / availability),
     inTime,

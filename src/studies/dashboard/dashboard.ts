@@ -59,7 +59,8 @@ export function dashboardOf(run: Run, recording: Recording): Dashboard {
     const loads = recording.loads.filter((load) => load.service === service);
     const intervals = seriesOf(axis, requests, loads);
     const { pending = 0, pendingSinceMs = null } = total ?? {};
-    const incidents = incidentsOf(intervals, pendingSinceMs ?? Infinity).toSorted(
+    const known = service === undefined ? run.metrics.incidents : undefined;
+    const incidents = incidentsOf(intervals, pendingSinceMs ?? Infinity, known).toSorted(
       (a, b) => b.impaired - a.impaired,
     );
     return {

@@ -1,76 +1,33 @@
 /** Finds the incidents and the anomalies in the intervals of one service. */
+
 import { zScore } from '../../monitoring/detectors/detectors.ts';
-import type { RequestMetrics, RequestObservation } from '../../simulator/metrics/requests.ts';
+import {
+  IncidentRecorder,
+  type Incident as RunIncident,
+} from '../../simulator/metrics/incidents.ts';
+import type { RequestMetrics } from '../../simulator/metrics/requests.ts';
 import { overlaps, type Period } from './recording.ts';
 import { type Interval, metricsOf, trafficOf } from './series.ts';
 
-/** From the start of the first impaired request to that of the last. */
-export interface Incident extends Period {
+export interface Incident extends RunIncident {
+  /** Of the requests that began during it. */
   readonly metrics: RequestMetrics;
-  readonly impaired: number;
-  /** The start of the next request, if enough good ones follow. */
-  readonly recoveredMs: number | undefined;
 }
 
-/** An interval belongs to an incident if this share of its requests is impaired, or this many in a row. */
-export const impairment = { share: 0.1, streak: 5 } as const;
-/** So many good intervals end an incident. Intervals without requests do not count. */
-const quietIntervals = 3;
-
-const isImpaired = ({ outcome, isLate }: RequestObservation): boolean =>
-  isLate || outcome === 'failed' || outcome === 'degraded';
-
-const isGood = (request: RequestObservation): boolean => !isImpaired(request);
-
-/** From `pendingSinceMs` on, only the fast requests have ended, so they cannot show a recovery. */
+/** `known` are the incidents that the run has found in these requests already. */
 export function incidentsOf(
   intervals: readonly Interval[],
   pendingSinceMs = Infinity,
+  known?: readonly RunIncident[],
 ): readonly Incident[] {
   const requests = intervals.flatMap((interval) => interval.requests);
-  const ranges: { first: number; last: number }[] = [];
-  let [offset, quiet] = [0, Infinity];
-  for (const { requests: own } of intervals.filter(({ requests }) => requests.length > 0)) {
-    const isBad =
-      own.filter(isImpaired).length >= impairment.share * own.length ||
-      longestStreak(own, isImpaired) >= impairment.streak;
-    if (isBad) {
-      const first = quiet < quietIntervals ? ranges.pop()?.first : undefined;
-      ranges.push({
-        first: first ?? offset + own.findIndex(isImpaired),
-        last: offset + own.findLastIndex(isImpaired),
-      });
-    }
-    quiet = isBad ? 0 : quiet + 1;
-    offset += own.length;
-  }
-  const startMs = (index: number): number => (requests[index]?.startedUs ?? 0) / 1000;
-  return ranges.map((range) => {
-    // An outage can begin or end so near the edge of an interval that this interval stays below the share.
-    let { first, last } = range;
-    while (first > 0 && isImpaired(requests[first - 1] as RequestObservation)) first--;
-    while (requests[last + 1] && isImpaired(requests[last + 1] as RequestObservation)) last++;
-    const own = requests.slice(first, last + 1);
-    // A service that fails now and then has not recovered just because its last requests were good.
-    const later = requests.slice(last + 1).filter((one) => one.startedUs / 1000 < pendingSinceMs);
-    const hasRecovered = longestStreak(later, isGood) > 2 * longestStreak(own, isGood);
-    return {
-      fromMs: startMs(first),
-      toMs: startMs(last),
-      metrics: metricsOf(own, 0),
-      impaired: own.filter(isImpaired).length,
-      recoveredMs: hasRecovered ? startMs(last + 1) : undefined,
-    };
+  const recorder = new IncidentRecorder();
+  for (const { startedUs, outcome, isLate } of requests) recorder.add(startedUs, outcome, isLate);
+  return (known ?? recorder.incidents(pendingSinceMs)).map((incident) => {
+    const { fromMs, toMs } = incident;
+    const own = requests.filter(({ startedUs: us }) => us / 1000 >= fromMs && us / 1000 <= toMs);
+    return { ...incident, metrics: metricsOf(own, 0) };
   });
-}
-
-function longestStreak(requests: readonly RequestObservation[], matches: typeof isGood): number {
-  let [longest, streak] = [0, 0];
-  for (const request of requests) {
-    streak = matches(request) ? streak + 1 : 0;
-    longest = Math.max(longest, streak);
-  }
-  return longest;
 }
 
 interface Signal {

@@ -1,6 +1,7 @@
 /** The dashboard of a run as one HTML file. Its size depends on the number of services, not on that of requests. */
 
 import { formatDuration } from '../../model/data/format-duration.ts';
+import { describeCut, describeDefault } from '../../model/system/caveats.ts';
 import { formatCount } from '../../reports/page/cells.ts';
 import {
   type Block,
@@ -15,11 +16,12 @@ import {
 } from '../../reports/page/document.ts';
 import { htmlOf } from '../../reports/page/html.ts';
 import { inertSentence } from '../../reports/story/inert-text.ts';
+import { impairment } from '../../simulator/metrics/incidents.ts';
 import type { RequestMetrics } from '../../simulator/metrics/requests.ts';
 import type { Run } from '../../simulator/options.ts';
 import { minGrowth } from './backlogs.ts';
 import { type Dashboard, dashboardOf, type Row } from './dashboard.ts';
-import { baselineIntervals, impairment } from './incidents.ts';
+import { baselineIntervals } from './incidents.ts';
 import { panelPlots } from './panels.ts';
 import { stackedChart } from './plots.ts';
 import type { Recording, Track } from './recording.ts';
@@ -29,7 +31,6 @@ import {
   countText,
   incidentCounts,
   incidentsText,
-  kindOf,
   msText,
   percentText,
   timeText,
@@ -58,6 +59,7 @@ export async function dashboardPage(
       ...run.inertFaults.map(inertSentence),
       ...findings(run, dashboard),
       ...alertFindings(run, dashboard),
+      ...(run.defaults ? [`Defaults: ${run.defaults.map(describeDefault).join(' ')}`] : []),
     ]),
   ];
   if (rows.length > 1 || (rows.length === 0 && tracks.length > 0)) {
@@ -103,6 +105,7 @@ function summary(run: Run): Text {
     scenario === undefined ? '. ' : `, in the scenario "${scenario}". `,
     verdict === 'holds' ? verdicts.holds : withTone(verdict, verdicts[verdict]),
     run.stoppedAtViolation ? ' The run stopped there; its figures count only until then.' : '',
+    run.cut ? withTone('unknown', ` ${describeCut(run.cut)}`) : '',
     // Good metrics do not show that work is left.
     outcome === 'blocked' ? withTone('unknown', ` The run is blocked: ${reason}.`) : '',
   ];
@@ -120,7 +123,7 @@ function findings({ metrics }: Run, { rows, endMs }: Dashboard): readonly Text[]
   const found = ordered.flatMap(({ name, incidents }): Text[] => {
     const [largest] = incidents;
     if (largest === undefined) return [];
-    const tone = kindOf(largest) === 'degraded' ? 'unknown' : 'violated';
+    const tone = largest.kind === 'degraded' ? 'unknown' : 'violated';
     const isOnly = incidents.length === 1;
     return [
       [

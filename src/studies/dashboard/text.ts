@@ -1,5 +1,10 @@
 /** The numbers and the incidents of a dashboard in words. */
+
 import { formatCount } from '../../reports/page/cells.ts';
+import {
+  notableIncidents,
+  type Incident as RunIncident,
+} from '../../simulator/metrics/incidents.ts';
 import type { Row } from './dashboard.ts';
 import type { Incident } from './incidents.ts';
 import type { Period } from './recording.ts';
@@ -36,30 +41,23 @@ export function percentText(share: number | null): string {
 export const msText = (ms: number | undefined): string =>
   ms === undefined ? 'no data' : `${numberText(ms)}\u00a0ms`;
 
-/** What happened to most of the impaired requests. */
-export function kindOf({ metrics: { failed, late, degraded } }: Incident) {
-  if (failed >= Math.max(late, degraded)) return 'failing';
-  return late >= degraded ? 'late' : 'degraded';
-}
-
-/** The first incident, and any other that has not ended, so that a recovery is never the last word on a failing service. */
-const notable = <T extends Pick<Incident, 'fromMs' | 'recoveredMs'>>(incidents: readonly T[]) =>
+/** The first incident, and any other that has not ended, so that a recovery is never the last word on a queue. */
+const notable = (incidents: Row['backlogIncidents']) =>
   incidents
     .filter(({ recoveredMs }, index) => index === 0 || recoveredMs === undefined)
     .slice(0, 2)
     .toSorted((a, b) => a.fromMs - b.fromMs);
 
-export const incidentsText = (incidents: readonly Incident[], endMs: number): string =>
-  notable(incidents)
+export const incidentsText = (incidents: readonly RunIncident[], endMs: number): string =>
+  notableIncidents(incidents)
     .map((incident) => incidentText(incident, endMs))
     .join('; ');
 
 /** `failing from 1.02 s, recovered at 3.1 s` */
-function incidentText(incident: Incident, endMs: number): string {
-  const { fromMs, recoveredMs } = incident;
+function incidentText(incident: RunIncident, endMs: number): string {
+  const { kind, fromMs, recoveredMs } = incident;
   const end =
-    recoveredMs === undefined ? 'no recovery seen' : `recovered at ${timeText(recoveredMs, endMs)}`;
-  const kind = kindOf(incident);
+    recoveredMs === null ? 'no recovery seen' : `recovered at ${timeText(recoveredMs, endMs)}`;
   const start =
     incident.impaired === 1
       ? `one ${kind === 'failing' ? 'failed' : kind} request at`

@@ -17,7 +17,7 @@ import {
 } from './plots.ts';
 import { joinPeriods, type Period, type Track } from './recording.ts';
 import type { Interval } from './series.ts';
-import { backlogText, incidentsText, kindOf, periodText } from './text.ts';
+import { backlogText, incidentsText, periodText } from './text.ts';
 
 interface Lane {
   readonly label: string;
@@ -95,7 +95,7 @@ export const anomalyMark = {
 
 export const middleOf = ({ fromMs, toMs }: Period): number => (fromMs + toMs) / 2;
 
-const hueOf = (incident: Incident) => (kindOf(incident) === 'degraded' ? 'amber' : 'red');
+const hueOf = (incident: Incident) => (incident.kind === 'degraded' ? 'amber' : 'red');
 
 function healthLane({ name, total, intervals, incidents, anomalies = [] }: Row, endMs: number) {
   const [incident] = incidents;

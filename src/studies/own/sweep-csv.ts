@@ -23,6 +23,7 @@ export function sweepCsv({ vary, settings, confirmation }: SweepResult): string 
     [metrics[name]?.value, metrics[name]?.low, metrics[name]?.high].map((value) =>
       typeof value === 'number' ? Number(value.toPrecision(10)) : '',
     );
+  const hasCuts = [...settings, confirmation].some((one) => one?.cut);
   const head = [
     ...names.map((name) => textCell(`set.${name}`)),
     'result',
@@ -30,14 +31,16 @@ export function sweepCsv({ vary, settings, confirmation }: SweepResult): string 
     ...first.flatMap(headsOf),
     'violated',
     ...last.flatMap(headsOf),
+    ...(hasCuts ? ['cutAtMs'] : []),
   ];
-  const line = ({ parameters, runs, metrics, violations }: Measured, result: string) => [
+  const line = ({ parameters, runs, metrics, violations, cut }: Measured, result: string) => [
     ...names.map((name) => textCell(String(parameters[name]))),
     result,
     runs,
     ...first.flatMap((name) => cellsOf({ metrics }, name)),
     textCell(violations.map(({ property }) => property).join('; ')),
     ...last.flatMap((name) => cellsOf({ metrics }, name)),
+    ...(hasCuts ? [cut?.atMs ?? ''] : []),
   ];
   const lines = [
     head,

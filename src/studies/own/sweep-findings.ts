@@ -1,5 +1,6 @@
 /** What a sweep has found, in sentences: violations first, then the answer to the objectives, then what limits it. */
 
+import { describeCut, describeDefault, mergeCaveats } from '../../model/system/caveats.ts';
 import { lateWritesClause, mergeLateWrites } from '../../model/system/late-writes.ts';
 import type { Verdict } from '../../model/system/property.ts';
 import { describeInertRuns } from '../../reports/story/inert-text.ts';
@@ -37,6 +38,7 @@ export function sweepFindings(result: SweepResult): readonly SweepFinding[] {
     ...(result.complete && hasObjectives(result) ? answers(result) : []),
     ...lateWrites(result),
     ...inertFaults(result),
+    ...caveats(result),
     ...limits(result),
   ];
 }
@@ -46,6 +48,20 @@ function lateWrites(result: SweepResult): readonly SweepFinding[] {
   if (settings.length === 0) return [];
   const clause = lateWritesClause(mergeLateWrites(settings));
   return [{ label: 'Late', text: `With ${namesOf(result, settings)}, writes come late${clause}.` }];
+}
+
+function caveats(result: SweepResult): readonly SweepFinding[] {
+  const measured = [...result.settings, ...(result.confirmation ? [result.confirmation] : [])];
+  const { cut, defaults } = mergeCaveats(measured);
+  const findings: SweepFinding[] = [];
+  if (cut !== undefined) {
+    const affected = measured.filter((one) => one.cut);
+    const subject =
+      affected.length < measured.length ? `With ${namesOf(result, affected)}, a run` : 'A run';
+    findings.push({ label: 'Cut', tone: 'unknown', text: describeCut(cut, subject) });
+  }
+  if (defaults) findings.push({ label: 'Defaults', text: defaults.map(describeDefault).join(' ') });
+  return findings;
 }
 
 function inertFaults(result: SweepResult): readonly SweepFinding[] {
@@ -149,6 +165,7 @@ function answers(result: SweepResult): readonly SweepFinding[] {
 /** Suggests enough runs to show each bound on a share if no request fails, and to give each percentile an interval. */
 function moreRuns(result: SweepResult): string {
   const { runs, bounds, settings } = result;
+  if (mergeCaveats(settings).cut?.isRequested === false) return 'Give a --horizon.';
   const perRun = Math.max(...settings.map((setting) => setting.metrics.requests?.value ?? 0));
   const requests = [
     ...bounds

@@ -17,7 +17,7 @@ import { IncrementalEvery } from '../../../src/designs/sharing/tracked-reads.ts'
 import { constant, type Run, type RunOptions, run, runFileOf } from '../../../src/index.ts';
 import { memoize } from '../../../src/model/data/memoize.ts';
 import { reproduce } from '../../../src/simulator/replay/recorded-run.ts';
-import { runWithDigest } from '../../../src/simulator/run.ts';
+import { simulate } from '../../../src/simulator/run.ts';
 import { ordersAt } from '../../bench/load-designs.ts';
 
 type Paid = Record<string, { n: number }>;
@@ -173,7 +173,7 @@ test('a run file is reproduced with the digest that it names, and with the first
   const short = { seed: 1, workload: ordersAt(50, 3), trace: 'decisions' } as const;
   const file = runFileOf(run(system, short));
   const { digestVersion, ...footer } = file.footer;
-  const { digest } = runWithDigest(system, short, 1);
+  const { digest } = simulate(system, short, true, undefined, undefined, { digestVersion: 1 });
   expect(digestVersion).toBe(2);
   expect(reproduce(system, file)?.digest).toBe(footer.digest);
   expect(reproduce(system, { ...file, footer: { ...footer, digest } })?.digest).toBe(digest);

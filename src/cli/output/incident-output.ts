@@ -1,0 +1,113 @@
+/** The closing lines of runs under a workload: the incident, the backlog, the bottleneck and the defaults. */
+
+import { formatDuration, formatMeasured } from '../../model/data/format-duration.ts';
+import { type Caveats, describeCut, describeDefault } from '../../model/system/caveats.ts';
+import type { Verdict } from '../../model/system/property.ts';
+import { notableIncidents } from '../../simulator/metrics/incidents.ts';
+import type { Metrics } from '../../simulator/metrics/metrics.ts';
+import type { Run } from '../../simulator/options.ts';
+import { figuresOf } from '../../statistics/figures.ts';
+import type { ManyRuns } from '../../statistics/index.ts';
+import { incidentsText, timeText } from '../../studies/dashboard/text.ts';
+import { formatCount, percent, pluralize } from './formatting.ts';
+import { formatNumber, totalOf } from './metric-tables.ts';
+import type { Entry } from './summary.ts';
+
+/** A resource is a bottleneck from this utilisation on, or if so many requests wait for it on average. */
+const bottleneck = { utilisation: 0.8, queueLength: 1 };
+
+export function incidentEntries(run: Run): readonly Entry[] {
+  const { incidents, services = {} } = run.metrics;
+  if (incidents === undefined) return [];
+  const others = incidents.length - notableIncidents(incidents).length;
+  const more = others > 0 ? `; ${pluralize(others, 'smaller incident')} in --json` : '';
+  const backlogs = Object.entries(services).flatMap(([name, { backlog }]) =>
+    backlog?.left
+      ? `${name} has ${pluralize(backlog.left, 'message')} left, up to ${ageText(backlog.oldestAgeMs)} old`
+      : [],
+  );
+  return [
+    ['Incident', incidentsText(incidents, Math.max(1, run.virtualMs)) + more],
+    ['Backlog', backlogs.join('; ')],
+    ['Busiest', bottlenecksText(figuresOf(run))],
+  ];
+}
+
+const ageText = (ms: number) => (ms < 1000 ? formatDuration(Math.ceil(ms)) : formatMeasured(ms));
+
+/** Why a run whose outcome is `recovered` must not be called so. */
+export function describeUnrecovered({ incidents, services = {}, availability }: Metrics) {
+  if (incidents === undefined) return undefined;
+  if (incidents.some(({ recoveredMs }) => recoveredMs === null))
+    return 'ended: no recovery was seen while the load lasted';
+  const isBehind = Object.values(services).some(
+    ({ backlog }) => (backlog?.oldestAgeMs ?? 0) > availability.answerWithinMs,
+  );
+  return isBehind ? 'ended: a backlog is left' : undefined;
+}
+
+export function incidentEntriesOfRuns(many: ManyRuns): readonly Entry[] {
+  const { figures, runs } = many;
+  if (!('incident.unrecovered' in figures)) return [];
+  const { 'incident.fromMs': from, 'incident.recoveredMs': recovered } = figures;
+  const time = (ms: number) => timeText(ms, Math.max(1, figures.virtualMs?.max ?? 0));
+  const unrecovered = totalOf(many, 'incident.unrecovered');
+  const parts = [
+    from &&
+      `in ${formatCount(from.n)} of ${pluralize(runs, 'run')}, from ${time(from.mean)} on average`,
+    recovered && `recovered in ${formatCount(recovered.n)}, at ${time(recovered.mean)} on average`,
+    unrecovered > 0 && `no recovery seen in ${formatCount(unrecovered)}`,
+  ];
+  const means = Object.fromEntries(Object.entries(figures).map(([name, { mean }]) => [name, mean]));
+  const backlogs = matching(means, /^services\.(.+)\.backlog\.left$/).flatMap(([name, left]) =>
+    left > 0 ? `${name} has ${formatNumber(left)} messages left on average` : [],
+  );
+  return [
+    ['Incident', parts.filter(Boolean).join('; ')],
+    ['Backlog', backlogs.join('; ')],
+    ['Busiest', bottlenecksText(means)],
+  ];
+}
+
+/** The line of a `holds` has the order of queues already. */
+export function caveatEntries(
+  { cut, defaults = [] }: Caveats,
+  verdict: Verdict,
+  subject?: string,
+): readonly Entry[] {
+  return [
+    ...defaults
+      .filter(({ option }) => option !== 'queueOrder' || verdict !== 'holds')
+      .map((one, at): Entry => [at === 0 ? 'Defaults' : '', describeDefault(one), 'item']),
+    ['Limits', cut && describeCut(cut, subject)],
+  ];
+}
+
+type Figures = ReturnType<typeof figuresOf>;
+
+/** Disks come first, since workers count as busy while they wait for one. */
+function bottlenecksText(figures: Figures): string {
+  const disks = matching(figures, /^disks\.(.+)\.utilisation$/).flatMap(([node, share]) =>
+    share >= bottleneck.utilisation ? `the disk of ${node}, ${percent(share)} busy` : [],
+  );
+  const workers = matching(figures, /^services\.(.+)\.load\.utilisation$/).flatMap(
+    ([name, share]) => {
+      const isMessageQueue = `services.${name}.backlog.left` in figures;
+      const queued = isMessageQueue ? 0 : (figures[`services.${name}.load.meanQueueLength`] ?? 0);
+      const isLong = queued >= bottleneck.queueLength;
+      if (share < bottleneck.utilisation && !isLong) return [];
+      const queue = isLong ? `, with a mean queue of ${formatCount(Math.round(queued))}` : '';
+      return `the workers of ${name}, ${percent(share)} busy${queue}`;
+    },
+  );
+  return [...disks, ...workers].join('; ');
+}
+
+/** The figures whose paths match, by the name that the pattern captures, the largest first. */
+const matching = (figures: Figures, pattern: RegExp) =>
+  Object.entries(figures)
+    .flatMap(([path, value]) => {
+      const name = pattern.exec(path)?.[1];
+      return name === undefined ? [] : [[name, value ?? 0] as const];
+    })
+    .sort(([, a], [, b]) => b - a);

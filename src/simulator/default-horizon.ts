@@ -1,0 +1,124 @@
+/** The default horizon of `run`, which covers the declared load and faults, and what a shorter horizon cuts off. */
+import { formatDuration } from '../model/data/format-duration.ts';
+import type { Fault, Schedule } from '../model/situation/faults.ts';
+import type { HorizonPlan, Scenario } from '../model/situation/scenario.ts';
+import type { AnySystem } from '../model/system/system.ts';
+import type { Simulation, StateListener } from './events/simulation.ts';
+import { extendHorizon, lastPlanned } from './horizon.ts';
+import type { RunOptions } from './options.ts';
+import { hasEndlessLoop } from './run-length.ts';
+import { type RunSettings, settingsOf } from './run-settings.ts';
+
+/** The most events by which a run is extended. */
+const maxExtraEvents = 1_000_000;
+
+/** How long a run waits for the next response. A design loses no request, so a slow one is worth waiting for. */
+const patienceMs = { protocol: 5000, design: 60_000 };
+
+/** The horizon of a scenario is meant for its own load and faults, so only those of the caller extend it. */
+export function planHorizon(
+  system: AnySystem,
+  scenario: Scenario | undefined,
+  options: RunOptions,
+): HorizonPlan {
+  const settings = settingsOf(scenario, options);
+  const { horizonMs: marginMs, workload = [], faults } = settings;
+  const paired = system.pairedWith?.horizon;
+  const isOtherLoad = () =>
+    workload.length > 0 && JSON.stringify(workload) !== JSON.stringify(scenario?.workload);
+  const coversLoad = paired?.coversLoad ?? (scenario?.horizonMs === undefined || isOtherLoad());
+  const loadEndMs = (coversLoad ? workload : []).reduce(
+    (last, { untilMs = 0, operations }) => Math.max(last, operations === undefined ? untilMs : 0),
+    0,
+  );
+  const covered = coversLoad ? faults : (options.faults ?? []);
+  const endMs = Math.max(loadEndMs, lastFaultEnd(covered, faults)?.atMs ?? 0);
+  const firstMs = Math.max(extendHorizon(settings).horizonMs, paired?.firstMs ?? 0);
+  const lastMs = Math.max(endMs < firstMs ? firstMs : endMs + marginMs, paired?.lastMs ?? 0);
+  return { firstMs, lastMs, loadEndMs, marginMs, coversLoad };
+}
+
+/** Until when the loops may generate operations. One without an end needs the same length in every run. */
+export const loadLimitMs = (plan: HorizonPlan, settings: RunSettings): number =>
+  plan.coversLoad && !hasEndlessLoop(settings) ? Infinity : plan.lastMs;
+
+/** Runs through the load, the work that it leaves, and the faults. Returns the horizon that it has reached. */
+export function runThroughScenario(
+  simulation: Simulation,
+  settings: RunSettings,
+  plan: HorizonPlan,
+  onState: StateListener,
+  maxEvents = maxExtraEvents,
+): { readonly horizonMs: number; readonly isAtLimit: boolean } {
+  const { firstMs, lastMs, loadEndMs, marginMs } = plan;
+  const awaitsWork = settings.workload !== undefined && loadLimitMs(plan, settings) === Infinity;
+  let [events, limit, isSafe, earlierBacklog] = [0, Infinity, true, Infinity];
+  const listener: StateListener = (state) => {
+    isSafe = onState(state);
+    return isSafe && ++events < limit;
+  };
+  for (let [fromMs, horizonMs] = [0, firstMs]; ; ) {
+    const earlierEvents = events;
+    simulation.run(horizonMs, listener);
+    if (!isSafe || simulation.isDrained) return { horizonMs, isAtLimit: false };
+    if (events >= limit) return { horizonMs: simulation.now / 1000, isAtLimit: true };
+    limit = Math.min(limit, events + maxEvents);
+    const { backlog } = simulation.openWork();
+    const isDraining = backlog > 0 && backlog < earlierBacklog;
+    const nextMs = awaitsWork ? nextWorkMs(simulation, isDraining) : undefined;
+    const eventsPerMs = (events - earlierEvents) / (horizonMs - fromMs);
+    [fromMs, earlierBacklog] = [horizonMs, backlog];
+    if (horizonMs < loadEndMs) horizonMs = loadEndMs;
+    else if (horizonMs === loadEndMs) horizonMs += marginMs;
+    else if (nextMs !== undefined) horizonMs = marginMs * (Math.floor(nextMs / marginMs) + 1);
+    else if (horizonMs >= lastMs) return { horizonMs, isAtLimit: false };
+    // A very long fault often stands for a permanent one, and must not cost the whole limit.
+    else if (events + eventsPerMs * (lastMs - horizonMs) > limit)
+      return { horizonMs, isAtLimit: true };
+    else horizonMs = lastMs;
+    if (horizonMs <= fromMs) horizonMs = fromMs + marginMs;
+  }
+}
+
+/** The time of the next arrival, or the present if open work still advances. */
+function nextWorkMs(simulation: Simulation, isDraining: boolean): number | undefined {
+  const { now, instance, state } = simulation;
+  const nextUs = simulation
+    .pendingEvents()
+    .reduce((first, { kind, at }) => (kind === 'ask' ? Math.min(first, at) : first), Infinity);
+  if (nextUs < Infinity) return nextUs / 1000;
+  const { requests, changedAtUs } = simulation.openWork();
+  const isHealthy = state.nodes.every(({ up }) => up) && simulation.faults.all().length === 0;
+  const patience = patienceMs[instance.system.meter && isHealthy ? 'design' : 'protocol'];
+  const isAdvancing = requests > 0 && (now - changedAtUs) / 1000 < patience;
+  return isDraining || isAdvancing ? now / 1000 : undefined;
+}
+
+export const eventLimitText = `as a run is extended by at most ${maxExtraEvents.toLocaleString('en')} events`;
+
+/** The last operation or fault that begins or ends after the horizon. It completes "the run ended before ...". */
+export function plannedAfter(settings: RunSettings, horizonMs: number): string | undefined {
+  return [lastPlanned(settings), lastFaultEnd(settings.faults, settings.faults)].find(
+    (event) => event !== undefined && event.atMs > horizonMs,
+  )?.what;
+}
+
+/** A fault without a length is permanent, and has no end to wait for. */
+function lastFaultEnd(faults: Schedule, all: Schedule) {
+  const healings = all.flatMap((one) =>
+    one.fault === 'heal' && !one.nodes ? (one.atMs ?? 0) : [],
+  );
+  const healedMs = Math.min(...healings);
+  let last: { readonly fault: Fault; readonly atMs: number } | undefined;
+  for (const fault of faults) {
+    const forMs = ('forMs' in fault ? fault.forMs : undefined) ?? Infinity;
+    const { everyMs = 0, times = 1 } = ('repeat' in fault ? fault.repeat : undefined) ?? {};
+    const atMs = Math.min((fault.atMs ?? 0) + everyMs * (times - 1) + forMs, healedMs);
+    if (atMs < Infinity && atMs > (last?.atMs ?? 0)) last = { fault, atMs };
+  }
+  if (last === undefined) return undefined;
+  const { fault, atMs } = last;
+  const time = 'point' in fault ? '' : ` at ${formatDuration(atMs)}`;
+  const node = 'node' in fault ? ` of ${fault.node}` : '';
+  return { atMs, what: `the end of the fault "${fault.fault}"${node}${time}` };
+}

@@ -1,0 +1,38 @@
+/** Finds the defaults that have shaped the figures of a run under a workload. */
+import { describeDistribution } from '../model/data/distribution.ts';
+import type { Scenario } from '../model/situation/scenario.ts';
+import type { DefaultInEffect } from '../model/system/caveats.ts';
+import type { Simulation } from './events/simulation.ts';
+import { busyDisks } from './metrics/disks.ts';
+import type { Metrics } from './metrics/metrics.ts';
+import { defaultSettings, type RunOptions } from './options.ts';
+import { hasEndlessLoop } from './run-length.ts';
+import type { RunSettings } from './run-settings.ts';
+
+export function defaultsInEffect(
+  simulation: Simulation,
+  settings: RunSettings,
+  given: readonly (Scenario | RunOptions | undefined)[],
+  metrics: Metrics,
+): readonly DefaultInEffect[] {
+  const { latency, forceLatency } = defaultSettings;
+  const unlessGiven = (option: keyof Scenario & keyof RunOptions, text: string) =>
+    given.every((one) => one?.[option] === undefined) ? [{ option, text }] : [];
+  return [
+    ...busyDisks(metrics).flatMap(([node]) =>
+      unlessGiven(
+        'forceLatency',
+        `The disk of ${node} makes one forced write at a time, in ${describeDistribution(forceLatency)}`,
+      ),
+    ),
+    ...simulation.meteredDefaults(metrics),
+    ...[...simulation.orderedQueues].map((node) => ({
+      option: 'queueOrder',
+      text: `The queue ${node} delivers its oldest message first; fuzz tries other orders`,
+    })),
+    ...(hasEndlessLoop(settings)
+      ? unlessGiven('horizonMs', 'A loop has no end, so it stops at the default horizon')
+      : []),
+    ...unlessGiven('latency', `The latency of a message is ${describeDistribution(latency)}`),
+  ];
+}
