@@ -20,6 +20,8 @@ import {
   write,
 } from '../../src/index.ts';
 import { paxosCommit, raft, threePhaseCommit, twoPhaseCommit } from '../../src/protocols/index.ts';
+import { planHorizon } from '../../src/simulator/default-horizon.ts';
+import { scenarioOf } from '../../src/simulator/run-settings.ts';
 import {
   differencesOf,
   type ManyOptions,
@@ -108,6 +110,11 @@ function compared(first: AnySystem, second: AnySystem, given: Partial<ManyOption
     ...shared.pairing,
     differing: differing.map(([name]) => name),
     runOptions,
+    horizonMs: planHorizon(
+      shared.system,
+      scenarioOf(shared.system, runOptions.scenario)?.scenario,
+      runOptions,
+    ).lastMs,
     second: run(shared.system, runOptions),
   };
 }
@@ -196,7 +203,7 @@ test('a fault at a node that one side lacks is named, and extends both horizons'
     echo({}, { server: 'n' }),
   );
   expect(result.second.faults).toEqual([{ ...faults[1], groups: [['n1']] }]);
-  expect(result.runOptions.horizonMs).toBe(1200);
+  expect(result.horizonMs).toBe(1200);
   expect(result.notShared.join('\n')).toMatch(/node spare.*\n.*crash.*spare.*\n.*partition.*spare/);
 });
 

@@ -19,15 +19,18 @@ const bottleneck = { utilisation: 0.8, queueLength: 1 };
 export function incidentEntries(run: Run): readonly Entry[] {
   const { incidents, services = {} } = run.metrics;
   if (incidents === undefined) return [];
-  const others = incidents.length - notableIncidents(incidents).length;
-  const more = others > 0 ? `; ${pluralize(others, 'smaller incident')} in --json` : '';
+  const [notable, endMs] = [notableIncidents(incidents), Math.max(1, run.virtualMs)];
+  const others = incidents.filter((incident) => !notable.includes(incident));
+  const more = others[0]
+    ? `; ${pluralize(others.length, 'smaller incident')}, from ${timeText(others[0].fromMs, endMs)} on`
+    : '';
   const backlogs = Object.entries(services).flatMap(([name, { backlog }]) =>
     backlog?.left
       ? `${name} has ${pluralize(backlog.left, 'message')} left, up to ${ageText(backlog.oldestAgeMs)} old`
       : [],
   );
   return [
-    ['Incident', incidentsText(incidents, Math.max(1, run.virtualMs)) + more],
+    ['Incident', incidentsText(incidents, endMs) + more],
     ['Backlog', backlogs.join('; ')],
     ['Busiest', bottlenecksText(figuresOf(run))],
   ];

@@ -10,8 +10,8 @@ import { boundsOf } from '../../model/system/ticks.ts';
 import { type Attempt, isOptional } from '../../patterns/calls/plan/task.ts';
 import type { TimeoutOptions } from '../../patterns/resilience/timeout.ts';
 import { isTimeoutName } from '../components/database-connections.ts';
-import { isOrchestrator, type Parts } from '../design.ts';
-import { defaultTimeout } from '../messages/job-node.ts';
+import type { Parts } from '../design.ts';
+import { defaultTimeout, isDefaultTimeout } from '../messages/job-node.ts';
 
 /** A timer that never fires before the constraint ends the search can cause anything after it. */
 export function withCutOffTimers(result: CheckResult, attempts: readonly Attempt[]): CheckResult {
@@ -88,10 +88,4 @@ export function withDefaultLimits(
     ...ofTransactions,
   ];
   return defaultLimits.length === 0 ? result : { ...result, calls: { ...calls, defaultLimits } };
-}
-
-function isDefaultTimeout(parts: Parts, [node = '', family = '']: readonly string[]): boolean {
-  const [isLimit, stack = ''] = /^(?:(.+)-)?timeout-limit$/.exec(family) ?? [];
-  if (!isLimit || isOrchestrator(parts, node)) return false;
-  return !parts.stacks[stack]?.policies.some(({ kind }) => kind === 'timeout');
 }

@@ -2,6 +2,7 @@
  * The node of a job or worker. Its disk holds only the number of its restarts, which makes the keys of its calls
  * unique, and the outcome of a job that has ended.
  */
+
 import { enqueueActions, setup } from 'xstate';
 import { constant, type Distribution } from '../../model/data/distribution.ts';
 import {
@@ -20,6 +21,7 @@ import type { Failed, Reply } from '../../patterns/services/messages.ts';
 import type { Services } from '../../patterns/services/services.ts';
 import { mapValues } from '../data.ts';
 import type { Parts } from '../design.ts';
+import { isOrchestrator } from '../design.ts';
 import { endlessWorker, pauseAfterFailureMs } from '../host.ts';
 import type { HistoryEvent, Outcome, PendingStep, Program } from '../stepper.ts';
 import { advance, eventOf, keyOf, type Position, startPosition, targetOf } from './progress.ts';
@@ -38,6 +40,16 @@ interface Context extends JobRecord, Position {
 
 /** The limit of a call whose policies have none. A request is sent once, so without it a lost one would hang the job. */
 export const defaultTimeout = timeout({ after: constant(1000) });
+
+/** Whether the process with this address, split at its slashes, is the timer of such a limit. */
+export function isDefaultTimeout(
+  parts: Parts,
+  [node = '', family = '']: readonly string[],
+): boolean {
+  const [isLimit, stack = ''] = /^(?:(.+)-)?timeout-limit$/.exec(family) ?? [];
+  if (!isLimit || isOrchestrator(parts, node)) return false;
+  return !parts.stacks[stack]?.policies.some(({ kind }) => kind === 'timeout');
+}
 
 /** The processes of the policies on a node, and the address of the outermost one of each stack. */
 export function policyStacks({ stacks }: Parts, services: Services<string>) {

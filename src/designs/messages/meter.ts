@@ -24,7 +24,7 @@ import type { Design, Parts } from '../design.ts';
 import { AbandonedCalls } from './abandoned-calls.ts';
 import { DeskLoads } from './desk-loads.ts';
 import type { Begin, Done } from './handler-desk.ts';
-import { defaultsOfDesign } from './load-defaults.ts';
+import { LoadDefaults } from './load-defaults.ts';
 import { type CallOutcomes, ExecutionOutcomes, isDatabase, outcomeOfError } from './outcomes.ts';
 
 interface Attempt extends OpenRequest {
@@ -49,17 +49,11 @@ type Response = Reply | Failed;
 const isResponse = (message: Message): message is Response =>
   message.type === 'reply' || message.type === 'failed';
 
-/** The timers of the client and of the orchestrators whose delay is `resendAfter`. */
-const resendTimer = /\.(again|resend)\./;
-
 export class DesignMeter implements Meter {
   readonly capacities: Readonly<Record<string, number>>;
   readonly backlogs: ReadonlyMap<string, Backlog>;
-  readonly resends = new Map<string, number>();
-  readonly #design: Design;
-  readonly #wiped = new Set<string>();
-  readonly #expired = new Set<string>();
-  #isResending = false;
+  readonly resends: ReadonlyMap<string, number>;
+  readonly #defaults: LoadDefaults;
   readonly #parts: Parts;
   readonly #output: MeterOutput;
   readonly #loads: DeskLoads;
@@ -82,7 +76,8 @@ export class DesignMeter implements Meter {
     this.capacities = Object.fromEntries(
       desks.map(([name, { concurrency = 1 }]) => [name, concurrency]),
     );
-    this.#design = design;
+    this.#defaults = new LoadDefaults(design, parts);
+    this.resends = this.#defaults.resends;
     this.#parts = parts;
     this.#executions = new ExecutionOutcomes(parts);
     this.#output = output;
@@ -109,10 +104,7 @@ export class DesignMeter implements Meter {
 
   decided(decision: Decision, after: State, atUs: number): void {
     this.#nowUs = atUs;
-    this.#isResending = decision.type === 'fire' && resendTimer.test(decision.timer);
-    if (decision.type === 'fire' && decision.timer.includes('.expiry.'))
-      this.#expired.add(nodeOfAddress(decision.process));
-    if (decision.type === 'loseDisk') this.#wiped.add(decision.node);
+    this.#defaults.decided(decision);
     if (decision.type === 'deliver') this.#delivered(decision);
     if (decision.type === 'drop') {
       const attempt = this.#attemptOf(decision);
@@ -147,14 +139,12 @@ export class DesignMeter implements Meter {
   }
 
   defaultsInEffect(run: MeasuredRun) {
-    const seen = { hasResends: this.resends.size > 0, wiped: this.#wiped, expired: this.#expired };
-    return [...defaultsOfDesign(this.#design, this.#parts, run, seen)];
+    return [...this.#defaults.inEffect(run)];
   }
 
   #sent(envelope: Envelope): void {
     const { from, to, message } = envelope;
-    if (this.#isResending && (message.type === 'call' || message.type === 'start'))
-      this.resends.set(nodeOfAddress(to), (this.resends.get(nodeOfAddress(to)) ?? 0) + 1);
+    this.#defaults.sent(envelope);
     const attempt = this.#attemptOf(envelope);
     if (attempt === undefined) {
       if (message.type === 'call') this.#begin(from, to, message as Call);
@@ -250,6 +240,7 @@ export class DesignMeter implements Meter {
   }
 
   #timedOut(attempt: Attempt): void {
+    if (attempt.isIdle) this.#defaults.endedIdleWait();
     this.#end(attempt, attempt.isIdle ? 'cancelled' : 'failed', 'timeout');
   }
 
