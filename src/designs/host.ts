@@ -3,6 +3,7 @@
  * or one execution of the handler. It starts and ends in steps of its own, which are sleeps without a duration.
  */
 import { UserError } from '../model/data/errors.ts';
+import { mergeFields } from '../model/data/merge-fields.ts';
 import { isEqualData } from '../model/data/plain-data.ts';
 import { partitionPoint } from '../model/data/sorted.ts';
 import { shortened } from './continuations.ts';
@@ -155,7 +156,7 @@ export function startExecution(
   }: { readonly slot: string; readonly input: unknown; readonly round: number },
 ): HostState {
   const task = waitingFor('start', taskInSlot(host, slot), round);
-  return run(host, state, { ...task, ...(input !== undefined && { input }) });
+  return run(host, state, input === undefined ? task : mergeFields(task, { input }));
 }
 
 /** The state after a pending step of the task has got its result. */
@@ -227,24 +228,20 @@ function knownStep(host: Host, { memory }: HostState, task: Task, event?: Histor
 function stepOf(host: Host, before: unknown, task: Task, event?: HistoryEvent): TaskStep {
   const { id, round } = task;
   const found = { memory: before, ...(task.replaced && { replaced: task.replaced }) };
-  const extended = (used: object) =>
-    event === undefined
-      ? { ...task, ...used }
-      : {
-          ...task,
-          history: shortened(task.history, task.pending, { ...event, ...used }) ?? [
-            ...task.history,
-            { ...event, ...used },
-          ],
-        };
+  const extended = (used: object): Task => {
+    if (event === undefined) return mergeFields(task, used);
+    const last = mergeFields(event, used);
+    const history = shortened(task.history, task.pending, last) ?? [...task.history, last];
+    return mergeFields(task, { history });
+  };
   const { replaced: _, ...attempted } = extended(found);
   const program = programOf(host, attempted);
   const { pending, outcome, memory, replaced = [] } = replay(program, attempted.history);
   const withTask = (next: Task): TaskStep => ({ task: next, memory, replaced });
   if (outcome === undefined)
-    return withTask({ ...(memory === undefined ? extended({}) : attempted), pending });
+    return withTask(mergeFields(memory === undefined ? extended({}) : attempted, { pending }));
   if (program.process.kind !== 'worker')
-    return withTask({ ...waitingFor('end', id, round), outcome });
+    return withTask(mergeFields(waitingFor('end', id, round), { outcome }));
   if (outcome.status === 'failed')
     return withTask(waitingFor('pause', id, round + 1, pauseAfterFailureMs));
   if (event === undefined) throw endlessWorker(id);

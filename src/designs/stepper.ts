@@ -115,9 +115,9 @@ function interpret(owner: string, program: Program, history: readonly HistoryEve
   };
   const feed = (interpreter: Interpreter): CreatedStep | undefined => {
     const { memory } = interpreter;
-    memory.load(program);
     // A body can be an operation itself, which rejects a second argument.
     const inputs = [copyOf(program.input), ...(hasMemory(program) ? [memory.object] : [])];
+    memory.load(program);
     let forgotten = advance(interpreter, () =>
       interpreter.start(nodeOf(program), () =>
         program.process.body(...(inputs as [never, unknown])),

@@ -5,6 +5,7 @@
  */
 
 import { mergeFields } from '../../model/data/merge-fields.ts';
+import { isEqualData } from '../../model/data/plain-data.ts';
 import { type Effect, mark, replaceRecords, send } from '../../model/machine/effects.ts';
 import type { AlertChange } from '../../model/machine/process.ts';
 import { callersOf, type Held } from '../../patterns/services/held.ts';
@@ -25,6 +26,7 @@ import {
   type Result,
   recovered,
   type Store,
+  storedResult,
   timersOf,
 } from '../store.ts';
 import { sharedStateOf } from '../stored-results.ts';
@@ -44,10 +46,8 @@ export interface StoreContext {
 }
 
 /** The dispatcher holds a call's operation and input together, as its `input`. */
-export const requestOf = ({ key, input }: { key: string; input?: unknown }): Request => ({
-  ...(input as Omit<Request, 'key'>),
-  key,
-});
+export const requestOf = ({ key, input }: { key: string; input?: unknown }): Request =>
+  mergeFields(input as Omit<Request, 'key'>, { key });
 
 export const responseOf = (key: string, caller: Attempt, result: Result): Reply | Failed =>
   'error' in result
@@ -84,7 +84,10 @@ export class Execution implements StoreContext {
     const chooser = choosingCall(this);
     if (chooser === undefined) return;
     const { alternatives: _, ...call } = chooser;
-    this.#replace(chooser, { ...call, choices: [...call.choices, index] });
+    this.parked = this.parked.with(this.parked.indexOf(chooser), {
+      ...call,
+      choices: [...call.choices, index],
+    });
     this.#runParked();
   }
 
@@ -98,49 +101,82 @@ export class Execution implements StoreContext {
       this.effects.push(
         send<Probe>(`${probe.node}/main`, { type: 'probe', session: probe.session, timer: name }),
       );
+    const before = this.store;
     this.#commit(probe ? this.store : timer.fire(), key, isReset ? undefined : name);
-    this.#runParked();
+    this.#runParked(before);
   }
 
   recover(): void {
+    const before = this.store;
     this.#commit(recovered(this.#service, this.store));
+    if (this.store !== before) this.parked = this.parked.map(restarted);
   }
 
   changeAlert(change: AlertChange): void {
     this.effects.push(mark(change.isFiring ? 'alerted' : 'resolved', { alert: change.alert }));
+    const before = this.store;
     this.#commit(withAlert(this.store, change));
-    this.#runParked();
+    this.#runParked(before);
   }
 
-  #runParked(): void {
-    for (let call = this.#nextToRun(); call !== undefined; call = this.#nextToRun()) {
-      const request = requestOf(call);
-      const attempt = attemptRequest(this.#service, this.store, request, call.choices);
-      if ('result' in attempt) {
-        const state = sharedStateOf(this.store);
-        this.#replace(call);
-        const expires = this.#service.retention !== undefined;
-        this.#commit(attempt.store, expires ? idempotencyKeyOf(this.#service, request) : undefined);
-        const service = `${this.#service.name}.${request.operation}`;
-        if (sharedStateOf(this.store) !== state)
-          this.effects.push(mark('effect', { service, key: call.key }));
-        for (const caller of callersOf(call))
-          this.effects.push(send(caller.from, responseOf(call.key, caller, attempt.result)));
-      } else if ('alternatives' in attempt) this.#replace(call, mergeFields(call, attempt));
-      else {
-        const hasOtherWay =
-          call.choices.length > 0 && applyRequest(this.#service, this.store, request).length > 0;
-        this.#replace(call, { ...call, choices: [], ...(!hasOtherWay && { alternatives: 0 }) });
-      }
+  /** Runs the calls that have not run on this store, oldest first. `before` is the store that they have seen. */
+  #runParked(before = this.store): void {
+    for (let seen = before; ; ) {
+      const { store } = this;
+      this.#runUntilChange(store !== seen);
+      if (this.store === store) return;
+      seen = store;
     }
   }
 
-  #nextToRun(): ParkedCall | undefined {
-    return this.parked.find(({ alternatives }) => alternatives === undefined);
+  #runUntilChange(isNewStore: boolean): void {
+    const { store, parked } = this;
+    const left: ParkedCall[] = [];
+    let blocked: ParkedCall | undefined;
+    for (const call of parked) {
+      if (this.store !== store || (call.alternatives === 0 && this.#blocksLike(blocked, call))) {
+        left.push(call);
+        continue;
+      }
+      let next: ParkedCall | undefined = isNewStore ? restarted(call) : call;
+      while (next !== undefined && next.alternatives === undefined) next = this.#run(next);
+      if (next !== undefined) left.push(next);
+      if (isNewStore && next?.alternatives === 0) blocked = next;
+    }
+    this.parked = left;
   }
 
-  #replace(call: ParkedCall, ...replacements: ParkedCall[]): void {
-    this.parked = this.parked.toSpliced(this.parked.indexOf(call), 1, ...replacements);
+  /** Whether the operation cannot tell a call from one that is blocked, as with the many that wait for one lock. */
+  #blocksLike(blocked: ParkedCall | undefined, call: ParkedCall): boolean {
+    if (blocked === undefined) return false;
+    const one = blocked.input as Request;
+    const { operation, input } = call.input as Request;
+    if (operation !== one.operation || !isEqualData(input, one.input)) return false;
+    if (this.#service.readsCaller?.includes(operation)) return false;
+    return (
+      storedResult(this.#service, this.store, { operation, input, key: call.key }) === undefined
+    );
+  }
+
+  /** Returns the call, unless it has been answered. */
+  #run(call: ParkedCall): ParkedCall | undefined {
+    const request = requestOf(call);
+    const attempt = attemptRequest(this.#service, this.store, request, call.choices);
+    if ('alternatives' in attempt) return mergeFields(call, attempt);
+    if ('isBlocked' in attempt) {
+      const hasOtherWay =
+        call.choices.length > 0 && applyRequest(this.#service, this.store, request).length > 0;
+      return mergeFields(call, hasOtherWay ? { choices: [] } : { choices: [], alternatives: 0 });
+    }
+    const state = sharedStateOf(this.store);
+    const expires = this.#service.retention !== undefined;
+    this.#commit(attempt.store, expires ? idempotencyKeyOf(this.#service, request) : undefined);
+    const service = `${this.#service.name}.${request.operation}`;
+    if (sharedStateOf(this.store) !== state)
+      this.effects.push(mark('effect', { service, key: call.key }));
+    for (const caller of callersOf(call))
+      this.effects.push(send(caller.from, responseOf(call.key, caller, attempt.result)));
+    return undefined;
   }
 
   /** A step adds or removes at most one idempotency key, so the expiries of the others need not be compared. */
@@ -156,13 +192,17 @@ export class Execution implements StoreContext {
     if (store !== this.store) {
       this.effects.push(replaceRecords([store]));
       this.store = store;
-      this.parked = this.parked.map(({ alternatives: _, ...call }) => ({ ...call, choices: [] }));
     }
     for (const { name, after } of this.#timersOf(store, key))
       if (!running.delete(name)) this.effects.push(startTimer(name, after));
     for (const name of running) this.effects.push(stopTimer(name));
   }
 }
+
+const restarted = ({ alternatives: _, ...call }: ParkedCall): ParkedCall => ({
+  ...call,
+  choices: [],
+});
 
 export const choosingCall = ({ parked }: StoreContext): ParkedCall | undefined =>
   parked.find(({ alternatives = 0 }) => alternatives > 0);

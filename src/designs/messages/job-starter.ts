@@ -47,6 +47,18 @@ export const jobStarter = (host: Host) =>
     },
   }) as Process;
 
+/** Adds or removes a task. The copy starts as a dictionary, since a spread creates a hidden class for each new key. */
+function withRequester(
+  open: StartedJobs['open'],
+  task: string,
+  requester: string | undefined,
+): StartedJobs['open'] {
+  const copy = Object.create(null);
+  for (const other of Object.keys(open)) if (other !== task) copy[other] = open[other];
+  if (requester !== undefined) copy[task] = requester;
+  return Object.setPrototypeOf(copy, Object.prototype);
+}
+
 function starterMachine(main: string) {
   return setup({
     types: {} as {
@@ -65,7 +77,7 @@ function starterMachine(main: string) {
         const outcome = rowOf(context.outcomes, task);
         if (outcome) enqueue.emit(send<JobEnded>(from, { type: 'ended', task, outcome }));
         if (outcome || Object.hasOwn(context.open, task)) return;
-        const open = { ...context.open, [task]: from };
+        const open = withRequester(context.open, task, from);
         enqueue.assign({ open });
         enqueue.emit(write({ open, latest: context.latest }, 'forced'));
         enqueue.emit(send<StartJob>(main, { type: 'start', task }));
@@ -73,7 +85,8 @@ function starterMachine(main: string) {
       end: enqueueActions(({ context, event, enqueue }) => {
         const { task, outcome } = event as JobEnded;
         if (rowOf(context.outcomes, task)) return;
-        const { [task]: requester, ...open } = context.open;
+        const requester = context.open[task];
+        const open = withRequester(context.open, task, undefined);
         const latest = { ...context.latest, [processOf(task)]: outcome };
         enqueue.assign({ open, latest, outcomes: withRow(context.outcomes, task, outcome) });
         enqueue.emit(write<StarterRecord>({ open, latest, ended: [task, outcome] }, 'forced'));
