@@ -6,7 +6,7 @@ import { indexOfProcess, type RunningProcess } from './node.ts';
 export function changedProcesses(
   before: readonly RunningProcess[],
   after: readonly RunningProcess[],
-  also: readonly Address[],
+  also: Iterable<Address>,
 ): RunningProcess[] {
   const places: number[] = [];
   for (let from = 0, to = 0; to < after.length; ) {

@@ -6,6 +6,8 @@
 import type { EventObject } from 'xstate';
 import type { Address } from '../../model/machine/effects.ts';
 import type { Choice } from '../../model/machine/process.ts';
+import { changedProcesses } from '../../model/node/changed-processes.ts';
+import type { RunningProcess } from '../../model/node/node.ts';
 import type { Streams } from '../kernel/random.ts';
 
 /** A drawn choice that has not fired yet. */
@@ -19,6 +21,28 @@ export interface ScheduledChoice {
 /** The scheduled choices of one node. A crash clears them. */
 export class ScheduledChoices {
   readonly #scheduled = new Map<Address, ScheduledChoice[]>();
+  /** The processes at the last call of {@link takeDue}. */
+  #examined: readonly RunningProcess[] = [];
+  /** The processes that have lost a scheduled choice since then. */
+  readonly #released = new Set<Address>();
+
+  /**
+   * The processes for which {@link next} must be called, in their order. An instance needs no new draw while it keeps its
+   * state and its scheduled choices. Declared processes are always asked, since an external one changes by itself.
+   */
+  takeDue(running: readonly RunningProcess[], instancesChoose: boolean): readonly RunningProcess[] {
+    const due: RunningProcess[] = [];
+    for (const process of running) {
+      if (process.parent !== undefined) break;
+      due.push(process);
+    }
+    if (!instancesChoose) return due;
+    for (const process of changedProcesses(this.#examined, running, this.#released))
+      if (process.parent !== undefined) due.push(process);
+    this.#examined = running;
+    if (this.#released.size > 0) this.#released.clear();
+    return due;
+  }
 
   has(choice: ScheduledChoice): boolean {
     return this.#scheduled.get(choice.process)?.includes(choice) === true;
@@ -29,10 +53,12 @@ export class ScheduledChoices {
     const remaining =
       this.#scheduled.get(choice.process)?.filter((candidate) => candidate !== choice) ?? [];
     this.#scheduled.set(choice.process, remaining);
+    this.#released.add(choice.process);
   }
 
   clear(): void {
     this.#scheduled.clear();
+    this.#examined = [];
   }
 
   /**

@@ -4,7 +4,13 @@
  */
 import type { Digest } from '../../model/data/digest.ts';
 import { mergeFields } from '../../model/data/merge-fields.ts';
-import { type Executed, isNodeBlocked, type NodeState } from '../../model/node/node.ts';
+import {
+  type Executed,
+  findProcess,
+  isNodeBlocked,
+  type NodeState,
+  type RunningProcess,
+} from '../../model/node/node.ts';
 import { tailLength } from '../../model/node/storage.ts';
 import {
   enabledChoices,
@@ -173,8 +179,11 @@ export class Execution {
     if (driver !== undefined)
       recorder.isWriting(node, schedule.writing !== undefined, timeline.now);
     if (isNodeBlocked(state)) return;
-    if (schedule.hasImmediate && immediateChoices(schedule.definition, state).length > 0) {
-      this.#chooseImmediate(node, state);
+    const immediate = schedule.hasImmediate
+      ? immediateChoices(schedule.definition, state).at(0)
+      : undefined;
+    if (immediate !== undefined) {
+      this.#chooseImmediate(node, findProcess(state, immediate.process) as RunningProcess);
       return;
     }
     if (schedule.waiting.length > 0) scheduler.release(schedule);
@@ -224,26 +233,22 @@ export class Execution {
     return due;
   }
 
-  /** Finds the node's first process with enabled immediate choices, and takes one of them, drawn by weight. */
-  #chooseImmediate(node: number, { running }: NodeState): void {
+  /** Takes one of the enabled immediate choices of a process, drawn by weight. */
+  #chooseImmediate(node: number, runningProcess: RunningProcess): void {
     const { definition } = this.scheduleOf(node);
-    for (const runningProcess of running) {
-      const { address: process } = runningProcess;
-      const enabled = enabledChoices(definition, runningProcess).filter(
-        ({ immediate }) => immediate === true,
-      );
-      if (enabled.length === 0) continue;
-      const { timeline, streams, injector } = this.#parts;
-      const { event } =
-        timeline.decide?.(node, enabled) ??
-        injector.processes.forcedChoice(definition.id, enabled) ??
-        drawByWeight(process, enabled, streams);
-      const choice: ActingDecision = { type: 'choose', process, event };
-      validateChoiceCount(++this.#immediateCount, choice);
-      this.act(node, choice);
-      this.#immediateCount--;
-      return;
-    }
+    const { address: process } = runningProcess;
+    const enabled = enabledChoices(definition, runningProcess).filter(
+      ({ immediate }) => immediate === true,
+    );
+    const { timeline, streams, injector } = this.#parts;
+    const { event } =
+      timeline.decide?.(node, enabled) ??
+      injector.processes.forcedChoice(definition.id, enabled) ??
+      drawByWeight(process, enabled, streams);
+    const choice: ActingDecision = { type: 'choose', process, event };
+    validateChoiceCount(++this.#immediateCount, choice);
+    this.act(node, choice);
+    this.#immediateCount--;
   }
 
   /**

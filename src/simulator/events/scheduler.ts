@@ -114,10 +114,8 @@ export class Scheduler {
   scheduleChoices(node: number, schedule: NodeSchedule, state: NodeState): void {
     if (!schedule.hasChoices && !schedule.hasOperations) return;
     const { definition } = schedule;
-    const skipsInstances = schedule.hasChoices && !hasFamilyChoices(definition);
     if (schedule.hasChoices)
-      for (const running of state.running) {
-        if (skipsInstances && running.parent !== undefined) break;
+      for (const running of schedule.choices.takeDue(state.running, hasFamilyChoices(definition))) {
         const { address } = running;
         let enabled = enabledChoices(definition, running);
         if (
