@@ -15,7 +15,7 @@ const versions = addresses.map((address) =>
     : [{ address, parent: 'node/main' }, { address, parent: 'node/main' }, undefined],
 );
 const running = fc.oneof(
-  { weight: 1, arbitrary: fc.constant([]) },
+  { weight: 1, arbitrary: fc.constant<RunningProcess[]>([]) },
   {
     weight: 9,
     arbitrary: fc
