@@ -34,9 +34,9 @@ describe('run --workload', () => {
 
   test('warns if the run ended before all operations of the workload started', async () => {
     const early = await runCommand('run service --seed 1 --workload two.json --horizon 1');
-    expect(early.out).toContain('before the first operation of its workload');
+    expect(early.out).toContain('before the last 2 of the operations of its workload');
     const later = await runCommand('run service --seed 1 --workload many.json --horizon 1000');
-    expect(later.out).toMatch(/after \d+ of the 500 operations of its workload/);
+    expect(later.out).toMatch(/before the last \d+ of the operations of its workload/);
     for (const file of ['two.json', 'load.json'])
       expect((await runCommand(`run service --seed 1 --workload ${file}`)).out).not.toContain(
         'of its workload',
