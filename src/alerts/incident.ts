@@ -26,7 +26,7 @@ export interface Incident {
   readonly setup: Setup | undefined;
   readonly nodes: readonly string[];
   readonly horizonMs: number;
-  /** Present if the runs cover only a part of the scenario. */
+  /** Present once a run has covered only a part of the scenario. */
   readonly cut?: Cut | undefined;
   readonly isOwnSystem: boolean;
   /**
@@ -54,13 +54,16 @@ export function runArguments({ system, scenario, parameters }: Setup, seed: stri
 const horizonOf = ({ horizonMs = 10_000 }: Scenario): number => horizonMs;
 
 /** All runs of an incident need one horizon. Unless the scenario has one, it is that of a trial run. */
-export function coveringHorizon(setup: Setup): Pick<Incident, 'horizonMs' | 'cut'> {
-  const [system, fixed] = runArguments(setup, '1');
-  const { horizonMs, ...options } = fixed;
-  if (setup.scenario.horizonMs !== undefined) return { horizonMs, cut: run(system, fixed).cut };
-  const { cut, virtualMs } = run(system, options);
-  const { lastMs } = planHorizon(system, setup.scenario, options);
-  return { horizonMs: Math.ceil(cut?.atMs ?? Math.max(lastMs, virtualMs)), cut };
+export function coveringHorizon(setup: Setup): number {
+  const [system, { horizonMs, ...options }] = runArguments(setup, '1');
+  const { scenario } = setup;
+  if (scenario.horizonMs !== undefined) return horizonMs;
+  const { cut, virtualMs, metrics } = run(system, options);
+  const { lastMs } = planHorizon(system, scenario, options);
+  // A number of operations can take longer with another seed.
+  const isCounted = scenario.workload?.some(({ operations }) => operations !== undefined);
+  const loadMs = isCounted ? 2 * metrics.operations.measuredMs : 0;
+  return Math.ceil(cut?.atMs ?? Math.max(lastMs, virtualMs, loadMs));
 }
 
 export const nodesOf = (setup: Setup): readonly string[] =>
@@ -70,6 +73,6 @@ export function simulate(setup: Setup, seed: string) {
   const events: TrafficEvent[] = [];
   const [system, options] = runArguments(setup, seed);
   const listener = trafficListener((event) => events.push(event));
-  const { unreached } = run(system, { ...options, listener });
-  return { events, unreached };
+  const { unreached, cut } = run(system, { ...options, listener });
+  return { events, unreached, cut };
 }

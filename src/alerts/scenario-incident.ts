@@ -20,7 +20,9 @@ export function scenarioIncident(name: string, declared: Setup): Incident {
       `the scenario ${name} has no faults, so there is no incident to detect; choose a scenario with a fault`,
       'invalid-option',
     );
-  const { horizonMs, cut } = coveringHorizon(declared);
+  const horizonMs = coveringHorizon(declared);
+  const isRequested = declared.scenario.horizonMs !== undefined;
+  let firstCut: Incident['cut'];
   const scenario = { ...declared.scenario, horizonMs };
   const setup = { ...declared, scenario };
   const baseLoops = workload.filter((loop) => !extra.includes(loop));
@@ -33,7 +35,9 @@ export function scenarioIncident(name: string, declared: Setup): Incident {
     setup,
     nodes: nodesOf(setup),
     horizonMs,
-    cut,
+    get cut() {
+      return firstCut;
+    },
     isOwnSystem: true,
     steadyPeriod:
       baseLoops.length === 0
@@ -46,7 +50,8 @@ export function scenarioIncident(name: string, declared: Setup): Incident {
             ),
           },
     run: (seed) => {
-      const { events, unreached } = simulate(setup, seed);
+      const { events, unreached, cut } = simulate(setup, seed);
+      firstCut ??= cut && { ...cut, isRequested };
       const missed = new Set(unreached.map((fault) => JSON.stringify(fault)));
       const spans = [
         ...spansOf(

@@ -1,10 +1,12 @@
 /** The default horizon of `run`, which covers the declared load and faults, and what a shorter horizon cuts off. */
+
 import { formatDuration } from '../model/data/format-duration.ts';
 import type { Fault, Schedule } from '../model/situation/faults.ts';
 import type { HorizonPlan, Scenario } from '../model/situation/scenario.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import type { Simulation, StateListener } from './events/simulation.ts';
 import { extendHorizon, lastPlanned } from './horizon.ts';
+import { patienceMs } from './metrics/backlog.ts';
 import type { RunOptions } from './options.ts';
 import { hasEndlessLoop } from './run-length.ts';
 import { type RunSettings, settingsOf } from './run-settings.ts';
@@ -12,8 +14,8 @@ import { type RunSettings, settingsOf } from './run-settings.ts';
 /** The most events by which a run is extended. */
 const maxExtraEvents = 1_000_000;
 
-/** How long a run waits for the next response. A design loses no request, so a slow one is worth waiting for. */
-const patienceMs = { protocol: 5000, design: 60_000 };
+/** A protocol can lose a request for good, and so can a node that stays down. Then a run waits only briefly. */
+const shortPatienceMs = 5000;
 
 /** The horizon of a scenario is meant for its own load and faults, so only those of the caller extend it. */
 export function planHorizon(
@@ -51,8 +53,8 @@ export function runThroughScenario(
   maxEvents = maxExtraEvents,
 ): { readonly horizonMs: number; readonly isAtLimit: boolean } {
   const { firstMs, lastMs, loadEndMs, marginMs } = plan;
-  const awaitsWork = settings.workload !== undefined && loadLimitMs(plan, settings) === Infinity;
-  let [events, limit, isSafe, earlierBacklog] = [0, Infinity, true, Infinity];
+  const awaitsWork = simulation.driver !== undefined && loadLimitMs(plan, settings) === Infinity;
+  let [events, limit, isSafe] = [0, Infinity, true];
   const listener: StateListener = (state) => {
     isSafe = onState(state);
     return isSafe && ++events < limit;
@@ -63,11 +65,9 @@ export function runThroughScenario(
     if (!isSafe || simulation.isDrained) return { horizonMs, isAtLimit: false };
     if (events >= limit) return { horizonMs: simulation.now / 1000, isAtLimit: true };
     limit = Math.min(limit, events + maxEvents);
-    const { backlog } = simulation.openWork();
-    const isDraining = backlog > 0 && backlog < earlierBacklog;
-    const nextMs = awaitsWork ? nextWorkMs(simulation, isDraining) : undefined;
+    const nextMs = awaitsWork ? nextWorkMs(simulation) : undefined;
     const eventsPerMs = (events - earlierEvents) / (horizonMs - fromMs);
-    [fromMs, earlierBacklog] = [horizonMs, backlog];
+    fromMs = horizonMs;
     if (horizonMs < loadEndMs) horizonMs = loadEndMs;
     else if (horizonMs === loadEndMs) horizonMs += marginMs;
     else if (nextMs !== undefined) horizonMs = marginMs * (Math.floor(nextMs / marginMs) + 1);
@@ -81,17 +81,17 @@ export function runThroughScenario(
 }
 
 /** The time of the next arrival, or the present if open work still advances. */
-function nextWorkMs(simulation: Simulation, isDraining: boolean): number | undefined {
+function nextWorkMs(simulation: Simulation): number | undefined {
   const { now, instance, state } = simulation;
   const nextUs = simulation
     .pendingEvents()
     .reduce((first, { kind, at }) => (kind === 'ask' ? Math.min(first, at) : first), Infinity);
   if (nextUs < Infinity) return nextUs / 1000;
-  const { requests, changedAtUs } = simulation.openWork();
-  const isHealthy = state.nodes.every(({ up }) => up) && simulation.faults.all().length === 0;
-  const patience = patienceMs[instance.system.meter && isHealthy ? 'design' : 'protocol'];
-  const isAdvancing = requests > 0 && (now - changedAtUs) / 1000 < patience;
-  return isDraining || isAdvancing ? now / 1000 : undefined;
+  const { requests, messages, changedAtUs } = simulation.openWork();
+  const mayRespond =
+    instance.system.meter && state.nodes.every(({ up }) => up) && !simulation.isSuspended;
+  const waitMs = messages > 0 || mayRespond ? patienceMs : shortPatienceMs;
+  return requests + messages > 0 && (now - changedAtUs) / 1000 < waitMs ? now / 1000 : undefined;
 }
 
 export const eventLimitText = `as a run is extended by at most ${maxExtraEvents.toLocaleString('en')} events`;

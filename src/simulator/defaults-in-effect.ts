@@ -1,6 +1,5 @@
 /** Finds the defaults that have shaped the figures of a run under a workload. */
 import { describeDistribution } from '../model/data/distribution.ts';
-import type { Scenario } from '../model/situation/scenario.ts';
 import type { DefaultInEffect } from '../model/system/caveats.ts';
 import type { Simulation } from './events/simulation.ts';
 import { busyDisks } from './metrics/disks.ts';
@@ -9,14 +8,17 @@ import { defaultSettings, type RunOptions } from './options.ts';
 import { hasEndlessLoop } from './run-length.ts';
 import type { RunSettings } from './run-settings.ts';
 
+export const leftBacklogText = 'The run does not wait for a backlog that has stopped draining';
+
 export function defaultsInEffect(
   simulation: Simulation,
   settings: RunSettings,
-  given: readonly (Scenario | RunOptions | undefined)[],
+  given: readonly (Partial<RunOptions> | undefined)[],
   metrics: Metrics,
 ): readonly DefaultInEffect[] {
-  const { latency, forceLatency } = defaultSettings;
-  const unlessGiven = (option: keyof Scenario & keyof RunOptions, text: string) =>
+  const { latency, forceLatency, answerWithinMs } = defaultSettings;
+  const hasBacklog = Object.values(metrics.services ?? {}).some(({ backlog }) => backlog?.left);
+  const unlessGiven = (option: keyof RunOptions, text: string) =>
     given.every((one) => one?.[option] === undefined) ? [{ option, text }] : [];
   return [
     ...busyDisks(metrics).flatMap(([node]) =>
@@ -32,6 +34,10 @@ export function defaultsInEffect(
     })),
     ...(hasEndlessLoop(settings)
       ? unlessGiven('horizonMs', 'A loop has no end, so it stops at the default horizon')
+      : []),
+    ...(hasBacklog && !hasEndlessLoop(settings) ? unlessGiven('horizonMs', leftBacklogText) : []),
+    ...(metrics.operations.inTime < metrics.operations.returned
+      ? unlessGiven('answerWithinMs', `A response is late after ${answerWithinMs} ms`)
       : []),
     ...unlessGiven('latency', `The latency of a message is ${describeDistribution(latency)}`),
   ];

@@ -11,7 +11,7 @@ import {
 } from './default-horizon.ts';
 import type { Simulation, StateListener } from './events/simulation.ts';
 import { extendHorizon } from './horizon.ts';
-import type { RunOptions } from './options.ts';
+import type { Continuation, Outcome, RunOptions } from './options.ts';
 import { hasEndlessLoop, runPastTimers, runToHorizons } from './run-length.ts';
 import type { RunSettings } from './run-settings.ts';
 
@@ -74,12 +74,17 @@ export class RunHorizon {
       this.#omittedLoad = driver?.endLoops(loadUntilMs ?? horizonMs);
   }
 
-  /** `endsLater`: the work that was open at the horizon has ended in the continuation. */
-  cut(endsLater: boolean): Cut | undefined {
+  cut(outcome: Outcome, continuation: Continuation | undefined): Cut | undefined {
+    const endsLater = outcome === 'recovered' && continuation?.end === 'finished';
+    // A run that has waited for all arrivals lacks only those of users who still wait, and may get their response.
+    const hasWholeLoad =
+      this.settings.loadUntilMs === Infinity &&
+      !this.#isAtLimit &&
+      (!this.#hasOpenRequests || outcome === 'blocked' || outcome === 'stuck');
     const { settings, reachedMs: atMs } = this;
     const lacksResponses = endsLater && this.#hasOpenRequests && !hasEndlessLoop(settings);
     const before =
-      this.#omittedLoad ??
+      (hasWholeLoad ? undefined : this.#omittedLoad) ??
       (this.#isDrained ? undefined : plannedAfter(settings, atMs)) ??
       (lacksResponses ? 'the last response' : undefined);
     if (this.#isAtLimit)

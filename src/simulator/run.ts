@@ -194,8 +194,7 @@ export function simulate(
         : isInconclusive
           ? 'unknown'
           : 'holds';
-    const endsLater = outcome === 'recovered' && continuation?.end === 'finished';
-    const cut = isAsDeclared && !isCutShort ? horizon.cut(endsLater) : undefined;
+    const cut = isAsDeclared && !isCutShort ? horizon.cut(outcome, continuation) : undefined;
     return {
       system: system.name,
       scenario: selected?.name,

@@ -1,5 +1,7 @@
 /** The numeric metrics of a run that are averaged over many runs, each named by its path. */
+
 import { notableIncidents } from '../simulator/metrics/incidents.ts';
+import { lateBacklogs } from '../simulator/metrics/metrics.ts';
 import type { RequestMetrics } from '../simulator/metrics/requests.ts';
 import type { Run } from '../simulator/options.ts';
 import type { Estimate } from './estimate.ts';
@@ -60,8 +62,9 @@ export function figuresOf({ metrics, virtualMs, stoppedAtViolation }: Run): Figu
     const incidents = notableIncidents(metrics.incidents);
     const isUnrecovered = incidents.some(({ recoveredMs }) => recoveredMs === null);
     figures['incident.fromMs'] = incidents[0]?.fromMs ?? null;
-    figures['incident.recoveredMs'] = isUnrecovered ? null : (incidents[0]?.recoveredMs ?? null);
+    figures['incident.recoveredMs'] = incidents.at(-1)?.recoveredMs ?? null;
     figures['incident.unrecovered'] = Number(isUnrecovered);
+    figures['incident.backlogLeft'] = Number(lateBacklogs(metrics).length > 0);
     if (metrics.services !== undefined)
       figures.resends = Object.values(metrics.resends ?? {}).reduce((sum, n) => sum + n, 0);
   }
@@ -97,7 +100,7 @@ export function clampToRange(name: string, estimate: Estimate): Estimate {
   if (low === null || high === null) return estimate;
   const isFraction =
     name === 'stoppedAtViolation' ||
-    name === 'incident.unrecovered' ||
+    (name.startsWith('incident.') && !name.endsWith('Ms')) ||
     (name.startsWith('availability.') && !name.endsWith('Ms')) ||
     /^(nodes|disks|services|endToEnd)\.(.*\.)?(availability|errorRate|utilisation)$/.test(name);
   return { ...estimate, low: Math.max(low, 0), high: isFraction ? Math.min(high, 1) : high };

@@ -12,7 +12,7 @@ import {
   workflow,
 } from 'counterpoint/designs';
 import { timeout } from 'counterpoint/patterns';
-import { runMany } from 'counterpoint/statistics';
+import { optionsOfRun, runMany } from 'counterpoint/statistics';
 import { describe, expect, test } from 'vitest';
 import { scenarioIncident } from '../../src/alerts/scenario-incident.ts';
 import { describeUnrecovered } from '../../src/cli/output/incident-output.ts';
@@ -106,6 +106,27 @@ describe('the default horizon', () => {
     expect(metrics.operations).toEqual(runShop({ ...options, horizonMs: 1e6 }).metrics.operations);
   });
 
+  test('covers a timed list', () => {
+    const operation = (n: number) => ({ type: 'REQUEST', service: 'api', call: `c${n}` });
+    const operations = [1, 2, 3].map((n) => ({
+      process: 'client/main',
+      operation: operation(n),
+      atMs: 9500,
+    }));
+    expect(runShop({ operations, parameters: { ms: 400 } }).metrics.endToEnd?.availability).toBe(
+      2 / 3,
+    );
+  });
+
+  test('cuts nothing off a loop that a permanent fault has blocked', () => {
+    const workload = [{ loop: 'closed', operations: 9, ...requests() }] as const;
+    const { outcome, cut } = runShop({
+      workload,
+      faults: [{ fault: 'crash', node: 'api', atMs: 25 }],
+    });
+    expect([outcome, cut]).toEqual(['blocked', undefined]);
+  });
+
   test('is that of alerts too, but not that of fuzz', () => {
     const scenario = { description: '', ...outage };
     expect(scenarioIncident('outage', { system: shop, scenario, parameters: {} }).horizonMs).toBe(
@@ -169,7 +190,10 @@ describe('a run names', () => {
 
   test('the single worker of an overload, which has not recovered', () => {
     const result = runShop({ workload: every(100, { operations: 40 }), parameters: { ms: 200 } });
-    expect([result.outcome, optionsOf(result)]).toEqual(['recovered', ['concurrency']]);
+    expect([result.outcome, optionsOf(result)]).toEqual([
+      'recovered',
+      ['concurrency', 'answerWithinMs'],
+    ]);
     expect(describeUnrecovered(result.metrics)).toMatch(/no recovery/);
   });
 
@@ -269,6 +293,22 @@ describe('a queue under a workload', () => {
     >;
     const options = { seed, parameters, faults, ...(workload && { workload }), ...weather };
     expect(run(mail, options).verdict).toBe('violated');
+  });
+
+  test('has the peak age of its last message, and meets no bound on it while one is stuck', () => {
+    const options = {
+      seed: 1,
+      runs: 5,
+      parameters: { ms: 2000 },
+      workload: every(1000, { untilMs: 19_000 }),
+    };
+    const { peakAgeMs = 0 } =
+      run(mail, optionsOfRun(mail, options, '1')).metrics.services?.inbox?.backlog ?? {};
+    expect(Math.floor(peakAgeMs / 1000)).toBe((6 + 19) * 2 - 19);
+    const stuck = sampleRuns(mail, { seed: 1, runs: 5, parameters: { poison: 3 } }, 1, 5);
+    expect(
+      judgeBounds([{ metric: 'inbox.peakAgeMs', relation: 'atMost', value: 1e6 }], stuck, 0.95),
+    ).toBe('undecided');
   });
 
   test('is followed until it is drained, unless a message is stuck', () => {

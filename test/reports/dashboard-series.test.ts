@@ -92,6 +92,23 @@ describe('an incident', () => {
     expect([recoveryOf(), recoveryOf(9000)]).toEqual([8990, null]);
   });
 
+  test('of one operation is not ended by the successes of another', () => {
+    const partial = (atMs: number) =>
+      atMs % 2000 === 1000
+        ? { ...request(atMs, 'failed'), operation: 'refund' }
+        : request(atMs, 'succeeded');
+    expect(incidentsOf(intervalsOf(partial, 100))).toMatchObject([
+      { fromMs: 1000, recoveredMs: null },
+    ]);
+  });
+
+  test('is neither ended nor begun by the very last requests', () => {
+    expect(incidentsOf(intervalsOf(during(5000, 9800, 'failed')))).toMatchObject([
+      { recoveredMs: null },
+    ]);
+    expect(incidentsOf(intervalsOf(during(9900, 1e6, 'failed'), 100))).toEqual([]);
+  });
+
   test('that has not ended is named beside a larger one that has', () => {
     const twice = (atMs: number) =>
       during(atMs < 5000 ? 1000 : 9000, atMs < 5000 ? 4000 : 1e6, 'failed')(atMs);

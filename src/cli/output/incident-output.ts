@@ -4,7 +4,7 @@ import { formatDuration, formatMeasured } from '../../model/data/format-duration
 import { type Caveats, describeCut, describeDefault } from '../../model/system/caveats.ts';
 import type { Verdict } from '../../model/system/property.ts';
 import { notableIncidents } from '../../simulator/metrics/incidents.ts';
-import type { Metrics } from '../../simulator/metrics/metrics.ts';
+import { lateBacklogs, type Metrics } from '../../simulator/metrics/metrics.ts';
 import type { Run } from '../../simulator/options.ts';
 import { figuresOf } from '../../statistics/figures.ts';
 import type { ManyRuns } from '../../statistics/index.ts';
@@ -39,14 +39,12 @@ export function incidentEntries(run: Run): readonly Entry[] {
 const ageText = (ms: number) => (ms < 1000 ? formatDuration(Math.ceil(ms)) : formatMeasured(ms));
 
 /** Why a run whose outcome is `recovered` must not be called so. */
-export function describeUnrecovered({ incidents, services = {}, availability }: Metrics) {
+export function describeUnrecovered(metrics: Metrics) {
+  const { incidents } = metrics;
   if (incidents === undefined) return undefined;
   if (incidents.some(({ recoveredMs }) => recoveredMs === null))
     return 'ended: no recovery was seen while the load lasted';
-  const isBehind = Object.values(services).some(
-    ({ backlog }) => (backlog?.oldestAgeMs ?? 0) > availability.answerWithinMs,
-  );
-  return isBehind ? 'ended: a backlog is left' : undefined;
+  return lateBacklogs(metrics).length > 0 ? 'ended: a backlog is left' : undefined;
 }
 
 export function incidentEntriesOfRuns(many: ManyRuns): readonly Entry[] {
@@ -63,7 +61,7 @@ export function incidentEntriesOfRuns(many: ManyRuns): readonly Entry[] {
   ];
   const means = Object.fromEntries(Object.entries(figures).map(([name, { mean }]) => [name, mean]));
   const backlogs = matching(means, /^services\.(.+)\.backlog\.left$/).flatMap(([name, left]) =>
-    left > 0 ? `${name} has ${formatNumber(left)} messages left on average` : [],
+    left > 0 ? `${name} ends with a mean backlog of ${formatNumber(left)}` : [],
   );
   return [
     ['Incident', parts.filter(Boolean).join('; ')],

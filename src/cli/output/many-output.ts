@@ -257,7 +257,7 @@ function outcomeTable(many: ManyRuns, heading: string, isVerbose: boolean, io: I
   const hadFault = hasFaults(many) && many.inertRuns?.all !== runs;
   const isUnrecovered = Object.entries(many.figures).some(
     ([name, { max }]) =>
-      max > 0 && (name === 'incident.unrecovered' || name.endsWith('.backlog.left')),
+      max > 0 && (name === 'incident.unrecovered' || name === 'incident.backlogLeft'),
   );
   const settled = isUnrecovered ? 'ended' : hadFault ? 'recovered' : 'completed';
   const rows = Object.entries(outcomes)

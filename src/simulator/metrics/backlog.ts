@@ -14,6 +14,9 @@ export interface BacklogMetrics {
   readonly peakAgeMs: number;
 }
 
+/** By default, a run waits this long after its load for the next response, or for a message to leave a queue. */
+export const patienceMs = 60_000;
+
 /** The messages that wait for a consumer. They are part of the queue length. */
 export const waitingIn = (backlog: Backlog | undefined): number =>
   backlog === undefined ? 0 : backlog.messages - backlog.inFlight;

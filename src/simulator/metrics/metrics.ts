@@ -184,3 +184,9 @@ export const noMessages = (): MessageCounts => ({
   dropped: 0,
   bytes: 0,
 });
+
+/** The queues whose oldest message is late at the end of the run. A healthy queue can have younger ones. */
+export const lateBacklogs = ({ services = {}, availability }: Metrics) =>
+  Object.entries(services).flatMap(([name, { backlog }]) =>
+    backlog && backlog.oldestAgeMs > availability.answerWithinMs ? { name, ...backlog } : [],
+  );

@@ -161,9 +161,14 @@ export class MetricsRecorder {
     this.#disks[node].set(isWriting, atUs);
   }
 
-  /** The open operations, when one last arrived or ended, and the messages in queues. */
+  /** The open operations, the messages in queues, and when that work last advanced. */
   openWork() {
-    return { ...this.#operations.open(), backlog: this.#services?.backlog() ?? 0 };
+    const { requests, changedAtUs } = this.#operations.open();
+    return {
+      requests,
+      messages: this.#services?.backlog() ?? 0,
+      changedAtUs: Math.max(changedAtUs, this.#services?.drainedAtUs ?? 0),
+    };
   }
 
   crashed(node: number, atUs: number): void {

@@ -10,7 +10,7 @@ import type {
 } from '../../model/system/meter.ts';
 import { endToEnd } from '../../model/system/meter.ts';
 import type { RunListener } from '../options.ts';
-import { BacklogRecorder, waitingIn } from './backlog.ts';
+import { BacklogRecorder, patienceMs, waitingIn } from './backlog.ts';
 import type { Histograms } from './durations.ts';
 import type { GroupedRequestMetrics, LoadMetrics, Metrics } from './metrics.ts';
 import { noResponse, RequestCounter, type RequestObservation } from './requests.ts';
@@ -26,6 +26,9 @@ export const responseTimeOf = (scope: string): string => `response time of ${sco
 
 export class ServiceRecorder implements MeterOutput {
   readonly meter: Meter;
+  /** When a message of the load last left a queue. Those that a worker produces forever do not count. */
+  drainedAtUs = 0;
+  #lastOperationUs = 0;
   readonly #options: RecorderOptions;
   readonly #deadlineUs: number;
   readonly #endToEnd: Requests;
@@ -62,6 +65,7 @@ export class ServiceRecorder implements MeterOutput {
 
   operationEnded(observation: RequestObservation): void {
     this.#endToEnd.add(observation);
+    this.#lastOperationUs = observation.atUs;
   }
 
   /** Whether a node is neither down nor paused. */
@@ -89,6 +93,9 @@ export class ServiceRecorder implements MeterOutput {
     const length = queued + waitingIn(backlog);
     if (load.queued === length && load.busy === busy && messages?.current === backlog) return;
     load.set(length, busy, atUs);
+    const { messages: earlier = 0, oldestSinceUs } = messages?.current ?? {};
+    const isOfLoad = (oldestSinceUs ?? 0) <= this.#lastOperationUs + 1000 * patienceMs;
+    if (backlog !== undefined && backlog.messages < earlier && isOfLoad) this.drainedAtUs = atUs;
     if (backlog !== undefined) messages?.set(backlog, atUs);
     this.#options.listener?.load?.({
       service,

@@ -70,6 +70,7 @@ export function reproduce(system: AnySystem, { header, footer }: RunFile): Run |
       [{}, true],
       [{}, false],
       [swarm, false],
+      ...(swarm.queueOrder ? [[{ queueOrder: swarm.queueOrder }, true] as const] : []),
     ] as const) {
       const rerun = simulate(
         system,

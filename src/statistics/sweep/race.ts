@@ -5,7 +5,8 @@
  * The error rate is split by Bonferroni's inequality over every one-sided test that could wrongly drop the best
  * setting or misjudge a bound: in each round and for each setting, one test per bound and one against the best setting.
  */
-import { isMetric, metricOf } from './metrics.ts';
+import { leftBacklogText } from '../../simulator/defaults-in-effect.ts';
+import { isMetric, metricOf, splitMetric } from './metrics.ts';
 import type { Bound, Goal } from './objectives.ts';
 import { roundSizes, type SweepPlan } from './plan.ts';
 import type { RunSample } from './samples.ts';
@@ -75,6 +76,18 @@ export function judgeRace(plan: SweepPlan, samples: readonly Runs[]): Race {
 /** A part of the scenario decides nothing, unless the user has asked for that part. Further runs do not change this. */
 const isCut = (runs: Runs): boolean => runs.some(({ cut }) => cut?.isRequested === false);
 
+/** The peak age is only a lower bound if the default horizon has left a message in its queue. */
+function hasAgingMessage({ metric }: Bound, runs: Runs): boolean {
+  const { scope = '', metric: name } = splitMetric(metric) ?? {};
+  return (
+    name === 'peakAgeMs' &&
+    runs.some(
+      ({ defaults, scopes }) =>
+        scopes?.[scope]?.backlog?.left && defaults?.some(({ text }) => text === leftBacklogText),
+    )
+  );
+}
+
 /** Whether the runs show that a setting meets all bounds, by two-sided intervals at this confidence. */
 export function judgeBounds(
   bounds: readonly Bound[],
@@ -86,6 +99,7 @@ export function judgeBounds(
   const verdicts = bounds.map((bound) =>
     judgeBound(bound, intervalOf(metricOf(bound.metric), runs, confidence)),
   );
+  if (bounds.some((bound) => hasAgingMessage(bound, runs))) verdicts.push('undecided');
   return (['misses', 'undecided'] as const).find((worst) => verdicts.includes(worst)) ?? 'meets';
 }
 
