@@ -40,13 +40,18 @@ export interface CheckConfig {
 
 /**
  * Fills in the defaults of a check. Throws a {@link UserError} for an invalid parameter, scope or timing, and for
- * machines that read a clock while time is not bounded.
+ * machines that read a clock while time is not bounded. A search that `onlyReplays` steps can skip those that need one.
  */
-export function resolveConfig(system: AnySystem, options: ConfigOptions): CheckConfig {
+export function resolveConfig(
+  system: AnySystem,
+  options: ConfigOptions,
+  { onlyReplays = false } = {},
+): CheckConfig {
   const instance = withWorkload(instantiate(system, options.parameters), options);
   const timing = validateTiming(options.timing ?? instance.timing);
   const { scope, bounds } = scopeUnder(timing, options.scope ?? {}, instance);
-  validateClocks(instance, timing, bounds);
+  if (!onlyReplays || instance.nodes.some(alwaysReadsClock))
+    validateClocks(instance, timing, bounds);
   if (timing === 'synchronous') validateSuspicions(instance);
   if (options.after !== undefined && timing === 'timed')
     throw new UserError(
@@ -127,6 +132,11 @@ function validateSuspicions({ nodes }: Instance): void {
     );
 }
 
+const alwaysReadsClock = ({ processes, families }: Instance['nodes'][number]): boolean =>
+  [...processes, ...families.values()].some(
+    ({ process }) => process.clock === true && !process.ignoresClock,
+  );
+
 /**
  * Throws if a process reads its clock and time is unbounded: clock readings are part of the state, so the state space
  * would be infinite.
@@ -140,7 +150,7 @@ function validateClocks(
   if (clockReader === undefined) return;
   if (bounds === undefined)
     throw new UserError(
-      `a process of ${clockReader.id} reads its node's clock, which ${timing} timing does not have; check it under timed timing, leave out \`clock: true\`, or run the system`,
+      `a process of ${clockReader.id} reads its node's clock, which ${timing} timing does not have; check it under timed timing, run the system, or leave out what needs the clock: \`clock: true\`, or a policy's time window, \`slow\` or percentile`,
       'invalid-option',
     );
   if (bounds.ticks === undefined)

@@ -2,6 +2,7 @@
  * Looks for safety violations in the default configuration without visiting every state. Sampling can find a violation,
  * but cannot prove that a property holds.
  */
+
 import seedrandom from 'seedrandom';
 import type { Decision } from '../../model/relation/decision.ts';
 import type { Stage } from '../../model/system/stage.ts';
@@ -13,6 +14,7 @@ import type { CheckOptions, CheckResult } from '../check-contract.ts';
 import { type ConfigOptions, resolveConfig } from '../config.ts';
 import { searchOf } from '../own-search.ts';
 import { withBudget } from '../search/budget.ts';
+import { readsClock } from '../timed/timed-nodes.ts';
 import { searchDeviations } from './deviations.ts';
 import { shrinkCounterexample } from './shrinking.ts';
 import { systemWalkable } from './walkable.ts';
@@ -47,8 +49,9 @@ const deviationBudget = { steps: 15_000, length: 40 };
 const walkBudget = { steps: 20_000, length: 200 };
 
 /**
- * Runs the deviation-bounded search, then random walks. Undefined under timed timing, or if the progress callback ends
- * the check. With `bounded`, the result of a design's search, only a violation within its bounds counts.
+ * Runs the deviation-bounded search, then random walks. Undefined under timed timing, if a process reads its clock,
+ * or if the progress callback ends the check.
+ * With `bounded`, the result of a design's search, only a violation within its bounds counts.
  */
 export function sampleExecutions(
   system: AnySystem,
@@ -56,8 +59,8 @@ export function sampleExecutions(
   milestones: NonNullable<Stage['reaches']>,
   bounded?: CheckResult,
 ): Sampled | undefined {
-  const config = resolveConfig(system, { ...options, safetyOnly: true });
-  if (config.timing === 'timed') return undefined;
+  const config = resolveConfig(system, { ...options, safetyOnly: true }, { onlyReplays: true });
+  if (config.timing === 'timed' || config.instance.nodes.some(readsClock)) return undefined;
   const reached = new Set<string>();
   const walkable = systemWalkable(config, options);
   const view = (state: State): View => {

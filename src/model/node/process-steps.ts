@@ -16,7 +16,7 @@ export function handleEvent(draft: NodeDraft, address: Address, event: EventObje
   const running = findProcess(draft, address);
   if (running === undefined) return;
   const { stepper, process } = definitionOf(draft.definition, address);
-  const timedEvent = withClock(draft, process, event);
+  const timedEvent = withClock(draft, process, running, event);
   applyStep(draft, running, timedEvent, stepper.step(running.state, timedEvent));
 }
 
@@ -32,14 +32,23 @@ export function fireTimer(
   const { stepper, process } = definitionOf(draft.definition, address);
   const copy =
     process.clock === true ? mergeFields(timer.event, { waited: waitedMs }) : { ...timer.event };
-  const event = withClock(draft, process, copy);
+  const event = withClock(draft, process, running, copy);
   applyStep(draft, running, event, stepper.fire(running.state, timer, event));
 }
 
-function withClock(draft: NodeDraft, process: Process, event: EventObject): EventObject {
+/** A step depends on the time, and its decision has none. */
+export class MissingClock extends UserError {}
+
+function withClock(
+  draft: NodeDraft,
+  process: Process,
+  { state }: RunningProcess,
+  event: EventObject,
+): EventObject {
   if (!process.clock || (process.clock === 'in-runs' && draft.now === undefined)) return event;
+  if (draft.now === undefined && process.ignoresClock?.(state.snapshot, event)) return event;
   if (draft.now === undefined)
-    throw new UserError(
+    throw new MissingClock(
       `machine "${process.machine.id}" reads its node's clock, which exists only in a run and under timed timing; run it, or check it with timed timing`,
       'invalid-machine',
     );

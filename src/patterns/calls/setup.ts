@@ -55,7 +55,7 @@ export const orchestratorAssumption: Assumption = {
 };
 
 export function configOf(system: AnySystem, options: ValidatedOptions): CheckConfig {
-  const config = resolveConfig(system, options);
+  const config = resolveConfig(system, options, { onlyReplays: true });
   for (const fault of ['diskLosses', 'lostForces', 'failedWrites'] as const)
     if (config.scope[fault] > 0)
       throw new Unsupported(`the scope has ${fault}, and the call level has no disks`);

@@ -6,7 +6,7 @@ import type { BreakerOptions, ResolvedBreakerOptions } from './breaker-machine.t
 import { breakerMachine } from './breaker-machine.ts';
 import { isCalleeFailure, type Policy } from './policy.ts';
 import { optionValidators } from './validation.ts';
-import { readsClock, resolveWindow } from './window.ts';
+import { mayExceedThreshold, readsClock, resolveWindow, sumSlices } from './window.ts';
 
 function resolveOptions(options: BreakerOptions): ResolvedBreakerOptions {
   const check = optionValidators('circuitBreaker');
@@ -68,7 +68,13 @@ export function circuitBreaker(options: BreakerOptions = {}): Policy {
         },
         clock: readsClock(window),
       });
-      return { process: process as unknown as Process };
+      const partial: Pick<Process, 'ignoresClock'> = {
+        // Without a clock no result expires, so the window has all that can have opened the breaker.
+        ignoresClock: ({ value, context }, { type }) =>
+          ['reply', 'failed', 'cancel'].includes(type) ||
+          (value === 'closed' && !mayExceedThreshold(resolved, sumSlices(context.window))),
+      };
+      return { process: { ...process, ...partial } as unknown as Process };
     },
   };
 }

@@ -114,7 +114,7 @@ export function recordResult(
   return [...unexpired.slice(0, -1), { fromMs, ...sumSlices([last, toSlice(result)]) }];
 }
 
-function sumSlices(slices: readonly Slice[]): Slice {
+export function sumSlices(slices: readonly Slice[]): Slice {
   let [total, failed, slow] = [0, 0, 0];
   for (const slice of slices) {
     total += slice.total;
@@ -122,6 +122,22 @@ function sumSlices(slices: readonly Slice[]): Slice {
     slow += slice.slow;
   }
   return { total, failed, slow };
+}
+
+/** The fewest results that reach the threshold. */
+export const neededBy = ({ window }: { readonly window: Window }): number =>
+  window.kind === 'consecutive' ? window.failures : (window.minimum ?? 1);
+
+/**
+ * Whether so many results can reach the threshold, in some order and at some times. The worst window is the smallest
+ * that counts, with all failures in it. Any call may have been slow.
+ */
+export function mayExceedThreshold(
+  { window, above }: { readonly window: Window; readonly above: boolean },
+  results: Pick<Slice, 'total' | 'failed'>,
+): boolean {
+  const total = Math.min(results.total, neededBy({ window }));
+  return exceedsThreshold(window, [{ total, failed: results.failed, slow: total }], above);
 }
 
 /** Whether the results reach the threshold. With `isStrict`, the ratio must exceed it. */

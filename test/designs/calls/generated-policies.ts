@@ -1,4 +1,4 @@
-/** One policy, or a pair, before a service that is healthy, always fails or is too slow. The caller notes each result. */
+/** One policy, or a pair, before a service that is healthy, flaky, always fails or is too slow. The caller notes each result. */
 import {
   all,
   defineDesign,
@@ -79,7 +79,29 @@ export const policyCases = stacks
     return { name, index, stack, health, caller, isTimed, timeouts };
   });
 
-export type PolicyCase = (typeof policyCases)[number];
+export type PolicyCase = Omit<(typeof policyCases)[number], 'stack' | 'health'> & {
+  readonly stack: readonly (keyof typeof allPolicies)[];
+  readonly health: 'healthy' | 'failing' | 'slow' | 'flaky';
+};
+
+const breakers = {
+  hastyBreaker: circuitBreaker({ window: { ...window, failures: 1 } }),
+  wideBreaker: circuitBreaker({ window: { kind: 'count', size: 20, minimum: 1, ratio: 0.5 } }),
+  clockBreaker: circuitBreaker({ window: { kind: 'time', ms: 3000, ratio: 0.5 } }),
+};
+
+const allPolicies = { ...policies, ...breakers };
+
+/** Two calls at once to a service with an `errorRate`. In a fan-out each has its own policies, and either result counts as noted. */
+export const flakyCases: readonly PolicyCase[] = (
+  Object.keys(breakers) as (keyof typeof breakers)[]
+)
+  .flatMap((one) => [[one], [one, 'timeout'], ['retry', one]] as const)
+  .flatMap((stack) => ['fan-out', 'parallel'].map((caller) => ({ stack, caller })))
+  .map(({ stack, caller }, index) => {
+    const name = `${stack.join(' around ')}, flaky, ${caller}`;
+    return { name, index, stack, health: 'flaky', caller, isTimed: false, timeouts: 0 };
+  });
 
 export const kinds = [
   'invariant',
@@ -107,8 +129,15 @@ export function policyDesign(
   kind: (typeof kinds)[number],
   outcome: string,
 ): AnySystem {
+  const errorRate = health === 'flaky' ? 0.2 : 0;
   const provider = (ms: number, get: () => string) =>
-    service({ operations: { get }, readOnly: ['get'], time: constant(ms), concurrency: 10 });
+    service({
+      operations: { get },
+      readOnly: ['get'],
+      time: constant(ms),
+      concurrency: 10,
+      errorRate,
+    });
   const api = provider(health === 'slow' ? 1100 : 5, () =>
     health === 'failing' ? reject('down') : 'first',
   );
@@ -121,17 +150,18 @@ export function policyDesign(
   return defineDesign({
     name: 'policies',
     services: { api, spare: provider(5, () => 'second'), log },
-    processes({ api, log }) {
-      const get = withPolicies(
-        api.get,
-        stack.map((name) => policies[name]),
-      );
+    processes({ api, spare, log }) {
+      const chosen = stack.map((name) => allPolicies[name]);
+      const get = withPolicies(api.get, chosen);
+      const other = caller === 'fan-out' ? withPolicies(spare.get, chosen) : get;
       const call = () => outcomeOf(get());
       function* round() {
         yield* sleep(2000);
         if (caller === 'cancelling') yield* race([call(), sleep(2)]);
         yield* log.note(
-          caller === 'parallel' ? (yield* all([call(), call()])).sort().join() : yield* call(),
+          ['parallel', 'fan-out'].includes(caller)
+            ? (yield* all([call(), outcomeOf(other())])).sort().join()
+            : yield* call(),
         );
       }
       function* twice() {
@@ -147,7 +177,8 @@ export function policyDesign(
     },
     properties(make) {
       type View = { readonly log: { readonly last: string } };
-      const isNoted = ({ log }: View) => log.last === outcome;
+      const isNoted = ({ log }: View) =>
+        health === 'flaky' ? log.last.includes(outcome) : log.last === outcome;
       const isOther = (view: View) => !isNoted(view);
       switch (kind) {
         case 'invariant':

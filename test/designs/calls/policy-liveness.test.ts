@@ -15,13 +15,14 @@ import {
   worker,
   workflow,
 } from '../../../src/designs/index.ts';
-import { type AnySystem, type CheckOptions, constant, verify } from '../../../src/index.ts';
+import { type AnySystem, type CheckOptions, constant, replay, verify } from '../../../src/index.ts';
 import {
   bulkhead,
   circuitBreaker,
   failover,
   hedge,
   type Policy,
+  presets,
   rateLimit,
   retry,
   timeout,
@@ -188,7 +189,64 @@ test('a breaker closes again after transient errors, which only its state proves
   const verdicts = [oneFailure, manyResults].map(
     (window) => checked(saving([circuitBreaker({ window })], repeated, { errorRate: 0.1 })).verdict,
   );
-  expect(verdicts).toEqual(['holds', 'unknown']);
+  expect(verdicts).toEqual(['holds', 'holds']);
+});
+
+test('a probe does not fail forever while a parallel call waits for its admission', () => {
+  const main: Main = ({ save }, plain) => {
+    const ping = withPolicies(plain.ping as never, [
+      circuitBreaker({ window: oneFailure }),
+    ]) as Client['ping'];
+    return everySecond(() => all([ping(), save()]));
+  };
+  const verdicts = [0.1, 1].map(
+    (errorRate) =>
+      checked(saving([circuitBreaker({ window: oneFailure })], main, { errorRate }), noFault)
+        .verdict,
+  );
+  expect(verdicts).toEqual(['holds', 'violated']);
+});
+
+describe('a breaker that reads the clock', () => {
+  const recent = circuitBreaker({ window: { kind: 'time', ms: 500, minimum: 2, ratio: 1 } });
+  const afterTwo =
+    (name: 'fail' | 'ping', then: (result: string) => boolean): Main =>
+    (guarded, plain) =>
+      job(function* () {
+        yield* resultOf(guarded[name]());
+        yield* sleep(1000);
+        yield* resultOf(guarded[name]());
+        if (then(yield* resultOf(guarded.ping()))) yield* plain.save();
+      });
+
+  test.each(['polly', 'resilience4j'] as const)('of %s gets both verdicts', (name) => {
+    const policies = [circuitBreaker(presets[name].circuitBreaker), within];
+    expect(checked(saving(policies, repeated)).verdict).toBe('holds');
+    const once = saving(policies, ({ save }) => job(() => save()));
+    const { verdict, properties } = checked(once, { crashes: 0 });
+    expect(verdict).toBe('violated');
+    expect(() => replay(once, properties[0]?.counterexample as never)).not.toThrow();
+  });
+
+  test('is not opened by failures that have left its window', () => {
+    const system = saving(
+      [recent],
+      afterTwo('fail', (result) => result === 'ok'),
+    );
+    expect(verify(system, { scope: noFault }).verdict).toBe('unknown');
+  });
+
+  test('is not taken to stay closed after slow calls', () => {
+    const window = { kind: 'count', size: 2, ratio: 1, slow: { afterMs: 50, ratio: 1 } } as const;
+    const verdicts = ['ok', 'breaker-open'].map((expected) => {
+      const main = afterTwo('ping', (result) => result === expected);
+      const system = saving([circuitBreaker({ window, onSuccess: true })], main, {
+        time: constant(100),
+      });
+      return checked(system, noFault).verdict;
+    });
+    expect(verdicts).toEqual(['unknown', 'unknown']);
+  });
 });
 
 describe('the loser of a race has passed its policies', () => {

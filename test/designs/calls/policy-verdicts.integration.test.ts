@@ -23,6 +23,7 @@ import type { Call } from '../../../src/patterns/services/messages.ts';
 import { deepSampled } from '../../sizes.ts';
 import {
   deadlineMs,
+  flakyCases,
   kinds,
   type PolicyCase,
   policyCases,
@@ -149,6 +150,23 @@ test.each(deepSampled(policyCases, 41).map((one) => [one.name, one] as const))(
       if (calls?.loopsFrom !== undefined)
         expect.soft(repeats(found), `the cycle of ${claim}`).toBe(true);
     }
+  },
+);
+
+// A run cannot show that a random outcome never comes, so fairness gives the verdicts on liveness.
+test.each(deepSampled(flakyCases, 7).map((one) => [one.name, one] as const))(
+  '%s',
+  { timeout: 600_000 },
+  (_, one) => {
+    const verdictOn = (kind: (typeof kinds)[number], outcome: string) =>
+      decided(policyDesign(one, kind, outcome))?.result.verdict;
+    const outcomes = longRuns(one)
+      .flat()
+      .flatMap(({ outcome }) => outcome.split(','));
+    expect(outcomes).toContain('first');
+    expect(verdictOn('eventually', 'first')).toBe('holds');
+    expect(verdictOn('eventually', 'error')).not.toBe('holds');
+    expect(verdictOn('invariant', 'breaker-open')).not.toBe('holds');
   },
 );
 

@@ -1,10 +1,13 @@
 /**
- * The state of a circuit breaker, from its real machine. One that has too many states is only counted: once it has seen
- * enough failures, it may reject any call. So is an orchestrator's once two calls overlap or one is abandoned.
+ * The state of a circuit breaker, from its real machine. A window with too many states is only counted: once it has seen
+ * enough failures, any result may open the breaker. Without the machine, it may then reject any call. That is so if
+ * `open` is a function, for a counted window with durations, and for an orchestrator
+ * once two calls overlap or one is abandoned.
  */
+import { assign } from 'xstate';
 import type { ResolvedBreakerOptions } from '../../resilience/breaker-machine.ts';
 import { includesError } from '../../resilience/validation.ts';
-import { exceedsThreshold, readsClock, type Window } from '../../resilience/window.ts';
+import { mayExceedThreshold, neededBy, readsClock, type Window } from '../../resilience/window.ts';
 import { bulkheadAbove } from '../semantics/policies.ts';
 import { byOption, reroutes } from '../semantics/routes.ts';
 import {
@@ -17,8 +20,8 @@ import {
 } from './gate.ts';
 
 interface State {
-  /** The number of the machine's state, or null if only the counts are known. */
-  readonly machine: number | null;
+  /** The states that the machine can be in, or null if only the counts are known. The next call decides between them. */
+  readonly machines: readonly number[] | null;
   /** Upper bounds on the results in a breaker's window, up to the number that it needs. */
   readonly total: number;
   readonly failed: number;
@@ -28,58 +31,105 @@ interface State {
 /** A window of n results has 2^n states. */
 const maxWindowSize = 10;
 
+/** The machine records no results, and each says itself whether it opens the breaker. */
+const withoutWindow = {
+  guards: { opensClosed: ({ event }: { event: { opens: boolean } }) => event.opens },
+  actions: { record: assign({}) },
+};
+
 export function breakerRules(setting: GateSetting): GateRules<State> {
   const { policy, layer, stack, isLogged } = setting;
   const breaker = policy.options as ResolvedBreakerOptions;
   // A bulkhead awaits the result of a cancelled call, which passes the breaker in no step of the call level.
   const bulkheadLayer = bulkheadAbove(stack, layer);
-  const isLarge = hasManyStates(breaker.window) || typeof breaker.open === 'function';
-  const machine = machineOf(policy);
+  const { window } = breaker;
+  const isCounted = hasManyStates(window);
+  // With durations, one clock cannot time the several results that may have opened it.
+  const lacksMachine =
+    typeof breaker.open === 'function' || (isCounted && setting.durations !== undefined);
+  const machine = machineOf(policy, isCounted ? withoutWindow : undefined);
+  const slow = window.kind === 'consecutive' ? undefined : window.slow;
+
+  /** The states after the end of a call. Without the window, it may have opened the breaker or been slow. */
+  function afterEnd(from: number, event: CallEvent, counts: State): readonly number[] {
+    if (!isCounted) return [machine.step(from, event).next];
+    const mayOpen =
+      (breaker.onSuccess || event.type === 'failed') && mayExceedThreshold(breaker, counts);
+    return (mayOpen ? [false, true] : [false]).flatMap((opens) =>
+      (slow ? [0, slow.afterMs] : [0]).map(
+        (now) => machine.step(from, { ...event, opens, now }).next,
+      ),
+    );
+  }
 
   function receive(state: State, event: CallEvent): Outcomes<State> {
     const isUnsure =
       (event.cancelledAt ?? Infinity) < bulkheadLayer ||
       (isLogged && (event.type === 'call' ? state.inFlight > 0 : event.cancelledAt === -1));
     const counts =
-      isLogged || isLarge || bulkheadLayer >= 0 ? counted(breaker, state, event, isUnsure) : state;
-    if (state.machine === null || isUnsure) {
-      const next = { ...counts, machine: null };
+      isLogged || isCounted || lacksMachine || bulkheadLayer >= 0
+        ? counted(breaker, state, event, isUnsure)
+        : state;
+    if (state.machines === null || isUnsure) {
+      const next = { ...counts, machines: null };
       if (event.type !== 'call') return [[next]];
       // Only a request to another target can show a rejection before the results that caused it are logged.
       const unlogged = isLogged && stack.some(reroutes) ? state.inFlight : 0;
-      if (!mayBeOpen(breaker, state, unlogged)) return [[next, 'admitted']];
+      const results = { total: state.total + unlogged, failed: state.failed + unlogged };
+      if (!mayExceedThreshold(breaker, results)) return [[next, 'admitted']];
       setting.onInexact();
       return [
         [next, 'admitted'],
-        [{ ...state, machine: null }, 'perhaps refused'],
+        [{ ...state, machines: null }, 'perhaps refused'],
       ];
     }
-    const { next, sent } = machine.step(state.machine, event);
-    if (event.type !== 'call') return [[{ ...counts, machine: next }]];
-    return [
-      sent?.type === 'failed' ? [state, 'refused'] : [{ ...counts, machine: next }, 'admitted'],
-    ];
+    if (event.type !== 'call')
+      return [
+        [
+          inAnyOf(
+            counts,
+            state.machines.flatMap((from) => afterEnd(from, event, counts)),
+          ),
+        ],
+      ];
+    if (isCounted && mayExceedThreshold(breaker, state)) setting.onInexact();
+    return state.machines.map((from) => {
+      const { next, sent } = machine.step(from, event);
+      return sent?.type === 'failed'
+        ? [inAnyOf(state, [from]), isCounted ? 'perhaps refused' : 'refused']
+        : [inAnyOf(counts, [next]), 'admitted'];
+    });
   }
 
-  const timers = (state: State) =>
-    (state.machine === null ? [] : machine.timers(state.machine))
-      .filter(({ delay }) => delay !== 'probe' || breaker.probe !== null)
-      .map(({ delay, distribution, fire }) => ({
+  /** A timer keeps the states that lack it, or its fairness would exclude them. */
+  function timers(state: State) {
+    const machines = state.machines ?? [];
+    return (breaker.probe === null ? ['open'] : ['open', 'probe']).flatMap((delay) => {
+      const timerOf = (from: number) => machine.timers(from).find((one) => one.delay === delay);
+      const timer = machines.map(timerOf).find(Boolean);
+      if (timer === undefined) return [];
+      return {
         text: delay === 'open' ? 'becomes half-open' : 'gives up on its probe',
-        after: durationOf(distribution, setting),
-        next: { ...state, machine: fire() },
-      }));
+        after: durationOf(timer.distribution, setting),
+        next: inAnyOf(
+          state,
+          machines.map((from) => timerOf(from)?.fire() ?? from),
+        ),
+      };
+    });
+  }
 
-  const initial = { machine: isLarge ? null : machine.start(), total: 0, failed: 0, inFlight: 0 };
-  return { initial, receive, timers };
+  const machines = lacksMachine ? null : [machine.start()];
+  return { initial: { machines, total: 0, failed: 0, inFlight: 0 }, receive, timers };
 }
+
+const inAnyOf = (counts: State, machines: readonly number[]): State => ({
+  ...counts,
+  machines: [...new Set(machines)].sort((a, b) => a - b),
+});
 
 export const hasManyStates = (window: Window): boolean =>
   readsClock(window) || (window.kind === 'count' && window.size > maxWindowSize);
-
-/** The fewest results that reach the threshold. */
-export const neededBy = ({ window }: { readonly window: Window }): number =>
-  window.kind === 'consecutive' ? window.failures : (window.minimum ?? 1);
 
 /** With `isUnsure`, a cancelled call may have failed. */
 function counted(
@@ -98,11 +148,4 @@ function counted(
     failed: Math.min(state.failed + Number(isFailure), neededBy(breaker)),
     inFlight: state.inFlight - 1,
   };
-}
-
-/** The worst window is the smallest that counts, with all failures in it. Any call may have been slow. */
-function mayBeOpen(breaker: ResolvedBreakerOptions, state: State, unlogged: number): boolean {
-  const total = Math.min(state.total + unlogged, neededBy(breaker));
-  const worst = { total, failed: state.failed + unlogged, slow: total };
-  return exceedsThreshold(breaker.window, [worst], breaker.above);
 }

@@ -9,10 +9,10 @@ import {
   type FailoverOptions,
   type ResolvedFailoverOptions,
 } from '../../resilience/placements.ts';
+import { neededBy } from '../../resilience/window.ts';
 import type { Call } from '../../services/messages.ts';
 import { bulkheadAbove } from '../semantics/policies.ts';
 import { byOption } from '../semantics/routes.ts';
-import { neededBy } from './breaker.ts';
 import {
   anyTime,
   type CallEvent,

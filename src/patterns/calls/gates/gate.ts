@@ -1,4 +1,5 @@
 /** What the steps of the call level tell a policy with state, and what it answers. */
+import type { AnyStateMachine } from 'xstate';
 import { Interner } from '../../../checker/rows/interner.ts';
 import { type Distribution, exponential } from '../../../model/data/distribution.ts';
 import { type Message, send } from '../../../model/machine/effects.ts';
@@ -51,7 +52,7 @@ export type Outcomes<State> = readonly (readonly [State, Admission?])[];
 
 export interface GateRules<State> {
   readonly initial: State;
-  /** There is no outcome if the state excludes the event. */
+  /** There is no outcome if the state excludes the event. Only a request for admission may have several. */
   receive(state: State, event: CallEvent): Outcomes<State>;
   /** A timer without a duration need never fire. */
   timers(state: State): readonly { text: string; after?: Distribution; next: State }[];
@@ -81,15 +82,20 @@ export function durationOf(
   return { kind: 'uniform', minMs: Math.max(0, minMs - logMs), maxMs: maxMs + logMs + pauseMs };
 }
 
-/** The real machine of a policy, with numbered states. */
-export function machineOf<Context>(policy: Policy) {
+/** The real machine of a policy, with numbered states. `replaced` has guards and actions in place of its own. */
+export function machineOf<Context>(
+  policy: Policy,
+  replaced?: Parameters<AnyStateMachine['provide']>[0],
+) {
   const place = {
     name: policy.kind,
     family: String,
     below: (message) => send('below', message),
     effects: () => 'every',
   } as Partial<Place>;
-  const stepper = createStepper(policy.parts(place as Place).process, policy.kind);
+  const { process } = policy.parts(place as Place);
+  const machine = replaced ? process.machine.provide(replaced) : process.machine;
+  const stepper = createStepper({ ...process, machine }, policy.kind);
   const states = new Interner<ProcessState>();
   const stateAt = (state: number) => states.all[state] as ProcessState;
   const numberOf = ({ state }: LocalStep): number =>

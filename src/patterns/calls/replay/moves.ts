@@ -5,6 +5,7 @@
 
 import { findTimer, type Timer } from '../../../model/machine/timers.ts';
 import { type Executed, findProcess } from '../../../model/node/node.ts';
+import { MissingClock } from '../../../model/node/process-steps.ts';
 import { openImmediateChoices } from '../../../model/relation/choices.ts';
 import { type Decision, type Fire, isActing } from '../../../model/relation/decision.ts';
 import { type DecisionLimits, enabledDecisions } from '../../../model/relation/enabled.ts';
@@ -156,14 +157,26 @@ export function messageMoves(
 
   const empty = (state: State): Move => ({ decisions: [], states: [state], effects: [] });
   return {
-    start: (state: State) => settle(empty(state)),
+    start: (state: State) => unlessClockMatters(() => settle(empty(state))),
     openings,
     take(state: State, decision: Decision, onlyStartsWork = false) {
-      const moves = settle(extend(empty(state), decision));
-      const endsWork = isTimed && !onlyStartsWork && kindOf(state, decision) === 'request';
-      return endsWork ? moves.flatMap(withWork) : moves;
+      return unlessClockMatters(() => {
+        const moves = settle(extend(empty(state), decision));
+        const endsWork = isTimed && !onlyStartsWork && kindOf(state, decision) === 'request';
+        return endsWork ? moves.flatMap(withWork) : moves;
+      });
     },
   };
+}
+
+/** The decisions of a replay carry no time, so it cannot confirm a move that depends on a clock. */
+function unlessClockMatters(moves: () => readonly Move[]): readonly Move[] {
+  try {
+    return moves();
+  } catch (error) {
+    if (error instanceof MissingClock) return [];
+    throw error;
+  }
 }
 
 export const isStartOf = ({ id }: Actor, decision: Decision): boolean =>

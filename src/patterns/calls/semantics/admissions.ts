@@ -67,7 +67,7 @@ function isBehindAnother(context: CallerContext, state: CallerState, open: OpenC
 }
 
 /** Whether the attempt reaches its next gate within the step that has started it. Without durations, a retry may be in its backoff. */
-export function isBeingAdmitted({ isDurable, isTimed }: CallerContext, open: OpenCall): boolean {
+function isBeingAdmitted({ isDurable, isTimed }: CallerContext, open: OpenCall): boolean {
   const gate = gateOf(open);
   if (!gate || isDurable || open.isRefused || open.isQueued || open.idle !== undefined)
     return false;
@@ -75,6 +75,13 @@ export function isBeingAdmitted({ isDurable, isTimed }: CallerContext, open: Ope
     policy.kind === 'retry' && (open.route[layer] !== 0 || hasUnlimitedAttempts([policy]));
   return isTimed || !open.call.policies.slice(0, gate.layer).some(mayBackOff);
 }
+
+/**
+ * The policies of a node decide on calls that start together before any of them is answered. That goes for errors too:
+ * a call that could fail before it could succeed would escape fairness.
+ */
+export const awaitsAdmissions = (context: CallerContext, state: CallerState): boolean =>
+  state.open.some((open) => isBeingAdmitted(context, open));
 
 /** The step, unless it abandons a call on its way through the gates. A cancellation follows the call and cannot overtake it. */
 export function afterAdmissions(

@@ -3,7 +3,7 @@
 import { fateOf, type Result } from '../../../model/data/call-data.ts';
 import { reportedError } from '../../orchestrators/failures.ts';
 import type { Call } from '../model.ts';
-import { admissions, isBeingAdmitted } from './admissions.ts';
+import { admissions, awaitsAdmissions } from './admissions.ts';
 import {
   atTarget,
   eachAttempt,
@@ -39,8 +39,7 @@ export interface Arrival {
 
 export function arrivals(context: CallerContext, state: CallerState): readonly Arrival[] {
   const found: Arrival[] = [];
-  // The policies of a node decide on calls that start together before any of them is answered.
-  const isAdmitting = state.open.some((open) => isBeingAdmitted(context, open));
+  const isAdmitting = awaitsAdmissions(context, state);
   for (const open of state.open) {
     found.push(...admissions(context, state, open));
     for (const attempt of eachAttempt(open)) {

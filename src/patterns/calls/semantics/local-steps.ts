@@ -2,7 +2,7 @@
 
 import { fateOf } from '../../../model/data/call-data.ts';
 import type { Call } from '../model.ts';
-import { expiredBackoffs, refusals, stepsInQueue } from './admissions.ts';
+import { awaitsAdmissions, expiredBackoffs, refusals, stepsInQueue } from './admissions.ts';
 import {
   atTarget,
   eachAttempt,
@@ -91,7 +91,8 @@ function* stepsOfAttempt(
     yield* respond(context, state, open, { result: stored, isStored: true });
   yield* staleResponses(context, state, open);
   const isPending = response === undefined && !hasKeptResponse(open);
-  for (const failure of isPending ? call.service.failures : []) {
+  const mayFail = isPending && !awaitsAdmissions(context, state);
+  for (const failure of mayFail ? call.service.failures : []) {
     const { error, isApproximate, capacity } = failure;
     const limit = capacity === undefined ? undefined : failure;
     if (!(call.isContinuation && error === 'error'))
