@@ -34,6 +34,9 @@ export function handlerDesk(
       const { place: slot, input } = callAtSlot((context as DispatcherContext).working, event);
       enqueue.emit(send('main', { type: 'BEGIN', slot, ...(input !== undefined && { input }) }));
     }),
+    skipBody: enqueueActions(({ event, enqueue }) => {
+      enqueue.raise({ ...event, type: 'DONE', result: { error: 'error' } });
+    }),
     respond: enqueueActions(({ context, event, enqueue }) => {
       const held = callAtSlot((context as DispatcherContext).working, event);
       for (const { from } of callersOf(held))
@@ -52,7 +55,7 @@ export function handlerDesk(
         on: {
           ...on,
           call: [{ guard: 'isResend', actions: 'joinOriginal' }, ...(on.call ?? [])],
-          FINISHED: { actions: 'begin' },
+          FINISHED: [{ guard: 'hasFailed', actions: 'skipBody' }, { actions: 'begin' }],
           DONE: { actions: ['respond', 'rememberResponse', 'release', 'serveNext'] },
           ping: { actions: 'answerPing' },
         },

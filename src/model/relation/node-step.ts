@@ -20,7 +20,7 @@ import {
 import { type NodeRun, runNode, type Trigger } from '../node/node-run.ts';
 import { tailLength } from '../node/storage.ts';
 import { matchOperation, possibleOperations } from '../situation/demand.ts';
-import { isFaultEvent } from '../situation/faults.ts';
+import { injectedError, isFaultEvent } from '../situation/faults.ts';
 import type { Instance } from '../system/instance.ts';
 import { isPreparationEvent } from '../system/opaque-execution.ts';
 import { declaredChoices } from './choices.ts';
@@ -148,7 +148,9 @@ function validateChoice(
     choices.find((candidate) => candidate.event === event) ??
     choices.find((candidate) => canonical(candidate.event) === canonical(event));
   const isInjected =
-    declared.isExternal === true && (isFaultEvent(event) || isPreparationEvent(event));
+    event.type === injectedError.type
+      ? declared.machine.events.includes(event.type)
+      : declared.isExternal === true && (isFaultEvent(event) || isPreparationEvent(event));
   if (!isInjected && (choice === undefined || choice.weight === 0))
     rejectDecision(decision, `${process} declares no such choice`);
   if (!stepper.handles(running.state, event))

@@ -168,6 +168,12 @@ export type FailedWriteFault = WriteFault<'failed-write'>;
 /** The node cannot read its log, so it cannot restart before the fault ends. */
 export type ReadErrorFault = NodeFault<'read-error'>;
 
+/** Each call whose service time ends during the fault fails with this probability, and has no effect. */
+export interface BrownoutFault extends NodeFault<'error'> {
+  readonly probability: number;
+  readonly point?: never;
+}
+
 /** Ends all current faults of these nodes, and cancels all later ones. */
 export interface HealFault {
   readonly fault: 'heal';
@@ -193,7 +199,8 @@ export type LastingFault =
   | SlowDiskFault
   | LostForceFault
   | FailedWriteFault
-  | ReadErrorFault;
+  | ReadErrorFault
+  | BrownoutFault;
 
 /** A fault of a real process or its connections, at a time or at a point. */
 interface TriggeredFault<K extends string> {
@@ -227,7 +234,11 @@ export interface StallFault extends TriggeredFault<'stall'> {
 }
 
 /** The call at `point`, or the first after `atMs`, fails at a modelled service with an `errorRate`. */
-type ErrorFault = TriggeredFault<'error'>;
+interface ErrorFault extends TriggeredFault<'error'> {
+  readonly probability?: never;
+  readonly forMs?: never;
+  readonly repeat?: never;
+}
 
 /** The faults that only real services have. */
 export type ProcessFault = KillFault | TerminateFault | ResetFault | StallFault | ErrorFault;
@@ -237,6 +248,9 @@ export type FaultEvent =
   | { readonly type: 'fault.kill' | 'fault.start' }
   | { readonly type: 'fault.terminate'; readonly graceMs: number; readonly forMs: number }
   | { readonly type: 'fault.reset'; readonly peer?: NodeId; readonly connection?: string };
+
+/** The decision `choose` by which a brownout fails a call. No process declares it, so no check takes it. */
+export const injectedError = { type: 'INJECTED_ERROR' } as const;
 
 export const isFaultEvent = (event: { readonly type: string }): event is FaultEvent =>
   event.type.startsWith('fault.');

@@ -31,10 +31,13 @@ export function failureHelpers(options: ResolvedOptions) {
     key: string,
     senders: readonly Caller[],
     error: Failure | string,
+    isOfWorker = false,
   ): void => {
     const responses = senders.map((sender) => send(sender.from, failed({ key, ...sender }, error)));
+    // A service that declares no failures has no log for them, so it keeps those of a brownout in memory.
+    const isInjected = isOfWorker && options.effects === 'once' && !mayFailTransiently;
     const records = senders
-      .filter(({ final }) => final)
+      .filter(({ final }) => final || isInjected)
       .map((sender) => ({ failed: attemptKey(key, sender), error }));
     if (records.length === 0) {
       for (const response of responses) enqueue.emit(response);
@@ -44,13 +47,16 @@ export function failureHelpers(options: ResolvedOptions) {
     enqueue.assign({
       failures: records.reduce((table, record) => withRow(table, record.failed, error), failures),
     });
-    enqueue.emit(start('failures', 'log', { records, responses } satisfies FailureJob));
+    if (isInjected) for (const response of responses) enqueue.emit(response);
+    else enqueue.emit(start('failures', 'log', { records, responses } satisfies FailureJob));
   };
   const reject = (args: FailArgs & { readonly event: unknown }, error: Failure): void => {
     const call = args.event as Received<Call>;
     fail(args, call.key, [senderOf(call)], error);
   };
   const earlierError = ({ failures = emptyTable }: DispatcherContext, call: Received<Call>) =>
-    isFinal(call) ? rowOf(failures, attemptKey(call.key, call)) : undefined;
+    failures !== emptyTable && treatsFailureAsFinal(call)
+      ? rowOf(failures, attemptKey(call.key, call))
+      : undefined;
   return { failed, isFinal, senderOf, fail, reject, earlierError };
 }

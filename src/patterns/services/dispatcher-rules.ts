@@ -212,7 +212,7 @@ export function dispatcherRules(id: string, options: ResolvedOptions) {
       }),
       sayError: enqueueActions(({ context, event, enqueue }) => {
         const held = callAtSlot(context.working, event);
-        fail({ context, enqueue }, held.key, callersOf(held), 'error');
+        fail({ context, enqueue }, held.key, callersOf(held), 'error', true);
       }),
       /** The effect is forced to the log before the response is sent. */
       takeEffect: enqueueActions(({ context, event, enqueue }) => {

@@ -1,6 +1,7 @@
 /** The helper processes of a service: workers, queue timeouts, and the process that breaks and repairs it. */
 import { assign, emit, setup } from 'xstate';
 import { type Effect, mark, type Received, send } from '../../model/machine/effects.ts';
+import { injectedError } from '../../model/situation/faults.ts';
 
 type Outcome = 'done' | 'failed';
 
@@ -9,10 +10,10 @@ export const workMachine = setup({
   types: {
     context: {} as { input: unknown; outcome: Outcome },
     input: {} as { input: unknown },
-    events: {} as { type: 'SUCCEED' } | { type: 'FAIL' },
+    events: {} as { type: 'SUCCEED' } | { type: 'FAIL' } | typeof injectedError,
     output: {} as Outcome,
   },
-  guards: { cannotFail: () => true },
+  guards: { cannotFail: () => true, isNewRequest: () => true },
   actions: { fail: assign({ outcome: 'failed' as const }) },
   delays: { service: 0 },
 }).createMachine({
@@ -22,6 +23,7 @@ export const workMachine = setup({
   states: {
     working: {
       after: { service: [{ guard: 'cannotFail', target: 'over' }, { target: 'worked' }] },
+      on: { [injectedError.type]: { guard: 'isNewRequest', target: 'over', actions: 'fail' } },
     },
     // Success or failure is a nondeterministic choice: a simulation samples it by weight, and the model checker
     // explores both.

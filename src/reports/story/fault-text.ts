@@ -66,6 +66,8 @@ export function faultClause(fault: Fault): string {
     case 'reset':
       return `${fault.node} has ${fault.point ? 'a connection' : 'its connections'} reset ${describeTrigger(fault)}`;
     case 'error':
+      if (fault.probability !== undefined)
+        return `${fault.node} fails ${Math.round(fault.probability * 1000) / 10} % of its calls ${describeSpan(fault)}`;
       return `${fault.node} fails ${fault.point ? `the ${describeCrashPoint(fault.point)}` : `its first call after ${ms(fault.atMs ?? 0)} ms`}`;
     case 'stall':
       return `${fault.node} gets the ${describeCrashPoint(fault.point)} ${ms(fault.forMs)} ms late`;

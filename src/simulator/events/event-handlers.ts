@@ -5,7 +5,7 @@ import { enabledChoices } from '../../model/relation/choices.ts';
 import type { ActingDecision, WriteResult } from '../../model/relation/decision.ts';
 import { nextOperation } from '../../model/relation/node-step.ts';
 import { viewOf } from '../../model/relation/state-view.ts';
-import type { FaultEvent } from '../../model/situation/faults.ts';
+import { type FaultEvent, injectedError } from '../../model/situation/faults.ts';
 import type { Instance } from '../../model/system/instance.ts';
 import {
   isPreparationEvent,
@@ -13,6 +13,7 @@ import {
   type RunWatch,
 } from '../../model/system/opaque-execution.ts';
 import type { ActiveFaults } from '../faults/active-faults.ts';
+import { servesCall } from '../faults/brownout.ts';
 import type { FaultAction, Injector } from '../faults/injector.ts';
 import { type PendingEvent, type PendingFault, rescheduled } from '../kernel/pending.ts';
 import type { Streams } from '../kernel/random.ts';
@@ -118,6 +119,11 @@ export class EventHandlers {
         if (this.#busy.mustWait(node, pending)) return;
         schedule.timers.get(process)?.delete(timer.id);
         this.#recorder.timerFired(node);
+        if (this.#failsCall(node, process)) {
+          this.#faults.inert.touchNode('error', node);
+          execution.act(node, { type: 'choose', process, event: injectedError });
+          return;
+        }
         const elapsed = (schedule.clock?.elapsed ?? this.#timeline.now) - armedAt;
         const fire = { type: 'fire', process, timer: timer.id } as const;
         execution.act(
@@ -278,6 +284,17 @@ export class EventHandlers {
       probability > 0 && (probability >= 1 || this.#streams.draw(fault, id) < probability);
     if (occurs('failed write', failedWrite)) return 'failWrite';
     return occurs('lost force', lostForce) ? 'loseForce' : 'durable';
+  }
+
+  /** Whether a brownout strikes the process whose timer is due. */
+  #failsCall(node: number, process: string): boolean {
+    const { errorRate } = this.#faults.at(node);
+    if (errorRate === 0) return false;
+    const { definition } = this.#execution.scheduleOf(node);
+    return (
+      servesCall(definition, this.#execution.node(node), process) &&
+      this.#streams.draw('error', definition.id) < errorRate
+    );
   }
 
   /**

@@ -28,6 +28,8 @@ class MutableNodeFaults {
   failedWrite = 0;
   lostForce = 0;
   unreadable = false;
+  /** The probability that a call fails. */
+  errorRate = 0;
 }
 export type NodeFaults = Readonly<MutableNodeFaults>;
 
@@ -41,6 +43,7 @@ Object.assign(new MutableNodeFaults(), {
   offsetMs: 0.5,
   failedWrite: 0.5,
   lostForce: 0.5,
+  errorRate: 0.5,
 });
 
 const noFaults: NodeFaults = new MutableNodeFaults();
@@ -231,6 +234,9 @@ function addToNode(node: MutableNodeFaults, fault: LastingFault): void {
       return;
     case 'failed-write':
       node.failedWrite = probabilityOfEither(node.failedWrite, fault.probability ?? 1);
+      return;
+    case 'error':
+      node.errorRate = probabilityOfEither(node.errorRate, fault.probability);
       return;
     case 'read-error':
       node.unreadable = true;

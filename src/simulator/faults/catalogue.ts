@@ -518,11 +518,28 @@ export const catalogue: {
     needs: 'real services',
   },
   error: {
-    meaning: 'real services: the next call of a modelled service with an `errorRate` fails',
+    meaning:
+      'with `probability`, that share of the calls of a service or handler fails; without it, for real services, the next call of a modelled service with an `errorRate`',
     mapsTo: '(choose)',
     alsoIn: 'Istio',
-    fields: { node: nodeField, atMs: crashTimeField, point: arrivalField },
-    problem: arrivalProblem,
+    fields: {
+      node: nodeField,
+      ...spanFields,
+      point: arrivalField,
+      probability: {
+        kind: 'probability',
+        meaning: 'from 0 to 1, drawn for each call whose service time ends during the fault',
+      },
+    },
+    problem(fault) {
+      if (fault.probability !== undefined)
+        return fault.point === undefined
+          ? undefined
+          : 'errors with a probability begin at a time; give atMs instead of point';
+      return (fault.forMs ?? fault.repeat) === undefined
+        ? arrivalProblem(fault)
+        : 'give the share of the calls that fail as probability, from 0 to 1';
+    },
     needs: 'real services',
   },
 };
@@ -530,7 +547,8 @@ export const catalogue: {
 export const allFaultKinds = Object.keys(catalogue) as readonly Fault['fault'][];
 
 export const isProcessFault = (fault: Fault): fault is ProcessFault =>
-  catalogue[fault.fault].needs === 'real services';
+  catalogue[fault.fault].needs === 'real services' &&
+  (fault.fault !== 'error' || fault.probability === undefined);
 
 /** The names of the kinds of faults that any system can get. Real services have the others of the catalogue too. */
 export const faultKinds: readonly Fault['fault'][] = allFaultKinds.filter(

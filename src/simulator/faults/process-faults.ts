@@ -32,7 +32,7 @@ export function validateProcessFault(
   if (role !== undefined && canSuffer(fault, role)) return;
   const problem =
     role === undefined
-      ? `"${system.name}" runs no real services; use crash, partition or hold`
+      ? `"${system.name}" runs no real services; ${fault === 'error' ? 'give a probability to fail a share of the calls, or ' : ''}use crash, partition or hold`
       : role === 'client'
         ? `${node} is a client, and clients never fail; use reset`
         : `${node} is no ${fault === 'error' ? 'modelled service' : 'program'}; use kill`;

@@ -20,6 +20,7 @@ import {
 } from '../../model/data/schemas.ts';
 import type { CrashPoint, Fault, Schedule, Span } from '../../model/situation/faults.ts';
 import type { Instance } from '../../model/system/instance.ts';
+import { validateBrownout } from './brownout.ts';
 import {
   allFaultKinds,
   type CatalogueEntry,
@@ -40,6 +41,7 @@ export function validateSchedule(instance: Instance, schedule: Schedule): Schedu
     }
     validateNodes(instance, fault);
     if (isProcessFault(fault)) validateProcessFault(instance, fault, faultLabel(fault, index));
+    else if (fault.fault === 'error') validateBrownout(instance, fault, faultLabel(fault, index));
     if ('shape' in fault && fault.shape === 'primaries' && instance.system.primaries === undefined)
       throw new UserError(
         `${faultLabel(fault, index)}: "${instance.system.name}" does not declare its primaries; declare \`primaries\`, or use another shape`,
