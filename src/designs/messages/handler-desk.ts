@@ -35,7 +35,8 @@ export function handlerDesk(
       enqueue.emit(send('main', { type: 'BEGIN', slot, ...(input !== undefined && { input }) }));
     }),
     skipBody: enqueueActions(({ event, enqueue }) => {
-      enqueue.raise({ ...event, type: 'DONE', result: { error: 'error' } });
+      const done = { ...event, type: 'DONE', result: { error: 'error' } };
+      enqueue.raise(done);
     }),
     respond: enqueueActions(({ context, event, enqueue }) => {
       const held = callAtSlot((context as DispatcherContext).working, event);

@@ -75,10 +75,11 @@ export function serviceNode(definition: NamedService): Node {
 
 function workOf({ families }: Node, { continuesWith, options }: NamedService): Family {
   const work = families.work as Family;
-  if (continuesWith === undefined || !options.errorRate) return work;
-  const cannotFail = ({ context }: { context: { input: { operation: string } } }) =>
-    context.input.operation === continuesWith;
-  const machine = work.process.machine.provide({ guards: { cannotFail } });
+  if (continuesWith === undefined) return work;
+  const isNewRequest = ({ context }: { context: { input: { operation: string } } }) =>
+    context.input.operation !== continuesWith;
+  const cannotFail: typeof isNewRequest = (args) => !options.errorRate || !isNewRequest(args);
+  const machine = work.process.machine.provide({ guards: { cannotFail, isNewRequest } });
   return { ...work, process: { ...work.process, machine } };
 }
 

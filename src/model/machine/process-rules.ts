@@ -31,6 +31,7 @@ export const knownFields = {
     suspects: true,
     work: true,
     clock: true,
+    ignoresClock: true,
     liveness: true,
     queuedCopies: true,
     hears: true,

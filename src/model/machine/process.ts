@@ -122,6 +122,11 @@ export interface ProcessOptions<TMachine extends AnyStateMachine> {
    * absent, the machine must allow for any time.
    */
   readonly clock?: boolean | 'in-runs';
+  /** @internal With `clock: true`: whether the step has the same effects at any time, so that a replay needs no clock for it. */
+  ignoresClock?(
+    snapshot: { readonly value: unknown; readonly context: ContextFrom<TMachine> },
+    event: { readonly type: string },
+  ): boolean;
   /**
    * For a process with an unbounded queue: returns the number of queued requests that equal this event. Under
    * asynchronous timing, the checker leaves the message in flight while that number is at the scope's `copies` limit,

@@ -236,8 +236,6 @@ export interface StallFault extends TriggeredFault<'stall'> {
 /** The call at `point`, or the first after `atMs`, fails at a modelled service with an `errorRate`. */
 interface ErrorFault extends TriggeredFault<'error'> {
   readonly probability?: never;
-  readonly forMs?: never;
-  readonly repeat?: never;
 }
 
 /** The faults that only real services have. */

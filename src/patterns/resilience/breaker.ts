@@ -67,14 +67,12 @@ export function circuitBreaker(options: BreakerOptions = {}): Policy {
           ...(probe === null ? {} : { probe }),
         },
         clock: readsClock(window),
-      });
-      const partial: Pick<Process, 'ignoresClock'> = {
         // Without a clock no result expires, so the window has all that can have opened the breaker.
         ignoresClock: ({ value, context }, { type }) =>
           ['reply', 'failed', 'cancel'].includes(type) ||
           (value === 'closed' && !mayExceedThreshold(resolved, sumSlices(context.window))),
-      };
-      return { process: { ...process, ...partial } as unknown as Process };
+      });
+      return { process: process as unknown as Process };
     },
   };
 }

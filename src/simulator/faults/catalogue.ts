@@ -66,7 +66,9 @@ export interface CatalogueEntry<T> {
   readonly mapsTo: string;
   /** Other tools that have this fault. */
   readonly alsoIn: string;
-  readonly fields: { readonly [K in Exclude<keyof T, 'fault'>]-?: Field };
+  readonly fields: {
+    readonly [K in Exclude<T extends unknown ? keyof T : never, 'fault'>]-?: Field;
+  };
   /** Validates the fields together. Returns the end of an error message, or undefined if they are valid. */
   readonly problem?: (fault: T) => string | undefined;
   readonly needs: Prerequisite;
@@ -536,7 +538,7 @@ export const catalogue: {
         return fault.point === undefined
           ? undefined
           : 'errors with a probability begin at a time; give atMs instead of point';
-      return (fault.forMs ?? fault.repeat) === undefined
+      return !('forMs' in fault || 'repeat' in fault)
         ? arrivalProblem(fault)
         : 'give the share of the calls that fail as probability, from 0 to 1';
     },

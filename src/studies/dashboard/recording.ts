@@ -114,6 +114,11 @@ const faultTexts: Readonly<Partial<Record<Fault['fault'], string>>> = {
 };
 
 function faultTrack(fault: Fault): Omit<Track, 'periods'> {
+  if (fault.fault === 'error' && fault.probability !== undefined)
+    return nodeTrack(
+      fault.node,
+      `fails ${Math.round(fault.probability * 1000) / 10} % of its calls`,
+    );
   const text = faultTexts[fault.fault];
   if ('node' in fault) return nodeTrack(fault.node, text ?? `has the fault ${fault.fault}`);
   const groups = 'groups' in fault ? fault.groups?.map((group) => group.join(', ')) : undefined;

@@ -84,9 +84,9 @@ function excludedBy(notes: Notes, kind: (typeof kinds)[number], outcome: string)
 }
 
 /** Without the simulated runs of a check, which could hide a mistake of the search. */
-function decided(system: AnySystem) {
+function decided(system: AnySystem, maxStates = 5000) {
   try {
-    return decide(system, designOf(system) as Design, validateCheckOptions({ maxStates: 5000 }));
+    return decide(system, designOf(system) as Design, validateCheckOptions({ maxStates }));
   } catch (error) {
     if (error instanceof Unsupported) return undefined;
     throw error;
@@ -164,7 +164,7 @@ test.each(deepSampled(flakyCases, 7).map((one) => [one.name, one] as const))(
       .flat()
       .flatMap(({ outcome }) => outcome.split(','));
     expect(outcomes).toContain('first');
-    expect(verdictOn('eventually', 'first')).toBe('holds');
+    expect(decided(policyDesign(one, 'eventually', 'first'), 1e6)?.result.verdict).toBe('holds');
     expect(verdictOn('eventually', 'error')).not.toBe('holds');
     expect(verdictOn('invariant', 'breaker-open')).not.toBe('holds');
   },
