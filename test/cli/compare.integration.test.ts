@@ -12,6 +12,7 @@ import { counterpoint, folderWith, modules } from './terminal.ts';
 // Small enough for the checker to find the violation within the budget of --quick.
 const small = modules.broken.replace('properties:', 'parameters: { participants: 1 }, properties:');
 const folder = folderWith({
+  'mix.json': '[{"loop":"closed","mix":[{"operation":{"type":"GOT"}}]}]',
   'a.mts': small,
   'b.mts': small,
   'good.mts': modules.good,
@@ -144,7 +145,9 @@ describe('compare', () => {
       { system: 'broken.mts', verdict: 'violated' },
       { system: 'good.mts', figures: { messages: { value: 8 } } },
     ]);
-    for (const text of [out, page]) expect(text).toMatch(/Do not use broken.mts.*p99.*no faults/is);
+    expect(out).toMatch(/p99.*no faults.*Do not use broken.mts/s);
+    expect(readFileSync(folder.file('own/index.md'), 'utf8')).toContain('| good.mts');
+    expect(page).toMatch(/Do not use broken.mts.*p99.*no faults/is);
     // The checker continues after the first violation, so that the page has every verdict.
     expect(checks[1]).toMatchObject({ verdict: 'violated', complete: true });
     // `run` reproduces a cell from its seed.
@@ -186,7 +189,7 @@ describe('compare', () => {
     const { out, err } = await counterpoint(argv, { cwd: folder.path, width: 50 });
     const percentages = [...err.matchAll(/\] (\d+) %/g)].map(([, percent]) => Number(percent));
     expect(percentages).toEqual(percentages.toSorted((a, b) => a - b));
-    expect(err).toContain('50 % a.mts: the deployment');
+    expect(err).toContain('33 % a.mts: the checker');
     expect(out).toMatch(/^Not equal:\n- .*\n {2}\S/m);
   });
 
@@ -215,6 +218,7 @@ describe('compare', () => {
     ['--workers 1', 'the report of all studies takes no --workers; omit it'],
     ['raft paxos --workers 1', 'raft and paxos select studies, which take no --workers'],
     ['kv-raft primary-backup --set server=5', 'did you mean "servers"'],
+    ['kv-raft raft --workload mix.json', '"GOT", which none of these systems declares'],
     ['raft paxos --set servers=5 nodes=3', 'the deployment has 3 nodes'],
     ['deployment good.mts --set votes=perhaps', 'perhaps'],
   ])('does no work for %s', async (extraArgs, message) => {

@@ -1,31 +1,54 @@
 /** The benchmark of `compare A B`, against formulas, the protocol table and copies of a system. */
+
+import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { assign, emit, setup } from 'xstate';
+import { system as fastPath } from '../../docs/examples/fast-path.ts';
 import { system as register } from '../../docs/examples/quorum-register.ts';
 import {
   type AnySystem,
   constant,
   defineProcess,
   defineSystem,
+  invariant,
   mark,
   replay,
   replicate,
   send,
+  variant,
   write,
 } from '../../src/index.ts';
-import { raft, threePhaseCommit, twoPhaseCommit } from '../../src/protocols/index.ts';
+import { regionalDistribution, regions } from '../../src/model/situation/latency.ts';
+import {
+  kvRaft,
+  multiPaxos,
+  paxosCommit,
+  raft,
+  threePhaseCommit,
+  twoPhaseCommit,
+} from '../../src/protocols/index.ts';
 import type { QuantileEstimate } from '../../src/statistics/order-statistics.ts';
 import { adviceOf } from '../../src/studies/benchmark/advice.ts';
-import { type BenchmarkSettings, benchmark } from '../../src/studies/benchmark/benchmark.ts';
+import {
+  type BenchmarkSettings,
+  benchmark,
+  benchmarkSizes,
+} from '../../src/studies/benchmark/benchmark.ts';
 import type { MeasuredRow } from '../../src/studies/benchmark/columns.ts';
+import { deploy } from '../../src/studies/benchmark/deploy.ts';
+import { deployedParameters } from '../../src/studies/benchmark/deployed-parameters.ts';
 import type { Figure } from '../../src/studies/benchmark/figure.ts';
-import { reportOn } from '../../src/studies/own/user-systems-report.ts';
+import { measureRequests } from '../../src/studies/benchmark/measure-requests.ts';
+import { checkedParameters, reportOn } from '../../src/studies/own/user-systems-report.ts';
 import { type Candidate, candidates } from '../../src/studies/protocols/candidates.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
 import { experimentOf } from '../../src/studies/protocols/experiment.ts';
 import { measureLatency } from '../../src/studies/protocols/measure-commit-latency.ts';
 import { measureFailures } from '../../src/studies/protocols/measure-failures.ts';
+import { seedsOf } from '../../src/studies/run-until.ts';
+import { deepSized } from '../sizes.ts';
 import { primaryCopy } from './primary-copy.ts';
+import { queueLatencies, singleServer, trueQuantile } from './single-server.ts';
 
 const fixed = { p50Ms: 10, p99Ms: 10, fsyncMs: 5 };
 
@@ -198,22 +221,21 @@ describe('the protocol table agrees', () => {
 
   test('with Raft in three regions, whose runs replay', () => {
     const set = { regions: 'eu-west-1,us-west-2,us-east-1' };
-    const { figures, runs, waits, kinds } = measure(raft, set);
+    const { figures, runs, waits, kinds, byRegion } = measure(raft, set);
     expect(kinds).toEqual(['retry']);
     // No client is served between the crash and the shortest election timeout.
     const isStalled = waits.crash.map((stalls) =>
       stalls.some(([from, until]) => from < 800 && 800 < (until ?? 0)),
     );
     expect(isStalled).toEqual(Array(6).fill(true));
-    const { p50Ms, p99Ms } = measureLatency(experiment('Raft', set), 100, 2).value;
-    expectOverlap(figures.p50Ms, p50Ms);
-    expectOverlap(figures.p99Ms, p99Ms);
+    const { p50Ms } = measureLatency(experiment('Raft', set), 100, 2).value;
+    expectOverlap(byRegion[0]?.p50Ms as Figure, p50Ms);
     expectOverlap(
       figures.crashFailoverMs,
       measureFailures(experiment('Raft', set), 20, 2).failoverMs?.value,
     );
     expect([figures.messages, figures.fsyncs].map(numberOf)).toEqual([4, 3]);
-    expect(Object.keys(runs)).toHaveLength(9);
+    expect(Object.keys(runs)).toHaveLength(10);
     for (const file of Object.values(runs))
       expect(file && replay(raft, file)).toMatchObject({ same: true });
   });
@@ -228,7 +250,7 @@ describe('the protocol table agrees', () => {
     // Four messages for each remote participant; two fsyncs for each participant, and the coordinator's.
     expect([figures.messages, figures.fsyncs].map(numberOf)).toEqual([8, 7]);
     expect(figures.crashSettledMs).toMatchObject({ reason: 'blocks' });
-    expect(kinds).toEqual(['once', 'timers']);
+    expect(kinds).toEqual(['lateFsyncs', 'once', 'timers']);
   });
 
   test('with three-phase commit, which survives a crash but not a partition', () => {
@@ -243,7 +265,11 @@ test('other names give no winner, and another first scenario the same figures', 
   const scenarios = { slow: { description: 'Slow.', latency: constant(90), parameters: { f: 3 } } };
   expect(measure({ ...peers('a'), scenarios })).toEqual(original);
   const tie = expect.stringContaining('No clear difference');
-  expect(advice(original, measure(peers('b')))).toEqual([tie, tie]);
+  expect(advice(original, measure(peers('b')))).toEqual([
+    tie,
+    tie,
+    ...['a', 'b'].map((name) => `${name} survived 1 crash, and claims no property.`),
+  ]);
 });
 
 test('the fastest system wins, unless it is violated', () => {
@@ -252,7 +278,7 @@ test('the fastest system wins, unless it is violated', () => {
   expect(advice(slow, { ...fast, verdict: 'violated' })).toEqual([
     'Do not use fast: a bug.',
     'Only slow remains to choose.',
-    'After the worst crash, slow: no service within 12,000\u00a0ms.',
+    'After the worst crash or partition, slow: no service within 12,000\u00a0ms.',
   ]);
 });
 
@@ -317,7 +343,7 @@ describe('primary copy', () => {
 
   test('is named for not surviving a crash', () => {
     expect(advice(synchronous(), measure(peers('n'), fixed)).join()).toContain(
-      'After the worst crash, sync: no service',
+      'After the worst crash or partition, sync: no service',
     );
   });
 
@@ -351,9 +377,215 @@ describe('primary copy', () => {
     const { check } = reportOn(primaryCopy('sync'), {
       typed: 'sync',
       quick: true,
-      explored: [],
-      settings,
+      hasExplorer: false,
+      checked: checkedParameters(primaryCopy('sync'), settings),
     });
     expect(check.verdict === 'violated').toBe(isViolated);
+  });
+});
+
+/** Only the latency columns of a benchmark. */
+function latencyOf(
+  system: AnySystem,
+  set: Record<string, unknown>,
+  { seed = 1, quick = true, faults }: Partial<BenchmarkSettings> = {},
+) {
+  const deployment = deploymentFrom(set);
+  const sizes = benchmarkSizes[quick ? 'quick' : 'usual'];
+  const settings = { deployment, given: {}, seeds: seedsOf(seed, sizes.seeds), clientMs: 0 };
+  const [{ testbed }] = deploy(system, deployedParameters(system, deployment.nodes), settings);
+  return measureRequests(testbed, sizes.table, faults);
+}
+
+describe('every run counts', () => {
+  test.each([true, false])(
+    'a violation in the load chart is certain with declared requests: %s',
+    (isCertain) => {
+      const system = variant(singleServer(), 'crowded', {
+        properties: [
+          invariant('few wait', ({ all }) => all.filter((one) => one.in('waiting')).length < 5),
+        ],
+        benchmark: isCertain ? { operation: () => ({ type: 'WRITE' }) } : {},
+      });
+      const row = measure(system);
+      expect(row.violation).toEqual({
+        property: 'few wait',
+        figure: expect.stringContaining('/s'),
+        isCertain,
+      });
+      expect(row.runs.verdict?.header.property).toBe('few wait');
+      expect(advice(row).join()).toContain('not ranked');
+    },
+  );
+
+  test.each([12, 200])('a machine that throws at request %d fails the benchmark', (throwsAt) => {
+    expect(() => measure(singleServer({ throwsAt }))).toThrow(
+      /fails while it is measured.*buffer is full/s,
+    );
+  });
+});
+
+describe('an M/D/1 queue', () => {
+  test.each([
+    [250, [0.5, 0.99]],
+    [450, [0.5]],
+  ])('at %d/s has the quantiles %o of its recursion', (perSecond, levels) => {
+    const samples = [1, 2, 3, 4, 5]
+      .slice(0, deepSized(5, 2))
+      .map((seed) => latencyOf(singleServer(), { perSecond }, { seed, quick: false }));
+    expect(samples.some(({ lacksClients }) => lacksClients)).toBe(false);
+    for (const level of levels) {
+      const truth = trueQuantile(perSecond, level);
+      const figures = samples.map(({ percentile }) => percentile(level) as QuantileEstimate);
+      for (const figure of figures) expect(figure).toHaveProperty('value');
+      expect(figures.filter(({ low, high }) => truth < low || high < truth).length).toBeLessThan(2);
+    }
+  });
+
+  test('is overloaded at 110 %', () => {
+    expect(latencyOf(singleServer(), { perSecond: 550 }).percentile(0.5)).toEqual({
+      reason: 'overloaded: serves 500/s',
+    });
+  });
+
+  test('is not blamed for too few clients', () => {
+    const faults = [{ fault: 'delay', by: constant(20) }] as const;
+    const at = (maxClients: number) =>
+      latencyOf(singleServer({ maxClients }), { perSecond: 600, fsyncMs: 0.1 }, { faults });
+    expect(at(10)).toMatchObject({ lacksClients: true, isOverloaded: false });
+    expect(numberOf(at(100).percentile(0.5))).toBeCloseTo(40.1);
+  });
+
+  test('counts the wait of all requests that arrive in a pause', () => {
+    const faults = [{ fault: 'pause', node: 's1', atMs: 100, forMs: 900 }] as const;
+    const freeAt = (ms: number) => (ms >= 100 && ms < 1000 ? 1000 : ms);
+    const all = Array.from({ length: 100 }, (_, seed) =>
+      queueLatencies(100, benchmarkSizes.quick.table.long, seed, freeAt),
+    )
+      .flat()
+      .sort((a, b) => a - b);
+    const value = all[0.95 * all.length] as number;
+    expectOverlap(latencyOf(singleServer(), { perSecond: 100 }, { faults }).percentile(0.95), {
+      value,
+      low: value,
+      high: value,
+    });
+  });
+
+  test('takes its own operations from a mix', () => {
+    const mix = Object.entries({ READ: 3, WRITE: 1, PUT: 5 }).map(([type, weight]) => ({
+      operation: { type },
+      weight,
+    }));
+    const row = measure(singleServer(), fixed, { mix: { mix } });
+    expect(row.mix).toMatchObject([
+      { percent: 75, p50Ms: { value: 0 } },
+      { percent: 25, p50Ms: { value: 5 } },
+    ]);
+    expect([60, 90].map((percent) => row.distribution[percent]?.ms)).toEqual([0, 5]);
+  });
+});
+
+function roundTripMs(a: string, b: string): number {
+  const latency = regions({ a, b }, { scatter: false });
+  const oneWay = (from: string, to: string) =>
+    (regionalDistribution(latency, from, to) as { ms: number }).ms;
+  return a === b ? 0 : oneWay('a', 'b') + oneWay('b', 'a');
+}
+
+function expectByRegion(
+  system: AnySystem,
+  names: readonly string[],
+  formula: (region: string) => number,
+) {
+  const found = latencyOf(system, { regions: names.join() }).byRegion();
+  expect(found.map(({ region }) => region)).toEqual(names);
+  for (const { region, p50Ms } of found)
+    expect(numberOf(p50Ms) / formula(region)).toBeCloseTo(1, 1);
+  return found.map(({ p50Ms }) => numberOf(p50Ms));
+}
+
+test.each([1, 100])(
+  'with at most %d clients, each region adds its way to the server',
+  (maxClients) => {
+    expectByRegion(
+      singleServer({ maxClients }),
+      ['us-east-1', 'us-west-2', 'eu-west-1'],
+      (region) => 2 + roundTripMs(region, 'us-east-1'),
+    );
+  },
+);
+
+describe('equal terms', () => {
+  test('a variant keeps its parameters, except for its size', () => {
+    const own = variant(multiPaxos, 'own', { parameters: { groupCommit: false, servers: 5 } });
+    expect(deployedParameters(own, 3)).toMatchObject({ groupCommit: false, servers: 3 });
+    expect(measure(variant(peers('n'), 'five', { parameters: { f: 2 } })).kinds).toContain(
+      'resized',
+    );
+  });
+
+  test('five peers survive two crashes with majorities, and none if they need all', () => {
+    const survived = [false, true].map(
+      (needsAll) => measure(peers('n', { needsAll }), { nodes: 5 }).figures.survivedCrashes,
+    );
+    expect(survived.map(numberOf)).toEqual([2, 0]);
+  });
+
+  test('the majority of Paxos Commit decides', () => {
+    expect(measure(paxosCommit).figures).toMatchObject({
+      survivedCrashes: { value: 1 },
+      partitionSettledMs: { reason: expect.stringContaining('majority decides') },
+    });
+  });
+
+  test('an outage has no winner with unequal client timers', () => {
+    const row = measure(peers('n'));
+    const taking = (ms: number, timerMs: number) => ({
+      ...row,
+      clientTimersMs: [timerMs],
+      figures: { ...row.figures, crashOutageMs: { value: ms, low: ms, high: ms } },
+    });
+    expect(advice(taking(1000, 500), taking(2000, 500))[1]).toContain('Lowest outage');
+    expect(advice(taking(1000, 500), taking(2000, 900))[1]).toContain('different timers');
+  });
+});
+
+describe('the commands of the manual', () => {
+  const read = (file: string) =>
+    readFileSync(new URL(`../../docs/${file}`, import.meta.url), 'utf8');
+  const settingsOf = (command: RegExp) =>
+    [...read('compare.md').matchAll(command)].map(([, set = '']) =>
+      Object.fromEntries(set.split(' ').map((pair) => pair.split('='))),
+    );
+
+  test('a leader serves less in a larger cluster (Hunt et al. 2010, 5.1)', () => {
+    const faults = JSON.parse(read('examples/leader-cpu.json'));
+    const commands = settingsOf(
+      /compare deployment kv-raft --quick --faults leader-cpu.json --set (.+)/g,
+    );
+    expect(commands).toHaveLength(2);
+    for (const set of commands) {
+      const { reason } = latencyOf(kvRaft, set, { faults }).percentile(0.5) as { reason: string };
+      expect(reason).toMatch(/^overloaded/);
+      // The leader handles the request and N − 1 acknowledgements, in 0.1 ms each.
+      expect(Math.abs((Number(reason.replace(/\D/g, '')) * set.nodes) / 10_000 - 1)).toBeLessThan(
+        0.1,
+      );
+    }
+  });
+
+  test('distant clients are faster without a leader (Moraru et al. 2013, 7.2)', () => {
+    const [set] = settingsOf(/compare fast-path.ts kv-raft --quick --set (.+)/g);
+    const names: [string, ...string[]] = set.regions.split(',');
+    const quorumMs = (from: string) =>
+      2 + (names.map((to) => roundTripMs(from, to)).sort((a, b) => a - b)[2] as number);
+    const leaderless = expectByRegion(fastPath, names, quorumMs);
+    const led = expectByRegion(
+      kvRaft,
+      names,
+      (from) => roundTripMs(from, names[0]) + quorumMs(names[0]),
+    );
+    for (const at of [1, 2, 3, 4]) expect(leaderless[at]).toBeLessThan(led[at] as number);
   });
 });

@@ -1,7 +1,10 @@
-/** Reads the options of `compare A B ...`: the deployment, the common parameters and the faults. */
+/** Reads the options of `compare A B ...`: the deployment, the common parameters, the faults and the mix. */
+import { readWorkload } from '../../files/index.ts';
 import { suggestion, UserError } from '../../model/data/errors.ts';
+import { clientsOf } from '../../model/situation/loop-rules.ts';
 import { instantiate } from '../../model/system/instance.ts';
 import type { AnySystem } from '../../model/system/system.ts';
+import type { Mix } from '../../studies/benchmark/mix.ts';
 import { checkedParameters, type SystemSettings } from '../../studies/own/user-systems-report.ts';
 import { deploymentFrom, deploymentSettings } from '../../studies/protocols/deployment.ts';
 import { scalingOf } from '../../studies/protocols/placement.ts';
@@ -56,6 +59,8 @@ export async function benchmarkSettings(
   }
   const deployment = deploymentFrom(settings);
   const faults = await faultsArgument(flags.faults, io);
+  const mix =
+    flags.workload === undefined ? undefined : await mixArgument(flags.workload, systems, io);
   return subjects.map((subject) => {
     const system = requireMachines(subject);
     const own = Object.fromEntries(parameters.filter(([name]) => namesOf(system).includes(name)));
@@ -65,6 +70,7 @@ export async function benchmarkSettings(
       parameters: own,
       lacks,
       faults,
+      mix,
       seed,
       quick,
       obstacle: obstacleOf(subject),
@@ -73,6 +79,27 @@ export async function benchmarkSettings(
     instantiate(system, checkedParameters(system, result));
     return result;
   });
+}
+
+async function mixArgument(path: string, systems: readonly AnySystem[], io: Io): Promise<Mix> {
+  const file = await readWorkload(path, io);
+  const [loop, ...others] = 'workload' in file ? file.workload : [];
+  if (loop === undefined || others.length > 0)
+    throw new UserError(
+      `${path} must have exactly one loop, whose mix a comparison takes, as in [{"loop":"closed","mix":[{"operation":{"type":"READ"},"weight":9}, ...]}]`,
+      'invalid-workload',
+    );
+  const { mix, fields } = loop;
+  const types = systems.flatMap((system) =>
+    [...clientsOf(instantiate(system)).values()].flatMap(({ types }) => types),
+  );
+  for (const { operation } of mix ?? [])
+    if (!types.includes(operation.type))
+      throw new UserError(
+        `${path} has the operation "${operation.type}", which none of these systems declares${suggestion(operation.type, types)}`,
+        'invalid-workload',
+      );
+  return { ...(mix && { mix }), ...(fields && { fields }) };
 }
 
 const namesOf = (system: AnySystem): readonly string[] => [

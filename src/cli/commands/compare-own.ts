@@ -1,9 +1,12 @@
 /** `compare A B ...`: systems in one deployment and under the same faults, side by side on one page. */
 
-import { join } from 'node:path';
+import { availableParallelism } from 'node:os';
+import { dirname, join } from 'node:path';
 import { writeText } from '../../files/index.ts';
 import { UserError } from '../../index.ts';
+import type { BenchmarkResult } from '../../studies/benchmark/benchmark.ts';
 import { benchmarkBlocks } from '../../studies/benchmark/benchmark-blocks.ts';
+import { benchmarkFiles } from '../../studies/benchmark/benchmark-files.ts';
 import type { BenchmarkData } from '../../studies/benchmark/columns.ts';
 import {
   type CheckedSystem,
@@ -18,7 +21,12 @@ import {
   worstFirst,
 } from '../../studies/own/user-systems.ts';
 import { userSystemsPage } from '../../studies/own/user-systems-page.ts';
-import type { SystemSettings } from '../../studies/own/user-systems-report.ts';
+import {
+  conclude,
+  type SystemReport,
+  type SystemSettings,
+  verifiedParameters,
+} from '../../studies/own/user-systems-report.ts';
 import { shellCommand } from '../arguments/arguments.ts';
 import { benchmarkSettings, obstacleOf } from '../arguments/benchmark-arguments.ts';
 import type { SweepArguments } from '../arguments/sweep-arguments.ts';
@@ -28,16 +36,16 @@ import {
   namedSystem,
   requireMachines,
 } from '../arguments/system-argument.ts';
-import { prepareReport, reportFolder } from '../files/report-folder.ts';
+import { makeFolder, prepareReport, reportFolder } from '../files/report-folder.ts';
 import type { ExitCode, Io } from '../io.ts';
-import { benchmarkText } from '../output/benchmark-output.ts';
+import { figuresText, rankingText } from '../output/benchmark-output.ts';
 import { otherReportNote, unfinishedReport } from '../output/compare-output.ts';
 import { exitCodeByVerdict, formatCount } from '../output/formatting.ts';
 import { jsonDocument } from '../output/json-document.ts';
 import { paint, paintVerdict, table, wrapText } from '../output/layout.ts';
 import { progressBar, statusLine } from '../output/progress.ts';
 import { isDesign } from '../review/value-lists.ts';
-import { makeReports } from '../threads/report-pool.ts';
+import { reportPool } from '../threads/report-pool.ts';
 import { writeExplorers } from './explorer-pages.ts';
 
 /** `isDeployed` asks for the benchmark, which several protocols get anyway. */
@@ -66,7 +74,7 @@ export async function compareOwn(
   const page = join(out, 'index.html');
   const data = join(out, 'data.json');
   const design = subjects.length === 1 && !hasBenchmark ? subjects.find(isDesign) : undefined;
-  const markdown = design && join(out, 'index.md');
+  const markdown = design || hasBenchmark ? join(out, 'index.md') : undefined;
   await prepareReport(out, data, markdown ? [page, markdown] : [page], { version: 1 }, io);
   io.setPartialResult?.(unfinishedReport(out, json, io));
   const command = `${io.commandName} ${shellCommand(argumentsOf(specifiers, flags, hasBenchmark))}`;
@@ -92,16 +100,19 @@ export async function compareOwn(
   else {
     const pageNote = `The page: ${page}${markdown ? `, also as ${markdown}` : ''}${out === flags.out ? '' : `. ${otherReportNote(flags.out)}`}`;
     io.out(
-      `${paint('dim', command, io.hasColour)}\n\n${benchmark ? benchmarkText(benchmark, io) : ''}${comparisonText(results, io)}${scenarioNotes(userSystems, io)}${wrapText(pageNote, io.width)}`,
+      `${benchmark ? '' : commandText(command, io)}${comparisonText(results, io)}${scenarioNotes(userSystems, io)}${benchmark ? rankingText(benchmark, io) : ''}${wrapText(pageNote, io.width)}`,
     );
   }
   return exitCodeByVerdict[verdict];
 }
 
+const commandText = (command: string, io: Io): string =>
+  `${paint('dim', command, io.hasColour)}\n\n`;
+
 /** The threads do not change the result, so the command omits them. */
 function argumentsOf(
   specifiers: readonly string[],
-  { out, quick, set = {}, faults, seed }: SweepArguments,
+  { out, quick, set = {}, faults, workload, seed }: SweepArguments,
   hasBenchmark: boolean,
 ): readonly string[] {
   const pairs = Object.entries(set).map(([name, value]) => `${name}=${value}`);
@@ -113,6 +124,7 @@ function argumentsOf(
     out,
     ...(quick ? ['--quick'] : []),
     ...(faults === undefined ? [] : ['--faults', faults]),
+    ...(workload === undefined ? [] : ['--workload', workload]),
     ...(seed === undefined ? [] : ['--seed', String(seed)]),
     ...(pairs.length > 0 ? ['--set', ...pairs] : []),
   ];
@@ -134,27 +146,74 @@ interface Findings {
 async function compareSystems(
   subjects: readonly NamedSystem[],
   settings: readonly SystemSettings[],
-  { flags, command, explored, out }: Context,
+  context: Context,
   io: Io,
 ): Promise<Findings> {
-  const { quick = false, faults = null } = flags;
-  const jobs = subjects.map((subject, index) => ({
-    subject,
-    request: { typed: subject.typed, quick, explored, settings: settings[index] },
-  }));
-  const reports = await makeReports(jobs, flags, io);
+  const { command, explored, out } = context;
+  const { figures, results, reports } = await measureAndVerify(subjects, settings, context, io);
   const systems = subjects.map(({ typed }) => typed);
-  const rows = reports.flatMap(({ row }) => row ?? []).sort(worstFirst);
-  const benchmark = settings[0] && { deployment: settings[0].deployment, faults, rows };
-  const linksOf = (system: string) => reports[systems.indexOf(system)]?.links ?? {};
+  const concluded = (figures?.rows ?? []).map((row, at) => ({
+    ...row,
+    ...conclude(reports[at] as SystemReport, results[at] as BenchmarkResult),
+  }));
+  const benchmark = figures && {
+    ...figures,
+    rows: concluded.map(({ links: _, ...row }) => row).sort(worstFirst),
+  };
+  const linksOf = (system: string) =>
+    (explored.includes(system) && concluded[systems.indexOf(system)]?.links) || {};
   const blocks = benchmark && (await benchmarkBlocks(benchmark, linksOf));
   const html = userSystemsPage({ systems, sections: reports, benchmark: blocks, command });
   await writeText(join(out, 'index.html'), html, io);
+  for (const { file, text } of blocks ? benchmarkFiles(systems, blocks, command) : []) {
+    await makeFolder(dirname(join(out, file)), io);
+    await writeText(join(out, file), text, io);
+  }
   return {
     cells: reports.flatMap(({ cells }) => cells.map(({ blocks: _, ...cell }) => cell)),
     checks: reports.map(({ check }) => check),
     benchmark,
   };
+}
+
+/** Prints the figures before it verifies, which takes most of the time. */
+async function measureAndVerify(
+  subjects: readonly NamedSystem[],
+  settings: readonly SystemSettings[],
+  { flags, command, explored }: Context,
+  io: Io,
+) {
+  const {
+    quick = false,
+    json = false,
+    faults = null,
+    workload,
+    workers = availableParallelism(),
+  } = flags;
+  const deployment = settings[0]?.deployment;
+  const areDeployed = deployment && settings.every(({ obstacle }) => !obstacle);
+  const pool = reportPool(subjects, areDeployed ? Math.min(workers, subjects.length) : 1, json, io);
+  try {
+    const results = deployment ? await pool.measure(settings) : [];
+    const rows = results.map(({ measurement }, at) => ({
+      system: subjects[at]?.typed ?? '',
+      lacks: settings[at]?.lacks ?? [],
+      ...measurement,
+    }));
+    const figures = deployment && { deployment, faults, workload, rows };
+    if (figures && !json) io.out(commandText(command, io) + figuresText(figures, io));
+    const requests = subjects.map((subject, at) => ({
+      typed: subject.typed,
+      quick,
+      hasExplorer: explored.includes(subject.typed),
+      ...(settings[at] && results[at]
+        ? verifiedParameters(requireMachines(subject), settings[at], results[at])
+        : { checked: {} }),
+    }));
+    return { figures, results, reports: await pool.verify(requests) };
+  } finally {
+    await pool.close();
+  }
 }
 
 async function reviewDesign(design: NamedSystem, context: Context, io: Io): Promise<Findings> {

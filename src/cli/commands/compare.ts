@@ -64,7 +64,8 @@ export async function compareCommand(
       );
     const { compareOwn } = await import('./compare-own.ts');
     const isDeployed =
-      systems.includes('deployment') || (flags.set ?? flags.faults ?? flags.seed) !== undefined;
+      systems.includes('deployment') ||
+      (flags.set ?? flags.faults ?? flags.workload ?? flags.seed) !== undefined;
     return compareOwn(deployed ?? systems, { ...flags, isDeployed }, io);
   }
   // Rejects an unknown name before any work starts, and suggests the closest match.
@@ -138,7 +139,8 @@ function deployedSystems(
   const hasList = Object.entries(flags.set ?? {}).some(
     ([name, value]) => name !== 'regions' && value.includes(','),
   );
-  const isSweep = hasList || options.some((name) => !['faults', 'seed', 'workers'].includes(name));
+  const isSweep =
+    hasList || options.some((name) => !['faults', 'workload', 'seed', 'workers'].includes(name));
   if (
     names.length < 2 ||
     systems.length === 0 ||
@@ -147,7 +149,9 @@ function deployedSystems(
     return undefined;
   if (systems.some((name) => !studyNames.includes(name))) return systems;
   const hasStudy = names.some((name) => standaloneStudies.includes(name));
-  return !hasStudy && (flags.set ?? flags.faults ?? flags.seed) !== undefined ? systems : undefined;
+  return !hasStudy && (flags.set ?? flags.faults ?? flags.workload ?? flags.seed) !== undefined
+    ? systems
+    : undefined;
 }
 
 /** The system to sweep, if an option asks for a sweep. With a study, or without a system, `--set` does not. */

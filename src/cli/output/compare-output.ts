@@ -109,7 +109,7 @@ function mismatchRow({ figure, what, claim, found }: Cell): readonly string[] {
 export function unfinishedReport(out: string, json: boolean, io: Io): string {
   if (json) return jsonDocument({ folder: out, complete: false });
   return wrapText(
-    `Stopped: the report in ${out} is incomplete. Run the same command again to complete it.`,
+    `Stopped: the report in ${out} is incomplete. The same command starts over.`,
     io.width,
   );
 }

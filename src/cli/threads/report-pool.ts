@@ -1,59 +1,115 @@
-/** Makes the reports of the compared systems, in this thread or each in a worker. The results are the same. */
-import { availableParallelism } from 'node:os';
+/** Measures and verifies the compared systems, in this thread or each in a worker. The results are the same. */
+
 import { Tinypool } from 'tinypool';
 import { threadEntry } from '../../files/installation.ts';
 import {
+  measureSystem,
   type ReportRequest,
   reportOn,
   type SystemReport,
+  type SystemSettings,
 } from '../../studies/own/user-systems-report.ts';
 import { asUserError, type NamedSystem, requireMachines } from '../arguments/system-argument.ts';
+import { verdictCache } from '../files/verdict-cache.ts';
 import type { Io } from '../io.ts';
+import { wrapText } from '../output/layout.ts';
 import { progressBar, statusLine } from '../output/progress.ts';
+import type { ReportTask } from './report-worker.ts';
 import { deserializeError, type SerializedError } from './serialized-error.ts';
 
-export async function makeReports(
-  jobs: readonly { readonly subject: NamedSystem; readonly request: ReportRequest }[],
-  { workers = availableParallelism(), json = false }: { workers?: number; json?: boolean },
-  io: Io,
-): Promise<readonly SystemReport[]> {
-  const areDeployed = jobs.every(({ request: { settings } }) => settings && !settings.obstacle);
-  const size = areDeployed ? Math.min(workers, jobs.length) : 1;
-  const filename = size > 1 ? threadEntry('report').href : undefined;
+/** With a `size` of 1, all work is done in this thread. */
+export function reportPool(subjects: readonly NamedSystem[], size: number, json: boolean, io: Io) {
   const pool =
-    filename === undefined
-      ? undefined
-      : new Tinypool({ filename, name: 'executeReport', minThreads: size, maxThreads: size });
+    size > 1
+      ? new Tinypool({
+          filename: threadEntry('report').href,
+          name: 'executeReport',
+          minThreads: size,
+          maxThreads: size,
+        })
+      : undefined;
   const line = statusLine(io, json);
-  const open = new Set(jobs.map(({ subject }) => subject.typed));
+  const open = new Set<NamedSystem>();
   const show = (task: string, share = 0, isNew = true): void =>
-    line.show(() => `${progressBar(1 - (open.size - share) / jobs.length)} ${task}`, isNew);
-  const showOpen = (): void => show(`measuring and checking ${[...open].join(', ')}`);
-  try {
-    if (pool === undefined)
-      return jobs.map(({ subject, request }) => {
-        try {
-          return reportOn(requireMachines(subject), request, (task, share, isNew) =>
-            show(`${subject.typed}: ${task}`, share, isNew),
-          );
-        } catch (error) {
-          throw asUserError(subject, error);
-        } finally {
-          open.delete(subject.typed);
-        }
+    line.show(() => `${progressBar(1 - (open.size - share) / subjects.length)} ${task}`, isNew);
+
+  async function execute<T extends object>(
+    subject: NamedSystem,
+    task: ReportTask,
+    here: () => T,
+  ): Promise<T> {
+    try {
+      if (pool === undefined) return here();
+      const response: T | SerializedError = await pool.run({
+        ...task,
+        typed: subject.typed,
+        cwd: io.cwd,
       });
-    showOpen();
-    return await Promise.all(
-      jobs.map(async ({ subject, request }) => {
-        const response: SystemReport | SerializedError = await pool.run({ request, cwd: io.cwd });
-        if ('kind' in response) throw asUserError(subject, deserializeError(response));
-        open.delete(subject.typed);
-        if (open.size > 0) showOpen();
-        return response;
-      }),
-    );
-  } finally {
-    line.end();
-    await pool?.destroy();
+      if ('kind' in response) throw deserializeError(response);
+      return response;
+    } catch (error) {
+      throw asUserError(subject, error);
+    }
   }
+
+  async function forAll<T>(
+    showOpen: (names: string) => void,
+    work: (subject: NamedSystem, index: number) => Promise<T>,
+  ): Promise<readonly T[]> {
+    for (const subject of subjects) open.add(subject);
+    const update = (): void => showOpen([...open].map(({ typed }) => typed).join(', '));
+    const finish = async (subject: NamedSystem, index: number): Promise<T> => {
+      const result = await work(subject, index);
+      if (open.delete(subject) && open.size > 0) update();
+      return result;
+    };
+    try {
+      update();
+      if (pool !== undefined) return await Promise.all(subjects.map(finish));
+      const results: T[] = [];
+      for (const [index, subject] of subjects.entries()) results.push(await finish(subject, index));
+      return results;
+    } finally {
+      open.clear();
+      line.end();
+    }
+  }
+
+  async function verify(subject: NamedSystem, request: ReportRequest): Promise<SystemReport> {
+    const cache = verdictCache<SystemReport>(subject, { ...request }, io.cwd);
+    const known = cache?.read();
+    if (known !== undefined) {
+      line.end();
+      io.err(
+        wrapText(`The verdict of ${subject.typed} is reused from an earlier comparison.`, io.width),
+      );
+      return known;
+    }
+    const report = await execute(subject, { request }, () =>
+      reportOn(requireMachines(subject), request, (task, share, isNew) =>
+        show(`${subject.typed}: ${task}`, share, isNew),
+      ),
+    );
+    cache?.write(report);
+    return report;
+  }
+
+  return {
+    measure: (all: readonly SystemSettings[]) =>
+      forAll(
+        (names) => line.show(() => `measuring ${names}`, true),
+        (subject, index) => {
+          const settings = all[index] as SystemSettings;
+          return execute(subject, { settings }, () =>
+            measureSystem(requireMachines(subject), settings),
+          );
+        },
+      ),
+    verify: (requests: readonly ReportRequest[]) =>
+      forAll(
+        (names) => show(`checking ${names}`),
+        (subject, index) => verify(subject, requests[index] as ReportRequest),
+      ),
+    close: async () => pool?.destroy(),
+  };
 }

@@ -1,21 +1,27 @@
-/** The worker that report-pool.ts starts. It measures and checks one system. */
+/** The worker that report-pool.ts starts. It measures or verifies one system. */
 import {
+  measureSystem,
   type ReportRequest,
   reportOn,
-  type SystemReport,
+  type SystemSettings,
 } from '../../studies/own/user-systems-report.ts';
 import { namedSystem, requireMachines } from '../arguments/system-argument.ts';
-import { type SerializedError, serializeError } from './serialized-error.ts';
+import { serializeError } from './serialized-error.ts';
+
+export type ReportTask =
+  | { readonly settings: SystemSettings }
+  | { readonly request: ReportRequest };
 
 export async function executeReport({
-  request,
+  typed,
   cwd,
-}: {
-  readonly request: ReportRequest;
-  readonly cwd: string;
-}): Promise<SystemReport | SerializedError> {
+  ...task
+}: ReportTask & { readonly typed: string; readonly cwd: string }) {
   try {
-    return reportOn(requireMachines(await namedSystem(request.typed, cwd)), request);
+    const system = requireMachines(await namedSystem(typed, cwd));
+    return 'settings' in task
+      ? measureSystem(system, task.settings)
+      : reportOn(system, task.request);
   } catch (error) {
     return serializeError(error);
   }

@@ -3,7 +3,13 @@ import { describeDeployment } from '../protocols/deployment.ts';
 import { formatMs } from '../protocols/protocol-cells.ts';
 import type { FigureName } from './benchmark.ts';
 import type { Caveat } from './caveats.ts';
-import { type BenchmarkData, type BenchmarkRow, isMeasured, type MeasuredRow } from './columns.ts';
+import {
+  type BenchmarkData,
+  type BenchmarkRow,
+  type FigureRow,
+  isMeasured,
+  type MeasuredRow,
+} from './columns.ts';
 import { hasValue } from './figure.ts';
 
 export interface Advice {
@@ -11,13 +17,24 @@ export interface Advice {
   readonly isViolation?: true;
 }
 
-export const situationOf = ({ deployment, faults }: BenchmarkData): string =>
-  `${describeDeployment(deployment)}${faults === null ? '' : `; latency and aborts with the faults ${faults}`}.`;
+export function situationOf({
+  deployment,
+  faults,
+  workload,
+  rows,
+}: BenchmarkData<FigureRow>): string {
+  const added = [
+    faults && `the faults ${faults}`,
+    workload && `the mix of ${workload}, but not its timing`,
+  ].filter(Boolean);
+  const isSpread = rows.some((row) => isMeasured(row) && row.byRegion.length > 1);
+  return `${describeDeployment(deployment)}${added.length === 0 ? '' : `; latency and aborts with ${added.join(' and ')}`}.${isSpread ? ' Latency is that of clients at all sites; costs and outages are those of a client at the first.' : ''}`;
+}
 
 const has = (row: MeasuredRow, kind: Caveat['kind']): boolean =>
   row.caveats.some((caveat) => caveat.kind === kind);
 
-const namesOf = (rows: readonly BenchmarkRow[]): string =>
+const namesOf = (rows: readonly FigureRow[]): string =>
   new Intl.ListFormat('en-GB').format(rows.map(({ system }) => system));
 
 export function adviceOf({ rows }: BenchmarkData): readonly Advice[] {
@@ -41,15 +58,22 @@ export function adviceOf({ rows }: BenchmarkData): readonly Advice[] {
       : findingsOf(ranked);
   return [
     ...violations,
-    ...[...findings, ...ranked.flatMap(stoppageOf), ...unranked].map((text) => ({ text })),
+    ...[
+      ...findings,
+      ...ranked.flatMap(stoppageOf),
+      ...unranked,
+      ...(ranked.length > 1 ? ranked.map(guaranteesOf) : []),
+    ].map((text) => ({ text })),
   ];
 }
 
 function whyUnranked(row: BenchmarkRow): string | undefined {
   if (!isMeasured(row)) return row.reason;
-  if (row.violation !== undefined) return row.evidence;
+  if (row.violation !== undefined)
+    return `a run in this deployment violates "${row.violation.property}"`;
   if (has(row, 'size')) return 'it has another number of nodes than the deployment';
   if (has(row, 'clients')) return 'it has too few clients for the load';
+  if (row.isOverloaded) return 'it is overloaded';
   if (row.unanswered > 0)
     return `${row.unanswered} of its ${row.requests} requests get no response`;
   return undefined;
@@ -57,12 +81,38 @@ function whyUnranked(row: BenchmarkRow): string | undefined {
 
 /** A wait without an end has no rank, but it matters more than any. Its note says in which runs. */
 function stoppageOf({ system, isOnce, figures }: MeasuredRow): readonly string[] {
-  for (const fault of ['crash', 'partition'] as const) {
+  const [crash, partition] = (['crash', 'partition'] as const).map((fault) => {
     const figure = figures[`${fault}${isOnce ? 'Settled' : 'Outage'}Ms`];
-    if (!hasValue(figure) && figure.note !== undefined)
-      return [`After the worst ${fault}, ${system}: ${figure.reason}.`];
-  }
-  return [];
+    return !hasValue(figure) && figure.note !== undefined ? figure.reason : undefined;
+  });
+  const reasons = crash === partition ? { 'crash or partition': crash } : { crash, partition };
+  return Object.entries(reasons).flatMap(([fault, reason]) =>
+    reason === undefined ? [] : `After the worst ${fault}, ${system}: ${reason}.`,
+  );
+}
+
+/** A system can be fast because it promises less. */
+function guaranteesOf({ system, claims, figures: { survivedCrashes } }: MeasuredRow): string {
+  const survived = hasValue(survivedCrashes)
+    ? ` survived ${survivedCrashes.value} ${survivedCrashes.value === 1 ? 'crash' : 'crashes'}, and`
+    : '';
+  return `${system}${survived} claims${claims.length === 0 ? ' no property' : `: ${claims.join('; ')}`}.`;
+}
+
+const differ = (
+  rows: readonly MeasuredRow[],
+  listOf: (row: MeasuredRow) => readonly unknown[],
+): boolean => new Set(rows.map((row) => listOf(row).toSorted().join())).size > 1;
+
+function whyLatencyIsUnranked(rows: readonly MeasuredRow[]): string | undefined {
+  const distorted = rows.filter((row) => has(row, 'scaledWait'));
+  if (distorted.length > 0)
+    return `the requests of ${namesOf(distorted)} wait for a timer that is scaled with the timeout`;
+  if (differ(rows, ({ byRegion }) => byRegion.map(({ region }) => region)))
+    return 'the systems take requests in different regions';
+  if (differ(rows, ({ mix }) => mix.map(({ percent }) => percent)))
+    return 'the systems take different parts of the mix';
+  return undefined;
 }
 
 function findingsOf(rows: readonly MeasuredRow[]): readonly string[] {
@@ -97,11 +147,8 @@ function lowest(rows: readonly MeasuredRow[], name: FigureName, label: string): 
     .sort((a, b) => a.value - b.value || (a.row.system < b.row.system ? -1 : 1));
   const [best] = entries;
   if (best === undefined || rows.length < 2) return [];
-  const distorted = rows.filter((row) => has(row, 'scaledWait'));
-  if (name === 'p50Ms' && distorted.length > 0)
-    return [
-      `The ${label} is not ranked, because the requests of ${namesOf(distorted)} wait for a timer that is scaled with the timeout.`,
-    ];
+  const obstacle = name === 'p50Ms' && whyLatencyIsUnranked(rows);
+  if (obstacle) return [`The ${label} is not ranked, because ${obstacle}.`];
   const tied = entries.filter(
     ({ low, value }) => low <= best.high || value <= clearLead * best.value,
   );
@@ -119,6 +166,11 @@ function lowest(rows: readonly MeasuredRow[], name: FigureName, label: string): 
     return [
       `The ${label} is not ranked, because the timers of ${namesOf(unscaled)} are not scaled to the timeout.`,
     ];
+  const retrying = entries.map(({ row }) => row).filter((row) => row.clientTimersMs.length > 0);
+  if (waitsForTimer && name === 'crashOutageMs' && differ(retrying, (row) => row.clientTimersMs))
+    return [
+      `The ${label} is not ranked, because the clients of ${namesOf(retrying)} have different timers.`,
+    ];
   const volatile = winners.filter((row) => has(row, 'durability'));
   const aborting = winners.filter(
     ({ figures: { abortRate } }) => hasValue(abortRate) && abortRate.value > 0,
@@ -127,7 +179,7 @@ function lowest(rows: readonly MeasuredRow[], name: FigureName, label: string): 
   const reservations = [
     name === 'p50Ms' && volatile.length > 0 && `no durable write in ${namesOf(volatile)}`,
     name === 'p50Ms' && aborting.length > 0 && `aborts in ${namesOf(aborting)}`,
-    waitsForTimer && has(best.row, 'retry') && 'each client has its own retry timer',
+    waitsForTimer && retrying.length > 0 && 'it can include the retry timer of a client',
     missing.length > 0 && `no figure for ${namesOf(missing)}`,
   ].filter(Boolean);
   const note = reservations.length === 0 ? '' : ` (${reservations.join('; ')})`;
@@ -136,12 +188,17 @@ function lowest(rows: readonly MeasuredRow[], name: FigureName, label: string): 
   ];
 }
 
-export function inequalitiesOf({ rows }: BenchmarkData): readonly string[] {
+export function inequalitiesOf({ rows }: BenchmarkData<FigureRow>): readonly string[] {
   const measured = rows.filter(isMeasured);
   const operations = [...new Set(measured.map(({ operation }) => operation))].map(
     (name) => `${name} in ${namesOf(measured.filter(({ operation }) => operation === name))}`,
   );
-  const textsOf = (row: BenchmarkRow): readonly string[] => [
+  const textsOf = (row: FigureRow): readonly string[] => [
+    ...(isMeasured(row) && row.mix.length > 0
+      ? [
+          `takes ${row.mix.map(({ percent, operation }) => `${percent}\u00a0% ${operation}`).join(', ')}; its costs and outages are those of ${row.operation}.`,
+        ]
+      : []),
     ...row.lacks.map((name) => `has no parameter ${name}.`),
     ...(isMeasured(row)
       ? row.caveats.map(({ text }) => text)

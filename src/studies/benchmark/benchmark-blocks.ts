@@ -1,4 +1,5 @@
 /** The top of the page that compares systems: the advice, the table, what is not equal, the charts and the method. */
+
 import {
   type Block,
   dataFile,
@@ -10,6 +11,7 @@ import {
   withTone,
 } from '../../reports/page/document.ts';
 import { regionWarning } from '../protocols/deployment.ts';
+import type { TableCell } from '../protocols/protocol-cells.ts';
 import { cellText } from '../protocols/protocol-table.ts';
 import { adviceOf, inequalitiesOf, situationOf } from './advice.ts';
 import type { CellName } from './benchmark.ts';
@@ -22,6 +24,7 @@ import {
   figureCell,
   isMeasured,
   type MeasuredRow,
+  partsOf,
 } from './columns.ts';
 
 export type CellLinks = Readonly<Partial<Record<CellName | 'verdict', string>>>;
@@ -41,7 +44,7 @@ export async function benchmarkBlocks(
       ),
     ),
     paragraph(
-      `${situationOf(data)} Ranges are 95\u00a0% confidence intervals, and a cell opens its run.`,
+      `${situationOf(data)} Ranges are 95\u00a0% confidence intervals, and in the HTML page a cell opens its run.`,
       'note',
     ),
     table(
@@ -70,6 +73,7 @@ export async function benchmarkBlocks(
       ],
       { isCards: true },
     ),
+    ...latencyByPart(measured),
     ...(warning === undefined ? [] : [paragraph(withTone('unknown', warning))]),
     ...(inequalities.length === 0 ? [] : [heading('What is not equal'), list(inequalities)]),
     ...otherOperations(measured, linksOf),
@@ -78,6 +82,22 @@ export async function benchmarkBlocks(
       ...method.map((text) => paragraph(text)),
       list(measured.map(placementText)),
       paragraph(dataFile('benchmark.json', data)),
+    ]),
+  ];
+}
+
+function latencyByPart(rows: readonly MeasuredRow[]): readonly Block[] {
+  if (rows.every(({ byRegion, mix }) => byRegion.length + mix.length === 0)) return [];
+  const parts = partsOf(rows);
+  const title = 'Latency by region and operation';
+  return [
+    heading(title),
+    table(title, parts, [
+      { head: 'requests', cell: ({ label }) => label },
+      ...rows.map(({ system, verdict }, at) => ({
+        head: verdict === 'violated' ? `${system} (violated)` : system,
+        cell: ({ cells }: (typeof parts)[number]) => cellText(cells[at] as TableCell),
+      })),
     ]),
   ];
 }
@@ -113,12 +133,13 @@ function placementText({ system, sites, caller, requests, parameters }: Measured
     ({ nodes, region }) => `${nodes.join(' + ')}${region === null ? '' : ` in ${region}`}`,
   );
   const values = Object.entries(parameters).map(([name, value]) => `${name}=${value}`);
-  return `${system}: ${places.join(', ')}; ${requests} requests at ${caller}. ${values.join(' ')}`;
+  return `${system}: ${places.join(', ')}; ${requests} requests, the first at ${caller}. ${values.join(' ')}`;
 }
 
 const method = [
-  'The leader is in the first site, and the clients are beside it and never fail. Their messages to other sites take time, can be lost and are counted. Scenarios are ignored.',
-  'Latency runs from the start of a request to its response, after a warm-up. It includes aborts, which are the requests that abort or fail. Loss, load and added faults apply to these columns.',
-  'Messages between sites, and fsyncs, are those of a run with requests minus those of an idle run, on a fast network without loss. Unlike in the protocol table, acknowledgements count, and heartbeats do not.',
+  'The leader is in the first site. Clients are beside it, except that with regions, latency is measured from every site. They never fail. Their messages to other sites take time, can be lost and are counted. Scenarios are ignored.',
+  'Latency runs from the arrival of a request to its response, after a warm-up. A system is overloaded if its backlog keeps growing. It includes aborts, which are the requests that abort or fail. Loss, load and added faults apply to these columns.',
+  'Messages between sites, and fsyncs, are those of a run with requests minus those of an idle run, on a fast network without loss or load. Unlike in the protocol table, acknowledgements count, and heartbeats do not.',
   'One site crashes or is cut off during a request, and is never repaired. Failover is the time from a fault of the leader until another node leads. The outage is the client’s longest wait for a success, at the worst site of each run; a fault that is masked leaves the latency of one request. A system with one request has the time until it is settled instead. All three are medians.',
+  'For the crashes survived, one site after another crashes, the leader first, until no request succeeds. This is an observation of one order, and no proof.',
 ];

@@ -32,6 +32,10 @@ export async function benchmarkCharts(rows: readonly MeasuredRow[]): Promise<rea
     );
     return missing.length === 0 ? [] : ` ${system} has no point at ${missing.join(', ')}.`;
   });
+  const notes = rows.flatMap(({ system, load }) => {
+    const first = load.find(({ p50Ms }) => p50Ms.note !== undefined);
+    return first ? ` ${system} from ${first.perSecond}/s: ${first.p50Ms.note}.` : [];
+  });
   const service = (fault: 'crash' | 'partition') => {
     const timesMs = rows.flatMap(({ waits }) => waits[fault].flat(2).map((ms) => ms ?? 0));
     const endMs = 1.15 * Math.max(1000, ...timesMs);
@@ -71,7 +75,7 @@ export async function benchmarkCharts(rows: readonly MeasuredRow[]): Promise<rea
         );
         return { marks, line: marks.map(({ x, y }) => ({ x, y })) };
       },
-      `Poisson arrivals, without the wait for a free client, so a system with one client has a flat line. Nodes have no CPU limit.${omitted.join('')}`,
+      `Poisson arrivals, timed from the arrival. Nodes have no CPU limit, unless a fault adds one.${[...notes, ...omitted].join('')}`,
     ),
     service('crash'),
     service('partition'),

@@ -1,5 +1,6 @@
 /** Measures one system in a deployment. The result depends on no other system of the comparison. */
-import { isUserError } from '../../model/data/errors.ts';
+
+import { isUserError, UserError } from '../../model/data/errors.ts';
 import { memoize } from '../../model/data/memoize.ts';
 import { nodeOfAddress } from '../../model/machine/effects.ts';
 import type { RunFile } from '../../model/relation/trace.ts';
@@ -10,19 +11,27 @@ import type { Run } from '../../simulator/options.ts';
 import { runFileOf } from '../../simulator/replay/run-file.ts';
 import { quantile } from '../../statistics/order-statistics.ts';
 import { type Deployment, slowRoundMs } from '../protocols/deployment.ts';
-import { scalingOf, type Values } from '../protocols/placement.ts';
+import type { Values } from '../protocols/placement.ts';
 import { seedsOf } from '../run-until.ts';
-import { type Caveat, caveatsOf } from './caveats.ts';
+import { type Caveat, caveatsOf, clientTimersOf } from './caveats.ts';
+import { measureWork } from './count-work.ts';
 import { deploy, type Requests } from './deploy.ts';
+import { deployedParameters } from './deployed-parameters.ts';
 import { type Figure, hasValue, type Shown, violatedIn } from './figure.ts';
+import { isDefect, RunVerdicts } from './judge.ts';
 import { measureOutages, noOutages, type Outages } from './measure-outages.ts';
-import { measureRequests, measureWork, underLoad } from './measure-requests.ts';
+import { measureRequests } from './measure-requests.ts';
+import { type Mix, withMix } from './mix.ts';
+import type { Budget } from './sample-load.ts';
+import { survivedCrashes } from './survived-crashes.ts';
+import { regionOf, type Testbed } from './testbed.ts';
 
 export interface BenchmarkSettings {
   readonly deployment: Deployment;
   /** The parameters that the user has set. */
   readonly parameters: Values;
   readonly faults?: string | Schedule | undefined;
+  readonly mix?: Mix | undefined;
   readonly seed: Seed;
   readonly quick: boolean;
 }
@@ -33,10 +42,13 @@ export type FigureName =
   | 'messages'
   | 'fsyncs'
   | 'abortRate'
+  | 'survivedCrashes'
   | `${'crash' | 'partition'}${'Failover' | 'Outage' | 'Settled'}Ms`;
 
-/** A figure of the compared operation, or of the other operation that precedes its name. */
+/** A figure of the compared operation, or of the other operation or the load that precedes its name. */
 export type CellName = FigureName | `${string} ${FigureName}`;
+
+type ByRegion = readonly { readonly region: string; readonly p50Ms: Figure }[];
 
 export interface Measurement {
   readonly operation: string;
@@ -47,8 +59,22 @@ export interface Measurement {
   readonly requests: number;
   readonly unanswered: number;
   readonly figures: Readonly<Record<FigureName, Figure>>;
+  readonly isOverloaded: boolean;
+  /** Empty unless the deployment has several regions. */
+  readonly byRegion: ByRegion;
+  /** The operations of `--workload`. */
+  readonly mix: readonly {
+    readonly operation: string;
+    readonly percent: number;
+    readonly p50Ms: Figure;
+  }[];
+  /** The names of the properties that the system claims. */
+  readonly claims: readonly string[];
+  readonly clientTimersMs: readonly (number | null)[];
+  /** A property whose check has exhausted its budget in some run. */
+  readonly undecided?: string;
   readonly caveats: readonly Caveat[];
-  /** A property that the run of a figure violates. It is not certain if a repeated request may be the cause. */
+  /** A property that a run of a figure violates. It is not certain if a repeated request may be the cause. */
   readonly violation?: {
     readonly property: string;
     readonly figure: CellName;
@@ -57,20 +83,31 @@ export interface Measurement {
   readonly distribution: readonly { readonly percent: number; readonly ms: number }[];
   readonly load: readonly { readonly perSecond: number; readonly p50Ms: Figure }[];
   readonly waits: Readonly<Record<'crash' | 'partition', Outages['waits']>>;
-  readonly otherOperations: readonly ({ readonly operation: string } & Record<
-    'p50Ms' | 'messages' | 'fsyncs',
-    Figure
-  >)[];
+  readonly otherOperations: readonly ({
+    readonly operation: string;
+    readonly byRegion: ByRegion;
+  } & Record<'p50Ms' | 'messages' | 'fsyncs', Figure>)[];
 }
 
 export interface BenchmarkResult {
   readonly measurement: Measurement | { readonly reason: string };
-  readonly runs: Readonly<Partial<Record<CellName, RunFile>>>;
+  readonly runs: Readonly<Partial<Record<CellName | 'verdict', RunFile>>>;
 }
 
-const benchmarkSizes = {
-  quick: { requests: 120, seeds: 6, costRuns: 2, perPoint: 60 },
-  usual: { requests: 500, seeds: 20, costRuns: 4, perPoint: 120 },
+/** `table` is the budget of the latency columns, and `point` that of a point of the load chart, or of another operation. */
+export const benchmarkSizes = {
+  quick: {
+    seeds: 6,
+    costRuns: 2,
+    table: { requests: 120, runs: 5, short: 150, long: 1000 },
+    point: { requests: 60, runs: 3, short: 50, long: 300 },
+  },
+  usual: {
+    seeds: 20,
+    costRuns: 4,
+    table: { requests: 500, runs: 10, short: 200, long: 2000 },
+    point: { requests: 120, runs: 4, short: 80, long: 500 },
+  },
 } as const;
 
 /** For a client that asks again at once, which would stop time on a link without latency. */
@@ -84,12 +121,22 @@ export function benchmark(
 ): BenchmarkResult {
   const { deployment, seed, quick } = settings;
   try {
-    const parameters = { ...scalingOf(system)(deployment.nodes), ...settings.parameters };
+    const parameters = { ...deployedParameters(system, deployment.nodes), ...settings.parameters };
     const seeds = seedsOf(seed, benchmarkSizes[quick ? 'quick' : 'usual'].seeds);
-    const [main, ...others] = deploy(system, parameters, { deployment, seeds, clientMs });
+    const [main, ...others] = deploy(system, parameters, {
+      deployment,
+      seeds,
+      clientMs,
+      given: settings.parameters,
+    });
     return measure(main, others, settings);
   } catch (error) {
     if (!isUserError(error)) throw error;
+    if (isDefect(error))
+      throw new UserError(
+        `"${system.name}" fails while it is measured: ${error.message}`,
+        error.code,
+      );
     if (clientMs === 0 && stopsTime(error)) return benchmark(system, settings, nearbyClientMs);
     return { measurement: { reason: error.message }, runs: {} };
   }
@@ -101,25 +148,38 @@ function measure(
   settings: BenchmarkSettings,
 ): BenchmarkResult {
   const { testbed } = main;
-  const { deployment, parameters, faults, quick } = settings;
+  const { deployment, faults, quick } = settings;
   const sizes = benchmarkSizes[quick ? 'quick' : 'usual'];
-  /** An error of the system in one experiment leaves the figures of the others. */
+  /** An experiment that does not fit the system leaves the figures of the others. */
   const attempt = <T>(experiment: () => T, failed: (reason: string) => T): T => {
     try {
       return experiment();
     } catch (error) {
-      if (!isUserError(error) || (testbed.clientMs === 0 && stopsTime(error))) throw error;
+      if (!isUserError(error) || isDefect(error) || (testbed.clientMs === 0 && stopsTime(error)))
+        throw error;
       return failed(error.message);
     }
   };
-  const requestsAt = (requests: Requests, perSecond: number, count: number) =>
-    measureRequests(underLoad(requests.testbed, perSecond, parameters), count, faults);
+  const verdicts = new RunVerdicts<CellName>();
+  const mixed = settings.mix ? withMix(testbed, settings.mix) : { testbed, shares: [] };
+  const requestsAt = (base: Testbed, name: CellName, perSecond: number, budget: Budget) =>
+    measureRequests(
+      { ...verdicts.judging(base, name), deployment: { ...deployment, perSecond } },
+      budget,
+      faults,
+    );
+  const outages = (kind: 'crash' | 'partition'): Outages => {
+    const name = `${kind}${testbed.isOnce ? 'Settled' : 'Outage'}Ms` as const;
+    return attempt(() => measureOutages(verdicts.judging(testbed, name), kind), noOutages);
+  };
   const orReason = (experiment: () => Shown): Shown =>
     attempt(experiment, (reason) => ({ reason }));
-  const latency = requestsAt(main, deployment.perSecond, sizes.requests);
-  const { messages, fsyncs, work } = measureWork(testbed, sizes.costRuns);
-  const crash = attempt(() => measureOutages(testbed, 'crash'), noOutages);
-  const partition = attempt(() => measureOutages(testbed, 'partition'), noOutages);
+  const latency = requestsAt(mixed.testbed, 'p50Ms', deployment.perSecond, sizes.table);
+  const { messages, fsyncs, work } = measureWork(
+    verdicts.judging(testbed, 'messages'),
+    sizes.costRuns,
+  );
+  const [crash, partition] = [outages('crash'), outages('partition')];
   const costRun = work.run();
   const idle = Number(work.idlePerSecond.toPrecision(2));
   const shown: Record<FigureName, Shown> = {
@@ -132,6 +192,7 @@ function measure(
     },
     fsyncs: { ...fsyncs, run: costRun },
     abortRate: latency.aborts(),
+    survivedCrashes: orReason(() => survivedCrashes(verdicts.judging(testbed, 'survivedCrashes'))),
     crashFailoverMs: crash.failover,
     crashOutageMs: crash.outage,
     crashSettledMs: crash.settled,
@@ -139,59 +200,81 @@ function measure(
     partitionOutageMs: partition.outage,
     partitionSettledMs: partition.settled,
   };
-  const runs: Partial<Record<CellName, RunFile>> = {};
+  const runs: Partial<Record<CellName | 'verdict', RunFile>> = {};
   const fileOf = memoize((run: Run) => runFileOf(run));
-  let violation: Measurement['violation'];
-  const record = (
-    name: CellName,
-    { run, ...figure }: Shown,
-    isCertain = testbed.isOnce,
-  ): Figure => {
-    if (run !== undefined) runs[name] = fileOf(run);
+  const record = (name: CellName, { run, ...figure }: Shown, source: Testbed): Figure => {
+    if (run === undefined) return figure;
+    runs[name] = fileOf(run);
+    // The run that is shown lasts a little longer than the one that was measured.
+    verdicts.judging(source, name).judge?.(run.properties, () => run);
     const property = violatedIn(run);
-    if (property === undefined) return figure;
-    violation ??= { property, figure: name, isCertain };
-    return { reason: `violates ${property}` };
+    return property === undefined ? figure : { reason: `violates ${property}` };
   };
   const figures = {} as Record<FigureName, Figure>;
-  const areDistinct = testbed.isOnce || testbed.system.benchmark?.operation !== undefined;
   for (const name of Object.keys(shown) as FigureName[])
-    figures[name] = record(name, shown[name], areDistinct);
-  const otherOperations = others.map((other) => {
-    const { name: operation, obstacle } = other;
-    const none = { reason: `a repeated one ${obstacle}` };
-    if (obstacle) return { operation, p50Ms: none, messages: none, fsyncs: none };
-    const cost = measureWork(other.testbed, 1);
-    const run = cost.work.run();
-    const median = orReason(() => requestsAt(other, 0, sizes.perPoint).shownPercentile(0.5));
-    const cell = (name: FigureName, shown: Shown) => record(`${operation} ${name}`, shown);
-    return {
+    figures[name] = record(
+      name,
+      shown[name],
+      ['p50Ms', 'p99Ms', 'abortRate'].includes(name) ? mixed.testbed : testbed,
+    );
+  const otherOperations = others.map(({ name: operation, obstacle, testbed: other }) => {
+    const none = (reason: string): Measurement['otherOperations'][number] => ({
       operation,
-      p50Ms: cell('p50Ms', median),
-      messages: cell('messages', { ...cost.messages, run }),
-      fsyncs: cell('fsyncs', { ...cost.fsyncs, run }),
-    };
+      byRegion: [],
+      p50Ms: { reason },
+      messages: { reason },
+      fsyncs: { reason },
+    });
+    if (obstacle) return none(`a repeated one ${obstacle}`);
+    return attempt(() => {
+      const cost = measureWork(verdicts.judging(other, `${operation} messages`), 1);
+      const run = cost.work.run();
+      const timed = requestsAt(other, `${operation} p50Ms`, 0, sizes.point);
+      const cell = (name: FigureName, shown: Shown) => record(`${operation} ${name}`, shown, other);
+      return {
+        operation,
+        byRegion: timed.byRegion(),
+        p50Ms: cell('p50Ms', timed.shownPercentile(0.5)),
+        messages: cell('messages', { ...cost.messages, run }),
+        fsyncs: cell('fsyncs', { ...cost.fsyncs, run }),
+      };
+    }, none);
   });
-  const { regions } = deployment;
+  const load = ratesOf(deployment).map((perSecond) => ({
+    perSecond,
+    p50Ms: orReason(() =>
+      requestsAt(mixed.testbed, `${perSecond}/s p50Ms`, perSecond, sizes.point).percentile(0.5),
+    ),
+  }));
+  const { violation, undecided, rerun } = verdicts;
+  if (rerun) runs.verdict = fileOf(rerun());
   const measurement: Measurement = {
     operation: main.name,
     parameters: testbed.instance.parameters,
-    sites: testbed.sites.map((nodes, at) => ({
+    sites: testbed.sites.map((nodes) => ({
       nodes,
-      region: regions[(testbed.positions[at] ?? 0) % regions.length] ?? null,
+      region: regionOf(testbed, nodes[0] ?? '') ?? null,
     })),
     caller: nodeOfAddress(testbed.callers[0] ?? ''),
     isOnce: testbed.isOnce,
     requests: latency.sortedMs.length,
     unanswered: latency.unanswered,
     figures,
+    isOverloaded: latency.isOverloaded,
+    byRegion: latency.byRegion(),
+    mix: mixed.shares.map((share) => ({
+      ...share,
+      p50Ms: latency.percentile(0.5, ({ type }) => type === share.operation),
+    })),
+    claims: testbed.instance.properties
+      .filter(({ kind }) => kind !== 'reachable')
+      .map(({ name }) => name),
+    clientTimersMs: clientTimersOf(testbed).map(({ ms }) => ms),
+    ...(undecided && { undecided }),
     caveats: caveatsOf(main, work, latency),
     ...(violation && { violation }),
     distribution: hasValue(figures.p50Ms) ? distributionOf(latency.sortedMs) : [],
-    load: ratesOf(deployment).map((perSecond) => ({
-      perSecond,
-      p50Ms: orReason(() => requestsAt(main, perSecond, sizes.perPoint).percentile(0.5)),
-    })),
+    load,
     waits: { crash: crash.waits, partition: partition.waits },
     otherOperations,
   };

@@ -1,10 +1,12 @@
 /** What the benchmark could not make equal for a system. */
+
 import { nodeOfAddress } from '../../model/machine/effects.ts';
 import { highQuantileMs } from '../../simulator/topology/declared-timers.ts';
 import { topologyOf } from '../../simulator/topology/topology.ts';
 import { formatMs } from '../protocols/protocol-cells.ts';
 import { countWork, type Work } from './count-work.ts';
 import { hasWorkDelays, type Requests } from './deploy.ts';
+import { variantParameters } from './deployed-parameters.ts';
 import type { measureRequests } from './measure-requests.ts';
 import { isLocal, type Testbed } from './testbed.ts';
 
@@ -20,6 +22,19 @@ export function caveatsOf(requests: Requests, work: Work, latency: Latency): rea
   return Object.entries(textsOf(requests, work, latency)).flatMap(([kind, text]) =>
     text ? [{ kind: kind as Caveat['kind'], text }] : [],
   );
+}
+
+/** The timers of a caller that is a client, with their scaled lengths where these are known. */
+export function clientTimersOf({ instance, callers, clients, clockRate }: Testbed) {
+  return topologyOf(instance)
+    .timers.filter(({ node }) => node === nodeOfAddress(callers[0] ?? '') && clients.includes(node))
+    .map(({ name, length }) => ({
+      name,
+      ms:
+        length.kind === 'constant' || length.kind === 'uniform'
+          ? Number((highQuantileMs(length) / clockRate).toPrecision(6))
+          : null,
+    }));
 }
 
 /** The testbed with the system's own timeout. */
@@ -38,13 +53,15 @@ function textsOf({ name, testbed, obstacle }: Requests, work: Work, latency: Lat
   const [caller = ''] = testbed.callers;
   const isClient = clients.includes(nodeOfAddress(caller));
   const { timers } = topologyOf(instance);
-  const clientTimers = timers
-    .filter(({ node }) => node === nodeOfAddress(caller))
-    .map(({ name, length }) =>
-      length.kind === 'constant' || length.kind === 'uniform'
-        ? `${name}, ${formatMs(highQuantileMs(length) / testbed.clockRate)}`
-        : name,
-    );
+  const clientTimers = clientTimersOf(testbed).map(({ name, ms }) =>
+    ms === null ? name : `${name}, ${formatMs(ms)}`,
+  );
+  const replaced = variantParameters(system)
+    .filter(
+      ([name, value]) => instance.parameters[name] !== value && !Object.hasOwn(testbed.given, name),
+    )
+    .map(([name, value]) => `${name}=${instance.parameters[name]} in place of its own ${value}`);
+  const regions = latency.byRegion().map(({ region }) => region);
   const size = Math.max(...positions) + 1;
   const extra = sites.filter((_, at) => positions.indexOf(positions[at] ?? 0) < at);
   const hasLoss = deployment.lossPercent > 0;
@@ -59,6 +76,16 @@ function textsOf({ name, testbed, obstacle }: Requests, work: Work, latency: Lat
     size:
       size !== deployment.nodes &&
       `has ${size} ${size === 1 ? 'site' : 'sites'}, not ${deployment.nodes}. Declare how it scales in benchmark.parameters, or its benchmark.sites.`,
+    resized:
+      replaced.length > 0 && `is measured with ${replaced.join(', ')}. Set nodes for another size.`,
+    regions:
+      regions.length > 0 &&
+      regions.length < new Set(deployment.regions).size &&
+      `takes requests only in ${regions.join(', ')}, so its latency omits the way from other regions.`,
+    lateFsyncs:
+      isOnce &&
+      work.lateFsyncs > 0 &&
+      `makes ${work.lateFsyncs} of its fsyncs after the response. They count here, and not in the protocol table.`,
     extraSites:
       extra.length > 0 &&
       `has ${sites.length} machines, since ${extra.flat().join(', ')} ${extra.length === 1 ? 'has its' : 'have their'} own.`,
@@ -100,7 +127,7 @@ function textsOf({ name, testbed, obstacle }: Requests, work: Work, latency: Lat
       `has a client that asks again without a pause, so it is ${clientMs} ms away from the first site.`,
     clients:
       latency.lacksClients &&
-      'has too few clients for the load, and its latency omits the wait for a free one.',
+      'has too few clients for the load, so its requests wait for a free one.',
     inertFaults: latency.areFaultsInert() && 'is not touched by the added faults.',
     loss: hasLoss && !loss && 'assumes a network without loss, but loses messages here.',
     reliable:

@@ -5,59 +5,98 @@ import { quantileCell, type TableCell } from '../protocols/protocol-cells.ts';
 import type { FigureName, Measurement } from './benchmark.ts';
 import { type Figure, hasValue } from './figure.ts';
 
-export type BenchmarkRow = {
+/** What is known of a system before it is verified. */
+export type FigureRow = {
   readonly system: string;
-  /** The worst verdict of the checker, the fuzzer and the runs. */
-  readonly verdict: Verdict;
-  /** What the verdict rests on. */
-  readonly evidence: string;
   /** The parameters of `--set` that the system does not have. */
   readonly lacks: readonly string[];
 } & (Measurement | { readonly reason: string });
 
+export type BenchmarkRow = FigureRow & {
+  /** The worst verdict of the checker, the fuzzer and the runs. */
+  readonly verdict: Verdict;
+  /** What the verdict rests on. */
+  readonly evidence: string;
+};
+
 export type MeasuredRow = BenchmarkRow & Measurement;
 
-export interface BenchmarkData {
+export interface BenchmarkData<TRow = BenchmarkRow> {
   readonly deployment: Deployment;
   /** The argument of `--faults`. */
   readonly faults: string | null;
+  /** The argument of `--workload`. */
+  readonly workload?: string | undefined;
   /** The worst verdict comes first. */
-  readonly rows: readonly BenchmarkRow[];
+  readonly rows: readonly TRow[];
 }
 
-export const isMeasured = (row: BenchmarkRow): row is MeasuredRow => 'figures' in row;
+export const isMeasured = <TRow extends FigureRow>(row: TRow): row is TRow & Measurement =>
+  'figures' in row;
 
 export interface FigureColumn {
   readonly name: FigureName;
   readonly group: string;
   readonly head: string;
+  /** The name where no group is shown. */
+  readonly label: string;
 }
 
 /** Systems with one request have a column of their own, since an outage needs further requests. */
-export function columnsOf(rows: readonly BenchmarkRow[]): readonly FigureColumn[] {
+export function columnsOf(rows: readonly FigureRow[]): readonly FigureColumn[] {
   const measured = rows.filter(isMeasured);
   if (measured.length === 0) return [];
+  const cost = 'per operation, without load';
   const afterFault = [
     ...(measured.some(({ isOnce }) => !isOnce) ? (['Failover', 'Outage'] as const) : []),
     ...(measured.some(({ isOnce }) => isOnce) ? (['Settled'] as const) : []),
   ];
   return [
-    { name: 'p50Ms', group: 'latency', head: 'p50' },
-    { name: 'p99Ms', group: 'latency', head: 'p99' },
-    { name: 'messages', group: 'per operation', head: 'messages' },
-    { name: 'fsyncs', group: 'per operation', head: 'fsyncs' },
-    { name: 'abortRate', group: 'per operation', head: 'aborts' },
+    { name: 'p50Ms', group: 'requests', head: 'p50', label: 'latency p50' },
+    { name: 'p99Ms', group: 'requests', head: 'p99', label: 'latency p99' },
+    { name: 'abortRate', group: 'requests', head: 'aborts', label: 'aborts' },
+    { name: 'messages', group: cost, head: 'messages with acks', label: 'messages with acks' },
+    { name: 'fsyncs', group: cost, head: 'all fsyncs', label: 'all fsyncs' },
     ...(['crash', 'partition'] as const).flatMap((fault) =>
       afterFault.map((time) => ({
         name: `${fault}${time}Ms` as const,
         group: `worst ${fault}`,
         head: time.toLowerCase(),
+        label: `${fault} ${time.toLowerCase()}`,
       })),
     ),
+    { name: 'survivedCrashes', group: 'crashes', head: 'survived', label: 'crashes survived' },
   ];
 }
 
-export const cellOf = (row: BenchmarkRow, name: FigureName): TableCell =>
+/** The median latencies of parts of the requests, such as `p50 from eu-west-1`, with a cell for each row. */
+export function partsOf(rows: readonly FigureRow[]) {
+  const regional = (prefix: string, byRegion: Measurement['byRegion']) =>
+    byRegion.map(({ region, p50Ms }) => [`${prefix} from ${region}`, p50Ms] as const);
+  const parts = rows.map(
+    (row) =>
+      new Map<string, Figure>(
+        isMeasured(row)
+          ? [
+              ...regional('p50', row.byRegion),
+              ...row.mix.map(
+                ({ operation, p50Ms }) => [`${operation} p50 in the mix`, p50Ms] as const,
+              ),
+              ...row.otherOperations.flatMap(({ operation, p50Ms, byRegion }) => [
+                [`${operation} p50 without load`, p50Ms] as const,
+                ...regional(`${operation} p50`, byRegion),
+              ]),
+            ]
+          : [],
+      ),
+  );
+  return [...new Set(parts.flatMap((part) => [...part.keys()]))].map((label) => ({
+    label,
+    cells: parts.map((part) => figureCell(part.get(label) ?? { reason: '–' }, 'p50Ms')),
+  }));
+}
+
+export const cellOf = (row: FigureRow, name: FigureName): TableCell =>
   isMeasured(row) ? figureCell(row.figures[name], name) : { value: 'not measured', tone: 'note' };
 
 export function figureCell(figure: Figure, name: FigureName): TableCell {

@@ -3,21 +3,44 @@
  * is so fast that nothing is retransmitted, and that the requests replace hardly any heartbeat.
  */
 import { nodeOfAddress } from '../../model/machine/effects.ts';
-import { withoutProperties } from '../../model/system/without-properties.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
+import { estimate } from '../../statistics/estimate.ts';
 import { RequestLog, type Response } from '../protocols/sample-requests.ts';
-import { watch } from '../protocols/watch.ts';
-import { hostsOf, optionsOf, readyMsOf, type Testbed, traced } from './testbed.ts';
+import { seedsOf } from '../run-until.ts';
+import type { Figure } from './figure.ts';
+import { watchJudged } from './judge.ts';
+import { hostsOf, leaderWith, optionsOf, readyMsOf, type Testbed, traced } from './testbed.ts';
 
 const stepMs = 0.01;
 
 export type Work = ReturnType<typeof countWork>;
 
-export function countWork(deployed: Testbed, requests: number, seed: Seed) {
-  const testbed = { ...deployed, system: withoutProperties(deployed.system) };
+export function measureWork(testbed: Testbed, runs: number) {
+  const works = testbed.seeds
+    .slice(0, runs)
+    .map((seed) => countWork(testbed, testbed.isOnce ? 1 : 40, seed));
+  const work = works[0] as (typeof works)[number];
+  const figure = (name: 'messages' | 'fsyncs'): Figure => {
+    const result = estimate(works.map((one) => one[name]));
+    if (result === undefined || works.some(({ isAnswered }) => !isAnswered))
+      return { reason: 'some requests get no response' };
+    const { mean, low, high } = result;
+    if (mean > 0) return { value: mean, low: Math.max(0, low ?? mean), high: high ?? mean };
+    const isSilent = name === 'fsyncs' && !work.hasFsyncs;
+    return { reason: isSilent ? 'no durable write' : 'no more than when idle' };
+  };
+  return { messages: figure('messages'), fsyncs: figure('fsyncs'), work };
+}
+
+export function countWork(testbed: Testbed, requests: number, firstSeed: Seed) {
   const readyMs = readyMsOf(testbed);
   const fast = { regions: [], p50Ms: stepMs, p99Ms: stepMs, fsyncMs: stepMs };
   const onFastNetwork = { ...testbed, deployment: { ...testbed.deployment, ...fast } };
+  // This network may elect a leader that is not beside the clients, which would add their messages.
+  const seed =
+    [firstSeed, ...seedsOf(firstSeed, 10 * testbed.sites.length)].find(
+      (one) => testbed.leader === undefined || leaderWith(onFastNetwork, one) === testbed.leader,
+    ) ?? firstSeed;
   const hosts = new Map(hostsOf(testbed).flatMap((host, at) => host.map((node) => [node, at])));
   let clientPair: string | undefined;
   const count = (length: number, knownEndMs?: number) => {
@@ -27,11 +50,11 @@ export function countWork(deployed: Testbed, requests: number, seed: Seed) {
     );
     const options = optionsOf(onFastNetwork, seed, arrivalsMs);
     const patienceMs = (options.horizonMs ?? 0) - readyMs;
-    const counts = { messages: 0, fsyncs: 0, clientFsyncs: 0 };
+    const counts = { messages: 0, fsyncs: 0, clientFsyncs: 0, lateFsyncs: 0 };
     const log = new RequestLog(readyMs);
     const responses: Response[] = [];
     let endMs = knownEndMs ?? readyMs + patienceMs;
-    watch(
+    watchJudged(
       testbed,
       { ...options, horizonMs: endMs + length * patienceMs },
       (effect, atMs) => {
@@ -50,6 +73,7 @@ export function countWork(deployed: Testbed, requests: number, seed: Seed) {
         }
         if (effect.type !== 'durable') return;
         counts.fsyncs++;
+        if (atMs > (responses[length - 1]?.endMs ?? Infinity)) counts.lateFsyncs++;
         if (testbed.clients.includes(nodeOfAddress(effect.process))) counts.clientFsyncs++;
       },
       (atMs) => atMs > endMs,
@@ -66,6 +90,8 @@ export function countWork(deployed: Testbed, requests: number, seed: Seed) {
     messages: perRequest('messages'),
     fsyncs: perRequest('fsyncs'),
     serverFsyncs: perRequest('fsyncs') - perRequest('clientFsyncs'),
+    /** The fsyncs after the last response. */
+    lateFsyncs: busy.lateFsyncs,
     idlePerSecond: (1000 * (idle?.messages ?? 0)) / (endMs - readyMs),
     /** Two supposed clients of which one sends to the other. */
     clientPair,
@@ -74,6 +100,6 @@ export function countWork(deployed: Testbed, requests: number, seed: Seed) {
     successShare: responses.filter(({ isAborted }) => !isAborted).length / requests,
     /** On this network, the latency is the wait for timers. */
     timerWaitMs: responses.reduce((sum, { ms }) => sum + ms, 0) / requests,
-    run: () => traced(deployed, options, responses[3]?.endMs ?? endMs),
+    run: () => traced(testbed, options, responses[3]?.endMs ?? endMs),
   };
 }

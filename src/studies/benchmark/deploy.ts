@@ -9,11 +9,10 @@ import type { Seed } from '../../simulator/kernel/random.ts';
 import { prepareSystem } from '../../simulator/prepared.ts';
 import { highQuantileMs } from '../../simulator/topology/declared-timers.ts';
 import { topologyOf } from '../../simulator/topology/topology.ts';
-import { type Deployment, slowRoundMs } from '../protocols/deployment.ts';
+import { slowRoundMs } from '../protocols/deployment.ts';
 import { declaredTimeoutMs, placementOf, type Values } from '../protocols/placement.ts';
-import { watch } from '../protocols/watch.ts';
 import { countWork, type Work } from './count-work.ts';
-import { isLocal, optionsOf, readyMsOf, type Testbed } from './testbed.ts';
+import { isLocal, leaderWith, type Testbed } from './testbed.ts';
 
 /** A kind of request, and the testbed that makes it. */
 export interface Requests {
@@ -27,7 +26,7 @@ export interface Requests {
 export function deploy(
   original: AnySystem,
   parameters: Values,
-  settings: { deployment: Deployment; seeds: readonly Seed[]; clientMs: number },
+  settings: Pick<Testbed, 'deployment' | 'given' | 'seeds' | 'clientMs'>,
 ): readonly [Requests, ...Requests[]] {
   const { scenarios: _, ...system } = original;
   const { instance } = prepareSystem(system, parameters);
@@ -57,7 +56,11 @@ export function deploy(
   const tried = types.map((type, index) => {
     const testbed = withType(base, type);
     if (index > 0 || operation === undefined) return tryOut(type, testbed);
-    return tryOut(type, { ...testbed, operation: (_caller, nth) => operation(nth) });
+    return tryOut(type, {
+      ...testbed,
+      operation: (_caller, nth) => operation(nth),
+      areRequestsDistinct: true,
+    });
   });
   // A write does more than a read, whichever is declared first.
   if (operation === undefined) tried.sort((a, b) => b.weight - a.weight);
@@ -161,15 +164,10 @@ function timeScaleMs({ instance, deployment }: Testbed): number {
 function withLeaderFirst(testbed: Testbed): Testbed {
   const { system, sites, seeds } = testbed;
   if (system.primaries === undefined) return testbed;
-  const leaderWith = (seed: Seed): NodeId | undefined => {
-    const options = { ...optionsOf(testbed, seed, []), horizonMs: readyMsOf(testbed) + 0.001 };
-    const leaders = system.primaries?.(watch(testbed, options, () => {})) ?? [];
-    return leaders.length === 1 ? leaders[0] : undefined;
-  };
   const won = new Map<NodeId, Seed[]>();
   for (let round = 0; round < 3 * sites.length && (round === 0 || won.size > 0); round++)
     for (const seed of seeds.map((seed) => (round === 0 ? seed : `${seed}/${round}`))) {
-      const leader = leaderWith(seed);
+      const leader = leaderWith(testbed, seed);
       if (leader === undefined) continue;
       const selected = [...(won.get(leader) ?? []), seed];
       won.set(leader, selected);

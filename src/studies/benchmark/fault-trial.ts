@@ -9,9 +9,9 @@ import type { RunOptions } from '../../simulator/options.ts';
 import { slowRoundMs } from '../protocols/deployment.ts';
 import { Recovery } from '../protocols/recovery.ts';
 import { linksBetween, RequestLog } from '../protocols/sample-requests.ts';
-import { watch } from '../protocols/watch.ts';
 import { runUntil } from '../run-until.ts';
 import { callersOf } from './deploy.ts';
+import { watchJudged } from './judge.ts';
 import { gapMsOf, optionsOf, patienceMsOf, readyMsOf, type Testbed } from './testbed.ts';
 
 export interface SingleFault {
@@ -79,7 +79,7 @@ export function runTrial(deployed: Testbed, fault: SingleFault, moment: Moment):
   const hitsLeader = fault.nodes.some((node) => node === testbed.leader);
   const recovery = new Recovery(system, { ...fault, ...moment, hitsLeader, isOnce });
   let [isServed, endMs] = [false, faultMs];
-  const end = watch(
+  const end = watchJudged(
     testbed,
     options,
     (effect, atMs) => {

@@ -1,9 +1,13 @@
 /** The worst single crash or partition of a testbed: the failover, and the outage that a client sees. */
+
+import type { Fault } from '../../model/situation/faults.ts';
 import { quantile, quantileEstimate } from '../../statistics/order-statistics.ts';
 import { declaredGroups } from '../protocols/placement.ts';
 import { formatMs } from '../protocols/protocol-cells.ts';
-import { momentOf, runTrial, type SingleFault, type Trial } from './fault-trial.ts';
+import { watch } from '../protocols/watch.ts';
+import { type Moment, momentOf, runTrial, type SingleFault, type Trial } from './fault-trial.ts';
 import { hasValue, type Shown, violatedIn } from './figure.ts';
+import { ascending } from './steady-state.ts';
 import { patienceMsOf, type Testbed, traced } from './testbed.ts';
 
 export interface Outages {
@@ -41,11 +45,17 @@ export function measureOutages(testbed: Testbed, kind: 'crash' | 'partition'): O
       `no new leader ${within}`,
     );
   };
+  const hasMajority =
+    isOnce &&
+    kind === 'partition' &&
+    testbed.sites.length > 2 &&
+    worst.every((trial) => doOthersSettle(testbed, trial));
+  const blocks = hasMajority ? 'majority decides, the isolated site blocks' : 'blocks';
   const wait = medianOf(
     testbed,
     worst,
     ({ waitMs }) => waitMs,
-    isOnce ? 'blocks' : `no service ${within}`,
+    isOnce ? blocks : `no service ${within}`,
   );
   if (!isOnce)
     return {
@@ -95,11 +105,8 @@ function runTrials(testbed: Testbed, faults: readonly SingleFault[]) {
   const leaderFault = faults.find(({ nodes }) => nodes.some((node) => node === testbed.leader));
   const suspects = new Set(leaderFault && [leaderFault]);
   const [worst, atLeader]: [Trial[], Trial[]] = [[], []];
-  const { seeds, isOnce } = testbed;
-  const moments = Array.from(
-    { length: isOnce ? singleRequestMoments : seeds.length },
-    (_, index) => momentOf(testbed, seeds[index] ?? `${seeds[0]}/${index}`, index) ?? [],
-  ).flat();
+  const { isOnce } = testbed;
+  const moments = momentsOf(testbed);
   const latencyMs = Math.max(testbed.spacingMs ?? 0, ...moments.map((moment) => moment.latencyMs));
   for (const moment of moments.map((moment) => ({ ...moment, latencyMs }))) {
     const trials = [...suspects].map((fault) => runTrial(testbed, fault, moment));
@@ -120,7 +127,22 @@ function runTrials(testbed: Testbed, faults: readonly SingleFault[]) {
   return { worst, atLeader };
 }
 
-const ascending = (a: number, b: number): number => (a === b ? 0 : a - b);
+export function momentsOf(testbed: Testbed): readonly Moment[] {
+  const { seeds, isOnce } = testbed;
+  return Array.from(
+    { length: isOnce ? singleRequestMoments : seeds.length },
+    (_, index) => momentOf(testbed, seeds[index] ?? `${seeds[0]}/${index}`, index) ?? [],
+  ).flat();
+}
+
+/** Whether only the isolated nodes wait at the end of a trial: the system is settled as soon as they crash. */
+function doOthersSettle(testbed: Testbed, { fault, options, waitMs }: Trial): boolean {
+  if (waitMs < Infinity) return true;
+  const { horizonMs: atMs = 0, faults = [] } = options;
+  const crashes = fault.nodes.map((node): Fault => ({ fault: 'crash', node, atMs }));
+  const longer = { ...options, faults: [...faults, ...crashes], horizonMs: atMs + 0.001 };
+  return testbed.system.settled?.(watch(testbed, longer, () => {})) === true;
+}
 
 const runOf = (testbed: Testbed, { options, endMs }: Trial) => traced(testbed, options, endMs + 1);
 

@@ -1,33 +1,45 @@
-/** A system in a deployment, as the options of its runs. Its clients are beside its first site, and never fail. */
+/** A system in a deployment, as the options of its runs. Its clients never fail. */
 
 import { constant } from '../../model/data/distribution.ts';
 import { type Address, type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Fault } from '../../model/situation/faults.ts';
 import type { Operation } from '../../model/situation/loops.ts';
 import type { Instance } from '../../model/system/instance.ts';
+import type { PropertyVerdict } from '../../model/system/property.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import type { Run, RunOptions } from '../../simulator/options.ts';
 import { simulate } from '../../simulator/run.ts';
 import { type Deployment, latencyOf, slowRoundMs } from '../protocols/deployment.ts';
 import { idleGapMs } from '../protocols/experiment.ts';
-import type { Placement, Sites } from '../protocols/placement.ts';
+import type { Placement, Sites, Values } from '../protocols/placement.ts';
+import { watch } from '../protocols/watch.ts';
 
 export interface Testbed extends Placement {
   /** The system without its scenarios. */
   readonly system: AnySystem;
   readonly instance: Instance;
   readonly deployment: Deployment;
+  /** The parameters that the user has set. */
+  readonly given: Values;
+  /** The site beside which each client is. Default: the first. */
+  readonly clientSites?: ReadonlyMap<NodeId, number>;
   /** The speed of all clocks. It scales every timer and lease alike, wherever they are defined. */
   readonly clockRate: number;
   /** The order of the time in which the system notices a failure. */
   readonly detectionMs: number;
-  /** The latency between the clients and the first site. */
+  /** The latency between a client and its site. */
   readonly clientMs: number;
   /** The processes that get the requests in turn. */
   readonly callers: readonly Address[];
   /** The request with the number `nth` in the run, and the number `turn` at its caller. */
-  readonly operation: (caller: Address, nth: number, turn: number) => Operation;
+  readonly operation: (caller: Address, nth: number, turn: number, seed?: Seed) => Operation;
+  /** The types of the requests, if they are drawn from a mix. */
+  readonly mixedTypes?: readonly string[];
+  /** Whether the user has said how requests differ, so that their repetition explains no violation. */
+  readonly areRequestsDistinct?: boolean;
+  /** Takes the verdicts of each run. Trial runs have none. */
+  readonly judge?: (verdicts: readonly PropertyVerdict[], rerun: () => Run) => void;
   /** Whether a run has only one request, and so no warm-up request. */
   readonly isOnce: boolean;
   /** For a caller that takes concurrent requests: the time that keeps them apart on a network without latency. */
@@ -56,10 +68,17 @@ export const patienceMsOf = ({ deployment, detectionMs }: Testbed): number =>
   (2 * deployment.nodes + 6) * Math.max(detectionMs, deployment.timeoutMs);
 
 /** The groups of nodes between which messages take time, can be lost and are counted. */
-export const hostsOf = ({ sites: [first = [], ...others], clients }: Testbed): Sites => [
-  [...first, ...clients],
-  ...others,
-];
+export const hostsOf = ({ sites, clients, clientSites }: Testbed): Sites =>
+  (sites.length > 0 ? sites : [[]]).map((site, at) => [
+    ...site,
+    ...clients.filter((client) => (clientSites?.get(client) ?? 0) === at),
+  ]);
+
+export function regionOf(testbed: Testbed, address: Address): string | undefined {
+  const { regions } = testbed.deployment;
+  const site = hostsOf(testbed).findIndex((host) => host.includes(nodeOfAddress(address)));
+  return regions[(testbed.positions[site] ?? 0) % regions.length];
+}
 
 export const isLocal = (testbed: Testbed, caller: Address): boolean =>
   hostsOf(testbed)[0]?.includes(nodeOfAddress(caller)) === true;
@@ -72,15 +91,15 @@ export function optionsOf(
 ): RunOptions {
   const { instance, deployment, sites, positions, callers, clockRate: rate, startUpMs } = testbed;
   const warmUpsMs = testbed.isOnce ? [] : callers.map((_, at) => startUpMs + at * gapMsOf(testbed));
-  const byPosition = sites.map((_, at) => sites.filter((_, site) => positions[site] === at).flat());
-  const [local = []] = hostsOf(testbed);
+  const hosts = hostsOf(testbed);
+  const byPosition = hosts.map((_, at) => hosts.filter((_, site) => positions[site] === at).flat());
   const clocks = instance.nodes.map(({ id }): Fault => ({ fault: 'clock-drift', node: id, rate }));
   return {
     seed,
     parameters: instance.parameters,
     latency: latencyOf(deployment, byPosition),
     links: [
-      { from: local, to: local, latency: constant(testbed.clientMs) },
+      ...hosts.map((host) => ({ from: host, to: host, latency: constant(testbed.clientMs) })),
       ...sites.map((site) => ({ from: site, to: site, latency: constant(0) })),
     ],
     forceLatency: constant(deployment.fsyncMs),
@@ -89,7 +108,7 @@ export function optionsOf(
     operations: [...warmUpsMs, ...arrivalsMs].map((atMs, nth) => {
       const process = callers[nth % callers.length] as Address;
       const turn = Math.floor(nth / callers.length);
-      return { process, operation: testbed.operation(process, nth, turn), atMs };
+      return { process, operation: testbed.operation(process, nth, turn, seed), atMs };
     }),
   };
 }
@@ -98,4 +117,11 @@ export function optionsOf(
 export function traced({ system }: Testbed, options: RunOptions, horizonMs: number): Run {
   const operations = (options.operations ?? []).filter(({ atMs = 0 }) => atMs <= horizonMs);
   return simulate(system, { ...options, operations, horizonMs, trace: true }, false);
+}
+
+/** The node that leads after the warm-up, if exactly one does. */
+export function leaderWith(testbed: Testbed, seed: Seed): NodeId | undefined {
+  const options = { ...optionsOf(testbed, seed, []), horizonMs: readyMsOf(testbed) + 0.001 };
+  const leaders = testbed.system.primaries?.(watch(testbed, options, () => {})) ?? [];
+  return leaders.length === 1 ? leaders[0] : undefined;
 }

@@ -1,8 +1,9 @@
 /** All that a comparison finds about one system, as plain data, so that a worker thread can make it. */
+
 import { fuzzing } from '../../fuzzing/fuzz.ts';
 import { isUserError } from '../../model/data/errors.ts';
 import type { RunFile } from '../../model/relation/trace.ts';
-import { instantiate } from '../../model/system/instance.ts';
+import { type Instance, instantiate } from '../../model/system/instance.ts';
 import type { Verdict } from '../../model/system/property.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import { formatCount } from '../../reports/page/cells.ts';
@@ -11,7 +12,9 @@ import { runFileOf } from '../../simulator/replay/run-file.ts';
 import { type BenchmarkResult, type BenchmarkSettings, benchmark } from '../benchmark/benchmark.ts';
 import type { CellLinks } from '../benchmark/benchmark-blocks.ts';
 import type { BenchmarkRow } from '../benchmark/columns.ts';
-import { scalingOf, type Values } from '../protocols/placement.ts';
+import { deployedParameters } from '../benchmark/deployed-parameters.ts';
+import { isDefect } from '../benchmark/judge.ts';
+import type { Values } from '../protocols/placement.ts';
 import {
   type CheckedSystem,
   cellVerdict,
@@ -25,13 +28,14 @@ import {
 } from './user-systems.ts';
 import { type SystemSections, sectionsOf, withSystemName } from './user-systems-page.ts';
 
+/** All that a verification depends on. It has no latency, so that its result can be reused in another deployment. */
 export interface ReportRequest {
   readonly typed: string;
   readonly quick: boolean;
-  /** The systems that have an explorer page. */
-  readonly explored: readonly string[];
-  /** Absent if the systems are only checked and run under faults. */
-  readonly settings?: SystemSettings | undefined;
+  readonly hasExplorer: boolean;
+  readonly checked: Values;
+  /** Absent if the system is only checked and run under faults. */
+  readonly fuzzed?: Values;
 }
 
 export interface SystemSettings extends BenchmarkSettings, Pick<BenchmarkRow, 'lacks'> {
@@ -41,25 +45,35 @@ export interface SystemSettings extends BenchmarkSettings, Pick<BenchmarkRow, 'l
 
 export interface SystemReport extends SystemSections {
   readonly check: CheckedSystem;
-  readonly row?: BenchmarkRow;
-  readonly links?: CellLinks;
+  readonly findings: readonly Finding[];
 }
 
-/** `onProgress` gets the share of the phases that is done: faults, checker and, with settings, deployment and fuzzer. */
+export const measureSystem = (system: AnySystem, settings: SystemSettings): BenchmarkResult =>
+  settings.obstacle === undefined
+    ? benchmark(system, settings)
+    : { measurement: { reason: settings.obstacle }, runs: {} };
+
+export function verifiedParameters(
+  system: AnySystem,
+  settings: SystemSettings,
+  { measurement }: BenchmarkResult,
+): Pick<ReportRequest, 'checked' | 'fuzzed'> {
+  const checked = checkedParameters(system, settings);
+  const deployed = 'reason' in measurement ? {} : changedParameters(system, measurement.parameters);
+  return { checked, fuzzed: { ...deployed, ...checked } };
+}
+
+/** `onProgress` gets the share of the phases that is done: faults, checker and fuzzer. */
 export function reportOn(
   system: AnySystem,
-  { typed, quick, explored, settings }: ReportRequest,
+  { typed, quick, hasExplorer, checked: parameters, fuzzed }: ReportRequest,
   onProgress: (task: string, share: number, isNew: boolean) => void = () => {},
 ): SystemReport {
-  const phases = settings === undefined ? 2 : 4;
+  const phases = fuzzed === undefined ? 2 : 3;
   const show = (task: string, phasesDone: number, isNew = true): void =>
     onProgress(task, phasesDone / phases, isNew);
   const sizes = comparisonSizes[quick ? 'quick' : 'usual'];
-  const subject = {
-    typed,
-    system,
-    parameters: settings ? checkedParameters(system, settings) : {},
-  };
+  const subject = { typed, system, parameters };
   const cells = comparedPresets.map((preset, index) => {
     show(presetDescription(preset), index / comparedPresets.length);
     return measureFaults(subject, preset, sizes.runs);
@@ -69,44 +83,32 @@ export function reportOn(
     show(`${formatCount(distinct)} states`, 1, false),
   );
   const { counterexample, ...check } = checked;
-  const report = { check, ...sectionsOf(subject, cells, checked, explored) };
-  if (settings === undefined) return report;
-
-  show('the deployment', 2);
-  const { obstacle, lacks } = settings;
-  const result: BenchmarkResult =
-    obstacle === undefined
-      ? benchmark(system, settings)
-      : { measurement: { reason: obstacle }, runs: {} };
-  const { measurement, runs } = result;
-  const findings = [
-    { ...checkFinding(check), run: counterexample?.file },
-    ...cells.flatMap(cellFindings),
-    ...runFindings(result),
+  const report = { check, ...sectionsOf(subject, cells, checked, hasExplorer ? [typed] : []) };
+  if (fuzzed === undefined) return { ...report, findings: [] };
+  const findings: Finding[] = [
+    { ...checkFinding(check, instantiate(system, parameters)), run: counterexample?.file },
   ];
   if (check.verdict !== 'violated' && system.execution === undefined) {
-    show('the fuzzer', 3);
-    const deployed =
-      'reason' in measurement ? {} : changedParameters(system, measurement.parameters);
-    findings.splice(
-      1,
-      0,
-      fuzzFinding(system, { ...deployed, ...subject.parameters }, sizes.fuzzShare),
-    );
+    show('the fuzzer', 2);
+    findings.push(fuzzFinding(system, fuzzed, sizes.fuzzShare));
   }
-  const [worst] = findings.toSorted(worstFirst) as [Finding];
+  return { ...report, findings: [...findings, ...cells.flatMap(cellFindings)] };
+}
+
+/** The verdict of a system in the table, and the links of its cells. */
+export function conclude(
+  report: SystemReport,
+  result: BenchmarkResult,
+): Pick<BenchmarkRow, 'verdict' | 'evidence'> & { readonly links: CellLinks } {
+  const findings = [...report.findings, ...runFindings(result)];
+  const [{ verdict, text, run }] = findings.toSorted(worstFirst) as [Finding];
   const evidence =
-    worst.verdict === 'violated'
-      ? worst.text
-      : [...new Set(findings.map(({ text }) => text))].join('; ');
-  const links = Object.entries({ ...runs, verdict: worst.run }).flatMap(([name, file]) =>
-    file && explored.includes(typed) ? [[name, explorerAddress(withSystemName(file, typed))]] : [],
+    verdict === 'violated' ? text : [...new Set(findings.map(({ text }) => text))].join('; ');
+  const links = Object.entries({ ...result.runs, verdict: run ?? result.runs.verdict }).flatMap(
+    ([name, file]) =>
+      file ? [[name, explorerAddress(withSystemName(file, report.check.system))]] : [],
   );
-  return {
-    ...report,
-    row: { system: typed, verdict: worst.verdict, evidence, lacks, ...measurement },
-    links: Object.fromEntries(links),
-  };
+  return { verdict, evidence, links: Object.fromEntries(links) };
 }
 
 /** A number that the user has set, such as a quorum, may be right only at the deployed size. */
@@ -117,7 +119,10 @@ export function checkedParameters(
   const defaults = instantiate(system).parameters;
   const hasNumber = Object.keys(parameters).some((name) => typeof defaults[name] === 'number');
   if (!hasNumber || obstacle !== undefined) return parameters;
-  return { ...changedParameters(system, scalingOf(system)(deployment.nodes)), ...parameters };
+  return {
+    ...changedParameters(system, deployedParameters(system, deployment.nodes)),
+    ...parameters,
+  };
 }
 
 interface Finding {
@@ -126,10 +131,17 @@ interface Finding {
   readonly run?: RunFile | undefined;
 }
 
-function checkFinding({ verdict, properties, complete }: CheckedSystem): Finding {
+function checkFinding(
+  { verdict, properties, complete, bounds, scope }: CheckedSystem,
+  instance: Instance,
+): Finding {
   const violated = properties.find((property) => property.verdict === 'violated');
   if (violated) return { verdict, text: `check finds a violation of "${violated.name}"` };
-  return { verdict, text: `check: ${verdict === 'unknown' && !complete ? 'incomplete' : verdict}` };
+  if (verdict === 'unknown')
+    return { verdict, text: `check: ${complete ? verdict : 'incomplete'}` };
+  const size = instance.nodes.map(({ id }) => id).join(', ');
+  const claim = instance.properties.length === 0 ? 'no property is claimed; ' : '';
+  return { verdict, text: `${claim}check: holds with ${bounds ?? size} (${scope})` };
 }
 
 function cellFindings(cell: FaultCellWithRun): readonly Finding[] {
@@ -151,15 +163,23 @@ function cellFindings(cell: FaultCellWithRun): readonly Finding[] {
 }
 
 function runFindings({ measurement, runs }: BenchmarkResult): readonly Finding[] {
-  if ('reason' in measurement || measurement.violation === undefined) return [];
-  const { property, figure, isCertain } = measurement.violation;
-  const text = `a run in this deployment violates "${property}"`;
-  const doubt = ', perhaps because its requests repeat; declare benchmark.operation';
+  if ('reason' in measurement) return [];
+  const { violation, undecided } = measurement;
+  if (violation === undefined)
+    return undecided === undefined
+      ? []
+      : [{ verdict: 'unknown', text: `"${undecided}" is undecided in a run of this deployment` }];
+  const { property, figure, isCertain } = violation;
+  const rate = /^\S+\/s/.exec(figure);
+  const text = `a run in this deployment${rate ? ` at ${rate[0]}` : ''} violates "${property}"`;
+  const fix =
+    measurement.mix.length > 0 ? 'give the mix a serial field' : 'declare benchmark.operation';
+  const doubt = `, perhaps because its requests repeat; ${fix}`;
   return [
     {
       verdict: isCertain ? 'violated' : 'unknown',
       text: isCertain ? text : text + doubt,
-      run: runs[figure],
+      run: runs.verdict,
     },
   ];
 }
@@ -169,7 +189,7 @@ function changedParameters(system: AnySystem, deployed: Values): Values {
   const defaults = instantiate(system).parameters;
   return Object.fromEntries(
     Object.entries(deployed).filter(
-      ([name, value]) => typeof value === 'number' && value !== defaults[name],
+      ([name, value]) => typeof value !== 'string' && value !== defaults[name],
     ),
   );
 }
@@ -202,7 +222,7 @@ function fuzzFinding(system: AnySystem, parameters: Values, share: number): Find
         }
       : { verdict: 'holds', text: `fuzz: no violation in ${formatCount(runs)} runs` };
   } catch (error) {
-    if (!isUserError(error)) throw error;
+    if (!isUserError(error) || isDefect(error)) throw error;
     return { verdict: 'unknown', text: `fuzz: ${error.message}` };
   }
 }

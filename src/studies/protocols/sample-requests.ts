@@ -22,8 +22,6 @@ export interface LoadTarget {
   readonly readyMs: number;
   /** The time between two requests without load. */
   readonly gapMs: number;
-  /** The most that is added to it at random, so that the requests meet every phase of a periodic timer. */
-  readonly jitterMs?: number;
   readonly options: (seed: Seed, arrivalsMs: readonly number[]) => RunOptions;
   readonly trace: (options: RunOptions, untilMs: number) => Run;
 }
@@ -44,8 +42,6 @@ interface Sample extends Response {
 export interface Load {
   readonly samples: Sample[];
   readonly requests: number;
-  /** The requests that a client has started. Those behind an unanswered one never are. */
-  readonly started: number;
   /** The throughput, if it stayed clearly below the offered load. */
   readonly sustainedPerSecond: number | null;
 }
@@ -82,7 +78,11 @@ export class RequestLog {
 export const windDownMs = (deployment: Deployment): number => 2 * slowRoundMs(deployment);
 
 /** A run for each request. Transactions and sagas are independent of each other: they share the disks, and no rows. */
-export function runSeparately(target: LoadTarget, requests: number, seed: Seed): Load {
+export function runSeparately(
+  target: Omit<LoadTarget, 'gapMs' | 'trace'>,
+  requests: number,
+  seed: Seed,
+): Load & { readonly reruns: readonly Sample['rerun'][] } {
   const { system, deployment, readyMs } = target;
   const { horizonMs = 0 } = target.options(seed, [readyMs]);
   const offsetsMs = arrivalsOf(deployment, requests, seed, horizonMs);
@@ -100,18 +100,16 @@ export function runSeparately(target: LoadTarget, requests: number, seed: Seed):
   });
   const reruns = runOnSharedDisks(system, runs, readyMs);
   // With group commit and no CPU limit, a write waits for one other fsync at most, at any load.
-  return { samples, requests, started: requests, sustainedPerSecond: null };
+  return { samples, requests, reruns, sustainedPerSecond: null };
 }
 
 /** Many requests in each run. The commands of a log depend on each other, and its model does its own group commit. */
 export function runTogether(target: LoadTarget, perRun: number, seeds: readonly Seed[]): Load {
-  const { system, deployment, readyMs, gapMs, jitterMs } = target;
+  const { system, deployment, readyMs, gapMs } = target;
   const samples: Sample[] = [];
-  let [arrivalSpreadMs, completionSpreadMs, started] = [0, 0, 0];
+  let [arrivalSpreadMs, completionSpreadMs] = [0, 0];
   for (const seed of seeds) {
-    const arrivalsMs = arrivalsOf(deployment, perRun, seed, gapMs, jitterMs).map(
-      (atMs) => readyMs + atMs,
-    );
+    const arrivalsMs = arrivalsOf(deployment, perRun, seed, gapMs).map((atMs) => readyMs + atMs);
     const base = target.options(seed, arrivalsMs);
     // An overloaded system needs time to drain its queue.
     const options = { ...base, horizonMs: (base.horizonMs ?? 0) + perRun * deployment.timeoutMs };
@@ -124,7 +122,6 @@ export function runTogether(target: LoadTarget, perRun: number, seeds: readonly 
       samples.push({ ...response, seed, rerun });
       return endsMs.push(atMs) === perRun ? true : undefined;
     });
-    started += log.started;
     arrivalSpreadMs += interquartileRange(arrivalsMs);
     completionSpreadMs += interquartileRange(endsMs);
   }
@@ -133,7 +130,6 @@ export function runTogether(target: LoadTarget, perRun: number, seeds: readonly 
   return {
     samples,
     requests: seeds.length * perRun,
-    started,
     sustainedPerSecond: isOverloaded ? (1000 * samples.length) / 2 / completionSpreadMs : null,
   };
 }
@@ -141,8 +137,11 @@ export function runTogether(target: LoadTarget, perRun: number, seeds: readonly 
 const interquartileRange = (sorted: readonly number[]): number =>
   sorted.length === 0 ? 0 : quantile(sorted, 0.75) - quantile(sorted, 0.25);
 
-/** Poisson arrivals from time 0. Without load they are `withoutLoadMs` apart, so that they do not overlap. */
-function arrivalsOf(
+/**
+ * Poisson arrivals from time 0. Without load they are `withoutLoadMs` apart, so that they do not overlap,
+ * plus up to `jitterMs`, so that they meet every phase of a periodic timer.
+ */
+export function arrivalsOf(
   { perSecond }: Deployment,
   count: number,
   seed: Seed,

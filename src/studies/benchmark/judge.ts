@@ -1,0 +1,71 @@
+/** Evaluates the safety properties in the runs of a benchmark, so that each of them counts towards the verdict. */
+import { isSafety } from '../../checker/config.ts';
+import type { UserError } from '../../model/data/errors.ts';
+import { withPathToState } from '../../model/data/state-error.ts';
+import { withoutClockOrRandom } from '../../model/machine/purity.ts';
+import { viewOf } from '../../model/relation/state-view.ts';
+import type { PropertyVerdict } from '../../model/system/property.ts';
+import type { View } from '../../model/system/view.ts';
+import { Timeline } from '../../simulator/kernel/timeline.ts';
+import type { Run, RunOptions } from '../../simulator/options.ts';
+import { createPropertyEvaluator } from '../../simulator/verdicts/property-evaluator.ts';
+import { simulationOf } from '../protocols/shared-disks.ts';
+import { watch } from '../protocols/watch.ts';
+import type { Observer } from '../run-until.ts';
+import { type Testbed, traced } from './testbed.ts';
+
+/** Like `watch`, and gives the verdicts to the testbed's judge. A violation does not end the run. */
+export function watchJudged(
+  testbed: Testbed,
+  options: RunOptions,
+  observe: Observer<void>,
+  isDone: (atMs: number, view: () => View) => boolean,
+): View {
+  const { system, judge } = testbed;
+  if (judge === undefined) return watch(testbed, options, observe, isDone);
+  return withoutClockOrRandom(() => {
+    const simulation = simulationOf(system, options, new Timeline(), observe);
+    const view = (): View => viewOf(simulation.instance, simulation.state);
+    const evaluator = createPropertyEvaluator(simulation.instance);
+    try {
+      let isSafe = evaluator.evaluateState(simulation.state);
+      simulation.run(options.horizonMs ?? 0, (state) => {
+        if (isSafe) isSafe = evaluator.evaluateState(state);
+        return !isDone(simulation.now / 1000, view);
+      });
+      evaluator.confirm();
+    } catch (error) {
+      throw withPathToState(error, () => `this was at ${simulation.now / 1000} ms`);
+    }
+    judge(evaluator.verdicts(), () => traced(testbed, options, simulation.now / 1000 + 0.001));
+    return view();
+  });
+}
+
+/** The worst that the runs of a system have shown. `TName` names the figure that a run belongs to. */
+export class RunVerdicts<TName> {
+  violation: { property: string; figure: TName; isCertain: boolean } | undefined;
+  /** Repeats the run of the violation with a trace. */
+  rerun: (() => Run) | undefined;
+  /** A property whose check has exhausted its budget in some run. */
+  undecided: string | undefined;
+
+  /** The testbed whose runs are recorded here. */
+  judging(testbed: Testbed, figure: TName): Testbed {
+    const isCertain = testbed.isOnce || testbed.areRequestsDistinct === true;
+    const judge = (verdicts: readonly PropertyVerdict[], rerun: () => Run): void => {
+      for (const { name: property, kind, verdict } of verdicts) {
+        if (verdict === 'unknown' && kind === 'linearizable') this.undecided ??= property;
+        if (verdict !== 'violated' || !isSafety(kind)) continue;
+        if (this.violation !== undefined && (this.violation.isCertain || !isCertain)) continue;
+        this.violation = { property, figure, isCertain };
+        this.rerun = rerun;
+      }
+    };
+    return { ...testbed, judge };
+  }
+}
+
+/** Whether the system's own code is at fault, rather than its fit to an experiment. */
+export const isDefect = ({ code }: UserError): boolean =>
+  ['user-code-failed', 'invalid-machine', 'not-plain-data'].includes(code);

@@ -1,0 +1,162 @@
+/** Chooses the length of the runs and the number of clients for a load, and finds out whether the system keeps up. */
+import { quantile } from '../../statistics/order-statistics.ts';
+import { loadClients } from '../protocols/measure-commit-latency.ts';
+import { placeClients } from './place-clients.ts';
+import {
+  afterTransient,
+  ascending,
+  autocorrelation,
+  isOverloaded,
+  isSteady,
+  meanOf,
+} from './steady-state.ts';
+import type { Testbed } from './testbed.ts';
+import { type AddedFaults, type TimedRequest, timeRequests } from './time-requests.ts';
+
+export interface Budget {
+  /** The requests in all, without load or with one request per run. */
+  readonly requests: number;
+  /** The runs under load, and the requests of each: `long` if they queue or meet added faults. */
+  readonly runs: number;
+  readonly short: number;
+  readonly long: number;
+}
+
+type Requests = readonly TimedRequest[];
+
+export interface LoadSample {
+  /** The measured requests of each seed. */
+  readonly replications: readonly Requests[];
+  readonly perRun: number;
+  readonly clients: number;
+  readonly isQueued?: boolean;
+  readonly isUnsteady?: boolean;
+  readonly lacksClients?: boolean;
+  /** The throughput, if the backlog keeps growing. */
+  readonly servedPerSecond?: number | undefined;
+}
+
+const maxClients = 100;
+
+export const hasFaults = (faults: AddedFaults): boolean => faults.length > 0 && faults !== 'none';
+
+export function sampleLoad(testbed: Testbed, budget: Budget, faults: AddedFaults): LoadSample {
+  const { deployment, isOnce, seeds } = testbed;
+  if (isOnce) return inBatches(testbed, budget.requests, faults);
+  if (deployment.perSecond === 0) {
+    const placements = placeClients(testbed, 1);
+    const runs = Math.min(seeds.length, Math.ceil(budget.requests / 20));
+    const clients = placements[0]?.callers.length ?? 1;
+    // Added faults must meet runs of the same length in all systems.
+    const turns = hasFaults(faults) ? 1 : placements.length;
+    const perRun = clients * Math.ceil(budget.requests / runs / turns / clients);
+    const replications = seeds
+      .slice(0, runs)
+      .map((seed) => placements.flatMap((placed) => timeRequests(placed, perRun, seed, faults)));
+    return { replications, perRun, clients };
+  }
+  const sample = underLoad(placeClients(testbed, loadClients(deployment)), budget, faults);
+  if (!sample.lacksClients) return sample;
+  const more = placeClients(testbed, maxClients);
+  return (more[0]?.callers.length ?? 0) > sample.clients ? underLoad(more, budget, faults) : sample;
+}
+
+/** Runs of one request share only their disks, whose queues group commit keeps short. So batches are nearly independent. */
+function inBatches(testbed: Testbed, requests: number, faults: AddedFaults): LoadSample {
+  const placements = placeClients(testbed, 1);
+  const batches = 10;
+  const length = Math.ceil(requests / placements.length / batches);
+  const streams = placements.map((placed) =>
+    timeRequests(placed, batches * length, testbed.seeds[0] ?? 1, faults),
+  );
+  const replications = Array.from({ length: batches }, (_, at) =>
+    streams.flatMap((stream) => stream.slice(at * length, (at + 1) * length)),
+  );
+  return { replications, perRun: 1, clients: 1 };
+}
+
+function underLoad(
+  placements: readonly Testbed[],
+  budget: Budget,
+  faults: AddedFaults,
+): LoadSample {
+  const { seeds, deployment, callers } = placements[0] as Testbed;
+  const isDisturbed = hasFaults(faults);
+  // The pilot run is not measured, since choosing by it would favour calm samples.
+  const isQueued =
+    isDisturbed ||
+    placements.some((placed) => {
+      const pilot = timeRequests(placed, budget.short, seeds.at(-1) ?? 1, faults);
+      return autocorrelation(excessesOf([pilot]), 1) > 0.3;
+    });
+  const perRun = isQueued ? budget.long : budget.short;
+  const sample = {
+    perRun,
+    clients: callers.length,
+    isQueued,
+    isUnsteady: false,
+    lacksClients: false,
+  };
+  const replications: Requests[] = [];
+  for (const placed of placements) {
+    const runs: Requests[] = [];
+    for (const [index, seed] of seeds.slice(0, budget.runs).entries()) {
+      const run = timeRequests(placed, perRun, seed, faults);
+      runs.push(run);
+      replications[index] = [
+        ...(replications[index] ?? []),
+        ...(isDisturbed ? run : afterTransient(run)),
+      ];
+      if (isQueued && isOverloaded(excessesOf(runs), deployment.perSecond))
+        return {
+          ...sample,
+          replications,
+          servedPerSecond: meanOf(runs.map(throughputOf)),
+          lacksClients: lacksClients(placed, runs, faults, (one) => 1 / throughputOf(one)),
+        };
+    }
+    sample.lacksClients ||= lacksClients(placed, runs, faults, meanMsOf);
+    sample.isUnsteady ||=
+      isQueued && !isDisturbed && !isSteady(excessesOf(runs.map(afterTransient)));
+  }
+  return { ...sample, replications };
+}
+
+const meanMsOf = (requests: Requests): number => meanOf(requests.map(({ ms }) => ms));
+
+/** The latencies less the mean of their region and operation, whose differences would hide a queue. */
+function excessesOf(runs: readonly Requests[]): readonly (readonly number[])[] {
+  const keyOf = ({ region, type }: TimedRequest): string => `${region} ${type}`;
+  const answered = runs.flat().filter(({ ms }) => ms < Infinity);
+  const means = new Map(
+    [...new Set(answered.map(keyOf))].map((key) => [
+      key,
+      meanMsOf(answered.filter((one) => keyOf(one) === key)),
+    ]),
+  );
+  return runs.map((run) => run.map((one) => one.ms - (means.get(keyOf(one)) ?? 0)));
+}
+
+/** The rate of responses in the middle half of a run. */
+function throughputOf(run: Requests): number {
+  const endsMs = run.map(({ endMs }) => endMs).sort(ascending);
+  return (500 * run.length) / (quantile(endsMs, 0.75) - quantile(endsMs, 0.25));
+}
+
+/** Requests also wait for a client if the servers are the bottleneck, but then half of the clients do as well. */
+function lacksClients(
+  testbed: Testbed,
+  runs: readonly Requests[],
+  faults: AddedFaults,
+  costOf: (run: Requests) => number,
+): boolean {
+  const all = runs.flat();
+  if (meanOf(all.map(({ clientWaitMs }) => clientWaitMs)) <= 0.05 * meanMsOf(all)) return false;
+  const { callers, clientSites, clients, seeds } = testbed;
+  const sites = new Set(clientSites?.values() ?? [0]).size;
+  const half = callers.slice(0, sites * Math.floor(callers.length / sites / 2));
+  if (half.length === 0 || clients.length === 0) return true;
+  const [first = []] = runs;
+  const halved = timeRequests({ ...testbed, callers: half }, first.length, seeds[0] ?? 1, faults);
+  return costOf(halved) > 1.25 * costOf(first);
+}

@@ -1,0 +1,100 @@
+/** How many sites can crash, one after another and the leader first, while requests still succeed. */
+import { type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
+import type { Fault } from '../../model/situation/faults.ts';
+import type { RunOptions } from '../../simulator/options.ts';
+import { declaredGroups, type Sites } from '../protocols/placement.ts';
+import { RequestLog } from '../protocols/sample-requests.ts';
+import { watch } from '../protocols/watch.ts';
+import { runTrial } from './fault-trial.ts';
+import type { Shown } from './figure.ts';
+import { watchJudged } from './judge.ts';
+import { momentsOf } from './measure-outages.ts';
+import { withClients } from './place-clients.ts';
+import { gapMsOf, optionsOf, patienceMsOf, readyMsOf, type Testbed, traced } from './testbed.ts';
+
+export function survivedCrashes(testbed: Testbed): Shown {
+  const domains = declaredGroups(testbed.instance, 'faultDomains') ?? testbed.sites;
+  if (testbed.isOnce && testbed.system.settled === undefined)
+    return { reason: 'one request per run, and it declares no function settled' };
+  // A client may know only one server, so there is one for each.
+  const survived = testbed.isOnce
+    ? settledRuns(testbed, domains)
+    : servedRuns(withClients(testbed, domains.length), domains);
+  const [value, last] = [survived.length, survived.at(-1)];
+  if (last === undefined) return { value, low: value, high: value };
+  // Only this run is judged, since the next has more crashes than the system is made for.
+  watchJudged(
+    testbed,
+    last,
+    () => {},
+    () => false,
+  );
+  return { value, low: value, high: value, run: traced(testbed, last, last.horizonMs ?? 0) };
+}
+
+/** Each run repeats the one before it, and adds a crash. */
+function servedRuns(testbed: Testbed, domains: Sites): readonly RunOptions[] {
+  const { system, callers, detectionMs, seeds } = testbed;
+  const runs: RunOptions[] = [];
+  const down: NodeId[] = [];
+  let leader = testbed.leader;
+  let last = { ...optionsOf(testbed, seeds[0] ?? 1, []), horizonMs: readyMsOf(testbed) };
+  while (runs.length < domains.length - 1) {
+    const alive = domains.filter((nodes) => !nodes.some((node) => down.includes(node)));
+    const victims = alive.find((nodes) => nodes.some((node) => node === leader)) ?? alive[0] ?? [];
+    down.push(...victims);
+    const crashMs = last.horizonMs + detectionMs;
+    // Service can go on for a while, until a lease ends or the crash is noticed.
+    const fromMs = crashMs + 2.5 * detectionMs;
+    const operations = [...(last.operations ?? [])];
+    const horizonMs = fromMs + patienceMsOf(testbed);
+    const gapMs = Math.max(gapMsOf(testbed), detectionMs / callers.length);
+    for (let index = 0; fromMs + index * gapMs < horizonMs; index++) {
+      const process = callers[index % callers.length] ?? '';
+      if (down.includes(nodeOfAddress(process))) continue;
+      const turn = operations.filter((planned) => planned.process === process).length;
+      const operation = testbed.operation(process, operations.length, turn);
+      operations.push({ process, operation, atMs: fromMs + index * gapMs });
+    }
+    const crashes = victims.map((node): Fault => ({ fault: 'crash', node, atMs: crashMs }));
+    const options = {
+      ...last,
+      operations,
+      horizonMs,
+      faults: [...(last.faults ?? []), ...crashes],
+    };
+    const log = new RequestLog(fromMs);
+    let servedMs = Infinity;
+    const end = watch(
+      testbed,
+      options,
+      (effect, atMs) => {
+        if (log.add(effect, atMs)?.isAborted === false) servedMs = atMs + 0.001;
+      },
+      () => servedMs < Infinity,
+    );
+    if (servedMs === Infinity) break;
+    leader = system.primaries?.(end).find((node) => !down.includes(node));
+    last = {
+      ...options,
+      operations: operations.filter(({ atMs = 0 }) => atMs <= servedMs),
+      horizonMs: servedMs,
+    };
+    runs.push(last);
+  }
+  return runs;
+}
+
+/** With one request, the sites crash together, and the others must settle whatever the moment. */
+function settledRuns({ judge: _, ...testbed }: Testbed, domains: Sites): readonly RunOptions[] {
+  const moments = momentsOf(testbed);
+  const runs: RunOptions[] = [];
+  for (let count = 1; count < domains.length; count++)
+    for (const moment of moments) {
+      const nodes = domains.slice(0, count).flat();
+      const { waitMs, options, endMs } = runTrial(testbed, { kind: 'crashed', nodes }, moment);
+      if (waitMs === Infinity) return runs;
+      if (moment === moments.at(-1)) runs.push({ ...options, horizonMs: endMs + 1 });
+    }
+  return runs;
+}

@@ -1,0 +1,180 @@
+/** Runs requests in a testbed under its loss, load and added faults, and times each of them. */
+import { UserError } from '../../model/data/errors.ts';
+import type { Fault, Schedule } from '../../model/situation/faults.ts';
+import { callOf } from '../../model/situation/loops.ts';
+import { resolvePreset } from '../../simulator/aiming/resolve-preset.ts';
+import { validateSchedule } from '../../simulator/faults/schedule.ts';
+import type { Seed } from '../../simulator/kernel/random.ts';
+import { toMicroseconds } from '../../simulator/kernel/sampling.ts';
+import type { Run, RunOptions } from '../../simulator/options.ts';
+import {
+  arrivalsOf,
+  lossOf,
+  RequestLog,
+  type Response,
+  runSeparately,
+  windDownMs,
+} from '../protocols/sample-requests.ts';
+import { seedsOf } from '../run-until.ts';
+import { watchJudged } from './judge.ts';
+import {
+  gapMsOf,
+  hostsOf,
+  optionsOf,
+  patienceMsOf,
+  readyMsOf,
+  regionOf,
+  type Testbed,
+  traced,
+} from './testbed.ts';
+
+/** A preset, or a schedule whose times count from the end of the warm-up. */
+export type AddedFaults = string | Schedule;
+
+/** Without a response, its times are infinite. */
+export interface TimedRequest extends Response {
+  /** The part of the latency before a client was free. */
+  readonly clientWaitMs: number;
+  readonly region: string | undefined;
+  readonly type: string;
+  /** The number of the faults of its run that belong to the deployment. They precede the added ones. */
+  readonly ownFaults: number;
+  /** Repeats the request's run with a trace, up to this time. */
+  readonly rerun: (untilMs: number) => Run;
+}
+
+const unanswered = { ms: Infinity, endMs: Infinity, isAborted: false, clientWaitMs: 0 };
+
+/** The requests in their order of arrival. Under load, latency counts from the arrival, which avoids coordinated omission. */
+export function timeRequests(
+  testbed: Testbed,
+  count: number,
+  seed: Seed,
+  faults: AddedFaults,
+): readonly TimedRequest[] {
+  if (testbed.isOnce) return timeSeparately(testbed, count, seed, faults);
+  const { deployment, callers } = testbed;
+  const isLoaded = deployment.perSecond > 0;
+  const [readyMs, gapMs] = [readyMsOf(testbed), gapMsOf(testbed)];
+  const arrivalsMs = arrivalsOf(deployment, count, seed, gapMs, gapMs).map((ms) => readyMs + ms);
+  const base = optionsWith(testbed, seed, arrivalsMs, faults);
+  // An overloaded system needs time to drain its queue.
+  const options = { ...base, horizonMs: (base.horizonMs ?? 0) + count * deployment.timeoutMs };
+  const rerun = (untilMs: number): Run => traced(testbed, options, untilMs);
+  const ownFaults = ownFaultsOf(testbed);
+  const regions = new Map(callers.map((caller) => [caller, regionOf(testbed, caller)]));
+  const requests = (options.operations ?? []).map(({ process, operation, atMs = 0 }, nth) => ({
+    ...unanswered,
+    process,
+    arrivalUs: toMicroseconds(atMs),
+    isWarmUp: nth < callers.length,
+    isStarted: false,
+    region: regions.get(process),
+    type: operation.type,
+    ownFaults,
+    rerun,
+  }));
+  const waiting = new Map(
+    callers.map((caller) => [caller, requests.filter(({ process }) => process === caller)]),
+  );
+  const open = new Map<string, (typeof requests)[number]>();
+  const log = new RequestLog(0);
+  let answered = 0;
+  let lastEventMs = Math.max(arrivalsMs.at(-1) ?? 0, ...(options.faults ?? []).map(endMsOf));
+  watchJudged(
+    testbed,
+    options,
+    (effect, atMs) => {
+      if (effect.type !== 'mark') return;
+      const { started } = log;
+      const response = log.add(effect, atMs);
+      const key = callOf(effect.data) ?? effect.process;
+      const queue = waiting.get(effect.process) ?? [];
+      const [next] = queue;
+      if (log.started > started && next !== undefined && next.arrivalUs <= toMicroseconds(atMs)) {
+        queue.shift();
+        open.set(key, next);
+        next.isStarted = true;
+        if (isLoaded) next.clientWaitMs = atMs - next.arrivalUs / 1000;
+      }
+      const request = open.get(key);
+      if (response === undefined || request === undefined) return;
+      open.delete(key);
+      Object.assign(request, response, {
+        ms: toMicroseconds(request.clientWaitMs + response.ms) / 1000,
+      });
+      if (!request.isWarmUp) answered++;
+      lastEventMs = Math.max(lastEventMs, atMs);
+    },
+    (atMs) => answered === count || atMs > lastEventMs + patienceMsOf(testbed),
+  );
+  // Without load, no request is made behind one that gets no response.
+  return requests.filter(({ isWarmUp, isStarted }) => !isWarmUp && (isLoaded || isStarted));
+}
+
+/** The last time at which a fault can begin or end. */
+const endMsOf = (fault: Fault): number =>
+  (('atMs' in fault && fault.atMs) || 0) + (('forMs' in fault && fault.forMs) || 0);
+
+function timeSeparately(
+  testbed: Testbed,
+  count: number,
+  seed: Seed,
+  faults: AddedFaults,
+): readonly TimedRequest[] {
+  const {
+    system,
+    deployment,
+    callers: [caller = ''],
+  } = testbed;
+  const readyMs = readyMsOf(testbed);
+  const options = (runSeed: Seed) => optionsWith(testbed, runSeed, [readyMs], faults);
+  const { samples, reruns } = runSeparately({ system, deployment, readyMs, options }, count, seed);
+  const region = regionOf(testbed, caller);
+  return seedsOf(seed, count).map((runSeed, index) => {
+    const rerun = reruns[index] as TimedRequest['rerun'];
+    const sample = samples.find((one) => one.seed === runSeed);
+    // Runs on shared disks evaluate no property.
+    const run = rerun(
+      sample ? sample.endMs + windDownMs(deployment) : readyMs + patienceMsOf(testbed),
+    );
+    testbed.judge?.(run.properties, () => run);
+    return {
+      ...unanswered,
+      ...sample,
+      region,
+      ownFaults: ownFaultsOf(testbed),
+      type: testbed.operation(caller, 0, 0, runSeed).type,
+      rerun,
+    };
+  });
+}
+
+const ownFaultsOf = (testbed: Testbed): number =>
+  optionsWith(testbed, 1, [], []).faults?.length ?? 0;
+
+function optionsWith(
+  testbed: Testbed,
+  seed: Seed,
+  arrivalsMs: readonly number[],
+  faults: AddedFaults,
+): RunOptions {
+  const readyMs = readyMsOf(testbed);
+  const loss = lossOf(testbed.deployment, hostsOf(testbed), readyMs);
+  const delayed = (fault: Fault): Fault =>
+    'point' in fault || 'mark' in fault ? fault : { ...fault, atMs: readyMs + (fault.atMs ?? 0) };
+  const added =
+    typeof faults === 'string'
+      ? resolvePreset(
+          testbed.system,
+          faults,
+          optionsOf(testbed, seed, arrivalsMs, loss),
+        ).faults.filter((fault) => !('node' in fault && testbed.clients.includes(fault.node)))
+      : validateSchedule(testbed.instance, faults.map(delayed));
+  if (added.some(({ fault }) => fault === 'heal') && (loss.length > 0 || testbed.clockRate !== 1))
+    throw new UserError(
+      'the fault heal would also end the loss and the scaled timers of the deployment; end each fault with forMs or restart instead',
+      'invalid-option',
+    );
+  return optionsOf(testbed, seed, arrivalsMs, [...loss, ...added]);
+}
