@@ -57,7 +57,7 @@ export async function benchmarkBlocks(
             cellText({
               value: row.system,
               tone: 'neutral',
-              notes: [isMeasured(row) && row.operation],
+              notes: [isMeasured(row) && (row.mix.length > 0 ? 'mix' : row.operation)],
             }),
         },
         {

@@ -52,9 +52,9 @@ export function columnsOf(rows: readonly FigureRow[]): readonly FigureColumn[] {
     ...(measured.some(({ isOnce }) => isOnce) ? (['Settled'] as const) : []),
   ];
   return [
-    { name: 'p50Ms', group: 'requests', head: 'p50', label: 'latency p50' },
-    { name: 'p99Ms', group: 'requests', head: 'p99', label: 'latency p99' },
-    { name: 'abortRate', group: 'requests', head: 'aborts', label: 'aborts' },
+    { name: 'p50Ms', group: 'latency and aborts', head: 'p50', label: 'latency p50' },
+    { name: 'p99Ms', group: 'latency and aborts', head: 'p99', label: 'latency p99' },
+    { name: 'abortRate', group: 'latency and aborts', head: 'aborts', label: 'aborts' },
     { name: 'messages', group: cost, head: 'messages with acks', label: 'messages with acks' },
     { name: 'fsyncs', group: cost, head: 'all fsyncs', label: 'all fsyncs' },
     ...(['crash', 'partition'] as const).flatMap((fault) =>
