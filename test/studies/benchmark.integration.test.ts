@@ -444,7 +444,7 @@ describe('an M/D/1 queue', () => {
 
   test('is overloaded at 110 %', () => {
     expect(latencyOf(singleServer(), { perSecond: 550 }).percentile(0.5)).toEqual({
-      reason: 'overloaded: serves 500/s',
+      reason: 'overloaded: serves about 500/s',
     });
   });
 

@@ -26,7 +26,7 @@ export function measureRequests(testbed: Testbed, budget: Budget, faults: AddedF
     if (aborted.length === answered.length) return { reason: 'every request aborts or fails' };
     if (servedPerSecond !== undefined)
       return {
-        reason: `${lacksClients ? `too few clients (${clients})` : 'overloaded'}: serves ${formatCount(Number(servedPerSecond.toPrecision(2)))}/s`,
+        reason: `${lacksClients ? `too few clients (${clients})` : 'overloaded'}: serves about ${formatCount(Number(servedPerSecond.toPrecision(2)))}/s`,
       };
     if (sample.isUnsteady)
       return { reason: unanswered > 0 ? silence : `no steady state ${length}` };
