@@ -1,7 +1,10 @@
 /** A client of a replicated log numbers its requests, and never reuses a number after a restart. */
 import { expect, test } from 'vitest';
-import { type AnySystem, check, constant, run } from '../../src/index.ts';
+import { type AnySystem, check, constant, run, uniform } from '../../src/index.ts';
+import { instantiate } from '../../src/model/system/instance.ts';
 import { builtInSystem } from '../../src/patterns/registry.ts';
+import { highQuantileMs } from '../../src/simulator/topology/declared-timers.ts';
+import { topologyOf } from '../../src/simulator/topology/topology.ts';
 
 interface SentMessage {
   readonly serial?: number;
@@ -52,3 +55,52 @@ test.each([
   const { verdict, complete } = check(builtInSystem(name) as AnySystem, { parameters } as never);
   expect({ verdict, complete }).toEqual({ verdict: 'holds', complete: true });
 });
+
+test.each(['kv-raft', 'kv-multi-paxos'])(
+  '%s: a client follows the server that responded',
+  (name) => {
+    // On a slow network, a response can arrive after the retry at another server.
+    const { trace } = run(builtInSystem(name) as AnySystem, {
+      seed: 1,
+      parameters: { clients: 1, operations: 20 },
+      latency: uniform(50, 100),
+      horizonMs: 8000,
+      trace: true,
+    });
+    let [asked, responder, lateResponses] = ['', '', 0];
+    for (const { decision, effects } of trace)
+      for (const effect of effects) {
+        if (effect.type === 'mark' && effect.name === 'returned' && decision.type === 'deliver') {
+          responder = decision.from;
+          if (responder !== asked) lateResponses++;
+        }
+        if (effect.type !== 'send' || effect.envelope.from !== 'c1') continue;
+        if (responder !== '') expect(effect.envelope.to).toBe(responder);
+        [asked, responder] = [effect.envelope.to, ''];
+      }
+    expect(lateResponses).toBeGreaterThan(0);
+  },
+);
+
+test.each(['kv-raft', 'kv-multi-paxos'])(
+  '%s: in a comparison, a client waits two timeouts and requests share fsyncs',
+  (name) => {
+    const system = builtInSystem(name) as AnySystem;
+    const parameters = {
+      ...system.benchmark?.parameters?.(3),
+      clients: 20,
+      operations: 1,
+      sessions: false,
+    };
+    const instance = instantiate(system, parameters);
+    const { timeoutMs = 0 } = system.benchmark ?? {};
+    const timers = topologyOf(instance).timers.filter(({ node }) => node === 'c1');
+    expect(timers.map(({ length }) => highQuantileMs(length))).toEqual([
+      2 * (typeof timeoutMs === 'number' ? timeoutMs : timeoutMs(instance.parameters as never)),
+    ]);
+    const { trace, verdict, metrics } = run(system, { seed: 1, parameters, trace: true });
+    expect([verdict, metrics.marks.returned]).toEqual(['holds', 20]);
+    // Without group commit, each request takes three.
+    expect(trace.filter(({ decision }) => decision.type === 'durable').length).toBeLessThan(20);
+  },
+);

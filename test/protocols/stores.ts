@@ -23,12 +23,24 @@ export const storeWorkload = [
   },
 ] as const;
 
+/** c1 only reads, so no write takes it back to the leader. */
+const workloadWithReader = [
+  {
+    ...storeWorkload[0],
+    processes: ['c1'],
+    mix: [{ operation: { type: 'GET' }, weight: 1 }],
+    operations: 24,
+  },
+  { ...storeWorkload[0], processes: ['c2', 'c3'] },
+] as const;
+
 /** A run under the swarm profile of a seed. */
-export function swarmRunOfStore(system: AnySystem, seed: number): Run {
+export function swarmRunOfStore(system: AnySystem, seed: number, { hasReader = false } = {}): Run {
   const parameters = { servers: seed % 2 === 0 ? 3 : 5, clients: 3 };
   const profile = swarm(system, seed, { parameters });
+  const workload = hasReader ? workloadWithReader : storeWorkload;
   const runUntil = (horizonMs: number, faults = profile.faults): Run =>
-    run(system, { seed, parameters, ...profile, faults, horizonMs, workload: storeWorkload });
+    run(system, { seed, parameters, ...profile, faults, horizonMs, workload });
   const firstRun = runUntil(profile.horizonMs);
   if (firstRun.outcome !== 'stuck') return firstRun;
   // Give more time to a run that is merely slow, because of a slow disk or many elections.

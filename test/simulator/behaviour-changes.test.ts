@@ -38,12 +38,15 @@ const withFalseInvariant = (system: AnySystem): AnySystem => ({
   properties: [invariant('planted', () => false)],
 });
 
-test.each(['check-kv-raft', 'explorer-service', 'run-distributed-2pc', 'run-distributed-raft'])(
-  'the divergence of %s is corrected',
-  (name) => {
-    expect(open(name).mismatch).toMatchObject({ isCorrected: true });
-  },
-);
+test.each([
+  'check-kv-raft',
+  'explorer-service',
+  'run-distributed-2pc',
+  'run-distributed-raft',
+  'run-late-reply-0.6.0',
+])('the divergence of %s is corrected', (name) => {
+  expect(open(name).mismatch).toMatchObject({ isCorrected: true });
+});
 
 test('a run of the last release still replays exactly', () => {
   expect(open('run-raft-0.2.0')).toMatchObject({ mismatch: undefined, replay: { same: true } });
@@ -61,6 +64,11 @@ test.each([
   expect(replay).toBeDefined();
   expect(mismatch).toMatchObject({ isCorrected: false });
   expect(note).toMatch(/^unexplained/);
+});
+
+test('the change of the clients explains no run in which only the asked servers respond', () => {
+  const difference = { field: 'data', unsolicitedMessages: ['Request'] } as const;
+  expect(declaredChange('kv-raft', '0.6.0', difference)).toBeUndefined();
 });
 
 test('a change explains only runs of earlier releases', () => {

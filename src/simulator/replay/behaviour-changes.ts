@@ -24,6 +24,8 @@ export interface BehaviourChange {
   readonly localMessage?: string;
   /** The name of some mark of the replay, for the same purpose. */
   readonly mark?: string;
+  /** Matches one of the `unsolicitedMessages` of the difference, for the same purpose. */
+  readonly unsolicitedMessage?: RegExp;
   /** Completes the sentence "Since 0.2.0, ...". */
   readonly change: string;
 }
@@ -209,13 +211,29 @@ export const behaviourChanges: readonly BehaviourChange[] = [
     kind: /^stuck, now unknown: .* the undisturbed run does not finish/,
     change: 'work of real services that is also unfinished without faults needs settleWithinMs',
   },
+  ...(
+    [{ field: 'step', kind: /^\w+ (Request|Read|Order|REQUEST):/ }, { field: 'data' }] as const
+  ).map((difference) => ({
+    ...difference,
+    release: '0.7.0',
+    system: /^(raft|raft-members|kv-raft|kv-multi-paxos)(\/|$)/,
+    unsolicitedMessage: /^(Response|REPLY)$/,
+    change: 'a client sends its next request to the server that responded',
+  })),
 ];
 
 /** The declared change that explains why a run of this system, recorded by this release, has this difference. */
 export function declaredChange(
   system: string,
   recordedBy: string,
-  { field, kind = '', timers = [], localMessages = [], marks = [] }: Difference,
+  {
+    field,
+    kind = '',
+    timers = [],
+    localMessages = [],
+    marks = [],
+    unsolicitedMessages = [],
+  }: Difference,
   decisions: RunFile['decisions'] = [],
 ): BehaviourChange | undefined {
   return behaviourChanges.find(
@@ -227,6 +245,8 @@ export function declaredChange(
       (entry.timer === undefined || timers.some((id) => entry.timer?.test(id))) &&
       (entry.localMessage === undefined || localMessages.includes(entry.localMessage)) &&
       (entry.mark === undefined || marks.includes(entry.mark)) &&
+      (entry.unsolicitedMessage === undefined ||
+        unsolicitedMessages.some((type) => entry.unsolicitedMessage?.test(type))) &&
       (entry.decision === undefined ||
         decisions.some(({ decision }) => entry.decision?.test(JSON.stringify(decision)))),
   );

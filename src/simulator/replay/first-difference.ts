@@ -23,6 +23,8 @@ export interface Difference {
   readonly localMessages?: readonly string[];
   /** The names of its marks. */
   readonly marks?: readonly string[];
+  /** The types of the messages that a process has got from another process than the one it last sent to. */
+  readonly unsolicitedMessages?: readonly string[];
 }
 
 export const armedTimers = (replay: Replay | undefined): string[] =>
@@ -39,6 +41,18 @@ export const localMessages = (replay: Replay | undefined): string[] =>
   (replay?.trace ?? []).flatMap(({ effects }) =>
     effects.flatMap((effect) => (effect.type === 'local' ? effect.message.type : [])),
   );
+
+export function unsolicitedMessages(replay: Replay | undefined): string[] {
+  const lastAsked = new Map<string, string>();
+  const types: string[] = [];
+  for (const { decision, effects } of replay?.trace ?? []) {
+    if (decision.type === 'deliver' && lastAsked.get(decision.to) !== decision.from)
+      types.push(decision.message.type);
+    for (const effect of effects)
+      if (effect.type === 'send') lastAsked.set(effect.envelope.from, effect.envelope.to);
+  }
+  return types;
+}
 
 /** The first difference of a replay that does not end in the recorded state. */
 export function firstDifference(

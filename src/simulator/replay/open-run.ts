@@ -19,6 +19,7 @@ import {
   firstDifference,
   localMessages,
   markNames,
+  unsolicitedMessages,
 } from './first-difference.ts';
 import { asRecorded, contradictsSeed, reproduce } from './recorded-run.ts';
 import { type Divergence, type Replay, type ReplayedPrefix, replayPrefix } from './replay.ts';
@@ -71,6 +72,7 @@ export function openRun(system: AnySystem, file: RunFile, source: SystemSource):
       timers: armedTimers(replay),
       localMessages: localMessages(replay),
       marks: markNames(replay),
+      unsolicitedMessages: unsolicitedMessages(replay),
     };
     const isUnsettled = replay?.ending?.outcome === 'stuck' && verdict !== 'violated';
     return {

@@ -15,9 +15,10 @@ const firstViolatingSeed = (
   system: AnySystem,
   property: string,
   maxSeed: number,
+  options = { hasReader: false },
 ): number | undefined =>
   Array.from({ length: maxSeed }, (_, index) => index + 1).find((seed) =>
-    violatedIn(swarmRunOfStore(system, seed)).includes(property),
+    violatedIn(swarmRunOfStore(system, seed, options)).includes(property),
   );
 
 const put = (value: string) => ({ type: 'PUT', key: 'k1', value });
@@ -83,8 +84,10 @@ describe('a read that does not go through the log', () => {
     expect(violatedIn(result)).toEqual(['linearizable']);
   });
 
-  test('is stale within 60 swarm profiles, too', () => {
-    expect(firstViolatingSeed(withBug('reads-of-anybody'), 'linearizable', 60)).toBeDefined();
+  test('is stale within 60 swarm profiles for a client that only reads', () => {
+    expect(
+      firstViolatingSeed(withBug('reads-of-anybody'), 'linearizable', 60, { hasReader: true }),
+    ).toBeDefined();
   });
 });
 

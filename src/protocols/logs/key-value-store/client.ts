@@ -122,9 +122,9 @@ export function sessionClient<
       {
         guard: and([isResponse as string, 'isOfUnknownSession']) as never,
         target: 'idle',
-        actions: ['markUnknown', 'forgetSession', 'close'],
+        actions: ['markUnknown', 'forgetSession', 'followResponse', 'close'],
       },
-      { guard: isResponse, target: 'idle', actions: ['markReturned', 'close'] },
+      { guard: isResponse, target: 'idle', actions: ['markReturned', 'followResponse', 'close'] },
     ] as const,
   };
 }
@@ -187,12 +187,15 @@ function requestActions<TNames extends ClientNames, TContext extends SessionCont
   const toLeader = assign(({ context, event }) => ({
     [serverField]: (event as { readonly leader?: Address | null }).leader ?? context[serverField],
   }));
+  // A new leader can respond to a request that was sent to the old one, and a slow server after a retry.
+  const followResponse = assign(({ event }) => ({ [serverField]: event.from }));
   const toNext = assign(({ context: { servers, [serverField]: server } }) => ({
     [serverField]: servers[(servers.indexOf(server) + 1) % servers.length],
   }));
   return {
     open: open as never,
     request: request as never,
+    followResponse: followResponse as never,
     ...named(followRedirect, toLeader as never),
     ...named(tryNextServer, toNext as never),
   };

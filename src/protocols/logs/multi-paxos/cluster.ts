@@ -45,6 +45,13 @@ export const quorumParameters = {
   }),
 } as const;
 
+export const groupCommitParameter = {
+  kind: 'parameter',
+  default: false,
+  description:
+    'commands that reach the leader during its fsync share the next fsync and 2a message',
+} as const;
+
 export const serverCount = integer(3, {
   min: 1,
   max: 25,

@@ -68,7 +68,7 @@ const onRegistered = {
   guard: and(['isAnswer', 'needsSession']),
   target: 'asking',
   reenter: true,
-  actions: ['keepSession', 'markProposed'],
+  actions: ['keepSession', 'followResponse', 'markProposed'],
 } as const;
 
 export const storeClient = setup({

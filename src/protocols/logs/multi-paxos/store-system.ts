@@ -2,6 +2,7 @@
 
 import { constant } from '../../../model/data/distribution.ts';
 import { incrementalFold } from '../../../model/data/memoize.ts';
+import { integer } from '../../../model/data/parameters.ts';
 import { defineProcess, replicate } from '../../../model/machine/process.ts';
 import { defineSystem } from '../../../model/system/system.ts';
 import type { View } from '../../../model/system/view.ts';
@@ -20,6 +21,7 @@ import {
   storeParameters,
 } from '../key-value-store/system.ts';
 import {
+  groupCommitParameter,
   multiPaxosProperties,
   multiPaxosServers,
   quorumParameters,
@@ -63,8 +65,14 @@ export const kvMultiPaxos = defineSystem({
     servers: serverCount,
     ...quorumParameters,
     ...storeParameters,
+    groupCommit: groupCommitParameter,
+    retryMs: integer(200, {
+      min: 1,
+      max: 60_000,
+      description: 'how long a client waits before it tries the next server',
+    }),
   },
-  nodes: ({ clients, operations, keys, sessions, sessionsKept, ...cluster }) => {
+  nodes: ({ clients, operations, keys, sessions, sessionsKept, retryMs, ...cluster }) => {
     const machine = sessions
       ? withSessions(keyValueStore, sessionsKept)
       : withoutSessions(keyValueStore);
@@ -75,7 +83,7 @@ export const kvMultiPaxos = defineSystem({
         defineProcess({
           machine: storeClient,
           ...withIncarnations({ self, servers, sessions }),
-          delays: { retry: constant(200) },
+          delays: { retry: constant(retryMs) },
           operations: storeOperations(self, operations, keys),
         }),
       ),
@@ -96,7 +104,8 @@ export const kvMultiPaxos = defineSystem({
   display: multiPaxosDisplay,
   stages: storeStages,
   benchmark: {
-    parameters: (servers) => ({ servers }),
+    // As in kv-raft, which always uses group commit, and whose clients wait for two timeouts.
+    parameters: (servers) => ({ servers, groupCommit: true, retryMs: 500 }),
     timeoutMs: 250,
     operation: (nth) => ({ type: 'PUT', key: 'k1', value: `x${nth}` }),
   },

@@ -9,6 +9,7 @@ import { quorumSizes } from '../../consensus/paxos/quorums.ts';
 import { statesOnly } from '../../progress.ts';
 import { client } from './client.ts';
 import {
+  groupCommitParameter,
   multiPaxosProperties,
   multiPaxosServers,
   quorumParameters,
@@ -35,12 +36,7 @@ export const multiPaxos = defineSystem({
     clients: integer(1, { min: 0, max: 100, description: 'clients, named c1, c2, ...' }),
     commands: integer(2, { min: 1, max: 1000, description: 'commands of each client' }),
     ...quorumParameters,
-    groupCommit: {
-      kind: 'parameter',
-      default: false,
-      description:
-        'commands that reach the leader during its fsync share the next fsync and 2a message',
-    },
+    groupCommit: groupCommitParameter,
   },
   nodes: ({ clients, commands, ...cluster }) => {
     const names = serverNames(cluster.servers);

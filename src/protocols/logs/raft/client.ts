@@ -114,7 +114,11 @@ export const client = setup({
     },
     registering: shared.retrying('registering', {
       entry: 'register',
-      onResponse: { guard: 'isOfOpenRequest', target: 'waiting', actions: 'keepSession' },
+      onResponse: {
+        guard: 'isOfOpenRequest',
+        target: 'waiting',
+        actions: ['keepSession', 'followResponse'],
+      },
     }),
     waiting: shared.retrying('waiting', { entry: 'request', onResponse: shared.onResult }),
   },
