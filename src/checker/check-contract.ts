@@ -187,6 +187,8 @@ export interface CheckedProperty extends PropertyVerdict {
     readonly lostRequests?: readonly string[];
     /** With the reason `not replayed`: the step, counted from 1, that the real engine did not take, if it is known. */
     readonly unreplayedStep?: number;
+    /** With that reason: the cycle keeps several breakers open in turn, which their durations may not allow. */
+    readonly opensBreakersInTurn?: true;
     /** With declared durations: the earliest time of each step. */
     readonly timesMs?: readonly number[];
     /** With them: a restart within this time meets a message from before the crash. */

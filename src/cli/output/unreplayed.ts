@@ -11,7 +11,7 @@ const maxSteps = 40;
 export function unreplayedText({ verdict, properties }: CheckResult, { width }: Terminal): string {
   const property = properties.find(({ reason, calls }) => reason === 'not replayed' && calls);
   if (verdict !== 'unknown' || property?.calls === undefined) return '';
-  const { steps, loopsFrom, timesMs = [], unreplayedStep } = property.calls;
+  const { steps, loopsFrom, timesMs = [], unreplayedStep, opensBreakersInTurn } = property.calls;
   const rows = steps.map((text, at) => {
     const ms = timesMs[at] ?? 0;
     const time = ms > (timesMs[at - 1] ?? 0) ? `[at ${formatDuration(ms)}] ` : '';
@@ -28,7 +28,9 @@ export function unreplayedText({ verdict, properties }: CheckResult, { width }: 
     wrapText(`Unconfirmed ${title} to "${property.name}" (${extent}):`, width) +
       rows.slice(0, end).slice(-maxSteps).join(''),
     wrapText(
-      `The call level allows more than the real system, and no run within the bounds was found that ${unreplayedStep === undefined ? 'takes these steps with the same result' : `takes step ${unreplayedStep} there`}.`,
+      opensBreakersInTurn
+        ? 'This cycle keeps several breakers open in turn forever. Without durations a breaker can stay open for any time, whereas real ones may close together. To decide it, declare how long a call takes at most with callsWithinMs in the scope.'
+        : `The call level allows more than the real system, and no run within the bounds was found that ${unreplayedStep === undefined ? 'takes these steps with the same result' : `takes step ${unreplayedStep} there`}.`,
       width,
     ),
   );

@@ -67,6 +67,22 @@ export function abandonsUnsentAttempt(cycle: readonly Step[]): boolean {
   );
 }
 
+/**
+ * Without durations: whether several breakers each reject a call that also succeeds in the cycle. One can then stay open until
+ * another has opened, however long that takes, whereas real ones are sometimes closed together.
+ */
+export function opensBreakersInTurn(cycle: readonly Step[]): boolean {
+  const edges = cycle.filter((edge) => edge.of === 'caller');
+  const successes = edges.filter(({ step }) => step.result && 'output' in step.result);
+  const breakers = edges.flatMap(({ caller, step: { gate, isRefused, key, call } }) => {
+    if (!isRefused || gate?.policy.kind !== 'circuit-breaker') return [];
+    const isSameCall = (one: CallerEdge) =>
+      one.caller === caller && one.step.key === key && one.step.call?.text === call?.text;
+    return successes.some(isSameCall) ? gate.name : [];
+  });
+  return new Set(breakers).size > 1;
+}
+
 /** Whether a timer of a policy fires between the call's arrival in its queue and the step that abandons it. */
 function mayHaveLeftQueue(cycle: readonly Step[], step: CallerStep, { key }: Call): boolean {
   if (step.ifBlocked?.service.isOfPolicies) return false;

@@ -207,6 +207,24 @@ test('a probe does not fail forever while a parallel call waits for its admissio
   expect(verdicts).toEqual(['holds', 'violated']);
 });
 
+test('breakers that are open in turn refute no goal, and hide no other violation', () => {
+  const [bothSucceed, impossible] = ['ok,ok', 'neither'].map((wanted) => {
+    const main: Main = (guarded, plain) => {
+      const other = withPolicies(plain.ping as never, [
+        circuitBreaker({ window: oneFailure, open: constant(3000) }),
+      ]) as Client['ping'];
+      return everySecond(function* () {
+        const results = [yield* resultOf(guarded.ping()), yield* resultOf(other())];
+        if (results.join() === wanted) yield* plain.save();
+      });
+    };
+    const system = saving([circuitBreaker({ window: oneFailure })], main, { errorRate: 0.2 });
+    return checked(system, noFault).properties[0];
+  });
+  expect(bothSucceed).toMatchObject({ verdict: 'unknown', calls: { opensBreakersInTurn: true } });
+  expect(impossible?.verdict).toBe('violated');
+});
+
 describe('a breaker that reads the clock', () => {
   const recent = circuitBreaker({ window: { kind: 'time', ms: 500, minimum: 2, ratio: 1 } });
   const afterTwo =

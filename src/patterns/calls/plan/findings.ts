@@ -11,7 +11,12 @@ import { isApproximate, type PathStep } from '../engines/explicit/space.ts';
 import { quickResendOf, quickRestartOf } from '../engines/zones/quick-restarts.ts';
 import { hasEarlyResend, idleResend, sharesResendTimer } from '../engines/zones/resend-times.ts';
 import { stallOf } from '../engines/zones/stalls.ts';
-import { abandonsUnsentAttempt, mayNeedRejection, needsOmittedState } from '../omitted-state.ts';
+import {
+  abandonsUnsentAttempt,
+  mayNeedRejection,
+  needsOmittedState,
+  opensBreakersInTurn,
+} from '../omitted-state.ts';
 import { type Setting as ReplaySetting, replayPath } from '../replay/replay.ts';
 import { idleSpansOf } from '../replay/run-times.ts';
 import { abandonedBy, abandonedUnsent } from '../semantics/abandoned-requests.ts';
@@ -33,10 +38,15 @@ export function findingOf(given: Goal, task: Task, found: EngineVerdict): Findin
   const mayNeedLoss = task.faults.durations !== undefined && whole.path.some(isIdleLoss);
   const mayBeUnfair =
     !task.isExact && (mayNeedCache || mayNeedLoss || mayNeedRejection(goal.model, whole));
+  // Bad luck that only recurs is enough to violate `eventuallyAlways`.
+  const needsTurns = ({ path, loopsFrom = path.length }: Witness<PathStep>) =>
+    task.faults.durations === undefined &&
+    property.kind !== 'eventuallyAlways' &&
+    opensBreakersInTurn(path.slice(loopsFrom));
   const mayRepeat = ({ path, loopsFrom = path.length }: Witness<PathStep>) =>
     !path.slice(loopsFrom).some((step) => needsOmittedState(goal.model, step)) &&
     (task.faults.durations !== undefined || !abandonsUnsentAttempt(path.slice(loopsFrom)));
-  const isUnconfirmable = mayBeUnfair || !mayRepeat(whole);
+  const isUnconfirmable = mayBeUnfair || !mayRepeat(whole) || needsTurns(whole);
   const isEarly = isMistimed(goal, task, witness);
   let failedAt: number | undefined;
   const onFailure = (step: number | undefined): void => {
@@ -87,13 +97,14 @@ export function findingOf(given: Goal, task: Task, found: EngineVerdict): Findin
         return {
           ...callsOf(goal, task, witness),
           ...losses,
+          ...(needsTurns(whole) && { opensBreakersInTurn: true as const }),
           ...(at >= 0 && { unreplayedStep: at + 1 }),
         };
       }),
       replay,
       otherCounterexamples: lazy(() =>
         others
-          .filter(mayRepeat)
+          .filter((other) => mayRepeat(other) && !needsTurns(other))
           .flatMap((other) => replayed(goal, task, property, other)?.counterexample ?? []),
       ),
     },
