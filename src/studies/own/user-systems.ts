@@ -5,6 +5,7 @@
 
 import { type CheckResult, check, type Progress } from '../../checker/index.ts';
 import type { RunFile } from '../../model/relation/trace.ts';
+import { type Caveats, mergeCaveats, queueOrderClause } from '../../model/system/caveats.ts';
 import {
   type LateWrites,
   lateWritesClause,
@@ -46,7 +47,7 @@ export const worstFirst = (a: { verdict: Verdict }, b: { verdict: Verdict }): nu
   severities.indexOf(a.verdict) - severities.indexOf(b.verdict);
 
 /** The runs of one system under one preset of faults. */
-export interface FaultCell extends LateWrites {
+export interface FaultCell extends LateWrites, Caveats {
   readonly system: string;
   readonly preset: string;
   readonly runs: number;
@@ -138,6 +139,7 @@ export function measureFaults(
     unfinished: unfinished.length,
     inertRuns: countInertRuns(results.map((result) => inertnessOf(result, preset))),
     ...mergeLateWrites([audit?.activity]),
+    ...mergeCaveats(results),
     properties: [...new Set(names)],
     seed,
     shown: run(system, { ...optionsOfRun(system, options, seed), trace: true }),
@@ -220,7 +222,14 @@ export function cellSummary(cell: FaultCell): string {
   if (violated > 0) return `violated in ${violated} of ${runs}`;
   if (unknown !== undefined) return `unknown: ${unknown.split(':')[0]}`;
   const held = unfinished > 0 ? `holds, ${unfinished} of ${runs} do not finish` : 'holds';
-  return held + lateWritesClause(cell) + noEffectInRunsClause(inertRuns, runs);
+  const cut = cell.cut ? `; a run ended before ${cell.cut.before}` : '';
+  return (
+    held +
+    cut +
+    queueOrderClause(cell) +
+    lateWritesClause(cell) +
+    noEffectInRunsClause(inertRuns, runs)
+  );
 }
 
 export function presetDescription(preset: string): string {
