@@ -448,6 +448,23 @@ describe('an M/D/1 queue', () => {
     });
   });
 
+  test.each([{ regions: 'us-east-1,us-west-2,eu-west-1' }, { p50Ms: 20, p99Ms: 100 }])(
+    'is seen to be overloaded behind the network %o',
+    (network) => {
+      const distant = { ...singleServer(), benchmark: { sites: () => [['s2'], ['s1'], ['s3']] } };
+      expect(latencyOf(distant, { ...network, perSecond: 550 }).isOverloaded).toBe(true);
+    },
+  );
+
+  test('names the added faults that overload it', () => {
+    const faults = [700, 1800].map(
+      (atMs) => ({ fault: 'pause', node: 's1', atMs, forMs: 500 }) as const,
+    );
+    expect(
+      latencyOf(singleServer(), { perSecond: 400 }, { faults }).percentile(0.5).note,
+    ).toContain('added faults');
+  });
+
   test('is not blamed for too few clients', () => {
     const faults = [{ fault: 'delay', by: constant(20) }] as const;
     const at = (maxClients: number) =>
@@ -539,15 +556,24 @@ describe('equal terms', () => {
     });
   });
 
-  test('an outage has no winner with unequal client timers', () => {
+  test('a load that goes to one of several peers is named', () => {
+    expect(measure(peers('n'), { perSecond: 5 }).kinds).toContain('oneServer');
+  });
+
+  test('an outage has no winner if client timers decide it', () => {
     const row = measure(peers('n'));
-    const taking = (ms: number, timerMs: number) => ({
+    const taking = (ms: number, timerMs: number, failoverMs = ms) => ({
       ...row,
       clientTimersMs: [timerMs],
-      figures: { ...row.figures, crashOutageMs: { value: ms, low: ms, high: ms } },
+      figures: {
+        ...row.figures,
+        crashOutageMs: { value: ms, low: ms, high: ms },
+        crashFailoverMs: { value: failoverMs, low: failoverMs, high: failoverMs },
+      },
     });
     expect(advice(taking(1000, 500), taking(2000, 500))[1]).toContain('Lowest outage');
     expect(advice(taking(1000, 500), taking(2000, 900))[1]).toContain('different timers');
+    expect(advice(taking(1100, 2000), taking(2001, 2000, 1050))[1]).toContain('not ranked');
   });
 });
 

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { benchmarkSizes } from '../../src/studies/benchmark/benchmark.ts';
 import {
   afterTransient,
+  canBound,
   isOverloaded,
   isSteady,
   replicatedQuantile,
@@ -29,11 +30,11 @@ test.each([
     const printed = experiments(perSecond)
       .filter((all) => !isEverOverloaded(all, perSecond))
       .map((all) => all.map(afterTransient))
-      .filter(isSteady)
+      .filter((all) => isSteady(all) && canBound(all, level))
       .flatMap((all) => replicatedQuantile(all, level, true) ?? []);
     const missed = printed.filter(({ low, high }) => truth < low || high < truth);
     expect(printed.length).toBeGreaterThanOrEqual(required);
-    expect(missed.length).toBeLessThanOrEqual(6);
+    expect(missed.length).toBeLessThanOrEqual((6 * printed.length) / 40);
   },
 );
 

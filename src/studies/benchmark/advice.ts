@@ -171,6 +171,11 @@ function lowest(rows: readonly MeasuredRow[], name: FigureName, label: string): 
     return [
       `The ${label} is not ranked, because the clients of ${namesOf(retrying)} have different timers.`,
     ];
+  const delayed = retrying.filter((row) => !winners.includes(row) && losesByRetry(row, best.high));
+  if (waitsForTimer && name === 'crashOutageMs' && delayed.length > 0)
+    return [
+      `The ${label} is not ranked, because the clients of ${namesOf(delayed)} wait for their retry timer after a failover that is not clearly slower.`,
+    ];
   const volatile = winners.filter((row) => has(row, 'durability'));
   const aborting = winners.filter(
     ({ figures: { abortRate } }) => hasValue(abortRate) && abortRate.value > 0,
@@ -186,6 +191,19 @@ function lowest(rows: readonly MeasuredRow[], name: FigureName, label: string): 
   return [
     `Lowest ${label}: ${namesOf(winners)}, ${tied.length > 1 ? 'about ' : ''}${value}${note}.`,
   ];
+}
+
+/** Whether a shorter client timer could bring the outage down to `bestMs`. */
+function losesByRetry({ figures, clientTimersMs }: MeasuredRow, bestMs: number): boolean {
+  const { crashFailoverMs: failover, crashOutageMs: outage } = figures;
+  return (
+    hasValue(failover) &&
+    hasValue(outage) &&
+    failover.low <= bestMs &&
+    clientTimersMs.some(
+      (ms) => ms === null || (ms <= clearLead * outage.value && outage.low - ms <= bestMs),
+    )
+  );
 }
 
 export function inequalitiesOf({ rows }: BenchmarkData<FigureRow>): readonly string[] {

@@ -5,7 +5,7 @@ import { highQuantileMs } from '../../simulator/topology/declared-timers.ts';
 import { topologyOf } from '../../simulator/topology/topology.ts';
 import { formatMs } from '../protocols/protocol-cells.ts';
 import { countWork, type Work } from './count-work.ts';
-import { hasWorkDelays, type Requests } from './deploy.ts';
+import { callersOf, hasWorkDelays, type Requests } from './deploy.ts';
 import { variantParameters } from './deployed-parameters.ts';
 import type { measureRequests } from './measure-requests.ts';
 import { isLocal, type Testbed } from './testbed.ts';
@@ -122,6 +122,13 @@ function textsOf({ name, testbed, obstacle }: Requests, work: Work, latency: Lat
       !isOnce &&
       'names no single leader in its field primaries. If it elects one, that can be far from the client.',
     caller: !isLocal(testbed, caller) && `takes its requests at ${caller}, outside the first site.`,
+    oneServer:
+      deployment.perSecond > 0 &&
+      !isOnce &&
+      !isClient &&
+      latency.clients === 1 &&
+      callersOf(instance, name).length > 1 &&
+      `gets the whole load at ${caller}, although other servers take requests too.`,
     clientLink:
       clientMs > 0 &&
       `has a client that asks again without a pause, so it is ${clientMs} ms away from the first site.`,

@@ -4,7 +4,7 @@ import { estimate, proportionEstimate } from '../../statistics/estimate.ts';
 import { windDownMs } from '../protocols/sample-requests.ts';
 import { type Figure, hasValue, type Shown } from './figure.ts';
 import { type Budget, hasFaults, sampleLoad } from './sample-load.ts';
-import { ascending, meanOf, replicatedQuantile } from './steady-state.ts';
+import { ascending, canBound, meanOf, replicatedQuantile } from './steady-state.ts';
 import type { Testbed } from './testbed.ts';
 import type { AddedFaults, TimedRequest } from './time-requests.ts';
 
@@ -27,11 +27,14 @@ export function measureRequests(testbed: Testbed, budget: Budget, faults: AddedF
     if (servedPerSecond !== undefined)
       return {
         reason: `${lacksClients ? `too few clients (${clients})` : 'overloaded'}: serves about ${formatCount(Number(servedPerSecond.toPrecision(2)))}/s`,
+        ...(hasFaults(faults) && { note: `with the added faults, ${length}` }),
       };
     if (sample.isUnsteady)
       return { reason: unanswered > 0 ? silence : `no steady state ${length}` };
     const runs = replications.map((run) => run.filter(isIncluded).map(({ ms }) => ms));
-    const figure = replicatedQuantile(runs, level, isQueued);
+    // The burst of an added fault is in every run, so no sample misses it.
+    const isBounded = !isQueued || hasFaults(faults) || canBound(runs, level);
+    const figure = isBounded ? replicatedQuantile(runs, level, isQueued) : undefined;
     if (figure === undefined && unanswered === 0)
       return { reason: `needs more than ${formatCount(runs.flat().length)} requests` };
     if (figure === undefined || figure.high === Infinity) return { reason: silence };
@@ -85,6 +88,7 @@ export function measureRequests(testbed: Testbed, budget: Budget, faults: AddedF
   };
   const regions = [...new Set(deployment.regions)];
   return {
+    clients,
     lacksClients,
     isOverloaded: servedPerSecond !== undefined && !lacksClients,
     areFaultsInert,

@@ -87,7 +87,9 @@ function underLoad(
     isDisturbed ||
     placements.some((placed) => {
       const pilot = timeRequests(placed, budget.short, seeds.at(-1) ?? 1, faults);
-      return autocorrelation(excessesOf([pilot]), 1) > 0.3;
+      return (
+        autocorrelation(excessesOf([pilot]), 1) > 0.3 || canHideQueue(pilot, deployment.perSecond)
+      );
     });
   const perRun = isQueued ? budget.long : budget.short;
   const sample = {
@@ -123,6 +125,13 @@ function underLoad(
 }
 
 const meanMsOf = (requests: Requests): number => meanOf(requests.map(({ ms }) => ms));
+
+/** A short run builds a backlog of only a few requests, which latencies that scatter over as many arrivals would hide. */
+function canHideQueue(run: Requests, perSecond: number): boolean {
+  const meanMs = meanMsOf(run);
+  const deviationMs = Math.sqrt(meanOf(run.map(({ ms }) => (ms - meanMs) ** 2)));
+  return (deviationMs * perSecond) / 1000 > 2;
+}
 
 /** The latencies less the mean of their region and operation, whose differences would hide a queue. */
 function excessesOf(runs: readonly Requests[]): readonly (readonly number[])[] {

@@ -58,6 +58,16 @@ export function autocorrelation(runs: Replications, lag: number): number {
   return covariance(0) > 1e-6 ? covariance(lag) / covariance(0) : 0;
 }
 
+/**
+ * Whether the runs of a queue can bound a quantile, at the effective sample size of an AR(1) process. The spread between
+ * the runs cannot tell, since it is smallest in a sample that has missed the long bursts.
+ */
+export function canBound(runs: Replications, level: number): boolean {
+  const correlation = Math.max(0, autocorrelation(runs, 1));
+  const size = Math.ceil((runs.flat().length * (1 - correlation)) / (1 + correlation));
+  return size > 0 && binomialRange(size, level, 0.95).high < size;
+}
+
 /** Whether the runs are several times as long as the memory of their queues. */
 export function isSteady(runs: Replications): boolean {
   const median = quantile(runs.flat().sort(ascending), 0.5);
