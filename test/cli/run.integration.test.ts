@@ -243,9 +243,8 @@ describe('run', () => {
     const { operations } = (await json(`${line} --json`)).metrics as Run['metrics'];
     const unstarted = operations.arrived - operations.invoked;
     expect(unstarted).toBeGreaterThan(1);
-    expect(out).toContain(
-      `completed: all work in progress has finished; ${unstarted} operations have not started yet\n`,
-    );
+    expect(out).toContain(`, ${unstarted} not started yet\n`);
+    expect(out).toContain('ended: no recovery was seen');
   });
 
   test('the crash table stops at Ctrl-C with the partial result and exit 3', async () => {
