@@ -8,26 +8,28 @@ import {
   runFileOf,
   verify,
 } from 'counterpoint';
-import { describeVerdict, summaryEntries } from '../../src/cli/output/check-summary.ts';
+import type { Lab, Rules } from '../../src/labs/index.ts';
+import { callReaderOf } from '../../src/model/calls/reader.ts';
+import { linkedRun } from '../../src/reports/page/run-link.ts';
+import { summaryEntries } from '../../src/reports/verdict/check-summary.ts';
+import { describeStateCounts, describeVerdict } from '../../src/reports/verdict/check-verdict.ts';
 import {
   formatSettings as describeSettings,
-  describeStateCounts,
-  notEvaluatedNote,
   pluralize,
+} from '../../src/reports/verdict/phrases.ts';
+import {
+  describeNotEvaluated,
   propertyNote,
   withConstantData,
-} from '../../src/cli/output/formatting.ts';
+} from '../../src/reports/verdict/property-notes.ts';
 import {
   describeRunCount,
   describeRunVerdict,
   heldInRunsMessage,
   nothingEvaluatedMessage,
   withReportedVerdict,
-} from '../../src/cli/output/run-verdict.ts';
-import { stageSummary } from '../../src/cli/output/stages-output.ts';
-import type { Lab, Rules } from '../../src/labs/index.ts';
-import { callReaderOf } from '../../src/model/calls/reader.ts';
-import { linkedRun } from '../../src/reports/page/run-link.ts';
+} from '../../src/reports/verdict/run-verdict.ts';
+import { stageSummary } from '../../src/reports/verdict/stages.ts';
 import { warningsAndNotes } from '../../src/reports/verdict/warnings.ts';
 import { counterexampleOf, findingOf, rowsOf } from './findings.ts';
 import type { Exports } from './module.ts';
@@ -56,9 +58,6 @@ const machineSummaries = {
   violated: 'violated, with the samples and bounds below',
   unknown: 'unknown: no violation was found, but the search is incomplete for the reasons below',
 };
-
-/** A width that disables line wrapping, because the page wraps paragraphs itself. */
-const noWrapWidth = 10_000;
 
 export async function analyse(job: Job, exports: Exports, progress: OnProgress): Promise<Analysis> {
   if (job.action === 'grade') return gradeLab(job.lab, exports as Rules, job.file);
@@ -112,7 +111,7 @@ function runSystem(system: AnySystem, settings: Settings): Analysis {
   return analysisFor(system, {
     verdict: result.verdict,
     summary: describeRunVerdict(result),
-    notes: nonEmpty([notEvaluatedNote(system, result.properties, noWrapWidth)]),
+    notes: nonEmpty([describeNotEvaluated(system, result.properties)]),
     properties: propertyRows(result.properties),
     findings: [
       callReaderOf(system) === undefined
@@ -197,7 +196,7 @@ async function fuzzSystem(
   const report = {
     verdict,
     summary: summaries[verdict],
-    notes: nonEmpty([notEvaluatedNote(system, properties, noWrapWidth)]),
+    notes: nonEmpty([describeNotEvaluated(system, properties)]),
     properties: propertyRows(properties),
     findings,
   };

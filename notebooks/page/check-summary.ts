@@ -1,9 +1,9 @@
 /** The warnings and the summary of the `check` command, as page elements. */
 import type { AnySystem, CheckResult } from 'counterpoint';
-import { describeVerdict, summaryEntries } from '../../src/cli/output/check-summary.ts';
-import { describeStateCounts } from '../../src/cli/output/formatting.ts';
-import { describeParameters } from '../../src/cli/output/parameters-text.ts';
-import type { Entry } from '../../src/cli/output/summary.ts';
+import { summaryEntries } from '../../src/reports/verdict/check-summary.ts';
+import { describeStateCounts, describeVerdict } from '../../src/reports/verdict/check-verdict.ts';
+import { describeParameters } from '../../src/reports/verdict/parameters-text.ts';
+import type { Entry } from '../../src/reports/verdict/phrases.ts';
 import { warningsAndNotes } from '../../src/reports/verdict/warnings.ts';
 import { create } from '../editor/dom.ts';
 

@@ -15,7 +15,7 @@ import {
   story,
   type TraceSource,
 } from 'counterpoint/reports';
-import { propertyNote, withConstantData } from '../../src/cli/output/formatting.ts';
+import { propertyNote, withConstantData } from '../../src/reports/verdict/property-notes.ts';
 import { summaryOf } from './check-summary.ts';
 import { explorerLink } from './in-explorer.ts';
 

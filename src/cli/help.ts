@@ -1,7 +1,7 @@
 /** The help text of `--help`. */
 import type { Command, Option } from 'commander';
+import { wrapText } from '../reports/text/layout.ts';
 import type { Io } from './io.ts';
-import { wrapText } from './output/layout.ts';
 
 export const commandSummaries = {
   counterpoint:

@@ -3,12 +3,12 @@ import { writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { Command, InvalidArgumentError } from 'commander';
 import { isUserError } from '../model/data/errors.ts';
+import { table } from '../reports/text/layout.ts';
 import { etcdVersion } from '../studies/validation/etcd-cluster.ts';
 import { etcdSettings, type Recording } from '../studies/validation/etcd-settings.ts';
 import { measureEtcd, recordingSource } from '../studies/validation/measure-etcd.ts';
 import { validationHeads, validationRows } from '../studies/validation/validation-page.ts';
 import { validate } from '../studies/validation/validation-study.ts';
-import { table } from './output/layout.ts';
 
 const options = new Command('npm run validate --')
   .description('Starts local etcd clusters, kills their leaders, and compares with the Raft model.')

@@ -5,18 +5,7 @@
  */
 
 import type {} from 'vitest';
-import { counterexampleText, reportedProperty } from '../cli/output/check-counterexample.ts';
-import { checkSummary, remarksText } from '../cli/output/check-summary.ts';
-import { describeVerdict } from '../cli/output/fuzz-output.ts';
-import { propertyLocation } from '../cli/output/property-location.ts';
-import {
-  describeRunVerdict,
-  nothingEvaluatedMessage,
-  violatedNames,
-  withReportedVerdict,
-} from '../cli/output/run-verdict.ts';
-import { sections, summaryText } from '../cli/output/summary.ts';
-import { failureText } from '../cli/output/trace-text.ts';
+import { propertyLocation } from '../files/property-location.ts';
 import { stuckFailure } from '../fuzzing/attempt.ts';
 import { type FuzzOptions, type GeneratedWalk, runWalk } from '../fuzzing/index.ts';
 import { shrinkWalk } from '../fuzzing/shrink-walk.ts';
@@ -34,6 +23,18 @@ import { describeCut, queueOrderClause } from '../model/system/caveats.ts';
 import type { LateWrites } from '../model/system/late-writes.ts';
 import { explain } from '../reports/explanation/explain.ts';
 import { unreachedSentence } from '../reports/story/framing.ts';
+import { counterexampleText } from '../reports/text/check-counterexample.ts';
+import { checkSummary, remarksText } from '../reports/text/check-text.ts';
+import { sections, summaryText } from '../reports/text/summary.ts';
+import { failureText } from '../reports/text/trace-text.ts';
+import { reportedProperty } from '../reports/verdict/evidence.ts';
+import { describeVerdict } from '../reports/verdict/fuzz-verdict.ts';
+import {
+  describeRunVerdict,
+  nothingEvaluatedMessage,
+  violatedNames,
+  withReportedVerdict,
+} from '../reports/verdict/run-verdict.ts';
 import { runFileOf } from '../simulator/replay/run-file.ts';
 import { fuzzUntilViolation } from './campaign.ts';
 import { exportingModule } from './exporting-module.ts';

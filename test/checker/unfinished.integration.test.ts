@@ -2,7 +2,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { assign, createMachine, emit } from 'xstate';
-import { describeUnknown } from '../../src/cli/output/formatting.ts';
 import {
   check,
   defineProcess,
@@ -18,6 +17,7 @@ import {
   task,
   withOrchestrator,
 } from '../../src/patterns/index.ts';
+import { describeUnknown } from '../../src/reports/verdict/check-verdict.ts';
 import { deepSized } from '../sizes.ts';
 import { propertiesOf, recipes, systemOf } from './random-systems.ts';
 

@@ -1,8 +1,8 @@
 /** What the command says about a design, and whether its advice can be followed. */
 import { afterAll, expect, test } from 'vitest';
-import { describeProved, describeUnproved } from '../../src/cli/output/proved-bounds.ts';
 import { nextCommands } from '../../src/cli/output/smaller-scope.ts';
 import { typedNumber } from '../../src/model/data/typed-number.ts';
+import { describeProved, describeUnproved } from '../../src/reports/verdict/proved-bounds.ts';
 import { full } from '../sizes.ts';
 import { counterpoint, folderWith, splitArguments } from './terminal.ts';
 

@@ -1,6 +1,6 @@
 /** Output fits the terminal: nothing is wider than it, at any width from 40 columns on. */
 import { describe, expect, test } from 'vitest';
-import { table, wrapText } from '../../src/cli/output/layout.ts';
+import { table, wrapText } from '../../src/reports/text/layout.ts';
 import { counterpoint, splitArguments } from './terminal.ts';
 
 const commands = [

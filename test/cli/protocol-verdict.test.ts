@@ -1,7 +1,6 @@
 /** The bounds and the parameters of a protocol's verdict. The expected words follow sections 7, 8 and 13 of the semantics. */
 import { expect, test } from 'vitest';
 import { createMachine } from 'xstate';
-import { describeParameters } from '../../src/cli/output/parameters-text.ts';
 import {
   type CheckOptions,
   check,
@@ -11,6 +10,7 @@ import {
   variant,
 } from '../../src/index.ts';
 import type { NetworkOptions } from '../../src/model/system/network.ts';
+import { describeParameters } from '../../src/reports/verdict/parameters-text.ts';
 import { describeProtocolBounds } from '../../src/reports/verdict/protocol-bounds.ts';
 
 const idle = defineSystem({

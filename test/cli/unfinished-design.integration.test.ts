@@ -1,7 +1,6 @@
 /** What a check of a design says about a growing value, a path that did not replay, and a property that it never tested. */
 import { expect, test } from 'vitest';
 import { checkProgress } from '../../src/cli/output/check-progress.ts';
-import { propertyNote, withConstantData } from '../../src/cli/output/formatting.ts';
 import { nextCommands } from '../../src/cli/output/smaller-scope.ts';
 import { unreplayedText } from '../../src/cli/output/unreplayed.ts';
 import {
@@ -15,6 +14,7 @@ import {
 } from '../../src/designs/index.ts';
 import { type CheckResult, constant, verify } from '../../src/index.ts';
 import { seemsEndless } from '../../src/patterns/calls/plan/growth.ts';
+import { propertyNote, withConstantData } from '../../src/reports/verdict/property-notes.ts';
 
 const counter = service({ state: { n: 0 }, operations: { add: (state) => void state.n++ } });
 

@@ -1,8 +1,8 @@
 /** A `holds` of a design says what its search never exercised. */
 import { expect, test } from 'vitest';
-import { checkSummary } from '../../src/cli/output/check-summary.ts';
 import { cache, defineDesign, reject, service, workflow } from '../../src/designs/index.ts';
 import { type AnySystem, verify } from '../../src/index.ts';
+import { checkSummary } from '../../src/reports/text/check-text.ts';
 
 interface Stock {
   left: Record<string, number>;

@@ -1,6 +1,5 @@
 /** Work that always fails makes a run vacuous even if no status shows it, and work that succeeds does not. */
 import { expect, test } from 'vitest';
-import { describeLimits } from '../../src/cli/output/activity-text.ts';
 import { service } from '../../src/designs/index.ts';
 import { run } from '../../src/index.ts';
 import {
@@ -11,6 +10,7 @@ import {
   postgres,
   program,
 } from '../../src/real-services/index.ts';
+import { describeLimits } from '../../src/reports/verdict/activity-limits.ts';
 import { matchers } from '../../src/vitest/matchers.ts';
 import { hasTool } from '../prerequisites.ts';
 import { programFile } from './programs/checkout-system.ts';

@@ -1,6 +1,5 @@
 /** The verdict of a run depends on what the stores did, and on no name, type of id or wording of a statement. */
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
-import { describeLimits } from '../../src/cli/output/activity-text.ts';
 import { service } from '../../src/designs/index.ts';
 import { attempt } from '../../src/fuzzing/attempt.ts';
 import { fuzz } from '../../src/fuzzing/index.ts';
@@ -15,6 +14,7 @@ import {
   redis,
 } from '../../src/real-services/index.ts';
 import { confirmation } from '../../src/real-services/judge/pace.ts';
+import { describeLimits } from '../../src/reports/verdict/activity-limits.ts';
 import { hasTool } from '../prerequisites.ts';
 import { explore, programFile } from './search/outcomes.ts';
 

@@ -1,6 +1,5 @@
 /** Runs reach distant deadlines by skipping idle time, and no verdict rests on a jump. */
 import { beforeEach, describe, expect, test } from 'vitest';
-import { describeGaps, describeLimits } from '../../src/cli/output/activity-text.ts';
 import { defineDesign, job, service as model } from '../../src/designs/index.ts';
 import { attempt } from '../../src/fuzzing/attempt.ts';
 import { fuzz } from '../../src/fuzzing/index.ts';
@@ -9,6 +8,7 @@ import { type AnySystem, type Fault, type Run, type RunFile, run } from '../../s
 import { instantiate } from '../../src/model/system/instance.ts';
 import { defineRealServices, program, redis } from '../../src/real-services/index.ts';
 import { confirmation } from '../../src/real-services/judge/pace.ts';
+import { describeGaps, describeLimits } from '../../src/reports/verdict/activity-limits.ts';
 import { hasTool } from '../prerequisites.ts';
 import { deep, deepSized } from '../sizes.ts';
 import { isDone, noLostUpdate, office } from './search/office.ts';

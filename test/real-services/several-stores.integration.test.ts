@@ -1,7 +1,7 @@
 /** Systems with several databases, on one node or on two, and with queues. */
 import { symlinkSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { activityText, describeLimits } from '../../src/cli/output/activity-text.ts';
+import { activityText } from '../../src/cli/output/activity-text.ts';
 import { replayVerdict } from '../../src/cli/output/replay-verdict.ts';
 import { fuzz } from '../../src/fuzzing/index.ts';
 import { type Run, run } from '../../src/index.ts';
@@ -15,6 +15,7 @@ import {
   redis,
 } from '../../src/real-services/index.ts';
 import { callTrace } from '../../src/reports/trace/build.ts';
+import { describeLimits } from '../../src/reports/verdict/activity-limits.ts';
 import { openRun } from '../../src/simulator/replay/open-run.ts';
 import { runFileOf } from '../../src/simulator/replay/run-file.ts';
 import { frameworkPackages, hasTool } from '../prerequisites.ts';

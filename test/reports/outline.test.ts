@@ -2,10 +2,10 @@
 
 import { expect, test } from 'vitest';
 import { emit } from 'xstate';
-import { failureText } from '../../src/cli/output/trace-text.ts';
 import { run, runFileOf, send, variant } from '../../src/index.ts';
 import { raft } from '../../src/protocols/index.ts';
 import { explain } from '../../src/reports/index.ts';
+import { failureText } from '../../src/reports/text/trace-text.ts';
 import { add, countsMessages, pair } from '../checker/timer-systems.ts';
 
 type Server = { context: { log: readonly { term: number }[]; commit: number; term: number } };

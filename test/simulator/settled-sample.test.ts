@@ -1,8 +1,6 @@
 /** A system with only a progress property passes a sample in which it settles. */
 import { expect, test } from 'vitest';
 import { createMachine } from 'xstate';
-import { describeVerdict } from '../../src/cli/output/fuzz-output.ts';
-import { withReportedVerdict } from '../../src/cli/output/run-verdict.ts';
 import { fuzz, runWalk } from '../../src/fuzzing/index.ts';
 import {
   type AnySystem,
@@ -11,6 +9,8 @@ import {
   needsAllNodes,
   run,
 } from '../../src/index.ts';
+import { describeVerdict } from '../../src/reports/verdict/fuzz-verdict.ts';
+import { withReportedVerdict } from '../../src/reports/verdict/run-verdict.ts';
 import { runMany } from '../../src/statistics/index.ts';
 
 const machine = createMachine({

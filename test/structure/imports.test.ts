@@ -33,6 +33,8 @@ const restricted: Readonly<Record<string, readonly string[]>> = {
     'fuzzing',
     'protocols',
     'patterns',
+    'designs',
+    'verify',
   ],
   workflows: ['model', 'findings', 'checker', 'reports', 'patterns'],
   code: ['model', 'checker', 'findings', 'workflows', 'patterns'],
@@ -94,11 +96,17 @@ describe('imports', () => {
       ['src/checker/x.ts', `export * from '../protocols/index.ts';`],
       ['src/protocols/x.ts', `const { check } = await import('../checker/index.ts');`],
       ['src/reports/x.ts', `import '../cli/main.ts';`],
+      ['src/vitest/x.ts', `import '../cli/output/run-output.ts';`],
       ['src/model/x.ts', `import { y } from '../../test/y.ts';`],
       ['src/model/x.ts', `import { run } from '../index.ts';`],
     ];
     for (const [file, text] of bad)
       expect(layerViolations({ file, imports: importsOf(file, text) }), text).toHaveLength(1);
+  });
+
+  test('of the lessons take no wording from the command', () => {
+    for (const { file, imports } of filesBelow('notebooks').map(sourceOf))
+      for (const { specifier } of imports) expect(specifier, file).not.toContain('/cli/output/');
   });
 
   test('have no cycle, including type imports', () => {

@@ -2,9 +2,9 @@
 import { describe, expect, test } from 'vitest';
 import { createMachine, emit } from 'xstate';
 import { system as composition } from '../../docs/examples/patterns/own-service.ts';
-import { checkSummary } from '../../src/cli/output/check-summary.ts';
 import { defineDesign, job, service } from '../../src/designs/index.ts';
 import { defineProcess, defineSystem, integer, send, variant, verify } from '../../src/index.ts';
+import { checkSummary } from '../../src/reports/text/check-text.ts';
 import { isFull } from '../sizes.ts';
 import { cases } from './systems.ts';
 

@@ -4,7 +4,6 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { assign, emit } from 'xstate';
 import { resolveConfig } from '../../src/checker/config.ts';
-import { checkSummary } from '../../src/cli/output/check-summary.ts';
 import {
   type AnySystem,
   alwaysPossible,
@@ -18,6 +17,7 @@ import {
   type View,
   verify,
 } from '../../src/index.ts';
+import { checkSummary } from '../../src/reports/text/check-text.ts';
 import { withFuzzing } from '../../src/verify/fuzzing.ts';
 import { RisingBounds } from '../../src/verify/rising-bounds.ts';
 import { Searcher } from '../../src/verify/searcher.ts';

@@ -1,7 +1,6 @@
 /** A check with options of its own samples before it answers unknown, and keeps to those options. */
 import { expect, test } from 'vitest';
 import { createMachine, emit } from 'xstate';
-import { checkSummary } from '../../src/cli/output/check-summary.ts';
 import { defineDesign, job, service } from '../../src/designs/index.ts';
 import {
   defineProcess,
@@ -12,6 +11,7 @@ import {
   variant,
   verify,
 } from '../../src/index.ts';
+import { checkSummary } from '../../src/reports/text/check-text.ts';
 import { matchers } from '../../src/vitest/matchers.ts';
 
 /** The receiver skips the first message only if it crashes, and its timeout needs asynchronous timing. */

@@ -11,7 +11,7 @@ import {
   type VerifyOptions,
   verify,
 } from '../../index.ts';
-import type { MemoryLimit } from '../threads/memory-budget.ts';
+import type { CheckEvidence } from '../../reports/verdict/evidence.ts';
 import { openSavedCheck } from './saved-check.ts';
 import { asUserError, type NamedSystem } from './system-argument.ts';
 
@@ -38,14 +38,8 @@ export interface CheckRequest {
   readonly isToBeConfirmed?: boolean;
 }
 
-export interface CheckResponse extends Omit<Verification, 'stop'> {
+export interface CheckResponse extends CheckEvidence, Pick<Verification, 'verdict'> {
   readonly seconds: number;
-  /** The reason why the check ended before every state was visited, other than a violation. */
-  readonly stop?: Verification['stop'] | 'memory';
-  /** With `memory`: the limit, if it is known. */
-  readonly memoryLimit?: MemoryLimit;
-  /** For a check of real services that was stopped: an estimate of the time that it still needed. */
-  readonly secondsLeft?: number | undefined;
   /** Whether a shard has made all of its runs, and found nothing. */
   readonly isShardDone?: boolean;
   /** Whether a checkpoint was saved, so that the check can be resumed. */

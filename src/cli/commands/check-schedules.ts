@@ -1,12 +1,13 @@
 /** Runs a check of real services, or a shard of it, with a progress line that estimates the time left. */
 import type { DividedSearch } from '../../checker/own-search.ts';
+import { formatTimeLeft } from '../../reports/verdict/phrases.ts';
 import type { CheckRequest, CheckResponse } from '../arguments/check-request.ts';
 import { codeFingerprint } from '../arguments/code-fingerprint.ts';
 import type { NamedSystem } from '../arguments/system-argument.ts';
 import { CheckParts } from '../files/check-parts.ts';
 import type { Io } from '../io.ts';
 import { formatCount, pluralize } from '../output/formatting.ts';
-import { formatDuration, type StatusLine } from '../output/progress.ts';
+import type { StatusLine } from '../output/progress.ts';
 import { runTasks, type TaskStore } from '../threads/search-pool.ts';
 
 /** The speed is measured over so many of the latest runs. */
@@ -47,7 +48,7 @@ export async function checkSchedules(
   };
   const status = () => {
     const [{ stage, runs, queued }, left] = [search.progress(), secondsLeft()];
-    const estimate = left === undefined ? '' : `, ${formatDuration(left)} left`;
+    const estimate = left === undefined ? '' : `, ${formatTimeLeft(left)} left`;
     const text = `${pluralize(runs, 'run')}, ${formatCount(queued)} queued, ${Math.round(seconds())} s${estimate}: ${stage}`;
     return { text, phase: `${stage} ${left === undefined}` };
   };

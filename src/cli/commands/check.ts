@@ -4,6 +4,8 @@ import { assertWritable, writeRunFile } from '../../files/index.ts';
 import { type CheckResult, UserError } from '../../index.ts';
 import { configurationsOf } from '../../model/system/configurations.ts';
 import { stagesOf } from '../../model/system/stage.ts';
+import { wrapText } from '../../reports/text/layout.ts';
+import { trafficWarning } from '../../reports/text/traffic-warning.ts';
 import {
   type CheckArguments,
   checkRequestOf,
@@ -22,9 +24,7 @@ import { checkJson, checkText } from '../output/check-output.ts';
 import { numberedPath } from '../output/counterexamples.ts';
 import { exitCodeByVerdict } from '../output/formatting.ts';
 import { jsonDocument } from '../output/json-document.ts';
-import { wrapText } from '../output/layout.ts';
-import { propertyLocator } from '../output/property-location.ts';
-import { trafficWarning } from '../output/traffic-warning.ts';
+import { propertyLocator } from '../output/property-locator.ts';
 import { unsplitNotes, valueLists } from '../review/value-lists.ts';
 import { explainCounterexample, runFilesOf, withOrigin } from './check-counterexamples.ts';
 import { confirmationToolVersion, validateExport } from './check-with-spin.ts';

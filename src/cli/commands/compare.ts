@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path';
 import { isModule } from '../../analysis/load/specifier.ts';
 import { writeText } from '../../files/index.ts';
 import { UserError } from '../../index.ts';
+import { wrapText } from '../../reports/text/layout.ts';
 import { studyNames, validateSelection } from '../../studies/compare.ts';
 import { reportSystems } from '../../studies/front/start-pages.ts';
 import {
@@ -26,7 +27,6 @@ import {
   unfinishedReport,
 } from '../output/compare-output.ts';
 import { jsonDocument } from '../output/json-document.ts';
-import { wrapText } from '../output/layout.ts';
 import { taskProgressLine } from '../output/progress.ts';
 import { studyThreads } from '../threads/study-threads.ts';
 import { writeExplorers } from './explorer-pages.ts';

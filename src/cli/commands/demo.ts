@@ -8,8 +8,8 @@ import { twoPhaseCommit } from '../../protocols/commit/two-phase-commit/system.t
 import { commitmentHues, spaceTimeSvg, story } from '../../reports/index.ts';
 import { element, escapeHtml } from '../../reports/page/markup.ts';
 import { code, page, paragraph, scrolling, storyMarkup } from '../../reports/page/page.ts';
+import { paint, wrapText } from '../../reports/text/layout.ts';
 import type { ExitCode, Io } from '../io.ts';
-import { paint, wrapText } from '../output/layout.ts';
 
 export interface DemoArguments {
   readonly out: string;

@@ -2,11 +2,11 @@
 
 import { assertWritable, writeText } from '../../files/index.ts';
 import { type PromelaModel, UserError } from '../../index.ts';
+import { wrapText } from '../../reports/text/layout.ts';
 import type { NamedSystem } from '../arguments/system-argument.ts';
 import type { ExitCode, Io } from '../io.ts';
 import { formatCount } from '../output/formatting.ts';
 import { jsonDocument } from '../output/json-document.ts';
-import { wrapText } from '../output/layout.ts';
 
 /** Reads `--export promela [FILE]`. */
 export function exportTarget(args: readonly string[]): { readonly file: string | undefined } {

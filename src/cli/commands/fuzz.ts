@@ -5,6 +5,8 @@
 import type { FuzzOptions, FuzzProgress, FuzzResult, Violation } from '../../fuzzing/index.ts';
 import { type RunFile, type Schedule, UserError } from '../../index.ts';
 import { explain } from '../../reports/explanation/explain.ts';
+import { trafficWarning } from '../../reports/text/traffic-warning.ts';
+import { withReportedVerdict } from '../../reports/verdict/run-verdict.ts';
 import { shellCommand } from '../arguments/arguments.ts';
 import { faultsArgument } from '../arguments/faults-argument.ts';
 import {
@@ -17,14 +19,16 @@ import { workloadArgument } from '../arguments/workload-argument.ts';
 import { assertFolder, writeNewRunFile } from '../files/numbered-files.ts';
 import type { ExitCode, Io } from '../io.ts';
 import { exitCodeByVerdict, formatCount, pluralize } from '../output/formatting.ts';
-import type { SavedViolation, ShownViolation } from '../output/fuzz-output.ts';
-import { fuzzJson, fuzzText } from '../output/fuzz-output.ts';
+import {
+  fuzzJson,
+  fuzzText,
+  type SavedViolation,
+  type ShownViolation,
+} from '../output/fuzz-output.ts';
 import { jsonDocument } from '../output/json-document.ts';
 import { progressBar, statusLine } from '../output/progress.ts';
-import { propertyLocator } from '../output/property-location.ts';
+import { propertyLocator } from '../output/property-locator.ts';
 import { writeRegressionTest } from '../output/regression-test.ts';
-import { withReportedVerdict } from '../output/run-verdict.ts';
-import { trafficWarning } from '../output/traffic-warning.ts';
 import { type CampaignRequest, runCampaign } from '../threads/fuzz-pool.ts';
 
 export interface FuzzArguments {

@@ -17,14 +17,14 @@ import {
   seenDespiteFailure,
 } from '../../histories/index.ts';
 import { UserError } from '../../index.ts';
+import { paint, table, wrapText } from '../../reports/text/layout.ts';
+import { commandsText, failureHeading, sections, summaryText } from '../../reports/text/summary.ts';
 import { shellCommand } from '../arguments/arguments.ts';
 import { loadModel } from '../arguments/model-argument.ts';
 import { asUserError } from '../arguments/system-argument.ts';
 import type { ExitCode, Io } from '../io.ts';
 import { exitCodeByVerdict, pluralize } from '../output/formatting.ts';
 import { jsonDocument } from '../output/json-document.ts';
-import { paint, table, wrapText } from '../output/layout.ts';
-import { commandsText, failureHeading, sections, summaryText } from '../output/summary.ts';
 
 export interface HistoryArguments {
   readonly model?: string;

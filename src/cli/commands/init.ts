@@ -3,9 +3,9 @@ import { readdir, readFile } from 'node:fs/promises';
 import { writeText } from '../../files/index.ts';
 import { exists } from '../../files/reading.ts';
 import { UserError } from '../../index.ts';
+import { wrapText } from '../../reports/text/layout.ts';
 import { makeFolder } from '../files/report-folder.ts';
 import type { ExitCode, Io } from '../io.ts';
-import { wrapText } from '../output/layout.ts';
 
 /** The examples to copy. The published package includes `docs/`, so this path also exists there. */
 const examplesFolder = new URL('../../../docs/examples/', import.meta.url);

@@ -12,10 +12,10 @@ import { isCheckout } from '../../files/installation.ts';
 import { exists } from '../../files/reading.ts';
 import { UserError } from '../../index.ts';
 import { labs } from '../../labs/index.ts';
+import { wrapText } from '../../reports/text/layout.ts';
 import type { ExitCode, Io } from '../io.ts';
 import { jsonDocument } from '../output/json-document.ts';
 import { gradeJson, gradeLine, gradeText } from '../output/lab-output.ts';
-import { wrapText } from '../output/layout.ts';
 import { gradeInThread } from '../threads/grading-thread.ts';
 
 export interface LabArguments {

@@ -17,11 +17,11 @@ import { stagesOf } from '../../model/system/stage.ts';
 import { builtInSystems } from '../../patterns/registry.ts';
 import { machineChart } from '../../reports/diagrams/machine-chart.ts';
 import { statechart } from '../../reports/diagrams/statechart.ts';
+import { paint, table, wrapText } from '../../reports/text/layout.ts';
 import { asUserError, namedSystem, requireMachines } from '../arguments/system-argument.ts';
 import type { ExitCode, Io } from '../io.ts';
 import { describeKind } from '../output/formatting.ts';
 import { jsonDocument } from '../output/json-document.ts';
-import { paint, table, wrapText } from '../output/layout.ts';
 
 export interface ListArguments {
   readonly json?: boolean;

@@ -3,6 +3,8 @@
 import { availableParallelism } from 'node:os';
 import { assertWritable, writeRunFile } from '../../files/index.ts';
 import { type AnySystem, type CrashFault, run, runFileOf } from '../../index.ts';
+import { trafficWarning } from '../../reports/text/traffic-warning.ts';
+import { withReportedVerdict } from '../../reports/verdict/run-verdict.ts';
 import {
   differencesOf,
   type ManyOptions,
@@ -14,9 +16,9 @@ import {
 import { againstArgument } from '../arguments/against-argument.ts';
 import { shellCommand } from '../arguments/arguments.ts';
 import { faultsArgument } from '../arguments/faults-argument.ts';
-import type { RunArguments } from '../arguments/run-arguments.ts';
 import {
   againstArguments,
+  type RunArguments,
   runOptionArguments,
   runOptionsFromArguments,
 } from '../arguments/run-arguments.ts';
@@ -34,8 +36,6 @@ import { jsonDocument } from '../output/json-document.ts';
 import { manyJson, manyText } from '../output/many-output.ts';
 import { worseOf } from '../output/pairing-output.ts';
 import { progressBar, statusLine } from '../output/progress.ts';
-import { withReportedVerdict } from '../output/run-verdict.ts';
-import { trafficWarning } from '../output/traffic-warning.ts';
 import { findUnhandledMessages, unhandledField, unhandledWarning } from '../output/unhandled.ts';
 import { collectSlices } from '../threads/run-pool.ts';
 import type { RunSide } from './run-pair.ts';

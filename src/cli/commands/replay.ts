@@ -5,6 +5,7 @@ import { sourceName } from '../../files/reading.ts';
 import { type RunFile, UserError } from '../../index.ts';
 import { failsChecksum } from '../../model/relation/run-checksum.ts';
 import { explain } from '../../reports/explanation/explain.ts';
+import { trafficWarning } from '../../reports/text/traffic-warning.ts';
 import { type OpenedRun, openRun, recordedVerdictOf } from '../../simulator/replay/open-run.ts';
 import {
   SystemUnavailable,
@@ -16,7 +17,7 @@ import { asUserError } from '../arguments/system-argument.ts';
 import type { ExitCode, Io } from '../io.ts';
 import { exitCodeByVerdict } from '../output/formatting.ts';
 import { jsonDocument } from '../output/json-document.ts';
-import { propertyLocator } from '../output/property-location.ts';
+import { propertyLocator } from '../output/property-locator.ts';
 import {
   recordedOnlyJson,
   recordedOnlyText,
@@ -25,7 +26,6 @@ import {
 } from '../output/replay-output.ts';
 import { cannotReplay, replayVerdict } from '../output/replay-verdict.ts';
 import { traceExport, writeExport } from '../output/trace-export.ts';
-import { trafficWarning } from '../output/traffic-warning.ts';
 
 export interface ReplayArguments {
   readonly export?: readonly string[];

@@ -10,6 +10,7 @@ import {
 import { heartbeat } from '../../model/data/heartbeat.ts';
 import { parameterValues } from '../../model/data/parameters.ts';
 import { designBounds } from '../../model/system/scope.ts';
+import { stageSummary } from '../../reports/verdict/stages.ts';
 import {
   type CheckRequest,
   type CheckResponse,
@@ -21,7 +22,6 @@ import type { NamedSystem } from '../arguments/system-argument.ts';
 import type { Io } from '../io.ts';
 import { checkProgress } from '../output/check-progress.ts';
 import { statusLine } from '../output/progress.ts';
-import { stageSummary } from '../output/stages-output.ts';
 import { MemoryBudget } from '../threads/memory-budget.ts';
 
 /** Runs the check in this thread. `label` tells its progress from that of others. */

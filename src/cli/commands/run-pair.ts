@@ -1,11 +1,12 @@
 /** `run --against` with one seed: the run of each system, under the conditions of the first. */
+
+import { sections } from '../../reports/text/summary.ts';
 import type { SecondSystem } from '../arguments/against-argument.ts';
 import type { SeededArguments } from '../arguments/seeded-run.ts';
 import type { ExitCode, Io } from '../io.ts';
 import { exitCodeByVerdict } from '../output/formatting.ts';
 import { jsonDocument } from '../output/json-document.ts';
 import { pairingText } from '../output/pairing-output.ts';
-import { sections } from '../output/summary.ts';
 
 export type RunSide = Omit<SecondSystem, 'pairing'>;
 

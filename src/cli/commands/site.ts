@@ -6,11 +6,11 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { isCheckout } from '../../files/installation.ts';
+import { wrapText } from '../../reports/text/layout.ts';
 import { makeFolder } from '../files/report-folder.ts';
 import { assertReport, unpackSite, withReport, writeSite } from '../files/site-files.ts';
 import type { ExitCode, Io } from '../io.ts';
 import { pluralize } from '../output/formatting.ts';
-import { wrapText } from '../output/layout.ts';
 
 export interface SiteArguments {
   readonly out: string;

@@ -2,6 +2,7 @@
 import { availableParallelism } from 'node:os';
 import { isUserError, UserError } from '../../model/data/errors.ts';
 import type { AnySystem } from '../../model/system/system.ts';
+import { wrapText } from '../../reports/text/layout.ts';
 import type { ManyOptions } from '../../statistics/index.ts';
 import { seedOf } from '../../statistics/slices.ts';
 import type { Setting, SweepPlan } from '../../statistics/sweep/plan.ts';
@@ -14,7 +15,6 @@ import { asUserError, type NamedSystem } from '../arguments/system-argument.ts';
 import { openSweepParts, type SweepParts } from '../files/sweep-parts.ts';
 import type { Io } from '../io.ts';
 import { pluralize } from '../output/formatting.ts';
-import { wrapText } from '../output/layout.ts';
 import { taskProgressLine } from '../output/progress.ts';
 import { sweepPool } from '../threads/sweep-pool.ts';
 

@@ -12,6 +12,7 @@ import { assertWritable, readText, writeText } from '../../files/index.ts';
 import { parseJson } from '../../files/json.ts';
 import { sourceName } from '../../files/reading.ts';
 import { UserError } from '../../index.ts';
+import { wrapText } from '../../reports/text/layout.ts';
 import { workflowChart } from '../../workflows/chart.ts';
 import {
   answering,
@@ -26,7 +27,6 @@ import {
 import { commandOf, type WorkflowArguments } from '../arguments/workflow-options.ts';
 import type { ExitCode, Io } from '../io.ts';
 import { jsonDocument } from '../output/json-document.ts';
-import { wrapText } from '../output/layout.ts';
 import { executionText } from '../output/workflow-output.ts';
 import { findingsCommand } from './workflow-findings.ts';
 

@@ -1,9 +1,10 @@
 /** Adds up the blocks of a parts folder, for one system or for the two of `--against`. */
+
+import { withReportedVerdict } from '../../reports/verdict/run-verdict.ts';
 import { FigureSums } from '../../statistics/figure-sums.ts';
 import { type ManyRuns, Total } from '../../statistics/index.ts';
 import { commonDifferences } from '../../statistics/summary.ts';
 import type { SystemComparison } from '../output/many-output.ts';
-import { withReportedVerdict } from '../output/run-verdict.ts';
 import type { Parts } from './part-files.ts';
 
 /** `asked` is the number of runs that make the result complete. */

@@ -13,10 +13,10 @@ import {
 import type { ExpectationResult } from '../../alerts/expectations.ts';
 import { notificationRows, notificationTable } from '../../alerts/page-counts.ts';
 import type { UnitTestResult } from '../../monitoring/index.ts';
+import { paint, paintVerdict, table, wrapText } from '../../reports/text/layout.ts';
 import type { AlertConfirmation } from '../commands/confirm-alerts.ts';
 import type { Io } from '../io.ts';
 import { pluralize } from './formatting.ts';
-import { paint, paintVerdict, table, wrapText } from './layout.ts';
 import { remediationJson, remediationText } from './remediation-output.ts';
 
 interface AlertDetails {

@@ -1,4 +1,6 @@
 /** The benchmark of `compare A B ...` in the terminal, with a column for each system. */
+
+import { paintVerdict, table, wrapText } from '../../reports/text/layout.ts';
 import { adviceOf, inequalitiesOf, situationOf } from '../../studies/benchmark/advice.ts';
 import {
   type BenchmarkData,
@@ -9,7 +11,6 @@ import {
 } from '../../studies/benchmark/columns.ts';
 import { noteOf, type TableCell } from '../../studies/protocols/protocol-cells.ts';
 import type { Io } from '../io.ts';
-import { paintVerdict, table, wrapText } from './layout.ts';
 
 /** What is printed before the systems are verified. */
 export function figuresText(data: BenchmarkData<FigureRow>, io: Io): string {

@@ -3,31 +3,34 @@ import { isSafety } from '../../checker/config.ts';
 import type { CheckedProperty, CheckResult, ConfigurationResult } from '../../index.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import { isTemporalKind } from '../../model/system/property.ts';
+import { counterexampleText } from '../../reports/text/check-counterexample.ts';
+import { checkSummary, remarksText } from '../../reports/text/check-text.ts';
+import { wrapText } from '../../reports/text/layout.ts';
+import { sections } from '../../reports/text/summary.ts';
+import { describeStateCounts } from '../../reports/verdict/check-verdict.ts';
+import { ranOutOfBudget } from '../../reports/verdict/evidence.ts';
+import { describeParameters } from '../../reports/verdict/parameters-text.ts';
+import { formatSettings } from '../../reports/verdict/phrases.ts';
+import { withConstantData } from '../../reports/verdict/property-notes.ts';
+import { boundedProofs, proofEntries } from '../../reports/verdict/stages.ts';
 import { warningsOf } from '../../reports/verdict/warnings.ts';
 import type { CheckResponse } from '../arguments/check-request.ts';
 import { type Confirmation, describeConfirmation } from '../commands/confirm.ts';
 import { activityText } from './activity-text.ts';
-import { counterexampleCommands, counterexampleText } from './check-counterexample.ts';
 import type { CheckDetails } from './check-details.ts';
-import { checkSummary, remarksText } from './check-summary.ts';
 import { otherCounterexamples } from './counterexamples.ts';
 import {
   describeBounds,
   describeCheckScope,
-  describeStateCounts,
   describeTiming,
   formatCount,
-  formatSettings,
   pluralize,
-  withConstantData,
 } from './formatting.ts';
-import { wrapText } from './layout.ts';
-import { describeParameters } from './parameters-text.ts';
+import { counterexampleCommands } from './inspection-hints.ts';
 import { propertyTable } from './property-table.ts';
 import { searchTable } from './search-table.ts';
-import { nextCommands, ranOutOfBudget, smallerScopeHint } from './smaller-scope.ts';
-import { boundedProofs, proofEntries, stagesText } from './stages-output.ts';
-import { sections } from './summary.ts';
+import { nextCommands, smallerScopeHint } from './smaller-scope.ts';
+import { stagesText } from './stages-output.ts';
 import { unhandledField } from './unhandled.ts';
 import { unreplayedText } from './unreplayed.ts';
 

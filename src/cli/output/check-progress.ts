@@ -2,10 +2,11 @@
 import { type Growth, isNotable } from '../../checker/growth.ts';
 import type { Progress } from '../../index.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
+import { formatSettings } from '../../reports/verdict/phrases.ts';
+import { describeUpTo } from '../../reports/verdict/proved-bounds.ts';
 import type { VerifyOptions } from '../../verify/index.ts';
-import { formatCount, formatSettings, pluralize } from './formatting.ts';
+import { formatCount, pluralize } from './formatting.ts';
 import { progressBar, type Status } from './progress.ts';
-import { describeUpTo } from './proved-bounds.ts';
 
 type Budget = Pick<VerifyOptions, 'maxStates' | 'maxSeconds'>;
 

@@ -3,13 +3,13 @@
  */
 
 import { contradictsClaim, matchSummary } from '../../reports/page/cells.ts';
+import { nonBreakingSpace, paint, table, wrapText } from '../../reports/text/layout.ts';
 import type { Cell, Comparison } from '../../studies/index.ts';
 import { describeDeployment, regionWarning } from '../../studies/protocols/deployment.ts';
 import type { ProtocolData } from '../../studies/protocols/measure-protocols.ts';
 import { noteOf, problems, protocolColumns } from '../../studies/protocols/protocol-cells.ts';
 import type { Io } from '../io.ts';
 import { jsonDocument } from './json-document.ts';
-import { nonBreakingSpace, paint, table, wrapText } from './layout.ts';
 
 /** The command that was run, and the files that it wrote. */
 export interface WrittenFiles {

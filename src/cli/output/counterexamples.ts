@@ -1,10 +1,10 @@
 /** The output of `check --counterexamples N` for the counterexamples after the first. */
 import { type CheckResult, describeDecision, type RunFile, type StatePath } from '../../index.ts';
+import { table, wrapText } from '../../reports/text/layout.ts';
 import { callTrace } from '../../reports/trace/build.ts';
 import { stepText } from '../../reports/trace/text.ts';
 import type { CheckDetails } from './check-details.ts';
 import { pluralize } from './formatting.ts';
-import { table, wrapText } from './layout.ts';
 
 /** The file path for the counterexample at a zero-based index: FILE, then FILE-2 with the same extension, and so on. */
 export function numberedPath(path: string, index: number): string {

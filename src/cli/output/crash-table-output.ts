@@ -1,9 +1,9 @@
 /** The output of `run --crash NODE`: the table of crashes as text and as JSON. */
 import type { AnySystem, Outcome, Run } from '../../index.ts';
+import { paint, paintVerdict, table, wrapText } from '../../reports/text/layout.ts';
 import type { CrashRow } from '../../studies/crash-table.ts';
 import type { Io } from '../io.ts';
 import { milliseconds, pluralize } from './formatting.ts';
-import { paint, paintVerdict, table, wrapText } from './layout.ts';
 import { describeRunSetup } from './run-output.ts';
 
 /** The JSON output of a crash table. `complete` is false if Ctrl-C came before all `total` rows were computed. */

@@ -5,31 +5,26 @@ import type { AnySystem } from '../../index.ts';
 import { formatDuration, formatRoughly } from '../../model/data/format-duration.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import { instantiate } from '../../model/system/instance.ts';
-import { lateWritesClause } from '../../model/system/late-writes.ts';
 import { canCopyStates } from '../../model/system/opaque-execution.ts';
 import type { ExplainedReplay } from '../../reports/story/causes.ts';
 import { faultClause } from '../../reports/story/fault-text.ts';
-import { topologyOf } from '../../simulator/topology/topology.ts';
-import { shellCommand } from '../arguments/arguments.ts';
-import type { Io } from '../io.ts';
+import { table, wrapText } from '../../reports/text/layout.ts';
+import { commandsText, sections, summaryText } from '../../reports/text/summary.ts';
+import { failureText } from '../../reports/text/trace-text.ts';
 import {
-  activityText,
   describeLimits,
   describeSampleGaps,
   describeSubstitutions,
-} from './activity-text.ts';
-import { formatCount, formatSettings, notEvaluatedNote, pluralize } from './formatting.ts';
-import { table, wrapText } from './layout.ts';
-import { describeParameters } from './parameters-text.ts';
+} from '../../reports/verdict/activity-limits.ts';
+import { describeVerdict, nameOf } from '../../reports/verdict/fuzz-verdict.ts';
+import { describeParameters } from '../../reports/verdict/parameters-text.ts';
+import { formatSettings } from '../../reports/verdict/phrases.ts';
+import { topologyOf } from '../../simulator/topology/topology.ts';
+import { shellCommand } from '../arguments/arguments.ts';
+import type { Io } from '../io.ts';
+import { activityText } from './activity-text.ts';
+import { formatCount, notEvaluatedNote, pluralize } from './formatting.ts';
 import { propertyTable } from './property-table.ts';
-import {
-  describeRunCount,
-  evaluatesNothing,
-  heldInRunsMessage,
-  nothingEvaluatedMessage,
-} from './run-verdict.ts';
-import { commandsText, sections, summaryText } from './summary.ts';
-import { failureText } from './trace-text.ts';
 
 const leftToCheck =
   '; only check tries a slow holder of a long lease, work that counts polls or waits for a particular minute, and faults after thousands of polls';
@@ -200,30 +195,6 @@ function strategiesText({ strategies }: FuzzResult, io: Io): string {
   return table(['strategy', 'runs', 'what it tries'], rows, io);
 }
 
-export function describeVerdict({
-  verdict,
-  properties,
-  runs,
-  violations,
-  undecidedRuns,
-  reason,
-  activity,
-}: FuzzResult): string {
-  switch (verdict) {
-    case 'holds':
-      return heldInRunsMessage(properties, runs) + lateWritesClause(activity);
-    case 'violated':
-      return `violated: ${[...new Set(violations.map(nameOf))].join(', ')}`;
-    case 'unknown':
-      if (reason !== undefined) return `unknown: ${reason}`;
-      if (evaluatesNothing(properties))
-        return nothingEvaluatedMessage(`in ${describeRunCount(runs)}`);
-      if (undecidedRuns > 0)
-        return `unknown: nothing was violated, but ${formatCount(undecidedRuns)} of ${pluralize(runs, 'run')} neither finished nor got stuck; declare the system's \`progress\` to decide them`;
-      return `unknown: stopped after ${pluralize(runs, 'run')}, none of which violated a property`;
-  }
-}
-
 /** Says that a counterexample has more faults than the system declares; empty if it has not. */
 function describeExcess({ beyondScope }: Violation): string {
   if (beyondScope.length === 0) return '';
@@ -234,9 +205,6 @@ function describeExcess({ beyondScope }: Violation): string {
   );
   return `This needs ${joinWithAnd(needs)}, beyond the system's \`scope\`, so \`check\` does not cover it. To stay within the scope, set \`limits\` or \`excludedFaults\` in the system's \`fuzz\`.`;
 }
-
-const nameOf = ({ property, duringStart }: Violation): string =>
-  `${property === 'stuck' ? 'the run is stuck' : property}${duringStart ? ' (by a fault during start-up)' : ''}`;
 
 function violationText(
   violation: ShownViolation,

@@ -3,6 +3,7 @@
 import { formatDuration, formatMeasured } from '../../model/data/format-duration.ts';
 import { type Caveats, describeCut, describeDefault } from '../../model/system/caveats.ts';
 import type { Verdict } from '../../model/system/property.ts';
+import type { Entry } from '../../reports/verdict/phrases.ts';
 import { notableIncidents } from '../../simulator/metrics/incidents.ts';
 import { lateBacklogs, type Metrics } from '../../simulator/metrics/metrics.ts';
 import type { Run } from '../../simulator/options.ts';
@@ -11,7 +12,6 @@ import type { ManyRuns } from '../../statistics/index.ts';
 import { incidentsText, timeText } from '../../studies/dashboard/text.ts';
 import { formatCount, percent, pluralize } from './formatting.ts';
 import { formatNumber, totalOf } from './metric-tables.ts';
-import type { Entry } from './summary.ts';
 
 /** A resource is a bottleneck from this utilisation on, or if so many requests wait for it on average. */
 const bottleneck = { utilisation: 0.8, queueLength: 1 };

@@ -1,6 +1,6 @@
 /** What `lab` prints. */
 import type { Grade, RequirementResult } from '../../labs/index.ts';
-import { wrapText } from './layout.ts';
+import { wrapText } from '../../reports/text/layout.ts';
 
 const margin = 10;
 

@@ -1,10 +1,10 @@
 /** The main figures of many runs in a few lines: requests, availability, latency, outage, rates and cost. */
 
+import { unmarkedText } from '../../reports/verdict/run-verdict.ts';
 import type { Estimate, ManyRuns } from '../../statistics/index.ts';
 import { formatCount, percent, pluralize } from './formatting.ts';
 import { formatNumber, isMeaningful, totalOf } from './metric-tables.ts';
 import { includedNote, outageMeaning, unsuccessfulCounts } from './request-output.ts';
-import { unmarkedText } from './run-verdict.ts';
 
 /** Rows of a label and a text. A figure that the runs do not have is left out. */
 export function figureRows(many: ManyRuns): string[][] {

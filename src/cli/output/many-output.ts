@@ -8,12 +8,22 @@ import { mergeCaveats, queueOrderClause } from '../../model/system/caveats.ts';
 import { lateWritesClause } from '../../model/system/late-writes.ts';
 import { faultClause } from '../../reports/story/fault-text.ts';
 import { describeInertRuns, noEffectInRunsClause } from '../../reports/story/inert-text.ts';
+import { table, wrapText } from '../../reports/text/layout.ts';
+import { commandsText, sections, summaryText } from '../../reports/text/summary.ts';
+import { describeParameters } from '../../reports/verdict/parameters-text.ts';
+import { formatSettings } from '../../reports/verdict/phrases.ts';
+import {
+  describeRunCount,
+  evaluatesNothing,
+  heldInRunsMessage,
+  nothingEvaluatedMessage,
+  type RequestCounts,
+} from '../../reports/verdict/run-verdict.ts';
 import { settledSample } from '../../simulator/verdicts/settled-sample.ts';
 import type { Estimate, ManyRuns, Pairing, Share } from '../../statistics/index.ts';
 import type { Io } from '../io.ts';
-import { formatCount, formatSettings, percent, pluralize } from './formatting.ts';
+import { formatCount, percent, pluralize } from './formatting.ts';
 import { caveatEntries, incidentEntriesOfRuns } from './incident-output.ts';
-import { table, wrapText } from './layout.ts';
 import { figureRows } from './many-figures.ts';
 import {
   differenceTable,
@@ -23,17 +33,8 @@ import {
   totalOf,
 } from './metric-tables.ts';
 import { pairingText, worseOf } from './pairing-output.ts';
-import { describeParameters } from './parameters-text.ts';
 import { propertyTable } from './property-table.ts';
-import {
-  describeRunCount,
-  evaluatesNothing,
-  heldInRunsMessage,
-  nothingEvaluatedMessage,
-  type RequestCounts,
-} from './run-verdict.ts';
 import { scenarioNote } from './scenario-text.ts';
-import { commandsText, sections, summaryText } from './summary.ts';
 
 /** The comparison with a second system on the same seeds. */
 export interface SystemComparison {

@@ -1,9 +1,9 @@
 /** The tables of the metrics of many runs and of their differences, and which metrics they show. */
 import type { Durations } from '../../index.ts';
+import { table, wrapText } from '../../reports/text/layout.ts';
 import type { Estimate, ManyRuns } from '../../statistics/index.ts';
 import type { Io } from '../io.ts';
 import { formatCount, milliseconds } from './formatting.ts';
-import { table, wrapText } from './layout.ts';
 
 /** The sum of a count over all runs. */
 export function totalOf({ figures }: ManyRuns, name: string): number {

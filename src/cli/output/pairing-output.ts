@@ -1,7 +1,7 @@
 /** What `run --against` says about the conditions and the verdicts of its two systems. */
 import type { Verdict } from '../../index.ts';
+import { wrapText } from '../../reports/text/layout.ts';
 import type { Pairing } from '../../statistics/index.ts';
-import { wrapText } from './layout.ts';
 
 export function pairingText(
   second: string,

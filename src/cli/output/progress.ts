@@ -1,4 +1,6 @@
 /** Shows progress on standard error: one line that is rewritten on a terminal, separate lines elsewhere. */
+
+import { formatTimeLeft } from '../../reports/verdict/phrases.ts';
 import type { Io } from '../io.ts';
 
 export interface Status {
@@ -104,12 +106,7 @@ export function formatTaskProgress({ what, done, of }: TaskProgress, seconds: nu
   // Early estimates are unreliable, so wait 10 seconds, or 30 while less than 5 % is done.
   const isTooEarlyToEstimate = fraction === 0 || seconds < (fraction < 0.05 ? 30 : 10);
   const secondsLeft = isTooEarlyToEstimate ? undefined : (seconds * (1 - fraction)) / fraction;
-  return `${progressBar(fraction)}${secondsLeft === undefined ? '' : `, ${formatDuration(secondsLeft)} left`}: ${what}`;
-}
-
-export function formatDuration(seconds: number): string {
-  if (seconds >= 90) return `about ${Math.round(seconds / 60)} min`;
-  return seconds >= 10 ? `about ${10 * Math.round(seconds / 10)} s` : 'a few seconds';
+  return `${progressBar(fraction)}${secondsLeft === undefined ? '' : `, ${formatTimeLeft(secondsLeft)} left`}: ${what}`;
 }
 
 /** A progress bar: `[#####-----] 50 %`. */

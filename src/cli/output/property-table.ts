@@ -1,8 +1,9 @@
 /** The table of the properties of a run or a check: name, kind, verdict. */
 import type { PropertyVerdict } from '../../index.ts';
+import { paintVerdict, table } from '../../reports/text/layout.ts';
+import { propertyNote } from '../../reports/verdict/property-notes.ts';
 import type { Io } from '../io.ts';
-import { describeKind, propertyNote } from './formatting.ts';
-import { paintVerdict, table } from './layout.ts';
+import { describeKind } from './formatting.ts';
 
 export function propertyTable(
   properties: readonly PropertyVerdict[],

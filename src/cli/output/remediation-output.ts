@@ -1,8 +1,8 @@
 /** The output of `alerts --act`: the same runs without and with automatic remediation. */
 import type { ActingFigures } from '../../alerts/acting-figures.ts';
 import { changeRows, describeActionCounts, remediationCaveats } from '../../alerts/acting-text.ts';
+import { table, wrapText } from '../../reports/text/layout.ts';
 import type { Io } from '../io.ts';
-import { table, wrapText } from './layout.ts';
 
 export function remediationJson({ acts, stays, changes, times, first }: ActingFigures) {
   return { acts, stays, changes, times, firstRun: first.acted };

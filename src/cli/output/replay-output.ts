@@ -6,6 +6,11 @@ import { maskedReason } from '../../model/relation/masking.ts';
 import type { ExplainedReplay } from '../../reports/story/causes.ts';
 import { describeRecordedRun } from '../../reports/story/recorded.ts';
 import { isFault } from '../../reports/story/story.ts';
+import { paint, wrapText } from '../../reports/text/layout.ts';
+import { commandsText, sections, summaryText } from '../../reports/text/summary.ts';
+import { failureText, fullTraceText } from '../../reports/text/trace-text.ts';
+import { isOfRealServices } from '../../reports/text/traffic-warning.ts';
+import { formatSettings } from '../../reports/verdict/phrases.ts';
 import {
   type Mismatch,
   type OpenedRun,
@@ -13,13 +18,9 @@ import {
 } from '../../simulator/replay/open-run.ts';
 import { shellCommand } from '../arguments/arguments.ts';
 import type { Io } from '../io.ts';
-import { describeOutcome, formatSettings, pluralize } from './formatting.ts';
-import { paint, wrapText } from './layout.ts';
+import { describeOutcome, pluralize } from './formatting.ts';
 import type { ReplayVerdict } from './replay-verdict.ts';
 import { scenarioNote } from './scenario-text.ts';
-import { commandsText, sections, summaryText } from './summary.ts';
-import { failureText, fullTraceText } from './trace-text.ts';
-import { isOfRealServices } from './traffic-warning.ts';
 
 type ReplayResult = OpenedRun & ReplayVerdict & { readonly system: string };
 

@@ -3,9 +3,9 @@
 import type { AnySystem, Property, RunFile, Verdict } from '../../index.ts';
 import { maskedReason } from '../../model/relation/masking.ts';
 import { lateWritesClause } from '../../model/system/late-writes.ts';
+import { nothingEvaluatedMessage } from '../../reports/verdict/run-verdict.ts';
 import { type OpenedRun, withUnknownEnding } from '../../simulator/replay/open-run.ts';
 import { isEvaluatedInReplay } from '../../simulator/replay/replay.ts';
-import { nothingEvaluatedMessage } from './run-verdict.ts';
 
 const safetyKinds = ['invariant', 'transition', 'linearizable'];
 

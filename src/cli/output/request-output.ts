@@ -1,4 +1,6 @@
 /** The requests of a run: their outcomes, and for a design or real services a table of the services. */
+
+import { table, wrapText } from '../../reports/text/layout.ts';
 import { busyDisks } from '../../simulator/metrics/disks.ts';
 import type {
   GroupedRequestMetrics,
@@ -8,7 +10,6 @@ import type {
 import type { RequestMetrics } from '../../simulator/metrics/requests.ts';
 import type { Io } from '../io.ts';
 import { formatCount, milliseconds, percent } from './formatting.ts';
-import { table, wrapText } from './layout.ts';
 
 const maxOperations = 12;
 const maxCodes = 4;

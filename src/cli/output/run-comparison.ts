@@ -2,8 +2,8 @@
 import { comparisonOf, nodesAfter, withComparison } from '../../explorer/comparison.ts';
 import { openFile } from '../../explorer/index.ts';
 import type { AnySystem, RunFile } from '../../index.ts';
+import { table, wrapText } from '../../reports/text/layout.ts';
 import type { SystemSource } from '../../simulator/replay/open-run.ts';
-import { table, wrapText } from './layout.ts';
 
 export interface RunComparisonJson {
   readonly same: number;

@@ -10,9 +10,20 @@ import { mergeCaveats } from '../../model/system/caveats.ts';
 import type { ExplainedReplay } from '../../reports/story/causes.ts';
 import { historySentence } from '../../reports/story/framing.ts';
 import { faultLines } from '../../reports/story/inert-text.ts';
+import { table, wrapText } from '../../reports/text/layout.ts';
+import { commandsText, failureHeading, sections, summaryText } from '../../reports/text/summary.ts';
+import { failureText, fullTraceText } from '../../reports/text/trace-text.ts';
+import { describeLimits, describeSubstitutions } from '../../reports/verdict/activity-limits.ts';
+import { describeParameters } from '../../reports/verdict/parameters-text.ts';
+import {
+  describeRunVerdict,
+  marksNoResponse,
+  unmarkedText,
+  violatedNames,
+} from '../../reports/verdict/run-verdict.ts';
 import { inertnessOf } from '../../simulator/faults/inert-faults.ts';
 import type { Io } from '../io.ts';
-import { activityText, describeLimits, describeSubstitutions } from './activity-text.ts';
+import { activityText } from './activity-text.ts';
 import { alertRows, type FiredAlert } from './fired-alerts.ts';
 import {
   describeDurations,
@@ -26,8 +37,6 @@ import {
 } from './formatting.ts';
 import { caveatEntries, describeUnrecovered, incidentEntries } from './incident-output.ts';
 import { inspectionHints } from './inspection-hints.ts';
-import { table, wrapText } from './layout.ts';
-import { describeParameters } from './parameters-text.ts';
 import { propertyTable } from './property-table.ts';
 import {
   backlogTable,
@@ -37,10 +46,7 @@ import {
   serviceTable,
   unsuccessfulCounts,
 } from './request-output.ts';
-import { describeRunVerdict, marksNoResponse, unmarkedText, violatedNames } from './run-verdict.ts';
 import { scenarioNote } from './scenario-text.ts';
-import { commandsText, failureHeading, sections, summaryText } from './summary.ts';
-import { failureText, fullTraceText } from './trace-text.ts';
 
 /** The JSON output of `run --json`. */
 export function runJson(result: Run, settings: PresetSettings | undefined) {

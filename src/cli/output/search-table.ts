@@ -1,8 +1,7 @@
 /** The searches of a design's check with their cost, for `--verbose`. */
 import type { SearchReport } from '../../checker/check-contract.ts';
+import { type Terminal, table } from '../../reports/text/layout.ts';
 import { formatCount } from './formatting.ts';
-import { table } from './layout.ts';
-import type { Terminal } from './summary.ts';
 
 export function searchTable(searches: readonly SearchReport[], io: Terminal): string {
   const rows = searches.map((search) => [

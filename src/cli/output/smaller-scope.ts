@@ -3,19 +3,15 @@ import type { CheckedProperty, FaultBounds } from '../../checker/check-contract.
 import { isSafety } from '../../checker/config.ts';
 import type { Growth } from '../../checker/growth.ts';
 import type { CheckResult } from '../../index.ts';
+import { wrapText } from '../../reports/text/layout.ts';
+import { ranOutOfBudget } from '../../reports/verdict/evidence.ts';
+import type { Entry } from '../../reports/verdict/phrases.ts';
+import { hasOnlyProofs, leastUnproved } from '../../reports/verdict/proved-bounds.ts';
 import { shellCommand } from '../arguments/arguments.ts';
 import type { CheckChanges } from '../arguments/check-arguments.ts';
 import type { CheckResponse } from '../arguments/check-request.ts';
 import type { Io } from '../io.ts';
 import type { CheckDetails } from './check-details.ts';
-import { wrapText } from './layout.ts';
-import { hasOnlyProofs, leastUnproved } from './proved-bounds.ts';
-import type { Entry } from './summary.ts';
-
-/** Whether the budget ran out before there was a verdict. */
-export function ranOutOfBudget({ verdict, complete }: CheckResult): boolean {
-  return verdict === 'unknown' && !complete;
-}
 
 export function smallerScopeHint(
   result: CheckResult,

@@ -2,29 +2,13 @@
 
 import type { Sampling } from '../../checker/walks/sampling.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
-import type { StageResult, Verification } from '../../verify/index.ts';
+import { paint, paintVerdict, wrapText } from '../../reports/text/layout.ts';
+import { boundedProofs, stageSummary } from '../../reports/verdict/stages.ts';
+import type { StageResult } from '../../verify/index.ts';
 import { shellCommand } from '../arguments/arguments.ts';
 import type { CheckResponse } from '../arguments/check-request.ts';
 import type { CheckDetails } from './check-details.ts';
 import { pluralize } from './formatting.ts';
-import { paint, paintVerdict, wrapText } from './layout.ts';
-import type { Entry } from './summary.ts';
-
-/** Summarises a stage: `holds: 3 acceptors, 2 ballots (13,606 states; safety only; reaches a decision)`. */
-export function stageSummary(stage: StageResult, hasColour = false): string {
-  const { description, verdict, distinct, safetyOnly, reached } = stage;
-  const milestones = (isReached: boolean) =>
-    Object.keys(reached).filter((name) => reached[name] === isReached);
-  const notes = [
-    pluralize(distinct, 'state'),
-    safetyOnly === true && 'safety properties only',
-    milestones(true).length > 0 && `reaches ${joinWithAnd(milestones(true))}`,
-    verdict === 'unknown' &&
-      milestones(false).length > 0 &&
-      `did not reach ${joinWithAnd(milestones(false))}`,
-  ];
-  return `${paintVerdict(verdict, verdict, hasColour)}: ${description} (${notes.filter(Boolean).join('; ')})`;
-}
 
 /** The command-line arguments that re-run the check of this stage. */
 function stageArguments({
@@ -45,45 +29,6 @@ function stageArguments({
     ...(safetyOnly === true ? ['--safety-only'] : []),
     ...(skip === undefined ? [] : ['--skip', ...skip]),
   ];
-}
-
-/** The largest of the rising bounds within which an unfinished check has proved the safety properties. */
-export function boundedProofs({
-  result,
-  stages = [],
-}: Pick<Verification, 'result' | 'stages'>): readonly StageResult[] {
-  if (
-    result.verdict !== 'unknown' ||
-    result.calls ||
-    !result.properties.some(({ provedWithin }) => provedWithin)
-  )
-    return [];
-  return stages.filter(
-    ({ verdict, scope }) => verdict === 'holds' && scope?.timeouts !== undefined,
-  );
-}
-
-/** Each bounded proof with the command that repeats it or, without a command, with the options of `toHold`. */
-export function proofEntries(
-  proofs: readonly StageResult[],
-  commandWith?: CheckDetails['commandWith'],
-): readonly Entry[] {
-  return proofs.flatMap((proof, at): readonly Entry[] => {
-    const { description, distinct, properties, scope = {}, skip } = proof;
-    const names =
-      properties.length > 2
-        ? `${properties.length} safety properties`
-        : joinWithAnd(properties.map((name) => `"${name}"`));
-    const bounds = Object.entries(scope).map(([name, value]) => `${name}: ${value}`);
-    const options = `{ safetyOnly: true, scope: { ${bounds.join(', ')} }${skip ? `, properties: ${JSON.stringify(properties)}` : ''} }`;
-    return [
-      [
-        at === 0 ? 'Proved' : 'and',
-        `${at === 0 ? `${names} ` : ''}with ${description} (${pluralize(distinct, 'state')})`,
-      ],
-      ['', commandWith?.({ ...proof, scope }) ?? `options: ${options}`, 'command'],
-    ];
-  });
 }
 
 const stuckMeaning =
@@ -107,7 +52,12 @@ export function stagesText(
           ? commandWith({ ...stage, scope: stage.scope })
           : `${io.commandName} ${shellCommand(['check', typed, ...stageArguments(stage)])}`;
       return [
-        wrapText(`${index + 1}. ${stageSummary(stage, io.hasColour)}`, io.width, 2, 5),
+        wrapText(
+          `${index + 1}. ${stageSummary(stage, paintVerdict(stage.verdict, stage.verdict, io.hasColour))}`,
+          io.width,
+          2,
+          5,
+        ),
         `     ${paint('dim', command, io.hasColour)}\n`,
       ];
     });

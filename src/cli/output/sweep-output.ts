@@ -1,4 +1,6 @@
 /** Prints the result of a sweep: a table of the settings, then the findings. */
+
+import { nonBreakingSpace, paint, paintVerdict, wrapText } from '../../reports/text/layout.ts';
 import type { MetricName } from '../../statistics/sweep/metrics.ts';
 import { objectiveMetrics } from '../../statistics/sweep/objectives.ts';
 import type { SweepResult } from '../../statistics/sweep/result.ts';
@@ -17,7 +19,6 @@ import {
 } from '../../studies/own/sweep-text.ts';
 import type { Io } from '../io.ts';
 import { formatCount, pluralize } from './formatting.ts';
-import { nonBreakingSpace, paint, paintVerdict, wrapText } from './layout.ts';
 
 const heads: Readonly<Partial<Record<MetricName, string>>> = {
   requests: 'requests',

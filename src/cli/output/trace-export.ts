@@ -5,10 +5,10 @@ import { type AnySystem, type RunFile, UserError } from '../../index.ts';
 import { mermaid } from '../../reports/diagrams/mermaid.ts';
 import { shiviz } from '../../reports/diagrams/shiviz.ts';
 import type { Told } from '../../reports/story/story.ts';
+import { wrapText } from '../../reports/text/layout.ts';
 import { callTrace } from '../../reports/trace/build.ts';
 import { callDiagram } from '../../reports/trace/mermaid.ts';
 import type { Io } from '../io.ts';
-import { wrapText } from './layout.ts';
 
 const formats = { shiviz, mermaid } as const;
 

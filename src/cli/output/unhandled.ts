@@ -2,8 +2,8 @@
 import { type UnhandledMessage, unhandledMessages } from '../../checker/unhandled-messages.ts';
 import { type AnySystem, type RunOptions, run, situationOf } from '../../index.ts';
 import type { RoutedEnvelope } from '../../model/node/node.ts';
+import { wrapText } from '../../reports/text/layout.ts';
 import { describeUnhandled } from '../../reports/verdict/warnings.ts';
-import { wrapText } from './layout.ts';
 
 export function unhandledWarning(
   unhandled: readonly UnhandledMessage[] = [],

@@ -1,9 +1,9 @@
 /** Shows a path of the call level that the real engine did not repeat, so that its reader can judge it. */
 import type { CheckResult } from '../../index.ts';
 import { formatDuration } from '../../model/data/format-duration.ts';
+import { type Terminal, wrapText } from '../../reports/text/layout.ts';
+import { sections } from '../../reports/text/summary.ts';
 import { pluralize } from './formatting.ts';
-import { wrapText } from './layout.ts';
-import { sections, type Terminal } from './summary.ts';
 
 /** Of a longer path, only this many steps around the one that failed are shown. */
 const maxSteps = 40;

@@ -13,12 +13,12 @@ import {
 import { sentenceOf, severities } from '../../findings/finding.ts';
 import { type FailOn, fails } from '../../findings/policy.ts';
 import { groupBy } from '../../model/data/group-by.ts';
+import { asSentence, paint, table, wrapText } from '../../reports/text/layout.ts';
+import { commandsText, sections, summaryText } from '../../reports/text/summary.ts';
 import type { ExecutionResult, Finding, longestTime } from '../../workflows/index.ts';
 import { shellCommand } from '../arguments/arguments.ts';
 import type { Io } from '../io.ts';
 import { pluralize } from './formatting.ts';
-import { asSentence, paint, table, wrapText } from './layout.ts';
-import { commandsText, sections, summaryText } from './summary.ts';
 
 export interface FindingsDetails {
   readonly command: string;

@@ -2,15 +2,13 @@
 import type { Remark } from '../../checker/remarks.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import type { Property } from '../../model/system/property.ts';
+import { scopeOptionOf } from '../../reports/verdict/check-verdict.ts';
+import { blindSpots, describeDefaultLimits } from '../../reports/verdict/design-bounds.ts';
 import { limitsOf } from '../../reports/verdict/limits.ts';
+import { formatSettings } from '../../reports/verdict/phrases.ts';
+import { withConstantData } from '../../reports/verdict/property-notes.ts';
 import type { NamedSystem } from '../arguments/system-argument.ts';
-import { blindSpots, describeDefaultLimits } from '../output/design-bounds.ts';
-import {
-  describeAssumptions,
-  formatSettings,
-  scopeOptionOf,
-  withConstantData,
-} from '../output/formatting.ts';
+import { describeAssumptions } from '../output/formatting.ts';
 import type { Search } from './column.ts';
 import type { Guarantees } from './guarantees.ts';
 

@@ -1,9 +1,10 @@
 /** The section "Metrics" of a review. */
 import { type Block, type Column, code, paragraph, table } from '../../reports/page/document.ts';
+import { formatSettings } from '../../reports/verdict/phrases.ts';
 import { shellCommand } from '../arguments/arguments.ts';
 import type { NamedSystem } from '../arguments/system-argument.ts';
 import type { Io } from '../io.ts';
-import { formatCount, formatSettings, percent, pluralize } from '../output/formatting.ts';
+import { formatCount, percent, pluralize } from '../output/formatting.ts';
 import type { Variant } from './guarantees.ts';
 import type { Group, Sample } from './samples.ts';
 import type { Settings } from './value-lists.ts';

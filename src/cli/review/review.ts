@@ -12,10 +12,10 @@ import {
   table,
   withTone,
 } from '../../reports/page/document.ts';
+import { formatSettings } from '../../reports/verdict/phrases.ts';
 import type { CheckArguments } from '../arguments/check-arguments.ts';
 import type { NamedSystem } from '../arguments/system-argument.ts';
 import type { Io } from '../io.ts';
-import { formatSettings } from '../output/formatting.ts';
 import { callGraphFigure } from './call-graph.ts';
 import { type Caveats, caveatsOf } from './caveats.ts';
 import { collapsedList, executionsOf } from './executions.ts';

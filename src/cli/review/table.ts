@@ -2,18 +2,13 @@
 import { stuck } from '../../designs/calls/stuck.ts';
 import type { Verdict } from '../../index.ts';
 import { describeScope } from '../../model/system/scope.ts';
-import { otherDesignBounds } from '../output/design-bounds.ts';
-import { stopReasonText } from '../output/endings.ts';
-import {
-  describeBounds,
-  describeTiming,
-  describeUnknown,
-  formatSettings,
-  onlyWithCommonStart,
-  propertyNote,
-  withConstantData,
-} from '../output/formatting.ts';
-import { describeFaults } from '../output/proved-bounds.ts';
+import { describeUnknown, onlyWithCommonStart } from '../../reports/verdict/check-verdict.ts';
+import { otherDesignBounds } from '../../reports/verdict/design-bounds.ts';
+import { stopReasonText } from '../../reports/verdict/evidence.ts';
+import { formatSettings } from '../../reports/verdict/phrases.ts';
+import { propertyNote, withConstantData } from '../../reports/verdict/property-notes.ts';
+import { describeFaults } from '../../reports/verdict/proved-bounds.ts';
+import { describeBounds, describeTiming } from '../output/formatting.ts';
 import type { Guarantee } from './column.ts';
 import type { Guarantees, Violation } from './guarantees.ts';
 

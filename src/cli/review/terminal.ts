@@ -1,13 +1,21 @@
 /** The table of guarantees in the terminal and as JSON. */
+
+import { counterexampleText } from '../../reports/text/check-counterexample.ts';
+import { remarksText } from '../../reports/text/check-text.ts';
+import {
+  nonBreakingSpace,
+  paint,
+  paintVerdict,
+  table,
+  wrapText,
+} from '../../reports/text/layout.ts';
+import { commandsText, sections, summaryText } from '../../reports/text/summary.ts';
+import { caveatEntries } from '../../reports/verdict/check-summary.ts';
 import { type CheckArguments, reproduceCommand } from '../arguments/check-arguments.ts';
 import type { NamedSystem } from '../arguments/system-argument.ts';
 import { explainCounterexample, runFilesOf } from '../commands/check-counterexamples.ts';
 import type { Io } from '../io.ts';
-import { counterexampleText } from '../output/check-counterexample.ts';
-import { caveatEntries, remarksText } from '../output/check-summary.ts';
-import { nonBreakingSpace, paint, paintVerdict, table, wrapText } from '../output/layout.ts';
-import { propertyLocator } from '../output/property-location.ts';
-import { commandsText, sections, summaryText } from '../output/summary.ts';
+import { propertyLocator } from '../output/property-locator.ts';
 import { caveatsOf } from './caveats.ts';
 import { type Guarantees, type Violation, violationsOf } from './guarantees.ts';
 import {

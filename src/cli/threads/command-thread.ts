@@ -4,8 +4,8 @@
  */
 import { Worker } from 'node:worker_threads';
 import { threadEntry } from '../../files/installation.ts';
+import { stopReasonText } from '../../reports/verdict/evidence.ts';
 import type { ExitCode, Io } from '../io.ts';
-import { stopReasonText } from '../output/endings.ts';
 import { isOutOfMemory } from './out-of-memory.ts';
 
 type TerminalSettings = Pick<Io, 'cwd' | 'width' | 'hasColour' | 'isLive' | 'commandName'>;

@@ -7,12 +7,7 @@ import { totalmem } from 'node:os';
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { resourceLimits } from 'node:worker_threads';
-
-export interface MemoryLimit {
-  /** `data` is the limit of `ulimit -d`, and `option` that of `--max-memory`. */
-  readonly kind: 'option' | 'machine' | 'data' | 'heap';
-  readonly megabytes: number;
-}
+import type { MemoryLimit } from '../../reports/verdict/evidence.ts';
 
 type Gauge = MemoryLimit & { usedBytes(): number };
 

@@ -2,6 +2,7 @@
 
 import { Tinypool } from 'tinypool';
 import { threadEntry } from '../../files/installation.ts';
+import { wrapText } from '../../reports/text/layout.ts';
 import {
   measureSystem,
   type ReportRequest,
@@ -12,7 +13,6 @@ import {
 import { asUserError, type NamedSystem, requireMachines } from '../arguments/system-argument.ts';
 import { verdictCache } from '../files/verdict-cache.ts';
 import type { Io } from '../io.ts';
-import { wrapText } from '../output/layout.ts';
 import { progressBar, statusLine } from '../output/progress.ts';
 import type { ReportTask } from './report-worker.ts';
 import { deserializeError, type SerializedError } from './serialized-error.ts';

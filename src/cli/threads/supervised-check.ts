@@ -6,8 +6,8 @@
 import { SHARE_ENV, Worker } from 'node:worker_threads';
 import { threadEntry } from '../../files/installation.ts';
 import { UserError } from '../../model/data/errors.ts';
+import { stopReasonText } from '../../reports/verdict/evidence.ts';
 import type { ExitCode, Io } from '../io.ts';
-import { stopReasonText } from '../output/endings.ts';
 import { isOutOfMemory } from './out-of-memory.ts';
 import { deserializeError, type SerializedError } from './serialized-error.ts';
 import { loadCommand, readsStandardInput, type SupervisedCommand } from './supervised-commands.ts';

@@ -35,3 +35,22 @@ export function milliseconds(value: number): string {
 export function pluralize(count: number, noun: string): string {
   return `${formatCount(count)} ${noun}${count === 1 ? '' : 's'}`;
 }
+
+/** A label of at most nine letters, and its text. An entry without a text is left out. A command is not wrapped. */
+export type Entry = readonly [
+  label: string,
+  text: string | false | undefined,
+  form?: 'command' | 'item' | undefined,
+];
+
+/** The pairs `name=value`, as `--set` and `--scope` accept them. */
+export function formatSettings(values: Readonly<Record<string, unknown>>): string {
+  return Object.entries(values)
+    .map(([name, value]) => `${name}=${String(value)}`)
+    .join(' ');
+}
+
+export function formatTimeLeft(seconds: number): string {
+  if (seconds >= 90) return `about ${Math.round(seconds / 60)} min`;
+  return seconds >= 10 ? `about ${10 * Math.round(seconds / 10)} s` : 'a few seconds';
+}

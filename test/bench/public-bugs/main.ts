@@ -1,10 +1,10 @@
 /** `npm run bench -- public-bugs [NAME...]`: `check` with default options, on each bug and its fix. */
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { onlyWithCommonStart } from '../../../src/cli/output/formatting.ts';
-import { describeFaults, describeProved } from '../../../src/cli/output/proved-bounds.ts';
 import type { CheckResult, Verdict } from '../../../src/index.ts';
 import { suggestion } from '../../../src/model/data/errors.ts';
+import { onlyWithCommonStart } from '../../../src/reports/verdict/check-verdict.ts';
+import { describeFaults, describeProved } from '../../../src/reports/verdict/proved-bounds.ts';
 import { fileOf, type PublicBug, publicBugs } from './cases.ts';
 
 const limitSeconds = 60;

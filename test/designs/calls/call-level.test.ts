@@ -1,7 +1,6 @@
 /** Each behaviour of the call level, on the smallest design that shows it. A violation here has been replayed. */
 import { describe, expect, test } from 'vitest';
 import { system as trip } from '../../../docs/examples/designs/trip.ts';
-import { describeUnknown } from '../../../src/cli/output/formatting.ts';
 import { designModel } from '../../../src/designs/calls/design-model.ts';
 import { checkCalls } from '../../../src/designs/calls/index.ts';
 import type { Design } from '../../../src/designs/design.ts';
@@ -35,6 +34,7 @@ import type { CallerState } from '../../../src/patterns/calls/semantics/caller-s
 import { callerRules } from '../../../src/patterns/calls/semantics/caller-steps.ts';
 import type { CallerStep } from '../../../src/patterns/calls/semantics/step.ts';
 import { fallback, hedge, rateLimit, retry, timeout } from '../../../src/patterns/index.ts';
+import { describeUnknown } from '../../../src/reports/verdict/check-verdict.ts';
 import { blocksOf } from '../../examples/pages.ts';
 import { full } from '../../sizes.ts';
 

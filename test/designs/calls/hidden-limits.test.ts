@@ -1,7 +1,5 @@
 /** What a verdict says of default timeouts, of its constraint, and of what lies just beyond its bounds. */
 import { describe, expect, test } from 'vitest';
-import { describeDefaultLimits } from '../../../src/cli/output/design-bounds.ts';
-import { describeHolds } from '../../../src/cli/output/formatting.ts';
 import {
   block,
   database,
@@ -24,6 +22,8 @@ import {
 import { engines } from '../../../src/patterns/calls/engines/index.ts';
 import { retry, timeout } from '../../../src/patterns/index.ts';
 import type { Policy } from '../../../src/patterns/resilience/policy.ts';
+import { describeHolds } from '../../../src/reports/verdict/check-verdict.ts';
+import { describeDefaultLimits } from '../../../src/reports/verdict/design-bounds.ts';
 import { goalOf, searchWith } from './single-search.ts';
 
 const timed = { callsWithinMs: 50, startsWithinMs: 0, crashes: 0, timeouts: 0 };

@@ -1,6 +1,5 @@
 /** Searches with fewer faults find violations early and prove bounds, and those with more add only remarks. */
 import { expect, test } from 'vitest';
-import { checkSummary, remarksText } from '../../../src/cli/output/check-summary.ts';
 import { checkCalls } from '../../../src/designs/calls/index.ts';
 import {
   block,
@@ -18,6 +17,7 @@ import {
   type Progress,
   verify,
 } from '../../../src/index.ts';
+import { checkSummary, remarksText } from '../../../src/reports/text/check-text.ts';
 import { full, isFull, sampled } from '../../sizes.ts';
 import { generatedDesign } from './generated-designs.ts';
 

@@ -1,8 +1,8 @@
 /** Leases that only a later request takes over. */
 import { describe, expect, test } from 'vitest';
-import { schedulesSummary } from '../../../src/cli/output/schedules-output.ts';
 import { type RunFile, replay } from '../../../src/index.ts';
 import { client, defineRealServices, program } from '../../../src/real-services/index.ts';
+import { schedulesSummary } from '../../../src/reports/text/schedules-text.ts';
 import { hasTool } from '../../prerequisites.ts';
 import { deep } from '../../sizes.ts';
 import { noLostUpdate, office } from './office.ts';

@@ -1,9 +1,9 @@
 /** What the stages of the search cover, and what its verdict claims, on a server without a database. */
 import { describe, expect, test } from 'vitest';
-import { schedulesSummary } from '../../../src/cli/output/schedules-output.ts';
 import { type CheckResult, oneOf, type RunFile, replay, verify } from '../../../src/index.ts';
 import type { ScheduleReport } from '../../../src/model/system/schedule-report.ts';
 import { client, defineRealServices, program } from '../../../src/real-services/index.ts';
+import { schedulesSummary } from '../../../src/reports/text/schedules-text.ts';
 import { matchers } from '../../../src/vitest/matchers.ts';
 import { full } from '../../sizes.ts';
 import { shortLookAhead } from '../short-look-ahead.ts';

@@ -1,35 +1,32 @@
 /** The counterexample that `check` prints. */
 import { isSafety } from '../../checker/config.ts';
-import type { CheckedProperty, CheckResult, StatePath } from '../../index.ts';
-import type { CheckResponse } from '../arguments/check-request.ts';
-import type { CheckDetails } from './check-details.ts';
-import { pluralize } from './formatting.ts';
-import { inspectionHints } from './inspection-hints.ts';
-import { asSentence, table, wrapText } from './layout.ts';
-import { commandsText, failureHeading, sections, type Terminal } from './summary.ts';
+import type { AnySystem, AnyTransitionSystem, StatePath } from '../../index.ts';
+import type { ExplainedReplay } from '../story/causes.ts';
+import { type CheckEvidence, reportedProperty } from '../verdict/evidence.ts';
+import { pluralize } from '../verdict/phrases.ts';
+import { asSentence, type Terminal, table, wrapText } from './layout.ts';
+import { failureHeading, sections } from './summary.ts';
 import { failureText } from './trace-text.ts';
 
 /** The longest path of a transition system that is printed without --story, in lines. */
-const maxShortPathLines = 40;
+export const maxShortPathLines = 40;
 
-/** The violated property whose counterexample is printed. */
-export function reportedProperty({ properties, calls }: CheckResult): CheckedProperty | undefined {
-  const violated = properties.filter(({ verdict }) => verdict === 'violated');
-  return (
-    violated.find(({ counterexample }) => counterexample !== undefined) ??
-    violated[0] ??
-    calls?.violatedWithLaterStarts
-  );
-}
-
-type Details = Pick<CheckDetails, 'explained' | 'system' | 'showsAllSteps' | 'locate'> & {
+export interface CounterexampleDetails {
+  /** The first counterexample, if it is a run. */
+  readonly explained: ExplainedReplay | undefined;
+  /** Gives the file and line of a property. */
+  readonly locate: (property: string) => string | undefined;
+  /** The checked system. A transition system can supply descriptions of its states. */
+  readonly system: AnySystem | AnyTransitionSystem;
+  /** Whether to print every step of a counterexample. */
+  readonly showsAllSteps: boolean;
   readonly io: Terminal;
-};
+}
 
 /** The violated property with its counterexample; empty if none is violated. */
 export function counterexampleText(
-  { result, sampling, fuzzing }: Pick<CheckResponse, 'result' | 'sampling' | 'fuzzing'>,
-  details: Details,
+  { result, sampling, fuzzing }: CheckEvidence,
+  details: CounterexampleDetails,
 ): string {
   const property = reportedProperty(result);
   if (property === undefined) return '';
@@ -61,28 +58,6 @@ export function counterexampleText(
   );
 }
 
-/** The commands that repeat the check and open its counterexample. */
-export function counterexampleCommands(result: CheckResult, details: CheckDetails): string {
-  const { command, trace: file, showsAllSteps, io } = details;
-  const path = reportedProperty(result)?.counterexample;
-  if (path !== undefined && 'header' in path)
-    return inspectionHints({ file, command, showsAllSteps, needsPage: 'schedules' in result }, io);
-  const isElided =
-    path !== undefined && !showsAllSteps && pathLines(path, details).length > maxShortPathLines;
-  return sections(
-    file !== undefined &&
-      path === undefined &&
-      wrapText(`There is no counterexample, so nothing was written to ${file}.`, io.width),
-    commandsText(
-      [
-        ['Reproduce', command],
-        ['All steps', isElided && `${command} --story`],
-      ],
-      io,
-    ),
-  );
-}
-
 /** Says which steps repeat forever in a liveness counterexample, which is a lasso: a path followed by a cycle. */
 function lassoText({ loopsFrom, steps: { length } }: StatePath, width: number): string {
   // There is no cycle to report if the execution stops.
@@ -104,7 +79,10 @@ function elideMiddle(lines: readonly string[]): readonly string[] {
   ];
 }
 
-function pathLines(path: StatePath, { system, io: { width } }: Details): readonly string[] {
+export function pathLines(
+  path: StatePath,
+  { system, io: { width } }: CounterexampleDetails,
+): readonly string[] {
   if (system.kind !== 'transition-system' || system.describe === undefined)
     return statePathLines(path, width);
   const { initial, steps } = path;

@@ -3,9 +3,9 @@
 import type { PropertyVerdict, Run, Verdict } from '../../index.ts';
 import { queueOrderClause } from '../../model/system/caveats.ts';
 import { lateWritesClause } from '../../model/system/late-writes.ts';
-import { noEffectClause } from '../../reports/story/inert-text.ts';
 import { settledSample } from '../../simulator/verdicts/settled-sample.ts';
-import { formatCount, pluralize } from './formatting.ts';
+import { noEffectClause } from '../story/inert-text.ts';
+import { formatCount, pluralize } from './phrases.ts';
 
 interface Verdicts {
   readonly verdict: Verdict;

@@ -1,16 +1,9 @@
 /** Finds the file and line at which the user's module declares a property. */
 import { readFileSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
-import type { NamedSystem } from '../arguments/system-argument.ts';
 
 /** The number of modules that are searched, nearest imports first. */
 const maxModules = 50;
-
-/** Returns the function that locates the properties of a system. Those of a built-in system have no location. */
-export function propertyLocator({ typed, loadedAs, module }: NamedSystem, cwd: string) {
-  return (name: string): string | undefined =>
-    propertyLocation(name, module === undefined ? undefined : (loadedAs ?? typed), cwd);
-}
 
 /**
  * `payment.ts:34`; undefined if neither the module nor its local imports have the name as a string or a template. The

@@ -1,7 +1,12 @@
 /** Formats text for a terminal of any width: tables, word wrapping and colours. */
 import Table from 'cli-table3';
 import type { Verdict } from '../../index.ts';
-import type { Io } from '../io.ts';
+
+export interface Terminal {
+  /** The width in columns. */
+  readonly width: number;
+  readonly hasColour: boolean;
+}
 
 const noBorders = {
   top: '',
@@ -28,7 +33,7 @@ const noBorders = {
 export function table(
   fullHead: readonly string[] | undefined,
   fullRows: readonly (readonly string[])[],
-  { width, hasColour }: Pick<Io, 'width' | 'hasColour'>,
+  { width, hasColour }: Terminal,
 ): string {
   const hasContent = (_: string, column: number): boolean =>
     fullRows.some((row) => (row[column] ?? '') !== '');

@@ -3,17 +3,8 @@
  * run next, and last the summary.
  */
 import type { Verdict } from '../../index.ts';
-import type { Io } from '../io.ts';
-import { paint, paintVerdict, wrapText } from './layout.ts';
-
-export type Terminal = Pick<Io, 'width' | 'hasColour'>;
-
-/** A label of at most nine letters, and its text. An entry without a text is left out. A command is not wrapped. */
-export type Entry = readonly [
-  label: string,
-  text: string | false | undefined,
-  form?: 'command' | 'item' | undefined,
-];
+import type { Entry } from '../verdict/phrases.ts';
+import { paint, paintVerdict, type Terminal, wrapText } from './layout.ts';
 
 const labelWidth = 9;
 const textColumn = labelWidth + 2;

@@ -2,75 +2,23 @@
 
 import type { AnySystem, AnyTransitionSystem, CheckResult } from '../../index.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
-import { assumptionsOf, describeUnchecked, limitsOf } from '../../reports/verdict/limits.ts';
-import { whyNoBoundedProof } from '../../reports/verdict/no-bounded-proof.ts';
-import { describeProtocolBounds } from '../../reports/verdict/protocol-bounds.ts';
-import type { CheckResponse } from '../arguments/check-request.ts';
 import {
   blindSpots,
   describeDefaultLimits,
   describeDesignBounds,
   processKinds,
 } from './design-bounds.ts';
-import { stopReasonText } from './endings.ts';
-import {
-  describeAssumptions,
-  describeHolds,
-  describeUnknown,
-  formatCount,
-  formatSettings,
-  pluralize,
-  scopeOptionOf,
-} from './formatting.ts';
-import { wrapText } from './layout.ts';
+import { type CheckEvidence, ranOutOfBudget } from './evidence.ts';
+import { assumptionsOf, describeUnchecked, limitsOf } from './limits.ts';
+import { whyNoBoundedProof } from './no-bounded-proof.ts';
+import { describeAssumptions, type Entry, formatSettings } from './phrases.ts';
+import { describeProtocolBounds } from './protocol-bounds.ts';
 import { describeLargest, describeProved, describeUnproved } from './proved-bounds.ts';
-import { schedulesSummary } from './schedules-output.ts';
-import { ranOutOfBudget } from './smaller-scope.ts';
-import { boundedProofs, proofEntries } from './stages-output.ts';
-import { type Entry, summaryText, type Terminal } from './summary.ts';
-
-type Evidence = Pick<
-  CheckResponse,
-  | 'result'
-  | 'stage'
-  | 'stages'
-  | 'chosenParameters'
-  | 'stop'
-  | 'omitted'
-  | 'sampling'
-  | 'fuzzing'
-  | 'unchecked'
-  | 'memoryLimit'
->;
-
-/** `nextCommands` say what to run after an unfinished check. */
-export function checkSummary(
-  evidence: Evidence,
-  system: AnySystem | AnyTransitionSystem,
-  io: Terminal,
-  nextCommands?: readonly Entry[],
-): string {
-  const { schedules, verdict } = evidence.result;
-  if (schedules) return schedulesSummary(evidence, schedules, system, io, memoryEntry(evidence));
-  const entries = summaryEntries(evidence, system, nextCommands);
-  return summaryText(verdict, describeVerdict(evidence), [memoryEntry(evidence), ...entries], io);
-}
-
-function memoryEntry({ memoryLimit, result }: Evidence): Entry | undefined {
-  if (memoryLimit === undefined || result.verdict !== 'unknown') return undefined;
-  const { kind, megabytes } = memoryLimit;
-  const source = {
-    option: '--max-memory',
-    machine: 'this container or machine',
-    data: 'ulimit -d',
-    heap: `Node's heap; raise it with NODE_OPTIONS=--max-old-space-size=${2 * megabytes}`,
-  }[kind];
-  return ['Memory', `it came close to the ${formatCount(megabytes)} MB of ${source}`];
-}
+import { boundedProofs, proofEntries } from './stages.ts';
 
 /** What follows the verdict of a search, in the terminal and in the lessons. */
 export function summaryEntries(
-  evidence: Evidence,
+  evidence: CheckEvidence,
   system: AnySystem | AnyTransitionSystem,
   nextCommands = proofEntries(boundedProofs(evidence)),
 ): readonly Entry[] {
@@ -143,7 +91,7 @@ const isClaim = ({ verdict, complete, properties, calls }: CheckResult): boolean
 
 /** What is proved comes first, then what is not, and what a proof can miss comes last. */
 function designEntries(
-  { result, chosenParameters }: Evidence,
+  { result, chosenParameters }: CheckEvidence,
   kinds: ReadonlySet<string>,
   middle: readonly Entry[],
 ): readonly Entry[] {
@@ -171,50 +119,3 @@ export const caveatEntries = (
   ...missed.map((text): Entry => ['', text, 'item']),
   ['Assumes', assumptions.join('; ')],
 ];
-
-/** What the search never exercised, such as a timeout that never fired. */
-export function remarksText(
-  { remarks = [] }: CheckResult,
-  { width }: Terminal,
-  command?: string,
-): string {
-  return remarks
-    .map((remark) => {
-      const note = wrapText(`Note: ${remark.message}`, width, 0, 6);
-      const option = scopeOptionOf(remark);
-      if (option === undefined || command === undefined) return note;
-      // No bound may be given twice.
-      const rest = command.replace(/ --scope( \w+=)\S+/g, (given, bound) =>
-        option.includes(bound) ? '' : given,
-      );
-      return `${note}      ${rest} ${option}\n`;
-    })
-    .join('');
-}
-
-export function describeVerdict({
-  result,
-  stop,
-  stage,
-  stages = [],
-  unchecked = [],
-}: Evidence): string {
-  const { verdict, properties, distinct } = result;
-  const namesOf = (wanted: string) =>
-    properties.filter((each) => each.verdict === wanted).map(({ name }) => name);
-  const gap =
-    unchecked.length === 0
-      ? ''
-      : `, but no stage checked ${joinWithAnd(unchecked.map((name) => `"${name}"`))}`;
-  if (verdict === 'holds')
-    return `${describeHolds(result)} (${pluralize(distinct, 'state')})${gap}`;
-  if (boundedProofs({ result, stages }).length > 0)
-    return `unknown: safety is proved within smaller bounds; beyond them, ${describeUnknown(result, stop && stopReasonText[stop])}`;
-  if (verdict === 'unknown')
-    return `unknown: ${describeUnknown(result, stop && stopReasonText[stop], stage === undefined ? undefined : stages[stage])}`;
-  const others = [
-    [namesOf('holds').length, namesOf('holds').length === 1 ? 'other holds' : 'others hold'],
-    [namesOf('unknown').length, 'undecided'],
-  ].flatMap(([count, words]) => (count === 0 ? [] : `${count} ${words}`));
-  return `violated: ${namesOf('violated').join(', ')}${others.length === 0 ? '' : ` (${others.join(', ')})`}`;
-}

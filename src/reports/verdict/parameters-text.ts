@@ -2,7 +2,7 @@
 import type { AnySystem, AnyTransitionSystem } from '../../index.ts';
 import { parameterValues } from '../../model/data/parameters.ts';
 import { configurationsOf } from '../../model/system/configurations.ts';
-import { formatSettings } from './formatting.ts';
+import { formatSettings } from './phrases.ts';
 
 const maxListedParameters = 4;
 

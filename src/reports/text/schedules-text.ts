@@ -4,14 +4,12 @@ import type { AnySystem, AnyTransitionSystem } from '../../index.ts';
 import { formatMeasured } from '../../model/data/format-duration.ts';
 import { lateWritesClause } from '../../model/system/late-writes.ts';
 import type { ScheduleReport, ScheduleStage } from '../../model/system/schedule-report.ts';
-import { shellCommand } from '../arguments/arguments.ts';
-import type { CheckResponse } from '../arguments/check-request.ts';
-import { describeGaps, describeLimits, describeSubstitutions } from './activity-text.ts';
-import { stopReasonText } from './endings.ts';
-import { formatCount, pluralize } from './formatting.ts';
-import { table } from './layout.ts';
-import { formatDuration } from './progress.ts';
-import { type Entry, sections, summaryText, type Terminal } from './summary.ts';
+import { shellCommand } from '../page/shell-command.ts';
+import { describeGaps, describeLimits, describeSubstitutions } from '../verdict/activity-limits.ts';
+import { type CheckEvidence, stopReasonText } from '../verdict/evidence.ts';
+import { type Entry, formatCount, formatTimeLeft, pluralize } from '../verdict/phrases.ts';
+import { type Terminal, table } from './layout.ts';
+import { sections, summaryText } from './summary.ts';
 
 const stageTitles: Readonly<Record<ScheduleStage['name'], string>> = {
   orders: 'orders of operations',
@@ -26,7 +24,7 @@ const caveat =
   'This is no proof of the programs. Only the random schedules have other latencies and faults, such as partitions. Races inside one SQL statement and database recovery are not covered.';
 
 export function schedulesSummary(
-  { result, stop, secondsLeft }: Pick<CheckResponse, 'result' | 'stop' | 'secondsLeft'>,
+  { result, stop, secondsLeft }: CheckEvidence,
   report: ScheduleReport,
   system: AnySystem | AnyTransitionSystem,
   io: Terminal,
@@ -81,7 +79,7 @@ export function schedulesSummary(
           'If known',
           finding !== undefined && `search on with ${shellCommand(['--set-aside', finding])}`,
         ],
-        ['Time left', secondsLeft !== undefined && formatDuration(secondsLeft)],
+        ['Time left', secondsLeft !== undefined && formatTimeLeft(secondsLeft)],
         ['Warning', verdict === 'holds' && describeGaps(activity)],
         ['Covered', verdict === 'holds' && report.coverage?.join('; ')],
         ['Left out', verdict === 'holds' && describeLeftOut(report)],

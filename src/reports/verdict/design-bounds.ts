@@ -2,7 +2,7 @@
 import type { DesignOrigin } from '../../designs/origin.ts';
 import type { AnySystem, AnyTransitionSystem, CheckResult } from '../../index.ts';
 import { formatDuration } from '../../model/data/format-duration.ts';
-import { describeAssumptions, pluralize } from './formatting.ts';
+import { describeAssumptions, pluralize } from './phrases.ts';
 import { describeUpTo } from './proved-bounds.ts';
 
 /** Such as `workflow` and `worker`. */

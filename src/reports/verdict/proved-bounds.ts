@@ -2,7 +2,8 @@
 import type { CheckedProperty, FaultBounds } from '../../checker/check-contract.ts';
 import type { CheckResult } from '../../index.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
-import { formatCount, formatSettings, onlyWithCommonStart, pluralize } from './formatting.ts';
+import { onlyWithCommonStart } from './check-verdict.ts';
+import { formatCount, formatSettings, pluralize } from './phrases.ts';
 
 const describeCrashes = (count: number): string => (count === 1 ? '1 crash' : `${count} crashes`);
 

@@ -1,18 +1,18 @@
 /** A failure as the commands and the matchers print it: the property, its trace, and the values that violate it. */
-import type { ExplainedReplay } from '../../reports/story/causes.ts';
 import {
   causesParagraphs,
   changeMarker,
   conclusionOf,
   describeSelection,
+  type ExplainedReplay,
   meaningOf,
-} from '../../reports/story/causes.ts';
-import type { Paragraph } from '../../reports/story/paragraph.ts';
-import { finalSentences, storyParts, type TraceSource } from '../../reports/story/story.ts';
-import { fullFormat } from '../../reports/story/words.ts';
-import { pluralize } from './formatting.ts';
-import { paint, wrapText } from './layout.ts';
-import { failureHeading, sections, type Terminal } from './summary.ts';
+} from '../story/causes.ts';
+import type { Paragraph } from '../story/paragraph.ts';
+import { finalSentences, storyParts, type TraceSource } from '../story/story.ts';
+import { fullFormat } from '../story/words.ts';
+import { pluralize } from '../verdict/phrases.ts';
+import { paint, type Terminal, wrapText } from './layout.ts';
+import { failureHeading, sections } from './summary.ts';
 
 interface FailureOptions {
   /** The heading of the trace, such as `Shortest counterexample`. */

@@ -1,0 +1,37 @@
+/** The verdict of a fuzz campaign in one sentence. */
+import type { FuzzResult, Violation } from '../../fuzzing/index.ts';
+import { lateWritesClause } from '../../model/system/late-writes.ts';
+import { formatCount, pluralize } from './phrases.ts';
+import {
+  describeRunCount,
+  evaluatesNothing,
+  heldInRunsMessage,
+  nothingEvaluatedMessage,
+} from './run-verdict.ts';
+
+export function describeVerdict({
+  verdict,
+  properties,
+  runs,
+  violations,
+  undecidedRuns,
+  reason,
+  activity,
+}: FuzzResult): string {
+  switch (verdict) {
+    case 'holds':
+      return heldInRunsMessage(properties, runs) + lateWritesClause(activity);
+    case 'violated':
+      return `violated: ${[...new Set(violations.map(nameOf))].join(', ')}`;
+    case 'unknown':
+      if (reason !== undefined) return `unknown: ${reason}`;
+      if (evaluatesNothing(properties))
+        return nothingEvaluatedMessage(`in ${describeRunCount(runs)}`);
+      if (undecidedRuns > 0)
+        return `unknown: nothing was violated, but ${formatCount(undecidedRuns)} of ${pluralize(runs, 'run')} neither finished nor got stuck; declare the system's \`progress\` to decide them`;
+      return `unknown: stopped after ${pluralize(runs, 'run')}, none of which violated a property`;
+  }
+}
+
+export const nameOf = ({ property, duringStart }: Violation): string =>
+  `${property === 'stuck' ? 'the run is stuck' : property}${duringStart ? ' (by a fault during start-up)' : ''}`;

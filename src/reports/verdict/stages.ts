@@ -1,0 +1,59 @@
+/** The stages of a check, and the bounds within which they prove something. */
+import { joinWithAnd } from '../../model/data/join-with-and.ts';
+import type { StageResult, Verification } from '../../verify/index.ts';
+import { type Entry, pluralize } from './phrases.ts';
+
+/** Summarises a stage: `holds: 3 acceptors, 2 ballots (13,606 states; safety only; reaches a decision)`. */
+export function stageSummary(stage: StageResult, verdictText: string = stage.verdict): string {
+  const { description, verdict, distinct, safetyOnly, reached } = stage;
+  const milestones = (isReached: boolean) =>
+    Object.keys(reached).filter((name) => reached[name] === isReached);
+  const notes = [
+    pluralize(distinct, 'state'),
+    safetyOnly === true && 'safety properties only',
+    milestones(true).length > 0 && `reaches ${joinWithAnd(milestones(true))}`,
+    verdict === 'unknown' &&
+      milestones(false).length > 0 &&
+      `did not reach ${joinWithAnd(milestones(false))}`,
+  ];
+  return `${verdictText}: ${description} (${notes.filter(Boolean).join('; ')})`;
+}
+
+/** The largest of the rising bounds within which an unfinished check has proved the safety properties. */
+export function boundedProofs({
+  result,
+  stages = [],
+}: Pick<Verification, 'result' | 'stages'>): readonly StageResult[] {
+  if (
+    result.verdict !== 'unknown' ||
+    result.calls ||
+    !result.properties.some(({ provedWithin }) => provedWithin)
+  )
+    return [];
+  return stages.filter(
+    ({ verdict, scope }) => verdict === 'holds' && scope?.timeouts !== undefined,
+  );
+}
+
+/** Each bounded proof with the command that repeats it or, without a command, with the options of `toHold`. */
+export function proofEntries(
+  proofs: readonly StageResult[],
+  commandWith?: (proof: StageResult & Required<Pick<StageResult, 'scope'>>) => string,
+): readonly Entry[] {
+  return proofs.flatMap((proof, at): readonly Entry[] => {
+    const { description, distinct, properties, scope = {}, skip } = proof;
+    const names =
+      properties.length > 2
+        ? `${properties.length} safety properties`
+        : joinWithAnd(properties.map((name) => `"${name}"`));
+    const bounds = Object.entries(scope).map(([name, value]) => `${name}: ${value}`);
+    const options = `{ safetyOnly: true, scope: { ${bounds.join(', ')} }${skip ? `, properties: ${JSON.stringify(properties)}` : ''} }`;
+    return [
+      [
+        at === 0 ? 'Proved' : 'and',
+        `${at === 0 ? `${names} ` : ''}with ${description} (${pluralize(distinct, 'state')})`,
+      ],
+      ['', commandWith?.({ ...proof, scope }) ?? `options: ${options}`, 'command'],
+    ];
+  });
+}
