@@ -68,12 +68,13 @@ describe.runIf(hasBrowser)('a diagram on a page', () => {
     await tab.close();
   });
 
-  test('shows all nodes on a phone, and is zoomed by keys and buttons', async () => {
+  test('is readable on a phone, shows all nodes after Fit, and is zoomed by keys', async () => {
     const tab = await openPage(page('run', picture), 400);
+    expect(12 * (await zoomOf(tab))).toBeCloseTo(10, 1);
+    expect(await tab.evaluate('document.documentElement.scrollWidth')).toBe(400);
+    await tab.getByRole('button', { name: 'Fit' }).click();
     const lastHeaderBox = await tab.locator('.heads text').last().boundingBox();
     expect((lastHeaderBox?.x ?? 400) + (lastHeaderBox?.width ?? 0)).toBeLessThan(400);
-    expect(await zoomOf(tab)).toBeGreaterThan(0.65);
-    await tab.getByRole('button', { name: 'Fit' }).click();
     await tab.locator('.scroll').focus();
     const before = await zoomOf(tab);
     await tab.keyboard.press('+');

@@ -2,6 +2,10 @@
  * The script for pages with space-time diagrams. It adds zoom, sticky node names, and a slider that shows each row's
  * events and node states. It finds diagrams automatically, including those added later, and does not modify them.
  */
+import { fontSize } from './picture-labels.ts';
+
+/** A diagram scrolls sideways rather than shrink its text below this size, in px. */
+const minFontSize = 10;
 
 const style = [
   '.stepping{margin:.6rem 0}',
@@ -112,12 +116,13 @@ const addControls = (svg) => {
     positionHeader();
   };
   const fitZoom = () => scrollRegion.clientWidth / width;
-  // The diagram fits the available width until the user zooms.
+  const readableZoom = () => Math.min(1, Math.max(${minFontSize / fontSize}, fitZoom() || 1));
+  // The diagram follows the available width until the user zooms.
   new ResizeObserver(() => {
-    if (scrollRegion.clientWidth > 0 && isFitted) requestAnimationFrame(() => isFitted && setZoom(Math.min(1, fitZoom()), true));
+    if (scrollRegion.clientWidth > 0 && isFitted) requestAnimationFrame(() => isFitted && setZoom(readableZoom(), true));
   }).observe(container);
-  wrapper.style.width = 'min(100%,' + width + 'px)';
-  zoom = Math.min(1, fitZoom() || 1);
+  zoom = readableZoom();
+  wrapper.style.width = width * zoom + 'px';
   render(false);
 
   const stepBy = (step) => { slider.value = Number(slider.value) + step; render(true); };
