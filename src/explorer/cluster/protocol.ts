@@ -60,7 +60,7 @@ export interface Setup {
   readonly system: string;
   readonly scenario: string | null;
   readonly seed: number | string;
-  /** Whether the page has chosen the sentences. Playback then holds on each of them. */
+  /** Whether the page has chosen the sentences. Playback then hurries from one to the next. */
   readonly isNarrated: boolean;
   readonly scenarios: readonly { readonly name: string; readonly description: string }[];
   readonly parameters: readonly (Parameter & {

@@ -19,7 +19,9 @@ export interface PlayerEvents {
 const automaticMs = 500;
 const untimedStepMs = 700;
 const prefetchFrames = 50;
-/** In a narrated run, the longest wall-clock time between two sentences, and the time to read one. */
+/** How far Next goes if no sentence is near. Heartbeats never end, so a search for one might not either. */
+const quietSteps = 10;
+/** In a narrated run, the longest wall-clock time between two sentences. */
 const maxTransitionMs = 1200;
 const readingMs = (text: string): number => 500 + 35 * text.length;
 
@@ -39,6 +41,8 @@ export class Player {
   #isPrefetching = false;
   /** The wall-clock time for which playback still holds on a sentence. */
   #holdMs = 0;
+  /** The step at which playback has first shown each sentence. */
+  readonly #firstShown = new Map<string, number>();
 
   constructor(api: ClusterApi, events: PlayerEvents) {
     this.#api = api;
@@ -81,19 +85,25 @@ export class Player {
     return this.#command(() => ({ type: 'seek', step: step() }));
   }
 
-  /** Goes to the next step that has a sentence, or else to the last one. */
+  /** Goes to the next step that has a sentence, or to the end. If neither is near, it goes a few steps. */
   stepForward(): Promise<unknown> {
     this.isPlaying = false;
     let target: number | undefined;
     void this.#enqueue(async () => {
       await this.#continueAtEnd();
-      for (let response = this.response; response !== undefined && target === undefined; ) {
-        const last = response.frames.at(-1)?.step ?? this.step;
-        target = this.#nextStop(response.frames)?.step ?? (response.end && last);
-        if (target === undefined) response = await this.#api({ type: 'frames', step: last });
-      }
+      // Playback may have used up most of the frames.
+      if (this.#nextStop() === undefined)
+        this.response = await this.#api({ type: 'frames', step: this.step });
+      const end = this.response?.end && this.response.frames.at(-1);
+      target = (this.#nextStop() ?? end)?.step ?? this.step + quietSteps;
     });
     return this.goTo(() => target ?? this.step);
+  }
+
+  /** Whether the run goes on after its last sentence, and no other one is near. */
+  get isQuiet(): boolean {
+    const hasSentence = this.frameAt(this.step)?.caption.step === this.step;
+    return !hasSentence && this.response?.end === undefined && this.#nextStop() === undefined;
   }
 
   /** Whether nothing follows the step that is shown. */
@@ -101,15 +111,20 @@ export class Player {
     return this.frameAt(this.step + 1) === undefined && this.response?.end !== undefined;
   }
 
-  #nextStop(frames: readonly Frame[]): Frame | undefined {
-    return frames.find(
+  #nextStop(): Frame | undefined {
+    return this.response?.frames.find(
       ({ step, caption, isBreakpoint }) =>
         step > this.step && (caption.step === step || isBreakpoint),
     );
   }
 
-  get #holdsOnSentences(): boolean {
-    return this.speed === 'auto' && this.response?.setup.isNarrated === true;
+  /** The time for which playback holds on this step. A default sentence that recurs, as of a heartbeat, is read once. */
+  #timeToReadMs(): number {
+    const caption = this.frameAt(this.step)?.caption;
+    if (this.speed !== 'auto' || caption?.step !== this.step) return 0;
+    const isRepeated = (this.#firstShown.get(caption.text) ?? this.step) < this.step;
+    if (!isRepeated) this.#firstShown.set(caption.text, this.step);
+    return isRepeated && !this.response?.setup.isNarrated ? 0 : readingMs(caption.text);
   }
 
   /**
@@ -122,11 +137,14 @@ export class Player {
     void this.#enqueue(async () => this.#show(await this.#api({ type: 'frames', atUs: atUs() })));
   }
 
-  dispatch(action: ClusterAction): Promise<unknown> {
-    return this.#command(() => ({ type: 'act', step: this.step, atUs: this.atUs, action }));
+  async dispatch(action: ClusterAction): Promise<void> {
+    await this.#command(() => ({ type: 'act', step: this.step, atUs: this.atUs, action }));
+    this.#firstShown.clear();
+    this.#holdMs = this.#timeToReadMs();
   }
 
   configure(request: Extract<ClusterRequest, { readonly type: 'configure' }>): Promise<unknown> {
+    this.#firstShown.clear();
     return this.#command(() => request);
   }
 
@@ -139,7 +157,7 @@ export class Player {
   /** Advances playback by `elapsedMs` of real time. */
   tick(elapsedMs: number): void {
     if (!this.isPlaying || this.#pendingCommands > 0) return;
-    this.#holdMs = this.#holdsOnSentences ? this.#holdMs - elapsedMs : 0;
+    this.#holdMs = this.speed === 'auto' ? this.#holdMs - elapsedMs : 0;
     if (this.#holdMs > 0) return;
     const nextFrame = this.frameAt(this.step + 1);
     if (nextFrame !== undefined)
@@ -167,14 +185,11 @@ export class Player {
 
   /** The time that a narrated run must reach, so that the next sentence comes soon. */
   #hurriedTimeUs(elapsedMs: number): number {
-    if (!this.#holdsOnSentences) return 0;
-    const frames = this.response?.frames ?? [];
-    const from = this.frameAt(this.frameAt(this.step)?.caption.step ?? 0) ?? frames[0];
-    const to = this.#nextStop(frames);
-    const gapUs = ((to ?? frames.at(-1))?.atUs ?? 0) - (from?.atUs ?? 0);
-    return (
-      this.atUs + (gapUs * elapsedMs) / (to === undefined ? maxTransitionMs / 3 : maxTransitionMs)
-    );
+    const to = this.#nextStop();
+    if (this.speed !== 'auto' || !this.response?.setup.isNarrated || to === undefined) return 0;
+    const from =
+      this.frameAt(this.frameAt(this.step)?.caption.step ?? 0) ?? this.response.frames[0];
+    return this.atUs + ((to.atUs - (from?.atUs ?? 0)) * elapsedMs) / maxTransitionMs;
   }
 
   #advance(targetUs: number): void {
@@ -186,10 +201,8 @@ export class Player {
         void this.pause();
         return;
       }
-      if (this.#holdsOnSentences && next.caption.step === next.step) {
-        this.#holdMs = readingMs(next.caption.text);
-        return;
-      }
+      this.#holdMs = this.#timeToReadMs();
+      if (this.#holdMs > 0) return;
     }
   }
 
