@@ -19,6 +19,7 @@ import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { publint } from 'publint';
 import { formatMessage } from 'publint/utils';
+import { followTeachingGuide } from './teaching-guide.mjs';
 import {
   copyCheckoutService,
   expectCommands,
@@ -54,6 +55,7 @@ try {
   step('the types of a system of the user');
   checkTypes(projectDir);
   followFrontPages(projectDir);
+  await followTeachingGuide(projectDir);
   step('npm install beside older versions of the peers');
   checkOldPeers(tarball);
   if (options.git) installFromGit();

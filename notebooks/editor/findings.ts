@@ -9,13 +9,13 @@ import {
 import { callReaderOf } from '../../src/model/calls/reader.ts';
 import { explain } from '../../src/reports/explanation/explain.ts';
 import { causesParagraphs, conclusionOf, meaningOf } from '../../src/reports/story/causes.ts';
+import { statePathRows } from '../../src/reports/story/state-path.ts';
 import { storyParts, type TraceSource } from '../../src/reports/story/story.ts';
 import type { Finding } from './protocol.ts';
 
 type Rows = NonNullable<Finding['rows']>;
 
 const maxRows = 400;
-const cycleRow = { when: '', text: 'The rest repeats forever:' };
 
 /** A run that has failed shows only the causes of its failure. */
 export function findingOf(title: string, system: AnySystem, file: RunFile): Finding {
@@ -68,17 +68,5 @@ export function counterexampleOf(
   if (verdict !== 'violated' || counterexample === undefined) return [];
   const title = `Counterexample to “${name}”`;
   if ('decisions' in counterexample) return [findingOf(title, system as AnySystem, counterexample)];
-  const { initial, steps, loopsFrom } = counterexample;
-  const rows = numbered(
-    steps.map(({ label, state }) => `${label}: ${JSON.stringify(state)}`),
-    loopsFrom,
-  );
-  return [{ title, rows: [{ when: '', text: `Initially: ${JSON.stringify(initial)}` }, ...rows] }];
-}
-
-function numbered(steps: readonly string[], loopsFrom: number | undefined): Rows {
-  const rows = steps.map((text, index) => ({ when: `${index + 1}.`, text }));
-  if (loopsFrom === undefined) return rows;
-  if (loopsFrom < rows.length) return rows.toSpliced(loopsFrom, 0, cycleRow);
-  return [...rows, { when: '', text: 'Nothing more has to happen.' }];
+  return [{ title, rows: statePathRows(counterexample) }];
 }

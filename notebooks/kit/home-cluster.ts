@@ -1,7 +1,7 @@
 /** The script of the home page: a Raft cluster that elects a leader, loses it, and elects another. */
 import type { AnySystem, View } from 'counterpoint';
 import { raft } from 'counterpoint/protocols';
-import { clusterView } from '../../src/explorer/browser/embed.ts';
+import { clusterView } from 'counterpoint/views';
 import type { Narrator } from '../../src/explorer/cluster/captions.ts';
 
 const nodeOf = (address: string): string => address.replace(/\/.*/, '');

@@ -1,7 +1,7 @@
 /** The cluster view in a lesson. A run of a built-in system has a link to its explorer page. */
 import type { AnySystem, RunFile } from 'counterpoint';
 import { runLink } from 'counterpoint/reports';
-import { clusterView } from '../../src/explorer/browser/embed.ts';
+import { clusterView } from 'counterpoint/views';
 import { patternDisplay } from '../../src/patterns/display.ts';
 import { explored } from './explored.ts';
 

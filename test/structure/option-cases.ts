@@ -4,6 +4,7 @@ import { createMachine } from 'xstate';
 import { analyse } from '../../src/analysis/index.ts';
 import { machineProcess } from '../../src/code/index.ts';
 import * as designs from '../../src/designs/index.ts';
+import * as views from '../../src/explorer/browser/views/index.ts';
 import * as fuzzing from '../../src/fuzzing/index.ts';
 import * as histories from '../../src/histories/index.ts';
 import * as core from '../../src/index.ts';
@@ -236,6 +237,13 @@ export const optionCases: Readonly<Record<string, OptionCase>> = {
   crashTable: caseOf((options) => reports.crashTable(system, options), { seed: 1, operations }),
   mermaid: caseOf((options) => reports.mermaid(traced, options)),
   spaceTimeSvg: caseOf((options) => reports.spaceTimeSvg(traced, options)),
+  // These need a document, so test/explorer/views calls them with valid options.
+  clusterView: { ...caseOf((options) => views.clusterView(system, options)), isCostly: true },
+  runView: { ...caseOf((options) => views.runView(traced, options)), isCostly: true },
+  verdictView: {
+    ...caseOf((options) => views.verdictView(system, undefined as never, options)),
+    isCostly: true,
+  },
   story: caseOf((options) => reports.story(traced, options)),
 
   defineMonitor: caseOf(monitoring.defineMonitor, { nodes: [], rules: [] }),

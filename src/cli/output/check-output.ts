@@ -9,7 +9,7 @@ import { wrapText } from '../../reports/text/layout.ts';
 import { sections } from '../../reports/text/summary.ts';
 import { describeStateCounts } from '../../reports/verdict/check-verdict.ts';
 import { ranOutOfBudget } from '../../reports/verdict/evidence.ts';
-import { describeParameters } from '../../reports/verdict/parameters-text.ts';
+import { describeParameters, ownParameters } from '../../reports/verdict/parameters-text.ts';
 import { formatSettings } from '../../reports/verdict/phrases.ts';
 import { withConstantData } from '../../reports/verdict/property-notes.ts';
 import { boundedProofs, proofEntries } from '../../reports/verdict/stages.ts';
@@ -209,10 +209,8 @@ function describeSystem(
   { result, stage, stages }: CheckResponse,
   { system, isVerbose }: CheckDetails,
 ): string {
-  const { system: name, parameters: all, calls, verdict } = result;
-  // Every design with a workflow has these two parameters, which matter only with another engine.
-  const { engine, orchestrators, ...own } = all;
-  const parameters = calls?.isDesign && engine === 'central' && orchestrators ? own : all;
+  const { system: name, calls, verdict } = result;
+  const parameters = ownParameters(result);
   // A stage that sets the sizes states them in its description.
   const hasStatedSizes = stage !== undefined && stages?.[stage]?.parameters !== undefined;
   const settings = isVerbose

@@ -35,6 +35,17 @@ export interface ClusterOptions extends Pick<SessionOptions, 'parameters' | 'sce
   readonly narrate?: Narrator;
 }
 
+export const clusterOptionNames = {
+  file: true,
+  parameters: true,
+  scenario: true,
+  seed: true,
+  atMs: true,
+  untilMs: true,
+  atEnd: true,
+  narrate: true,
+} as const;
+
 const framesBehind = 10;
 const framesAhead = 100;
 /** The number of steps simulated beyond the frames, to find when the messages in flight arrive. */
@@ -47,16 +58,7 @@ export function clusterHandler(
   system: AnySystem,
   options: ClusterOptions = {},
 ): (request: ClusterRequest) => ClusterResponse {
-  validateOptions('clusterHandler', options, {
-    file: true,
-    parameters: true,
-    scenario: true,
-    seed: true,
-    atMs: true,
-    untilMs: true,
-    atEnd: true,
-    narrate: true,
-  });
+  validateOptions('clusterHandler', options, clusterOptionNames);
   const { file, atMs = 0, untilMs, atEnd = false, narrate, ...sessionOptions } = options;
   let session =
     file === undefined ? goLive(openSession(system, sessionOptions)) : openFile(system, file);

@@ -172,7 +172,8 @@ export function guardNamedImports(): void {
   const originals = guarded.map(({ name }) => crypto[name] as GlobalPatch['reject']);
   for (const [index, { name, reject }] of guarded.entries())
     crypto[name] = (...args: unknown[]) => (patchLevel > 0 ? reject : originals[index])?.(...args);
-  (load('node:module').syncBuiltinESMExports as () => void)();
+  // Deno does not implement this function, so named imports stay unguarded there.
+  if (!('Deno' in globalThis)) (load('node:module').syncBuiltinESMExports as () => void)();
   for (const [index, { name }] of guarded.entries()) crypto[name] = originals[index];
 }
 

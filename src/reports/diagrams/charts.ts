@@ -97,7 +97,9 @@ function draw(...args: Parameters<typeof drawNow>): ReturnType<typeof drawNow> {
 
 async function drawNow(given: TopLevelSpec, name: string, width?: number) {
   // Vega has a top-level await: a static import would make `require` of this module fail.
-  const [vega, { compile }] = await Promise.all([import('vega'), import('vega-lite')]);
+  const vega = await import('vega');
+  // Deno fails if both are loaded at once.
+  const { compile } = await import('vega-lite');
   const config = { ...fittedConfig, ...given.config };
   const spec = width === undefined ? given : ({ ...given, config } as TopLevelSpec);
   const sized = width === undefined ? spec : withPlotWidth(spec, width);

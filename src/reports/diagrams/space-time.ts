@@ -35,13 +35,15 @@ export interface SpaceTimeOptions {
   readonly rows?: number;
 }
 
+export const spaceTimeOptionNames = { title: true, hues: true, rows: true } as const;
+
 /**
  * The space-time diagram of a run that kept its trace, or of a replay.
  *
  *     spaceTimeSvg(run(system, { seed: 1, scenario: 'coordinator-crash', trace: true }))
  */
 export function spaceTimeSvg(source: TraceSource, options: SpaceTimeOptions = {}): string {
-  validateOptions('spaceTimeSvg', options, { title: true, hues: true, rows: true });
+  validateOptions('spaceTimeSvg', options, spaceTimeOptionNames);
   const picture = pictureOf(source, options.rows ?? 40);
   const name = `Space-time diagram of ${source.system}`;
   return renderPicture(picture, layoutOf(picture, options.title), { name, ...options });

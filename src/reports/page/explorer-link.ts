@@ -1,7 +1,8 @@
 /** Links from a report to its runs in the explorer, whose pages are in a folder next to the report. */
-import { deflateRawSync } from 'node:zlib';
+
 import type { RunFile } from '../../model/index.ts';
 import { link, type Text } from './document.ts';
+import { nodeZlib } from './node-modules.ts';
 import { serializeForLink } from './run-link.ts';
 
 /** The path of a system's explorer page, as `explore SYSTEM --out` writes it. */
@@ -14,7 +15,7 @@ export const clusterViewAddress = (system: string): string =>
 
 /** The address that opens the run in the explorer. */
 export function explorerAddress(file: RunFile): string {
-  const run = deflateRawSync(serializeForLink(file)).toString('base64url');
+  const run = nodeZlib().deflateRawSync(serializeForLink(file)).toString('base64url');
   return `${explorerFile(file.header.system)}#run=${run}`;
 }
 

@@ -1,5 +1,5 @@
 /** Renders a document as one self-contained HTML file. The same document gives the same bytes. */
-import { deflateRawSync } from 'node:zlib';
+
 import { steppingScript } from '../diagrams/stepping.ts';
 import {
   type Block,
@@ -14,6 +14,7 @@ import {
   type Text,
 } from './document.ts';
 import { element, escapeHtml } from './markup.ts';
+import { nodeZlib } from './node-modules.ts';
 import * as html from './page.ts';
 import { sliderScript, unpackScript } from './scripts.ts';
 import { table } from './table.ts';
@@ -129,7 +130,7 @@ function tableHtml({ label, columns, rows, groups = {}, isWide, isCards }: Table
 function detailsHtml({ id, summary, blocks, isPacked }: Details): string {
   // The id goes on the content, because a browser opens a `details` element when a link targets something inside it.
   if (!isPacked) return html.details(summary, element('div', { id }, blocksHtml(blocks)));
-  const packed = deflateRawSync(blocksHtml(blocks), { level: 9 }).toString('base64');
+  const packed = nodeZlib().deflateRawSync(blocksHtml(blocks), { level: 9 }).toString('base64');
   return element(
     'details',
     { id, 'data-packed': packed },

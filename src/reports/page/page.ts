@@ -3,13 +3,13 @@
  * printing.
  */
 
-import { createHash } from 'node:crypto';
 import { steppingScript } from '../diagrams/stepping.ts';
 import { storyParts, type Told } from '../story/story.ts';
 import { contentCss } from './content-style.ts';
 import { frame, frameCss, withHeadingIds } from './frame.ts';
 import { header, icon } from './header.ts';
 import { element, escapeHtml } from './markup.ts';
+import { nodeCrypto } from './node-modules.ts';
 import { themeCss } from './theme.ts';
 
 export { table } from './table.ts';
@@ -24,7 +24,7 @@ export function page(
   scripts: readonly string[] = body.includes('class="space-time"') ? [steppingScript] : [],
 ): string {
   const hashes = scripts.map(
-    (script) => `'sha256-${createHash('sha256').update(script).digest('base64')}'`,
+    (script) => `'sha256-${nodeCrypto().createHash('sha256').update(script).digest('base64')}'`,
   );
   const scriptSrc = hashes.length === 0 ? '' : `; script-src ${hashes.join(' ')}`;
   const policy = `default-src 'none'; style-src 'unsafe-inline'; img-src data:${scriptSrc}`;

@@ -56,6 +56,14 @@ export function paletteCss(selector: string): string {
   return `${selector}{${declarationsOf(lightPalette)}}@media (prefers-color-scheme:dark){${selector}{${declarationsOf(darkPalette)}}}@media print{${selector}{${declarationsOf(lightPalette)}}}`;
 }
 
+/** The same colours, chosen by the `color-scheme` of the surrounding page instead of the system's setting. */
+export function schemePaletteCss(selector: string): string {
+  const declarations = Object.entries(lightPalette).map(
+    ([name, light]) => `--cp-${name}:light-dark(${light},${darkPalette[name]})`,
+  );
+  return `${selector}{${declarations.join(';')}}`;
+}
+
 /** Replaces colour variables with their light values, for tools that do not support CSS custom properties. */
 export function withFixedColours(text: string): string {
   return text.replace(/var\(--cp-(\w+)\)/g, (match, name: string) => lightPalette[name] ?? match);

@@ -4,17 +4,16 @@
  */
 import { paletteCss } from './palette.ts';
 
-/**
- * `--cp-soft` is a surface between `paper` and `band`, and `--cp-rule` a divider that is lighter than `line`.
- * `--cp-top` is the height that the header covers, for other sticky elements.
- */
-const tokens = `${paletteCss(':root')}
-:root{color-scheme:light dark;
+/** `--cp-soft` is a surface between `paper` and `band`, and `--cp-rule` a divider that is lighter than `line`. */
+export const tokensCss = (selector: string): string => `${selector}{
 --cp-soft:color-mix(in srgb,var(--cp-band) 50%,var(--cp-paper));--cp-rule:color-mix(in srgb,var(--cp-line) 55%,var(--cp-paper));
 --cp-sans:-apple-system,BlinkMacSystemFont,"Segoe UI",Roboto,"Noto Sans",Helvetica,Arial,sans-serif;
 --cp-mono:ui-monospace,SFMono-Regular,Menlo,Consolas,"Liberation Mono",monospace;
 --cp-text-xs:.75rem;--cp-text-s:.875rem;--cp-text-m:1rem;--cp-text-l:1.1875rem;--cp-text-xl:1.5rem;--cp-text-xxl:clamp(1.75rem,1.4rem + 1.5vw,2.25rem);
---cp-radius:8px;--cp-gutter:clamp(1rem,2.5vw,2rem);--cp-measure:46rem;--cp-top:0px}`;
+--cp-radius:8px;--cp-gutter:clamp(1rem,2.5vw,2rem);--cp-measure:46rem}`;
+
+/** `--cp-top` is the height that the header covers, for other sticky elements. */
+const tokens = `${paletteCss(':root')}${tokensCss(':root')}:root{color-scheme:light dark;--cp-top:0px}`;
 
 const base = `
 *,::before,::after{box-sizing:border-box}

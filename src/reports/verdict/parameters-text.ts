@@ -1,5 +1,5 @@
 /** The parameters in the heading of a result: all of a few, and of many only those that matter. */
-import type { AnySystem, AnyTransitionSystem } from '../../index.ts';
+import type { AnySystem, AnyTransitionSystem, CheckResult } from '../../index.ts';
 import { parameterValues } from '../../model/data/parameters.ts';
 import { configurationsOf } from '../../model/system/configurations.ts';
 import { formatSettings } from './phrases.ts';
@@ -29,4 +29,10 @@ export function describeParameters(
   );
   if (listed.length === 0) return 'default parameters';
   return `${formatSettings(Object.fromEntries(listed))}${listed.length < entries.length ? ', otherwise default parameters' : ''}`;
+}
+
+/** Every design with a workflow has two parameters that matter only with another engine. */
+export function ownParameters({ parameters, calls }: CheckResult): CheckResult['parameters'] {
+  const { engine, orchestrators, ...own } = parameters;
+  return calls?.isDesign && engine === 'central' && orchestrators ? own : parameters;
 }
