@@ -43,8 +43,14 @@ test('an endless loop ends at the time limit, without points', () => {
 test('the grader has the guards of the command for a submitted part of a design', () => {
   const design = readFileSync(join(root, 'docs/examples/booking.ts'), 'utf8');
   folder.file(
+    'booking.ts',
+    design.replace('system =', 'withRule = (book) =>').replace(/if \(.*/, 'yield* book(seats);'),
+  );
+  folder.file(
     'booking-lab.ts',
-    `const { book } = await import(process.env.SUBMISSION);\n${design.replace(/if \(.*/, 'yield* book(seats);')}`,
+    readFileSync(join(folder.path, 'lab.ts'), 'utf8')
+      .replace('./ring', './booking')
+      .replaceAll('forwards', 'book'),
   );
   const grader = readFileSync(join(folder.path, 'grade.mjs'), 'utf8');
   folder.file(

@@ -115,7 +115,7 @@ describe.runIf(hasTool('chromium'))('in a page', () => {
       await page.requestGC();
       return page.evaluate('shown.flatMap((view) => view.deref()?.className ?? [])');
     };
-    await expect.poll(kept, { ...pollOptions, timeout: 8000 }).toEqual([]);
+    await expect.poll(kept, pollOptions).toEqual([]);
   });
 
   test.each([

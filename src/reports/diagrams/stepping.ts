@@ -41,6 +41,12 @@ const createElement = (tagName, properties, ...children) => {
   return element;
 };
 
+// One listener serves all diagrams, since the window would keep a removed diagram alive through its own.
+const scrollHandlers = new WeakMap();
+addEventListener('scroll', () => {
+  for (const container of document.querySelectorAll('.stepping')) scrollHandlers.get(container)?.();
+}, { passive: true });
+
 const addControls = (svg) => {
   const moments = [...svg.querySelectorAll('.moment')];
   const header = svg.querySelector('.heads');
@@ -143,7 +149,7 @@ const addControls = (svg) => {
     setZoom(zoom * (event.deltaY < 0 ? 1.1 : 1 / 1.1));
     event.preventDefault();
   }, { passive: false });
-  addEventListener('scroll', () => container.isConnected && positionHeader(), { passive: true });
+  scrollHandlers.set(container, positionHeader);
   // Dragging with a mouse pans the diagram; touch input scrolls natively. A click selects the moment under it.
   let drag;
   scrollRegion.addEventListener('pointerdown', (event) => {
@@ -166,16 +172,12 @@ const addControls = (svg) => {
   });
 };
 
-const initialized = new WeakSet();
 const initializeDiagrams = () => {
   for (const svg of document.querySelectorAll('svg.space-time'))
     // An alert timeline shares this class for its colours, but has no header or moments.
-    if (!initialized.has(svg) && svg.querySelector('.heads')) {
-      initialized.add(svg);
-      addControls(svg);
-    }
+    if (!svg.closest('.stepping') && svg.querySelector('.heads')) addControls(svg);
 };
 initializeDiagrams();
-new MutationObserver(initializeDiagrams).observe(document.body, { childList: true, subtree: true });
+new MutationObserver(initializeDiagrams).observe(document.documentElement, { childList: true, subtree: true });
 })();
 `;
