@@ -6,20 +6,22 @@ import { type AnySystem, type Run, type RunFile, runFileOf } from 'counterpoint'
 import { runLink, type TraceSource } from 'counterpoint/reports';
 import { explored } from './explored.ts';
 
+/** Undefined for a replay, and for a run without steps. */
+export const fileOf = (source: TraceSource): RunFile | undefined =>
+  isRun(source) ? runFileOf(source) : undefined;
+
 const isRun = (source: TraceSource): source is Run =>
   'stateDigest' in source && source.trace.length > 0;
 
 const linkText = 'Step through this run';
 
-/** A link or button that opens the run, or the replayed file, in the explorer at its last step. */
+/** A link or button that opens the run in the explorer at its last step. */
 export function explorerLink(
-  source: TraceSource,
+  file: RunFile | undefined,
   system: AnySystem | undefined,
-  replayed?: RunFile,
 ): HTMLElement | undefined {
-  const file = replayed ?? (isRun(source) ? runFileOf(source) : undefined);
   if (file === undefined) return undefined;
-  const control = explored.includes(source.system)
+  const control = explored.includes(file.header.system)
     ? linkTo(file)
     : system && openButton(system, file);
   if (control === undefined) return undefined;

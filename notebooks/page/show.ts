@@ -1,30 +1,9 @@
-/** Renders the diagrams, traces, verdicts and charts of the public API as page elements for the lessons. */
-import {
-  type AnySystem,
-  type CheckResult,
-  type Property,
-  type Run,
-  type RunFile,
-  replay,
-} from 'counterpoint';
-import {
-  chartSvg,
-  type Hue,
-  spaceTimeSvg,
-  steppingScript,
-  story,
-  type TraceSource,
-} from 'counterpoint/reports';
-import { propertyNote, withConstantData } from '../../src/reports/verdict/property-notes.ts';
-import { summaryOf } from './check-summary.ts';
-import { explorerLink } from './in-explorer.ts';
-
-// Adds a time slider to each diagram. This needs a browser with layout.
-if ('ResizeObserver' in globalThis) {
-  const script = document.createElement('script');
-  script.textContent = steppingScript;
-  document.body.append(script);
-}
+/** The tables and charts of the lessons, and the public views with their links to the site's explorer. */
+import type { AnySystem, CheckResult, Run } from 'counterpoint';
+import { chartSvg, type SpaceTimeOptions, type TraceSource } from 'counterpoint/reports';
+import { runView, verdictView } from 'counterpoint/views';
+import { reportedProperty } from '../../src/reports/verdict/evidence.ts';
+import { explorerLink, fileOf } from './in-explorer.ts';
 
 function elementOf(markup: string): HTMLElement {
   const host = document.createElement('div');
@@ -41,25 +20,26 @@ function scrolling(content: HTMLElement, label: string): HTMLElement {
   return content;
 }
 
-interface DiagramOptions {
-  readonly title: string;
-  readonly hues?: Readonly<Record<string, Hue>>;
-  /** The maximum number of rows in the diagram. */
-  readonly rows?: number;
-  /** The system of the run, unless it is built in. It lets the run open in the explorer. */
-  readonly system?: unknown;
-}
-
-/** The space-time diagram of a run or a replay, with controls to step through it. */
+/** A run view that opens in the explorer. That needs the `system`, unless it is built in. */
 export function diagram(
   source: TraceSource,
-  { system, ...options }: DiagramOptions,
-  file?: RunFile,
+  { system, ...options }: SpaceTimeOptions & { readonly system?: unknown },
 ): HTMLElement {
-  const drawing = scrolling(elementOf(spaceTimeSvg(source, options)), options.title);
-  const container = document.createElement('div');
-  container.append(drawing, explorerLink(source, system as AnySystem | undefined, file) ?? '');
-  return container;
+  const view = runView(source, options);
+  view.append(explorerLink(fileOf(source), system as AnySystem | undefined) ?? '');
+  return view;
+}
+
+/** A verdict view whose counterexample opens in the explorer. */
+export function findings(
+  result: CheckResult,
+  system: AnySystem,
+  options: SpaceTimeOptions,
+): HTMLElement {
+  const view = verdictView(system, result, options);
+  const file = reportedProperty(result)?.counterexample;
+  if (file && 'header' in file) view.append(explorerLink(file, system) ?? '');
+  return view;
 }
 
 /** A collapsed section. */
@@ -69,13 +49,6 @@ export function folded(summary: string, content: HTMLElement): HTMLElement {
   heading.textContent = summary;
   details.append(heading, content);
   return details;
-}
-
-/** The trace of a run or a replay as text, collapsed. */
-export function storyOf(source: TraceSource, summary = 'The same run as text'): HTMLElement {
-  const text = document.createElement('pre');
-  text.textContent = story(source, { width: 80 });
-  return folded(summary, text);
 }
 
 /**
@@ -139,50 +112,5 @@ export function verdict(verdictName: string): HTMLElement {
   const element = document.createElement('span');
   element.className = verdictName;
   element.textContent = verdictName;
-  return element;
-}
-
-/** The result of a check: each property with its verdict and its meaning, and the summary that the command prints. */
-export function verdictTable(result: CheckResult, system: AnySystem): HTMLElement {
-  const declared = system.properties as readonly Property[];
-  // The search stops at a violation, and the summary counts the properties that this leaves undecided.
-  const rows = withConstantData(result)
-    .filter((property) => result.verdict !== 'violated' || property.verdict !== 'unknown')
-    .map((property) => {
-      const meaning = declared.find(({ name }) => name === property.name)?.description;
-      const note = propertyNote(property);
-      const explanation = meaning && note ? `${meaning} (${note})` : (meaning ?? note);
-      return [property.name, verdict(property.verdict), explanation];
-    });
-  const columns = rows.some(([, , explanation]) => explanation !== '') ? 3 : 2;
-  const element = document.createElement('div');
-  element.append(
-    table([['property', 'verdict', 'meaning'], ...rows].map((row) => row.slice(0, columns))),
-    ...summaryOf(result, system),
-  );
-  return element;
-}
-
-/** The result of a check and, if a property is violated, the shortest counterexample as a diagram and as text. */
-export function findings(
-  result: CheckResult,
-  system: AnySystem,
-  options: DiagramOptions,
-): HTMLElement {
-  const element = verdictTable(result, system);
-  // A reachability property that holds has a path too, but that is a witness.
-  const violatedProperty = result.properties.find(
-    (property) => property.verdict === 'violated' && property.counterexample !== undefined,
-  );
-  if (
-    violatedProperty?.counterexample === undefined ||
-    !('decisions' in violatedProperty.counterexample)
-  )
-    return element;
-  const source = replay(system, violatedProperty.counterexample);
-  element.append(
-    diagram(source, { system, ...options }, violatedProperty.counterexample),
-    storyOf(source),
-  );
   return element;
 }

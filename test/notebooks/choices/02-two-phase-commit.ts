@@ -23,7 +23,7 @@ export const experiments: readonly Experiment[] = [
     ],
   },
   {
-    cell: 'verdictTable(safe',
+    cell: 'verdictView(',
     isSlow: true,
     cases: [
       [

@@ -24,7 +24,7 @@ export const experiments: readonly Experiment[] = [
     ],
   },
   {
-    cell: 'verdictTable(safe',
+    cell: 'verdictView(',
     isSlow: true,
     cases: [[{ size: [2, 3] }, holds('agreement', 'validity', 'integrity', 'one value chosen')]],
   },

@@ -32,7 +32,7 @@ export const experiments: readonly Experiment[] = [
     ],
   },
   {
-    cell: 'verdictTable(sound',
+    cell: 'verdictView(',
     cases: [
       [
         { suspect: [...plain, race, timeout, attempts, compensation] },

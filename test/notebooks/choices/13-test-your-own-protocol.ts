@@ -9,7 +9,7 @@ export const experiments: readonly Experiment[] = [
     // "They find different schedules, which all shrink to such a crash."
     expression: `[
       smallest.map(({ fault, node, forMs }) => [fault, node, forMs < 10]),
-      storyOf(shrunk).textContent.replace(/\\s+/g, ' ').includes('c1 read null after its write of 1'),
+      diagram(shrunk, {}).querySelector('pre').textContent.replace(/\\s+/g, ' ').includes('c1 read null after its write of 1'),
     ]`,
     isSlow: true,
     cases: [

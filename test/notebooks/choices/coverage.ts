@@ -4,7 +4,7 @@ import { casesOf, type Experiment } from './experiment.ts';
 import type { Lesson } from './lesson.ts';
 
 const givesVerdict =
-  /\b(check|checkHistory|verify|fuzz|findings|verdictTable|judgement)\(|\bverdict\b/;
+  /\b(check|checkHistory|verify|fuzz|findings|verdictView|judgement)\(|\bverdict\b/;
 
 /** The entries that lead to a verdict but have no expectation, and the expectations that no reader can choose. */
 export async function gapsOf(
