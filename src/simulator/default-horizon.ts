@@ -50,7 +50,6 @@ export function runThroughScenario(
   settings: RunSettings,
   plan: HorizonPlan,
   onState: StateListener,
-  maxEvents = maxExtraEvents,
 ): { readonly horizonMs: number; readonly isAtLimit: boolean } {
   const { firstMs, lastMs, loadEndMs, marginMs } = plan;
   const awaitsWork = simulation.driver !== undefined && loadLimitMs(plan, settings) === Infinity;
@@ -64,8 +63,8 @@ export function runThroughScenario(
     simulation.run(horizonMs, listener);
     if (!isSafe || simulation.isDrained) return { horizonMs, isAtLimit: false };
     if (events >= limit) return { horizonMs: simulation.now / 1000, isAtLimit: true };
-    limit = Math.min(limit, events + maxEvents);
-    const nextMs = awaitsWork ? nextWorkMs(simulation) : undefined;
+    limit = Math.min(limit, events + maxExtraEvents);
+    const nextMs = awaitsWork ? nextWorkMs(simulation, plan) : undefined;
     const eventsPerMs = (events - earlierEvents) / (horizonMs - fromMs);
     fromMs = horizonMs;
     if (horizonMs < loadEndMs) horizonMs = loadEndMs;
@@ -81,7 +80,7 @@ export function runThroughScenario(
 }
 
 /** The time of the next arrival, or the present if open work still advances. */
-function nextWorkMs(simulation: Simulation): number | undefined {
+function nextWorkMs(simulation: Simulation, { lastMs, marginMs }: HorizonPlan): number | undefined {
   const { now, instance, state } = simulation;
   const nextUs = simulation
     .pendingEvents()
@@ -91,7 +90,10 @@ function nextWorkMs(simulation: Simulation): number | undefined {
   const mayRespond =
     instance.system.meter && state.nodes.every(({ up }) => up) && !simulation.isSuspended;
   const waitMs = messages > 0 || mayRespond ? patienceMs : shortPatienceMs;
-  return requests + messages > 0 && (now - changedAtUs) / 1000 < waitMs ? now / 1000 : undefined;
+  const nowMs = now / 1000;
+  // Work that a fault has held up can only advance after its end.
+  const sinceMs = Math.max(changedAtUs / 1000, nowMs < lastMs ? 0 : lastMs - marginMs);
+  return requests + messages > 0 && nowMs - sinceMs < waitMs ? nowMs : undefined;
 }
 
 export const eventLimitText = `as a run is extended by at most ${maxExtraEvents.toLocaleString('en')} events`;

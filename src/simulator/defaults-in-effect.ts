@@ -8,8 +8,6 @@ import { defaultSettings, type RunOptions } from './options.ts';
 import { hasEndlessLoop } from './run-length.ts';
 import type { RunSettings } from './run-settings.ts';
 
-export const leftBacklogText = 'The run does not wait for a backlog that has stopped draining';
-
 export function defaultsInEffect(
   simulation: Simulation,
   settings: RunSettings,
@@ -18,8 +16,8 @@ export function defaultsInEffect(
 ): readonly DefaultInEffect[] {
   const { latency, forceLatency, answerWithinMs } = defaultSettings;
   const hasBacklog = Object.values(metrics.services ?? {}).some(({ backlog }) => backlog?.left);
-  const unlessGiven = (option: keyof RunOptions, text: string) =>
-    given.every((one) => one?.[option] === undefined) ? [{ option, text }] : [];
+  const unlessGiven = (option: keyof RunOptions, text: string, more?: Partial<DefaultInEffect>) =>
+    given.every((one) => one?.[option] === undefined) ? [{ option, text, ...more }] : [];
   return [
     ...busyDisks(metrics).flatMap(([node]) =>
       unlessGiven(
@@ -35,7 +33,11 @@ export function defaultsInEffect(
     ...(hasEndlessLoop(settings)
       ? unlessGiven('horizonMs', 'A loop has no end, so it stops at the default horizon')
       : []),
-    ...(hasBacklog && !hasEndlessLoop(settings) ? unlessGiven('horizonMs', leftBacklogText) : []),
+    ...(hasBacklog && !hasEndlessLoop(settings)
+      ? unlessGiven('horizonMs', 'The run does not wait for a backlog that has stopped draining', {
+          leavesBacklog: true,
+        })
+      : []),
     ...(metrics.operations.inTime < metrics.operations.returned
       ? unlessGiven('answerWithinMs', `A response is late after ${answerWithinMs} ms`)
       : []),

@@ -197,6 +197,17 @@ describe('a run names', () => {
     expect(describeUnrecovered(result.metrics)).toMatch(/no recovery/);
   });
 
+  test('each outage of a closed loop, although it delays only one request', () => {
+    const { metrics } = runShop({
+      workload: [{ loop: 'closed', untilMs: 20_000, ...requests() }],
+      faults: [...pause(505, 10_000), ...pause(11_002, 20_000)],
+    });
+    expect(metrics.incidents).toMatchObject([
+      { fromMs: 500, recoveredMs: expect.closeTo(10_505, -2) },
+      { fromMs: expect.closeTo(11_000, -2), recoveredMs: null },
+    ]);
+  });
+
   test('the timeout that a call has without a policy', () => {
     const workload = every(3000, { operations: 2 }, 'plain');
     expect(optionsOf(runShop({ workload, parameters: { ms: 1500 } }))).toEqual(['timeout']);
@@ -306,9 +317,17 @@ describe('a queue under a workload', () => {
       run(mail, optionsOfRun(mail, options, '1')).metrics.services?.inbox?.backlog ?? {};
     expect(Math.floor(peakAgeMs / 1000)).toBe((6 + 19) * 2 - 19);
     const stuck = sampleRuns(mail, { seed: 1, runs: 5, parameters: { poison: 3 } }, 1, 5);
-    expect(
-      judgeBounds([{ metric: 'inbox.peakAgeMs', relation: 'atMost', value: 1e6 }], stuck, 0.95),
-    ).toBe('undecided');
+    for (const metric of ['inbox.peakAgeMs', 'inbox.deadLetterRate'])
+      expect(judgeBounds([{ metric, relation: 'atMost', value: 1e6 }], stuck, 0.95)).toBe(
+        'undecided',
+      );
+  });
+
+  test('is followed after an outage that has long outlasted the load', () => {
+    // The consumer only notices the end when its call times out, after 100 s.
+    const faults = [{ fault: 'crash', node: 'mailer', atMs: 50, forMs: 80_000 }] as const;
+    const { metrics } = run(mail, { seed: 1, faults });
+    expect(metrics.services?.inbox?.backlog?.left).toBe(0);
   });
 
   test('is followed until it is drained, unless a message is stuck', () => {

@@ -16,6 +16,8 @@ export interface DefaultInEffect {
   readonly option: string;
   /** It has no measured number, so that the runs of a scenario share it. */
   readonly text: string;
+  /** The run has given up messages in a queue, which may still age or become dead letters. */
+  readonly leavesBacklog?: true;
 }
 
 export interface Caveats {

@@ -1,4 +1,5 @@
 /** Finds the incidents in a series of requests. The terminal, JSON, many runs and the dashboard share them. */
+import { type Segment, steadySegments } from './change-points.ts';
 import { noResponse, type RequestResult } from './requests.ts';
 
 /** From the start of the first impaired request to that of the last. */
@@ -13,14 +14,15 @@ export interface Incident {
   readonly recoveredMs: number | null;
 }
 
-/** An interval belongs to an incident if this share of its requests is impaired, or this many in a row. */
-export const impairment = { share: 0.1, streak: 5 } as const;
-/** So many good intervals end an incident. Intervals without requests do not count. */
-const quietIntervals = 3;
-const intervalCount = { min: 30, max: 80, requestsInEach: 3 };
-/** The last requests of an overload have nobody behind them. So good ones must follow for this time, this share of the load, or as long as the incident. */
-const minRecovery = { ms: 1000, share: 0.1 };
-/** So few errors at the end of a load come by chance. */
+/** In an incident, this share of the requests is impaired, or this multiple of the share in the best period. */
+export const impairment = { share: 0.1, rise: 3 } as const;
+/** Good requests end an incident if they last as long as it did, or for this share of the load. */
+const quietShare = 0.1;
+/** At the end of the load this time is enough. Less is not, since the last requests of an overload have nobody behind them. */
+const minRecoveryMs = 1000;
+/** Poisson arrivals hardly ever pause for so many of their mean intervals. */
+const stallIntervals = 10;
+/** So few errors come by chance. */
 const maxStrayErrors = 2;
 /** The name of an operation can have an id in it. Further ones count as one. */
 const maxOperations = 100;
@@ -32,8 +34,7 @@ type Entry = number;
 
 const kindOf = (entry: Entry) => kinds[entry % kinds.length];
 const startMs = (entry: Entry = 0): number => Math.floor(entry / kinds.length) / 1000;
-const isGood = (entry: Entry = 0): boolean => kindOf(entry) === 'good';
-const isImpaired = (entry?: Entry): boolean => !isGood(entry);
+const isImpaired = (entry: Entry): boolean => kindOf(entry) !== 'good';
 
 /** Each operation has its own series, since a healthy endpoint does not show that another has recovered. */
 export class IncidentRecorder {
@@ -55,13 +56,14 @@ export class IncidentRecorder {
   }
 
   /** In the order of time. From `pendingSinceMs` on, only the fast requests have ended, so they cannot show a recovery. */
-  incidents(pendingSinceMs = Infinity): readonly Incident[] {
+  incidents(pendingSinceMs = Infinity, loadEndMs = 0): readonly Incident[] {
     const parts = [...this.#series.values()]
       .filter((entries) => entries.some(isImpaired))
       .flatMap((entries) =>
         incidentsIn(
           entries.sort((a, b) => a - b),
           pendingSinceMs,
+          loadEndMs,
         ),
       );
     const incidents: Incident[] = [];
@@ -95,67 +97,73 @@ function joined(first: Incident, second: Incident): Incident {
   };
 }
 
-function incidentsIn(entries: readonly Entry[], pendingSinceMs: number): readonly Incident[] {
-  const loadMs = startMs(entries.at(-1)) - startMs(entries[0]);
-  return impairedRanges(entries).flatMap(({ first, last }) => {
-    const own = entries.slice(first, last + 1);
-    const later = entries.slice(last + 1).filter((entry) => startMs(entry) < pendingSinceMs);
-    const [fromMs, toMs] = [startMs(own[0]), startMs(own.at(-1))];
-    // A service that fails now and then has not recovered just because its last requests were good.
-    const hasRecovered =
-      longestStreak(later, isGood) > 2 * longestStreak(own, isGood) &&
-      startMs(later.at(-1)) - toMs >=
-        Math.min(minRecovery.ms, minRecovery.share * loadMs, toMs - fromMs);
+function incidentsIn(
+  entries: readonly Entry[],
+  pendingSinceMs: number,
+  loadEndMs: number,
+): readonly Incident[] {
+  const timeOf = (index: number) => startMs(entries[index]);
+  const loadMs = timeOf(entries.length - 1) - timeOf(0);
+  const quietMs = ({ from, to }: Segment) =>
+    Math.min(timeOf(to - 1) - timeOf(from), quietShare * loadMs);
+  // The users of a closed loop send nothing while they wait, so one request can stand for a whole outage.
+  const stallsLoad = (at: number) => {
+    const isLast = at === entries.length - 1;
+    const silenceMs = (isLast ? loadEndMs : timeOf(at + 1)) - timeOf(at);
+    return (
+      silenceMs > (stallIntervals * loadMs) / entries.length ||
+      (isLast && kindOf(entries[at] as Entry) === 'unanswered')
+    );
+  };
+  const trials = entries.map(isImpaired);
+  const periods: { from: number; to: number; longestLullMs: number }[] = [];
+  for (const { from, to } of impairedSegments(trials, stallsLoad)) {
+    const last = periods.at(-1);
+    const lullMs = timeOf(from) - timeOf(last?.to ?? 0);
+    if (last !== undefined && lullMs <= quietMs(last)) {
+      last.to = to;
+      last.longestLullMs = Math.max(last.longestLullMs, lullMs);
+    } else {
+      // An overload begins with single failures, which are not yet significant.
+      const onset = Math.max(last?.to ?? 0, from - 1 / impairment.share);
+      periods.push({ from: trials.indexOf(true, onset), to, longestLullMs: 0 });
+    }
+  }
+  const lastKnown = entries.findLastIndex((entry) => startMs(entry) < pendingSinceMs);
+  return periods.flatMap((period) => {
+    const own = entries.slice(period.from, period.to).filter(isImpaired);
+    const [fromMs, toMs, impaired] = [startMs(own[0]), startMs(own.at(-1)), own.length];
+    // A service that fails in bursts has not recovered just because the load ends between two.
+    const neededMs = Math.min(quietMs(period), Math.max(minRecoveryMs, 2 * period.longestLullMs));
+    const hasRecovered = lastKnown >= period.to && timeOf(lastKnown) - toMs >= neededMs;
     const count = (kind: string) => own.filter((entry) => kindOf(entry) === kind).length;
-    const impaired = own.length - count('good');
-    const isStray = impaired <= maxStrayErrors && impaired < impairment.share * entries.length;
-    if (isStray && !hasRecovered && count('unanswered') + count('late') === 0) return [];
     const [late, degraded] = [count('late'), count('degraded')];
+    const isStray = impaired <= maxStrayErrors && impaired < impairment.share * entries.length;
+    if (isStray && !hasRecovered && !stallsLoad(period.to - 1)) return [];
     const isFailing = impaired - late - degraded >= Math.max(late, degraded);
     const kind = isFailing ? 'failing' : late >= degraded ? 'late' : 'degraded';
-    return { fromMs, toMs, kind, impaired, recoveredMs: hasRecovered ? startMs(later[0]) : null };
+    return { fromMs, toMs, kind, impaired, recoveredMs: hasRecovered ? timeOf(period.to) : null };
   });
 }
 
-function impairedRanges(entries: readonly Entry[]) {
-  const ranges: { first: number; last: number }[] = [];
-  let [offset, quiet] = [0, Infinity];
-  for (const own of intervalsOf(entries)) {
-    const isBad =
-      own.filter(isImpaired).length >= impairment.share * own.length ||
-      longestStreak(own, isImpaired) >= impairment.streak;
-    if (isBad) {
-      const earlier = quiet < quietIntervals ? ranges.pop() : undefined;
-      let first = earlier?.first ?? offset + own.findIndex(isImpaired);
-      let last = offset + own.findLastIndex(isImpaired);
-      // An outage can begin or end so near the edge of an interval that this interval stays below the share.
-      while (isImpaired(entries[first - 1])) first--;
-      while (isImpaired(entries[last + 1])) last++;
-      ranges.push({ first, last });
-    }
-    quiet = isBad ? 0 : quiet + 1;
-    offset += own.length;
-  }
-  return ranges;
-}
-
-/** Divides the time of the requests equally, so that a later horizon changes nothing. */
-function intervalsOf(entries: readonly Entry[]): readonly Entry[][] {
-  const { min, max, requestsInEach } = intervalCount;
-  const length = Math.min(max, Math.max(min, Math.floor(entries.length / requestsInEach)));
-  const fromMs = startMs(entries[0]);
-  const stepMs = (startMs(entries.at(-1)) - fromMs || 1) / length;
-  const intervals = Array.from({ length }, (): Entry[] => []);
-  for (const entry of entries)
-    intervals[Math.min(length - 1, Math.floor((startMs(entry) - fromMs) / stepMs))]?.push(entry);
-  return intervals.filter((interval) => interval.length > 0);
-}
-
-function longestStreak(entries: readonly Entry[], matches: (entry: Entry) => boolean): number {
-  let [longest, streak] = [0, 0];
-  for (const entry of entries) {
-    streak = matches(entry) ? streak + 1 : 0;
-    longest = Math.max(longest, streak);
-  }
-  return longest;
+function impairedSegments(
+  trials: readonly boolean[],
+  stallsLoad: (at: number) => boolean,
+): readonly Segment[] {
+  const shareIn = ({ from, to }: Segment, more = 0) =>
+    (trials.slice(from, to).filter(Boolean).length + more) / (to - from);
+  const segments = steadySegments(trials);
+  // Too few requests show no significant change. Still, a single cluster among good ones is an incident.
+  const all = { from: trials.indexOf(true), to: trials.lastIndexOf(true) + 1 };
+  const isOver = trials.length - all.to >= all.to - all.from;
+  if (segments.length === 1 && shareIn(all) >= (isOver ? impairment.share : 1)) return [all];
+  const usualShare = Math.min(...segments.map((one) => shareIn(one, maxStrayErrors)));
+  return segments.flatMap((segment) => {
+    const hasRisen = shareIn(segment, -maxStrayErrors) >= impairment.rise * usualShare;
+    if (hasRisen || shareIn(segment) >= impairment.share) return segment;
+    const stalls: Segment[] = [];
+    for (let at = segment.from; at < segment.to; at++)
+      if (trials[at] && stallsLoad(at)) stalls.push({ from: at, to: at + 1 });
+    return stalls;
+  });
 }

@@ -190,7 +190,10 @@ export class OperationRecorder {
       [...this.#byType].map(([type, group]) => [type, metricsOf(group)]),
     );
     const pendingSinceUs = isOver ? undefined : open.find(({ late }) => !late)?.arrivedAt;
-    const incidents = this.#incidents?.incidents((pendingSinceUs ?? Infinity) / 1000);
+    const incidents = this.#incidents?.incidents(
+      (pendingSinceUs ?? Infinity) / 1000,
+      loadUntilUs / 1000,
+    );
     return { operations, operationsByType, availability, ...(incidents && { incidents }), clients };
   }
 

@@ -5,7 +5,6 @@
  * The error rate is split by Bonferroni's inequality over every one-sided test that could wrongly drop the best
  * setting or misjudge a bound: in each round and for each setting, one test per bound and one against the best setting.
  */
-import { leftBacklogText } from '../../simulator/defaults-in-effect.ts';
 import { isMetric, metricOf, splitMetric } from './metrics.ts';
 import type { Bound, Goal } from './objectives.ts';
 import { roundSizes, type SweepPlan } from './plan.ts';
@@ -76,14 +75,14 @@ export function judgeRace(plan: SweepPlan, samples: readonly Runs[]): Race {
 /** A part of the scenario decides nothing, unless the user has asked for that part. Further runs do not change this. */
 const isCut = (runs: Runs): boolean => runs.some(({ cut }) => cut?.isRequested === false);
 
-/** The peak age is only a lower bound if the default horizon has left a message in its queue. */
+/** The peak age and the dead letters are only lower bounds if the default horizon has left a message in its queue. */
 function hasAgingMessage({ metric }: Bound, runs: Runs): boolean {
   const { scope = '', metric: name } = splitMetric(metric) ?? {};
   return (
-    name === 'peakAgeMs' &&
+    (name === 'peakAgeMs' || name === 'deadLetterRate') &&
     runs.some(
       ({ defaults, scopes }) =>
-        scopes?.[scope]?.backlog?.left && defaults?.some(({ text }) => text === leftBacklogText),
+        scopes?.[scope]?.backlog?.left && defaults?.some(({ leavesBacklog }) => leavesBacklog),
     )
   );
 }
