@@ -15,7 +15,7 @@ import { timeout } from 'counterpoint/patterns';
 import { optionsOfRun, runMany } from 'counterpoint/statistics';
 import { describe, expect, test } from 'vitest';
 import { scenarioIncident } from '../../src/alerts/scenario-incident.ts';
-import { describeUnrecovered } from '../../src/cli/output/incident-output.ts';
+import { describeUnrecovered, incidentEntries } from '../../src/cli/output/incident-output.ts';
 import { fuzz } from '../../src/fuzzing/index.ts';
 import { describeRunVerdict, marksNoResponse } from '../../src/reports/verdict/run-verdict.ts';
 import { simulate } from '../../src/simulator/run.ts';
@@ -207,6 +207,19 @@ describe('a run names', () => {
       { fromMs: expect.closeTo(11_000, -2), recoveredMs: null },
     ]);
   });
+
+  test.each([0, 0.03])(
+    'the thresholds of a recovery, if a share of %d fails anyway',
+    (probability) => {
+      const faults = [...pause(5000, 4000), { fault: 'error', node: 'db', probability }] as const;
+      const result = runShop({ workload: every(100, { operations: 200 }), faults });
+      const line = String(incidentEntries(result)[0]);
+      expect([/recovered at 8/.test(line), /usual share/.test(line)]).toEqual([
+        true,
+        probability > 0,
+      ]);
+    },
+  );
 
   test('the timeout that a call has without a policy', () => {
     const workload = every(3000, { operations: 2 }, 'plain');

@@ -145,6 +145,12 @@ describe('an incident', () => {
     });
   });
 
+  test('of late requests does not end while the queues drain after the load', () => {
+    const peaks = (atMs: number) =>
+      request(atMs, 'succeeded', atMs > 9200 && atMs < 9500 ? 1050 : 950);
+    expect(incidentsOf(intervalsOf(peaks))).toMatchObject([{ recoveredMs: null }]);
+  });
+
   test('begins with the first of failures that grow', () => {
     const grows = (atMs: number) =>
       request(atMs, atMs === 4950 || atMs >= 5000 ? 'failed' : 'succeeded');

@@ -4,7 +4,7 @@ import { formatDuration, formatMeasured } from '../../model/data/format-duration
 import { type Caveats, describeCut, describeDefault } from '../../model/system/caveats.ts';
 import type { Verdict } from '../../model/system/property.ts';
 import type { Entry } from '../../reports/verdict/phrases.ts';
-import { notableIncidents } from '../../simulator/metrics/incidents.ts';
+import { impairment, notableIncidents } from '../../simulator/metrics/incidents.ts';
 import { lateBacklogs, type Metrics } from '../../simulator/metrics/metrics.ts';
 import type { Run } from '../../simulator/options.ts';
 import { figuresOf } from '../../statistics/figures.ts';
@@ -30,10 +30,19 @@ export function incidentEntries(run: Run): readonly Entry[] {
       : [],
   );
   return [
-    ['Incident', incidentsText(incidents, endMs) + more],
+    ['Incident', incidentsText(incidents, endMs) + more + remainderText(run.metrics)],
     ['Backlog', backlogs.join('; ')],
     ['Busiest', bottlenecksText(figuresOf(run))],
   ];
+}
+
+/** Names the thresholds where a recovery depends on them. */
+function remainderText({ incidents = [], endToEnd }: Metrics): string {
+  const { failed = 0, late = 0 } = endToEnd ?? {};
+  const counted = incidents.reduce((sum, { impaired }) => sum + impaired, 0);
+  return incidents.at(-1)?.recoveredMs && failed + late > counted
+    ? `; at other times too few requests failed or were late to count (${percent(impairment.share)}, or ${impairment.rise} times the usual share)`
+    : '';
 }
 
 const ageText = (ms: number) => (ms < 1000 ? formatDuration(Math.ceil(ms)) : formatMeasured(ms));

@@ -18,7 +18,7 @@ export interface Incident {
 export const impairment = { share: 0.1, rise: 3 } as const;
 /** Good requests end an incident if they last as long as it did, or for this share of the load. */
 const quietShare = 0.1;
-/** At the end of the load this time is enough. Less is not, since the last requests of an overload have nobody behind them. */
+/** At the end of the load, this time is enough. */
 const minRecoveryMs = 1000;
 /** Poisson arrivals hardly ever pause for so many of their mean intervals. */
 const stallIntervals = 10;
@@ -133,11 +133,14 @@ function incidentsIn(
   return periods.flatMap((period) => {
     const own = entries.slice(period.from, period.to).filter(isImpaired);
     const [fromMs, toMs, impaired] = [startMs(own[0]), startMs(own.at(-1)), own.length];
-    // A service that fails in bursts has not recovered just because the load ends between two.
-    const neededMs = Math.min(quietMs(period), Math.max(minRecoveryMs, 2 * period.longestLullMs));
-    const hasRecovered = lastKnown >= period.to && timeOf(lastKnown) - toMs >= neededMs;
     const count = (kind: string) => own.filter((entry) => kindOf(entry) === kind).length;
     const [late, degraded] = [count('late'), count('degraded')];
+    // A service that fails in bursts has not recovered just because the load ends between two.
+    const lullMs = Math.min(quietMs(period), Math.max(minRecoveryMs, 2 * period.longestLullMs));
+    // The last requests of an overload are faster, since they have nobody behind them.
+    const drainMs = late > 0 ? Math.min(minRecoveryMs, loadMs / 3) : 0;
+    const hasRecovered =
+      lastKnown >= period.to && timeOf(lastKnown) - toMs >= Math.max(lullMs, drainMs);
     const isStray = impaired <= maxStrayErrors && impaired < impairment.share * entries.length;
     if (isStray && !hasRecovered && !stallsLoad(period.to - 1)) return [];
     const isFailing = impaired - late - degraded >= Math.max(late, degraded);
