@@ -330,7 +330,7 @@ describe('a queue under a workload', () => {
       run(mail, optionsOfRun(mail, options, '1')).metrics.services?.inbox?.backlog ?? {};
     expect(Math.floor(peakAgeMs / 1000)).toBe((6 + 19) * 2 - 19);
     const stuck = sampleRuns(mail, { seed: 1, runs: 5, parameters: { poison: 3 } }, 1, 5);
-    for (const metric of ['inbox.peakAgeMs', 'inbox.deadLetterRate'])
+    for (const metric of ['inbox.peakAgeMs', 'inbox.deadLetterRate'] as const)
       expect(judgeBounds([{ metric, relation: 'atMost', value: 1e6 }], stuck, 0.95)).toBe(
         'undecided',
       );
