@@ -156,6 +156,7 @@ export const footerSchema = v.strictObject({
             isCleanUp: v.boolean(),
             write: stringSchema,
             withinMs: v.number(),
+            judgedAtMs: v.exactOptional(v.number()),
           }),
         ),
       ),

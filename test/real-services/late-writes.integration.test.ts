@@ -3,6 +3,7 @@ import { symlinkSync } from 'node:fs';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { fuzz } from '../../src/fuzzing/index.ts';
 import { type Fault, run } from '../../src/index.ts';
+import { lateWritesClause } from '../../src/model/system/late-writes.ts';
 import { defineRealServices, postgres, program, redis } from '../../src/real-services/index.ts';
 import { describeLimits } from '../../src/reports/verdict/activity-limits.ts';
 import { matchers } from '../../src/vitest/matchers.ts';
@@ -91,7 +92,7 @@ test.runIf(hasTool('postgres')).each([
   });
   expect(fuzz(system, { seed: 1, runs: 1, faults: [] })).toMatchObject({
     verdict: 'holds',
-    activity: { lateWrites: [{ write }] },
+    activity: { lateWrites: expect.arrayContaining([expect.objectContaining({ write })]) },
   });
 });
 
@@ -125,13 +126,21 @@ test.runIf(hasTool('postgres')).each([
 describe.runIf(hasTool('postgres'))('a job that is claimed and put back every 2 s', () => {
   const faults = [{ fault: 'kill', node: 'db', atMs: 500, forMs: 1000 }] as const;
 
-  function jobs(attempts: number, { newWork = [] as string[], where = `state = 'open'` } = {}) {
+  function jobs(
+    attempts: number,
+    {
+      newWork = [] as string[],
+      where = `state = 'open'`,
+      WORK = `update jobs set state = 'done'`,
+      deadline = { settleWithinMs: 10_000 } as object,
+    } = {},
+  ) {
     const POLL = [
       `update jobs set state = 'trying', n = n + 1 where state = 'open'`,
       `update jobs set state = case when n < ${attempts} then 'open' else 'done' end where state = 'trying'`,
       ...newWork,
     ].join('\n');
-    const env = { WORK: `update jobs set state = 'done'`, POLL, POLL_MS: 2000 };
+    const env = { WORK, POLL, POLL_MS: 2000 };
     return defineRealServices({
       name: 'jobs',
       nodes: {
@@ -139,29 +148,42 @@ describe.runIf(hasTool('postgres'))('a job that is claimed and put back every 2 
         app: program(programFile('worker'), { env }),
       },
       endConditions: { ends: `select from jobs where ${where}` },
-      settleWithinMs: 10_000,
+      ...deadline,
       lookAheadMs: 120_000,
     });
   }
 
+  const relapse = /"ends" holds at .* false again within .*db: update jobs set state = case/;
+
   test.each([
-    ['never ends', 'unknown', () => jobs(1e9)],
-    ['ends long after the deadline', 'unknown', () => jobs(40)],
-    ['has both states in its condition', 'violated', () => jobs(1e9, { where: `state <> 'done'` })],
-    ['ends in time', 'holds', () => jobs(3)],
-    [
-      'is followed by a new one, with or without faults',
-      'holds',
-      () => jobs(1, { newWork: [`insert into jobs values ('open', 0)`] }),
-    ],
-  ])('and %s: %s', (_, verdict, system) => {
-    expect(fuzz(system(), { seed: 1, runs: 1, faults }).verdict).toBe(verdict);
+    ['after a fault', {}, faults],
+    ['without a fault', { WORK: '' }, []],
+    ['without a deadline', { deadline: {} }, faults],
+  ])('for ever, %s, holds only with a qualification', (_, options, faults) => {
+    const system = jobs(1e9, options);
+    const single = run(system, { seed: 1, faults });
+    const fuzzed = fuzz(system, { seed: 1, runs: 1, faults });
+    expect([single.verdict, fuzzed.verdict]).toEqual(['holds', 'holds']);
+    for (const activity of [single.audit?.activity, fuzzed.activity])
+      expect(lateWritesClause(activity)).toMatch(relapse);
+    expect(single.audit?.activity.lateWrites?.at(-1)?.judgedAtMs).toBe(
+      Math.ceil(single.continuation?.untilMs ?? single.virtualMs),
+    );
   });
 
-  test('gets the same verdicts from check, which names the write', () => {
-    const result = explore(jobs(1e9));
-    expect([result.verdict, explore(jobs(3)).verdict]).toEqual(['unknown', 'holds']);
-    expect(JSON.stringify(result)).toMatch(/false again.*db: update jobs set state = case/);
+  test('for ever violates a condition on both states', () => {
+    const system = jobs(1e9, { where: `state <> 'done'` });
+    expect(fuzz(system, { seed: 1, runs: 1, faults }).verdict).toBe('violated');
+  });
+
+  test('looks like a correct series of jobs that a fault fails to cancel, which holds', () => {
+    const newWork = [`insert into jobs select 'open', 0 from jobs where n > 0 limit 1`];
+    expect(fuzz(jobs(1, { newWork }), { seed: 1, runs: 1, faults }).verdict).toBe('holds');
+  });
+
+  test('needs no qualification if it ends in time', () => {
+    const { verdict, activity } = fuzz(jobs(3), { seed: 1, runs: 1, faults });
+    expect([verdict, activity?.lateWrites]).toEqual(['holds', undefined]);
   });
 });
 
@@ -182,8 +204,18 @@ describe.runIf(hasTool('redis'))('with Redis', () => {
     ])
       expect(result).toMatchObject({
         verdict: 'holds',
-        activity: { lateWrites: [{ write: `db: ${write}` }] },
+        activity: {
+          lateWrites: expect.arrayContaining([expect.objectContaining({ write: `db: ${write}` })]),
+        },
       });
+  });
+
+  test('check names the write that makes a condition false again', () => {
+    const { verdict, schedules } = explore(
+      keys('SET a open EX 1', { lookAheadMs: 300_000 }, 'SET a open EX 1'),
+    );
+    expect(verdict).toBe('holds');
+    expect(lateWritesClause(schedules?.activity)).toMatch(/false again within .*db: SET a/);
   });
 
   test('a deadline counts from a pending expiry, and the verdict says so', () => {

@@ -1,18 +1,20 @@
 /** The late writes of real services that qualify a `holds`. */
 import { formatMeasured } from '../data/format-duration.ts';
 
-/** A write that has made an end condition true after the time to settle, or a clean-up that has made a property false. */
+/** A write that has made an end condition true after the time to settle or false again, or a clean-up that has made a property false. */
 export interface LateWrite {
   readonly property: string;
   readonly isCleanUp: boolean;
   /** The node and its request. */
   readonly write: string;
-  /** An upper bound, since skipped polls stretch time. It counts from the last operation or fault, and for a clean-up from the start. */
+  /** An upper bound, since skipped polls stretch time. It counts from the last operation or fault, and from the start if the write made the property false. */
   readonly withinMs: number;
+  /** Set only if the write has made an end condition false again: the end of that run, at which the condition was true. */
+  readonly judgedAtMs?: number;
 }
 
 export interface LateWrites {
-  /** For each property of real services: the latest write that made it true, and the earliest clean-up. Absent if there is none. */
+  /** For each property of real services: the latest writes that made it true and false again, and the earliest clean-up. Absent if there is none. */
   readonly lateWrites?: readonly LateWrite[];
 }
 
@@ -20,7 +22,7 @@ export function mergeLateWrites(parts: readonly (LateWrites | undefined)[]): Lat
   const weakest = new Map<string, LateWrite>();
   const weakness = ({ isCleanUp, withinMs }: LateWrite) => (isCleanUp ? -withinMs : withinMs);
   for (const late of parts.flatMap((part) => part?.lateWrites ?? [])) {
-    const key = `${late.isCleanUp} ${late.property}`;
+    const key = `${late.isCleanUp} ${late.judgedAtMs === undefined} ${late.property}`;
     const known = weakest.get(key);
     if (known === undefined || weakness(late) > weakness(known)) weakest.set(key, late);
   }
@@ -31,7 +33,13 @@ export function mergeLateWrites(parts: readonly (LateWrites | undefined)[]): Lat
 export const lateWritesClause = ({ lateWrites = [] }: LateWrites = {}): string =>
   lateWrites
     .map(
-      ({ property, isCleanUp, write, withinMs }) =>
-        `; "${property}" holds only ${isCleanUp ? 'until a clean-up' : 'by a late write'}, within ${formatMeasured(withinMs)} (${write})`,
+      (late) =>
+        `; "${late.property}" holds ${qualification(late)} within ${formatMeasured(late.withinMs)} (${late.write})`,
     )
     .join('');
+
+function qualification({ isCleanUp, judgedAtMs }: LateWrite): string {
+  if (judgedAtMs === undefined)
+    return isCleanUp ? 'only until a clean-up,' : 'only by a late write,';
+  return `at ${formatMeasured(judgedAtMs)} but may not stay true, since it had become false again`;
+}
