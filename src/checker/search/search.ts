@@ -2,9 +2,9 @@
  * The search: visits every reachable state once, and evaluates the properties as it goes. In breadth-first order all
  * paths are shortest.
  */
-import { isUserError, UserError } from '../../model/data/errors.ts';
+import { UserError } from '../../model/data/errors.ts';
 import { hasExactKeys } from '../../model/data/plain-data.ts';
-import { withPathToState } from '../../model/data/state-error.ts';
+import { StateError } from '../../model/data/state-error.ts';
 import { hasDeadline } from '../../model/system/deadlines.ts';
 import type { AlwaysPossible, Property } from '../../model/system/property.ts';
 import { type Growth, isRunaway } from '../growth.ts';
@@ -332,12 +332,12 @@ export function resumableSearch<L, V>(
         explore(maxStates),
       );
     } catch (error) {
-      const subject = reader?.subject ?? currentState;
-      throw withPathToState(error, () => {
-        const path = stepsTo(subject).map(options.describeLabel);
-        // Once the initial states exist, the error is within a step, which may have had effects.
-        return path.length === 0 && findings.generated > 0 ? '' : describePath(path);
-      });
+      if (!(error instanceof StateError)) throw error;
+      const path = stepsTo(reader?.subject ?? currentState).map(options.describeLabel);
+      // Once the initial states exist, the error is within a step, which may have had effects.
+      if (path.length === 0 && findings.generated > 0)
+        throw new UserError(error.message, error.code);
+      throw new ErrorOnPath(error, path);
     }
     const audit = (): boolean => {
       space.audit(findings.generated);
@@ -410,14 +410,26 @@ function samplePath(parents: Int32List): readonly number[] {
 /** How many steps of a longer path an error message shows. */
 const maxStepsShown = 6;
 
-const shortestPath = 'the shortest path to it';
+/** An error of the user's code, with the steps by which a search has reached it. */
+class ErrorOnPath extends UserError {
+  readonly #messageWithAnyPath: string;
 
-function describePath(steps: readonly string[]): string {
+  constructor({ message, code }: StateError, steps: readonly string[]) {
+    super(`${message}; ${describePath('the shortest path', steps)}`, code);
+    this.#messageWithAnyPath = `${message}; ${describePath('a path', steps)}`;
+  }
+
+  withAnyPath(): UserError {
+    return new UserError(this.#messageWithAnyPath, this.code);
+  }
+}
+
+function describePath(name: string, steps: readonly string[]): string {
   if (steps.length === 0) return 'no step comes before it';
   const last = steps.slice(-maxStepsShown).join('; ');
   const count = steps.length === 1 ? '1 step' : `${steps.length} steps`;
   const lastSteps = steps.length > maxStepsShown ? `, the last ${maxStepsShown} of which are` : ':';
-  return `${shortestPath} has ${count}${lastSteps} ${last}`;
+  return `${name} to it has ${count}${lastSteps} ${last}`;
 }
 
 /** Runs a search of only a part of the executions, so that the path to an error is not called the shortest. */
@@ -425,7 +437,6 @@ export function withAnyPath<T>(searchPart: () => T): T {
   try {
     return searchPart();
   } catch (error) {
-    if (!isUserError(error) || !error.message.includes(shortestPath)) throw error;
-    throw new UserError(error.message.replace(shortestPath, 'a path to it'), error.code);
+    throw error instanceof ErrorOnPath ? error.withAnyPath() : error;
   }
 }

@@ -36,6 +36,9 @@ import { Execution, type ExecutionParts } from './execution.ts';
 import { bytesOf } from './links.ts';
 import { Scheduler } from './scheduler.ts';
 
+/** Events follow each other without end, and virtual time does not advance. */
+export class ZeroDelayLoop extends UserError {}
+
 /**
  * The maximum number of events at one instant. More indicate a zero-delay loop, which would never reach the horizon.
  */
@@ -382,7 +385,7 @@ export class Simulation {
         : pending.kind === 'ask'
           ? 'the workload'
           : this.#execution.scheduleOf(nodeOf(pending)).definition.id;
-    throw new UserError(
+    throw new ZeroDelayLoop(
       `${events} events happen at ${this.now / 1000} ms and time does not advance (last: ${pending.kind} at ${culprit}); give a positive delay to the repeating choice, timer or latency`,
       'invalid-system',
     );

@@ -6,6 +6,7 @@ import { nodeOfAddress } from '../../model/machine/effects.ts';
 import type { RunFile } from '../../model/relation/trace.ts';
 import type { Schedule } from '../../model/situation/faults.ts';
 import type { AnySystem } from '../../model/system/system.ts';
+import { ZeroDelayLoop } from '../../simulator/events/simulation.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import type { Run } from '../../simulator/options.ts';
 import { runFileOf } from '../../simulator/replay/run-file.ts';
@@ -112,7 +113,8 @@ export const benchmarkSizes = {
 
 /** For a client that asks again at once, which would stop time on a link without latency. */
 const nearbyClientMs = 0.25;
-const stopsTime = ({ message }: Error): boolean => message.includes('time does not advance');
+const needsClientLatency = (error: Error, clientMs: number): boolean =>
+  clientMs === 0 && error instanceof ZeroDelayLoop;
 
 export function benchmark(
   system: AnySystem,
@@ -137,7 +139,7 @@ export function benchmark(
         `"${system.name}" fails while it is measured: ${error.message}`,
         error.code,
       );
-    if (clientMs === 0 && stopsTime(error)) return benchmark(system, settings, nearbyClientMs);
+    if (needsClientLatency(error, clientMs)) return benchmark(system, settings, nearbyClientMs);
     return { measurement: { reason: error.message }, runs: {} };
   }
 }
@@ -155,7 +157,7 @@ function measure(
     try {
       return experiment();
     } catch (error) {
-      if (!isUserError(error) || isDefect(error) || (testbed.clientMs === 0 && stopsTime(error)))
+      if (!isUserError(error) || isDefect(error) || needsClientLatency(error, testbed.clientMs))
         throw error;
       return failed(error.message);
     }
