@@ -18,6 +18,7 @@ import {
   variant,
   write,
 } from '../../src/index.ts';
+import type { Fault, Schedule } from '../../src/model/situation/faults.ts';
 import { regionalDistribution, regions } from '../../src/model/situation/latency.ts';
 import {
   kvRaft,
@@ -328,11 +329,11 @@ describe('primary copy', () => {
     expect(advice(row, { ...row, system: 'other', unanswered: 1 }).join()).not.toContain('Only');
   });
 
-  test('has no rank under a load that queues at its only client', () => {
+  test('has no rank under a load that queues at its only caller', () => {
     const at = (perSecond: number) =>
       advice(measure(primaryCopy('sync'), { ...fixed, perSecond })).join();
-    expect(at(35)).toContain('too few clients');
-    expect(at(2)).not.toContain('too few clients');
+    expect(at(35)).toContain('not ranked: its requests wait');
+    expect(at(2)).not.toContain('not ranked: its requests wait');
   });
 
   test('is not given the figure of a system that it ties with', () => {
@@ -456,13 +457,54 @@ describe('an M/D/1 queue', () => {
     },
   );
 
-  test('names the added faults that overload it', () => {
-    const faults = [700, 1800].map(
-      (atMs) => ({ fault: 'pause', node: 's1', atMs, forMs: 500 }) as const,
+  const pause = (atMs: number) => ({ fault: 'pause', node: 's1', atMs, forMs: 500 }) as const;
+
+  test('is not overloaded by two pauses', () => {
+    const starts = [700, 1800];
+    const freeAt = (ms: number) =>
+      (starts.find((at) => at <= ms && ms < at + 500) ?? ms - 500) + 500;
+    const all = Array.from({ length: 100 }, (_, seed) =>
+      queueLatencies(400, benchmarkSizes.quick.table.long, seed, freeAt),
+    ).flat();
+    const value = Float64Array.from(all).sort()[all.length / 2] as number;
+    const { percentile } = latencyOf(
+      singleServer(),
+      { perSecond: 400 },
+      { faults: starts.map(pause) },
     );
+    expectOverlap(percentile(0.5), { value, low: value, high: value });
+  });
+
+  test.each<[Schedule]>([
+    [[pause(700)]],
+    [
+      [
+        { fault: 'pause', node: 's1', atMs: 700 },
+        { fault: 'heal', atMs: 1200 },
+      ],
+    ],
+    [
+      [
+        { fault: 'crash', node: 's1', atMs: 1400 },
+        { fault: 'restart', node: 's1', atMs: 1500 },
+      ],
+    ],
+  ])('keeps its capacity despite the transient faults %j', (faults) => {
+    expect(latencyOf(singleServer(), { perSecond: 600 }, { faults }).percentile(0.5)).toEqual({
+      reason: 'overloaded: serves about 500/s',
+    });
+  });
+
+  test.each<Fault>([
+    { fault: 'slow-disk', node: 's1', factor: 2, forMs: 60_000 },
+    { ...pause(0), forMs: 50, repeat: { everyMs: 100, times: 100 } },
+  ])('is overloaded by a $fault that outlasts the run', (fault) => {
     expect(
-      latencyOf(singleServer(), { perSecond: 400 }, { faults }).percentile(0.5).note,
-    ).toContain('added faults');
+      latencyOf(singleServer(), { perSecond: 400 }, { faults: [fault] }).percentile(0.5),
+    ).toEqual({
+      reason: expect.stringMatching(/^overloaded: serves about 2[56]0/),
+      note: expect.stringContaining('added faults'),
+    });
   });
 
   test('is not blamed for too few clients', () => {
@@ -556,8 +598,34 @@ describe('equal terms', () => {
     });
   });
 
-  test('a load that goes to one of several peers is named', () => {
-    expect(measure(peers('n'), { perSecond: 5 }).kinds).toContain('oneServer');
+  test('peers share a load that is too much for one', () => {
+    const set = { ...fixed, fsyncMs: 0, perSecond: 60 };
+    expect(numberOf(latencyOf(peers('n'), set).percentile(0.5))).toBe(20);
+    expect(latencyOf(peers('n'), { ...set, perSecond: 300 }).percentile(0.5)).toEqual({
+      reason: 'one request at a time at 3 servers: serves about 150/s',
+    });
+  });
+
+  test('a load that goes only to the leader is named', () => {
+    const led = { ...peers('n'), primaries: () => ['n1'] };
+    expect(measure(led, { perSecond: 5 }).kinds).toContain('oneServer');
+  });
+
+  test('latency has no winner by quick refusals, or against a system without a figure', () => {
+    const row = measure(peers('n'), fixed);
+    const exactly = (value: number) => ({ value, low: value, high: value });
+    const refusing = (share: number, successMs: number): MeasuredRow => ({
+      ...row,
+      figures: { ...row.figures, p50Ms: exactly(1), abortRate: exactly(share) },
+      distribution: row.distribution.map(({ percent }) => ({
+        percent,
+        ms: percent <= 100 * share ? 1 : successMs,
+      })),
+    });
+    expect(advice(row, refusing(0.6, 40))[0]).toContain('not ranked');
+    expect(advice(row, refusing(0.6, 10))[0]).toContain('Lowest median');
+    const unsteady = { ...row, figures: { ...row.figures, p50Ms: { reason: 'no steady state' } } };
+    expect(advice(row, unsteady).join()).not.toContain('Lowest median');
   });
 
   test('an outage has no winner if client timers decide it', () => {

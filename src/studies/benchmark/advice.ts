@@ -72,7 +72,10 @@ function whyUnranked(row: BenchmarkRow): string | undefined {
   if (row.violation !== undefined)
     return `a run in this deployment violates "${row.violation.property}"`;
   if (has(row, 'size')) return 'it has another number of nodes than the deployment';
-  if (has(row, 'clients')) return 'it has too few clients for the load';
+  if (has(row, 'clients'))
+    return row.sites.some(({ nodes }) => nodes.includes(row.caller))
+      ? 'its requests wait at servers that take one at a time'
+      : 'it has too few clients for the load';
   if (row.isOverloaded) return 'it is overloaded';
   if (row.unanswered > 0)
     return `${row.unanswered} of its ${row.requests} requests get no response`;
@@ -108,6 +111,8 @@ function whyLatencyIsUnranked(rows: readonly MeasuredRow[]): string | undefined 
   const distorted = rows.filter((row) => has(row, 'scaledWait'));
   if (distorted.length > 0)
     return `the requests of ${namesOf(distorted)} wait for a timer that is scaled with the timeout`;
+  const missing = rows.filter(({ figures }) => !hasValue(figures.p50Ms));
+  if (rows.length - missing.length < 2) return `there is no figure for ${namesOf(missing)}`;
   if (differ(rows, ({ byRegion }) => byRegion.map(({ region }) => region)))
     return 'the systems take requests in different regions';
   if (differ(rows, ({ mix }) => mix.map(({ percent }) => percent)))
@@ -158,6 +163,12 @@ function lowest(rows: readonly MeasuredRow[], name: FigureName, label: string): 
   );
   if (winners.length === rows.length)
     return [`No clear difference in ${label}: ${namesOf(winners)} take about ${value}.`];
+  const rivalMs = entries.find(({ row }) => !winners.includes(row))?.low ?? Infinity;
+  const refusing = winners.filter((row) => name === 'p50Ms' && mayWinByAborts(row, rivalMs));
+  if (refusing.length > 0)
+    return [
+      `The ${label} is not ranked, because ${namesOf(refusing)} may lead only by requests that abort early.`,
+    ];
   // A system that masks the fault waits for no timer.
   const { p50Ms } = best.row.figures;
   const waitsForTimer = !hasValue(p50Ms) || best.value > maskedLatencies * p50Ms.value;
@@ -191,6 +202,15 @@ function lowest(rows: readonly MeasuredRow[], name: FigureName, label: string): 
   return [
     `Lowest ${label}: ${namesOf(winners)}, ${tied.length > 1 ? 'about ' : ''}${value}${note}.`,
   ];
+}
+
+/** Whether the median of the successes would reach `rivalMs` if the aborts were the fastest responses. */
+function mayWinByAborts(
+  { figures: { abortRate }, distribution }: MeasuredRow,
+  rivalMs: number,
+): boolean {
+  if (!hasValue(abortRate) || abortRate.value === 0) return false;
+  return (distribution[Math.ceil(50 + 50 * abortRate.value)]?.ms ?? Infinity) >= rivalMs;
 }
 
 /** Whether a shorter client timer could bring the outage down to `bestMs`. */

@@ -134,7 +134,9 @@ function textsOf({ name, testbed, obstacle }: Requests, work: Work, latency: Lat
       `has a client that asks again without a pause, so it is ${clientMs} ms away from the first site.`,
     clients:
       latency.lacksClients &&
-      'has too few clients for the load, so its requests wait for a free one.',
+      (isClient
+        ? 'has too few clients for the load, so its requests wait for a free one.'
+        : 'takes one request at a time at a server, so its requests wait there. Give it clients to measure concurrent requests.'),
     inertFaults: latency.areFaultsInert() && 'is not touched by the added faults.',
     loss: hasLoss && !loss && 'assumes a network without loss, but loses messages here.',
     reliable:

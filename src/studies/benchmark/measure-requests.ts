@@ -1,11 +1,12 @@
 /** The latency and the aborts of the requests in a testbed, as figures. */
 import { formatCount } from '../../reports/page/cells.ts';
+import { pluralize } from '../../reports/verdict/phrases.ts';
 import { estimate, proportionEstimate } from '../../statistics/estimate.ts';
 import { windDownMs } from '../protocols/sample-requests.ts';
 import { type Figure, hasValue, type Shown } from './figure.ts';
 import { type Budget, hasFaults, sampleLoad } from './sample-load.ts';
 import { ascending, canBound, meanOf, replicatedQuantile } from './steady-state.ts';
-import type { Testbed } from './testbed.ts';
+import { areCallersServers, type Testbed } from './testbed.ts';
 import type { AddedFaults, TimedRequest } from './time-requests.ts';
 
 export function measureRequests(testbed: Testbed, budget: Budget, faults: AddedFaults = []) {
@@ -21,13 +22,16 @@ export function measureRequests(testbed: Testbed, budget: Budget, faults: AddedF
       ? 'the warm-up gets no response'
       : `${unanswered} of ${requests.length} requests get no response`;
   const length = `in runs of ${formatCount(sample.perRun)} requests`;
+  const clientLimit = areCallersServers(testbed)
+    ? `one request at a time at ${pluralize(clients, 'server')}`
+    : `too few clients (${clients})`;
   const percentile = (level: number, isIncluded = (_: TimedRequest) => true): Figure => {
     if (answered.length === 0) return { reason: silence };
     if (aborted.length === answered.length) return { reason: 'every request aborts or fails' };
     if (servedPerSecond !== undefined)
       return {
-        reason: `${lacksClients ? `too few clients (${clients})` : 'overloaded'}: serves about ${formatCount(Number(servedPerSecond.toPrecision(2)))}/s`,
-        ...(hasFaults(faults) && { note: `with the added faults, ${length}` }),
+        reason: `${lacksClients ? clientLimit : 'overloaded'}: serves about ${formatCount(Number(servedPerSecond.toPrecision(2)))}/s`,
+        ...(sample.isDisturbed && { note: `with the added faults that last, ${length}` }),
       };
     if (sample.isUnsteady)
       return { reason: unanswered > 0 ? silence : `no steady state ${length}` };
@@ -39,7 +43,7 @@ export function measureRequests(testbed: Testbed, budget: Budget, faults: AddedF
       return { reason: `needs more than ${formatCount(runs.flat().length)} requests` };
     if (figure === undefined || figure.high === Infinity) return { reason: silence };
     if (figure.value === 0) return { ...figure, note: 'answered within the client’s site' };
-    if (lacksClients) return { ...figure, note: `too few clients (${clients})` };
+    if (lacksClients) return { ...figure, note: clientLimit };
     // The share of the requests that a fault hits depends on the length of the run.
     return hasFaults(faults) && !testbed.isOnce ? { ...figure, note: length } : figure;
   };
@@ -78,7 +82,7 @@ export function measureRequests(testbed: Testbed, budget: Budget, faults: AddedF
   };
   /** Whether no added fault has touched anything before the last response of its run. */
   const areFaultsInert = (): boolean => {
-    if (!hasFaults(faults) || unanswered > 0) return false;
+    if (!(sample.isDisturbed ?? hasFaults(faults)) || unanswered > 0) return false;
     const lasts = new Map(answered.map((last) => [last.rerun, last])).values();
     // The first response has a short run, which often settles the question.
     return [...answered.slice(0, 1), ...lasts].every((last) => {

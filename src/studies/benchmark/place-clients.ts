@@ -3,16 +3,18 @@ import { type Address, nodeOfAddress } from '../../model/machine/effects.ts';
 import { prepareSystem } from '../../simulator/prepared.ts';
 import { moreClients, placementOf } from '../protocols/placement.ts';
 import { callersOf } from './deploy.ts';
-import { isLocal, type Testbed } from './testbed.ts';
+import { areCallersServers, isLocal, type Testbed } from './testbed.ts';
 
 /**
  * With regions, each site gets the same number of clients. If there are too few for that, the result has a testbed for
- * each site in turn. Servers that take requests themselves stay where they are.
+ * each site in turn. Servers that take requests themselves stay where they are. Without regions they share
+ * a load unless one of them leads, since the clients of other systems are beside the leader too.
  */
 export function placeClients(base: Testbed, count: number): readonly Testbed[] {
   if (new Set(base.deployment.regions).size < 2) {
     if (count === 1) return [base];
     const testbed = withClients(base, count);
+    if (base.leader === undefined && areCallersServers(testbed)) return [testbed];
     const local = testbed.callers.filter((caller) => isLocal(testbed, caller));
     return [{ ...testbed, callers: local.length > 0 ? local : base.callers }];
   }

@@ -11,7 +11,12 @@ import {
   meanOf,
 } from './steady-state.ts';
 import type { Testbed } from './testbed.ts';
-import { type AddedFaults, type TimedRequest, timeRequests } from './time-requests.ts';
+import {
+  type AddedFaults,
+  lastingFaults,
+  type TimedRequest,
+  timeRequests,
+} from './time-requests.ts';
 
 export interface Budget {
   /** The requests in all, without load or with one request per run. */
@@ -29,6 +34,8 @@ export interface LoadSample {
   readonly replications: readonly Requests[];
   readonly perRun: number;
   readonly clients: number;
+  /** Whether the runs under load had added faults. */
+  readonly isDisturbed?: boolean;
   readonly isQueued?: boolean;
   readonly isUnsteady?: boolean;
   readonly lacksClients?: boolean;
@@ -55,10 +62,25 @@ export function sampleLoad(testbed: Testbed, budget: Budget, faults: AddedFaults
       .map((seed) => placements.flatMap((placed) => timeRequests(placed, perRun, seed, faults)));
     return { replications, perRun, clients };
   }
-  const sample = underLoad(placeClients(testbed, loadClients(deployment)), budget, faults);
+  // The backlog of a transient fault drains again, so it must neither pass for overload nor hide one.
+  const lasting = lastingFaults(faults, (1000 * budget.long) / deployment.perSecond);
+  const steady = withEnoughClients(testbed, (placed) => underLoad(placed, budget, lasting));
+  const hasTransient =
+    hasFaults(faults) && (typeof faults === 'string' || lasting.length < faults.length);
+  if (!hasTransient || steady.servedPerSecond !== undefined) return steady;
+  return withEnoughClients(testbed, (placed) =>
+    underLoad(placed, budget, faults, { keepsUp: true }),
+  );
+}
+
+function withEnoughClients(
+  testbed: Testbed,
+  sampleOf: (placements: readonly Testbed[]) => LoadSample,
+): LoadSample {
+  const sample = sampleOf(placeClients(testbed, loadClients(testbed.deployment)));
   if (!sample.lacksClients) return sample;
   const more = placeClients(testbed, maxClients);
-  return (more[0]?.callers.length ?? 0) > sample.clients ? underLoad(more, budget, faults) : sample;
+  return (more[0]?.callers.length ?? 0) > sample.clients ? sampleOf(more) : sample;
 }
 
 /** Runs of one request share only their disks, whose queues group commit keeps short. So batches are nearly independent. */
@@ -79,6 +101,7 @@ function underLoad(
   placements: readonly Testbed[],
   budget: Budget,
   faults: AddedFaults,
+  { keepsUp = false } = {},
 ): LoadSample {
   const { seeds, deployment, callers } = placements[0] as Testbed;
   const isDisturbed = hasFaults(faults);
@@ -95,6 +118,7 @@ function underLoad(
   const sample = {
     perRun,
     clients: callers.length,
+    isDisturbed,
     isQueued,
     isUnsteady: false,
     lacksClients: false,
@@ -109,7 +133,7 @@ function underLoad(
         ...(replications[index] ?? []),
         ...(isDisturbed ? run : afterTransient(run)),
       ];
-      if (isQueued && isOverloaded(excessesOf(runs), deployment.perSecond))
+      if (isQueued && !keepsUp && isOverloaded(excessesOf(runs), deployment.perSecond))
         return {
           ...sample,
           replications,

@@ -83,6 +83,9 @@ export function regionOf(testbed: Testbed, address: Address): string | undefined
 export const isLocal = (testbed: Testbed, caller: Address): boolean =>
   hostsOf(testbed)[0]?.includes(nodeOfAddress(caller)) === true;
 
+export const areCallersServers = ({ callers, clients }: Testbed): boolean =>
+  callers.every((caller) => !clients.includes(nodeOfAddress(caller)));
+
 export function optionsOf(
   testbed: Testbed,
   seed: Seed,

@@ -114,7 +114,27 @@ export function timeRequests(
 
 /** The last time at which a fault can begin or end. */
 const endMsOf = (fault: Fault): number =>
-  (('atMs' in fault && fault.atMs) || 0) + (('forMs' in fault && fault.forMs) || 0);
+  (fault.atMs ?? 0) + (('forMs' in fault && fault.forMs) || 0);
+
+/** The added faults that have not ended by `untilMs`. Those of a preset count as transient. */
+export function lastingFaults(faults: AddedFaults, untilMs: number): Schedule {
+  if (typeof faults === 'string') return [];
+  const repairs = (repair: Fault, fault: Fault): boolean => {
+    const atMs = repair.atMs ?? 0;
+    if (atMs < (fault.atMs ?? 0) || atMs >= untilMs) return false;
+    if (repair.fault === 'restart') return fault.fault === 'crash' && fault.node === repair.node;
+    return (
+      repair.fault === 'heal' &&
+      (!('node' in fault) || (repair.nodes?.includes(fault.node) ?? true))
+    );
+  };
+  return faults.filter((fault) => {
+    if (fault.fault === 'restart' || faults.some((other) => repairs(other, fault))) return false;
+    if (!('forMs' in fault) || fault.forMs === undefined) return true;
+    const { everyMs = 0, times = 1 } = ('repeat' in fault ? fault.repeat : undefined) ?? {};
+    return endMsOf(fault) + everyMs * (times - 1) >= untilMs;
+  });
+}
 
 function timeSeparately(
   testbed: Testbed,
