@@ -44,8 +44,13 @@ export function measureRequests(testbed: Testbed, budget: Budget, faults: AddedF
     if (figure === undefined || figure.high === Infinity) return { reason: silence };
     if (figure.value === 0) return { ...figure, note: 'answered within the client’s site' };
     if (lacksClients) return { ...figure, note: clientLimit };
-    // The share of the requests that a fault hits depends on the length of the run.
-    return hasFaults(faults) && !testbed.isOnce ? { ...figure, note: length } : figure;
+    // The share of the requests that a fault hits depends on the length of the run, and the order in which a backlog
+    // drains on the clients.
+    const note =
+      isQueued && !areCallersServers(testbed)
+        ? `${length} from ${pluralize(clients, 'client')}`
+        : length;
+    return hasFaults(faults) && !testbed.isOnce ? { ...figure, note } : figure;
   };
   const shown = (figure: Figure, request = answered[0]): Shown => ({
     ...figure,
