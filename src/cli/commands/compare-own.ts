@@ -15,6 +15,7 @@ import {
   cellVerdict,
   comparedPresets,
   comparisonSizes,
+  countedVerdict,
   type FaultCell,
   measureFaults,
   presetDescription,
@@ -86,7 +87,7 @@ export async function compareOwn(
   const { cells, checks, benchmark } = found;
   const judged = [
     ...checks,
-    ...cells.map((cell) => ({ verdict: cellVerdict(cell) })),
+    ...cells.map((cell) => ({ verdict: countedVerdict(cell) })),
     ...(benchmark?.rows ?? []),
   ];
   const verdict = judged.sort(worstFirst)[0]?.verdict ?? 'unknown';

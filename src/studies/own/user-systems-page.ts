@@ -126,6 +126,7 @@ function checkBlocks(
       `${formatCount(distinct)} states${complete ? '' : ', not all'}${bounds === undefined ? '' : `, with ${bounds}`}; scope: ${scope}`,
       'note',
     ),
+    ...(check.explanation === undefined ? [] : [paragraph(withTone('unknown', check.explanation))]),
     table(`Properties of ${system}`, properties, [
       { head: 'property', cell: ({ name }) => name },
       { head: 'verdict', cell: ({ verdict }) => withTone(verdict, verdict) },

@@ -17,10 +17,10 @@ import { isDefect } from '../benchmark/judge.ts';
 import type { Values } from '../protocols/placement.ts';
 import {
   type CheckedSystem,
-  cellVerdict,
   checkUserSystem,
   comparedPresets,
   comparisonSizes,
+  countedVerdict,
   type FaultCellWithRun,
   measureFaults,
   presetDescription,
@@ -132,13 +132,13 @@ interface Finding {
 }
 
 function checkFinding(
-  { verdict, properties, complete, bounds, scope }: CheckedSystem,
+  { verdict, properties, explanation, bounds, scope }: CheckedSystem,
   instance: Instance,
 ): Finding {
   const violated = properties.find((property) => property.verdict === 'violated');
   if (violated) return { verdict, text: `check finds a violation of "${violated.name}"` };
   if (verdict === 'unknown')
-    return { verdict, text: `check: ${complete ? verdict : 'incomplete'}` };
+    return { verdict, text: `check: ${explanation ?? `not run for ${bounds}`}` };
   const size = instance.nodes.map(({ id }) => id).join(', ');
   const claim = instance.properties.length === 0 ? 'no property is claimed; ' : '';
   return { verdict, text: `${claim}check: holds with ${bounds ?? size} (${scope})` };
@@ -150,7 +150,7 @@ function cellFindings(cell: FaultCellWithRun): readonly Finding[] {
     properties: [property],
     unknown,
   } = cell;
-  const verdict = cellVerdict(cell);
+  const verdict = countedVerdict(cell);
   if (verdict === 'holds') return [];
   const problem = property === undefined ? 'is stuck' : `violates "${property}"`;
   return [

@@ -6,6 +6,7 @@
 import { type CheckResult, check, type Progress } from '../../checker/index.ts';
 import type { RunFile } from '../../model/relation/trace.ts';
 import { type Caveats, mergeCaveats, queueOrderClause } from '../../model/system/caveats.ts';
+import { type Instance, instantiate } from '../../model/system/instance.ts';
 import {
   type LateWrites,
   lateWritesClause,
@@ -16,6 +17,8 @@ import type { PropertyVerdict, Verdict } from '../../model/system/property.ts';
 import { describeScope } from '../../model/system/scope.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import { noEffectInRunsClause } from '../../reports/story/inert-text.ts';
+import { describeVerdict } from '../../reports/verdict/check-verdict.ts';
+import { evaluatesNothing } from '../../reports/verdict/run-verdict.ts';
 import {
   countInertRuns,
   type InertRuns,
@@ -25,6 +28,7 @@ import { presets } from '../../simulator/faults/presets.ts';
 import type { Run } from '../../simulator/options.ts';
 import { type Replay, replay } from '../../simulator/replay/replay.ts';
 import { run } from '../../simulator/run.ts';
+import { isWaiting } from '../../simulator/verdicts/outcome.ts';
 import { optionsOfRun, seedOf } from '../../statistics/slices.ts';
 import { type Verification, verify } from '../../verify/index.ts';
 
@@ -56,11 +60,13 @@ export interface FaultCell extends LateWrites, Caveats {
   readonly unfinished: number;
   /** Absent in the data of earlier versions. */
   readonly inertRuns?: InertRuns;
-  /** For real services: why some run cannot be trusted, or why none has tested anything. */
+  /** Why some run cannot be trusted or has exhausted a budget, or why no run of real services has tested anything. */
   readonly unknown?: string;
+  /** Why the system's declarations give the runs no verdict. As in `fuzz`, that casts no doubt on other results. */
+  readonly unjudged?: string;
   /** Violated properties by name. */
   readonly properties: readonly string[];
-  /** The example run: the first that violates a property, else one that did not finish, else one with an effective fault. */
+  /** The example run: the first that violates a property, else one that is undecided or unfinished, else one with an effective fault. */
   readonly seed: string;
 }
 
@@ -72,6 +78,8 @@ export interface FaultCellWithRun extends FaultCell {
 export interface CheckedSystem {
   readonly system: string;
   readonly verdict: Verdict;
+  /** The verdict with its reason, if it is `unknown`. */
+  readonly explanation?: string;
   readonly complete: boolean;
   readonly distinct: number;
   readonly scope: string;
@@ -114,11 +122,17 @@ export function measureFaults(
     return run(system, optionsOfRun(system, options, seed));
   });
   const violated = results.filter(({ verdict }) => verdict === 'violated');
-  const unfinished = results.filter(
-    (result) => result.verdict !== 'violated' && result.outcome !== 'recovered',
+  const instance = instantiate(system, results[0]?.parameters);
+  const unfinished = results.filter((result) => isUnfinished(instance, result));
+  // Another run of real services can test what one has missed, so their merged audit decides.
+  const undecided = results.filter(
+    ({ verdict, audit }) => verdict === 'unknown' && !audit?.vacuity,
   );
+  const exhausted = undecided.filter(hasExhaustedBudget);
   const exampleRun =
     violated[0] ??
+    exhausted[0] ??
+    undecided[0] ??
     unfinished[0] ??
     results.find((result) => inertnessOf(result) !== 'all') ??
     (results[0] as Run);
@@ -129,10 +143,14 @@ export function measureFaults(
   const audit = results
     .map((result) => result.audit)
     .reduce((first, next) => mergeAudits(first, next));
-  const unknown = audit?.doubt ?? audit?.vacuity;
+  const unknown = audit?.doubt ?? audit?.vacuity ?? whyUndecided(exhausted, runs);
+  const unjudged = results.every(({ properties }) => evaluatesNothing(properties))
+    ? 'no property was evaluated'
+    : whyUndecided(undecided, runs);
   return {
     system: userSystem.typed,
     ...(unknown !== undefined && { unknown }),
+    ...(unjudged !== undefined && { unjudged }),
     preset,
     runs,
     violated: violated.length,
@@ -144,6 +162,27 @@ export function measureFaults(
     seed,
     shown: run(system, { ...optionsOfRun(system, options, seed), trace: true }),
   };
+}
+
+/** An `unknown` outcome can also mean that the system does not say when it has finished. */
+function isUnfinished(instance: Instance, { verdict, outcome, end, metrics }: Run): boolean {
+  if (verdict === 'violated' || outcome === 'recovered') return false;
+  const { arrived, returned, errors } = metrics.operations;
+  return outcome !== 'unknown' || returned + errors < arrived || isWaiting(instance, end);
+}
+
+const hasExhaustedBudget = ({ continuation, properties }: Run): boolean =>
+  continuation?.end === 'budget' ||
+  properties.some(({ kind, verdict }) => kind === 'linearizable' && verdict === 'unknown');
+
+function whyUndecided(undecided: readonly Run[], runs: number): string | undefined {
+  const [first] = undecided;
+  if (first === undefined) return undefined;
+  const open = first.properties.find(
+    ({ kind, verdict }) => kind !== 'reachable' && verdict === 'unknown',
+  );
+  const reason = open ? `"${open.name}" is undecided` : first.reason;
+  return `in ${undecided.length} of ${runs} runs, ${reason}`;
 }
 
 /**
@@ -183,6 +222,7 @@ export function checkUserSystem(
   return {
     system: typed,
     verdict,
+    ...(verdict === 'unknown' && { explanation: describeVerdict(verification) }),
     complete,
     distinct,
     scope: scope === undefined ? '' : describeScope(scope),
@@ -212,19 +252,25 @@ function withOtherViolations(system: AnySystem, { result, stages }: Verification
   return continued.verdict === 'violated' ? continued : result;
 }
 
-export function cellVerdict({ violated, unknown }: FaultCell): Verdict {
+export const cellVerdict = (cell: FaultCell): Verdict =>
+  cell.violated === 0 && cell.unjudged !== undefined ? 'unknown' : countedVerdict(cell);
+
+/** What a cell adds to the verdict of its system. */
+export function countedVerdict({ violated, unknown }: FaultCell): Verdict {
   return violated > 0 ? 'violated' : unknown === undefined ? 'holds' : 'unknown';
 }
 
 /** Summarizes a cell, such as `holds`, `violated in 3 of 20` or `holds, 5 of 20 do not finish`. */
 export function cellSummary(cell: FaultCell): string {
-  const { violated, unfinished, unknown, runs, inertRuns } = cell;
+  const { violated, unfinished, unknown, unjudged, runs, inertRuns } = cell;
   if (violated > 0) return `violated in ${violated} of ${runs}`;
   if (unknown !== undefined) return `unknown: ${unknown.split(':')[0]}`;
-  const held = unfinished > 0 ? `holds, ${unfinished} of ${runs} do not finish` : 'holds';
+  const verdict = unjudged === undefined ? 'holds' : `unknown: ${unjudged}`;
+  const waits = unfinished > 0 ? `, ${unfinished} of ${runs} do not finish` : '';
   const cut = cell.cut ? `; a run ended before ${cell.cut.before}` : '';
   return (
-    held +
+    verdict +
+    waits +
     cut +
     queueOrderClause(cell) +
     lateWritesClause(cell) +
