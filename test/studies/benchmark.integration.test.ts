@@ -310,6 +310,35 @@ test('a request that waits for the end of an epoch takes half an epoch', () => {
   expectOverlap(figures.p50Ms, { value: 12.5, low: 12.5, high: 12.5 });
 });
 
+test('a client that polls without a pause is moved away from its server', () => {
+  const server = setup({ delays: { work: 2 } }).createMachine({
+    initial: 'idle',
+    on: { ASK: { actions: emit(send('c', { type: 'LATER' })) } },
+    states: {
+      idle: { on: { ASK: { target: 'busy', actions: emit(send('c', { type: 'LATER' })) } } },
+      busy: { after: { work: 'ready' } },
+      ready: { on: { ASK: { target: 'idle', actions: emit(send('c', { type: 'DONE' })) } } },
+    },
+  });
+  const client = setup({ actions: { ask: emit(send('s', { type: 'ASK' })) } }).createMachine({
+    initial: 'idle',
+    states: {
+      idle: { on: { SET: { target: 'waiting', actions: 'ask' } } },
+      waiting: {
+        on: {
+          LATER: { actions: 'ask' },
+          DONE: { target: 'idle', actions: emit(mark('returned')) },
+        },
+      },
+    },
+  });
+  const nodes = () => ({
+    s: defineProcess({ machine: server }),
+    c: defineProcess({ machine: client, operations: [{ type: 'SET' }] }),
+  });
+  expect(measure(defineSystem({ name: 'polling', nodes })).kinds).toContain('clientLink');
+});
+
 describe('primary copy', () => {
   const three = { parameters: { backups: 2 } };
   const synchronous = () => measure(primaryCopy('sync'), fixed, three);
