@@ -53,7 +53,7 @@ export async function bundle(
 
 /**
  * `entry:NAME` is an entry, and `export:NAME:MODULE` has one export of a module, or all with `*`. Node's modules are
- * empty: the reports and the command's output code import them, but only for functions that no page calls.
+ * empty: some examples import them, but only for code that no page runs.
  */
 function virtualModules(entries: Readonly<Record<string, string>>): Plugin {
   // A path in `notebooks`, so that the module's imports are resolved from there.

@@ -21,7 +21,8 @@ function verdictOf(file, property) {
   });
   if (check.error?.code === 'ETIMEDOUT') return `no verdict within ${limitSeconds} s`;
   try {
-    return JSON.parse(check.stdout).properties.find(({ name }) => name === property).verdict;
+    const { verdict, properties } = JSON.parse(check.stdout);
+    return properties.some(({ name }) => name === property) ? verdict : 'not checked';
   } catch {
     return `no verdict: ${check.error?.message ?? check.stderr.trim()}`;
   }
