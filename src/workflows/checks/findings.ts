@@ -50,7 +50,13 @@ const witnessBudget = 200_000;
 /** The limit on attempted fixes times graph size, since each costs one analysis. */
 const verificationBudget = 10_000;
 
-/** Analyses a workflow for defects, on every path on which tasks succeed, fail, time out or never respond. */
+/**
+ * Analyses a workflow for defects, on every path on which tasks succeed, fail, time out or never respond.
+ *
+ * The analysis tracks the fields that the definition writes, removes or tests, and the top-level fields of the results
+ * of Lambda, DynamoDB, SNS, SQS, EventBridge, HTTP and nested executions. The names of SDK actions are not checked. In
+ * a large workflow, only the first findings get counterexamples and verified fixes.
+ */
 export function workflowFindings(
   definition: MachineDefinition,
   options: WorkflowQuestion = {},

@@ -43,7 +43,20 @@ const maxDistributedEvents = 1_000_000;
 
 class HistoryFull extends Error {}
 
-/** Executes a workflow in virtual time. The same definition, input, services and seed give the same events. */
+/**
+ * Executes a workflow in virtual time. The same definition, input, services and seed give the same events.
+ *
+ * Where executions recorded on AWS contradict its documentation, this follows the recordings: an unmatched Choice or a
+ * failing intrinsic function raises `States.Runtime`, which no Catcher matches; `States.ALL` matches a task's
+ * `States.DataLimitExceeded`; and an inline Map over an object fails. It differs from AWS in these ways:
+ *
+ * - An Express child of a distributed Map does not time out after five minutes.
+ * - A distributed Map's iterations share one history. Its bucket items come from the mocks under its name; the default
+ *   is one empty item.
+ * - A numeric placeholder is 60 s for a task's timeout, a year for the workflow's, 1 s for a wait, and otherwise the
+ *   field's default.
+ * - A nested execution is treated as a task.
+ */
 export function execute(definition: MachineDefinition, options: ExecutionOptions): ExecutionResult {
   validateOptions('execute', options, {
     input: true,

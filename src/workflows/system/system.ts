@@ -27,6 +27,12 @@ const endOptions = { horizonMs: 400 * 24 * 3600 * 1000, endsAtRest: true };
 /**
  * One execution of the workflow. Every task is a node of its own, whose service succeeds, fails or never responds. The
  * engine is a managed service that does not fail, or one of `engines`, by its name.
+ *
+ * - A failing compensation is a violation. When a Parallel branch fails, tasks in the others can still take effect.
+ * - A Map has one item, or two if it is retried or contains a compensated task (parameter `items`).
+ * - A Retrier retries once in a check (parameter `retries`), and up to 100 times in a run.
+ * - A duration that comes from the data is 60 s.
+ * - With an engine that can crash (parameter `engine`), a check follows loops only for the rounds that it prints.
  */
 export function workflowSystem(
   definition: MachineDefinition,
