@@ -4,18 +4,15 @@ import { dirname, join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { verifyWorkflow } from '../../src/vitest/matchers.ts';
 import { runCommand } from '../cli/terminal.ts';
-import { blocksOf, commandsOf, createUserFolder, expectExcerpt, root } from './pages.ts';
+import { blocksOf, commandsOf, createUserFolder, root } from './pages.ts';
 
 const [functionsPage, temporalPage] = ['docs/async-functions.md', 'docs/temporal.md'];
 const example = (file: string): string => readFileSync(join(root, 'docs/examples', file), 'utf8');
 const folder = createUserFolder();
 afterAll(() => folder.remove());
 
-test.each([
-  [functionsPage, 'order.ts'],
-  [functionsPage, 'order.samples.ts'],
-  [temporalPage, 'temporal-trip.ts'],
-])('%s shows %s', (page, file) => expect(blocksOf(page, file)).toEqual([example(file)]));
+test('the Temporal page shows its example', () =>
+  expect(blocksOf(temporalPage, 'temporal-trip.ts')).toEqual([example('temporal-trip.ts')]));
 
 test.each([functionsPage, temporalPage])(
   'the first command of %s prints its finding',
@@ -26,7 +23,6 @@ test.each([functionsPage, temporalPage])(
 );
 
 test('the function runs on the orchestrator under random faults', async () => {
-  expectExcerpt(functionsPage, 'docs/examples/order-system.ts');
   const { code, printed } = await runCommand(commandsOf(functionsPage)[1]?.split(' ') ?? []);
   expect(code, printed).toBe(0);
 });

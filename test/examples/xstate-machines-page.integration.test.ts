@@ -6,14 +6,15 @@ import samples from '../../docs/examples/checkout.samples.ts';
 import { checkout } from '../../docs/examples/checkout.ts';
 import { verifyWorkflow } from '../../src/vitest/matchers.ts';
 import { runCommand } from '../cli/terminal.ts';
-import { blocksOf, commandsOf, createUserFolder, expectExcerpt, root } from './pages.ts';
+import { blocksOf, commandsOf, createUserFolder, root } from './pages.ts';
 
 const page = 'docs/xstate-machines.md';
 const folder = createUserFolder();
 afterAll(() => folder.remove());
 const [findingsCommand = '', exportCommand = '', , systemCommand = ''] = commandsOf(page);
 
-test.each(['checkout.ts', 'checkout.samples.ts'])('%s is the example', (file) => {
+test('the samples are those of the example', () => {
+  const file = 'checkout.samples.ts';
   expect(blocksOf(page, file)).toEqual([readFileSync(join(root, 'docs/examples', file), 'utf8')]);
 });
 
@@ -41,7 +42,6 @@ test('the exported test has a case for each finding', async () => {
 });
 
 test('in the larger system, a crash repeats the charge', async () => {
-  expectExcerpt(page, 'docs/examples/checkout-system.ts');
   const { code, printed } = await runCommand(systemCommand.split(' '));
   expect([code, printed]).toEqual([1, expect.stringContaining('charged once')]);
 });

@@ -36,7 +36,20 @@ export interface WorkflowView<TResult = Untyped> {
   readonly queries: Readonly<Record<string, Untyped>>;
 }
 
-/** The samples of an async function or a Temporal workflow: `satisfies WorkflowSamples<typeof order>`. */
+/**
+ * The samples of an async function or a Temporal workflow: `satisfies WorkflowSamples<typeof order>`.
+ *
+ * Values must be JSON, and several arguments are a list. An invariant gets `{ status, args, result, error, pending }`,
+ * where `status` is `running`, `completed` or `failed`.
+ *
+ * In an async function, a failed call rejects with a `ServiceError` whose `code` is `error`, `timeout` or a string from
+ * `errors`. An `Error` in `errors` keeps its fields, and is an instance of the workflow's class of that name. A method
+ * that returns `void`, such as a logger's, never rejects; without types, give it an empty list under `errors`.
+ *
+ * In Temporal, an entry of `errors` is the `type` of an `ApplicationFailure`, or `{ type, message, details }`. A child
+ * workflow is a single call if it has `outputs` or the module does not export it. Invariants also get the status
+ * `cancelled`, how often each signal was sent (`signals`), and the results of parameterless queries (`queries`).
+ */
 export type WorkflowSamples<TWorkflow extends (...args: never) => unknown = () => Untyped> =
   Samples<WorkflowView<Awaited<ReturnType<TWorkflow>> | undefined>> & DurableOptions;
 

@@ -32,6 +32,13 @@ const maxHistory = 2000;
  * `withOrchestrators`. The module is compiled with its imports and runs in a sandbox.
  *
  *     withOrchestrator(services, { order: asyncWorkflow(new URL('order.ts', import.meta.url), 'order') })
+ *
+ * - The module's top level runs on every replay, so keep it free of side effects, and define the system in another
+ *   file. The sandbox needs Node.
+ * - A call's key has its service and number: `order:k:charge.#1`. Other workflows are called like services.
+ * - The loser of a race continues. When the workflow ends or is cancelled, pending calls are cancelled and no `catch`
+ *   runs.
+ * - Nondeterminism, or more than 2,000 responses, stops the run with an error.
  */
 export function asyncWorkflow(file: string | URL, name: string): (directory: Directory) => Family {
   if (!(typeof file === 'string' || file instanceof URL) || typeof name !== 'string')

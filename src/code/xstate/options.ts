@@ -27,6 +27,16 @@ type Payloads<TEvent extends { type: string }> = {
  *       input: [{ total: 20 }],
  *       outputs: { charge: [{ id: 'c1' }] },
  *     } satisfies MachineSamples<typeof machine>;
+ *
+ * An actor's name is its key in `setup({ actors })`, else its `id`, else the invoking state. An actor with custom or
+ * missing logic counts as a promise if it has `outputs`. Names that start with `get`, `fetch`, `check`, `load` and the
+ * like are idempotent by default. If a file has several machines, export the samples of each under its name.
+ *
+ * Crashes come from `bounds.crashes`, not from `--scope`. Without a samples file, a finding that needs a restore is
+ * only a note, unless the project's source persists snapshots.
+ *
+ * Samples that are passed to `verifyWorkflow` with a file name have their own copies of the module's classes. If a
+ * guard uses `instanceof`, pass the machine itself or use a samples file.
  */
 export interface MachineSamples<TMachine extends AnyStateMachine = AnyStateMachine>
   extends Omit<Samples<SnapshotFrom<TMachine>>, 'input' | 'events'> {
