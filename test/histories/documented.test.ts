@@ -1,4 +1,4 @@
-/** The program on the page about histories works, and the page describes it correctly. */
+/** The example that the page about histories links to works, and the page lists the models. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { history, model } from '../../docs/examples/6-own-model.ts';
@@ -8,11 +8,6 @@ const readText = (path: string): string => readFileSync(new URL(path, import.met
 const page = readText('../../docs/histories.md');
 
 describe('the page', () => {
-  test('shows the example file unchanged', () => {
-    const program = readText('../../docs/examples/6-own-model.ts');
-    expect(page).toContain(program.slice(program.indexOf('import {')).trimEnd());
-  });
-
   test('has every built-in model in its table', () => {
     for (const name of Object.keys(builtInModels)) expect(page).toContain(`| \`${name}\` |`);
   });

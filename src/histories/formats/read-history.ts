@@ -24,6 +24,13 @@ export interface ReadOptions {
  * Supported formats: EDN maps, one per line or in a vector or list (Jepsen, knossos, elle, porcupine's key-value
  * histories); the same maps in JSON; Jepsen's `history.txt` and logs; porcupine's operations in JSON. `source` names
  * the text in error messages. Invalid input throws a {@link UserError} with the line and the value.
+ *
+ * - Keyword processes such as `:nemesis` are ignored. So are failed operations, except a cas with `:error
+ *   :precondition-failed` (in etcd logs, every failed cas), which constrains the state.
+ * - Integers beyond 2^53, ratios and characters become `{"literal": "9007199254740993"}`. Keywords in values keep their
+ *   colon.
+ * - `:time` is used if it agrees with the order of the file.
+ * - Elle's transactions may omit `:f`, and `:process` if there is one client.
  */
 export function readHistory(
   text: string,
