@@ -13,6 +13,7 @@ const pages = [
   'README.zh.md',
   'CONTRIBUTING.md',
   'CHANGELOG.md',
+  'test/bench/README.md',
   ...markdownIn('docs'),
   ...markdownIn('src'),
 ];

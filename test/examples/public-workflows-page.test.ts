@@ -1,4 +1,4 @@
-// docs/evidence.md matches what the command finds in the public workflow files, which are stored next to the
+// test/bench/README.md matches what the command finds in the public workflow files, which are stored next to the
 // repository.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -139,6 +139,6 @@ test.runIf(hasSharedData('workflows'))('the findings are those of the page', asy
     rows.push([link, impact, String(findings.length)]);
   }
   const text = markdownTable(['workflow', 'what can happen', 'findings'], rows);
-  expectGenerated('docs/evidence.md', 'workflows', text);
+  expectGenerated('test/bench/README.md', 'workflows', text);
   expect(rows).toHaveLength(10);
 });
