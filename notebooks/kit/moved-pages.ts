@@ -16,6 +16,7 @@ export const redirects: Readonly<Record<string, string>> = {
   'manual/src/patterns/calls/timed/README.html': '../engines/zones/README.html',
   'manual/src/simulator/look-ahead/README.html': '../../real-services/judge/README.html',
   'source/src/cli/output/layout.ts.html': '../../reports/text/layout.ts.html',
+  'source/src/explorer/browser/embed.ts.html': 'views/cluster-view.ts.html',
   'source/src/real-services/run-log.ts.html': 'journal/journal.ts.html',
   'source/src/real-services/journal/key-origins.ts.html': 'identity.ts.html',
   'source/src/real-services/judge/purges.ts.html': 'breaches.ts.html',
