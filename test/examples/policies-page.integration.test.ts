@@ -110,11 +110,18 @@ test('the page has all policies with all their defaults', () => {
   );
 });
 
-test.each(catalogue)('%s: every option has its row in its section', (heading, { options }) => {
-  const text = readFileSync(join(root, page), 'utf8');
-  const section = text.split(/^## /m).find((part) => part.startsWith(`${heading}\n`)) ?? '';
-  for (const name of Object.keys(options)) expect(section).toContain(`\n| \`${name}\` |`);
-});
+test.each(catalogue)(
+  '%s: its section links to a comment on every option',
+  (heading, { options }) => {
+    const text = readFileSync(join(root, page), 'utf8');
+    const section = text.split(/^## /m).find((part) => part.startsWith(`${heading}\n`)) ?? '';
+    const sources = (section.match(/src\/[\w/-]+\.ts/g) ?? [])
+      .map((file) => readFileSync(join(root, file), 'utf8'))
+      .join('');
+    for (const name of Object.keys(options))
+      expect(sources).toMatch(new RegExp(`\\*/\\s+readonly ${name}\\??:`));
+  },
+);
 
 test('the page says what rejections mean for others', () => {
   const rejections = [
@@ -145,7 +152,7 @@ test('the page says what rejections mean for others', () => {
   expectGenerated(page, 'rejections', markdownTable(head, rows));
 });
 
-test('the page has the settings of other libraries', () => {
+test('the README has the settings of other libraries', () => {
   const valueAt = (library: string, path: string) =>
     path.split('.').reduce<unknown>(
       (value, name) => (value as Record<string, unknown> | undefined)?.[name],
@@ -168,5 +175,5 @@ test('the page has the settings of other libraries', () => {
     );
     return markdownTable([library, `\`presets.${library}\``], rows);
   });
-  expectGenerated(page, 'presets', tables.join('\n'));
+  expectGenerated('src/patterns/resilience/README.md', 'presets', tables.join('\n'));
 });

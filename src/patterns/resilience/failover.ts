@@ -79,6 +79,9 @@ function resolveOptions(options: FailoverOptions): ResolvedFailoverOptions {
  *     failover({ targets: ['payments-a', 'payments-b'], window: { kind: 'consecutive', failures: 3 } })
  *
  * Throws a {@link UserError} for an invalid option.
+ *
+ * A late result does not eject a target that has since returned. A breaker inside sees all targets as one callee.
+ * Outliers are evaluated at each result, while Envoy does so at intervals.
  */
 export function failover(options: FailoverOptions): Policy {
   const resolved = resolveOptions(options);

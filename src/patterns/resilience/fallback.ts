@@ -60,6 +60,9 @@ function resolveReplacement(options: Given): Resolved<Given> {
  *     fallback({ value: { kind: 'cached', maxAge: constant(60_000) } })
  *
  * Throws a {@link UserError} for an invalid option.
+ *
+ * Without a replacement the caller gets the failure as it is. So nested fallbacks are tried from the inside:
+ * `[fallback(value), fallback(cached)]` gives the value only if no response is cached.
  */
 export function fallback(given: FallbackOptions): Policy {
   const options = withCurrentNames(given, { give: 'value' });

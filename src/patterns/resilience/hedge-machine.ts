@@ -41,7 +41,12 @@ import { percentileOf, recordTime } from './response-times.ts';
 import type { Callee, Errors } from './validation.ts';
 import { includesError } from './validation.ts';
 
-/** Selects the calls that may be hedged (sent more than once). */
+/**
+ * Selects the calls that may be hedged (sent more than once).
+ *
+ * `idempotent` copies a call to the same service unless its effects are `every`. It copies a call to a replica only if
+ * it has no effect, since replicas share no keys.
+ */
 export type Copied = 'idempotent' | 'all' | ((service: string, input: unknown) => boolean);
 
 export interface HedgeOptions {

@@ -51,6 +51,8 @@ function resolveOptions(given: HedgeOptions): ResolvedHedgeOptions {
  *     hedge({ after: { percentile: 0.95 }, replicas: ['search-a', 'search-b'] })
  *
  * Throws a {@link UserError} for an invalid option.
+ *
+ * A degraded reply counts as a reply: put a fallback outside. A breaker inside does not count cancelled copies.
  */
 export function hedge(options: HedgeOptions): Policy {
   const resolved = resolveOptions(options);

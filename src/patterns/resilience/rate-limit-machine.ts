@@ -27,7 +27,11 @@ import {
 } from './policy.ts';
 
 export interface RateLimitOptions {
-  /** The time between two refills of the bucket. */
+  /**
+   * The time between two refills of the bucket.
+   *
+   * A full bucket has no timer: the next refill comes this time after the first token is taken.
+   */
   readonly every: Distribution;
   /** Tokens added by each refill. Default 1. */
   readonly tokens?: number;

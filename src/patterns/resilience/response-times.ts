@@ -3,6 +3,9 @@ import { optionValidators } from './validation.ts';
 
 /**
  * A percentile of the last `size` response times (default 100), once there are `minimum` of them (default 20).
+ *
+ * No call is hedged before that. If another copy wins, the first counts with its time so far, so that hedging does not
+ * shorten its own delay. A percentile reads the clock, so a check of messages needs `--timing timed`.
  */
 export interface Percentile {
   /** The percentile as a fraction, for example 0.95. */

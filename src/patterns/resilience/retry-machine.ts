@@ -52,7 +52,7 @@ export interface RetryOptions {
   readonly totalTime?: Distribution;
   /** The errors that are retried. Default: all. */
   readonly on?: Errors;
-  /** Whether rejections by a bulkhead are retried too. Default false. */
+  /** Whether rejections by a bulkhead, rate limit or failover are retried too. Default false. */
   readonly onRejection?: boolean;
   /** The wait before each retry. Default exponential from 100 ms, with full jitter. */
   readonly backoff?: Backoff;
