@@ -20,12 +20,30 @@ import type { Response, Resume, Rollback, StatementAlone } from './database-serv
 import type { Isolation, Statement } from './database-transactions.ts';
 
 export interface DatabaseClient<T> extends Statements<T> {
-  /** Commits if the body returns, and rolls back if it throws. */
+  /**
+   * Commits if the body returns, and rolls back if it throws.
+   *
+   * Parallel statements run in the order in which they were started. Under read committed, a statement that has waited
+   * for a row tests its condition again on the new version, but does not see rows that have begun to match.
+   *
+   * A `retry` whose `on` lists a conflict repeats the whole transaction. These repetitions are counted apart from the
+   * retries of single calls: they have their own `attempts`, and start with a full `budget`. Each waits for the longest
+   * time that its backoff allows, and only those waits count toward `totalTime`.
+   */
   transaction<R>(
     body: (tx: Statements<T> & AdvisoryLocks) => Steps<R>,
     isolation?: Isolation,
   ): Steps<R>;
-  /** A connection for advisory locks, which has no time limit. It ends with the body, or after a crash of its process. */
+  /**
+   * A connection for advisory locks, which has no time limit. It ends with the body, or after a crash of its process.
+   *
+   * If the process crashes or abandons the body, the server ends the session within `transactionTimeoutMs`. That time
+   * runs only while the process's node is up: as with a lost machine, the lock stays while the node is down. A workflow
+   * outlives its process, so it cannot open a session.
+   *
+   * A wait for a lock has the timeout of any call. After a timeout or a `deadlock`, a session keeps its locks and can
+   * try again.
+   */
   session<R>(body: (session: AdvisoryLocks) => Steps<R>): Steps<R>;
 }
 

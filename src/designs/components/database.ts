@@ -38,7 +38,11 @@ type Sequences<T> = [SerialTables<T>] extends [never]
 interface DatabaseOptions extends Capacity {
   /** The isolation level of statements on their own, and the default of transactions. Default `read-committed`. */
   readonly isolation?: Isolation;
-  /** The server aborts a transaction that has been open for this long, as after a crash of its job. Default 2000. */
+  /**
+   * The server aborts a transaction that has been open for this long, as after a crash of its job. Default 2000.
+   *
+   * Its next statement or commit fails with `transaction-timeout`, as it does after a crash of the database.
+   */
   readonly transactionTimeoutMs?: number;
 }
 
@@ -47,6 +51,16 @@ interface DatabaseOptions extends Capacity {
  *
  *     const db = database<{ orders: Order }>({ orders: { unique: ['id'] } });
  *     yield* db.transaction(function* (tx) { yield* tx.insert('orders', order); }, 'serializable');
+ *
+ * Besides the differences from PostgreSQL that the manual lists, it has these:
+ *
+ * - A statement on its own locks all its rows in one step if it passes through a `failover`, a `fallback` or a `hedge`
+ *   that writes to a replica.
+ * - An abandoned transaction takes no further lock once its process has begun the next one. It ends when that process
+ *   abandons an equal transaction.
+ * - If a process has left several equal statements waiting, only one of them takes effect, or three if they increment.
+ * - The connection of a session breaks only in a crash of the database.
+ * - A lost connection has no error code of its own, and a crash skips no serial numbers.
  */
 export function database<T extends object>(
   tables: { readonly [K in keyof T]: TableOptions<T[K]> },

@@ -21,6 +21,10 @@ interface Held {
  * than all earlier ones. `renew(token)` fails with `expired` if the lease is lost. `release(token)` frees it.
  *
  *     const token = yield* lock.acquire();   // for lock = lease({ ttlMs: 200 })
+ *
+ * A proof without durations ignores the values of tokens if no property reads them, and if `processes` itself takes
+ * `{ lock }`, keeps each token in a `const`, and only passes it to `lock.renew` and `lock.release`. That cannot refute a
+ * liveness property.
  */
 export function lease({ ttlMs = 500, ...capacity }: LeaseOptions = {}) {
   if (!(Number.isFinite(ttlMs) && ttlMs > 0))

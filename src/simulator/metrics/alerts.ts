@@ -19,7 +19,12 @@ export interface Firing {
 
 export interface AlertMetrics {
   readonly firings: readonly Firing[];
-  /** The mean time from the start of an incident to its first firing. Null if no incident was detected. */
+  /**
+   * The mean time from the start of an incident to its first firing. Null if no incident was detected.
+   *
+   * An incident is a fault, or a loop of a workload that starts after time 0. A firing belongs to the latest one that
+   * was active within the rule's window when its condition began to hold, even if another one caused it.
+   */
   readonly timeToDetectMs: number | null;
   /** The mean time from the start of an incident to the end of its last firing. Null also if one has not ended. */
   readonly timeToRecoverMs: number | null;
