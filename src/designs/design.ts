@@ -48,9 +48,23 @@ export interface DesignOptions<
   readonly scope?: {
     readonly crashes?: number;
     readonly timeouts?: number;
-    /** How long a call takes at most. With it, sleeps, timeouts and timers take their time. Default: any time. */
+    /**
+     * How long a call takes at most. With it, sleeps, timeouts and timers take their time. Default: any time.
+     *
+     * A call takes at least the shortest `time` of its service, so an earlier timeout is not a fault and can happen in
+     * every round. A handler adds up to four times this bound to its body: for the request, the start, the end and the
+     * response. A very large proof can lack the notes on what was exercised.
+     */
     readonly callsWithinMs?: number;
-    /** How late each job and worker can start. Declare `'any'`, unless the design relies on a common start. Default 0. */
+    /**
+     * How late each job and worker can start. Declare `'any'`, unless the design relies on a common start. Default 0.
+     *
+     * A run draws each start within the declared bound, and with `any` nearly always in the first second.
+     * `--set start.pay.atMs=60000` sets the start of the process `pay`.
+     *
+     * Without durations, the bound can be 0 or `any`. It then decides only whether a job with `restarts: false` can
+     * start after a crash of its shared node.
+     */
     readonly startsWithinMs?: number | 'any';
     /** How long a crashed process is down at least. Default 0. */
     readonly restartsAfterMs?: number;

@@ -23,7 +23,15 @@ export interface Workflow<I = unknown, R = unknown> {
 
 /** Where a job or worker runs. */
 export interface NodeOptions<M> {
-  /** The initial memory, an object of plain data. It lasts between rounds, and a crash resets it. */
+  /**
+   * The initial memory, an object of plain data. It lasts between rounds, and a crash resets it.
+   *
+   * One object cannot be stored in two places of the memory. Nor can a body use an object of the memory after another
+   * process has replaced, moved or removed it. Read it again after the step, or keep a copy from `structuredClone`.
+   *
+   * One such use goes unnoticed. If the body has created the object in this round, and then reads only its `length` or
+   * its keys, it sees them as they were when it last used the memory.
+   */
   readonly memory?: M;
   /** The name of its node. Processes on one node share their memory and crash together. Default: its own name. */
   readonly node?: string;
@@ -70,6 +78,9 @@ export type DesignProcess = Workflow | Job | Worker | Handler;
  *
  * `inputs` can also be a function of the request's number, from 1. A workload then requests as many executions as it
  * likes. Without one, as in a check, there are `executions` of them, by default 2.
+ *
+ * A run tries to cancel one in four executions of a cancellable workflow. A declared input that a workload leaves out
+ * is requested after a minute without requests.
  */
 export function workflow<I, R>(
   inputs: readonly I[] | ((number: number) => I),
@@ -173,6 +184,14 @@ export function worker<R, M extends object = object, P = never>(
  * like an operation. Each request holds one unit of `concurrency` until the body ends, even if its caller has timed out.
  *
  *     const checkout = handler(function* (order: Order) { return yield* bank.charge(order); }, { concurrency: 2 });
+ *
+ * A resend that arrives just after the end gets the same response, for half of `resendAfter` and at most 500 ms.
+ * `check` does not rely on that, and also lets such a resend run the body again. After any resend, a transient error is
+ * reported as `outcome-unknown`.
+ *
+ * A request that never ends is `stuck`. A worker can rightly keep a handler busy forever, though. In a design with a
+ * worker, a run therefore reports only handlers that wait for each other, and `check` also reports any other handler
+ * that stays full. If it stays full only because a service's `time` exceeds a timeout, the verdict is `unknown`.
  */
 export function handler<R, I = void, M extends object = object>(
   body: (input: I, memory: NoInfer<M>) => Steps<R>,

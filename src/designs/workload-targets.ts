@@ -1,6 +1,10 @@
 /**
  * The handlers and jobs that a workload requests. They need nodes and processes that the design otherwise lacks, so an
  * optional parameter names them, and a run file has it.
+ *
+ * After a lost message or a crash, the request of a handler fails with `timeout` once a keepalive gets through; one is
+ * sent each second. The request of a job is resent, and a user's retry gets the outcome of the same execution. The
+ * latency of a job includes the forced writes of its start and its outcome.
  */
 import { suggestion, UserError } from '../model/data/errors.ts';
 import { formatValue } from '../model/data/fields.ts';

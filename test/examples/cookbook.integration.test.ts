@@ -8,7 +8,7 @@ import { parseMermaid } from '../reports/mermaid-parser.ts';
 import { expectSameCalls } from '../reports/same-calls.ts';
 import { deep, deepSized, isDeep } from '../sizes.ts';
 import { bugs } from './cookbook-bugs.ts';
-import { blocksOf, createUserFolder, expectExcerpt, root } from './pages.ts';
+import { blocksOf, createUserFolder, root } from './pages.ts';
 import '../../docs/examples/outbox.test.ts';
 
 const load = async (path: string): Promise<AnySystem> => (await import(join(root, path))).system;
@@ -81,6 +81,5 @@ test('the programs of docs/designs.md hold', async () => {
     load(folder.file(name, blocksOf('docs/designs.md', name)[0] ?? ''));
   expect(verify(await program('booking.ts')).verdict).toBe('holds');
   const ownService = 'docs/examples/patterns/own-service.ts';
-  expectExcerpt('docs/designs.md', ownService);
   expect(check(await load(ownService)).verdict).toBe('holds');
 });

@@ -1,3 +1,13 @@
+// A machine of your own becomes a service by keeping this contract:
+//
+// - It is the process `desk` of a node with the service's name.
+// - It answers `{ type: 'call', key, input, attempt }` with `{ type: 'reply', key, output, attempt }` or `{
+//   type: 'failed', key, error, attempt }`, sent to `from`. It may ignore `cancel` and `probe`.
+// - It forces its effect to the log before it replies. To be idempotent, it repeats its response for a known
+//   `key`, also after a crash.
+//
+// Declare it in `defineServices`, which gives callers its address and its kind of effects, and replace its
+// node.
 import {
   defineNode,
   defineProcess,
