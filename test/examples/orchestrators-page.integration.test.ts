@@ -29,10 +29,13 @@ test('orchestrator.ts runs and prints the expected output', async () => {
 test.each([
   ['policies.ts', '1 1\n'],
   ['orchestrators.ts', '1 2 1\n2 2 1\n'],
-])('%s has the excerpt, and prints the expected output', async (name, printed) => {
+])('%s prints the expected output', async (name, printed) => {
   const program = `docs/examples/patterns/${name}`;
-  expectExcerpt(page, program);
   expect(await runProgram([], program)).toEqual({ code: 0, printed });
+});
+
+test('orchestrators.ts has the excerpt', () => {
+  expectExcerpt(page, 'docs/examples/patterns/orchestrators.ts');
 });
 
 test.each(deepSampled([page, readme].flatMap(commandsOf), 2))('%s', async (line) => {

@@ -19,7 +19,17 @@ interface CodeWorkflow {
   readonly tasks?: readonly Composition[];
 }
 
-/** A workflow, or a list of its releases. The first release is in use until another is deployed. */
+/**
+ * A workflow, or a list of its releases. The first release is in use until another is deployed.
+ *
+ * - Inserted steps run when the replay reaches them, and cannot change the winner of a logged race.
+ * - If an earlier release has an `atomic`, a cancellation waits until the workflow has passed the inserted steps and is
+ *   back where it was at the restart, because it may have been inside that `atomic`. `SKIP_STEP` ends an inserted step
+ *   that hangs.
+ * - A release must still lead to an `atomic` that may be in progress. If an inserted step fails before it, or the
+ *   release takes another path, its services never learn the outcome. Catch the errors of such a step.
+ * - The outcome is logged before the response, so no release runs a finished workflow again.
+ */
 export type Releases = Workflow | readonly Workflow[];
 
 /** A workflow's request to the engine to start a step. */

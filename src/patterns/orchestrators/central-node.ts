@@ -45,6 +45,8 @@ export interface OrchestratorOptions {
   /**
    * The retention period of a workflow's outcome. During it, a call with the same key gets the stored response;
    * afterwards it starts the workflow again. So it must be longer than clients keep retrying. Default: forever.
+   *
+   * An outcome expires after one to two periods.
    */
   readonly retention?: Distribution;
   /** @deprecated Use `retention`. */
@@ -57,6 +59,10 @@ export interface OrchestratorOptions {
   /**
    * Resilience policies around the calls of workflows, the outermost first: `{ payments: [retry(), circuitBreaker()] }`
    * by the id of a service or of a task, or one list for all services. Default: none.
+   *
+   * The policies of a task replace those of its service. If `policies` is a plain list, every service gets its own
+   * instances of them. Calls of child workflows cannot have policies, and calls in an `atomic` only a `retry` without
+   * `totalTime`, `budget` or `onRejection`.
    */
   readonly policies?: Policies;
   /** The deployments and operator commands that the environment issues if a run specifies none. Default: none. */

@@ -26,6 +26,15 @@ export function defineOrchestrator(
  *     })
  *
  * Throws a {@link UserError} for a task with an unknown service, and for an invalid option.
+ *
+ * After a crash, the random duration of a `wait` is drawn again and counted from its original start. A check assumes
+ * that any part of it may remain.
+ *
+ * A `task` can call another workflow. Cancelling the child survives a crash, but the parent does not wait for it, so
+ * the child can still hold locks after the parent's response.
+ *
+ * With network duplication, no failure of a service with `effects: 'every'` is definite. A workflow that waits for a
+ * machine of your own counts as blocked and not as stuck, unless `settled` says otherwise.
  */
 export function withOrchestrator<
   TService extends string,

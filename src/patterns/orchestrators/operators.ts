@@ -41,7 +41,12 @@ export interface ListWorkflows {
   readonly type: 'LIST_WORKFLOWS';
 }
 
-/** An operator command. It has taken effect when the orchestrator emits the mark `returned`. */
+/**
+ * An operator command. It has taken effect when the orchestrator emits the mark `returned`.
+ *
+ * It is an operation of `orchestrator/desk`, or of the leader's journal, such as `orchestrator1/journal`. Once it has
+ * returned, it survives crashes.
+ */
 export type OperatorAct = CancelWorkflow | RetryStep | SkipStep | ListWorkflows;
 
 export function deploy(transaction: Transaction, { release }: Deploy): void {
