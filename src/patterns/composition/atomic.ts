@@ -129,6 +129,9 @@ const protocols: Readonly<
  * prepare and compensation: see `withResources`.
  *
  *     atomic([task('stock'), task('payments')], { spans: '2pc', last: task('shipping') })
+ *
+ * Give its tasks ids with `withId`, so that their idempotency keys stay the same when a release moves the step. Without
+ * an orchestrator, a crash leaves units locked until the caller retries.
  */
 export function atomic(parts: readonly Task[], options: AtomicOptions = {}): Sequence {
   validateOptions('atomic', options, { spans: true, last: true, within: true });

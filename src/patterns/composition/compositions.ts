@@ -81,6 +81,11 @@ function compositionNode(
  *
  * `policies` are resilience policies around the calls of services, the outermost first: one list for all services, or
  * lists by the id of a service or of a task. Each composition has its own instances of them.
+ *
+ * A lost request is sent again only by a policy. A failed task has the error of its last attempt, although an earlier
+ * attempt that timed out may still take effect.
+ *
+ * Instances emit `flow-started`; `flow-completed`, `flow-failed` or `flow-cancelled`; and `flow-ended`.
  */
 export function withCompositions<
   TService extends string,

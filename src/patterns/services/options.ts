@@ -52,6 +52,9 @@ export interface ServiceOptions {
    * The side effect of a successful call, which is persisted before the response. `none`: no effect. `every`: one
    * effect per call. `once`: one effect per key (idempotent), and a repeated key gets its first response again. Default
    * `none`.
+   *
+   * The node does nothing else while it persists an effect. With `once`, a key that has failed is executed again,
+   * unless the caller sends `final: true`, as orchestrators do.
    */
   readonly effects?: ServiceEffects;
   /**
