@@ -19,7 +19,13 @@ export const movedSections: Readonly<Record<string, string>> = {
     '../src/workflows/bpmn/semantics/README.md#inclusive-splits-without-conditions',
   'bpmn.md#semantics': '../src/workflows/bpmn/semantics/README.md#choices',
   'bpmn.md#validation': '../src/workflows/bpmn/README.md#validation',
+  'call-level.md#breakers-and-rate-limits': 'call-level.md#policies-with-state',
+  'call-level.md#the-search-with-durations': 'call-level.md#durations',
   'call-level.md#measurements': 'evidence.md#proofs-of-designs',
+  'components.md#advisory-locks': 'components.md#database',
+  'components.md#connections': 'components.md#crashes',
+  'components.md#retry-a-conflict': 'components.md#locks-and-isolation',
+  'components.md#serial-columns': 'components.md#database',
   'composition.md#the-statechart': '../src/patterns/composition/README.md#the-statechart',
   'evidence.md#fault-presets': 'evidence.md#evidence',
   'evidence.md#precision-on-public-files': 'evidence.md#workflow-findings',
@@ -58,6 +64,8 @@ export const movedSections: Readonly<Record<string, string>> = {
   'map.md#a-message-from-send-to-delivery':
     '../src/simulator/README.md#a-message-from-send-to-delivery',
   'map.md#a-state-through-the-checker': '../src/checker/README.md#a-state-through-the-checker',
+  'orchestrators.md#failure-detection': 'orchestrators.md#the-distributed-orchestrator',
+  'orchestrators.md#operators': 'orchestrators.md#releases',
   'orchestrators.md#how-they-are-tested':
     '../src/patterns/orchestrators/README.md#how-they-are-tested',
   'report.md#pictures-of-runs': 'failures.md#pictures',
