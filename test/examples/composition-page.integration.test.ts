@@ -42,7 +42,9 @@ test('atomic.ts has the excerpt, and prints the expected output', async () => {
 
 const trip = 'workflow docs/examples/trip.ts';
 
-test.each(commandsOf(page).filter((line) => line !== trip))('%s', async (line) => {
+const commands = [...commandsOf(page), 'run composition --seed 1 --scenario errors'];
+
+test.each(commands.filter((line) => line !== trip))('%s', async (line) => {
   const { code, printed } = await runCommand(line.split(' '));
   expect({ code, printed }).toMatchObject({ code: 0 });
 });

@@ -38,7 +38,17 @@ test('orchestrators.ts has the excerpt', () => {
   expectExcerpt(page, 'docs/examples/patterns/orchestrators.ts');
 });
 
-test.each(deepSampled([page, readme].flatMap(commandsOf), 2))('%s', async (line) => {
+const commands = [
+  ...[page, readme].flatMap(commandsOf),
+  'check central-orchestrator --set compactAfter=1',
+  'run central-orchestrator --seed 1 --scenario crash',
+  'fuzz central-orchestrator --runs 10 --set parcels=2',
+  'check distributed-orchestrator/small',
+  'fuzz distributed-orchestrator --runs 10',
+  'run distributed-orchestrator --seed 1 --scenario crash --set detector=phi',
+];
+
+test.each(deepSampled(commands, 2))('%s', async (line) => {
   const { code, printed } = await runCommand(line.split(' '));
   expect({ code, printed }).toMatchObject({ code: 0 });
 });
