@@ -1,4 +1,4 @@
-// Writes the declaration of every export to test/golden/api.txt, so that a change of the public surface shows in a diff.
+// Writes the declaration of every export and of its options to test/golden/api.txt, so that a change of either shows in a diff.
 // With --check, it fails if that file is out of date. It reads declarations as they are written and infers no types.
 
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -25,7 +25,7 @@ const printer = ts.createPrinter({ removeComments: true, newLine: ts.NewLineKind
 /** The entry point under which each declaration was first printed. */
 const printedUnder = new Map();
 
-const report = `${entryPoints.flatMap(describeEntryPoint).join('\n')}\n`;
+const report = `${[...entryPoints.flatMap(describeEntryPoint), ...describeOptions()].join('\n')}\n`;
 if (!process.argv.includes('--check')) writeFileSync(join(root, reportFile), report);
 else if (readFileSync(join(root, reportFile), 'utf8').replaceAll('\r\n', '\n') !== report) {
   console.error(
@@ -40,10 +40,45 @@ function describeEntryPoint([specifier, file]) {
   return [`## ${specifier}`, '', ...symbols.map((symbol) => describeExport(symbol, specifier)), ''];
 }
 
+/** The types that users write without importing them: those of parameters and bases, and the types in these. */
+function describeOptions() {
+  const reached = new Set();
+  function visit(node, isWritten) {
+    if (hasTag(node, '@internal') || (node.name && ts.isPrivateIdentifier(node.name))) return;
+    const type = isWritten ? ownTypeOf(node) : undefined;
+    if (type !== undefined) reached.add(type);
+    const isInput =
+      ts.isParameter(node) || ts.isHeritageClause(node) || ts.isTypeParameterDeclaration(node);
+    ts.forEachChild(node, (child) => {
+      if (child !== node.body) visit(child, isWritten || isInput);
+    });
+  }
+  for (const { declarations = [] } of printedUnder.keys())
+    for (const node of declarations) visit(node, ts.isTypeAliasDeclaration(node));
+  for (const { declarations } of reached) for (const node of declarations) visit(node, true);
+  const hidden = [...reached].filter((symbol) => !printedUnder.has(symbol));
+  const texts = hidden.flatMap(({ declarations }) => declarations.map(describeDeclaration));
+  return ['## Types in parameters and bases, whose names are not exported', '', ...texts.sort()];
+}
+
+/** The interface or type alias of our sources that this node refers to. */
+function ownTypeOf(node) {
+  const name = ts.isExpressionWithTypeArguments(node) ? node.expression : node.typeName;
+  const symbol = name && checker.getSymbolAtLocation(name);
+  const target = symbol && resolveAlias(symbol);
+  if (!(target?.flags & (ts.SymbolFlags.Interface | ts.SymbolFlags.TypeAlias))) return undefined;
+  const file = target.declarations?.[0].getSourceFile();
+  return file && !program.isSourceFileFromExternalLibrary(file) ? target : undefined;
+}
+
+function resolveAlias(symbol) {
+  return symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol;
+}
+
 function describeExport(symbol, specifier) {
-  const target = symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol;
+  const target = resolveAlias(symbol);
   const declarations = target.declarations ?? [];
-  const mark = [...symbol.declarations, ...declarations].some(isDeprecated) ? '@deprecated ' : '';
+  const mark = marksOf([...symbol.declarations, ...declarations]);
   if (symbol.name !== target.name) return `${mark}${symbol.name} = ${target.name}`;
   if (printedUnder.has(target)) return `${mark}${symbol.name}, as in ${printedUnder.get(target)}`;
   printedUnder.set(target, specifier);
@@ -55,8 +90,15 @@ function describeExport(symbol, specifier) {
 }
 
 /** Reads the comment as text, because the compiler attaches no documentation to the name in an export list. */
-function isDeprecated(node) {
-  return node.getFullText().slice(0, node.getLeadingTriviaWidth()).includes('@deprecated');
+function hasTag(node, tag) {
+  return node.getFullText().slice(0, node.getLeadingTriviaWidth()).includes(tag);
+}
+
+function marksOf(nodes) {
+  const tags = ['@deprecated', '@internal'].filter((tag) =>
+    nodes.some((node) => hasTag(node, tag)),
+  );
+  return tags.map((tag) => `${tag} `).join('');
 }
 
 function describeDeclaration(node) {
@@ -73,7 +115,7 @@ function describeDeclaration(node) {
   const parents = (node.heritageClauses ?? []).map((clause) => ` ${print(clause).trim()}`).join('');
   const members = node.members
     .filter(({ name }) => name === undefined || !ts.isPrivateIdentifier(name))
-    .map((member) => `${isDeprecated(member) ? '@deprecated ' : ''}${describeMember(member)}`);
+    .map((member) => `${marksOf([member])}${describeMember(member)}`);
   const head = `${kind} ${node.name.text}${typeParametersOf(node)}${parents}`;
   return [head, ...members].join('\n').replaceAll('\n', '\n    ');
 }
