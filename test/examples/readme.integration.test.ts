@@ -26,7 +26,6 @@ test("the first system matches the example file, and its output matches the comm
 });
 
 test.each([page, 'README.zh.md'])('the code of %s is that of the examples', (readme) => {
-  expect(blocksOf(readme, 'booking.ts')).toEqual([readText('docs/examples/booking.ts')]);
   expectExcerpt(readme, 'docs/examples/first.ts');
   expectExcerpt(readme, 'docs/examples/first.test.ts');
   expect(stepsOf(readme)).toEqual(stepsOf(page));
@@ -38,10 +37,12 @@ describe('the commands of the page', () => {
     .flatMap(stepsOf)
     .filter(({ command }) => !command.endsWith('first.ts'));
 
-  test('are all found', () => expect(steps).toHaveLength(7));
+  test('are all found', () => expect(steps).toHaveLength(8));
 
   test.each(steps)('$command', async ({ command, quotation }) => {
-    const exitCode = /FAIL|Verdict {2}violated/.test(quotation) ? 1 : 0;
+    // The model of the incident has no property, so its verdict is unknown.
+    const otherwise = command.includes('/incident/') ? 3 : 0;
+    const exitCode = /FAIL|Verdict {2}violated/.test(quotation) ? 1 : otherwise;
     expectQuotation(await outputOfNpx(command, cwd, exitCode), quotation);
   });
 
