@@ -41,7 +41,7 @@ function remainderText({ incidents = [], endToEnd }: Metrics): string {
   const { failed = 0, late = 0 } = endToEnd ?? {};
   const counted = incidents.reduce((sum, { impaired }) => sum + impaired, 0);
   return incidents.at(-1)?.recoveredMs && failed + late > counted
-    ? `; at other times too few requests failed or were late to count (${percent(impairment.share)}, or ${impairment.rise} times the usual share)`
+    ? `; ${formatCount(failed + late - counted)} more failed or came late at other times, too few for an incident (${percent(impairment.share)}, or clearly ${impairment.rise} times the usual share)`
     : '';
 }
 
