@@ -251,8 +251,10 @@ function followFrontPages(projectDir) {
   );
   npm(projectDir, ['install', '--save-dev', ...specs]);
   const examples = join(projectDir, 'node_modules/counterpoint/docs/examples');
-  for (const file of readdirSync(examples).filter((name) => /^(first|booking)/.test(name)))
-    cpSync(join(examples, file), join(projectDir, 'docs/examples', file));
+  for (const file of readdirSync(examples).filter((name) =>
+    /^(first|booking|incident$)/.test(name),
+  ))
+    cpSync(join(examples, file), join(projectDir, 'docs/examples', file), { recursive: true });
   testInstalled(projectDir, ['--mode', 'integration', 'examples/readme', 'protocol-tutorial']);
 }
 
