@@ -219,7 +219,7 @@ The verdict is about the scope that is printed with it. If the budget runs out, 
 Ctrl-C ends a check in the same way; a second Ctrl-C ends it at once.
 
 A system that is too large is searched within rising bounds, and then sampled and fuzzed.
-docs/run-and-check.md and docs/verdicts.md explain the search methods and the remarks of --verbose.
+docs/run-and-check.md and docs/verdicts.md explain the search methods and the remarks in the output.
 
 A list in --set or --scope, such as fix=a,b, gives a table of guarantees: a check of each combination.
 
