@@ -12,7 +12,10 @@ afterAll(() => folder.remove());
 
 const names = ['workload.json', 'mix.json', 'operations.json', 'two-calls.json'];
 const files = new Map(
-  names.map((name) => [name, folder.file(name, blocksOf(page, name)[0] ?? '')] as const),
+  names.map((name) => {
+    const [quoted] = blocksOf(page, name);
+    return [name, quoted ? folder.file(name, quoted) : `docs/examples/workloads/${name}`] as const;
+  }),
 );
 
 test.each(names)(
