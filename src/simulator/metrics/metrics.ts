@@ -1,5 +1,5 @@
 /**
- * The metrics of a run. `docs/metrics.md` defines each one with its formula. Ratios lie between 0 and 1, and are
+ * The metrics of a run. `docs/metrics.md` explains the main ones. Ratios lie between 0 and 1, and are
  * null if the denominator is 0.
  */
 
