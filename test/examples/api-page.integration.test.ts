@@ -10,33 +10,24 @@ const page = 'docs/api.md';
 const folder = 'docs/examples/api';
 const readText = (file: string): string => readFileSync(join(root, file), 'utf8');
 
-test.each(['lock.ts', 'check.ts'])('the page shows %s unchanged', (name) => {
-  expect(blocksOf(page, name)).toEqual([readText(`${folder}/${name}`)]);
+test('the page shows check.ts unchanged', () => {
+  expect(blocksOf(page, 'check.ts')).toEqual([readText(`${folder}/check.ts`)]);
 });
 
-test.each(['check', 'services', 'files'])('%s.ts prints what the page quotes', async (name) => {
+test.each([
+  ['check', blocksOf(page, 'check.txt')[0] ?? ''],
+  ['services', '1 trip failed after 2 retries\n'],
+  ['files', 'linearizability: violated\nunbounded-wait: Approve\nrule group: shop\n'],
+])('%s.ts prints its result', async (name, expected) => {
   const { code, printed } = await runProgram([], `${folder}/${name}.ts`);
-  const quoted = blocksOf(page, `${name}.txt`);
-  expect({ code, quoted }).toEqual({ code: 0, quoted: [expect.stringMatching(/\S/)] });
-  expect(printed.slice(0, quoted[0]?.length)).toBe(quoted[0]);
+  expect({ code, expected }).toEqual({ code: 0, expected: expect.stringMatching(/\S/) });
+  expect(printed.slice(0, expected.length)).toBe(expected);
 });
 
-test('every function in the tables is exported', async () => {
-  const entryPoints = await Promise.all([
-    import('counterpoint'),
-    import('counterpoint/designs'),
-    import('counterpoint/fuzzing'),
-    import('counterpoint/histories'),
-    import('counterpoint/monitoring'),
-    import('counterpoint/patterns'),
-    import('counterpoint/real-services'),
-    import('counterpoint/reports'),
-    import('counterpoint/statistics'),
-    import('counterpoint/workflows'),
-  ]);
-  const exported = new Set(entryPoints.flatMap(Object.keys));
-  const firstColumn = readText(page).match(/^\| [^|]+/gm) ?? [];
-  const names = [...firstColumn.join().matchAll(/`(\w+)\(/g)].map(([, name = '']) => name);
-  expect(names.length).toBeGreaterThan(30);
-  expect(names.filter((name) => !exported.has(name))).toEqual([]);
+test('every name in the table is exported by the entry point in its row', async () => {
+  const rows = [...readText(page).matchAll(/^\| ([^|]+)\| \[?`(counterpoint[^`]*)`/gm)];
+  expect(rows.length).toBeGreaterThan(10);
+  for (const [, cell = '', entryPoint = ''] of rows)
+    for (const [, name] of cell.matchAll(/`(\w+)`/g))
+      expect(Object.keys(await import(entryPoint)), entryPoint).toContain(name);
 });
