@@ -150,6 +150,9 @@ export function redis(options: RedisOptions = {}): RedisNode {
  * `Idempotency-Key` the key of the call. A rejection has the status 422. The default routes are `POST /OPERATION`.
  *
  *     payments: httpService(bank, { 'POST /v1/charges': 'charge' })
+ *
+ * Forms are parsed too, and any other body, such as XML or multipart, is passed as text. An overloaded service responds
+ * with 503.
  */
 export function httpService<S, TOperation extends string>(
   service: Service<S, unknown, TOperation>,
