@@ -47,7 +47,11 @@ export interface AlertFigure {
   readonly name: string;
   /** Undefined for a detector. */
   readonly rule: AlertRule | undefined;
-  /** The overall result. `fired` means that the incident triggered the alert in at least one run. */
+  /**
+   * The overall result. `fired` means that the incident triggered the alert in at least one run. Otherwise it is
+   * `error` if an evaluation failed, `fires-when-healthy` if the alert fires without the incident, and `not-simulated`
+   * if it needs a metric, label value or status that the simulation lacks, which says nothing about the alert.
+   */
   readonly status: 'fired' | 'did-not-fire' | 'fires-when-healthy' | 'not-simulated' | 'error';
   /**
    * Why the alert did not fire, taken from the first run in which it did not. If it fired in every run, this lists its

@@ -1,6 +1,11 @@
 /**
  * What the result of an alert takes from the rule itself, and not from the real service. The mapping exports whatever
  * labels the rules select, so without other evidence a rule cannot be wrong about them.
+ *
+ * - A status is confirmed by `--metrics`, `--status` or the convention of the metric's library.
+ * - Another label value is confirmed by `--metrics`, or a `--map` with that matcher.
+ * - A bucket that the library lacks by default is confirmed by `--metrics` or `--buckets`.
+ * - A number of instances is confirmed by `--instances`.
  */
 import { constantOf, subexpressionsOf } from '../monitoring/explain/mistakes.ts';
 import type { Reason } from '../monitoring/explain/reasons.ts';

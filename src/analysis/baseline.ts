@@ -1,4 +1,10 @@
-/** `counterpoint.baseline.json`: the findings that a project has accepted, so that only new ones fail its build. */
+/**
+ * `counterpoint.baseline.json`: the findings that a project has accepted, so that only new ones fail its build.
+ *
+ * An entry whose defect is repaired does not fail a run, and `--json` lists it under `baseline.fixed`. An update
+ * changes only the entries of the files that it analyses, and of files that no longer exist. A step that already had no
+ * Catch does not become a new finding when other steps get one.
+ */
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import * as v from 'valibot';
 import { parseJson } from '../files/json.ts';

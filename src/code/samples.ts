@@ -33,6 +33,7 @@ export interface Bounds {
 /** Sample data and invariants for user code. `TState` is what invariants receive, such as a machine's snapshot. */
 // biome-ignore lint/suspicious/noExplicitAny: an untyped config may read any field
 export interface Samples<TState = any> {
+  /** The inputs with which the workflow starts. Each is tried. */
   readonly input?: Values;
   /** The payloads of each event or signal. An empty list means that it is never sent. */
   readonly events?: ByName<Values>;
@@ -41,6 +42,7 @@ export interface Samples<TState = any> {
   readonly outputs?: ByName<Values | ((input: any) => readonly unknown[])>;
   /** The errors of each call. An empty list means that it never fails. Default: one `Error`. */
   readonly errors?: ByName<Values>;
+  /** Conditions, by name, that must be true in every state. */
   readonly invariants?: ByName<(state: TState, effects: EffectCounts) => boolean>;
   /** The calls whose side effects are counted, so that invariants can read the counts. */
   readonly effects?: readonly string[];

@@ -1,6 +1,7 @@
 /**
  * Loads `file.ts#name` with its samples as a program. A module is evaluated only if it is named explicitly, never
- * during a folder scan.
+ * during a folder scan. The name is optional if the module exports one candidate. The old version of `--from` uses the
+ * same samples, unless it has its own file.
  */
 import { readFile } from 'node:fs/promises';
 import { basename, relative, resolve } from 'node:path';

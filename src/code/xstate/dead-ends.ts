@@ -37,7 +37,10 @@ function inertLeaves(checkpoint: Checkpoint): readonly AnyStateNode[] {
 export interface DeadEnd {
   /** Set if the machine may stay in the state forever. */
   readonly note?: Defect;
-  /** Set if it is a deadlock, but may well be intended. */
+  /**
+   * Set if it is a deadlock, but may well be intended. Such a state has entry actions, tags or `meta`, or a name that
+   * ends in "ed".
+   */
   readonly severity?: 'warning';
 }
 

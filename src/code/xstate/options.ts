@@ -48,7 +48,8 @@ export interface MachineSamples<TMachine extends AnyStateMachine = AnyStateMachi
   readonly sends?: Readonly<Record<string, readonly AnyEventObject[]>>;
   /**
    * Custom actions (those not built into XState) are skipped by default. Map an action's name to `run` to execute it,
-   * or to `skip` to confirm that the machine does not depend on it.
+   * or to `skip` to confirm that the machine does not depend on it. One that seems to send an event or change the
+   * context gives `unknown` until it is named here.
    */
   readonly actions?: Readonly<Record<string, 'run' | 'skip'>>;
   /** As for `machine.provide`: implementations that the application adds. */

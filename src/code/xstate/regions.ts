@@ -1,5 +1,6 @@
 /**
- * Deadlock checks for parallel regions and child machines, each of which can deadlock while the others keep running.
+ * Deadlock checks for parallel regions and child machines, each of which can deadlock while the others keep running. A
+ * stuck region is an error if it and all its siblings have final states, and otherwise a warning.
  */
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import type { Defect } from '../program.ts';

@@ -1,4 +1,10 @@
-/** Counterexamples as a Vitest file that needs nothing but XState. Each test fails until its defect is fixed. */
+/**
+ * Counterexamples as a Vitest file that needs nothing but XState. Each test fails until its defect is fixed.
+ *
+ * A change of the machine can lead the stored steps past the defect, so the test also searches for it again if this
+ * package is installed. If a step is no longer possible and no complete search has cleared the rule, the test is
+ * skipped.
+ */
 import { canonical } from '../../model/data/plain-data.ts';
 import { pinnedTime, uuidPrefix } from '../pinned.ts';
 import type {

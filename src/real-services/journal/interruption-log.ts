@@ -33,7 +33,8 @@ export class InterruptionLog {
 
   /**
    * A start ends when the program accepts a connection. It also ends when the program first waits for no response but
-   * that of a long poll, once it listens or an operation has begun.
+   * that of a long poll, once it listens or an operation has begun. A refusal by a program that has never listened does
+   * not count as an interrupted start.
    */
   record(node: string, { now, events }: Input, { actions, ports }: Output): void {
     const program: Program = this.#programs.get(node) ?? {

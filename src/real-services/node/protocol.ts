@@ -43,7 +43,10 @@ export interface ClientOperation {
   readonly type: string;
   readonly input?: unknown;
   readonly call?: string;
-  /** Declares that the programs reject it, so that its errors are no sign of a mistake in the set-up. */
+  /**
+   * Declares that the programs reject it, so that its errors are no sign of a mistake in the set-up. That covers the
+   * errors while it is open, except on routes that other operations request.
+   */
   readonly expectsRejection?: boolean;
 }
 

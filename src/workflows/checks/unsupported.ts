@@ -1,4 +1,15 @@
-/** Finds what Step Functions rejects or cannot run, although the definition has the structure of the language. */
+/**
+ * Finds what Step Functions rejects or cannot run, although the definition has the structure of the language.
+ *
+ * - In an Express workflow or child: `.sync`, callbacks, activities and distributed Maps.
+ * - An optimized integration or suffix that AWS's developer guide does not list. The names of SDK actions are not
+ *   checked.
+ * - A distributed Map without an `ExecutionType`, and `ItemReader`, `ItemBatcher` or `ResultWriter` on an inline Map.
+ * - In JSONata: `$eval`, a path without a variable, and fields of `$states` where they do not exist.
+ * - An assignment to a variable of an outer scope.
+ *
+ * An inline Map over an object is not reported, since AWS now documents it as valid.
+ */
 import { isObject, type Json } from '../data/json.ts';
 import { isPlaceholder, processorConfigOf } from '../definition/types.ts';
 import { findingOf } from '../rules/finding.ts';
