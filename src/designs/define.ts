@@ -17,6 +17,12 @@ import type { ProcessesByName } from './view.ts';
  *       processes: ({ seats }) => ({ booking: workflow(['a', 'b'], (id) => seats.reserve(id)) }),
  *       properties: ({ invariant }) => [invariant('never oversold', ({ seats }) => seats.free >= 0)],
  *     });
+ *
+ * A service or process can have any name except `parameters` and `__proto__`. If one is called `client` or
+ * `orchestrator`, the built-in node gets a prefix, as in `workflows.client`.
+ *
+ * The node `client` requests the executions of workflows in the order of their inputs, at once unless a scenario has a
+ * `think` time.
  */
 export function defineDesign<
   S extends ServicesByName,

@@ -64,9 +64,17 @@ export interface DesignOptions<
      *
      * Without durations, the bound can be 0 or `any`. It then decides only whether a job with `restarts: false` can
      * start after a crash of its shared node.
+     *
+     * With 0, a process on a node with memory or several processes starts within `callsWithinMs`. With a number, the
+     * wait for a worker's start counts towards a deadline.
      */
     readonly startsWithinMs?: number | 'any';
-    /** How long a crashed process is down at least. Default 0. */
+    /**
+     * How long a crashed process is down at least. Default 0.
+     *
+     * With several orchestrators, another can still take over at once. A value above `callsWithinMs` keeps a message
+     * from before the crash from arriving after the restart, unless its request waits at a service or in a pause.
+     */
     readonly restartsAfterMs?: number;
     /** How long it is down at most. Default: `callsWithinMs` longer. */
     readonly restartsWithinMs?: number;

@@ -33,7 +33,12 @@ export interface NodeOptions<M> {
    * its keys, it sees them as they were when it last used the memory.
    */
   readonly memory?: M;
-  /** The name of its node. Processes on one node share their memory and crash together. Default: its own name. */
+  /**
+   * The name of its node. Processes on one node share their memory and crash together. Default: its own name.
+   *
+   * The states of the processes on one node multiply. A worker has fewer if it sleeps at the start of its round rather
+   * than at the end.
+   */
   readonly node?: string;
 }
 
@@ -192,6 +197,9 @@ export function worker<R, M extends object = object, P = never>(
  * A request that never ends is `stuck`. A worker can rightly keep a handler busy forever, though. In a design with a
  * worker, a run therefore reports only handlers that wait for each other, and `check` also reports any other handler
  * that stays full. If it stays full only because a service's `time` exceeds a timeout, the verdict is `unknown`.
+ *
+ * Handlers that call each other need the return type `Steps<T>`. A job or worker shares a handler's memory if it has
+ * the handler's name as its `node`. In a policy, a handler's operation is named as in `'checkout.handle'`.
  */
 export function handler<R, I = void, M extends object = object>(
   body: (input: I, memory: NoInfer<M>) => Steps<R>,

@@ -35,6 +35,8 @@ export interface OperationOptions {
   /**
    * The operations to choose from, in place of those of the processes or the scenario. A quarter of the workloads are
    * this list as it stands, with its times.
+   *
+   * A list cannot hold `retries`. If the scenario's workload has them, half of the runs of `fuzz` keep that workload.
    */
   readonly operations?: Workload;
   /** The maximum number of operations for each client and loop. Default 5. */

@@ -1,4 +1,9 @@
-/** The table of guarantees in the terminal and as JSON. */
+/**
+ * The table of guarantees in the terminal and as JSON.
+ *
+ * The JSON has `variants`, their `columns`, and in those the `properties`, each with its bounds, its `command` and
+ * whether it is `implied` by another column.
+ */
 
 import { counterexampleText } from '../../reports/text/check-counterexample.ts';
 import { remarksText } from '../../reports/text/check-text.ts';

@@ -22,7 +22,11 @@ export type SerialTables<T> = {
 type Term<R> = `${keyof R & string}${'' | ' asc' | ' desc'}`;
 
 interface Selection<R> {
-  /** A column such as `'id'` or `'priority desc'`, or a list of them. */
+  /**
+   * A column such as `'id'` or `'priority desc'`, or a list of them.
+   *
+   * A null counts as the greatest value. Among rows that the order leaves equal, a `limit` keeps any.
+   */
   readonly orderBy?: Term<R> | readonly Term<R>[];
   readonly limit?: number;
 }

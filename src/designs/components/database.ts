@@ -42,6 +42,9 @@ interface DatabaseOptions extends Capacity {
    * The server aborts a transaction that has been open for this long, as after a crash of its job. Default 2000.
    *
    * Its next statement or commit fails with `transaction-timeout`, as it does after a crash of the database.
+   *
+   * So does a statement on its own that waits this long while it has a lock. Until then, a property sees an abandoned
+   * transaction in `openTransactions`.
    */
   readonly transactionTimeoutMs?: number;
 }

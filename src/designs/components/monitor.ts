@@ -21,6 +21,9 @@ const assumption = 'each alert can fire and resolve at any moment or never, what
  * Declares alerts. `isFiring(name)` tells whether one fires, and `untilFiring(name)` and `untilResolved(name)` wait.
  *
  *     const alerts = monitor({ rules: { BankDown: { expr: 'up{job="bank"} == 0', for: '5s' } } });
+ *
+ * An alert fires while its rule does for any labels. Scrapes are never lost in the network, but stop while the
+ * monitor's node is down or paused.
  */
 export function monitor<TName extends string = string>(options: MonitorOptions<TName>) {
   validateOptions('monitor', options, { rules: true, everyMs: true });

@@ -18,6 +18,8 @@ export interface QueueOptions<M> extends Capacity {
   /**
    * Messages with the same key are delivered in order, one at a time, and an acknowledgement after the visibility
    * timeout fails with `receipt-expired`. Default: any message can come next.
+   *
+   * A delivery to a parallel branch does not renew the caller's receipt.
    */
   readonly fifoKey?: (body: M) => string;
   /** A message is dropped if an earlier one had the same key. Default: each send adds a message. */

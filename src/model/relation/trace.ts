@@ -71,7 +71,11 @@ export interface RunFooter {
   readonly untilUs?: number;
   /** The reason why the outcome of the run is unknown. */
   readonly undecided?: string;
-  /** Digest of the whole run: its random draws, times, decisions and effects. Only simulated runs have one. */
+  /**
+   * Digest of the whole run: its random draws, times, decisions and effects. Only simulated runs have one.
+   *
+   * It covers data as written, so reordering the fields of an operation changes it.
+   */
   readonly digest?: string;
   /** How `digest` was computed. Absent in files up to 0.5.0, which have version 1. */
   readonly digestVersion?: 1 | 2;

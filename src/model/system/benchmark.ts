@@ -15,7 +15,11 @@ export interface Benchmark<TParameters = Readonly<Record<string, unknown>>> {
   readonly parameters?: (nodes: number) => Partial<TParameters>;
   /** The timeout that detects a failure. All timers are scaled so that it equals the deployment's. Default: none are. */
   readonly timeoutMs?: number | ((parameters: TParameters) => number);
-  /** The groups of nodes that share a machine, in the order of the regions. Default: each node has its own. */
+  /**
+   * The groups of nodes that share a machine, in the order of the regions. Default: each node has its own.
+   *
+   * List a node with `operations` here if it is a server that can fail.
+   */
   readonly sites?: (parameters: TParameters) => readonly (readonly NodeId[])[];
   /** The groups of nodes that a single fault can hit. Default: the sites. */
   readonly faultDomains?: (parameters: TParameters) => readonly (readonly NodeId[])[];

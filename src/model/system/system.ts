@@ -96,6 +96,8 @@ export interface SystemOptions<P extends ParameterSpecs, N extends Nodes, O> {
   /**
    * Auxiliary invariants from the system's safety argument. The parameter `lemmas` adds them to the properties; `fuzz`
    * enables that parameter in most runs.
+   *
+   * A variant that replaces `properties` has no lemmas.
    */
   readonly lemmas?: readonly Property<View<N, O, ParameterValues<P>>>[];
   /**

@@ -63,6 +63,9 @@ export interface OrchestratorOptions {
    * The policies of a task replace those of its service. If `policies` is a plain list, every service gets its own
    * instances of them. Calls of child workflows cannot have policies, and calls in an `atomic` only a `retry` without
    * `totalTime`, `budget` or `onRejection`.
+   *
+   * After a crash, attempts are counted from 1 again, but a service with `effects: 'once'` still executes at most
+   * `attempts` in all.
    */
   readonly policies?: Policies;
   /** The deployments and operator commands that the environment issues if a run specifies none. Default: none. */

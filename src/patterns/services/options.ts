@@ -38,6 +38,8 @@ export interface ServiceOptions {
    * Load shedding by controlled delay (CoDel; Maurer 2015, after Nichols and Jacobson 2012). A call normally waits at
    * most `interval`. Once the queue has been non-empty for a whole `interval`, new calls wait at most `target`.
    * Default: no load shedding.
+   *
+   * It cannot be combined with `queueTimeout`.
    */
   readonly loadShedding?: { readonly interval: Distribution; readonly target: Distribution };
   /** The probability that work on a call fails. Default 0. */

@@ -1,4 +1,9 @@
-/** A brownout fails a share of a service's calls: the worker gets an error in place of the end of its service time. */
+/**
+ * A brownout fails a share of a service's calls: the worker gets an error in place of the end of its service time.
+ *
+ * It is independent of an `errorRate`, and comes before the body of a handler. An idempotent service answers an
+ * orchestrator's resend with the same error. If it declares no way to fail, it forgets these errors in a crash.
+ */
 import { UserError } from '../../model/data/errors.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import type { Address } from '../../model/machine/effects.ts';

@@ -1,6 +1,9 @@
 /**
  * Finds the inert faults of a run: those that touched no message, write, timer or node. The event loop reports each
  * effect where it applies it. Overlapping faults of one kind share the credit, so a doubtful fault is never inert.
+ *
+ * A fault that the protocol masks has still taken effect. So has every crash of a running node, every reset and
+ * SIGTERM, and a wrong clock that a process can read or whose timers could have fired within the run.
  */
 import type { RoutedEnvelope } from '../../model/node/node.ts';
 import type { Fault, LastingFault, LinkList, Schedule } from '../../model/situation/faults.ts';

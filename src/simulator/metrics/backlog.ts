@@ -1,7 +1,11 @@
 /** The metrics of a message queue. Runs, sweeps, alerts and the dashboard share them. */
 import type { Backlog } from '../../model/system/meter.ts';
 
-/** A message counts until it is acknowledged or becomes a dead letter. */
+/**
+ * A message counts until it is acknowledged or becomes a dead letter.
+ *
+ * Its age counts from when it was stored, also across redeliveries and crashes, and at most until the run ends.
+ */
 export interface BacklogMetrics {
   /** With the messages at the start, and without dropped duplicates. */
   readonly sent: number;

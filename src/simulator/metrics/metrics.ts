@@ -12,7 +12,11 @@ import type { Durations } from './durations.ts';
 import type { Incident } from './incidents.ts';
 import type { RequestMetrics } from './requests.ts';
 
-/** Counts of messages between nodes. Sends within a node are not counted. */
+/**
+ * Counts of messages between nodes. Sends within a node are not counted.
+ *
+ * `sent + duplicated = delivered + dropped + in flight`, unless the network keeps messages.
+ */
 export interface MessageCounts {
   sent: number;
   delivered: number;
@@ -159,7 +163,12 @@ export interface Metrics {
   /** For designs and real services: the operations of clients by outcome, and the requests of each service. */
   readonly endToEnd?: GroupedRequestMetrics;
   readonly services?: Readonly<Record<string, ServiceMetrics>>;
-  /** Under a workload: the periods in which the operations of clients failed, were late or were degraded. */
+  /**
+   * Under a workload: the periods in which the operations of clients failed, were late or were degraded.
+   *
+   * A request counts at its arrival. Many runs have the figures `incident.fromMs`, `incident.recoveredMs` (of the last
+   * incident), `incident.unrecovered` and `incident.backlogLeft`.
+   */
   readonly incidents?: readonly Incident[];
   /** Under a workload: the disks that have made forced writes, by node. */
   readonly disks?: Readonly<Record<NodeId, DiskMetrics>>;
