@@ -30,4 +30,9 @@ export const redirects: Readonly<Record<string, string>> = {
 };
 
 /** Source files and folders that keep their pages, although the manual no longer links to them. */
-export const formerlyLinked = ['src/designs/calls', 'src/studies/own/user-systems.ts'];
+export const formerlyLinked = [
+  'docs/examples/api',
+  'src/model/relation/causality.ts',
+  'src/designs/calls',
+  'src/studies/own/user-systems.ts',
+];
