@@ -1,7 +1,7 @@
 /** Figure 8 of the paper: an entry of an earlier term on a majority of disks is not yet committed. */
 import { expect, test } from 'vitest';
 import { type AnySystem, check, type RunFile, replay, run, variant } from '../../../src/index.ts';
-import { raft, raftOverSet } from '../../../src/protocols/index.ts';
+import { kvRaft, raft, raftOverSet } from '../../../src/protocols/index.ts';
 import { commitAnyTerm } from '../../bugs/raft-bugs.ts';
 import { full } from '../../sizes.ts';
 
@@ -30,6 +30,17 @@ test('5 servers: the entry of term 2 is on three disks and is overwritten by tha
   };
   expect(leaders).toEqual({ 4: 's1', 5: 's5' });
   expect(entries[2]?.term).toBe(3);
+});
+
+test('commands in the initial logs count as proposed, and the later one is applied', () => {
+  const parameters = { logs: '1.2:x 1.2:x 1 1 1.3:y' };
+  const { verdict, end } = run(raft, { seed: 1, scenario: 'figure-8', parameters });
+  expect(verdict).toBe('holds');
+  expect(end.observed).toMatchObject({ entries: { 2: { term: 3, command: 'y' } } });
+});
+
+test('a store rejects commands in its initial logs', () => {
+  expect(() => run(kvRaft, { seed: 1, parameters: { logs: '1:x - -' } })).toThrow('has a command');
 });
 
 test('a leader that counts replicas of earlier terms commits it', () => {

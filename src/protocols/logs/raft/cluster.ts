@@ -6,7 +6,7 @@ import { memoize } from '../../../model/data/memoize.ts';
 import { integer, type ParameterValues } from '../../../model/data/parameters.ts';
 import type { Address } from '../../../model/machine/effects.ts';
 import { defineProcess, type ProcessOptions, replicate } from '../../../model/machine/process.ts';
-import type { StateMachine } from '../key-value-store/state-machine.ts';
+import { logOnly, type StateMachine } from '../key-value-store/state-machine.ts';
 import { logAgreement, logIntegrity, logPrefix, logValidity } from '../properties.ts';
 import { type PersistentState, recoverState } from './core/persistence.ts';
 import type { ServerEvent, ServerInput } from './core/state.ts';
@@ -145,6 +145,11 @@ export function raftServers(
   if (membership === undefined && parameters.logs.includes('='))
     throw new UserError(
       `logs "${parameters.logs}" has a configuration entry, but this system has fixed membership; use raft-members`,
+      'invalid-parameter',
+    );
+  if (stateMachine !== logOnly && parameters.logs.includes(':'))
+    throw new UserError(
+      `logs "${parameters.logs}" has a command, but this system executes only those of its clients; give only the terms, or use raft`,
       'invalid-parameter',
     );
   if (members > servers)

@@ -7,7 +7,8 @@ import type { Address } from '../../../model/machine/effects.ts';
 export type Entry =
   /** Appended by a new leader, so that entries of earlier terms can be committed (3.6.2). */
   | { readonly term: number; readonly type: 'no-op' }
-  | ({ readonly term: number; readonly type: 'command' } & Command)
+  /** `isInitial` is set for a command of the parameter `logs`, which was proposed before the run. */
+  | ({ readonly term: number; readonly type: 'command'; readonly isInitial?: true } & Command)
   /** A new configuration, which takes effect as soon as it is in a server's log. */
   | {
       readonly term: number;

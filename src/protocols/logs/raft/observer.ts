@@ -30,6 +30,8 @@ export interface AppliedEntry {
   readonly during: number;
   /** Set for a configuration entry. */
   readonly voters?: Voters;
+  /** Set for a command of the initial logs, which counts as proposed. */
+  readonly isInitial?: true;
 }
 
 /** The observer's state: the applied and proposed commands of every replicated log, plus Raft's leaders and entries. */
@@ -52,8 +54,10 @@ export const observer: Observer<Observed> = {
   },
   on(observed, mark) {
     if (mark.name === 'elected') return withLeader(observed, mark);
-    const updated = mark.name === 'applied' ? withEntry(observed, mark) : observed;
-    return observeLog(updated, mark);
+    if (mark.name !== 'applied') return observeLog(observed, mark);
+    const { isInitial } = mark.data as AppliedEntry;
+    const known = isInitial ? observeLog(observed, { ...mark, name: 'proposed' }) : observed;
+    return observeLog(withEntry(known, mark), mark);
   },
 };
 

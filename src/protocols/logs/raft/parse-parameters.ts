@@ -7,8 +7,8 @@ import type { Entry } from './messages.ts';
 
 /**
  * The initial persistent state of each server. A log is written as the terms of its entries: `1.1 - 1.2` is three
- * servers, the second with an empty log. `1=s1,s2` is a configuration entry, and `1=s1,s2/s2,s3` a joint one. Each
- * server's currentTerm is the highest term in any log.
+ * servers, the second with an empty log. `1=s1,s2` is a configuration entry, and `1=s1,s2/s2,s3` a joint one. `2:x` has
+ * the command x, and other entries are no-ops. Each server's currentTerm is the highest term in any log.
  */
 export function parseLogs(text: string, servers: number): readonly PersistentState[] {
   const empty: PersistentState = { term: 0, votedFor: null, log: [] };
@@ -24,7 +24,8 @@ export function parseLogs(text: string, servers: number): readonly PersistentSta
   return logs.map((log) => ({ term, votedFor: null, log }));
 
   function entryOf(token: string, index: number, logTokens: readonly string[]): Entry {
-    const [termText = '', sets] = token.split('=');
+    const [, head = token, command] = /^(\d+):(\w+)$/.exec(token) ?? [];
+    const [termText = '', sets] = head.split('=');
     const entryTerm = Number(termText);
     if (
       !/^[1-9]\d*$/.test(termText) ||
@@ -34,6 +35,15 @@ export function parseLogs(text: string, servers: number): readonly PersistentSta
         `logs "${text}": invalid term "${termText}" in "${logTokens.join('.')}"; terms are non-decreasing integers from 1, such as "1.1.2"`,
         'invalid-parameter',
       );
+    if (command !== undefined)
+      return {
+        term: entryTerm,
+        type: 'command',
+        command,
+        client: null,
+        serial: 0,
+        isInitial: true,
+      };
     if (sets === undefined) return { term: entryTerm, type: 'no-op' };
     const voters = sets.split('/').map((set) => set.split(',').map(requireServer));
     return { term: entryTerm, type: 'configuration', voters, client: null, serial: 0 };

@@ -30,6 +30,7 @@ export function applyActions(machine: StateMachine) {
         term: entry.term,
         command: entry.type === 'command' ? entry.command : null,
         ...(entry.type === 'configuration' && { voters: entry.voters }),
+        ...('isInitial' in entry && { isInitial: true }),
         // The server's currentTerm. The first server to apply an entry is the leader that committed it.
         during: context.term,
       });
