@@ -10,15 +10,22 @@ const phaseNames: Readonly<Record<string, string>> = {
   '2b': 'Accepted',
 };
 
-/** Labels a message with its name from "Paxos Made Simple", its ballot and its value: `Promise 2 (v1)`. */
+const voteLabel = ({ value, ballot }: Vote): string => `${value} in b${ballot}`;
+
+/** Labels a message with its name from "Paxos Made Simple" and its ballot: `Accept 2 (v1)`, `Promise 2 (v1 in b1)`. */
 export const paxosMessageLabel: NonNullable<Display['message']> = (message) => {
   const { ballot, value, vote } = message as Partial<Vote> & { readonly vote?: Vote | null };
   const phase = phaseNames[message.type];
-  const proposedValue = value ?? vote?.value;
-  return (
-    phase && `${phase} ${ballot}${typeof proposedValue === 'string' ? ` (${proposedValue})` : ''}`
-  );
+  const content = typeof vote?.value === 'string' ? voteLabel(vote) : value;
+  return phase && `${phase} ${ballot}${typeof content === 'string' ? ` (${content})` : ''}`;
 };
+
+/** A promise of a later ballot is no vote in it, so the earlier vote keeps its own ballot. */
+function acceptorLabel(maxBal: number, vote: Vote | null) {
+  if (maxBal === 0) return { state: 'idle', badge: '' };
+  if (vote?.ballot === maxBal) return { state: 'accepted', badge: voteLabel(vote) };
+  return { state: 'promised', badge: `b${maxBal}${vote ? ` (${voteLabel(vote)})` : ''}` };
+}
 
 export const paxosDisplay: Display = {
   hues: {
@@ -30,8 +37,7 @@ export const paxosDisplay: Display = {
   },
   machines: {
     acceptor: ({ context: { maxBal, vote } }) => ({
-      state: vote !== null ? 'accepted' : maxBal > 0 ? 'promised' : 'idle',
-      badge: [maxBal > 0 && `b${maxBal}`, vote?.value].filter(Boolean).join(' '),
+      ...acceptorLabel(maxBal, vote),
       fields: {
         promised: maxBal > 0 ? `ballot ${maxBal}` : 'nothing',
         accepted: vote === null ? 'nothing' : `${vote.value} in ballot ${vote.ballot}`,

@@ -1,0 +1,46 @@
+/** The pace of the cluster view, and what its nodes show on the way. */
+import { expect, test } from 'vitest';
+import { paxos, raft, twoPhaseCommit } from '../../src/protocols/index.ts';
+import { readerOf } from './reader.ts';
+
+const idle = { scenario: 'fault-free', parameters: { clients: 0, commands: 0 }, atMs: 400 };
+
+test('without a next sentence, a step and playback advance only a little', async () => {
+  const { player, play } = await readerOf(raft, { ...idle, narrate: () => undefined });
+  const { step } = player;
+  await player.stepForward();
+  expect([player.step - step, player.isQuiet]).toEqual([10, true]);
+  await play(10_000);
+  expect(player.step - step).toBeLessThan(100);
+});
+
+test('playback holds on a default sentence, and on that of an action', async () => {
+  const { play, playTo, crash } = await readerOf(twoPhaseCommit, { scenario: 'fault-free' });
+  await playTo(/is now prepared/);
+  expect(await play(1000)).toBe('');
+  await crash('coordinator');
+  expect(await play(1000)).toBe('');
+});
+
+test('playback does not hold on every heartbeat', async () => {
+  const { play } = await readerOf(raft, idle);
+  await play(20_000);
+  expect((await play(10_000)).split('\n').length).toBeGreaterThan(10);
+});
+
+test('an acceptor shows a vote in a ballot only after it has received its Accept', async () => {
+  const { player } = await readerOf(paxos, { scenario: 'fault-free', atMs: 42 });
+  await player.dispatch({ type: 'crash', node: 'p1' });
+  // The votes are lost meanwhile, so p1 needs a second ballot.
+  player.preview(() => 100_000);
+  await player.dispatch({ type: 'restart', node: 'p1' });
+  const labels = player.response?.frames.flatMap(({ nodes }) =>
+    nodes.flatMap(({ id, state, badge }) => (id === 'a1' ? `${state} ${badge}` : [])),
+  );
+  expect([...new Set(labels)].slice(-3)).toEqual([
+    'accepted v1 in b1',
+    'promised b2 (v1 in b1)',
+    'accepted v1 in b2',
+  ]);
+  expect(player.response?.messages.map(({ label }) => label)).toContain('Promise 2 (v1 in b1)');
+});
