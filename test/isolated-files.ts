@@ -46,6 +46,8 @@ export const isolatedFiles: readonly string[] = [
   'test/notebooks/lessons/13-test-your-own-protocol.integration.test.ts',
   'test/notebooks/lessons/desktop.deep.test.ts',
   'test/notebooks/lessons/exercises.integration.test.ts',
+  'test/notebooks/clusters/exercises.integration.test.ts',
+  'test/notebooks/clusters/narration.integration.test.ts',
   'test/notebooks/live-clusters.integration.test.ts',
   'test/notebooks/pasted-designs.integration.test.ts',
   'test/notebooks/site.integration.test.ts',

@@ -2,7 +2,6 @@
  * Evaluates a lesson in Node with all controls at their defaults, and stores its values, tables and figures for readers
  * of the Markdown file.
  */
-import { setTimeout } from 'node:timers/promises';
 import { JSDOM, VirtualConsole } from 'jsdom';
 import { portableSvg } from '../../src/reports/page/portable-svg.ts';
 import { codeOf } from './cell-code.ts';
@@ -41,7 +40,7 @@ export async function evaluate(stored: string, prefix: string): Promise<Evaluati
   for (const [index, cell] of cells.entries()) {
     if (cell.mode !== 'ts') continue;
     const output = await outputOf(cell, run);
-    const page = await rendered(output);
+    const page = rendered(output);
     const next = cells[index + 1];
     for (const [nth, file] of figuresOf(next?.mode === 'md' ? next.value : '').entries()) {
       const picture = page.querySelectorAll('svg')[nth];
@@ -80,12 +79,10 @@ async function outputOf({ value }: Cell, run: (cell: string) => Promise<Output>)
   });
 }
 
-/** Some tables fill row by row, and only while they are in the document. */
-async function rendered({ shown }: Output): Promise<Element> {
+function rendered({ shown }: Output): Element {
   const page = document.createElement('div');
   page.append(...shown);
   document.body.replaceChildren(page);
-  while (page.querySelector('[aria-busy=true]') !== null) await setTimeout();
   return page;
 }
 

@@ -19,7 +19,7 @@ const narrate: Narrator = ({ decision, effects, view, previous }) => {
   for (const effect of effects) {
     if (effect.type === 'mark' && effect.name === 'elected')
       return `${nodeOf(effect.process)} has a majority of the votes, and leads.`;
-    if (effect.type === 'step' && effect.event.type === 'Response')
+    if (effect.type === 'mark' && effect.name === 'returned')
       return 'The client learns that its request is committed.';
     if (effect.type !== 'send') continue;
     const { from, to, message } = effect.envelope;

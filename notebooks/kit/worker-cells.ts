@@ -44,10 +44,16 @@ function dependenciesOf(target: Cell, allCells: readonly Cell[]): Dependencies {
 export function workerModule(allCells: readonly Cell[]): string {
   const workerCells = allCells.filter(({ isInWorker }) => isInWorker);
   if (workerCells.length === 0) return '';
+  const used = workerCells
+    .flatMap((cell) => dependenciesOf(cell, allCells).cells)
+    .flatMap(({ value }) => codeOf(value).inputs);
+  // Most helpers of the page need a document, so the worker gets only those that it uses.
+  const isUsed = (statement: string) =>
+    codeOf(statement).outputs.some((name) => used.includes(name));
   const imports = allCells
     .filter(({ mode }) => mode === 'ts')
     .flatMap(({ value }) => [...value.matchAll(importStatement)])
-    .filter(([, from = '']) => !from.startsWith('./page/'))
+    .filter(([text, from = '']) => !from.startsWith('./page/') || isUsed(text))
     .map(([text]) => text.replace(/'counterpoint';$/, "'./kit/in-worker.ts';"));
   const bodies = workerCells.map((cell) => {
     const { cells, sent } = dependenciesOf(cell, allCells);

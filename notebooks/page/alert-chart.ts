@@ -11,6 +11,12 @@ export interface Span {
   readonly end: number;
 }
 
+/** The times of an alert. Unlike the alert, they are plain data, which a worker cell can return. */
+interface Firing {
+  readonly firingMs?: number | undefined;
+  readonly endMs?: number | undefined;
+}
+
 export interface Detection {
   /** Minutes from the start of the incident to the next alert. Without one, a false alarm may last into the incident. */
   readonly after: number | 'already firing' | undefined;
@@ -18,7 +24,7 @@ export interface Detection {
   readonly falseAlarms: number;
 }
 
-export function detectionOf(alerts: readonly AlertPeriod[], { from }: Span): Detection {
+export function detectionOf(alerts: readonly Firing[], { from }: Span): Detection {
   const firingMinutes = alerts.flatMap(({ firingMs }) =>
     firingMs === undefined ? [] : [firingMs / minute],
   );

@@ -28,17 +28,11 @@ const dirtyReadsOnly = {
   } satisfies Observer<unknown>,
 };
 
-const verdicts = new Map<string, readonly string[]>();
-
 /** The checker's verdicts on "no dirty reads" and on isolation. */
 export function isolationOf(coordination: string): readonly string[] {
-  const known =
-    verdicts.get(coordination) ??
-    [dirtyReadsOnly, orderIsolation].map(
-      (system) => check(system as AnySystem, { parameters: { coordination } }).verdict,
-    );
-  verdicts.set(coordination, known);
-  return known;
+  return [dirtyReadsOnly, orderIsolation].map(
+    (system) => check(system as AnySystem, { parameters: { coordination } }).verdict,
+  );
 }
 
 /**

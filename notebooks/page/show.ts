@@ -1,5 +1,5 @@
 /** The tables and charts of the lessons, and the public views with their links to the site's explorer. */
-import type { AnySystem, CheckResult, Run } from 'counterpoint';
+import type { AnySystem, CheckResult } from 'counterpoint';
 import { chartSvg, type SpaceTimeOptions, type TraceSource } from 'counterpoint/reports';
 import { runView, verdictView } from 'counterpoint/views';
 import { reportedProperty } from '../../src/reports/verdict/evidence.ts';
@@ -49,16 +49,6 @@ export function folded(summary: string, content: HTMLElement): HTMLElement {
   heading.textContent = summary;
   details.append(heading, content);
   return details;
-}
-
-/**
- * The values that the nodes have decided by the end of a run, as text: `commit`, `abort`, a proposed value, several of
- * these, or `nothing yet`.
- */
-export function decisionsOf({ end }: { readonly end: Run['end'] }): string {
-  const { decided } = end.observed as { readonly decided: Readonly<Record<string, string>> };
-  const values = Object.values(decided).map((value) => value.replaceAll('"', ''));
-  return [...new Set(values)].sort().join(' and ') || 'nothing yet';
 }
 
 type ChartSpec = Parameters<typeof chartSvg>[0];

@@ -72,7 +72,7 @@ test.each(lessonNames())('%s has all parts of a lesson', (name) => {
 
 describe('stored output', () => {
   const cell = (flag: string, code: string) => `\`\`\`ts ${flag}\n${code}\n\`\`\``;
-  const imports = cell('hide', "import { rowByRow } from './page/one-by-one.ts';");
+  const imports = cell('hide', "import { table } from './page/show.ts';");
   const updated = async (text: string) => (await evaluate(text, '99-')).markdown;
   const textsIn = (markdown: string, selector: string) => {
     document.body.innerHTML = markdownHtml(markdown);
@@ -108,7 +108,7 @@ describe('stored output', () => {
 
   test('has every row of a table, with its text as text', async () => {
     const texts = ['a | b', '<b>*c*</b>', '[d](e) &amp; `f`', outputEnd];
-    const code = `display(rowByRow(['text'], ${JSON.stringify(texts)}, (text) => [text]));`;
+    const code = `display(table(${JSON.stringify(['text', ...texts].map((text) => [text]))}));`;
     expect(textsIn(await updated(`${imports}\n\n${cell('hide', code)}\n`), 'td')).toEqual(texts);
   });
 

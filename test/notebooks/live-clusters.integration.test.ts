@@ -1,48 +1,24 @@
 /** Every live cluster of the site, after the reader has crashed or isolated one node: it continues or blocks as theory says. */
-import { JSDOM, VirtualConsole } from 'jsdom';
 import { expect, test } from 'vitest';
-import { lessonNames, textOf } from '../../notebooks/kit/course.ts';
-import { homeRun } from '../../notebooks/kit/home-cluster.ts';
-import type { Control } from '../../notebooks/kit/run-cells.ts';
 import { type ClusterOptions, clusterHandler } from '../../src/explorer/cluster/handler.ts';
 import type { ClusterAction, Frame } from '../../src/explorer/cluster/protocol.ts';
 import type { AnySystem } from '../../src/index.ts';
-import { patternDisplay } from '../../src/patterns/display.ts';
-import { raft } from '../../src/protocols/index.ts';
 import { deepSampled, isDeep } from '../sizes.ts';
-import { lessonOf } from './choices/lesson.ts';
 import { theories } from './cluster-theories.ts';
+import { isInitial, linksOf, siteClusters } from './clusters/site-clusters.ts';
 
-type Arguments = [AnySystem, ClusterOptions & { readonly title: string }];
-
-const { document } = new JSDOM('', { virtualConsole: new VirtualConsole() }).window;
-Object.assign(globalThis, { document });
-
-const clusters: [page: string, ...Arguments, choice: string][] = [
-  ['home', raft as AnySystem, { ...homeRun, title: 'Raft' }, ''],
-];
-for (const name of lessonNames()) {
-  const lesson = lessonOf(textOf(`notebooks/${name}.md`));
-  for (const cell of lesson.cells.filter((code) => /\bcluster\(/.test(code))) {
-    for (const choice of [{}, ...(isDeep ? otherChoices(await lesson.controlsOf(cell)) : [])]) {
-      // The cell displays the arguments of the view in its place.
-      const { shown } = await lesson.run(cell.replaceAll(/\bcluster\(/g, 'Array.of('), choice);
-      for (const [system, options] of shown.filter(Array.isArray) as unknown as Arguments[])
-        clusters.push([
-          name,
-          { ...system, display: system.display ?? patternDisplay },
-          options,
-          Object.entries(choice).flat().join('='),
-        ]);
-    }
-  }
-}
+// The switches plant bugs, which no theory covers.
+const clusters = siteClusters.filter(
+  isDeep
+    ? ({ choice }) => Object.values(choice).every((value) => typeof value !== 'boolean')
+    : isInitial,
+);
 
 test('the pages with a theory are those with a live cluster', () => {
-  expect(new Set(clusters.map(([page]) => page))).toEqual(new Set(Object.keys(theories)));
+  expect(new Set(clusters.map(({ page }) => page))).toEqual(new Set(Object.keys(theories)));
 });
 
-for (const [page, system, { title, ...options }, choice] of clusters) {
+for (const { page, name, system, options } of clusters) {
   const theory = theories[page];
   if (theory === undefined) continue;
   const nodes = readerOf(system, options)
@@ -53,16 +29,12 @@ for (const [page, system, { title, ...options }, choice] of clusters) {
       (['crash', 'isolation'] as const).map((kind) => [kind, node, atMs] as const),
     ),
   );
-  const name = [page, title, choice].filter(Boolean).join(', ');
   test.each(deepSampled(faults, 17))(`${name}: %s of %s at %i ms`, (kind, node, atMs) => {
     const reader = readerOf(system, options);
     const isUp = (frame: Frame) => frame.nodes.some((one) => one.id === node && one.isUp);
-    const links = nodes
-      .filter((other) => other !== node)
-      .flatMap((other) => [[node, other] as const, [other, node] as const]);
 
     const before = reader.playTo(atMs);
-    if (kind === 'isolation') reader.act({ type: 'cut', links });
+    if (kind === 'isolation') reader.act({ type: 'cut', links: linksOf(node, nodes) });
     else if (isUp(before)) reader.act({ type: 'crash', node });
     const during = reader.playTo(atMs + theory.waitMs);
 
@@ -71,15 +43,6 @@ for (const [page, system, { title, ...options }, choice] of clusters) {
     const after = reader.playTo(atMs + 2 * theory.waitMs);
     theory.expect({ kind, node, before, during, after });
   });
-}
-
-/** Moves one control to each other entry of its menu, or to an end of its slider. The switches plant bugs, so they stay. */
-function otherChoices(controls: ReadonlyMap<string, Control>) {
-  return [...controls].flatMap(([name, { value, entries, extent }]) =>
-    (entries ?? extent ?? [])
-      .filter((other) => other !== value && typeof other !== 'boolean')
-      .map((other) => ({ [name]: other })),
-  );
 }
 
 /** Sends the requests of the view's controls. */

@@ -33,8 +33,7 @@ const evaluatedMs = (monitor: MonitorContext | undefined): number | undefined =>
   monitor?.memory?.evaluatedMs[0] ?? undefined;
 const alertOf = (monitor: MonitorContext | undefined) =>
   monitor?.memory?.rules[0]?.active[0]?.alert;
-const monitorIn = (view: Step['previous']) =>
-  contextOf<MonitorContext>(view, (address) => address === 'monitor');
+const monitorIn = (view: Step['previous']) => contextOf<MonitorContext>(view, 'monitor');
 
 function evaluation({ ratio, threshold }: Watched): Narrator {
   return ({ view, previous }) => {
@@ -45,7 +44,7 @@ function evaluation({ ratio, threshold }: Watched): Narrator {
     const [value = Number.NaN] = ratiosAt(monitor, ratio, [atMs]);
     const [alert, before] = [alertOf(monitor), alertOf(earlier)];
     if (Number.isNaN(value))
-      return `At ${clock(atMs)} the window has too few samples for a rate, so the alert is inactive.`;
+      return `At ${clock(atMs)} the error ratio has no data, so the alert is inactive.`;
     const scrape = `At ${clock(atMs)} the error ratio is ${percent(value)}`;
     if (alert === undefined) {
       if (before === undefined) return `${scrape}, and the alert is inactive.`;
@@ -63,13 +62,14 @@ function evaluation({ ratio, threshold }: Watched): Narrator {
   };
 }
 
-const outage: Narrator = ({ decision, atUs = 0 }) => {
+const outage: Narrator = ({ decision, view, atUs = 0 }) => {
   if (decision?.type !== 'crash' && decision?.type !== 'restart') return undefined;
   if (decision.node !== 'payments') return undefined;
   const at = `At ${clock(atUs / 1000)} payments`;
+  const isReachable = view.isConnected('shop', 'payments') && view.isConnected('payments', 'shop');
   return decision.type === 'crash'
-    ? `${at} goes down: from now on, every request of the shop fails.`
-    : `${at} is back, and requests succeed again.`;
+    ? `${at} goes down: every new request of the shop fails.`
+    : `${at} is back${isReachable ? ', and the shop can reach it again' : ''}.`;
 };
 
 export const alertNarrator = (opening: string, watched: Watched): Narrator =>

@@ -1,7 +1,16 @@
 /** Narrates a shop that calls the service `payments` through a timeout, and a retry or a circuit breaker. */
 import type { BreakerContext } from '../../../src/patterns/resilience/breaker-machine.ts';
 import type { DispatcherContext } from '../../../src/patterns/services/dispatcher-context.ts';
-import { contextOf, marked, type Narrator, narratorOf, received, type Step, sent } from './step.ts';
+import {
+  capitalized,
+  contextOf,
+  marked,
+  type Narrator,
+  narratorOf,
+  received,
+  type Step,
+  sent,
+} from './step.ts';
 
 interface Outcome {
   readonly call: string;
@@ -10,13 +19,12 @@ interface Outcome {
 
 /** Calls are named `c1`, `c2` and so on, after their customers. */
 const customer = (call: string): string => `customer ${call.slice(1)}`;
-const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
 const counted = (count: number, noun: string): string =>
   `${count} ${noun}${count === 1 ? '' : 's'}`;
 
 function queueOf({ view }: Step): string {
-  const desk = contextOf<DispatcherContext>(view, (address) => address === 'payments/desk');
+  const desk = contextOf<DispatcherContext>(view, 'payments/desk');
   const length = desk?.waiting.length ?? 0;
   return length === 0 ? 'payments starts on it' : `the queue grows to ${length}`;
 }
@@ -41,7 +49,7 @@ const storm: Narrator = (step) => {
   if (response === undefined) return undefined;
   return (
     served(step) ??
-    `Wasted work: payments responds for ${customer(response.key)}, but the shop has given that attempt up.`
+    `Wasted work: payments responds for ${customer(response.key)}, but the shop no longer waits for that attempt.`
   );
 };
 
@@ -68,6 +76,8 @@ const breaker: Narrator = (step) => {
     return step.view.isUp('payments')
       ? `Payments is up, but the breaker does not know: it rejects ${who} without a call.`
       : `The breaker rejects ${who} at once, without a call or a wait.`;
+  // The breaker does not count a call that it has admitted before it opened.
+  if (outcome?.error !== undefined && !before?.in('closed')) return `The call of ${who} times out.`;
   if (outcome?.error !== undefined)
     return `The call of ${who} times out: the breaker has counted ${counted(failures + 1, 'failure')}.`;
   if (sent(step, 'call').length === 0) return served(step);

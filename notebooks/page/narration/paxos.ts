@@ -16,16 +16,18 @@ const ballots: Narrator = (step) => {
     case '1a':
       return `${from} sends Prepare, and asks for promises for ballot ${message.ballot}.`;
     case '1b': {
-      const report = message.vote ? `its vote for ${message.vote.value}` : 'that it has not voted';
+      const report = message.vote
+        ? `its vote for ${message.vote.value} in ballot ${message.vote.ballot}`
+        : 'that it has not voted';
       return `${from} promises to reject ballots below ${message.ballot}, and reports ${report}.`;
     }
     case '2a': {
-      const own = contextOf<{ value: string }>(step.view, (one) => one === `${from}/proposer`);
+      const own = contextOf<{ value: string }>(step.view, `${from}/proposer`);
       const whose = own?.value === message.value ? 'its own' : 'the reported';
       return `${from} has promises from a majority, and sends Accept with ${whose} value ${message.value}.`;
     }
     case '2b':
-      return `${from} has its vote for ${message.value} on disk, and responds with Accepted.`;
+      return `${from} has its vote for ${message.value} in ballot ${message.ballot} on disk, and responds with Accepted.`;
     case 'NACK':
       return `${from} rejects ballot ${message.ballot} of ${to}, because it has promised ballot ${message.promised}.`;
     default:

@@ -1,10 +1,13 @@
 /** What a narrator reads from one step of a run, and the sentences for the faults that a reader can inject. */
+
 import type { Narrator } from '../../../src/explorer/cluster/captions.ts';
+import type { Links } from '../../../src/explorer/cluster/protocol.ts';
+import { joinWithAnd } from '../../../src/model/data/join-with-and.ts';
 
 export type { Narrator };
 export type Step = Parameters<Narrator>[0];
 
-/** A call, a response or a cancellation, with the nodes that it travels between. */
+/** A message, with the nodes that it travels between. */
 interface Traffic {
   readonly type: string;
   readonly from: string;
@@ -13,9 +16,12 @@ interface Traffic {
   readonly service?: string;
   readonly attempt?: string;
   readonly error?: string;
+  readonly state?: string;
 }
 
 export const nodeOf = (address: string): string => address.split('/')[0] ?? address;
+
+export const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
 const trafficOf = ({ from, to, message }: { from: string; to: string; message: object }) =>
   ({ ...message, from: nodeOf(from), to: nodeOf(to) }) as Traffic;
@@ -43,13 +49,28 @@ export function marked<T = object>(
   return mark?.type === 'mark' ? { ...(mark.data as T), node: nodeOf(mark.process) } : undefined;
 }
 
-/** The context of the first running process whose address passes the test. */
-export function contextOf<T>(
-  view: Step['view'],
-  test: (address: string) => boolean,
-): T | undefined {
-  const process = view.all.find(({ up, address }) => up && test(address));
+/** Undefined if the process is down. */
+export function contextOf<T>(view: Step['view'], address: string): T | undefined {
+  const process = view.all.find((candidate) => candidate.address === address);
   return process?.up ? (process.context as T) : undefined;
+}
+
+/** Names the two sides if the links are all those between them, and otherwise counts them. */
+function linksName(links: Links): string {
+  const pairs = new Set(links.map((link) => link.toSorted().join()));
+  const neighboursOf = (node = ''): string[] =>
+    [...new Set(links.filter((link) => link.includes(node)).flat())]
+      .filter((other) => other !== node)
+      .sort();
+  const far = neighboursOf(links[0]?.[0]);
+  const near = neighboursOf(far[0]);
+  if (pairs.size === 1) return `the link between ${near} and ${far}`;
+  const isComplete = near.every((one) =>
+    far.every((other) => pairs.has([one, other].sort().join())),
+  );
+  return isComplete && pairs.size === near.length * far.length
+    ? `the links that join ${joinWithAnd(near)} to ${joinWithAnd(far)}`
+    : `${pairs.size} links`;
 }
 
 /** Narrates crashes, restarts and changes of the network. */
@@ -60,9 +81,9 @@ const faultSentence: Narrator = ({ decision }) => {
     case 'restart':
       return `${decision.node} restarts.`;
     case 'cut':
-      return 'The network is cut: messages across the cut are lost.';
+      return `The network loses ${linksName(decision.links)}.`;
     case 'mend':
-      return 'The network heals.';
+      return `The network regains ${decision.links ? linksName(decision.links) : 'all its links'}.`;
     case 'drop':
       return decision.cause === 'loss'
         ? `A message from ${nodeOf(decision.from)} to ${nodeOf(decision.to)} is lost.`
@@ -71,6 +92,12 @@ const faultSentence: Narrator = ({ decision }) => {
       return undefined;
   }
 };
+
+/** Says the sentences of all narrators that have one. */
+export const allOf =
+  (...narrators: readonly Narrator[]): Narrator =>
+  (step) =>
+    narrators.flatMap((narrator) => narrator(step) ?? []).join(' ') || undefined;
 
 /** Says `opening` before the first step, and then the sentence of the first narrator that has one. */
 export const narratorOf =

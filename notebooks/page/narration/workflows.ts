@@ -52,7 +52,7 @@ const recovery: Narrator = (step) => {
   if (restarted !== undefined)
     return `${restarted.node} restarts, finds an unfinished workflow in its log, and runs it from the first line.`;
   if (marked(step, 'recovered') !== undefined && serviceCalls(step).length > 0)
-    return `The replay is over: the log has no response of ${namesOf(step)}, so ${serviceCalls(step).length > 1 ? 'each' : 'the'} call is sent, with the idempotency key that it had before.`;
+    return `The replay is over: the log has no response of ${namesOf(step)}, so ${serviceCalls(step).length > 1 ? 'each' : 'the'} call is sent, with the idempotency key of any earlier attempt.`;
   if (decision?.type !== 'fire' || !decision.timer.includes('.replay.')) return undefined;
   const response = effects.find(
     (effect) => effect.type === 'local' && ['reply', 'failed'].includes(effect.message.type),

@@ -12,7 +12,7 @@ describeLesson('05-raft', (shared) => {
   test('a command goes from request to commit, one sentence at a time', async () => {
     const view = liveView((await shared()).page, 'One command is replicated');
     expect(await view.stepTo(/s3 learns from a heartbeat that entry 2/)).toMatch(
-      /c1 sends a command.*s1 appends c1\.1.*s2 copies.*acknowledges.*s1 commits.*c1 learns/s,
+      /c1 sends the command.*s1 appends c1\.1.*s2 copies.*acknowledges.*s1 commits.*c1 learns/s,
     );
   });
 
@@ -32,7 +32,7 @@ describeLesson('05-raft', (shared) => {
     await setControl('seed', '4');
     expect(await text()).toContain(`Here ${winner} wins`);
 
-    const [cutOff, figure8] = [1, 2].map((nth) => page.locator('.cluster-view').nth(nth)) as [
+    const [cutOff, figure8] = [2, 3].map((nth) => page.locator('.cluster-view').nth(nth)) as [
       Locator,
       Locator,
     ];

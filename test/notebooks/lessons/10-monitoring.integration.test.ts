@@ -26,7 +26,7 @@ describeLesson(lesson, (shared) => {
     await read(() => view.stepTo(/^At 1:30 .* the alert fires/));
     await view.press('Go to start');
     await view.press('Isolate monitor');
-    expect(await view.stepTo(/^At 3:00 the window has too few samples/)).not.toContain('fires');
+    expect(await view.stepTo(/^At 3:00 the error ratio has no data/)).not.toContain('fires');
   });
 
   test("a rule's pending period delays its alert, and suppresses short failures", async () => {

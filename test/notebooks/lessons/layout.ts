@@ -28,6 +28,11 @@ const script = `(() => {
         if (width > 0 && height > 3) problems.push('overlap: ' + nameOf(label) + ' and ' + nameOf(other));
       }
   }
+  for (const diagram of shown('main svg.space-time')) {
+    const label = diagram.querySelector('text');
+    const size = parseFloat(getComputedStyle(label).fontSize) * label.getScreenCTM().a;
+    if (size < 9.9) problems.push('small text: ' + nameOf(diagram));
+  }
   const parts = shown('main :is(h2, form[class*=inputs-], svg, table, .cluster-view, strong, .holds, .violated)');
   for (const [index, part] of parts.entries()) {
     const next = parts[index + 1];

@@ -185,7 +185,7 @@ class ClusterView {
     const end = this.#player.isAtEnd && kind !== 'violated' ? response.end?.words : undefined;
     this.#status.dataset.kind = isRoutine ? 'unknown' : kind;
     setText(this.#status, isRoutine ? '' : words);
-    setText(this.#end, end ?? (this.#player.isQuiet ? 'Nothing new has happened since.' : ''));
+    setText(this.#end, end ?? (this.#player.isQuiet ? 'The run has moved on since.' : ''));
     // Sentences follow each other too fast to be read aloud, unless playback holds on them.
     this.#event.ariaLive = isPlaying ? 'off' : 'polite';
     setText(this.#event, frame.caption.text);

@@ -1,0 +1,5 @@
+/** Lets a worker cell hand its time series to the page, which can receive only plain data. */
+export {
+  deserializeSeries,
+  serializeSeries,
+} from '../../src/monitoring/agents/serialized-series.ts';
