@@ -49,7 +49,7 @@ import { measureFailures } from '../../src/studies/protocols/measure-failures.ts
 import { seedsOf } from '../../src/studies/run-until.ts';
 import { deepSized } from '../sizes.ts';
 import { primaryCopy } from './primary-copy.ts';
-import { queueLatencies, singleServer, trueQuantile } from './single-server.ts';
+import { hedgedServer, queueLatencies, singleServer, trueQuantile } from './single-server.ts';
 
 const fixed = { p50Ms: 10, p99Ms: 10, fsyncMs: 5 };
 
@@ -508,6 +508,12 @@ describe('an M/D/1 queue', () => {
     [[pause(700)]],
     [
       [
+        { fault: 'slow-disk', node: 's1', factor: 2, atMs: 1600 },
+        { fault: 'heal', atMs: 1800 },
+      ],
+    ],
+    [
+      [
         { fault: 'pause', node: 's1', atMs: 700 },
         { fault: 'heal', atMs: 1200 },
       ],
@@ -526,6 +532,7 @@ describe('an M/D/1 queue', () => {
 
   test.each<Fault>([
     { fault: 'slow-disk', node: 's1', factor: 2, forMs: 60_000 },
+    { fault: 'slow-disk', node: 's1', factor: 2, atMs: 1500 },
     { ...pause(0), forMs: 50, repeat: { everyMs: 100, times: 100 } },
   ])('is overloaded by a $fault that outlasts the run', (fault) => {
     expect(
@@ -534,6 +541,23 @@ describe('an M/D/1 queue', () => {
       reason: expect.stringMatching(/^overloaded: serves about 2[56]0/),
       note: expect.stringContaining('added faults'),
     });
+  });
+
+  test('is overloaded by a preset only if its crash lasts', () => {
+    const median = (faults: string) =>
+      latencyOf(hedgedServer, { perSecond: 700 }, { faults }).percentile(0.5);
+    expect(median('crash-for-ever')).toEqual({
+      reason: 'overloaded: serves about 500/s',
+      note: expect.stringContaining('added faults'),
+    });
+    expect(median('crash')).toHaveProperty('value');
+  });
+
+  test('meets a preset after the warm-up of its clients', () => {
+    const system = variant(singleServer(), 'patient', { benchmark: { timeoutMs: 1000 } });
+    // The pause of the preset takes at least 50 ms.
+    const { sortedMs } = latencyOf(system, { perSecond: 100 }, { faults: 'pause' });
+    expect(sortedMs.at(-1)).toBeGreaterThan(50);
   });
 
   test('is not blamed for too few clients', () => {

@@ -87,3 +87,49 @@ export function singleServer({ maxClients = 100, throwsAt = Infinity } = {}): An
     }),
   });
 }
+
+const hedgingClient = setup({ types: { context: {} as { serial: number } } }).createMachine({
+  id: 'client',
+  context: { serial: 0 },
+  initial: 'idle',
+  states: {
+    idle: { on: { WRITE: 'waiting' } },
+    waiting: {
+      entry: emit(({ context }) => send(['s1', 's2'], { type: 'STORE', ...context })),
+      on: {
+        DONE: {
+          guard: ({ context, event }) => event.serial === context.serial,
+          target: 'idle',
+          actions: [
+            assign({ serial: ({ context }) => context.serial + 1 }),
+            emit(mark('returned')),
+          ],
+        },
+      },
+    },
+  },
+});
+
+const replica = (isDurable: boolean) =>
+  defineProcess({
+    machine: setup({
+      actions: {
+        store: emit(write('x', 'forced')),
+        reply: emit(({ event }) => send(event.from, { type: 'DONE', serial: event.serial })),
+      },
+    }).createMachine({ on: { STORE: { actions: isDurable ? ['store', 'reply'] : ['reply'] } } }),
+  });
+
+/** The clients also ask s2, which has no disk. They wait for the queue of s1 only once s2 is down. */
+export const hedgedServer: AnySystem = defineSystem({
+  name: 'hedged',
+  parameters: { clients: integer(1, { min: 1, max: 100 }) },
+  nodes: ({ clients }) => ({
+    s1: replica(true),
+    s2: replica(false),
+    ...replicate('c', clients, () =>
+      defineProcess({ machine: hedgingClient, operations: [{ type: 'WRITE' }] }),
+    ),
+  }),
+  benchmark: { sites: () => [['s1'], ['s2']] },
+});

@@ -1,6 +1,7 @@
 /** Chooses the length of the runs and the number of clients for a load, and finds out whether the system keeps up. */
 import { quantile } from '../../statistics/order-statistics.ts';
 import { loadClients } from '../protocols/measure-commit-latency.ts';
+import { lastingSchedules } from './lasting-faults.ts';
 import { placeClients } from './place-clients.ts';
 import {
   afterTransient,
@@ -11,12 +12,7 @@ import {
   meanOf,
 } from './steady-state.ts';
 import type { Testbed } from './testbed.ts';
-import {
-  type AddedFaults,
-  lastingFaults,
-  type TimedRequest,
-  timeRequests,
-} from './time-requests.ts';
+import { type AddedFaults, type TimedRequest, timeRequests } from './time-requests.ts';
 
 export interface Budget {
   /** The requests in all, without load or with one request per run. */
@@ -62,12 +58,15 @@ export function sampleLoad(testbed: Testbed, budget: Budget, faults: AddedFaults
       .map((seed) => placements.flatMap((placed) => timeRequests(placed, perRun, seed, faults)));
     return { replications, perRun, clients };
   }
-  // The backlog of a transient fault drains again, so it must neither pass for overload nor hide one.
-  const lasting = lastingFaults(faults, (1000 * budget.long) / deployment.perSecond);
-  const steady = withEnoughClients(testbed, (placed) => underLoad(placed, budget, lasting));
-  const hasTransient =
-    hasFaults(faults) && (typeof faults === 'string' || lasting.length < faults.length);
-  if (!hasTransient || steady.servedPerSecond !== undefined) return steady;
+  const runMs = (1000 * budget.long) / deployment.perSecond;
+  for (const lasting of lastingSchedules(testbed, faults, runMs)) {
+    const steady = withEnoughClients(testbed, (placed) => underLoad(placed, budget, lasting));
+    const isAsGiven =
+      typeof faults === 'string'
+        ? !hasFaults(faults)
+        : faults.every((fault) => lasting.includes(fault));
+    if (isAsGiven || steady.servedPerSecond !== undefined) return steady;
+  }
   return withEnoughClients(testbed, (placed) =>
     underLoad(placed, budget, faults, { keepsUp: true }),
   );

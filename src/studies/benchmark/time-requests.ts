@@ -17,6 +17,7 @@ import {
 } from '../protocols/sample-requests.ts';
 import { seedsOf } from '../run-until.ts';
 import { watchJudged } from './judge.ts';
+import { endMsOf } from './lasting-faults.ts';
 import {
   gapMsOf,
   hostsOf,
@@ -112,30 +113,6 @@ export function timeRequests(
   return requests.filter(({ isWarmUp, isStarted }) => !isWarmUp && (isLoaded || isStarted));
 }
 
-/** The last time at which a fault can begin or end. */
-const endMsOf = (fault: Fault): number =>
-  (fault.atMs ?? 0) + (('forMs' in fault && fault.forMs) || 0);
-
-/** The added faults that have not ended by `untilMs`. Those of a preset count as transient. */
-export function lastingFaults(faults: AddedFaults, untilMs: number): Schedule {
-  if (typeof faults === 'string') return [];
-  const repairs = (repair: Fault, fault: Fault): boolean => {
-    const atMs = repair.atMs ?? 0;
-    if (atMs < (fault.atMs ?? 0) || atMs >= untilMs) return false;
-    if (repair.fault === 'restart') return fault.fault === 'crash' && fault.node === repair.node;
-    return (
-      repair.fault === 'heal' &&
-      (!('node' in fault) || (repair.nodes?.includes(fault.node) ?? true))
-    );
-  };
-  return faults.filter((fault) => {
-    if (fault.fault === 'restart' || faults.some((other) => repairs(other, fault))) return false;
-    if (!('forMs' in fault) || fault.forMs === undefined) return true;
-    const { everyMs = 0, times = 1 } = ('repeat' in fault ? fault.repeat : undefined) ?? {};
-    return endMsOf(fault) + everyMs * (times - 1) >= untilMs;
-  });
-}
-
 function timeSeparately(
   testbed: Testbed,
   count: number,
@@ -181,20 +158,29 @@ function optionsWith(
 ): RunOptions {
   const readyMs = readyMsOf(testbed);
   const loss = lossOf(testbed.deployment, hostsOf(testbed), readyMs);
-  const delayed = (fault: Fault): Fault =>
-    'point' in fault || 'mark' in fault ? fault : { ...fault, atMs: readyMs + (fault.atMs ?? 0) };
   const added =
     typeof faults === 'string'
-      ? resolvePreset(
-          testbed.system,
-          faults,
-          optionsOf(testbed, seed, arrivalsMs, loss),
-        ).faults.filter((fault) => !('node' in fault && testbed.clients.includes(fault.node)))
-      : validateSchedule(testbed.instance, faults.map(delayed));
+      ? presetFaults(testbed, faults, optionsOf(testbed, seed, arrivalsMs, loss))
+      : validateSchedule(testbed.instance, delayed(faults, readyMs));
   if (added.some(({ fault }) => fault === 'heal') && (loss.length > 0 || testbed.clockRate !== 1))
     throw new UserError(
       'the fault heal would also end the loss and the scaled timers of the deployment; end each fault with forMs or restart instead',
       'invalid-option',
     );
   return optionsOf(testbed, seed, arrivalsMs, [...loss, ...added]);
+}
+
+const isTimed = (fault: Fault): boolean => !('point' in fault || 'mark' in fault);
+
+const delayed = (faults: Schedule, byMs: number): Schedule =>
+  faults.map((fault) => (isTimed(fault) ? { ...fault, atMs: byMs + (fault.atMs ?? 0) } : fault));
+
+/** A preset aims at the first requests of a run. If those are of the warm-up, its faults wait for the measured ones. */
+function presetFaults(testbed: Testbed, name: string, options: RunOptions): Schedule {
+  const faults = resolvePreset(testbed.system, name, options).faults.filter(
+    (fault) => !('node' in fault && testbed.clients.includes(fault.node)),
+  );
+  const startMs = Math.min(...faults.filter(isTimed).map(({ atMs = 0 }) => atMs));
+  const firstMs = options.operations?.[testbed.callers.length]?.atMs ?? 0;
+  return testbed.isOnce || startMs >= firstMs ? faults : delayed(faults, firstMs - startMs);
 }

@@ -1,0 +1,52 @@
+/** The added faults that decide whether a system keeps up with its load. */
+import type { Fault, Schedule } from '../../model/situation/faults.ts';
+import { failingNodes } from '../../simulator/faults/failing-nodes.ts';
+import { presetSchedule } from '../../simulator/faults/presets.ts';
+import type { Testbed } from './testbed.ts';
+
+/**
+ * The schedules under which overload is judged, in runs of `runMs`. The backlog of a transient fault drains again, so it
+ * must neither pass for overload nor hide one. The other faults begin at once, so that a backlog grows throughout a run.
+ */
+export function lastingSchedules(
+  { instance, clients, seeds }: Testbed,
+  faults: string | Schedule,
+  runMs: number,
+): readonly Schedule[] {
+  if (typeof faults !== 'string')
+    return [
+      lastingFaults(faults, runMs).map((fault) => (fault.atMs ? { ...fault, atMs: 0 } : fault)),
+    ];
+  const drawn = lastingFaults(presetSchedule(instance, faults, seeds[0] ?? 1), Infinity);
+  if (!drawn.some(({ fault }) => fault === 'crash')) return [[]];
+  // A preset draws its node anew in each run, and the loss of only one of them may overload the rest.
+  const servers = failingNodes(instance).filter((node) => !clients.includes(node));
+  return [[], ...servers.map((node): Schedule => [{ fault: 'crash', node }])];
+}
+
+/** The last time at which a fault can begin or end. */
+export const endMsOf = (fault: Fault): number =>
+  (fault.atMs ?? 0) + (('forMs' in fault && fault.forMs) || 0);
+
+/** The faults that have no end, or are as long as a run and begin within it. */
+function lastingFaults(faults: Schedule, runMs: number): Schedule {
+  return faults.filter((fault) => {
+    if (fault.fault === 'restart' || fault.fault === 'heal') return false;
+    const { atMs = 0 } = fault;
+    const { everyMs = 0, times = 1 } = ('repeat' in fault ? fault.repeat : undefined) ?? {};
+    const hasEnd = 'forMs' in fault && fault.forMs !== undefined;
+    const endMs = Math.min(
+      hasEnd ? endMsOf(fault) + everyMs * (times - 1) : Infinity,
+      ...faults.filter((other) => repairs(other, fault)).map(endMsOf),
+    );
+    return endMs === Infinity || (atMs < runMs && endMs - atMs >= runMs);
+  });
+}
+
+function repairs(repair: Fault, fault: Fault): boolean {
+  if ((repair.atMs ?? 0) < (fault.atMs ?? 0)) return false;
+  if (repair.fault === 'restart') return fault.fault === 'crash' && fault.node === repair.node;
+  return (
+    repair.fault === 'heal' && (!('node' in fault) || (repair.nodes?.includes(fault.node) ?? true))
+  );
+}
