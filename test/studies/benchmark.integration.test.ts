@@ -40,6 +40,8 @@ import { deploy } from '../../src/studies/benchmark/deploy.ts';
 import { deployedParameters } from '../../src/studies/benchmark/deployed-parameters.ts';
 import type { Figure } from '../../src/studies/benchmark/figure.ts';
 import { measureRequests } from '../../src/studies/benchmark/measure-requests.ts';
+import { reachesSteadyState } from '../../src/studies/benchmark/sample-load.ts';
+import type { TimedRequest } from '../../src/studies/benchmark/time-requests.ts';
 import { checkedParameters, reportOn } from '../../src/studies/own/user-systems-report.ts';
 import { type Candidate, candidates } from '../../src/studies/protocols/candidates.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
@@ -559,6 +561,22 @@ describe('an M/D/1 queue', () => {
     const { sortedMs } = latencyOf(system, { perSecond: 100 }, { faults: 'pause' });
     expect(sortedMs.at(-1)).toBeGreaterThan(50);
   });
+
+  test.each([
+    [350, true],
+    [520, false],
+  ])(
+    'at %i/s, with a slow path that one region mostly takes, is steady: %s',
+    (perSecond, isSteady) => {
+      const runs = [1, 2, 3].map((seed) =>
+        queueLatencies(perSecond, 2000, seed).map((ms, at) => {
+          const isSlow = (at % 2 === 0) !== (at % 11 === 0);
+          return { region: `r${at % 2}`, ms: ms + (isSlow ? 60 : 0) } as TimedRequest;
+        }),
+      );
+      expect(reachesSteadyState(runs)).toBe(isSteady);
+    },
+  );
 
   test('is not blamed for too few clients', () => {
     const faults = [{ fault: 'delay', by: constant(20) }] as const;

@@ -141,8 +141,7 @@ function underLoad(
         };
     }
     sample.lacksClients ||= lacksClients(placed, runs, faults, meanMsOf);
-    sample.isUnsteady ||=
-      isQueued && !isDisturbed && !isSteady(excessesOf(runs.map(afterTransient)));
+    sample.isUnsteady ||= isQueued && !isDisturbed && !reachesSteadyState(runs);
   }
   return { ...sample, replications };
 }
@@ -156,17 +155,27 @@ function canHideQueue(run: Requests, perSecond: number): boolean {
   return (deviationMs * perSecond) / 1000 > 2;
 }
 
-/** The latencies less the mean of their region and operation, whose differences would hide a queue. */
-function excessesOf(runs: readonly Requests[]): readonly (readonly number[])[] {
+const medianMsOf = (requests: Requests): number =>
+  quantile(requests.map(({ ms }) => ms).sort(ascending), 0.5);
+
+/** Regions take turns, so unequal shares of slow requests would look like memory. Around the medians, the shares are equal. */
+export const reachesSteadyState = (runs: readonly Requests[]): boolean =>
+  isSteady(excessesOf(runs.map(afterTransient), medianMsOf));
+
+/** The latencies less the centre of their region and operation, whose differences would hide a queue. */
+function excessesOf(
+  runs: readonly Requests[],
+  centreOf = meanMsOf,
+): readonly (readonly number[])[] {
   const keyOf = ({ region, type }: TimedRequest): string => `${region} ${type}`;
   const answered = runs.flat().filter(({ ms }) => ms < Infinity);
-  const means = new Map(
+  const centres = new Map(
     [...new Set(answered.map(keyOf))].map((key) => [
       key,
-      meanMsOf(answered.filter((one) => keyOf(one) === key)),
+      centreOf(answered.filter((one) => keyOf(one) === key)),
     ]),
   );
-  return runs.map((run) => run.map((one) => one.ms - (means.get(keyOf(one)) ?? 0)));
+  return runs.map((run) => run.map((one) => one.ms - (centres.get(keyOf(one)) ?? 0)));
 }
 
 /** The rate of responses in the middle half of a run. */
