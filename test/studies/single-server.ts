@@ -113,6 +113,7 @@ const hedgingClient = setup({ types: { context: {} as { serial: number } } }).cr
 const replica = (isDurable: boolean) =>
   defineProcess({
     machine: setup({
+      types: { events: {} as { type: 'STORE'; from: string; serial: number } },
       actions: {
         store: emit(write('x', 'forced')),
         reply: emit(({ event }) => send(event.from, { type: 'DONE', serial: event.serial })),
