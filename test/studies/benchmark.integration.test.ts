@@ -41,7 +41,7 @@ import { deployedParameters } from '../../src/studies/benchmark/deployed-paramet
 import type { Figure } from '../../src/studies/benchmark/figure.ts';
 import { measureRequests } from '../../src/studies/benchmark/measure-requests.ts';
 import { reachesSteadyState } from '../../src/studies/benchmark/sample-load.ts';
-import type { TimedRequest } from '../../src/studies/benchmark/time-requests.ts';
+import { type TimedRequest, timeRequests } from '../../src/studies/benchmark/time-requests.ts';
 import { checkedParameters, reportOn } from '../../src/studies/own/user-systems-report.ts';
 import { type Candidate, candidates } from '../../src/studies/protocols/candidates.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
@@ -560,6 +560,20 @@ describe('an M/D/1 queue', () => {
     // The pause of the preset takes at least 50 ms.
     const { sortedMs } = latencyOf(system, { perSecond: 100 }, { faults: 'pause' });
     expect(sortedMs.at(-1)).toBeGreaterThan(50);
+  });
+
+  test('meets a preset in every run, although clients never fail', () => {
+    const settings = {
+      deployment: deploymentFrom({ perSecond: 200 }),
+      given: {},
+      seeds: [1],
+      clientMs: 0,
+    };
+    const [{ testbed }] = deploy(singleServer(), { servers: 1 }, settings);
+    const undisturbed = seedsOf(1, 30).filter((seed) =>
+      timeRequests(testbed, 30, seed, 'pause').every(({ ms }) => ms < 25),
+    );
+    expect(undisturbed).toEqual([]);
   });
 
   test.each([

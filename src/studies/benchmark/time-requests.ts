@@ -177,10 +177,26 @@ const delayed = (faults: Schedule, byMs: number): Schedule =>
 
 /** A preset aims at the first requests of a run. If those are of the warm-up, its faults wait for the measured ones. */
 function presetFaults(testbed: Testbed, name: string, options: RunOptions): Schedule {
-  const faults = resolvePreset(testbed.system, name, options).faults.filter(
-    (fault) => !('node' in fault && testbed.clients.includes(fault.node)),
-  );
+  const faults = faultsOfServers(testbed, name, options);
   const startMs = Math.min(...faults.filter(isTimed).map(({ atMs = 0 }) => atMs));
   const firstMs = options.operations?.[testbed.callers.length]?.atMs ?? 0;
   return testbed.isOnce || startMs >= firstMs ? faults : delayed(faults, firstMs - startMs);
+}
+
+/** Ends the search in a system whose servers may not fail. */
+const maxDraws = 50;
+
+/** Clients never fail, so a preset that strikes no other node is drawn again. */
+function faultsOfServers(
+  { system, clients }: Testbed,
+  name: string,
+  options: RunOptions,
+): Schedule {
+  for (let draw = 0; ; draw++) {
+    const seed = draw === 0 ? options.seed : `${options.seed}/${draw}`;
+    const { faults } = resolvePreset(system, name, { ...options, seed });
+    const kept = faults.filter((fault) => !('node' in fault && clients.includes(fault.node)));
+    const strikesServer = kept.some((fault) => 'node' in fault);
+    if (strikesServer || kept.length === faults.length || draw === maxDraws) return kept;
+  }
 }
