@@ -51,7 +51,13 @@ import { measureFailures } from '../../src/studies/protocols/measure-failures.ts
 import { seedsOf } from '../../src/studies/run-until.ts';
 import { deepSized } from '../sizes.ts';
 import { primaryCopy } from './primary-copy.ts';
-import { hedgedServer, queueLatencies, singleServer, trueQuantile } from './single-server.ts';
+import {
+  hedgedServer,
+  oneWriter,
+  queueLatencies,
+  singleServer,
+  trueQuantile,
+} from './single-server.ts';
 
 const fixed = { p50Ms: 10, p99Ms: 10, fsyncMs: 5 };
 
@@ -648,6 +654,13 @@ function expectByRegion(
     expect(numberOf(p50Ms) / formula(region)).toBeCloseTo(1, 1);
   return found.map(({ p50Ms }) => numberOf(p50Ms));
 }
+
+test('a latency names its regions unless all have sent requests', () => {
+  const median = (system: AnySystem) =>
+    latencyOf(system, { regions: 'us-east-1,us-west-2,eu-west-1' }).shownPercentile(0.5);
+  expect(median(oneWriter).note).toBe('only from us-east-1');
+  expect(median(singleServer()).note).toBeUndefined();
+});
 
 test.each([1, 100])(
   'with at most %d clients, each region adds its way to the server',

@@ -134,3 +134,14 @@ export const hedgedServer: AnySystem = defineSystem({
   }),
   benchmark: { sites: () => [['s1'], ['s2']] },
 });
+
+/** Of its three servers, only s0 takes requests. */
+export const oneWriter: AnySystem = defineSystem({
+  name: 'one-writer',
+  nodes: () => ({
+    s0: defineProcess({ machine: hedgingClient, operations: [{ type: 'WRITE' }] }),
+    s1: replica(true),
+    s2: replica(true),
+  }),
+  benchmark: { sites: () => [['s0'], ['s1'], ['s2']] },
+});

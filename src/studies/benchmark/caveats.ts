@@ -81,7 +81,7 @@ function textsOf({ name, testbed, obstacle }: Requests, work: Work, latency: Lat
     regions:
       regions.length > 0 &&
       regions.length < new Set(deployment.regions).size &&
-      `takes requests only in ${regions.join(', ')}, so its latency omits the way from other regions.`,
+      `takes the measured requests only in ${regions.join(', ')}, so its latency omits the way from other regions.`,
     lateFsyncs:
       isOnce &&
       work.lateFsyncs > 0 &&

@@ -110,7 +110,7 @@ export function runTrial(deployed: Testbed, fault: SingleFault, moment: Moment):
     ? system.blocked?.(end)
     : survivor
       ? undefined
-      : 'no other node takes requests';
+      : 'no other node takes these requests';
   return {
     ...result,
     waitMs: Infinity,

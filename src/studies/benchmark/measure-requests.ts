@@ -56,6 +56,9 @@ export function measureRequests(testbed: Testbed, budget: Budget, faults: AddedF
     ...figure,
     run: request?.rerun(request.endMs + windDownMs(deployment)),
   });
+  const regions = [...new Set(deployment.regions)];
+  const origins = regions.filter((region) => requests.some((one) => one.region === region));
+  const lacksRegions = origins.length > 0 && origins.length < regions.length;
   const shownPercentile = (level: number): Shown => {
     const figure = percentile(level);
     if (!hasValue(figure)) return shown(figure);
@@ -63,7 +66,7 @@ export function measureRequests(testbed: Testbed, budget: Budget, faults: AddedF
     const [low, high] =
       deployment.perSecond > 0 ? [figure.low, figure.high] : [figure.value, figure.value];
     return shown(
-      figure,
+      lacksRegions ? { note: `only from ${origins.join(', ')}`, ...figure } : figure,
       answered.find(({ ms }) => low <= ms && ms <= high),
     );
   };
@@ -95,7 +98,6 @@ export function measureRequests(testbed: Testbed, budget: Budget, faults: AddedF
       return run.faults.slice(last.ownFaults).every((fault) => run.inertFaults.includes(fault));
     });
   };
-  const regions = [...new Set(deployment.regions)];
   return {
     clients,
     lacksClients,
@@ -105,9 +107,10 @@ export function measureRequests(testbed: Testbed, budget: Budget, faults: AddedF
     shownPercentile,
     aborts,
     byRegion: () =>
-      regions
-        .filter((region) => regions.length > 1 && requests.some((one) => one.region === region))
-        .map((region) => ({ region, p50Ms: percentile(0.5, (one) => one.region === region) })),
+      (regions.length > 1 ? origins : []).map((region) => ({
+        region,
+        p50Ms: percentile(0.5, (one) => one.region === region),
+      })),
     sortedMs: requests.map(({ ms }) => ms).sort(ascending),
     unanswered,
   };
