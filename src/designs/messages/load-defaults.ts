@@ -77,7 +77,7 @@ export class LoadDefaults {
     if (this.#timeouts > 0)
       yield {
         option: 'timeout',
-        text: `A call without a timeout policy fails after ${describeDistribution((defaultTimeout.options as TimeoutOptions).after)}`,
+        text: `A call without a timeout policy fails after ${describeDistribution((defaultTimeout.options as TimeoutOptions).after)}, and leaves the queue of its service`,
       };
     if (this.#hasCaughtUp)
       yield {
