@@ -39,6 +39,14 @@ test('commands in the initial logs count as proposed, and the later one is appli
   expect(end.observed).toMatchObject({ entries: { 2: { term: 3, command: 'y' } } });
 });
 
+test.each([
+  ['1:x 1:y -', 'the copies of entry 1 of term 1 differ'],
+  ['1.2:x 1.2 1', 'the copies of entry 2 of term 2 differ'],
+  ['1:x=3 - -', 'invalid command "x=3"'],
+])('the initial logs %s are bad input, and no violation', (logs, message) => {
+  expect(() => run(raft, { seed: 1, parameters: { logs } })).toThrow(message);
+});
+
 test('a store rejects commands in its initial logs', () => {
   expect(() => run(kvRaft, { seed: 1, parameters: { logs: '1:x - -' } })).toThrow('has a command');
 });

@@ -142,6 +142,7 @@ export function raftServers(
   const { servers, terms, batch, pipelining, preVote, checkQuorum, snapshotEvery } = parameters;
   const { electionMinMs, heartbeatMs, tickMs, leases, driftPercent } = parameters;
   const { members, catchUpRounds } = membership ?? { members: servers, catchUpRounds: 10 };
+  const disks = parseLogs(parameters.logs, servers);
   if (membership === undefined && parameters.logs.includes('='))
     throw new UserError(
       `logs "${parameters.logs}" has a configuration entry, but this system has fixed membership; use raft-members`,
@@ -163,7 +164,6 @@ export function raftServers(
       'invalid-parameter',
     );
   const names = serverNames(servers);
-  const disks = parseLogs(parameters.logs, servers);
   const firstCandidates = parseCandidates(parameters.firstCandidates, names, 'firstCandidates');
   const machine = sharedServerOf(stateMachine);
   const shared = {

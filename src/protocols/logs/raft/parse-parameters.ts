@@ -20,11 +20,17 @@ export function parseLogs(text: string, servers: number): readonly PersistentSta
       'invalid-parameter',
     );
   const logs = tokens.map((token) => (token === '-' ? [] : token.split('.').map(entryOf)));
+  requireSameCommands(text, logs);
   const term = Math.max(0, ...logs.flat().map((entry) => entry.term));
   return logs.map((log) => ({ term, votedFor: null, log }));
 
   function entryOf(token: string, index: number, logTokens: readonly string[]): Entry {
-    const [, head = token, command] = /^(\d+):(\w+)$/.exec(token) ?? [];
+    const [, head = token, command] = /^(\d+):(.*)$/.exec(token) ?? [];
+    if (command !== undefined && !/^\w+$/.test(command))
+      throw new UserError(
+        `logs "${text}": invalid command "${command}"; use letters, digits and _, such as "1.2:x"`,
+        'invalid-parameter',
+      );
     const [termText = '', sets] = head.split('=');
     const entryTerm = Number(termText);
     if (
@@ -57,6 +63,19 @@ export function parseLogs(text: string, servers: number): readonly PersistentSta
         'invalid-parameter',
       );
     return name;
+  }
+}
+
+/** A leader writes one entry at each index. Logs that disagree on it would be reported as a bug of Raft. */
+function requireSameCommands(text: string, logs: readonly (readonly Entry[])[]): void {
+  const commandOf = (entry: Entry) => (entry.type === 'command' ? entry.command : null);
+  for (const [index, entry] of logs.flatMap((log) => [...log.entries()])) {
+    const first = logs.map((log) => log[index]).find((other) => other?.term === entry.term);
+    if (first !== undefined && commandOf(first) !== commandOf(entry))
+      throw new UserError(
+        `logs "${text}": the copies of entry ${index + 1} of term ${entry.term} differ; give each the same command, or another term`,
+        'invalid-parameter',
+      );
   }
 }
 
