@@ -1,5 +1,7 @@
 /** The pace of the cluster view, and what its nodes show on the way. */
 import { expect, test } from 'vitest';
+import { assign } from 'xstate';
+import { type AnySystem, variant } from '../../src/index.ts';
 import { paxos, raft, twoPhaseCommit } from '../../src/protocols/index.ts';
 import { readerOf } from './reader.ts';
 
@@ -43,4 +45,14 @@ test('an acceptor shows a vote in a ballot only after it has received its Accept
     'accepted v1 in b2',
   ]);
   expect(player.response?.messages.map(({ label }) => label)).toContain('Promise 2 (v1 in b1)');
+});
+
+test('an acceptor that fails to raise its promise still shows its vote', async () => {
+  const vote = assign({ vote: { ballot: 1, value: 'v1' }, maxBal: 0 });
+  const forgetful = variant(paxos as AnySystem, 'forgetful', {
+    provide: { acceptor: { actions: { vote } } },
+  });
+  const { playTo, stateOf } = await readerOf(forgetful, { scenario: 'fault-free' });
+  await playTo(/a1 receives Accept/);
+  expect(stateOf('a1')).toBe('accepted');
 });

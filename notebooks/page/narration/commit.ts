@@ -40,11 +40,17 @@ function forcedRecord({ effects }: Step): string | undefined {
   return write?.type === 'write' ? (write.record as { record: string }).record : undefined;
 }
 
-const recovery: Phrase = ({ decision, view, node }) => {
+const recovery: Phrase = (move) => {
+  const { decision, view, node } = move;
   if (decision?.type !== 'restart') return undefined;
   const records = view.records(node).durable as readonly { record: string }[];
   const last = records.findLast(({ record }) => ['prepared', 'commit', 'abort'].includes(record));
-  return `restarts with ${last ? `“${last.record}”` : 'nothing'} in its log`;
+  const restart = `restarts with ${last ? `“${last.record}”` : 'nothing'} in its log`;
+  const type = sent(move, 'COMMIT', 'ABORT')[0]?.type;
+  if (type) return `${restart}, and sends ${type} to ${receiversOf(move, type)}`;
+  return last === undefined && enters(move, 'aborted')
+    ? `${restart}, and aborts, which is safe: it has not voted yes`
+    : restart;
 };
 
 const voting: Phrase = (move) => {
@@ -102,12 +108,13 @@ function reasonFor(outcome: 'commit' | 'abort', move: Move): string {
   const told = received(move, 'COMMIT', 'ABORT');
   if (told) return `receives ${told.type} from ${nameOf(told.from)}`;
   if (move.before.includes('recovering')) return 'may decide for the nodes that have restarted';
+  const reported = received(move, 'STATE')?.state;
+  if (reported === 'committed' || reported === 'aborted')
+    return `learns that a participant has ${reported}`;
   if (move.node !== 'coordinator')
     return outcome === 'commit'
-      ? 'knows of a participant that is committable or has committed'
-      : received(move, 'STATE')?.state === 'aborted'
-        ? 'learns that a participant has aborted'
-        : 'has found only uncertain participants';
+      ? 'knows that every participant it presumes to be up is committable'
+      : 'has found only uncertain participants';
   const isTimeout = move.decision?.type === 'fire';
   if (move.before.includes('preCommitting'))
     return isTimeout ? 'times out on a missing ACK' : 'waits for no further ACK';

@@ -1,5 +1,6 @@
 /** Narrates the ballots of Paxos. The sentences follow the run, whatever the reader does to it. */
 import type { Message } from '../../../src/protocols/consensus/paxos/messages.ts';
+import type { ProposerContext } from '../../../src/protocols/consensus/paxos/proposer.ts';
 import { contextOf, marked, type Narrator, narratorOf, sent } from './step.ts';
 
 export const paxosNarrator = (opening: string): Narrator => narratorOf(opening, [ballots]);
@@ -22,8 +23,14 @@ const ballots: Narrator = (step) => {
       return `${from} promises to reject ballots below ${message.ballot}, and reports ${report}.`;
     }
     case '2a': {
-      const own = contextOf<{ value: string }>(step.view, `${from}/proposer`);
-      const whose = own?.value === message.value ? 'its own' : 'the reported';
+      if (step.decision?.type !== 'deliver')
+        return `${from} has not learnt the result, and sends Accept with ${message.value} again.`;
+      // A reported vote binds the proposer, even if it is for the value that it wanted anyway.
+      const { promises = {} } = contextOf<ProposerContext>(step.previous, step.decision.to) ?? {};
+      const last = step.decision.message as Extract<Message, { type: '1b' }>;
+      const whose = [...Object.values(promises), last.vote].some(Boolean)
+        ? 'the reported'
+        : 'its own';
       return `${from} has promises from a majority, and sends Accept with ${whose} value ${message.value}.`;
     }
     case '2b':

@@ -11,6 +11,7 @@ import {
 } from '../../../src/protocols/logs/raft/core/log.ts';
 import type { ServerContext } from '../../../src/protocols/logs/raft/core/state.ts';
 import type { Message } from '../../../src/protocols/logs/raft/messages.ts';
+import { durableLog } from '../../../src/protocols/logs/raft/properties.ts';
 import {
   allOf,
   contextOf,
@@ -20,6 +21,7 @@ import {
   received,
   type Step,
   sent,
+  type Traffic,
 } from './step.ts';
 
 export const raftNarrator = (
@@ -101,8 +103,10 @@ const replication: Narrator = (step) => {
   if (!isConsistent(before.log, previous))
     return `${to} rejects AppendEntries from ${from}: it lacks the preceding entry ${previous.index} of term ${previous.term}.`;
   const conflict = firstConflict(before.log, previous.index, entries);
-  if (conflict !== undefined)
-    return `${to} replaces its ${entryName(before, conflict)} with ${entryName(after, conflict)} of ${from}.`;
+  if (conflict !== undefined) {
+    const rest = lastIndex(before.log) > conflict ? ' It also discards its later entries.' : '';
+    return `${to} replaces its ${entryName(before, conflict)} with ${entryName(after, conflict)} of ${from}.${rest}`;
+  }
   return hasGrown ? `${to} copies the log of ${from} up to ${entryName(after, last)}.` : undefined;
 };
 
@@ -160,6 +164,17 @@ function openCommand(view: Step['view'], address: string): string {
   return asked?.type === 'SUBMIT' ? commandLabel(asked.command) : 'its request';
 }
 
+/** A response has only a serial number. Its sender has the command on disk, even after a crash. */
+function answeredCommand(view: Step['view'], { from, to, serial }: Traffic): string {
+  const log = durableLog(view as Parameters<typeof durableLog>[0], from);
+  for (let index = lastIndex(log); index > 0; index--) {
+    const entry = entryAt(log, index);
+    if (entry?.type === 'command' && entry.client === to && entry.serial === serial)
+      return commandLabel(entry.command);
+  }
+  return 'a command';
+}
+
 const client: Narrator = (step) => {
   const [request] = sent(step, 'Request');
   if (request) {
@@ -172,5 +187,5 @@ const client: Narrator = (step) => {
   if (response === undefined) return undefined;
   return marked(step, 'returned')
     ? `${response.to} learns that ${openCommand(step.previous, response.to)} is committed.`
-    : `${response.to} ignores a response to a command that it no longer waits for.`;
+    : `${response.to} ignores a response to ${answeredCommand(step.view, response)}, for which it no longer waits.`;
 };

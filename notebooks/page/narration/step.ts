@@ -8,7 +8,7 @@ export type { Narrator };
 export type Step = Parameters<Narrator>[0];
 
 /** A message, with the nodes that it travels between. */
-interface Traffic {
+export interface Traffic {
   readonly type: string;
   readonly from: string;
   readonly to: string;
@@ -17,6 +17,7 @@ interface Traffic {
   readonly attempt?: string;
   readonly error?: string;
   readonly state?: string;
+  readonly serial?: number;
 }
 
 export const nodeOf = (address: string): string => address.split('/')[0] ?? address;
@@ -74,10 +75,14 @@ function linksName(links: Links): string {
 }
 
 /** Narrates crashes, restarts and changes of the network. */
-const faultSentence: Narrator = ({ decision }) => {
+const faultSentence: Narrator = ({ decision, view }) => {
   switch (decision?.type) {
-    case 'crash':
-      return `${decision.node} crashes, and loses everything that is not on its disk.`;
+    case 'crash': {
+      const isWriting = view.all.some(
+        ({ node, address }) => node === decision.node && view.records(address).tail.length > 0,
+      );
+      return `${decision.node} crashes, and loses everything that is not on its disk.${isWriting ? ' Its last write may or may not survive.' : ''}`;
+    }
     case 'restart':
       return `${decision.node} restarts.`;
     case 'cut':

@@ -1,7 +1,7 @@
 /** Every live cluster of the site can be stepped past its end, and its exercise then has the answer of the lesson. */
 import { expect, test } from 'vitest';
 import { type Reader, readerOf } from '../../explorer/reader.ts';
-import { isInitial, linksOf, siteClusters } from './site-clusters.ts';
+import { isInitial, linksOf, type SiteCluster, siteClusters } from './site-clusters.ts';
 
 /** `story` has the sentences of the steps so far. */
 type Exercise = (reader: Reader, story: string) => Promise<void> | void;
@@ -22,10 +22,19 @@ const losesItsLeader: Exercise = async ({ frame, crash, playTo }) => {
 
 const exercises: Readonly<Record<string, Exercise>> = {
   home: losesItsLeader,
-  '02-two-phase-commit, One transaction commits'(_, story) {
+  async '02-two-phase-commit, One transaction commits'(
+    { rewind, playTo, crash, restart, frame },
+    story,
+  ) {
     expect(story).toMatch(
       /PREPARE.*p2 .*votes yes.*forces “commit”.*sends COMMIT.*sends ACK.*forgets/s,
     );
+    await rewind();
+    await playTo(/forces “commit”/);
+    await crash('coordinator');
+    expect(frame().caption.text).toContain('may or may not survive');
+    await restart('coordinator');
+    expect(frame().caption.text).toMatch(/with “commit”.*sends COMMIT|with nothing/);
   },
   async '02-two-phase-commit, A transaction with faults that you inject'({
     rewind,
@@ -66,7 +75,11 @@ const exercises: Readonly<Record<string, Exercise>> = {
     await crash('a1', 'a2');
     expect(await play(40_000)).not.toContain('Accept');
     await restart('a1');
-    await playTo(/v1 is chosen/);
+    await playTo(/a1 has its vote/);
+    await crash('p1');
+    await play(10_000);
+    await restart('p1');
+    expect(await playTo(/v1 is chosen/)).toContain('the reported value v1');
   },
   '05-raft, A leader is elected': losesItsLeader,
   async '05-raft, One command is replicated'({ player, crash, restart, play, playTo }) {
@@ -80,12 +93,12 @@ const exercises: Readonly<Record<string, Exercise>> = {
     await crash('s1');
     // The new leader executes the old commands again, and responds to them.
     expect(await playTo(/c1 learns that c1\.3 is committed/)).toMatch(
-      /hears no leader.*c1 ignores a response/s,
+      /hears no leader.*c1 ignores a response to c1\.1/s,
     );
   },
   async '05-raft, The leader is cut off'({ player, crash, playTo }, story) {
     expect(story).toMatch(
-      /regains.*s1 learns of term 2, and steps down.*s1 replaces its entry 2 \(c1\.1/s,
+      /regains.*s1 learns of term 2, and steps down.*s1 replaces its entry 2 \(c1\.1.*discards its later entries/s,
     );
     player.preview(() => 1_000_000);
     await crash('s2');
@@ -180,3 +193,13 @@ for (const { name, system, options } of clusters)
     }
     await exercises[name]?.(reader, [...story.values()].join('\n'));
   });
+
+test('a new coordinator of three-phase commit needs more than one committable participant', async () => {
+  const { system, options } = clusters.find(({ page }) => page.startsWith('03')) as SiteCluster;
+  const reader = await readerOf(system, options);
+  await reader.playTo(/becomes committable/);
+  await isolate(reader, 'coordinator');
+  expect(await reader.playTo(/^p1 .*forces “commit”/)).toMatch(
+    /p1 knows of a committable participant, and sends PRE_COMMIT.*p1 knows that every participant/s,
+  );
+});

@@ -22,8 +22,8 @@ export const paxosMessageLabel: NonNullable<Display['message']> = (message) => {
 
 /** A promise of a later ballot is no vote in it, so the earlier vote keeps its own ballot. */
 function acceptorLabel(maxBal: number, vote: Vote | null) {
+  if (vote !== null && vote.ballot >= maxBal) return { state: 'accepted', badge: voteLabel(vote) };
   if (maxBal === 0) return { state: 'idle', badge: '' };
-  if (vote?.ballot === maxBal) return { state: 'accepted', badge: voteLabel(vote) };
   return { state: 'promised', badge: `b${maxBal}${vote ? ` (${voteLabel(vote)})` : ''}` };
 }
 

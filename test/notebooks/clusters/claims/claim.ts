@@ -74,6 +74,13 @@ export const faultClaims: readonly Claim[] = [
     (at, node) => at.previous.isUp(node) && !at.view.isUp(node),
   ],
   [
+    /^Its last write may or may not survive/,
+    (at) =>
+      at.previous.all.some(
+        ({ address }) => nodeOf(address) === actorOf(at) && at.previous.records(address).tail[0],
+      ),
+  ],
+  [
     /^(\w+) restarts(?:, with the log from its disk)?/,
     (at, node) => !at.previous.isUp(node) && at.view.isUp(node),
   ],

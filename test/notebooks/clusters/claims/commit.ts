@@ -114,10 +114,19 @@ export const commitClaims: readonly Claim[] = [
   ],
   [/knows of a committable participant/, (at) => knownStates(at).includes('committable')],
   [
-    /knows of a participant that is committable or has committed/,
-    (at) => knownStates(at).some((state) => state.startsWith('commit')),
+    /knows that every participant it presumes to be up is committable/,
+    (at) =>
+      own(at).up.every(
+        (node: string) =>
+          node === 'coordinator' ||
+          at.run.some(
+            ({ view }) =>
+              contextAt(view, node)?.committable ||
+              diskOf(view, node).some(({ record }) => record === 'commit'),
+          ),
+      ),
   ],
-  [/learns that a participant has aborted/, (at) => knownStates(at).includes('aborted')],
+  [/learns that a participant has (\w+)/, (at, state) => knownStates(at).includes(state)],
   [
     /has found only uncertain participants/,
     (at) => knownStates(at).every((state) => state === 'uncertain'),

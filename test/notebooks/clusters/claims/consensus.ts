@@ -119,6 +119,12 @@ export const raftClaims: readonly Claim[] = [
       has(after(at).log, entry),
   ],
   [
+    /^It also discards its later entries/,
+    (at) =>
+      before(at).log.filter(({ term }: Data, index: number) => after(at).log[index]?.term !== term)
+        .length > 1,
+  ],
+  [
     /^(\w+) copies the log of (\w+) up to entry (.+)/,
     (at, to, from, entry) =>
       deliveries(at, { from, to })[0] && !has(before(at).log, entry) && has(after(at).log, entry),
@@ -180,8 +186,11 @@ export const raftClaims: readonly Claim[] = [
       marks(at.run, 'applied').some((entry) => entry.command === command),
   ],
   [
-    /^c1 ignores a response to a command that it no longer waits for/,
-    (at) => receivedIn(at).type === 'Response' && !isAnswered(at),
+    /^c1 ignores a response to (\S+), for which it no longer waits/,
+    (at, command) =>
+      receivedIn(at).type === 'Response' &&
+      !isAnswered(at) &&
+      sends(at.run, { command, serial: receivedIn(at).serial })[0],
   ],
 ];
 
@@ -204,14 +213,22 @@ export const paxosClaims: readonly Claim[] = [
       promiseOf(at, node) === Number(ballot) && votesOf(at, node).at(-1) === vote,
   ],
   [
-    /^p1 has promises from a majority, and sends Accept with its own value v1/,
+    /^p1 has promises from a majority, and sends Accept with (its own|the reported) value v1/,
+    (at, whose) => {
+      const [{ ballot }] = sends(at, { type: '2a', value: 'v1' });
+      const promises = deliveries(at.run, { type: '1b', ballot });
+      return (
+        sendersOf(promises) >= 2 &&
+        promises.every(({ vote }) => vote === null) === (whose === 'its own')
+      );
+    },
+  ],
+  [
+    /^p1 has not learnt the result, and sends Accept with v1 again/,
     (at) =>
-      sendersOf(
-        deliveries(at.run, {
-          type: '1b',
-          ballot: sends(at, { type: '2a', value: 'v1' })[0].ballot,
-        }),
-      ) >= 2,
+      isTimeout(at) &&
+      contextAt(at.view, 'p1/learner').value === null &&
+      sends(at, { type: '2a', value: 'v1' })[0],
   ],
   [
     /^(\w+) has its vote for (.+) on disk, and responds with Accepted/,
