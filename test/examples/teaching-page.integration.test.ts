@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { blocksOf, createUserFolder, expectExcerpt, root } from './pages.ts';
 
 const page = 'docs/teaching.md';
@@ -31,8 +31,23 @@ test('the solution gets the grades that the page shows', () => {
   expect([node(['grade.mjs', 'solution.ts'])]).toEqual(blocksOf(page, 'grades'));
 });
 
-test('a violation costs only the points of its property', () => {
-  expect(grade('export const forwards = () => true;')).toMatch(/violated\n.*holds\n +4 points/);
+test('a violation, even if only in the smallest ring, costs just the points of its property', () => {
+  expect(grade('export const forwards = (own) => own < 3;')).toMatch(
+    /violated\n.*holds\n +4 points/,
+  );
+});
+
+test('a solution that prints gets all points, also in a lab with stages', () => {
+  const ring = readFileSync(join(folder.path, 'ring.ts'), 'utf8');
+  onTestFinished(() => void folder.file('ring.ts', ring));
+  const stages = [
+    { description: 'two', parameters: { members: 2 } },
+    { description: 'three', safetyOnly: true },
+  ];
+  folder.file('ring.ts', ring.replace('settled:', `stages: ${JSON.stringify(stages)}, settled:`));
+  expect(
+    grade('export const forwards = (own, other) => { console.log(own); return other > own; };'),
+  ).toMatch(/ 10 points/);
 });
 
 test('an endless loop ends at the time limit, without points', () => {
