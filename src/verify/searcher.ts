@@ -6,7 +6,12 @@ import type { Progress } from '../checker/search/search.ts';
 import { canCopyStates } from '../model/system/opaque-execution.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import type { AnyTransitionSystem } from '../model/system/transition-system.ts';
-import type { StageResult, Verification, VerifyOptions } from './verification.ts';
+import {
+  type StageResult,
+  unknownIfNoProperty,
+  type Verification,
+  type VerifyOptions,
+} from './verification.ts';
 
 export class Searcher {
   /** The caller's options for a single search. */
@@ -38,10 +43,7 @@ export class Searcher {
     return this.#stop === undefined;
   };
 
-  /**
-   * One search. If it evaluates no property it has only counted states, so its verdict is unknown. Its own `onProgress`
-   * ends only this search.
-   */
+  /** One search. Its own `onProgress` ends only this search. */
   search(system: AnySystem | AnyTransitionSystem, options: CheckOptions): CheckResult {
     const isCallersBudget =
       options.maxStates !== undefined && options.maxStates === this.options.maxStates;
@@ -65,7 +67,7 @@ export class Searcher {
     const lacksCopies = isEnded || (result.needsBudgetForCopies === true && isCallersBudget);
     if (result.verdict === 'holds' && lacksCopies)
       return { ...result, verdict: 'unknown', complete: false };
-    return result.properties.length === 0 ? { ...result, verdict: 'unknown' } : result;
+    return unknownIfNoProperty(result);
   }
 
   /** Runs `work` with half of the remaining time, and leaves the rest for later searches. */

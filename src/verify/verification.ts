@@ -73,3 +73,7 @@ export interface ConfigurationResult {
   /** Why the smallest values could not be searched: a machine or a property throws with them. */
   readonly error?: string;
 }
+
+/** A search that evaluates no property has only counted states. */
+export const unknownIfNoProperty = (result: CheckResult): CheckResult =>
+  result.properties.length === 0 ? { ...result, verdict: 'unknown' } : result;

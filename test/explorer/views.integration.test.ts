@@ -65,6 +65,30 @@ describe.runIf(hasTool('chromium'))('in a page', () => {
     expect(await verdictText()).not.toMatch(/yield|counterexample/);
   });
 
+  test.each([
+    ['check', '{ properties: [] }', /unknown: no property/],
+    [
+      'verify',
+      "{ stages: [{ description: 'two', parameters: { members: 2 } }] }",
+      /default configuration is too large.*holds: two/s,
+    ],
+    [
+      'verify',
+      "{ properties: [invariant('third', ({ processes }) => processes.n3.up)] }",
+      /Not checked with members=2/,
+    ],
+  ])('%s with %s claims no more than the command', async (search, changes, caveat) => {
+    await show(
+      `[variant(ring, 'changed', ${changes})].map((one) => verdictView(one, ${search}(one)))`,
+    );
+    expect(await verdictText()).toMatch(caveat);
+  });
+
+  test('a counterexample to progress says what cannot happen', async () => {
+    await show('verdictView(ring, verify(ring, { scope: { crashes: 1 } }))');
+    expect(await verdictText()).toMatch(/No continuation.*someone leads/);
+  });
+
   test('a design has its counterexample as calls, and names the guards of the command', async () => {
     await show('allViews(booking)');
     expect(await verdictText()).toMatch(/violated: never oversold.*yield\*.*counterpoint check/s);
@@ -104,6 +128,20 @@ describe.runIf(hasTool('chromium'))('in a page', () => {
     },
   );
 
+  test('a removed cluster pauses, and autoplay resumes when it returns', async () => {
+    const offers = (label: string) =>
+      page.waitForFunction(
+        `[...moved.shadowRoot.querySelectorAll('button')].some((one) => one.textContent === '${label}')`,
+      );
+    await show('globalThis.moved = clusterView(raft, { autoplay: true })');
+    await offers('Pause');
+    await show('');
+    await offers('Play');
+    const pausedAtMs = await page.evaluate('moved.value');
+    await show('moved');
+    await page.waitForFunction(`moved.value > ${pausedAtMs}`);
+  });
+
   test('removed views are collected, even while they play', async () => {
     await show('clusterView(raft, { autoplay: true }), allViews(broken), allViews(booking)');
     await page.waitForFunction('document.body.firstChild.value > 0');
@@ -122,6 +160,7 @@ describe.runIf(hasTool('chromium'))('in a page', () => {
     ['verdictView(ring)', 'expects a result of verify'],
     ['verdictView(ring, run(ring, { seed: 1 }))', 'expects a result of verify'],
     ['verdictView(ring, verify(broken))', 'a result of "ring/own-rule"'],
+    ["verdictView(ring, verify(ring), { hues: { leading: 'orange' } })", 'amber'],
     ['runView(ring)', 'expects a run'],
     ['runView(run(ring, { seed: 1 }))', 'trace: true'],
     ['clusterView(ring, { autoPlay: true })', 'autoplay'],

@@ -1,6 +1,6 @@
 /** What `check` prints: the counterexample or the properties, remarks, and the summary. */
 import { isSafety } from '../../checker/config.ts';
-import type { CheckedProperty, CheckResult, ConfigurationResult } from '../../index.ts';
+import type { CheckedProperty, CheckResult } from '../../index.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import { isTemporalKind } from '../../model/system/property.ts';
 import { counterexampleText } from '../../reports/text/check-counterexample.ts';
@@ -9,7 +9,11 @@ import { wrapText } from '../../reports/text/layout.ts';
 import { sections } from '../../reports/text/summary.ts';
 import { describeStateCounts } from '../../reports/verdict/check-verdict.ts';
 import { ranOutOfBudget } from '../../reports/verdict/evidence.ts';
-import { describeParameters, ownParameters } from '../../reports/verdict/parameters-text.ts';
+import {
+  describeParameters,
+  otherConfigurations,
+  ownParameters,
+} from '../../reports/verdict/parameters-text.ts';
 import { formatSettings } from '../../reports/verdict/phrases.ts';
 import { withConstantData } from '../../reports/verdict/property-notes.ts';
 import { boundedProofs, proofEntries } from '../../reports/verdict/stages.ts';
@@ -174,7 +178,7 @@ function restsOnFairness({ verdict, properties }: CheckResult): boolean {
 /** What was searched, and how large it was. */
 function searchText(response: CheckResponse, details: CheckDetails): string {
   const { isVerbose, io } = details;
-  const { result, seconds, alsoChecked = [], smallest = [] } = response;
+  const { result, seconds } = response;
   const internals = isVerbose ? `${describeReduction(result)}${describeKeyOrder(result)}` : '';
   return [
     describeSystem(response, details),
@@ -184,12 +188,7 @@ function searchText(response: CheckResponse, details: CheckDetails): string {
     `${describeStateCounts(result)}, ${seconds} s${describeSymmetry(result)}${describeOutOfBounds(result)}${describeCollisionRisk(result)}${internals}`,
     ...(isVerbose || result.keyOrder === 'sampled' ? crossCheckNote(result) : []),
     ...chosenParametersNote(response),
-    ...alsoChecked.map(describeOtherConfigurations),
-    ...smallest.map((each) =>
-      each.error === undefined
-        ? `${describeOtherConfigurations(each)} (safety only)`
-        : `Not checked with ${formatSettings(each.parameters)}: ${each.error}`,
-    ),
+    ...otherConfigurations(response),
   ]
     .map((line) => wrapText(line, io.width, 0, 2))
     .join('');
@@ -230,14 +229,6 @@ function chosenParametersNote({ chosenParameters, smallest }: CheckResponse): re
       ? `This is the result with ${formatSettings(chosenParameters)}, another default configuration.`
       : `This is the result with ${formatSettings(chosenParameters)}, the smallest values. To check other values only, give them with --set.`,
   ];
-}
-
-function describeOtherConfigurations({
-  parameters,
-  verdict,
-  distinct,
-}: ConfigurationResult): string {
-  return `Also checked with ${formatSettings(parameters)}: ${verdict}, ${pluralize(distinct, 'state')}`;
 }
 
 /** Explains how to check the properties that are still undecided, since the search stops at the first violation. */

@@ -3,7 +3,7 @@
 import type { Sampling } from '../../checker/walks/sampling.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import { paint, paintVerdict, wrapText } from '../../reports/text/layout.ts';
-import { boundedProofs, stageSummary } from '../../reports/verdict/stages.ts';
+import { boundedProofs, stageSummary, stagesTitle } from '../../reports/verdict/stages.ts';
 import type { StageResult } from '../../verify/index.ts';
 import { shellCommand } from '../arguments/arguments.ts';
 import type { CheckResponse } from '../arguments/check-request.ts';
@@ -61,9 +61,7 @@ export function stagesText(
         `     ${paint('dim', command, io.hasColour)}\n`,
       ];
     });
-  const title = response.result.properties.some(({ foundWithin }) => foundWithin)
-    ? 'The search of this configuration did not finish. Within smaller bounds:'
-    : `${hasStages ? 'The default' : 'This'} configuration is too large to search. Within smaller bounds:`;
+  const title = stagesTitle(response, hasStages);
   const configuration = `${hasStages && stages.length > 0 ? 'the default' : 'this'} configuration`;
   const samples =
     fuzzing?.violated !== undefined

@@ -1,8 +1,14 @@
 /** The parameters in the heading of a result: all of a few, and of many only those that matter. */
-import type { AnySystem, AnyTransitionSystem, CheckResult } from '../../index.ts';
+import type {
+  AnySystem,
+  AnyTransitionSystem,
+  CheckResult,
+  ConfigurationResult,
+} from '../../index.ts';
 import { parameterValues } from '../../model/data/parameters.ts';
 import { configurationsOf } from '../../model/system/configurations.ts';
-import { formatSettings } from './phrases.ts';
+import type { CheckEvidence } from './evidence.ts';
+import { formatSettings, pluralize } from './phrases.ts';
 
 const maxListedParameters = 4;
 
@@ -35,4 +41,23 @@ export function describeParameters(
 export function ownParameters({ parameters, calls }: CheckResult): CheckResult['parameters'] {
   const { engine, orchestrators, ...own } = parameters;
   return calls?.isDesign && engine === 'central' && orchestrators ? own : parameters;
+}
+
+/** One line for each search with other parameter values. */
+export function otherConfigurations({
+  alsoChecked = [],
+  smallest = [],
+}: CheckEvidence): readonly string[] {
+  return [
+    ...alsoChecked.map(describeConfiguration),
+    ...smallest.map((each) =>
+      each.error === undefined
+        ? `${describeConfiguration(each)} (safety only)`
+        : `Not checked with ${formatSettings(each.parameters)}: ${each.error}`,
+    ),
+  ];
+}
+
+function describeConfiguration({ parameters, verdict, distinct }: ConfigurationResult): string {
+  return `Also checked with ${formatSettings(parameters)}: ${verdict}, ${pluralize(distinct, 'state')}`;
 }

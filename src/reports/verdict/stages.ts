@@ -19,6 +19,13 @@ export function stageSummary(stage: StageResult, verdictText: string = stage.ver
   return `${verdictText}: ${description} (${notes.filter(Boolean).join('; ')})`;
 }
 
+/** Why there are stages. `hasStages` says whether the system declares them. */
+export function stagesTitle({ result }: Pick<Verification, 'result'>, hasStages: boolean): string {
+  return result.properties.some(({ foundWithin }) => foundWithin)
+    ? 'The search of this configuration did not finish. Within smaller bounds:'
+    : `${hasStages ? 'The default' : 'This'} configuration is too large to search. Within smaller bounds:`;
+}
+
 /** The largest of the rising bounds within which an unfinished check has proved the safety properties. */
 export function boundedProofs({
   result,

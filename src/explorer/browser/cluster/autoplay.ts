@@ -36,6 +36,8 @@ export function playWhileVisible(
     isVisible = false;
   };
   host.addEventListener('input', () => {
+    // A view that was removed has paused by itself, and resumes when it returns.
+    isSuspended ||= !host.isConnected;
     if (isSuspended) return;
     if (!hasEnded()) return stop();
     isSuspended = true;

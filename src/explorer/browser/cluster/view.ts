@@ -217,7 +217,7 @@ class ClusterView {
     this.#options.onPlay?.();
     let previousFrameMs: number | undefined;
     const onAnimationFrame = (now: number): void => {
-      if (!this.host.isConnected) this.#player.isPlaying = false;
+      if (!this.host.isConnected && this.#player.isPlaying) void this.#player.pause();
       this.#player.tick(Math.min(maxTickMs, now - (previousFrameMs ?? now)));
       previousFrameMs = now;
       this.#isAnimating = this.#player.isPlaying;

@@ -1,6 +1,6 @@
 /** A run as an element. */
 import type { CallTrace } from '../../../model/calls/call-trace.ts';
-import { validateOptions } from '../../../model/data/fields.ts';
+import { formatValue, validateOptions } from '../../../model/data/fields.ts';
 import { UserError } from '../../../model/index.ts';
 import {
   type SpaceTimeOptions,
@@ -8,6 +8,7 @@ import {
   spaceTimeSvg,
 } from '../../../reports/diagrams/space-time.ts';
 import { steppingScript } from '../../../reports/diagrams/stepping.ts';
+import { hues } from '../../../reports/page/palette.ts';
 import { story, type TraceSource } from '../../../reports/story/story.ts';
 import { el } from '../dom.ts';
 import { mountTraceViewer } from '../trace/viewer.ts';
@@ -20,7 +21,7 @@ import { addOnce, requireDocument, styled } from './style.ts';
  *     document.body.append(runView(run(system, { seed: 1, trace: true })))
  */
 export function runView(source: TraceSource, options: SpaceTimeOptions = {}): HTMLElement {
-  validateOptions('runView', options, spaceTimeOptionNames);
+  validateDiagramOptions('runView', options);
   if (!Array.isArray(source?.trace))
     throw new UserError(
       'runView expects a run or a replay; pass run(system, { seed: 1, trace: true }) or replay(system, file)',
@@ -35,6 +36,16 @@ export function runView(source: TraceSource, options: SpaceTimeOptions = {}): HT
       calls ? [callsOf(calls)] : [diagramOf(source, options), textOf(source)],
     ),
   );
+}
+
+export function validateDiagramOptions(view: string, options: SpaceTimeOptions): void {
+  validateOptions(view, options, spaceTimeOptionNames);
+  for (const [state, hue] of Object.entries(options.hues ?? {}))
+    if (!hues.includes(hue))
+      throw new UserError(
+        `the hue of "${state}" is ${formatValue(hue)}; it must be one of ${hues.join(', ')}`,
+        'invalid-option',
+      );
 }
 
 function diagramOf(source: TraceSource, options: SpaceTimeOptions): HTMLElement {

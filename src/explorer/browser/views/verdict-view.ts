@@ -1,32 +1,34 @@
 /** The result of a check as an element. */
 import type { CheckResult } from '../../../checker/index.ts';
 import { callReaderOf } from '../../../model/calls/reader.ts';
-import { validateOptions } from '../../../model/data/fields.ts';
 import {
   type AnySystem,
   type AnyTransitionSystem,
   type Property,
   UserError,
 } from '../../../model/index.ts';
+import { stagesOf } from '../../../model/system/stage.ts';
 import { validateSystem } from '../../../model/system/validate-system.ts';
-import {
-  type SpaceTimeOptions,
-  spaceTimeOptionNames,
-} from '../../../reports/diagrams/space-time.ts';
+import type { SpaceTimeOptions } from '../../../reports/diagrams/space-time.ts';
 import { explain } from '../../../reports/explanation/explain.ts';
+import { replaySentence } from '../../../reports/story/framing.ts';
 import { statePathRows } from '../../../reports/story/state-path.ts';
 import { summaryEntries } from '../../../reports/verdict/check-summary.ts';
 import { describeStateCounts, describeVerdict } from '../../../reports/verdict/check-verdict.ts';
 import { type CheckEvidence, reportedProperty } from '../../../reports/verdict/evidence.ts';
-import { describeParameters, ownParameters } from '../../../reports/verdict/parameters-text.ts';
+import {
+  describeParameters,
+  otherConfigurations,
+  ownParameters,
+} from '../../../reports/verdict/parameters-text.ts';
 import type { Entry } from '../../../reports/verdict/phrases.ts';
 import { propertyNote, withConstantData } from '../../../reports/verdict/property-notes.ts';
-import { stageSummary } from '../../../reports/verdict/stages.ts';
+import { stageSummary, stagesTitle } from '../../../reports/verdict/stages.ts';
 import { warningsAndNotes } from '../../../reports/verdict/warnings.ts';
 import { replay } from '../../../simulator/replay/replay.ts';
-import type { Verification } from '../../../verify/index.ts';
+import { unknownIfNoProperty, type Verification } from '../../../verify/verification.ts';
 import { type Child, el } from '../dom.ts';
-import { runView } from './run-view.ts';
+import { runView, validateDiagramOptions } from './run-view.ts';
 import { requireDocument, styled } from './style.ts';
 
 type Checked = AnySystem | AnyTransitionSystem;
@@ -46,7 +48,7 @@ export function verdictView(
   options: SpaceTimeOptions = {},
 ): HTMLElement {
   validateSystem(system, true);
-  validateOptions('verdictView', options, spaceTimeOptionNames);
+  validateDiagramOptions('verdictView', options);
   const evidence = evidenceOf(system, checked);
   requireDocument('verdictView');
   const { result } = evidence;
@@ -70,7 +72,7 @@ function evidenceOf({ name }: Checked, checked: Verification | CheckResult): Che
     throw invalid(`got the system "${name}" with a result of "${result.system}"; ${usage}`);
   if (result.schedules)
     throw invalid(`cannot show the real services "${name}"; use npx counterpoint check`);
-  return 'result' in checked ? checked : { result };
+  return 'result' in checked ? checked : { result: unknownIfNoProperty(result) };
 }
 
 function propertyTable(system: Checked, result: CheckResult): Child {
@@ -96,12 +98,13 @@ function propertyTable(system: Checked, result: CheckResult): Child {
 function summaryList(system: Checked, evidence: CheckEvidence): HTMLElement {
   const { result, stages = [] } = evidence;
   const parameters = describeParameters(ownParameters(result), system, true);
+  const hasStages = system.kind === 'system' && stagesOf(system).length > 0;
   const entries: readonly Entry[] = [
     ['Verdict', describeVerdict(evidence)],
     ['Search', [parameters, describeStateCounts(result)].filter(Boolean).join('; ')],
-    ...stages.map(
-      (stage, index): Entry => [index === 0 ? 'Stages' : '', stageSummary(stage), 'item'],
-    ),
+    ...otherConfigurations(evidence).map((text): Entry => ['', text]),
+    ['Stages', stages.length > 0 && stagesTitle(evidence, hasStages)],
+    ...stages.map((stage): Entry => ['', stageSummary(stage), 'item']),
     ...summaryEntries(evidence, system),
     ['Guards', isDesign(system) && weakerGuards],
   ];
@@ -126,6 +129,8 @@ function counterexampleOf(system: Checked, result: CheckResult, options: SpaceTi
   const source = (isDesign(system) ? explain : replay)(system as AnySystem, path);
   return el('div', {}, [
     property === result.calls?.violatedWithLaterStarts && el('p', {}, ['With a later start:']),
+    // A diagram cannot show that something never happens.
+    source.about && !isDesign(system) && el('p', {}, [replaySentence(source)]),
     runView(source, { ...options, title }),
   ]);
 }
