@@ -6,7 +6,7 @@ import { runJob } from '../../notebooks/editor/job.ts';
 import { exampleAt, examplePaths, textOf } from '../../notebooks/kit/course.ts';
 import { pollOptions } from '../browser.ts';
 import { counterpoint } from '../cli/terminal.ts';
-import { blocksOf, createUserFolder } from '../examples/pages.ts';
+import { createUserFolder } from '../examples/pages.ts';
 import { deepSampled } from '../sizes.ts';
 import { describeLessons } from './lesson-pages.ts';
 
@@ -77,7 +77,7 @@ describeLessons(['playground', 'lab-3'], (open) => {
 
   test("the README's design is checked without the parameters of the example that it replaces", async () => {
     const { page, close } = await open('playground');
-    await replaceCode(page, blocksOf('README.md', 'booking.ts')[0] ?? '');
+    await replaceCode(page, textOf('docs/examples/booking.ts'));
     await press(page, 'Check');
     await expect
       .poll(() => status(page), pollOptions)

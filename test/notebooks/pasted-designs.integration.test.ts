@@ -10,8 +10,8 @@ const examples = examplePaths().map(exampleAt);
 const [first] = examples as [Example];
 const recipes = examples.filter(({ bugs }) => bugs !== undefined);
 const readmeDesigns = ['README.md', 'README.zh.md'].flatMap((file) =>
-  [...textOf(file).matchAll(/^```ts.*\n([\s\S]*?)^```/gm)]
-    .map(([, source = '']) => ({ file, source }))
+  [...textOf(file).matchAll(/\]\((docs\/examples\/\S+?\.ts)\)/g)]
+    .map(([, path = '']) => ({ file, source: textOf(path) }))
     .filter(({ source }) => source.includes('defineDesign(')),
 );
 
