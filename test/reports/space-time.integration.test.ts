@@ -346,8 +346,8 @@ describe('a space-time diagram', () => {
     const text = wordsOf(spaceTimeSvg(run(paxos, { seed: 1, trace: true })));
     for (const label of [
       /Accept \d \(v\d\)/,
-      /Promise \d \(v\d\)/,
-      /promised, b\d.* accepted, b\d\sv\d/,
+      /Promise \d \(v\d in b\d\)/,
+      /promised, b\d.* accepted, v\d\sin\sb\d/,
     ])
       expect(text).toMatch(label);
   });
