@@ -53,6 +53,8 @@ function bundleRenderers(resolveDir) {
 }
 
 async function useNotebook(page, projectDir) {
+  // Vite would set it to production, and later installations would omit their development dependencies.
+  process.env.NODE_ENV ??= 'development';
   const server = await preview({
     root: projectDir,
     configFile: false,
