@@ -64,6 +64,7 @@ export function figuresOf({ metrics, virtualMs, stoppedAtViolation }: Run): Figu
     figures['incident.fromMs'] = incidents[0]?.fromMs ?? null;
     figures['incident.recoveredMs'] = incidents.at(-1)?.recoveredMs ?? null;
     figures['incident.unrecovered'] = Number(isUnrecovered);
+    figures['incident.undecided'] = Number(incidents.some((one) => one.evidence?.isUndecided));
     figures['incident.backlogLeft'] = Number(lateBacklogs(metrics).length > 0);
     if (metrics.services !== undefined)
       figures.resends = Object.values(metrics.resends ?? {}).reduce((sum, n) => sum + n, 0);

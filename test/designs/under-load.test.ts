@@ -15,7 +15,11 @@ import { timeout } from 'counterpoint/patterns';
 import { optionsOfRun, runMany } from 'counterpoint/statistics';
 import { describe, expect, test } from 'vitest';
 import { scenarioIncident } from '../../src/alerts/scenario-incident.ts';
-import { describeUnrecovered, incidentEntries } from '../../src/cli/output/incident-output.ts';
+import {
+  describeUnrecovered,
+  incidentEntries,
+  incidentEntriesOfRuns,
+} from '../../src/cli/output/incident-output.ts';
 import { fuzz } from '../../src/fuzzing/index.ts';
 import { describeRunVerdict, marksNoResponse } from '../../src/reports/verdict/run-verdict.ts';
 import { simulate } from '../../src/simulator/run.ts';
@@ -213,13 +217,25 @@ describe('a run names', () => {
     (probability) => {
       const faults = [...pause(5000, 4000), { fault: 'error', node: 'db', probability }] as const;
       const result = runShop({ workload: every(100, { operations: 200 }), faults });
-      const line = String(incidentEntries(result)[0]);
-      expect([/recovered at 8/.test(line), /usual share/.test(line)]).toEqual([
+      const line = String(incidentEntries(result));
+      expect([/(recovered at|impaired since) 8/.test(line), /usual share/.test(line)]).toEqual([
         true,
         probability > 0,
       ]);
     },
   );
+
+  test('an undecided recovery, which many runs do not count as one', () => {
+    const faults = [
+      { fault: 'error', node: 'db', probability: 1, atMs: 2000, forMs: 2000 },
+      { fault: 'error', node: 'db', probability: 0.1, atMs: 4000 },
+    ] as const;
+    const options = { seed: 1, workload: every(100, { operations: 90 }), faults };
+    expect(describeUnrecovered(runShop(options).metrics)).toMatch(/too few/);
+    const many = runMany(shop, { ...options, runs: 3 });
+    expect(many.figures['incident.unrecovered']?.min).toBe(1);
+    expect(incidentEntriesOfRuns(many)[0]?.[1]).toMatch(/average; recovery undecided in 3/);
+  });
 
   test('the timeout that a call has without a policy', () => {
     const workload = every(3000, { operations: 2 }, 'plain');

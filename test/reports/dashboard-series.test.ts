@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest';
-import { IncidentRecorder } from '../../src/simulator/metrics/incidents.ts';
 import type { RequestObservation } from '../../src/simulator/metrics/requests.ts';
 import { anomaliesOf, incidentsOf } from '../../src/studies/dashboard/incidents.ts';
 import { joinPeriods } from '../../src/studies/dashboard/recording.ts';
@@ -108,41 +107,6 @@ describe('an incident', () => {
       { recoveredMs: null },
     ]);
     expect(incidentsOf(intervalsOf(during(9900, 1e6, 'failed'), 100))).toEqual([]);
-  });
-
-  describe.each([30, 3])('among random errors, with a request every %d ms,', (everyMs) => {
-    const outage = (share: number, otherwise: number) => (atMs: number) =>
-      atMs >= 3000 && atMs < 5000 ? share : otherwise;
-    test.each<[string, (atMs: number) => number, string]>([
-      ['is not a steady 1 %', () => 0.01, 'none'],
-      ['is not a steady 5 %', () => 0.05, 'none'],
-      ['lasts at a steady 20 %', () => 0.2, 'lasts'],
-      ['ends with an outage, although 5 % go on failing', outage(1, 0.05), 'ends at 5 s'],
-      ['ends with a brownout', outage(0.4, 0.01), 'ends at 5 s'],
-      [
-        'lasts if a part of the failures stays',
-        (atMs) => (atMs < 3000 ? 0 : outage(1, everyMs > 10 ? 0.2 : 0.05)(atMs)),
-        'lasts',
-      ],
-    ])('%s', (_, shareAt, expected) => {
-      const stories = Array.from({ length: 40 }, (_, seed) => {
-        const { exponential } = randomOf(String(seed));
-        const recorder = new IncidentRecorder();
-        for (let atMs = 0; atMs < 10_000; atMs += everyMs) {
-          const one = request(
-            atMs,
-            Math.exp(-exponential()) < shareAt(atMs) ? 'failed' : 'succeeded',
-          );
-          recorder.add(one.operation, one.startedUs, one, false);
-        }
-        const last = recorder.incidents().findLast(({ impaired }) => impaired > 2);
-        if (last === undefined) return 'none';
-        return last.recoveredMs === null
-          ? 'lasts'
-          : `ends at ${Math.round(last.recoveredMs / 1000)} s`;
-      });
-      expect(stories.filter((story) => story !== expected).length).toBeLessThanOrEqual(2);
-    });
   });
 
   test('of late requests does not end while the queues drain after the load', () => {

@@ -4,12 +4,17 @@ import { formatDuration, formatMeasured } from '../../model/data/format-duration
 import { type Caveats, describeCut, describeDefault } from '../../model/system/caveats.ts';
 import type { Verdict } from '../../model/system/property.ts';
 import type { Entry } from '../../reports/verdict/phrases.ts';
-import { impairment, notableIncidents } from '../../simulator/metrics/incidents.ts';
+import { notableIncidents } from '../../simulator/metrics/incidents.ts';
 import { lateBacklogs, type Metrics } from '../../simulator/metrics/metrics.ts';
 import type { Run } from '../../simulator/options.ts';
 import { figuresOf } from '../../statistics/figures.ts';
 import type { ManyRuns } from '../../statistics/index.ts';
-import { incidentsText, timeText } from '../../studies/dashboard/text.ts';
+import {
+  incidentsText,
+  recoveryText,
+  thresholdsText,
+  timeText,
+} from '../../studies/dashboard/text.ts';
 import { formatCount, percent, pluralize } from './formatting.ts';
 import { formatNumber, totalOf } from './metric-tables.ts';
 
@@ -29,20 +34,26 @@ export function incidentEntries(run: Run): readonly Entry[] {
       ? `${name} has ${pluralize(backlog.left, 'message')} left, up to ${ageText(backlog.oldestAgeMs)} old`
       : [],
   );
+  const hasRemainder = hasImpairedOutsideIncidents(run.metrics);
+  const remainder = incidents[0]
+    ? '; other requests were impaired outside an incident'
+    : 'none, although some requests were impaired';
+  const { since, isUndecided } = incidents.at(-1)?.evidence ?? {};
+  const isMixed = since !== undefined && since.impaired > 0 && since.impaired < since.requests;
   return [
-    ['Incident', incidentsText(incidents, endMs) + more + remainderText(run.metrics)],
+    ['Incident', incidentsText(incidents, endMs) + more + (hasRemainder ? remainder : '')],
+    ['', recoveryText(incidents, endMs)],
+    ['', (hasRemainder || isMixed || isUndecided) && thresholdsText],
     ['Backlog', backlogs.join('; ')],
     ['Busiest', bottlenecksText(figuresOf(run))],
   ];
 }
 
-/** Names the thresholds where a recovery depends on them. */
-function remainderText({ incidents = [], endToEnd }: Metrics): string {
-  const { failed = 0, late = 0 } = endToEnd ?? {};
-  const counted = incidents.reduce((sum, { impaired }) => sum + impaired, 0);
-  return incidents.at(-1)?.recoveredMs && failed + late > counted
-    ? `; ${formatCount(failed + late - counted)} more failed or came late at other times, too few for an incident (${percent(impairment.share)}, or clearly ${impairment.rise} times the usual share)`
-    : '';
+function hasImpairedOutsideIncidents({ incidents = [], endToEnd }: Metrics): boolean {
+  const { failed = 0, late = 0, degraded = 0 } = endToEnd ?? {};
+  const inside = incidents.reduce((sum, { impaired }) => sum + impaired, 0);
+  // A request can be both late and degraded.
+  return failed + Math.max(late, degraded) > inside;
 }
 
 const ageText = (ms: number) => (ms < 1000 ? formatDuration(Math.ceil(ms)) : formatMeasured(ms));
@@ -51,6 +62,8 @@ const ageText = (ms: number) => (ms < 1000 ? formatDuration(Math.ceil(ms)) : for
 export function describeUnrecovered(metrics: Metrics) {
   const { incidents } = metrics;
   if (incidents === undefined) return undefined;
+  if (incidents.some(({ evidence }) => evidence?.isUndecided))
+    return 'ended: the requests are too few to decide on a recovery';
   if (incidents.some(({ recoveredMs }) => recoveredMs === null))
     return 'ended: no recovery was seen while the load lasted';
   return lateBacklogs(metrics).length > 0 ? 'ended: a backlog is left' : undefined;
@@ -61,12 +74,14 @@ export function incidentEntriesOfRuns(many: ManyRuns): readonly Entry[] {
   if (!('incident.unrecovered' in figures)) return [];
   const { 'incident.fromMs': from, 'incident.recoveredMs': recovered } = figures;
   const time = (ms: number) => timeText(ms, Math.max(1, figures.virtualMs?.max ?? 0));
-  const unrecovered = totalOf(many, 'incident.unrecovered');
+  const undecided = totalOf(many, 'incident.undecided');
+  const unrecovered = totalOf(many, 'incident.unrecovered') - undecided;
   const parts = [
     from &&
       `in ${formatCount(from.n)} of ${pluralize(runs, 'run')}, from ${time(from.mean)} on average`,
     recovered && `recovered in ${formatCount(recovered.n)}, at ${time(recovered.mean)} on average`,
     unrecovered > 0 && `no recovery seen in ${formatCount(unrecovered)}`,
+    undecided > 0 && `recovery undecided in ${formatCount(undecided)}, with too few requests`,
   ];
   const means = Object.fromEntries(Object.entries(figures).map(([name, { mean }]) => [name, mean]));
   const backlogs = matching(means, /^services\.(.+)\.backlog\.left$/).flatMap(([name, left]) =>
@@ -74,6 +89,7 @@ export function incidentEntriesOfRuns(many: ManyRuns): readonly Entry[] {
   );
   return [
     ['Incident', parts.filter(Boolean).join('; ')],
+    ['', from && thresholdsText],
     ['Backlog', backlogs.join('; ')],
     ['Busiest', bottlenecksText(means)],
   ];

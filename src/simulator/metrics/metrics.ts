@@ -167,7 +167,7 @@ export interface Metrics {
    * Under a workload: the periods in which the operations of clients failed, were late or were degraded.
    *
    * A request counts at its arrival. Many runs have the figures `incident.fromMs`, `incident.recoveredMs` (of the last
-   * incident), `incident.unrecovered` and `incident.backlogLeft`.
+   * incident), `incident.backlogLeft` and `incident.unrecovered`, which includes the runs of `incident.undecided`.
    */
   readonly incidents?: readonly Incident[];
   /** Under a workload: the disks that have made forced writes, by node. */

@@ -16,7 +16,6 @@ import {
 } from '../../reports/page/document.ts';
 import { htmlOf } from '../../reports/page/html.ts';
 import { inertSentence } from '../../reports/story/inert-text.ts';
-import { impairment } from '../../simulator/metrics/incidents.ts';
 import type { RequestMetrics } from '../../simulator/metrics/requests.ts';
 import type { Run } from '../../simulator/options.ts';
 import { minGrowth } from './backlogs.ts';
@@ -33,6 +32,8 @@ import {
   incidentsText,
   msText,
   percentText,
+  recoveryText,
+  thresholdsText,
   timeText,
 } from './text.ts';
 import { timelinePlot } from './timeline.ts';
@@ -124,12 +125,14 @@ function findings({ metrics }: Run, { rows, endMs }: Dashboard): readonly Text[]
     const [largest] = incidents;
     if (largest === undefined) return [];
     const tone = largest.kind === 'degraded' ? 'unknown' : 'violated';
+    const recovery = recoveryText(incidents, endMs);
     const isOnly = incidents.length === 1;
     return [
       [
         withTone(tone, `${name}: ${incidentsText(incidents, endMs)}.`),
         isOnly ? '' : ` There were ${incidents.length} incidents.`,
         largest.impaired === 1 ? '' : ` ${incidentCounts(largest, isOnly)}`,
+        recovery && ` It had ${recovery}.`,
       ],
     ];
   });
@@ -268,7 +271,7 @@ function method({ metrics, virtualMs }: Run, { stepMs, endMs, rows }: Dashboard)
   return [
     `A request counts in the interval of ${formatDuration(stepMs)} in which it began. The requests of a service are the attempts that its callers made, so a call that an open breaker rejects is none.${idle}`,
     `A request is available unless it fails or is late, which is after ${formatDuration(metrics.availability.answerWithinMs)}. A rejection by a business rule is a response. Response times omit failed requests.`,
-    `In an incident, at least ${100 * impairment.share} % of an operation's requests fail, are late or are degraded, or ${impairment.rise} times the share of its best period. The recovery is the start of the first good request after them, so it can come later than the end of the fault.`,
+    `On this page, ${thresholdsText}. The recovery is the start of the first good request after an incident, so it can come later than the end of the fault.`,
     ...(rows.some(({ backlog }) => backlog)
       ? [
           `A backlog is the messages that are not acknowledged, and its charts have the peak of each interval. A message is in progress from its last delivery until its acknowledgement, and waits at other times. A backlog is growing if the waiting messages grow by ${minGrowth} or more and one gets older than ${formatDuration(metrics.availability.answerWithinMs)}. It is stalled if for that time consumers keep failing on a message, or none is in progress, unless that is their usual pace. It is drained once none waits. A dead letter is an incident too.`,

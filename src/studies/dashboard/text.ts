@@ -5,6 +5,7 @@ import {
   notableIncidents,
   type Incident as RunIncident,
 } from '../../simulator/metrics/incidents.ts';
+import { impairment } from '../../simulator/metrics/recovery.ts';
 import type { Row } from './dashboard.ts';
 import type { Incident } from './incidents.ts';
 import type { Period } from './recording.ts';
@@ -56,14 +57,36 @@ export const incidentsText = (incidents: readonly RunIncident[], endMs: number):
 /** `failing from 1.02 s, recovered at 3.1 s` */
 function incidentText(incident: RunIncident, endMs: number): string {
   const { kind, fromMs, recoveredMs } = incident;
-  const end =
-    recoveredMs === null ? 'no recovery seen' : `recovered at ${timeText(recoveredMs, endMs)}`;
+  const unrecovered = incident.evidence?.isUndecided ? 'recovery undecided' : 'no recovery seen';
+  const end = recoveredMs === null ? unrecovered : `recovered at ${timeText(recoveredMs, endMs)}`;
   const start =
     incident.impaired === 1
       ? `one ${kind === 'failing' ? 'failed' : kind} request at`
       : `${kind} from`;
   return `${start} ${timeText(fromMs, endMs)}, ${end}`;
 }
+
+/** The counts behind the end of the last incident. Empty if it has ended, and no later request was impaired. */
+export function recoveryText(incidents: readonly RunIncident[], endMs: number): string {
+  const { evidence, recoveredMs } = incidents.at(-1) ?? {};
+  if (evidence === undefined || (recoveredMs !== null && evidence.since.impaired === 0)) return '';
+  const { operation, before, since, sinceMs, neededMs, isUndecided } = evidence;
+  const counts = `${formatCount(since.impaired)} of ${countText(since.requests, 'request')}`;
+  return [
+    `${counts}${operation ? ` of ${operation}` : ''} impaired since ${timeText(sinceMs, endMs)}`,
+    before.requests > 0 &&
+      `, and ${formatCount(before.impaired)} of ${formatCount(before.requests)} before any incident`,
+    neededMs !== undefined &&
+      `; a recovery needs ${timeText(neededMs, neededMs)} of good requests before the load ends`,
+    isUndecided && '; more requests before and after the fault can decide',
+  ]
+    .filter(Boolean)
+    .join('');
+}
+
+export const thresholdsText =
+  `an incident has ${100 * impairment.share} % of an operation's requests impaired (failed, late or degraded), or clearly ${impairment.rise} times the usual share; ` +
+  `${impairment.strayErrors} stray errors or ${100 * impairment.negligibleShare} % after it can be chance`;
 
 /** `Of 42 requests in that time, 40 failed (timeout) and 2 were late.` */
 export function incidentCounts({ metrics }: Incident, isOnly: boolean): string {

@@ -1,0 +1,210 @@
+/** Finds the incidents in the requests of one operation. */
+import { type Segment, steadySegments } from './change-points.ts';
+import {
+  hasRisen,
+  type ImpairedCount,
+  impairment,
+  isClearlyHealthy,
+  isClearlyImpaired,
+  type RecoveryEvidence,
+  shareOf,
+} from './recovery.ts';
+
+/** From the start of the first impaired request to that of the last. */
+export interface Incident {
+  readonly fromMs: number;
+  readonly toMs: number;
+  /** What happened to most of the impaired requests. */
+  readonly kind: 'failing' | 'late' | 'degraded';
+  /** The requests that failed, were late or were degraded. */
+  readonly impaired: number;
+  /** The start of the next request. Null unless enough good ones follow, and so also if that is undecided. */
+  readonly recoveredMs: number | null;
+  /** Only the last incident of an operation has it. */
+  readonly evidence?: RecoveryEvidence;
+}
+
+/** Good requests end an incident if they last as long as it did, or for this share of the load. */
+const quietShare = 0.1;
+/** At the end of the load, this time is enough. */
+const minRecoveryMs = 1000;
+/** Poisson arrivals hardly ever pause for so many of their mean intervals. */
+const stallIntervals = 10;
+
+const kinds = ['good', 'failing', 'late', 'degraded', 'unanswered'] as const;
+type Kind = (typeof kinds)[number];
+
+/** The start of a request and its kind, packed into one number, since a run keeps one for each request. */
+export type Entry = number;
+
+export const entryOf = (startedUs: number, kind: Kind): Entry =>
+  kinds.length * Math.round(startedUs) + kinds.indexOf(kind);
+const kindOf = (entry: Entry = 0) => kinds[entry % kinds.length];
+const startMs = (entry: Entry = 0): number => Math.floor(entry / kinds.length) / 1000;
+export const isImpaired = (entry: Entry): boolean => kindOf(entry) !== 'good';
+
+/** Impaired segments with only short lulls between them. */
+interface Period extends Segment {
+  readonly lastSegment: Segment;
+  readonly longestLullMs: number;
+}
+
+export class RequestSeries {
+  readonly #entries: readonly Entry[];
+  readonly #trials: readonly boolean[];
+  readonly #segments: readonly Segment[];
+  /** The number of requests before the first pending one. */
+  readonly #known: number;
+  readonly #loadMs: number;
+  readonly #loadEndMs: number;
+
+  constructor(entries: readonly Entry[], pendingSinceMs: number, loadEndMs: number) {
+    this.#entries = entries.toSorted((a, b) => a - b);
+    this.#trials = this.#entries.map(isImpaired);
+    this.#segments = steadySegments(this.#trials);
+    this.#known = this.#entries.findLastIndex((entry) => startMs(entry) < pendingSinceMs) + 1;
+    this.#loadMs = this.#timeOf(entries.length - 1) - this.#timeOf(0);
+    this.#loadEndMs = loadEndMs;
+  }
+
+  incidents(operation?: string): readonly Incident[] {
+    const periods = this.#periods().filter((one) => this.#hasEnded(one) || !this.#isStray(one));
+    return periods.map((period) => {
+      const incident = this.#incidentOf(period);
+      if (period !== periods.at(-1)) return incident;
+      const evidence = this.#evidenceOf(period, this.#count(0, periods[0]?.from));
+      return {
+        ...incident,
+        ...(evidence.isUndecided && { recoveredMs: null }),
+        evidence: { ...(operation && { operation }), ...evidence },
+      };
+    });
+  }
+
+  #impairedSegments(): readonly Segment[] {
+    const trials = this.#trials;
+    // Too few requests show no significant change. Still, a single cluster among good ones is an incident.
+    const all = { from: trials.indexOf(true), to: trials.lastIndexOf(true) + 1 };
+    const isOver = trials.length - all.to >= all.to - all.from;
+    const isCluster = shareOf(this.#count(all.from, all.to)) >= (isOver ? impairment.share : 1);
+    if (this.#segments.length === 1 && isCluster) return [all];
+    const segments = this.#segments.map((one) => ({ ...one, ...this.#count(one.from, one.to) }));
+    const upperShare = (count: ImpairedCount) => shareOf(count, impairment.strayErrors);
+    const best = segments.reduce((a, b) => (upperShare(b) < upperShare(a) ? b : a));
+    return segments.flatMap((segment) => {
+      if (hasRisen(segment, best) || shareOf(segment) >= impairment.share) return segment;
+      const stalls: Segment[] = [];
+      for (let at = segment.from; at < segment.to; at++)
+        if (trials[at] && this.#stallsLoad(at)) stalls.push({ from: at, to: at + 1 });
+      return stalls;
+    });
+  }
+
+  #periods(): readonly Period[] {
+    const periods: Period[] = [];
+    for (const lastSegment of this.#impairedSegments()) {
+      const [{ from, to }, last] = [lastSegment, periods.at(-1)];
+      const lullMs = this.#timeOf(from) - this.#timeOf(last?.to ?? 0);
+      if (last !== undefined && lullMs <= this.#quietMs(last)) {
+        const longestLullMs = Math.max(last.longestLullMs, lullMs);
+        periods[periods.length - 1] = { from: last.from, to, lastSegment, longestLullMs };
+      } else {
+        // An overload begins with single failures, which are not yet significant.
+        const onset = Math.max(last?.to ?? 0, from - 1 / impairment.share);
+        periods.push({
+          from: this.#trials.indexOf(true, onset),
+          to,
+          lastSegment,
+          longestLullMs: 0,
+        });
+      }
+    }
+    return periods;
+  }
+
+  #incidentOf(period: Period): Incident {
+    const { impaired } = this.#count(period.from, period.to);
+    const [late, degraded] = [this.#countOf('late', period), this.#countOf('degraded', period)];
+    const isFailing = impaired - late - degraded >= Math.max(late, degraded);
+    return {
+      fromMs: this.#timeOf(period.from),
+      toMs: this.#timeOf(this.#lastImpaired(period)),
+      kind: isFailing ? 'failing' : late >= degraded ? 'late' : 'degraded',
+      impaired,
+      recoveredMs: this.#hasEnded(period) ? this.#timeOf(period.to) : null,
+    };
+  }
+
+  #evidenceOf(period: Period, before: ImpairedCount): RecoveryEvidence {
+    const from = (at: number) => ({ before, since: this.#count(at), sinceMs: this.#timeOf(at) });
+    if (this.#hasEnded(period)) {
+      // Stray errors at the very end are a segment too, but no sample.
+      const last = this.#segments.findLast((one) => one.to - one.from > 1 / impairment.share);
+      const counts = from(Math.max(period.to, last?.from ?? 0));
+      return { ...counts, isUndecided: !isClearlyHealthy(counts.since, before) };
+    }
+    // The last requests were good for long enough, but they are too few for a change point.
+    if (this.#isQuietAfter(period))
+      return { ...from(this.#lastImpaired(period) + 1), isUndecided: true };
+    const { lastSegment } = period;
+    const isUndecided = !isClearlyImpaired(this.#count(lastSegment.from, lastSegment.to), before);
+    return period.to < this.#known
+      ? { ...from(period.to), neededMs: this.#recoveryMs(period), isUndecided }
+      : { ...from(lastSegment.from), isUndecided };
+  }
+
+  #hasEnded(period: Period): boolean {
+    return period.to < this.#known && this.#isQuietAfter(period);
+  }
+
+  #isQuietAfter(period: Period): boolean {
+    const last = this.#lastImpaired(period);
+    const sinceMs = this.#timeOf(this.#known - 1) - this.#timeOf(last);
+    return last < this.#known - 1 && sinceMs >= this.#recoveryMs(period);
+  }
+
+  /** How long good requests must follow the period at the end of the load. */
+  #recoveryMs(period: Period): number {
+    // A service that fails in bursts has not recovered just because the load ends between two.
+    const lullMs = Math.max(minRecoveryMs, 2 * period.longestLullMs);
+    // The last requests of an overload are faster, since they have nobody behind them.
+    const drainMs = this.#countOf('late', period) && Math.min(minRecoveryMs, this.#loadMs / 3);
+    return Math.max(Math.min(this.#quietMs(period), lullMs), drainMs);
+  }
+
+  #quietMs({ from, to }: Segment): number {
+    return Math.min(this.#timeOf(to - 1) - this.#timeOf(from), quietShare * this.#loadMs);
+  }
+
+  #isStray({ from, to }: Segment): boolean {
+    const { impaired } = this.#count(from, to);
+    const isRare = impaired < impairment.share * this.#entries.length;
+    return impaired <= impairment.strayErrors && isRare && !this.#stallsLoad(to - 1);
+  }
+
+  /** The users of a closed loop send nothing while they wait, so one request can stand for a whole outage. */
+  #stallsLoad(at: number): boolean {
+    const isLast = at === this.#entries.length - 1;
+    const silenceMs = (isLast ? this.#loadEndMs : this.#timeOf(at + 1)) - this.#timeOf(at);
+    return (
+      silenceMs > (stallIntervals * this.#loadMs) / this.#entries.length ||
+      (isLast && kindOf(this.#entries[at]) === 'unanswered')
+    );
+  }
+
+  #count(from: number, to = this.#entries.length): ImpairedCount {
+    return { impaired: this.#trials.slice(from, to).filter(Boolean).length, requests: to - from };
+  }
+
+  #countOf(kind: Kind, { from, to }: Segment): number {
+    return this.#entries.slice(from, to).filter((entry) => kindOf(entry) === kind).length;
+  }
+
+  #lastImpaired({ to }: Segment): number {
+    return this.#trials.lastIndexOf(true, to - 1);
+  }
+
+  #timeOf(index: number): number {
+    return startMs(this.#entries[index]);
+  }
+}

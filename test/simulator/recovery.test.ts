@@ -1,0 +1,97 @@
+// The end of an incident, against the probabilities that its requests were drawn from.
+import { describe, expect, test } from 'vitest';
+import { IncidentRecorder } from '../../src/simulator/metrics/incidents.ts';
+import { incidentsText, recoveryText } from '../../src/studies/dashboard/text.ts';
+import { randomOf } from '../statistics/sweep/synthetic.ts';
+
+const loadMs = 10_000;
+
+function incidentsOf(requests: number, operations: Record<string, (atMs: number) => boolean>) {
+  const recorder = new IncidentRecorder();
+  for (const [operation, fails] of Object.entries(operations))
+    for (let n = 0; n < requests; n++) {
+      const atMs = (n * loadMs) / requests;
+      const outcome = fails(atMs) ? 'failed' : 'succeeded';
+      recorder.add(operation, 1000 * atMs, { outcome, code: outcome }, false);
+    }
+  return recorder.incidents();
+}
+
+/** The probabilities of an error before, during and after a fault from 3 to 5 s. */
+type Shares = readonly [number, number, number];
+
+/** One for each seed. The series in which no request shows the last share count as undecided. */
+function stories(requests: number, [before, during, after]: Shares) {
+  return Array.from({ length: Math.min(500, 300_000 / requests) }, (_, seed) => {
+    const { exponential } = randomOf(String(seed));
+    let lastErrorMs = 0;
+    const get = (atMs: number) => {
+      const fails =
+        Math.exp(-exponential()) < (atMs < 3000 ? before : atMs < 5000 ? during : after);
+      if (fails) lastErrorMs = atMs;
+      return fails;
+    };
+    const last = incidentsOf(requests, { get }).findLast(
+      ({ impaired, recoveredMs }) => impaired > 2 || recoveredMs === null,
+    );
+    if (last === undefined) return 'none';
+    if (last.evidence?.isUndecided || (after > before && lastErrorMs < 5000)) return 'undecided';
+    return last.recoveredMs === null ? 'lasts' : `ends at ${Math.round(last.recoveredMs / 1000)} s`;
+  });
+}
+
+/** In per cent. */
+const others = (all: readonly string[], ...allowed: string[]) =>
+  (100 * all.filter((story) => !allowed.includes(story)).length) / all.length;
+
+describe.each<[Shares, string]>([
+  [[0.01, 0.01, 0.01], 'none'],
+  [[0.05, 0.05, 0.05], 'none'],
+  [[0.2, 0.2, 0.2], 'lasts'],
+  [[0.05, 1, 0.05], 'ends at 5 s'],
+  [[0.01, 0.4, 0.01], 'ends at 5 s'],
+  [[0, 1, 0.05], 'lasts'],
+  [[0, 1, 0.2], 'lasts'],
+  [[0.05, 1, 0.2], 'lasts'],
+])('errors with the probabilities %j (incident: %s)', (shares, truth) => {
+  test('are told rightly from 3,000 requests', () => {
+    const all = stories(3000, shares);
+    expect(others(all, truth, 'undecided')).toBeLessThanOrEqual(2);
+    expect(others(all, truth)).toBeLessThanOrEqual(15);
+  });
+
+  test('are told rightly or left undecided with 300', () => {
+    expect(others(stories(300, shares), truth, 'undecided')).toBeLessThanOrEqual(5);
+  });
+
+  test('seldom get the opposite end with 60', () => {
+    const opposite = truth === 'lasts' ? 'ends' : 'lasts';
+    const all = stories(60, shares);
+    const wrong = all.filter((story) => story.startsWith(opposite));
+    expect(wrong.length / all.length).toBeLessThanOrEqual(0.05);
+  });
+});
+
+describe('the text of an incident', () => {
+  const textOf = (operations: Parameters<typeof incidentsOf>[1]) => {
+    const incidents = incidentsOf(200, operations);
+    return `${incidentsText(incidents, loadMs)}: ${recoveryText(incidents, loadMs)}`;
+  };
+  const flakyAfterOutage = (atMs: number) => atMs >= 3000 && (atMs < 5000 || atMs % 1000 === 500);
+
+  test('has the counts that leave a recovery undecided', () => {
+    expect(textOf({ get: flakyAfterOutage })).toMatch(/undecided: 5 of 100 .* since 5.s.* 0 of 60/);
+  });
+
+  test('names the time that good requests would have needed', () => {
+    expect(textOf({ get: (atMs) => atMs >= 3000 && atMs < 9500 })).toMatch(
+      /no recovery seen: 0 of 10 .* since 9.5.s.* needs 995.ms/,
+    );
+  });
+
+  test.each([2000, 4000])('is that of the worst operation, which fails from %d ms', (fromMs) => {
+    expect(textOf({ get: flakyAfterOutage, put: (atMs) => atMs >= fromMs })).toMatch(
+      /no recovery seen: .* of put/,
+    );
+  });
+});
