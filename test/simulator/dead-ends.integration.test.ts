@@ -221,7 +221,9 @@ test('a check without faults confirms every dead end that a run reports', () => 
       if (violatedInRun.length === 0) return;
       const scope = { crashes: 0, copies: 3 };
       const options = { scope, timing: 'asynchronous', stopAtViolation: false } as const;
-      const checkResult = check(system, { ...options, maxStates: deepSized(100_000, 5000) });
+      // The states of an endless log would fill the heap long before the budget ends.
+      const budget = { maxStates: deepSized(100_000, 5000), stopAtGrowth: true };
+      const checkResult = check(system, { ...options, ...budget });
       const violatedInCheck = checkResult.properties.flatMap((property) =>
         property.verdict === 'violated' ? property.name : [],
       );
