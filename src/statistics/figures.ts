@@ -1,6 +1,6 @@
 /** The numeric metrics of a run that are averaged over many runs, each named by its path. */
 
-import { notableIncidents } from '../simulator/metrics/incidents.ts';
+import { leastRecovered } from '../simulator/metrics/incidents.ts';
 import { lateBacklogs } from '../simulator/metrics/metrics.ts';
 import type { RequestMetrics } from '../simulator/metrics/requests.ts';
 import type { Run } from '../simulator/options.ts';
@@ -59,12 +59,11 @@ export function figuresOf({ metrics, virtualMs, stoppedAtViolation }: Run): Figu
   for (const [node, { availability: uptimeShare }] of Object.entries(metrics.nodes))
     figures[`nodes.${node}.availability`] = uptimeShare;
   if (metrics.incidents !== undefined) {
-    const incidents = notableIncidents(metrics.incidents);
-    const isUnrecovered = incidents.some(({ recoveredMs }) => recoveredMs === null);
-    figures['incident.fromMs'] = incidents[0]?.fromMs ?? null;
-    figures['incident.recoveredMs'] = incidents.at(-1)?.recoveredMs ?? null;
-    figures['incident.unrecovered'] = Number(isUnrecovered);
-    figures['incident.undecided'] = Number(incidents.some((one) => one.evidence?.isUndecided));
+    const { recoveredMs, evidence } = leastRecovered(metrics.incidents) ?? {};
+    figures['incident.fromMs'] = metrics.incidents[0]?.fromMs ?? null;
+    figures['incident.recoveredMs'] = recoveredMs ?? null;
+    figures['incident.unrecovered'] = Number(recoveredMs === null);
+    figures['incident.undecided'] = Number(evidence?.isUndecided === true);
     figures['incident.backlogLeft'] = Number(lateBacklogs(metrics).length > 0);
     if (metrics.services !== undefined)
       figures.resends = Object.values(metrics.resends ?? {}).reduce((sum, n) => sum + n, 0);

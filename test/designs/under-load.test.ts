@@ -212,6 +212,13 @@ describe('a run names', () => {
     ]);
   });
 
+  test('the end of the last outage of a closed loop', () => {
+    const workload = [{ loop: 'closed', untilMs: 10_000, ...requests() }] as const;
+    const faults = [...pause(505, 2000), ...pause(3002, 5000)];
+    const { figures } = runMany(shop, { seed: 1, runs: 1, workload, faults });
+    expect(figures['incident.recoveredMs']?.mean).toBeCloseTo(8000, -2);
+  });
+
   test.each([0, 0.03])(
     'the thresholds of a recovery, if a share of %d fails anyway',
     (probability) => {

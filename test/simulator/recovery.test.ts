@@ -6,13 +6,18 @@ import { randomOf } from '../statistics/sweep/synthetic.ts';
 
 const loadMs = 10_000;
 
-function incidentsOf(requests: number, operations: Record<string, (atMs: number) => boolean>) {
+function incidentsOf(
+  requests: number,
+  operations: Record<string, (atMs: number) => boolean | 'none'>,
+) {
   const recorder = new IncidentRecorder();
   for (const [operation, fails] of Object.entries(operations))
     for (let n = 0; n < requests; n++) {
       const atMs = (n * loadMs) / requests;
-      const outcome = fails(atMs) ? 'failed' : 'succeeded';
-      recorder.add(operation, 1000 * atMs, { outcome, code: outcome }, false);
+      const hasFailed = fails(atMs);
+      if (hasFailed === 'none') continue;
+      const outcome = hasFailed ? 'failed' : 'succeeded';
+      recorder.add(operation, 1000 * atMs, 1000 * atMs, { outcome, code: outcome }, false);
     }
   return recorder.incidents();
 }
@@ -72,6 +77,30 @@ describe.each<[Shares, string]>([
   });
 });
 
+test('a short outage of a closed loop counts the request of each user, whatever its operation', () => {
+  const recorder = new IncidentRecorder();
+  const waitsMs = new Map([
+    [20, 1500],
+    [60, 5000],
+  ]);
+  for (let [round, atMs] = [0, 0]; round < 100; round++) {
+    const takesMs = waitsMs.get(round) ?? 100;
+    for (const user of [0, 1])
+      recorder.add(
+        `op${(round + user) % 4}`,
+        1000 * (atMs + user),
+        1000 * (atMs + takesMs),
+        { outcome: 'succeeded', code: 'ok' },
+        takesMs > 1000,
+      );
+    atMs += takesMs;
+  }
+  expect(recorder.incidents()).toMatchObject([
+    { fromMs: 2000, impaired: 2 },
+    { fromMs: 7400, impaired: 2 },
+  ]);
+});
+
 describe('the text of an incident', () => {
   const textOf = (operations: Parameters<typeof incidentsOf>[1]) => {
     const incidents = incidentsOf(200, operations);
@@ -87,6 +116,30 @@ describe('the text of an incident', () => {
     expect(textOf({ get: (atMs) => atMs >= 3000 && atMs < 9500 })).toMatch(
       /no recovery seen: 0 of 10 .* since 9.5.s.* needs 995.ms/,
     );
+  });
+
+  test('names an outage after the open incident of another operation', () => {
+    const put = (atMs: number) => atMs >= 7000 && atMs < 8000;
+    expect(textOf({ get: flakyAfterOutage, put })).toMatch(
+      /undecided; failing from 7.s, recovered at 8.s: 5 of 100 requests of get/,
+    );
+  });
+
+  test('does not wait for the next request of a rare operation', () => {
+    const get = (atMs: number) => atMs >= 3000 && atMs < 5000;
+    const put = (atMs: number) => (atMs % 4000 === 0 ? get(atMs) : 'none');
+    expect(textOf({ get, put })).toMatch(/^failing from 3.s, recovered at 5.s:/);
+  });
+
+  test('does not take an error before a pause of the load for a stall', () => {
+    const get = (atMs: number) => (atMs > 5000 && atMs < 6000 ? 'none' : atMs % 2500 === 0);
+    expect(incidentsOf(200, { get })).toEqual([]);
+  });
+
+  test('has no recovery if the last good requests are as many as in other lulls', () => {
+    expect(incidentsOf(20, { get: (atMs) => atMs % 2000 < 1000 })).toMatchObject([
+      { recoveredMs: null, evidence: { isUndecided: false } },
+    ]);
   });
 
   test.each([2000, 4000])('is that of the worst operation, which fails from %d ms', (fromMs) => {

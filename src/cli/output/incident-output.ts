@@ -4,7 +4,7 @@ import { formatDuration, formatMeasured } from '../../model/data/format-duration
 import { type Caveats, describeCut, describeDefault } from '../../model/system/caveats.ts';
 import type { Verdict } from '../../model/system/property.ts';
 import type { Entry } from '../../reports/verdict/phrases.ts';
-import { notableIncidents } from '../../simulator/metrics/incidents.ts';
+import { leastRecovered, notableIncidents } from '../../simulator/metrics/incidents.ts';
 import { lateBacklogs, type Metrics } from '../../simulator/metrics/metrics.ts';
 import type { Run } from '../../simulator/options.ts';
 import { figuresOf } from '../../statistics/figures.ts';
@@ -27,7 +27,7 @@ export function incidentEntries(run: Run): readonly Entry[] {
   const [notable, endMs] = [notableIncidents(incidents), Math.max(1, run.virtualMs)];
   const others = incidents.filter((incident) => !notable.includes(incident));
   const more = others[0]
-    ? `; ${pluralize(others.length, 'smaller incident')}, from ${timeText(others[0].fromMs, endMs)} on`
+    ? `; ${pluralize(others.length, 'other incident')} in between, starting at ${timeText(others[0].fromMs, endMs)}`
     : '';
   const backlogs = Object.entries(services).flatMap(([name, { backlog }]) =>
     backlog?.left
@@ -38,7 +38,7 @@ export function incidentEntries(run: Run): readonly Entry[] {
   const remainder = incidents[0]
     ? '; other requests were impaired outside an incident'
     : 'none, although some requests were impaired';
-  const { since, isUndecided } = incidents.at(-1)?.evidence ?? {};
+  const { since, isUndecided } = leastRecovered(incidents)?.evidence ?? {};
   const isMixed = since !== undefined && since.impaired > 0 && since.impaired < since.requests;
   return [
     ['Incident', incidentsText(incidents, endMs) + more + (hasRemainder ? remainder : '')],
@@ -49,8 +49,9 @@ export function incidentEntries(run: Run): readonly Entry[] {
   ];
 }
 
-function hasImpairedOutsideIncidents({ incidents = [], endToEnd }: Metrics): boolean {
-  const { failed = 0, late = 0, degraded = 0 } = endToEnd ?? {};
+function hasImpairedOutsideIncidents({ incidents = [], endToEnd, operations }: Metrics): boolean {
+  const { unanswered, returned, inTime, degraded } = operations;
+  const { failed = unanswered, late = returned - inTime } = endToEnd ?? {};
   const inside = incidents.reduce((sum, { impaired }) => sum + impaired, 0);
   // A request can be both late and degraded.
   return failed + Math.max(late, degraded) > inside;
@@ -62,10 +63,9 @@ const ageText = (ms: number) => (ms < 1000 ? formatDuration(Math.ceil(ms)) : for
 export function describeUnrecovered(metrics: Metrics) {
   const { incidents } = metrics;
   if (incidents === undefined) return undefined;
-  if (incidents.some(({ evidence }) => evidence?.isUndecided))
-    return 'ended: the requests are too few to decide on a recovery';
-  if (incidents.some(({ recoveredMs }) => recoveredMs === null))
-    return 'ended: no recovery was seen while the load lasted';
+  const { recoveredMs, evidence } = leastRecovered(incidents) ?? {};
+  if (evidence?.isUndecided) return 'ended: the requests are too few to decide on a recovery';
+  if (recoveredMs === null) return 'ended: no recovery was seen while the load lasted';
   return lateBacklogs(metrics).length > 0 ? 'ended: a backlog is left' : undefined;
 }
 

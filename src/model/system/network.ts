@@ -21,7 +21,8 @@ export type NetworkOrder = 'set' | 'duplicating' | 'unordered' | 'fifo' | 'mailb
 /**
  * Which deliveries are enabled. `consume`: all of them. `wait`: those for which the machine has a transition, even one
  * that changes nothing (a selective receive). `disabled`: those that change the node, send a message or emit a mark. In
- * the last two modes, any other message stays in flight.
+ * the last two modes, any other message stays in flight. A run tries each such message again after every step of its
+ * receiver, so it slows down if thousands are never taken.
  */
 export type IdleDelivery = 'consume' | 'wait' | 'disabled';
 

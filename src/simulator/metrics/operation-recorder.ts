@@ -233,7 +233,7 @@ export class OperationRecorder {
   }
 
   #report(operation: OpenOperation, result: RequestResult, atUs: number, isLate: boolean): void {
-    this.#incidents?.add(operation.name, operation.arrivedAt, result, isLate);
+    this.#incidents?.add(operation.name, operation.arrivedAt, atUs, result, isLate);
     if (!this.#services && !this.#listener?.request) return;
     const observation: RequestObservation = {
       service: undefined,

@@ -48,7 +48,7 @@ export function isClearlyHealthy(count: ImpairedCount, before: ImpairedCount): b
   const mayHaveRisen =
     before.requests > 0 &&
     count.impaired > impairment.strayErrors &&
-    shareOf(count) > impairment.negligibleShare &&
+    shareOf(count) > Math.max(impairment.negligibleShare, shareOf(before)) &&
     shareOf(count) >= impairment.rise * shareOf(before, -impairment.strayErrors);
   return count.impaired === 0 || (!mayHaveRisen && comparedWithThreshold(count) < 0);
 }

@@ -9,6 +9,7 @@ import {
   type RecoveryEvidence,
   shareOf,
 } from './recovery.ts';
+import { type Entry, isImpaired, type Kind, kindOf, startMs } from './request-entries.ts';
 
 /** From the start of the first impaired request to that of the last. */
 export interface Incident {
@@ -28,20 +29,6 @@ export interface Incident {
 const quietShare = 0.1;
 /** At the end of the load, this time is enough. */
 const minRecoveryMs = 1000;
-/** Poisson arrivals hardly ever pause for so many of their mean intervals. */
-const stallIntervals = 10;
-
-const kinds = ['good', 'failing', 'late', 'degraded', 'unanswered'] as const;
-type Kind = (typeof kinds)[number];
-
-/** The start of a request and its kind, packed into one number, since a run keeps one for each request. */
-export type Entry = number;
-
-export const entryOf = (startedUs: number, kind: Kind): Entry =>
-  kinds.length * Math.round(startedUs) + kinds.indexOf(kind);
-const kindOf = (entry: Entry = 0) => kinds[entry % kinds.length];
-const startMs = (entry: Entry = 0): number => Math.floor(entry / kinds.length) / 1000;
-export const isImpaired = (entry: Entry): boolean => kindOf(entry) !== 'good';
 
 /** Impaired segments with only short lulls between them. */
 interface Period extends Segment {
@@ -51,24 +38,26 @@ interface Period extends Segment {
 
 export class RequestSeries {
   readonly #entries: readonly Entry[];
+  readonly #stalls: ReadonlySet<Entry>;
   readonly #trials: readonly boolean[];
   readonly #segments: readonly Segment[];
   /** The number of requests before the first pending one. */
   readonly #known: number;
   readonly #loadMs: number;
-  readonly #loadEndMs: number;
 
-  constructor(entries: readonly Entry[], pendingSinceMs: number, loadEndMs: number) {
+  constructor(entries: readonly Entry[], stalls: ReadonlySet<Entry>, pendingSinceMs: number) {
+    this.#stalls = stalls;
     this.#entries = entries.toSorted((a, b) => a - b);
     this.#trials = this.#entries.map(isImpaired);
     this.#segments = steadySegments(this.#trials);
     this.#known = this.#entries.findLastIndex((entry) => startMs(entry) < pendingSinceMs) + 1;
     this.#loadMs = this.#timeOf(entries.length - 1) - this.#timeOf(0);
-    this.#loadEndMs = loadEndMs;
   }
 
-  incidents(operation?: string): readonly Incident[] {
-    const periods = this.#periods().filter((one) => this.#hasEnded(one) || !this.#isStray(one));
+  incidents(operation: string | undefined, withStrayErrors: boolean): readonly Incident[] {
+    const periods = this.#periods().filter(
+      (one) => !this.#isStray(one) || (withStrayErrors && this.#hasEnded(one)),
+    );
     return periods.map((period) => {
       const incident = this.#incidentOf(period);
       if (period !== periods.at(-1)) return incident;
@@ -95,7 +84,7 @@ export class RequestSeries {
       if (hasRisen(segment, best) || shareOf(segment) >= impairment.share) return segment;
       const stalls: Segment[] = [];
       for (let at = segment.from; at < segment.to; at++)
-        if (trials[at] && this.#stallsLoad(at)) stalls.push({ from: at, to: at + 1 });
+        if (this.#stallsLoad(at)) stalls.push({ from: at, to: at + 1 });
       return stalls;
     });
   }
@@ -143,14 +132,23 @@ export class RequestSeries {
       const counts = from(Math.max(period.to, last?.from ?? 0));
       return { ...counts, isUndecided: !isClearlyHealthy(counts.since, before) };
     }
-    // The last requests were good for long enough, but they are too few for a change point.
-    if (this.#isQuietAfter(period))
+    // The last requests were good for longer than before, but they are too few for a change point.
+    if (this.#isQuietAfter(period) && this.#endsWithLongestStreak(period))
       return { ...from(this.#lastImpaired(period) + 1), isUndecided: true };
     const { lastSegment } = period;
     const isUndecided = !isClearlyImpaired(this.#count(lastSegment.from, lastSegment.to), before);
     return period.to < this.#known
       ? { ...from(period.to), neededMs: this.#recoveryMs(period), isUndecided }
-      : { ...from(lastSegment.from), isUndecided };
+      : { ...from(Math.max(period.from, lastSegment.from)), isUndecided };
+  }
+
+  #endsWithLongestStreak({ from, to }: Segment): boolean {
+    let [streak, longest] = [0, 0];
+    for (const isBad of this.#trials.slice(from, to)) {
+      if (isBad) longest = Math.max(longest, streak);
+      streak = isBad ? 0 : streak + 1;
+    }
+    return streak > longest;
   }
 
   #hasEnded(period: Period): boolean {
@@ -182,14 +180,8 @@ export class RequestSeries {
     return impaired <= impairment.strayErrors && isRare && !this.#stallsLoad(to - 1);
   }
 
-  /** The users of a closed loop send nothing while they wait, so one request can stand for a whole outage. */
   #stallsLoad(at: number): boolean {
-    const isLast = at === this.#entries.length - 1;
-    const silenceMs = (isLast ? this.#loadEndMs : this.#timeOf(at + 1)) - this.#timeOf(at);
-    return (
-      silenceMs > (stallIntervals * this.#loadMs) / this.#entries.length ||
-      (isLast && kindOf(this.#entries[at]) === 'unanswered')
-    );
+    return this.#stalls.has(this.#entries[at] as Entry);
   }
 
   #count(from: number, to = this.#entries.length): ImpairedCount {

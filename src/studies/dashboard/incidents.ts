@@ -22,7 +22,7 @@ export function incidentsOf(
 ): readonly Incident[] {
   const requests = intervals.flatMap((interval) => interval.requests);
   const recorder = new IncidentRecorder();
-  for (const one of requests) recorder.add(one.operation, one.startedUs, one, one.isLate);
+  for (const one of requests) recorder.add(one.operation, one.startedUs, one.atUs, one, one.isLate);
   return (known ?? recorder.incidents(pendingSinceMs)).map((incident) => {
     const { fromMs, toMs } = incident;
     const own = requests.filter(({ startedUs: us }) => us / 1000 >= fromMs && us / 1000 <= toMs);

@@ -125,14 +125,14 @@ function findings({ metrics }: Run, { rows, endMs }: Dashboard): readonly Text[]
     const [largest] = incidents;
     if (largest === undefined) return [];
     const tone = largest.kind === 'degraded' ? 'unknown' : 'violated';
-    const recovery = recoveryText(incidents, endMs);
     const isOnly = incidents.length === 1;
+    const recovery = recoveryText(incidents, endMs);
     return [
       [
         withTone(tone, `${name}: ${incidentsText(incidents, endMs)}.`),
         isOnly ? '' : ` There were ${incidents.length} incidents.`,
-        largest.impaired === 1 ? '' : ` ${incidentCounts(largest, isOnly)}`,
-        recovery && ` It had ${recovery}.`,
+        largest.impaired === 1 ? '' : ` ${incidentCounts(largest, endMs)}`,
+        recovery && ` At the end: ${recovery}.`,
       ],
     ];
   });

@@ -2,6 +2,7 @@
 
 import { formatCount } from '../../reports/page/cells.ts';
 import {
+  leastRecovered,
   notableIncidents,
   type Incident as RunIncident,
 } from '../../simulator/metrics/incidents.ts';
@@ -66,31 +67,30 @@ function incidentText(incident: RunIncident, endMs: number): string {
   return `${start} ${timeText(fromMs, endMs)}, ${end}`;
 }
 
-/** The counts behind the end of the last incident. Empty if it has ended, and no later request was impaired. */
+/** The counts behind the end of the least recovered incident. */
 export function recoveryText(incidents: readonly RunIncident[], endMs: number): string {
-  const { evidence, recoveredMs } = incidents.at(-1) ?? {};
-  if (evidence === undefined || (recoveredMs !== null && evidence.since.impaired === 0)) return '';
+  const evidence = leastRecovered(incidents)?.evidence;
+  if (evidence === undefined) return '';
   const { operation, before, since, sinceMs, neededMs, isUndecided } = evidence;
   const counts = `${formatCount(since.impaired)} of ${countText(since.requests, 'request')}`;
   return [
     `${counts}${operation ? ` of ${operation}` : ''} impaired since ${timeText(sinceMs, endMs)}`,
     before.requests > 0 &&
       `, and ${formatCount(before.impaired)} of ${formatCount(before.requests)} before any incident`,
-    neededMs !== undefined &&
-      `; a recovery needs ${timeText(neededMs, neededMs)} of good requests before the load ends`,
-    isUndecided && '; more requests before and after the fault can decide',
+    neededMs !== undefined && `; a recovery needs ${timeText(neededMs, neededMs)} of good requests`,
+    isUndecided && '; to decide, start the fault later and let the load last longer',
   ]
     .filter(Boolean)
     .join('');
 }
 
 export const thresholdsText =
-  `an incident has ${100 * impairment.share} % of an operation's requests impaired (failed, late or degraded), or clearly ${impairment.rise} times the usual share; ` +
-  `${impairment.strayErrors} stray errors or ${100 * impairment.negligibleShare} % after it can be chance`;
+  `an incident needs at least ${100 * impairment.share} % of an operation's requests to be impaired (failed, late or degraded), or clearly ${impairment.rise} times the usual share; ` +
+  `up to ${impairment.strayErrors} errors, or ${100 * impairment.negligibleShare} % after an incident, can count as chance`;
 
-/** `Of 42 requests in that time, 40 failed (timeout) and 2 were late.` */
-export function incidentCounts({ metrics }: Incident, isOnly: boolean): string {
-  const { requests, failed, failures, late, degraded } = metrics;
+/** `Of 42 requests from 1 s to 3 s, 40 failed (timeout) and 2 were late.` */
+export function incidentCounts(incident: Incident, endMs: number): string {
+  const { requests, failed, failures, late, degraded } = incident.metrics;
   const codes = Object.entries(failures)
     .toSorted(([, a], [, b]) => b - a)
     .map(([code]) => code);
@@ -101,7 +101,7 @@ export function incidentCounts({ metrics }: Incident, isOnly: boolean): string {
     late > 0 && `${were(late)} late`,
     degraded > 0 && `${were(degraded)} degraded`,
   ];
-  return `Of ${formatCount(requests)} requests in ${isOnly ? 'that time' : 'the largest incident'}, ${parts.filter(Boolean).join(' and ')}.`;
+  return `Of ${formatCount(requests)} requests ${periodText(incident, endMs)}, ${parts.filter(Boolean).join(' and ')}.`;
 }
 
 export const countText = (count: number, noun: string): string =>
