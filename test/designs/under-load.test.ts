@@ -212,6 +212,26 @@ describe('a run names', () => {
     ]);
   });
 
+  test('the outage of a closed loop beside a load that goes on', () => {
+    const system = defineDesign({
+      name: 'two',
+      services: { db: service({ state: {}, operations: { go: () => 0 }, time: constant(50) }) },
+      processes: ({ db }) => {
+        const go = withPolicies(db.go, patiently);
+        return { api: handler(() => go()), ping: handler(function* () {}) };
+      },
+      scenarios,
+    });
+    const workload: Loops = [
+      { loop: 'closed', untilMs: 8000, ...requests() },
+      ...every(70, { untilMs: 8000 }, 'ping'),
+    ];
+    const { metrics } = run(system, { seed: 1, workload, faults: pause(2010, 3000) });
+    expect(metrics.incidents).toMatchObject([
+      { operations: ['api'], recoveredMs: expect.closeTo(5010, -2) },
+    ]);
+  });
+
   test('the end of the last outage of a closed loop', () => {
     const workload = [{ loop: 'closed', untilMs: 10_000, ...requests() }] as const;
     const faults = [...pause(505, 2000), ...pause(3002, 5000)];

@@ -101,6 +101,15 @@ test('a short outage of a closed loop counts the request of each user, whatever 
   ]);
 });
 
+test('ten operations that fail together have the incidents of one', () => {
+  const isDown = (atMs: number) => (atMs >= 2000 && atMs < 2600) || atMs >= 9500;
+  const operations = Array.from({ length: 10 }, (_, n) => [
+    `op${n}`,
+    (atMs: number) => (atMs % 500 === 50 * n ? isDown(atMs) : 'none'),
+  ]);
+  expect(incidentsOf(200, Object.fromEntries(operations))).toEqual(incidentsOf(200, { isDown }));
+});
+
 describe('the text of an incident', () => {
   const textOf = (operations: Parameters<typeof incidentsOf>[1]) => {
     const incidents = incidentsOf(200, operations);
@@ -121,7 +130,7 @@ describe('the text of an incident', () => {
   test('names an outage after the open incident of another operation', () => {
     const put = (atMs: number) => atMs >= 7000 && atMs < 8000;
     expect(textOf({ get: flakyAfterOutage, put })).toMatch(
-      /undecided; failing from 7.s, recovered at 8.s: 5 of 100 requests of get/,
+      /^failing from 3.s, recovery undecided .get.; failing from 7.s, recovered at 8.s .put.: 5 of 100/,
     );
   });
 
@@ -144,7 +153,7 @@ describe('the text of an incident', () => {
 
   test.each([2000, 4000])('is that of the worst operation, which fails from %d ms', (fromMs) => {
     expect(textOf({ get: flakyAfterOutage, put: (atMs) => atMs >= fromMs })).toMatch(
-      /no recovery seen: .* of put/,
+      /no recovery seen .put.*: .* requests .put/,
     );
   });
 });

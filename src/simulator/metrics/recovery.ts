@@ -15,11 +15,9 @@ export interface ImpairedCount {
   readonly requests: number;
 }
 
-/** The requests of one operation by which its last incident is judged. */
+/** The requests by which the end of an incident is judged. */
 export interface RecoveryEvidence {
-  /** Absent if there is only one. */
-  readonly operation?: string;
-  /** The requests before its first incident. */
+  /** The requests before their first incident. */
   readonly before: ImpairedCount;
   /** The requests from `sinceMs` to the end of the load. */
   readonly since: ImpairedCount;
@@ -54,9 +52,13 @@ export function isClearlyHealthy(count: ImpairedCount, before: ImpairedCount): b
 }
 
 /** A likelihood-ratio test: the sign of the difference from `impairment.share`, or 0 if it is not significant. */
-function comparedWithThreshold({ impaired, requests }: ImpairedCount): number {
-  const expected = impairment.share * requests;
+function comparedWithThreshold(count: ImpairedCount): number {
+  const isSignificant = logLikelihoodRatio(count, impairment.share) >= criticalLogLikelihoodRatio;
+  return isSignificant ? Math.sign(shareOf(count) - impairment.share) : 0;
+}
+
+/** How much better its own share explains the count than the given one. */
+export function logLikelihoodRatio({ impaired, requests }: ImpairedCount, share: number): number {
   const term = (observed: number, mean: number) => observed && observed * Math.log(observed / mean);
-  const logRatio = term(impaired, expected) + term(requests - impaired, requests - expected);
-  return logRatio < criticalLogLikelihoodRatio ? 0 : Math.sign(impaired - expected);
+  return term(impaired, share * requests) + term(requests - impaired, (1 - share) * requests);
 }

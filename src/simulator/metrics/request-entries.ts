@@ -1,4 +1,5 @@
 /** The compact record of a request, and the requests that stall a load. */
+import type { ImpairedCount } from './recovery.ts';
 
 const kinds = ['good', 'failing', 'late', 'degraded', 'unanswered'] as const;
 export type Kind = (typeof kinds)[number];
@@ -12,19 +13,26 @@ export const kindOf = (entry: Entry) => kinds[entry % kinds.length];
 export const startMs = (entry: Entry = 0): number => Math.floor(entry / kinds.length) / 1000;
 export const isImpaired = (entry: Entry): boolean => kindOf(entry) !== 'good';
 
+export const countImpaired = (entries: readonly Entry[]): ImpairedCount => ({
+  impaired: entries.filter(isImpaired).length,
+  requests: entries.length,
+});
+
 /** Poisson arrivals hardly ever pause for so many of their mean intervals. */
 const stallIntervals = 10;
 
 /**
  * The users of a closed loop send nothing while they wait, so one request can stand for a whole outage.
- * `endsMs` has the ends of the impaired requests.
+ * The entries are in the order of time, and `endsMs` has the ends of the impaired requests.
  */
 export function stallsIn(
   entries: readonly Entry[],
   endsMs: ReadonlyMap<Entry, number>,
   loadEndMs: number,
-): readonly Entry[] {
-  const lastFirst = entries.toSorted((a, b) => b - a);
+): ReadonlySet<Entry> {
+  // So few requests have no usual interval, and none of them counts as a stray error.
+  if (entries.length <= stallIntervals) return new Set();
+  const lastFirst = entries.toReversed();
   const stallMs =
     (stallIntervals * (startMs(lastFirst[0]) - startMs(lastFirst.at(-1)))) / entries.length;
   const stalls = lastFirst.slice(0, 1).filter((entry) => kindOf(entry) === 'unanswered');
@@ -34,5 +42,5 @@ export function stallsIn(
     if ((endsMs.get(entry) ?? 0) - nextSilenceMs > stallMs) stalls.push(entry);
     nextStartMs = startMs(entry);
   }
-  return stalls;
+  return new Set(stalls);
 }

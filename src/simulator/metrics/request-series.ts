@@ -1,4 +1,4 @@
-/** Finds the incidents in the requests of one operation. */
+/** Finds the incidents in the requests of a group of operations. */
 import { type Segment, steadySegments } from './change-points.ts';
 import {
   hasRisen,
@@ -9,10 +9,19 @@ import {
   type RecoveryEvidence,
   shareOf,
 } from './recovery.ts';
-import { type Entry, isImpaired, type Kind, kindOf, startMs } from './request-entries.ts';
+import {
+  countImpaired,
+  type Entry,
+  isImpaired,
+  type Kind,
+  kindOf,
+  startMs,
+} from './request-entries.ts';
 
 /** From the start of the first impaired request to that of the last. */
 export interface Incident {
+  /** Absent if the requests of all operations count. Otherwise, incidents of other operations can overlap this one. */
+  readonly operations?: readonly string[];
   readonly fromMs: number;
   readonly toMs: number;
   /** What happened to most of the impaired requests. */
@@ -21,7 +30,7 @@ export interface Incident {
   readonly impaired: number;
   /** The start of the next request. Null unless enough good ones follow, and so also if that is undecided. */
   readonly recoveredMs: number | null;
-  /** Only the last incident of an operation has it. */
+  /** Absent if the same operations have a later incident. */
   readonly evidence?: RecoveryEvidence;
 }
 
@@ -45,27 +54,29 @@ export class RequestSeries {
   readonly #known: number;
   readonly #loadMs: number;
 
+  /** The entries are in the order of time. */
   constructor(entries: readonly Entry[], stalls: ReadonlySet<Entry>, pendingSinceMs: number) {
     this.#stalls = stalls;
-    this.#entries = entries.toSorted((a, b) => a - b);
+    this.#entries = entries;
     this.#trials = this.#entries.map(isImpaired);
     this.#segments = steadySegments(this.#trials);
     this.#known = this.#entries.findLastIndex((entry) => startMs(entry) < pendingSinceMs) + 1;
     this.#loadMs = this.#timeOf(entries.length - 1) - this.#timeOf(0);
   }
 
-  incidents(operation: string | undefined, withStrayErrors: boolean): readonly Incident[] {
-    const periods = this.#periods().filter(
-      (one) => !this.#isStray(one) || (withStrayErrors && this.#hasEnded(one)),
-    );
+  incidents(operations: readonly string[] | undefined): readonly Incident[] {
+    const all = this.#periods();
+    // Beside an outage, stray errors would pass for its start or its end.
+    const serious = all.filter((one) => !this.#isStray(one));
+    const periods = serious.length > 0 ? serious : all.filter((one) => this.#hasEnded(one));
     return periods.map((period) => {
-      const incident = this.#incidentOf(period);
+      const incident = { ...(operations && { operations }), ...this.#incidentOf(period) };
       if (period !== periods.at(-1)) return incident;
       const evidence = this.#evidenceOf(period, this.#count(0, periods[0]?.from));
       return {
         ...incident,
         ...(evidence.isUndecided && { recoveredMs: null }),
-        evidence: { ...(operation && { operation }), ...evidence },
+        evidence,
       };
     });
   }
@@ -185,7 +196,7 @@ export class RequestSeries {
   }
 
   #count(from: number, to = this.#entries.length): ImpairedCount {
-    return { impaired: this.#trials.slice(from, to).filter(Boolean).length, requests: to - from };
+    return countImpaired(this.#entries.slice(from, to));
   }
 
   #countOf(kind: Kind, { from, to }: Segment): number {

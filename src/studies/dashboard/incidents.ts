@@ -24,8 +24,13 @@ export function incidentsOf(
   const recorder = new IncidentRecorder();
   for (const one of requests) recorder.add(one.operation, one.startedUs, one.atUs, one, one.isLate);
   return (known ?? recorder.incidents(pendingSinceMs)).map((incident) => {
-    const { fromMs, toMs } = incident;
-    const own = requests.filter(({ startedUs: us }) => us / 1000 >= fromMs && us / 1000 <= toMs);
+    const { fromMs, toMs, operations } = incident;
+    const own = requests.filter(
+      ({ startedUs: us, operation }) =>
+        us / 1000 >= fromMs &&
+        us / 1000 <= toMs &&
+        (operations?.includes(recorder.seriesOf(operation)) ?? true),
+    );
     return { ...incident, metrics: metricsOf(own, 0) };
   });
 }

@@ -64,17 +64,23 @@ function incidentText(incident: RunIncident, endMs: number): string {
     incident.impaired === 1
       ? `one ${kind === 'failing' ? 'failed' : kind} request at`
       : `${kind} from`;
-  return `${start} ${timeText(fromMs, endMs)}, ${end}`;
+  return `${start} ${timeText(fromMs, endMs)}, ${end}${operationsText(incident.operations)}`;
+}
+
+/** A long list would not fit the label of a lane. */
+function operationsText(operations: RunIncident['operations']): string {
+  if (operations === undefined) return '';
+  return ` (${(operations.length === 1 && operations[0]) || 'other operations'})`;
 }
 
 /** The counts behind the end of the least recovered incident. */
 export function recoveryText(incidents: readonly RunIncident[], endMs: number): string {
-  const evidence = leastRecovered(incidents)?.evidence;
+  const { evidence, operations } = leastRecovered(incidents) ?? {};
   if (evidence === undefined) return '';
-  const { operation, before, since, sinceMs, neededMs, isUndecided } = evidence;
+  const { before, since, sinceMs, neededMs, isUndecided } = evidence;
   const counts = `${formatCount(since.impaired)} of ${countText(since.requests, 'request')}`;
   return [
-    `${counts}${operation ? ` of ${operation}` : ''} impaired since ${timeText(sinceMs, endMs)}`,
+    `${counts}${operationsText(operations)} impaired since ${timeText(sinceMs, endMs)}`,
     before.requests > 0 &&
       `, and ${formatCount(before.impaired)} of ${formatCount(before.requests)} before any incident`,
     neededMs !== undefined && `; a recovery needs ${timeText(neededMs, neededMs)} of good requests`,
@@ -85,7 +91,7 @@ export function recoveryText(incidents: readonly RunIncident[], endMs: number): 
 }
 
 export const thresholdsText =
-  `an incident needs at least ${100 * impairment.share} % of an operation's requests to be impaired (failed, late or degraded), or clearly ${impairment.rise} times the usual share; ` +
+  `an incident needs at least ${100 * impairment.share} % of the requests to be impaired (failed, late or degraded), or clearly ${impairment.rise} times the usual share; ` +
   `up to ${impairment.strayErrors} errors, or ${100 * impairment.negligibleShare} % after an incident, can count as chance`;
 
 /** `Of 42 requests from 1 s to 3 s, 40 failed (timeout) and 2 were late.` */
@@ -101,7 +107,7 @@ export function incidentCounts(incident: Incident, endMs: number): string {
     late > 0 && `${were(late)} late`,
     degraded > 0 && `${were(degraded)} degraded`,
   ];
-  return `Of ${formatCount(requests)} requests ${periodText(incident, endMs)}, ${parts.filter(Boolean).join(' and ')}.`;
+  return `Of ${formatCount(requests)} requests${operationsText(incident.operations)} ${periodText(incident, endMs)}, ${parts.filter(Boolean).join(' and ')}.`;
 }
 
 export const countText = (count: number, noun: string): string =>
