@@ -26,7 +26,7 @@ export function expectExplained(seeds: number): ReadonlyMap<string, number> {
     expect([result.verdict, result.outcome === 'stuck'], `seed ${seed}`).toEqual(['holds', false]);
     if (result.outcome === 'blocked')
       expect(result.reason, `seed ${seed}`).toMatch(
-        /reaches \d of \d acceptors, and phase \d needs \d|reaches nobody who knows|^a node is paused or/,
+        /reaches \d of \d acceptors, and phase \d needs \d|reaches no node that knows|^a node is paused or/,
       );
     count(result.outcome);
     const { decided } = result.end.observed as { readonly decided: Record<string, string> };
