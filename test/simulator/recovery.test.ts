@@ -1,8 +1,11 @@
 // The end of an incident, against the probabilities that its requests were drawn from.
+import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { IncidentRecorder } from '../../src/simulator/metrics/incidents.ts';
 import { incidentsText, recoveryText } from '../../src/studies/dashboard/text.ts';
 import { randomOf } from '../statistics/sweep/synthetic.ts';
+
+type Outage = readonly [fromMs: number, toMs: number];
 
 const loadMs = 10_000;
 
@@ -108,6 +111,39 @@ test('ten operations that fail together have the incidents of one', () => {
     (atMs: number) => (atMs % 500 === 50 * n ? isDown(atMs) : 'none'),
   ]);
   expect(incidentsOf(200, Object.fromEntries(operations))).toEqual(incidentsOf(200, { isDown }));
+});
+
+test('operations that share one of two databases have the outages of that database', () => {
+  const isWithin = ([fromMs, toMs]: Outage, atMs: number) => atMs >= fromMs && atMs < toMs;
+  const outages = fc
+    .tuple(fc.integer({ min: 1, max: 4 }), fc.constantFrom(6, 7, 8, Infinity))
+    .map(([from, to]): Outage => [1000 * from, 1000 * to]);
+  fc.assert(
+    fc.property(outages, outages, fc.integer({ min: 1, max: 9 }), (first, second, sharing) => {
+      const outageOf = (n: number) => (n < sharing ? first : second);
+      const operations = Array.from({ length: 10 }, (_, n) => [
+        n,
+        (atMs: number) => (atMs % 100 === 10 * n ? isWithin(outageOf(n), atMs) : 'none'),
+      ]);
+      const incidents = incidentsOf(1000, Object.fromEntries(operations));
+      expect(incidents).toHaveLength(String(first) === String(second) ? 1 : 2);
+      for (const { operations = [0], fromMs, recoveredMs } of incidents)
+        for (const name of operations)
+          expect([fromMs, recoveredMs ?? Infinity].map((ms) => 100 * Math.floor(ms / 100))).toEqual(
+            outageOf(Number(name)),
+          );
+    }),
+    { seed: 1, numRuns: 50 },
+  );
+});
+
+test('a rare operation that stays down after a common outage has no recovery', () => {
+  const get = (atMs: number) => atMs >= 1000 && atMs < 7000;
+  const put = (atMs: number) => (atMs % 750 === 0 ? atMs >= 1000 : 'none');
+  expect(incidentsOf(1000, { get, put })).toMatchObject([
+    { recoveredMs: 7000 },
+    { operations: ['put'], recoveredMs: null },
+  ]);
 });
 
 describe('the text of an incident', () => {

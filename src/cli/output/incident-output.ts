@@ -26,8 +26,9 @@ export function incidentEntries(run: Run): readonly Entry[] {
   if (incidents === undefined) return [];
   const [notable, endMs] = [notableIncidents(incidents), Math.max(1, run.virtualMs)];
   const others = incidents.filter((incident) => !notable.includes(incident));
+  const open = others.filter(({ recoveredMs }) => recoveredMs === null).length;
   const more = others[0]
-    ? `; ${pluralize(others.length, 'other incident')} in between, starting at ${timeText(others[0].fromMs, endMs)}`
+    ? `; ${pluralize(others.length, 'other incident')}, starting at ${timeText(others[0].fromMs, endMs)}${open > 0 ? `, ${open} without a recovery` : ''}`
     : '';
   const backlogs = Object.entries(services).flatMap(([name, { backlog }]) =>
     backlog?.left

@@ -41,7 +41,7 @@ export class IncidentRecorder {
     if (this.#impairedEndsMs.size === 0) return [];
     const stallsOf = (entries: readonly Entry[]) =>
       stallsIn(entries, this.#impairedEndsMs, loadEndMs);
-    return groupOperations(this.#series, stallsOf)
+    return groupOperations([...this.#series], stallsOf)
       .filter(({ entries }) => entries.some(isImpaired))
       .flatMap(({ operations, entries }) =>
         new RequestSeries(entries, stallsOf(entries), pendingSinceMs).incidents(

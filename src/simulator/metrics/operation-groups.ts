@@ -1,58 +1,100 @@
 /**
- * Groups operations for the search for incidents. Together they are a larger sample,
- * but healthy endpoints must not hide one that fails alone.
+ * Groups the operations that fail together. They are then a larger sample,
+ * and healthy endpoints do not hide them.
  */
-import { steadySegments } from './change-points.ts';
-import { logLikelihoodRatio, shareOf } from './recovery.ts';
-import { countImpaired, type Entry, isImpaired } from './request-entries.ts';
+import { type Segment, steadySegments } from './change-points.ts';
+import { type ImpairedCount, logLikelihoodRatio, shareOf } from './recovery.ts';
+import { type Entry, isImpaired } from './request-entries.ts';
 
-export interface OperationGroup {
+type Series = readonly (readonly [operation: string, entries: readonly Entry[]])[];
+type StallsOf = (entries: readonly Entry[]) => ReadonlySet<Entry>;
+
+interface OperationGroup {
   readonly operations: readonly string[];
   /** In the order of time. */
   readonly entries: readonly Entry[];
 }
 
-/** An operation is alone if only its load stalls, or if it does significantly worse than all in some period. The others share a group. */
-export function groupOperations(
-  series: ReadonlyMap<string, readonly Entry[]>,
-  stallsOf: (entries: readonly Entry[]) => ReadonlySet<Entry>,
-): readonly OperationGroup[] {
-  const groupOf = (operations: readonly string[]) => ({
-    operations,
-    entries: operations.flatMap((name) => series.get(name) ?? []).sort((a, b) => a - b),
-  });
-  const all = groupOf([...series.keys()]);
-  if (series.size === 1) return [all];
-  const commonStalls = stallsOf(all.entries);
-  const beforeGoodOnes = new Set(
-    all.entries.filter(
-      (entry, at) => isImpaired(entry) && !isImpaired(all.entries[at + 1] ?? entry),
-    ),
-  );
-  const stallsAlone = (entry: Entry) => !commonStalls.has(entry) && beforeGoodOnes.has(entry);
-  const alone = all.operations.filter((name) => {
-    const { entries } = groupOf([name]);
-    return [...stallsOf(entries)].some(stallsAlone) || doesWorse(entries, all.entries);
-  });
-  const others = all.operations.filter((name) => !alone.includes(name));
-  return [...alone.map((name) => [name]), others].map(groupOf);
+interface Request {
+  readonly entry: Entry;
+  /** The index of its operation. */
+  readonly owner: number;
 }
 
-/** A difference costs the same penalty as a change point. */
-function doesWorse(own: readonly Entry[], all: readonly Entry[]): boolean {
-  let first = 0;
-  return steadySegments(own.map(isImpaired)).some(({ from, to }) => {
-    first = all.indexOf(own[from] as Entry, first);
-    let last = all.indexOf(own[to - 1] as Entry, first);
-    while (all[last + 1] === all[last]) last++;
-    const count = countImpaired(own.slice(from, to));
-    const total = countImpaired(all.slice(first, last + 1));
-    const rest = {
-      impaired: total.impaired - count.impaired,
-      requests: total.requests - count.requests,
-    };
-    const share = shareOf(total);
-    const logRatio = logLikelihoodRatio(count, share) + logLikelihoodRatio(rest, share);
-    return shareOf(count) > share && logRatio > Math.log(all.length);
+/** Divides the operations in two, again and again, while some do significantly worse in a period or one stalls alone. */
+export function groupOperations(series: Series, stallsOf: StallsOf): readonly OperationGroup[] {
+  const worse = series.length > 1 ? worseOperations(series, stallsOf) : [];
+  if (worse.length > 0)
+    return [true, false].flatMap((isWorse) =>
+      groupOperations(
+        series.filter((_, owner) => worse.includes(owner) === isWorse),
+        stallsOf,
+      ),
+    );
+  const entries = series.flatMap(([, own]) => own).sort((a, b) => a - b);
+  return [{ operations: series.map(([name]) => name).sort(), entries }];
+}
+
+function worseOperations(series: Series, stallsOf: StallsOf): readonly number[] {
+  const requests = series
+    .flatMap(([, own], owner) => own.map((entry) => ({ entry, owner })))
+    .sort((a, b) => a.entry - b.entry);
+  const entryAt = (at: number) => (requests[at] as Request).entry;
+  const all = [...requests.keys()];
+  const byOwner = series.map((): number[] => []);
+  for (const [at, { owner }] of requests.entries()) byOwner[owner]?.push(at);
+  const periods = [all, ...byOwner].flatMap((indices) =>
+    steadySegments(indices.map((at) => isImpaired(entryAt(at)))).map(({ from, to }) => ({
+      from: indices[from] as number,
+      to: (indices[to - 1] as number) + 1,
+    })),
+  );
+  const { worse, score } = periods
+    .map((period) => bestDivision(countsIn(period, requests, series.length)))
+    .reduce((best, one) => (one.score > best.score ? one : best));
+  // A division costs the same penalty as a change point.
+  if (score > Math.log(requests.length)) return worse;
+  const commonStalls = stallsOf(all.map(entryAt));
+  const othersGoOn = (at: number) =>
+    !commonStalls.has(entryAt(at)) && at + 1 < requests.length && !isImpaired(entryAt(at + 1));
+  const stalled = byOwner.findIndex((indices) => {
+    const stalls = stallsOf(indices.map(entryAt));
+    return indices.some((at) => stalls.has(entryAt(at)) && othersGoOn(at));
   });
+  return stalled < 0 ? [] : [stalled];
+}
+
+function countsIn({ from, to }: Segment, requests: readonly Request[], operations: number) {
+  const counts = Array.from({ length: operations }, (_, owner) => ({
+    owner,
+    impaired: 0,
+    requests: 0,
+  }));
+  for (const { entry, owner } of requests.slice(from, to)) {
+    const count = counts[owner] as (typeof counts)[number];
+    count.requests++;
+    if (isImpaired(entry)) count.impaired++;
+  }
+  return counts.filter((count) => count.requests > 0);
+}
+
+const plus = (a: ImpairedCount, b: ImpairedCount, sign: 1 | -1): ImpairedCount => ({
+  impaired: a.impaired + sign * b.impaired,
+  requests: a.requests + sign * b.requests,
+});
+
+/** The score is a log-likelihood ratio, with a Bonferroni correction for the ways to choose so many operations. */
+function bestDivision(counts: ReturnType<typeof countsIn>) {
+  const worstFirst = counts.toSorted((a, b) => shareOf(b) - shareOf(a));
+  let worse: ImpairedCount = { impaired: 0, requests: 0 };
+  const total = counts.reduce((sum, count) => plus(sum, count, 1), worse);
+  const logRatio = (count: ImpairedCount) => logLikelihoodRatio(count, shareOf(total));
+  let [best, logWays] = [{ size: 0, score: 0 }, 0];
+  for (const [at, count] of worstFirst.slice(0, -1).entries()) {
+    worse = plus(worse, count, 1);
+    logWays += Math.log((counts.length - at) / (at + 1));
+    const score = logRatio(worse) + logRatio(plus(total, worse, -1)) - logWays;
+    if (score > best.score) best = { size: at + 1, score };
+  }
+  return { worse: worstFirst.slice(0, best.size).map(({ owner }) => owner), score: best.score };
 }

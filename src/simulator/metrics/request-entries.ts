@@ -1,5 +1,4 @@
 /** The compact record of a request, and the requests that stall a load. */
-import type { ImpairedCount } from './recovery.ts';
 
 const kinds = ['good', 'failing', 'late', 'degraded', 'unanswered'] as const;
 export type Kind = (typeof kinds)[number];
@@ -12,11 +11,6 @@ export const entryOf = (startedUs: number, kind: Kind): Entry =>
 export const kindOf = (entry: Entry) => kinds[entry % kinds.length];
 export const startMs = (entry: Entry = 0): number => Math.floor(entry / kinds.length) / 1000;
 export const isImpaired = (entry: Entry): boolean => kindOf(entry) !== 'good';
-
-export const countImpaired = (entries: readonly Entry[]): ImpairedCount => ({
-  impaired: entries.filter(isImpaired).length,
-  requests: entries.length,
-});
 
 /** Poisson arrivals hardly ever pause for so many of their mean intervals. */
 const stallIntervals = 10;

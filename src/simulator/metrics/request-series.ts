@@ -9,14 +9,7 @@ import {
   type RecoveryEvidence,
   shareOf,
 } from './recovery.ts';
-import {
-  countImpaired,
-  type Entry,
-  isImpaired,
-  type Kind,
-  kindOf,
-  startMs,
-} from './request-entries.ts';
+import { type Entry, isImpaired, type Kind, kindOf, startMs } from './request-entries.ts';
 
 /** From the start of the first impaired request to that of the last. */
 export interface Incident {
@@ -196,7 +189,7 @@ export class RequestSeries {
   }
 
   #count(from: number, to = this.#entries.length): ImpairedCount {
-    return countImpaired(this.#entries.slice(from, to));
+    return { impaired: this.#trials.slice(from, to).filter(Boolean).length, requests: to - from };
   }
 
   #countOf(kind: Kind, { from, to }: Segment): number {

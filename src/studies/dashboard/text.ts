@@ -70,7 +70,9 @@ function incidentText(incident: RunIncident, endMs: number): string {
 /** A long list would not fit the label of a lane. */
 function operationsText(operations: RunIncident['operations']): string {
   if (operations === undefined) return '';
-  return ` (${(operations.length === 1 && operations[0]) || 'other operations'})`;
+  const names = operations.slice(0, 2).map((name) => name || 'other operations');
+  const more = operations.length - names.length;
+  return ` (${names.join(', ')}${more > 0 ? ` and ${more} more` : ''})`;
 }
 
 /** The counts behind the end of the least recovered incident. */
@@ -82,7 +84,7 @@ export function recoveryText(incidents: readonly RunIncident[], endMs: number): 
   return [
     `${counts}${operationsText(operations)} impaired since ${timeText(sinceMs, endMs)}`,
     before.requests > 0 &&
-      `, and ${formatCount(before.impaired)} of ${formatCount(before.requests)} before any incident`,
+      `, and ${formatCount(before.impaired)} of ${formatCount(before.requests)} before ${operations ? 'their first' : 'any'} incident`,
     neededMs !== undefined && `; a recovery needs ${timeText(neededMs, neededMs)} of good requests`,
     isUndecided && '; to decide, start the fault later and let the load last longer',
   ]
