@@ -177,7 +177,8 @@ describe('compare', () => {
           workers,
         ];
         const { err } = await counterpoint(argv, { cwd: folder.path });
-        expect(err.includes('a.mts, b.mts')).toBe(workers === '2');
+        // Only the command's own thread reports the steps within a system.
+        expect(err.includes('a.mts: no faults')).toBe(workers === '1');
         pages.push(readFileSync(folder.file('pool/index.html'), 'utf8'));
       }
       expect(pages[1]).toBe(pages[0]);
