@@ -224,7 +224,12 @@ describe('a run names', () => {
     });
     const workload: Loops = [
       { loop: 'closed', untilMs: 8000, ...requests() },
-      ...every(70, { untilMs: 8000 }, 'ping'),
+      {
+        loop: 'open',
+        arrivals: { kind: 'poisson', perSecond: 2 },
+        untilMs: 8000,
+        ...requests('ping'),
+      },
     ];
     const { metrics } = run(system, { seed: 1, workload, faults: pause(2010, 3000) });
     expect(metrics.incidents).toMatchObject([

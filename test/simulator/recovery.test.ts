@@ -146,6 +146,21 @@ test('a rare operation that stays down after a common outage has no recovery', (
   ]);
 });
 
+test('an overload ends with the spike of another operation', () => {
+  const get = (atMs: number) => (atMs % 250 === 0 ? atMs >= 2000 && atMs < 3500 : 'none');
+  const put = (atMs: number) => (atMs >= 2000 && atMs < 4000 ? atMs % 30 > 0 : 'none');
+  expect(incidentsOf(1000, { get, put })).toMatchObject([
+    { recoveredMs: expect.closeTo(4000, -2) },
+  ]);
+});
+
+test('the fallbacks of most requests do not hide the failures of the others', () => {
+  const recorder = new IncidentRecorder();
+  for (let us = 0; us < 100; us++)
+    recorder.add('get', us, us, { outcome: us % 4 ? 'degraded' : 'failed', code: 'down' }, false);
+  expect(recorder.incidents()).toMatchObject([{ kind: 'failing' }]);
+});
+
 describe('the text of an incident', () => {
   const textOf = (operations: Parameters<typeof incidentsOf>[1]) => {
     const incidents = incidentsOf(200, operations);

@@ -1,5 +1,5 @@
 /** Records the requests of a run, and finds their incidents. The terminal, JSON, many runs and the dashboard share them. */
-import { groupOperations } from './operation-groups.ts';
+import { groupOperations, type Series } from './operation-groups.ts';
 import { type Entry, entryOf, isImpaired, stallsIn } from './request-entries.ts';
 import { type Incident, RequestSeries } from './request-series.ts';
 import { noResponse, type RequestResult } from './requests.ts';
@@ -12,6 +12,13 @@ const maxOperations = 100;
 export class IncidentRecorder {
   readonly #series = new Map<string, Entry[]>();
   readonly #impairedEndsMs = new Map<Entry, number>();
+  /** The closed loops that send each operation. `undefined` stands for any other source. */
+  readonly #loops = new Map<string, Set<string | undefined>>();
+
+  arrived(operation: string, closedLoop: string | undefined): void {
+    const name = this.seriesOf(operation);
+    this.#loops.set(name, (this.#loops.get(name) ?? new Set()).add(closedLoop));
+  }
 
   add(
     operation: string,
@@ -39,16 +46,27 @@ export class IncidentRecorder {
   /** In the order of time. From `pendingSinceMs` on, only the fast requests have ended, so they cannot show a recovery. */
   incidents(pendingSinceMs = Infinity, loadEndMs = 0): readonly Incident[] {
     if (this.#impairedEndsMs.size === 0) return [];
-    const stallsOf = (entries: readonly Entry[]) =>
-      stallsIn(entries, this.#impairedEndsMs, loadEndMs);
-    return groupOperations([...this.#series], stallsOf)
+    return this.#byLoop()
+      .flatMap(groupOperations)
       .filter(({ entries }) => entries.some(isImpaired))
       .flatMap(({ operations, entries }) =>
-        new RequestSeries(entries, stallsOf(entries), pendingSinceMs).incidents(
-          operations.length < this.#series.size ? operations : undefined,
-        ),
+        new RequestSeries(
+          entries,
+          stallsIn(entries, this.#impairedEndsMs, loadEndMs),
+          pendingSinceMs,
+        ).incidents(operations.length < this.#series.size ? operations : undefined),
       )
       .sort((a, b) => a.fromMs - b.fromMs);
+  }
+
+  /** A closed loop sends nothing while its users wait, so the operations of other loops would pass for its recovery. */
+  #byLoop(): readonly Series[] {
+    const keyOf = (operation: string) => {
+      const loops = [...(this.#loops.get(operation) ?? [])];
+      return loops.includes(undefined) ? '' : loops.sort().join();
+    };
+    const keys = new Set([...this.#series.keys()].map(keyOf));
+    return [...keys].map((key) => [...this.#series].filter(([name]) => keyOf(name) === key));
   }
 }
 

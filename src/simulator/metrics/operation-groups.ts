@@ -6,8 +6,7 @@ import { type Segment, steadySegments } from './change-points.ts';
 import { type ImpairedCount, logLikelihoodRatio, shareOf } from './recovery.ts';
 import { type Entry, isImpaired } from './request-entries.ts';
 
-type Series = readonly (readonly [operation: string, entries: readonly Entry[]])[];
-type StallsOf = (entries: readonly Entry[]) => ReadonlySet<Entry>;
+export type Series = readonly (readonly [operation: string, entries: readonly Entry[]])[];
 
 interface OperationGroup {
   readonly operations: readonly string[];
@@ -21,21 +20,18 @@ interface Request {
   readonly owner: number;
 }
 
-/** Divides the operations in two, again and again, while some do significantly worse in a period or one stalls alone. */
-export function groupOperations(series: Series, stallsOf: StallsOf): readonly OperationGroup[] {
-  const worse = series.length > 1 ? worseOperations(series, stallsOf) : [];
+/** Divides the operations in two, again and again, while some do significantly worse in a period. */
+export function groupOperations(series: Series): readonly OperationGroup[] {
+  const worse = series.length > 1 ? worseOperations(series) : [];
   if (worse.length > 0)
     return [true, false].flatMap((isWorse) =>
-      groupOperations(
-        series.filter((_, owner) => worse.includes(owner) === isWorse),
-        stallsOf,
-      ),
+      groupOperations(series.filter((_, owner) => worse.includes(owner) === isWorse)),
     );
   const entries = series.flatMap(([, own]) => own).sort((a, b) => a - b);
   return [{ operations: series.map(([name]) => name).sort(), entries }];
 }
 
-function worseOperations(series: Series, stallsOf: StallsOf): readonly number[] {
+function worseOperations(series: Series): readonly number[] {
   const requests = series
     .flatMap(([, own], owner) => own.map((entry) => ({ entry, owner })))
     .sort((a, b) => a.entry - b.entry);
@@ -49,19 +45,18 @@ function worseOperations(series: Series, stallsOf: StallsOf): readonly number[] 
       to: (indices[to - 1] as number) + 1,
     })),
   );
+  const divide = (period: Segment) => bestDivision(countsIn(period, requests, series.length));
   const { worse, score } = periods
-    .map((period) => bestDivision(countsIn(period, requests, series.length)))
+    .map((period) => {
+      // A load that stops at the end of an overload has not done worse than one that goes on.
+      const own = divide(period).worse.map((owner) => byOwner[owner] as number[]);
+      const from = Math.min(...own.map((indices) => indices[0] as number));
+      const to = Math.max(...own.map((indices) => indices.at(-1) as number)) + 1;
+      return divide({ from: Math.max(from, period.from), to: Math.min(to, period.to) });
+    })
     .reduce((best, one) => (one.score > best.score ? one : best));
   // A division costs the same penalty as a change point.
-  if (score > Math.log(requests.length)) return worse;
-  const commonStalls = stallsOf(all.map(entryAt));
-  const othersGoOn = (at: number) =>
-    !commonStalls.has(entryAt(at)) && at + 1 < requests.length && !isImpaired(entryAt(at + 1));
-  const stalled = byOwner.findIndex((indices) => {
-    const stalls = stallsOf(indices.map(entryAt));
-    return indices.some((at) => stalls.has(entryAt(at)) && othersGoOn(at));
-  });
-  return stalled < 0 ? [] : [stalled];
+  return score > Math.log(requests.length) ? worse : [];
 }
 
 function countsIn({ from, to }: Segment, requests: readonly Request[], operations: number) {

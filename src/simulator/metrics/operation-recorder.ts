@@ -58,14 +58,16 @@ export class OperationRecorder {
     this.#total = new OperationGroup(histograms, '');
   }
 
-  arrived(process: Address, data: unknown, atUs: number): void {
+  arrived(process: Address, data: unknown, atUs: number, closedLoop?: string): void {
     this.#incidents ??= new IncidentRecorder();
     let queue = this.#arrived.get(process);
     if (queue === undefined) {
       queue = new Fifo();
       this.#arrived.set(process, queue);
     }
-    queue.add(this.#recordArrival(process, data, atUs));
+    const operation = this.#recordArrival(process, data, atUs);
+    this.#incidents.arrived(operation.name, closedLoop);
+    queue.add(operation);
   }
 
   invoked(process: Address, data: unknown, atUs: number): void {

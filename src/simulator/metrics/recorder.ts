@@ -193,9 +193,9 @@ export class MetricsRecorder {
   }
 
   /** Records that an operation of the workload is queued at its client. */
-  arrived(process: Address, operation: unknown, atUs: number): void {
+  arrived(process: Address, operation: unknown, atUs: number, closedLoop?: string): void {
     if (this.#isClosed) return;
-    this.#operations.arrived(process, operation, atUs);
+    this.#operations.arrived(process, operation, atUs, closedLoop);
   }
 
   /** Announces that the process will start its oldest queued operation next. */

@@ -17,7 +17,7 @@ export interface Incident {
   readonly operations?: readonly string[];
   readonly fromMs: number;
   readonly toMs: number;
-  /** What happened to most of the impaired requests. */
+  /** `failing` if a tenth of its requests failed, and otherwise what happened to most of the impaired ones. */
   readonly kind: 'failing' | 'late' | 'degraded';
   /** The requests that failed, were late or were degraded. */
   readonly impaired: number;
@@ -118,7 +118,9 @@ export class RequestSeries {
   #incidentOf(period: Period): Incident {
     const { impaired } = this.#count(period.from, period.to);
     const [late, degraded] = [this.#countOf('late', period), this.#countOf('degraded', period)];
-    const isFailing = impaired - late - degraded >= Math.max(late, degraded);
+    const failed = impaired - late - degraded;
+    const isFailing =
+      failed >= Math.min(Math.max(late, degraded), impairment.share * (period.to - period.from));
     return {
       fromMs: this.#timeOf(period.from),
       toMs: this.#timeOf(this.#lastImpaired(period)),

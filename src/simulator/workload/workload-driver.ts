@@ -311,7 +311,7 @@ export class WorkloadDriver {
     const { line, loop, owner } = source;
     source.left--;
     const operation = template(++line.arrived);
-    this.#recorder.arrived(line.process, operation, this.#timeline.now);
+    this.#recorder.arrived(line.process, operation, this.#timeline.now, user && loop.name);
     const { retries } = loop.loop;
     const watcher = user !== undefined && line.watchers.includes(user) ? user : undefined;
     const isAwaited = retries !== undefined || (user !== undefined && watcher === undefined);
