@@ -115,6 +115,19 @@ describe('an incident', () => {
     expect(incidentsOf(intervalsOf(peaks))).toMatchObject([{ recoveredMs: null }]);
   });
 
+  test('can be the last call of a closed loop, whose user then waits', () => {
+    const dies = (atMs: number) =>
+      atMs < 9900
+        ? request(atMs, 'succeeded')
+        : { ...request(atMs, 'failed', 0), code: 'unreachable' };
+    expect(
+      incidentsOf(intervalsOf(dies, 100), Infinity, undefined, {
+        workload: [{ loop: 'closed' }],
+        endMs: 20_000,
+      }),
+    ).toMatchObject([{ fromMs: 9900, recoveredMs: null }]);
+  });
+
   test('begins with the first of failures that grow', () => {
     const grows = (atMs: number) =>
       request(atMs, atMs === 4950 || atMs >= 5000 ? 'failed' : 'succeeded');

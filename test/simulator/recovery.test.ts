@@ -161,6 +161,37 @@ test('the fallbacks of most requests do not hide the failures of the others', ()
   expect(recorder.incidents()).toMatchObject([{ kind: 'failing' }]);
 });
 
+describe('three users of a closed loop who are impaired at 2 s', () => {
+  /** A request of `other`, from `loop`, comes every 100 ms, and fails fast from 1 to 2 s. One of `get` succeeds at 9 s. */
+  function recoveriesOf(waitMs: number, other: string, loop?: string) {
+    const recorder = new IncidentRecorder();
+    const add = (operation: string, from: string | undefined, atMs: number, takesMs = 0) => {
+      const outcome = takesMs > 0 ? 'failed' : 'succeeded';
+      recorder.arrived(operation, from);
+      recorder.add(
+        operation,
+        1000 * atMs,
+        1000 * (atMs + takesMs),
+        { outcome, code: outcome },
+        takesMs > 1000,
+      );
+    };
+    add('get', other === 'get' ? 'users' : undefined, 9000);
+    for (const atMs of [2001, 2002, 2003]) add('get', 'users', atMs, waitMs);
+    for (let atMs = 0; atMs < loadMs; atMs += 100)
+      add(other, loop, atMs, Number(atMs > 1000 && atMs <= 2000));
+    return recorder.incidents().map(({ recoveredMs }) => recoveredMs);
+  }
+
+  test('recover when they stop waiting, although another user is served', () => {
+    expect([4000, 30_000].map((ms) => recoveriesOf(ms, 'get', 'users'))).toEqual([[6100], [null]]);
+  });
+
+  test('recover with an open load only if they did not wait', () => {
+    expect([10, 4000].map((ms) => recoveriesOf(ms, 'ping'))).toEqual([[2100], [2100, 9000]]);
+  });
+});
+
 describe('the text of an incident', () => {
   const textOf = (operations: Parameters<typeof incidentsOf>[1]) => {
     const incidents = incidentsOf(200, operations);

@@ -14,9 +14,11 @@ export class IncidentRecorder {
   readonly #impairedEndsMs = new Map<Entry, number>();
   /** The closed loops that send each operation. `undefined` stands for any other source. */
   readonly #loops = new Map<string, Set<string | undefined>>();
+  /** The closed loops with an operation that was overdue. */
+  readonly #waitingLoops = new Set<string | undefined>();
 
   arrived(operation: string, closedLoop: string | undefined): void {
-    const name = this.seriesOf(operation);
+    const name = this.#seriesOf(operation);
     this.#loops.set(name, (this.#loops.get(name) ?? new Set()).add(closedLoop));
   }
 
@@ -31,15 +33,16 @@ export class IncidentRecorder {
     const answered = isLate ? 'late' : outcome === 'degraded' ? outcome : 'good';
     const failed = code === noResponse.code ? 'unanswered' : 'failing';
     const kind = outcome === 'failed' ? failed : answered;
-    const name = this.seriesOf(operation);
+    const name = this.#seriesOf(operation);
     const entry = entryOf(startedUs, kind);
     if (!this.#series.has(name)) this.#series.set(name, []);
     this.#series.get(name)?.push(entry);
     if (isImpaired(entry)) this.#impairedEndsMs.set(entry, endedUs / 1000);
+    if (isLate || kind === 'unanswered')
+      for (const loop of this.#loopsOf(name)) if (loop !== undefined) this.#waitingLoops.add(loop);
   }
 
-  /** The name that the operation has in {@link Incident.operations}. */
-  seriesOf(operation: string): string {
+  #seriesOf(operation: string): string {
     return this.#series.size < maxOperations || this.#series.has(operation) ? operation : '';
   }
 
@@ -49,22 +52,29 @@ export class IncidentRecorder {
     return this.#byLoop()
       .flatMap(groupOperations)
       .filter(({ entries }) => entries.some(isImpaired))
-      .flatMap(({ operations, entries }) =>
-        new RequestSeries(
-          entries,
-          stallsIn(entries, this.#impairedEndsMs, loadEndMs),
-          pendingSinceMs,
-        ).incidents(operations.length < this.#series.size ? operations : undefined),
-      )
+      .flatMap(({ operations, entries }) => {
+        const stalls = stallsIn(entries, this.#impairedEndsMs, loadEndMs);
+        const usersWait = operations
+          .flatMap((name) => this.#loopsOf(name))
+          .every((loop) => this.#waitingLoops.has(loop));
+        const waitEndsMs = usersWait ? this.#impairedEndsMs : new Map();
+        const series = new RequestSeries(entries, stalls, waitEndsMs, pendingSinceMs);
+        return series.incidents(operations.length < this.#series.size ? operations : undefined);
+      })
       .sort((a, b) => a.fromMs - b.fromMs);
+  }
+
+  #loopsOf(operation: string): readonly (string | undefined)[] {
+    return [...(this.#loops.get(operation) ?? [undefined])];
   }
 
   /** A closed loop sends nothing while its users wait, so the operations of other loops would pass for its recovery. */
   #byLoop(): readonly Series[] {
-    const keyOf = (operation: string) => {
-      const loops = [...(this.#loops.get(operation) ?? [])];
-      return loops.includes(undefined) ? '' : loops.sort().join();
-    };
+    const keyOf = (operation: string) =>
+      this.#loopsOf(operation)
+        .filter((loop) => this.#waitingLoops.has(loop))
+        .sort()
+        .join();
     const keys = new Set([...this.#series.keys()].map(keyOf));
     return [...keys].map((key) => [...this.#series].filter(([name]) => keyOf(name) === key));
   }

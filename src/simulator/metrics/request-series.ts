@@ -41,6 +41,8 @@ interface Period extends Segment {
 export class RequestSeries {
   readonly #entries: readonly Entry[];
   readonly #stalls: ReadonlySet<Entry>;
+  /** In a closed loop: until when the user of each impaired request waited. */
+  readonly #waitEndsMs: ReadonlyMap<Entry, number>;
   readonly #trials: readonly boolean[];
   readonly #segments: readonly Segment[];
   /** The number of requests before the first pending one. */
@@ -48,8 +50,14 @@ export class RequestSeries {
   readonly #loadMs: number;
 
   /** The entries are in the order of time. */
-  constructor(entries: readonly Entry[], stalls: ReadonlySet<Entry>, pendingSinceMs: number) {
+  constructor(
+    entries: readonly Entry[],
+    stalls: ReadonlySet<Entry>,
+    waitEndsMs: ReadonlyMap<Entry, number>,
+    pendingSinceMs: number,
+  ) {
     this.#stalls = stalls;
+    this.#waitEndsMs = waitEndsMs;
     this.#entries = entries;
     this.#trials = this.#entries.map(isImpaired);
     this.#segments = steadySegments(this.#trials);
@@ -96,8 +104,9 @@ export class RequestSeries {
   #periods(): readonly Period[] {
     const periods: Period[] = [];
     for (const lastSegment of this.#impairedSegments()) {
-      const [{ from, to }, last] = [lastSegment, periods.at(-1)];
-      const lullMs = this.#timeOf(from) - this.#timeOf(last?.to ?? 0);
+      const [{ from }, last] = [lastSegment, periods.at(-1)];
+      const to = this.#afterWaits(lastSegment, last?.to ?? 0);
+      const lullMs = this.#timeOf(from) - this.#timeOf(Math.min(from, last?.to ?? 0));
       if (last !== undefined && lullMs <= this.#quietMs(last)) {
         const longestLullMs = Math.max(last.longestLullMs, lullMs);
         periods[periods.length - 1] = { from: last.from, to, lastSegment, longestLullMs };
@@ -113,6 +122,16 @@ export class RequestSeries {
       }
     }
     return periods;
+  }
+
+  /** While some users of a closed loop are stuck, the requests of the others show no recovery. */
+  #afterWaits({ from, to }: Segment, atLeast: number): number {
+    const endMs = this.#entries
+      .slice(from, to)
+      .reduce((latest, entry) => Math.max(latest, this.#waitEndsMs.get(entry) ?? 0), 0);
+    let at = Math.max(to, atLeast);
+    while (at < this.#entries.length && this.#timeOf(at) < endMs) at++;
+    return at;
   }
 
   #incidentOf(period: Period): Incident {
@@ -183,7 +202,11 @@ export class RequestSeries {
   #isStray({ from, to }: Segment): boolean {
     const { impaired } = this.#count(from, to);
     const isRare = impaired < impairment.share * this.#entries.length;
-    return impaired <= impairment.strayErrors && isRare && !this.#stallsLoad(to - 1);
+    return (
+      impaired <= impairment.strayErrors &&
+      isRare &&
+      !this.#stallsLoad(this.#lastImpaired({ from, to }))
+    );
   }
 
   #stallsLoad(at: number): boolean {

@@ -53,6 +53,7 @@ export function dashboardOf(run: Run, recording: Recording): Dashboard {
   }));
   const counts = groups.map(({ requests }) => requests.length);
   const axis = timeAxis(endMs, counts[0] || Math.max(...counts));
+  const traffic = { workload: run.workload, endMs };
   const rows = groups.map(({ service, requests }): Row => {
     const measured = service === undefined ? undefined : services[service];
     const total = service === undefined ? endToEnd : measured;
@@ -60,7 +61,7 @@ export function dashboardOf(run: Run, recording: Recording): Dashboard {
     const intervals = seriesOf(axis, requests, loads);
     const { pending = 0, pendingSinceMs = null } = total ?? {};
     const known = service === undefined ? run.metrics.incidents : undefined;
-    const incidents = incidentsOf(intervals, pendingSinceMs ?? Infinity, known).toSorted(
+    const incidents = incidentsOf(intervals, pendingSinceMs ?? Infinity, known, traffic).toSorted(
       (a, b) => b.impaired - a.impaired,
     );
     return {

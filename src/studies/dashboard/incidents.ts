@@ -1,5 +1,6 @@
 /** Finds the incidents and the anomalies in the intervals of one service. */
 
+import type { Loops } from '../../model/situation/loops.ts';
 import { zScore } from '../../monitoring/detectors/detectors.ts';
 import {
   IncidentRecorder,
@@ -19,17 +20,30 @@ export function incidentsOf(
   intervals: readonly Interval[],
   pendingSinceMs = Infinity,
   known?: readonly RunIncident[],
+  {
+    workload = [],
+    endMs = 0,
+  }: { readonly workload?: Loops | undefined; readonly endMs?: number } = {},
 ): readonly Incident[] {
   const requests = intervals.flatMap((interval) => interval.requests);
   const recorder = new IncidentRecorder();
-  for (const one of requests) recorder.add(one.operation, one.startedUs, one.atUs, one, one.isLate);
-  return (known ?? recorder.incidents(pendingSinceMs)).map((incident) => {
+  const closed = workload.filter(({ loop }) => loop === 'closed').length;
+  const isClosed = closed > 0 && closed === workload.length;
+  // For a service that is down, a call ends at once, although its caller waits.
+  let reachedUs = Infinity;
+  for (const one of requests.toSorted((a, b) => b.startedUs - a.startedUs)) {
+    if (one.code !== 'unreachable') reachedUs = one.startedUs;
+    const endedUs = one.code === 'unreachable' ? reachedUs : one.atUs;
+    if (isClosed) recorder.arrived(one.operation, 'users');
+    recorder.add(one.operation, one.startedUs, endedUs, one, one.isLate);
+  }
+  return (known ?? recorder.incidents(pendingSinceMs, closed > 0 ? endMs : 0)).map((incident) => {
     const { fromMs, toMs, operations } = incident;
     const own = requests.filter(
       ({ startedUs: us, operation }) =>
         us / 1000 >= fromMs &&
         us / 1000 <= toMs &&
-        (operations?.includes(recorder.seriesOf(operation)) ?? true),
+        (operations?.some((name) => name === operation || name === '') ?? true),
     );
     return { ...incident, metrics: metricsOf(own, 0) };
   });
