@@ -1,6 +1,7 @@
 /** The combinations of service states and outcomes that each level reaches. */
 import { designModel } from '../../../src/designs/calls/design-model.ts';
 import type { Design } from '../../../src/designs/design.ts';
+import { stateOf } from '../../../src/designs/messages/registry.ts';
 import { designView } from '../../../src/designs/messages/view.ts';
 import { designOf } from '../../../src/designs/origin.ts';
 import { check, invariant, run, swarm, transition } from '../../../src/index.ts';
@@ -38,6 +39,12 @@ function stepText(before: string, after: string): string {
   const earlier = before.split('\n');
   const changes = after.split('\n').filter((line, at) => line !== earlier[at]);
   return changes.length === 1 ? `${before}\nthen ${after}` : after;
+}
+
+/** The crash recovery of a database ends its transactions in one step, and the call level one by one. So only the combination after it counts. */
+function endsSeveralTransactions(before: string, after: string): boolean {
+  const countIn = (text: string) => text.split('"claims":').length - 1;
+  return countIn(before) > countIn(after) + 1;
 }
 
 const collectors = <V>(collect: (text: string) => boolean, text: (view: V) => string) => [
@@ -199,19 +206,32 @@ export function levelsOf(system: AnySystem, parameters: Record<string, unknown> 
     return { views, result };
   }
 
+  const { services } = design.build(instance.parameters);
+
+  /** A proof does not cover the crash of a database that ends a session or a single statement. */
+  function leavesBounds(decision: Decision, state: State): boolean {
+    const service = decision.type === 'restart' ? services[decision.node] : undefined;
+    return (
+      service?.recovery?.isLikeTimers(stateOf(service, viewOf(instance, state)) as never) === false
+    );
+  }
+
   /** Follows an execution, and counts the faults that the call level counts. */
   function follower() {
     const counter = new TimeoutCounter(design.build(instance.parameters));
     let last = initial;
+    const restarted = new Set<string>();
     return {
       timeoutsAfter: (decision: Decision, { effects }: Step) =>
         counter.count + counter.costOf(decision, effects),
       take(decision: Decision, step: Step): Sighting {
         counter.take(decision, step.effects);
+        if (decision.type === 'restart') restarted.add(decision.node);
+        const mayRecover = decision.type === 'durable' && restarted.has(decision.node);
         const before = last;
         last = textAt(viewOf(instance, step.state));
         return {
-          view: stepText(before, last),
+          view: mayRecover && endsSeveralTransactions(before, last) ? last : stepText(before, last),
           timeouts: counter.count,
           crashes: step.state.faults.crashes,
         };
@@ -242,7 +262,7 @@ export function levelsOf(system: AnySystem, parameters: Record<string, unknown> 
         drawn -= weightOf(candidate);
         return drawn < 0;
       });
-      if (decision === undefined) return;
+      if (decision === undefined || leavesBounds(decision, state)) return;
       const step = apply(instance, state, decision, { copies: 2 });
       if (timeoutsAfter(decision, step) > maxTimeouts) continue;
       state = step.state;
@@ -263,6 +283,7 @@ export function levelsOf(system: AnySystem, parameters: Record<string, unknown> 
     const { take } = follower();
     let { state } = initialState(instance);
     for (const { decision } of trace) {
+      if (leavesBounds(decision, state)) return;
       const step = apply(instance, state, decision);
       state = step.state;
       yield take(decision, step);
