@@ -262,10 +262,11 @@ export function levelsOf(system: AnySystem, parameters: Record<string, unknown> 
         drawn -= weightOf(candidate);
         return drawn < 0;
       });
-      if (decision === undefined || leavesBounds(decision, state)) return;
+      if (decision === undefined) return;
       const step = apply(instance, state, decision, { copies: 2 });
       if (timeoutsAfter(decision, step) > maxTimeouts) continue;
       state = step.state;
+      if (leavesBounds(decision, state)) return;
       yield take(decision, step);
     }
   }
@@ -283,9 +284,9 @@ export function levelsOf(system: AnySystem, parameters: Record<string, unknown> 
     const { take } = follower();
     let { state } = initialState(instance);
     for (const { decision } of trace) {
-      if (leavesBounds(decision, state)) return;
       const step = apply(instance, state, decision);
       state = step.state;
+      if (leavesBounds(decision, state)) return;
       yield take(decision, step);
     }
   }
