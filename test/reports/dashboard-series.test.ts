@@ -128,6 +128,17 @@ describe('an incident', () => {
     ).toMatchObject([{ fromMs: 9900, recoveredMs: null }]);
   });
 
+  test.each([{ untilMs: 10_000 }, { operations: 100 }])(
+    'is not a slow last call of a closed loop that ends with %j',
+    (end) => {
+      const slow = (atMs: number) => request(atMs, 'succeeded', atMs < 9900 ? 10 : 1500);
+      const workload = [{ loop: 'closed', ...end }] as const;
+      expect(
+        incidentsOf(intervalsOf(slow, 100), Infinity, undefined, { workload, endMs: 11_400 }),
+      ).toEqual([]);
+    },
+  );
+
   test('begins with the first of failures that grow', () => {
     const grows = (atMs: number) =>
       request(atMs, atMs === 4950 || atMs >= 5000 ? 'failed' : 'succeeded');

@@ -27,8 +27,12 @@ export function incidentsOf(
 ): readonly Incident[] {
   const requests = intervals.flatMap((interval) => interval.requests);
   const recorder = new IncidentRecorder();
-  const closed = workload.filter(({ loop }) => loop === 'closed').length;
-  const isClosed = closed > 0 && closed === workload.length;
+  const closed = workload.filter(({ loop }) => loop === 'closed');
+  const isClosed = closed.length > 0 && closed.length === workload.length;
+  // A loop with a number of operations can end with any request.
+  const loopEndsMs = closed.map(({ operations, untilMs = endMs }) =>
+    operations === undefined ? Math.min(untilMs, endMs) : 0,
+  );
   // For a service that is down, a call ends at once, although its caller waits.
   let reachedUs = Infinity;
   for (const one of requests.toSorted((a, b) => b.startedUs - a.startedUs)) {
@@ -37,16 +41,18 @@ export function incidentsOf(
     if (isClosed) recorder.arrived(one.operation, 'users');
     recorder.add(one.operation, one.startedUs, endedUs, one, one.isLate);
   }
-  return (known ?? recorder.incidents(pendingSinceMs, closed > 0 ? endMs : 0)).map((incident) => {
-    const { fromMs, toMs, operations } = incident;
-    const own = requests.filter(
-      ({ startedUs: us, operation }) =>
-        us / 1000 >= fromMs &&
-        us / 1000 <= toMs &&
-        (operations?.some((name) => name === operation || name === '') ?? true),
-    );
-    return { ...incident, metrics: metricsOf(own, 0) };
-  });
+  return (known ?? recorder.incidents(pendingSinceMs, Math.max(0, ...loopEndsMs))).map(
+    (incident) => {
+      const { fromMs, toMs, operations } = incident;
+      const own = requests.filter(
+        ({ startedUs: us, operation }) =>
+          us / 1000 >= fromMs &&
+          us / 1000 <= toMs &&
+          (operations?.some((name) => name === operation || name === '') ?? true),
+      );
+      return { ...incident, metrics: metricsOf(own, 0) };
+    },
+  );
 }
 
 interface Signal {
