@@ -46,6 +46,8 @@ export interface Supervisor {
   readonly outcomes: ReadonlyMap<string, unknown>;
   /** The time that they have taken. */
   readonly spentMs: number;
+  /** Whether the last of them filled its heap, as opposed to other memory. */
+  readonly wasHeapFull: boolean;
 }
 
 /** 0 holds, 1 violated, 2 invalid input or usage, 3 unknown, 70 internal error (EX_SOFTWARE). */

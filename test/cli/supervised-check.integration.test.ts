@@ -75,6 +75,18 @@ test('a search that fills the heap is unknown', () => {
     smallHeap,
   );
   expect([status, stdout]).toEqual([3, expect.stringContaining('unknown: it ran out of memory')]);
+  expect(stdout).toContain('--max-old-space-size=200');
+});
+
+test('an allocation that fails outside the heap does not blame the heap', () => {
+  const failTables =
+    'Int32Array = new Proxy(Int32Array, { construct: () => new ArrayBuffer(2 ** 52) })';
+  const { stdout } = check({ 'mine.ts': counter(`if (n === 2) ${failTables}`) }, [
+    '--set',
+    'limit=100000',
+  ]);
+  expect(stdout).toContain('unknown: it ran out of memory');
+  expect(stdout).not.toContain('--max-old-space-size');
 });
 
 test('a table goes on after a search that fills the heap, and repeats none', () => {
@@ -106,7 +118,7 @@ const design = (onAdd: string) => `
   });`;
 
 test.each([
-  ['at once', `if (n === 30) ${fillHeap}`, [], smallHeap, ''],
+  ['at once', `if (n === 30) ${fillHeap}`, [], smallHeap, "100 MB of Node's heap"],
   ['in the heap', 'keep(new Array(100_000).fill(0))', [], smallHeap, "MB of Node's heap"],
   [
     'in buffers',

@@ -22,7 +22,7 @@ import type { NamedSystem } from '../arguments/system-argument.ts';
 import type { Io } from '../io.ts';
 import { checkProgress } from '../output/check-progress.ts';
 import { statusLine } from '../output/progress.ts';
-import { MemoryBudget } from '../threads/memory-budget.ts';
+import { heapLimit, MemoryBudget } from '../threads/memory-budget.ts';
 
 /** Runs the check in this thread. `label` tells its progress from that of others. */
 export async function runCheck(
@@ -105,15 +105,19 @@ async function supervised(
   if (earlier !== undefined) {
     if ('result' in earlier) return earlier;
     const { progress, seconds } = earlier;
+    const cause = {
+      stop: 'memory',
+      ...(supervisor.wasHeapFull && { memoryLimit: heapLimit() }),
+    } as const;
     if (progress.task === undefined || supervisor.outcomes.has(`repeated ${key}`)) {
       const result = outOfMemoryResult(request.options, subject, progress);
-      return { verdict: result.verdict, result, seconds, stop: 'memory' };
+      return recorded({ verdict: result.verdict, result, seconds, ...cause });
     }
     // The plan of a design is deterministic, so this gets back its partial proofs with their assumptions.
     supervisor.record(`repeated ${key}`, true);
     const repeated = await search(() => ++polls >= repeatedShare * earlier.polls, seconds);
     const isCut = repeated.stop !== undefined && !supervisor.isInterrupted();
-    return recorded(isCut ? { ...repeated, stop: 'memory' } : repeated);
+    return recorded(isCut ? { ...repeated, ...cause } : repeated);
   }
   const startedAt = performance.now();
   let recordedAt = startedAt;

@@ -57,12 +57,15 @@ export const machineBytes = (): number =>
   Math.min(totalmem(), process.constrainedMemory() || Infinity);
 
 /** The old generation of this thread, which is the part of the heap that fills up. */
-function heapGauge(): Gauge {
+export function heapLimit(): MemoryLimit {
   const total = getHeapStatistics().heap_size_limit / megabyte;
   const young = resourceLimits.maxYoungGenerationSizeMb ?? 0;
+  return { kind: 'heap', megabytes: Math.round(young < total ? total - young : total) };
+}
+
+function heapGauge(): Gauge {
   return {
-    kind: 'heap',
-    megabytes: young < total ? total - young : total,
+    ...heapLimit(),
     usedBytes: () =>
       getHeapSpaceStatistics()
         .filter(({ space_name }) => !space_name.startsWith('new_'))

@@ -16,7 +16,7 @@ import type {
 import { loadCommand } from './supervised-commands.ts';
 import { tickMs } from './watchdog.ts';
 
-const { command, input, screen, interrupt, beats, outcomes, spentMs } =
+const { command, input, screen, interrupt, beats, outcomes, spentMs, wasHeapFull } =
   workerData as SupervisedCheckData;
 const port = parentPort as MessagePort;
 const post = (message: SupervisedCheckMessage): void => port.postMessage(message);
@@ -45,6 +45,7 @@ const io: Io = {
     noteViolation: (name, where) => post({ kind: 'violation', name, where }),
     outcomes,
     spentMs,
+    wasHeapFull,
     record(key, outcome) {
       try {
         post({ kind: 'outcome', key, outcome });

@@ -8,7 +8,7 @@ import { threadEntry } from '../../files/installation.ts';
 import { UserError } from '../../model/data/errors.ts';
 import { stopReasonText } from '../../reports/verdict/evidence.ts';
 import type { ExitCode, Io } from '../io.ts';
-import { isOutOfMemory } from './out-of-memory.ts';
+import { isFullHeap, isOutOfMemory } from './out-of-memory.ts';
 import { deserializeError, type SerializedError } from './serialized-error.ts';
 import { loadCommand, readsStandardInput, type SupervisedCommand } from './supervised-commands.ts';
 import { tickMs, Watchdog } from './watchdog.ts';
@@ -25,6 +25,7 @@ export interface SupervisedCheckData {
   /** The outcomes of the searches of earlier workers, by their keys, and the time that they took. */
   readonly outcomes: Map<string, unknown>;
   readonly spentMs: number;
+  readonly wasHeapFull: boolean;
 }
 
 /** What a user's module may do, and Node allows only in the main thread. */
@@ -52,14 +53,19 @@ export async function supervise(command: SupervisedCommand, io: Io): Promise<Exi
   const outcomes = new Map<string, unknown>();
   const input = readsStandardInput(command) ? await io.readInput() : '';
   const startedAt = performance.now();
+  let wasHeapFull = false;
   // A new worker repeats no search. It prints the result, or goes on with the next cell of a table.
   for (let known = -1; known < outcomes.size; ) {
     known = outcomes.size;
     const spentMs = performance.now() - startedAt;
     try {
-      return await runWorker({ command, input, screen, interrupt, beats, outcomes, spentMs }, io);
+      return await runWorker(
+        { command, input, screen, interrupt, beats, outcomes, spentMs, wasHeapFull },
+        io,
+      );
     } catch (error) {
       if (!(error instanceof Error && isOutOfMemory(error))) throw error;
+      wasHeapFull = isFullHeap(error);
       // Erases an unfinished progress line.
       if (isLive) io.err('\r\u001b[K');
     }
