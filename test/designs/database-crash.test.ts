@@ -1,5 +1,7 @@
 /** As in PostgreSQL, a crash of the database keeps what is committed, and ends every transaction and session. */
 import { expect, test } from 'vitest';
+import { excessOf } from '../../src/designs/bounds/monitor.ts';
+import type { Design } from '../../src/designs/design.ts';
 import {
   type Clients,
   database,
@@ -10,7 +12,8 @@ import {
   sleep,
   workflow,
 } from '../../src/designs/index.ts';
-import { type AnySystem, constant, run, verify } from '../../src/index.ts';
+import { designOf } from '../../src/designs/origin.ts';
+import { type AnySystem, constant, instantiate, run, verify } from '../../src/index.ts';
 import { replay } from '../../src/simulator/replay/replay.ts';
 import { runFileOf } from '../../src/simulator/replay/run-file.ts';
 
@@ -107,4 +110,32 @@ test('a check finds the failure that a crash gives a run', () => {
   expect(run(system, { seed: 1 }).verdict).toBe('holds');
   expect(run(system, { seed: 1, faults }).verdict).toBe('violated');
   expect(verify(system).verdict).toBe('violated');
+});
+
+test('a run leaves the bounds of a proof exactly if its crash ends a session', () => {
+  const system: AnySystem = defineDesign({
+    name: 'crash',
+    services,
+    processes: ({ db }) => ({
+      first: job(() => db.session((session) => session.advisoryLock('a'))),
+    }),
+  });
+  const instance = instantiate(system);
+  const parts = (designOf(system) as Design).build(instance.parameters);
+  const cases = new Set<string>();
+  // A crash during a forced write may keep that write or lose it.
+  for (let seed = 1; seed <= 100; seed++) {
+    const { trace = [] } = run(system, {
+      seed,
+      faults: [{ fault: 'crash', node: 'db', atMs: 4 * seed, forMs: 100 }],
+      forceLatency: constant(100),
+      trace: true,
+    });
+    const endsSession = trace
+      .flatMap(({ effects }) => effects)
+      .some((effect) => effect.type === 'local' && effect.message.type === 'CRASH_RECOVERY');
+    const excess = excessOf(instance, parts, { timeouts: Infinity, crashes: 1 }, trace);
+    cases.add(`${endsSession}: ${excess}`);
+  }
+  expect([...cases].sort()).toEqual(['false: undefined', expect.stringMatching(/^true.*session/)]);
 });

@@ -165,10 +165,10 @@ export function boundsMonitor(instance: Instance, parts: Parts, bounds: RunBound
     if (requests.isService(node)) past.breach ??= `the service ${node} crashes`;
   }
 
-  function restart(past: Past, node: string, before: State): void {
+  function restart(past: Past, node: string, after: State): void {
     const service = parts.services[node];
     if (
-      service?.recovery?.isLikeTimers(stateOf(service, viewOf(instance, before)) as never) === false
+      service?.recovery?.isLikeTimers(stateOf(service, viewOf(instance, after)) as never) === false
     )
       past.breach ??= `a crash of ${node} ends a session or a statement`;
     const down = past.restarts.get(node);
@@ -209,7 +209,7 @@ export function boundsMonitor(instance: Instance, parts: Parts, bounds: RunBound
     const overdue = decision.type === 'deliver' && past.attempts.arriveLate(decision);
     for (const due of [overdue, overdueKey(past, step)])
       if (due) past.stalls = [...past.stalls, due];
-    if (decision.type === 'restart') restart(past, decision.node, before);
+    if (decision.type === 'restart') restart(past, decision.node, after);
     if (durations?.pauses === 0) past.attempts.countLostPermits(step, withinUs);
     past.attempts.take(step);
     arm(past, effects, after);
