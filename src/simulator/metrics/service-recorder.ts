@@ -83,7 +83,8 @@ export class ServiceRecorder implements MeterOutput {
     if (outcome !== 'cancelled') this.#measureUntil(service, atUs);
     const observation = { service, operation, caller, startedUs, atUs, outcome, code, isLate };
     this.#services.get(service)?.add(observation);
-    this.#options.listener?.request?.(observation);
+    const isIdleWait = outcome === 'cancelled' && request.isIdle;
+    this.#options.listener?.request?.(isIdleWait ? { ...observation, isIdleWait } : observation);
   }
 
   load(service: string, queued: number, busy: number, atUs: number, backlog?: Backlog): void {

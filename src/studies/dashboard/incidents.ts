@@ -6,7 +6,7 @@ import {
   IncidentRecorder,
   type Incident as RunIncident,
 } from '../../simulator/metrics/incidents.ts';
-import type { RequestMetrics } from '../../simulator/metrics/requests.ts';
+import type { RequestMetrics, RequestObservation } from '../../simulator/metrics/requests.ts';
 import { overlaps, type Period } from './recording.ts';
 import { type Interval, metricsOf, trafficOf } from './series.ts';
 
@@ -35,7 +35,9 @@ export function incidentsOf(
   );
   // For a service that is down, a call ends at once, although its caller waits.
   let reachedUs = Infinity;
-  for (const one of requests.toSorted((a, b) => b.startedUs - a.startedUs)) {
+  for (const one of [...requests, ...goodPolls(intervals, requests)].sort(
+    (a, b) => b.startedUs - a.startedUs,
+  )) {
     if (one.code !== 'unreachable') reachedUs = one.startedUs;
     const endedUs = one.code === 'unreachable' ? reachedUs : one.atUs;
     if (isClosed) recorder.arrived(one.operation, 'users');
@@ -53,6 +55,19 @@ export function incidentsOf(
       return { ...incident, metrics: metricsOf(own, 0) };
     },
   );
+}
+
+/** An empty poll is in no figure, but it shows that an operation which has failed works again. */
+function goodPolls(
+  intervals: readonly Interval[],
+  requests: readonly RequestObservation[],
+): readonly RequestObservation[] {
+  const failed = new Set(
+    requests.flatMap((one) => (one.outcome === 'failed' ? one.operation : [])),
+  );
+  return intervals
+    .flatMap(({ idleWaits }) => idleWaits.filter(({ operation }) => failed.has(operation)))
+    .map((poll) => ({ ...poll, outcome: 'succeeded' }));
 }
 
 interface Signal {
