@@ -257,6 +257,20 @@ describe('a run names', () => {
     },
   );
 
+  test.each([
+    [1000, 1],
+    [3000, 2],
+  ])('a lull of %i ms, if it joins two outages', (lullMs, incidents) => {
+    const faults = [3000, 7000 + lullMs].map(
+      (atMs) => ({ fault: 'error', node: 'db', probability: 1, atMs, forMs: 4000 }) as const,
+    );
+    const result = runShop({ workload: every(50, { untilMs: 20_000 }), faults });
+    expect(result.metrics.incidents).toHaveLength(incidents);
+    expect(/lull of 1000.ms.*10 % of the load/.test(String(incidentEntries(result)))).toBe(
+      incidents === 1,
+    );
+  });
+
   test('an undecided recovery, which many runs do not count as one', () => {
     const faults = [
       { fault: 'error', node: 'db', probability: 1, atMs: 2000, forMs: 2000 },

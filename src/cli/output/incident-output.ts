@@ -11,6 +11,7 @@ import { figuresOf } from '../../statistics/figures.ts';
 import type { ManyRuns } from '../../statistics/index.ts';
 import {
   incidentsText,
+  lullRuleText,
   recoveryText,
   thresholdsText,
   timeText,
@@ -41,9 +42,14 @@ export function incidentEntries(run: Run): readonly Entry[] {
     : 'none, although some requests were impaired';
   const { since, isUndecided } = leastRecovered(incidents)?.evidence ?? {};
   const isMixed = since !== undefined && since.impaired > 0 && since.impaired < since.requests;
+  const lullMs = Math.max(0, ...notable.map(({ longestLullMs = 0 }) => longestLullMs));
   return [
     ['Incident', incidentsText(incidents, endMs) + more + (hasRemainder ? remainder : '')],
     ['', recoveryText(incidents, endMs)],
+    [
+      '',
+      lullMs > 0 && `an incident includes a lull of ${timeText(lullMs, lullMs)}; ${lullRuleText}`,
+    ],
     ['', (hasRemainder || isMixed || isUndecided) && thresholdsText],
     ['Backlog', backlogs.join('; ')],
     ['Busiest', bottlenecksText(figuresOf(run))],

@@ -21,6 +21,8 @@ export interface Incident {
   readonly kind: 'failing' | 'late' | 'degraded';
   /** The requests that failed, were late or were degraded. */
   readonly impaired: number;
+  /** The longest period inside it in which few requests or none were impaired. Absent if it has none. */
+  readonly longestLullMs?: number;
   /** The start of the next request. Null unless enough good ones follow, and so also if that is undecided. */
   readonly recoveredMs: number | null;
   /** Absent if the same operations have a later incident. */
@@ -28,7 +30,7 @@ export interface Incident {
 }
 
 /** Good requests end an incident if they last as long as it did, or for this share of the load. */
-const quietShare = 0.1;
+export const quietShare = 0.1;
 /** At the end of the load, this time is enough. */
 const minRecoveryMs = 1000;
 
@@ -145,6 +147,7 @@ export class RequestSeries {
       toMs: this.#timeOf(this.#lastImpaired(period)),
       kind: isFailing ? 'failing' : late >= degraded ? 'late' : 'degraded',
       impaired,
+      ...(period.longestLullMs > 0 && { longestLullMs: period.longestLullMs }),
       recoveredMs: this.#hasEnded(period) ? this.#timeOf(period.to) : null,
     };
   }

@@ -30,6 +30,7 @@ import {
   countText,
   incidentCounts,
   incidentsText,
+  lullRuleText,
   msText,
   percentText,
   recoveryText,
@@ -271,7 +272,7 @@ function method({ metrics, virtualMs }: Run, { stepMs, endMs, rows }: Dashboard)
   return [
     `A request counts in the interval of ${formatDuration(stepMs)} in which it began. The requests of a service are the attempts that its callers made, so a call that an open breaker rejects is none.${idle}`,
     `A request is available unless it fails or is late, which is after ${formatDuration(metrics.availability.answerWithinMs)}. A rejection by a business rule is a response. Response times omit failed requests.`,
-    `On this page, ${thresholdsText}. The recovery is the start of the first good request after an incident, so it can come later than the end of the fault. In a closed loop, an incident lasts while its users wait.`,
+    `On this page, ${thresholdsText}. The recovery is the start of the first good request after an incident, so it can come later than the end of the fault. In a closed loop, an incident lasts while its users wait. Between two bursts of failures, ${lullRuleText}.`,
     ...(rows.some(({ backlog }) => backlog)
       ? [
           `A backlog is the messages that are not acknowledged, and its charts have the peak of each interval. A message is in progress from its last delivery until its acknowledgement, and waits at other times. A backlog is growing if the waiting messages grow by ${minGrowth} or more and one gets older than ${formatDuration(metrics.availability.answerWithinMs)}. It is stalled if for that time consumers keep failing on a message, or none is in progress, unless that is their usual pace. It is drained once none waits. A dead letter is an incident too.`,

@@ -7,6 +7,7 @@ import {
   type Incident as RunIncident,
 } from '../../simulator/metrics/incidents.ts';
 import { impairment } from '../../simulator/metrics/recovery.ts';
+import { quietShare } from '../../simulator/metrics/request-series.ts';
 import type { Row } from './dashboard.ts';
 import type { Incident } from './incidents.ts';
 import type { Period } from './recording.ts';
@@ -95,6 +96,8 @@ export function recoveryText(incidents: readonly RunIncident[], endMs: number): 
 export const thresholdsText =
   `an incident needs at least ${100 * impairment.share} % of the requests to be impaired (failed, late or degraded), or clearly ${impairment.rise} times the usual share; ` +
   `up to ${impairment.strayErrors} errors, or ${100 * impairment.negligibleShare} % after an incident, can count as chance`;
+
+export const lullRuleText = `a lull ends an incident only if it outlasts the incident so far, or ${100 * quietShare} % of the load`;
 
 /** `Of 42 requests from 1 s to 3 s, 40 failed (timeout) and 2 were late.` */
 export function incidentCounts(incident: Incident, endMs: number): string {
