@@ -19,8 +19,8 @@ export interface RequestObservation extends RequestResult {
   readonly atUs: number;
   /** Whether it took longer than `answerWithinMs`. */
   readonly isLate: boolean;
-  /** @internal A cancelled call that the service kept waiting as it should, such as the poll of an empty queue. */
-  readonly isIdleWait?: true;
+  /** @internal Whether it was cancelled while it waited for a message of a queue. */
+  readonly isEmptyPoll?: true;
 }
 
 /** The queue and the workers of a service, from `atUs` on. */

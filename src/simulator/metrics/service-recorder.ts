@@ -83,8 +83,9 @@ export class ServiceRecorder implements MeterOutput {
     if (outcome !== 'cancelled') this.#measureUntil(service, atUs);
     const observation = { service, operation, caller, startedUs, atUs, outcome, code, isLate };
     this.#services.get(service)?.add(observation);
-    const isIdleWait = outcome === 'cancelled' && request.isIdle;
-    this.#options.listener?.request?.(isIdleWait ? { ...observation, isIdleWait } : observation);
+    // A vain wait for anything else, such as a lock, is no sign of health.
+    const isEmptyPoll = outcome === 'cancelled' && request.isIdle && this.#backlogs.has(service);
+    this.#options.listener?.request?.(isEmptyPoll ? { ...observation, isEmptyPoll } : observation);
   }
 
   load(service: string, queued: number, busy: number, atUs: number, backlog?: Backlog): void {

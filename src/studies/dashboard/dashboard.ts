@@ -53,7 +53,11 @@ export function dashboardOf(run: Run, recording: Recording): Dashboard {
   }));
   const counts = groups.map(({ requests }) => requests.length);
   const axis = timeAxis(endMs, counts[0] || Math.max(...counts));
-  const traffic = { workload: run.workload, endMs };
+  const lastArrivalMs =
+    run.workload && !endToEnd?.pending
+      ? groups[0]?.requests.reduce((ms, { startedUs }) => Math.max(ms, startedUs / 1000), 0)
+      : undefined;
+  const traffic = { workload: run.workload, endMs, lastArrivalMs };
   const rows = groups.map(({ service, requests }): Row => {
     const measured = service === undefined ? undefined : services[service];
     const total = service === undefined ? endToEnd : measured;

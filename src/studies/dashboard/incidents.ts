@@ -13,6 +13,15 @@ import { type Interval, metricsOf, trafficOf } from './series.ts';
 export interface Incident extends RunIncident {
   /** Of the requests that began during it. */
   readonly metrics: RequestMetrics;
+  /** Whether it began under load, and only later requests show its recovery. Any overload ends that way. */
+  readonly outlastsLoad: boolean;
+}
+
+interface Traffic {
+  readonly workload?: Loops | undefined;
+  readonly endMs?: number;
+  /** The start of the workload's last request. */
+  readonly lastArrivalMs?: number | undefined;
 }
 
 /** `known` are the incidents that the run has found in these requests already. */
@@ -20,10 +29,7 @@ export function incidentsOf(
   intervals: readonly Interval[],
   pendingSinceMs = Infinity,
   known?: readonly RunIncident[],
-  {
-    workload = [],
-    endMs = 0,
-  }: { readonly workload?: Loops | undefined; readonly endMs?: number } = {},
+  { workload = [], endMs = 0, lastArrivalMs = Infinity }: Traffic = {},
 ): readonly Incident[] {
   const requests = intervals.flatMap((interval) => interval.requests);
   const recorder = new IncidentRecorder();
@@ -43,18 +49,22 @@ export function incidentsOf(
     if (isClosed) recorder.arrived(one.operation, 'users');
     recorder.add(one.operation, one.startedUs, endedUs, one, one.isLate);
   }
-  return (known ?? recorder.incidents(pendingSinceMs, Math.max(0, ...loopEndsMs))).map(
-    (incident) => {
-      const { fromMs, toMs, operations } = incident;
-      const own = requests.filter(
-        ({ startedUs: us, operation }) =>
-          us / 1000 >= fromMs &&
-          us / 1000 <= toMs &&
-          (operations?.some((name) => name === operation || name === '') ?? true),
-      );
-      return { ...incident, metrics: metricsOf(own, 0) };
-    },
+  const seenBy = (ms: number) =>
+    known ?? recorder.incidents(Math.min(ms, pendingSinceMs), Math.max(0, ...loopEndsMs));
+  const openSinceMs = seenBy(lastArrivalMs).flatMap(({ fromMs, recoveredMs }) =>
+    recoveredMs === null && fromMs < lastArrivalMs ? fromMs : [],
   );
+  return seenBy(Infinity).map((incident) => {
+    const { fromMs, toMs, operations } = incident;
+    const own = requests.filter(
+      ({ startedUs: us, operation }) =>
+        us / 1000 >= fromMs &&
+        us / 1000 <= toMs &&
+        (operations?.some((name) => name === operation || name === '') ?? true),
+    );
+    const outlastsLoad = !known && incident.recoveredMs !== null && openSinceMs.includes(fromMs);
+    return { ...incident, metrics: metricsOf(own, 0), outlastsLoad };
+  });
 }
 
 /** An empty poll is in no figure, but it shows that an operation which has failed works again. */
@@ -66,7 +76,7 @@ function goodPolls(
     requests.flatMap((one) => (one.outcome === 'failed' ? one.operation : [])),
   );
   return intervals
-    .flatMap(({ idleWaits }) => idleWaits.filter(({ operation }) => failed.has(operation)))
+    .flatMap(({ emptyPolls }) => emptyPolls.filter(({ operation }) => failed.has(operation)))
     .map((poll) => ({ ...poll, outcome: 'succeeded' }));
 }
 

@@ -22,7 +22,7 @@ export interface Interval extends Period {
    * would be drawn after the recovery.
    */
   readonly requests: readonly RequestObservation[];
-  readonly idleWaits: readonly RequestObservation[];
+  readonly emptyPolls: readonly RequestObservation[];
   readonly metrics: RequestMetrics;
   /** Means over time. */
   readonly queued: number;
@@ -78,7 +78,7 @@ export function seriesOf(
       fromMs,
       toMs,
       requests: ended,
-      idleWaits: own.filter(({ isIdleWait }) => isIdleWait),
+      emptyPolls: own.filter(({ isEmptyPoll }) => isEmptyPoll),
       metrics: metricsOf(own, toMs - fromMs),
       queued,
       busy,

@@ -57,10 +57,12 @@ export const incidentsText = (incidents: readonly RunIncident[], endMs: number):
     .join('; ');
 
 /** `failing from 1.02 s, recovered at 3.1 s` */
-function incidentText(incident: RunIncident, endMs: number): string {
+function incidentText(incident: RunIncident & Partial<Incident>, endMs: number): string {
   const { kind, fromMs, recoveredMs } = incident;
   const unrecovered = incident.evidence?.isUndecided ? 'recovery undecided' : 'no recovery seen';
-  const end = recoveredMs === null ? unrecovered : `recovered at ${timeText(recoveredMs, endMs)}`;
+  const recovered = incident.outlastsLoad ? 'no recovery seen under load, ended' : 'recovered';
+  const end =
+    recoveredMs === null ? unrecovered : `${recovered} at ${timeText(recoveredMs, endMs)}`;
   const start =
     incident.impaired === 1
       ? `one ${kind === 'failing' ? 'failed' : kind} request at`
@@ -97,7 +99,7 @@ export const thresholdsText =
   `an incident needs at least ${100 * impairment.share} % of the requests to be impaired (failed, late or degraded), or clearly ${impairment.rise} times the usual share; ` +
   `up to ${impairment.strayErrors} errors, or ${100 * impairment.negligibleShare} % after an incident, can count as chance`;
 
-export const lullRuleText = `a lull ends an incident only if it outlasts the incident so far, or ${100 * quietShare} % of the load`;
+export const lullRuleText = `a lull ends an incident if it is longer than the period in which its requests arrived, or than ${100 * quietShare} % of the load`;
 
 /** `Of 42 requests from 1 s to 3 s, 40 failed (timeout) and 2 were late.` */
 export function incidentCounts(incident: Incident, endMs: number): string {
