@@ -1,9 +1,8 @@
-/** The empty polls of a worker are in no figure, but they show that its queue is back. */
+/** The empty polls of a worker are in no figure, so they leave the recovery of its queue undecided. */
 import { expect, test } from 'vitest';
 import {
   block,
   defineDesign,
-  handler,
   job,
   queue,
   service,
@@ -27,33 +26,34 @@ const system = defineDesign({
     consumer: worker(function* () {
       yield* inbox.ack((yield* inbox.receive()).id);
     }),
-    api: handler(() => inbox.send(1), { concurrency: 100 }),
     clock: job(() => sleep(30_000)),
   }),
 });
 
-function rowOf(options: Partial<RunOptions>, design: AnySystem = system, row = 'inbox') {
+function storyOf(options: Partial<RunOptions>, design: AnySystem = system, row = 'inbox') {
   const recording = startRecording();
   const { listener } = recording;
   const result = run(design, { seed: 1, horizonMs: 30_000, listener, ...options });
-  return dashboardOf(result, recording).rows.find(({ name }) => name === row);
+  const { incidents = [] } =
+    dashboardOf(result, recording).rows.find(({ name }) => name === row) ?? {};
+  return incidentsText(incidents, 30_000);
 }
 
-test.each(['crash', 'pause'] as const)('an idle queue recovers when its %s ends', (fault) => {
-  const lasting = { fault, node: 'inbox', atMs: 5000 };
-  expect(rowOf({ faults: [lasting] })?.incidents).toMatchObject([{ recoveredMs: null }]);
-  expect(rowOf({ faults: [{ ...lasting, forMs: 5000 }] })).toMatchObject({
-    total: { succeeded: 0 },
-    incidents: [{ recoveredMs: expect.toSatisfy((ms) => Math.abs(ms - 10_000) < 1500) }],
-  });
-});
+test.each(['crash', 'pause'] as const)(
+  'an idle queue is polled again when its %s ends',
+  (fault) => {
+    const lasting = { fault, node: 'inbox', atMs: 5000 };
+    expect(storyOf({ faults: [lasting] })).toMatch(/no recovery/);
+    expect(storyOf({ faults: [{ ...lasting, forMs: 5000 }] })).toMatch(
+      /undecided.*empty polls after [89]\.\d.s$/,
+    );
+  },
+);
 
 test('polls show no recovery of another operation', () => {
-  const groups = [['producer'], ['inbox', 'consumer', 'api', 'clock']];
+  const groups = [['producer'], ['inbox', 'consumer', 'clock']];
   const faults = [{ fault: 'partition', groups, atMs: 5000 }] as const;
-  expect(rowOf({ faults, parameters: { sends: true } })?.incidents).toMatchObject([
-    { recoveredMs: null },
-  ]);
+  expect(storyOf({ faults, parameters: { sends: true } })).toMatch(/no recovery/);
 });
 
 test('waits for a lock that is never free show no recovery', () => {
@@ -66,27 +66,5 @@ test('waits for a lock that is never free show no recovery', () => {
     }),
   });
   const faults = [{ fault: 'crash', node: 'lock', atMs: 5000, forMs: 5000 }] as const;
-  expect(rowOf({ faults }, stuck, 'lock')?.incidents).toMatchObject([{ recoveredMs: null }]);
-});
-
-test.each([
-  [3000, false],
-  [8000, true],
-  [12_000, false],
-])('a crash of 3 s at %i ms outlasts a load of 10 s: %s', (atMs, outlasts) => {
-  const { incidents = [] } =
-    rowOf({
-      workload: [
-        {
-          loop: 'open',
-          arrivals: { kind: 'constant', everyMs: 1000 },
-          mix: [{ operation: { type: 'REQUEST', service: 'api' } }],
-          fields: { call: { kind: 'serial' } },
-          untilMs: 10_000,
-        },
-      ],
-      faults: [{ fault: 'crash', node: 'inbox', atMs, forMs: 3000 }],
-    }) ?? {};
-  const text = incidentsText(incidents, 30_000);
-  expect([/recovered/.test(text), /under load/.test(text)], text).toEqual([!outlasts, outlasts]);
+  expect(storyOf({ faults }, stuck, 'lock')).toMatch(/no recovery/);
 });

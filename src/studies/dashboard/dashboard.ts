@@ -3,7 +3,13 @@ import type { BacklogMetrics } from '../../simulator/metrics/backlog.ts';
 import type { RequestMetrics } from '../../simulator/metrics/requests.ts';
 import type { Run } from '../../simulator/options.ts';
 import { type BacklogIncident, backlogIncidents } from './backlogs.ts';
-import { type Anomaly, anomaliesOf, type Incident, incidentsOf } from './incidents.ts';
+import {
+  type Anomaly,
+  anomaliesOf,
+  type Incident,
+  incidentsOf,
+  withEmptyPolls,
+} from './incidents.ts';
 import { alertLane, joinPeriods, type Period, type Recording, type Track } from './recording.ts';
 import { type Interval, metricsOf, seriesOf, type TimeAxis, timeAxis } from './series.ts';
 
@@ -53,11 +59,7 @@ export function dashboardOf(run: Run, recording: Recording): Dashboard {
   }));
   const counts = groups.map(({ requests }) => requests.length);
   const axis = timeAxis(endMs, counts[0] || Math.max(...counts));
-  const lastArrivalMs =
-    run.workload && !endToEnd?.pending
-      ? groups[0]?.requests.reduce((ms, { startedUs }) => Math.max(ms, startedUs / 1000), 0)
-      : undefined;
-  const traffic = { workload: run.workload, endMs, lastArrivalMs };
+  const traffic = { workload: run.workload, endMs };
   const rows = groups.map(({ service, requests }): Row => {
     const measured = service === undefined ? undefined : services[service];
     const total = service === undefined ? endToEnd : measured;
@@ -76,7 +78,9 @@ export function dashboardOf(run: Run, recording: Recording): Dashboard {
       capacity: measured?.load?.capacity ?? undefined,
       pending: pendingSinceMs === null ? undefined : { count: pending, sinceMs: pendingSinceMs },
       intervals,
-      incidents,
+      incidents: measured?.backlog
+        ? incidents.map((one) => withEmptyPolls(one, requests))
+        : incidents,
       backlog: measured?.backlog?.peak ? measured.backlog : undefined,
       backlogIncidents: backlogIncidents(loads, run.virtualMs, availability.answerWithinMs),
       anomalies: anomaliesOf(intervals, faults, incidents),

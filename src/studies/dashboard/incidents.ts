@@ -13,15 +13,8 @@ import { type Interval, metricsOf, trafficOf } from './series.ts';
 export interface Incident extends RunIncident {
   /** Of the requests that began during it. */
   readonly metrics: RequestMetrics;
-  /** Whether it began under load, and only later requests show its recovery. Any overload ends that way. */
-  readonly outlastsLoad: boolean;
-}
-
-interface Traffic {
-  readonly workload?: Loops | undefined;
-  readonly endMs?: number;
-  /** The start of the workload's last request. */
-  readonly lastArrivalMs?: number | undefined;
+  /** Whether it has the service's last request, and that caller has had only empty polls since. */
+  readonly endsInEmptyPolls?: boolean;
 }
 
 /** `known` are the incidents that the run has found in these requests already. */
@@ -29,7 +22,10 @@ export function incidentsOf(
   intervals: readonly Interval[],
   pendingSinceMs = Infinity,
   known?: readonly RunIncident[],
-  { workload = [], endMs = 0, lastArrivalMs = Infinity }: Traffic = {},
+  {
+    workload = [],
+    endMs = 0,
+  }: { readonly workload?: Loops | undefined; readonly endMs?: number } = {},
 ): readonly Incident[] {
   const requests = intervals.flatMap((interval) => interval.requests);
   const recorder = new IncidentRecorder();
@@ -41,43 +37,41 @@ export function incidentsOf(
   );
   // For a service that is down, a call ends at once, although its caller waits.
   let reachedUs = Infinity;
-  for (const one of [...requests, ...goodPolls(intervals, requests)].sort(
-    (a, b) => b.startedUs - a.startedUs,
-  )) {
+  for (const one of requests.toSorted((a, b) => b.startedUs - a.startedUs)) {
     if (one.code !== 'unreachable') reachedUs = one.startedUs;
     const endedUs = one.code === 'unreachable' ? reachedUs : one.atUs;
     if (isClosed) recorder.arrived(one.operation, 'users');
     recorder.add(one.operation, one.startedUs, endedUs, one, one.isLate);
   }
-  const seenBy = (ms: number) =>
-    known ?? recorder.incidents(Math.min(ms, pendingSinceMs), Math.max(0, ...loopEndsMs));
-  const openSinceMs = seenBy(lastArrivalMs).flatMap(({ fromMs, recoveredMs }) =>
-    recoveredMs === null && fromMs < lastArrivalMs ? fromMs : [],
+  return (known ?? recorder.incidents(pendingSinceMs, Math.max(0, ...loopEndsMs))).map(
+    (incident) => {
+      const { fromMs, toMs, operations } = incident;
+      const own = requests.filter(
+        ({ startedUs: us, operation }) =>
+          us / 1000 >= fromMs &&
+          us / 1000 <= toMs &&
+          (operations?.some((name) => name === operation || name === '') ?? true),
+      );
+      return { ...incident, metrics: metricsOf(own, 0) };
+    },
   );
-  return seenBy(Infinity).map((incident) => {
-    const { fromMs, toMs, operations } = incident;
-    const own = requests.filter(
-      ({ startedUs: us, operation }) =>
-        us / 1000 >= fromMs &&
-        us / 1000 <= toMs &&
-        (operations?.some((name) => name === operation || name === '') ?? true),
-    );
-    const outlastsLoad = !known && incident.recoveredMs !== null && openSinceMs.includes(fromMs);
-    return { ...incident, metrics: metricsOf(own, 0), outlastsLoad };
-  });
 }
 
-/** An empty poll is in no figure, but it shows that an operation which has failed works again. */
-function goodPolls(
-  intervals: readonly Interval[],
+/** An idle queue has no request that could show a recovery, so its incident says what followed instead. */
+export function withEmptyPolls(
+  incident: Incident,
   requests: readonly RequestObservation[],
-): readonly RequestObservation[] {
-  const failed = new Set(
-    requests.flatMap((one) => (one.outcome === 'failed' ? one.operation : [])),
-  );
-  return intervals
-    .flatMap(({ emptyPolls }) => emptyPolls.filter(({ operation }) => failed.has(operation)))
-    .map((poll) => ({ ...poll, outcome: 'succeeded' }));
+): Incident {
+  if (incident.recoveredMs !== null) return incident;
+  const rest = requests.filter(({ startedUs }) => startedUs / 1000 >= incident.toMs);
+  const endsInEmptyPolls = rest
+    .filter(({ outcome }) => outcome !== 'cancelled')
+    .every(
+      ({ startedUs, caller, operation }) =>
+        startedUs / 1000 === incident.toMs &&
+        rest.some((one) => one.isEmptyPoll && one.caller === caller && one.operation === operation),
+    );
+  return { ...incident, endsInEmptyPolls };
 }
 
 interface Signal {

@@ -22,7 +22,6 @@ export interface Interval extends Period {
    * would be drawn after the recovery.
    */
   readonly requests: readonly RequestObservation[];
-  readonly emptyPolls: readonly RequestObservation[];
   readonly metrics: RequestMetrics;
   /** Means over time. */
   readonly queued: number;
@@ -78,7 +77,6 @@ export function seriesOf(
       fromMs,
       toMs,
       requests: ended,
-      emptyPolls: own.filter(({ isEmptyPoll }) => isEmptyPoll),
       metrics: metricsOf(own, toMs - fromMs),
       queued,
       busy,

@@ -58,11 +58,12 @@ export const incidentsText = (incidents: readonly RunIncident[], endMs: number):
 
 /** `failing from 1.02 s, recovered at 3.1 s` */
 function incidentText(incident: RunIncident & Partial<Incident>, endMs: number): string {
-  const { kind, fromMs, recoveredMs } = incident;
-  const unrecovered = incident.evidence?.isUndecided ? 'recovery undecided' : 'no recovery seen';
-  const recovered = incident.outlastsLoad ? 'no recovery seen under load, ended' : 'recovered';
-  const end =
-    recoveredMs === null ? unrecovered : `${recovered} at ${timeText(recoveredMs, endMs)}`;
+  const { kind, fromMs, toMs, recoveredMs } = incident;
+  const verdict = incident.evidence?.isUndecided ? 'recovery undecided' : 'no recovery seen';
+  const unrecovered = incident.endsInEmptyPolls
+    ? `recovery undecided, with only empty polls after ${timeText(toMs, endMs)}`
+    : verdict;
+  const end = recoveredMs === null ? unrecovered : `recovered at ${timeText(recoveredMs, endMs)}`;
   const start =
     incident.impaired === 1
       ? `one ${kind === 'failing' ? 'failed' : kind} request at`
