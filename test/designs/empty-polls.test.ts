@@ -1,4 +1,4 @@
-/** The empty polls of a worker are in no figure, so they leave the recovery of its queue undecided. */
+/** The empty polls of a worker are in no figure, so a queue without a recovery names them. */
 import { expect, test } from 'vitest';
 import {
   block,
@@ -43,9 +43,10 @@ test.each(['crash', 'pause'] as const)(
   'an idle queue is polled again when its %s ends',
   (fault) => {
     const lasting = { fault, node: 'inbox', atMs: 5000 };
-    expect(storyOf({ faults: [lasting] })).toMatch(/no recovery/);
+    expect(storyOf({ faults: [lasting] })).toMatch(/no recovery seen$/);
+    // In the remaining 20 s, each poll takes a little over its timeout of a second.
     expect(storyOf({ faults: [{ ...lasting, forMs: 5000 }] })).toMatch(
-      /undecided.*empty polls after [89]\.\d.s$/,
+      /not counting 1[789] later empty polls$/,
     );
   },
 );
@@ -66,5 +67,5 @@ test('waits for a lock that is never free show no recovery', () => {
     }),
   });
   const faults = [{ fault: 'crash', node: 'lock', atMs: 5000, forMs: 5000 }] as const;
-  expect(storyOf({ faults }, stuck, 'lock')).toMatch(/no recovery/);
+  expect(storyOf({ faults }, stuck, 'lock')).toMatch(/no recovery seen$/);
 });

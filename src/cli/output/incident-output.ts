@@ -42,7 +42,7 @@ export function incidentEntries(run: Run): readonly Entry[] {
     : 'none, although some requests were impaired';
   const { since, isUndecided } = leastRecovered(incidents)?.evidence ?? {};
   const isMixed = since !== undefined && since.impaired > 0 && since.impaired < since.requests;
-  const lullMs = Math.max(0, ...notable.map(({ longestLullMs = 0 }) => longestLullMs));
+  const lullMs = incidents.reduce((ms, { longestLullMs = 0 }) => Math.max(ms, longestLullMs), 0);
   return [
     ['Incident', incidentsText(incidents, endMs) + more + (hasRemainder ? remainder : '')],
     ['', recoveryText(incidents, endMs)],

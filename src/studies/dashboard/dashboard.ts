@@ -78,9 +78,7 @@ export function dashboardOf(run: Run, recording: Recording): Dashboard {
       capacity: measured?.load?.capacity ?? undefined,
       pending: pendingSinceMs === null ? undefined : { count: pending, sinceMs: pendingSinceMs },
       intervals,
-      incidents: measured?.backlog
-        ? incidents.map((one) => withEmptyPolls(one, requests))
-        : incidents,
+      incidents: incidents.map((one) => withEmptyPolls(one, requests)),
       backlog: measured?.backlog?.peak ? measured.backlog : undefined,
       backlogIncidents: backlogIncidents(loads, run.virtualMs, availability.answerWithinMs),
       anomalies: anomaliesOf(intervals, faults, incidents),

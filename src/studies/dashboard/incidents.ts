@@ -13,8 +13,8 @@ import { type Interval, metricsOf, trafficOf } from './series.ts';
 export interface Incident extends RunIncident {
   /** Of the requests that began during it. */
   readonly metrics: RequestMetrics;
-  /** Whether it has the service's last request, and that caller has had only empty polls since. */
-  readonly endsInEmptyPolls?: boolean;
+  /** Without a recovery: the empty polls that began after it. */
+  readonly laterEmptyPolls?: number;
 }
 
 /** `known` are the incidents that the run has found in these requests already. */
@@ -63,15 +63,8 @@ export function withEmptyPolls(
   requests: readonly RequestObservation[],
 ): Incident {
   if (incident.recoveredMs !== null) return incident;
-  const rest = requests.filter(({ startedUs }) => startedUs / 1000 >= incident.toMs);
-  const endsInEmptyPolls = rest
-    .filter(({ outcome }) => outcome !== 'cancelled')
-    .every(
-      ({ startedUs, caller, operation }) =>
-        startedUs / 1000 === incident.toMs &&
-        rest.some((one) => one.isEmptyPoll && one.caller === caller && one.operation === operation),
-    );
-  return { ...incident, endsInEmptyPolls };
+  const polls = requests.filter((one) => one.isEmptyPoll && one.startedUs / 1000 > incident.toMs);
+  return { ...incident, laterEmptyPolls: polls.length };
 }
 
 interface Signal {

@@ -58,10 +58,10 @@ export const incidentsText = (incidents: readonly RunIncident[], endMs: number):
 
 /** `failing from 1.02 s, recovered at 3.1 s` */
 function incidentText(incident: RunIncident & Partial<Incident>, endMs: number): string {
-  const { kind, fromMs, toMs, recoveredMs } = incident;
+  const { kind, fromMs, recoveredMs, laterEmptyPolls } = incident;
   const verdict = incident.evidence?.isUndecided ? 'recovery undecided' : 'no recovery seen';
-  const unrecovered = incident.endsInEmptyPolls
-    ? `recovery undecided, with only empty polls after ${timeText(toMs, endMs)}`
+  const unrecovered = laterEmptyPolls
+    ? `${verdict}, not counting ${countText(laterEmptyPolls, 'later empty poll')}`
     : verdict;
   const end = recoveredMs === null ? unrecovered : `recovered at ${timeText(recoveredMs, endMs)}`;
   const start =
