@@ -12,6 +12,9 @@ import {
   withCounterexamples,
 } from './check-contract.ts';
 import { type CheckConfig, isSafety, rejectStepBounds, resolveConfig } from './config.ts';
+import { withConfirmedViolations } from './copies/confirmation.ts';
+import { resendsEndlessly } from './copies/endless-resends.ts';
+import { searchWithEnoughCopies } from './copies/rising-limit.ts';
 import { toRunFile } from './counterexample.ts';
 import { growthInNodes, growthOnPath } from './growth.ts';
 import { downgradeStarvedVerdicts } from './late-timers.ts';
@@ -43,66 +46,29 @@ import { unhandledMessages } from './unhandled-messages.ts';
  */
 export function checkSystem(system: AnySystem, options: ValidatedOptions): CheckResult {
   const saved = new SavedCheck(options.checkpoint);
-  const checkWith = (checkOptions: ValidatedOptions): CheckResult =>
+  const given = resolveConfig(system, options);
+  return searchWithEnoughCopies(given, options, (checkOptions) =>
     saved.next(() => {
       const hasWholeBudget = checkOptions.maxStates === options.maxStates;
-      const search = (mode: SearchMode) =>
-        checkInMode(system, checkOptions, mode, saved, hasWholeBudget);
+      const search = (mode: SearchMode) => {
+        const config = {
+          ...resolveConfig(system, checkOptions),
+          declaresCopies: given.declaresCopies,
+        };
+        return checkInMode(config, checkOptions, mode, saved, hasWholeBudget);
+      };
       return withRestarts(system.name, checkOptions, search, saved.resumed?.mode);
-    });
-  const baseline = checkWith(options);
-  const hasExplicitCopyLimit = (options.scope?.copies ?? system.scope?.copies) !== undefined;
-  // A higher copy limit is needed only on a reliable network, where dropping a message because an equal one is in
-  // flight would amount to a loss.
-  if (hasExplicitCopyLimit || !baseline.merged || baseline.scope?.loss === true) return baseline;
-  const { stopAtViolation = options.counterexamples === 1 } = options;
-  const isLarge = baseline.distinct > smallCheckStates;
-  if (isLarge && baseline.verdict === 'unknown') return baseline;
-  const hasOwnBudget = options.finishesCopies === true && !isLarge && baseline.verdict === 'holds';
-  let budget = Math.min(hasOwnBudget ? Infinity : options.maxStates, copiesBudgetOf(baseline));
-  const isBudgetLow = budget < copiesBudgetOf(baseline);
-  for (const copies of isLarge ? [2, 64] : [2, 3, 4, 16, 64]) {
-    const scope = { ...options.scope, copies };
-    const widened = checkWith({ ...options, scope, maxStates: budget });
-    // Accept an incomplete search only if it was meant to stop at a safety violation. Otherwise it may have left
-    // properties undecided or missed the shortest liveness counterexample.
-    const isUnsafe = widened.properties.some(
-      ({ kind, verdict }) => verdict === 'violated' && isSafety(kind),
-    );
-    const isDecided = widened.complete || (stopAtViolation && isUnsafe);
-    if ((isDecided && !widened.merged) || !haveSameVerdicts(baseline, widened)) return widened;
-    // In a large check, the searches for all copy limits share one state budget.
-    if (isLarge) budget -= widened.distinct;
-    // A higher copy limit never gives fewer states, so the next search would exceed the budget.
-    if (widened.distinct >= budget)
-      return isBudgetLow ? { ...baseline, needsBudgetForCopies: true } : baseline;
-  }
-  // Even the highest copy limit was reached, as happens with a machine that retransmits forever.
-  return baseline;
-}
-
-/** A check with at most this many states is repeated with each of several copy limits. */
-const smallCheckStates = 10_000;
-
-const copiesBudgetOf = ({ distinct }: CheckResult): number =>
-  4 * Math.max(distinct, smallCheckStates);
-
-function haveSameVerdicts(baseline: CheckResult, widened: CheckResult): boolean {
-  return baseline.properties.every(({ verdict }, index) => {
-    const widenedVerdict = widened.properties[index]?.verdict;
-    // An `unknown` verdict, from a search that ran out of budget, does not count as a difference.
-    return widenedVerdict === verdict || widenedVerdict === 'unknown';
-  });
+    }),
+  );
 }
 
 function checkInMode(
-  system: AnySystem,
+  config: CheckConfig,
   options: ValidatedOptions,
   mode: SearchMode,
   saved: SavedCheck,
   hasWholeBudget: boolean,
 ): CheckResult {
-  const config = resolveConfig(system, options);
   if (options.checkpoint !== undefined) validateSavable(options, config.timing);
   if (options.checkpoint !== undefined || options.symmetry === true) {
     const feature = options.symmetry === true ? 'symmetry reduction' : 'a saved check';
@@ -124,11 +90,14 @@ function checkInMode(
     opened: openSpaces,
   };
   try {
-    return resultOf(request, searchSystem(request), lost);
+    const searched = searchSystem(request);
+    // Each duplicate of a request can cause another response.
+    const isEndless = () => config.scope.duplication || resendsEndlessly(searched.space.moves);
+    return withConfirmedViolations(config, resultOf(request, searched, lost), isEndless);
   } catch (error) {
     if (!(error instanceof SystemChanged)) throw error;
     throw new UserError(
-      `"${system.name}" behaves differently than when the check was saved, or its properties have changed; start the check again`,
+      `"${config.instance.system.name}" behaves differently than when the check was saved, or its properties have changed; start the check again`,
       'invalid-option',
     );
   } finally {

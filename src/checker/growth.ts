@@ -109,6 +109,11 @@ export function growthInNodes(space: MachineSpace): Growth | undefined {
   return undefined;
 }
 
+const logPrefix = 'the log of ';
+
+export const isLogLength = ({ value }: Growth): boolean =>
+  value.startsWith(lengthPrefix + logPrefix);
+
 const timersPrefix = 'the armed timers of ';
 
 /** The parts of a state that may grow: contexts, logs, armed timers and the observer's state. */
@@ -119,7 +124,7 @@ function growingParts(columns: Columns, row: Int32Array): unknown {
   for (const process of view.all) {
     if (process.up) parts[process.address] = process.context;
     const { durable, tail } = view.records(process.address);
-    parts[`the log of ${process.address}`] = [...durable, ...tail];
+    parts[logPrefix + process.address] = [...durable, ...tail];
   }
   // Timers can pile up: each delayed `raise` arms another one, unless the machine cancels the previous timer.
   for (const { address, state: process } of state.nodes.flatMap(({ running }) => running))

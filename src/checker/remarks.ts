@@ -11,6 +11,8 @@ export interface Remark {
   readonly kind:
     | 'unwritten-log'
     | 'unfired-timeout'
+    | 'dropped-copies'
+    | 'unjudged-progress'
     | 'call-level'
     | 'fuzzing'
     | 'never-called'

@@ -5,20 +5,28 @@
 
 import seedrandom from 'seedrandom';
 import type { CheckConfig } from '../checker/config.ts';
+import type { DecisionPrefix } from '../checker/prefix.ts';
 import { outOfBoundsTarget } from '../checker/search/space.ts';
 import { constant } from '../model/data/distribution.ts';
 import type { Random } from '../model/data/random-choice.ts';
+import { withoutClockOrRandom } from '../model/machine/purity.ts';
+import { openImmediateChoices } from '../model/relation/choices.ts';
 import type { Decision } from '../model/relation/decision.ts';
 import { RandomWalk } from '../model/relation/random-walk.ts';
-import { initialState } from '../model/relation/relation.ts';
+import { apply, initialState } from '../model/relation/relation.ts';
+import { viewOf } from '../model/relation/state-view.ts';
 import { declaredOperations, type WorkloadOptions } from '../model/situation/workload.ts';
-import { invariant, type Property } from '../model/system/property.ts';
+import { invariant, isTemporal, type Property } from '../model/system/property.ts';
+import type { State } from '../model/system/state.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import type { View } from '../model/system/view.ts';
 import { failingNodes } from '../simulator/faults/failing-nodes.ts';
 import type { Run } from '../simulator/options.ts';
 import { simulate } from '../simulator/run.ts';
 import type { ContinuationBudget } from '../simulator/verdicts/continuation.ts';
+import { isGoalPending } from '../simulator/verdicts/dead-ends.ts';
+import type { Progress } from '../simulator/verdicts/progress.ts';
+import { createPropertyEvaluator } from '../simulator/verdicts/property-evaluator.ts';
 import { stuckFailure, tracedAttempt, violationsOf } from './attempt.ts';
 import { recordCoverage } from './coverage.ts';
 import { crashingNodes, isExcluded, limitOf } from './limits.ts';
@@ -27,6 +35,7 @@ import type { GeneratedRun } from './scenarios.ts';
 import { shrinkDecisions } from './shrink-decisions.ts';
 import { minimize, smallerRuns } from './shrink-steps.ts';
 import { shrinkWalk } from './shrink-walk.ts';
+import { continueWalk } from './walk-continuation.ts';
 import { guidedStrategy, walksStrategy } from './walk-strategies.ts';
 import { followWalk, type GeneratedWalk, instanceOf, type WalkStart } from './walks.ts';
 
@@ -93,25 +102,55 @@ export function checkRuns(subject: Subject) {
 }
 
 /**
- * Whether the system makes progress after the path once messages and writes take almost no time. It was then held up
- * only by the simulator's latencies, which a check does not assume.
+ * Continues fairly after the path, and gives the progress properties whose goal is due at its end and stays false. A run
+ * that goes on with `instant` messages and writes was held up only by the simulator's latencies, which a check does not assume.
  */
-export function progressesWhenFast(
+export function continueAfter(
   subject: Subject,
-  { property, start }: CheckFailure,
-  decisions: readonly Decision[],
-): boolean {
+  { start, decisions }: Required<DecisionPrefix>,
+  latency: 'instant' | 'declared',
+): { readonly progress: Progress | undefined; readonly missed: ReadonlySet<string> } {
   const instant = constant(0.01);
   const fast = { description: 'almost no latency', latency: instant, forceLatency: instant };
   const instance = instanceOf(
-    { ...checkedSystem(subject.config), scenarios: { fast } },
+    { ...checkedSystem(subject.config), ...(latency === 'instant' && { scenarios: { fast } }) },
     settingsOf(subject),
   );
-  const walk = { start, decisions, continuation: { seed: 1, keepsFaults: true } };
-  const { progress } = followWalk(instance, walk, [], budgetOf(subject));
-  return property === stuckFailure
-    ? progress?.ending.outcome === 'recovered'
-    : progress?.continuation?.end === 'finished';
+  const evaluator = createPropertyEvaluator(instance);
+  const isDue = new Map<Property, boolean>();
+  const visit = (state: State, isContinued = true): boolean => {
+    if (openImmediateChoices(instance, state).length > 0) return true;
+    const view = viewOf(instance, state);
+    for (const property of subject.config.applicable) {
+      const wasDue = isDue.get(property);
+      if (isContinued && !wasDue) continue;
+      if (isTemporal(property)) isDue.set(property, isGoalPending(property, wasDue, view));
+      else if (property.kind === 'alwaysPossible')
+        isDue.set(
+          property,
+          (isContinued || (property.from?.(view) ?? true)) && !property.goal(view),
+        );
+    }
+    return evaluator.evaluateState(state);
+  };
+  const progress = withoutClockOrRandom(() => {
+    let { state } = initialState(instance, { start });
+    visit(state, false);
+    for (const decision of decisions) {
+      ({ state } = apply(instance, state, decision));
+      visit(state, false);
+    }
+    const watched = { ...evaluator, evaluateState: (next: State) => visit(next) };
+    return continueWalk(
+      instance,
+      state,
+      { seed: 1, keepsFaults: true },
+      watched,
+      [],
+      budgetOf(subject),
+    );
+  });
+  return { progress, missed: new Set([...isDue].flatMap(([{ name }, due]) => (due ? name : []))) };
 }
 
 function checkedSystem({ instance: { system }, timing, applicable }: CheckConfig): AnySystem {

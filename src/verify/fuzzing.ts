@@ -2,15 +2,17 @@
 
 import { check } from '../checker/check.ts';
 import type { CheckedProperty, CheckResult } from '../checker/check-contract.ts';
-import { type CheckConfig, isSafety, resolveConfig } from '../checker/config.ts';
+import { type CheckConfig, isSafety, isSafetyClaim, resolveConfig } from '../checker/config.ts';
+import { realCounterexample } from '../checker/copies/real-counterexample.ts';
 import { withBudget } from '../checker/search/budget.ts';
+import { withNote } from '../checker/with-remark.ts';
+import { replayWithin } from '../checker/within-check.ts';
 import { stuckFailure } from '../fuzzing/attempt.ts';
 import {
   type CheckFailure,
   type CheckRun,
   checkRuns,
   type FailingPath,
-  progressesWhenFast,
   type Subject,
 } from '../fuzzing/check-runs.ts';
 import { untimedFile } from '../fuzzing/violation.ts';
@@ -18,10 +20,9 @@ import { isUserError } from '../model/data/errors.ts';
 import type { RunHeader } from '../model/relation/trace.ts';
 import { boundsSteps } from '../model/system/scope.ts';
 import type { AnySystem } from '../model/system/system.ts';
-import type { View } from '../model/system/view.ts';
 import type { Searcher } from './searcher.ts';
+import { judgeStuckRun } from './stuck-runs.ts';
 import type { Evidence } from './verification.ts';
-import { replayWithin } from './within-check.ts';
 
 /**
  * The budget counts steps, so that the result is the same on every computer. It grows with the searches, and so stays a
@@ -50,23 +51,38 @@ export function withFuzzing(system: AnySystem, evidence: Evidence, searcher: Sea
     runCampaign(config, searcher, maxSteps, mayContinue),
   );
   if (outcome === undefined) return evidence;
-  const { violated, note, ...fuzzing } = outcome;
+  const { violated, note, suspected = [], ...fuzzing } = outcome;
+  const noted = (plain: CheckResult) =>
+    note === undefined ? plain : withNote(plain, 'fuzzing', note);
   if (violated === undefined) {
-    if (note === undefined) return { ...evidence, fuzzing };
-    const remarks = [
-      ...(result.remarks ?? []),
-      { kind: 'fuzzing', processes: [], message: note } as const,
-    ];
-    return { ...evidence, result: { ...result, remarks }, fuzzing };
+    const decided = withSuspectsSearched(system, evidence, suspected, searcher);
+    if (decided.result.verdict === 'violated') return decided;
+    return { ...decided, result: noted(decided.result), fuzzing };
   }
   const { stage, ...rest } = evidence;
   const isSame = stage === undefined && result.calls === undefined;
   const searched = isSame ? result : check(system, { ...searcher.options, maxStates: 1 });
   return {
     ...rest,
-    result: withViolated({ ...searched, scope: config.scope }, violated),
+    result: noted(withViolated({ ...searched, scope: config.scope }, violated)),
     fuzzing: { ...fuzzing, violated: violated.name },
   };
+}
+
+/**
+ * A run has violated these safety properties, and the check cannot tell whether its scope has such a run too. The stages
+ * are then no reason for `holds`, so the declared scope decides.
+ */
+function withSuspectsSearched(
+  system: AnySystem,
+  evidence: Evidence,
+  properties: readonly string[],
+  searcher: Searcher,
+): Evidence {
+  if (properties.length === 0 || evidence.result.verdict !== 'holds') return evidence;
+  const result = searcher.search(system, { ...searcher.options, properties, safetyOnly: true });
+  const { stage: _, ...rest } = evidence;
+  return result.verdict === 'holds' ? evidence : { ...rest, result };
 }
 
 function withViolated(result: CheckResult, violated: CheckedProperty): CheckResult {
@@ -76,18 +92,28 @@ function withViolated(result: CheckResult, violated: CheckedProperty): CheckResu
   return { ...result, verdict: 'violated', properties };
 }
 
+interface CampaignResult {
+  readonly runs: number;
+  readonly steps: number;
+  readonly violated?: CheckedProperty;
+  readonly note?: string | undefined;
+  /** The safety properties that a run has violated beyond the bounds of the check. */
+  readonly suspected?: readonly string[];
+}
+
 function runCampaign(
   config: CheckConfig,
   { options }: Searcher,
   maxSteps: number,
   mayContinue: () => boolean,
-) {
+): CampaignResult | undefined {
   const names = judgedFailures(config, options);
   if (names.safety.length + names.progress.length === 0) return undefined;
   const subject = { config, load: options, continues: names.progress.length > 0 };
   const turns = checkRuns(subject).map((source) => ({ ...source, spent: 0 }));
   let [runs, steps, shrunkCount, errorCount] = [0, 0, 0, 0];
   let note: string | undefined;
+  const suspected = new Set<string>();
   while (steps + runs * stepBudget.perRun < maxSteps && mayContinue()) {
     const turn = turns.reduce((least, one) => (one.spent < least.spent ? one : least));
     const { failure, error, steps: taken } = turn.runs.next().value as CheckRun;
@@ -100,31 +126,34 @@ function runCampaign(
     }
     if (failure === undefined || ![...names.safety, ...names.progress].includes(failure.property))
       continue;
-    let violated = confirm(subject, failure, failure);
-    if (typeof violated !== 'string' || (config.timing !== 'timed' && ++shrunkCount <= maxShrunk)) {
+    let judged = confirm(subject, failure, failure);
+    if ('violated' in judged || (config.timing !== 'timed' && ++shrunkCount <= maxShrunk)) {
       const smaller = confirm(subject, failure, failure.shrunk());
-      if (typeof smaller !== 'string' || typeof violated === 'string') violated = smaller;
+      if ('violated' in smaller || 'objection' in judged) judged = smaller;
     }
-    if (typeof violated !== 'string') return { runs, steps, violated };
+    if ('violated' in judged) return { runs, steps, ...judged };
+    const isUnsafe = names.safety.includes(failure.property);
     const what = failure.property === stuckFailure ? 'is stuck' : `violates "${failure.property}"`;
-    note ??= `A fuzzed run ${what}, but ${violated}, so it does not count for this check. Run fuzz to look for such runs.`;
+    if (note === undefined || (isUnsafe && suspected.size === 0))
+      note = `A fuzzed run ${what}, but ${judged.objection}, so it does not count for this check. Run fuzz to look for such runs.`;
+    if (isUnsafe) suspected.add(failure.property);
   }
-  return { runs, steps, note };
+  return { runs, steps, note, suspected: [...suspected] };
 }
 
-/** The failures that count. A stuck run does not, if the check leaves out a property on progress. */
+/** The failures that the campaign looks for. A check that asks only about safety ignores stuck runs. */
 function judgedFailures(
-  { instance, applicable, scope }: CheckConfig,
+  { applicable, scope }: CheckConfig,
   { safetyOnly, properties }: Searcher['options'],
 ) {
   const namesOf = (list: typeof applicable) => list.map(({ name }) => name);
-  const safety = namesOf(applicable.filter(({ kind }) => isSafety(kind) && kind !== 'reachable'));
-  if (safetyOnly === true || boundsSteps(scope)) return { safety, progress: [] };
+  const safety = namesOf(applicable.filter(isSafetyClaim));
   const progress = namesOf(applicable.filter(({ kind }) => !isSafety(kind)));
-  const isExcluded =
-    instance.properties.some(({ name, kind }) => !isSafety(kind) && !progress.includes(name)) ||
+  const isAboutSafety =
+    safetyOnly === true ||
+    boundsSteps(scope) ||
     (properties !== undefined && progress.length === 0);
-  return { safety, progress: isExcluded ? progress : [...progress, stuckFailure] };
+  return { safety, progress: isAboutSafety ? [] : [...progress, stuckFailure] };
 }
 
 /** An exception within the bounds ends the check, as it would in the search. */
@@ -144,21 +173,12 @@ function rethrowWithin(
   }
 }
 
-/** Whether the system has properties on progress, and each leaves out this state by its `from`. */
-function disclaimsProgress({ applicable }: CheckConfig, end: View): boolean {
-  const claims = applicable.filter(({ kind }) => !isSafety(kind));
-  return (
-    claims.length > 0 &&
-    claims.every((claim) => claim.kind === 'alwaysPossible' && claim.from?.(end) === false)
-  );
-}
-
 /** The violated property with its counterexample, or else why the path does not count. */
 function confirm(
   subject: Subject,
   failure: CheckFailure,
   path: FailingPath,
-): CheckedProperty | string {
+): { readonly violated: CheckedProperty; readonly note?: string } | { readonly objection: string } {
   const {
     config,
     load: { operations, workload },
@@ -166,17 +186,17 @@ function confirm(
   const { instance, scope, applicable } = config;
   const { start } = failure;
   const replayed = replayWithin(config, path.decisions, start);
-  if ('exceeds' in replayed) return `does not replay within ${replayed.exceeds}`;
+  if ('exceeds' in replayed) return { objection: `does not replay within ${replayed.exceeds}` };
   const property = replayed.violated ?? applicable.find(({ name }) => name === failure.property);
   const { name = stuckFailure, kind = 'eventually' } = property ?? {};
-  if (replayed.violated === undefined) {
-    if (isSafety(kind)) return 'does not replay within the scope';
-    if (!failure.wasBounded) return 'may go on beyond the constraint or the boundary';
-    if (disclaimsProgress(config, replayed.end))
-      return 'no property claims progress in its last state';
-    if (progressesWhenFast(subject, failure, path.decisions))
-      return 'goes on once messages are faster than in the simulator';
-  }
+  const isUnsafe = replayed.violated !== undefined;
+  if (!isUnsafe && isSafety(kind)) return { objection: 'does not replay within the scope' };
+  if (!isUnsafe && !failure.wasBounded)
+    return { objection: 'may go on beyond the constraint or the boundary' };
+  const judgement = isUnsafe
+    ? {}
+    : judgeStuckRun(subject, name, { start, decisions: path.decisions }, replayed);
+  if ('objection' in judgement) return judgement;
   const header: RunHeader = {
     counterpoint: 'run',
     version: 1,
@@ -188,6 +208,12 @@ function confirm(
     ...(start > 0 && { start }),
     copies: scope.copies,
   };
-  const counterexample = untimedFile(instance, header, property, replayed.decisions, path.reason);
-  return { name, kind, verdict: 'violated', exercised: true, counterexample };
+  const file = untimedFile(instance, header, property, replayed.decisions, path.reason);
+  const counterexample = isUnsafe ? realCounterexample(config, file) : file;
+  if (counterexample === undefined)
+    return { objection: `does not replay within copies=${scope.copies}` };
+  return {
+    violated: { name, kind, verdict: 'violated', exercised: true, counterexample },
+    ...judgement,
+  };
 }

@@ -1,9 +1,10 @@
 /** A check in stages, for a system whose default configuration is too large to search exhaustively. */
 
 import type { CheckOptions, CheckResult } from '../checker/check-contract.ts';
-import { selectProperties } from '../checker/config.ts';
+import { resolveConfig, selectProperties } from '../checker/config.ts';
 import { sampleExecutions } from '../checker/walks/sampling.ts';
 import { withRemark } from '../checker/with-remark.ts';
+import { isEqualData } from '../model/data/plain-data.ts';
 import { reachable } from '../model/system/property.ts';
 import { designBounds } from '../model/system/scope.ts';
 import type { Stage } from '../model/system/stage.ts';
@@ -28,11 +29,31 @@ export function verifyInStages(
   const unchecked = selectProperties(system.name, system.properties, searcher.options)
     .map(({ name }) => name)
     .filter((name) => !summaries.some(({ properties }) => properties.includes(name)));
-  return withSampling(
-    system,
-    { result, stage, stages: summaries, ...(unchecked.length > 0 && { unchecked }) },
-    searcher,
-    stages.at(-1)?.reaches,
+  return { result, stage, stages: summaries, ...(unchecked.length > 0 && { unchecked }) };
+}
+
+/** Whether the stage asks what the check of a protocol asks without stages. */
+export function hasDefaultBounds(
+  system: AnySystem,
+  { description, parameters, scope, timing, properties }: StageResult,
+  options: CheckOptions,
+): boolean {
+  if (system.search !== undefined) return false;
+  const stage = { description, parameters, scope, ...(timing && { timing }) } as Stage;
+  const questionOf = (asked: CheckOptions) => resolveConfig(system, asked, { onlyReplays: true });
+  const [own, given] = [
+    questionOf(stageSearch(system, stage, options).options),
+    questionOf(options),
+  ];
+  return isEqualData(
+    [own.instance.parameters, own.scope, own.declaresCopies, own.timing, properties],
+    [
+      given.instance.parameters,
+      given.scope,
+      given.declaresCopies,
+      given.timing,
+      given.applicable.map(({ name }) => name),
+    ],
   );
 }
 

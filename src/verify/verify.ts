@@ -6,6 +6,7 @@ import {
   withCurrentNames,
 } from '../checker/check-contract.ts';
 import { isSafety } from '../checker/config.ts';
+import { withNote } from '../checker/with-remark.ts';
 import { UserError } from '../model/data/errors.ts';
 import { formatValue, rejectUnknownFields } from '../model/data/fields.ts';
 import { canCopyStates } from '../model/system/opaque-execution.ts';
@@ -18,7 +19,7 @@ import { searchWithRisingBounds, withFewerFaults } from './fallback.ts';
 import { withFuzzing } from './fuzzing.ts';
 import { Searcher } from './searcher.ts';
 import { smallestSearches, withSmallest } from './smallest.ts';
-import { verifyInStages, withSampling } from './stages.ts';
+import { hasDefaultBounds, verifyInStages, withSampling } from './stages.ts';
 import type { Evidence, Verification, VerifyOptions } from './verification.ts';
 
 /**
@@ -51,10 +52,26 @@ export function verify(
   const { stop } = searcher;
   // Whatever was still to be searched might have found a violation.
   const isUnfinished = stop !== undefined && evidence.result.verdict === 'holds';
-  const result = isUnfinished
-    ? { ...evidence.result, verdict: 'unknown' as const }
-    : evidence.result;
+  const result = withUnjudgedProgress(
+    system,
+    isUnfinished ? { ...evidence.result, verdict: 'unknown' } : evidence.result,
+  );
   return { verdict: result.verdict, ...(stop && { stop }), ...evidence, result };
+}
+
+/** `settled` reads like a claim, but only runs are judged by it. */
+function withUnjudgedProgress(
+  system: AnySystem | AnyTransitionSystem,
+  result: CheckResult,
+): CheckResult {
+  if (system.kind !== 'system' || system.settled === undefined || system.search !== undefined)
+    return result;
+  const claimsProgress = system.properties.some(({ kind }) => !isSafety(kind));
+  if (claimsProgress || result.verdict === 'violated' || result.safetyOnly || result.calls)
+    return result;
+  const message =
+    'The system has `settled` but no progress property, so this check does not judge whether it gets stuck. Add an `alwaysPossible` property, or run fuzz.';
+  return withNote(result, 'unjudged-progress', message);
 }
 
 /** The options that do not change what is searched. A lower budget never hides a violation behind `holds`. */
@@ -114,8 +131,32 @@ function verifyAsGiven(
 
 function verifyWithOwnBounds(system: AnySystem, searcher: Searcher): Evidence {
   const stages = stagesOf(system);
-  if (stages.length > 0)
-    return withFuzzing(system, verifyInStages(system, stages, searcher), searcher);
+  if (stages.length === 0) return verifyWithoutStages(system, searcher);
+  const staged = verifyInStages(system, stages, searcher);
+  const whole = staged.stages?.find((stage) => hasDefaultBounds(system, stage, searcher.options));
+  if (whole === undefined)
+    return withFuzzing(
+      system,
+      withSampling(system, staged, searcher, stages.at(-1)?.reaches),
+      searcher,
+    );
+  // A stage with the default bounds is the search of a system without stages, so the same must follow it.
+  if (
+    whole.verdict !== 'unknown' ||
+    !canSamplingDecide(staged.result) ||
+    searcher.stop !== undefined
+  )
+    return staged;
+  const plain = verifyWithoutStages(system, searcher);
+  const isOpen = staged.stages?.some(
+    (stage) =>
+      (stage !== whole && stage.verdict !== 'holds') ||
+      Object.values(stage.reached).includes(false),
+  );
+  return isOpen && plain.result.verdict !== 'violated' ? staged : plain;
+}
+
+function verifyWithoutStages(system: AnySystem, searcher: Searcher): Evidence {
   const first = searchWithRisingBounds(system, searcher);
   const { result } = first;
   if (!canSamplingDecide(result) || searcher.stop !== undefined) return first;

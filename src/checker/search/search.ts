@@ -121,7 +121,7 @@ const firstGrowthReport = 8192;
 /** From this size on, the states of its nodes are tested too. */
 export const wideSearchStates = 500_000;
 /** The minimum depth at which growth ends a search. */
-const runawayDepth = 100;
+export const runawayDepth = 100;
 /** The sizes at which a search looks for fair cycles. A smaller search finishes, and so decides every property. */
 const cycleChecks = { first: 100_000, factor: 10 };
 
@@ -400,7 +400,7 @@ function forbiddenBitsOf<L, V>(
 /** The approximate number of states that are sampled from a path to detect unbounded growth. */
 const pathSampleSize = 64;
 
-function samplePath(parents: Int32List): readonly number[] {
+export function samplePath(parents: Int32List): readonly number[] {
   const path: number[] = [];
   for (let at = parents.length - 1; at >= 0; at = parents.at(at)) path.push(at);
   const stride = Math.max(1, Math.ceil(path.length / pathSampleSize));

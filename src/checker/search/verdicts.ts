@@ -24,7 +24,8 @@ import type { Steps } from './steps.ts';
  * starve under synchronous timing; `not replayed`: the system does not reproduce a counterexample of the call level;
  * `approximation`: a goal stays possible only through a failure that the call level allows at any time;
  * `unconfirmed`: a simulated run suggests a violation, but is too long to confirm it; `service time`: a timeout is shorter
- * than the time of its service, which a search without durations ignores.
+ * than the time of its service, which a search without durations ignores; `copies`: its counterexample rests on a message
+ * that only the check's limit on copies has dropped.
  */
 export type UnknownReason =
   | 'unfinished'
@@ -34,7 +35,8 @@ export type UnknownReason =
   | 'not replayed'
   | 'approximation'
   | 'unconfirmed'
-  | 'service time';
+  | 'service time'
+  | 'copies';
 
 export type VerdictWithWitness<L> = PropertyVerdict & {
   readonly reason?: UnknownReason;

@@ -43,9 +43,13 @@ export function withRandomWalks(
   if (!shouldWalk || (result.timing === 'timed' && result.keyOrder !== 'sampled')) return result;
   if (system.kind === 'transition-system')
     return walkAfterSearch(result, abstractWalkable(system, result), options, checkExactly);
+  const given = resolveConfig(system, options);
   // The check may have allowed more copies of a message than its options specified.
   const scope = { ...options.scope, copies: result.scope?.copies };
-  const config = resolveConfig(system, { ...options, scope });
+  const config = {
+    ...resolveConfig(system, { ...options, scope }),
+    declaresCopies: given.declaresCopies,
+  };
   if (config.timing !== 'timed')
     return walkAfterSearch(result, systemWalkable(config, options), options, checkExactly);
   if (config.instance.nodes.some(readsClock)) return result;

@@ -24,12 +24,18 @@ export interface WalkViolation<L, V = View> {
   readonly path: readonly L[];
 }
 
+export const isReal = <S, L, V>(
+  model: Walkable<S, L, V>,
+  { property, from, path }: WalkViolation<L, V>,
+): boolean => model.counterexample(property.name, from, path) !== undefined;
+
 export function withViolation<S, L, V>(
   result: CheckResult,
   model: Walkable<S, L, V>,
   { property: { name, kind }, from, path }: WalkViolation<L, V>,
 ): CheckResult {
   const counterexample = model.counterexample(name, from, path);
+  if (counterexample === undefined) return result;
   const violated = { name, kind, verdict: 'violated', exercised: true, counterexample } as const;
   const properties = result.properties.map((checked) =>
     checked.name === name ? violated : checked,
@@ -44,7 +50,7 @@ export function walk<S, L, V>(
   /** Called with the views of a walk that has no further step. */
   onDeadEnd?: (views: readonly V[], last: S) => void,
   /** A violation that does not count only ends its walk. */
-  counts: (violation: WalkViolation<L, V>) => boolean = () => true,
+  counts: (violation: WalkViolation<L, V>) => boolean = (violation) => isReal(model, violation),
 ): { readonly count: number; readonly steps: number; readonly found?: WalkViolation<L, V> } {
   let steps = 0;
   for (let count = 1; ; count++) {

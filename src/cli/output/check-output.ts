@@ -291,6 +291,7 @@ function copyLimitNote(result: CheckResult, width: number): readonly string[] {
   // Do not suggest a higher `copies` bound if the check has already exhausted its budget, since that would add more
   // states.
   if (!merged || scope === undefined || ranOutOfBudget(result)) return [];
+  if (result.remarks?.some(({ kind }) => kind === 'dropped-copies')) return [];
   const { copies } = scope;
   return [
     '\n',

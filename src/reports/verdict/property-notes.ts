@@ -13,6 +13,7 @@ export function propertyNote({
   if (reason === 'unconfirmed') return 'a simulated run suggests a violation';
   if (reason === 'service time') return 'depends on the time of a slow service';
   if (reason === 'approximation') return 'depends on the state of a policy or queue';
+  if (reason === 'copies') return 'depends on the limit on copies';
   if (reason === 'bounds') return 'depends on states beyond the bounds';
   if (reason === 'late timers') return 'depends on a timer that may never fire';
   if (reason === 'constant data') return 'untested: what it reads never changes';

@@ -1,4 +1,5 @@
 /** The warnings of a check: signs that the model or the search does not do what its author expects. */
+import { isLogLength } from '../../checker/growth.ts';
 import type { CheckResult } from '../../checker/index.ts';
 import type { UnhandledMessage } from '../../checker/unhandled-messages.ts';
 import { formatCount } from './phrases.ts';
@@ -42,8 +43,10 @@ function growthNote(result: CheckResult): readonly string[] {
   ];
 }
 
-function growthAdvice({ calls, properties, reduced, saturated }: CheckResult): string {
+function growthAdvice({ calls, properties, reduced, saturated, growth }: CheckResult): string {
   if (calls?.isDesign) return '; bound it in the code, or by a `constraint` of the design';
+  if (growth && isLogLength(growth))
+    return '; save with `replaceRecords`, or let `recover` read only `records.at(-1)` and no property read the log';
   if (properties.some(({ provedWithin }) => provedWithin)) return '';
   // A constraint turns the dominance reduction off, which costs more states than it saves.
   return `; bound it in the machine${reduced && !saturated ? '' : ', or by a `constraint` of the system'}`;

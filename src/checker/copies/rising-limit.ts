@@ -1,0 +1,123 @@
+/** Raises the limit on equal messages in flight, as far as a verdict may depend on it. README.md explains the rules. */
+
+import type { CheckResult, ValidatedOptions } from '../check-contract.ts';
+import { type CheckConfig, isSafety } from '../config.ts';
+import { withNote } from '../with-remark.ts';
+import { maxCopies, mayLoseAll } from './confirmation.ts';
+
+type SearchWith = (options: ValidatedOptions) => CheckResult;
+
+const limits = [2, 3, 4, 16, maxCopies];
+
+/** A check with at most this many states is repeated with each of the limits. */
+const smallCheckStates = 10_000;
+
+/** Endless resends multiply the states with each further copy, so limits above this one get only a small search. */
+const maxEndlessCopies = 8;
+
+const copiesOf = ({ scope }: CheckResult): number => scope?.copies ?? 1;
+
+const hasUnconfirmedViolation = ({ properties }: CheckResult): boolean =>
+  properties.some(({ reason }) => reason === 'copies');
+
+const missesGoal = ({ properties }: CheckResult): boolean =>
+  properties.some(({ kind, verdict }) => kind === 'reachable' && verdict === 'violated');
+
+const withCopies = (options: ValidatedOptions, copies: number): ValidatedOptions => ({
+  ...options,
+  scope: { ...options.scope, copies },
+});
+
+export function searchWithEnoughCopies(
+  config: CheckConfig,
+  options: ValidatedOptions,
+  search: SearchWith,
+): CheckResult {
+  let result = search(options);
+  if (config.declaresCopies) return result;
+  while (result.merged && copiesOf(result) < maxCopies) {
+    const next = hasUnconfirmedViolation(result)
+      ? withNextLimit(result, options, search)
+      : probeHigherLimits(config, result, options, search);
+    const isRaised = copiesOf(next) > copiesOf(result);
+    result = next;
+    const isRefuted =
+      next.verdict === 'violated' && !hasUnconfirmedViolation(next) && !missesGoal(next);
+    if (!isRaised || isRefuted) break;
+  }
+  return result.verdict === 'holds' && result.merged && !mayLoseAll(config)
+    ? withCopiesRemark(result)
+    : result;
+}
+
+/** This search has to give the verdict, so it gets the whole budget, unless it can only repeat the last one on a larger scale. */
+function withNextLimit(result: CheckResult, options: ValidatedOptions, search: SearchWith) {
+  const copies = copiesOf(result);
+  const isProbe = result.fillsEveryLimit === true && copies >= maxEndlessCopies;
+  const maxStates = Math.min(options.maxStates, isProbe ? 4 * smallCheckStates : Infinity);
+  const raised = search({
+    ...withCopies(options, copies < 4 ? copies + 1 : 2 * copies),
+    maxStates,
+  });
+  const knowsLess = result.verdict === 'violated' || (isProbe && !hasUnconfirmedViolation(raised));
+  return raised.verdict === 'unknown' && knowsLess ? result : raised;
+}
+
+/** The first search with a higher limit that drops nothing or changes a verdict, or else the baseline. */
+function probeHigherLimits(
+  config: CheckConfig,
+  baseline: CheckResult,
+  options: ValidatedOptions,
+  search: SearchWith,
+): CheckResult {
+  const isLarge = baseline.distinct > smallCheckStates;
+  if (config.scope.loss && !missesGoal(baseline) && (isLarge || mayLoseAll(config)))
+    return baseline;
+  if (isLarge && baseline.verdict === 'unknown') return baseline;
+  const { stopAtViolation = options.counterexamples === 1 } = options;
+  const share = 4 * Math.max(baseline.distinct, smallCheckStates);
+  const hasOwnBudget =
+    options.finishesCopies === true &&
+    (missesGoal(baseline) || (!isLarge && baseline.verdict === 'holds'));
+  let budget = Math.min(hasOwnBudget ? Infinity : options.maxStates, share);
+  const isBudgetLow = budget < share;
+  const higher = limits.filter((copies) => copies > copiesOf(baseline));
+  for (const copies of isLarge ? new Set([higher[0] ?? maxCopies, maxCopies]) : higher) {
+    const raised = search({ ...withCopies(options, copies), maxStates: budget });
+    // An incomplete search counts only if it was meant to stop at a safety violation. Otherwise it may have left
+    // properties undecided or missed the shortest liveness counterexample.
+    const isUnsafe = raised.properties.some(
+      ({ kind, verdict }) => verdict === 'violated' && isSafety(kind),
+    );
+    const isDecided = raised.complete || (stopAtViolation && isUnsafe);
+    if (isDecided && !raised.merged) return raised;
+    if (baseline.verdict !== 'violated' && hasUnconfirmedViolation(raised)) return raised;
+    if (changesVerdict(baseline, raised))
+      return raised.complete || raised.verdict === 'violated' || budget >= options.maxStates
+        ? raised
+        : search(withCopies(options, copies));
+    // In a large check, the searches for all limits share one state budget.
+    if (isLarge) budget -= raised.distinct;
+    // A higher limit never gives fewer states, so the next search would exceed the budget.
+    if (raised.distinct >= budget)
+      return isBudgetLow ? { ...baseline, needsBudgetForCopies: true } : baseline;
+  }
+  return baseline;
+}
+
+/** A search that has run out of budget changes nothing by its `unknown`, and a goal that it reaches early refutes no violation. */
+function changesVerdict(baseline: CheckResult, raised: CheckResult): boolean {
+  return baseline.properties.some(({ verdict }, index) => {
+    const later = raised.properties[index]?.verdict;
+    if (later === verdict || later === 'unknown') return false;
+    return (
+      verdict !== 'unknown' || baseline.verdict !== 'violated' || raised.verdict === 'violated'
+    );
+  });
+}
+
+function withCopiesRemark(result: CheckResult): CheckResult {
+  const copies = copiesOf(result);
+  const message = `The check has dropped messages that the network would deliver, to keep at most ${copies === 1 ? '1 copy' : `${copies} copies`} of each in flight. If a machine or a property counts equal messages, raise the limit with --scope copies=${copies + 1}.`;
+  return withNote(result, 'dropped-copies', message);
+}

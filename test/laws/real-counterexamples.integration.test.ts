@@ -1,0 +1,74 @@
+/** The first law of docs/semantics.md: no violation rests on a copy that only the check has dropped. */
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { assign, emit } from 'xstate';
+import { check, type RunFile, replay, send, verify } from '../../src/index.ts';
+import { below, pair, periodically } from '../checker/timer-systems.ts';
+import {
+  type CountingRecipe,
+  countingRecipes,
+  countingSystem,
+  expectedVerdict,
+  optionsOf,
+} from './counting-systems.ts';
+
+test('with any budget, a violation is real, and a safety trace on a reliable network replays without a limit', () => {
+  fc.assert(
+    fc.property(countingRecipes, fc.constantFrom(5, 20, 60, 3000), (recipe, maxStates) => {
+      const system = countingSystem(recipe);
+      const { verdict, result } = verify(system, {
+        ...optionsOf(recipe),
+        maxStates,
+        stages: false,
+        randomWalks: false,
+      });
+      expect([expectedVerdict(recipe), ...(maxStates < 3000 ? ['unknown'] : [])]).toContain(
+        verdict,
+      );
+      const [{ kind, counterexample } = {}] = result.properties;
+      if (verdict !== 'violated' || kind !== 'invariant' || 'loss' in recipe.losses) return;
+      const file = counterexample as RunFile;
+      const { copies: _, ...header } = file.header;
+      expect(replay(system, { ...file, header }).violated).toEqual([recipe.property]);
+    }),
+    { seed: 1, numRuns: 120 },
+  );
+});
+
+const correct: CountingRecipe = {
+  property: 'conserved',
+  parts: 3,
+  uploads: 1,
+  numbersParts: true,
+  capacity: 6,
+  hasHeartbeat: false,
+  hasWorkload: false,
+  order: 'fifo',
+  losses: {},
+};
+
+test('a limit of the user keeps its verdict', () => {
+  const verdicts = [1, 2, 3].map(
+    (copies) => check(countingSystem(correct), { scope: { copies } }).verdict,
+  );
+  expect(verdicts).toEqual(['violated', 'violated', 'holds']);
+});
+
+test('a proof says so if it rests on dropped copies', () => {
+  const kindsOf = (hasHeartbeat: boolean) =>
+    check(countingSystem({ ...correct, hasHeartbeat })).remarks?.map(({ kind }) => kind);
+  expect([kindsOf(false), kindsOf(true)]).toEqual([undefined, ['dropped-copies']]);
+});
+
+test('a safety property that fails at every limit, but not without one, is unknown', () => {
+  const [open, close] = ['OPEN', 'CLOSE'].map((type) => emit(send('b', { type })));
+  const count = (step: number) => ({
+    actions: assign({ n: ({ context }) => Math.abs(context.n + step) }),
+  });
+  const brackets = { on: { OPEN: count(1), CLOSE: count(-1) } };
+  const system = pair(periodically([open, close]), brackets, {
+    network: { order: 'fifo' },
+    properties: below(2),
+  });
+  expect(check(system).properties).toMatchObject([{ verdict: 'unknown', reason: 'copies' }]);
+});
