@@ -17,6 +17,7 @@ export const areas: Readonly<Record<string, Area>> = {
       'histories',
       'statistics',
       'verify',
+      'laws',
       'contract',
       'calibration',
     ],

@@ -24,6 +24,7 @@ export const isolatedFiles: readonly string[] = [
   'test/explorer/server.test.ts',
   'test/explorer/session.test.ts',
   'test/labs/editor.integration.test.ts',
+  'test/laws/entry-points.integration.test.ts',
   'test/notebooks/alert-chart.test.ts',
   'test/notebooks/cells.test.ts',
   'test/notebooks/choices.integration.test.ts',

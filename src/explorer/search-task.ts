@@ -20,6 +20,7 @@ import {
   propertyResults,
 } from './search-text.ts';
 import { currentVisit, type ExplorerSession } from './session.ts';
+import { systemQuery } from './system-query.ts';
 
 /** What the page shows of a search. */
 export interface SearchView {
@@ -154,9 +155,8 @@ export class SearchTask {
     const isCounterexampleShown = onResult(this.#origin, next);
     this.#text = describeResult(result, position, isCounterexampleShown);
     if (result.verdict === 'unknown' && !result.complete)
-      this.#text +=
-        this.#origin.stages.length > 0
-          ? ' “Check in stages” searches smaller configurations exhaustively.'
-          : ' Allow more states, or lower a parameter that bounds the system, such as its terms or ballots.';
+      this.#text += systemQuery(this.#origin).stages
+        ? ' “Check in stages” searches smaller configurations exhaustively.'
+        : ' Allow more states, or lower a parameter that bounds the system, such as its terms or ballots.';
   }
 }

@@ -80,6 +80,8 @@ export interface ExplorerSession {
   readonly scope: FullScope;
   /** The scope bounds that the user gave explicitly. */
   readonly bounds: Readonly<Record<string, unknown>>;
+  /** What else the user gave explicitly, even if it equals the default: the names of parameters, and a timing. */
+  readonly given: { readonly parameters: readonly string[]; readonly hasTiming: boolean };
   /** The maximum number of equal messages in flight; undefined for simulated runs. */
   readonly copies: number | undefined;
   /** The index of the system's initial state. */
@@ -193,6 +195,10 @@ function createSession(
     stages: stagesOf(system),
     scope,
     bounds: options.scope ?? {},
+    given: {
+      parameters: Object.keys(options.parameters ?? {}),
+      hasTiming: options.timing !== undefined,
+    },
     copies,
     startIndex,
     start: effects,
@@ -210,7 +216,7 @@ function createSession(
 }
 
 /** The timing model for stepping. `timed` is not supported, because explorer states do not track the ages of timers. */
-function steppableTiming(requested: Timing | undefined, declared: Timing): UntimedTiming {
+export function steppableTiming(requested: Timing | undefined, declared: Timing): UntimedTiming {
   if (requested === 'timed')
     throw new UserError(
       'the explorer does not support timed timing; use asynchronous or synchronous timing, or `check`',

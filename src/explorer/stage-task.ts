@@ -3,13 +3,18 @@
  * unbounded state space, so a search from the current state rarely ends; its stages do.
  */
 import { joinWithAnd } from '../model/data/join-with-and.ts';
-import { instantiate, isUserError, type RunFile, UserError } from '../model/index.ts';
-import { describeProtocolBounds } from '../reports/verdict/protocol-bounds.ts';
+import { isUserError, type RunFile, UserError } from '../model/index.ts';
+import { summaryEntries } from '../reports/verdict/check-summary.ts';
+import { describeVerdict } from '../reports/verdict/check-verdict.ts';
+import { otherConfigurations } from '../reports/verdict/parameters-text.ts';
+import type { Entry } from '../reports/verdict/phrases.ts';
+import { warningsAndNotes } from '../reports/verdict/warnings.ts';
 import type { StageResult, Verification } from '../verify/index.ts';
-import type { Search, Searcher, SearchOutcome } from './search.ts';
+import type { Search, Searcher, SearchOutcome, SearchQuery } from './search.ts';
 import type { SearchView } from './search-task.ts';
-import { caveatsOf, describeStates, nearestViolation } from './search-text.ts';
+import { describeStates, nearestViolation } from './search-text.ts';
 import { type ExplorerSession, openFile } from './session.ts';
+import { systemQuery } from './system-query.ts';
 
 /**
  * Each search gets at least this state budget, because the last stage of most built-in systems exceeds the default
@@ -28,7 +33,9 @@ const rowStyles = {
 
 export class StageTask {
   readonly #origin: ExplorerSession;
-  readonly #parameters: Parameters;
+  readonly #query: SearchQuery;
+  /** The number of declared stages that the check searches. */
+  readonly #stageCount: number;
   readonly #search: Search;
   #rows: readonly Row[] = [];
   #notes: readonly string[] = [];
@@ -39,13 +46,14 @@ export class StageTask {
 
   constructor(session: ExplorerSession, searcher: Searcher) {
     this.#origin = session;
-    this.#parameters = changedParameters(session);
+    this.#query = systemQuery(session);
+    this.#stageCount = this.#query.stages ? session.stages.length : 0;
     const maxStates = Math.max(minStateBudget, session.settings.maxStates);
     this.#search = searcher(
-      { stages: true, parameters: this.#parameters, maxStates },
+      { ...this.#query, maxStates },
       ({ distinct }) => {
         if (this.#status !== 'running') return;
-        const [finished, count] = [this.#rows.length, session.stages.length];
+        const [finished, count] = [this.#rows.length, this.#stageCount];
         const stage = finished < count ? ` stage ${finished + 1} of ${count}` : '';
         this.#text = `Checking${stage}: ${describeStates(distinct)}.`;
       },
@@ -89,8 +97,8 @@ export class StageTask {
         `the last check has no run to show for ${JSON.stringify(row)}`,
         'invalid-usage',
       );
-    const { system, named, module } = this.#origin;
-    return openFile(system, file, { named, module });
+    const { system, named, module, bounds, given } = this.#origin;
+    return { ...openFile(system, file, { named, module, scope: bounds }), given };
   }
 
   /** Records the outcome, and returns its summary. */
@@ -100,16 +108,22 @@ export class StageTask {
     const { verdict, result, stages = [], stage, chosenParameters } = outcome;
     const rows = stages.map((searched) => this.#stageRow(searched));
     if (stage === undefined) {
-      const name = describeSettings({ ...this.#parameters, ...chosenParameters });
+      const name = describeSettings({ ...this.#query.parameters, ...chosenParameters });
       rows.push({
         name: name || 'default parameters',
         ...rowStyles[verdict],
         note: describeStates(result.distinct),
       });
     }
-    const { system } = this.#origin;
-    const description = stage !== undefined && stages[stage]?.description;
-    this.#within = [description, describeProtocolBounds(result, system)].filter(Boolean).join('; ');
+    const entries = summaryEntries(outcome, this.#origin.system);
+    const isBound = ([label]: Entry) => label === 'Stage' || label === 'Bounds';
+    const { operations, workload } = this.#query;
+    this.#within = [
+      ...entries.filter(isBound).map(([, text]) => text),
+      (operations ?? workload) && 'the workload of this run',
+    ]
+      .filter(Boolean)
+      .join('; ');
     const violation = nearestViolation(result);
     this.#counterexample = violation?.counterexample as RunFile | undefined;
     this.#rows = rows;
@@ -119,19 +133,21 @@ export class StageTask {
     }
     this.#notes = [
       ...(verdict === 'holds' ? this.#uncheckedNote(outcome) : []),
-      ...caveatsOf(result, system),
+      ...otherConfigurations(outcome).map((text) => `${text}.`),
+      ...warningsAndNotes(result),
+      ...sentencesOf(entries.filter((entry) => !isBound(entry))),
     ];
-    const count = Math.max(stages.length, this.#origin.stages.length);
+    const count = Math.max(stages.length, this.#stageCount);
     return summaryOf(outcome, stage === undefined ? '' : ` in stage ${stage + 1} of ${count}`);
   }
 
   #stageRow({ description, verdict, distinct, timing, safetyOnly }: StageResult): Row {
-    const settings = describeSettings(this.#parameters);
+    const settings = describeSettings(this.#query.parameters ?? {});
     const kinds = safetyOnly === true ? ', safety properties only' : '';
     return {
       name: settings === '' ? description : `${description}, ${settings}`,
       ...rowStyles[verdict],
-      note: `${describeStates(distinct)}, ${timing ?? this.#origin.instance.timing} timing${kinds}`,
+      note: `${describeStates(distinct)}, ${timing ?? this.#query.timing ?? this.#origin.instance.timing} timing${kinds}`,
     };
   }
 
@@ -148,7 +164,10 @@ export class StageTask {
   }
 }
 
-function summaryOf({ verdict, result }: Verification, place: string): string {
+function summaryOf(verification: Verification, place: string): string {
+  const { verdict, result } = verification;
+  if (verdict === 'holds' && result.remarks?.some((remark) => remark.needsCommonStart))
+    return `It ${describeVerdict(verification)}.`;
   if (verdict === 'holds')
     return 'Every execution within the bounds below was checked from the initial state, and none violates a property.';
   if (verdict === 'unknown')
@@ -164,20 +183,13 @@ function describeSettings(parameters: Parameters): string {
   return settings.length === 0 ? '' : joinWithAnd(settings);
 }
 
-/**
- * The parameters and rules that the user has changed, except those that a stage fixes. A stage fixes a parameter by
- * setting it, or by naming it in its description, as in "3 servers".
- */
-function changedParameters({ system, instance, stages }: ExplorerSession): Parameters {
-  const defaults = instantiate(system).parameters;
-  const isFixed = (name: string): boolean =>
-    stages.some(
-      ({ parameters = {}, description }) =>
-        Object.hasOwn(parameters, name) || description.split(/,? /).includes(name),
-    );
-  return Object.fromEntries(
-    Object.entries(instance.parameters).filter(
-      ([name, value]) => value !== defaults[name] && !isFixed(name),
-    ),
-  );
+/** One sentence for each labelled entry and those that continue it. The page cannot use printed options. */
+function sentencesOf(entries: readonly Entry[]): readonly string[] {
+  const sentences: string[] = [];
+  for (const [label, text, form] of entries) {
+    if (!text || form === 'command') continue;
+    const start = label === '' || label === 'and' ? (sentences.pop() ?? '') : `${label}:`;
+    sentences.push(`${start}${start.endsWith(':') ? '' : ';'} ${text}`);
+  }
+  return sentences.map((sentence) => `${sentence}.`);
 }

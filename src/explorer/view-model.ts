@@ -40,6 +40,7 @@ import {
   type ExplorerSession,
   isOnLoadedPath,
 } from './session.ts';
+import { systemQuery } from './system-query.ts';
 
 /** The number of history steps sent before and after the current one. */
 const historyWindow = 150;
@@ -64,7 +65,7 @@ export function sessionView(session: ExplorerSession, offers: readonly Offer[]) 
     cuts: state.cuts.length === 0 ? '' : sidesOf(instance, cutLinks(instance, state)),
     flight: messagesInFlight(session),
     offers: groupOffers(session, offers),
-    hasStages: session.stages.length > 0,
+    hasStages: session.stages.length > 0 && systemQuery(session).stages === true,
     fewCuts: hasFewCuts(session),
     properties: propertiesOf(session),
     history: historyOf(session),

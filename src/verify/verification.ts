@@ -22,6 +22,8 @@ export interface VerifyOptions<TParameters = Readonly<Record<string, unknown>>>
 /** The result of {@link verify}. It is plain data. */
 export interface Verification {
   readonly verdict: Verdict;
+  /** The given options that determine the result, if there are any. Printed options start from them. */
+  readonly question?: VerifyOptions;
   /** The search that gives the verdict, with its properties and counterexamples. */
   readonly result: CheckResult;
   /** The parameter values of that search, if it is of another configuration or of the smallest values. */
@@ -72,6 +74,17 @@ export interface ConfigurationResult {
   readonly distinct: number;
   /** Why the smallest values could not be searched: a machine or a property throws with them. */
   readonly error?: string;
+}
+
+/** The options that say how a verification proceeds, rather than what a single search finds. */
+const proceduralOptions = ['stages', 'maxSeconds', 'threads', 'checkpoint', 'keeping'];
+
+export function questionOf(options: VerifyOptions): Pick<Verification, 'question'> {
+  const given = Object.entries(options).filter(
+    ([name, value]) =>
+      value !== undefined && typeof value !== 'function' && !proceduralOptions.includes(name),
+  );
+  return given.length === 0 ? {} : { question: Object.fromEntries(given) };
 }
 
 /** A search that evaluates no property has only counted states. */

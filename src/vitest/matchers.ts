@@ -20,22 +20,27 @@ import {
   verify,
 } from '../index.ts';
 import { describeCut, queueOrderClause } from '../model/system/caveats.ts';
-import type { LateWrites } from '../model/system/late-writes.ts';
 import { explain } from '../reports/explanation/explain.ts';
 import { unreachedSentence } from '../reports/story/framing.ts';
 import { counterexampleText } from '../reports/text/check-counterexample.ts';
 import { checkSummary, remarksText } from '../reports/text/check-text.ts';
+import { fuzzCaveats, fuzzSummary } from '../reports/text/fuzz-text.ts';
+import { wrapText } from '../reports/text/layout.ts';
 import { sections, summaryText } from '../reports/text/summary.ts';
 import { failureText } from '../reports/text/trace-text.ts';
+import { describeGaps } from '../reports/verdict/activity-limits.ts';
 import { reportedProperty } from '../reports/verdict/evidence.ts';
 import { describeVerdict } from '../reports/verdict/fuzz-verdict.ts';
+import { optionsPrinter } from '../reports/verdict/repeated-check.ts';
 import {
   describeRunVerdict,
   nothingEvaluatedMessage,
   violatedNames,
   withReportedVerdict,
 } from '../reports/verdict/run-verdict.ts';
+import { warningsAndNotes, warningsOf } from '../reports/verdict/warnings.ts';
 import { runFileOf } from '../simulator/replay/run-file.ts';
+import { questionOf } from '../verify/verification.ts';
 import { fuzzUntilViolation } from './campaign.ts';
 import { exportingModule } from './exporting-module.ts';
 import { replayText } from './replay-file.ts';
@@ -83,31 +88,27 @@ function requireSystem(received: unknown, matcher: string): AnySystem {
   );
 }
 
-/** Converts a verdict to a matcher result. `unknown` fails both with and without `.not`. */
-const resultOf = (verdict: string, { isNot }: MatcherContext, message: () => string) => ({
-  pass: verdict === 'unknown' ? isNot === true : verdict === 'holds',
-  message,
-});
-
-/** Vitest prints no message of a matcher that passes, so a verdict with late writes becomes a warning. */
-function warnOfLateWrites(
+/**
+ * Converts a verdict to a matcher result. `unknown` fails both with and without `.not`. Vitest prints no message of a
+ * matcher that passes, so the message of a `holds` with any caveat becomes a warning.
+ */
+function resultOf(
   verdict: string,
   { isNot }: MatcherContext,
-  activity: LateWrites | undefined,
-  summary: () => string,
-): void {
-  if (verdict === 'holds' && !isNot && activity?.lateWrites) console.warn(summary());
+  message: () => string,
+  caveats: readonly unknown[] = [],
+): MatcherResult {
+  if (verdict === 'holds' && !isNot && caveats.some(Boolean)) console.warn(message());
+  return { pass: verdict === 'unknown' ? isNot === true : verdict === 'holds', message };
 }
 
 export const matchers = {
   toHold(this: MatcherContext, received: unknown, options: VerifyOptions = {}): MatcherResult {
     const system = isTransitionSystem(received) ? received : requireSystem(received, 'toHold');
-    const verification = verify(system, options);
-    warnOfLateWrites(verification.verdict, this, verification.result.schedules?.activity, () =>
-      checkSummary(verification, system, io),
-    );
+    const verification = { ...verify(system, options), ...questionOf(options) };
+    const { verdict, result, unchecked } = verification;
     const message = () => {
-      const path = reportedProperty(verification.result)?.counterexample;
+      const path = reportedProperty(result)?.counterexample;
       const isRun = system.kind === 'system' && path !== undefined && 'header' in path;
       const explained = isRun ? explain(system, path) : undefined;
       return sections(
@@ -118,19 +119,19 @@ export const matchers = {
           locate: locatorFor(system, this),
           io,
         }),
-        isRun && verification.verdict !== 'holds' && replayText(system, path, this.testPath),
-        remarksText(verification.result, io),
+        isRun && verdict !== 'holds' && replayText(system, path, this.testPath),
+        ...warningsOf(result).map((warning) => wrapText(warning, io.width)),
+        remarksText(verification, io, optionsPrinter(verification, system)),
         checkSummary(verification, system, io),
       );
     };
-    // Vitest prints no message of a matcher that passes.
-    if (
-      verification.result.remarks?.some((one) => one.needsCommonStart) &&
-      verification.verdict === 'holds' &&
-      !this.isNot
-    )
-      console.warn(message());
-    return resultOf(verification.verdict, this, message);
+    const activity = result.schedules?.activity;
+    return resultOf(verdict, this, message, [
+      ...warningsAndNotes(result),
+      unchecked,
+      describeGaps(activity),
+      activity?.lateWrites,
+    ]);
   },
 
   async toHoldInFuzzing(
@@ -140,12 +141,15 @@ export const matchers = {
   ): Promise<MatcherResult> {
     const system = requireSystem(received, 'toHoldInFuzzing');
     const result = withReportedVerdict(await fuzzUntilViolation(system, options));
-    const summary = () => summaryText(result.verdict, describeVerdict(result), [], io);
-    warnOfLateWrites(result.verdict, this, result.activity, summary);
-    return resultOf(result.verdict, this, () => {
-      const [first] = result.violations;
-      return sections(first && shrunkFailureText(system, first, this), summary());
-    });
+    const message = () => {
+      const { verdict, violations } = result;
+      if (verdict === 'holds') return fuzzSummary(result, system, io);
+      return sections(
+        violations[0] && shrunkFailureText(system, violations[0], this),
+        summaryText(verdict, describeVerdict(result), [], io),
+      );
+    };
+    return resultOf(result.verdict, this, message, fuzzCaveats(result, system));
   },
 
   toHoldInRun(
@@ -164,15 +168,15 @@ export const matchers = {
       );
     const cut =
       result.cut?.isRequested === false && describeCut(result.cut, 'The run', 'horizonMs');
-    const isQualified = cut || queueOrderClause(result) || result.audit?.activity.lateWrites;
-    if (result.verdict === 'holds' && !this.isNot && isQualified)
-      console.warn(summaryText('holds', describeRunVerdict(result), [['Limits', cut]], io));
-    return resultOf(result.verdict, this, () => {
+    const message = () => {
       const { verdict, reason } = result;
       const summary = summaryText(
         verdict,
         describeRunVerdict(result),
-        [['Reason', verdict !== 'violated' && reason]],
+        [
+          ['Reason', verdict !== 'violated' && reason],
+          ['Limits', verdict === 'holds' && cut],
+        ],
         io,
       );
       if (verdict !== 'violated') return summary;
@@ -186,7 +190,9 @@ export const matchers = {
         replayText(system, file, this.testPath),
         summary,
       );
-    });
+    };
+    const caveats = [cut, queueOrderClause(result), result.audit?.activity.lateWrites];
+    return resultOf(result.verdict, this, message, caveats);
   },
 };
 

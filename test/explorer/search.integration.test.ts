@@ -222,15 +222,18 @@ describe('a check in stages', () => {
   }));
   const staged = variant(twoPhaseCommit, 'staged', { stages });
 
-  test('reports the states of each stage, the parameters that it keeps, and what it leaves out', async () => {
-    const page = pageOn(staged, { parameters: { participants: 5, votes: 'yes' } });
+  test('reports the states of each stage, and what it leaves out', async () => {
+    const page = pageOn(staged, {});
     const finding = await page.search('stages');
-    const { distinct } = check(twoPhaseCommit, { parameters, scope: reliable });
+    const { distinct } = check(twoPhaseCommit, {
+      parameters: { participants: 2 },
+      scope: reliable,
+    });
     expect(finding?.words).toContain('none violates a property');
     expect(finding?.results).toMatchObject([
-      { name: '1 participant, votes = yes', status: 'holds' },
+      { name: '1 participant', status: 'holds' },
       {
-        name: '2 participants, votes = yes',
+        name: '2 participants',
         note: `${distinct.toLocaleString('en')} states, asynchronous timing`,
       },
     ]);
@@ -245,6 +248,12 @@ describe('a check in stages', () => {
     expect(nodes.map(({ id }) => id)).toEqual(['coordinator', 'p1']);
     const { properties } = page.act('jump', { step: last });
     expect(properties.find(({ name }) => name === 'durability')?.status).toBe('violated');
+  });
+
+  test('gives way to a timing that is chosen on the page', () => {
+    const page = pageOn(staged, {});
+    expect(page.act('settings', { timing: 'synchronous' }).hasStages).toBe(false);
+    expect(page.act('settings', { timing: 'asynchronous' }).hasStages).toBe(true);
   });
 
   test('that is stopped gives no verdict', async () => {

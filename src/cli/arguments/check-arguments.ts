@@ -5,6 +5,12 @@ import type { Shard } from '../../checker/own-search.ts';
 import { type Timing, UserError } from '../../index.ts';
 import { canCopyStates } from '../../model/system/opaque-execution.ts';
 import { durationKeys } from '../../model/system/scope.ts';
+import type { CheckEvidence } from '../../reports/verdict/evidence.ts';
+import {
+  type CheckPrinter,
+  needsBudget,
+  reportedParameters,
+} from '../../reports/verdict/repeated-check.ts';
 import type { Io } from '../io.ts';
 import { shellCommand } from './arguments.ts';
 import type { CheckRequest } from './check-request.ts';
@@ -155,46 +161,73 @@ export function isPlainSearch({
   );
 }
 
-/** How a recommended check differs from the one that was run. */
-export interface CheckChanges extends Pick<CheckArguments, 'skip' | 'safetyOnly'> {
-  readonly scope: Readonly<Record<string, number | boolean>>;
+/** Prints changed checks as commands. The time limit and the checkpoint were meant for the check that was run. */
+export function commandPrinter(
+  subject: NamedSystem,
+  { maxSeconds: _, save: __, maxStates, ...flags }: CheckArguments,
+  evidence: CheckEvidence,
+  io: Io,
+): CheckPrinter {
+  // The default engine of a workflow depends on the scope, which may change.
+  const given = withEngine(subject, flags.set ?? {}, flags.scope ?? {});
+  return (changes) => {
+    const { parameters, scope, timing, safetyOnly, skip = [] } = changes;
+    const options = {
+      ...(timing && { timing }),
+      ...(safetyOnly && { safetyOnly }),
+      ...(skip.length > 0 && { skip: [...new Set([...(flags.skip ?? []), ...skip])] }),
+    };
+    // For a stage with the default bounds, a command without options would search every stage again.
+    const isDefault = Object.keys({ ...parameters, ...scope, ...options }).length === 0;
+    const changed = {
+      ...flags,
+      ...options,
+      set: asTexts({ ...given, ...reportedParameters(evidence), ...parameters }),
+      scope: asTexts({ ...flags.scope, ...scope }),
+      ...(isDefault && { stages: false }),
+      ...(maxStates !== undefined && needsBudget(changes, maxStates) && { maxStates }),
+    };
+    return reproduceCommand(subject, changed, io, true);
+  };
 }
 
-/** A new bound replaces the given one, since none may be given twice. The budget was meant for the other check. */
-export function withChanges(
-  { maxSeconds: _, maxStates: __, ...flags }: CheckArguments,
-  { scope, skip = [], safetyOnly }: CheckChanges,
-): CheckArguments {
-  const bounds = Object.entries(scope).map(([name, value]) => [name, String(value)]);
-  return {
-    ...flags,
-    scope: { ...flags.scope, ...Object.fromEntries(bounds) },
-    ...(skip.length > 0 && { skip: [...(flags.skip ?? []), ...skip] }),
-    ...(safetyOnly && { safetyOnly }),
-  };
+const asTexts = (values: object): Readonly<Record<string, string>> =>
+  Object.fromEntries(Object.entries(values).map(([name, value]) => [name, String(value)]));
+
+const pairsOf = (values: object = {}): readonly string[] =>
+  Object.entries(values).map(([name, value]) => `${name}=${value}`);
+
+/** An option with several values. A value that begins with a dash would be read as an option, unless it follows `=`. */
+function listOption(option: string, values: readonly string[] = [], isGrouped = false): string[] {
+  if (values.some((value) => value.startsWith('-')))
+    return values.map((value) => `${option}=${value}`);
+  return values.flatMap((value, at) => (isGrouped && at > 0 ? [value] : [option, value]));
 }
 
 /** Empty if durations were given as options: `fuzz` does not take them, and would report what they exclude. */
 export function fuzzCommandFor(
   { typed }: NamedSystem,
   { set = {}, scope = {} }: CheckArguments,
+  { chosenParameters }: CheckEvidence,
   io: Io,
 ): string {
   if (durationKeys.some((key) => key in scope)) return '';
-  const settings = Object.entries(set).flatMap(([name, value]) => ['--set', `${name}=${value}`]);
+  const settings = listOption('--set', pairsOf({ ...set, ...chosenParameters }));
   return `${io.commandName} ${shellCommand(['fuzz', typed, ...settings])}`;
 }
 
-export function reproduceCommand({ typed }: NamedSystem, flags: CheckArguments, io: Io): string {
-  const args = ['check', typed];
-  for (const [name, value] of Object.entries(flags.set ?? {}))
-    args.push('--set', `${name}=${value}`);
-  for (const [name, value] of Object.entries(flags.undo ?? {}))
-    args.push('--compensation', `${name}=${value}`);
+/** With `isGrouped`, all parameters follow one `--set`, and all bounds one `--scope`. */
+export function reproduceCommand(
+  { typed }: NamedSystem,
+  flags: CheckArguments,
+  io: Io,
+  isGrouped = false,
+): string {
+  const args = ['check', typed, ...listOption('--set', pairsOf(flags.set), isGrouped)];
+  args.push(...listOption('--compensation', pairsOf(flags.undo)));
   if (flags.workload !== undefined) args.push('--workload', flags.workload);
   if (flags.timing !== undefined) args.push('--timing', flags.timing);
-  for (const [name, value] of Object.entries(flags.scope ?? {}))
-    args.push('--scope', `${name}=${value}`);
+  args.push(...listOption('--scope', pairsOf(flags.scope), isGrouped));
   if (flags.maxStates !== undefined && !flags.isMerge)
     args.push('--max-states', String(flags.maxStates));
   if (flags.maxSeconds !== undefined) args.push('--max-seconds', String(flags.maxSeconds));
@@ -207,8 +240,10 @@ export function reproduceCommand({ typed }: NamedSystem, flags: CheckArguments, 
   if (flags.depthFirst === true) args.push('--depth-first');
   if (flags.save !== undefined) args.push('--save', flags.save);
   if (flags.safetyOnly === true) args.push('--safety-only');
-  if (flags.skip !== undefined) args.push('--skip', ...flags.skip);
-  for (const finding of flags.setAside ?? []) args.push('--set-aside', finding);
+  args.push(
+    ...listOption('--skip', flags.skip, true),
+    ...listOption('--set-aside', flags.setAside),
+  );
   if (flags.allSchedules === true) args.push('--all-schedules');
   if (flags.parts !== undefined) args.push('--parts', flags.parts);
   if (flags.shard !== undefined) args.push('--shard', `${flags.shard.index}/${flags.shard.of}`);

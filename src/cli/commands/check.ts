@@ -9,11 +9,11 @@ import { trafficWarning } from '../../reports/text/traffic-warning.ts';
 import {
   type CheckArguments,
   checkRequestOf,
+  commandPrinter,
   fuzzCommandFor,
   isPlainSearch,
   reproduceCommand,
   validateCheckArguments,
-  withChanges,
 } from '../arguments/check-arguments.ts';
 import type { CheckRequest } from '../arguments/check-request.ts';
 import { listNotes } from '../arguments/false-lists.ts';
@@ -97,8 +97,8 @@ export async function checkCommand(
       checkText(checked, {
         typed: specifier,
         command: reproduceCommand(subject, flags, io),
-        commandWith: (changes) => reproduceCommand(subject, withChanges(flags, changes), io),
-        fuzzCommand: fuzzCommandFor(subject, flags, io),
+        commandWith: commandPrinter(subject, flags, checked, io),
+        fuzzCommand: fuzzCommandFor(subject, flags, checked, io),
         explained: explainCounterexample(subject, firstCounterexample),
         locate: propertyLocator(subject, io.cwd),
         isVerbose: flags.verbose === true,

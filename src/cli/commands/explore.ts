@@ -28,7 +28,7 @@ import {
   namedSystem,
   rejectBpmn,
 } from '../arguments/system-argument.ts';
-import { isWorkflowFile, workflowModule } from '../arguments/workflow-argument.ts';
+import { isWorkflowFile, withEngine, workflowModule } from '../arguments/workflow-argument.ts';
 import type { ExitCode, Io } from '../io.ts';
 import { withSources } from '../output/trace-sources.ts';
 import { startSearcher } from '../threads/explorer-search.ts';
@@ -150,7 +150,7 @@ async function openArgument(
     const subject = await namedSystem(specifier, io.cwd);
     const options = {
       ...common,
-      parameters: flags.set ?? {},
+      parameters: withEngine(subject, flags.set ?? {}, common.scope),
       ...sessionOptionsOf(subject, specifier),
     };
     return {

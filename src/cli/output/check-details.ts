@@ -1,7 +1,7 @@
 /** What the text output of `check` needs in addition to the result. */
 
 import type { CounterexampleDetails } from '../../reports/text/check-counterexample.ts';
-import type { CheckChanges } from '../arguments/check-arguments.ts';
+import type { CheckPrinter } from '../../reports/verdict/repeated-check.ts';
 import type { Confirmation } from '../commands/confirm.ts';
 import type { Io } from '../io.ts';
 
@@ -9,7 +9,7 @@ export interface CheckDetails extends CounterexampleDetails {
   /** The system as named on the command line. */
   readonly typed: string;
   readonly command: string;
-  readonly commandWith: (changes: CheckChanges) => string;
+  readonly commandWith: CheckPrinter;
   /** The command that samples the same system. */
   readonly fuzzCommand: string;
   /** Whether to print remarks on the checker's internals. */

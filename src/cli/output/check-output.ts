@@ -127,6 +127,7 @@ export function checkText(response: CheckResponse, details: CheckDetails): strin
       wrapText(`${describeSystem(response, details)}, ${response.seconds} s`, width, 0, 2),
       counterexample === '' && propertyTable(withConstantData(result), io),
       counterexample === '' && activity && activityText(activity, io),
+      remarksText(response, io, details.commandWith),
       counterexampleCommands(result, details),
       checkSummary(response, details.system, io),
     );
@@ -158,7 +159,7 @@ export function checkText(response: CheckResponse, details: CheckDetails): strin
       ...confirmationNote(details),
       ...savedNote(details),
     ].join(''),
-    remarksText(result, io, details.command),
+    remarksText(response, io, details.commandWith),
     details.notes.map((note) => wrapText(note, width)).join(''),
     counterexampleCommands(result, details),
     checkSummary(response, details.system, io, [

@@ -2,32 +2,22 @@
 
 import type { FuzzResult, Reached, Violation } from '../../fuzzing/index.ts';
 import type { AnySystem } from '../../index.ts';
-import { formatDuration, formatRoughly } from '../../model/data/format-duration.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
-import { instantiate } from '../../model/system/instance.ts';
 import { canCopyStates } from '../../model/system/opaque-execution.ts';
 import type { ExplainedReplay } from '../../reports/story/causes.ts';
 import { faultClause } from '../../reports/story/fault-text.ts';
+import { fuzzSummary } from '../../reports/text/fuzz-text.ts';
 import { table, wrapText } from '../../reports/text/layout.ts';
-import { commandsText, sections, summaryText } from '../../reports/text/summary.ts';
+import { commandsText, sections } from '../../reports/text/summary.ts';
 import { failureText } from '../../reports/text/trace-text.ts';
-import {
-  describeLimits,
-  describeSampleGaps,
-  describeSubstitutions,
-} from '../../reports/verdict/activity-limits.ts';
-import { describeVerdict, nameOf } from '../../reports/verdict/fuzz-verdict.ts';
+import { nameOf } from '../../reports/verdict/fuzz-verdict.ts';
 import { describeParameters } from '../../reports/verdict/parameters-text.ts';
 import { formatSettings } from '../../reports/verdict/phrases.ts';
-import { topologyOf } from '../../simulator/topology/topology.ts';
 import { shellCommand } from '../arguments/arguments.ts';
 import type { Io } from '../io.ts';
 import { activityText } from './activity-text.ts';
 import { formatCount, notEvaluatedNote, pluralize } from './formatting.ts';
 import { propertyTable } from './property-table.ts';
-
-const leftToCheck =
-  '; only check tries a slow holder of a long lease, work that counts polls or waits for a particular minute, and faults after thousands of polls';
 
 /** A violation and the path of its run file. */
 export interface SavedViolation extends Violation {
@@ -98,7 +88,7 @@ export function fuzzText(
   details: Details,
 ): string {
   const { command, isVerbose, io } = details;
-  const { system, scenario, parameters, seed, runs, verdict } = result;
+  const { system, scenario, parameters, verdict } = result;
   const setup = [
     system,
     scenario !== undefined && `scenario ${scenario}`,
@@ -123,60 +113,8 @@ export function fuzzText(
       ],
       io,
     ),
-    summaryText(
-      verdict,
-      describeVerdict(result),
-      [
-        ['Warning', verdict === 'holds' && describeSampleGaps(details.system, result)],
-        [
-          'Bounds',
-          `${pluralize(runs, 'run')} from seed ${seed}${longestFaultClause(result)}${longTimerClause(details.system, result)}${verdict === 'holds' && result.activity?.lookAhead ? leftToCheck : ''}`,
-        ],
-        others.length === 0 && early.length > 0
-          ? ['Start', result.reason ?? 'Only faults during start-up violated a property.']
-          : [
-              'Scope',
-              violations.some(({ beyondScope }) => beyondScope.length > 0) &&
-                'a counterexample has more faults than the system declares',
-            ],
-        [
-          'Limits',
-          verdict === 'holds'
-            ? describeLimits(details.system.execution, result.activity)
-            : describeSubstitutions(result.activity),
-        ],
-        ['Cut short', describeTruncation(result)],
-      ],
-      io,
-    ),
+    fuzzSummary(result, details.system, io),
   );
-}
-
-const longestFaultClause = ({ verdict, longestFaultMs }: FuzzResult): string =>
-  verdict === 'holds' && longestFaultMs !== undefined
-    ? `; the longest fault that ended took ${(longestFaultMs < 60_000 ? formatDuration : formatRoughly)(longestFaultMs)}`
-    : '';
-
-function longTimerClause(
-  system: AnySystem,
-  { verdict, parameters, longestFaultMs = 0 }: FuzzResult,
-): string {
-  if (verdict !== 'holds' || system.execution !== undefined) return '';
-  const { lengthsMs } = topologyOf(instantiate(system, parameters)).longTimers;
-  const missedMs = lengthsMs.filter((ms) => ms > longestFaultMs);
-  const longestMs = lengthsMs.at(-1) ?? 0;
-  if (2 * longestMs <= longestFaultMs) return '';
-  const [shortest, longest] = [missedMs[0] ?? longestMs, longestMs].map(formatRoughly);
-  const advice =
-    shortest === longest
-      ? `a timer of ${longest}${missedMs.length === 0 ? ' twice in a row' : ''}, so shorten it`
-      : `the timers of ${shortest} to ${longest}, so shorten them`;
-  return `; no fault outlasted ${advice} to test what follows`;
-}
-
-function describeTruncation({ truncatedRuns, runs }: FuzzResult): string | undefined {
-  if (truncatedRuns === 0) return undefined;
-  return `${formatCount(truncatedRuns)} of ${pluralize(runs, 'run')}, because duplicated messages multiplied exponentially; the rest of ${truncatedRuns === 1 ? 'its' : 'their'} time was not checked`;
 }
 
 const strategyDescriptions: Readonly<Record<string, string>> = {

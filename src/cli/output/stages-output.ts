@@ -4,39 +4,16 @@ import type { Sampling } from '../../checker/walks/sampling.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import { paint, paintVerdict, wrapText } from '../../reports/text/layout.ts';
 import { boundedProofs, stageSummary, stagesTitle } from '../../reports/verdict/stages.ts';
-import type { StageResult } from '../../verify/index.ts';
-import { shellCommand } from '../arguments/arguments.ts';
 import type { CheckResponse } from '../arguments/check-request.ts';
 import type { CheckDetails } from './check-details.ts';
 import { pluralize } from './formatting.ts';
-
-/** The command-line arguments that re-run the check of this stage. */
-function stageArguments({
-  parameters = {},
-  scope = {},
-  timing,
-  safetyOnly,
-  skip,
-}: StageResult): string[] {
-  const pairs = (flag: string, values: object): string[] => {
-    const assignments = Object.entries(values).map(([name, value]) => `${name}=${value}`);
-    return assignments.length === 0 ? [] : [flag, ...assignments];
-  };
-  return [
-    ...(timing === undefined ? [] : ['--timing', timing]),
-    ...pairs('--set', parameters),
-    ...pairs('--scope', scope),
-    ...(safetyOnly === true ? ['--safety-only'] : []),
-    ...(skip === undefined ? [] : ['--skip', ...skip]),
-  ];
-}
 
 const stuckMeaning =
   ' A run is stuck if the system is not `settled`, makes no progress, and `blocked` gives no reason. --safety-only leaves that out.';
 
 export function stagesText(
   response: CheckResponse,
-  { typed, commandWith, hasStages, io }: CheckDetails,
+  { commandWith, hasStages, io }: CheckDetails,
 ): string {
   const { stages = [], sampling, fuzzing } = response;
   const inSummary = boundedProofs(response);
@@ -46,11 +23,8 @@ export function stagesText(
         inSummary.length === 0 || (stage.verdict === 'holds' && !inSummary.includes(stage)),
     )
     .flatMap((stage, index) => {
-      // Rising bounds also follow a search with the user's options.
-      const command =
-        !hasStages && stage.scope?.timeouts !== undefined
-          ? commandWith({ ...stage, scope: stage.scope })
-          : `${io.commandName} ${shellCommand(['check', typed, ...stageArguments(stage)])}`;
+      // A command has no milestones, so it could hold where the stage is vacuous.
+      const isVacuous = stage.verdict === 'unknown' && Object.values(stage.reached).includes(false);
       return [
         wrapText(
           `${index + 1}. ${stageSummary(stage, paintVerdict(stage.verdict, stage.verdict, io.hasColour))}`,
@@ -58,7 +32,7 @@ export function stagesText(
           2,
           5,
         ),
-        `     ${paint('dim', command, io.hasColour)}\n`,
+        isVacuous ? '' : `     ${paint('dim', commandWith(stage), io.hasColour)}\n`,
       ];
     });
   const title = stagesTitle(response, hasStages);

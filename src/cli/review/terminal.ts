@@ -16,7 +16,11 @@ import {
 } from '../../reports/text/layout.ts';
 import { commandsText, sections, summaryText } from '../../reports/text/summary.ts';
 import { caveatEntries } from '../../reports/verdict/check-summary.ts';
-import { type CheckArguments, reproduceCommand } from '../arguments/check-arguments.ts';
+import {
+  type CheckArguments,
+  commandPrinter,
+  reproduceCommand,
+} from '../arguments/check-arguments.ts';
 import type { NamedSystem } from '../arguments/system-argument.ts';
 import { explainCounterexample, runFilesOf } from '../commands/check-counterexamples.ts';
 import type { Io } from '../io.ts';
@@ -51,7 +55,8 @@ export function guaranteesText(
   const words = guaranteeTable(guarantees);
   const { missed, assumptions, limits, unexercised, remarks } = caveatsOf(guarantees, subject);
   const commands = violations.map((violation) => {
-    const command = reproduceCommand(subject, violation.search.flags, io);
+    const { search } = violation;
+    const command = reproduceCommand(subject, search.flags, io);
     return [
       wrapText(`Violated: ${violationTitle(violation, words)}`, io.width, 0, 2),
       commandsText(
@@ -61,7 +66,7 @@ export function guaranteesText(
         ],
         io,
       ),
-      remarksText(violation.search.response.result, io, command),
+      remarksText(search.response, io, commandPrinter(subject, search.flags, search.response, io)),
     ].join('');
   });
   const notes = [...unexercised, ...remarks];

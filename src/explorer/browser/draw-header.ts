@@ -5,6 +5,7 @@ import { button, el, type Page } from './dom.ts';
 export function drawHeader(page: Page, state: PageState): void {
   page.setText('about', state.description);
   page.setText('message', state.message);
+  page.setText('stages', state.hasStages ? 'Check in stages' : 'Check the system');
   drawSettings(page, state);
   drawStatus(page, state);
   drawPropertyMenu(page, state);
@@ -35,11 +36,10 @@ function drawStatus(page: Page, { properties, ending }: PageState): void {
 }
 
 /** Fills the property menu. It is filled only once, so that the user's selection is kept. */
-function drawPropertyMenu(page: Page, { properties, canSearch, hasStages }: PageState): void {
+function drawPropertyMenu(page: Page, { properties, canSearch }: PageState): void {
   if (page.byId('property').childElementCount > 0) return;
   const options = properties.map(({ name }) => el('option', { value: name }, [name]));
   page.fill('property', [el('option', { value: '' }, ['any property']), ...options]);
-  page.fill('stages', [hasStages ? 'Check in stages' : 'Check the system']);
   page.setVisible('searching', canSearch && options.length > 0);
 }
 

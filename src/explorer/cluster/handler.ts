@@ -109,7 +109,7 @@ function applyRequest(
   request: Exclude<ClusterRequest, { readonly type: 'frames' }>,
 ): ExplorerSession {
   if (request.type === 'configure') {
-    const { system, named, module, bounds, settings } = session;
+    const { system, named, module, bounds, given, settings } = session;
     const seed = validateSeed(request.seed);
     const { parameters, scenario } = request;
     const options = {
@@ -119,7 +119,7 @@ function applyRequest(
       parameters,
       scenario: scenario ?? undefined,
     };
-    return goLive({ ...openSession(system, options), settings: { ...settings, seed } });
+    return goLive({ ...openSession(system, options), given, settings: { ...settings, seed } });
   }
   const { step } = request;
   const reached =

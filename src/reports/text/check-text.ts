@@ -1,9 +1,10 @@
 /** The summary and the remarks of a check, as text. */
-import type { AnySystem, AnyTransitionSystem, CheckResult } from '../../index.ts';
+import type { AnySystem, AnyTransitionSystem } from '../../index.ts';
 import { summaryEntries } from '../verdict/check-summary.ts';
-import { describeVerdict, scopeOptionOf } from '../verdict/check-verdict.ts';
+import { describeVerdict } from '../verdict/check-verdict.ts';
 import type { CheckEvidence } from '../verdict/evidence.ts';
 import { type Entry, formatCount } from '../verdict/phrases.ts';
+import { type CheckPrinter, checkOfRemark } from '../verdict/repeated-check.ts';
 import { type Terminal, wrapText } from './layout.ts';
 import { schedulesSummary } from './schedules-text.ts';
 import { summaryText } from './summary.ts';
@@ -35,20 +36,15 @@ function memoryEntry({ memoryLimit, result }: CheckEvidence): Entry | undefined 
 
 /** What the search never exercised, such as a timeout that never fired. */
 export function remarksText(
-  { remarks = [] }: CheckResult,
+  evidence: CheckEvidence,
   { width }: Terminal,
-  command?: string,
+  print: CheckPrinter,
 ): string {
-  return remarks
+  return (evidence.result.remarks ?? [])
     .map((remark) => {
       const note = wrapText(`Note: ${remark.message}`, width, 0, 6);
-      const option = scopeOptionOf(remark);
-      if (option === undefined || command === undefined) return note;
-      // No bound may be given twice.
-      const rest = command.replace(/ --scope( \w+=)\S+/g, (given, bound) =>
-        option.includes(bound) ? '' : given,
-      );
-      return `${note}      ${rest} ${option}\n`;
+      const changes = checkOfRemark(remark, evidence);
+      return changes === undefined ? note : `${note}      ${print(changes)}\n`;
     })
     .join('');
 }

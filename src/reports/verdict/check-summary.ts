@@ -14,13 +14,14 @@ import { whyNoBoundedProof } from './no-bounded-proof.ts';
 import { describeAssumptions, type Entry, formatSettings } from './phrases.ts';
 import { describeProtocolBounds } from './protocol-bounds.ts';
 import { describeLargest, describeProved, describeUnproved } from './proved-bounds.ts';
+import { optionsPrinter } from './repeated-check.ts';
 import { boundedProofs, proofEntries } from './stages.ts';
 
 /** What follows the verdict of a search, in the terminal and in the lessons. */
 export function summaryEntries(
   evidence: CheckEvidence,
   system: AnySystem | AnyTransitionSystem,
-  nextCommands = proofEntries(boundedProofs(evidence)),
+  nextCommands = proofEntries(boundedProofs(evidence), optionsPrinter(evidence, system)),
 ): readonly Entry[] {
   const { result, stage, stages = [], chosenParameters } = evidence;
   const { verdict, calls } = result;

@@ -2,6 +2,7 @@
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import type { StageResult, Verification } from '../../verify/index.ts';
 import { type Entry, pluralize } from './phrases.ts';
+import type { CheckPrinter } from './repeated-check.ts';
 
 /** Summarises a stage: `holds: 3 acceptors, 2 ballots (13,606 states; safety only; reaches a decision)`. */
 export function stageSummary(stage: StageResult, verdictText: string = stage.verdict): string {
@@ -42,25 +43,23 @@ export function boundedProofs({
   );
 }
 
-/** Each bounded proof with the command that repeats it or, without a command, with the options of `toHold`. */
+/** Each bounded proof with the check that repeats it. */
 export function proofEntries(
   proofs: readonly StageResult[],
-  commandWith?: (proof: StageResult & Required<Pick<StageResult, 'scope'>>) => string,
+  print: CheckPrinter,
 ): readonly Entry[] {
   return proofs.flatMap((proof, at): readonly Entry[] => {
-    const { description, distinct, properties, scope = {}, skip } = proof;
+    const { description, distinct, properties } = proof;
     const names =
       properties.length > 2
         ? `${properties.length} safety properties`
         : joinWithAnd(properties.map((name) => `"${name}"`));
-    const bounds = Object.entries(scope).map(([name, value]) => `${name}: ${value}`);
-    const options = `{ safetyOnly: true, scope: { ${bounds.join(', ')} }${skip ? `, properties: ${JSON.stringify(properties)}` : ''} }`;
     return [
       [
         at === 0 ? 'Proved' : 'and',
         `${at === 0 ? `${names} ` : ''}with ${description} (${pluralize(distinct, 'state')})`,
       ],
-      ['', commandWith?.({ ...proof, scope }) ?? `options: ${options}`, 'command'],
+      ['', print(proof), 'command'],
     ];
   });
 }

@@ -171,7 +171,7 @@ test('a violation with more timeouts than the default is a remark, unless a boun
   const { result } = verify(counter(3, 100, { crashes: 0 }));
   expect(result).toMatchObject({ verdict: 'holds', calls: { timeouts: 2 } });
   expect(result.properties.map(({ anyTimeouts }) => anyTimeouts)).toEqual([undefined, undefined]);
-  expect(remarksText(result, io, 'check')).toContain('check --scope timeouts=3');
+  expect(remarksText({ result }, io, JSON.stringify)).toContain('{"scope":{"timeouts":3}}');
   expect(verify(counter(3, 100, { crashes: 0, timeouts: 3 })).verdict).toBe('violated');
   expect(verify(counter(3, 100, { crashes: 0, timeouts: 2 })).result.remarks).toBeUndefined();
 });
