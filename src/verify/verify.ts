@@ -20,7 +20,12 @@ import { withFuzzing } from './fuzzing.ts';
 import { Searcher } from './searcher.ts';
 import { smallestSearches, withSmallest } from './smallest.ts';
 import { hasDefaultBounds, verifyInStages, withSampling } from './stages.ts';
-import type { Evidence, Verification, VerifyOptions } from './verification.ts';
+import {
+  type Evidence,
+  questionOf,
+  type Verification,
+  type VerifyOptions,
+} from './verification.ts';
 
 /**
  * Checks the system as the `check` command does: in every default configuration, and in stages if it declares some or
@@ -56,7 +61,13 @@ export function verify(
     system,
     isUnfinished ? { ...evidence.result, verdict: 'unknown' } : evidence.result,
   );
-  return { verdict: result.verdict, ...(stop && { stop }), ...evidence, result };
+  return {
+    verdict: result.verdict,
+    ...questionOf(options),
+    ...(stop && { stop }),
+    ...evidence,
+    result,
+  };
 }
 
 /** `settled` reads like a claim, but only runs are judged by it. */

@@ -40,7 +40,6 @@ import {
 } from '../reports/verdict/run-verdict.ts';
 import { warningsAndNotes, warningsOf } from '../reports/verdict/warnings.ts';
 import { runFileOf } from '../simulator/replay/run-file.ts';
-import { questionOf } from '../verify/verification.ts';
 import { fuzzUntilViolation } from './campaign.ts';
 import { exportingModule } from './exporting-module.ts';
 import { replayText } from './replay-file.ts';
@@ -105,7 +104,7 @@ function resultOf(
 export const matchers = {
   toHold(this: MatcherContext, received: unknown, options: VerifyOptions = {}): MatcherResult {
     const system = isTransitionSystem(received) ? received : requireSystem(received, 'toHold');
-    const verification = { ...verify(system, options), ...questionOf(options) };
+    const verification = verify(system, options);
     const { verdict, result, unchecked } = verification;
     const message = () => {
       const path = reportedProperty(result)?.counterexample;

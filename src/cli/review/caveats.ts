@@ -2,7 +2,7 @@
 import type { Remark } from '../../checker/remarks.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import type { Property } from '../../model/system/property.ts';
-import { scopeOptionOf } from '../../reports/verdict/check-verdict.ts';
+import { describeRemark } from '../../reports/verdict/check-verdict.ts';
 import { blindSpots, describeDefaultLimits } from '../../reports/verdict/design-bounds.ts';
 import { limitsOf } from '../../reports/verdict/limits.ts';
 import { formatSettings } from '../../reports/verdict/phrases.ts';
@@ -54,9 +54,10 @@ export function caveatsOf({ variants, scopes }: Guarantees, { system }: NamedSys
   }));
   const remarks = (isWanted: (remark: Remark) => boolean) =>
     labelled(asked, ({ response }) =>
-      (response.result.remarks ?? []).filter(isWanted).map(describe),
+      (response.result.remarks ?? []).filter(isWanted).map(describeRemark),
     );
-  const isCoverage = ({ kind }: Remark) => kind !== 'call-level';
+  const isCoverage = ({ kind }: Remark) =>
+    !['call-level', 'fuzzing', 'dropped-copies', 'unjudged-progress'].includes(kind);
   const uncovered = asked.filter(
     ({ searches }) =>
       !searches.some(({ response }) => response.verdict === 'holds' && response.result.calls),
@@ -104,14 +105,6 @@ function vacuous({ response: { result } }: Search): readonly string[] {
   return withConstantData(result)
     .filter(({ verdict, exercised, reason }) => verdict === 'holds' && !exercised && !reason)
     .map(({ name }) => `The precondition of "${name}" is never true.`);
-}
-
-/** A remark, with the option that shows what it describes. */
-export function describe(remark: Remark): string {
-  const [{ message }, option] = [remark, scopeOptionOf(remark)];
-  return option === undefined
-    ? message
-    : `${message}${message.endsWith(':') ? ' add' : ' To see it, add'} ${option}.`;
 }
 
 function labelled(cases: readonly Case[], textsOf: (search: Search) => readonly string[]) {

@@ -17,12 +17,12 @@ import { callTrace } from '../../reports/trace/build.ts';
 import { callDiagram } from '../../reports/trace/mermaid.ts';
 import { sequenceOf } from '../../reports/trace/sequence.ts';
 import { traceRows } from '../../reports/trace/text.ts';
+import { describeRemark } from '../../reports/verdict/check-verdict.ts';
 import { formatSettings } from '../../reports/verdict/phrases.ts';
 import { reproduceCommand } from '../arguments/check-arguments.ts';
 import { asUserError, type NamedSystem } from '../arguments/system-argument.ts';
 import type { Io } from '../io.ts';
 import { propertyLocator } from '../output/property-locator.ts';
-import { describe } from './caveats.ts';
 import { type Guarantees, type Violation, violationsOf } from './guarantees.ts';
 import { runCommand, type VariantSample } from './metrics.ts';
 import { guaranteeTable, violationTitle } from './table.ts';
@@ -90,7 +90,7 @@ function violationBlocks(
     location && ['The property is declared in ', code(location), '.'],
     property.kind === 'reachable' && 'No execution within the bounds reaches it.',
     ...conclusion,
-    ...(search.response.result.remarks ?? []).map(describe),
+    ...(search.response.result.remarks ?? []).map(describeRemark),
   ];
   return [
     heading(title.replaceAll(' <= ', ' ≤ '), 3),

@@ -1,7 +1,9 @@
 /** The warnings of a check: signs that the model or the search does not do what its author expects. */
+
 import { isLogLength } from '../../checker/growth.ts';
 import type { CheckResult } from '../../checker/index.ts';
 import type { UnhandledMessage } from '../../checker/unhandled-messages.ts';
+import { describeRemark } from './check-verdict.ts';
 import { formatCount } from './phrases.ts';
 
 export function warningsOf(result: CheckResult): readonly string[] {
@@ -16,7 +18,7 @@ export function warningsOf(result: CheckResult): readonly string[] {
 /** The warnings and the remarks, as the paragraphs of a page. */
 export const warningsAndNotes = (result: CheckResult): readonly string[] => [
   ...warningsOf(result),
-  ...(result.remarks ?? []).map(({ message }) => `Note: ${message}`),
+  ...(result.remarks ?? []).map((remark) => `Note: ${describeRemark(remark)}`),
 ];
 
 export const describeUnhandled = ({ from, to, type, suggestion }: UnhandledMessage): string =>
