@@ -1,4 +1,5 @@
 /** While a step of user code runs, clocks and random values are constants, and timers, requests and logs do nothing. */
+import { temporalClock, temporalOf } from '../model/machine/temporal-clock.ts';
 
 type Owner = Record<string, unknown>;
 
@@ -61,10 +62,17 @@ const PinnedDate = new Proxy(Date, {
 const nodeProcess = (
   globalThis as unknown as { process?: Owner & { getBuiltinModule?(name: string): Owner } }
 ).process;
+const temporal = temporalOf(globalThis);
+const temporalNow = pinnedConstant('Temporal.Now', pinnedTime);
 const noop = (): void => {};
 const replacements = (
   [
     [globalThis, 'Date', PinnedDate],
+    ...Object.entries(temporal ? temporalClock(temporal, temporalNow) : {}).map(([name, read]) => [
+      temporal?.Now,
+      name,
+      read,
+    ]),
     [Math, 'random', pinnedConstant('Math.random()', 0.5)],
     [Object.getPrototypeOf(performance), 'now', pinnedConstant('the clock', 0)],
     [Object.getPrototypeOf(crypto), 'randomUUID', pinnedUuid],

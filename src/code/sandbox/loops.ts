@@ -44,6 +44,9 @@ export function loopKindOf(loop: AnyNode): LoopKind {
   return {
     isSpinning: !isCounted && !isAssigned,
     isOpenEnded:
-      !isCounted && !read.has('Date') && nodes.some(({ type }) => type === 'AwaitExpression'),
+      !isCounted &&
+      !read.has('Date') &&
+      !read.has('Temporal') &&
+      nodes.some(({ type }) => type === 'AwaitExpression'),
   };
 }

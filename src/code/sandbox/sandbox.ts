@@ -1,5 +1,6 @@
 /** A realm for workflow code, with its own promises and without clocks or I/O. */
 import vm from 'node:vm';
+import { temporalClockNames, temporalOf } from '../../model/machine/temporal-clock.ts';
 import type { Bundle } from './bundle.ts';
 import { createScheduler, type Scheduler } from './promises.ts';
 
@@ -120,6 +121,11 @@ export class Sandbox {
           : callback,
     });
     this.global.Error.stackTraceLimit = 6;
+    // A workflow SDK that knows `Temporal.Now` replaces these with its own clock. An older one would leave the real one.
+    const clock = temporalOf(this.global)?.Now;
+    if (clock !== undefined)
+      for (const name of temporalClockNames)
+        clock[name] = () => this.forbid(`calls Temporal.Now.${name}()`);
   }
 
   /** Compiles the code once. The returned function evaluates the module, with fresh variables on each call. */

@@ -21,7 +21,10 @@ const startMs = 1_735_689_600_000;
 
 /** APIs whose values the search keeps fixed: a pattern that detects their use, and the assumption to report. */
 const pinned: readonly (readonly [RegExp, string])[] = [
-  [/Date\.now|new Date\(\)/, 'the clock starts at 2025-01-01 and only timers advance it'],
+  [
+    /Date\.now|Temporal\.Now|new Date\(\)/,
+    'the clock starts at 2025-01-01 and only timers advance it',
+  ],
   [/Math\.random|uuid4/, 'Math.random() and uuid4() have one fixed seed'],
   [/continueAsNewSuggested/, 'continueAsNewSuggested is always false'],
   [/historyLength|historySize/, 'historyLength is estimated, and historySize is 0'],

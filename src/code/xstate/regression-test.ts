@@ -34,6 +34,14 @@ export function regressionTest(
   const toRun = [...options.actions].flatMap(([action, mode]) => (mode === 'run' ? [action] : []));
   const pins = {
     'the clock': `vi.useFakeTimers({ now: ${pinnedTime}, toFake: ['Date'] });`,
+    'Temporal.Now': [
+      `const instant = Temporal.Instant.fromEpochMilliseconds(${pinnedTime});`,
+      'const zoned = (zone = Temporal.Now.timeZoneId()) => instant.toZonedDateTimeISO(zone);',
+      "vi.spyOn(Temporal.Now, 'instant').mockReturnValue(instant);",
+      "vi.spyOn(Temporal.Now, 'zonedDateTimeISO').mockImplementation(zoned);",
+      "for (const kind of ['DateTime', 'Date', 'Time'])",
+      "  vi.spyOn(Temporal.Now, 'plain' + kind + 'ISO').mockImplementation((zone) => zoned(zone)['toPlain' + kind]());",
+    ].join('\n  '),
     'Math.random()': "vi.spyOn(Math, 'random').mockReturnValue(0.5);",
     UUIDs: `let uuids = 0;\n  vi.spyOn(crypto, 'randomUUID').mockImplementation(() => '${uuidPrefix}' + String(uuids++).padStart(12, '0'));`,
   };

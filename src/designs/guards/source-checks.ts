@@ -3,6 +3,7 @@
  * one function sets and another reads, a generator that is never started, and a clock in a property.
  */
 import type { Impurity } from '../../model/machine/purity.ts';
+import { temporalClockNames } from '../../model/machine/temporal-clock.ts';
 import type { DesignProcess } from '../process.ts';
 import type { NamedService } from '../store.ts';
 import { noteFactory } from './call-sites.ts';
@@ -136,6 +137,7 @@ const isLocal = (path: string, helper: Helper | undefined): boolean =>
 
 const impurities = new Map<string, Impurity>([
   ['Date.now', 'clock'],
+  ...temporalClockNames.map((name) => [`Temporal.Now.${name}`, 'clock'] as const),
   ['performance.now', 'clock'],
   ['Math.random', 'randomness'],
 ]);

@@ -4,6 +4,7 @@
  * imported by name, variables outside the machine) are detected by repeating steps: see repeated-step.ts.
  */
 import { UserError } from '../data/errors.ts';
+import { temporalClockNames, temporalOf } from './temporal-clock.ts';
 
 /** What a forbidden global provides. */
 export type Impurity = 'clock' | 'randomness' | 'uniqueId' | 'timer' | 'network' | 'environment';
@@ -88,6 +89,7 @@ function forbiddenGlobals(): readonly [
   forbid(prototypeOf(crypto), 'crypto.', 'randomUUID', 'uniqueId');
   forbid(prototypeOf(crypto), 'crypto.', 'getRandomValues', 'randomness');
   forbid(load?.('node:crypto'), 'crypto.', 'randomUUID', 'uniqueId');
+  forbid(temporalOf(globalThis)?.Now, 'Temporal.Now.', temporalClockNames.join(' '), 'clock');
   forbid(process, 'process.', 'hrtime uptime', 'clock');
   targetList = expensive;
   forbid(load?.('node:crypto'), 'crypto.', 'randomBytes randomInt randomFillSync', 'randomness');

@@ -1,5 +1,6 @@
 /** Virtual clocks and seeded random numbers. */
 import crypto from 'node:crypto';
+import { temporalClock, temporalOf } from '../../model/machine/temporal-clock.ts';
 import { epochMs } from '../node/epoch.ts';
 import { current, replace } from './incarnation.ts';
 import { immediately } from './timers.ts';
@@ -35,7 +36,8 @@ export function installClocks(): void {
   });
   installDateFormats();
   installUserTiming();
-  installTemporal();
+  const temporal = temporalOf(globalThis);
+  if (temporal !== undefined) replace(temporal.Now, temporalClock(temporal, wallClock));
 }
 
 /** Without a date, they format the present time. */
@@ -76,33 +78,6 @@ function installUserTiming(): void {
 export function clearUserTiming(): void {
   performance.clearMarks();
   performance.clearMeasures();
-}
-
-interface TemporalApi {
-  readonly Now: { zonedDateTimeISO(): unknown };
-  readonly Instant: new (
-    nanoseconds: bigint,
-  ) => {
-    toZonedDateTimeISO(
-      zone: unknown,
-    ): Record<`toPlain${'DateTime' | 'Date' | 'Time'}`, () => unknown>;
-  };
-}
-
-function installTemporal(): void {
-  const { Temporal } = globalThis as { Temporal?: TemporalApi };
-  if (Temporal === undefined) return;
-  const instant = () => new Temporal.Instant(BigInt(wallClock()) * 1_000_000n);
-  // A zoned time stands for its zone.
-  const localZone = Temporal.Now.zonedDateTimeISO();
-  const zoned = (zone = localZone) => instant().toZonedDateTimeISO(zone);
-  replace(Temporal.Now, {
-    instant,
-    zonedDateTimeISO: zoned,
-    plainDateTimeISO: (zone: unknown) => zoned(zone).toPlainDateTime(),
-    plainDateISO: (zone: unknown) => zoned(zone).toPlainDate(),
-    plainTimeISO: (zone: unknown) => zoned(zone).toPlainTime(),
-  });
 }
 
 function fill<T extends ArrayBufferView>(view: T, offset = 0, size?: number): T {
