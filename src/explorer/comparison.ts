@@ -9,6 +9,7 @@ import {
 } from '../model/index.ts';
 import type { NodeState } from '../model/node/node.ts';
 import { describeDecision } from '../model/relation/decision.ts';
+import { withExactData } from '../model/relation/exact-json.ts';
 import { nodeKey } from '../model/relation/state-key.ts';
 import { decisionLabel, describeLogEntry } from './labels.ts';
 import { uninterruptedEffects } from './offers.ts';
@@ -165,7 +166,7 @@ export function parseSelectedRun(text: unknown, name: string): RunFile {
     const lines = String(text)
       .split('\n')
       .filter((line) => line.trim() !== '');
-    const [header, ...rest] = lines.map((line) => JSON.parse(line));
+    const [header, ...rest] = lines.map((line) => withExactData(JSON.parse(line)));
     const footer = rest.pop();
     if (header.counterpoint === 'run' && typeof footer.state === 'string')
       return { header, decisions: rest, footer };

@@ -3,6 +3,7 @@ import { basename, extname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type BuildFailure, build, type Plugin } from 'esbuild';
 import { type Instance, UserError } from '../model/index.ts';
+import { sourceText } from '../model/relation/source-text.ts';
 import { icon } from '../reports/page/header.ts';
 import { drawCharts, parameterVariants } from './drawn-charts.ts';
 import type { InPageOptions } from './in-page.ts';
@@ -81,7 +82,7 @@ function entryModule({ from, name }: SystemExport, options: InPageOptions): stri
     `import { inPage } from ${JSON.stringify(`./in-page${extname(import.meta.url)}`)};`,
     `import { ${name} as system } from ${JSON.stringify(from)};`,
     `import { mountExplorer } from '${browserEntry}';`,
-    `const api = inPage(system, ${JSON.stringify(options)});`,
+    `const api = inPage(system, ${sourceText(options)});`,
     'if (api !== undefined) mountExplorer(window, api);',
   ].join('\n');
 }

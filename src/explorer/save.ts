@@ -1,5 +1,6 @@
 /** Converts a session to a run file, or to a replay from which textual traces and diagrams are rendered. */
 import { type RunFile, stateDigest, viewOf } from '../model/index.ts';
+import { exactJson } from '../model/relation/exact-json.ts';
 import { sealRunFile } from '../model/relation/run-checksum.ts';
 import { explainPath } from '../reports/explanation/explain.ts';
 import type { ExplainedReplay } from '../reports/story/causes.ts';
@@ -62,7 +63,7 @@ export function runFileName({ instance, position }: ExplorerSession): string {
 /** The text of the run file: JSON Lines. */
 export function toRunFileText(session: ExplorerSession): string {
   const { header, decisions, footer } = toRunFile(session);
-  return [header, ...decisions, footer].map((line) => `${JSON.stringify(line)}\n`).join('');
+  return [header, ...decisions, footer].map((line) => `${exactJson(line)}\n`).join('');
 }
 
 /** Converts the path to a replay, from which textual traces and diagrams are rendered. */

@@ -2,6 +2,7 @@
 import type { RunFile } from '../index.ts';
 import { UserError } from '../model/data/errors.ts';
 import { isRecord } from '../model/data/schemas.ts';
+import { exactJson, withExactData } from '../model/relation/exact-json.ts';
 import { validateLoops, validateOperations } from '../model/situation/workload-schemas.ts';
 import { validateFaults } from '../simulator/faults/schedule.ts';
 import { decisionLineSchema, footerSchema, headerSchema } from './file-schemas.ts';
@@ -25,7 +26,7 @@ export async function writeRunFile(
 
 /** The text of the run file. */
 export function runFileText({ header, decisions, footer }: RunFile): string {
-  return [header, ...decisions, footer].map((line) => `${JSON.stringify(line)}\n`).join('');
+  return [header, ...decisions, footer].map((line) => `${exactJson(line)}\n`).join('');
 }
 
 /** Reads and validates a run file. Throws a {@link UserError} that names the line and the field. */
@@ -43,16 +44,14 @@ export function parseRunFile(text: string, source: string): RunFile {
       'invalid-run-file',
     );
   const header = parseHeader(first, source);
-  const decisions = rest.map((line) =>
-    parseWithSchema(decisionLineSchema, parseLine(line), line.what),
-  );
+  const decisions = rest.map((line) => validated(decisionLineSchema, parseLine(line), line.what));
   const rawFooter = last && parseLine(last);
   if (last === undefined || !isRecord(rawFooter) || 'decision' in rawFooter)
     throw new UserError(
       `${source} ends without a footer, so it is truncated after ${(last ?? first).number} lines; record it again`,
       'invalid-run-file',
     );
-  return { header, decisions, footer: parseWithSchema(footerSchema, rawFooter, last.what) };
+  return { header, decisions, footer: validated(footerSchema, rawFooter, last.what) };
 }
 
 interface Line {
@@ -70,8 +69,14 @@ function nonEmptyLines(text: string, source: string): readonly Line[] {
     .filter((line) => /[^\s\uFEFF]/.test(line.text));
 }
 
+/** Returns the value itself. Valibot's copy has another key order, and lacks keys such as `constructor`. */
+const validated: typeof parseWithSchema = (schema, value, subject) => {
+  parseWithSchema(schema, value, subject);
+  return value;
+};
+
 function parseLine({ text, what }: Line): unknown {
-  return parseJsonLine(text, what);
+  return withExactData(parseJsonLine(text, what), what);
 }
 
 function parseHeader(line: Line, source: string): RunFile['header'] {
@@ -92,7 +97,7 @@ function parseHeader(line: Line, source: string): RunFile['header'] {
         'of the run file format; this counterpoint reads version 1',
       'invalid-run-file',
     );
-  const header = parseWithSchema(headerSchema, rawHeader, line.what);
+  const header = validated(headerSchema, rawHeader, line.what);
   const { faults, operations, workload } = header;
   if (faults !== undefined) validateFaults(faults, line.what);
   if (operations !== undefined) validateOperations(operations, line.what);

@@ -19,12 +19,14 @@ export function shrinkWalk(
 ): Counterexample {
   const instance = instanceOf(system, walk);
   let steps = 0;
-  const follow = (candidate: GeneratedWalk): FollowedWalk & { readonly fails: boolean } => {
+  const follow = (
+    candidate: GeneratedWalk,
+  ): FollowedWalk & { readonly fails: boolean; readonly skipped?: readonly number[] } => {
     const decisions: Decision[] = [];
     try {
-      const { broken, progress } = followWalk(instance, candidate, decisions, budget);
+      const { broken, progress, skipped } = followWalk(instance, candidate, decisions, budget);
       steps += progress?.continuation?.steps ?? 0;
-      return { fails: broken.includes(property), decisions, progress };
+      return { fails: broken.includes(property), decisions, progress, skipped };
     } catch (thrown) {
       const error = thrown instanceof Error ? thrown.message : String(thrown);
       return { fails: property === errorFailure, decisions, error };
@@ -32,8 +34,14 @@ export function shrinkWalk(
   };
   const violated = instance.properties.find(({ name }) => name === property) as Property;
   const { continuation: _, ...plain } = walk;
-  if (property !== errorFailure && (walk.continuation === undefined || follow(plain).fails)) {
-    const needed = shrinkDecisions(instance, walk.decisions, violated, walk.start);
+  const taken = follow(plain);
+  if (property !== errorFailure && (walk.continuation === undefined || taken.fails)) {
+    const needed = shrinkDecisions(
+      instance,
+      (taken.fails ? taken : walk).decisions,
+      violated,
+      walk.start,
+    );
     const decisions = withoutRounds(instance, needed, violated, walk.start);
     return counterexampleOfWalk(instance, property, walk, { ...plain, decisions }, { decisions });
   }
@@ -45,5 +53,8 @@ export function shrinkWalk(
     property === errorFailure
       ? followed.decisions
       : shrinkDecisions(instance, followed.decisions, target, walk.start);
-  return counterexampleOfWalk(instance, property, walk, smallest, { ...followed, decisions });
+  // Shrinking can leave decisions that are no longer enabled, which would look like a change of the system.
+  const enabled = smallest.decisions.filter((_, index) => !followed.skipped?.includes(index));
+  const stored = { ...smallest, decisions: enabled };
+  return counterexampleOfWalk(instance, property, walk, stored, { ...followed, decisions });
 }

@@ -5,7 +5,8 @@ import { pick, type Random } from '../model/data/random-choice.ts';
 import { withoutClockOrRandom } from '../model/machine/purity.ts';
 import { openImmediateChoices } from '../model/relation/choices.ts';
 import { hasClaimedOperations } from '../model/relation/claims.ts';
-import type { Decision } from '../model/relation/decision.ts';
+import { type Decision, describeDecision } from '../model/relation/decision.ts';
+import { withExactData } from '../model/relation/exact-json.ts';
 import { RandomWalk } from '../model/relation/random-walk.ts';
 import { initialState } from '../model/relation/relation.ts';
 import { viewOf } from '../model/relation/state-view.ts';
@@ -20,6 +21,7 @@ import { fullScope, type Scope } from '../model/system/scope.ts';
 import type { State } from '../model/system/state.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import { prepareSystem } from '../simulator/prepared.ts';
+import { originalOf } from '../simulator/replay/stored-decision.ts';
 import type { ContinuationBudget } from '../simulator/verdicts/continuation.ts';
 import type { Progress } from '../simulator/verdicts/progress.ts';
 import {
@@ -61,11 +63,14 @@ export interface WalkResult {
   readonly properties: readonly PropertyVerdict[];
   /** The decisions that were taken. */
   readonly decisions: readonly Decision[];
+  /** The first decision that was not enabled, counted from 1. The verdict is then that of another walk than the given one. */
+  readonly divergence?: { readonly decision: number; readonly message: string };
 }
 
 /**
  * Replays a walk and evaluates the properties. Decisions that are not enabled are skipped, so a walk remains a
- * regression test after the system is fixed. Exceptions from machines and properties propagate to the caller.
+ * regression test after the system is fixed; `divergence` names the first.
+ * Exceptions from machines and properties propagate to the caller.
  *
  *     runWalk(system, { decisions }).verdict   // 'holds'
  */
@@ -81,15 +86,27 @@ export function runWalk(system: AnySystem, walk: GeneratedWalk): WalkResult {
   } as const;
   validateOptions('runWalk', walk, fields);
   const decisions: Decision[] = [];
-  const { properties, broken, isUndecided, progress } = followWalk(
+  const { properties, broken, isUndecided, progress, skipped } = followWalk(
     instanceOf(system, walk),
     walk,
     decisions,
   );
   const verdict = broken.length > 0 ? 'violated' : isUndecided ? 'unknown' : 'holds';
   const reason = verdict === 'holds' ? undefined : progress?.ending.reason;
-  return { verdict, properties, decisions, ...(reason !== undefined && { reason }) };
+  const [first] = skipped;
+  return {
+    verdict,
+    properties,
+    decisions,
+    ...(reason !== undefined && { reason }),
+    ...(first !== undefined && { divergence: divergenceAt(first, walk) }),
+  };
 }
+
+const divergenceAt = (index: number, { decisions }: GeneratedWalk) => ({
+  decision: index + 1,
+  message: `the walk diverges at decision ${index + 1} of ${decisions.length}, which is not enabled: ${describeDecision(decisions[index] as Decision)}`,
+});
 
 /** What a walk and its continuation have shown. */
 export interface WalkVerdicts {
@@ -100,31 +117,41 @@ export interface WalkVerdicts {
   readonly progress: Progress | undefined;
 }
 
-/** Applies the enabled decisions up to the first violation. Each step that completes is appended to `applied`. */
+/**
+ * Applies the enabled decisions up to the first violation; `skipped` has the indexes of the others. Each step that
+ * completes is appended to `applied`.
+ */
 export function followWalk(
   instance: Instance,
   { start = 0, decisions, continuation }: GeneratedWalk,
   applied: Decision[],
   budget?: ContinuationBudget,
-): WalkVerdicts {
+): WalkVerdicts & { readonly skipped: readonly number[] } {
   const evaluator = createPropertyEvaluator(instance);
   return withoutClockOrRandom(() => {
     let { state } = initialState(instance, { start });
     let evaluated = state;
     let holds = evaluator.evaluateState(state);
     const step: Decision[] = [];
-    for (const decision of decisions) {
-      const next = holds ? applyIfEnabled(instance, state, decision) : undefined;
-      if (next === undefined) continue;
+    const skipped: number[] = [];
+    for (const [index, stored] of withExactData(decisions, 'the walk').entries()) {
+      if (!holds) break;
+      let next = applyIfEnabled(instance, state, stored);
+      const original = next ? undefined : originalOf(instance, state, stored);
+      next ??= original && applyIfEnabled(instance, state, original);
+      if (next === undefined) {
+        skipped.push(index);
+        continue;
+      }
       state = next;
-      step.push(decision);
+      step.push(original ?? stored);
       if (openImmediateChoices(instance, state).length > 0) continue;
       if (!isWithinBoundary(instance, state)) break;
       holds = evaluator.evaluateState(state);
       evaluated = state;
       applied.push(...step.splice(0));
     }
-    return endWalk(instance, evaluated, evaluator, continuation, applied, budget);
+    return { ...endWalk(instance, evaluated, evaluator, continuation, applied, budget), skipped };
   });
 }
 

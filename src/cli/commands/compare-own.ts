@@ -4,6 +4,7 @@ import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { writeText } from '../../files/index.ts';
 import { UserError } from '../../index.ts';
+import { exactJson } from '../../model/relation/exact-json.ts';
 import { paint, paintVerdict, table, wrapText } from '../../reports/text/layout.ts';
 import type { BenchmarkResult } from '../../studies/benchmark/benchmark.ts';
 import { benchmarkBlocks } from '../../studies/benchmark/benchmark-blocks.ts';
@@ -94,7 +95,7 @@ export async function compareOwn(
   const results = { systems: specifiers, verdict, ...found };
   await writeText(
     data,
-    `${JSON.stringify({ counterpoint: 'comparison', version: 1, ...results })}\n`,
+    `${exactJson({ counterpoint: 'comparison', version: 1, ...results })}\n`,
     io,
   );
   if (json) io.out(jsonDocument({ page, markdown, data, quick, ...results }));

@@ -3,6 +3,7 @@ import { dirname, relative, resolve } from 'node:path';
 import { writeText } from '../../files/index.ts';
 import { exists } from '../../files/reading.ts';
 import type { FuzzOptions, GeneratedWalk, Violation } from '../../fuzzing/index.ts';
+import { sourceText } from '../../model/relation/source-text.ts';
 import type { NamedSystem } from '../arguments/system-argument.ts';
 import { isWorkflowFile } from '../arguments/workflow-argument.ts';
 import type { Io } from '../io.ts';
@@ -61,7 +62,7 @@ function regressionTest(violation: Violation, subject: TestSubject, campaign: Fu
   };
   const { imports, system } = subjectOf(subject, walk === undefined ? ['run'] : []);
   const isRun = walk === undefined;
-  const stored = isRun ? JSON.stringify(options, undefined, 2) : walkText(walk);
+  const stored = isRun ? sourceText(options, '  ') : walkText(walk);
   return `${[
     ...imports,
     `import { ${isRun ? 'fuzzAgain, type GeneratedRun' : 'fuzzAgain, type GeneratedWalk, runWalk'} } from 'counterpoint/fuzzing';`,
@@ -71,11 +72,7 @@ function regressionTest(violation: Violation, subject: TestSubject, campaign: Fu
     `const stored: ${isRun ? 'GeneratedRun' : 'GeneratedWalk'} = ${stored};`,
     '',
     `test(${stringLiteral(`${property}, found by fuzzing`)}, () => {`,
-    `  const { verdict, properties } = ${isRun ? 'run' : 'runWalk'}(system, stored);`,
-    `  expect({ verdict, broken: properties.filter((one) => one.verdict === 'violated') }).toEqual({`,
-    `    verdict: 'holds',`,
-    `    broken: [],`,
-    `  });`,
+    ...(isRun ? runAssertion : walkAssertion),
     '  // A change of the code can lead the stored run past the bug, so the search is repeated.',
     `  const again = fuzzAgain(system, ${stringLiteral(property)}, ${fieldsText(campaign, isRun)});`,
     `  expect(again).toEqual({ verdict: 'holds' });`,
@@ -83,10 +80,26 @@ function regressionTest(violation: Violation, subject: TestSubject, campaign: Fu
   ].join('\n')}\n`;
 }
 
+const runAssertion = [
+  '  const { verdict, properties } = run(system, stored);',
+  `  expect({ verdict, broken: properties.filter((one) => one.verdict === 'violated') }).toEqual({`,
+  `    verdict: 'holds',`,
+  '    broken: [],',
+  '  });',
+];
+
+/** What is left of a walk that diverges is still a run of the system, so a violation in it counts. */
+const walkAssertion = [
+  '  const { verdict, properties, divergence } = runWalk(system, stored);',
+  '  if (divergence) console.warn(divergence.message);',
+  `  expect({ verdict, broken: properties.filter((one) => one.verdict === 'violated') }).toEqual({`,
+  `    verdict: divergence ? expect.stringMatching(/holds|unknown/) : 'holds',`,
+  '    broken: [],',
+  '  });',
+];
+
 function fieldsText(campaign: FuzzOptions, isRun: boolean): string {
-  const fields = Object.entries(campaign).map(
-    ([name, value]) => `${name}: ${JSON.stringify(value)}`,
-  );
+  const fields = Object.entries(campaign).map(([name, value]) => `${name}: ${sourceText(value)}`);
   if (isRun) fields.push('near: stored');
   return fields.length === 0 ? '{}' : `{ ${fields.join(', ')} }`;
 }
@@ -94,8 +107,8 @@ function fieldsText(campaign: FuzzOptions, isRun: boolean): string {
 /** Formats a walk as source code, with one line per operation and decision. */
 function walkText(walk: GeneratedWalk): string {
   const fields = Object.entries(walk).map(([name, value]) => {
-    if (!Array.isArray(value)) return `  ${name}: ${JSON.stringify(value)},\n`;
-    return `  ${name}: [\n${value.map((item) => `    ${JSON.stringify(item)},\n`).join('')}  ],\n`;
+    if (!Array.isArray(value)) return `  ${name}: ${sourceText(value)},\n`;
+    return `  ${name}: [\n${value.map((item) => `    ${sourceText(item)},\n`).join('')}  ],\n`;
   });
   return `{\n${fields.join('')}}`;
 }

@@ -2,6 +2,7 @@
  * Encodes a run as a URL fragment: the compressed run file without its system's name. Works in Node and in browsers.
  */
 import { type RunFile, UserError } from '../../model/index.ts';
+import { exactJson, withExactData } from '../../model/relation/exact-json.ts';
 
 /** The maximum decompressed size of a link: enough for tens of thousands of decisions. */
 const maxBytes = 5_000_000;
@@ -14,7 +15,7 @@ type LinkedRun = Omit<RunFile, 'header'> & {
 export function serializeForLink({ header, decisions, footer }: RunFile): string {
   const { system: _, module: _module, ...rest } = header;
   const linked: LinkedRun = { header: rest, decisions, footer };
-  return JSON.stringify(linked);
+  return exactJson(linked);
 }
 
 /** The URL fragment for the run. */
@@ -30,7 +31,7 @@ export async function linkOf(file: RunFile): Promise<string> {
 
 /** Decodes a link into a run of the named system. Throws a {@link UserError} if the link is invalid. */
 export async function linkedRun(text: string, system: string): Promise<RunFile> {
-  const { header, ...rest } = JSON.parse(await unpack(text)) as LinkedRun;
+  const { header, ...rest } = withExactData<LinkedRun>(JSON.parse(await unpack(text)), 'the link');
   return { header: { ...header, system }, ...rest };
 }
 

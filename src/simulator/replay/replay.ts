@@ -4,9 +4,11 @@ import { UserError } from '../../model/data/errors.ts';
 import { formatValue } from '../../model/data/fields.ts';
 import type { Executed } from '../../model/node/node.ts';
 import { openImmediateChoices } from '../../model/relation/choices.ts';
+import type { Decision } from '../../model/relation/decision.ts';
+import { withExactData } from '../../model/relation/exact-json.ts';
 import { maskedReason, unmasked } from '../../model/relation/masking.ts';
 import { ImpossibleDecision } from '../../model/relation/node-step.ts';
-import { apply, initialState } from '../../model/relation/relation.ts';
+import { type ApplyOptions, apply, initialState } from '../../model/relation/relation.ts';
 import { viewOf } from '../../model/relation/state-view.ts';
 import type { RunFile, TraceEntry } from '../../model/relation/trace.ts';
 import { withWorkload } from '../../model/situation/workload.ts';
@@ -21,6 +23,7 @@ import { classifyFinalState, type Ending } from '../verdicts/outcome.ts';
 import { changedTraffic } from './changed-traffic.ts';
 import { withMigratedTransactions } from './migrate-transactions.ts';
 import { asRecorded, matchesRecording } from './recorded-run.ts';
+import { originalOf } from './stored-decision.ts';
 
 export interface Replay {
   readonly system: string;
@@ -89,7 +92,7 @@ export function replayPrefix(system: AnySystem, stored: RunFile): ReplayedPrefix
       'invalid-run-file',
     );
   return asRecorded(system, stored, () =>
-    applyDecisions(system, withMigratedTransactions(system, stored)),
+    applyDecisions(system, withMigratedTransactions(system, withExactData(stored))),
   );
 }
 
@@ -119,7 +122,7 @@ function applyDecisions(system: AnySystem, file: RunFile): ReplayedPrefix {
   let divergence: Divergence | undefined;
   for (const [index, { atUs, decision }] of decisions.entries()) {
     try {
-      const step = apply(instance, state, decision, options);
+      const step = applyStored(instance, state, decision, options);
       clock.now = atUs ?? clock.now;
       // A state with a pending immediate choice is in the middle of a step, so no property is evaluated in it.
       if (openImmediateChoices(instance, step.state).length === 0) {
@@ -128,7 +131,7 @@ function applyDecisions(system: AnySystem, file: RunFile): ReplayedPrefix {
         before = after;
       }
       ({ state } = step);
-      const entry = { decision, effects: step.effects };
+      const entry = { decision: step.decision, effects: step.effects };
       trace.push(atUs === undefined ? entry : { atUs, ...entry });
     } catch (error) {
       const message = error instanceof Error ? error.message : String(error);
@@ -169,6 +172,16 @@ function applyDecisions(system: AnySystem, file: RunFile): ReplayedPrefix {
     ...(isComplete ? targetProperty(instance.properties, header, violated) : {}),
   };
   return { replay: replayed, divergence, instance, last: state, classified };
+}
+
+function applyStored(instance: Instance, state: State, stored: Decision, options: ApplyOptions) {
+  try {
+    return { decision: stored, ...apply(instance, state, stored, options) };
+  } catch (error) {
+    const decision = originalOf(instance, state, stored);
+    if (decision === undefined) throw error;
+    return { decision, ...apply(instance, state, decision, options) };
+  }
 }
 
 /** The deadlines that the file's times can decide. A check has chosen its times for one property, and says nothing of others. */

@@ -1,5 +1,6 @@
 /** Puts the parts of the cluster view together, in a shadow root with its own style. */
 import type { RunFile } from '../../../model/index.ts';
+import { withExactData } from '../../../model/relation/exact-json.ts';
 import type {
   ClusterAction,
   ClusterApi,
@@ -248,7 +249,7 @@ class ClusterView {
     const lines = text
       ?.trimEnd()
       .split('\n')
-      .map((line) => JSON.parse(line));
+      .map((line) => withExactData(JSON.parse(line)));
     return lines && { header: lines[0], decisions: lines.slice(1, -1), footer: lines.at(-1) };
   }
 
