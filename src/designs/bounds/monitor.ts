@@ -129,14 +129,13 @@ export function boundsMonitor(instance: Instance, parts: Parts, bounds: RunBound
     return recovery?.atUs === atUs ? Math.max(atUs, recovery.latestUs) : atUs;
   }
 
-  /** Whether a replay waits for a timer that the bounds let fire at any time. */
-  function isArbitrary({ timers }: Past, { decision, before, plannedUs }: RunStep): boolean {
-    if (decision.type !== 'fire') return false;
-    if (skipsElections && !timers.has(keyOf(decision))) return true;
-    const timer =
-      plannedUs === undefined ? undefined : requests.serviceTimer(before, decision.process);
+  function mayFireEarly(state: State, { process }: Fire): boolean {
+    const timer = requests.serviceTimer(state, process);
     return Boolean(timer?.isAnyTime || timer?.probe);
   }
+
+  const awaitsElection = ({ timers }: Past, { decision }: RunStep): boolean =>
+    skipsElections && decision.type === 'fire' && !timers.has(keyOf(decision));
 
   /** Lets time pass that counts for no wait. */
   function skipTime(past: Past, toUs: number): void {
@@ -202,7 +201,7 @@ export function boundsMonitor(instance: Instance, parts: Parts, bounds: RunBound
 
   function take(past: Past, step: RunStep): void {
     const { decision, effects, before, after, atUs = 0 } = step;
-    if (atUs > past.nowUs && isArbitrary(past, step)) {
+    if (atUs > past.nowUs && awaitsElection(past, step)) {
       passTime(past, before, step.plannedUs ?? 0);
       skipTime(past, atUs);
     } else passTime(past, before, atUs);
@@ -242,6 +241,7 @@ export function boundsMonitor(instance: Instance, parts: Parts, bounds: RunBound
       lateTimer,
       lostRequests: attempts.lostRequests,
       key: [timeouts, pauses.length, past.outcomes.size].join(),
+      mayFireEarly,
       after: (step) => changed(past, (next) => take(next, step)),
       until: (state, atUs) =>
         changed(past, (next) => {

@@ -1,6 +1,7 @@
 /** Explains a violation: the values that make the property false, and the steps that caused them. */
 
 import { callReaderOf } from '../../model/calls/reader.ts';
+import { withExactData } from '../../model/relation/exact-json.ts';
 import { credentialMask, maskedReason } from '../../model/relation/masking.ts';
 import type { Path } from '../../model/relation/path.ts';
 import { apply, initialState } from '../../model/relation/relation.ts';
@@ -9,6 +10,7 @@ import type { RunFile } from '../../model/relation/trace.ts';
 import { withWorkload } from '../../model/situation/workload.ts';
 import { type Instance, instantiate } from '../../model/system/instance.ts';
 import { propertiesAndLemmas } from '../../model/system/lemmas.ts';
+import { isQueue } from '../../model/system/network.ts';
 import type { OpaqueExecution } from '../../model/system/opaque-execution.ts';
 import { isTemporal, type Property } from '../../model/system/property.ts';
 import type { State } from '../../model/system/state.ts';
@@ -38,7 +40,7 @@ import { slice } from './slice.ts';
 export function explain(system: AnySystem, file: RunFile): ExplainedReplay {
   if (system.execution !== undefined) return explainOpaque(system, system.execution, file);
   const replayed = replay(system, file);
-  const { header } = file;
+  const header = withExactData(file.header);
   const instance = withWorkload(instantiate(system, header.parameters), header);
   const options = header.copies === undefined ? {} : { copies: header.copies };
   const states = [initialState(instance, { ...options, start: header.start ?? 0 }).state];
@@ -121,7 +123,13 @@ export function explainPath(
   const loopsFrom = replayed.about?.loopsFrom;
   const isAboutProgress =
     property === undefined || property.kind === 'alwaysPossible' || isTemporal(property);
-  const { steps, isComplete } = slice(path, { parts, isAboutProgress, loopsFrom });
+  const { steps, isComplete } = slice(path, {
+    parts,
+    isAboutProgress,
+    loopsFrom,
+    isMinimal: file?.header.origin === 'check',
+    hasQueues: isQueue(instance.network),
+  });
   const components = nodesWithInternals(path);
   const abstract = property === undefined ? [] : abstractParts(property, viewAt(to));
   const lemmas = (instance.system.lemmas ?? []) as readonly Property[];

@@ -1,6 +1,8 @@
 /** Selects the steps that explain a violation: a backward slice (Weiser 1981) from what the property reads. */
 
 import { literal } from '../../model/data/value-text.ts';
+import { nodeOfAddress } from '../../model/machine/effects.ts';
+import type { Envelope } from '../../model/node/node.ts';
 import type { Path } from '../../model/relation/path.ts';
 import type { TraceEntry } from '../../model/relation/trace.ts';
 import { isFault } from '../story/story.ts';
@@ -15,8 +17,14 @@ export interface SliceCriterion {
   readonly isAboutProgress: boolean;
   /** For a lasso: the number of steps before its cycle. */
   readonly loopsFrom: number | undefined;
+  /** Whether the path has no step to spare, as that of a check. */
+  readonly isMinimal: boolean;
+  /** Whether a message can arrive only after the earlier ones of its link have arrived or are lost. */
+  readonly hasQueues: boolean;
 }
 
+/** If more faults than this repeat an earlier one, with the same message and link, each is shown once. */
+const maxRepeatedFaults = 20;
 /** Beyond this many steps besides the faults, the most remote causes are left out. */
 const maxSteps = 80;
 /** Only so many of the last steps are analysed, since comparing states takes time in proportion to their size. */
@@ -25,8 +33,9 @@ const maxAnalysedSteps = 3000;
 /** The indexes of the selected steps in order, and whether these are all the causes. */
 export function slice(
   path: Path,
-  { parts, isAboutProgress, loopsFrom }: SliceCriterion,
+  criterion: SliceCriterion,
 ): { readonly steps: readonly number[]; readonly isComplete: boolean } {
+  const { parts, isAboutProgress, loopsFrom, isMinimal } = criterion;
   const { trace, states } = path;
   const first = Math.max(0, trace.length - maxAnalysedSteps);
   const graph = dependenciesOf(
@@ -45,17 +54,15 @@ export function slice(
   for (const step of analysed) firstFirings.set(firingOf(step), step);
   const isNews = (step: number): boolean =>
     firstFirings.get(firingOf(step)) === step || kindOf(trace[step] as TraceEntry) === undefined;
-  const faults = oneOfEachKind(
-    trace,
-    [...trace.keys()].filter((step) => isFault(trace[step] as TraceEntry)),
-  );
+  const faults = faultsOf(trace, criterion);
   // A Set iterates in the order of insertion, so this is a breadth-first search, and the nearest causes come first.
   const causes = new Set([
     ...(isAboutProgress ? [] : analysed.slice(0, 1)),
     ...changes.flatMap((steps) => steps.slice(0, 1)),
     ...analysed.filter((step) => loopsFrom !== undefined && step >= loopsFrom),
     ...changes.flat(),
-    ...faults,
+    // A run loses many messages by chance, whose senders would crowd out the causes of the violation.
+    ...faults.filter((step) => isMinimal || trace[step]?.decision.type !== 'drop'),
     ...(isAboutProgress || changes.length === 0
       ? oneOfEachKind(trace, analysed.filter(isNews))
       : []),
@@ -67,6 +74,24 @@ export function slice(
     steps: [...faults, ...others.slice(0, maxSteps)].sort((a, b) => a - b),
     isComplete: first === 0 && others.length <= maxSteps,
   };
+}
+
+/** The faults, with the messages that a crash or a partition has cost if later steps need their loss. */
+function faultsOf(
+  trace: readonly TraceEntry[],
+  { isMinimal, hasQueues }: SliceCriterion,
+): readonly number[] {
+  const linkOf = ({ from, to }: Envelope) => `${nodeOfAddress(from)} ${nodeOfAddress(to)}`;
+  const lastDeliveries = new Map<string, number>();
+  for (const [step, { decision }] of trace.entries())
+    if (hasQueues && decision.type === 'deliver') lastDeliveries.set(linkOf(decision), step);
+  const isNeededLoss = ({ decision }: TraceEntry, step: number): boolean =>
+    decision.type === 'drop' && (isMinimal || step < (lastDeliveries.get(linkOf(decision)) ?? 0));
+  const all = trace.flatMap((entry, step) =>
+    isFault(entry) || isNeededLoss(entry, step) ? step : [],
+  );
+  const distinct = oneOfEachKind(trace, all);
+  return isMinimal || all.length - distinct.length <= maxRepeatedFaults ? all : distinct;
 }
 
 /** The steps that changed the part. If it goes back and forth, each change counts once. */

@@ -38,8 +38,9 @@ export function actSentence(act: Act): string {
     return `${start}${rest === '' ? '' : `; ${isOtherProcess ? '' : `${subject} `}${rest}`}${end}.`;
   }
   const parenthesis = stateChange === '' ? '' : ` (${stateChange})`;
-  if (verbs.length === 0 && stateChange === '' && end === '' && change !== undefined)
-    return `${start}; ${isPlural ? 'they stay' : 'it stays'} ${describeState(change)}.`;
+  // A machine without named states has no state to stay in, and its context may have changed.
+  if (verbs.length === 0 && stateChange === '' && end === '' && change?.after)
+    return `${start}; ${isPlural ? 'they stay' : 'it stays'} in ${change.after}.`;
   const [first, ...remainingVerbs] = verbs;
   if (first === undefined) return `${start}${parenthesis}${end}.`;
   return `${joinVerbs([`${start}${parenthesis}`, first, ...remainingVerbs])}${end}.`;
@@ -185,11 +186,6 @@ function describeAction(action: Action, isPlural: boolean): string {
     case 'follow':
       return `${action.process} goes ${describeTransition(action.change)}`;
   }
-}
-
-/** Describes the state after a change, such as `in collecting`; `as it was` for a machine without named states. */
-function describeState({ after }: Change): string {
-  return after === '' ? 'as it was' : `in ${after}`;
 }
 
 /** Formats a state change as `working -> voting`; empty if the state is unchanged. */

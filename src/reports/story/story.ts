@@ -156,8 +156,8 @@ export function isFault({ decision }: TraceEntry): boolean {
     case 'deliver':
       return decision.duplicate === true;
     case 'drop':
-      // A drop with a cause is not a new fault: the crash or partition behind it appears earlier in the trace.
-      return decision.cause === undefined;
+      // A drop by a crash or a partition is not a new fault: its cause appears earlier in the trace.
+      return decision.cause !== 'down' && decision.cause !== 'cut';
     case 'fire':
     case 'choose':
     case 'invoke':

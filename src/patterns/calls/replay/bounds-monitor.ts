@@ -43,6 +43,8 @@ export interface BoundsMonitor {
   readonly lostRequests: readonly string[];
   /** Equal for runs that have used the same part of the bounds. */
   readonly key: string;
+  /** Whether the bounds let this timer fire before its delay has passed, as an eviction or the probe of a session. */
+  mayFireEarly(state: State, timer: Fire): boolean;
   after(step: RunStep): BoundsMonitor;
   /** The monitor after a last wait in this state. */
   until(state: State, atUs: number): BoundsMonitor;

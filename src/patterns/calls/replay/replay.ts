@@ -131,7 +131,7 @@ function followPath(
   const after = (parent: Candidate, move: Move, hint?: Hint): Candidate => {
     const progress = parent.progress + Number(hint !== undefined);
     const nextMs = hints[progress]?.atMs ?? endMs ?? 0;
-    const clock = parent.clock && clockAfter(parent.clock, move, hint, nextMs);
+    const clock = parent.clock && clockAfter(parent.clock, move, hint, nextMs, parent.monitor);
     const endings = endingsAfter(parent.endings ?? [], move, hint);
     let monitor = parent.monitor && monitorAfter(parent.monitor, move, clock, hint);
     if (endings && endings !== parent.endings)

@@ -1,10 +1,11 @@
 /** The times of the decisions that replay a timed path at the message level. */
 import type { Witness } from '../../../checker/search/paths.ts';
 import type { Executed } from '../../../model/node/node.ts';
+import type { State } from '../../../model/system/state.ts';
 import { boundsOf } from '../../../model/system/ticks.ts';
 import { toMicroseconds } from '../../../simulator/kernel/sampling.ts';
 import type { PathStep } from '../engines/explicit/space.ts';
-import type { IdleSpan } from './bounds-monitor.ts';
+import type { BoundsMonitor, IdleSpan } from './bounds-monitor.ts';
 import type { Hint } from './hints.ts';
 import type { Move } from './moves.ts';
 
@@ -26,14 +27,16 @@ export function startClock(effects: readonly Executed[]): Clock {
 }
 
 /**
- * A move has the time of its hint, and a deviation that of the move before. No timer fires early: if
- * one is armed later than in the path, it delays what follows. `nextMs` is the time of the next hint.
+ * A move has the time of its hint, and a deviation that of the move before. A timer fires early only if the bounds
+ * allow it. If another is armed later than in the path, it delays what follows.
+ * `nextMs` is the time of the next hint.
  */
 export function clockAfter(
   clock: Clock,
   move: Move,
   hint: Hint | undefined,
   nextMs: number,
+  monitor: BoundsMonitor | undefined,
 ): Clock {
   let { nowUs, longestDelayUs } = clock;
   const dueAt = new Map(clock.dueAt);
@@ -41,7 +44,10 @@ export function clockAfter(
   const atUs = move.decisions.map((decision, at) => {
     // A restart that is part of the move of its crash cannot come after the next one.
     if (decision.type === 'restart' && at > 0) plannedMs = Math.min(hint?.restartAtMs ?? 0, nextMs);
-    const due = decision.type === 'fire' && dueAt.get(`${decision.process} ${decision.timer}`);
+    const due =
+      decision.type === 'fire' &&
+      !(hint && monitor?.mayFireEarly(move.states[at] as State, decision)) &&
+      dueAt.get(`${decision.process} ${decision.timer}`);
     const planned = plannedMs === undefined ? nowUs : toMicroseconds(plannedMs);
     nowUs = Math.max(nowUs, planned, due || 0);
     // An obligation may have begun that much later. A recovery begins none.
