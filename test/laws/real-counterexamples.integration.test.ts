@@ -1,8 +1,10 @@
 /** The first law of docs/semantics.md: no violation rests on a copy that only the check has dropped. */
+
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { assign, emit } from 'xstate';
 import { check, type RunFile, replay, send, verify } from '../../src/index.ts';
+import { explain } from '../../src/reports/explanation/explain.ts';
 import { below, pair, periodically } from '../checker/timer-systems.ts';
 import {
   type CountingRecipe,
@@ -47,11 +49,16 @@ const correct: CountingRecipe = {
   losses: {},
 };
 
-test('a limit of the user keeps its verdict', () => {
+test('a limit of the user keeps its verdict, and the trace shows the drop', () => {
   const verdicts = [1, 2, 3].map(
     (copies) => check(countingSystem(correct), { scope: { copies } }).verdict,
   );
   expect(verdicts).toEqual(['violated', 'violated', 'holds']);
+  const system = countingSystem(correct);
+  const file = check(system, { scope: { copies: 2 } }).properties[0]?.counterexample as RunFile;
+  expect(explain(system, file).causes.rows.at(-1)?.changes.join()).toMatch(
+    /ACK.*dropped.*copies=2/,
+  );
 });
 
 test('a proof says so if it rests on dropped copies', () => {

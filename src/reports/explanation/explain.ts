@@ -25,6 +25,7 @@ import { serviceTrace } from '../trace/service-trace.ts';
 import { isFailure, withCalls } from '../trace/violation.ts';
 import { nodesWithInternals } from './calls.ts';
 import { changesIn } from './changes.ts';
+import { neededDrops } from './drops.ts';
 import { abstractParts, factsAbout, partsRead, partsReadBy } from './facts.ts';
 import { outlineOf } from './outline.ts';
 import { outlineRows } from './outline-rows.ts';
@@ -123,7 +124,9 @@ export function explainPath(
   const loopsFrom = replayed.about?.loopsFrom;
   const isAboutProgress =
     property === undefined || property.kind === 'alwaysPossible' || isTemporal(property);
+  const drops = callReaderOf(instance.system) ? [] : neededDrops(instance, path, file);
   const { steps, isComplete } = slice(path, {
+    dropping: drops.map(({ step }) => step),
     parts,
     isAboutProgress,
     loopsFrom,
@@ -134,8 +137,10 @@ export function explainPath(
   const abstract = property === undefined ? [] : abstractParts(property, viewAt(to));
   const lemmas = (instance.system.lemmas ?? []) as readonly Property[];
   const readCalls = callReaderOf(instance.system);
-  const changesOf = (row: readonly number[]) =>
-    changesIn(row, path, { parts, abstract, components });
+  const changesOf = (row: readonly number[]) => [
+    ...changesIn(row, path, { parts, abstract, components }),
+    ...drops.flatMap(({ step, text }) => (row.includes(step) ? text : [])),
+  ];
   const isProtocol = readCalls === undefined && components.size === 0;
   // A check has no step to spare, and neither has a run whose steps are all causes.
   const isLong =
@@ -156,6 +161,7 @@ export function explainPath(
         ? outlineRows(path, outline, changesOf)
         : rowsOf(path, steps, loopsFrom).map((row) => ({ ...row, changes: changesOf(row.steps) })),
       isComplete: isComplete && !outline,
+      ...(drops.length > 0 && { drops }),
       ...(outline && { roundFrom: outline.round[0] ?? to }),
     },
   };

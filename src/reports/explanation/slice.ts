@@ -21,6 +21,8 @@ export interface SliceCriterion {
   readonly isMinimal: boolean;
   /** Whether a message can arrive only after the earlier ones of its link have arrived or are lost. */
   readonly hasQueues: boolean;
+  /** The steps in which the limit on copies drops a message. */
+  readonly dropping: readonly number[];
 }
 
 /** If more faults than this repeat an earlier one, with the same message and link, each is shown once. */
@@ -79,7 +81,7 @@ export function slice(
 /** The faults, with the messages that a crash or a partition has cost if later steps need their loss. */
 function faultsOf(
   trace: readonly TraceEntry[],
-  { isMinimal, hasQueues }: SliceCriterion,
+  { isMinimal, hasQueues, dropping }: SliceCriterion,
 ): readonly number[] {
   const linkOf = ({ from, to }: Envelope) => `${nodeOfAddress(from)} ${nodeOfAddress(to)}`;
   const lastDeliveries = new Map<string, number>();
@@ -88,7 +90,7 @@ function faultsOf(
   const isNeededLoss = ({ decision }: TraceEntry, step: number): boolean =>
     decision.type === 'drop' && (isMinimal || step < (lastDeliveries.get(linkOf(decision)) ?? 0));
   const all = trace.flatMap((entry, step) =>
-    isFault(entry) || isNeededLoss(entry, step) ? step : [],
+    isFault(entry) || isNeededLoss(entry, step) || dropping.includes(step) ? step : [],
   );
   const distinct = oneOfEachKind(trace, all);
   return isMinimal || all.length - distinct.length <= maxRepeatedFaults ? all : distinct;

@@ -29,6 +29,8 @@ export interface Causes {
   readonly isComplete: boolean;
   /** Present if the rows only outline a long run without progress: the step with which one round of its routine begins. */
   readonly roundFrom?: number;
+  /** @internal The messages that the limit on copies has dropped. The rows have them too. */
+  readonly drops?: readonly { readonly step: number; readonly text: string }[];
 }
 
 /** A replay whose story and diagram show only the causes of its violation. */

@@ -32,7 +32,7 @@ export function failureText(
 ): string {
   const { title, name = 'the run is stuck', locate, showsAllSteps } = options;
   const { causes, calls: _, ...replayed } = source;
-  const { property, facts } = causes;
+  const { property, facts, drops = [] } = causes;
   const [extent, steps] = showsAllSteps
     ? [pluralize(source.trace.length, 'step'), fullTraceText(replayed, io)]
     : [describeSelection(source), rowsText(causesParagraphs(source), io)];
@@ -41,6 +41,8 @@ export function failureText(
       ? failureHeading(name, undefined, [], io)
       : failureHeading(property.name, locate(property.name), meaningOf(property), io),
     wrapText(`${title} (${extent}):`, io.width) + steps,
+    showsAllSteps &&
+      drops.map(({ step, text }) => wrapText(`In step ${step + 1}, ${text}.`, io.width)).join(''),
     [
       facts.length === 0
         ? ''
