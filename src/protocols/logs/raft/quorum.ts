@@ -2,12 +2,18 @@
 
 import type { Address } from '../../../model/machine/effects.ts';
 import type { RaftView } from './observer.ts';
-import { isServer } from './observer.ts';
+import { isServer, liveServers } from './observer.ts';
 
 /** Whether two nodes are connected in both directions. */
 export function reaches(view: RaftView, a: Address, b: Address): boolean {
   return a === b || (view.isConnected(a, b) && view.isConnected(b, a));
 }
+
+/** The live servers that this one reaches, including itself. */
+export const serversReachedBy = (view: RaftView, server: Address): readonly Address[] =>
+  liveServers(view)
+    .map(({ address }) => address)
+    .filter((other) => reaches(view, server, other));
 
 /** A majority of servers that are up and all reach each other, if there is one. */
 export function quorumOf(view: RaftView): readonly Address[] | undefined {

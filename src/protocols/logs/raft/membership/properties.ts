@@ -13,7 +13,7 @@ import {
   leadersOf,
   missingIndexes,
 } from '../properties.ts';
-import { findQuorum } from '../quorum.ts';
+import { findQuorum, serversReachedBy } from '../quorum.ts';
 import {
   type Configuration,
   isJoint,
@@ -93,7 +93,10 @@ export const durabilityOverConfigurations = invariant<RaftView>(
 
 export const progressOverConfigurations = alwaysPossible<RaftView>(
   'progress',
-  (view) => leadersOf(view).some(hasCommittedInTerm) || hasAppliedOfLastTerm(view),
+  (view) =>
+    leadersOf(view).some(
+      (leader) => hasCommittedInTerm(leader) && reachesQuorum(view, leader.address),
+    ) || hasCommittedInFinalTerm(view),
   {
     description:
       'A live, connected quorum of all active configurations can always elect a leader that commits an entry.',
@@ -102,14 +105,16 @@ export const progressOverConfigurations = alwaysPossible<RaftView>(
   },
 );
 
+/** Whether the server reaches a live quorum of the latest applied configuration. */
+export const reachesQuorum = (view: RaftView, server: Address): boolean =>
+  isQuorum(appliedConfiguration(view).voters, serversReachedBy(view, server));
+
 /**
- * Whether an entry of the latest term has been applied. That term's leader may have stepped down since, for example
- * after committing its own removal.
+ * A leader steps down when it commits its own removal, and in the final term of a check it can have no successor. So an
+ * entry of that term counts without a leader. An entry of an earlier term does not, since an election is still due.
  */
-function hasAppliedOfLastTerm(view: RaftView): boolean {
-  const lastTerm = Math.max(...liveServers(view).map(({ context }) => context.term));
-  return Object.values(view.observed.entries).some(({ term }) => term === lastTerm);
-}
+const hasCommittedInFinalTerm = (view: RaftView): boolean =>
+  Object.values(view.observed.entries).some(({ term }) => term === view.parameters.terms);
 
 /** Whether this leader still has an admin request in progress. A removed leader finishes by stepping down. */
 function hasAdminRequest({ address, context }: LiveServer): boolean {
@@ -142,17 +147,27 @@ function isTransferringLeadership(view: RaftView): boolean {
   );
 }
 
+/** A target may have led before, or be the one that hands over. So only the latest leader counts, and only at rest. */
+function isLedByTarget(view: RaftView): boolean {
+  const orders = String(view.parameters.orders).split(/\s+/);
+  const latestTerm = Math.max(...Object.keys(view.observed.leaders).map(Number));
+  return leadersOf(view).some(
+    ({ address, context: { term, transfer } }) =>
+      term >= latestTerm &&
+      transfer === null &&
+      orders.some((order) => order.endsWith(`>${address}`)),
+  );
+}
+
 export const transferCanComplete = alwaysPossible<RaftView>(
   'leadership transfer',
-  ({ observed: { leaders }, parameters: { orders } }) =>
-    Object.values(leaders).some((leader) => String(orders).includes(`>${leader}`)),
+  isLedByTarget,
   {
     description:
       'A leadership transfer can elect its target even if only heartbeat timers fire (dissertation 3.10).',
     from: (view) => hasTermLeft(view) && isTransferringLeadership(view),
-    without: (decision) =>
-      decision.type === 'restart' ||
-      decision.type === 'mend' ||
-      (decision.type === 'fire' && decision.timer !== 'heartbeat'),
+    without: (decision) => decision.type === 'fire' && decision.timer !== 'heartbeat',
+    // TimeoutNow is sent once. If it is lost or its target crashes, the leader gives up, as `orders end` demands.
+    claimedUnder: { faults: 'none' },
   },
 );

@@ -6,8 +6,8 @@ import type { ClockRates } from '../election-race.ts';
 import { liveServers, type RaftView, serversOf } from '../observer.ts';
 import { isRequester, reaches } from '../quorum.ts';
 import { laggards, stableLeaders } from '../waiting.ts';
-import { isQuorum, isVoter } from './configuration.ts';
-import { appliedConfiguration, quorumOfAll } from './properties.ts';
+import { isVoter } from './configuration.ts';
+import { appliedConfiguration, quorumOfAll, reachesQuorum } from './properties.ts';
 import { membershipGuards } from './single-server.ts';
 
 /**
@@ -15,9 +15,8 @@ import { membershipGuards } from './single-server.ts';
  * entry has been committed.
  */
 export function settled(view: RaftView): boolean {
-  const { all, observed } = view;
-  const requesters = all.filter(({ address }) => isRequester(address));
-  if (requesters.length === 0) return Object.keys(observed.entries).length > 0;
+  const requesters = view.all.filter(({ address }) => isRequester(address));
+  if (requesters.length === 0) return Object.keys(view.observed.entries).length > 0;
   if (requesters.some((requester) => requester.up && !requester.in('idle'))) return false;
   return laggingVoters(view).length === 0;
 }
@@ -40,7 +39,7 @@ function blockingFault(view: RaftView, clockRateOf?: ClockRates): string | undef
   if (leaders.length > 0 && waiting.length === 0) return undefined;
   const reasons = waiting
     .filter((waiter) => leaders.some((leader) => reaches(view, waiter, leader)))
-    .map((waiter) => unconfirmedTransfer(view, waiter));
+    .map((waiter) => endlessTransfer(view, waiter, leaders));
   if (reasons.length > 0) return reasons.includes(undefined) ? undefined : reasons[0];
   if (quorumOfAll(view) === undefined) {
     const down = serversOf(view).filter(({ up }) => !up);
@@ -55,18 +54,26 @@ function blockingFault(view: RaftView, clockRateOf?: ClockRates): string | undef
   return cutOff && `${cutOff.address} does not reach every server`;
 }
 
-/** Only its target confirms a transfer. So each other leader hands over again, if the waiter does not reach that. */
-function unconfirmedTransfer(view: RaftView, waiter: Address): string | undefined {
+/**
+ * Only its target confirms a transfer, and only a leader that stays in office gives one up. So each new leader hands over
+ * again if the target deposes it but cannot win, or if the waiter does not reach the target.
+ */
+function endlessTransfer(view: RaftView, waiter: Address, leaders: readonly Address[]): string | undefined {
   const process = view.all.find(({ address }) => address === waiter);
   const asked = process?.up ? (process.context as Partial<ClientContext>).asked : undefined;
   if (asked?.type !== 'ADMINISTER' || asked.order.kind !== 'transfer') return undefined;
   const { to } = asked.order;
+  if (!reachesQuorum(view, to)) {
+    const canDepose =
+      view.isUp(to) &&
+      isVoter(appliedConfiguration(view).voters, to) &&
+      leaders.some((leader) => reaches(view, leader, to));
+    return canDepose
+      ? `${to} reaches no quorum, so it loses every election that the transfer of leadership starts`
+      : undefined;
+  }
   const hasLed = Object.values(view.observed.leaders).includes(to);
-  const reached = liveServers(view)
-    .map(({ address }) => address)
-    .filter((one) => reaches(view, to, one));
-  const canLead = isQuorum(appliedConfiguration(view).voters, reached);
-  return hasLed && canLead && !reaches(view, waiter, to)
+  return hasLed && !reaches(view, waiter, to)
     ? `${waiter} does not reach ${to}, which alone can confirm the transfer of leadership`
     : undefined;
 }
