@@ -124,7 +124,7 @@ describe.skipIf(!hasChromium)('in a browser', () => {
     await page.getByRole('button', { name: 'Check in stages' }).click();
     await page.locator('#finding:not([data-status=running])').waitFor();
     expect(await page.locator('#found').innerText()).toBe(
-      'election safety is violated in stage 2 of 4.',
+      'election safety is violated in stage 2 of 6.',
     );
     await page.getByRole('button', { name: 'Show on the path' }).click();
     await page.locator('#position', { hasText: /step 0 of [1-9]/ }).waitFor();

@@ -244,6 +244,23 @@ describe('a correct log is never stuck, whichever links are cut for good', () =>
     ]);
   });
 
+  test('a transfer to a server that deposes each leader but reaches no quorum', () => {
+    const links = bidirectional(['s2', 's3'], ['s2', 's4']);
+    const faults = [{ fault: 'partition', links, atMs: 0 } as const];
+    // Only s1 reaches the target. Another leader would give the transfer up.
+    const parameters = {
+      servers: 4,
+      members: 4,
+      orders: '>s2',
+      clients: 0,
+      firstCandidates: 's1 '.repeat(400).trim(),
+    };
+    expect(outcomeOf(raftMembers as AnySystem, parameters, faults, { horizonMs: 2500 })).toEqual([
+      'blocked',
+      's2 reaches no quorum, so it loses every election that the transfer of leadership starts',
+    ]);
+  });
+
   // Without CheckQuorum a client can really be stuck, between a stale leader and its follower (the README of Raft).
   test('five Raft servers with CheckQuorum whose clocks drift by more than their timeouts vary', () => {
     const servers = ['s1', 's2', 's3', 's4', 's5'];

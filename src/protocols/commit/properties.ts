@@ -153,10 +153,6 @@ export const nobodyWaits = ({ all }: CommitView): boolean => !all.some(isWaiting
 export const isRepair = ({ type }: { readonly type: string }): boolean =>
   type === 'restart' || type === 'mend';
 
-/** Whether a scheduler decision crashes a node, between steps or within one. */
-export const isCrash = (decision: object): boolean =>
-  ('type' in decision && decision.type === 'crash') || 'crashAfter' in decision;
-
 /**
  * Non-blocking: live participants can decide without waiting for a failed process to recover. Two-phase commit violates
  * this.

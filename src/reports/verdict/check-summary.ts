@@ -16,6 +16,7 @@ import { describeProtocolBounds } from './protocol-bounds.ts';
 import { describeLargest, describeProved, describeUnproved } from './proved-bounds.ts';
 import { optionsPrinter } from './repeated-check.ts';
 import { boundedProofs, proofEntries } from './stages.ts';
+import { untestedProgress } from './untested-progress.ts';
 
 /** What follows the verdict of a search, in the terminal and in the lessons. */
 export function summaryEntries(
@@ -34,7 +35,7 @@ export function summaryEntries(
   const limits: Entry = [
     'Limits',
     verdict === 'holds'
-      ? limitsOf(evidence, system).join('; ')
+      ? [...limitsOf(evidence, system), ...untestedProgress(stages, system)].join('; ')
       : [
           describeProved(result) !== '' && describeUnchecked(result, system),
           system.kind === 'system' &&

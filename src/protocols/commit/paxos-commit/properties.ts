@@ -5,14 +5,8 @@
 import { type Address, nodeOfAddress } from '../../../model/machine/effects.ts';
 import { alwaysPossible, invariant } from '../../../model/system/property.ts';
 import type { ProcessView } from '../../../model/system/view.ts';
-import {
-  type CommitView,
-  hasDecided,
-  isCrash,
-  isRepair,
-  participants,
-  reaches,
-} from '../properties.ts';
+import { isCrash } from '../../progress.ts';
+import { type CommitView, hasDecided, isRepair, participants, reaches } from '../properties.ts';
 import { nextBallot, ownerOf, quorumOf } from './ballots.ts';
 import type { LeaderContext } from './leader.ts';
 import { type AcceptorRecord, type LeaderRecord, noBallot, type Value } from './messages.ts';

@@ -2,6 +2,7 @@
 import { nodeOfAddress } from '../../../model/machine/effects.ts';
 import { alwaysPossible, leadsTo } from '../../../model/system/property.ts';
 import type { ProcessView } from '../../../model/system/view.ts';
+import { isCrash } from '../../progress.ts';
 import { reaches } from '../properties.ts';
 import { recoveredAcceptor } from './acceptor.ts';
 import { ballotOf, roundAfter } from './ballots.ts';
@@ -77,6 +78,7 @@ export const termination = alwaysPossible<PaxosView>(
     description:
       'Once all faults are repaired, every proposer and learner can still learn the value, if a ballot is left.',
     from: (view) => someoneHasBallotLeft(view, () => true),
+    without: isCrash,
   },
 );
 
@@ -105,7 +107,7 @@ export const nonBlocking = alwaysPossible<PaxosView>(
     description:
       'A proposer that can reach a quorum for each phase can always learn a value, even if no fault is repaired.',
     from: (view) => someoneHasBallotLeft(view, (proposer) => reachesQuorum(view, proposer)),
-    without: isRepair,
+    without: (decision) => isRepair(decision) || isCrash(decision),
   },
 );
 

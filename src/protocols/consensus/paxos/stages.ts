@@ -1,6 +1,6 @@
 /** The stages in which Paxos is checked, since its default configuration is too large. */
 import type { Stage } from '../../../model/system/stage.ts';
-import { noCrash, observedGoal, votesInTwoBallots } from '../../stage-bounds.ts';
+import { noCrash, observedGoal, reliableNetwork, votesInTwoBallots } from '../../stage-bounds.ts';
 import type { ObservedPaxos } from './observer.ts';
 
 const paxosGoals = {
@@ -13,6 +13,13 @@ export const paxosStages: readonly Stage[] = [
   {
     description: '2 acceptors, 1 proposer, 2 ballots, 1 crash',
     parameters: { ...colocatedRoles, acceptors: 2, proposers: 1, ballots: 2 },
+  },
+  {
+    // Two acceptors have no quorum while one is down, so `non-blocking` needs three.
+    description: '3 acceptors, 1 proposer, 2 ballots, 1 crash, synchronous timing',
+    parameters: { ...colocatedRoles, proposers: 1, ballots: 2 },
+    timing: 'synchronous',
+    scope: reliableNetwork,
   },
   {
     description: '3 acceptors, 2 proposers, 2 ballots, no crash',

@@ -7,13 +7,7 @@ const multiPaxosGoals = {
   'votes in two ballots': votesInTwoBallots,
 };
 
-export const multiPaxosStages: readonly Stage[] = [
-  {
-    description: '2 servers, 1 leader, 1 command, no faults',
-    parameters: { servers: 2, ballots: 1, commands: 1 },
-    timing: 'synchronous',
-    scope: { ...noCrash, ...reliableNetwork },
-  },
+const safetyStages: readonly Stage[] = [
   {
     description: '3 servers, 1 leader, 1 command, 1 crash',
     parameters: { ballots: 1, commands: 1 },
@@ -28,11 +22,40 @@ export const multiPaxosStages: readonly Stage[] = [
   },
 ];
 
-export const overSetStages: readonly Stage[] = multiPaxosStages
-  .slice(1)
-  .map((stage) => ({ ...stage, parameters: { ...stage.parameters, servers: 3 } }));
+/** `termination` applies only while a ballot is left, so a second one is needed to judge the work of the first. */
+const twoBallots = { servers: 2, ballots: 2 };
+
+export const multiPaxosStages: readonly Stage[] = [
+  {
+    description: '2 servers, 2 ballots, 1 command, no crash',
+    parameters: { ...twoBallots, commands: 1 },
+    timing: 'synchronous',
+    scope: noCrash,
+  },
+  {
+    description: '2 servers, 2 ballots, 1 command, 1 crash, no duplication',
+    parameters: { ...twoBallots, commands: 1 },
+    timing: 'synchronous',
+    scope: { duplication: false },
+  },
+  ...safetyStages,
+];
+
+export const overSetStages: readonly Stage[] = [
+  {
+    description: '2 servers, 2 ballots, 1 command, 1 crash',
+    parameters: { ...twoBallots, commands: 1 },
+  },
+  ...safetyStages.map((stage) => ({ ...stage, parameters: { ...stage.parameters, servers: 3 } })),
+];
 
 export const storeStages: readonly Stage[] = [
+  {
+    description: '2 servers, 2 ballots, 1 operation, 1 crash, no failed write',
+    parameters: { ...twoBallots, clients: 1, operations: 1 },
+    timing: 'synchronous',
+    scope: { failedWrites: 0 },
+  },
   {
     description: '2 servers, 1 leader, 1 operation, 1 crash, a reliable network',
     parameters: { servers: 2, clients: 1, operations: 1, ballots: 1 },

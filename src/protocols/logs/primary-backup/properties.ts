@@ -9,6 +9,7 @@ import {
   invariant,
 } from '../../../model/system/property.ts';
 import type { View as StateView } from '../../../model/system/view.ts';
+import { isCrash } from '../../progress.ts';
 import type { Member } from './messages.ts';
 import type { Observed } from './observer.ts';
 import type { ServerContext } from './server.ts';
@@ -56,6 +57,7 @@ export const progress: AlwaysPossible<PrimaryBackupView> = alwaysPossible(
   ({ all }) => all.every((process) => !process.up || !process.in('asking')),
   {
     from: (view) => permanentFailureOf(view) === undefined,
+    without: isCrash,
     description:
       'As long as the view can start or be replaced by another, clients can get responses.',
   },

@@ -37,6 +37,17 @@ export const raftStages: readonly Stage[] = [
     safetyOnly: true,
   },
   {
+    description: '2 servers with heartbeats, 2 terms, no command, 1 crash, synchronous timing',
+    parameters: { servers: 2, clients: 0, commands: 0, terms: 2, pipelining: false },
+    timing: 'synchronous',
+  },
+  {
+    description: '3 servers, 2 terms, no command, 1 crash without a restart, synchronous timing',
+    parameters: { ...boundedRaft, terms: 2, commands: 0 },
+    timing: 'synchronous',
+    scope: { restarts: 0, ...reliableNetwork },
+  },
+  {
     description: '3 servers, 1 leader, 1 command, 1 crash',
     parameters: { ...boundedRaft, terms: 1, standing: 's1', commands: 1 },
     scope: { duplication: true },
@@ -71,12 +82,25 @@ export const raftMembersStages: readonly Stage[] = [
       standing: 's1',
     },
     scope: reliableNetwork,
-    skip: ['progress', 'leadership transfer'],
+    skip: ['progress'],
   },
   {
     description: '2 members, 2 terms, a leadership transfer, no faults',
     parameters: { ...boundedMembers, servers: 2, members: 2, orders: 's1:>s2', terms: 2 },
     scope: { ...noCrash, ...reliableNetwork },
+  },
+  {
+    description:
+      '1 member that adds a second, with heartbeats, 3 terms, 1 crash, synchronous timing',
+    parameters: {
+      ...boundedMembers,
+      servers: 2,
+      members: 1,
+      orders: 's1:+s2',
+      terms: 3,
+      heartbeatMs: 75,
+    },
+    timing: 'synchronous',
   },
   {
     description: '2 members that add a third, 2 competing leaders, no crash',
@@ -101,6 +125,11 @@ export const kvRaftStages: readonly Stage[] = [
     parameters: { ...storeParameters, servers: 2, clients: 2 },
     timing: 'synchronous',
     scope: { ...noCrash, failedWrites: 0, loss: false },
+  },
+  {
+    description: '2 servers, 2 terms, no operation, 1 crash, 1 failed write',
+    parameters: { servers: 2, terms: 2, clients: 1, operations: 0, pipelining: false },
+    timing: 'synchronous',
   },
   {
     description: '3 servers, 2 successive leaders, 1 operation without a session, no faults',

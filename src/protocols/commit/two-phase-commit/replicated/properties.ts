@@ -11,13 +11,13 @@ import type { ClockRates } from '../../../logs/raft/election-race.ts';
 import type { ServerRecord } from '../../../logs/raft/messages.ts';
 import { liveServers, type RaftView } from '../../../logs/raft/observer.ts';
 import { stableLeaders } from '../../../logs/raft/waiting.ts';
+import { isCrash } from '../../../progress.ts';
 import {
   type CommitView,
   nonTriviality as commitNonTriviality,
   observer as commitObserver,
   hasDecided,
   hasRecord,
-  isCrash,
   isRepair,
   type Observed,
   participants,

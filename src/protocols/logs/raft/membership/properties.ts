@@ -4,6 +4,7 @@
  */
 import type { Address } from '../../../../model/machine/effects.ts';
 import { alwaysPossible, invariant } from '../../../../model/system/property.ts';
+import { isCrash } from '../../../progress.ts';
 import type { Voters } from '../messages.ts';
 import { type LiveServer, liveServers, type RaftView, serversOf, summaryOf } from '../observer.ts';
 import {
@@ -131,7 +132,7 @@ export const adminRequestsComplete = alwaysPossible<RaftView>(
       'While such a quorum is up, every membership change and joint configuration can complete, and a removed ' +
       'leader can step down.',
     from: (view) => quorumOfAll(view) !== undefined,
-    without: ({ type }) => type === 'restart' || type === 'mend',
+    without: (decision) => ['restart', 'mend'].includes(decision.type) || isCrash(decision),
   },
 );
 
@@ -159,15 +160,11 @@ function isLedByTarget(view: RaftView): boolean {
   );
 }
 
-export const transferCanComplete = alwaysPossible<RaftView>(
-  'leadership transfer',
-  isLedByTarget,
-  {
-    description:
-      'A leadership transfer can elect its target even if only heartbeat timers fire (dissertation 3.10).',
-    from: (view) => hasTermLeft(view) && isTransferringLeadership(view),
-    without: (decision) => decision.type === 'fire' && decision.timer !== 'heartbeat',
-    // TimeoutNow is sent once. If it is lost or its target crashes, the leader gives up, as `orders end` demands.
-    claimedUnder: { faults: 'none' },
-  },
-);
+export const transferCanComplete = alwaysPossible<RaftView>('leadership transfer', isLedByTarget, {
+  description:
+    'A leadership transfer can elect its target even if only heartbeat timers fire (dissertation 3.10).',
+  from: (view) => hasTermLeft(view) && isTransferringLeadership(view),
+  without: (decision) => decision.type === 'fire' && decision.timer !== 'heartbeat',
+  // TimeoutNow is sent once. If it is lost or its target crashes, the leader gives up, as `orders end` demands.
+  claimedUnder: { faults: 'none' },
+});

@@ -58,7 +58,11 @@ function blockingFault(view: RaftView, clockRateOf?: ClockRates): string | undef
  * Only its target confirms a transfer, and only a leader that stays in office gives one up. So each new leader hands over
  * again if the target deposes it but cannot win, or if the waiter does not reach the target.
  */
-function endlessTransfer(view: RaftView, waiter: Address, leaders: readonly Address[]): string | undefined {
+function endlessTransfer(
+  view: RaftView,
+  waiter: Address,
+  leaders: readonly Address[],
+): string | undefined {
   const process = view.all.find(({ address }) => address === waiter);
   const asked = process?.up ? (process.context as Partial<ClientContext>).asked : undefined;
   if (asked?.type !== 'ADMINISTER' || asked.order.kind !== 'transfer') return undefined;
