@@ -1,7 +1,7 @@
 /** A protocol that claims progress under a fault has a stage that tests it, or its verdict says that none does. */
 import { describe, expect, test } from 'vitest';
 import { isSafety } from '../../src/checker/config.ts';
-import { type AnySystem, check, variant, verify } from '../../src/index.ts';
+import { type AnySystem, check, type RunFile, variant, verify } from '../../src/index.ts';
 import { isFault } from '../../src/model/relation/kinds.ts';
 import { type Stage, stagesOf } from '../../src/model/system/stage.ts';
 import { builtInSystem, builtInSystems } from '../../src/protocols/registry.ts';
@@ -51,7 +51,8 @@ describe.each(staged.map((system) => [system.name, system] as const))('%s', (nam
       },
     );
     expect([correct?.verdict, broken?.verdict]).toEqual(['holds', 'violated']);
-    expect(broken?.counterexample?.decisions.some(({ decision }) => isFault(decision))).toBe(true);
+    const file = broken?.counterexample as RunFile;
+    expect(file.decisions.some(({ decision }) => isFault(decision))).toBe(true);
   });
 });
 
