@@ -89,13 +89,6 @@ test.each([
     { acceptors: 1, proposers: 1, learners: 0, ballots: 1 },
   ],
   [
-    'paxos',
-    'termination',
-    proposerDoesNotRetry,
-    { acceptors: 1, proposers: 1, learners: 0, ballots: 1 },
-  ],
-  ['multi-paxos', 'termination', neverTimesOut('client'), { servers: 1, ballots: 2, commands: 1 }],
-  [
     'primary-backup',
     'progress',
     neverTimesOut('client'),

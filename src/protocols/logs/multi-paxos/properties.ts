@@ -7,7 +7,6 @@ import {
   maxLength,
 } from '../../../model/data/memoize.ts';
 import { alwaysPossible, invariant } from '../../../model/system/property.ts';
-import { isCrash } from '../../progress.ts';
 import type { ServerRecord } from './messages.ts';
 import {
   type CountedVotes,
@@ -132,5 +131,4 @@ export const termination = alwaysPossible<MultiPaxosView>('termination', settled
   description:
     'Once all faults are repaired, every client can get a response and every server can catch up, if a ballot is left.',
   from: hasBallotLeft,
-  without: isCrash,
 });
