@@ -7,10 +7,12 @@ import { propertiesAndLemmas } from '../model/system/lemmas.ts';
 import type { Verdict } from '../model/system/property.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import { situationOf } from '../simulator/run-settings.ts';
+import { stuckStateOf } from '../simulator/verdicts/progress.ts';
 import { attempt, errorFailure, stuckFailure } from './attempt.ts';
 import { batchRunner } from './batch-runner.ts';
 import { Campaign, type FuzzOptions } from './campaign.ts';
 import type { GeneratedRun } from './scenarios.ts';
+import { spuriousTest } from './withheld-operations.ts';
 
 /** How many other seeds a stored run is tried with. */
 const nearbyRuns = 50;
@@ -41,7 +43,7 @@ export function fuzzAgain(
     );
   const violatedIn = (run: string) =>
     ({ verdict: 'violated', reason: `"${property}" is violated in ${run}` }) as const;
-  const seed = near && violatingSeed(system, property, near);
+  const seed = near && violatingSeed(system, property, near, options);
   if (seed !== undefined) return violatedIn(`the stored run with seed ${seed}`);
   const runBatch = batchRunner(system, options);
   for (let batch = campaign.nextBatch(); batch !== undefined; batch = campaign.nextBatch()) {
@@ -55,13 +57,24 @@ export function fuzzAgain(
   return reason === undefined ? { verdict: 'holds' } : { verdict: 'unknown', reason };
 }
 
-function violatingSeed(system: AnySystem, property: string, run: GeneratedRun): number | undefined {
+function violatingSeed(
+  system: AnySystem,
+  property: string,
+  run: GeneratedRun,
+  options: FuzzOptions,
+): number | undefined {
   const { parameters = {}, scenario } = run;
   const { instance } = situationOf(system, {
     parameters,
     ...(scenario !== undefined && { scenario }),
   });
-  for (let seed = 1; seed <= nearbyRuns; seed++)
-    if (attempt(system, instance, { ...run, seed }).broken.includes(property)) return seed;
+  const isSpurious = spuriousTest(system, {
+    ...options,
+    ...(scenario !== undefined && { scenario }),
+  });
+  for (let seed = 1; seed <= nearbyRuns; seed++) {
+    const { broken, done } = attempt(system, instance, { ...run, seed });
+    if (broken.includes(property) && !isSpurious(stuckStateOf(done))) return seed;
+  }
   return undefined;
 }

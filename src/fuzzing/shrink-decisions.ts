@@ -8,7 +8,7 @@ import { deltaDebug } from '../model/data/delta-debugging.ts';
 import { isUserError } from '../model/data/errors.ts';
 import { canonical } from '../model/data/plain-data.ts';
 import { openImmediateChoices } from '../model/relation/choices.ts';
-import type { Decision } from '../model/relation/decision.ts';
+import { type Decision, isActing } from '../model/relation/decision.ts';
 import { enabledDecisions } from '../model/relation/enabled.ts';
 import { ImpossibleDecision } from '../model/relation/node-step.ts';
 import { apply, initialState } from '../model/relation/relation.ts';
@@ -27,6 +27,7 @@ import {
 } from '../simulator/verdicts/dead-ends.ts';
 import { classifyFinalState } from '../simulator/verdicts/outcome.ts';
 import { isDeliverable } from './limits.ts';
+import type { SpuriousTest } from './withheld-operations.ts';
 
 /** The violation that shrinking must preserve: a violated property, or a stuck run. */
 export type TargetViolation = Property | 'stuck';
@@ -43,10 +44,23 @@ export function shrinkDecisions(
   decisions: readonly Decision[],
   violated: TargetViolation,
   start = 0,
+  isSpurious?: SpuriousTest,
 ): readonly Decision[] {
   if (instance.timing === 'timed' || !canCopyStates(instance.system)) return decisions;
   const budget = { decisions: maxAppliedDecisions };
-  const replay = createReplayer(instance, violated, start, budget);
+  const replayer = createReplayer(instance, violated, start, budget);
+  // The clocks of a trial must not run behind those that the machines have read.
+  const lastReadingMs = decisions.reduce(
+    (last, one) => Math.max(last, (isActing(one) && one.now) || 0),
+    0,
+  );
+  const atUs = Math.ceil(1000 * lastReadingMs);
+  const replay: typeof replayer = (...path) => {
+    const walk = replayer(...path);
+    return walk && isSpurious?.({ instance, state: walk.states.at(-1) as State, atUs })
+      ? undefined
+      : walk;
+  };
   const failing = replay(decisions, []);
   if (failing === undefined) return decisions;
   return deltaDebug(

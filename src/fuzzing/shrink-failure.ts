@@ -5,6 +5,7 @@ import { fuzzProfileOf } from '../model/system/fuzz-profile.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import { situationOf } from '../simulator/run-settings.ts';
 import { untilLastWrite } from '../simulator/verdicts/judged-execution.ts';
+import { stuckStateOf } from '../simulator/verdicts/progress.ts';
 import { attempt, tracedAttempt } from './attempt.ts';
 import type { Batch } from './portfolio.ts';
 import { type GeneratedRun, type ScenarioOptions, scenarios } from './scenarios.ts';
@@ -12,6 +13,7 @@ import { maxContinuedSteps, minimize, smallerRuns } from './shrink-steps.ts';
 import { shrinkWalk } from './shrink-walk.ts';
 import type { Failure } from './strategy.ts';
 import { type Counterexample, counterexampleOfRun } from './violation.ts';
+import { spuriousTest } from './withheld-operations.ts';
 
 /** The maximum number of runs spent on shrinking one violation, by strategy. */
 const maxTries = { faults: 1000, nemesis: 100 };
@@ -23,7 +25,9 @@ export function shrinkFailure(
   failure: Failure & { readonly index: number },
   { property, maxMessages }: { readonly property: string; readonly maxMessages: number },
 ): Counterexample {
-  if ('walk' in failure) return shrinkWalk(system, failure.walk, property);
+  const budgetedSpuriousTest = () => spuriousTest(system, options, maxContinuedSteps);
+  if ('walk' in failure)
+    return shrinkWalk(system, failure.walk, property, undefined, budgetedSpuriousTest());
   const { generated } = failure;
   const { instance } = situationOf(system, generated);
   // To confirm that real services are stuck is slow, so only the smallest run is confirmed.
@@ -33,12 +37,13 @@ export function shrinkFailure(
   const budgetedTest = () => {
     let messages = 0;
     let continuedSteps = 0;
+    const isSpurious = budgetedSpuriousTest();
     return (candidate: GeneratedRun): boolean => {
       if (messages > maxMessages || continuedSteps > maxContinuedSteps) return false;
       const { done, broken } = attempt(system, instance, candidate, false, tentatively);
       messages += done?.metrics.messages.sent ?? 0;
       continuedSteps += done?.continuation?.steps ?? 0;
-      return broken.includes(property);
+      return broken.includes(property) && !isSpurious(stuckStateOf(done));
     };
   };
   const fails = budgetedTest();
@@ -73,7 +78,13 @@ export function shrinkFailure(
       attempt(system, instance, { ...confirmed.generated, horizonMs }, true, { given: options })
         .done,
   );
-  return counterexampleOfRun(system, property, { ...confirmed, done }, original.done);
+  return counterexampleOfRun(
+    system,
+    property,
+    { ...confirmed, done },
+    original.done,
+    budgetedSpuriousTest(),
+  );
 }
 
 /**

@@ -3,11 +3,13 @@ import type { Decision } from '../model/relation/decision.ts';
 import type { Property } from '../model/system/property.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import type { ContinuationBudget } from '../simulator/verdicts/continuation.ts';
+import { stuckStateOf } from '../simulator/verdicts/progress.ts';
 import { errorFailure, stuckFailure } from './attempt.ts';
 import { shrinkDecisions, withoutRounds } from './shrink-decisions.ts';
 import { maxContinuedSteps, minimize, smallerWalks } from './shrink-steps.ts';
 import { type Counterexample, counterexampleOfWalk, type FollowedWalk } from './violation.ts';
 import { followWalk, type GeneratedWalk, instanceOf } from './walks.ts';
+import type { SpuriousTest } from './withheld-operations.ts';
 
 const maxTries = 300;
 
@@ -16,6 +18,7 @@ export function shrinkWalk(
   walk: GeneratedWalk,
   property: string,
   budget?: ContinuationBudget,
+  isSpurious?: SpuriousTest,
 ): Counterexample {
   const instance = instanceOf(system, walk);
   let steps = 0;
@@ -45,14 +48,24 @@ export function shrinkWalk(
     const decisions = withoutRounds(instance, needed, violated, walk.start);
     return counterexampleOfWalk(instance, property, walk, { ...plain, decisions }, { decisions });
   }
-  const fails = (candidate: GeneratedWalk) => steps <= maxContinuedSteps && follow(candidate).fails;
+  const fails = (candidate: GeneratedWalk) => {
+    if (steps > maxContinuedSteps) return false;
+    const result = follow(candidate);
+    return result.fails && !isSpurious?.(stuckStateOf(result.progress));
+  };
   const smallest = minimize(walk, smallerWalks, fails, maxTries);
   const followed = follow(smallest);
   const target = property === stuckFailure ? stuckFailure : violated;
   const decisions =
     property === errorFailure
       ? followed.decisions
-      : shrinkDecisions(instance, followed.decisions, target, walk.start);
+      : shrinkDecisions(
+          instance,
+          followed.decisions,
+          target,
+          walk.start,
+          stuckStateOf(followed.progress) && isSpurious,
+        );
   // Shrinking can leave decisions that are no longer enabled, which would look like a change of the system.
   const enabled = smallest.decisions.filter((_, index) => !followed.skipped?.includes(index));
   const stored = { ...smallest, decisions: enabled };

@@ -2,6 +2,7 @@
 
 import type { AuditResult } from '../model/system/opaque-execution.ts';
 import type { PropertyVerdict } from '../model/system/property.ts';
+import type { LastState } from '../simulator/verdicts/resumed-simulation.ts';
 import type { CoverageRecorder } from './coverage.ts';
 import type { GeneratedRun } from './scenarios.ts';
 import type { GeneratedWalk } from './walks.ts';
@@ -31,7 +32,9 @@ export interface RunResult {
   readonly steps: number;
   readonly properties: readonly PropertyVerdict[];
   readonly failure: Failure | undefined;
-  /** Whether a message storm ended the run before its horizon and before any violation. Never true for a walk. */
+  /** The last state, if the only failure is that the run is stuck with its own operations. */
+  readonly stuck?: LastState | undefined;
+  /** Whether a message storm ended the run before its horizon. Never true for a walk. */
   readonly isTruncated?: boolean;
   /** Whether the budget of the continuation ran out while work or a goal was pending. */
   readonly isUndecided?: boolean;

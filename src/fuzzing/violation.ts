@@ -20,7 +20,7 @@ import type { Run, Wait } from '../simulator/options.ts';
 import { runFileOf, violationHeader } from '../simulator/replay/run-file.ts';
 import { faultsOfCounterexample } from '../simulator/reruns.ts';
 import { everyQueueOrder } from '../simulator/run-settings.ts';
-import type { Progress } from '../simulator/verdicts/progress.ts';
+import { type Progress, stuckStateOf } from '../simulator/verdicts/progress.ts';
 import { needsDriver } from '../simulator/workload/workload-driver.ts';
 import { stuckFailure, type TracedAttempt } from './attempt.ts';
 import { type ScopeExcess, scopeExcess } from './limits.ts';
@@ -28,6 +28,7 @@ import type { GeneratedRun } from './scenarios.ts';
 import { shrinkDecisions } from './shrink-decisions.ts';
 import type { StrategyName } from './strategy.ts';
 import type { GeneratedWalk } from './walks.ts';
+import type { SpuriousTest } from './withheld-operations.ts';
 
 /** The size of a failing run. */
 export interface Size {
@@ -92,13 +93,20 @@ export function counterexampleOfRun(
   property: string,
   { generated: smallest, done, error }: TracedAttempt,
   original: Run,
+  isSpurious?: SpuriousTest,
 ): Counterexample {
   const definition = propertiesAndLemmas(system).find(({ name }) => name === property);
   const instance = withWorkload(instantiate(system, done.parameters), done);
   const allDecisions = done.trace.map(({ decision }) => decision);
   const decisions =
     error === undefined
-      ? shrinkDecisions(instance, allDecisions, (definition ?? stuckFailure) as never)
+      ? shrinkDecisions(
+          instance,
+          allDecisions,
+          (definition ?? stuckFailure) as never,
+          0,
+          stuckStateOf(done) && isSpurious,
+        )
       : allDecisions;
   return {
     property,

@@ -3,7 +3,6 @@
  * are repaired and the simulator takes over from its last state.
  */
 
-import { Digest } from '../model/data/digest.ts';
 import { integerBetween, pick, type Random } from '../model/data/random-choice.ts';
 import type { NodeId } from '../model/machine/effects.ts';
 import type { NodeDefinition } from '../model/node/node.ts';
@@ -18,17 +17,14 @@ import { toArray } from '../model/system/long-links.ts';
 import { isQueue, keepsDelivered, mayBeLost } from '../model/system/network.ts';
 import { fullScope } from '../model/system/scope.ts';
 import { nodeAt, type State } from '../model/system/state.ts';
-import { Simulation } from '../simulator/events/simulation.ts';
-import { createStreams } from '../simulator/kernel/random.ts';
-import { prepareSystem, withInstance } from '../simulator/prepared.ts';
-import { resumeEffects } from '../simulator/resume.ts';
-import { scenarioOf, settingsOf } from '../simulator/run-settings.ts';
+import { prepareSystem } from '../simulator/prepared.ts';
 import { recoveryMs } from '../simulator/topology/topology.ts';
 import type { ContinuationBudget } from '../simulator/verdicts/continuation.ts';
 import { startsAllOperations } from '../simulator/verdicts/dead-ends.ts';
 import { classifyFinalState } from '../simulator/verdicts/outcome.ts';
 import { judgeProgress, type Progress } from '../simulator/verdicts/progress.ts';
 import type { PropertyEvaluator } from '../simulator/verdicts/property-evaluator.ts';
+import { resumedSimulation } from '../simulator/verdicts/resumed-simulation.ts';
 import { livenessOf } from '../simulator/verdicts/unfinished.ts';
 import { allowsFault } from './limits.ts';
 import { drawPartialPartition, serversOf } from './topology.ts';
@@ -135,9 +131,6 @@ function simulateFrom(
       ({ index }) => state.nodes[index]?.up === false && (!keepsFaults || system.fairRestarts),
     )
     .map(({ id }) => ({ fault: 'restart', node: id, atMs }));
-  const { scenario } = scenarioOf(system, undefined) ?? {};
-  // The timeouts of a system fit the latencies of its first scenario.
-  const settings = { ...settingsOf(scenario, { seed, operations: [] }), endsAtRest: false };
   const repairs: Decision[] = [
     ...(losesMessages ? lossesIn(instance, state) : []),
     ...(state.cuts.length > 0 && !keepsFaults ? [{ type: 'mend' } as const] : []),
@@ -149,14 +142,7 @@ function simulateFrom(
     applied.push(decision);
     if (!evaluator.evaluateState(start)) return undefined;
   }
-  const from = { state: start, atUs: 0, elapsedUs: () => 0 };
-  const simulation = new Simulation(
-    resumeEffects(withInstance(declared, instance), from, createStreams(seed, new Digest())),
-    settings,
-    restarts,
-    seed,
-    { traceLevel: 'off', answerWithinMs: 1, histograms: undefined, listener: undefined },
-  );
+  const simulation = resumedSimulation({ instance, state: start, atUs: 0 }, seed, restarts);
   const onDecision = (decision: Decision, before: State): void => {
     if (isFalseSuspicion(instance, before, decision)) throw new FalseSuspicion();
     applied.push(decision);

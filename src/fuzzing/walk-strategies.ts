@@ -7,6 +7,7 @@ import type { RandomWalk, WalkStep } from '../model/relation/random-walk.ts';
 import { viewOf } from '../model/relation/state-view.ts';
 import type { Instance } from '../model/system/instance.ts';
 import type { State } from '../model/system/state.ts';
+import { stuckStateOf } from '../simulator/verdicts/progress.ts';
 import { createPropertyEvaluator } from '../simulator/verdicts/property-evaluator.ts';
 import { errorFailure } from './attempt.ts';
 import type { CoverageRecorder } from './coverage.ts';
@@ -190,6 +191,7 @@ function takeWalk(
       steps: coverage.add(steps) + (verdicts.progress?.continuation?.steps ?? 0),
       properties: [...safety.properties, ...verdicts.properties],
       failure: failureOf(verdicts, continued),
+      stuck: stuckStateOf(verdicts.progress),
       isUndecided: verdicts.isUndecided,
     };
   } catch {

@@ -167,7 +167,7 @@ export function possibleOperations(
   return [...possible.values()];
 }
 
-function* instancesOf(
+export function* instancesOf(
   { operation, fields }: OperationPattern,
   process: Address,
   serialNumber: number,

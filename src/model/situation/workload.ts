@@ -129,7 +129,7 @@ function withoutZeroWeights(fields: OperationPattern['fields']): OperationPatter
   return Object.fromEntries(possible);
 }
 
-function withProcesses(
+export function withProcesses(
   instance: Instance,
   change: (definition: ProcessDefinition) => ProcessDefinition,
 ): Instance {

@@ -50,10 +50,14 @@ export function isRepaired({ nodes, cuts }: State): boolean {
 /** Whether a run has the operations that the system declares. With others, it may rightly miss a goal. */
 export function startsAllOperations(declared: Instance, actual: Instance): boolean {
   if (declared === actual) return true;
-  if (actual.nodes.some(({ processes }) => processes.some(({ demand }) => demand))) return false;
+  if (hasDemand(actual)) return false;
   const keyOf = (instance: Instance) => JSON.stringify([...declaredOperations(instance)]);
   return keyOf(declared) === keyOf(actual);
 }
+
+/** Whether loops generate the operations. */
+export const hasDemand = ({ nodes }: Instance): boolean =>
+  nodes.some(({ processes }) => processes.some(({ demand }) => demand));
 
 /** The temporal properties that a run violates if it terminates before their goal. */
 export function livenessProperties(instance: Instance): readonly TemporalProperty[] {

@@ -15,10 +15,12 @@ import {
   type Goals,
   isPowerOfTwo,
 } from './continuation.ts';
-import { isDeadEnd, isRepaired, missedGoals } from './dead-ends.ts';
+import { hasDemand, isDeadEnd, isRepaired, missedGoals } from './dead-ends.ts';
+import { findFreeingOperation, mayAwaitOperations } from './freeing-operations.ts';
 import { classifyFinalState, type Ending, isSettled, isWaiting } from './outcome.ts';
 import type { PropertyEvaluator } from './property-evaluator.ts';
 import type { PropertyMonitor } from './property-monitor.ts';
+import type { LastState } from './resumed-simulation.ts';
 import { describeWaits, waitsOf } from './waits.ts';
 
 export interface ProgressOptions {
@@ -48,6 +50,13 @@ export interface Progress {
 
 /** For so many rounds an eventually-always goal must stay true, and a missed always-possible goal is followed. */
 const patienceRounds = 10;
+
+/** A continuation is a part of public results, so its last state is kept beside it. */
+const stuckStates = new WeakMap<Continuation, LastState>();
+
+/** The last state of a stuck run, if further operations could change its verdict. */
+export const stuckStateOf = (result: Pick<Progress, 'continuation'> | undefined) =>
+  result?.continuation && stuckStates.get(result.continuation);
 
 /** The evaluator must have seen every state of the run. The simulation and the evaluator are moved on. */
 export function judgeProgress(
@@ -90,6 +99,19 @@ export function judgeProgress(
     goals.hasWork && final.outcome !== 'stuck'
       ? final
       : endingOf(instance, continuation, final, waits);
+  // Fairness does not force clients to start operations, so none of them excuses a violated property.
+  const isOnlyStuck =
+    ending.outcome === 'stuck' && liveness.every(({ verdict }) => verdict !== 'violated');
+  if (isOnlyStuck && mayAwaitOperations(instance.system)) {
+    const stuck = { instance, state, atUs: simulation.now };
+    const allowed = { instance, mayRetry: simulation.driver === undefined };
+    const freeing = hasDemand(instance) && findFreeingOperation(stuck, allowed).operation;
+    if (freeing) {
+      const reason = `${ending.reason}; the workload allows operations that would end the wait, such as ${freeing.operation.type} of ${freeing.process}, but this run has not started them`;
+      return { ending: { outcome: 'unknown', reason }, liveness, waits, ...evidence };
+    }
+    stuckStates.set(continuation, stuck);
+  }
   const isExplained = goals.hasWork || options.ending.outcome !== 'blocked';
   return { ending: isExplained ? ending : options.ending, liveness, waits, ...evidence };
 }

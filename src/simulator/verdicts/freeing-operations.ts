@@ -1,0 +1,96 @@
+/**
+ * A run has only some of the operations that the user allows, so it may wait for one that was left out, such as the
+ * release of a lock. Random trials from its last state look for operations that free it.
+ */
+import seedrandom from 'seedrandom';
+import { pick } from '../../model/data/random-choice.ts';
+import { withoutClockOrRandom } from '../../model/machine/purity.ts';
+import { openImmediateChoices } from '../../model/relation/choices.ts';
+import type { Invoke } from '../../model/relation/decision.ts';
+import { viewOf } from '../../model/relation/state-view.ts';
+import type { AnySystem } from '../../model/system/system.ts';
+import type { Simulation } from '../events/simulation.ts';
+import { classifyFinalState } from './outcome.ts';
+import { type AllowedOperations, remainingOperations } from './remaining-operations.ts';
+import { type LastState, resumedSimulation } from './resumed-simulation.ts';
+
+const limits = {
+  /** The events and operations of all trials. */
+  steps: 10_000,
+  /** The trials besides one for each operation that can start. */
+  trials: 48,
+  operationsPerTrial: 100,
+  /** The events after each operation, unless the system comes to rest sooner. The trials take these in turn. */
+  pauses: [32, 256, 4, 1],
+  /** The events after the last operation. */
+  lastPause: 1000,
+  /** A reason to wait can be momentary, so it must last for this many events, or until the system is at rest. */
+  excusedEvents: 100,
+};
+
+/** Designs and real services must finish the work of a request without a further one. */
+export const mayAwaitOperations = ({ meter, execution }: AnySystem): boolean =>
+  meter === undefined && execution === undefined;
+
+/** `operation` is the last of a sequence that frees the run; it is missing if no trial has found one. */
+export function findFreeingOperation(
+  stuck: LastState,
+  allowed: AllowedOperations,
+): { readonly operation?: Invoke; readonly steps: number } {
+  const { instance, startable } = remainingOperations(stuck.instance, stuck.state, allowed);
+  const first = startable(stuck.state, []);
+  let steps = 0;
+
+  /** Lets the system run, and tells whether it is no longer stuck. */
+  const isFreedWithin = (simulation: Simulation, events: number): boolean => {
+    for (let count = 0, excused = 0; ; count++, steps++) {
+      const { state } = simulation;
+      if (openImmediateChoices(instance, state).length === 0) {
+        const { outcome } = classifyFinalState(instance, viewOf(instance, state));
+        excused = outcome === 'stuck' ? 0 : excused + 1;
+        if (outcome === 'recovered' || excused >= limits.excusedEvents) return true;
+        if (count >= events) return false;
+      }
+      if (!simulation.advance()) return excused > 0;
+    }
+  };
+
+  const trial = (seed: number): Invoke | undefined => {
+    const random = seedrandom.alea(`freeing operations ${seed}`);
+    const simulation = resumedSimulation({ ...stuck, instance }, seed);
+    const pause = limits.pauses[seed % limits.pauses.length] as number;
+    // New requests could fill a queue as fast as it drains, so half of the trials keep to one type while they can.
+    const keepsType = random() < 0.5;
+    const started: Invoke[] = [];
+    let next = first[seed] ?? pick(first, random);
+    const { type } = next.operation;
+    while (started.length < limits.operationsPerTrial && steps++ < limits.steps) {
+      simulation.execution.act(instance.placeOf(next.process).node, next);
+      started.push(next);
+      if (isFreedWithin(simulation, pause)) return next;
+      const isLast = startable(simulation.state, started).length === 0;
+      if (isLast && isFreedWithin(simulation, limits.lastPause)) return next;
+      const all = startable(simulation.state, started);
+      if (all.length === 0) break;
+      const alike = all.filter(({ operation }) => keepsType && operation.type === type);
+      next = pick(alike.length > 0 ? alike : all, random);
+    }
+    return undefined;
+  };
+
+  const trials = first.length === 0 ? 0 : first.length + limits.trials;
+  return withoutClockOrRandom(() => {
+    for (let seed = 0; seed < trials && steps < limits.steps; seed++)
+      try {
+        const operation = trial(seed);
+        if (operation === undefined) continue;
+        // A trial has new timers and latencies. If those alone free the run, it has not waited for an operation.
+        const control = resumedSimulation({ ...stuck, instance }, seed);
+        const isFreedAnyway = isFreedWithin(control, steps + limits.lastPause);
+        return isFreedAnyway ? { steps } : { operation, steps };
+      } catch {
+        // Operations that end in an exception free nothing.
+      }
+    return { steps };
+  });
+}
