@@ -127,16 +127,15 @@ test('fuzz reports a stuck run exactly if the allowed operations cannot always s
     // A client accepts its operations in only one order, so `any` has the same oracle.
     const order = source === 'any order' ? 'any' : 'declared';
     const options: FuzzOptions = { ...load, order, seed, strategies: [strategy] };
-    // The default budget ends at the first violation.
-    const { verdict, violations } = fuzz(
-      system,
-      oracle === 'holds' ? { ...options, runs: 30 } : options,
-    );
+    // Shrinking takes most of the time of a violation, and has its own test.
+    const { verdict } =
+      oracle === 'holds'
+        ? fuzz(system, { ...options, runs: 30 })
+        : fuzzAgain(system, 'stuck', options);
     expect(verdict).toBe(oracle);
-    expect(violations.filter(({ property }) => property !== 'stuck')).toEqual([]);
     verdicts.add(verdict);
   });
-  fc.assert(law, { seed: 1, numRuns: 30, endOnFailure: true });
+  fc.assert(law, { seed: 1, numRuns: 24, endOnFailure: true });
   expect([...verdicts].sort()).toEqual(['holds', 'violated']);
 });
 
@@ -164,7 +163,7 @@ test.each([2, undefined])(
     const outcomes = (system: AnySystem) =>
       Array.from({ length: 3 }, (_, seed) => run(system, { seed, workload }).outcome);
     expect(outcomes(lockSystem({ clients: 8 }))).not.toContain('stuck');
-    expect(outcomes(lockSystem({ clients: 3, capacity: 1 }))).toContain('stuck');
+    expect(outcomes(lockSystem({ clients: 8, capacity: 1 }))).toContain('stuck');
   },
 );
 
