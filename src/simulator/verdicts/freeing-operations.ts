@@ -10,13 +10,15 @@ import type { Invoke } from '../../model/relation/decision.ts';
 import { viewOf } from '../../model/relation/state-view.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import type { Simulation } from '../events/simulation.ts';
-import { classifyFinalState } from './outcome.ts';
+import { classifyFinalState, isSettled } from './outcome.ts';
 import { type AllowedOperations, remainingOperations } from './remaining-operations.ts';
 import { type LastState, resumedSimulation } from './resumed-simulation.ts';
 
 const limits = {
   /** The events and operations of all trials. */
   steps: 10_000,
+  /** To list and start operations costs more than an event. */
+  stepsPerOperation: 10,
   /** The trials besides one for each operation that can start. */
   trials: 48,
   operationsPerTrial: 100,
@@ -24,7 +26,7 @@ const limits = {
   pauses: [32, 256, 4, 1],
   /** The events after the last operation. */
   lastPause: 1000,
-  /** A reason to wait can be momentary, so it must last for this many events, or until the system is at rest. */
+  /** A reason to wait can be momentary, so it must be given again after this many events. */
   excusedEvents: 100,
 };
 
@@ -41,18 +43,23 @@ export function findFreeingOperation(
   const first = startable(stuck.state, []);
   let steps = 0;
 
-  /** Lets the system run, and tells whether it is no longer stuck. */
-  const isFreedWithin = (simulation: Simulation, events: number): boolean => {
-    for (let count = 0, excused = 0; ; count++, steps++) {
+  /** Lets the system run, and tells whether it has settled on the way. */
+  const settlesWithin = (simulation: Simulation, events: number): boolean => {
+    for (let count = 0; ; count++, steps++) {
       const { state } = simulation;
       if (openImmediateChoices(instance, state).length === 0) {
-        const { outcome } = classifyFinalState(instance, viewOf(instance, state));
-        excused = outcome === 'stuck' ? 0 : excused + 1;
-        if (outcome === 'recovered' || excused >= limits.excusedEvents) return true;
+        if (isSettled(instance.system, viewOf(instance, state))) return true;
         if (count >= events) return false;
       }
-      if (!simulation.advance()) return excused > 0;
+      if (!simulation.advance()) return false;
     }
+  };
+
+  /** Other reasons not to be stuck may take a pass over whole logs, so they are asked for only at the end of a trial. */
+  const isExcused = (simulation: Simulation): boolean => {
+    const isStuck = () =>
+      classifyFinalState(instance, viewOf(instance, simulation.state)).outcome === 'stuck';
+    return !isStuck() && (settlesWithin(simulation, limits.excusedEvents) || !isStuck());
   };
 
   const trial = (seed: number): Invoke | undefined => {
@@ -64,18 +71,19 @@ export function findFreeingOperation(
     const started: Invoke[] = [];
     let next = first[seed] ?? pick(first, random);
     const { type } = next.operation;
-    while (started.length < limits.operationsPerTrial && steps++ < limits.steps) {
+    for (;;) {
+      steps += limits.stepsPerOperation;
       simulation.execution.act(instance.placeOf(next.process).node, next);
       started.push(next);
-      if (isFreedWithin(simulation, pause)) return next;
-      const isLast = startable(simulation.state, started).length === 0;
-      if (isLast && isFreedWithin(simulation, limits.lastPause)) return next;
+      if (settlesWithin(simulation, pause)) return next;
+      const isSpent = started.length >= limits.operationsPerTrial || steps >= limits.steps;
+      const isLast = isSpent || startable(simulation.state, started).length === 0;
+      if (isLast && settlesWithin(simulation, limits.lastPause)) return next;
       const all = startable(simulation.state, started);
-      if (all.length === 0) break;
+      if (isSpent || all.length === 0) return isExcused(simulation) ? next : undefined;
       const alike = all.filter(({ operation }) => keepsType && operation.type === type);
       next = pick(alike.length > 0 ? alike : all, random);
     }
-    return undefined;
   };
 
   const trials = first.length === 0 ? 0 : first.length + limits.trials;
@@ -86,7 +94,8 @@ export function findFreeingOperation(
         if (operation === undefined) continue;
         // A trial has new timers and latencies. If those alone free the run, it has not waited for an operation.
         const control = resumedSimulation({ ...stuck, instance }, seed);
-        const isFreedAnyway = isFreedWithin(control, steps + limits.lastPause);
+        const isFreedAnyway =
+          settlesWithin(control, steps + limits.lastPause) || isExcused(control);
         return isFreedAnyway ? { steps } : { operation, steps };
       } catch {
         // Operations that end in an exception free nothing.
