@@ -6,6 +6,7 @@ import { compiledLibrary, libraryFile } from './test/compiled-library.ts';
 import { LongestFirst } from './test/longest-first.ts';
 import { missingFile, skipReasons } from './test/skip-reasons.ts';
 import { slowestFiles } from './test/slowest-files.ts';
+import { newSeeds } from './test/soak/new-seeds.ts';
 import { filesOfTier, isIsolated, type Tier } from './test/tiers.ts';
 
 /** Each tier is a `--mode`. Without one, `npx vitest run FILE` finds integration tests too. */
@@ -61,10 +62,16 @@ export default defineConfig(({ mode }) => ({
     sequence: { sequencer: LongestFirst },
     globalSetup: 'scripts/compile-for-tests.mjs',
     forceRerunTriggers: ['**/src/**/*.ts'],
-    reporters: [...(process.env.CI === 'true' ? [slowestFiles] : []), 'default', skipReasons],
+    reporters: [
+      ...(process.env.CI === 'true' ? [slowestFiles] : []),
+      ...(process.env.TEST_REPORT ? ['json'] : []),
+      'default',
+      skipReasons,
+    ],
+    outputFile: process.env.TEST_REPORT ?? {},
     projects: tiersOf(mode).flatMap((tier) =>
       ['shared', 'isolated', 'mocking'].map((kind) => ({
-        plugins: [compiledLibrary],
+        plugins: [compiledLibrary, newSeeds],
         test: {
           name: kind === 'shared' ? tier : `${tier}, ${kind}`,
           include: filesOf(tier).filter((file) => kindOf(file) === kind),

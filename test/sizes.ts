@@ -24,7 +24,7 @@ export const deepSampled = <T>(table: readonly T[], stride: number): readonly T[
 const vitest = { describe, test };
 
 /** Accepts any chain of calls and declares nothing, so that a skip always means a missing tool or data set. */
-const ignored: unknown = new Proxy(() => ignored, { get: () => ignored });
+export const ignored: unknown = new Proxy(() => ignored, { get: () => ignored });
 
 /** `full.test` and `full.describe` declare tests that the reduced size leaves out. */
 export const full = isFull ? vitest : (ignored as typeof vitest);

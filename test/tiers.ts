@@ -24,17 +24,38 @@ export const isIsolated = (file: string): boolean =>
   (file.startsWith('test/real-services/') && tierOf(file) !== 'quick') ||
   isolatedFiles.includes(file);
 
-/** Whether the file, or a test helper that it imports, uses a deep size of sizes.ts. */
-function hasDeepSize(file: string): boolean {
+/** The files that assert a property with fast-check, or take their seeds from seeds.ts. */
+export const soakFiles = (): string[] =>
+  [...filesOfTier('quick'), ...filesOfTier('integration')].filter((file) =>
+    uses(file, /\bfc\.assert\(|\bsoakSeeds?\(/),
+  );
+
+/** The files whose path contains one of the filters, or all without a filter. Exits if a filter matches nothing. */
+export function matching(files: readonly string[], filters: readonly string[]): string[] {
+  const unknown = filters.find((filter) => !files.some((file) => file.includes(filter)));
+  if (unknown !== undefined) {
+    console.error(
+      `No file of this tier matches "${unknown}"; give a part of a path, such as raft.`,
+    );
+    process.exit(2);
+  }
+  return files.filter(
+    (file) => filters.length === 0 || filters.some((part) => file.includes(part)),
+  );
+}
+
+const hasDeepSize = (file: string): boolean =>
+  uses(file, /^import \{[^}]*deep[^}]*\} from '.*\/sizes\.ts'/im);
+
+/** Whether the pattern occurs in the file, or in a test helper that it imports. */
+function uses(file: string, pattern: RegExp): boolean {
   const folder = new URL('.', import.meta.url).href;
   const urls = new Set([new URL(`../${file}`, folder).href]);
   for (const url of urls) {
-    const imports = readFileSync(new URL(url), 'utf8').matchAll(
-      /^import \{([^}]*)\} from '(\..*)'/gm,
-    );
-    for (const [, names = '', path = ''] of imports) {
+    const text = readFileSync(new URL(url), 'utf8');
+    if (pattern.test(text)) return true;
+    for (const [, path = ''] of text.matchAll(/^import \{[^}]*\} from '(\..*)'/gm)) {
       const target = new URL(path, url);
-      if (target.href === `${folder}sizes.ts` && /deep/i.test(names)) return true;
       if (target.href.startsWith(folder) && existsSync(target)) urls.add(target.href);
     }
   }

@@ -24,6 +24,7 @@ import {
 } from '../../src/index.ts';
 import { eventually, infinitelyOften, leadsTo } from '../../src/model/system/property.ts';
 import { threePhaseCommit, twoPhaseCommit } from '../../src/protocols/index.ts';
+import { expectIfPinned } from '../seeds.ts';
 import { deepSized } from '../sizes.ts';
 import { naiveCheck } from './naive.ts';
 import { recipes, systemOf } from './random-systems.ts';
@@ -129,9 +130,9 @@ describe('a check that starts after a prefix', () => {
       ),
       { seed: 4, numRuns: runs },
     );
-    expect(compared).toBeGreaterThan(runs / 3);
+    expectIfPinned(compared).toBeGreaterThan(runs / 3);
     for (const count of [coverage.cuts, coverage.crashes, coverage.violated, coverage.held])
-      expect(count).toBeGreaterThan(5);
+      expectIfPinned(count).toBeGreaterThan(5);
   });
 
   it('finds a shorter counterexample to three-phase commit as the prefix approaches the split decision', () => {

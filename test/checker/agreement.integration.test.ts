@@ -2,6 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type CheckResult, check, type RunFile, replay } from '../../src/index.ts';
+import { expectIfPinned } from '../seeds.ts';
 import { expectedViolations, naiveCheck } from './naive.ts';
 import { normalizeRecipe, recipes, type SystemRecipe, systemOf } from './random-systems.ts';
 
@@ -83,14 +84,14 @@ describe('the fast search and the naive one agree', () => {
       { seed: 1, numRuns: runs },
     );
     // Ensure that the generator still produces enough small systems.
-    expect(compared).toBeGreaterThan(runs / 3);
-    expect(withCrashes).toBeGreaterThan(runs / 10);
-    expect(orders.size).toBe(5);
-    expect([...kinds]).toEqual(
+    expectIfPinned(compared).toBeGreaterThan(runs / 3);
+    expectIfPinned(withCrashes).toBeGreaterThan(runs / 10);
+    expectIfPinned(orders.size).toBe(5);
+    expectIfPinned([...kinds]).toEqual(
       expect.arrayContaining(['failWrite and go on', 'failWrite', 'loseDisk', 'loseForce']),
     );
-    expect(withImmediateChoices).toBeGreaterThan(0);
-    expect(withBounds).toBeGreaterThan(0);
+    expectIfPinned(withImmediateChoices).toBeGreaterThan(0);
+    expectIfPinned(withBounds).toBeGreaterThan(0);
   });
 
   it('on verdicts also when redundant transitions are skipped', () => {
@@ -119,7 +120,7 @@ describe('the fast search and the naive one agree', () => {
       }),
       { seed: 2, numRuns: runs },
     );
-    expect(reducedCount).toBeGreaterThan(0);
+    expectIfPinned(reducedCount).toBeGreaterThan(0);
   });
 
   it('a predicate that reads messages in flight disables the reduction', () => {

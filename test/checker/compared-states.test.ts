@@ -15,7 +15,8 @@ import {
   transition,
 } from '../../src/index.ts';
 import { HashConsTable } from '../../src/model/data/hash-consing.ts';
-import { deepSized, sized } from '../sizes.ts';
+import { expectIfPinned } from '../seeds.ts';
+import { sized } from '../sizes.ts';
 
 interface Order {
   readonly id: number;
@@ -88,9 +89,9 @@ test('a transition property that compares objects compares their contents', () =
         expect(check(system).properties[0]?.verdict).toBe(expected);
       },
     ),
-    { seed: 1, numRuns: deepSized(3000, sized(300, 100)) },
+    { seed: 1, numRuns: sized(300, 100) },
   );
-  expect(Math.min(outcomes.holds, outcomes.violated)).toBeGreaterThan(20);
+  expectIfPinned(Math.min(outcomes.holds, outcomes.violated)).toBeGreaterThan(20);
 });
 
 type Noted = { readonly type: 'DECIDE' | 'NOTE'; readonly from: string };
@@ -220,7 +221,7 @@ test('equal data is interned as one object, different data is not, and nothing i
       for (const [otherText, first] of firstSeen)
         if (Object.is(first, canonical)) expect(otherText).toBe(text);
     }),
-    { seed: 1, numRuns: deepSized(20_000, sized(2000, 500)) },
+    { seed: 1, numRuns: sized(2000, 500) },
   );
 });
 

@@ -1,7 +1,7 @@
 /** The compiler of the search core either rejects a program or computes what JavaScript computes. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { deepSized } from '../sizes.ts';
+import { expectIfPinned } from '../seeds.ts';
 
 const { compileCore } = (await import(
   new URL('../../scripts/core-compiler.mjs', import.meta.url).href
@@ -99,7 +99,7 @@ test.each([
       .map((statements) => `${statements.join(' ')} return a ^ b;`),
   ],
 ])('random %s give the results of JavaScript', (_, bodies) => {
-  const numRuns = deepSized(2500, 200);
+  const numRuns = 200;
   let compared = 0;
   const inputs = fc.array(fc.tuple(argument, argument), { minLength: 4, maxLength: 4 });
   fc.assert(
@@ -124,7 +124,7 @@ test.each([
     { seed: 1, numRuns },
   );
   // Guard against a compiler that passes by rejecting every program.
-  expect(compared).toBeGreaterThan(numRuns / 2);
+  expectIfPinned(compared).toBeGreaterThan(numRuns / 2);
 });
 
 test('|| gives the value of its left operand', () => {

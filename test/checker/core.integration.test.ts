@@ -17,7 +17,7 @@ import {
 } from '../../src/index.ts';
 import { builtInSystem } from '../../src/patterns/index.ts';
 import { abstractTwoPhaseCommit, twoPhaseCommit } from '../../src/protocols/index.ts';
-import { deepSized } from '../sizes.ts';
+import { expectIfPinned } from '../seeds.ts';
 import { root } from '../structure/sources.ts';
 import {
   largeRecipes,
@@ -47,10 +47,10 @@ describe('the WebAssembly search agrees with the JavaScript search', () => {
         if (result?.verdict === 'violated') violatedCount++;
         if (result?.complete === false) unfinishedCount++;
       }),
-      { seed: 24, numRuns: deepSized(1000, 120) },
+      { seed: 24, numRuns: 120 },
     );
-    expect(violatedCount).toBeGreaterThan(10);
-    expect(unfinishedCount).toBeGreaterThan(2);
+    expectIfPinned(violatedCount).toBeGreaterThan(10);
+    expectIfPinned(unfinishedCount).toBeGreaterThan(2);
   });
 
   it('when it only counts steps to visited states', () => {
@@ -70,9 +70,9 @@ describe('the WebAssembly search agrees with the JavaScript search', () => {
         });
         if ((result?.distinct ?? 0) > 100) largeCount++;
       }),
-      { seed: 14, numRuns: deepSized(1500, 150) },
+      { seed: 14, numRuns: 150 },
     );
-    expect(largeCount).toBeGreaterThan(deepSized(5, 2));
+    expectIfPinned(largeCount).toBeGreaterThan(2);
   });
 
   it('when it stops within a batch of buffered successors', () => {
@@ -92,9 +92,9 @@ describe('the WebAssembly search agrees with the JavaScript search', () => {
         );
         if (result?.verdict === 'violated' && result.distinct > 300) deepViolations++;
       }),
-      { seed: 5, numRuns: deepSized(300, 100) },
+      { seed: 5, numRuns: 100 },
     );
-    expect(deepViolations).toBeGreaterThan(3);
+    expectIfPinned(deepViolations).toBeGreaterThan(3);
   });
 
   it.each([
@@ -180,12 +180,12 @@ describe('the WebAssembly search agrees with the JavaScript search', () => {
             JSON.stringify(singleThreaded),
           );
         }),
-        { seed: 11, numRuns: deepSized(1000, 100), endOnFailure: true },
+        { seed: 11, numRuns: 100, endOnFailure: true },
       );
     } finally {
       Object.assign(defaultSizes, savedSizes);
     }
-    expect(largeCount).toBeGreaterThan(deepSized(3, 1));
+    expectIfPinned(largeCount).toBeGreaterThan(1);
   });
 
   it('in a scope with more combinations of faults than fit in 32 bits', () => {

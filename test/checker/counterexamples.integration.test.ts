@@ -17,6 +17,7 @@ import {
 } from '../../src/index.ts';
 import { nonBlockingQuestion, twoPhaseCommit } from '../../src/protocols/index.ts';
 import { bugs } from '../bugs/two-phase-commit-bugs.ts';
+import { expectIfPinned } from '../seeds.ts';
 
 interface Graph {
   readonly states: number;
@@ -122,8 +123,8 @@ describe('every kind of last step into a violation has a shortest counterexample
       }),
       { seed: 5, numRuns: 500 },
     );
-    expect(multipleCount).toBeGreaterThan(50);
-    expect(restrictedCount).toBeGreaterThan(50);
+    expectIfPinned(multipleCount).toBeGreaterThan(50);
+    expectIfPinned(restrictedCount).toBeGreaterThan(50);
   });
 
   it('at most the requested number, and the first is the one that a plain check returns', () => {

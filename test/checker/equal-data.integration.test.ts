@@ -18,7 +18,7 @@ import {
   send,
   type View,
 } from '../../src/index.ts';
-import { deepSized } from '../sizes.ts';
+import { expectIfPinned } from '../seeds.ts';
 import {
   type ChangingData,
   readBySequences,
@@ -173,9 +173,9 @@ test.each([
         if (expected.length > 2) differingCount++;
       },
     ),
-    { seed: 8, numRuns: deepSized(400, 100) },
+    { seed: 8, numRuns: 100 },
   );
-  expect(differingCount).toBeGreaterThan(10);
+  expectIfPinned(differingCount).toBeGreaterThan(10);
 });
 
 test('a property that reads the first key is evaluated for both orders', () => {

@@ -19,7 +19,8 @@ import {
   send,
   type View,
 } from '../../src/index.ts';
-import { deepSized, full, sampled, sized } from '../sizes.ts';
+import { expectIfPinned } from '../seeds.ts';
+import { full, sampled, sized } from '../sizes.ts';
 
 type Jobs = Readonly<Record<string, true>>;
 const keys = (jobs: Jobs): string => Object.keys(jobs).join('');
@@ -147,9 +148,9 @@ test.each<[string, CheckOptions]>(
       if (options.exactKeyOrder === true) expect(assumptions).toBeUndefined();
       verdicts.add(verdict);
     }),
-    { seed: 37, numRuns: deepSized(600, sized(100, 15)) },
+    { seed: 37, numRuns: sized(100, 15) },
   );
-  expect(verdicts.size).toBe(2);
+  expectIfPinned(verdicts.size).toBe(2);
 });
 
 describe.each<[string, Claim]>([

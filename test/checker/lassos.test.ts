@@ -9,6 +9,7 @@ import {
   type Property,
   type StatePath,
 } from '../../src/index.ts';
+import { expectIfPinned } from '../seeds.ts';
 import { sized } from '../sizes.ts';
 
 interface Edge {
@@ -120,5 +121,5 @@ it('a lasso is a shortest counterexample, and its cycle is fair', () => {
     { seed: 1, numRuns: sized(400, 150) },
   );
   // Ensure that the generator still produces every kind of violation.
-  for (const count of Object.values(coverage)) expect(count).toBeGreaterThan(15);
+  for (const count of Object.values(coverage)) expectIfPinned(count).toBeGreaterThan(15);
 });

@@ -11,6 +11,7 @@ import {
   infinitelyOften,
   leadsTo,
 } from '../../src/index.ts';
+import { expectIfPinned } from '../seeds.ts';
 import { sized } from '../sizes.ts';
 
 interface Recipe {
@@ -153,5 +154,5 @@ it('eventually, leads-to and infinitely-often agree with nested fixpoints on ran
     }),
     { seed: 4, numRuns: sized(1000, 150) },
   );
-  expect(violations).toBeGreaterThan(sized(200, 25));
+  expectIfPinned(violations).toBeGreaterThan(sized(200, 25));
 });

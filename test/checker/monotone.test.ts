@@ -17,7 +17,8 @@ import {
 } from '../../src/index.ts';
 import { paxosOverSet } from '../../src/protocols/consensus/paxos/system.ts';
 import { raftOverSet } from '../../src/protocols/logs/raft/system.ts';
-import { deepSized, full, sized } from '../sizes.ts';
+import { expectIfPinned } from '../seeds.ts';
+import { full, sized } from '../sizes.ts';
 import { normalizeRecipe, recipes, type SystemRecipe, systemOf } from './random-systems.ts';
 import { changesIn, naiveChanges } from './visible-changes.ts';
 
@@ -51,9 +52,9 @@ test('random systems have the same visible states and transitions as in a naive 
       compared++;
       expect([...reducedChanges(config)].sort()).toEqual([...expected].sort());
     }),
-    { seed: 40, numRuns: deepSized(300, sized(75, 15)) },
+    { seed: 40, numRuns: sized(75, 15) },
   );
-  expect(compared).toBeGreaterThan(deepSized(100, sized(25, 3)));
+  expectIfPinned(compared).toBeGreaterThan(sized(25, 3));
 });
 
 full.test.each([
@@ -85,9 +86,9 @@ test('verdicts equal those of the plain search, and counterexamples replay', () 
         replayed++;
       }
     }),
-    { seed: 41, numRuns: deepSized(150, sized(60, 10)) },
+    { seed: 41, numRuns: sized(60, 10) },
   );
-  expect(replayed).toBeGreaterThan(deepSized(30, sized(7, 0)));
+  expectIfPinned(replayed).toBeGreaterThan(sized(7, 0));
 });
 
 /**

@@ -15,7 +15,8 @@ import {
   replay,
   send,
 } from '../../src/index.ts';
-import { deepSized, sized } from '../sizes.ts';
+import { expectIfPinned } from '../seeds.ts';
+import { sized } from '../sizes.ts';
 import { recipes, systemOf } from './random-systems.ts';
 
 const notRepeated = () => expect.unreachable('key order is not sampled here');
@@ -98,9 +99,9 @@ test('walks stay within the scope and the bounds: they never contradict the sear
       expect(randomWalks?.violated).toBeUndefined();
       walkSteps += randomWalks?.steps ?? 0;
     }),
-    { seed: 37, numRuns: deepSized(300, sized(60, 20)) },
+    { seed: 37, numRuns: sized(60, 20) },
   );
-  expect(walkSteps).toBeGreaterThan(200);
+  expectIfPinned(walkSteps).toBeGreaterThan(200);
 });
 
 test('a check that skips every property does not report `holds`', () => {

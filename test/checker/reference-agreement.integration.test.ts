@@ -4,11 +4,11 @@
  */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { deepSized } from '../sizes.ts';
+import { expectIfPinned } from '../seeds.ts';
 import { compareWithReference } from './reference-comparison.ts';
 import { choiceRecipes, clientRecipes, referenceRecipes } from './reference-recipes.ts';
 
-const runs = deepSized(3000, 60);
+const runs = 60;
 
 it('on random systems', () => {
   const coverage = {
@@ -39,7 +39,7 @@ it('on random systems', () => {
     { seed: 1, numRuns: runs },
   );
   // Ensure that the generator still produces enough small systems.
-  for (const count of Object.values(coverage)) expect(count).toBeGreaterThan(runs / 40);
+  for (const count of Object.values(coverage)) expectIfPinned(count).toBeGreaterThan(runs / 40);
 });
 
 it('on processes with several choices in time', () => {
@@ -50,9 +50,9 @@ it('on processes with several choices in time', () => {
       expect(comparison?.differences ?? []).toEqual([]);
       if (comparison?.hasRacingChoices) racingChoiceCount++;
     }),
-    { seed: 1, numRuns: deepSized(2000, 40) },
+    { seed: 1, numRuns: 40 },
   );
-  expect(racingChoiceCount).toBeGreaterThan(10);
+  expectIfPinned(racingChoiceCount).toBeGreaterThan(10);
 });
 
 it('on the histories of clients', () => {
@@ -64,7 +64,7 @@ it('on the histories of clients', () => {
       const lastVerdict = comparison?.verdicts.at(-1);
       if (lastVerdict === 'holds' || lastVerdict === 'violated') verdictCounts[lastVerdict]++;
     }),
-    { seed: 1, numRuns: deepSized(2000, 40) },
+    { seed: 1, numRuns: 40 },
   );
-  expect(Math.min(verdictCounts.holds, verdictCounts.violated)).toBeGreaterThan(1);
+  expectIfPinned(Math.min(verdictCounts.holds, verdictCounts.violated)).toBeGreaterThan(1);
 });

@@ -15,7 +15,7 @@ import {
 } from '../../src/index.ts';
 import { builtInSystem } from '../../src/patterns/index.ts';
 import { abstractTwoPhaseCommit, twoPhaseCommit } from '../../src/protocols/index.ts';
-import { deepSized } from '../sizes.ts';
+import { expectIfPinned } from '../seeds.ts';
 import { MemoryFile } from './memory-file.ts';
 import { propertiesOf, recipes, systemOf } from './random-systems.ts';
 
@@ -79,9 +79,9 @@ describe('a resumed check', () => {
         expect(JSON.stringify(result)).toBe(JSON.stringify(full));
         coverage[parts > 2 ? 'twice' : parts > 1 ? 'once' : 'whole']++;
       }),
-      { seed: 3, numRuns: deepSized(2000, 80), endOnFailure: true },
+      { seed: 3, numRuns: 80, endOnFailure: true },
     );
-    expect(coverage.twice).toBeGreaterThan(7);
+    expectIfPinned(coverage.twice).toBeGreaterThan(7);
   });
 
   it.each([

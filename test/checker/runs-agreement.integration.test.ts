@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { schedules } from '../../src/fuzzing/index.ts';
 import { type AnySystem, type CheckOptions, check, run, uniform } from '../../src/index.ts';
 import { isUserError } from '../../src/model/data/errors.ts';
-import { deepSized } from '../sizes.ts';
+import { expectIfPinned } from '../seeds.ts';
 import { symmetricRecipes, symmetricSystemOf } from './random-symmetric.ts';
 import { normalizeRecipe, propertiesOf, recipes, systemOf } from './random-systems.ts';
 
@@ -56,9 +56,9 @@ test('of random systems', () => {
       coverage.compared++;
       if (comparison.faults.length > 0) coverage.disturbed++;
     }),
-    { seed: 1, numRuns: deepSized(3000, 60) },
+    { seed: 1, numRuns: 60 },
   );
-  for (const count of Object.values(coverage)) expect(count).toBeGreaterThan(deepSized(300, 4));
+  for (const count of Object.values(coverage)) expectIfPinned(count).toBeGreaterThan(4);
 });
 
 test('of random symmetric systems, under symmetry reduction', () => {
@@ -76,7 +76,7 @@ test('of random symmetric systems, under symmetry reduction', () => {
         if (!isUserError(error)) throw error;
       }
     }),
-    { seed: 1, numRuns: deepSized(3000, 60) },
+    { seed: 1, numRuns: 60 },
   );
-  expect(compared).toBeGreaterThan(deepSized(300, 4));
+  expectIfPinned(compared).toBeGreaterThan(4);
 });

@@ -15,7 +15,7 @@ import {
   send,
   write,
 } from '../../src/index.ts';
-import { deepSized } from '../sizes.ts';
+import { expectIfPinned } from '../seeds.ts';
 import {
   type ChangingData,
   readBySequences,
@@ -68,9 +68,9 @@ test.each([
         if (expected.length > 1) varyingCount++;
       },
     ),
-    { seed: 3, numRuns: deepSized(400, 40) },
+    { seed: 3, numRuns: 40 },
   );
-  expect(varyingCount).toBeGreaterThan(10);
+  expectIfPinned(varyingCount).toBeGreaterThan(10);
 });
 
 /** A shop that sends the same order `times` times, and a bank that identifies orders by object identity. */

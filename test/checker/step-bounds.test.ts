@@ -23,7 +23,8 @@ import {
   verify,
   write,
 } from '../../src/index.ts';
-import { deepSized, sized } from '../sizes.ts';
+import { expectIfPinned, soakSeed } from '../seeds.ts';
+import { sized } from '../sizes.ts';
 import { normalizeRecipe, systemOf } from './random-systems.ts';
 import {
   add,
@@ -47,8 +48,8 @@ test.each(['saturated', 'plain'])(
   'a %s search has the changes and the cut steps of a naive one',
   (kind) => {
     const seen = { cut: 0, trimmed: 0 };
-    const numRuns = deepSized(800, sized(70, 20));
-    for (const [at, drawn] of fc.sample(timerRecipes, { seed: 114, numRuns }).entries()) {
+    const numRuns = sized(70, 20);
+    for (const [at, drawn] of fc.sample(timerRecipes, { seed: soakSeed(114), numRuns }).entries()) {
       const monotone = {
         order: at % 5 < 2 ? 'set' : 'unordered',
         duplication: true,
@@ -64,7 +65,7 @@ test.each(['saturated', 'plain'])(
         scope: { ...recipe.scope, partitions: 0, ...bounds },
       });
       const { instance, scope, timing } = config;
-      const expected = naiveChanges(config, deepSized(600, 200), true);
+      const expected = naiveChanges(config, 200, true);
       if (expected === undefined) continue;
       const trimmer = timing === 'asynchronous' ? new LogTrimmer(scope, []) : undefined;
       const space =
@@ -83,8 +84,8 @@ test.each(['saturated', 'plain'])(
       if (isCut) seen.cut++;
       if (trimmer?.hasTrimmed) seen.trimmed++;
     }
-    expect(seen.cut).toBeGreaterThan(numRuns / 5);
-    expect(seen.trimmed).toBeGreaterThanOrEqual(sized(2, 0));
+    expectIfPinned(seen.cut).toBeGreaterThan(numRuns / 5);
+    expectIfPinned(seen.trimmed).toBeGreaterThanOrEqual(sized(2, 0));
   },
 );
 

@@ -13,7 +13,7 @@ import {
 import { tcommit } from '../../src/protocols/calibration/tcommit.ts';
 import { abstractTwoPhaseCommit } from '../../src/protocols/commit/two-phase-commit/abstract.ts';
 import { builtInSystem, twoPhaseCommit } from '../../src/protocols/index.ts';
-import { deepSized } from '../sizes.ts';
+import { expectIfPinned } from '../seeds.ts';
 import { recipes, systemOf } from './random-systems.ts';
 
 const searchModes: readonly Pick<CheckOptions, 'store' | 'order'>[] = [
@@ -52,9 +52,9 @@ describe('every store and order', () => {
           }
         }
       }),
-      { seed: 11, numRuns: deepSized(150, 40) },
+      { seed: 11, numRuns: 40 },
     );
-    expect(counterexampleCount).toBeGreaterThan(deepSized(100, 20));
+    expectIfPinned(counterexampleCount).toBeGreaterThan(20);
   });
 
   it.each(searchModes)('$store, $order: the published count of two-phase commit', (mode) => {

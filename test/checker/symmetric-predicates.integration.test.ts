@@ -14,6 +14,7 @@ import {
   type Property,
   type View,
 } from '../../src/index.ts';
+import { expectIfPinned } from '../seeds.ts';
 import { symmetricRecipes, symmetricSystemOf } from './random-symmetric.ts';
 
 /** Which members a predicate reads; `first` and `last` break the symmetry. */
@@ -163,8 +164,8 @@ describe('symmetry reduction gives the verdict of the unreduced check, or reject
       }),
       { seed: 1, numRuns: 600 },
     );
-    expect(outcomes.same).toBeGreaterThan(300);
-    expect(outcomes.refused).toBeGreaterThan(30);
+    expectIfPinned(outcomes.same).toBeGreaterThan(300);
+    expectIfPinned(outcomes.refused).toBeGreaterThan(30);
   });
 
   it('when only one of two symmetric members has an unreachable goal', () => {
@@ -197,7 +198,7 @@ describe('symmetry reduction gives the verdict of the unreduced check, or reject
       }),
       { seed: 1, numRuns: 100 },
     );
-    expect(outcomes.same).toBeGreaterThan(30);
-    expect(outcomes.refused).toBeGreaterThan(3);
+    expectIfPinned(outcomes.same).toBeGreaterThan(30);
+    expectIfPinned(outcomes.refused).toBeGreaterThan(3);
   });
 });

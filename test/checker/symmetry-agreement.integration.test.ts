@@ -2,13 +2,13 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type CheckResult, check, instantiate, type RunFile, replay } from '../../src/index.ts';
-import { deepSized } from '../sizes.ts';
+import { expectIfPinned } from '../seeds.ts';
 import { expectedViolations, naiveCheck } from './naive.ts';
 import { naiveOrbits } from './naive-orbits.ts';
 import { symmetricRecipes, symmetricSystemOf } from './random-symmetric.ts';
 
 const limit = 80;
-const runs = deepSized(400, 75);
+const runs = 75;
 
 function foundProperties(result: CheckResult): readonly string[] {
   return result.properties
@@ -78,11 +78,11 @@ describe('symmetry reduction and a naive unreduced search', () => {
       { seed: 1, numRuns: runs },
     );
     // Ensure that the generator still produces enough small systems of every kind.
-    expect(coverage.compared).toBeGreaterThan((3 * runs) / 4);
-    expect(coverage.smaller).toBeGreaterThan((2 * runs) / 5);
+    expectIfPinned(coverage.compared).toBeGreaterThan((3 * runs) / 4);
+    expectIfPinned(coverage.smaller).toBeGreaterThan((2 * runs) / 5);
     for (const count of [coverage.crashes, coverage.hubs, coverage.threes, coverage.cuts])
-      expect(count).toBeGreaterThan(runs / 6);
-    expect(orders.size).toBe(5);
+      expectIfPinned(count).toBeGreaterThan(runs / 6);
+    expectIfPinned(orders.size).toBe(5);
     expect(coverage.refused).toBe(0);
   }, 300_000);
 });

@@ -23,12 +23,12 @@ import {
   uniform,
 } from '../../src/index.ts';
 import { noFaults } from '../../src/model/system/state.ts';
-import { deepSized } from '../sizes.ts';
+import { expectIfPinned } from '../seeds.ts';
 import { naiveTimed } from './naive-timed.ts';
 import { recipes, type SystemRecipe, systemOf } from './random-systems.ts';
 
 const maxStates = 400;
-const runs = deepSized(300, 90);
+const runs = 90;
 
 const delayRange: fc.Arbitrary<Distribution> = fc.oneof(
   fc.nat(2).map((ticks) => constant(10 * ticks)),
@@ -142,11 +142,11 @@ describe('under timed timing the fast search and the naive one agree', () => {
       { seed: 1, numRuns: runs },
     );
     // Ensure that the generator still produces enough small systems.
-    expect(observed.compared).toBeGreaterThan(runs / 4);
-    expect(observed.ended).toBeGreaterThan(runs / 20);
-    expect(observed.clocks).toBeGreaterThan(runs / 20);
-    expect(observed.crashed).toBeGreaterThan(runs / 20);
-    expect(observed.orders.size).toBe(5);
+    expectIfPinned(observed.compared).toBeGreaterThan(runs / 4);
+    expectIfPinned(observed.ended).toBeGreaterThan(runs / 20);
+    expectIfPinned(observed.clocks).toBeGreaterThan(runs / 20);
+    expectIfPinned(observed.crashed).toBeGreaterThan(runs / 20);
+    expectIfPinned(observed.orders.size).toBe(5);
   });
 });
 
@@ -174,7 +174,7 @@ describe('on random systems', () => {
       }),
       { seed: 2, numRuns: Math.ceil(runs / 2) },
     );
-    expect(compared).toBeGreaterThan(runs / 10);
+    expectIfPinned(compared).toBeGreaterThan(runs / 10);
   });
 
   it('wider time bounds only add behaviours', () => {
@@ -205,7 +205,7 @@ describe('on random systems', () => {
       }),
       { seed: 3, numRuns: runs },
     );
-    expect(widenedCount).toBeGreaterThan(runs / 100);
+    expectIfPinned(widenedCount).toBeGreaterThan(runs / 100);
   });
 
   it('every state of a simulated run is reachable under timed timing', () => {
@@ -238,7 +238,7 @@ describe('on random systems', () => {
       }),
       { seed: 4, numRuns: runs },
     );
-    expect(followed).toBeGreaterThan(runs / 2);
+    expectIfPinned(followed).toBeGreaterThan(runs / 2);
   });
 });
 

@@ -18,7 +18,7 @@ import {
   withOrchestrator,
 } from '../../src/patterns/index.ts';
 import { describeUnknown } from '../../src/reports/verdict/check-verdict.ts';
-import { deepSized } from '../sizes.ts';
+import { expectIfPinned } from '../seeds.ts';
 import { propertiesOf, recipes, systemOf } from './random-systems.ts';
 
 /** Saves an order, then publishes it until that is confirmed. After a crash it forgets to publish. */
@@ -108,9 +108,9 @@ test('a liveness violation in a partial search is also one in the full search', 
         if (!['invariant', 'transition', 'reachable'].includes(kind)) earlyVerdicts++;
       }
     }),
-    { seed: 42, numRuns: deepSized(400, 25) },
+    { seed: 42, numRuns: 25 },
   );
-  expect(earlyVerdicts).toBeGreaterThan(deepSized(20, 0));
+  expectIfPinned(earlyVerdicts).toBeGreaterThan(0);
 });
 
 const services = withOrchestrator(defineServices({ a: {}, b: {} }), {

@@ -11,11 +11,12 @@ import {
   send,
   type View,
 } from '../../src/index.ts';
-import { deepSized, sized } from '../sizes.ts';
+import { expectIfPinned } from '../seeds.ts';
+import { sized } from '../sizes.ts';
 import { naiveVerdicts } from './naive-verdicts.ts';
 import { naiveXState } from './naive-xstate.ts';
 
-const samples = deepSized(1000, sized(200, 120));
+const samples = sized(200, 120);
 const states = ['a', 'b', 'c'] as const;
 const names = ['n1', 'n2'] as const;
 
@@ -147,7 +148,7 @@ it('random small systems have the same states and the same verdicts', {
     ),
     { seed: 8, numRuns: samples },
   );
-  expect(compared).toBeGreaterThanOrEqual(samples);
+  expectIfPinned(compared).toBeGreaterThanOrEqual(samples);
   // Each kind fails often enough, and holds often enough, for the comparison to mean something.
   for (const kind of [
     'invariant',
@@ -158,7 +159,7 @@ it('random small systems have the same states and the same verdicts', {
     'leadsTo',
     'infinitelyOften',
   ]) {
-    expect([kind, (violations[kind] ?? 0) > samples / 20]).toEqual([kind, true]);
-    expect([kind, (violations[kind] ?? 0) < 0.95 * samples]).toEqual([kind, true]);
+    expectIfPinned([kind, (violations[kind] ?? 0) > samples / 20]).toEqual([kind, true]);
+    expectIfPinned([kind, (violations[kind] ?? 0) < 0.95 * samples]).toEqual([kind, true]);
   }
 });

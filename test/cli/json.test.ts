@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { parseJson, parseJsonLine } from '../../src/files/json.ts';
+import { expectIfPinned } from '../seeds.ts';
 
 const isValidJson = (text: string): boolean => {
   try {
@@ -41,7 +42,7 @@ describe('JSON is read', () => {
       }),
       { seed: 6, numRuns: 2000 },
     );
-    expect(rejected).toBeGreaterThan(500);
+    expectIfPinned(rejected).toBeGreaterThan(500);
   });
 });
 

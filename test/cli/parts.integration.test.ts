@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
+import { expectIfPinned } from '../seeds.ts';
 import { counterpoint, folderWith, root, splitArguments } from './terminal.ts';
 
 const importSpecifier = (path: string): string =>
@@ -93,7 +94,7 @@ describe('the parts of many runs', () => {
       }),
       { seed: 5, numRuns: 3 },
     );
-    expect(interrupted).toBeGreaterThan(0);
+    expectIfPinned(interrupted).toBeGreaterThan(0);
   });
 
   test('with one block have the same totals as a run without --parts', async () => {

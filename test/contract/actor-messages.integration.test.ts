@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { type AnyStateMachine, createActor, createMachine, emit, SimulatedClock } from 'xstate';
 import { constant, defineProcess, defineSystem, run, send } from '../../src/index.ts';
 import { UserError } from '../../src/model/data/errors.ts';
-import { deepSized } from '../sizes.ts';
+import { expectIfPinned } from '../seeds.ts';
 import { eventTypes, machineOf, machineSpec } from './random-machines.ts';
 
 const untilMs = 300;
@@ -87,7 +87,7 @@ function runInSimulator(machine: AnyStateMachine, types: readonly string[]): Beh
 }
 
 test('marks, their times and the final state match those of an XState actor that gets the same messages', () => {
-  const machines = deepSized(1200, 200);
+  const machines = 200;
   const observed = { played: 0, failed: 0, ended: 0, marks: 0 };
   fc.assert(
     fc.property(
@@ -110,9 +110,9 @@ test('marks, their times and the final state match those of an XState actor that
     ),
     { seed: 6, numRuns: machines },
   );
-  expect(observed.played).toBeGreaterThan(machines / 4);
-  expect(observed.ended).toBeGreaterThan(machines / 40);
-  expect(observed.marks).toBeGreaterThan(2 * machines);
+  expectIfPinned(observed.played).toBeGreaterThan(machines / 4);
+  expectIfPinned(observed.ended).toBeGreaterThan(machines / 40);
+  expectIfPinned(observed.marks).toBeGreaterThan(2 * machines);
 });
 
 test('a machine that fails in an actor fails here', () => {
@@ -130,5 +130,5 @@ test('a machine that fails in an actor fails here', () => {
     }),
     { seed: 8, numRuns: 60 },
   );
-  expect(failed).toBeGreaterThan(5);
+  expectIfPinned(failed).toBeGreaterThan(5);
 });

@@ -18,7 +18,8 @@ import {
   type Observed,
 } from '../../src/protocols/index.ts';
 import matrix from '../calibration/fault-matrix.json' with { type: 'json' };
-import { deepSampled, deepSized } from '../sizes.ts';
+import { expectIfPinned, soakSeeds } from '../seeds.ts';
+import { deepSampled } from '../sizes.ts';
 
 const guarantees = [
   'AC1 agreement',
@@ -40,7 +41,7 @@ describe.each(protocolCases)('%s', (_, protocol) => {
 
   test.each([1, 2, 3, 4, 5])('without faults %i participants commit, unless one votes no', (n) => {
     for (const votes of ['yes', 'one-no'])
-      for (let seed = 1; seed <= deepSized(5, 1); seed++) {
+      for (const seed of soakSeeds(1)) {
         const result = run(system, { seed, parameters: { ...parameters, participants: n, votes } });
         expect([result.verdict, result.outcome]).toEqual(['holds', 'recovered']);
         const decision = votes === 'yes' ? 'commit' : 'abort';
@@ -90,9 +91,9 @@ describe.each(protocolCases)('%s', (_, protocol) => {
   });
 
   test('under swarm profiles it is safe and never stuck', () => {
-    const profiles = deepSized(200, 20);
+    const profiles = 20;
     const observed = { recovered: 0, commit: 0, abort: 0 };
-    for (let seed = 1; seed <= profiles; seed++) {
+    for (const seed of soakSeeds(profiles)) {
       const participantCount = 1 + (seed % 4);
       const votes = seed % 3 === 0 ? 'yes' : 'any';
       const runParameters = { ...parameters, participants: participantCount, votes };
@@ -108,7 +109,8 @@ describe.each(protocolCases)('%s', (_, protocol) => {
       for (const decision of new Set(decisionsIn(result)))
         if (decision === 'commit' || decision === 'abort') observed[decision]++;
     }
-    for (const count of Object.values(observed)) expect(count).toBeGreaterThan(profiles / 40);
+    for (const count of Object.values(observed))
+      expectIfPinned(count).toBeGreaterThan(profiles / 40);
   });
 
   describe.each(Object.keys(protocol.underFaults) as MatrixFault[])('%s', (fault) => {
@@ -117,7 +119,7 @@ describe.each(protocolCases)('%s', (_, protocol) => {
     const { outcomes, mayAbort = false, scenarios = matrixFaults[fault].scenarios } = cell;
     test(outcomes.join(' or '), () => {
       for (const scenario of scenarios)
-        for (let seed = 1; seed <= deepSized(20, 2); seed++) {
+        for (const seed of soakSeeds(2)) {
           const result = run(system, {
             seed,
             scenario,

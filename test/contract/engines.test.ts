@@ -6,9 +6,11 @@ import { withFullCaches } from '../../src/patterns/calls/caches.ts';
 import type { Engine, Outcome, Problem } from '../../src/patterns/calls/engines/engine.ts';
 import { engines } from '../../src/patterns/calls/engines/index.ts';
 import { cyclicDesign } from '../designs/calls/cyclic-designs.ts';
+import { designSeeds } from '../designs/calls/design-seeds.ts';
 import { generatedDesign } from '../designs/calls/generated-designs.ts';
 import { goalOf, searchWith } from '../designs/calls/single-search.ts';
-import { deepSized, isFull, sized } from '../sizes.ts';
+import { expectIfPinned } from '../seeds.ts';
+import { isFull, sized } from '../sizes.ts';
 import { timedDesign, untimedDesigns } from './small-designs.ts';
 
 const durations = durationsOf({
@@ -45,7 +47,7 @@ describe.each(Object.entries(engines))('the engine %s', (_, engine) => {
 
   test('ends alike however often it is paused', () => {
     let pauses = 0;
-    for (const seed of seeds(deepSized(60, engine === engines.symbolic ? 8 : 3))) {
+    for (const seed of designSeeds(engine === engines.symbolic ? 8 : 3)) {
       const problemOf = () => {
         const goal = goalOf(cyclicDesign(seed), {
           scope: { timeouts: 1, crashes: 1 },
@@ -66,7 +68,7 @@ describe.each(Object.entries(engines))('the engine %s', (_, engine) => {
       expect(verdictsOf(outcome), `design ${seed}`).toEqual(verdictsOf(whole));
       if (!isFull && pauses > 3) break;
     }
-    expect(pauses).toBeGreaterThan(3);
+    expectIfPinned(pauses).toBeGreaterThan(3);
   });
 });
 
@@ -82,7 +84,7 @@ test('no engine without clocks accepts durations, and sets accept no deadline', 
 
 test('on generated designs, sets agree with the explicit engine, and zones reach nothing more', () => {
   const compared = { symbolic: 0, zones: 0 };
-  for (const seed of seeds(deepSized(300, sized(12, 7)))) {
+  for (const seed of designSeeds(sized(12, 7))) {
     const scope = { timeouts: seed % 2, crashes: Number(seed % 3 === 0) };
     const goal = goalOf(generatedDesign(seed, 'alone'), {
       scope,
@@ -105,10 +107,8 @@ test('on generated designs, sets agree with the explicit engine, and zones reach
     ).toEqual([]);
     compared.zones += timedViews?.size ?? 0;
   }
-  expect(Math.min(compared.symbolic, compared.zones)).toBeGreaterThan(5);
+  expectIfPinned(Math.min(compared.symbolic, compared.zones)).toBeGreaterThan(5);
 });
-
-const seeds = (count: number) => Array.from({ length: count }, (_, index) => index + 1);
 
 const start = (engine: Engine, problem: Problem) =>
   engine.start(problem, engine.precisions(problem)[0] ?? 'exact');

@@ -10,6 +10,7 @@ import { createStepper, type ProcessState } from '../../src/model/machine/local-
 import { defineProcess } from '../../src/model/machine/process.ts';
 import { emptyDisk } from '../../src/model/node/storage.ts';
 import { nodeKey } from '../../src/model/relation/state-key.ts';
+import { expectIfPinned } from '../seeds.ts';
 
 const events = ['A', 'B', 'GO', 'BACK'] as const;
 
@@ -133,8 +134,8 @@ test('two states with the same key behave alike for every event', () => {
   );
   // Both cases must be common: entry orders that share a key, and entry orders that get different keys because a step
   // can distinguish them.
-  expect(keyCollisions).toBeGreaterThan(100);
-  expect(distinguished).toBeGreaterThan(20);
+  expectIfPinned(keyCollisions).toBeGreaterThan(100);
+  expectIfPinned(distinguished).toBeGreaterThan(20);
 });
 
 test('a check visits both orders in which two regions may become ready', () => {

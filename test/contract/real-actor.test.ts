@@ -18,7 +18,7 @@ import { check, defineSystem, run } from '../../src/index.ts';
 import { mark } from '../../src/model/machine/effects.ts';
 import { createStepper } from '../../src/model/machine/local-step.ts';
 import { defineProcess } from '../../src/model/machine/process.ts';
-import { deepSized } from '../sizes.ts';
+import { expectIfPinned } from '../seeds.ts';
 
 interface Context {
   readonly log: string;
@@ -178,9 +178,9 @@ test('marks, their times and the final state match those of an XState actor', ()
       expect(runInSimulator(machine)).toEqual(reference);
       if (reference.marks.length > 6) busyRuns++;
     }),
-    { seed: 3, numRuns: deepSized(150, 30) },
+    { seed: 3, numRuns: 30 },
   );
-  expect(busyRuns).toBeGreaterThan(deepSized(50, 10));
+  expectIfPinned(busyRuns).toBeGreaterThan(10);
 });
 
 test("the checker's executions include what an XState actor does", () => {
@@ -191,6 +191,6 @@ test("the checker's executions include what an XState actor does", () => {
       const { verdict } = check(systemOf(machine, log), { scope: { crashes: 0 }, maxStates: 5000 });
       expect(verdict).toBe('violated');
     }),
-    { seed: 4, numRuns: deepSized(60, 15) },
+    { seed: 4, numRuns: 15 },
   );
 });

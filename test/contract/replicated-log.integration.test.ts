@@ -38,7 +38,7 @@ import {
   raft,
   replicatedLogObserver,
 } from '../../src/protocols/index.ts';
-import { deepSized } from '../sizes.ts';
+import { soakSeeds } from '../seeds.ts';
 import { multiPaxosBugs, type PlantedBug, raftBugs } from './replicated-log-bugs.ts';
 
 type Message = { readonly type: 'APPEND'; readonly index: number; readonly command: string };
@@ -163,7 +163,7 @@ function laggards({ end }: Run, replicas: readonly string[]): readonly string[] 
 
 describe.each(implementations)('$what', ({ system, parameters, replicas, bugs }) => {
   // Every system has its own swarm tests, so a few shared profiles suffice in CI.
-  const seedCount = deepSized(20, 2);
+  const seedCount = 2;
 
   test('declares the properties of the contract', () => {
     for (const property of contract) expect(system.properties).toContain(property);
@@ -179,7 +179,7 @@ describe.each(implementations)('$what', ({ system, parameters, replicas, bugs })
   });
 
   test('under all faults of its fault model it is safe and never stuck', () => {
-    for (let seed = 1; seed <= seedCount; seed++) {
+    for (const seed of soakSeeds(seedCount)) {
       const result = run(system, { seed, parameters, ...swarm(system, seed, { parameters }) });
       expect([result.verdict, result.outcome === 'stuck'], `seed ${seed}`).toEqual([
         'holds',
@@ -189,7 +189,7 @@ describe.each(implementations)('$what', ({ system, parameters, replicas, bugs })
   });
 
   test('once faults have healed, every live replica has applied everything that any replica has', () => {
-    for (let seed = 1; seed <= seedCount; seed++) {
+    for (const seed of soakSeeds(seedCount)) {
       const { faults, ...settings } = swarm(system, seed, { parameters });
       // A swarm profile may leave some faults in place, so heal all of them here.
       const transient = faults.filter(({ fault }) => fault !== 'heal');

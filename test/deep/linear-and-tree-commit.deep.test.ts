@@ -1,18 +1,7 @@
-/** Ten thousand swarm profiles of linear and of tree two-phase commit, and the proofs that take longest. */
+/** The proofs of linear and of tree two-phase commit that take longest. */
 import { expect, test } from 'vitest';
 import { type AnySystem, check } from '../../src/index.ts';
 import { linearCommit, treeCommit } from '../../src/protocols/index.ts';
-import { expectRelativeExplained } from '../protocols/two-phase-commit/relatives.ts';
-
-test.each([
-  [linearCommit as AnySystem, () => ({})],
-  [treeCommit as AnySystem, (seed: number) => ({ fanOut: 1 + (seed % 4) })],
-] as const)('$name: no run is stuck under 10,000 swarm profiles', (system, extraParameters) => {
-  const counts = expectRelativeExplained(system, 10_000, extraParameters);
-  console.log(system.name, Object.fromEntries(counts));
-  for (const subject of ['recovered', 'blocked', 'commit', 'abort'])
-    expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(50);
-});
 
 const reliable = { loss: false, duplication: false };
 const oneCrash = { crashes: 1, ...reliable };

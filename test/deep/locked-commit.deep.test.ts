@@ -1,17 +1,9 @@
-/** Ten thousand swarm profiles of transactions under locks, and the proofs that take longest. */
+/** The proofs of transactions under locks that take longest. */
 import { expect, test } from 'vitest';
 import { type AnySystem, check } from '../../src/index.ts';
 import { lockedCommit } from '../../src/protocols/index.ts';
-import { expectLocksExplained } from '../protocols/two-phase-commit/locks-explained.ts';
 
 const system = lockedCommit as AnySystem;
-
-test('serializable, and never stuck, under 10,000 swarm profiles', () => {
-  const counts = expectLocksExplained(10_000);
-  console.log(Object.fromEntries(counts));
-  for (const subject of ['recovered', 'blocked', 'commit', 'abort'])
-    expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(50);
-});
 
 test.each([
   { parameters: { clients: 2 }, timing: 'asynchronous', scope: { crashes: 0 } },

@@ -1,18 +1,7 @@
-/** A thousand swarm profiles of Multi-Paxos, and the proofs that take longest. */
+/** The proofs of Multi-Paxos that take longest. */
 import { expect, test } from 'vitest';
 import { type AnySystem, check } from '../../src/index.ts';
 import { multiPaxosOverSet } from '../../src/protocols/index.ts';
-import { expectExplained } from '../protocols/multi-paxos/explained.ts';
-
-test.each([false, true])(
-  'the invariants hold and no run is stuck under 1,000 swarm profiles, groupCommit=%s',
-  (groupCommit) => {
-    const counts = expectExplained(1000, groupCommit);
-    console.log(Object.fromEntries(counts));
-    for (const subject of ['recovered', 'blocked', 'applied', 'all exercised'])
-      expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(10);
-  },
-);
 
 test('one leader, three servers', () => {
   const { verdict, complete, distinct } = check(multiPaxosOverSet as AnySystem, {

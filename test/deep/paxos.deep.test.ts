@@ -1,15 +1,7 @@
-/** Ten thousand swarm profiles of Paxos, and the proofs that take longest. */
+/** The proofs of Paxos that take longest. */
 import { expect, test } from 'vitest';
 import { type AnySystem, type CheckOptions, check } from '../../src/index.ts';
 import { paxosOverSet } from '../../src/protocols/index.ts';
-import { expectExplained } from '../protocols/paxos/explained.ts';
-
-test('all invariants hold and no run is stuck under 10,000 swarm profiles', () => {
-  const counts = expectExplained(10_000);
-  console.log(Object.fromEntries(counts));
-  for (const subject of ['recovered', '"v1"', '"v2"', '"v3"'])
-    expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(200);
-});
 
 const configs: readonly (readonly [string, CheckOptions])[] = [
   ['3 acceptors and 2 proposers on shared nodes, 1 crash', { scope: { crashes: 1 } }],

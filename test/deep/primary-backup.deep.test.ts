@@ -1,19 +1,11 @@
-/** Two thousand swarm profiles of primary-backup, the planted bugs that are slow to find, and the proofs. */
+/** The proofs and planted bugs of primary-backup that take longest. */
 import { describe, expect, it, test } from 'vitest';
 import { type AnySystem, check } from '../../src/index.ts';
 import { primaryBackupOverSet } from '../../src/protocols/index.ts';
 import { checkOptionsOf, expectFound } from '../bugs/primary-backup.ts';
 import { bugs } from '../bugs/primary-backup-bugs.ts';
-import { expectExplained } from '../protocols/primary-backup/explained.ts';
 
 const overSet = primaryBackupOverSet as AnySystem;
-
-test('no property is violated and no run is stuck under 2,000 swarm profiles', () => {
-  const counts = expectExplained(2000);
-  console.log(Object.fromEntries(counts));
-  for (const subject of ['recovered', 'blocked', 'went on'])
-    expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(20);
-});
 
 describe('the checker finds every planted bug of primary-backup', () => {
   it.each(bugs.filter(({ isSlow }) => isSlow))('$name: $mutation', (bug) => {

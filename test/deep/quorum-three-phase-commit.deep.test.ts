@@ -1,7 +1,7 @@
-/** Three thousand swarm profiles of quorum three-phase commit and of E3PC, and the proofs that take longest. */
+/** The proofs of quorum three-phase commit and of E3PC that take longest. */
 import { describe, expect, test } from 'vitest';
 import { assign } from 'xstate';
-import { type AnySystem, type CheckOptions, check, run, swarm, variant } from '../../src/index.ts';
+import { type AnySystem, type CheckOptions, check, variant } from '../../src/index.ts';
 import { enhancedThreePhaseCommit, quorumThreePhaseCommit } from '../../src/protocols/index.ts';
 
 const systems = [
@@ -10,29 +10,6 @@ const systems = [
 ] as unknown as readonly AnySystem[];
 
 describe.each(systems)('$name', (system) => {
-  test('AC1 to AC3 hold and no run is stuck under 3,000 swarm profiles', () => {
-    const counts: Record<string, number> = {};
-    for (let seed = 1; seed <= 3000; seed++) {
-      const votes = seed % 3 === 0 ? 'yes' : 'any';
-      const parameters = { participants: 1 + (seed % 5), votes };
-      const result = run(system, { seed, parameters, ...swarm(system, seed, { parameters }) });
-      expect([result.verdict, result.outcome === 'stuck'], `seed ${seed}`).toEqual([
-        'holds',
-        false,
-      ]);
-      if (result.outcome === 'blocked')
-        expect(result.reason, `seed ${seed}`).toMatch(
-          /in doubt, and neither a commit nor an abort quorum is in reach$|^a node is paused or/,
-        );
-      const { decided } = result.end.observed as { readonly decided: Record<string, string> };
-      for (const subject of [result.outcome, ...new Set(Object.values(decided))])
-        counts[subject] = (counts[subject] ?? 0) + 1;
-    }
-    console.log(system.name, counts);
-    for (const subject of ['recovered', 'commit', 'abort'])
-      expect(counts[subject] ?? 0, subject).toBeGreaterThan(15);
-  });
-
   const allVoteYes = (participants: number, elections: number) => ({
     participants,
     elections,

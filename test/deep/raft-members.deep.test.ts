@@ -1,20 +1,9 @@
-/**
- * Five hundred swarm profiles of Raft with membership changes, and the proofs and planted bugs that take longest to
- * check.
- */
+/** The proofs and planted bugs of Raft with membership changes that take longest. */
 import { expect, test } from 'vitest';
 import { type AnySystem, check, type RunFile, replay, variant } from '../../src/index.ts';
 import { raftMembersOverSet } from '../../src/protocols/index.ts';
 import { largeBugs } from '../bugs/raft-membership-bugs.ts';
-import { expectMembersExplained } from '../protocols/raft/members-explained.ts';
 import { largeMembershipChecks } from '../protocols/raft/membership-configs.ts';
-
-test('safe, and never stuck, under 500 swarm profiles', { timeout: 3_600_000 }, () => {
-  const counts = expectMembersExplained(500);
-  console.log(Object.fromEntries(counts));
-  for (const subject of ['recovered', 'several leaders', 'members changed', 'joint'])
-    expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(25);
-});
 
 test.each(largeMembershipChecks)('%s', { timeout: 3_600_000 }, (subject, options) => {
   const { verdict, complete, distinct } = check(raftMembersOverSet as AnySystem, {

@@ -1,31 +1,8 @@
-/** Hundreds of swarm profiles of Raft with three and with five servers, and the proofs that take longest. */
+/** The proofs of Raft that take longest. */
 import { expect, test } from 'vitest';
 import { type AnySystem, check } from '../../src/index.ts';
 import { raftOverSet } from '../../src/protocols/index.ts';
 import { incompleteChecks, largeChecks } from '../protocols/raft/check-configs.ts';
-import { expectExplained } from '../protocols/raft/explained.ts';
-
-test.each([3, 5])(
-  '%d servers: safe, and never stuck, under 500 swarm profiles',
-  { timeout: 3_600_000 },
-  (servers) => {
-    const counts = expectExplained(servers, 500);
-    console.log(servers, Object.fromEntries(counts));
-    for (const subject of ['recovered', 'blocked', 'several leaders'])
-      expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(2);
-  },
-);
-
-test.each([3, 5])(
-  '%d servers that compact their logs: safe, and never stuck, under 100 swarm profiles',
-  { timeout: 3_600_000 },
-  (servers) => {
-    const counts = expectExplained(servers, 100, { snapshotEvery: 1 });
-    console.log(servers, Object.fromEntries(counts));
-    for (const subject of ['recovered', 'several leaders', 'snapshot installed'])
-      expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(2);
-  },
-);
 
 test.each(largeChecks)('%s', { timeout: 3_600_000 }, (subject, options) => {
   const { verdict, complete, distinct } = check(raftOverSet as AnySystem, {

@@ -1,15 +1,7 @@
-/** Ten thousand swarm profiles of three-phase commit, and the proofs that take longest. */
+/** The proofs of three-phase commit that take longest. */
 import { expect, test } from 'vitest';
 import { type AnySystem, check } from '../../src/index.ts';
 import { threePhaseCommit } from '../../src/protocols/index.ts';
-import { expectExplained } from '../protocols/three-phase-commit/explained.ts';
-
-test('AC1 to AC3 hold and no run is stuck under 10,000 swarm profiles', () => {
-  const counts = expectExplained(10_000);
-  console.log(Object.fromEntries(counts));
-  for (const subject of ['recovered', 'commit', 'abort'])
-    expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(50);
-});
 
 test.each([
   { participants: 3, crashes: 2 },

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Connection, type SqlError } from '../../src/real-services/postgres/connection.ts';
 import { type Server, startServer } from '../../src/real-services/postgres/server.ts';
 import { hasTool } from '../prerequisites.ts';
-import { deepSized } from '../sizes.ts';
+import { expectIfPinned, soakSeed } from '../seeds.ts';
 import { component, follow, withTiesSorted } from './database-sessions.ts';
 import {
   anomaliesOf,
@@ -174,10 +174,10 @@ describe.runIf(hasTool('postgres'))('against PostgreSQL', () => {
     ['serializable', schedulesAt('serializable')],
     ['mixed levels', readingFirst(schedulesAt('read-committed', 'snapshot', 'serializable'))],
   ])('generated schedules agree under %s', async (_, schedules) => {
-    const numRuns = deepSized(300, 60);
+    const numRuns = 60;
     const counts = { waited: 0, failed: 0, hadChoice: 0, cutShort: 0 };
     for (const schedule of fc.sample(fc.oneof(schedules, contended(schedules)), {
-      seed: 1,
+      seed: soakSeed(1),
       numRuns,
     })) {
       const { scripts } = schedule;
@@ -199,7 +199,7 @@ describe.runIf(hasTool('postgres'))('against PostgreSQL', () => {
       const ends = trace.at(-1)?.seen.results.map((list) => list.at(-1)) ?? [];
       if (Object.values(errors).some((error) => ends.includes(error))) counts.failed++;
     }
-    expect(Math.min(counts.waited, counts.failed)).toBeGreaterThan(numRuns / 5);
+    expectIfPinned(Math.min(counts.waited, counts.failed)).toBeGreaterThan(numRuns / 5);
     expect(Math.max(counts.cutShort, counts.hadChoice)).toBeLessThan(numRuns / 3);
   });
 
@@ -209,8 +209,8 @@ describe.runIf(hasTool('postgres'))('against PostgreSQL', () => {
   ])('generated schedules agree with %s', async (_, schedules, error) => {
     const traces = [];
     for (const schedule of fc.sample(fc.oneof(schedules, contended(schedules)), {
-      seed: 1,
-      numRuns: deepSized(3000, 90),
+      seed: soakSeed(1),
+      numRuns: 90,
     })) {
       const trace = await interleave(await postgres(schedule.scripts), schedule);
       const { difference } = follow(schedule.scripts, trace);
@@ -218,8 +218,6 @@ describe.runIf(hasTool('postgres'))('against PostgreSQL', () => {
       traces.push(JSON.stringify(trace));
     }
     for (const word of ['waiting', error])
-      expect(traces.filter((text) => text.includes(word)).length, word).toBeGreaterThan(
-        deepSized(10, 3),
-      );
+      expectIfPinned(traces.filter((text) => text.includes(word)).length, word).toBeGreaterThan(3);
   });
 });

@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { database, defineDesign, job } from '../../src/designs/index.ts';
 import { verify } from '../../src/index.ts';
+import { soakSeed } from '../seeds.ts';
 import { component } from './database-sessions.ts';
 import { drive } from './driver.ts';
 import {
@@ -32,7 +33,7 @@ test('serializable transactions that commit have the results of a serial order, 
         );
   const failures = { serializable: 0, snapshot: 0 };
   for (const isolation of ['serializable', 'snapshot'] as const)
-    for (const generated of fc.sample(schedulesAt(isolation), { seed: 1, numRuns: 80 })) {
+    for (const generated of fc.sample(schedulesAt(isolation), { seed: soakSeed(1), numRuns: 80 })) {
       // Each transaction first reads a row, so that conflicts are frequent.
       const scripts = generated.scripts.map(
         ({ statements }, at): Script => ({

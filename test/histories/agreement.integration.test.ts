@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { checkHistory, type Operation } from '../../src/histories/index.ts';
 import { Search } from '../../src/histories/search/search.ts';
+import { expectIfPinned } from '../seeds.ts';
 import { isLegal, naiveCheck } from './naive.ts';
 import { histories, subjects } from './random-histories.ts';
 
@@ -23,9 +24,9 @@ describe.each(Object.entries(subjects))('random histories of a %s', (name, subje
       { seed: 14_81, numRuns },
     );
     // Every kind of history must occur often, or the agreement would prove little.
-    expect(counts.holds, name).toBeGreaterThan(numRuns / 10);
-    expect(counts.violated, name).toBeGreaterThan(numRuns / 10);
-    expect(counts.pending, name).toBeGreaterThan(numRuns / 3);
+    expectIfPinned(counts.holds, name).toBeGreaterThan(numRuns / 10);
+    expectIfPinned(counts.violated, name).toBeGreaterThan(numRuns / 10);
+    expectIfPinned(counts.pending, name).toBeGreaterThan(numRuns / 3);
     expect(counts.unknown, name).toBe(0);
   });
 

@@ -27,6 +27,7 @@ import { type ClientHistory, timedCalls, withMark } from '../../src/model/system
 import { abd, paxosActors, singleCopy } from '../../src/protocols/calibration/index.ts';
 import { runFileOf } from '../../src/simulator/index.ts';
 import { story } from '../../src/studies/index.ts';
+import { expectIfPinned } from '../seeds.ts';
 import { type History, historyObserver, isLinearizable } from './stateright-tester.ts';
 
 interface Step {
@@ -103,8 +104,8 @@ describe('a history without times', () => {
       }),
       { seed: 6, numRuns: 2000 },
     );
-    expect(verdicts.holds).toBeGreaterThan(200);
-    expect(verdicts.violated).toBeGreaterThan(200);
+    expectIfPinned(verdicts.holds).toBeGreaterThan(200);
+    expectIfPinned(verdicts.violated).toBeGreaterThan(200);
   });
 
   it('keeps only the real-time order of responses and invocations', () => {
@@ -129,7 +130,7 @@ describe('a history without times', () => {
       }),
       { seed: 7, numRuns: 1000 },
     );
-    expect(historyCollisions).toBeGreaterThan(10);
+    expectIfPinned(historyCollisions).toBeGreaterThan(10);
   });
 });
 

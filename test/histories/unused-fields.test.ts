@@ -9,6 +9,7 @@ import {
   writeHistory,
 } from '../../src/histories/index.ts';
 import { UserError } from '../../src/model/data/errors.ts';
+import { expectIfPinned } from '../seeds.ts';
 
 const event = (type: string, f: string, value: string, extraFields = ''): string =>
   `{:process 0, :type :${type}, ${extraFields} :f :${f}, :value ${value}}\n`;
@@ -134,7 +135,7 @@ test('any text is either read or rejected with a one-line error', () => {
     }),
     { seed: 18_4, numRuns: 3000 },
   );
-  expect(acceptedCount).toBeGreaterThan(10);
+  expectIfPinned(acceptedCount).toBeGreaterThan(10);
 });
 
 describe('numbers', () => {

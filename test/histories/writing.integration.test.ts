@@ -7,6 +7,7 @@ import {
   readHistory,
   writeHistory,
 } from '../../src/histories/index.ts';
+import { expectIfPinned } from '../seeds.ts';
 import { histories, subjects } from './random-histories.ts';
 import { hasRecordedData, modelOf, recorded, recordedFiles, textOf } from './recorded.ts';
 
@@ -55,7 +56,7 @@ describe('a history survives a write and read round trip', () => {
       }),
       { seed: 14_84, numRuns },
     );
-    expect(comparedCount).toBeGreaterThan(numRuns / 2);
+    expectIfPinned(comparedCount).toBeGreaterThan(numRuns / 2);
   });
 
   test('with names, keywords, unusual values and processes that continue after a pending call', () => {

@@ -5,6 +5,7 @@ import { rowsWith } from '../../src/designs/sharing/row-index.ts';
 import { Digest } from '../../src/model/data/digest.ts';
 import { editsBetween } from '../../src/model/data/list-edits.ts';
 import { spliced } from '../../src/model/data/list-versions.ts';
+import { soakSeed } from '../seeds.ts';
 
 function digestOf(value: unknown, version?: 1): string {
   const digest = new Digest(version);
@@ -30,7 +31,7 @@ test('digests and indexes follow versions that branch and come in any order', ()
   const size = fc.constantFrom(0, 1, 2, 70);
   const versions: (readonly { kind: number }[])[] = [Object.freeze(rows(600))];
   for (const [from, at, removed, added] of fc.sample(fc.tuple(fc.nat(), fc.nat(700), size, size), {
-    seed: 1,
+    seed: soakSeed(1),
     numRuns: 120,
   })) {
     const base = versions[from % versions.length] ?? [];

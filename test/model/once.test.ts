@@ -9,6 +9,7 @@ import {
   memoizePair,
 } from '../../src/model/data/memoize.ts';
 import { acknowledgedWritesKept } from '../../src/protocols/logs/key-value-store/properties.ts';
+import { expectIfPinned } from '../seeds.ts';
 
 test('lists that extend each other, diverge, or restart', () => {
   const args = Array.from({ length: 4 }, (_, number) => ({ number }));
@@ -50,7 +51,7 @@ test('a cached rule holds exactly when no position violates it, whatever was eva
     }),
     { seed: 1 },
   );
-  expect(violations).toBeGreaterThan(50);
+  expectIfPinned(violations).toBeGreaterThan(50);
 });
 
 test('each pair is evaluated once, in order', () => {

@@ -6,6 +6,7 @@ import { Digest } from '../../src/model/data/digest.ts';
 import { editDistance } from '../../src/model/data/edit-distance.ts';
 import { suggestion } from '../../src/model/data/errors.ts';
 import { canonical } from '../../src/model/data/plain-data.ts';
+import { expectIfPinned } from '../seeds.ts';
 
 const { value } = fc.letrec<{ value: unknown }>((tie) => ({
   value: fc.oneof(
@@ -29,7 +30,7 @@ test('two values have the same canonical string exactly when they are deeply equ
     }),
     { seed: 21, numRuns: 6000 },
   );
-  expect(equalPairs).toBeGreaterThan(100);
+  expectIfPinned(equalPairs).toBeGreaterThan(100);
 });
 
 test('key order is ignored', () => {

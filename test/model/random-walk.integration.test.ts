@@ -10,16 +10,16 @@ import { instantiate } from '../../src/model/system/instance.ts';
 import { fullScope } from '../../src/model/system/scope.ts';
 import type { AnySystem } from '../../src/model/system/system.ts';
 import { builtInSystem } from '../../src/protocols/registry.ts';
-import { deepSized } from '../sizes.ts';
+import { soakSeed } from '../seeds.ts';
 
 const everyFault = { crashes: 2, partitions: 1, diskLosses: 1, lostForces: 1, failedWrites: 1 };
 
 /** Runs random walks, asserts that every decision taken is enabled, and returns the decision types. */
-function typesWalked(name: string, bounds: object, walks: number): readonly string[] {
+function typesWalked(name: string, bounds: object, walks: number, seed = name): readonly string[] {
   const instance = instantiate(builtInSystem(name) as AnySystem);
   const timing = instance.timing === 'synchronous' ? 'synchronous' : 'asynchronous';
   const config = { scope: fullScope({}, bounds, instance.network), timing } as const;
-  const random = seedrandom.alea(name);
+  const random = seedrandom.alea(seed);
   const types = new Set<string>();
   for (let count = 0; count < walks; count++) {
     let { state } = initialState(instance);
@@ -48,7 +48,7 @@ test.each([
   'calibration/two-phase-messages',
   'calibration/ping-pong',
 ])('every decision of a walk of %s is enabled', (name) => {
-  expect(typesWalked(name, everyFault, deepSized(100, 8))).toContain('deliver');
+  expect(typesWalked(name, everyFault, 8, `${name} ${soakSeed(0)}`)).toContain('deliver');
 });
 
 test('walks take every kind of decision that the scope allows', () => {

@@ -21,6 +21,7 @@ import type { NodeState } from '../../src/model/node/node.ts';
 import { emptyDisk } from '../../src/model/node/storage.ts';
 import { nodeKey } from '../../src/model/relation/state-key.ts';
 import { eventTypes, machineOf, machineSpec } from '../contract/random-machines.ts';
+import { expectIfPinned } from '../seeds.ts';
 import { sized } from '../sizes.ts';
 import { machineWithActions } from './one-step.ts';
 
@@ -163,7 +164,7 @@ test('keys of random machines are equal exactly when all relevant parts are', ()
     }),
     { seed: 61, numRuns: sized(180, 30) },
   );
-  expect(Math.min(equal, different)).toBeGreaterThan(sized(250, 25));
+  expectIfPinned(Math.min(equal, different)).toBeGreaterThan(sized(250, 25));
 });
 
 describe('messages in flight', () => {

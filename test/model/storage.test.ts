@@ -13,6 +13,7 @@ import {
   recordsOf,
   tailLength,
 } from '../../src/model/node/storage.ts';
+import { expectIfPinned } from '../seeds.ts';
 import { sized } from '../sizes.ts';
 
 type Command =
@@ -119,7 +120,7 @@ test('a disk holds the same records as the list of everything that was ever writ
     }),
     { seed: 11, numRuns: sized(400, 100) },
   );
-  expect(compactions).toBeGreaterThan(sized(100, 10));
+  expectIfPinned(compactions).toBeGreaterThan(sized(100, 10));
 });
 
 test('a crash keeps every durable record and a prefix of the tail after it', () => {

@@ -14,6 +14,7 @@ import {
 import { newAlert, nextAlert } from '../../src/monitoring/rules/alert-machine.ts';
 import { isUnitTests, ruleFilesOf } from '../../src/monitoring/rules/unit-tests.ts';
 import { hasSharedData, hasTool, sharedPath } from '../prerequisites.ts';
+import { expectIfPinned, soakSeed } from '../seeds.ts';
 import { sampled, sized } from '../sizes.ts';
 import { queryPromtool } from './promtool.ts';
 
@@ -34,15 +35,17 @@ const samples = fc.array(fc.constantFrom(1, 1, 1, 0, 0, undefined, null), {
 describe('random samples', () => {
   test.runIf(hasTool('promtool'))('give the states that promtool sees', () => {
     const store = new SeriesStore();
-    const series = fc.sample(samples, { seed: 11, numRuns: sized(70, 7) }).map((values, index) => {
-      for (const [minute, value] of values.entries())
-        if (value !== undefined)
-          store.add({ __name__: 'x', a: `${index}` }, minute * 60_000, value);
-      const texts = values.map((value) =>
-        value === undefined ? '_' : value === null ? 'stale' : value,
-      );
-      return { series: `x{a="${index}"}`, values: texts.join(' ') };
-    });
+    const series = fc
+      .sample(samples, { seed: soakSeed(11), numRuns: sized(70, 7) })
+      .map((values, index) => {
+        for (const [minute, value] of values.entries())
+          if (value !== undefined)
+            store.add({ __name__: 'x', a: `${index}` }, minute * 60_000, value);
+        const texts = values.map((value) =>
+          value === undefined ? '_' : value === null ? 'stale' : value,
+        );
+        return { series: `x{a="${index}"}`, values: texts.join(' ') };
+      });
     watchSeries(store, readRules(rules, 'rules.yml'), 60_000, 49 * 60_000);
     const minutes = Array.from({ length: 50 }, (_, index) => index);
     const queries = minutes.map((atMinutes) => ({ expression: 'ALERTS', atMinutes }));
@@ -61,7 +64,7 @@ describe('random samples', () => {
       expect(states.sort()).toEqual(statesOf(promtoolOutputs[minute] as string));
       compared += 3 * series.length;
     }
-    expect(compared).toBeGreaterThan(sized(10_000, 1000));
+    expectIfPinned(compared).toBeGreaterThan(sized(10_000, 1000));
   });
 
   test('an alert never fires before its condition has held for `for`', () => {

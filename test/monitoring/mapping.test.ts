@@ -10,6 +10,7 @@ import {
   parseStatusOverride,
 } from '../../src/monitoring/mapping/overrides.ts';
 import { matcherOf } from '../../src/monitoring/promql/regex.ts';
+import { expectIfPinned } from '../seeds.ts';
 import { sampled } from '../sizes.ts';
 import { figuresOf, loadEvery, minute, siteIncident, storeDown } from './site.ts';
 
@@ -178,7 +179,7 @@ test('a label value that is found satisfies its matcher, whatever the pattern', 
     }),
     { seed: 1, numRuns: 1000 },
   );
-  expect(matchCount).toBeGreaterThan(400);
+  expectIfPinned(matchCount).toBeGreaterThan(400);
 });
 
 describe('a silent alert has a reason', () => {

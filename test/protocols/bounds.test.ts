@@ -4,6 +4,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type AnySystem, run, variant } from '../../src/index.ts';
 import { builtInSystem } from '../../src/patterns/index.ts';
+import { soakSeed } from '../seeds.ts';
 import { full, sized } from '../sizes.ts';
 
 test.each([
@@ -17,7 +18,7 @@ test.each([
   const system = builtInSystem(name) as AnySystem;
   const parameters = { servers };
   const faultSchedules = fc.sample(schedules(system, { parameters }), {
-    seed: 1,
+    seed: soakSeed(1),
     numRuns: sized(name.startsWith('raft') ? 40 : 8, 1),
   });
   const outcomes = faultSchedules.map(

@@ -4,6 +4,7 @@
 import { expect, test } from 'vitest';
 import type { AnySystem } from '../../src/index.ts';
 import { kvMultiPaxos, kvRaft } from '../../src/protocols/index.ts';
+import { expectIfPinned } from '../seeds.ts';
 import { appliedByMultiPaxos, appliedByRaft, expectStore, swarmRunOfStore } from './stores.ts';
 
 test.each([
@@ -14,7 +15,7 @@ test.each([
   (_, system, appliedBy, seeds) => {
     const counts = expectStore(system, appliedBy, seeds);
     for (const subject of ['writes kept', 'retried', 'partition', 'crash', 'pause', 'failed-write'])
-      expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(1);
+      expectIfPinned(counts.get(subject) ?? 0, subject).toBeGreaterThan(1);
   },
 );
 

@@ -7,6 +7,7 @@ import { type AnySystem, exponential, type Run, run, swarm } from '../../src/ind
 import { acknowledgedWrites, writesIn } from '../../src/protocols/index.ts';
 import type { ServerContext as ServerOfMultiPaxos } from '../../src/protocols/logs/multi-paxos/server-state.ts';
 import type { ServerContext as ServerOfRaft } from '../../src/protocols/logs/raft/core/state.ts';
+import { soakSeeds } from '../seeds.ts';
 
 /** Each client's operations: three writes for every two reads, on a few keys, at random times. */
 export const storeWorkload = [
@@ -83,7 +84,7 @@ export function expectStore(
   const count = (subject: string): void => {
     counts.set(subject, (counts.get(subject) ?? 0) + 1);
   };
-  for (let seed = 1; seed <= seeds; seed++) {
+  for (const seed of soakSeeds(seeds)) {
     const result = swarmRunOfStore(system, seed);
     expect([result.verdict, result.outcome === 'stuck'], `seed ${seed}`).toEqual(['holds', false]);
     count(result.outcome);

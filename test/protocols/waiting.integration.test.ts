@@ -21,7 +21,6 @@ import {
   raftMembers,
   replicatedCommit,
 } from '../../src/protocols/index.ts';
-import { deepSized } from '../sizes.ts';
 
 type Links = readonly (readonly [string, string])[];
 const bidirectional = (...pairs: Links): Links =>
@@ -210,7 +209,7 @@ describe('a correct log is never stuck, whichever links are cut for good', () =>
         ]);
         expect(outcome).not.toBe('stuck');
       }),
-      { seed: 1, numRuns: deepSized(700, 25) },
+      { seed: 1, numRuns: 25 },
     );
   });
 
@@ -224,7 +223,7 @@ describe('a correct log is never stuck, whichever links are cut for good', () =>
         const faults = [{ fault: 'partition', links, atMs } as const];
         expect(outcomeOf(system as AnySystem, {}, faults, options)[0]).not.toBe('stuck');
       }),
-      { seed: 1, numRuns: deepSized(300, 10) },
+      { seed: 1, numRuns: 10 },
     );
   });
 
@@ -283,7 +282,7 @@ describe('a correct log is never stuck, whichever links are cut for good', () =>
         });
         expect(outcome).not.toBe('stuck');
       }),
-      { seed: 1, numRuns: deepSized(2000, 80) },
+      { seed: 1, numRuns: 80 },
     );
   });
 

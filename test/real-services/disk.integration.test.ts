@@ -4,6 +4,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { run } from '../../src/index.ts';
 import { client, defineRealServices, program } from '../../src/real-services/index.ts';
+import { soakSeed } from '../seeds.ts';
 import { sized } from '../sizes.ts';
 import { visitCounter } from './programs/facility-users.ts';
 import { inNode, projects, runMain, simulate } from './projects.ts';
@@ -64,7 +65,7 @@ test.runIf(process.platform === 'linux')(
   'random calls give the same results as on a real disk, which stays as it was',
   () => {
     const sequences = fc.sample(fc.array(anyCall, { minLength: 15, maxLength: 15 }), {
-      seed: 1,
+      seed: soakSeed(1),
       numRuns: sized(80, 15),
     });
     const old = sequences.flatMap((_, index) => [`${index}/old`, `${index}/folder/old`]);

@@ -3,6 +3,7 @@ import { fc } from '@fast-check/vitest';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { Lockstep } from '../../src/real-services/postgres/lockstep.ts';
 import { hasTool } from '../prerequisites.ts';
+import { soakSeed } from '../seeds.ts';
 import { create, startRun } from './postgres-runs.ts';
 
 describe.runIf(hasTool('postgres'))('the writes of a transaction', () => {
@@ -32,7 +33,7 @@ describe.runIf(hasTool('postgres'))('the writes of a transaction', () => {
         ),
       );
     const transactions = fc.array(spelled(statement), { minLength: 2, maxLength: 6 });
-    for (const statements of fc.sample(transactions, { seed: 1, numRuns: 40 })) {
+    for (const statements of fc.sample(transactions, { seed: soakSeed(1), numRuns: 40 })) {
       const { ask, outputs } = await startRun(engine);
       const read = async (): Promise<Record<string, number>[]> =>
         JSON.parse(

@@ -18,7 +18,7 @@ import {
   send,
 } from '../../src/index.ts';
 import { normalizeRecipe, propertiesOf, recipes, systemOf } from '../checker/random-systems.ts';
-import { deepSized } from '../sizes.ts';
+import { expectIfPinned } from '../seeds.ts';
 
 type Request = { readonly type: 'TAKE' } | { readonly type: 'PUT' };
 
@@ -222,7 +222,7 @@ test('a check without faults confirms every dead end that a run reports', () => 
       const scope = { crashes: 0, copies: 3 };
       const options = { scope, timing: 'asynchronous', stopAtViolation: false } as const;
       // The states of an endless log would fill the heap long before the budget ends.
-      const budget = { maxStates: deepSized(100_000, 5000), stopAtGrowth: true };
+      const budget = { maxStates: 5000, stopAtGrowth: true };
       const checkResult = check(system, { ...options, ...budget });
       const violatedInCheck = checkResult.properties.flatMap((property) =>
         property.verdict === 'violated' ? property.name : [],
@@ -234,8 +234,7 @@ test('a check without faults confirms every dead end that a run reports', () => 
         expect.arrayContaining(violatedInRun.map(({ name }) => name)),
       );
     }),
-    { seed: 1, numRuns: deepSized(3000, 300) },
+    { seed: 1, numRuns: 300 },
   );
-  for (const compared of comparedByKind.values())
-    expect(compared).toBeGreaterThan(deepSized(50, 5));
+  for (const compared of comparedByKind.values()) expectIfPinned(compared).toBeGreaterThan(5);
 });

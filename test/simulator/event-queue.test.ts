@@ -2,6 +2,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { EventQueue } from '../../src/simulator/kernel/event-queue.ts';
+import { expectIfPinned } from '../seeds.ts';
 import { sized } from '../sizes.ts';
 
 interface Numbered {
@@ -38,7 +39,7 @@ test('the queue returns events in the order of a stably sorted array', () => {
     ),
     { seed: 41, numRuns: sized(500, 100) },
   );
-  expect(ties).toBeGreaterThan(500);
+  expectIfPinned(ties).toBeGreaterThan(500);
 });
 
 test('a thousand events at one time come in the order in which they were pushed', () => {

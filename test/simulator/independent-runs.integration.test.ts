@@ -16,7 +16,7 @@ import {
 import { kvRaft, raft, twoPhaseCommit } from '../../src/protocols/index.ts';
 import { optionsOfRun } from '../../src/statistics/index.ts';
 import { recipes, systemOf } from '../checker/random-systems.ts';
-import { deepSized } from '../sizes.ts';
+import { soakSeeds } from '../seeds.ts';
 
 /** The result of a run without its trace, or its error message. */
 function resultOf(system: AnySystem, options: RunOptions): unknown {
@@ -35,7 +35,7 @@ function expectNoDifference(
   seeds: number,
   optionsOf: (seed: string) => RunOptions,
 ) {
-  for (let seed = 1; seed <= seeds; seed++) {
+  for (const seed of soakSeeds(seeds)) {
     const options = optionsOf(`${seed}`);
     expect(resultOf(system, options)).toEqual(resultOf(system, { ...options, trace: 'decisions' }));
   }
@@ -47,7 +47,7 @@ test('random systems give the same result when a run is repeated with a trace', 
       const system = systemOf({ ...recipe, bound: 'none' });
       expectNoDifference(system, 6, (seed) => ({ seed, horizonMs: 400 }));
     }),
-    { seed: 1, numRuns: deepSized(2000, 60) },
+    { seed: 1, numRuns: 60 },
   );
 });
 
@@ -56,7 +56,7 @@ test.each([
   ['raft', raft, 15],
   ['kv-raft', kvRaft, 8],
 ] as const)('so do swarm runs of %s', (_, system: AnySystem, seeds) => {
-  expectNoDifference(system, deepSized(20 * seeds, seeds), (seed) =>
+  expectNoDifference(system, seeds, (seed) =>
     optionsOfRun(system, { seed: 1, runs: 1, preset: 'swarm' }, seed),
   );
 });

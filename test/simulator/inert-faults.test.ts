@@ -3,14 +3,15 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type AnySystem, type Fault, run } from '../../src/index.ts';
 import { builtInSystem } from '../../src/patterns/index.ts';
-import { deepSized, sized } from '../sizes.ts';
+import { expectIfPinned, soakSeed } from '../seeds.ts';
+import { sized } from '../sizes.ts';
 import { schedule, seed } from './schedules.ts';
 import { observed } from './twin.ts';
 
 const system = builtInSystem('two-phase-commit') as AnySystem;
 const sample = fc.sample(fc.tuple(schedule, seed), {
-  seed: 1,
-  numRuns: deepSized(3000, sized(250, 80)),
+  seed: soakSeed(1),
+  numRuns: sized(250, 80),
 });
 
 test('a run is the same without its inert faults', () => {
@@ -26,7 +27,7 @@ test('a run is the same without its inert faults', () => {
     const twin = observed(system, { ...options, faults: effective });
     expect(activity === twin.activity, JSON.stringify(options)).toBe(true);
   }
-  expect(compared).toBeGreaterThan(sample.length / 4);
+  expectIfPinned(compared).toBeGreaterThan(sample.length / 4);
 });
 
 test('a single fault is inert only if the run equals its fault-free twin, and then nearly always', () => {
@@ -38,7 +39,7 @@ test('a single fault is inert only if the run equals its fault-free twin, and th
       reported.push(result.inertFaults.length > 0);
     else expect(result.inertFaults).toEqual([]);
   }
-  expect(reported.filter(Boolean).length / reported.length).toBeGreaterThan(0.9);
+  expectIfPinned(reported.filter(Boolean).length / reported.length).toBeGreaterThan(0.9);
 });
 
 test('a partition of the primaries before the first election is inert, but a crash of the leader waits', () => {

@@ -20,7 +20,7 @@ import {
   uniform,
 } from '../../src/index.ts';
 import { twoPhaseCommit } from '../../src/protocols/index.ts';
-import { deepSized } from '../sizes.ts';
+import { expectIfPinned } from '../seeds.ts';
 import { schedule, seed } from './schedules.ts';
 
 const settings = { latency: uniform(1, 30), forceLatency: exponential(4, 1), horizonMs: 1500 };
@@ -55,7 +55,7 @@ describe('a run', () => {
         expect(secondRun.metrics).toEqual(firstRun.metrics);
         expect(secondRun.virtualMs).toBe(firstRun.virtualMs);
       }),
-      { seed: 51, numRuns: deepSized(200, 50) },
+      { seed: 51, numRuns: 50 },
     );
   });
 
@@ -88,9 +88,9 @@ describe('a run', () => {
           result.trace.map(({ effects }) => effects.length),
         );
       }),
-      { seed: 52, numRuns: deepSized(250, 62) },
+      { seed: 52, numRuns: 62 },
     );
-    expect(decisions).toBeGreaterThan(deepSized(2000, 500));
+    expectIfPinned(decisions).toBeGreaterThan(500);
   });
 
   test('delivers only messages that were sent, and loses none without a cause', () => {
@@ -131,9 +131,9 @@ describe('a run', () => {
         delivered += messages.delivered;
         dropped += messages.dropped;
       }),
-      { seed: 53, numRuns: deepSized(400, 100) },
+      { seed: 53, numRuns: 100 },
     );
-    expect(Math.min(delivered, dropped)).toBeGreaterThan(deepSized(500, 100));
+    expectIfPinned(Math.min(delivered, dropped)).toBeGreaterThan(100);
   });
 
   test('keeps every record that was ever durable, through all crashes', () => {
@@ -157,9 +157,9 @@ describe('a run', () => {
           }
         }
       }),
-      { seed: 54, numRuns: deepSized(250, 62) },
+      { seed: 54, numRuns: 62 },
     );
-    expect(restarts).toBeGreaterThan(deepSized(10, 2));
+    expectIfPinned(restarts).toBeGreaterThan(2);
   });
 });
 

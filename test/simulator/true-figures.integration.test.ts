@@ -13,7 +13,6 @@ import {
 } from '../../src/index.ts';
 import { clientLoops } from '../../src/model/situation/loop-rules.ts';
 import { builtInSystems } from '../../src/patterns/index.ts';
-import { deepSized } from '../sizes.ts';
 import { clientHistory, figuresOfHistory, longestWaitMs } from './client-figures.ts';
 
 const examples = new URL('../../docs/examples/', import.meta.url);
@@ -139,7 +138,7 @@ test.each(systems.map((system, index) => [system.name, system, index] as const))
     for (const isLoaded of [false, true])
       fc.assert(property(isLoaded), {
         seed: 2 * index + Number(isLoaded),
-        numRuns: deepSized(10, 1),
+        numRuns: 1,
         maxSkipsPerRun: 5,
         endOnFailure: true,
       });

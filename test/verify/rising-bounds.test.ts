@@ -35,7 +35,8 @@ import {
   sendsOnce,
   timerRecipes,
 } from '../checker/timer-systems.ts';
-import { deepSized, full, sized } from '../sizes.ts';
+import { expectIfPinned, soakSeed } from '../seeds.ts';
+import { full, sized } from '../sizes.ts';
 
 const small = { maxStates: 200 };
 const fileOf = ({ result }: Pick<Verification, 'result'>) =>
@@ -52,7 +53,7 @@ function risingBounds(system: AnySystem): RisingBounds {
 test('on random systems, each proof and violation agrees with the plain search of the declared network', () => {
   const seen = { proofs: 0, violations: 0 };
   for (const [at, drawn] of fc
-    .sample(timerRecipes, { seed: 7, numRuns: deepSized(400, sized(40, 10)) })
+    .sample(timerRecipes, { seed: soakSeed(7), numRuns: sized(40, 10) })
     .entries()) {
     const recipe =
       at % 3 === 0
@@ -85,7 +86,7 @@ test('on random systems, each proof and violation agrees with the plain search o
     expect(replay(system, fileOf(violation)).violated).not.toEqual([]);
     seen.violations++;
   }
-  expect(Math.min(seen.proofs, seen.violations)).toBeGreaterThan(sized(3, 0));
+  expectIfPinned(Math.min(seen.proofs, seen.violations)).toBeGreaterThan(sized(3, 0));
 });
 
 test('a protocol that is correct only without duplication is proved on its own network', () => {

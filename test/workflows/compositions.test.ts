@@ -23,7 +23,7 @@ import {
 import { compositionFindings } from '../../src/workflows/index.ts';
 import { behaviour, behaviours, compositions } from '../patterns/composition/random.ts';
 import { simulate } from '../patterns/composition/simulated.ts';
-import { deepSized } from '../sizes.ts';
+import { expectIfPinned } from '../seeds.ts';
 
 const findingsOf = (composition: Composition) =>
   compositionFindings(composition).findings.map(
@@ -151,7 +151,7 @@ test('a run never does what the findings exclude', () => {
       const error = result !== 'none' && 'error' in result ? result.error : undefined;
       if (error === 'no-choice' || error === 'too-many-rounds') expect(has('uncaught')).toBe(true);
     }),
-    { numRuns: deepSized(25, 5), seed: 1 },
+    { numRuns: 5, seed: 1 },
   );
-  expect(comparedCount).toBeGreaterThan(deepSized(15, 3));
+  expectIfPinned(comparedCount).toBeGreaterThan(3);
 });

@@ -22,10 +22,10 @@ import {
 } from '../../src/workflows/semantics/graph.ts';
 import { Driver } from '../../src/workflows/system/driver.ts';
 import { managedProcess } from '../../src/workflows/system/managed.ts';
-import { deepSized } from '../sizes.ts';
+import { expectIfPinned, soakSeeds } from '../seeds.ts';
 import { input, randomServices, randomWorkflow } from './random-workflows.ts';
 
-const cases = Array.from({ length: deepSized(600, 80) }, (_, seed) => {
+const cases = soakSeeds(80, 0).map((seed) => {
   const definition = randomWorkflow(seed);
   const graph = graphOf(definition);
   const canHang = (name: string): boolean => {
@@ -62,7 +62,9 @@ const hasDataError = ({ events }: ExecutionResult): boolean =>
 
 test('the executions cover every final status', () => {
   const statuses = cases.flatMap(({ executions }) => executions.map(({ status }) => status));
-  expect(new Set(statuses)).toEqual(new Set(['SUCCEEDED', 'FAILED', 'TIMED_OUT', 'WAITING']));
+  expectIfPinned(new Set(statuses)).toEqual(
+    new Set(['SUCCEEDED', 'FAILED', 'TIMED_OUT', 'WAITING']),
+  );
 });
 
 /** The vertices that can follow a state within its own branch. `succeeded` is the result of a task's last attempt. */

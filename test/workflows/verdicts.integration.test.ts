@@ -4,15 +4,15 @@ import { expect, test } from 'vitest';
 import { check } from '../../src/index.ts';
 import { executedWorkflow } from '../../src/workflows/engines/index.ts';
 import { workflowFindings, workflowSystem } from '../../src/workflows/index.ts';
-import { deepSized } from '../sizes.ts';
+import { expectIfPinned, soakSeeds } from '../seeds.ts';
 import { randomWorkflow } from './random-workflows.ts';
 
 test.each([
-  ['managed', deepSized(200, 40)],
-  ['central', deepSized(50, 15)],
+  ['managed', 40],
+  ['central', 15],
 ])('a check under the %s engine agrees with the findings', (engine, count) => {
   const seenVerdicts = new Set<string>();
-  for (let seed = 0; seed < count; seed++) {
+  for (const seed of soakSeeds(count, 0)) {
     const definition = randomWorkflow(seed, 2);
     if (JSON.stringify(definition).length > 2500) continue;
     const { findings } = workflowFindings(definition);
@@ -47,7 +47,7 @@ test.each([
     compare('no step has its effect twice', /^no finding/, /^duplicate-effect|loop/);
   }
   for (const name of ['it never waits forever', 'nothing stays half done'])
-    expect([...seenVerdicts]).toEqual(
+    expectIfPinned([...seenVerdicts]).toEqual(
       expect.arrayContaining([`${name}: holds`, `${name}: violated`]),
     );
 });

@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import type { JsonObject } from '../../src/workflows/data/json.ts';
 import { type MachineDefinition, readWorkflow, writeWorkflow } from '../../src/workflows/index.ts';
 import { hasSharedData, sharedPath } from '../prerequisites.ts';
-import { deepSized, full, isFull, sized } from '../sizes.ts';
+import { full, isFull, sized } from '../sizes.ts';
 import { definitions } from './generated.ts';
 import { recordedCases } from './recorded.ts';
 
@@ -71,7 +71,7 @@ describe.each(['json', 'yaml'] as const)('as %s', (format) => {
           expect(JSON.stringify(parsed)).toBe(JSON.stringify(changed));
         },
       ),
-      { seed: 7, numRuns: deepSized(500, sized(40, 10)) },
+      { seed: 7, numRuns: sized(40, 10) },
     );
   });
 

@@ -9,12 +9,12 @@ import { durableProgram } from '../../../src/code/durable/program.ts';
 import type { State } from '../../../src/code/durable/state.ts';
 import { functionHost } from '../../../src/code/functions/host.ts';
 import type { ProgramState, StepEvent } from '../../../src/code/program.ts';
-import { deepSized } from '../../sizes.ts';
+import { expectIfPinned, soakSeed } from '../../seeds.ts';
 import { moduleWith, resolveWorkflowSamples } from '../durable.ts';
 import { NativeExecution, type Response, randomWorkflows } from './programs.ts';
 
 const outputs = { a: [0, 1], b: [0, 1], c: [0, 1] };
-const sources = randomWorkflows(deepSized(3000, 60), 43);
+const sources = randomWorkflows(60, soakSeed(43));
 
 async function loadPrograms(options: object) {
   const module = sources.map((source, index) => `export const w${index} = ${source};`).join('\n');
@@ -99,7 +99,7 @@ test('every native execution, with real deadlines for its timers, is a path of t
       expect(observed(state), source).toEqual(native.end);
       ends.add(native.end.split(' ')[0] ?? '');
     }
-  expect(ends.size).toBe(3);
+  expectIfPinned(ends.size).toBe(3);
 });
 
 test('every counterexample reproduces on native promises', async () => {

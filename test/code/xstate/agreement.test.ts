@@ -9,7 +9,8 @@ import { resolveSamples } from '../../../src/code/samples.ts';
 import { machineOptions } from '../../../src/code/xstate/options.ts';
 import { machineProgram } from '../../../src/code/xstate/program.ts';
 import { canonical } from '../../../src/model/data/plain-data.ts';
-import { deepSized, sized } from '../../sizes.ts';
+import { expectIfPinned, soakSeed } from '../../seeds.ts';
+import { sized } from '../../sizes.ts';
 import { type MachineSpec, machineOf, machineSpec, PlainRun, samples } from './random-machines.ts';
 
 // XState warns of events that are sent to stopped actors.
@@ -31,7 +32,7 @@ async function searchSpec(spec: MachineSpec) {
 
 let searches: Awaited<ReturnType<typeof searchSpec>>[];
 beforeAll(async () => {
-  const specs = fc.sample(machineSpec, { seed: 43, numRuns: deepSized(2000, sized(40, 8)) });
+  const specs = fc.sample(machineSpec, { seed: soakSeed(43), numRuns: sized(40, 8) });
   searches = await Promise.all(specs.map(searchSpec));
 }, 3_600_000);
 
@@ -118,8 +119,8 @@ test('every execution of a plain actor is a path of the search, and its defects 
         if (snapshot.status !== 'active') break;
       }
     }
-  expect(steps).toBeGreaterThan(searches.length * 50);
-  expect(searches.filter(({ result }) => result.isComplete).length).toBeGreaterThan(
+  expectIfPinned(steps).toBeGreaterThan(searches.length * 50);
+  expectIfPinned(searches.filter(({ result }) => result.isComplete).length).toBeGreaterThan(
     searches.length * 0.8,
   );
 });
@@ -167,7 +168,7 @@ async function reproduce(
     expect(pending.some((item) => run.leaves.includes(item))).toBe(true);
   } else {
     expect(['deadlock', 'infinite-loop']).toContain(rule);
-    for (const pick of fc.sample(fc.nat(999), { seed: 1, numRuns: 50, unbiased: true })) {
+    for (const pick of fc.sample(fc.nat(999), { seed: soakSeed(1), numRuns: 50, unbiased: true })) {
       const choices = enabledSteps(run, false);
       await perform(run, choices[pick % choices.length] as StepEvent);
       expect(run.actor.getSnapshot().status).toBe('active');
@@ -191,5 +192,5 @@ test('every counterexample reproduces in a plain actor', async () => {
   const rules = new Set(
     searches.flatMap(({ counterexamples }) => counterexamples.map(({ defect }) => defect.rule)),
   );
-  expect(rules.size, [...rules].join()).toBeGreaterThanOrEqual(deepSized(9, sized(7, 4)));
+  expectIfPinned(rules.size, [...rules].join()).toBeGreaterThanOrEqual(sized(7, 4));
 });

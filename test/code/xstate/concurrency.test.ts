@@ -10,7 +10,8 @@ import {
 } from 'xstate';
 import { programSystem } from '../../../src/code/system.ts';
 import { check } from '../../../src/index.ts';
-import { deepSized, sized } from '../../sizes.ts';
+import { expectIfPinned, soakSeed } from '../../seeds.ts';
+import { sized } from '../../sizes.ts';
 import { analyseSamples, end, machineWith } from './machines.ts';
 
 const baseSamples = { bounds: { crashes: 0 }, ignore: ['unbounded-wait', 'unreachable'] };
@@ -71,8 +72,8 @@ describe('a region beside one that keeps running', () => {
     const region = fc.record({ x: on, y: on, z: on });
     const verdicts = new Set<boolean>();
     for (const spec of fc.sample(fc.record({ p: region, q: region }), {
-      seed: 43,
-      numRuns: deepSized(300, sized(75, 25)),
+      seed: soakSeed(43),
+      numRuns: sized(75, 25),
     })) {
       const regionOf = (regionName: 'p' | 'q', otherRegion: string) => ({
         initial: 'x',
@@ -108,7 +109,7 @@ describe('a region beside one that keeps running', () => {
       expect(found.length > 0, JSON.stringify(spec)).toBe(expected);
       verdicts.add(expected);
     }
-    expect(verdicts.size).toBe(2);
+    expectIfPinned(verdicts.size).toBe(2);
   });
 });
 

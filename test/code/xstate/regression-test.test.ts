@@ -4,7 +4,8 @@ import fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import * as xstate from 'xstate';
 import * as analysis from '../../../src/analysis/index.ts';
-import { deepSized, sized } from '../../sizes.ts';
+import { expectIfPinned, soakSeed } from '../../seeds.ts';
+import { sized } from '../../sizes.ts';
 import { analyseSamples, end, machineWith } from './machines.ts';
 import { machineOf, machineSpec, samples } from './random-machines.ts';
 
@@ -53,7 +54,7 @@ test('each test fails an assertion on a random machine', async () => {
   vi.spyOn(console, 'warn').mockImplementation(() => {});
   const config = { ...samples, errors: { ticker: [] }, bounds: { states: 500 } };
   const outcomes: string[] = [];
-  for (const spec of fc.sample(machineSpec, { seed: 6, numRuns: deepSized(40, sized(10, 3)) })) {
+  for (const spec of fc.sample(machineSpec, { seed: soakSeed(6), numRuns: sized(10, 3) })) {
     const machine = machineOf(spec, () => expect.unreachable('the body of an actor ran'));
     const outcomesByName = await results(machine, machine, config);
     expect(
@@ -62,7 +63,7 @@ test('each test fails an assertion on a random machine', async () => {
     ).toEqual([]);
     outcomes.push(...Object.values(outcomesByName));
   }
-  expect(outcomes.length).toBeGreaterThan(5);
+  expectIfPinned(outcomes.length).toBeGreaterThan(5);
 });
 
 test('a deadlock of one region fails its test, although another region runs', async () => {

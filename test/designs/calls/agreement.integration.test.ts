@@ -5,7 +5,9 @@
 import { describe, expect, test } from 'vitest';
 import { checkCalls } from '../../../src/designs/calls/index.ts';
 import type { CheckResult } from '../../../src/index.ts';
-import { deepSized, isDeep } from '../../sizes.ts';
+import { expectIfPinned } from '../../seeds.ts';
+import { deepSized } from '../../sizes.ts';
+import { designSeed, designSeeds } from './design-seeds.ts';
 import { firstAlertSeed, generatedAlerts } from './generated-alerts.ts';
 import { firstReroutingSeed, generatedDesign } from './generated-designs.ts';
 import { nodeShapeOf, nodeShapes } from './generated-nodes.ts';
@@ -21,14 +23,14 @@ import {
 } from './levels.ts';
 
 const seeds = (count: number) => Array.from({ length: count }, (_, index) => index + 1);
-const maxStates = deepSized(500_000, 40_000);
+const maxStates = 40_000;
 
 describe('the call level includes the message level', {
-  timeout: deepSized(7_200_000, 600_000),
+  timeout: 600_000,
 }, () => {
   test('for one workflow on the central orchestrator, by exhaustive search', () => {
     // A search that exceeds its budget is compared as far as it got, but does not count.
-    for (let seed = 1, finished = 0; finished < deepSized(500, 3); seed++) {
+    for (let seed = designSeed(1), finished = 0; finished < 3; seed++) {
       const { missed, isComplete } = missedWhenAlone(seed, maxStates);
       expect(missed, `design ${seed}`).toEqual([]);
       if (isComplete) finished++;
@@ -36,45 +38,45 @@ describe('the call level includes the message level', {
   });
 
   test('for competing processes, in walks and runs, with no more timeouts and crashes than they took', () => {
-    for (const seed of seeds(deepSized(400, 8)))
+    for (const seed of designSeeds(8))
       expect(missedByCalls(seed, 'central'), `design ${seed}`).toEqual([]);
   });
 
   test('on three Raft orchestrators', () => {
-    for (const seed of seeds(deepSized(100, 2)))
+    for (const seed of designSeeds(2))
       expect(missedByCalls(seed + 1000, 'raft'), `design ${seed + 1000}`).toEqual([]);
   });
 
-  const rerouting = (count: number) => seeds(count).map((seed) => firstReroutingSeed + seed);
+  const rerouting = (count: number) => designSeeds(count).map((seed) => firstReroutingSeed + seed);
 
   test('with failovers, hedges and fallbacks', () => {
-    for (const seed of rerouting(deepSized(300, 5)))
-      expect(missedWhenAlone(seed, deepSized(40_000, 4000)).missed, `design ${seed}`).toEqual([]);
-    for (const seed of rerouting(deepSized(200, 4)))
+    for (const seed of rerouting(5))
+      expect(missedWhenAlone(seed, 4000).missed, `design ${seed}`).toEqual([]);
+    for (const seed of rerouting(4))
       expect(missedByCalls(seed, 'central'), `design ${seed}`).toEqual([]);
   });
 
   test('with memory, shared nodes and handlers', () => {
     const small = [12, 25, 8, 3, 28, 29];
     expect(small.map((seed) => nodeShapeOf(firstNodeSeed + seed))).toEqual(nodeShapes);
-    for (const seed of isDeep ? seeds(30) : small)
+    for (const seed of small.map(designSeed))
       expect(missedByCalls(firstNodeSeed + seed, 'central'), `design ${seed}`).toEqual([]);
   });
 
   test('with a handler that Raft orchestrators call', () => {
-    const calling = seeds(deepSized(120, 12))
+    const calling = designSeeds(12)
       .map((seed) => firstNodeSeed + seed)
       .filter((seed) => nodeShapeOf(seed) === 'a workflow and a handler');
-    expect(calling.length).toBeGreaterThan(1);
+    expectIfPinned(calling.length).toBeGreaterThan(1);
     for (const seed of calling) expect(missedByCalls(seed, 'raft'), `design ${seed}`).toEqual([]);
   });
 
-  const alerting = (count: number) => seeds(count).map((seed) => firstAlertSeed + seed);
+  const alerting = (count: number) => designSeeds(count).map((seed) => firstAlertSeed + seed);
 
   test('with alerts', () => {
-    for (const seed of alerting(deepSized(200, 2)))
-      expect(missedWhenAlone(seed, deepSized(40_000, 3000)).missed, `design ${seed}`).toEqual([]);
-    for (const seed of alerting(deepSized(200, 2)))
+    for (const seed of alerting(2))
+      expect(missedWhenAlone(seed, 3000).missed, `design ${seed}`).toEqual([]);
+    for (const seed of alerting(2))
       expect(missedByCalls(seed, 'central'), `design ${seed}`).toEqual([]);
   });
 
@@ -91,7 +93,7 @@ describe('the call level includes the message level', {
   test('but not if late requests to other targets are left out', () => {
     const isMissed = (seed: number) =>
       missedWhenAlone(seed, 4000, withoutLateRequestsElsewhere).missed.length > 0;
-    expect(rerouting(12).some(isMissed)).toBe(true);
+    expect(seeds(12).some((seed) => isMissed(firstReroutingSeed + seed))).toBe(true);
   });
 
   test('but not if late requests are left out', () => {

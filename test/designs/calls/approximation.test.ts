@@ -16,7 +16,8 @@ import {
 import { type AnySystem, type CheckOptions, constant, verify } from '../../../src/index.ts';
 import { engines } from '../../../src/patterns/calls/engines/index.ts';
 import { circuitBreaker, timeout } from '../../../src/patterns/index.ts';
-import { deepSized, full, sampled } from '../../sizes.ts';
+import { expectIfPinned } from '../../seeds.ts';
+import { full, sampled } from '../../sizes.ts';
 import { goalOf, searchWith } from './single-search.ts';
 
 const scope = { callsWithinMs: 50, crashes: 0, timeouts: 0 };
@@ -150,9 +151,9 @@ describe('idle rounds', () => {
           seen.add(canSee);
         },
       ),
-      { seed: 1, numRuns: deepSized(500, 20) },
+      { seed: 1, numRuns: 20 },
     );
-    expect(seen.size).toBe(2);
+    expectIfPinned(seen.size).toBe(2);
   });
 
   test('are listed with their times if they are few', () => {

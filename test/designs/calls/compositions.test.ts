@@ -37,7 +37,8 @@ import {
   withOrchestrator,
 } from '../../../src/patterns/index.ts';
 import { seededRandom } from '../../histories/simulated-histories.ts';
-import { deepSized, sized } from '../../sizes.ts';
+import { soakSeeds } from '../../seeds.ts';
+import { sized } from '../../sizes.ts';
 import { generatedPolicies, pickWith } from './generated-designs.ts';
 
 const once = { effects: 'once' } as const;
@@ -228,9 +229,9 @@ function generatedSystem(seed: number, properties: readonly Property[]): AnySyst
 }
 
 test('the call level reaches all records that the message level reaches', {
-  timeout: deepSized(3_600_000, 600_000),
+  timeout: 600_000,
 }, () => {
-  for (let seed = 0; seed < deepSized(300, sized(5, 2)); seed++) {
+  for (const seed of soakSeeds(sized(5, 2), 0)) {
     const collecting = (seen: Set<string>) =>
       generatedSystem(seed, [
         invariant(
@@ -241,7 +242,7 @@ test('the call level reaches all records that the message level reaches', {
       ]);
     const [calls, messages] = [new Set<string>(), new Set<string>()];
     expect(checked(collecting(calls)).complete, `system ${seed}`).toBe(true);
-    check(collecting(messages), { maxStates: deepSized(300_000, 30_000) });
+    check(collecting(messages), { maxStates: 30_000 });
     expect(
       [...messages].filter((records) => !calls.has(records)),
       `system ${seed}`,

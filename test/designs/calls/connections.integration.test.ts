@@ -21,7 +21,7 @@ import type { AnySystem, CheckResult } from '../../../src/index.ts';
 import type { CallModel } from '../../../src/patterns/calls/model.ts';
 import { retry } from '../../../src/patterns/index.ts';
 import { seededRandom } from '../../histories/simulated-histories.ts';
-import { deepSized } from '../../sizes.ts';
+import { designSeeds } from './design-seeds.ts';
 import { textOf } from './generated-designs.ts';
 import { levelsOf, missedByCalls, withCalls } from './levels.ts';
 
@@ -82,8 +82,6 @@ function generated(seed: number, forbidden?: string, isAlone = false): AnySystem
   }) as AnySystem;
 }
 
-const seeds = (count: number) => Array.from({ length: count }, (_, at) => at + 1);
-
 /** What a search of the message level finds for one job with one statement, and the call level does not. */
 function missedAlone(change = (model: CallModel) => model) {
   const { messages, calls, model } = levelsOf(generated(0, undefined, true));
@@ -91,12 +89,9 @@ function missedAlone(change = (model: CallModel) => model) {
   return [...messages(0, 30_000).views].filter((view) => !views.has(view));
 }
 
-test.each(seeds(deepSized(100, 3)))(
-  'the call level includes the message level in design %i',
-  (seed) => {
-    expect(missedByCalls(seed, 'central', undefined, generated(seed))).toEqual([]);
-  },
-);
+test.each(designSeeds(3))('the call level includes the message level in design %i', (seed) => {
+  expect(missedByCalls(seed, 'central', undefined, generated(seed))).toEqual([]);
+});
 
 test('a search of the message level agrees too, unless the next transaction of a program ends its late commit', () => {
   const losing = (model: CallModel) =>
@@ -109,7 +104,7 @@ test('a search of the message level agrees too, unless the next transaction of a
   expect(missedAlone(losing)).not.toEqual([]);
 });
 
-test.each(seeds(deepSized(100, 3)))('a deep state of design %i is replayed', (seed) => {
+test.each(designSeeds(3))('a deep state of design %i is replayed', (seed) => {
   const { views } = levelsOf(generated(seed)).calls(
     { timeouts: 1, crashes: 1 },
     { maxStates: 5000, isExact: true },

@@ -10,13 +10,13 @@ import { mainTask, problemOf } from '../../../src/patterns/calls/plan/task.ts';
 import { untimedTask } from '../../../src/patterns/calls/plan/untimed.ts';
 import { CallFairness } from '../../../src/patterns/calls/semantics/fairness.ts';
 import { seededRandom } from '../../histories/simulated-histories.ts';
-import { deepSized } from '../../sizes.ts';
+import { expectIfPinned } from '../../seeds.ts';
+import { designSeeds } from './design-seeds.ts';
 import { designOfCase, generatedCase, logsInDiscreteTime } from './discrete-time.ts';
 import { generatedTimed } from './generated-timed.ts';
 import { randomProperties, type View } from './random-properties.ts';
 import { goalOf } from './single-search.ts';
 
-const seeds = (count: number) => Array.from({ length: count }, (_, index) => index + 1);
 const budget = { states: 2500 };
 const unlimited = { timeout: 3_600_000 };
 
@@ -78,7 +78,7 @@ test(
   'hulls decide as exact zones do, and the untimed search has all their views',
   unlimited,
   () => {
-    const words = seeds(deepSized(300, 12)).flatMap((seed) => {
+    const words = designSeeds(12).flatMap((seed) => {
       const generated = caseOf(seed);
       const own = compared(generated);
       const views = [...viewsOf(engines.zones, generated.goal).keys()];
@@ -89,13 +89,13 @@ test(
       return own;
     });
     const share = (wanted: string) => words.filter((word) => word === wanted).length / words.length;
-    expect(Math.min(share('holds'), share('violated'))).toBeGreaterThan(0.2);
-    expect(share('unknown')).toBeLessThan(0.1);
+    expectIfPinned(Math.min(share('holds'), share('violated'))).toBeGreaterThan(0.2);
+    expectIfPinned(share('unknown')).toBeLessThan(0.1);
   },
 );
 
 test('hulls reach all that a search in discrete time reaches', unlimited, () => {
-  for (const seed of seeds(deepSized(300, 4))) {
+  for (const seed of designSeeds(4)) {
     const generated = generatedCase(seed);
     const views = viewsOf(engines.hulls, goalOf(designOfCase(generated)), { states: Infinity });
     const logs = new Set(Array.from(views.values(), ({ lock }) => lock?.log));

@@ -12,7 +12,7 @@ import {
 } from '../../../src/patterns/calls/plan/task.ts';
 import { verdictOf, withFindingsBeyondBounds } from '../../../src/patterns/calls/plan/verdict.ts';
 import type { Reduction } from '../../../src/patterns/calls/reduction.ts';
-import { deepSized, sized } from '../../sizes.ts';
+import { sized } from '../../sizes.ts';
 import { goalOf } from './single-search.ts';
 
 const system = defineDesign({
@@ -367,6 +367,6 @@ test('whatever the outcomes, a plan ends, repeats no finished search, and holds 
       const isProved = attempts.some((one) => boundsOf(one) === 'full' && one.summary?.complete);
       expect(verdict !== 'holds' || isProved).toBe(true);
     }),
-    { seed: 1, numRuns: deepSized(5000, sized(50, 10)) },
+    { seed: 1, numRuns: sized(50, 10) },
   );
 });

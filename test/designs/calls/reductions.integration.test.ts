@@ -22,8 +22,9 @@ import type { CallFaults, CallModel } from '../../../src/patterns/calls/model.ts
 import { NotReducible, Refined } from '../../../src/patterns/calls/reduction.ts';
 import { byIndex, createTables, type Tables } from '../../../src/patterns/calls/tables.ts';
 import { seededRandom } from '../../histories/simulated-histories.ts';
-import { deepSized } from '../../sizes.ts';
+import { expectIfPinned } from '../../seeds.ts';
 import { cyclicDesign } from './cyclic-designs.ts';
+import { designSeed } from './design-seeds.ts';
 import { generatedConsumers } from './generated-consumers.ts';
 import { generatedHandlers } from './generated-handlers.ts';
 import { randomProperties, type View } from './random-properties.ts';
@@ -283,7 +284,7 @@ test('no reduction changes the views or verdicts of generated designs', {
   timeout: 3_600_000,
 }, () => {
   const notes: string[] = [];
-  for (let seed = 1, compared = 0; compared < deepSized(300, 8); seed++) {
+  for (let seed = designSeed(1), compared = 0; compared < 8; seed++) {
     const original = caseOf(seed);
     if (original === undefined) continue;
     compared++;
@@ -293,13 +294,15 @@ test('no reduction changes the views or verdicts of generated designs', {
       notes.push(...found);
     }
   }
-  expect(notes).toContain('equal by rule 2');
-  expect(notes.filter((note) => note === 'too coarse').length).toBeLessThan(notes.length / 100);
+  expectIfPinned(notes).toContain('equal by rule 2');
+  expectIfPinned(notes.filter((note) => note === 'too coarse').length).toBeLessThan(
+    notes.length / 100,
+  );
 });
 
 test('nor do those of handlers and of abandoned transactions', { timeout: 3_600_000 }, () => {
   const notes: string[] = [];
-  for (let seed = 1, compared = 0; compared < deepSized(200, 10); seed++) {
+  for (let seed = designSeed(1), compared = 0; compared < 10; seed++) {
     const original = caseOf(seed, true);
     if (original === undefined) continue;
     compared++;
@@ -307,7 +310,9 @@ test('nor do those of handlers and of abandoned transactions', { timeout: 3_600_
     expect(found.filter(isWrong), `seed ${seed}`).toEqual([]);
     notes.push(...found);
   }
-  expect(notes.filter((note) => note === 'too coarse').length).toBeLessThan(notes.length / 20);
+  expectIfPinned(notes.filter((note) => note === 'too coarse').length).toBeLessThan(
+    notes.length / 20,
+  );
 });
 
 type Timer = ReturnType<Tables['services'][number]['timers']>[number];

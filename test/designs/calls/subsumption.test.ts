@@ -5,7 +5,9 @@ import { type AnySystem, verify } from '../../../src/index.ts';
 import { canonical } from '../../../src/model/data/plain-data.ts';
 import { CallSpace } from '../../../src/patterns/calls/engines/explicit/space.ts';
 import { createTables } from '../../../src/patterns/calls/tables.ts';
-import { deepSized, full, sized } from '../../sizes.ts';
+import { expectIfPinned } from '../../seeds.ts';
+import { full, sized } from '../../sizes.ts';
+import { designSeed } from './design-seeds.ts';
 import { generatedDesign } from './generated-designs.ts';
 import { levelsOf } from './levels.ts';
 
@@ -120,8 +122,10 @@ function reachable(system: AnySystem, timeouts: number, crashes: number, subsume
 }
 
 full.test('generated designs reach the same views with and without subsumption', () => {
-  const count = deepSized(40, 10);
-  const generated = Array.from({ length: count }, (_, seed) => generatedDesign(seed, 'competing'));
+  const count = 10;
+  const generated = Array.from({ length: count }, (_, seed) =>
+    generatedDesign(designSeed(seed), 'competing'),
+  );
   let reduced = 0;
   for (const system of [shortcut, crashShortcut, ...generated] as AnySystem[])
     for (const [timeouts, crashes] of [
@@ -136,5 +140,5 @@ full.test('generated designs reach the same views with and without subsumption',
       if (subsumed !== undefined && subsumed.size < full.size) reduced++;
     }
   // Otherwise the comparison would say little about subsumption.
-  expect(reduced).toBeGreaterThan(count / 2);
+  expectIfPinned(reduced).toBeGreaterThan(count / 2);
 });

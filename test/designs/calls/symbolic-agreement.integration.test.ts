@@ -17,8 +17,9 @@ import { SetVerdicts } from '../../../src/patterns/calls/engines/symbolic/verdic
 import type { CallModel } from '../../../src/patterns/calls/model.ts';
 import { byIndex, createTables, type Tables } from '../../../src/patterns/calls/tables.ts';
 import { seededRandom } from '../../histories/simulated-histories.ts';
-import { deepSized } from '../../sizes.ts';
+import { expectIfPinned } from '../../seeds.ts';
 import { cyclicDesign } from './cyclic-designs.ts';
+import { designSeed } from './design-seeds.ts';
 import { firstAlertSeed, generatedAlerts } from './generated-alerts.ts';
 import { generatedBackend } from './generated-backends.ts';
 import { generatedDesign } from './generated-designs.ts';
@@ -133,7 +134,7 @@ function summary(found: VerdictWithWitness<unknown> | undefined, { fairness }: T
 
 test('both searches agree on generated designs', { timeout: 3_600_000 }, () => {
   const verdicts: string[] = [];
-  for (let seed = 1, compared = 0; compared < deepSized(300, 40); seed++) {
+  for (let seed = designSeed(1), compared = 0; compared < 40; seed++) {
     const result = compare(seed);
     if (result === undefined) continue;
     expect(result.differences).toEqual([]);
@@ -151,7 +152,7 @@ test('both searches agree on generated designs', { timeout: 3_600_000 }, () => {
     'eventually succeed',
     'too early',
   ])
-    expect(
+    expectIfPinned(
       verdicts.some((text) => text.includes(part)),
       part,
     ).toBe(true);
@@ -159,11 +160,7 @@ test('both searches agree on generated designs', { timeout: 3_600_000 }, () => {
 
 test('both searches agree on memory, shared nodes and handlers', { timeout: 3_600_000 }, () => {
   for (const shape of nodeShapes)
-    for (
-      let seed = firstNodeSeed + deepSized(0, 72), compared = 0;
-      compared < deepSized(15, 1);
-      seed++
-    ) {
+    for (let seed = firstNodeSeed + designSeed(72), compared = 0; compared < 1; seed++) {
       const result = nodeShapeOf(seed) === shape ? compare(seed) : undefined;
       if (result === undefined) continue;
       expect(result.differences).toEqual([]);
@@ -199,7 +196,7 @@ test.each(Object.keys(mistakes))('the comparison notices that %s', { timeout: 60
 });
 
 test('both searches agree on alerts', { timeout: 3_600_000 }, () => {
-  for (let seed = firstAlertSeed, compared = 0; compared < deepSized(100, 4); seed++) {
+  for (let seed = designSeed(firstAlertSeed), compared = 0; compared < 4; seed++) {
     const result = compare(seed);
     if (result === undefined) continue;
     expect(result.differences).toEqual([]);

@@ -14,7 +14,8 @@ import type { Property } from '../../../src/model/system/property.ts';
 import type { AnySystem } from '../../../src/model/system/system.ts';
 import { withFullCaches } from '../../../src/patterns/calls/caches.ts';
 import type { CallModel } from '../../../src/patterns/calls/model.ts';
-import { deepSized } from '../../sizes.ts';
+import { expectIfPinned } from '../../seeds.ts';
+import { designSeed, designSeeds } from './design-seeds.ts';
 import {
   caseWithStarts,
   designOfCase,
@@ -60,7 +61,7 @@ test.for([
   ([, caseOf, few]) => {
     type View = { lock: { log: string } };
     let excluded = 0;
-    for (const seed of new Set([...few, ...seeds(deepSized(300, 0))])) {
+    for (const seed of few.map(designSeed)) {
       const generated = caseOf(seed);
       const { scope } = generated;
       const system = designOfCase(generated);
@@ -82,7 +83,7 @@ test.for([
       ).toEqual([]);
       excluded += untimed.size - found.length;
     }
-    expect(excluded).toBeGreaterThan(20);
+    expectIfPinned(excluded).toBeGreaterThan(20);
   },
 );
 
@@ -124,18 +125,17 @@ function missedRuns(seed: number, callsWithinMs: number): readonly string[] {
   const scope = { timeouts, crashes, callsWithinMs };
   // A search that exceeds its budget shows nothing.
   const goals = [...wanted].map((text) => reachable(text, (view) => textOf(view) === text));
-  const { verdicts } = search(system, scope, goals, deepSized(100_000, 4000));
+  const { verdicts } = search(system, scope, goals, 4000);
   return verdicts.filter(({ verdict }) => verdict === 'violated').map(({ name }) => name);
 }
 
 test('the search reaches what runs within the declared durations reach', {
   timeout: 3_600_000,
 }, () => {
-  for (const seed of seeds(deepSized(200, 4)))
-    expect(missedRuns(seed, 40), `design ${seed}`).toEqual([]);
+  for (const seed of designSeeds(4)) expect(missedRuns(seed, 40), `design ${seed}`).toEqual([]);
 });
 
 test('and what they reach with alerts', { timeout: 3_600_000 }, () => {
-  for (const seed of seeds(deepSized(100, 1)))
+  for (const seed of designSeeds(1))
     expect(missedRuns(firstAlertSeed + seed, 40), `design ${seed}`).toEqual([]);
 });

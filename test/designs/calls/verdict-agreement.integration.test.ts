@@ -11,11 +11,11 @@ import type { Decision } from '../../../src/model/relation/decision.ts';
 import { apply, initialState } from '../../../src/model/relation/relation.ts';
 import { viewOf } from '../../../src/model/relation/state-view.ts';
 import { instantiate } from '../../../src/model/system/instance.ts';
-import { deepSized } from '../../sizes.ts';
+import { designSeeds } from './design-seeds.ts';
 import { generatedBackend } from './generated-backends.ts';
 import { TimeoutCounter } from './timeout-counter.ts';
 
-const seeds = Array.from({ length: deepSized(400, 8) }, (_, index) => index + 1);
+const seeds = designSeeds(8);
 
 /** A check gets at most so many timeouts. A run with more is compared only if it has no fault. */
 const maxTimeouts = 6;
@@ -44,7 +44,7 @@ function* refutations(system: AnySystem, seed: number): Generator<Refutation> {
         isLivelockWithoutFaults: faults.length === 0 && continuation !== undefined,
       };
   }
-  const { violations } = fuzz(system, { seed, runs: deepSized(100, 8) });
+  const { violations } = fuzz(system, { seed, runs: 8 });
   for (const { property, decisions } of violations)
     yield { source: `fuzz: ${property}`, decisions };
 }

@@ -19,7 +19,6 @@ import { type Applied, attemptRequest, type Store } from '../../../src/designs/s
 import { sharedStateOf } from '../../../src/designs/stored-results.ts';
 import { serialize as comparedText } from '../../../src/model/data/differences.ts';
 import { Digest } from '../../../src/model/data/digest.ts';
-import { deepSized } from '../../sizes.ts';
 
 type Item = { n: number; inner?: unknown };
 type State = {
@@ -142,7 +141,7 @@ test.each([127, 132, 512])(
           store = next;
         }
       }),
-      { seed: size, numRuns: deepSized(150, size > 200 ? 4 : 12) },
+      { seed: size, numRuns: size > 200 ? 4 : 12 },
     );
   },
 );

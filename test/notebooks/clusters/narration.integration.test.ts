@@ -11,7 +11,6 @@ import { cutLinks } from '../../../src/explorer/labels.ts';
 import { goLive, simulatedSteps, timesOf } from '../../../src/explorer/live.ts';
 import { currentVisit, type ExplorerSession, openSession } from '../../../src/explorer/session.ts';
 import { nodeAt } from '../../../src/model/system/state.ts';
-import { deepSized } from '../../sizes.ts';
 import { type Claim, faultClaims, type Moment } from './claims/claim.ts';
 import { commitClaims } from './claims/commit.ts';
 import { paxosClaims, raftClaims } from './claims/consensus.ts';
@@ -56,7 +55,7 @@ for (const cluster of siteClusters)
       }
       expect(untruthsOf(cluster, advanced(session, plan.length === 0 ? 200 : 80))).toEqual([]);
     });
-    const numRuns = isInitial(cluster) ? deepSized(200, 12) : deepSized(40, 2);
+    const numRuns = isInitial(cluster) ? 12 : 2;
     fc.assert(property, { seed: 1, numRuns, examples: [[[]]] });
   });
 

@@ -1,10 +1,11 @@
-/** The algebraic laws of compositions, with a few examples each; test/deep/composition.deep.test.ts has more. */
+/** The algebraic laws of compositions, with a few examples each. */
 import { describe, expect, test } from 'vitest';
+import { soakSeed } from '../../seeds.ts';
 import { counterexample, falseLaws, laws } from './laws.ts';
 
 describe('compositions', () => {
   test.each(Object.entries(laws))('%s', (_, law) => {
-    const { failed, counterexample: example, errorInstance } = counterexample(law, 6);
+    const { failed, counterexample: example, errorInstance } = counterexample(law, 6, soakSeed(11));
     const error = String(errorInstance ?? '');
     expect({ failed, example, error }).toMatchObject({ failed: false });
   });

@@ -145,7 +145,7 @@ export const laws: Readonly<Record<string, Law>> = {
 };
 
 /** The first example on which the two sides of the law differ, if any. */
-export function counterexample(law: Law, runs: number) {
+export function counterexample(law: Law, runs: number, seed = 11) {
   return fc.check(
     fc.property(
       compositions,
@@ -162,7 +162,7 @@ export function counterexample(law: Law, runs: number) {
         for (const observation of rest) expect(observation).toEqual(first);
       },
     ),
-    { seed: 11, numRuns: runs },
+    { seed, numRuns: runs },
   );
 }
 

@@ -1,6 +1,7 @@
 /** Compares the simulator with the reference interpreter on results, times, calls and cancellations. */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { expectIfPinned } from '../../seeds.ts';
 import { behaviour, behaviours, compositions } from './random.ts';
 import { interpret } from './reference.ts';
 import { simulate } from './simulated.ts';
@@ -20,6 +21,6 @@ test('any composition of any services agrees with the reference semantics', () =
     { seed: 7, numRuns: 300 },
   );
   // Ensure that the test is not vacuous: calls are made, cancelled, and fail.
-  expect(counts.calls).toBeGreaterThan(counts.runs);
-  expect(Math.min(counts.failed, counts.cancelled)).toBeGreaterThan(50);
+  expectIfPinned(counts.calls).toBeGreaterThan(counts.runs);
+  expectIfPinned(Math.min(counts.failed, counts.cancelled)).toBeGreaterThan(50);
 });

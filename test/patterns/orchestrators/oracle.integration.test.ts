@@ -6,17 +6,18 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { assign } from 'xstate';
 import type { Variation } from '../../../src/index.ts';
+import { expectIfPinned, soakSeed } from '../../seeds.ts';
 import { type Case, cases } from './oracle/cases.ts';
 import { compareWithOracle } from './oracle/compared.ts';
 import { type Program, workflowOf } from './oracle/programs.ts';
 import { brokenAtomicSteps, survey } from './oracle/survey.ts';
 
 test('a seeded sample agrees with the oracle, except that 2PC blocks and 3PC diverges', () => {
-  expect(survey(1, 150).agreed).toBeGreaterThan(120);
+  expectIfPinned(survey(soakSeed(1), 150).agreed).toBeGreaterThan(120);
 });
 
 test('an atomic step stays atomic when a release, a restart and a cancellation combine', () => {
-  expect(brokenAtomicSteps(1, 60)).toEqual([]);
+  expect(brokenAtomicSteps(soakSeed(1), 60)).toEqual([]);
 });
 
 const name = '';

@@ -2,6 +2,7 @@
 import { expect } from 'vitest';
 import { type Run, run, swarm } from '../../../src/index.ts';
 import { multiPaxos } from '../../../src/protocols/index.ts';
+import { soakSeeds } from '../../seeds.ts';
 
 /** Runs a swarm profile for each seed from 1, varying sizes and quorums. Counts outcomes and log lengths. */
 export function expectExplained(seeds: number, groupCommit = false): ReadonlyMap<string, number> {
@@ -9,7 +10,7 @@ export function expectExplained(seeds: number, groupCommit = false): ReadonlyMap
   const count = (subject: string): void => {
     counts.set(subject, (counts.get(subject) ?? 0) + 1);
   };
-  for (let seed = 1; seed <= seeds; seed++) {
+  for (const seed of soakSeeds(seeds)) {
     const flexible = seed % 7 === 0;
     const parameters = {
       groupCommit,

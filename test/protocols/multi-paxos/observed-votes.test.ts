@@ -14,6 +14,7 @@ import {
 } from '../../../src/protocols/logs/multi-paxos/properties.ts';
 import { withVotes } from '../../../src/protocols/logs/multi-paxos/slots.ts';
 import { logAgreement, logValidity } from '../../../src/protocols/logs/properties.ts';
+import { expectIfPinned } from '../../seeds.ts';
 import { sized } from '../../sizes.ts';
 
 const step = fc.record({
@@ -73,5 +74,5 @@ test('incrementally counted votes give the same result as a full recount', () =>
     }),
     { seed: 1, numRuns: sized(300, 40) },
   );
-  expect(Math.min(...violationCounts), `${violationCounts}`).toBeGreaterThan(20);
+  expectIfPinned(Math.min(...violationCounts), `${violationCounts}`).toBeGreaterThan(20);
 });

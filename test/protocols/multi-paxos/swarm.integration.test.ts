@@ -1,5 +1,6 @@
 /** Swarm tests of Multi-Paxos within its fault model: always safe, and never stuck. */
-import { expect, test } from 'vitest';
+import { test } from 'vitest';
+import { expectIfPinned } from '../../seeds.ts';
 import { sized } from '../../sizes.ts';
 import { expectExplained } from './explained.ts';
 
@@ -10,6 +11,6 @@ test.each([false, true])(
   (groupCommit) => {
     const counts = expectExplained(profiles, groupCommit);
     for (const subject of ['recovered', 'applied', 'all exercised'])
-      expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(profiles / 4);
+      expectIfPinned(counts.get(subject) ?? 0, subject).toBeGreaterThan(profiles / 4);
   },
 );

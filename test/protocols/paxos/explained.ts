@@ -2,6 +2,7 @@
 import { expect } from 'vitest';
 import { run, swarm } from '../../../src/index.ts';
 import { paxos } from '../../../src/protocols/index.ts';
+import { soakSeeds } from '../../seeds.ts';
 
 /**
  * Runs a swarm profile for each seed from 1, varying sizes, placements and quorums. Expects all invariants to hold and
@@ -12,7 +13,7 @@ export function expectExplained(seeds: number): ReadonlyMap<string, number> {
   const count = (subject: string): void => {
     counts.set(subject, (counts.get(subject) ?? 0) + 1);
   };
-  for (let seed = 1; seed <= seeds; seed++) {
+  for (const seed of soakSeeds(seeds)) {
     const flexible = seed % 7 === 0;
     const parameters = {
       proposers: 1 + (seed % 3),

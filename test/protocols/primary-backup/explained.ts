@@ -2,6 +2,7 @@
 import { type AnySystem, run, swarm } from 'counterpoint';
 import { primaryBackup } from 'counterpoint/protocols';
 import { expect } from 'vitest';
+import { soakSeeds } from '../../seeds.ts';
 
 const system = primaryBackup as AnySystem;
 
@@ -12,7 +13,7 @@ export const parameters = { operations: 2, pingMs: 100, checkMs: 150 };
 export function expectExplained(profiles: number): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
   const count = (subject: string) => counts.set(subject, (counts.get(subject) ?? 0) + 1);
-  for (let seed = 1; seed <= profiles; seed++) {
+  for (const seed of soakSeeds(profiles)) {
     const profile = swarm(system, seed, { parameters });
     const runUntil = (horizonMs: number) =>
       run(system, { seed, parameters, ...profile, horizonMs });

@@ -5,6 +5,7 @@ import { type AnySystem, constant, run, variant } from 'counterpoint';
 import { primaryBackup } from 'counterpoint/protocols';
 import { describe, expect, test } from 'vitest';
 import { bugs, type ReplicationBug } from '../../bugs/primary-backup-bugs.ts';
+import { expectIfPinned } from '../../seeds.ts';
 import { full } from '../../sizes.ts';
 import { expectExplained } from './explained.ts';
 
@@ -96,5 +97,5 @@ describe('scenarios', () => {
 full.test('200 swarm profiles: safe, and every blocked run has a reason', () => {
   const counts = expectExplained(200);
   for (const subject of ['recovered', 'blocked', 'went on'])
-    expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(10);
+    expectIfPinned(counts.get(subject) ?? 0, subject).toBeGreaterThan(10);
 });

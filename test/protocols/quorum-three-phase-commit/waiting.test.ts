@@ -13,7 +13,7 @@ const systems = [
   enhancedThreePhaseCommit,
 ] as unknown as readonly AnySystem[];
 
-/** The run of the deep swarm with that seed (test/deep/quorum-three-phase-commit.deep.test.ts). */
+/** The run of swarm.integration.test.ts with that seed. */
 function swarmRun(
   system: AnySystem,
   seed: number,

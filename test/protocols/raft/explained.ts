@@ -2,6 +2,7 @@
 import { expect } from 'vitest';
 import { type Run, run, swarm } from '../../../src/index.ts';
 import { raft } from '../../../src/protocols/index.ts';
+import { soakSeeds } from '../../seeds.ts';
 
 /**
  * Runs a swarm profile for each seed from 1: lost, duplicated and delayed messages, partitions, crashes, pauses and
@@ -13,7 +14,7 @@ export function expectExplained(
   overrides: { readonly snapshotEvery?: number } = {},
 ): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
-  for (let seed = 1; seed <= seeds; seed++) {
+  for (const seed of soakSeeds(seeds)) {
     const parameters = { servers, clients: 1 + (seed % 2), ...overrides };
     const profile = swarm(raft, seed, { parameters });
     // Three seconds after the last fault are enough, since elections and responses take a few timeouts.

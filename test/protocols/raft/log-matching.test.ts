@@ -2,6 +2,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { logMatching } from '../../../src/protocols/logs/raft/properties.ts';
+import { expectIfPinned } from '../../seeds.ts';
 
 const entries = [1, 2].flatMap((term) =>
   ['x', 'y'].map((command) => ({ term, type: 'command', command, client: 'c1', serial: 1 })),
@@ -37,5 +38,5 @@ test('logs match exactly when an entry of the same index and term has the same e
     }),
     { seed: 1, numRuns: 300 },
   );
-  expect(Math.min(resultCounts.true, resultCounts.false)).toBeGreaterThan(100);
+  expectIfPinned(Math.min(resultCounts.true, resultCounts.false)).toBeGreaterThan(100);
 });

@@ -3,6 +3,7 @@ import { expect } from 'vitest';
 import { type AnySystem, run, swarm } from '../../../src/index.ts';
 import { raftMembers } from '../../../src/protocols/index.ts';
 import type { Observed } from '../../../src/protocols/logs/raft/observer.ts';
+import { soakSeeds } from '../../seeds.ts';
 
 /** The sequences of membership changes, each with its parameters. */
 const changeSequences = [
@@ -17,7 +18,7 @@ const changeSequences = [
 export function expectMembersExplained(seeds: number, firstSeed = 1): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
   const count = (subject: string): void => void counts.set(subject, (counts.get(subject) ?? 0) + 1);
-  for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
+  for (const seed of soakSeeds(seeds, firstSeed)) {
     const parameters = changeSequences[
       seed % changeSequences.length
     ] as (typeof changeSequences)[number];

@@ -18,7 +18,7 @@ import {
 import { recordsOf, recoverState } from '../../../src/protocols/logs/raft/core/persistence.ts';
 import { serverSetup } from '../../../src/protocols/logs/raft/core/state.ts';
 import type { Entry, Snapshot } from '../../../src/protocols/logs/raft/messages.ts';
-import { deepSized } from '../../sizes.ts';
+import { expectIfPinned } from '../../seeds.ts';
 import { expectExplained } from './explained.ts';
 
 const entry = (term: number): Entry => ({ term, type: 'no-op' });
@@ -199,13 +199,17 @@ test('a follower that was down catches up by a snapshot', () => {
   expect([verdict, outcome, metrics.marks.installed]).toEqual(['holds', 'recovered', 1]);
 });
 
-const profiles = deepSized(200, 80);
-
-test('safe, and never stuck, under swarm profiles with snapshots', () => {
-  const counts = expectExplained(3, profiles, { snapshotEvery: 1 });
-  for (const subject of ['recovered', 'several leaders', 'snapshot installed'])
-    expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(profiles / 10);
-});
+test.each([
+  [3, 80],
+  [5, 20],
+])(
+  '%d servers: safe, and never stuck, under swarm profiles with snapshots',
+  (servers, profiles) => {
+    const counts = expectExplained(servers, profiles, { snapshotEvery: 1 });
+    for (const subject of ['recovered', 'several leaders', 'snapshot installed'])
+      expectIfPinned(counts.get(subject) ?? 0, subject).toBeGreaterThan(profiles / 10);
+  },
+);
 
 describe('a store that compacts its log', () => {
   const runWithFaults = (system: AnySystem, seed: number) => {

@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { run, swarm } from '../../../src/index.ts';
 import { raft } from '../../../src/protocols/index.ts';
+import { expectIfPinned } from '../../seeds.ts';
 import { sized } from '../../sizes.ts';
 import { expectExplained } from './explained.ts';
 
@@ -10,7 +11,7 @@ const profiles = sized(60, 30);
 test.each([3, 5])('%d servers: safe, and never stuck, under swarm profiles', (servers) => {
   const counts = expectExplained(servers, profiles);
   for (const subject of ['recovered', 'several leaders'])
-    expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(profiles / 10);
+    expectIfPinned(counts.get(subject) ?? 0, subject).toBeGreaterThan(profiles / 10);
 });
 
 test('a client whose responses are always lost retries forever, so the run is blocked and never idle', () => {

@@ -2,6 +2,7 @@
 import { expect } from 'vitest';
 import { run, swarm } from '../../../src/index.ts';
 import { threePhaseCommit } from '../../../src/protocols/index.ts';
+import { soakSeeds } from '../../seeds.ts';
 
 /**
  * Runs a swarm profile for each seed from 1, with temporary and permanent crashes, duplicates and short delays only,
@@ -13,7 +14,7 @@ export function expectExplained(seeds: number): ReadonlyMap<string, number> {
   const count = (subject: string): void => {
     counts.set(subject, (counts.get(subject) ?? 0) + 1);
   };
-  for (let seed = 1; seed <= seeds; seed++) {
+  for (const seed of soakSeeds(seeds)) {
     const votes = seed % 3 === 0 ? ('yes' as const) : ('any' as const);
     const parameters = { participants: 1 + (seed % 5), votes };
     const result = run(threePhaseCommit, {

@@ -2,6 +2,7 @@
 import { expect } from 'vitest';
 import { run, type System, swarm } from '../../../src/index.ts';
 import type { twoPhaseCommit } from '../../../src/protocols/index.ts';
+import { soakSeeds } from '../../seeds.ts';
 
 type Family =
   typeof twoPhaseCommit extends System<infer P, infer N, infer O> ? System<P, N, O> : never;
@@ -20,7 +21,7 @@ export function expectExplained(
   const count = (subject: string): void => {
     counts.set(subject, (counts.get(subject) ?? 0) + 1);
   };
-  for (let seed = 1; seed <= seeds; seed++) {
+  for (const seed of soakSeeds(seeds)) {
     const participants = 1 + (seed % 5);
     const parameters = {
       participants,

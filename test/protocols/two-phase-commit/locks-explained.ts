@@ -2,6 +2,7 @@
 import { expect } from 'vitest';
 import { type AnySystem, run, swarm } from '../../../src/index.ts';
 import { lockedCommit } from '../../../src/protocols/index.ts';
+import { soakSeeds } from '../../seeds.ts';
 
 const system = lockedCommit as AnySystem;
 
@@ -11,7 +12,7 @@ export function expectLocksExplained(seeds: number): ReadonlyMap<string, number>
   const count = (subject: string): void => {
     counts.set(subject, (counts.get(subject) ?? 0) + 1);
   };
-  for (let seed = 1; seed <= seeds; seed++) {
+  for (const seed of soakSeeds(seeds)) {
     const parameters = {
       clients: 1 + (seed % 4),
       participants: 2 + (seed % 2),

@@ -1,6 +1,7 @@
 /** Swarm runs of linear and tree two-phase commit are safe, and every blocked run has a reason. */
 import { expect } from 'vitest';
 import { type AnySystem, run, swarm } from '../../../src/index.ts';
+import { soakSeeds } from '../../seeds.ts';
 
 /**
  * Runs a swarm profile for each seed from 1, varying sizes, votes, the termination protocol and the parameters from
@@ -15,7 +16,7 @@ export function expectRelativeExplained(
   const count = (subject: string): void => {
     counts.set(subject, (counts.get(subject) ?? 0) + 1);
   };
-  for (let seed = 1; seed <= seeds; seed++) {
+  for (const seed of soakSeeds(seeds)) {
     const votes = seed % 3 === 0 ? 'yes' : 'any';
     const cooperative = seed % 2 === 0;
     const parameters = {

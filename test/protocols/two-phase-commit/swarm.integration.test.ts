@@ -6,6 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { run, swarm, variant } from '../../../src/index.ts';
 import { twoPhaseCommit } from '../../../src/protocols/index.ts';
 import { bugs } from '../../bugs/two-phase-commit-bugs.ts';
+import { expectIfPinned } from '../../seeds.ts';
 import { expectExplained } from './explained.ts';
 
 const seeds = 500;
@@ -13,7 +14,7 @@ const seeds = 500;
 test(`AC1 to AC3 hold and no run is stuck under ${seeds} swarm profiles`, () => {
   const counts = expectExplained(twoPhaseCommit, seeds);
   for (const subject of ['recovered', 'blocked', 'commit', 'abort'])
-    expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(2);
+    expectIfPinned(counts.get(subject) ?? 0, subject).toBeGreaterThan(2);
 });
 
 describe('a planted bug is found within 150 swarm profiles', () => {

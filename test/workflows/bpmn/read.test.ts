@@ -5,6 +5,7 @@ import { isUserError } from '../../../src/index.ts';
 import { withFixedColours } from '../../../src/reports/page/palette.ts';
 import { bpmnPicture } from '../../../src/workflows/bpmn/picture.ts';
 import { bpmnFindings, isBpmn, readBpmn } from '../../../src/workflows/index.ts';
+import { expectIfPinned } from '../../seeds.ts';
 import { sized } from '../../sizes.ts';
 import { analyseBpmn, event, flows, found, node, processOf, tasks } from './xml.ts';
 
@@ -157,7 +158,7 @@ test('any elements with any connections are analysed or rejected, and never cras
     }),
     { seed: 1, numRuns: sized(300, 60) },
   );
-  expect(analysed).toBeGreaterThan(sized(20, 3));
+  expectIfPinned(analysed).toBeGreaterThan(sized(20, 3));
 });
 
 test('the picture marks the counterexample on the coordinates of the file, and names stay text', async () => {

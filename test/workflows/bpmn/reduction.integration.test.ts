@@ -9,7 +9,7 @@ import {
   netOf,
 } from '../../../src/workflows/bpmn/semantics/net.ts';
 import { readBpmn } from '../../../src/workflows/index.ts';
-import { deepSized } from '../../sizes.ts';
+import { expectIfPinned, soakSeeds } from '../../seeds.ts';
 import { allBlocks, generated } from './generated.ts';
 import { randomSaga } from './sagas.ts';
 
@@ -40,7 +40,7 @@ test('the reduced search has the findings of the full one, in fewer states', asy
   const rules = new Set<string>();
   let implied = 0;
   const states = { reduced: 0, full: 0 };
-  for (let seed = 0; seed < deepSized(3600, 600); seed++) {
+  for (const seed of soakSeeds(600, 0)) {
     const { text } =
       seed % 10 === 0
         ? generated(seed, ['parallel', 'loop', 'loop', 'abort'], 0.3)
@@ -72,7 +72,7 @@ test('the reduced search has the findings of the full one, in fewer states', asy
     states.reduced += reduced.distinct;
     states.full += full.distinct;
   }
-  expect([...rules]).toEqual(
+  expectIfPinned([...rules]).toEqual(
     expect.arrayContaining([
       'deadlock',
       'infinite-loop',
@@ -82,13 +82,13 @@ test('the reduced search has the findings of the full one, in fewer states', asy
       'uncaught-error',
     ]),
   );
-  expect(implied).toBeLessThanOrEqual(1);
-  expect(states.reduced).toBeLessThan(states.full / 2);
+  expectIfPinned(implied).toBeLessThanOrEqual(1);
+  expectIfPinned(states.reduced).toBeLessThan(states.full / 2);
 });
 
 test('a search for each compensation has the findings of one full search with all of them', async () => {
   let [sliced, leaks] = [0, 0];
-  for (let seed = 0; seed < deepSized(2000, 250); seed++) {
+  for (const seed of soakSeeds(250, 0)) {
     const { processes } = (await readBpmn(randomSaga(seedrandom(String(seed))), 'saga.bpmn')).graph;
     const summary = (nets: readonly Net[], isReduced: boolean) => {
       const result = search(nets, { maxStates: 5000, shouldContinue: () => true, isReduced });
@@ -109,5 +109,5 @@ test('a search for each compensation has the findings of one full search with al
     sliced += Number(slices.length > 1);
     leaks += Number(full.some((finding) => finding.startsWith('missing-compensation')));
   }
-  expect(Math.min(sliced, leaks)).toBeGreaterThan(100);
+  expectIfPinned(Math.min(sliced, leaks)).toBeGreaterThan(100);
 });

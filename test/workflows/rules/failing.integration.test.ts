@@ -11,7 +11,7 @@ import {
   workflowFindings,
 } from '../../../src/workflows/index.ts';
 import { graphOf } from '../../../src/workflows/semantics/graph.ts';
-import { deepSized } from '../../sizes.ts';
+import { expectIfPinned, soakSeeds } from '../../seeds.ts';
 import { recordedCases } from '../recorded.ts';
 import { api, machine, read } from './definitions.ts';
 
@@ -157,7 +157,7 @@ const dataRules = ['missing-field', 'unassigned-variable', 'invalid-value'];
 
 test('a definition that the executor fails on every input gets a finding, and one with a single working path no error', () => {
   const rules = new Set<string>();
-  for (let seed = 0; seed < deepSized(3000, 300); seed++) {
+  for (const seed of soakSeeds(300, 0)) {
     const canBranch = seed % 4 < 2;
     const definition = randomDefinition(seed, canBranch);
     const findings = workflowFindings(definition).findings.filter(({ rule }) =>
@@ -172,7 +172,7 @@ test('a definition that the executor fails on every input gets a finding, and on
       ).toEqual([]);
     for (const { rule } of findings) rules.add(rule);
   }
-  expect(rules.size).toBe(4);
+  expectIfPinned(rules.size).toBe(4);
 });
 
 test.runIf(recordedCases.length > 0)(

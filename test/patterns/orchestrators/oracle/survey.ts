@@ -1,6 +1,7 @@
 /** Compares many generated cases with the oracle, and asserts what must hold across the whole sample. */
 import * as fc from 'fast-check';
 import { expect } from 'vitest';
+import { expectIfPinned } from '../../../seeds.ts';
 import { type Case, cases, coordinations, interruptedAtomicSteps } from './cases.ts';
 import { blocks, type Comparison, compareWithOracle } from './compared.ts';
 
@@ -28,12 +29,12 @@ export function survey(seed: number, count: number) {
     comparisons.filter((comparison) => comparison.result === result);
   const kinds = (subset: typeof comparisons) =>
     coordinations.filter((kind) => subset.some(({ one }) => one.coordination === kind));
-  expect(kinds(withResult('agrees'))).toEqual(coordinations);
-  expect(kinds(withResult('blocked'))).toEqual(['central', '2pc']);
-  expect(kinds(withResult('diverged'))).toEqual(['3pc']);
+  expectIfPinned(kinds(withResult('agrees'))).toEqual(coordinations);
+  expectIfPinned(kinds(withResult('blocked'))).toEqual(['central', '2pc']);
+  expectIfPinned(kinds(withResult('diverged'))).toEqual(['3pc']);
   const crashed = comparisons.filter(({ one }) => hasCrash(one));
   const recovered = crashed.filter(({ hasRecovered }) => hasRecovered).length;
-  expect(recovered).toBeGreaterThanOrEqual(crashed.length / 2);
+  expectIfPinned(recovered).toBeGreaterThanOrEqual(crashed.length / 2);
   return {
     agreed: withResult('agrees').length,
     blocked: withResult('blocked').length,

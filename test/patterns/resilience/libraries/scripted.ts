@@ -3,7 +3,6 @@ import fc from 'fast-check';
 import { vi } from 'vitest';
 import { constant } from '../../../../src/index.ts';
 import type { Policy } from '../../../../src/patterns/resilience/index.ts';
-import { deepSized } from '../../../sizes.ts';
 import { simulateCalls } from '../guarded-calls.ts';
 
 /** A call: its start time, its duration and its outcome. */
@@ -29,8 +28,8 @@ export class CallError extends Error {}
 
 const endMs = 100_000;
 
-/** The number of random scripts per policy; the deep tier uses more. */
-export const scriptCount = deepSized(600, 10);
+/** The number of random scripts per policy. */
+export const scriptCount = 10;
 
 /**
  * Makes the calls through a library. `guard` receives the work of each call and decides whether to run it. `errorCodeOf` maps
