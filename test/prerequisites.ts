@@ -49,6 +49,7 @@ const probes = {
     ['node', 'postgres', 'redis-server'].every((name) =>
       succeeds(join(newestPrograms, name), '--version'),
     ),
+  opossum: () => existsSync(`${frameworkPackages}/opossum`),
   pg_dump: () => succeeds('pg_dump', '--version'),
   postgres: () => findBinaries() !== undefined,
   prisma: () => [6, 7].every((version) => existsSync(`${prismaPackages(version)}/prisma`)),

@@ -27,7 +27,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        node: ['20.19', '22', '24']
+        node: ['20.19', '22', '24', '26']
     container: node:${{ matrix.node }}-bookworm
     steps:
       - uses: actions/checkout@v4

@@ -3,7 +3,6 @@
  * agree where they claim the same behaviour. Each known difference, whether a defect or a choice, has its own test.
  */
 import fc from 'fast-check';
-import CircuitBreaker from 'opossum';
 import { describe, expect, test } from 'vitest';
 import { constant } from '../../../../src/index.ts';
 import {
@@ -12,6 +11,8 @@ import {
   type Policy,
   timeout,
 } from '../../../../src/patterns/resilience/index.ts';
+import { hasTool } from '../../../prerequisites.ts';
+import type { Options } from './opossum.ts';
 import {
   calls,
   outcomesOf,
@@ -25,8 +26,6 @@ import {
   type Work,
   withFakeTimers,
 } from './scripted.ts';
-
-type Options = ConstructorParameters<typeof CircuitBreaker>[1];
 
 const codes: Readonly<Record<string, string>> = {
   EOPENBREAKER: 'breaker-open',
@@ -42,7 +41,7 @@ const neverOpens = { timeout: false, errorThresholdPercentage: 100 } as const;
 /** The outcomes of the calls, when the breaker first closed again, and its state changes. */
 const runLibrary = (options: Options, script: readonly ScriptedCall[]) =>
   withFakeTimers(async () => {
-    const breaker = new CircuitBreaker((work: Work) => work(), {
+    const breaker = circuitBreaker((work: Work) => work(), {
       resetTimeout: openMs,
       rollingCountTimeout: 1e6,
       rollingPercentilesEnabled: false,
@@ -104,7 +103,7 @@ const ourBreaker = (ratio: number, minimum: number): Policy =>
     probe: null,
   });
 
-describe('opossum and our policies agree', () => {
+describe.runIf(hasTool('opossum'))('opossum and our policies agree', () => {
   test('with a time-based breaker, until a probe has closed it', () =>
     expectSameBehaviour(
       fc.record({
@@ -151,7 +150,7 @@ describe('opossum and our policies agree', () => {
     ));
 });
 
-describe('opossum differs from us:', () => {
+describe.runIf(hasTool('opossum'))('opossum differs from us:', () => {
   test('a late success closes a half-open breaker, no probe having been sent', async () => {
     // The first call is admitted while the breaker is closed, and succeeds at 120 ms. The breaker is half-open from 85
     // ms.

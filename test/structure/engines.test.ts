@@ -1,0 +1,20 @@
+/** With `engine-strict`, `npm ci` fails if one package excludes the version of Node. */
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { expect, test } from 'vitest';
+
+const require = createRequire(import.meta.url);
+const { satisfies } = require('semver');
+const packages: Record<string, { optional?: boolean; engines?: { node?: string } }> = JSON.parse(
+  readFileSync(new URL('../../package-lock.json', import.meta.url), 'utf8'),
+).packages;
+
+test.each(['20.19.0', '22.20.0', '24.11.0', '26.0.0'])(
+  'each required package accepts Node %s',
+  (version) => {
+    const rejecting = Object.entries(packages).filter(
+      ([, { optional, engines }]) => !optional && !satisfies(version, engines?.node ?? '*'),
+    );
+    expect(rejecting.map(([name]) => name)).toEqual([]);
+  },
+);
