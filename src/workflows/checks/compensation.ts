@@ -138,6 +138,9 @@ export class CompensationRule {
       const isIgnored = !doesWork(node) || node.catchers[catcher ?? -1]?.next === node.next;
       for (const outcome of ['failure', 'success'] as const) {
         let tasks = this.#leakedTasks(edge, outcome);
+        if (fault === 'deadline' && outcome === 'failure')
+          tasks |=
+            effects.leftBySiblings(from, this.#pendingWithoutFaults) & ~this.#withoutCompensation;
         if (fault !== 'abort') tasks &= ~effects.tasks.bit(node);
         // A failing step of an error handler is blamed only for the tasks that the handler would have compensated.
         if (!normal.has(node) && fault !== 'abort') tasks &= planned;
@@ -258,7 +261,10 @@ export class CompensationRule {
         lacksCatch && !isCompensation
           ? addingCatch(graph, sites, 'States.ALL', compensation)
           : undefined,
-      witness: () => effects.witness(task, edge, outcome),
+      // A path follows one branch, so that to a timeout can lack the task of a sibling.
+      witness: () =>
+        effects.witness(task, edge, outcome) ??
+        (edge.kind === 'deadline' ? pathThrough(this.#context, edge)() : undefined),
       isReproducedBy: (execution) => this.#leavesEffect(execution, task, outcome),
     };
   }

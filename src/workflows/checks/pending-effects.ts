@@ -2,6 +2,7 @@
  * Data-flow analysis of side effects: which can be uncompensated at each vertex, and which can stay so until the
  * workflow ends.
  */
+import { groupBy } from '../../model/data/group-by.ts';
 import {
   type Edge,
   isFaultFree,
@@ -30,6 +31,8 @@ export class PendingEffects {
   readonly #compensated = new Map<Node, bigint>();
   readonly #byBranch = new Map<Node, readonly bigint[]>();
   readonly #faultFree: ReadonlySet<Vertex>;
+  /** For each Parallel or Map, the edges that leave a successful branch. */
+  readonly #joins: ReadonlyMap<Vertex | undefined, readonly Edge[]>;
 
   constructor(context: RuleContext, tasks: readonly Node[]) {
     this.#context = context;
@@ -40,6 +43,10 @@ export class PendingEffects {
           compensation,
           this.compensatedBy(compensation) | this.tasks.bit(task),
         );
+    this.#joins = groupBy(
+      context.edges.filter(({ kind, from }) => kind === 'join' && from.failure === undefined),
+      ({ from }) => from.parent,
+    );
     this.#faultFree = reachableFrom([context.paths.initial], ({ out }) =>
       out.filter(isFaultFree).map(({ to }) => to),
     );
@@ -75,6 +82,16 @@ export class PendingEffects {
     return solve(this.#context.paths, 'forward', (edge, pending) =>
       isAllowed(edge) ? this.after(edge, pending) : 0n,
     );
+  }
+
+  /** While one branch of a Parallel waits at `vertex`, the others can finish. Returns the effects that they leave. */
+  leftBySiblings(vertex: Vertex, pending: readonly bigint[]): bigint {
+    const { parent, branch } = vertex;
+    if (parent?.node === undefined) return 0n;
+    const left = (this.#joins.get(parent) ?? [])
+      .filter(({ from }) => from.branch !== branch)
+      .reduce((bits, join) => bits | this.remaining(join, pending[join.from.id] as bigint), 0n);
+    return (left & this.tasks.within(parent.node)) | this.leftBySiblings(parent, pending);
   }
 
   /** Whether an edge is still part of handling an earlier error. Error handling ends where regular work resumes. */

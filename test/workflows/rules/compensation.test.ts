@@ -182,6 +182,30 @@ test.each([
   },
 );
 
+test.each([
+  [5, []],
+  [
+    900,
+    [expect.stringContaining('during Pause, the workflow ends without compensating AcquireLock')],
+  ],
+])(
+  'a Wait of %d s beside a branch that takes a lock, with a timeout of 600 s',
+  (Seconds, expected) => {
+    const Branches = [
+      { StartAt: 'AcquireLock', States: { AcquireLock: task(null) } },
+      { StartAt: 'Pause', States: { Pause: { Type: 'Wait', Seconds, End: true } } },
+    ];
+    const steps = {
+      Both: { Type: 'Parallel', Branches, Next: 'ReleaseLock' },
+      ReleaseLock: task(null),
+    };
+    const { findings } = workflowFindings(read(machine(steps, { TimeoutSeconds: 600 })));
+    const leaks = findings.filter(({ rule }) => rule === 'missing-compensation');
+    expect(leaks.map(({ what }) => what)).toEqual(expected);
+    for (const { reproduction } of leaks) expect(reproduction).toBeDefined();
+  },
+);
+
 describe('a cleanup that runs only on success', () => {
   test('needs a Catch on the tasks, but not on a Fail state', () => {
     const [finding] = errorsIn(
