@@ -7,6 +7,7 @@ import { isUserError } from '../../src/model/data/errors.ts';
 import { expectIfPinned } from '../seeds.ts';
 import { symmetricRecipes, symmetricSystemOf } from './random-symmetric.ts';
 import { normalizeRecipe, propertiesOf, recipes, systemOf } from './random-systems.ts';
+import { workLimit } from './work-limit.ts';
 
 /** Whether the result has a witness: a violated property, or a reachability property that holds. */
 const isWitnessed = ({ kind, verdict }: { readonly kind: string; readonly verdict: string }) =>
@@ -30,7 +31,11 @@ function missedByCheck(system: AnySystem, seed: number, overrides: CheckOptions 
     stopAtViolation: false,
     maxStates: 3000,
   } as const;
-  const { properties, complete } = check(system, { ...options, ...overrides });
+  const { properties, complete } = check(system, {
+    ...options,
+    ...workLimit(100_000),
+    ...overrides,
+  });
   if (!complete) return undefined;
   const witnessedByCheck = properties.filter(isWitnessed).map(({ name }) => name);
   return {

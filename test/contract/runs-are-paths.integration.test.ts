@@ -89,7 +89,17 @@ describe.each(systems.map((system) => ({ name: system.name, system })))('$name',
             // The possible partitions depend on the check's scope. On a set network, a loss is just a message that is
             // never delivered.
             const isLostInSet = decision.type === 'drop' && instance.network.order === 'set';
-            if (decision.type !== 'cut' && decision.type !== 'mend' && !isLostInSet) {
+            // The loss of an empty disk changes only the count of faults, so a check omits it.
+            const isEmptyLoss =
+              decision.type === 'loseDisk' &&
+              state.nodes[instance.nodes.findIndex(({ id }) => id === decision.node)]?.disk.log
+                .length === 0;
+            if (
+              decision.type !== 'cut' &&
+              decision.type !== 'mend' &&
+              !isLostInSet &&
+              !isEmptyLoss
+            ) {
               const enabled = enabledDecisions(instance, state, {
                 scope,
                 timing: 'asynchronous',
