@@ -12,7 +12,7 @@ import {
   timeout,
 } from '../../../../src/patterns/resilience/index.ts';
 import { hasTool } from '../../../prerequisites.ts';
-import type { Options } from './opossum.ts';
+import { type Options, opossumBreaker } from './opossum.ts';
 import {
   calls,
   outcomesOf,
@@ -41,7 +41,7 @@ const neverOpens = { timeout: false, errorThresholdPercentage: 100 } as const;
 /** The outcomes of the calls, when the breaker first closed again, and its state changes. */
 const runLibrary = (options: Options, script: readonly ScriptedCall[]) =>
   withFakeTimers(async () => {
-    const breaker = circuitBreaker((work: Work) => work(), {
+    const breaker = opossumBreaker((work: Work) => work(), {
       resetTimeout: openMs,
       rollingCountTimeout: 1e6,
       rollingPercentilesEnabled: false,

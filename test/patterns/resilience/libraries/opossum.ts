@@ -23,7 +23,7 @@ interface CircuitBreaker<A extends readonly unknown[], R> extends EventEmitter {
   readonly closed: boolean;
 }
 
-export function circuitBreaker<A extends readonly unknown[], R>(
+export function opossumBreaker<A extends readonly unknown[], R>(
   action: (...input: A) => Promise<R>,
   options: Options,
 ): CircuitBreaker<A, R> {
