@@ -7,9 +7,9 @@ import { LongestFirst } from './test/longest-first.ts';
 import { missingFile, skipReasons } from './test/skip-reasons.ts';
 import { slowestFiles } from './test/slowest-files.ts';
 import { newSeeds } from './test/soak/new-seeds.ts';
-import { filesOfTier, isIsolated, type Tier } from './test/tiers.ts';
+import { filesNamed, filesOfTier, isIsolated, type Tier } from './test/tiers.ts';
 
-/** Each tier is a `--mode`. Without one, `npx vitest run FILE` finds integration tests too. */
+/** Each tier is a `--mode`. Without one, `npx vitest run FILE` finds all integration tests too. */
 const tiersOf = (mode: string): Tier[] =>
   mode === 'quick' || mode === 'integration' || mode === 'deep' ? [mode] : ['quick', 'integration'];
 
@@ -19,13 +19,18 @@ const namedExamples = process.argv
   .filter((file) => /^(?!test\/).*\.test\.ts$/.test(file))
   .filter((file) => existsSync(new URL(file, import.meta.url)));
 
-const filesOf = (tier: Tier) => [...filesOfTier(tier), ...(tier === 'quick' ? namedExamples : [])];
+const filesOf = (tier: Tier, mode: string) => [
+  ...(mode === tier ? filesOfTier(tier) : filesNamed(tier)),
+  ...(tier === 'quick' ? namedExamples : []),
+];
 
 /** The size that test/sizes.ts reads. */
 function sizeOf(tier: Tier): string {
   const { TEST_SIZE = 'reduced' } = process.env;
   if (TEST_SIZE !== 'reduced' && TEST_SIZE !== 'full')
-    throw new Error(`TEST_SIZE is "${TEST_SIZE}"; use reduced or full, or run npm run test:deep`);
+    throw new Error(
+      `TEST_SIZE is "${TEST_SIZE}"; use reduced or full, or run npm run test:release`,
+    );
   return { quick: TEST_SIZE, integration: 'full', deep: 'deep' }[tier];
 }
 
@@ -40,6 +45,9 @@ function kindOf(file: string): 'shared' | 'isolated' | 'mocking' {
   const text = readFileSync(new URL(file, import.meta.url), 'utf8');
   return text.includes('vi.mock(') ? 'mocking' : 'isolated';
 }
+
+/** Vite turns each use of an import into a getter call, so it loads only the modules between a test and its mock. */
+const aboveMocks = new RegExp(`${libraryFile.source}(cli/|real-services/|studies/index)`);
 
 /** V8's compiler and garbage collector work in background threads, but the workers already occupy every core. */
 function engineFlags(size: string): string[] {
@@ -74,10 +82,12 @@ export default defineConfig(({ mode }) => ({
         plugins: [compiledLibrary, newSeeds],
         test: {
           name: kind === 'shared' ? tier : `${tier}, ${kind}`,
-          include: filesOf(tier).filter((file) => kindOf(file) === kind),
+          include: filesOf(tier, mode).filter((file) => kindOf(file) === kind),
           isolate: kind !== 'shared',
           setupFiles: kind === 'shared' ? ['test/shared-process.ts'] : [],
-          server: { deps: { [kind === 'mocking' ? 'inline' : 'external']: [libraryFile] } },
+          server: {
+            deps: { inline: kind === 'mocking' ? [aboveMocks] : [], external: [libraryFile] },
+          },
           execArgv: engineFlags(sizeOf(tier)),
           pool: 'forks' as const,
           env: {

@@ -12,10 +12,10 @@ export const sized = (full: number, reduced: number): number => (isFull ? full :
 export const sampled = <T>(table: readonly T[], stride: number): readonly T[] =>
   isFull ? table : table.filter((_, index) => index % stride === 0);
 
-/** `full` in `npm run test:deep` and `reduced` elsewhere, for sizes that take too long for CI. */
+/** `full` in `npm run test:release` and `reduced` elsewhere, for sizes that take too long for CI. */
 export const deepSized = (full: number, reduced: number): number => (isDeep ? full : reduced);
 
-/** The whole table in `npm run test:deep` and with UPDATE_GOLDEN=1; elsewhere, every `stride`-th row from the first. */
+/** The whole table in `npm run test:release` and with UPDATE_GOLDEN=1; elsewhere, every `stride`-th row from the first. */
 export const deepSampled = <T>(table: readonly T[], stride: number): readonly T[] =>
   process.env.UPDATE_GOLDEN === '1'
     ? table

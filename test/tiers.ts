@@ -1,6 +1,7 @@
 /** The tier of a test file, which its name gives, and the files that each command runs. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { isolatedFiles } from './isolated-files.ts';
+import { outsideCi } from './release-list.ts';
 
 export type Tier = 'quick' | 'integration' | 'deep';
 
@@ -8,12 +9,20 @@ export type Tier = 'quick' | 'integration' | 'deep';
 export const tierOf = (file: string): Tier =>
   (['integration', 'deep'] as const).find((tier) => file.endsWith(`.${tier}.test.ts`)) ?? 'quick';
 
-/** The test files of a tier, relative to the repository. The deep tier also repeats those with a deep size. */
-export const filesOfTier = (tier: Tier): string[] =>
+/** The files whose name has one of the tiers, relative to the repository. */
+export const filesNamed = (...tiers: Tier[]): string[] =>
   readdirSync(new URL('.', import.meta.url), { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.test.ts'))
     .map((name) => `test/${name.replaceAll('\\', '/')}`)
-    .filter((file) => tierOf(file) === tier || (tier === 'deep' && hasDeepSize(file)));
+    .filter((file) => tiers.includes(tierOf(file)));
+
+/** The files that a tier runs. For `deep` they are the release list, which also repeats those with a deep size. */
+export const filesOfTier = (tier: Tier): string[] =>
+  tier === 'deep'
+    ? filesNamed('quick', 'integration', 'deep').filter(
+        (file) => tierOf(file) === 'deep' || outsideCi.includes(file) || hasDeepSize(file),
+      )
+    : filesNamed(tier).filter((file) => !outsideCi.includes(file));
 
 /**
  * Other files share their worker's modules, which saves a third of the time. The threads of real
@@ -26,9 +35,7 @@ export const isIsolated = (file: string): boolean =>
 
 /** The files that assert a property with fast-check, or take their seeds from seeds.ts. */
 export const soakFiles = (): string[] =>
-  [...filesOfTier('quick'), ...filesOfTier('integration')].filter((file) =>
-    uses(file, /\bfc\.assert\(|\bsoakSeeds?\(/),
-  );
+  filesNamed('quick', 'integration').filter((file) => uses(file, /\bfc\.assert\(|\bsoakSeeds?\(/));
 
 /** The files whose path contains one of the filters, or all without a filter. Exits if a filter matches nothing. */
 export function matching(files: readonly string[], filters: readonly string[]): string[] {

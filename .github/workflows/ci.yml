@@ -4,7 +4,7 @@ on:
   push:
     branches: [main]
   pull_request:
-  # The deep tier is too long for each commit, and a new release of XState can break the package without any.
+  # The soak and the release list are too long for each commit, and a new release of XState can break the package without any.
   schedule:
     - cron: '17 5 * * 1'
   workflow_dispatch:
@@ -95,15 +95,28 @@ jobs:
         run: .ci/install-tools
       - run: npm run ${{ matrix.script }}
 
-  deep:
-    name: Deep ${{ matrix.shard }}/12
+  soak:
+    name: Soak
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    container: node:22-bookworm
+    steps:
+      - uses: actions/checkout@v4
+      - uses: mamba-org/setup-micromamba@v2
+      - run: npm ci
+      - run: .ci/install-tools
+      - run: npm run test:soak -- 60
+
+  release-list:
+    name: Release list ${{ matrix.shard }}/6
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
     timeout-minutes: 360
     strategy:
       fail-fast: false
       matrix:
-        shard: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]
+        shard: [1, 2, 3, 4, 5, 6]
     container: node:22-bookworm
     steps:
       - uses: actions/checkout@v4
@@ -113,7 +126,7 @@ jobs:
       - run: .ci/install-newest
       # The container's user does not own the checkout, and the install from git clones it.
       - run: git config --global --add safe.directory '*'
-      - run: npm run test:deep -- --shard ${{ matrix.shard }}/12
+      - run: npm run test:release -- --shard ${{ matrix.shard }}/6
 
   newest-xstate:
     name: Newest XState

@@ -2,8 +2,8 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
-import { commandProcess } from '../command-process.ts';
-import { folderWith, root } from './terminal.ts';
+import { packageFolder, packageProcess } from '../command-process.ts';
+import { folderWith } from './terminal.ts';
 
 const helpers = `function* pay(bank) { yield* bank.charge(Math.abs(1)); }
 export function* checkout(bank) {
@@ -34,8 +34,8 @@ test.each([
   });
   onTestFinished(folder.remove);
   mkdirSync(folder.file('node_modules'));
-  symlinkSync(root, folder.file('node_modules/counterpoint'), 'junction');
-  const { status, stderr } = spawnSync(process.execPath, [...commandProcess, 'check', entry], {
+  symlinkSync(packageFolder, folder.file('node_modules/counterpoint'), 'junction');
+  const { status, stderr } = spawnSync(process.execPath, [...packageProcess, 'check', entry], {
     cwd: folder.path,
     encoding: 'utf8',
   });

@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { packageFolder } from '../command-process.ts';
 import { folderWith, root } from './terminal.ts';
 
 function check(
@@ -13,8 +14,14 @@ function check(
   const project = folderWith({ 'package.json': '{ "type": "module" }', ...files });
   onTestFinished(project.remove);
   mkdirSync(project.file('node_modules'));
-  symlinkSync(root, project.file('node_modules/counterpoint'), 'junction');
-  const argv = [...nodeOptions, join(root, 'bin/counterpoint.mjs'), 'check', 'mine.ts', ...args];
+  symlinkSync(packageFolder, project.file('node_modules/counterpoint'), 'junction');
+  const argv = [
+    ...nodeOptions,
+    join(packageFolder, 'bin/counterpoint.mjs'),
+    'check',
+    'mine.ts',
+    ...args,
+  ];
   return spawnSync(process.execPath, argv, { cwd: project.path, encoding: 'utf8' });
 }
 

@@ -10,6 +10,7 @@ export const checks = [
   'released-a1e2f886',
   'released-854df3f7',
   'released-7743c562',
+  'released-1ef48430',
 ];
 
 export interface AlteredRow {

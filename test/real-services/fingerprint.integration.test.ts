@@ -8,8 +8,7 @@ import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { CheckParts, checkHeaderIn } from '../../src/cli/files/check-parts.ts';
 import { fingerprintOf } from '../../src/real-services/fingerprint.ts';
 import { postgres, program, redis } from '../../src/real-services/index.ts';
-import { root } from '../cli/terminal.ts';
-import { commandProcess } from '../command-process.ts';
+import { packageFolder, packageProcess } from '../command-process.ts';
 import { deep, deepSampled } from '../sizes.ts';
 import { reader, untrackedInputs } from './programs/reader.ts';
 import { projects } from './projects.ts';
@@ -53,11 +52,11 @@ test.skipIf(process.platform === 'win32').each([
 describe('what a program or the system module has read', () => {
   function copyWith(changes: object) {
     const folder = project({ ...reader, ...changes });
-    symlinkSync(root, folder.file('node_modules/counterpoint'), 'junction');
+    symlinkSync(packageFolder, folder.file('node_modules/counterpoint'), 'junction');
     return folder;
   }
   const command = (line: string, cwd: string, env = {}) =>
-    spawnSync(process.execPath, [...commandProcess, ...line.split(' ')], {
+    spawnSync(process.execPath, [...packageProcess, ...line.split(' ')], {
       cwd,
       env: { ...process.env, token: 'a secret', RUNNER: cwd, ...env },
       encoding: 'utf8',

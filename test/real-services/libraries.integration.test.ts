@@ -3,8 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, readdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { root } from '../cli/terminal.ts';
-import { commandProcess } from '../command-process.ts';
+import { packageFolder, packageProcess } from '../command-process.ts';
 import { frameworkPackages, hasTool } from '../prerequisites.ts';
 import { deepSized } from '../sizes.ts';
 import { retryingDispatcher, stripeCheckout, undiciClient } from './programs/http-clients.ts';
@@ -16,12 +15,12 @@ const emptyProject = projects();
 function project(files: Files) {
   const folder = emptyProject(files);
   mkdirSync(folder.file('node_modules'));
-  symlinkSync(root, folder.file('node_modules/counterpoint'), 'junction');
+  symlinkSync(packageFolder, folder.file('node_modules/counterpoint'), 'junction');
   for (const name of readdirSync(frameworkPackages).filter((entry) => !entry.startsWith('.')))
     symlinkSync(join(frameworkPackages, name), folder.file(`node_modules/${name}`), 'junction');
   /** Each command is a process of its own. */
   const counterpoint = (command: string, ...args: string[]) => {
-    const line = [...commandProcess, command, ...args];
+    const line = [...packageProcess, command, ...args];
     const { status, stdout, stderr } = spawnSync(process.execPath, line, {
       cwd: folder.path,
       encoding: 'utf8',
@@ -170,7 +169,7 @@ test('a program that runs out of memory is reported as such', () => {
       const user = client(new URL('./main.mjs', import.meta.url), { operations: [{ type: 'main' }] });
       export const system = defineRealServices({ name: 'memory', nodes: { user } });`,
   });
-  const line = [join(root, 'bin/counterpoint.mjs'), 'run', folder.file('system.mjs')];
+  const line = [...packageProcess, 'run', folder.file('system.mjs')];
   const env = { ...process.env, NODE_OPTIONS: '--max-old-space-size=300' };
   expect(spawnSync(process.execPath, line, { env, encoding: 'utf8' })).toMatchObject({
     status: 2,

@@ -11,7 +11,7 @@ test.runIf(hasTool('newest-versions')).each([
   ['modules', 'integration'],
   ['postgres', 'integration'],
   ['postgres-probes', 'deep'],
-  ['postgres-reuse', 'integration'],
+  ['postgres-reuse', 'deep'],
   ['redis/lockstep', 'integration'],
 ])('%s passes', (name, mode) => {
   const file = `test/real-services/${name}.integration.test.ts`;

@@ -13,7 +13,7 @@ import { findingsOf } from '../../src/studies/front/topics.ts';
 import type { ComparisonData } from '../../src/studies/index.ts';
 import { studyExamples } from '../../src/studies/study-examples.ts';
 import { launchBrowser, newPage } from '../browser.ts';
-import { commandProcess } from '../command-process.ts';
+import { packageProcess } from '../command-process.ts';
 import { hasTool } from '../prerequisites.ts';
 import { expectHeadline, expectOneFactor } from './headlines.ts';
 
@@ -24,7 +24,7 @@ const read = (file: string): string => readFileSync(join(folder, file), 'utf8');
 
 beforeAll(async () => {
   const args = ['compare', ...studies.split(' '), '--quick', '--out', folder];
-  await promisify(execFile)(process.execPath, [...commandProcess, ...args]);
+  await promisify(execFile)(process.execPath, [...packageProcess, ...args]);
 }, 900_000);
 afterAll(() => rmSync(folder, { recursive: true }));
 

@@ -3,7 +3,8 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { areasOf } from '../areas.ts';
 import { isolatedFiles } from '../isolated-files.ts';
-import { filesOfTier, isIsolated, tierOf } from '../tiers.ts';
+import { outsideCi } from '../release-list.ts';
+import { filesOfTier, isIsolated, soakFiles, tierOf } from '../tiers.ts';
 import { filesBelow, type Source, sourceOf } from './sources.ts';
 
 const sources = new Map(filesBelow('test').map((file) => [file, sourceOf(file)]));
@@ -24,18 +25,34 @@ test('a name has at most one tier', () => {
   expect(testFiles.filter((file) => !isValid(file))).toEqual([]);
 });
 
-test('CI runs each file outside the deep tier once', () => {
+test('CI runs each file once, except those that only the release list runs', () => {
   expect([...filesOfTier('quick'), ...filesOfTier('integration')].sort()).toEqual(
-    testFiles.filter((file) => !file.includes('.deep.')),
+    testFiles.filter((file) => !file.includes('.deep.') && !outsideCi.includes(file)),
   );
 });
 
-test('the deep tier repeats each file that has a deep size', () => {
+test('the release list has each file that CI omits, or that has a deep size', () => {
   const hasDeepSize = (file: string): boolean =>
     withHelpers(file).some(({ text }) => /^import \{[^}]*deep[^}]*\} from .*\/sizes/im.test(text));
   expect(filesOfTier('deep').sort()).toEqual(
-    testFiles.filter((file) => file.includes('.deep.') || hasDeepSize(file)),
+    testFiles.filter(
+      (file) => file.includes('.deep.') || outsideCi.includes(file) || hasDeepSize(file),
+    ),
   );
+});
+
+test('only existing files of real services and of the analyser leave CI', () => {
+  const mayLeave = (file: string): boolean =>
+    testFiles.includes(file) &&
+    (file.startsWith('test/real-services/') || areasOf(file).includes('analyser'));
+  expect(outsideCi.filter((file) => !mayLeave(file))).toEqual([]);
+});
+
+test('a file joins the soak by a property, or by the seeds of a helper', () => {
+  const files = soakFiles();
+  expect(files).toContain('test/model/digest.test.ts');
+  expect(files).toContain('test/protocols/paxos/swarm.integration.test.ts');
+  expect(files).not.toContain('test/statistics/sweep/error-rate.integration.test.ts');
 });
 
 test('a file that changes modules or the process is listed as isolated', () => {

@@ -16,6 +16,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
+import { packageFolder } from '../../command-process.ts';
 import { expectSeedToMatter } from './seed.ts';
 import { describeLesson } from './shared-page.ts';
 
@@ -39,7 +40,7 @@ function installFolder(): string {
   if (packedFolder !== undefined) return packedFolder;
   const folder = mkdtempSync(join(tmpdir(), 'seat-'));
   mkdirSync(join(folder, 'node_modules'));
-  symlinkSync(root, join(folder, 'node_modules/counterpoint'));
+  symlinkSync(packageFolder, join(folder, 'node_modules/counterpoint'));
   symlinkSync(join(root, 'node_modules/xstate'), join(folder, 'node_modules/xstate'));
   return folder;
 }
@@ -47,7 +48,7 @@ function installFolder(): string {
 function counterpoint(folder: string, line: string) {
   const command =
     packedFolder === undefined
-      ? [join(root, 'bin/counterpoint.mjs')]
+      ? [join(packageFolder, 'bin/counterpoint.mjs')]
       : ['node_modules/counterpoint/bin/counterpoint.mjs'];
   const { status, stdout, stderr } = spawnSync(process.execPath, [...command, ...line.split(' ')], {
     cwd: folder,

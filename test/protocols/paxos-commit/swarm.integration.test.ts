@@ -12,7 +12,7 @@ test.each(systems)('$name: AC1 to AC3 hold and no run is stuck under swarm profi
   const count = (subject: string): void => {
     counts.set(subject, (counts.get(subject) ?? 0) + 1);
   };
-  for (const seed of soakSeeds(60)) {
+  for (const seed of soakSeeds(200)) {
     const parameters = {
       participants: 1 + (seed % 5),
       votes: seed % 3 === 0 ? 'yes' : 'any',

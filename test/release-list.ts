@@ -1,0 +1,50 @@
+/** The integration files that run with the release list instead of CI, and the time limit of each file of that list. */
+
+/**
+ * Real services and the `workflow` analyser get no new features, so their slow files leave CI. These must stay there:
+ *
+ * - verdicts: `real-services/{clean-ups,hidden-failures,late-writes,conformance-stores,search/bugs}`, `workflows/verdicts`;
+ * - stores: `real-services/{postgres,redis/lockstep,disk}`;
+ * - formats: `analysis/formats`, `workflows/bpmn/findings`, and `real-services/{commands,search/long-checks}` for
+ *   run files and parts.
+ */
+export const outsideCi: readonly string[] = [
+  'analysis/derived',
+  'code/functions/native-promises',
+  'code/temporal/real-server',
+  'real-services/fingerprint',
+  'real-services/job-queues',
+  'real-services/judge',
+  'real-services/libraries',
+  'real-services/look-ahead',
+  'real-services/other-computer',
+  'real-services/planted-bugs',
+  'real-services/postgres-probes',
+  'real-services/postgres-reuse',
+  'real-services/preparation',
+  'real-services/prisma',
+  'real-services/recovery-paths',
+  'real-services/redis/libraries',
+  'real-services/search/faults',
+  'real-services/search/late-operations',
+  'real-services/search/pauses',
+  'real-services/search/reductions',
+  'real-services/search/spelling',
+  'real-services/several-stores',
+  'real-services/traces',
+  'workflows/bpmn/oracle',
+  'workflows/bpmn/reduction',
+  'workflows/recall',
+].map((name) => `test/${name}.integration.test.ts`);
+
+/** Files with many searches or millions of states. */
+const limitsMinutes: Readonly<Record<string, number>> = {
+  'test/deep/built-in-systems.deep.test.ts': 90,
+  'test/deep/paxos-commit.deep.test.ts': 45,
+  'test/deep/raft-members.deep.test.ts': 45,
+  'test/deep/raft.deep.test.ts': 45,
+  'test/deep/report.deep.test.ts': 45,
+  'test/real-services/search/metamorphic.deep.test.ts': 45,
+};
+
+export const limitMinutesOf = (file: string): number => limitsMinutes[file] ?? 15;
