@@ -9,9 +9,8 @@ const [holds, violated] = [0, 1];
 
 /** These variants show a violation on purpose. Any other command must exit with `holds`. */
 const exitCodes: Readonly<Record<string, number>> = {
-  // A run cannot evaluate the properties of these two.
+  // A run cannot evaluate the property `non-blocking`.
   'check two-phase-commit/non-blocking': violated,
-  'check three-phase-commit/quorum/connected': violated,
   'check paxos/set/progress': violated,
   'fuzz paxos/set/progress': violated,
   'check incidents/acting': violated,
