@@ -18,7 +18,7 @@ import { spuriousTest } from './withheld-operations.ts';
 const nearbyRuns = 50;
 
 /**
- * Repeats the failing run `near` with other seeds, and then fuzzes with the other options. Only a violation of
+ * Repeats the failing run `near` with other seeds and its own, and then fuzzes with the other options. Only a violation of
  * `property` counts, and it is not shrunk. The verdict is `unknown` if the runs cannot be trusted.
  *
  *     expect(fuzzAgain(system, 'charged once', { runs: 500 })).toEqual({ verdict: 'holds' });
@@ -72,7 +72,7 @@ function violatingSeed(
     ...options,
     ...(scenario !== undefined && { scenario }),
   });
-  for (let seed = 1; seed <= nearbyRuns; seed++) {
+  for (const seed of [...Array.from({ length: nearbyRuns }, (_, at) => at + 1), run.seed]) {
     const { broken, done } = attempt(system, instance, { ...run, seed });
     if (broken.includes(property) && !isSpurious(stuckStateOf(done))) return seed;
   }

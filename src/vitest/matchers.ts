@@ -203,21 +203,26 @@ function walkResult(
   walk: GeneratedWalk,
   context: MatcherContext,
 ): MatcherResult {
-  const { verdict, properties, reason } = withReportedVerdict(runWalk(system, walk));
-  return resultOf(verdict, context, () => {
-    const [property = stuckFailure] = violatedNames(properties);
-    const lines = {
-      holds: 'holds: no property was violated in this walk',
-      violated: `violated in this walk: ${property}`,
-      unknown:
-        reason === undefined ? nothingEvaluatedMessage('in this walk') : `unknown: ${reason}`,
-    };
-    return sections(
-      verdict === 'violated' &&
-        shrunkFailureText(system, shrinkWalk(system, walk, property), context),
-      summaryText(verdict, lines[verdict], [], io),
-    );
-  });
+  const { verdict, properties, reason, divergence } = withReportedVerdict(runWalk(system, walk));
+  return resultOf(
+    verdict,
+    context,
+    () => {
+      const [property = stuckFailure] = violatedNames(properties);
+      const lines = {
+        holds: 'holds: no property was violated in this walk',
+        violated: `violated in this walk: ${property}`,
+        unknown:
+          reason === undefined ? nothingEvaluatedMessage('in this walk') : `unknown: ${reason}`,
+      };
+      return sections(
+        verdict === 'violated' &&
+          shrunkFailureText(system, shrinkWalk(system, walk, property), context),
+        summaryText(verdict, lines[verdict], [['Limits', divergence?.message]], io),
+      );
+    },
+    [divergence],
+  );
 }
 
 function shrunkFailureText(

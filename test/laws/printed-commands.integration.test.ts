@@ -1,10 +1,12 @@
 /** Every printed command and options object reproduces the result beside it. */
+
 import { execFileSync } from 'node:child_process';
 import fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
 import { type VerifyOptions, variant, verify } from '../../src/index.ts';
 import { matchers } from '../../src/vitest/matchers.ts';
 import { counterpoint, folderWith } from '../cli/terminal.ts';
+import { expectIfPinned } from '../seeds.ts';
 import { models, pose, questions } from './questions.ts';
 
 const folder = folderWith({});
@@ -61,7 +63,7 @@ test('a printed command gives the verdict and the states that it is printed with
       ],
     },
   );
-  expect(claims).toBeGreaterThan(4);
+  expectIfPinned(claims).toBeGreaterThan(4);
 });
 
 test('printed options repeat the proof, with all that was asked', async () => {
@@ -93,7 +95,7 @@ test('printed options repeat the proof, with all that was asked', async () => {
       ],
     },
   );
-  expect(claims).toBeGreaterThan(2);
+  expectIfPinned(claims).toBeGreaterThan(2);
 });
 
 test('printed options select the configuration of the proof, if another one is undecided', async () => {

@@ -73,7 +73,7 @@ function probeHigherLimits(
   const isLarge = baseline.distinct > smallCheckStates;
   if (config.scope.loss && !missesGoal(baseline) && (isLarge || mayLoseAll(config)))
     return baseline;
-  if (isLarge && baseline.verdict === 'unknown') return baseline;
+  if (isLarge && (baseline.verdict === 'unknown' || !baseline.complete)) return baseline;
   const { stopAtViolation = options.counterexamples === 1 } = options;
   const share = 4 * Math.max(baseline.distinct, smallCheckStates);
   const hasOwnBudget =

@@ -16,12 +16,14 @@ interface TestSubject {
   readonly isModule: boolean;
   /** Whether the subject is production code, which exports no system. Its test calls `verifyWorkflow` instead. */
   readonly isCode?: boolean;
+  /** Whether a run can be stuck only because shrinking has removed an operation, such as the release of a lock. */
+  readonly mayLackOperations: boolean;
 }
 
 /** Writes the test beside the violation's run file, and returns its path. A test that exists may be edited, and stays. */
 export async function writeRegressionTest(
   violation: Violation & { readonly file: string },
-  { typed, module, isCode }: NamedSystem,
+  { typed, module, isCode, system }: NamedSystem,
   campaign: FuzzOptions,
   io: Io,
 ): Promise<string> {
@@ -34,6 +36,11 @@ export async function writeRegressionTest(
     typed,
     isModule: module !== undefined,
     isCode: isCode === true,
+    mayLackOperations:
+      violation.operations !== undefined &&
+      system.kind === 'system' &&
+      system.settled !== undefined &&
+      (system.search ?? system.execution) === undefined,
     path: fromTest.startsWith('../') ? fromTest : `./${fromTest}`,
   };
   if (!(await exists(path, io)))
@@ -72,7 +79,11 @@ function regressionTest(violation: Violation, subject: TestSubject, campaign: Fu
     `const stored: ${isRun ? 'GeneratedRun' : 'GeneratedWalk'} = ${stored};`,
     '',
     `test(${stringLiteral(`${property}, found by fuzzing`)}, () => {`,
-    ...(isRun ? runAssertion : walkAssertion),
+    ...(subject.mayLackOperations
+      ? propertyAssertion(isRun)
+      : isRun
+        ? runAssertion
+        : walkAssertion),
     '  // A change of the code can lead the stored run past the bug, so the search is repeated.',
     `  const again = fuzzAgain(system, ${stringLiteral(property)}, ${fieldsText(campaign, isRun)});`,
     `  expect(again).toEqual({ verdict: 'holds' });`,
@@ -96,6 +107,17 @@ const walkAssertion = [
   `    verdict: divergence ? expect.stringMatching(/holds|unknown/) : 'holds',`,
   '    broken: [],',
   '  });',
+];
+
+const propertyAssertion = (isRun: boolean): readonly string[] => [
+  '  // The stored run may wait for an operation that it leaves out, so the search judges whether it is stuck.',
+  ...(isRun
+    ? ['  const { properties } = run(system, stored);']
+    : [
+        '  const { properties, divergence } = runWalk(system, stored);',
+        '  if (divergence) console.warn(divergence.message);',
+      ]),
+  `  expect(properties.filter((one) => one.verdict === 'violated')).toEqual([]);`,
 ];
 
 function fieldsText(campaign: FuzzOptions, isRun: boolean): string {
