@@ -225,9 +225,10 @@ describe('tests', () => {
 
   test('do not need the network, the wall clock or a folder outside the repository', () => {
     for (const { file, text } of tests) {
-      // The programs that run as real services get virtual timers and sockets.
+      // The programs that run as real services get virtual timers and sockets. The runner of the deep tier is no test.
       if (
         /^test\/(bench|real-services\/programs)\//.test(file) ||
+        file === 'test/limited-run.ts' ||
         file === 'test/structure/imports.test.ts'
       )
         continue;
