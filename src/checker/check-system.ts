@@ -13,7 +13,6 @@ import {
 } from './check-contract.ts';
 import { type CheckConfig, isSafety, rejectStepBounds, resolveConfig } from './config.ts';
 import { withConfirmedViolations } from './copies/confirmation.ts';
-import { resendsEndlessly } from './copies/endless-resends.ts';
 import { searchWithEnoughCopies } from './copies/rising-limit.ts';
 import { toRunFile } from './counterexample.ts';
 import { growthInNodes, growthOnPath } from './growth.ts';
@@ -91,9 +90,11 @@ function checkInMode(
   };
   try {
     const searched = searchSystem(request);
-    // Each duplicate of a request can cause another response.
-    const isEndless = () => config.scope.duplication || resendsEndlessly(searched.space.moves);
-    return withConfirmedViolations(config, resultOf(request, searched, lost), isEndless);
+    return withConfirmedViolations(
+      config,
+      resultOf(request, searched, lost),
+      searched.space.columns,
+    );
   } catch (error) {
     if (!(error instanceof SystemChanged)) throw error;
     throw new UserError(

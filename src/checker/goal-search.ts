@@ -13,8 +13,7 @@ export const goalSearchStates = 20_000;
 export interface GoalSearch {
   /** `possible`: a path reaches the goal, or leaves the bounds, beyond which it may. */
   readonly outcome: 'possible' | 'impossible' | 'unfinished';
-  /** Whether the search has dropped a copy. */
-  readonly merged: boolean;
+  readonly space: SystemSpace;
 }
 
 /** The path is taken with the limit on copies of `config`, and the search with that of `copies`. Not for timed timing. */
@@ -34,7 +33,7 @@ export function searchGoal(
     startingPoint: { ...replayToStartingPoint(instance, path, config), merged: false },
   });
   const isGoal = cachedPredicate(space.queries, goal, `the goal of "${name}"`);
-  const endWith = (outcome: GoalSearch['outcome']) => ({ outcome, merged: space.hasMerged });
+  const endWith = (outcome: GoalSearch['outcome']) => ({ outcome, space });
   const reached = new Set<number>();
   let isPossible = false;
   const reach = (state: number): void => {

@@ -1,13 +1,13 @@
 /** Carries a counterexample that duplicates messages over to a network that does not. */
 import type { CheckConfig } from '../checker/config.ts';
 import { pollBudget } from '../checker/search/budget.ts';
-import { haveSameNodes } from '../checker/within-check.ts';
 import type { Decision } from '../model/relation/decision.ts';
 import { enabledDecisions } from '../model/relation/enabled.ts';
 import { ImpossibleDecision } from '../model/relation/node-step.ts';
 import { apply, initialState } from '../model/relation/relation.ts';
 import { stateKey } from '../model/relation/state-key.ts';
 import type { State } from '../model/system/state.ts';
+import { haveSameNodes } from './within-check.ts';
 
 const maxStates = 3000;
 

@@ -3,7 +3,20 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { assign, emit } from 'xstate';
-import { check, type RunFile, replay, send, verify } from '../../src/index.ts';
+import {
+  alwaysPossible,
+  type CheckOptions,
+  check,
+  eventually,
+  invariant,
+  type Property,
+  type RunFile,
+  reachable,
+  replay,
+  send,
+  type View,
+  verify,
+} from '../../src/index.ts';
 import { explain } from '../../src/reports/explanation/explain.ts';
 import { below, pair, periodically } from '../checker/timer-systems.ts';
 import {
@@ -79,3 +92,93 @@ test('a safety property that fails at every limit, but not without one, is unkno
   });
   expect(check(system).properties).toMatchObject([{ verdict: 'unknown', reason: 'copies' }]);
 });
+
+const sendM = emit(send('b', { type: 'M' }));
+const counted = assign({ n: ({ context }) => context.n + 1 });
+const sentOf = ({ all: [a] }: View): number => (a?.up ? (a.context as { n: number }).n : 0);
+const inFlight = (view: View): number =>
+  view.inFlight.filter(({ message }) => message.type === 'M').length;
+/** Sends M so many times, and then heartbeats. */
+function sends(times: number) {
+  const again = { target: 'sending', reenter: true };
+  const guard = ({ context }: { context: { n: number } }) => context.n < times;
+  const timer = [
+    { ...again, guard, actions: [counted, sendM] },
+    { ...again, actions: emit(send('b', { type: 'H' })) },
+  ];
+  return { context: { n: 0 }, initial: 'sending', states: { sending: { after: { 10: timer } } } };
+}
+const givesUp = (view: View) => sentOf(view) < 70;
+
+test.each<[string, object, Property, CheckOptions, string]>([
+  [
+    'a goal that needs 20 copies beside a heartbeat',
+    sends(20),
+    reachable('p', (view: View) => inFlight(view) === 20),
+    {},
+    'holds',
+  ],
+  [
+    'a goal that no limit brings about',
+    sends(20),
+    reachable('p', (view: View) => inFlight(view) > 20),
+    {},
+    'violated',
+  ],
+  [
+    'a goal that resends reach as they pile up',
+    periodically(sendM),
+    eventually('p', (view: View) => inFlight(view) >= 3),
+    {},
+    'holds',
+  ],
+  [
+    'a lasso of resends that pile up',
+    periodically(sendM),
+    eventually('p', () => false),
+    {},
+    'violated',
+  ],
+  [
+    'the same in time',
+    periodically(sendM),
+    eventually('p', () => false),
+    { timing: 'timed' },
+    'violated',
+  ],
+  [
+    'a dead end after more drops than any limit',
+    sends(70),
+    alwaysPossible('p', givesUp),
+    {},
+    'violated',
+  ],
+  [
+    'a timed violation that needs none of its drops',
+    sends(70),
+    invariant('p', givesUp),
+    { timing: 'timed', scope: { latency: '0..' } },
+    'violated',
+  ],
+  [
+    'the same after a prefix beyond the scope',
+    sends(70),
+    invariant('p', givesUp),
+    {
+      after: {
+        decisions: [
+          { type: 'crash', node: 'b' },
+          { type: 'restart', node: 'b', tail: 0 },
+        ],
+      },
+    },
+    'violated',
+  ],
+])(
+  'with a receiver that takes nothing, %s is judged as without a limit',
+  (_, sender, property, options, verdict) => {
+    const system = pair(sender, {}, { network: { idle: 'wait' }, properties: [property] });
+    expect(check(system, options).verdict).toBe(verdict);
+    expect([verdict, 'unknown']).toContain(check(system, { ...options, maxStates: 30 }).verdict);
+  },
+);

@@ -1,14 +1,17 @@
 /** Decides which violations of a search stand, although its limit on copies has dropped messages. */
+
 import type { RunFile } from '../../model/relation/trace.ts';
-import type { AlwaysPossible } from '../../model/system/property.ts';
+import { type AlwaysPossible, isTemporal, type Property } from '../../model/system/property.ts';
 import type { View } from '../../model/system/view.ts';
 import type { CheckedProperty, CheckResult } from '../check-contract.ts';
-import { type CheckConfig, isSafety } from '../config.ts';
+import type { CheckConfig } from '../config.ts';
 import { searchGoal } from '../goal-search.ts';
 import { withBudget } from '../search/budget.ts';
+import type { Columns } from '../states/columns.ts';
+import { dropsOnlyResends, reliableDrops } from './endless-resends.ts';
 import {
   decisionsOf,
-  dropsOnlyEndlessResends,
+  pilesUpCopies,
   realCounterexample,
   spuriousDrops,
 } from './real-counterexample.ts';
@@ -20,36 +23,36 @@ export const maxCopies = 64;
 export const mayLoseAll = ({ instance, scope }: CheckConfig): boolean =>
   scope.loss && instance.network.reliable.length === 0;
 
-/**
- * The result in which each violation that may be due to the limit is `unknown`, with the reason `copies`.
- * `isEndless`: whether resends can fill every limit.
- */
+/** The result in which each violation that may be due to the limit is `unknown`, with the reason `copies`. */
 export function withConfirmedViolations(
   config: CheckConfig,
-  result: CheckResult,
-  isEndless: () => boolean,
+  searched: CheckResult,
+  columns: Columns,
 ): CheckResult {
-  if (config.declaresCopies || !result.merged || result.verdict !== 'violated') return result;
-  const properties = result.properties.map((property): CheckedProperty => {
-    if (property.verdict !== 'violated') return property;
-    const { name, kind, exercised, counterexample, counterexamples } = property;
+  if (config.declaresCopies || !searched.merged) return searched;
+  const isLossy = config.scope.loss && reliableDrops(config, columns).length === 0;
+  const result =
+    config.scope.loss && !isLossy ? { ...searched, dropsReliable: true as const } : searched;
+  if (result.verdict !== 'violated') return result;
+  let isEndless: boolean | undefined;
+  const fillsEveryLimit = () => (isEndless ??= isLossy || dropsOnlyResends(config, columns));
+  // No search can do without a limit if resends fill every one. It is then enough that a raised limit has not helped.
+  const isHighEnough = () => isLossy || (config.scope.copies > 1 && fillsEveryLimit());
+  const properties = result.properties.map((checked): CheckedProperty => {
+    if (checked.verdict !== 'violated') return checked;
+    const { name, kind, exercised, counterexample, counterexamples } = checked;
     const unknown = { name, kind, exercised, verdict: 'unknown', reason: 'copies' } as const;
-    if (kind === 'reachable')
-      return mayLoseAll(config) || isHighEnough(config.scope.copies, isEndless)
-        ? property
-        : unknown;
-    const confirmed = ((counterexamples ?? [counterexample]) as RunFile[]).flatMap((file) => {
-      if (isSafety(kind)) return realCounterexample(config, file) ?? [];
-      const stands =
-        kind === 'alwaysPossible' ? isDeadEnd(config, file, isEndless) : isLasso(config, file);
-      return stands ? file : [];
-    });
-    const [first] = confirmed;
+    if (kind === 'reachable') return isHighEnough() ? checked : unknown;
+    const property = config.applicable.find((one) => one.name === name) as Property;
+    const files = ((counterexamples ?? [counterexample]) as RunFile[]).flatMap(
+      (file) => confirmed(config, property, file, isHighEnough) ?? [],
+    );
+    const [first] = files;
     if (first === undefined) return unknown;
     return {
-      ...property,
+      ...checked,
       counterexample: first,
-      ...(counterexamples && { counterexamples: confirmed }),
+      ...(counterexamples && { counterexamples: files }),
     };
   });
   const isViolated = properties.some(({ verdict }) => verdict === 'violated');
@@ -58,35 +61,45 @@ export function withConfirmedViolations(
     ...result,
     properties,
     verdict: isViolated ? 'violated' : 'unknown',
-    ...(isOpen && isEndless() && { fillsEveryLimit: true }),
+    ...((isOpen ? fillsEveryLimit() : isEndless) && { fillsEveryLimit: true }),
   };
 }
 
-/** No search can do without a limit if resends fill every one. A goal then counts as out of reach once a raised limit has not helped. */
-const isHighEnough = (copies: number, isEndless: () => boolean): boolean =>
-  copies >= maxCopies || (copies > 1 && isEndless());
-
-function isLasso(config: CheckConfig, file: RunFile): boolean {
-  if (spuriousDrops(config, file).length === 0) return true;
-  return config.scope.copies > 1 && dropsOnlyEndlessResends(config, file);
+function confirmed(
+  config: CheckConfig,
+  property: Property,
+  file: RunFile,
+  isHighEnough: () => boolean,
+): RunFile | undefined {
+  if (isTemporal(property)) {
+    const stands =
+      spuriousDrops(config, file).length === 0 ||
+      (isHighEnough() && pilesUpCopies(config, file, property, maxCopies));
+    return stands ? file : undefined;
+  }
+  const real = realCounterexample(config, file);
+  if (real === undefined || property.kind !== 'alwaysPossible') return real;
+  const stands = isDeadEnd(config, property, real) ?? (real === file && isHighEnough());
+  return stands ? real : undefined;
 }
 
-/** Only the states after the path matter, and those are usually few, so higher limits are first tried on them alone. */
-function isDeadEnd(config: CheckConfig, file: RunFile, isEndless: () => boolean): boolean {
-  if (spuriousDrops(config, file).length > 0) return false;
-  const { applicable, timing, scope } = config;
-  const property = applicable.find(({ name }) => name === file.header.property);
-  const path = { decisions: decisionsOf(file), start: file.header.start ?? 0 };
-  let survived = scope.copies;
-  for (let copies = 2 * survived; timing !== 'timed' && copies <= maxCopies; copies *= 2) {
-    const { outcome, merged } =
-      withBudget(undefined, () =>
-        searchGoal(config, property as AlwaysPossible<View>, path, copies),
-      ) ?? {};
-    if (outcome === 'possible') return false;
-    if (outcome === 'unfinished') break;
-    if (!merged) return true;
-    survived = copies;
+/** Only the states after the path matter, and those are usually few. Undefined if they are too many to tell. */
+function isDeadEnd(
+  searched: CheckConfig,
+  property: AlwaysPossible<View>,
+  file: RunFile,
+): boolean | undefined {
+  if (searched.timing === 'timed') return undefined;
+  const { start = 0, copies: ofPath = 1 } = file.header;
+  const config = { ...searched, scope: { ...searched.scope, copies: ofPath } };
+  const path = { decisions: decisionsOf(file), start };
+  let stands: true | undefined;
+  for (let copies = 2 * searched.scope.copies; copies <= maxCopies; copies *= 2) {
+    const found = withBudget(undefined, () => searchGoal(config, property, path, copies));
+    if (found?.outcome === 'possible') return false;
+    if (found?.outcome !== 'impossible') break;
+    if (!found.space.hasMerged) return true;
+    if (dropsOnlyResends(config, found.space.columns)) stands = true;
   }
-  return mayLoseAll(config) || isHighEnough(survived, isEndless);
+  return stands;
 }

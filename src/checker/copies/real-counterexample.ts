@@ -2,15 +2,16 @@
 import type { RoutedEnvelope } from '../../model/node/node.ts';
 import type { Decision } from '../../model/relation/decision.ts';
 import { droppedCopies } from '../../model/relation/dropped-copies.ts';
-import { ImpossibleDecision } from '../../model/relation/node-step.ts';
 import { apply, initialState, isCut } from '../../model/relation/relation.ts';
 import type { RunFile } from '../../model/relation/trace.ts';
 import { isQueue, laneOf, mayBeLost, sameEnvelope } from '../../model/system/network.ts';
+import type { TemporalProperty } from '../../model/system/property.ts';
 import { nodeAt, type State } from '../../model/system/state.ts';
+import type { View } from '../../model/system/view.ts';
 import type { CheckConfig } from '../config.ts';
 import { toRunFile } from '../counterexample.ts';
-import { withBudget } from '../search/budget.ts';
-import { replayWithin } from '../within-check.ts';
+import { firstViolatedProperty } from '../walks/violated-property.ts';
+import { viewsWithoutLimit } from './unlimited-replay.ts';
 
 interface Drop {
   /** The index of the decision that has sent the message. */
@@ -57,48 +58,64 @@ function mayLose(
 }
 
 /**
- * The counterexample to a safety property, with a limit that drops nothing that the network must deliver. Undefined if
- * it then violates the property no more. A limit of the user is part of the question, and stays.
+ * The path to a safety violation or a dead end, with a limit that drops nothing that the network must deliver. Undefined if
+ * it then leads there no more. A limit of the user is part of the question, and stays.
  */
 export function realCounterexample(config: CheckConfig, file: RunFile): RunFile | undefined {
-  if (config.declaresCopies || spuriousDrops(config, file).length === 0) return file;
-  const { start = 0, property = '', operations, workload } = file.header;
-  const applicable = config.applicable.filter(({ name }) => name === property);
-  const replayed = replayWithoutLimit({ ...config, applicable }, decisionsOf(file), start);
-  if (replayed?.violated === undefined) return undefined;
-  const { decisions } = replayed;
+  const [first] = config.declaresCopies ? [] : spuriousDrops(config, file);
+  if (first === undefined) return file;
+  const { start = 0, property: name = '', operations, workload } = file.header;
+  const { bounds, applicable } = config;
+  const atUs = file.decisions.map((entry) => entry.atUs ?? 0);
+  const ageUs = (atUs.at(-1) ?? 0) - (atUs[first.at] ?? 0);
+  if (bounds !== undefined && ageUs > 1000 * bounds.tickMs * bounds.latency.max) return undefined;
+  const decisions = decisionsOf(file);
+  const last = viewsWithoutLimit(config, decisions, start)?.slice(-2) as [View, View] | undefined;
+  const property = applicable.find((one) => one.name === name);
+  if (last === undefined || property === undefined) return undefined;
+  const leadsThere =
+    property.kind === 'alwaysPossible'
+      ? property.from?.(last[1]) !== false
+      : firstViolatedProperty([property], last) !== undefined;
+  if (!leadsThere) return undefined;
   let { copies } = config.scope;
   while (!dropsOn(config, decisions, { start, copies }).next().done) copies++;
   const scope = { ...config.scope, copies };
-  const settings = { scope, operations, workload, reduced: false, tickMs: undefined, before: [] };
-  return toRunFile(config.instance, property, settings, { path: [decisions], from: start });
+  const settings = {
+    scope,
+    operations,
+    workload,
+    reduced: false,
+    tickMs: undefined,
+    before: [],
+    times: bounds && { atUs },
+  };
+  return toRunFile(config.instance, name, settings, { path: [decisions], from: start });
 }
 
 /**
- * Whether the lasso drops only messages that its cycle resends faster than they are taken. Without a limit it goes
- * round all the same, while they pile up, so no limit suffices.
+ * Whether the lasso drops only messages that its cycle resends faster than they are taken. Without a limit they pile up,
+ * while it misses its goal for so many `rounds` all the same.
  */
-export function dropsOnlyEndlessResends(config: CheckConfig, file: RunFile): boolean {
-  const { start = 0, loopsFrom = Infinity } = file.header;
+export function pilesUpCopies(
+  config: CheckConfig,
+  file: RunFile,
+  property: TemporalProperty,
+  rounds: number,
+): boolean {
+  const { start, loopsFrom = Infinity } = file.header;
   const drops = spuriousDrops(config, file);
   const inCycle = drops.filter(({ at }) => at >= loopsFrom);
   const isRepeated = (drop: Drop) =>
     inCycle.some(({ envelope }) => sameEnvelope(envelope, drop.envelope));
   if (!drops.every(isRepeated)) return false;
   const once = decisionsOf(file);
-  const twice = [...once, ...once.slice(loopsFrom)];
-  const replayed = replayWithoutLimit({ ...config, applicable: [] }, twice, start);
-  return replayed?.decisions.length === twice.length;
-}
-
-function replayWithoutLimit(config: CheckConfig, decisions: readonly Decision[], start: number) {
-  const unlimited = { ...config, scope: { ...config.scope, copies: Infinity } };
-  try {
-    const replayed = withBudget(undefined, () => replayWithin(unlimited, decisions, start));
-    return replayed === undefined || 'exceeds' in replayed ? undefined : replayed;
-  } catch (error) {
-    // A copy that is no longer dropped can stand in the way of a later delivery.
-    if (error instanceof ImpossibleDecision) return undefined;
-    throw error;
-  }
+  const cycle = once.slice(loopsFrom);
+  const views = viewsWithoutLimit(config, [...once, ...Array(rounds).fill(cycle).flat()], start);
+  if (views === undefined) return false;
+  const misses = (view: View) =>
+    !(property.kind === 'leadsTo' ? property.to(view) : property.goal(view));
+  return property.kind === 'eventuallyAlways'
+    ? views.slice(-cycle.length).some(misses)
+    : views.slice(loopsFrom).every(misses);
 }

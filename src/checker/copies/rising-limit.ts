@@ -3,7 +3,7 @@
 import type { CheckResult, ValidatedOptions } from '../check-contract.ts';
 import { type CheckConfig, isSafety } from '../config.ts';
 import { withNote } from '../with-remark.ts';
-import { maxCopies, mayLoseAll } from './confirmation.ts';
+import { maxCopies } from './confirmation.ts';
 
 type SearchWith = (options: ValidatedOptions) => CheckResult;
 
@@ -15,13 +15,26 @@ const smallCheckStates = 10_000;
 /** Endless resends multiply the states with each further copy, so limits above this one get only a small search. */
 const maxEndlessCopies = 8;
 
+const maxProvisionalStates = 1_000_000;
+
 const copiesOf = ({ scope }: CheckResult): number => scope?.copies ?? 1;
 
 const hasUnconfirmedViolation = ({ properties }: CheckResult): boolean =>
   properties.some(({ reason }) => reason === 'copies');
 
-const missesGoal = ({ properties }: CheckResult): boolean =>
-  properties.some(({ kind, verdict }) => kind === 'reachable' && verdict === 'violated');
+const dropsOnlyLosable = ({ scope, dropsReliable }: CheckResult): boolean =>
+  scope?.loss === true && dropsReliable === undefined;
+
+/** Whether a violation stands only because no limit that was tried has helped. */
+const isProvisional = ({ verdict, properties, fillsEveryLimit }: CheckResult): boolean =>
+  (verdict === 'violated' && fillsEveryLimit === true) ||
+  properties.some((one) => one.kind === 'reachable' && one.verdict === 'violated');
+
+/** Whether more copies cannot change the verdict. */
+const isFinal = (result: CheckResult): boolean =>
+  result.verdict === 'violated'
+    ? !hasUnconfirmedViolation(result) && !isProvisional(result)
+    : result.properties.every(({ kind, verdict }) => kind === 'reachable' && verdict === 'holds');
 
 const withCopies = (options: ValidatedOptions, copies: number): ValidatedOptions => ({
   ...options,
@@ -38,14 +51,12 @@ export function searchWithEnoughCopies(
   while (result.merged && copiesOf(result) < maxCopies) {
     const next = hasUnconfirmedViolation(result)
       ? withNextLimit(result, options, search)
-      : probeHigherLimits(config, result, options, search);
+      : probeHigherLimits(result, options, search);
     const isRaised = copiesOf(next) > copiesOf(result);
     result = next;
-    const isRefuted =
-      next.verdict === 'violated' && !hasUnconfirmedViolation(next) && !missesGoal(next);
-    if (!isRaised || isRefuted) break;
+    if (!isRaised || isFinal(result)) break;
   }
-  return result.verdict === 'holds' && result.merged && !mayLoseAll(config)
+  return result.verdict === 'holds' && result.merged && !dropsOnlyLosable(result)
     ? withCopiesRemark(result)
     : result;
 }
@@ -65,20 +76,26 @@ function withNextLimit(result: CheckResult, options: ValidatedOptions, search: S
 
 /** The first search with a higher limit that drops nothing or changes a verdict, or else the baseline. */
 function probeHigherLimits(
-  config: CheckConfig,
   baseline: CheckResult,
   options: ValidatedOptions,
   search: SearchWith,
 ): CheckResult {
   const isLarge = baseline.distinct > smallCheckStates;
-  if (config.scope.loss && !missesGoal(baseline) && (isLarge || mayLoseAll(config)))
+  if (dropsOnlyLosable(baseline) && !isProvisional(baseline)) return baseline;
+  if (
+    isLarge &&
+    (baseline.verdict === 'unknown' || !(baseline.complete || isProvisional(baseline)))
+  )
     return baseline;
-  if (isLarge && (baseline.verdict === 'unknown' || !baseline.complete)) return baseline;
   const { stopAtViolation = options.counterexamples === 1 } = options;
-  const share = 4 * Math.max(baseline.distinct, smallCheckStates);
+  const share = Math.min(
+    4 * Math.max(baseline.distinct, smallCheckStates),
+    isProvisional(baseline) ? maxProvisionalStates : Infinity,
+  );
+  // A low budget must not keep a verdict that these searches would overturn.
   const hasOwnBudget =
-    options.finishesCopies === true &&
-    (missesGoal(baseline) || (!isLarge && baseline.verdict === 'holds'));
+    isProvisional(baseline) ||
+    (options.finishesCopies === true && !isLarge && baseline.verdict === 'holds');
   let budget = Math.min(hasOwnBudget ? Infinity : options.maxStates, share);
   const isBudgetLow = budget < share;
   const higher = limits.filter((copies) => copies > copiesOf(baseline));

@@ -7,6 +7,8 @@ import { isQueue, keepsDelivered, type NetworkSemantics } from '../../model/syst
 export class LinkContents {
   /** Whether a message was not added because of the scope's limit on equal messages. */
   hasMerged = false;
+  /** The ids of the envelopes of those messages. */
+  readonly dropped = new Set<number>();
   readonly #isQueue: boolean;
   readonly #maxCopies: number;
   readonly #keepsDelivered: boolean;
@@ -76,7 +78,10 @@ export class LinkContents {
     let resultId = row[envelope];
     if (resultId === undefined) {
       const isFull = this.#copiesOf(contentId, envelope) >= this.#maxCopies;
-      if (isFull) this.hasMerged = true;
+      if (isFull) {
+        this.hasMerged = true;
+        this.dropped.add(envelope);
+      }
       resultId = isFull ? contentId : this.#append(contentId, envelope);
       row[envelope] = resultId;
     }
