@@ -85,7 +85,7 @@ export function scenarios(
         ? resolvePreset(system, faultsOption, { seed, ...fixedOptions, ...planned })
         : { faults: faults ?? faultsOption ?? [] }),
       ...planned,
-      ...(needsDriver(planned) && everyQueueOrder(instance)),
+      ...((named?.scenario.queueOrder ?? needsDriver(planned)) && everyQueueOrder(instance)),
     }),
   );
 }

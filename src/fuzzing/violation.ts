@@ -19,7 +19,7 @@ import type { PresetSettings } from '../simulator/faults/presets.ts';
 import type { Run, Wait } from '../simulator/options.ts';
 import { runFileOf, violationHeader } from '../simulator/replay/run-file.ts';
 import { faultsOfCounterexample } from '../simulator/reruns.ts';
-import { everyQueueOrder } from '../simulator/run-settings.ts';
+import { everyQueueOrder, scenarioOf } from '../simulator/run-settings.ts';
 import { type Progress, stuckStateOf } from '../simulator/verdicts/progress.ts';
 import { needsDriver } from '../simulator/workload/workload-driver.ts';
 import { stuckFailure, type TracedAttempt } from './attempt.ts';
@@ -108,6 +108,7 @@ export function counterexampleOfRun(
           stuckStateOf(done) && isSpurious,
         )
       : allDecisions;
+  const queueOrder = smallest.queueOrder ?? scenarioOf(system, done.scenario)?.scenario.queueOrder;
   return {
     property,
     ...(error === undefined ? {} : { error }),
@@ -119,7 +120,7 @@ export function counterexampleOfRun(
     faults: faultsOfCounterexample(system, smallest),
     weather: {
       ...settingsOf(smallest),
-      ...((smallest.queueOrder ?? needsDriver(done)) && everyQueueOrder(instance)),
+      ...((queueOrder ?? needsDriver(done)) && everyQueueOrder(instance)),
     },
     operations: smallest.operations,
     workload: smallest.workload,

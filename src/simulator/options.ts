@@ -51,7 +51,7 @@ export interface RunOptions<TParameters = Readonly<Record<string, unknown>>> {
   readonly queueOrder?: 'oldest' | 'any';
   /** The trace level. `true` is `full`, and `false`, the default, is `off`. */
   readonly trace?: boolean | TraceLevel;
-  /** The response deadline for the availability metrics, in ms. Default 1,000. */
+  /** The response deadline for the availability metrics, in ms. Default: that of the scenario, or 1,000. */
   readonly answerWithinMs?: number;
   /** Histograms for durations. Without them, the metrics have no percentiles. */
   readonly histograms?: Histograms;

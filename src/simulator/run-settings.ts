@@ -97,13 +97,14 @@ export function settingsOf(scenario: Scenario | undefined, options: RunOptions):
       `the horizon is ${horizonMs} ms; it must be a number of milliseconds above zero`,
       'invalid-option',
     );
-  const answerWithinMs = options.answerWithinMs ?? defaultSettings.answerWithinMs;
+  const answerWithinMs =
+    options.answerWithinMs ?? scenario?.answerWithinMs ?? defaultSettings.answerWithinMs;
   if (!(Number.isFinite(answerWithinMs) && answerWithinMs > 0))
     throw new UserError(
       `answerWithinMs is ${answerWithinMs}; it must be a number of milliseconds above zero`,
       'invalid-option',
     );
-  const { queueOrder } = options;
+  const queueOrder = options.queueOrder ?? scenario?.queueOrder;
   if (queueOrder !== undefined && queueOrder !== 'oldest' && queueOrder !== 'any')
     throw new UserError(`queueOrder is "${queueOrder}"; use "oldest" or "any"`, 'invalid-option');
   return {

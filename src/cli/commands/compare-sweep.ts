@@ -4,8 +4,7 @@ import type { Shard } from '../../checker/own-search.ts';
 import { writeText } from '../../files/index.ts';
 import { UserError } from '../../index.ts';
 import { wrapText } from '../../reports/text/layout.ts';
-import { defaultSettings } from '../../simulator/options.ts';
-import { scenarioOf } from '../../simulator/run-settings.ts';
+import { scenarioOf, settingsOf } from '../../simulator/run-settings.ts';
 import { optionsOfRun, seedOf } from '../../statistics/slices.ts';
 import { hasObjectives, planSweep } from '../../statistics/sweep/plan.ts';
 import type { SweepResult } from '../../statistics/sweep/result.ts';
@@ -162,7 +161,7 @@ function contextOf(
   return {
     system: typed,
     description: `${situation.join('')}. ${described?.scenario.description ?? ''}`.trim(),
-    answerWithinMs: options.answerWithinMs ?? defaultSettings.answerWithinMs,
+    answerWithinMs: settingsOf(scenarioOf(system, scenario)?.scenario, options).answerWithinMs,
     hasProperties: system.properties.some(({ kind }) => kind !== 'reachable'),
     // The threads and the parts do not change the result, so the command omits them.
     command: commandOf([

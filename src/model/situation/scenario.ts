@@ -45,6 +45,10 @@ export interface Scenario {
   readonly faults?: Schedule;
   /** The latest end of the run, in virtual time. */
   readonly horizonMs?: number;
+  /** The response deadline for the availability metrics, in ms. Default 1,000. */
+  readonly answerWithinMs?: number;
+  /** Which message a queue of a design delivers next in `run`. Default: the `oldest` under a workload, and otherwise `any`. */
+  readonly queueOrder?: 'oldest' | 'any';
   /**
    * Whether a run also ends as soon as no node can ever change again, although timers and messages continue, as when a
    * client retries a crashed server every second. Useful with a horizon of days. Default false.

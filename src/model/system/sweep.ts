@@ -21,7 +21,7 @@ export interface Sweep {
   readonly scenario?: string;
   /** By the name of a metric, or of a numeric parameter. At most one is `lowest` or `highest`. */
   readonly objectives?: Readonly<Record<string, Objective>>;
-  /** A later response does not count as available. Default 1,000. */
+  /** A later response does not count as available. Default: that of the scenario, or 1,000. */
   readonly answerWithinMs?: number;
 }
 

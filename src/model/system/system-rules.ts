@@ -89,6 +89,8 @@ export const knownFields = {
     forceLatency: true,
     think: true,
     horizonMs: true,
+    answerWithinMs: true,
+    queueOrder: true,
     endsAtRest: true,
   },
 } as const;
