@@ -2,6 +2,7 @@
 
 import { formatDuration } from '../model/data/format-duration.ts';
 import type { Fault, Schedule } from '../model/situation/faults.ts';
+import type { Loops } from '../model/situation/loops.ts';
 import type { HorizonPlan, Scenario } from '../model/situation/scenario.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import type { Simulation, StateListener } from './events/simulation.ts';
@@ -12,7 +13,7 @@ import { hasEndlessLoop } from './run-length.ts';
 import { type RunSettings, settingsOf } from './run-settings.ts';
 
 /** The most events by which a run is extended. */
-const maxExtraEvents = 1_000_000;
+export const maxExtraEvents = 1_000_000;
 
 /** A protocol can lose a request for good, and so can a node that stays down. Then a run waits only briefly. */
 const shortPatienceMs = 5000;
@@ -29,16 +30,20 @@ export function planHorizon(
   const isOtherLoad = () =>
     workload.length > 0 && JSON.stringify(workload) !== JSON.stringify(scenario?.workload);
   const coversLoad = paired?.coversLoad ?? (scenario?.horizonMs === undefined || isOtherLoad());
-  const loadEndMs = (coversLoad ? workload : []).reduce(
-    (last, { untilMs = 0, operations }) => Math.max(last, operations === undefined ? untilMs : 0),
-    0,
-  );
+  const loadEndMs = coversLoad ? loadEndOf(workload) : 0;
   const covered = coversLoad ? faults : (options.faults ?? []);
   const endMs = Math.max(loadEndMs, lastFaultEnd(covered, faults)?.atMs ?? 0);
   const firstMs = Math.max(extendHorizon(settings).horizonMs, paired?.firstMs ?? 0);
   const lastMs = Math.max(endMs < firstMs ? firstMs : endMs + marginMs, paired?.lastMs ?? 0);
   return { firstMs, lastMs, loadEndMs, marginMs, coversLoad };
 }
+
+/** The end of the last loop that only time limits, or 0. */
+export const loadEndOf = (workload: Loops): number =>
+  workload.reduce(
+    (last, { untilMs = 0, operations }) => Math.max(last, operations === undefined ? untilMs : 0),
+    0,
+  );
 
 /** Until when the loops may generate operations. One without an end needs the same length in every run. */
 export const loadLimitMs = (plan: HorizonPlan, settings: RunSettings): number =>

@@ -1,4 +1,5 @@
 /** Chooses how long one run lasts, and tells afterwards whether that has cut its scenario. */
+
 import type { HorizonPlan, Scenario } from '../model/situation/scenario.ts';
 import type { Cut } from '../model/system/caveats.ts';
 import type { AnySystem } from '../model/system/system.ts';
@@ -13,6 +14,7 @@ import type { Simulation, StateListener } from './events/simulation.ts';
 import { extendHorizon } from './horizon.ts';
 import type { Continuation, Outcome, RunOptions } from './options.ts';
 import { hasEndlessLoop, runPastTimers, runToHorizons } from './run-length.ts';
+import { type RunProgress, withProgress } from './run-progress.ts';
 import type { RunSettings } from './run-settings.ts';
 
 export class RunHorizon {
@@ -50,11 +52,15 @@ export class RunHorizon {
 
   run(
     simulation: Simulation,
-    onState: StateListener,
+    evaluate: StateListener,
     next?: (simulation: Simulation) => number | undefined,
+    onProgress?: (progress: RunProgress) => void,
   ): void {
     const { horizonMs, loadUntilMs } = this.settings;
     const plan = this.#plan;
+    const onState = onProgress
+      ? withProgress(evaluate, simulation, this.settings, plan, onProgress)
+      : evaluate;
     if (simulation.watch !== undefined && this.mayLastLonger) {
       const loadEndMs = Math.max(horizonMs, plan?.loadEndMs ?? 0);
       this.reachedMs = runPastTimers(simulation, simulation.watch, loadEndMs, onState);

@@ -23,6 +23,7 @@ import { preparedFor, prepareSystem, withOperations } from './prepared.ts';
 import { rejectPartialRerun } from './reruns.ts';
 import { RunHorizon } from './run-horizon.ts';
 import { hasEndlessLoop } from './run-length.ts';
+import type { RunProgress } from './run-progress.ts';
 import { scenarioOf, settingsOf } from './run-settings.ts';
 import type { ContinuationBudget } from './verdicts/continuation.ts';
 import { startsAllOperations } from './verdicts/dead-ends.ts';
@@ -48,7 +49,17 @@ export function run<TSystem extends AnySystem>(
   options: RunOptions<GivenParameters<TSystem>>,
 ): Run;
 export function run(system: AnySystem, options: RunOptions): Run {
-  const result = simulate(system, options, true, undefined, undefined, { isAsDeclared: true });
+  return runWithProgress(system, options);
+}
+
+/** Like {@link run}, and tells `onProgress` from time to time how far it has come. */
+export function runWithProgress(
+  system: AnySystem,
+  options: RunOptions,
+  onProgress?: SimulationMode['onProgress'],
+): Run {
+  const mode = { isAsDeclared: true, onProgress };
+  const result = simulate(system, options, true, undefined, undefined, mode);
   if (result.verdict !== 'violated') rejectPartialRerun(system, options);
   return result;
 }
@@ -65,6 +76,7 @@ interface SimulationMode {
   readonly isAsDeclared?: boolean;
   /** That of a stored run. */
   readonly digestVersion?: DigestVersion;
+  readonly onProgress?: ((progress: RunProgress) => void) | undefined;
 }
 
 /** The implementation of {@link run}. Without `continues`, the outcome of a run with pending work is unknown. */
@@ -117,7 +129,7 @@ export function simulate(
     const evaluator = watched(createPropertyEvaluator(instance, newSimulation), newSimulation);
     try {
       if (evaluator.evaluateState(newSimulation.state))
-        horizon.run(newSimulation, evaluator.evaluateState, nextHorizon);
+        horizon.run(newSimulation, evaluator.evaluateState, nextHorizon, mode.onProgress);
       evaluator.confirm();
     } catch (error) {
       throw withPathToState(

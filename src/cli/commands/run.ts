@@ -35,6 +35,7 @@ import { jsonDocument } from '../output/json-document.ts';
 import { propertyLocator } from '../output/property-locator.ts';
 import { dashboardWriter } from '../output/run-dashboard.ts';
 import { runJson, runText } from '../output/run-output.ts';
+import { runWithStatus } from '../output/run-status.ts';
 import { traceExport, writeExport } from '../output/trace-export.ts';
 import { unhandledField, unhandledWarning, watchUnhandled } from '../output/unhandled.ts';
 import { manyCommand, optionsOf } from './many.ts';
@@ -164,14 +165,19 @@ async function singleRun(
   const { listener, alertsOf } = withAlertCollector(unhandledListener);
   const dashboards = dashboardWriter(flags);
   const result = withReportedVerdict(
-    run(system, {
-      ...settings,
-      ...options,
-      listener: dashboards ? combineListeners(listener, dashboards.listener) : listener,
-      faults,
-      trace: needsTrace ? 'full' : trace === undefined ? 'off' : 'decisions',
-      histograms: hdrHistograms(),
-    }),
+    runWithStatus(
+      system,
+      {
+        ...settings,
+        ...options,
+        listener: dashboards ? combineListeners(listener, dashboards.listener) : listener,
+        faults,
+        trace: needsTrace ? 'full' : trace === undefined ? 'off' : 'decisions',
+        histograms: hdrHistograms(),
+      },
+      json,
+      io,
+    ),
   );
   // The second system may never send the message of a crash point of the first. Its output says so.
   if (flags.against === undefined)
