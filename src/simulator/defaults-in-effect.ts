@@ -38,8 +38,11 @@ export function defaultsInEffect(
           leavesBacklog: true,
         })
       : []),
-    ...(metrics.operations.inTime < metrics.operations.returned
+    ...(metrics.operations.inTime < metrics.operations.returned || metrics.endToEnd?.late
       ? unlessGiven('answerWithinMs', `A response is late after ${answerWithinMs} ms`)
+      : []),
+    ...(Object.values(metrics.services ?? {}).some(({ backlogIncidents }) => backlogIncidents)
+      ? unlessGiven('answerWithinMs', `A message in a queue is late after ${answerWithinMs} ms`)
       : []),
     ...unlessGiven('latency', `The latency of a message is ${describeDistribution(latency)}`),
   ];

@@ -1,7 +1,7 @@
 /** The numeric metrics of a run that are averaged over many runs, each named by its path. */
 
 import { leastRecovered } from '../simulator/metrics/incidents.ts';
-import { lateBacklogs } from '../simulator/metrics/metrics.ts';
+import { lateBacklogs, lateWithoutFault } from '../simulator/metrics/metrics.ts';
 import type { RequestMetrics } from '../simulator/metrics/requests.ts';
 import type { Run } from '../simulator/options.ts';
 import type { Estimate } from './estimate.ts';
@@ -9,7 +9,7 @@ import type { Estimate } from './estimate.ts';
 /** The numeric metrics of a run by path. A value is null if the run does not have that metric. */
 export type Figures = Readonly<Record<string, number | null>>;
 
-export function figuresOf({ metrics, virtualMs, stoppedAtViolation }: Run): Figures {
+export function figuresOf({ metrics, faults, virtualMs, stoppedAtViolation }: Run): Figures {
   const { messages, writes, operations, availability } = metrics;
   const figures: Record<string, number | null> = {
     virtualMs,
@@ -65,6 +65,20 @@ export function figuresOf({ metrics, virtualMs, stoppedAtViolation }: Run): Figu
     figures['incident.unrecovered'] = Number(recoveredMs === null);
     figures['incident.undecided'] = Number(evidence?.isUndecided === true);
     figures['incident.backlogLeft'] = Number(lateBacklogs(metrics).length > 0);
+    const late = lateWithoutFault(metrics, faults);
+    if (late !== undefined) figures['incident.lateWithoutFault.fromMs'] = late.fromMs;
+    const errors = metrics.incidents.filter(({ kind }) => kind === 'failing');
+    if (errors[0] && metrics.incidents.some(({ isLateThroughout }) => isLateThroughout)) {
+      figures['incident.errors.fromMs'] = errors[0].fromMs;
+      figures['incident.errors.recoveredMs'] = leastRecovered(errors)?.recoveredMs ?? null;
+    }
+    for (const [name, { backlogIncidents = [] }] of Object.entries(metrics.services ?? {})) {
+      const [largest] = backlogIncidents;
+      if (largest === undefined) continue;
+      const isDrained = backlogIncidents.every(({ recoveredMs }) => recoveredMs !== null);
+      figures[`incident.backlogs.${name}.fromMs`] = largest.fromMs;
+      figures[`incident.backlogs.${name}.recoveredMs`] = isDrained ? largest.recoveredMs : null;
+    }
     if (metrics.services !== undefined)
       figures.resends = Object.values(metrics.resends ?? {}).reduce((sum, n) => sum + n, 0);
   }

@@ -74,7 +74,7 @@ test.each([
   ['fails from the second round on', false],
 ] as const)('a consumer that %s causes an incident', (defect, isDrained) => {
   for (const shape of shapes) {
-    const endings = incidentsOf(shape, defect)?.map(({ recoveredMs }) => recoveredMs !== undefined);
+    const endings = incidentsOf(shape, defect)?.map(({ recoveredMs }) => recoveredMs !== null);
     expect(endings, JSON.stringify(shape)).toContain(isDrained);
   }
 });

@@ -163,7 +163,7 @@ test.each([
   // Until the visibility timeout, failed messages look like a batch in progress.
   const result = run(failing, { seed: 1, horizonMs: 31_000, listener: recording.listener });
   const { rows } = dashboardOf(result, recording);
-  expect(rows[0]?.backlogIncidents).toMatchObject([{ kind: 'growing', recoveredMs: undefined }]);
+  expect(rows[0]?.backlogIncidents).toMatchObject([{ kind: 'growing', recoveredMs: null }]);
 });
 
 const busy = defineDesign({

@@ -104,6 +104,15 @@ test('a short outage of a closed loop counts the request of each user, whatever 
   ]);
 });
 
+test.each([
+  [1, 0],
+  [2, 0],
+  [3, 1],
+])('%i errors in a row among 200 requests are %i incidents', (errors, incidents) => {
+  const get = (atMs: number) => atMs >= 5000 && atMs < 5000 + 50 * errors;
+  expect(incidentsOf(200, { get })).toHaveLength(incidents);
+});
+
 test('ten operations that fail together have the incidents of one', () => {
   const isDown = (atMs: number) => (atMs >= 2000 && atMs < 2600) || atMs >= 9500;
   const operations = Array.from({ length: 10 }, (_, n) => [

@@ -5,12 +5,14 @@ import { type Caveats, describeCut, describeDefault } from '../../model/system/c
 import type { Verdict } from '../../model/system/property.ts';
 import type { Entry } from '../../reports/verdict/phrases.ts';
 import { leastRecovered, notableIncidents } from '../../simulator/metrics/incidents.ts';
-import { lateBacklogs, type Metrics } from '../../simulator/metrics/metrics.ts';
+import { lateBacklogs, lateWithoutFault, type Metrics } from '../../simulator/metrics/metrics.ts';
 import type { Run } from '../../simulator/options.ts';
 import { figuresOf } from '../../statistics/figures.ts';
 import type { ManyRuns } from '../../statistics/index.ts';
 import {
+  backlogText,
   incidentsText,
+  lateWithoutFaultText,
   lullRuleText,
   recoveryText,
   thresholdsText,
@@ -31,11 +33,12 @@ export function incidentEntries(run: Run): readonly Entry[] {
   const more = others[0]
     ? `; ${pluralize(others.length, 'other incident')}, starting at ${timeText(others[0].fromMs, endMs)}${open > 0 ? `, ${open} without a recovery` : ''}`
     : '';
-  const backlogs = Object.entries(services).flatMap(([name, { backlog }]) =>
-    backlog?.left
-      ? `${name} has ${pluralize(backlog.left, 'message')} left, up to ${ageText(backlog.oldestAgeMs)} old`
-      : [],
-  );
+  const backlogs = Object.entries(services).flatMap(([name, { backlog, backlogIncidents }]) => [
+    backlogIncidents && `${name}: ${backlogText({ backlog, backlogIncidents }, endMs)}`,
+    backlogIncidents?.[1] && `${name} had ${pluralize(backlogIncidents.length, 'incident')} in all`,
+    backlog?.left &&
+      `${name} has ${pluralize(backlog.left, 'message')} left, up to ${ageText(backlog.oldestAgeMs)} old`,
+  ]);
   const hasRemainder = hasImpairedOutsideIncidents(run.metrics);
   const remainder = incidents[0]
     ? '; other requests were impaired outside an incident'
@@ -45,13 +48,14 @@ export function incidentEntries(run: Run): readonly Entry[] {
   const lullMs = incidents.reduce((ms, { longestLullMs = 0 }) => Math.max(ms, longestLullMs), 0);
   return [
     ['Incident', incidentsText(incidents, endMs) + more + (hasRemainder ? remainder : '')],
+    ['', lateWithoutFault(run.metrics, run.faults) && lateWithoutFaultText],
     ['', recoveryText(incidents, endMs)],
     [
       '',
       lullMs > 0 && `an incident includes a lull of ${timeText(lullMs, lullMs)}; ${lullRuleText}`,
     ],
     ['', (hasRemainder || isMixed || isUndecided) && thresholdsText],
-    ['Backlog', backlogs.join('; ')],
+    ['Backlog', backlogs.filter(Boolean).join('; ')],
     ['Busiest', bottlenecksText(figuresOf(run))],
   ];
 }
@@ -79,14 +83,21 @@ export function describeUnrecovered(metrics: Metrics) {
 export function incidentEntriesOfRuns(many: ManyRuns): readonly Entry[] {
   const { figures, runs } = many;
   if (!('incident.unrecovered' in figures)) return [];
-  const { 'incident.fromMs': from, 'incident.recoveredMs': recovered } = figures;
+  const { 'incident.fromMs': from, 'incident.lateWithoutFault.fromMs': late } = figures;
   const time = (ms: number) => timeText(ms, Math.max(1, figures.virtualMs?.max ?? 0));
   const undecided = totalOf(many, 'incident.undecided');
   const unrecovered = totalOf(many, 'incident.unrecovered') - undecided;
+  const periodText = (path: string, ended: string) => {
+    const [start, end] = [figures[`${path}.fromMs`], figures[`${path}.recoveredMs`]];
+    if (start === undefined) return undefined;
+    const ending = end
+      ? `; ${ended} in ${formatCount(end.n)}, at ${time(end.mean)} on average`
+      : '';
+    return `in ${formatCount(start.n)} of ${pluralize(runs, 'run')}, from ${time(start.mean)} on average${ending}`;
+  };
+  const errors = periodText('incident.errors', 'recovered');
   const parts = [
-    from &&
-      `in ${formatCount(from.n)} of ${pluralize(runs, 'run')}, from ${time(from.mean)} on average`,
-    recovered && `recovered in ${formatCount(recovered.n)}, at ${time(recovered.mean)} on average`,
+    periodText('incident', 'recovered'),
     unrecovered > 0 && `no recovery seen in ${formatCount(unrecovered)}`,
     undecided > 0 && `recovery undecided in ${formatCount(undecided)}, with too few requests`,
   ];
@@ -94,10 +105,15 @@ export function incidentEntriesOfRuns(many: ManyRuns): readonly Entry[] {
   const backlogs = matching(means, /^services\.(.+)\.backlog\.left$/).flatMap(([name, left]) =>
     left > 0 ? `${name} ends with a mean backlog of ${formatNumber(left)}` : [],
   );
+  const periods = matching(means, /^incident\.backlogs\.(.+)\.fromMs$/).map(
+    ([name]) => `${name}: backlog ${periodText(`incident.backlogs.${name}`, 'drained')}`,
+  );
   return [
     ['Incident', parts.filter(Boolean).join('; ')],
+    ['', late && `in ${pluralize(late.n, 'run')}, ${lateWithoutFaultText}`],
+    ['', errors && `failing ${errors}`],
     ['', from && thresholdsText],
-    ['Backlog', backlogs.join('; ')],
+    ['Backlog', [...periods, ...backlogs].join('; ')],
     ['Busiest', bottlenecksText(means)],
   ];
 }

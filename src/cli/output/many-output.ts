@@ -20,6 +20,7 @@ import {
   type RequestCounts,
 } from '../../reports/verdict/run-verdict.ts';
 import { settledSample } from '../../simulator/verdicts/settled-sample.ts';
+import { proportionEstimate } from '../../statistics/estimate.ts';
 import type { Estimate, ManyRuns, Pairing, Share } from '../../statistics/index.ts';
 import type { Io } from '../io.ts';
 import { formatCount, percent, pluralize } from './formatting.ts';
@@ -256,14 +257,18 @@ function describeTraceFile(trace: string, file: string | undefined, width: numbe
 function outcomeTable(many: ManyRuns, heading: string, isVerbose: boolean, io: Io): string {
   const { outcomes, reasons, unreached, runs } = many;
   const hadFault = hasFaults(many) && many.inertRuns?.all !== runs;
-  const isUnrecovered = Object.entries(many.figures).some(
-    ([name, { max }]) =>
-      max > 0 && (name === 'incident.unrecovered' || name === 'incident.backlogLeft'),
-  );
-  const settled = isUnrecovered ? 'ended' : hadFault ? 'recovered' : 'completed';
+  const ended = endedRuns(many);
   const rows = Object.entries(outcomes)
+    .flatMap(([outcome, share]): [string, Share][] =>
+      outcome === 'recovered'
+        ? [
+            [hadFault ? 'recovered' : 'completed', proportionEstimate(share.count - ended, runs)],
+            ['ended', proportionEstimate(ended, runs)],
+          ]
+        : [[outcome, share]],
+    )
     .filter(([, { count }]) => count > 0)
-    .map(([outcome, share]) => [outcome === 'recovered' ? settled : outcome, ...shareCells(share)]);
+    .map(([outcome, share]) => [outcome, ...shareCells(share)]);
   const sortedReasons = Object.entries(reasons).sort(([, a], [, b]) => b - a);
   const reasonLines = sortedReasons.map(([reason, count]) => `${count}: ${reason}`);
   return [
@@ -276,6 +281,19 @@ function outcomeTable(many: ManyRuns, heading: string, isVerbose: boolean, io: I
         )
       : '',
   ].join('');
+}
+
+/**
+ * The runs that have finished their work without a recovery, or with a backlog. With several outcomes or causes, the
+ * totals do not tell how these overlap, so all finished runs get the weaker name.
+ */
+function endedRuns(many: ManyRuns): number {
+  const { count } = many.outcomes.recovered;
+  const [total, other] = ['incident.unrecovered', 'incident.backlogLeft']
+    .map((name) => totalOf(many, name))
+    .filter((runs) => runs > 0);
+  if (total === undefined) return 0;
+  return count === many.runs && other === undefined ? total : count;
 }
 
 function shareCells({ count, share, low, high }: Share): readonly string[] {

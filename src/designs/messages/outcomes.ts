@@ -39,15 +39,28 @@ export const outcomeOfError = (code: string): RequestOutcome =>
 
 /** What the calls of one execution of a workflow or handler have met. */
 export class CallOutcomes {
-  usedFallback = false;
+  #usedFallback = false;
   /** What each call asks for, by its key. A body that retries asks for the same under a new key. */
   readonly #purposes = new Map<string, unknown>();
   /** The keys of the calls that have had no response but failures so far. */
   readonly #unserved = new Set<string>();
   readonly #rejections = new Set<string>();
+  /** The position of each call in the order of their starts. */
+  readonly #positions = new Map<string, number>();
+  /** For each call that a fallback has answered: the position of the first call to begin after that. */
+  readonly #fallbacks = new Map<string, number>();
+  /** The highest position of a call that its service has answered without a fallback. */
+  #lastAnswered = -1;
 
   begin(key: string, purpose: unknown): void {
-    if (!this.#purposes.has(key)) this.#purposes.set(key, purpose);
+    if (this.#purposes.has(key)) return;
+    this.#purposes.set(key, purpose);
+    this.#positions.set(key, this.#positions.size);
+  }
+
+  addFallback(key: string): void {
+    this.#usedFallback = true;
+    if (!this.#fallbacks.has(key)) this.#fallbacks.set(key, this.#positions.size);
   }
 
   /** Ignores a call that has not begun. */
@@ -58,18 +71,27 @@ export class CallOutcomes {
     else
       for (const other of this.#unserved)
         if (isEqualData(this.#purposes.get(other), purpose)) this.#unserved.delete(other);
-    if (outcome === 'degraded') this.usedFallback = true;
+    if (outcome === 'degraded') this.#usedFallback = true;
     if (outcome === 'rejected') this.#rejections.add(code);
+    // A wait that the body has given up ends without a failure too, but has had no answer.
+    if (outcome === 'rejected' ? code !== 'cancelled' : code === 'ok')
+      this.#lastAnswered = Math.max(this.#lastAnswered, this.#positions.get(key) as number);
   }
 
   /** A body that catches a failure and returns all the same is a fallback by hand. */
   get isDegraded(): boolean {
-    return this.usedFallback || this.#unserved.size > 0;
+    return this.#usedFallback || this.#unserved.size > 0;
   }
 
-  /** A body that catches a timeout and rejects with a code of its own has failed, whatever it calls that. */
+  /**
+   * A body that catches a timeout and rejects with a code of its own has failed, whatever it calls that. The value of a
+   * fallback can cause a rejection too, so its call counts as failed until a later call has been answered.
+   */
   outcomeOfError(code: string): RequestOutcome {
-    return this.#unserved.size > 0 && !this.#rejections.has(code) ? 'failed' : outcomeOfError(code);
+    const hasFailure = [...this.#unserved].some(
+      (key) => (this.#fallbacks.get(key) ?? Infinity) > this.#lastAnswered,
+    );
+    return hasFailure && !this.#rejections.has(code) ? 'failed' : outcomeOfError(code);
   }
 }
 
@@ -101,8 +123,7 @@ export class ExecutionOutcomes {
   marked(mark: Mark): Mark {
     const { name, process } = mark;
     const data = mark.data as { readonly key: string; readonly error?: string };
-    const execution = name === 'degraded' ? this.of(data.key) : undefined;
-    if (execution !== undefined) execution.usedFallback = true;
+    if (name === 'degraded') this.of(data.key)?.addFallback(data.key);
     if (name !== 'returned' && name !== 'failed') return mark;
     const id = process.slice(process.lastIndexOf('/') + 1);
     const calls = this.byId.get(id) ?? new CallOutcomes();

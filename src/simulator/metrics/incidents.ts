@@ -1,8 +1,10 @@
 /** Records the requests of a run, and finds their incidents. The terminal, JSON, many runs and the dashboard share them. */
+
 import { groupOperations, type Series } from './operation-groups.ts';
 import { type Entry, entryOf, isImpaired, stallsIn } from './request-entries.ts';
 import { type Incident, RequestSeries } from './request-series.ts';
 import { noResponse, type RequestResult } from './requests.ts';
+import { incidentsWithLateness } from './steady-lateness.ts';
 
 export type { Incident };
 
@@ -58,8 +60,12 @@ export class IncidentRecorder {
           .flatMap((name) => this.#loopsOf(name))
           .every((loop) => this.#waitingLoops.has(loop));
         const waitEndsMs = usersWait ? this.#impairedEndsMs : new Map();
-        const series = new RequestSeries(entries, stalls, waitEndsMs, pendingSinceMs);
-        return series.incidents(operations.length < this.#series.size ? operations : undefined);
+        return incidentsWithLateness(
+          entries,
+          this.#impairedEndsMs,
+          (own) => new RequestSeries(own, stalls, waitEndsMs, pendingSinceMs),
+          operations.length < this.#series.size ? operations : undefined,
+        );
       })
       .sort((a, b) => a.fromMs - b.fromMs);
   }

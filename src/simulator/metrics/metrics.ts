@@ -5,8 +5,10 @@
 
 import type { Address, NodeId } from '../../model/machine/effects.ts';
 import type { DropCause } from '../../model/relation/decision.ts';
+import type { Schedule } from '../../model/situation/faults.ts';
 import type { AlertMetrics } from './alerts.ts';
 import type { BacklogMetrics } from './backlog.ts';
+import type { BacklogIncident } from './backlog-incidents.ts';
 import type { DiskMetrics } from './disks.ts';
 import type { Durations } from './durations.ts';
 import type { Incident } from './incidents.ts';
@@ -143,6 +145,8 @@ export interface ServiceMetrics extends GroupedRequestMetrics {
   readonly load: LoadMetrics | null;
   /** Only for a message queue. */
   readonly backlog?: BacklogMetrics;
+  /** The periods in which its backlog grew or stalled, the largest first. Absent if it had none. */
+  readonly backlogIncidents?: readonly BacklogIncident[];
 }
 
 export interface Metrics {
@@ -168,6 +172,8 @@ export interface Metrics {
    *
    * A request counts at its arrival. Many runs have the figures `incident.fromMs`, `incident.recoveredMs` (of the last
    * incident), `incident.backlogLeft` and `incident.unrecovered`, which includes the runs of `incident.undecided`.
+   * Only runs with such periods have times under `incident.lateWithoutFault`, `incident.errors` (among requests that
+   * are late throughout) and `incident.backlogs.QUEUE`.
    */
   readonly incidents?: readonly Incident[];
   /** Under a workload: the disks that have made forced writes, by node. */
@@ -198,4 +204,12 @@ export const noMessages = (): MessageCounts => ({
 export const lateBacklogs = ({ services = {}, availability }: Metrics) =>
   Object.entries(services).flatMap(([name, { backlog }]) =>
     backlog && backlog.oldestAgeMs > availability.answerWithinMs ? { name, ...backlog } : [],
+  );
+
+/** The incident of requests that were late throughout, if the first was late before any fault could begin. */
+export const lateWithoutFault = ({ incidents, availability }: Metrics, faults: Schedule) =>
+  incidents?.find(
+    ({ isLateThroughout, fromMs }) =>
+      isLateThroughout &&
+      faults.every(({ atMs = 0 }) => atMs > fromMs + availability.answerWithinMs),
   );

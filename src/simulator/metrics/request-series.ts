@@ -21,6 +21,8 @@ export interface Incident {
   readonly kind: 'failing' | 'late' | 'degraded';
   /** The requests that failed, were late or were degraded. */
   readonly impaired: number;
+  /** Present if requests were late throughout the load. A period of errors within it is an incident of its own. */
+  readonly isLateThroughout?: true;
   /** The longest period inside it in which few requests or none were impaired. Absent if it has none. */
   readonly longestLullMs?: number;
   /** The start of the next request. Null unless enough good ones follow, and so also if that is undecided. */
@@ -68,10 +70,7 @@ export class RequestSeries {
   }
 
   incidents(operations: readonly string[] | undefined): readonly Incident[] {
-    const all = this.#periods();
-    // Beside an outage, stray errors would pass for its start or its end.
-    const serious = all.filter((one) => !this.#isStray(one));
-    const periods = serious.length > 0 ? serious : all.filter((one) => this.#hasEnded(one));
+    const periods = this.#periods().filter((one) => !this.#isStray(one));
     return periods.map((period) => {
       const incident = { ...(operations && { operations }), ...this.#incidentOf(period) };
       if (period !== periods.at(-1)) return incident;
@@ -82,6 +81,12 @@ export class RequestSeries {
         evidence,
       };
     });
+  }
+
+  /** Whether no healthy period precedes the first incident. */
+  beginsImpaired(): boolean {
+    const [first] = this.#periods();
+    return first !== undefined && !this.#isStray(first) && this.#impairedSegments()[0]?.from === 0;
   }
 
   #impairedSegments(): readonly Segment[] {

@@ -1,4 +1,5 @@
 /** Records the requests and the load of each service, as the system's meter reports them. */
+
 import type { Instance } from '../../model/system/instance.ts';
 import type {
   Backlog,
@@ -10,7 +11,8 @@ import type {
 } from '../../model/system/meter.ts';
 import { endToEnd } from '../../model/system/meter.ts';
 import type { RunListener } from '../options.ts';
-import { BacklogRecorder, patienceMs, waitingIn } from './backlog.ts';
+import { patienceMs, waitingIn } from './backlog.ts';
+import { BacklogHistory } from './backlog-incidents.ts';
 import type { Histograms } from './durations.ts';
 import type { GroupedRequestMetrics, LoadMetrics, Metrics } from './metrics.ts';
 import { noResponse, RequestCounter, type RequestObservation } from './requests.ts';
@@ -34,7 +36,7 @@ export class ServiceRecorder implements MeterOutput {
   readonly #endToEnd: Requests;
   readonly #services = new Map<string, Requests>();
   readonly #loads = new Map<string, Load>();
-  readonly #backlogs = new Map<string, BacklogRecorder>();
+  readonly #backlogs = new Map<string, BacklogHistory>();
   readonly #down = new Set<string>();
   #hasArrivals = false;
 
@@ -49,7 +51,7 @@ export class ServiceRecorder implements MeterOutput {
       if (capacity !== null) this.#loads.set(service, new Load(capacity));
     }
     for (const [service, backlog] of this.meter.backlogs ?? []) {
-      this.#backlogs.set(service, new BacklogRecorder());
+      this.#backlogs.set(service, new BacklogHistory());
       this.load(service, 0, 0, 0, backlog);
     }
   }
@@ -130,7 +132,11 @@ export class ServiceRecorder implements MeterOutput {
       // Messages that are left are open work, as pending requests are.
       if (backlog !== undefined && backlog.left > 0) this.#measureUntil(name, atUs);
       const load = this.#loads.get(name)?.metrics(requests.fromUs) ?? null;
-      return [name, { ...requests.metrics(), load, ...(backlog && { backlog }) }];
+      const backlogIncidents = this.#backlogs
+        .get(name)
+        ?.incidents(atUs / 1000, this.#options.answerWithinMs);
+      const ofQueue = backlog && { backlog, ...(backlogIncidents?.[0] && { backlogIncidents }) };
+      return [name, { ...requests.metrics(), load, ...ofQueue }];
     });
     return {
       endToEnd: this.#endToEnd.metrics(loadPeriodUs),

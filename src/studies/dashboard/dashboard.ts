@@ -1,8 +1,8 @@
 /** The data of a dashboard: a row for the clients and for each service, on one time axis. */
 import type { BacklogMetrics } from '../../simulator/metrics/backlog.ts';
+import type { BacklogIncident } from '../../simulator/metrics/backlog-incidents.ts';
 import type { RequestMetrics } from '../../simulator/metrics/requests.ts';
 import type { Run } from '../../simulator/options.ts';
-import { type BacklogIncident, backlogIncidents } from './backlogs.ts';
 import {
   type Anomaly,
   anomaliesOf,
@@ -43,7 +43,7 @@ export interface Row {
 const resolution = 1 / 300;
 
 export function dashboardOf(run: Run, recording: Recording): Dashboard {
-  const { endToEnd, services = {}, availability } = run.metrics;
+  const { endToEnd, services = {} } = run.metrics;
   const recorded = [...recording.tracks(), ...pendingAlerts(run)];
   const endMs = endOf(run, recording, recorded);
   const tracks = recorded
@@ -80,7 +80,7 @@ export function dashboardOf(run: Run, recording: Recording): Dashboard {
       intervals,
       incidents: incidents.map((one) => withEmptyPolls(one, requests)),
       backlog: measured?.backlog?.peak ? measured.backlog : undefined,
-      backlogIncidents: backlogIncidents(loads, run.virtualMs, availability.answerWithinMs),
+      backlogIncidents: measured?.backlogIncidents ?? [],
       anomalies: anomaliesOf(intervals, faults, incidents),
     };
   });

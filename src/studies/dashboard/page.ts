@@ -16,9 +16,10 @@ import {
 } from '../../reports/page/document.ts';
 import { htmlOf } from '../../reports/page/html.ts';
 import { inertSentence } from '../../reports/story/inert-text.ts';
+import { minGrowth } from '../../simulator/metrics/backlog-incidents.ts';
+import { lateWithoutFault } from '../../simulator/metrics/metrics.ts';
 import type { RequestMetrics } from '../../simulator/metrics/requests.ts';
 import type { Run } from '../../simulator/options.ts';
-import { minGrowth } from './backlogs.ts';
 import { type Dashboard, dashboardOf, type Row } from './dashboard.ts';
 import { baselineIntervals } from './incidents.ts';
 import { panelPlots } from './panels.ts';
@@ -30,6 +31,7 @@ import {
   countText,
   incidentCounts,
   incidentsText,
+  lateWithoutFaultText,
   lullRuleText,
   msText,
   percentText,
@@ -90,7 +92,7 @@ const severity = ({ service, incidents, backlog, backlogIncidents }: Row): numbe
     ? Number.MAX_SAFE_INTEGER
     : Math.max(
         incidents[0]?.impaired ?? 0,
-        backlogIncidents[0]?.metrics.peak ?? 0,
+        backlogIncidents[0]?.peak ?? 0,
         backlog?.deadLetters ?? 0,
       );
 
@@ -113,7 +115,7 @@ function summary(run: Run): Text {
   ];
 }
 
-function findings({ metrics }: Run, { rows, endMs }: Dashboard): readonly Text[] {
+function findings({ metrics, faults }: Run, { rows, endMs }: Dashboard): readonly Text[] {
   const lateMs = metrics.availability.answerWithinMs;
   if (!rows.some(isActive))
     return ['No request ended in this run, so there are no metrics to draw.'];
@@ -171,6 +173,7 @@ function findings({ metrics }: Run, { rows, endMs }: Dashboard): readonly Text[]
   );
   return [
     ...found,
+    ...(lateWithoutFault(metrics, faults) ? [`The ${lateWithoutFaultText}.`] : []),
     ...backlogs,
     ...listed('Old or unacknowledged messages', behind),
     ...listed(

@@ -47,7 +47,7 @@ export const msText = (ms: number | undefined): string =>
 /** The first incident, and any other that has not ended, so that a recovery is never the last word on a queue. */
 const notable = (incidents: Row['backlogIncidents']) =>
   incidents
-    .filter(({ recoveredMs }, index) => index === 0 || recoveredMs === undefined)
+    .filter(({ recoveredMs }, index) => index === 0 || recoveredMs === null)
     .slice(0, 2)
     .toSorted((a, b) => a.fromMs - b.fromMs);
 
@@ -100,6 +100,9 @@ export const thresholdsText =
   `an incident needs at least ${100 * impairment.share} % of the requests to be impaired (failed, late or degraded), or clearly ${impairment.rise} times the usual share; ` +
   `up to ${impairment.strayErrors} errors, or ${100 * impairment.negligibleShare} % after an incident, can count as chance`;
 
+export const lateWithoutFaultText =
+  'requests were late from the start, without any fault; if they may take that long, raise answerWithinMs in the scenario';
+
 export const lullRuleText = `a lull ends an incident if it is longer than the period in which its requests arrived, or than ${100 * quietShare} % of the load`;
 
 /** `Of 42 requests from 1 s to 3 s, 40 failed (timeout) and 2 were late.` */
@@ -122,10 +125,12 @@ export const countText = (count: number, noun: string): string =>
   `${formatCount(count)} ${noun}${count === 1 ? '' : 's'}`;
 
 /** `backlog growing from 18 s, drained at 33 s; 2 dead letters`. Empty if the messages have had no incident. */
-export function backlogText({ backlog, backlogIncidents }: Row, endMs: number): string {
+export function backlogText(
+  { backlog, backlogIncidents = [] }: Partial<Pick<Row, 'backlog' | 'backlogIncidents'>>,
+  endMs: number,
+): string {
   const texts = notable(backlogIncidents).map(({ kind, fromMs, recoveredMs }) => {
-    const end =
-      recoveredMs === undefined ? 'not drained' : `drained at ${timeText(recoveredMs, endMs)}`;
+    const end = recoveredMs === null ? 'not drained' : `drained at ${timeText(recoveredMs, endMs)}`;
     return `backlog ${kind} from ${timeText(fromMs, endMs)}, ${end}`;
   });
   if (backlog?.deadLetters) texts.push(countText(backlog.deadLetters, 'dead letter'));

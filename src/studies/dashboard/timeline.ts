@@ -138,14 +138,14 @@ function backlogLane(row: Row, endMs: number): readonly Lane[] {
       colour: colour('red'),
       opacity,
     }));
-  const recoveredMs = backlogIncidents[0]?.recoveredMs;
+  const recoveredMs = backlogIncidents[0]?.recoveredMs ?? null;
   return [
     {
       label: `${name}: ${text}`,
       colour: colour('red'),
       isBold: true,
       bars: [...bars(backlogIncidents, 0.55), ...bars(withDeadLetters, 1)],
-      symbols: recoveredMs === undefined ? [] : [{ atMs: recoveredMs, isRecovery: true }],
+      symbols: recoveredMs === null ? [] : [{ atMs: recoveredMs, isRecovery: true }],
     },
   ];
 }

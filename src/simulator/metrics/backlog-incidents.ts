@@ -4,16 +4,20 @@
  */
 
 import type { Backlog } from '../../model/system/meter.ts';
-import { type BacklogMetrics, BacklogRecorder } from '../../simulator/metrics/backlog.ts';
-import type { LoadObservation } from '../../simulator/metrics/requests.ts';
-import type { Period } from './recording.ts';
+import { BacklogRecorder } from './backlog.ts';
 
 /** A period in which messages wait without a break. */
-export interface BacklogIncident extends Period {
+export interface BacklogIncident {
   readonly kind: 'growing' | 'stalled';
-  readonly metrics: BacklogMetrics;
-  readonly recoveredMs: number | undefined;
+  readonly fromMs: number;
+  readonly toMs: number;
+  /** The most messages at one time. */
+  readonly peak: number;
+  /** When no message waited any more. Null if the run ended first. */
+  readonly recoveredMs: number | null;
 }
+
+type Period = Pick<BacklogIncident, 'fromMs' | 'toMs'>;
 
 /** Fewer messages than this queue up by chance. */
 export const minGrowth = 5;
@@ -29,24 +33,36 @@ interface Wait extends Sample {
   readonly waiting: number;
 }
 
-/** The largest first. */
-export function backlogIncidents(
-  loads: readonly LoadObservation[],
-  endMs: number,
-  lateMs: number,
-): readonly BacklogIncident[] {
-  const samples = loads
-    .flatMap(({ backlog, atUs }, at) =>
-      backlog === undefined || backlog === loads[at - 1]?.backlog
-        ? []
-        : { backlog, fromMs: atUs / 1000 },
-    )
-    .map((sample, at, all) => ({ ...sample, toMs: all[at + 1]?.fromMs ?? endMs }));
+/** Also keeps each state of the backlog, since only a later acknowledgement tells whether a message was in progress. */
+export class BacklogHistory extends BacklogRecorder {
+  readonly #earlier: Sample[] = [];
+  #sinceMs = 0;
+
+  override set(backlog: Backlog, atUs: number): void {
+    const { current } = this;
+    super.set(backlog, atUs);
+    if (current === undefined || current === backlog) return;
+    // Thousands of messages can be in flight. Of past deliveries, only one that was repeated too often matters.
+    const deliveries = current.deliveries.filter(({ count }) => count > maxDeliveries).slice(0, 1);
+    const toMs = atUs / 1000;
+    this.#earlier.push({ backlog: { ...current, deliveries }, fromMs: this.#sinceMs, toMs });
+    this.#sinceMs = toMs;
+  }
+
+  /** The largest first. */
+  incidents(endMs: number, lateMs: number): readonly BacklogIncident[] {
+    if (this.current === undefined) return [];
+    const last = { backlog: this.current, fromMs: this.#sinceMs, toMs: endMs };
+    return incidentsOf([...this.#earlier, last], lateMs);
+  }
+}
+
+function incidentsOf(samples: readonly Sample[], lateMs: number): readonly BacklogIncident[] {
   const stallMs = Math.max(lateMs, 2 * medianIntervalMs(samples));
   const waits = waitsOf(samples, lateMs);
   return streaksOf(waits, ({ waiting }) => waiting > 0)
     .flatMap((streak) => incidentIn(streak, streak.at(-1) !== waits.at(-1), lateMs, stallMs) ?? [])
-    .sort((a, b) => b.metrics.peak - a.metrics.peak);
+    .sort((a, b) => b.peak - a.peak);
 }
 
 function waitsOf(samples: readonly Sample[], lateMs: number): readonly Wait[] {
@@ -107,7 +123,7 @@ function incidentIn(
     recorder.set(backlog, 1000 * fromMs);
   }
   const metrics = recorder.metrics(1000 * toMs);
-  const incident = { fromMs, toMs, metrics, recoveredMs: isDrained ? toMs : undefined };
+  const incident = { fromMs, toMs, peak: metrics.peak, recoveredMs: isDrained ? toMs : null };
   const isLate = Math.min(metrics.peakAgeMs, toMs - fromMs) > lateMs;
   // Without a consumer, a run can end before any message is late.
   const hasNoConsumer = !isDrained && waits.at(-1)?.waiting === metrics.sent;
