@@ -2,7 +2,7 @@
 
 import { UserError } from '../model/data/errors.ts';
 import { isTemporal } from '../model/system/property.ts';
-import { boundsSteps } from '../model/system/scope.ts';
+import { boundsSteps, stepKeys } from '../model/system/scope.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import {
   type Bound,
@@ -37,15 +37,28 @@ import { emptyCoverage } from './states/coverage.ts';
 import { isOneCopyEnough } from './states/reduction.ts';
 import type { SystemSpace } from './states/system-space.ts';
 import { symmetryOf } from './symmetry/check-symmetric.ts';
+import { unenteredStates } from './unentered-states.ts';
 import { unhandledMessages } from './unhandled-messages.ts';
+import { proofOnUnorderedLinks } from './unordered-links.ts';
 
 /**
  * Checks the system. If the default limit of one in-flight copy per message could hide a verdict, repeats the check
  * with a higher limit.
  */
 export function checkSystem(system: AnySystem, options: ValidatedOptions): CheckResult {
+  const config = resolveConfig(system, options);
+  return (
+    proofOnUnorderedLinks(system, config, options, checkAsDeclared) ??
+    checkAsDeclared(system, options, config)
+  );
+}
+
+function checkAsDeclared(
+  system: AnySystem,
+  options: ValidatedOptions,
+  given = resolveConfig(system, options),
+): CheckResult {
   const saved = new SavedCheck(options.checkpoint);
-  const given = resolveConfig(system, options);
   return searchWithEnoughCopies(given, options, (checkOptions) =>
     saved.next(() => {
       const hasWholeBudget = checkOptions.maxStates === options.maxStates;
@@ -143,7 +156,10 @@ function resultOf(
   const risk = collisionProbability(result.distinct);
   const summary = summarizeSearch({ ...result, verdicts });
   const isProof = summary.verdict === 'holds' && verdicts.length > 0;
-  const remarks = isProof ? remarksOn(space.moves, timing) : [];
+  const isCut = stepKeys.some((key) => result.bounds.includes(key));
+  const remarks = isProof
+    ? [...remarksOn(space.moves, timing), ...(isCut ? unenteredStates(space.moves) : [])]
+    : [];
   return {
     system: instance.system.name,
     parameters: instance.parameters,

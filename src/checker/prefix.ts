@@ -6,7 +6,7 @@ import { applicableClaims, type PathStep } from '../model/relation/claims.ts';
 import type { Decision } from '../model/relation/decision.ts';
 import { apply, initialState } from '../model/relation/relation.ts';
 import { viewOf } from '../model/relation/state-view.ts';
-import { timeoutsAfter } from '../model/relation/step-bounds.ts';
+import { type Firings, firingsAfter, noFirings } from '../model/relation/step-bounds.ts';
 import type { Instance } from '../model/system/instance.ts';
 import { keepsDelivered } from '../model/system/network.ts';
 import type { Property, Timing } from '../model/system/property.ts';
@@ -26,8 +26,8 @@ export interface DecisionPrefix {
 export interface StartingPoint {
   readonly past: Required<DecisionPrefix>;
   readonly state: State;
-  /** The timeouts of the prefix, if the scope bounds them. */
-  readonly timeouts: number;
+  /** The firings of the prefix, if the scope bounds them. */
+  readonly firings: Firings;
   /** Whether the prefix dropped a message because an identical one was in flight. */
   readonly merged: boolean;
   /** Whether the prefix meets a property's preconditions on timing and faults. */
@@ -43,7 +43,7 @@ export function replayToStartingPoint(
   { scope, timing }: { readonly scope: FullScope; readonly timing: Timing },
 ): StartingPoint {
   const { copies } = scope;
-  let timeouts = 0;
+  let firings = noFirings;
   const initial = initialState(instance, { copies, start });
   const steps: PathStep[] = [{ entry: undefined, state: initial.state }];
   let hasMergedCopies = countSends(initial.effects) > countInFlight(initial.state);
@@ -51,7 +51,7 @@ export function replayToStartingPoint(
   for (const [index, decision] of decisions.entries())
     try {
       const next = apply(instance, state, decision, { copies });
-      timeouts = timeoutsAfter(instance, scope, state, decision, timeouts) ?? timeouts;
+      firings = firingsAfter(instance, scope, state, decision, firings) ?? firings;
       const consumedCount = consumesMessage(instance, decision) ? 1 : 0;
       hasMergedCopies ||=
         countInFlight(next.state) < countInFlight(state) - consumedCount + countSends(next.effects);
@@ -80,7 +80,7 @@ export function replayToStartingPoint(
   return {
     past: { decisions, start },
     state,
-    timeouts,
+    firings,
     merged: hasMergedCopies,
     isClaimed: applicableClaims(instance, steps, timing),
     hasOpenGoal: (name) =>

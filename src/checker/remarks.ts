@@ -15,6 +15,8 @@ export interface Remark {
     | 'unjudged-progress'
     | 'call-level'
     | 'fuzzing'
+    | 'unordered-links'
+    | 'never-entered'
     | 'never-called'
     | 'never-succeeds'
     | 'never-completes'

@@ -213,6 +213,7 @@ similar schedules unless --all-schedules is given. It then samples pairs and ran
 Machines and built-in protocols have the bounds crashes, restarts, partitions, diskLosses, lostForces, failedWrites, copies, loss and
 duplication; with --timing timed also tickMs, latency, forceLatency, drift, skew and ticks. Without it, these bound a proof of safety:
   timeouts          firings of timers, apart from those that only send
+  resends           firings of timers that only send
   operations        the operations that each process starts
 
 The verdict is about the scope that is printed with it. If the budget runs out, the verdict is \`unknown\`.

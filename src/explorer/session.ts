@@ -174,7 +174,7 @@ function createSession(
   const instance = withWorkload(instantiate(system, parameters), requests);
   if (system.search === undefined && boundsSteps(options.scope ?? {}))
     throw new UserError(
-      'the explorer offers every timer and operation, so its scope has no bound on timeouts or operations; leave them out, or use check',
+      'the explorer offers every timer and operation, so its scope has no bound on resends, timeouts or operations; leave them out, or use check',
       'invalid-scope',
     );
   const scope = fullScope(options.scope ?? {}, system.scope ?? {}, instance.network);

@@ -39,17 +39,15 @@ const maxErrors = 5;
 export function withFuzzing(system: AnySystem, evidence: Evidence, searcher: Searcher): Evidence {
   const { result, stages = [] } = evidence;
   // A design has other bounds, and simulated runs of its own.
-  if (result.verdict === 'violated' || searcher.stop !== undefined || system.search !== undefined)
-    return evidence;
+  if (result.verdict === 'violated' || system.search !== undefined) return evidence;
   const config = resolveConfig(system, searcher.options);
   const { distinct, generated, depth } = result;
   const progress = { distinct, generated, depth, queued: 0, phase: 'simulated runs' } as const;
   const states = stages.reduce((sum, stage) => sum + stage.distinct, distinct);
   const maxSteps = Math.min(stepBudget.max, stepBudget.min + states * stepBudget.perState);
   const mayContinue = () => searcher.mayContinue(progress);
-  const outcome = withBudget(mayContinue, () =>
-    runCampaign(config, searcher, maxSteps, mayContinue),
-  );
+  const campaign = searcher.once('campaign', () => campaignOf(config, searcher));
+  const outcome = campaign && withBudget(mayContinue, () => campaign(maxSteps, mayContinue));
   if (outcome === undefined) return evidence;
   const { violated, note, suspected = [], ...fuzzing } = outcome;
   const noted = (plain: CheckResult) =>
@@ -101,12 +99,11 @@ interface CampaignResult {
   readonly suspected?: readonly string[];
 }
 
-function runCampaign(
+/** A campaign as a function of its budget. A call with a larger one continues it. */
+function campaignOf(
   config: CheckConfig,
   { options }: Searcher,
-  maxSteps: number,
-  mayContinue: () => boolean,
-): CampaignResult | undefined {
+): ((maxSteps: number, mayContinue: () => boolean) => CampaignResult) | undefined {
   const names = judgedFailures(config, options);
   if (names.safety.length + names.progress.length === 0) return undefined;
   const subject = { config, load: options, continues: names.progress.length > 0 };
@@ -114,7 +111,8 @@ function runCampaign(
   let [runs, steps, shrunkCount, errorCount] = [0, 0, 0, 0];
   let note: string | undefined;
   const suspected = new Set<string>();
-  while (steps + runs * stepBudget.perRun < maxSteps && mayContinue()) {
+  let found: Pick<CampaignResult, 'violated' | 'note'> | undefined;
+  const takeRun = (): typeof found => {
     const turn = turns.reduce((least, one) => (one.spent < least.spent ? one : least));
     const { failure, error, steps: taken } = turn.runs.next().value as CheckRun;
     runs++;
@@ -125,20 +123,25 @@ function runCampaign(
       note ??= `A fuzzed run ended with an error that the check could not repeat within its bounds: ${error.message}.`;
     }
     if (failure === undefined || ![...names.safety, ...names.progress].includes(failure.property))
-      continue;
+      return undefined;
     let judged = confirm(subject, failure, failure);
     if ('violated' in judged || (config.timing !== 'timed' && ++shrunkCount <= maxShrunk)) {
       const smaller = confirm(subject, failure, failure.shrunk());
       if ('violated' in smaller || 'objection' in judged) judged = smaller;
     }
-    if ('violated' in judged) return { runs, steps, ...judged };
+    if ('violated' in judged) return judged;
     const isUnsafe = names.safety.includes(failure.property);
     const what = failure.property === stuckFailure ? 'is stuck' : `violates "${failure.property}"`;
     if (note === undefined || (isUnsafe && suspected.size === 0))
       note = `A fuzzed run ${what}, but ${judged.objection}, so it does not count for this check. Run fuzz to look for such runs.`;
     if (isUnsafe) suspected.add(failure.property);
-  }
-  return { runs, steps, note, suspected: [...suspected] };
+    return undefined;
+  };
+  return (maxSteps, mayContinue) => {
+    while (!found && steps + runs * stepBudget.perRun < maxSteps && mayContinue())
+      found = takeRun();
+    return { runs, steps, ...(found ?? { note, suspected: [...suspected] }) };
+  };
 }
 
 /** The failures that the campaign looks for. A check that asks only about safety ignores stuck runs. */

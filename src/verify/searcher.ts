@@ -18,6 +18,7 @@ export class Searcher {
   readonly options: CheckOptions;
   readonly onStage: (stage: StageResult) => void;
   readonly #onProgress: CheckOptions['onProgress'];
+  readonly #kept = new Map<string, unknown>();
   #deadlineMs: number;
   #stop: Verification['stop'];
 
@@ -68,6 +69,12 @@ export class Searcher {
     if (result.verdict === 'holds' && lacksCopies)
       return { ...result, verdict: 'unknown', complete: false };
     return unknownIfNoProperty(result);
+  }
+
+  /** Work that can interrupt a search and follow it too is done only once. Undefined if the check was stopped before. */
+  once<T>(name: 'sampling' | 'campaign', work: () => T): T | undefined {
+    if (!this.#kept.has(name) && this.#stop === undefined) this.#kept.set(name, work());
+    return this.#kept.get(name) as T | undefined;
   }
 
   /** Runs `work` with half of the remaining time, and leaves the rest for later searches. */

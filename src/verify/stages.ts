@@ -142,7 +142,7 @@ export function withSampling(
   searcher: Searcher,
   milestones: Stage['reaches'] = {},
 ): Evidence {
-  if (staged.result.verdict === 'violated' || searcher.stop !== undefined) return staged;
+  if (staged.result.verdict === 'violated') return staged;
   // Sampling stores no states, so its progress has the counts of the search before it.
   const { distinct, generated, depth } = staged.result;
   const progress = { distinct, generated, depth, queued: 0, phase: 'random walks' } as const;
@@ -154,7 +154,9 @@ export function withSampling(
   );
   const options = { ...searcher.options, scope, onProgress: () => searcher.mayContinue(progress) };
   const bounded = staged.result.calls?.isDesign === true ? staged.result : undefined;
-  const sampled = sampleExecutions(system, options, milestones, bounded);
+  const sampled = searcher.once('sampling', () =>
+    sampleExecutions(system, options, milestones, bounded),
+  );
   if (sampled === undefined) return staged;
   const { sampling, violation, beyond } = sampled;
   const result = beyond === undefined ? staged.result : withRemark(staged.result, beyond);

@@ -170,10 +170,10 @@ function verifyWithOwnBounds(system: AnySystem, searcher: Searcher): Evidence {
 function verifyWithoutStages(system: AnySystem, searcher: Searcher): Evidence {
   const first = searchWithRisingBounds(system, searcher);
   const { result } = first;
-  if (!canSamplingDecide(result) || searcher.stop !== undefined) return first;
+  if (!canSamplingDecide(result)) return first;
   // The search of a design has tried smaller bounds by itself.
   const smaller =
-    result.complete || result.calls?.isDesign === true
+    result.complete || result.calls?.isDesign === true || searcher.stop !== undefined
       ? first
       : withFewerFaults(system, first, searcher);
   if (smaller.stage !== undefined) return smaller;

@@ -60,7 +60,11 @@ test.each(['saturated', 'plain'])(
         recover: { random: fromLast },
         ...[{}, { constraint: fewMoved }, { boundary: fewMoved }][at % 3],
       });
-      const bounds = { timeouts: [0, 1, 2, undefined][at % 4], operations: at % 7 === 0 ? 0 : 1 };
+      const bounds = {
+        timeouts: [0, 1, 2, undefined][at % 4],
+        operations: at % 7 === 0 ? 0 : 1,
+        resends: [undefined, 0, undefined, 1, 2][at % 5],
+      };
       const config = resolveConfig(system, {
         scope: { ...recipe.scope, partitions: 0, ...bounds },
       });

@@ -12,6 +12,8 @@ import { viewOf } from '../../src/model/relation/state-view.ts';
 import { emptyFlight } from '../../src/model/system/network.ts';
 import type { State } from '../../src/model/system/state.ts';
 
+type Used = readonly [timeouts: number, resends: number];
+
 function visible({ instance }: CheckConfig, state: State, hidesLogs = false): string {
   const nodes = state.nodes.map((node) => (hidesLogs ? { ...node, disk: emptyDisk } : node));
   return stateKey(instance, { ...state, nodes, flight: emptyFlight(nodes.length) });
@@ -24,30 +26,41 @@ export function naiveChanges(
   hidesLogs = false,
 ): ReadonlySet<string> | undefined {
   const { instance, scope } = config;
-  const { copies, restarts, timeouts = Infinity, operations = Infinity } = scope;
+  const {
+    copies,
+    restarts,
+    timeouts = Infinity,
+    operations = Infinity,
+    resends = Infinity,
+  } = scope;
   const timing = config.timing === 'synchronous' ? 'synchronous' : 'asynchronous';
   const { constraint, boundary } = instance.system;
   const changes = new Set<string>();
-  const states = new Map<string, readonly [State, number]>();
-  const arrive = (from: string, state: State, used: number): void => {
+  const states = new Map<string, readonly [State, Used]>();
+  const arrive = (from: string, state: State, used: Used): void => {
     if (openImmediateChoices(instance, state).length > 0) return explore(from, state, used);
     const isCut =
-      used > timeouts ||
+      used[0] > timeouts ||
+      used[1] > resends ||
       state.nodes.some((node) => Math.max(...node.operations) > operations) ||
       (constraint ?? boundary)?.(viewOf(instance, state)) === false;
     const to = isCut ? 'cut' : visible(config, state, hidesLogs);
     if (to !== from) changes.add(`${from} -> ${to}`);
-    if (!isCut) states.set(used + stateKey(instance, state), [state, used]);
+    if (!isCut) states.set(used.join() + stateKey(instance, state), [state, used]);
   };
-  const explore = (from: string, state: State, before: number): void => {
+  const explore = (from: string, state: State, before: Used): void => {
     for (const decision of enabledDecisions(instance, state, { scope, timing })) {
       const step = apply(instance, state, decision, { copies });
       const counts =
         decision.type === 'fire' &&
-        timeouts < Infinity &&
         (visible(config, step.state) !== visible(config, state) ||
           step.effects.some(({ type }) => type === 'mark'));
-      const used = before + Number(counts);
+      const onlySends =
+        decision.type === 'fire' && !counts && step.effects.some(({ type }) => type === 'send');
+      const used: Used = [
+        before[0] + Number(counts && timeouts < Infinity),
+        before[1] + Number(onlySends && resends < Infinity),
+      ];
       arrive(from, step.state, used);
       const points = state.faults.crashes < scope.crashes ? step.points : 0;
       for (let crashAfter = 0; crashAfter < points; crashAfter++)
@@ -59,7 +72,7 @@ export function naiveChanges(
     }
   };
   for (const start of instance.starts.keys())
-    arrive('', initialState(instance, { copies, restarts, start }).state, 0);
+    arrive('', initialState(instance, { copies, restarts, start }).state, [0, 0]);
   for (const [state, used] of states.values()) {
     if (states.size > limit) return undefined;
     explore(visible(config, state, hidesLogs), state, used);

@@ -114,13 +114,13 @@ test('a bound of ours gives unknown, and the options in the summary give holds',
   const system = pair({}, countsTimeouts, { properties: below(100_000) });
   const verification = verify(system, small);
   expect(verification.result.properties).toMatchObject([
-    { verdict: 'unknown', provedWithin: [{ timeouts: 16, crashes: 0 }] },
+    { verdict: 'unknown', provedWithin: [{ timeouts: 128, crashes: 0 }] },
   ]);
   expect(summaryOf(system, verification)).toContain(
-    '{ safetyOnly: true, scope: { timeouts: 16, crashes: 0, duplication: true } }',
+    '{ safetyOnly: true, scope: { timeouts: 128, crashes: 0, duplication: true } }',
   );
   expect(
-    verify(system, { safetyOnly: true, scope: { timeouts: 16, crashes: 0, duplication: true } })
+    verify(system, { safetyOnly: true, scope: { timeouts: 128, crashes: 0, duplication: true } })
       .verdict,
   ).toBe('holds');
 });
@@ -151,7 +151,10 @@ full.test('a goal that needs a fault is not refuted by a search with fewer fault
 });
 
 full.test('if messages alone raise a number, the summary names it', () => {
-  const system = pair(resends, countsMessages, { properties: below(Infinity) });
+  const system = pair(sendsOnce, countsMessages, {
+    properties: below(Infinity),
+    network: { duplication: true },
+  });
   expect(summaryOf(system, verify(system, small))).toMatch(/smallest of the rising bounds.*b\.n/);
 });
 

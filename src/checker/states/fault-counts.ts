@@ -1,13 +1,14 @@
-/** Interns fault counts, with the number of timeouts if the scope bounds it. Each combination gets a small id; 0 is none. */
+/** Interns fault counts, with the firings that the scope bounds. Each combination gets a small id; 0 is none. */
+import { type Firings, noFirings } from '../../model/relation/step-bounds.ts';
 import { type FaultCount, noFaults } from '../../model/system/state.ts';
 import { Interner } from '../rows/interner.ts';
 
-type Counter = keyof FaultCount | 'timeouts';
+export type Counter = keyof FaultCount | keyof Firings;
 
 export class FaultCounts {
   readonly #counts = new Interner<FaultCount>();
   /** Kept apart, since predicates see only the faults. */
-  readonly #timeouts: number[] = [];
+  readonly #firings: Firings[] = [];
   readonly #incrementCache: Partial<Record<Counter, number>>[] = [];
 
   constructor() {
@@ -19,9 +20,9 @@ export class FaultCounts {
     const successors = this.#incrementCache[id] ?? {};
     this.#incrementCache[id] = successors;
     successors[kind] ??=
-      kind === 'timeouts'
-        ? this.numberOf(this.count(id), this.timeouts(id) + 1)
-        : this.numberOf({ ...this.count(id), [kind]: this.of(id, kind) + 1 }, this.timeouts(id));
+      kind === 'timeouts' || kind === 'resends'
+        ? this.numberOf(this.count(id), { ...this.firings(id), [kind]: this.firings(id)[kind] + 1 })
+        : this.numberOf({ ...this.count(id), [kind]: this.of(id, kind) + 1 }, this.firings(id));
     return successors[kind];
   }
 
@@ -34,13 +35,13 @@ export class FaultCounts {
     return this.#counts.all[id] as FaultCount;
   }
 
-  timeouts(id: number): number {
-    return this.#timeouts[id] as number;
+  firings(id: number): Firings {
+    return this.#firings[id] as Firings;
   }
 
-  numberOf(count: FaultCount, timeouts = 0): number {
-    const id = this.#counts.of(`${Object.values(count)} ${timeouts}`, count);
-    this.#timeouts[id] = timeouts;
+  numberOf(count: FaultCount, firings = noFirings): number {
+    const id = this.#counts.of(`${Object.values(count)} ${Object.values(firings)}`, count);
+    this.#firings[id] = firings;
     return id;
   }
 }

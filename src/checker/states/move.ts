@@ -21,7 +21,7 @@ export interface Move {
   readonly armed: readonly string[];
   /** The kind of fault that the decision counts as, apart from a crash that interrupts it. */
   readonly fault: keyof FaultCount | undefined;
-  /** `timeouts` if the move counts against that bound of the scope, and `operations` if it exceeds that one. */
+  /** `timeouts` or `resends` if the move counts against that bound of the scope, and `operations` if it exceeds that one. */
   readonly bound?: keyof StepScope | undefined;
 }
 

@@ -5,6 +5,7 @@ import type { Rows } from '../rows/rows.ts';
 import type { Decisions, SuccessorVisitor } from '../search/space.ts';
 import type { SpaceSymmetry } from '../symmetry/space-symmetry.ts';
 import type { Columns } from './columns.ts';
+import type { Counter } from './fault-counts.ts';
 import type { ActingMove, Move } from './move.ts';
 
 const noColumn = -1;
@@ -62,7 +63,7 @@ export class StepWriter {
     if (move.bound !== undefined) {
       const exceeded = this.#columns.exceeded(move, rows.get(this.#columns.faults));
       if (exceeded !== undefined) return this.#visit(exceeded, false, move.label);
-      this.#countFault('timeouts');
+      this.#countFault(move.bound as Counter);
     }
     if (this.#extraColumn !== noColumn) rows.set(this.#extraColumn, this.#extraValue);
     rows.set(node, move.next);
@@ -107,7 +108,7 @@ export class StepWriter {
     this.#rows.makeRoom();
   }
 
-  #countFault(fault: keyof FaultCount | 'timeouts'): void {
+  #countFault(fault: Counter): void {
     const { faults, digits } = this.#columns;
     this.#rows.set(faults, digits.increment(this.#rows.get(faults), fault));
   }

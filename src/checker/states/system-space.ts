@@ -141,7 +141,7 @@ export class SystemSpace implements Space<Decisions, Cursor> {
     rows.reset();
     for (const [index, node] of state.nodes.entries())
       rows.set(index, this.moves.numberOfNode(index, node));
-    rows.set(this.columns.faults, digits.numberOf(state.faults, this.#startingPoint?.timeouts));
+    rows.set(this.columns.faults, digits.numberOf(state.faults, this.#startingPoint?.firings));
     rows.set(this.columns.cut, cuts.numberOf(state.cuts));
     if (delivered !== undefined && state.delivered !== undefined)
       rows.set(delivered, this.moves.numberOfEnvelope(state.delivered) + 1);

@@ -9,7 +9,7 @@ import type { Decision } from '../../model/relation/decision.ts';
 import { enabledDecisions } from '../../model/relation/enabled.ts';
 import { apply } from '../../model/relation/relation.ts';
 import { stateKey } from '../../model/relation/state-key.ts';
-import { timeoutsAfter } from '../../model/relation/step-bounds.ts';
+import { type Firings, firingsAfter, noFirings } from '../../model/relation/step-bounds.ts';
 import type { State } from '../../model/system/state.ts';
 import type { View } from '../../model/system/view.ts';
 import type { CheckConfig } from '../config.ts';
@@ -36,8 +36,8 @@ interface Prefix {
   readonly path: readonly Decisions[];
   /** The number of timers that the normal schedule has fired, used for round-robin among them. */
   readonly turns: number;
-  /** The timeouts so far, if the scope bounds them. */
-  readonly timeouts: number;
+  /** The firings so far, if the scope bounds them. */
+  readonly firings: Firings;
 }
 
 interface DeviationResult {
@@ -62,8 +62,8 @@ export function searchDeviations(
   const shortest = new Map<string, number>();
   let stepCount = 0;
   let violation: WalkViolation<Decisions> | undefined;
-  const timeoutsOf = ({ state, timeouts }: Prefix, decision: Decision) =>
-    timeoutsAfter(instance, scope, state, decision, timeouts);
+  const firingsOf = ({ state, firings }: Prefix, decision: Decision) =>
+    firingsAfter(instance, scope, state, decision, firings);
 
   /** Extends a prefix by a decision. Returns one prefix for each outcome of the immediate choices that follow. */
   const extend = (
@@ -84,7 +84,7 @@ export function searchDeviations(
       view: model.view(state),
       path: [...prefix.path, label],
       turns: timerCount,
-      timeouts: timeoutsOf(prefix, label[0] as Decision) as number,
+      firings: firingsOf(prefix, label[0] as Decision) as Firings,
     };
     if (!model.isWithinBounds(next.view)) return [];
     const property = firstViolatedProperty(model.properties, [prefix.view, next.view]);
@@ -94,7 +94,7 @@ export function searchDeviations(
       stepCount += next.path.length;
       return [];
     }
-    const key = `${timerCount} ${next.timeouts} ${stateKey(instance, state)}`;
+    const key = `${timerCount} ${Object.values(next.firings)} ${stateKey(instance, state)}`;
     if ((shortest.get(key) ?? budget.length) <= next.path.length) return [];
     shortest.set(key, next.path.length);
     return [next];
@@ -106,7 +106,7 @@ export function searchDeviations(
     view: model.view(state),
     path: [],
     turns: 0,
-    timeouts: 0,
+    firings: noFirings,
   }));
   let coverage: DeviationResult = {};
   const shouldStop = (): boolean => violation !== undefined || stepCount > budget.steps;
@@ -114,7 +114,7 @@ export function searchDeviations(
     const deviations: (readonly [Prefix, Decision])[] = [];
     for (const prefix of level) {
       const enabled = enabledDecisions(instance, prefix.state, config).filter(
-        (decision) => timeoutsOf(prefix, decision) !== undefined,
+        (decision) => firingsOf(prefix, decision) !== undefined,
       );
       const normal = normalDecision(enabled, prefix.turns);
       for (const decision of enabled) if (decision !== normal) deviations.push([prefix, decision]);

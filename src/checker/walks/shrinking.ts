@@ -7,7 +7,7 @@ import type { Decision } from '../../model/relation/decision.ts';
 import { enabledDecisions } from '../../model/relation/enabled.ts';
 import { apply, initialState } from '../../model/relation/relation.ts';
 import { viewOf } from '../../model/relation/state-view.ts';
-import { timeoutsAfter } from '../../model/relation/step-bounds.ts';
+import { type Firings, firingsAfter, noFirings } from '../../model/relation/step-bounds.ts';
 import type { State } from '../../model/system/state.ts';
 import type { CheckConfig } from '../config.ts';
 import { pollBudget } from '../search/budget.ts';
@@ -41,13 +41,13 @@ function prefixToViolation(
   const { instance, scope } = config;
   let { state } = initialState(instance, { copies: scope.copies, start: from });
   const prefix: Decisions[] = [];
-  let timeouts: number | undefined = 0;
+  let firings: Firings | undefined = noFirings;
   for (const step of path) {
     const next = stateAfter(config, state, step);
     if (next === undefined) continue;
     // A timer that only resent a message may change its node once other steps are removed.
-    timeouts = timeoutsAfter(instance, scope, state, step[0] as Decision, timeouts);
-    if (timeouts === undefined) return undefined;
+    firings = firingsAfter(instance, scope, state, step[0] as Decision, firings);
+    if (firings === undefined) return undefined;
     const view = viewOf(instance, next);
     if (outOfBoundsTarget(instance.system, view) !== undefined) return undefined;
     prefix.push(step);

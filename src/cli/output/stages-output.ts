@@ -23,8 +23,7 @@ export function stagesText(
         inSummary.length === 0 || (stage.verdict === 'holds' && !inSummary.includes(stage)),
     )
     .flatMap((stage, index) => {
-      // A command has no milestones, so it could hold where the stage is vacuous.
-      const isVacuous = stage.verdict === 'unknown' && Object.values(stage.reached).includes(false);
+      // The command of an undecided stage would fail again, or hold where the stage has missed a milestone.
       return [
         wrapText(
           `${index + 1}. ${stageSummary(stage, paintVerdict(stage.verdict, stage.verdict, io.hasColour))}`,
@@ -32,7 +31,9 @@ export function stagesText(
           2,
           5,
         ),
-        isVacuous ? '' : `     ${paint('dim', commandWith(stage), io.hasColour)}\n`,
+        stage.verdict === 'unknown'
+          ? ''
+          : `     ${paint('dim', commandWith(stage), io.hasColour)}\n`,
       ];
     });
   const title = stagesTitle(response, hasStages);

@@ -15,7 +15,7 @@ import { describeAssumptions, type Entry, formatSettings } from './phrases.ts';
 import { describeProtocolBounds } from './protocol-bounds.ts';
 import { describeLargest, describeProved, describeUnproved } from './proved-bounds.ts';
 import { optionsPrinter } from './repeated-check.ts';
-import { boundedProofs, proofEntries } from './stages.ts';
+import { boundedProofs, proofEntries, provesOnlySafety } from './stages.ts';
 import { untestedProgress } from './untested-progress.ts';
 
 /** What follows the verdict of a search, in the terminal and in the lessons. */
@@ -45,8 +45,9 @@ export function summaryEntries(
           ranOutOfBudget(result) &&
             evidence.stop === undefined &&
             stage === undefined &&
+            !provesOnlySafety(result) &&
             system.kind === 'system' &&
-            whyNoBoundedProof(result, stages, system),
+            whyNoBoundedProof(result, stages),
         ]
           .filter(Boolean)
           .join('; '),
@@ -75,13 +76,13 @@ export function summaryEntries(
 }
 
 /** What the bounded proofs of a protocol leave open. */
-function describeOpen({ properties }: CheckResult): string {
-  const open = properties.filter(
+function describeOpen(result: CheckResult): string {
+  const open = result.properties.filter(
     ({ verdict, provedWithin }) => verdict === 'unknown' && !provedWithin,
   );
   return joinWithAnd([
     ...open.map(({ name }) => `"${name}"`),
-    'safety in any other execution within the bounds below',
+    ...(provesOnlySafety(result) ? [] : ['safety in any other execution within the bounds below']),
   ]);
 }
 

@@ -63,6 +63,7 @@ const unexercisedPhrases = [
   ['never-called', 'operations', 'is never called', 'are never called'],
   ['never-succeeds', 'operations', 'never succeeds', 'never succeed'],
   ['never-completes', 'processes', 'never completes', 'never complete'],
+  ['never-entered', 'states', 'is never entered', 'are never entered'],
   ['missing-field', 'fields', 'exists in no state', 'exist in no state'],
 ] as const;
 

@@ -2,14 +2,11 @@
 
 import { isSafety } from '../../checker/config.ts';
 import type { CheckResult } from '../../checker/index.ts';
-import type { AnySystem } from '../../model/index.ts';
-import { isQueue, networkSemantics } from '../../model/system/network.ts';
 import type { Stage } from '../../model/system/stage.ts';
 
 export function whyNoBoundedProof(
   { scope, timing, calls, properties, growth }: CheckResult,
   stages: readonly (Pick<Stage, 'scope'> & { readonly growth?: CheckResult['growth'] })[],
-  system: AnySystem,
 ): string | false {
   if (scope === undefined || calls !== undefined || properties.length === 0) return false;
   if (properties.some(({ provedWithin }) => provedWithin)) return false;
@@ -23,7 +20,5 @@ export function whyNoBoundedProof(
   const cause = 'even the smallest of the rising bounds is too large';
   if (smallest.growth !== undefined)
     return `${cause}, so bound ${smallest.growth.value} in the machines`;
-  return isQueue(networkSemantics(system.network ?? {}, system.name))
-    ? `${cause}, since FIFO links permit no reduction; bound the heartbeats and retransmissions that fill them, or use fewer nodes`
-    : `${cause}, so use fewer nodes, or bound the values in messages`;
+  return `${cause}, so use fewer nodes, or bound the values in messages`;
 }

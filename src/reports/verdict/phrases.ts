@@ -17,6 +17,7 @@ export function describeBounds(bounds: CheckResult['bounds']): string {
     ticks: 'its last tick',
     timeouts: 'its bound on timeouts',
     operations: 'its bound on operations',
+    resends: 'its bound on resends',
   };
   return bounds.map((bound) => labels[bound]).join(' and ') || 'its bounds';
 }

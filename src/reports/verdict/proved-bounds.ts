@@ -13,7 +13,10 @@ export function describeFaults({
   crashes,
   nothingExpires,
   operations,
+  resends,
 }: FaultBounds): string {
+  if (resends !== undefined)
+    return `${describeFaults({ timeouts, crashes, ...(operations !== undefined && { operations }) })}, with ${pluralize(resends, 'resend')}`;
   if (operations !== undefined)
     return `${describeFaults({ timeouts, crashes })} in ${pluralize(operations, 'operation')} per process`;
   if (nothingExpires) return 'no fault and no expiry';

@@ -1,4 +1,5 @@
 /** The stages of a check, and the bounds within which they prove something. */
+import { isSafetyClaim } from '../../checker/config.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import type { StageResult, Verification } from '../../verify/index.ts';
 import { type Entry, pluralize } from './phrases.ts';
@@ -25,6 +26,15 @@ export function stagesTitle({ result }: Pick<Verification, 'result'>, hasStages:
   return result.properties.some(({ foundWithin }) => foundWithin)
     ? 'The search of this configuration did not finish. Within smaller bounds:'
     : `${hasStages ? 'The default' : 'This'} configuration is too large to search. Within smaller bounds:`;
+}
+
+/** Whether the safety properties of a protocol hold in its whole scope, while another property is open. */
+export function provesOnlySafety({ properties, calls }: Verification['result']): boolean {
+  const claims = properties.filter(isSafetyClaim);
+  const holds = ({ verdict }: (typeof properties)[number]) => verdict === 'holds';
+  return (
+    calls === undefined && claims.length > 0 && claims.every(holds) && !properties.every(holds)
+  );
 }
 
 /** The largest of the rising bounds within which an unfinished check has proved the safety properties. */

@@ -1,0 +1,113 @@
+/**
+ * Proves safety over FIFO links by a search of unordered links with duplication. Every FIFO execution is one of those, and
+ * there the monotone reduction merges the resends that would fill the queues.
+ */
+
+import { isUserError } from '../model/data/errors.ts';
+import { isQueue } from '../model/system/network.ts';
+import { boundsSteps } from '../model/system/scope.ts';
+import type { AnySystem } from '../model/system/system.ts';
+import type { CheckResult, ValidatedOptions } from './check-contract.ts';
+import { type CheckConfig, isSafetyClaim } from './config.ts';
+import { mayLoseAll } from './copies/confirmation.ts';
+import { measureWork } from './search/budget.ts';
+import type { Progress } from './search/search.ts';
+import { withNote } from './with-remark.ts';
+
+/** A search of the declared links that ends within this many states needs no other. */
+const smallSearchStates = 20_000;
+const maxWork = 20_000_000;
+
+type Search = (system: AnySystem, options: ValidatedOptions) => CheckResult;
+
+function applies(
+  { instance, scope, timing, applicable }: CheckConfig,
+  options: ValidatedOptions,
+): boolean {
+  const { safetyOnly, reduce, store, order, counterexamples, after } = options;
+  const isPlain = store === 'exact' && order === 'breadth-first' && counterexamples === 1;
+  const mayReduce = safetyOnly === true && reduce !== false && isPlain && after === undefined;
+  const isMonotone = timing === 'asynchronous' && scope.partitions === 0;
+  const hasFreeResends = boundsSteps(scope) && scope.resends === undefined;
+  return (
+    isQueue(instance.network) &&
+    mayReduce &&
+    isMonotone &&
+    hasFreeResends &&
+    applicable.some(isSafetyClaim)
+  );
+}
+
+/** The result for the declared links, or undefined if they must be searched themselves. */
+export function proofOnUnorderedLinks(
+  system: AnySystem,
+  config: CheckConfig,
+  options: ValidatedOptions,
+  search: Search,
+): CheckResult | undefined {
+  if (!applies(config, options)) return undefined;
+  // Only the declared links can reach a goal, satisfy a premise or give a counterexample.
+  const maxStates = Math.min(options.maxStates, smallSearchStates);
+  const small = search(system, {
+    ...options,
+    maxStates,
+    scope: { ...options.scope, copies: config.scope.copies },
+  });
+  const hasOwnDrops = small.merged && !config.declaresCopies && !mayLoseAll(config);
+  const lacksGoal = small.properties.some(
+    ({ kind, verdict }) => kind === 'reachable' && (verdict !== 'holds' || hasOwnDrops),
+  );
+  if (small.complete || small.verdict !== 'unknown' || lacksGoal) return undefined;
+  const proof = searchUnordered(system, config, options, search);
+  // A search that is not saturated has let a predicate read the messages, whose order a bag forgets.
+  if (proof?.verdict !== 'holds' || !proof.saturated) return undefined;
+  const properties = small.properties.map(({ reason: _, ...property }) => ({
+    ...property,
+    verdict: 'holds' as const,
+  }));
+  const { scope, skipped, notAsked } = small;
+  const result = { ...proof, scope, properties, skipped, notAsked };
+  const isUnseen = properties.some(
+    ({ name, exercised }) =>
+      !exercised && proof.properties.some((one) => one.name === name && one.exercised),
+  );
+  return isUnseen
+    ? withNote(
+        result,
+        'unordered-links',
+        `The proof treats the links as unordered. Preconditions were looked for only in ${small.distinct.toLocaleString('en')} states of the declared links.`,
+      )
+    : result;
+}
+
+function searchUnordered(
+  system: AnySystem,
+  { applicable }: CheckConfig,
+  options: ValidatedOptions,
+  search: Search,
+): CheckResult | undefined {
+  const network = { ...system.network, order: 'unordered', loses: 'head' } as const;
+  const work = measureWork();
+  try {
+    return search(
+      { ...system, network },
+      {
+        ...options,
+        scope: {
+          ...options.scope,
+          duplication: true,
+          copies: options.scope?.copies ?? system.scope?.copies ?? 1,
+        },
+        properties: applicable.filter(isSafetyClaim).map(({ name }) => name),
+        stopAtViolation: true,
+        stopAtGrowth: true,
+        onProgress: (progress: Progress) =>
+          options.onProgress?.(progress) !== false && work() < maxWork,
+      },
+    );
+  } catch (error) {
+    // A machine may rightly throw at a message that the declared links never deliver out of order.
+    if (isUserError(error)) return undefined;
+    throw error;
+  }
+}
