@@ -7,6 +7,7 @@ import { integer, oneOf, type ParameterSpecs, parameterValues } from '../model/d
 import { validateReturnsValue } from '../model/data/user-functions.ts';
 import { withPredicates } from '../model/system/predicates.ts';
 import { resolveProperties } from '../model/system/property.ts';
+import { validateTimeout } from '../patterns/orchestrators/timing.ts';
 import { durationsOf, fuzzWithin } from './calls/durations.ts';
 import type { ServicesByName } from './clients.ts';
 import { builderOf, type Design, type DesignOptions, defaultResendAfter } from './design.ts';
@@ -27,6 +28,7 @@ const knownOptions: FieldsOf<AnyOptions> = {
   scope: true,
   constraint: true,
   resendAfter: true,
+  engine: true,
   scenarios: true,
   sweeps: true,
   fuzz: true,
@@ -105,6 +107,13 @@ function validateDesign(options: AnyOptions): void {
   validateReturnsValue(options.processes, `${owner}: processes`);
   if (options.resendAfter !== undefined)
     validateDistribution(options.resendAfter, `${owner}: resendAfter`);
+  if (typeof options.engine === 'string')
+    throw new UserError(
+      `${owner}: engine is ${formatValue(options.engine)}; it takes { timeoutMs }. Choose the engine with --set engine=${options.engine}, or in the parameters of a scenario`,
+      'invalid-system',
+    );
+  validateOptions(owner, options.engine ?? {}, { timeoutMs: true }, 'engine.');
+  validateTimeout(options.engine?.timeoutMs, `${owner}: engine.timeoutMs`);
   validateOptions(owner, options.scope ?? {}, knownBounds, 'scope.');
   for (const [bound, value] of Object.entries(options.scope ?? {}))
     if (

@@ -6,6 +6,7 @@ import type { ParameterSpecs, ParameterValues } from '../model/data/parameters.t
 import { canonical, isEqualData } from '../model/data/plain-data.ts';
 import { guardNamedImports } from '../model/machine/purity.ts';
 import type { Scenario } from '../model/situation/scenario.ts';
+import { isEngineParameter } from '../model/system/engine-parameters.ts';
 import type { Property } from '../model/system/property.ts';
 import type { Sweep } from '../model/system/sweep.ts';
 import type { FuzzSpace } from '../model/system/system.ts';
@@ -85,6 +86,13 @@ export interface DesignOptions<
   readonly constraint?: (view: DesignView<S, R, ParameterValues<P>>) => boolean;
   /** How long the orchestrator waits for a response before it resends a request. Default `constant(200)`. */
   readonly resendAfter?: Distribution;
+  readonly engine?: {
+    /**
+     * The shortest election timeout of replicated orchestrators, which scales all timers of their protocol. Default 150,
+     * or more if the latencies of a run never meet that. `--set engine.timeoutMs=1000` overrides it.
+     */
+    readonly timeoutMs?: number;
+  };
   readonly scenarios?: Readonly<Record<string, Scenario>>;
   /** Parameter sweeps by name, which `compare` runs. */
   readonly sweeps?: Readonly<Record<string, Sweep>>;
@@ -145,10 +153,12 @@ export function builderOf(options: AnyOptions): Design['build'] {
   return (parameters) => {
     const known = byIdentity.get(parameters);
     if (known !== undefined) return known;
-    // The times of starts change no part.
+    // The times of starts and the settings of the engine change no part.
     const own = Object.fromEntries(
       Object.entries(parameters).filter(
-        ([name]) => !name.startsWith('start.') || name in (options.parameters ?? {}),
+        ([name]) =>
+          !(name.startsWith('start.') || isEngineParameter(name)) ||
+          name in (options.parameters ?? {}),
       ),
     );
     const key = canonical(own);

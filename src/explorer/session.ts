@@ -23,11 +23,13 @@ import {
   UserError,
 } from '../model/index.ts';
 import { type WorkloadOptions, withWorkload } from '../model/situation/workload.ts';
+import { enginesOf } from '../model/system/engine-parameters.ts';
 import { boundsSteps } from '../model/system/scope.ts';
 import { type Stage, stagesOf } from '../model/system/stage.ts';
+import { fittedParameters } from '../simulator/engines.ts';
 import { withMigratedTransactions } from '../simulator/replay/migrate-transactions.ts';
 import { type Mismatch, openRun } from '../simulator/replay/open-run.ts';
-import { scenarioOf } from '../simulator/run-settings.ts';
+import { scenarioOf, settingsOf } from '../simulator/run-settings.ts';
 
 /** A state of the path with the trace entry that led to it; the first state has none. */
 export interface Visit {
@@ -122,7 +124,12 @@ export function openSession(system: AnySystem, options: SessionOptions = {}): Ex
     options.scenario === undefined ? undefined : scenarioOf(system, options.scenario);
   const { parameters, operations, workload } = namedScenario?.scenario ?? {};
   const mergedParameters = { ...parameters, ...options.parameters };
-  return createSession(system, options, mergedParameters, { operations, workload }, undefined);
+  const requests = { operations, workload };
+  const session = createSession(system, options, mergedParameters, requests, undefined);
+  if (enginesOf(session.instance.nodes).length === 0) return session;
+  const settings = settingsOf(scenarioOf(system, options.scenario)?.scenario, { seed: 1 });
+  const fitted = fittedParameters(session.instance, { ...settings, ...requests });
+  return fitted ? createSession(system, options, fitted, requests, undefined) : session;
 }
 
 /**

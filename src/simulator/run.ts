@@ -12,6 +12,7 @@ import { isTemporalKind, type PropertyVerdict, type Verdict } from '../model/sys
 import type { AnySystem, GivenParameters } from '../model/system/system.ts';
 import { validateSystem } from '../model/system/validate-system.ts';
 import { defaultsInEffect } from './defaults-in-effect.ts';
+import { engineDefaults, splitBrainIn, withFittedEngine } from './engines.ts';
 import { validateLinks } from './events/links.ts';
 import { type RecordingOptions, Simulation } from './events/simulation.ts';
 import { validateSchedule } from './faults/schedule.ts';
@@ -77,6 +78,8 @@ interface SimulationMode {
   /** That of a stored run. */
   readonly digestVersion?: DigestVersion;
   readonly onProgress?: ((progress: RunProgress) => void) | undefined;
+  /** Whether the parameters are those of a stored run, to which the engine adds none. */
+  readonly isStored?: boolean;
 }
 
 /** The implementation of {@link run}. Without `continues`, the outcome of a run with pending work is unknown. */
@@ -106,10 +109,11 @@ export function simulate(
   );
   const { operations, workload } = requested;
   const parameters = { ...scenario?.parameters, ...options.parameters };
-  const declared = preparedFor(prepareSystem(system, parameters), requested);
+  const given = preparedFor(prepareSystem(system, parameters), requested);
+  validateLinks(given.instance, requested);
+  const declared = mode.isStored ? given : withFittedEngine(given, requested);
   const prepared = withOperations(declared, requested);
   const { instance } = prepared;
-  validateLinks(instance, requested);
   const faults = validateSchedule(instance, requested.faults);
   const horizon = new RunHorizon(system, scenario, options, requested, isAsDeclared);
   const { settings, mayLastLonger } = horizon;
@@ -146,10 +150,12 @@ export function simulate(
   const { state, isDrained, now, clockRateOf } = simulation;
   const end = viewOf(instance, state);
   const metrics = simulation.metrics();
-  const defaults =
-    isAsDeclared && simulation.driver
+  const defaults = [
+    ...(isAsDeclared ? engineDefaults(given.instance, instance, end, metrics) : []),
+    ...(isAsDeclared && simulation.driver
       ? defaultsInEffect(simulation, settings, [scenario, options], metrics)
-      : [];
+      : []),
+  ];
   const digest = simulation.digest.hex();
   const unreached = simulation.unreachedCrashes();
   // Linearizability is checked when the run is over. Any other violation ends the run.
@@ -227,6 +233,7 @@ export function simulate(
       ...(isCutShort && { stoppedAtViolation: true }),
       ...(cut && { cut }),
       ...(defaults.length > 0 && { defaults }),
+      ...(isAsDeclared && splitBrainIn(instance, end)),
       suspended: isSuspended,
       properties,
       metrics,

@@ -1,15 +1,16 @@
 // docs/orchestrators.md: its programs run, its commands succeed, and its tables match the current output.
+
 import { type AnySystem, check, type OperationMetrics, run } from 'counterpoint';
 import {
   centralOrchestrator,
   centralOrchestratorWithoutKeys,
   distributedOrchestratorSmall,
 } from 'counterpoint/patterns';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { faultCases } from '../../src/studies/orchestrators/measure-orchestrators.ts';
 import { orchestratorFigures } from '../../src/studies/orchestrators/orchestrator-figures.ts';
 import { detectorNames } from '../../src/studies/orchestrators/orchestrator-page.ts';
-import { runCommand } from '../cli/terminal.ts';
+import { folderWith, runCommand } from '../cli/terminal.ts';
 import { deepGolden, deepSampled } from '../sizes.ts';
 import { checksOf } from './check-table.ts';
 import { expectGenerated, markdownTable } from './generated.ts';
@@ -38,8 +39,30 @@ test('orchestrators.ts has the excerpt', () => {
   expectExcerpt(page, 'docs/examples/patterns/orchestrators.ts');
 });
 
+const [choice = '', ...otherCommands] = [page, readme].flatMap(commandsOf);
+
+test('the table of the engines is that of its command', async () => {
+  const reports = folderWith({});
+  onTestFinished(reports.remove);
+  const { code, printed } = await runCommand([
+    ...choice.split(' '),
+    '--workers',
+    '1',
+    '--out',
+    reports.path,
+  ]);
+  expect(code).toBe(0);
+  const [head = [], ...rows] = printed
+    .slice(printed.search(/^engine +runs/m))
+    .split('\n', 6)
+    .map((line) => line.split(/ {2,}/));
+  const columns = ['engine', 'available', 'p50 ms', 'p99 ms'];
+  const cells = rows.map((row) => columns.map((name) => row[head.indexOf(name)] ?? ''));
+  expectGenerated(page, 'engines', markdownTable(columns, cells));
+});
+
 const commands = [
-  ...[page, readme].flatMap(commandsOf),
+  ...otherCommands,
   'check central-orchestrator --set compactAfter=1',
   'run central-orchestrator --seed 1 --scenario crash',
   'fuzz central-orchestrator --runs 10 --set parcels=2',

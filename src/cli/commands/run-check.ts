@@ -9,6 +9,7 @@ import {
 } from '../../index.ts';
 import { heartbeat } from '../../model/data/heartbeat.ts';
 import { parameterValues } from '../../model/data/parameters.ts';
+import { splitEngineParameters } from '../../model/system/engine-parameters.ts';
 import { designBounds } from '../../model/system/scope.ts';
 import { stageSummary } from '../../reports/verdict/stages.ts';
 import {
@@ -35,10 +36,11 @@ export async function runCheck(
   const line = statusLine(io, json);
   const startedAt = performance.now();
   const seconds = (): number => (performance.now() - startedAt) / 1000;
-  const { parameters = {}, name } = subject.system;
-  const statusOf = checkProgress(request.options, label, () =>
-    parameterValues(parameters, request.options.parameters ?? {}, name),
-  );
+  const { system } = subject;
+  const statusOf = checkProgress(request.options, label, () => {
+    const { values, others } = splitEngineParameters(system, request.options.parameters ?? {});
+    return { ...parameterValues(system.parameters ?? {}, others, system.name), ...values };
+  });
   const show = (progress: Progress): void => line.show(() => statusOf(progress, seconds()));
   try {
     const divided = dividedSearchOf(subject, request.options);

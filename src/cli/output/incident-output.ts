@@ -1,7 +1,12 @@
 /** The closing lines of runs under a workload: the incident, the backlog, the bottleneck and the defaults. */
 
 import { formatDuration, formatMeasured } from '../../model/data/format-duration.ts';
-import { type Caveats, describeCut, describeDefault } from '../../model/system/caveats.ts';
+import {
+  type Caveats,
+  describeCut,
+  describeDefault,
+  describeSplitBrain,
+} from '../../model/system/caveats.ts';
 import type { Verdict } from '../../model/system/property.ts';
 import type { Entry } from '../../reports/verdict/phrases.ts';
 import { leastRecovered, notableIncidents } from '../../simulator/metrics/incidents.ts';
@@ -120,11 +125,12 @@ export function incidentEntriesOfRuns(many: ManyRuns): readonly Entry[] {
 
 /** The line of a `holds` has the order of queues already. */
 export function caveatEntries(
-  { cut, defaults = [] }: Caveats,
+  { cut, defaults = [], splitBrain }: Caveats,
   verdict: Verdict,
   subject?: string,
 ): readonly Entry[] {
   return [
+    ['Warning', splitBrain && describeSplitBrain(splitBrain, subject)],
     ...defaults
       .filter(({ option }) => option !== 'queueOrder' || verdict !== 'holds')
       .map((one, at): Entry => [at === 0 ? 'Defaults' : '', describeDefault(one), 'item']),

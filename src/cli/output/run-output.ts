@@ -7,6 +7,7 @@ import {
   type Run,
 } from '../../index.ts';
 import { mergeCaveats } from '../../model/system/caveats.ts';
+import { timeoutParameter } from '../../model/system/engine-parameters.ts';
 import type { ExplainedReplay } from '../../reports/story/causes.ts';
 import { historySentence } from '../../reports/story/framing.ts';
 import { faultLines } from '../../reports/story/inert-text.ts';
@@ -158,10 +159,16 @@ export function runText(result: Run, output: OutputOptions, io: Io): string {
                 : describeSubstitutions(result.audit?.activity),
             ],
           ]
-        : [['Waiting', result.waits !== undefined && reason]],
+        : [['Waiting', result.waits !== undefined && reason], ...engineEntries(result)],
       io,
     ),
   );
+}
+
+/** A split brain or the engine's timeout can be the cause of a violation. */
+function engineEntries({ splitBrain, defaults = [], verdict }: Run) {
+  const timeouts = defaults.filter(({ option }) => option === timeoutParameter);
+  return caveatEntries({ ...(splitBrain && { splitBrain }), defaults: timeouts }, verdict);
 }
 
 const noLoadMessage = 'The run ended before the first operation of its workload; raise --horizon.';

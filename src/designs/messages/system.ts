@@ -40,7 +40,7 @@ export function messageLevel(
   return defineSystem({
     name,
     parameters,
-    nodes: (values): Nodes => nodesOf(design, values),
+    nodes: (values): Nodes => nodesOf(design, values, options.engine?.timeoutMs),
     optionalParameter: (name) =>
       name === targetsParameter ? { kind: 'parameter', default: '' } : startParameter(name),
     parametersForWorkload: (values, load) => parametersForWorkload(design.build(values), load),
@@ -71,7 +71,7 @@ export function messageLevel(
   });
 }
 
-function nodesOf(design: Design, values: Parameters): Nodes {
+function nodesOf(design: Design, values: Parameters, timeoutMs: number | undefined): Nodes {
   const { resendAfter } = design;
   const [parts, starts] = [design.build(values), startDelays(design, values)];
   const services = withHandlers(registry(parts.services) as Services<string>, parts);
@@ -109,7 +109,12 @@ function nodesOf(design: Design, values: Parameters): Nodes {
     policies: mapValues(parts.stacks, ({ policies }) => policies),
   };
   const { engine = 'central', orchestrators } = parts.parameters;
-  const cluster = { ...common, coordination: engine, orchestrators } as OrchestratorsOptions;
+  const cluster = {
+    ...common,
+    coordination: engine,
+    orchestrators,
+    timeoutMs,
+  } as OrchestratorsOptions;
   // The node of a handler needs a fence, like that of any service.
   const withHosts = { ...services, nodes: { ...jobs, ...services.nodes } } as Services<string>;
   const orchestrated = (

@@ -149,3 +149,22 @@ export function describeDistribution(distribution: Distribution): string {
       return `one of ${distribution.samplesMs.length} measured`;
   }
 }
+
+export function medianOf(distribution: Distribution): number {
+  switch (distribution.kind) {
+    case 'constant':
+      return distribution.ms;
+    case 'uniform':
+      return (distribution.minMs + distribution.maxMs) / 2;
+    case 'exponential':
+      return Math.max(distribution.minMs, distribution.meanMs * Math.LN2);
+    case 'logNormal':
+      return distribution.offsetMs + distribution.medianMs;
+    case 'pareto':
+      return distribution.minMs * 2 ** (1 / distribution.shape);
+    case 'empirical': {
+      const sorted = distribution.samplesMs.toSorted((a, b) => a - b);
+      return sorted[Math.floor(sorted.length / 2)] as number;
+    }
+  }
+}

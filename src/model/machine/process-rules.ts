@@ -26,6 +26,8 @@ export const knownFields = {
     isMain: true,
     qualifiesSenders: true,
     isQueue: true,
+    engine: true,
+    optionsFor: true,
     choices: true,
     dynamicChoices: true,
     suspects: true,

@@ -6,6 +6,7 @@
 import type { AnyStateMachine, ContextFrom, EmittedFrom, EventFrom, InputFrom } from 'xstate';
 import type { Distribution } from '../data/distribution.ts';
 import type { NodeId, Replace, Write } from './effects.ts';
+import type { Engine, EngineSettings } from './engine.ts';
 import { validateNode, validateProcess } from './process-rules.ts';
 
 /** The type of the records that a machine writes, inferred from its `emitted` type. */
@@ -111,6 +112,16 @@ export interface ProcessOptions<TMachine extends AnyStateMachine> {
    * @internal
    */
   readonly isQueue?: true;
+  /**
+   * Set on the first process of an orchestrator's node.
+   * @internal
+   */
+  readonly engine?: Engine;
+  /**
+   * The options of this process that the parameters of its engine replace.
+   * @internal
+   */
+  readonly optionsFor?: (settings: EngineSettings) => object;
   /**
    * The named delays that model processing time rather than waiting: a slow node takes longer for them. This only
    * changes when they fire, so it does not affect a check.

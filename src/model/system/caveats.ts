@@ -24,6 +24,8 @@ export interface Caveats {
   /** Present if the figures cover only a part of the scenario. */
   readonly cut?: Cut;
   readonly defaults?: readonly DefaultInEffect[];
+  /** Two orchestrators that have committed different logs. */
+  readonly splitBrain?: readonly [string, string];
 }
 
 /** The defaults of all runs, and the first cut. One that nobody has requested comes before the others. */
@@ -31,11 +33,19 @@ export function mergeCaveats(runs: readonly Caveats[]): Caveats {
   const cuts = runs.flatMap(({ cut }) => cut ?? []);
   const cut = cuts.find(({ isRequested }) => !isRequested) ?? cuts[0];
   const byText = new Map(runs.flatMap(({ defaults = [] }) => defaults).map((it) => [it.text, it]));
-  return { ...(cut && { cut }), ...(byText.size > 0 && { defaults: [...byText.values()] }) };
+  const splitBrain = runs.find((run) => run.splitBrain)?.splitBrain;
+  return {
+    ...(cut && { cut }),
+    ...(splitBrain && { splitBrain }),
+    ...(byText.size > 0 && { defaults: [...byText.values()] }),
+  };
 }
 
 export const describeCut = ({ atMs, before }: Cut, subject = 'The run', option = '--horizon') =>
   `${subject} ended at ${formatDuration(atMs)}, before ${before}. The figures count only until then; raise ${option}.`;
+
+export const describeSplitBrain = (nodes: readonly string[], subject = 'The run'): string =>
+  `${subject} had a split brain: ${nodes.join(' and ')} decided differently, so the events of one log can be lost.`;
 
 export const describeDefault = ({ option, text }: DefaultInEffect): string =>
   `${text} (${option}).`;

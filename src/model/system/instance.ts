@@ -11,6 +11,7 @@ import { shareStates } from '../machine/state-paths.ts';
 import type { NodeDefinition, ProcessDefinition, ResolvedAddress } from '../node/node.ts';
 import { withStructuralEquality } from './compared-states.ts';
 import { configurationsOf } from './configurations.ts';
+import { enginesOf, splitEngineParameters } from './engine-parameters.ts';
 import { lemmaSwitch, propertiesAndLemmas, withLemmaObserver } from './lemmas.ts';
 import { mappedView } from './mapped-view.ts';
 import { type NetworkSemantics, networkSemantics } from './network.ts';
@@ -66,9 +67,11 @@ export function instantiate(
   const [configuration = provided] = configurationsOf(system, provided);
   const disabled = disabledRules(system, configuration);
   const lemmas = lemmaSwitch(system, disabled.others);
-  const declaredValues = parameterValues(specs, lemmas.others, system.name);
+  const engine = splitEngineParameters(system, lemmas.others);
+  const declaredValues = parameterValues(specs, engine.others, system.name);
   const parameters = {
     ...declaredValues,
+    ...engine.values,
     ...(disabled.names.length > 0 && { disable: disabled.names.join(',') }),
     ...(lemmas.isOn && { lemmas: true }),
   };
@@ -148,7 +151,9 @@ export function instantiate(
     const hosted: readonly (readonly [string, Process])[] =
       entry.kind === 'process' ? [[id, entry]] : Object.entries(entry.processes);
     const define = (address: Address, localName: string, process: Process): ProcessDefinition => {
-      let configured = process;
+      let configured = process.optionsFor
+        ? { ...process, ...process.optionsFor(engine.settings) }
+        : process;
       for (const variation of variations) configured = applyVariation(configured, variation);
       configured = withPureRecovery(configured, address);
       validateMachine(configured);
@@ -193,6 +198,12 @@ export function instantiate(
     nodes.push(node);
     byId.set(id, node);
   }
+  for (const name of Object.keys(engine.values))
+    if (enginesOf(nodes).length === 0)
+      throw new UserError(
+        `"${system.name}" has no orchestrator, so it has no parameter "${name}"; leave it out`,
+        'invalid-parameter',
+      );
   rejectUnknownMachines(system, variations, nodes);
   rejectMisspeltEvents(nodes);
   shareStates(

@@ -173,6 +173,7 @@ export function centralNode(
   const dispatcher = defineProcess({
     machine: engineMachine(engine.setup, localDisk),
     isMain: true,
+    engine: { nodes: [id], groupCommitBy: 'disk' },
     qualifiesSenders: true,
     commands: commandTypes,
     input: recover([]),

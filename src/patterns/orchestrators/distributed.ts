@@ -7,6 +7,7 @@ import { validateOptions } from '../../model/data/fields.ts';
 import { withCurrentNames } from '../../model/data/renamed-options.ts';
 import type { NodeId } from '../../model/machine/effects.ts';
 import { send } from '../../model/machine/effects.ts';
+import type { Engine } from '../../model/machine/engine.ts';
 import {
   defineFamily,
   defineNode,
@@ -30,6 +31,15 @@ import type { EventLog } from './event-log.ts';
 import { withFencing } from './fence.ts';
 import { type Append, type CommandExecuted, engineAddress, journalMachine } from './journal.ts';
 import { commandTypes, type Deploy, type OperatorAct } from './operators.ts';
+import { divergedNodes } from './split-brain.ts';
+import {
+  defaultTimeoutOf,
+  defaultTuning,
+  tunable,
+  tunableFamilies,
+  validateTimeout,
+  withTimeout,
+} from './timing.ts';
 
 /** The replication protocols for orchestrators. */
 export const replicationProtocols = {
@@ -50,6 +60,11 @@ export interface OrchestratorsOptions
   /** The number of orchestrators, named `orchestrator1`, `orchestrator2` and so on. Default 3. */
   readonly orchestrators?: number;
   /**
+   * The shortest election timeout, which scales all timers of the protocol that no other option sets. Default 150, or
+   * more if the latencies of a run never meet that. The parameter `engine.timeoutMs` overrides it.
+   */
+  readonly timeoutMs?: number;
+  /**
    * The deployments and operator commands that the environment issues at the first orchestrator if a run specifies
    * none. Default: none.
    */
@@ -58,15 +73,6 @@ export interface OrchestratorsOptions
 
 /** The orchestrator nodes by id. The first two always exist. */
 type Orchestrators = NodesById<'orchestrator1' | 'orchestrator2'> & Replicas<'orchestrator', Node>;
-
-const defaultTiming: Timing = {
-  electionMinMs: 150,
-  electionMaxMs: 300,
-  heartbeatMs: 50,
-  detector: 'timeout',
-  phi: 8,
-  epochs: 1_000_000,
-};
 
 /** Records go to the journal, which replicates them. */
 const replicatedLog: EventLog = {
@@ -102,6 +108,7 @@ export function withOrchestrators<
     resendAfter: true,
     replay: true,
     policies: true,
+    timeoutMs: true,
     electionMinMs: true,
     electionMaxMs: true,
     heartbeatMs: true,
@@ -131,6 +138,7 @@ export function withOrchestrators<
       `orchestrators is ${orchestrators}; it must be a whole number, 2 or more (one alone is withOrchestrator)`,
       'invalid-system',
     );
+  validateTimeout(options.timeoutMs, 'timeoutMs');
   const fencedServices = withFencing(services);
   const ids = Array.from({ length: orchestrators }, (_, index) =>
     freeNodeId(`orchestrator${index + 1}`, Object.keys(services.nodes)),
@@ -143,8 +151,15 @@ export function withOrchestrators<
   const { propose, server } = protocol;
   // A child workflow runs on its parent's node, so that a deposed leader's request cannot start it elsewhere.
   const local = registryWith(fencedServices, workflows, () => engineAddress) as Directory;
-  const timing = { ...defaultTiming, ...options };
-  const protocolFamilies = protocol.families?.(timing) ?? {};
+  const tuning = { ...withTimeout(defaultTuning, options.timeoutMs), ...options };
+  const protocolFamilies = tunableFamilies(tuning, protocol);
+  const chosenMs = options.timeoutMs ?? options.electionMinMs ?? options.electionMaxMs;
+  const description: Engine = {
+    nodes: ids,
+    groupCommitBy: protocol.groupCommitBy,
+    ...(chosenMs === undefined && { defaultTimeout: defaultTimeoutOf(protocol, ids) }),
+    divergedNodes: (view) => divergedNodes(view, protocol, ids),
+  };
   const engine = workflowEngine(
     workflows,
     local,
@@ -164,6 +179,7 @@ export function withOrchestrators<
       processes: {
         journal: defineProcess({
           machine: journalMachine(propose),
+          engine: description,
           commands: commandTypes,
           qualifiesSenders: true,
           input: { self },
@@ -175,7 +191,7 @@ export function withOrchestrators<
           },
           ...(options.deploys && { operations: self === ids[0] ? options.deploys : [] }),
         }),
-        server: server(self, ids, timing),
+        server: tunable(tuning, (tuned) => server(self, ids, tuned)),
         ...engine.processes,
       },
       families: { desk: dispatcher, ...engine.families, ...protocolFamilies },

@@ -4,6 +4,7 @@ import { type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import { withoutClockOrRandom } from '../../model/machine/purity.ts';
 import type { Decision } from '../../model/relation/decision.ts';
 import { viewOf } from '../../model/relation/state-view.ts';
+import { withFittedEngine } from '../engines.ts';
 import { validateLinks } from '../events/links.ts';
 import { Simulation } from '../events/simulation.ts';
 import { currentLeaders, declaresLeaders } from '../faults/leader.ts';
@@ -107,7 +108,7 @@ export function rehearse(
   const given = settingsOf(scenarioOf(instance.system, options.scenario)?.scenario, options);
   const settings = options.horizonMs === undefined ? extendHorizon(given) : given;
   const { faults, answerWithinMs, horizonMs } = settings;
-  const prepared = withOperations(declared, settings);
+  const prepared = withOperations(withFittedEngine(declared, settings), settings);
   validateLinks(prepared.instance, settings);
   validateSchedule(prepared.instance, faults);
   const recording = { traceLevel: 'off', answerWithinMs, histograms: undefined, listener } as const;

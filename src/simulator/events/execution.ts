@@ -175,7 +175,8 @@ export class Execution {
     scheduler.effects(node, schedule, effects);
     const state = this.node(node);
     if (!state.up) return;
-    scheduler.write(node, schedule, state);
+    const savedFsyncs = scheduler.write(node, schedule, state);
+    if (savedFsyncs > 0) recorder.savedFsyncs(node, savedFsyncs);
     if (driver !== undefined)
       recorder.isWriting(node, schedule.writing !== undefined, timeline.now);
     if (isNodeBlocked(state)) return;

@@ -16,6 +16,7 @@ import type { InertFaults } from '../faults/inert-faults.ts';
 import type { Streams } from '../kernel/random.ts';
 import { sample, toMicroseconds } from '../kernel/sampling.ts';
 import type { RunSettings } from '../run-settings.ts';
+import { placedOn } from './placement.ts';
 
 /** A directed link between two nodes. */
 interface Link {
@@ -30,6 +31,8 @@ interface Link {
   readonly departuresUs: number[];
   lastArrival: number;
 }
+
+type ResolvedRule = LinkRule & { readonly latency: Distribution };
 
 type SendResult = { readonly at: number; readonly overflows: boolean };
 
@@ -132,7 +135,12 @@ export class Links {
     let link = this.#links[index];
     if (link === undefined) {
       const [from, to] = [nodes[source]?.id ?? '', nodes[target]?.id ?? ''];
-      link = linkBetween(from, to, this.#settings, this.#streams);
+      link = linkBetween(
+        from,
+        to,
+        linkRuleBetween(this.#instance, from, to, this.#settings),
+        this.#streams,
+      );
       this.#links[index] = link;
     }
     return link;
@@ -151,19 +159,26 @@ export function bytesOf(
   return declared ?? encodedSize(message);
 }
 
-function linkBetween(
+/** The rules that apply to a link, combined, with its latency. */
+export function linkRuleBetween(
+  instance: Instance,
   from: NodeId,
   to: NodeId,
   { latency, links }: RunSettings,
-  streams: Streams,
-): Link {
+): ResolvedRule {
   let rule: LinkRule = {};
   for (const candidate of links)
     if (matchesNode(candidate.from, from) && matchesNode(candidate.to, to))
       rule = { ...rule, ...candidate };
   const distribution =
     rule.latency ??
-    (latency.kind === 'regions' ? regionalDistribution(latency, from, to) : latency);
+    (latency.kind === 'regions'
+      ? regionalDistribution(placedOn(instance, latency), from, to)
+      : latency);
+  return { ...rule, latency: distribution };
+}
+
+function linkBetween(from: NodeId, to: NodeId, rule: ResolvedRule, streams: Streams): Link {
   if (rule.capacity !== undefined && (rule.msPerByte ?? 0) === 0)
     throw new UserError(
       `the link from ${from} to ${to} has a capacity of ${rule.capacity} and no msPerByte, so messages leave at once and its queue never fills; give it a bandwidth`,
@@ -172,7 +187,7 @@ function linkBetween(
   const name = `${from}->${to}`;
   return {
     name,
-    latency: distribution,
+    latency: rule.latency,
     draw: streams.stream('latency', name),
     msPerByte: rule.msPerByte ?? 0,
     capacity: rule.capacity ?? Number.POSITIVE_INFINITY,
@@ -198,8 +213,9 @@ export function validateLinks(instance: Instance, settings: RunSettings): void {
   const { latency, links, messageBytes } = settings;
   const { network, nodes } = instance;
   if (latency.kind === 'regions') {
-    for (const node of Object.keys(latency.places)) instance.node(node);
-    for (const { id } of nodes) regionalDistribution(latency, id, id);
+    const placed = placedOn(instance, latency);
+    for (const node of Object.keys(placed.places)) instance.node(node);
+    for (const { id } of nodes) regionalDistribution(placed, id, id);
   }
   for (const [index, rule] of links.entries()) {
     const reject = (message: string): never => {

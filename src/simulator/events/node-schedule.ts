@@ -16,6 +16,8 @@ export interface NodeSchedule extends NodeFacts {
   waiting: PendingEvent[];
   /** The event that completes the current forced write. */
   writing: PendingEvent | undefined;
+  /** The number of further forced writes that the current fsync makes durable. */
+  sharedWrites: number;
   /** The event that a slow node is processing. */
   handling: PendingEvent | undefined;
   readonly choices: ScheduledChoices;
@@ -43,6 +45,7 @@ export function newSchedule(facts: NodeFacts): NodeSchedule {
     timers: new Map(),
     waiting: [],
     writing: undefined,
+    sharedWrites: 0,
     handling: undefined,
     choices: new ScheduledChoices(),
     operating: new Set(),
@@ -64,6 +67,7 @@ export function clearAfterCrash(schedule: NodeSchedule): PendingEvent | undefine
   schedule.choices.clear();
   schedule.operating.clear();
   schedule.writing = undefined;
+  schedule.sharedWrites = 0;
   if (handling !== undefined) schedule.waiting.unshift(handling);
   schedule.handling = undefined;
   schedule.waiting = schedule.waiting.filter(({ kind }) => kind === 'arrival');

@@ -15,6 +15,7 @@ import type { State } from '../../model/system/state.ts';
 import { ActiveFaults } from '../faults/active-faults.ts';
 import { planCrash } from '../faults/crash-points.ts';
 import { Injector } from '../faults/injector.ts';
+import { targetsLeader } from '../faults/leader.ts';
 import { nodeOf, type PendingEvent } from '../kernel/pending.ts';
 import { createStreams, type Seed } from '../kernel/random.ts';
 import { toMicroseconds } from '../kernel/sampling.ts';
@@ -295,7 +296,7 @@ export class Simulation {
 
   #handle(pending: PendingEvent): void {
     const timeline = this.#timeline;
-    if (!this.#injectsCrashes && beginsCrash(pending)) return;
+    if (!this.#injectsCrashes && isDroppedInContinuation(this.instance, pending)) return;
     if (pending.at === timeline.now) this.#countAtInstant(pending);
     else this.#startInstant();
     timeline.now = pending.at;
@@ -399,10 +400,12 @@ export class Simulation {
   }
 }
 
-const beginsCrash = (pending: PendingEvent): boolean =>
+/** A continuation begins no crash, and no fault of a leader, which might wait for one forever. */
+const isDroppedInContinuation = (instance: Instance, pending: PendingEvent): boolean =>
   pending.kind === 'fault' &&
   pending.moment === 'begin' &&
-  ['crash', 'kill', 'terminate', 'reset', 'error'].includes(pending.occurrence.fault.fault);
+  (['crash', 'kill', 'terminate', 'reset', 'error'].includes(pending.occurrence.fault.fault) ||
+    targetsLeader(instance, pending.occurrence.fault));
 
 const readsClock = ({ processes, families }: NodeDefinition): boolean =>
   [...processes, ...families.values()].some(({ process }) => process.clock === true);

@@ -18,6 +18,8 @@ export class InertFaults {
   readonly #watched = new Map<LastingFault, LinkList | undefined>();
   /** For each fault of a clock, the earliest time at which it can matter. */
   readonly #dueUs = new Map<Fault, number>();
+  /** For each fault of `leader`, its copies with the nodes that it has struck. */
+  readonly #resolved = new Map<Fault, readonly Fault[]>();
 
   constructor({ nodes }: Instance) {
     this.#nodes = nodes;
@@ -25,12 +27,19 @@ export class InertFaults {
 
   /** The faults of the schedule that have touched nothing so far. */
   among(schedule: Schedule, nowUs: number): Schedule {
-    return schedule.filter(
-      (fault) =>
-        fault.fault !== 'heal' &&
-        !this.#touched.has(fault) &&
-        (this.#dueUs.get(fault) ?? Infinity) > nowUs,
-    );
+    const isInert = (fault: Fault): boolean =>
+      fault.fault !== 'heal' &&
+      !this.#touched.has(fault) &&
+      (this.#dueUs.get(fault) ?? Infinity) > nowUs &&
+      (this.#resolved.get(fault)?.every(isInert) ?? true);
+    return schedule.filter(isInert);
+  }
+
+  /** A copy of the fault for this node, whose effects count for the original. */
+  resolve<T extends Fault>(fault: T, node: string): T {
+    const copy = { ...fault, node };
+    this.#resolved.set(fault, [...(this.#resolved.get(fault) ?? []), copy]);
+    return copy;
   }
 
   watch(fault: LastingFault, links: LinkList | undefined): void {

@@ -7,7 +7,6 @@
 import type { NodeId } from '../../model/machine/effects.ts';
 import type { Decision } from '../../model/relation/decision.ts';
 import type {
-  CrashFault,
   Fault,
   HealFault,
   HoldFault,
@@ -21,7 +20,7 @@ import type {
 import type { Instance } from '../../model/system/instance.ts';
 import type { View } from '../../model/system/view.ts';
 import type { NodeClock } from '../kernel/clock.ts';
-import type { PendingFault } from '../kernel/pending.ts';
+import { type PendingFault, rescheduled } from '../kernel/pending.ts';
 import type { Streams } from '../kernel/random.ts';
 import { toMicroseconds } from '../kernel/sampling.ts';
 import type { Timeline } from '../kernel/timeline.ts';
@@ -63,6 +62,7 @@ export class Injector {
   readonly #shiftedClocks = new Set<Occurrence>();
   /** Restarts that a process triggers with a mark. */
   readonly #restartsOnMark: RestartFault[] = [];
+  readonly #crashedLeaders: NodeId[] = [];
   #isHealed = false;
 
   constructor(instance: Instance, active: ActiveFaults, streams: Streams, timeline: Timeline) {
@@ -116,13 +116,15 @@ export class Injector {
    * Starts or ends a fault. Execute each action before taking the next, because later ones depend on it. `view`
    * returns the current state, for partitions that depend on it.
    */
-  *handle({ occurrence, moment, at }: PendingFault, view: () => View): Actions {
+  *handle(pending: PendingFault, view: () => View): Actions {
+    const { occurrence, moment, at } = pending;
     const { fault } = occurrence;
     if (isProcessFault(fault)) return yield* this.#handleProcessFault(fault, moment);
     if (this.#isHealed) return;
-    if (fault.fault === 'crash') {
-      if (targetsLeader(this.#instance, fault)) yield* this.#crashLeader(fault, at, view);
-      else if (moment === 'begin') yield { type: 'crash', fault };
+    if (targetsLeader(this.#instance, fault)) {
+      if (moment === 'begin') yield* this.#strikeLeader(pending, view);
+    } else if (fault.fault === 'crash') {
+      if (moment === 'begin') yield { type: 'crash', fault };
       else yield { type: 'restart', node: fault.node };
     } else if (fault.fault === 'restart') {
       const { node, mark } = fault;
@@ -156,21 +158,33 @@ export class Injector {
     }
   }
 
-  /** If there is no leader, the crash waits until there is one. */
-  *#crashLeader(fault: CrashFault, at: number, view: () => View): Actions {
-    const [node] = currentLeaders(this.#instance, view());
-    if (node !== undefined) {
-      this.#active.inert.touch(fault);
-      yield { type: 'crash', fault: { ...fault, node } };
-    } else {
-      const retryAt = at + toMicroseconds(1);
-      this.#timeline.schedule({
-        at: retryAt,
-        kind: 'fault',
-        occurrence: { fault },
-        moment: 'begin',
-      });
+  /** If there is no leader, the fault waits for one. It then stays with that node for its whole length. */
+  *#strikeLeader(pending: PendingFault, view: () => View): Actions {
+    const {
+      at,
+      occurrence: { fault },
+    } = pending;
+    const eventOn = (node: NodeId): PendingFault => ({
+      at,
+      kind: 'fault',
+      occurrence: { fault: this.#active.inert.resolve(fault, node) },
+      moment: 'begin',
+    });
+    // A node that is down does not lead, so a plain restart is for those that crashed as leaders.
+    if (fault.fault === 'restart' && fault.mark === undefined) {
+      for (const node of this.#crashedLeaders.splice(0)) yield* this.handle(eventOn(node), view);
+      return;
     }
+    const [node] = currentLeaders(this.#instance, view());
+    if (node === undefined)
+      return this.#timeline.schedule(rescheduled(pending, at + toMicroseconds(1)));
+    if (fault.fault === 'crash') this.#crashedLeaders.push(node);
+    const begin = eventOn(node);
+    const forMs =
+      fault.fault === 'restart' ? (fault.takesMs ?? 0) : isLasting(fault) ? fault.forMs : undefined;
+    if (forMs !== undefined)
+      this.#timeline.schedule({ ...begin, at: at + toMicroseconds(forMs), moment: 'end' });
+    yield* this.handle(begin, view);
   }
 
   *#begin(occurrence: Occurrence, at: number, view: () => View): Actions {

@@ -1,4 +1,4 @@
-/** Resolves the crash target `leader` to the node that is the leader when the fault begins. */
+/** Resolves the target `leader` to the node that is the leader when the fault begins. */
 import { UserError } from '../../model/data/errors.ts';
 import { type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Fault } from '../../model/situation/faults.ts';
@@ -6,11 +6,11 @@ import type { Instance } from '../../model/system/instance.ts';
 import type { View } from '../../model/system/view.ts';
 import { livenessOf } from '../verdicts/unfinished.ts';
 
-/** Whether the crash targets the current leader. A node whose id is `leader` takes precedence. */
+/** Whether the fault targets the current leader. A node whose id is `leader` takes precedence. */
 export const targetsLeader = ({ nodes }: Instance, fault: Fault): boolean =>
-  fault.fault === 'crash' && fault.node === 'leader' && nodes.every(({ id }) => id !== 'leader');
+  'node' in fault && fault.node === 'leader' && nodes.every(({ id }) => id !== 'leader');
 
-export function validateLeaderCrash(instance: Instance, fault: Fault, name: string): void {
+export function validateLeaderFault(instance: Instance, fault: Fault, name: string): void {
   const { system } = instance;
   if (!declaresLeaders(instance))
     throw new UserError(
@@ -19,7 +19,7 @@ export function validateLeaderCrash(instance: Instance, fault: Fault, name: stri
     );
   if ('point' in fault && fault.point !== undefined)
     throw new UserError(
-      `${name}: a crash of "leader" cannot use \`point\`; give a time with atMs, or name a specific node`,
+      `${name}: a ${fault.fault} of "leader" cannot use \`point\`; give a time with atMs, or name a specific node`,
       'invalid-faults',
     );
 }

@@ -28,18 +28,16 @@ import {
   type Field,
   isProcessFault,
 } from './catalogue.ts';
-import { targetsLeader, validateLeaderCrash } from './leader.ts';
+import { targetsLeader, validateLeaderFault } from './leader.ts';
 import { validateProcessFault } from './process-faults.ts';
 
 /** Returns the schedule if it is valid for the system. Throws a {@link UserError} otherwise. */
 export function validateSchedule(instance: Instance, schedule: Schedule): Schedule {
   validateFaults(schedule);
   for (const [index, fault] of schedule.entries()) {
-    if (targetsLeader(instance, fault)) {
-      validateLeaderCrash(instance, fault, faultLabel(fault, index));
-      continue;
-    }
-    validateNodes(instance, fault);
+    if (targetsLeader(instance, fault))
+      validateLeaderFault(instance, fault, faultLabel(fault, index));
+    else validateNodes(instance, fault);
     if (isProcessFault(fault)) validateProcessFault(instance, fault, faultLabel(fault, index));
     else if (fault.fault === 'error') validateBrownout(instance, fault, faultLabel(fault, index));
     if ('shape' in fault && fault.shape === 'primaries' && instance.system.primaries === undefined)

@@ -155,6 +155,11 @@ export class MetricsRecorder {
     this.#node(node).timersFired++;
   }
 
+  /** Forced writes that share an fsync count as one. */
+  savedFsyncs(node: number, count: number): void {
+    if (!this.#isClosed) this.#node(node).writes.forced -= count;
+  }
+
   isWriting(node: number, isWriting: boolean, atUs: number): void {
     if (this.#isClosed) return;
     this.#disks[node] ??= new DiskRecorder();

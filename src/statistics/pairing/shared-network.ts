@@ -5,21 +5,29 @@ import type { NodeId } from '../../model/machine/effects.ts';
 import type { Fault, LinkChoice, Schedule } from '../../model/situation/faults.ts';
 import type { Latency, LinkRule } from '../../model/situation/latency.ts';
 import type { Instance } from '../../model/system/instance.ts';
+import { placedOn } from '../../simulator/events/placement.ts';
 import { targetsLeader } from '../../simulator/faults/leader.ts';
 import { validateSchedule } from '../../simulator/faults/schedule.ts';
 import type { Pair } from './counterparts.ts';
 import { rejectionOf } from './rejection.ts';
 
-export function sharedLatency({ second, nodes, report }: Pair, latency: Latency): Latency {
+export function sharedLatency({ first, second, nodes, report }: Pair, latency: Latency): Latency {
   if (latency.kind !== 'regions') return latency;
   const places = Object.fromEntries(
-    Object.entries(latency.places).flatMap(([id, region]) =>
+    Object.entries(placedOn(first, latency).places).flatMap(([id, region]) =>
       nodes.has(id) ? [[nodes.get(id), region]] : [],
     ),
   );
   const otherwise = latency.otherwise ?? (Object.values(latency.places)[0] as string);
   const matched = new Set(nodes.values());
-  const others = second.nodes.map(({ id }) => id).filter((id) => !matched.has(id));
+  const others: NodeId[] = [];
+  for (const { id } of second.nodes) {
+    if (matched.has(id)) continue;
+    // The map may place orchestrators that only the second system has.
+    const own = placedOn(second, latency).places;
+    if (Object.hasOwn(own, id)) places[id] = own[id];
+    else others.push(id);
+  }
   if (others.length > 0) report(`The second system has ${joinWithAnd(others)} in ${otherwise}.`);
   return { ...latency, places, otherwise };
 }

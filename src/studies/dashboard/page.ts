@@ -1,7 +1,7 @@
 /** The dashboard of a run as one HTML file. Its size depends on the number of services, not on that of requests. */
 
 import { formatDuration } from '../../model/data/format-duration.ts';
-import { describeCut, describeDefault } from '../../model/system/caveats.ts';
+import { describeCut, describeDefault, describeSplitBrain } from '../../model/system/caveats.ts';
 import { formatCount } from '../../reports/page/cells.ts';
 import {
   type Block,
@@ -60,6 +60,7 @@ export async function dashboardPage(
     paragraph(summary(run), 'lead'),
     ...(parameters.length > 0 ? [paragraph(parameters.join(' '), 'note')] : []),
     list([
+      ...(run.splitBrain ? [describeSplitBrain(run.splitBrain)] : []),
       ...run.inertFaults.map(inertSentence),
       ...findings(run, dashboard),
       ...alertFindings(run, dashboard),

@@ -1,6 +1,11 @@
 /** What a sweep has found, in sentences: violations first, then the answer to the objectives, then what limits it. */
 
-import { describeCut, describeDefault, mergeCaveats } from '../../model/system/caveats.ts';
+import {
+  describeCut,
+  describeDefault,
+  describeSplitBrain,
+  mergeCaveats,
+} from '../../model/system/caveats.ts';
 import { lateWritesClause, mergeLateWrites } from '../../model/system/late-writes.ts';
 import type { Verdict } from '../../model/system/property.ts';
 import { describeInertRuns } from '../../reports/story/inert-text.ts';
@@ -52,13 +57,18 @@ function lateWrites(result: SweepResult): readonly SweepFinding[] {
 
 function caveats(result: SweepResult): readonly SweepFinding[] {
   const measured = [...result.settings, ...(result.confirmation ? [result.confirmation] : [])];
-  const { cut, defaults } = mergeCaveats(measured);
+  const { cut, defaults, splitBrain } = mergeCaveats(measured);
   const findings: SweepFinding[] = [];
   if (cut !== undefined) {
     const affected = measured.filter((one) => one.cut);
     const subject =
       affected.length < measured.length ? `With ${namesOf(result, affected)}, a run` : 'A run';
     findings.push({ label: 'Cut', tone: 'unknown', text: describeCut(cut, subject) });
+  }
+  if (splitBrain !== undefined) {
+    const affected = measured.filter((one) => one.splitBrain);
+    const text = describeSplitBrain(splitBrain, `With ${namesOf(result, affected)}, a run`);
+    findings.push({ label: 'Warning', tone: 'unknown', text });
   }
   if (defaults) findings.push({ label: 'Defaults', text: defaults.map(describeDefault).join(' ') });
   return findings;

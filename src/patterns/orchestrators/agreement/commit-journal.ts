@@ -3,8 +3,13 @@ import { constant } from '../../../model/data/distribution.ts';
 import { type NodeId, send } from '../../../model/machine/effects.ts';
 import { defineProcess } from '../../../model/machine/process.ts';
 import { rowOf } from '../../services/table.ts';
-import { type CommitProtocol, threePhaseCommit, twoPhaseCommit } from './commit-protocols.ts';
-import type { Coordination } from './coordination.ts';
+import {
+  type CommitProtocol,
+  threePhaseCommit,
+  twoPhaseCommit,
+  voteTimeoutMs,
+} from './commit-protocols.ts';
+import type { CommittedLog, Coordination } from './coordination.ts';
 import { groupServer } from './group.ts';
 import type { GroupContext, GroupInput } from './group-rules.ts';
 import { phiElectionTimeout, phiInput } from './suspicion.ts';
@@ -12,6 +17,7 @@ import {
   emptyLogState,
   type GroupRecord,
   keyOf,
+  type LogState,
   recoverLogState,
   type Transaction,
 } from './transactions.ts';
@@ -21,10 +27,9 @@ function commitCoordination(protocol: CommitProtocol): Coordination {
   return {
     propose: (command) => send('server', { type: 'PROPOSE', command }),
     families: protocol.families,
-    logOf: (server) => {
-      const { log } = (server as GroupContext).known;
-      return { length: log.size, at: (index) => keyOf(rowOf(log, String(index)) as Transaction) };
-    },
+    vote: { timeoutMs: voteTimeoutMs, fsyncs: 2 },
+    logOf: (server) => committedLog((server as GroupContext).known),
+    logOnDisk: (records) => committedLog(recoverLogState(records as readonly GroupRecord[])),
     server: (self, nodes, options) => {
       const { electionMinMs, electionMaxMs, heartbeatMs, epochs, detector } = options;
       const logState = emptyLogState;
@@ -49,7 +54,7 @@ function commitCoordination(protocol: CommitProtocol): Coordination {
               ? phiElectionTimeout(defaultTimeout, staggerMs, staggerMs)
               : defaultTimeout,
           heartbeat: constant(heartbeatMs > 0 ? heartbeatMs : electionMinMs),
-          again: constant(100),
+          again: constant(100 * options.scale),
         },
         ...(detector === 'phi' && { clock: true }),
         suspects: { silence: ({ context }) => suspectedLeader(context.members, self) },
@@ -62,6 +67,11 @@ function commitCoordination(protocol: CommitProtocol): Coordination {
     },
   };
 }
+
+const committedLog = ({ log }: LogState): CommittedLog => ({
+  length: log.size,
+  at: (index) => keyOf(rowOf(log, String(index)) as Transaction),
+});
 
 /**
  * The node that this orchestrator's failure detector watches: the leader, which is the first member in its view of the

@@ -20,7 +20,7 @@ import { leaderOf } from '../../../protocols/commit/three-phase-commit/terminati
 import * as twoPhase from '../../../protocols/commit/two-phase-commit/coordinator.ts';
 import * as twoPhaseParticipant from '../../../protocols/commit/two-phase-commit/participant.ts';
 import { missingVoters } from '../../../protocols/commit/votes.ts';
-import type { Timing } from './coordination.ts';
+import type { Tuning } from './coordination.ts';
 
 /** A notification that a coordinator or a participant of this node has decided. */
 export interface DecidedMessage {
@@ -38,7 +38,7 @@ export interface TransactionSites {
 
 export interface CommitProtocol {
   /** The protocol's processes on a node, with one instance per transaction. */
-  families(timing: Timing): { readonly coordinator: Family; readonly participant: Family };
+  families(tuning: Tuning): { readonly coordinator: Family; readonly participant: Family };
   /** Builds a coordinator's input. `isRecovering` is true if the coordinator had crashed or was abandoned earlier. */
   coordinatorInput(sites: TransactionSites, isRecovering: boolean): unknown;
   participantInput(
@@ -50,6 +50,8 @@ export interface CommitProtocol {
   /** Whether the remaining orchestrators can continue when one is unresponsive. */
   readonly toleratesUnresponsive: boolean;
 }
+
+export const voteTimeoutMs = 100;
 
 type PendingCall = { readonly context: { readonly awaiting?: readonly Address[] } };
 
@@ -90,7 +92,7 @@ const unresponsiveParticipants = ({ context }: { readonly context: twoPhase.Coor
 /** Every orchestrator takes part in every transaction. */
 export const twoPhaseCommit: CommitProtocol = {
   toleratesUnresponsive: false,
-  families: () => ({
+  families: ({ scale }) => ({
     coordinator: defineFamily({
       machine: twoPhase.coordinator.provide({
         actions: {
@@ -99,7 +101,7 @@ export const twoPhaseCommit: CommitProtocol = {
           markAbort: reportDecision('abort', unresponsiveParticipants),
         },
       }),
-      delays: { voteTimeout: constant(100), resend: constant(100) },
+      delays: { voteTimeout: constant(voteTimeoutMs * scale), resend: constant(100 * scale) },
       suspects: { voteTimeout: (args) => unresponsiveParticipants(args).map(nodeOfAddress) },
       recover: (records, input) => {
         const recoveredInput = twoPhase.recoveredCoordinator(records, input);
@@ -112,7 +114,7 @@ export const twoPhaseCommit: CommitProtocol = {
     }),
     participant: defineFamily({
       machine: twoPhaseParticipant.participant.provide({ actions: participantActions }),
-      delays: { patience: constant(200), doubt: constant(150) },
+      delays: { patience: constant(200 * scale), doubt: constant(150 * scale) },
       choices: yesVoteChoices,
       recover: twoPhaseParticipant.recoveredParticipant,
     }),
@@ -137,7 +139,7 @@ export const twoPhaseCommit: CommitProtocol = {
 /** An unresponsive node is treated as crashed, and is excluded until it rejoins. */
 export const threePhaseCommit: CommitProtocol = {
   toleratesUnresponsive: true,
-  families: ({ electionMinMs }) => ({
+  families: ({ electionMinMs, scale }) => ({
     coordinator: defineFamily({
       machine: threePhase.coordinator.provide({
         actions: {
@@ -150,10 +152,10 @@ export const threePhaseCommit: CommitProtocol = {
         },
       }),
       delays: {
-        voteTimeout: constant(100),
-        ackTimeout: constant(200),
-        resend: constant(30),
-        announce: constant(100),
+        voteTimeout: constant(voteTimeoutMs * scale),
+        ackTimeout: constant(200 * scale),
+        resend: constant(30 * scale),
+        announce: constant(100 * scale),
       },
       suspects: {
         voteTimeout: ({ context }) => missingVoters(context).map(nodeOfAddress),
@@ -164,12 +166,12 @@ export const threePhaseCommit: CommitProtocol = {
     participant: defineFamily({
       machine: threePhaseParticipant.provide({ actions: participantActions }),
       delays: {
-        patience: constant(200),
+        patience: constant(200 * scale),
         suspicion: constant(electionMinMs),
-        inquiry: constant(60),
-        answerTimeout: constant(200),
-        resend: constant(30),
-        announce: constant(100),
+        inquiry: constant(60 * scale),
+        answerTimeout: constant(200 * scale),
+        resend: constant(30 * scale),
+        announce: constant(100 * scale),
       },
       suspects: {
         suspicion: ({ context }) => [nodeOfAddress(leaderOf(context, context.epoch))],

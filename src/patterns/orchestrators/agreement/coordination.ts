@@ -19,6 +19,12 @@ export interface Timing {
   readonly epochs: number;
 }
 
+export interface Tuning extends Timing {
+  /** The factor for the timers that have no option of their own. */
+  readonly scale: number;
+  readonly groupCommit: boolean;
+}
+
 /** A server's committed log: its length, and the entry at each index, from 1. */
 export interface CommittedLog {
   readonly length: number;
@@ -32,9 +38,15 @@ export interface Coordination {
    * The process `server` of a node. It notifies the process `journal` when it becomes leader and when an entry is
    * committed.
    */
-  server(self: NodeId, nodes: readonly NodeId[], timing: Timing): Process;
+  server(self: NodeId, nodes: readonly NodeId[], tuning: Tuning): Process;
   /** Reads the committed log from the context of the server. */
   logOf(server: unknown): CommittedLog;
+  /** Reads it from the records of a server that is down, if they say what is committed. */
+  logOnDisk?(records: readonly unknown[]): CommittedLog;
+  /** Set if the server batches its commands only with `groupCommit`. */
+  readonly groupCommitBy?: 'protocol';
+  /** For atomic commit: the default time for all votes, and the forced writes in series within it. */
+  readonly vote?: { readonly timeoutMs: number; readonly fsyncs: number };
   /** Processes that the server starts. */
-  families?(timing: Timing): Readonly<Record<string, Family>>;
+  families?(tuning: Tuning): Readonly<Record<string, Family>>;
 }

@@ -7,6 +7,7 @@ import { quorumSizes } from '../../../protocols/consensus/paxos/quorums.ts';
 import { leadingActions } from '../../../protocols/logs/multi-paxos/leading.ts';
 import { learningActions } from '../../../protocols/logs/multi-paxos/learning.ts';
 import { server } from '../../../protocols/logs/multi-paxos/server.ts';
+import { emptyBatch } from '../../../protocols/logs/multi-paxos/server-state.ts';
 import { recoveredServer } from '../../../protocols/logs/multi-paxos/slots.ts';
 import type { BecameLeader, Command, Committed } from '../journal.ts';
 import type { Coordination } from './coordination.ts';
@@ -44,6 +45,7 @@ const machine = server.provide({
 const addressOf = (node: NodeId): string => `${node}/server`;
 
 export const paxosCoordination: Coordination = {
+  groupCommitBy: 'protocol',
   logOf: (server) => {
     const { log } = server as { readonly log: readonly unknown[] };
     return { length: log.length, at: (slot) => log[slot - 1] };
@@ -61,6 +63,7 @@ export const paxosCoordination: Coordination = {
       ballots: epochs,
       ...quorumSizes(nodes.length, { phase1Quorum: 0, phase2Quorum: 0 }),
       ...phiInput(options),
+      ...(options.groupCommit && { batch: emptyBatch }),
     };
     return defineProcess({
       machine,
@@ -71,7 +74,7 @@ export const paxosCoordination: Coordination = {
             ? phiElectionTimeout(defaultTimeout, 0, maxTimeoutMs - electionMinMs)
             : defaultTimeout,
         heartbeat: constant(heartbeatMs > 0 ? heartbeatMs : electionMinMs),
-        resend: constant(100),
+        resend: constant(100 * options.scale),
       },
       ...(detector === 'phi' && { clock: true }),
       recover: (records) => ({ ...input, recovered: recoveredServer(records) }),

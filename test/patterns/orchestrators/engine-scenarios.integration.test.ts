@@ -1,0 +1,192 @@
+// One timeout and one scenario serve every engine.
+import { constant, type Fault, type Run, regions, replay, run, runFileOf } from 'counterpoint';
+import { twoPhaseCommit } from 'counterpoint/protocols';
+import { describe, expect, test } from 'vitest';
+import { caveatEntries } from '../../../src/cli/output/incident-output.ts';
+import { design, designWith, engines, load, replicated, runOn } from './engine-design.ts';
+
+const timeout = 'engine.timeoutMs';
+const namedTimeout = ({ defaults }: Run) =>
+  defaults?.find(({ option }) => option === timeout)?.text;
+const crashAt = (atMs: number): Fault => ({ fault: 'crash', node: 'leader', atMs });
+const takeoversMs = ({ trace }: Run) =>
+  trace.flatMap(({ atUs = 0, effects }) =>
+    effects.some((effect) => effect.type === 'mark' && effect.name === 'took-over')
+      ? atUs / 1000
+      : [],
+  );
+const world = regions(
+  { orchestrator2: 'eu-west-1', orchestrator3: 'ap-southeast-1' },
+  { otherwise: 'us-east-1' },
+);
+
+describe('the timeout', () => {
+  // The last heartbeat is up to a third of a timeout old, and the successor waits one to two timeouts.
+  test.each(['raft', 'paxos', '3pc'])('scales the failover of %s', (engine) => {
+    for (const ms of [150, 1500, 15_000]) {
+      const result = runOn(engine, {
+        parameters: { [timeout]: ms },
+        faults: [crashAt(4 * ms)],
+        horizonMs: 8 * ms,
+        trace: true,
+      });
+      const failover = (takeoversMs(result)[1] as number) / ms - 4;
+      expect(failover).toBeGreaterThan(2 / 3);
+      expect(failover).toBeLessThan(3);
+      expect(namedTimeout(result)).toBeUndefined();
+    }
+  });
+
+  test('of a design makes orders late, and the parameter overrides it', () => {
+    const slow = designWith({ engine: { timeoutMs: 2000 } });
+    const options = {
+      faults: [crashAt(3000)],
+      workload: load('single', 10, 2500, 4000),
+      horizonMs: 9000,
+    };
+    const [usual, late] = [runOn('raft', options), runOn('raft', options, slow)];
+    expect(usual.metrics.endToEnd?.late).toBe(0);
+    expect(late.metrics.endToEnd?.late).toBeGreaterThan(0);
+    expect(namedTimeout(late)).toBeUndefined();
+    expect(runOn('raft', { ...options, parameters: { [timeout]: 150 } }, slow).digest).toBe(
+      usual.digest,
+    );
+  });
+
+  test.each(replicated)(
+    'is named after a crash of the leader of %s, and never raised for a fault',
+    (engine) => {
+      expect(namedTimeout(runOn(engine))).toBeUndefined();
+      expect(namedTimeout(runOn(engine, { faults: [crashAt(500)] }))).toContain('150 ms');
+      const delayed = runOn(engine, {
+        faults: [{ fault: 'delay', by: constant(400), forMs: 1000 }],
+      });
+      expect(delayed.parameters).not.toHaveProperty([timeout]);
+    },
+  );
+
+  test.each(replicated)('lets %s finish at any declared latency', (engine) => {
+    for (const [oneWayMs, fsyncMs] of [
+      [47, 2],
+      [49, 2],
+      [72, 2],
+      [74, 2],
+      [300, 2],
+      [1, 35],
+      [1, 48],
+      [1, 73],
+      [1, 200],
+    ] as const) {
+      const result = runOn(engine, {
+        latency: constant(oneWayMs),
+        forceLatency: constant(fsyncMs),
+        horizonMs: 70 * (oneWayMs + fsyncMs),
+      });
+      const label = `${oneWayMs} ms, fsync ${fsyncMs} ms`;
+      expect.soft(result.metrics.operations.returned, label).toBe(3);
+      expect.soft(result.splitBrain, label).toBeUndefined();
+    }
+  });
+
+  test('is recorded and named if it was raised, and stays if a majority is near', () => {
+    const result = runOn('2pc', { latency: world, trace: true });
+    expect(namedTimeout(result)).toContain(`${result.parameters[timeout]} ms`);
+    expect(replay(design, runFileOf(result)).same).toBe(true);
+    expect(runOn('raft', { latency: world }).parameters).not.toHaveProperty([timeout]);
+  });
+
+  test("leaves a design's own parameter alone, and rejects what cannot be one", () => {
+    const own = designWith({ parameters: { timeoutMs: 1, [timeout]: 9000 } });
+    expect(runOn('raft', { parameters: { [timeout]: 8000 } }, own).digest).toBe(
+      runOn('raft').digest,
+    );
+    expect(() => runOn('raft', { parameters: { [timeout]: 0 } })).toThrow(timeout);
+    expect(() => designWith({ engine: { timeoutMs: -1 } })).toThrow(`${timeout} is -1`);
+    expect(() => designWith({ engine: 'raft' })).toThrow('--set engine=raft');
+    expect(() => run(twoPhaseCommit, { seed: 1, parameters: { [timeout]: 5 } as never })).toThrow(
+      'no orchestrator',
+    );
+  });
+});
+
+describe('a fault of the leader', () => {
+  const span = { atMs: 400.1, forMs: 400 };
+  const kinds = [
+    { fault: 'pause' },
+    { fault: 'slow', factor: 5 },
+    { fault: 'slow-disk', factor: 5 },
+    { fault: 'lost-force' },
+    { fault: 'failed-write' },
+    { fault: 'read-error' },
+    { fault: 'clock-offset', byMs: 100 },
+    { fault: 'clock-drift', rate: 2 },
+    { fault: 'clock-jump', byMs: 100 },
+    { fault: 'clock-strobe', byMs: 100, periodMs: 70 },
+  ].map((kind) => [{ ...kind, ...span }]);
+  const restarts = [
+    [
+      { fault: 'crash', atMs: 400 },
+      { fault: 'restart', atMs: 900 },
+    ],
+  ];
+
+  test.each(engines)('equals that of the node that leads %s', (engine) => {
+    const leader = engine === 'central' ? 'orchestrator' : 'orchestrator1';
+    for (const schedule of engine === 'raft' ? [...kinds, ...restarts] : kinds.slice(0, 1)) {
+      const [byRole, byName] = ['leader', leader].map((node) => {
+        const faults = schedule.map((fault) => ({ ...fault, node }) as Fault);
+        const { digest, inertFaults } = runOn(engine, {
+          faults,
+          workload: load('single', 10, 300, 800),
+          horizonMs: 1500,
+        });
+        return [digest, inertFaults.length];
+      });
+      expect(byRole, schedule[0]?.fault).toEqual(byName);
+    }
+  });
+
+  test('waits for a leader, and follows the leadership when it repeats', () => {
+    const pause: Fault = {
+      fault: 'pause',
+      node: 'leader',
+      forMs: 500,
+      repeat: { everyMs: 1000, times: 2 },
+    };
+    expect(takeoversMs(runOn('raft', { faults: [pause], trace: true }))).toHaveLength(3);
+  });
+
+  test('has no effect if nobody ever leads', () => {
+    const pause: Fault = { fault: 'pause', node: 'leader', atMs: 20, forMs: 10 };
+    expect(runOn('central', { faults: [crashAt(5), pause] }).inertFaults).toEqual([pause]);
+  });
+});
+
+test.each(engines)('one map of regions places %s', (engine) => {
+  const { verdict, metrics } = runOn(engine, { latency: world, horizonMs: 8000 });
+  expect([verdict, metrics.operations.returned]).toEqual(['holds', 3]);
+});
+
+test('orchestrator1 stands for the central orchestrator, and a misspelt node is rejected', () => {
+  const digestWith = (node: string) =>
+    runOn('central', { latency: regions({ [node]: 'eu-west-1' }, { otherwise: 'us-east-1' }) })
+      .digest;
+  expect(digestWith('orchestrator1')).toBe(digestWith('orchestrator'));
+  expect(digestWith('orchestrator1')).not.toBe(digestWith('orchestrator2'));
+  expect(() => digestWith('orchestratr1')).toThrow('has no node');
+});
+
+test.each(replicated)('a partition is reported as a split brain only for 3PC: %s', (engine) => {
+  const links = ['orchestrator2', 'orchestrator3'].flatMap((peer) => [
+    ['orchestrator1', peer] as const,
+    [peer, 'orchestrator1'] as const,
+  ]);
+  const partition: Fault = { fault: 'partition', links, atMs: 400, forMs: 1000 };
+  const crash: Fault = { fault: 'crash', node: 'orchestrator1', atMs: 1300 };
+  for (const faults of [[partition], [partition, crash], [crash]]) {
+    const result = runOn(engine, { faults, workload: load('single', 10, 300, 1300) });
+    expect(String(caveatEntries(result, 'holds')).includes('split brain')).toBe(
+      engine === '3pc' && faults.includes(partition),
+    );
+  }
+});
