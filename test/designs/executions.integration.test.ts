@@ -176,9 +176,10 @@ test('each of many idempotency keys expires once, and the run keeps its digests'
     processes: ({ tally }) => ({ buy: workflow(numbers(40), () => tally.add()) }),
   });
   const faults = [{ fault: 'crash', node: 'tally', atMs: 1200, forMs: 10 }] as const;
-  const done = run(system, { seed: 1, workload: requests(40, 'buy'), faults });
+  const parameters = { 'engine.groupCommit': false } as never;
+  const done = run(system, { seed: 1, workload: requests(40, 'buy'), faults, parameters });
   expect(done.end.records('tally/desk').durable).toEqual([{ state: { count: 40 }, results: {} }]);
-  // Regression pins, from a build that kept the results in a plain record.
+  // Regression pins, from a build that kept the results in a plain record and had no group commit.
   expect([done.digest, done.stateDigest]).toEqual(['e367a7ad4782a93f', '87d7b34163537c48']);
 });
 
