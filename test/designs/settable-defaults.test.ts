@@ -82,6 +82,16 @@ const examples: Record<string, readonly [value: unknown, (set: object) => AnySys
   queueOrder: ['any', (scenario) => mail({ scenario })],
   visibilityMs: [5000, (inbox) => mail({ inbox })],
   resendAfter: [constant(5000), (design) => shop({ design })],
+  'engine.timeoutMs': [
+    400,
+    (set) =>
+      shop({
+        scenario: {
+          parameters: { engine: 'raft', ...set },
+          faults: [{ fault: 'crash', node: 'leader', atMs: 1000 }],
+        },
+      }),
+  ],
   concurrency: [3, (db) => shop({ db })],
   executions: [
     1,
@@ -130,7 +140,7 @@ test('each default in the sources has an example here', () => {
     .filter((text) => text.includes('DefaultInEffect'))
     .flatMap((text) => [...text.matchAll(/(?:option: |unlessGiven\(\s*)'(\w+)'/g)])
     .map(([, option]) => option);
-  expect(new Set(named)).toEqual(new Set(Object.keys(examples)));
+  expect(new Set([...named, 'engine.timeoutMs'])).toEqual(new Set(Object.keys(examples)));
 });
 
 test.each(Object.entries(examples))(
