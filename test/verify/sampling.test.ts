@@ -99,6 +99,10 @@ test.each<VerifyOptions>([{ stages: false }, { randomWalks: false }])(
   },
 );
 
-test('under timed timing, the summary says what to bound', () => {
-  expect(summaryOf({ ...given, timing: 'timed' })).toMatch(/rising bounds do not apply.*ticks=/);
+test('under timed timing, walks find the violation, or the summary says what to bound', () => {
+  const options = { ...given, timing: 'timed' } as const;
+  expect(verify(system, options).sampling?.foundBy).toBe('walks');
+  expect(summaryOf({ ...options, scope: { crashes: 0 } })).toMatch(
+    /rising bounds do not apply.*ticks=/,
+  );
 });

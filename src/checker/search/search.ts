@@ -411,7 +411,7 @@ export function samplePath(parents: Int32List): readonly number[] {
 const maxStepsShown = 6;
 
 /** An error of the user's code, with the steps by which a search has reached it. */
-class ErrorOnPath extends UserError {
+export class ErrorOnPath extends UserError {
   readonly #messageWithAnyPath: string;
 
   constructor({ message, code }: StateError, steps: readonly string[]) {

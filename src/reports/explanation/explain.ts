@@ -31,6 +31,7 @@ import { outlineOf } from './outline.ts';
 import { outlineRows } from './outline-rows.ts';
 import { rowsOf } from './rows.ts';
 import { slice } from './slice.ts';
+import { waitsIn } from './waits.ts';
 
 /**
  * Replays a counterexample or a failed run, and selects the steps that explain it: those that changed what the violated
@@ -137,11 +138,14 @@ export function explainPath(
   const abstract = property === undefined ? [] : abstractParts(property, viewAt(to));
   const lemmas = (instance.system.lemmas ?? []) as readonly Property[];
   const readCalls = callReaderOf(instance.system);
+  const isProtocol = readCalls === undefined && components.size === 0;
+  // The trace of a check has times only under timed timing, which may have been an option.
+  const isTimed = instance.timing === 'timed' || file?.header.origin === 'check';
+  const waits = isProtocol && !isAboutProgress ? waitsIn(path.trace, steps, isTimed) : [];
   const changesOf = (row: readonly number[]) => [
     ...changesIn(row, path, { parts, abstract, components }),
-    ...drops.flatMap(({ step, text }) => (row.includes(step) ? text : [])),
+    ...[...drops, ...waits].flatMap(({ step, text }) => (row.includes(step) ? text : [])),
   ];
-  const isProtocol = readCalls === undefined && components.size === 0;
   // A check has no step to spare, and neither has a run whose steps are all causes.
   const isLong =
     !isComplete ||
