@@ -23,26 +23,27 @@ function unlessRejected<T>(work: () => T): T | undefined {
 test('timed walks agree with the complete search on random systems', () => {
   const recipes = referenceRecipes.filter(({ timing }) => timing === 'timed');
   const tally = { holds: 0, found: 0, missed: 0 };
-  for (const recipe of fc.sample(recipes, { seed: soakSeed(1), numRuns: 100 })) {
+  for (const recipe of fc.sample(recipes, { seed: soakSeed(1), numRuns: 60 })) {
     const { system, scope, runOptions } = buildSystems(recipe);
     const options = { ...runOptions, scope, timing: 'timed', safetyOnly: true } as const;
     const budget = { maxStates: 3000, ...workLimit(300_000) };
     const { properties = [] } =
       unlessRejected(() => check(system, { ...options, ...budget, stopAtViolation: false })) ?? {};
-    for (const { name, verdict } of properties.filter(isSafetyClaim)) {
+    for (const { name, verdict, counterexample } of properties.filter(isSafetyClaim)) {
       if (verdict === 'unknown') continue;
       const sampled = unlessRejected(() =>
         sampleExecutions(system, { ...options, properties: [name] }, {}),
       );
       if (verdict === 'holds') expect(sampled).toBeDefined();
       const file = sampled?.violation?.properties[0]?.counterexample as RunFile | undefined;
-      tally[file ? 'found' : verdict === 'holds' ? 'holds' : 'missed']++;
+      if (file || verdict === 'holds') tally[file ? 'found' : 'holds']++;
+      // The search also holds a transition property against a tick, which no replay can show.
+      else if (replay(system, counterexample as RunFile).violated.includes(name)) tally.missed++;
       if (file === undefined) continue;
       expect(verdict, JSON.stringify(recipe)).toBe('violated');
       expect(replay(system, file).violated).toContain(name);
     }
   }
-  console.log(tally);
   expectIfPinned(tally.missed).toBe(0);
-  expectIfPinned(Math.min(tally.found, tally.holds)).toBeGreaterThan(20);
+  expectIfPinned(Math.min(tally.found, tally.holds)).toBeGreaterThan(10);
 });

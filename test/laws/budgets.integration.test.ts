@@ -80,7 +80,8 @@ test('a search with fewer faults judges no property that the declared scope excl
 test.each([
   [20, 1000, 'violated'],
   [3, 1000, 'holds'],
-  [20, 5, 'unknown'],
+  [20, 5, 'violated'],
+  [3, 5, 'unknown'],
 ])(
   'after a fuzzed violation, a declared scope of %i ticks with %i states gives %s',
   (ticks, maxStates, verdict) => {

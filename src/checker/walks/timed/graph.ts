@@ -70,6 +70,8 @@ export class TimedGraph {
       });
       pollBudget(8 + 2 * enabled.length);
       for (const step of enabled) {
+        // A tick changes nothing that a property sees, and is no step of a run file.
+        if (isTick(step)) continue;
         const violated = this.#violatedAt(step.target, state);
         if (violated !== undefined) return { start, steps: [...steps, step], violated };
       }
