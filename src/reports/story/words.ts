@@ -61,7 +61,8 @@ function describeRecord(record: unknown, maxLength: number): string {
 /** Formats a mark (an instrumentation event), such as `decided: commit`, `voted: not yes` or `uncertain`. */
 export function formatMark(name: string, data: unknown): string {
   if (data === undefined) return name;
-  if (typeof data !== 'object' || data === null) return `${name}: ${formatPayloadValue(data)}`;
+  if (typeof data !== 'object' || data === null || Array.isArray(data))
+    return `${name}: ${formatPayloadValue(data)}`;
   const entries = Object.entries(data);
   const [first] = entries;
   // Omit the name of a single field, which would be redundant, as in `decided (decision commit)`.
