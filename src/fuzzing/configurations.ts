@@ -109,12 +109,17 @@ function configurationOf(system: AnySystem, options: ScenarioOptions): Configura
       // Takes the largest of a few sampled workloads, since a random subset of the operations is often too small to
       // expose a bug.
       const runs = fc.sample(arbitrary, { seed, numRuns: order === 'any' ? 3 : 1, unbiased: true });
-      const sizeOf = ({ operations = [] }: GeneratedRun): number => operations.length;
-      const run = runs.reduce((best, next) => (sizeOf(next) > sizeOf(best) ? next : best));
+      const run = busiestRun(runs);
       if (order === 'declared' || run.operations === undefined) return run;
       return { ...run, operations: specializeClients(run.operations, random) };
     },
   };
+}
+
+/** The first of the runs with the most operations. */
+export function busiestRun(runs: readonly GeneratedRun[]): GeneratedRun {
+  const sizeOf = ({ operations = [] }: GeneratedRun): number => operations.length;
+  return runs.reduce((best, next) => (sizeOf(next) > sizeOf(best) ? next : best));
 }
 
 /**

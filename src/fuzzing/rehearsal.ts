@@ -30,15 +30,25 @@ export function rehearse(
   run: GeneratedRun,
   isAwaited: (effect: Executed, atMs: number) => boolean,
 ): { readonly atMs: number } | undefined {
+  const horizonMs = rehearsalTimeouts * timeoutMs;
+  return rehearseWithin(instance, { ...run, horizonMs }, maxRehearsedEffects, isAwaited);
+}
+
+/** Like `rehearse`, up to the run's own horizon. */
+export function rehearseWithin(
+  instance: Instance,
+  run: GeneratedRun,
+  maxEffects: number,
+  isAwaited: (effect: Executed, atMs: number) => boolean,
+): { readonly atMs: number } | undefined {
   let moment: { readonly atMs: number } | undefined;
   let effects = 0;
   const effect = (executed: Executed, _: NodeId, atUs: number): void => {
     if (isAwaited(executed, atUs / 1000)) moment = { atMs: atUs / 1000 };
-    if (moment !== undefined || ++effects > maxRehearsedEffects) throw new Error('rehearsed');
+    if (moment !== undefined || ++effects > maxEffects) throw new Error('rehearsed');
   };
   try {
-    const horizonMs = rehearsalTimeouts * timeoutMs;
-    simulate(instance.system, { ...run, horizonMs, listener: { effect } }, false);
+    simulate(instance.system, { ...run, listener: { effect } }, false);
   } catch {
     return moment;
   }

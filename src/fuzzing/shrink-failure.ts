@@ -7,9 +7,10 @@ import { situationOf } from '../simulator/run-settings.ts';
 import { untilLastWrite } from '../simulator/verdicts/judged-execution.ts';
 import { stuckStateOf } from '../simulator/verdicts/progress.ts';
 import { attempt, tracedAttempt } from './attempt.ts';
+import { isTimedProtocol } from './extra-batches.ts';
 import type { Batch } from './portfolio.ts';
 import { type GeneratedRun, type ScenarioOptions, scenarios } from './scenarios.ts';
-import { maxContinuedSteps, minimize, smallerRuns } from './shrink-steps.ts';
+import { earlierRuns, maxContinuedSteps, minimize, smallerRuns } from './shrink-steps.ts';
 import { shrinkWalk } from './shrink-walk.ts';
 import type { Failure } from './strategy.ts';
 import { type Counterexample, counterexampleOfRun } from './violation.ts';
@@ -66,6 +67,12 @@ export function shrinkFailure(
       fails,
       maxTries.nemesis,
     );
+    // Where times matter, the idle steps before a fault cannot be removed one by one, so the fault moves earlier.
+    if (isTimedProtocol(instance) || batch.extra !== undefined) {
+      const stillFails = budgetedTest();
+      const earliest = minimize(smallest, earlierRuns, stillFails, maxTries.nemesis);
+      if (earliest !== smallest) smallest = withoutRedundant(earliest, order, stillFails);
+    }
   }
   const last =
     smallest === generated

@@ -41,6 +41,33 @@ export function* smallerRuns(
   }
 }
 
+/** Yields the run with one fault earlier, the largest moves first: with the faults and arrivals that follow it, and alone. */
+export function* earlierRuns(run: GeneratedRun): Generator<GeneratedRun> {
+  for (const share of [1, 1 / 2, 1 / 4, 1 / 8])
+    for (const [index, fault] of run.faults.entries()) {
+      const { atMs: fromMs = 0 } = fault;
+      const byMs = Math.floor(share * fromMs);
+      if (byMs === 0) continue;
+      const follows = ({ atMs = 0 }: Timed): boolean => atMs >= fromMs;
+      const moved = <T extends Timed>(one: T): T =>
+        follows(one) ? { ...one, atMs: (one.atMs as number) - byMs } : one;
+      const { faults, operations = [] } = run;
+      // The operations of a process keep their order, so none may pass an earlier arrival.
+      const passes = operations.some(({ atMs = 0 }) => atMs < fromMs && atMs > fromMs - byMs);
+      if (!passes && [...faults, ...operations].filter(follows).length > 1)
+        yield {
+          ...run,
+          faults: faults.map(moved),
+          ...(run.operations && { operations: operations.map(moved) }),
+        };
+      yield { ...run, faults: faults.with(index, moved(fault)) };
+    }
+}
+
+interface Timed {
+  readonly atMs?: number | undefined;
+}
+
 /**
  * Shrinks greedily: repeatedly takes the first candidate from `shrinker` that still fails, until none does or `maxTries`
  * candidates have been tested.

@@ -10,6 +10,7 @@ import { withExactData } from '../model/relation/exact-json.ts';
 import { RandomWalk } from '../model/relation/random-walk.ts';
 import { initialState } from '../model/relation/relation.ts';
 import { viewOf } from '../model/relation/state-view.ts';
+import { drawProfileWithCuts, type WalkProfile } from '../model/relation/walk-profile.ts';
 import { possibleOperations } from '../model/situation/demand.ts';
 import type { Fault } from '../model/situation/faults.ts';
 import type { Loops } from '../model/situation/loops.ts';
@@ -30,7 +31,7 @@ import {
 } from '../simulator/verdicts/property-evaluator.ts';
 import { settledVerdicts } from '../simulator/verdicts/settled-sample.ts';
 import { stuckFailure } from './attempt.ts';
-import type { Configuration } from './configurations.ts';
+import { busiestRun, type Configuration } from './configurations.ts';
 import { isExcluded, limitOf } from './limits.ts';
 import { applyIfEnabled } from './shrink-decisions.ts';
 import { continueWalk, type WalkContinuation } from './walk-continuation.ts';
@@ -271,7 +272,17 @@ function boundsOf(instance: Instance): Scope {
   };
 }
 
-export function startWalk(configuration: Configuration, random: Random): WalkStart {
+/** Starts a walk whose links are cut independently. Two cuts matter only if both links are used, so it takes the largest of some workloads. */
+export function startWalkWithCuts(configuration: Configuration, random: Random): WalkStart {
+  const drawRun = () => busiestRun(Array.from({ length: 8 }, () => configuration.drawRun(random)));
+  return startWalk({ ...configuration, drawRun }, random, drawProfileWithCuts(random));
+}
+
+export function startWalk(
+  configuration: Configuration,
+  random: Random,
+  profile?: WalkProfile,
+): WalkStart {
   const { parameters, starts } = configuration.instance;
   const { operations: given } = configuration;
   const assumptions = drawAssumptions(configuration.instance, random);
@@ -303,7 +314,12 @@ export function startWalk(configuration: Configuration, random: Random): WalkSta
     crashing: configuration.crashing.map((id) => instance.node(id).index),
   } as const;
   const { state } = initialState(instance, { start });
-  return { header, instance, state, walk: new RandomWalk(instance, state, options, random) };
+  return {
+    header,
+    instance,
+    state,
+    walk: new RandomWalk(instance, state, options, random, profile),
+  };
 }
 
 /** Whether the possible operations can be enumerated. Loops with retries and many keys can have too many. */

@@ -11,6 +11,8 @@ import type { WalkProfile } from './walk-profile.ts';
 const maxDelaySteps = 120;
 /** The maximum number of steps for which links stay frozen. */
 const maxPhaseSteps = 80;
+/** With more links cut at once, a walk seldom makes progress. */
+const maxCutLinks = 2;
 const never = Number.POSITIVE_INFINITY;
 
 export class WalkNetwork {
@@ -24,6 +26,8 @@ export class WalkNetwork {
   /** Whether the frozen links drop messages instead of delaying them. */
   #dropsFrozen = false;
   #phaseEnd = 0;
+  /** The current phase of each link that has carried a message, for both directions. */
+  readonly #linkPhases = new Map<number, { readonly isCut: boolean; readonly end: number }>();
 
   constructor(profile: WalkProfile, nodeCount: number, random: Random) {
     this.#profile = profile;
@@ -49,7 +53,24 @@ export class WalkNetwork {
       this.#dueAt.set(envelope, dueAt);
     }
     if (dueAt === never) return 'lost';
-    return isFrozen || dueAt > this.#step ? 'delayed' : 'due';
+    return isFrozen || this.#isCut(envelope) || dueAt > this.#step ? 'delayed' : 'due';
+  }
+
+  /** A retry overtakes a single delayed message, so a cut holds back all messages of its link. */
+  #isCut({ source, target }: RoutedEnvelope): boolean {
+    const { linkCut } = this.#profile;
+    if (linkCut === undefined || source === target) return false;
+    const link = Math.min(source, target) * this.#nodeCount + Math.max(source, target);
+    let phase = this.#linkPhases.get(link);
+    if (phase === undefined || phase.end <= this.#step) {
+      const cuts = [...this.#linkPhases.values()].filter(
+        ({ isCut, end }) => isCut && end > this.#step,
+      );
+      const end = this.#step + integerBetween(20, maxPhaseSteps, this.#random);
+      phase = { isCut: cuts.length < maxCutLinks && this.#random() < linkCut, end };
+      this.#linkPhases.set(link, phase);
+    }
+    return phase.isCut;
   }
 
   /** Delays a message that stays in flight: a duplicate, or one that its target ignores for now. */

@@ -22,6 +22,8 @@ export interface WalkProfile {
   readonly crash: number;
   readonly diskFault: number;
   readonly newPhase: number;
+  /** The probability that a link is cut in each phase of its own, whatever happens to the others. Default: no such phases. */
+  readonly linkCut?: number;
   /** The extra probability that a message of this type is delayed or lost, on top of the rates for all messages. */
   readonly faultProbabilityOf: (type: string) => number;
   /**
@@ -56,6 +58,24 @@ export function drawProfile(random: Random): WalkProfile {
     ),
     reactionTo: memoizedDraw(() => (random() < 0.3 ? pick(reactions, random) : undefined)),
     reaction: pick([0, 0.2, 0.5, 0.8], random),
+  };
+}
+
+/** A profile in which two links can be cut at once. Other faults are mostly off, so that the remaining links make progress. */
+export function drawProfileWithCuts(random: Random): WalkProfile {
+  const profile = { ...drawProfile(random), linkCut: 1 / 3, newPhase: 0 };
+  if (random() < 0.25) return profile;
+  // An operation usually gets as far as the cuts allow before the next one starts.
+  const pace = { timer: 0.01, operation: 0.03, disk: 5, factorOf: () => 1 };
+  return {
+    ...profile,
+    ...pace,
+    duplication: 0,
+    late: 0,
+    loss: 0,
+    crash: 0,
+    reaction: 0,
+    faultProbabilityOf: () => 0,
   };
 }
 
