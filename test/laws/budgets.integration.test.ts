@@ -107,3 +107,20 @@ test('the fixpoint of a safety check stops at a growing log, as the plain search
       true,
     );
 });
+
+test('a fuzzed violation that needs more copies than the stage has is decided in the declared scope', () => {
+  const system = pair(
+    resends,
+    {},
+    {
+      network: {},
+      properties: [invariant('one at a time', ({ inFlight }: View) => inFlight.length < 2)],
+      stages: [{ description: 'one copy', scope: { copies: 1 } }],
+    },
+  );
+  expect(verify(system)).toMatchObject({
+    verdict: 'violated',
+    stages: [{ verdict: 'holds' }],
+    result: { scope: { copies: 2 } },
+  });
+});

@@ -122,20 +122,16 @@ test('the bound on resends rises, and only where they prevent a proof', () => {
 });
 
 test('a message from the start needs no later sender in a counterexample', () => {
-  const polls = {
-    entry: to('b', 'ASK'),
-    on: { NO: { actions: to('b', 'ASK') } },
-    initial: 'in',
-    states: { in: { on: { BYE: 'out' } }, out: {} },
+  const polling = { ...periodically(to('b', 'POLL')), after: { 500: 'out' } };
+  const client = {
+    initial: 'new',
+    states: { new: { on: { STATUS: 'polling' } }, polling, out: {} },
   };
-  const system = pair(
-    polls,
-    { on: { ASK: { actions: to('a', 'NO', 'BYE') } } },
-    {
-      network: { duplication: true },
-      properties: [invariant('stays', ({ all }: View) => !all[0]?.in('out'))],
-    },
-  );
+  const server = { entry: to('a', 'STATUS'), on: { POLL: { actions: to('a', 'STATUS') } } };
+  const system = pair(client, server, {
+    network: { duplication: true },
+    properties: [invariant('stays', ({ all }: View) => !all[0]?.in('out'))],
+  });
   expect(check(system, { safetyOnly: true })).toMatchObject({
     verdict: 'violated',
     saturated: true,
