@@ -66,7 +66,9 @@ test.each(['clock', 'counter'] as const)(
 
 /** `a` takes over a second after the last beat of `b`, which serves reads until `leaseMs` after its last confirmed beat. */
 function lease(leaseMs: number): AnySystem {
-  const confirm = emit(({ event }) => send('b', { type: 'ACK', sentAt: event.sentAt }));
+  const confirm = emit(({ event }) =>
+    send('b', { type: 'ACK', sentAt: Reflect.get(event, 'sentAt') }),
+  );
   const standby = {
     initial: 's',
     states: {
@@ -77,7 +79,9 @@ function lease(leaseMs: number): AnySystem {
   const returns = emit(mark('returned', { result: 'ok' }));
   const guard = ({ context, event }: Step) => event.now - context.seenAt < leaseMs;
   const holder = {
-    ...periodically(emit(({ event }) => send('a', { type: 'BEAT', sentAt: event.now }))),
+    ...periodically(
+      emit(({ event }) => send('a', { type: 'BEAT', sentAt: Reflect.get(event, 'now') })),
+    ),
     context: { n: 0, seenAt: 0 },
     on: {
       ACK: { actions: assign({ seenAt: ({ event }) => event.sentAt }) },
@@ -111,7 +115,7 @@ test('walks cut two unrelated links of a ring while the others work', () => {
     return defineProcess({ machine: createMachine(config) });
   };
   const hasTwoCuts = ({ all }: View) => {
-    const counts = all.map((one) => one.context as { n: number; heard: number });
+    const counts = all.map((one) => (one.up && one.context) as { n: number; heard: number });
     const deaf = counts.flatMap(({ heard }, at) => (heard === 0 ? [at] : []));
     const [first = 0, second = 0] = deaf;
     return counts.every(({ n }) => n >= 4) && deaf.length === 2 && [2, 3].includes(second - first);
