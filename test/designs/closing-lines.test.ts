@@ -87,6 +87,17 @@ describe('a workflow of two seconds', () => {
     ]);
   });
 
+  test('recovers from errors that its very first requests meet', () => {
+    const faults = [{ ...errors, atMs: 1900, forMs: 5000 }];
+    expect(runPayout({ faults }).metrics.incidents).toMatchObject([
+      { kind: 'late', recoveredMs: null },
+      { kind: 'failing', recoveredMs: 7000 },
+    ]);
+    expect(runPayout({ faults: [{ ...errors, atMs: 1900 }] }).metrics.incidents).toMatchObject([
+      { kind: 'failing', recoveredMs: null },
+    ]);
+  });
+
   test('has both incidents in many runs', () => {
     const many = runMany(payout, { seed: 1, runs: 2, faults: [{ ...errors, forMs: 5000 }] });
     const text = String(incidentEntriesOfRuns(many));

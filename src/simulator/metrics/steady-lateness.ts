@@ -17,11 +17,15 @@ export function incidentsWithLateness(
 
   const known = withoutPending(entries, endsMs);
   const errorSeries = seriesOf(known.map(asGoodUnlessFailed));
-  if (errorSeries.beginsImpaired()) return incidents;
   const errors = errorSeries.incidents(operations);
-  const errorsFromMs = errors[0]?.fromMs ?? Infinity;
-  const earlier = known.filter((entry) => isImpaired(entry) && startMs(entry) < errorsFromMs);
-  if (2 * earlier.filter(isLate).length <= earlier.length) return incidents;
+  // If the very first requests fail, only those after that period show what is usual.
+  const [fromMs, toMs = Infinity] = errorSeries.beginsImpaired()
+    ? [errors[0]?.recoveredMs ?? Infinity, errors[1]?.fromMs]
+    : [0, errors[0]?.fromMs];
+  const usual = known.filter(
+    (entry) => isImpaired(entry) && startMs(entry) >= fromMs && startMs(entry) < toMs,
+  );
+  if (2 * usual.filter(isLate).length <= usual.length) return incidents;
   const impaired = errors.reduce((rest, one) => rest - one.impaired, whole.impaired);
   return [{ ...whole, kind: 'late', impaired, isLateThroughout: true }, ...errors];
 }
