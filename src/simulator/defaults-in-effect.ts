@@ -1,6 +1,7 @@
 /** Finds the defaults that have shaped the figures of a run under a workload. */
 import { describeDistribution } from '../model/data/distribution.ts';
 import type { DefaultInEffect } from '../model/system/caveats.ts';
+import { enginesOf } from '../model/system/engine-parameters.ts';
 import type { Simulation } from './events/simulation.ts';
 import { busyDisks } from './metrics/disks.ts';
 import type { Metrics } from './metrics/metrics.ts';
@@ -19,6 +20,7 @@ export function defaultsInEffect(
   const unlessGiven = (option: keyof RunOptions, text: string, more?: Partial<DefaultInEffect>) =>
     given.every((one) => one?.[option] === undefined) ? [{ option, text, ...more }] : [];
   return [
+    ...coldStart(simulation),
     ...busyDisks(metrics).flatMap(([node]) =>
       unlessGiven(
         'forceLatency',
@@ -46,4 +48,17 @@ export function defaultsInEffect(
       : []),
     ...unlessGiven('latency', `The latency of a message is ${describeDistribution(latency)}`),
   ];
+}
+
+/** The longest election timeout by default. */
+const usualElectionMs = 300;
+
+/** Raft and Paxos begin without a leader. A load that does not wait for one counts that against them. */
+function coldStart(simulation: Simulation): readonly DefaultInEffect[] {
+  const waitUs =
+    (simulation.firstMarkUs('took-over') ?? 0) - (simulation.firstMarkUs('invoked') ?? Infinity);
+  if (waitUs <= 1000 * usualElectionMs || enginesOf(simulation.instance.nodes).length === 0)
+    return [];
+  const text = `The load begins over ${usualElectionMs} ms before the first orchestrator leads, and the figures include that wait`;
+  return [{ option: 'fromMs', text }];
 }

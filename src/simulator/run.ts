@@ -111,7 +111,7 @@ export function simulate(
   const parameters = { ...scenario?.parameters, ...options.parameters };
   const given = preparedFor(prepareSystem(system, parameters), requested);
   validateLinks(given.instance, requested);
-  const declared = mode.isStored ? given : withFittedEngine(given, requested);
+  const declared = mode.isStored ? given : withFittedEngine(given, requested, options.seed);
   const prepared = withOperations(declared, requested);
   const { instance } = prepared;
   const faults = validateSchedule(instance, requested.faults);

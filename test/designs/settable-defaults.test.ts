@@ -113,6 +113,16 @@ const examples: Record<string, readonly [value: unknown, (set: object) => AnySys
         scenarios: scenariosWith(),
       }),
   ],
+  fromMs: [
+    2000,
+    (set) =>
+      shop({
+        scenario: {
+          parameters: { engine: 'raft', 'engine.timeoutMs': 1800 },
+          workload: steadyLoad(1000, 4000).map((loop) => ({ ...loop, ...set })),
+        },
+      }),
+  ],
   transactionTimeoutMs: [
     9000,
     (set) =>

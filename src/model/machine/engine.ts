@@ -17,6 +17,8 @@ export interface Engine {
     /** A longer one, if these typical durations never meet the default. */
     raisedFor(roundTripMs: (a: NodeId, b: NodeId) => number, fsyncMs: number): number | undefined;
   };
+  /** The default time for the votes of a transaction, if one had to be retried before this view of the system. */
+  missedVoteTimeoutMs?(view: never): number | undefined;
   /** Two orchestrators whose committed logs contradict each other in this view of the system. */
   divergedNodes?(view: never): readonly [NodeId, NodeId] | undefined;
 }

@@ -209,8 +209,16 @@ export type GivenParameters<TSystem> = TSystem extends {
 }
   ? string extends keyof P
     ? Readonly<Record<string, unknown>>
-    : Partial<ParameterValues<P>>
+    : Extract<keyof P, 'engine' | 'coordination'> extends never
+      ? Partial<ParameterValues<P>>
+      : Partial<ParameterValues<P> & Omit<EngineParameters, keyof P>>
   : Readonly<Record<string, unknown>>;
+
+/** A system with a choice of engines takes these without declaring them. */
+type EngineParameters = {
+  readonly 'engine.timeoutMs': number;
+  readonly 'engine.groupCommit': boolean;
+};
 
 /** The overrides of a variant: guards and actions, machine configs, recovery functions and parameter defaults. */
 export interface Variation {

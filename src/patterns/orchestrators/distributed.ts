@@ -35,6 +35,7 @@ import { divergedNodes } from './split-brain.ts';
 import {
   defaultTimeoutOf,
   defaultTuning,
+  missedVoteTimeoutMs,
   tunable,
   tunableFamilies,
   validateTimeout,
@@ -158,6 +159,9 @@ export function withOrchestrators<
     nodes: ids,
     groupCommitBy: protocol.groupCommitBy,
     ...(chosenMs === undefined && { defaultTimeout: defaultTimeoutOf(protocol, ids) }),
+    ...(options.timeoutMs === undefined && {
+      missedVoteTimeoutMs: (view) => missedVoteTimeoutMs(view, protocol),
+    }),
     divergedNodes: (view) => divergedNodes(view, protocol, ids),
   };
   const engine = workflowEngine(

@@ -4,7 +4,9 @@ import { formatValue } from '../../model/data/fields.ts';
 import type { NodeId } from '../../model/machine/effects.ts';
 import type { Engine } from '../../model/machine/engine.ts';
 import type { Family, Process } from '../../model/machine/process.ts';
+import type { View } from '../../model/system/view.ts';
 import type { Coordination, Tuning } from './agreement/coordination.ts';
+import { liveProcessesNamed } from './distributed-progress.ts';
 
 export const defaultTuning: Tuning = {
   electionMinMs: 150,
@@ -91,4 +93,10 @@ export function defaultTimeoutOf(
       return Math.ceil(raisedMs / roundedToMs) * roundedToMs;
     },
   };
+}
+
+export function missedVoteTimeoutMs(view: View, { vote }: Coordination): number | undefined {
+  return vote && liveProcessesNamed(view, 'server').some(({ context }) => vote.hasRetried(context))
+    ? vote.timeoutMs
+    : undefined;
 }

@@ -108,7 +108,7 @@ export function rehearse(
   const given = settingsOf(scenarioOf(instance.system, options.scenario)?.scenario, options);
   const settings = options.horizonMs === undefined ? extendHorizon(given) : given;
   const { faults, answerWithinMs, horizonMs } = settings;
-  const prepared = withOperations(withFittedEngine(declared, settings), settings);
+  const prepared = withOperations(withFittedEngine(declared, settings, options.seed), settings);
   validateLinks(prepared.instance, settings);
   validateSchedule(prepared.instance, faults);
   const recording = { traceLevel: 'off', answerWithinMs, histograms: undefined, listener } as const;

@@ -326,6 +326,10 @@ export class Simulation {
     return this.#alerting ? { ...metrics, alerts: this.#alerting.metrics() } : metrics;
   }
 
+  firstMarkUs(name: string): number | undefined {
+    return this.#recorder.firstMarksUs.get(name);
+  }
+
   openWork() {
     return this.#recorder.openWork();
   }

@@ -58,6 +58,8 @@ export class MetricsRecorder {
   readonly #byType = new Map<string, MessageCounts>();
   readonly #drops = { loss: 0, cut: 0, down: 0, overflow: 0 };
   readonly #marks = new Map<string, number>();
+  /** When each mark first occurred. */
+  readonly firstMarksUs = new Map<string, number>();
   readonly #isUp: boolean[];
   /** Node status changes since the last decision. Changes that are later than the end of the run are discarded. */
   #statusChanges: StatusChange[] = [];
@@ -292,7 +294,9 @@ export class MetricsRecorder {
   }
 
   #mark(process: Address, name: string, data: unknown, atUs: number): void {
-    this.#marks.set(name, (this.#marks.get(name) ?? 0) + 1);
+    const count = this.#marks.get(name) ?? 0;
+    if (count === 0) this.firstMarksUs.set(name, atUs);
+    this.#marks.set(name, count + 1);
     if (name === 'invoked') this.#operations.invoked(process, data, atUs);
     else if (name === 'retried') this.#operations.retried(process, data);
     else if (name === 'returned') this.#operations.returned(process, data, atUs);

@@ -60,7 +60,7 @@ export async function dashboardPage(
     paragraph(summary(run), 'lead'),
     ...(parameters.length > 0 ? [paragraph(parameters.join(' '), 'note')] : []),
     list([
-      ...(run.splitBrain ? [describeSplitBrain(run.splitBrain)] : []),
+      ...(run.splitBrain ? [[withTone('unknown', describeSplitBrain(run.splitBrain))]] : []),
       ...run.inertFaults.map(inertSentence),
       ...findings(run, dashboard),
       ...alertFindings(run, dashboard),

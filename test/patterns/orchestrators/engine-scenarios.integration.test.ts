@@ -1,5 +1,17 @@
 // One timeout and one scenario serve every engine.
-import { constant, type Fault, type Run, regions, replay, run, runFileOf } from 'counterpoint';
+import {
+  constant,
+  type Fault,
+  type Run,
+  regions,
+  replay,
+  run,
+  runFileOf,
+  swarm,
+  uniform,
+} from 'counterpoint';
+import { defineDesign, service, workflow } from 'counterpoint/designs';
+import { distributedOrchestrator } from 'counterpoint/patterns';
 import { twoPhaseCommit } from 'counterpoint/protocols';
 import { describe, expect, test } from 'vitest';
 import { caveatEntries } from '../../../src/cli/output/incident-output.ts';
@@ -93,6 +105,68 @@ describe('the timeout', () => {
     expect(namedTimeout(result)).toContain(`${result.parameters[timeout]} ms`);
     expect(replay(design, runFileOf(result)).same).toBe(true);
     expect(runOn('raft', { latency: world }).parameters).not.toHaveProperty([timeout]);
+  });
+
+  test.each(['2pc', '3pc'])('is named if votes of %s miss it under one leader', (engine) => {
+    const options = {
+      latency: uniform(30, 62),
+      workload: load('single', 8, 0, 2000),
+      horizonMs: 8000,
+    };
+    const usual = runOn(engine, options);
+    const patient = runOn(engine, { ...options, parameters: { [timeout]: 1500 } });
+    expect(usual.metrics.marks['took-over']).toBe(1);
+    expect(usual.metrics.endToEnd?.late).toBeGreaterThan(0);
+    expect(namedTimeout(usual)).toContain('100 ms');
+    expect([patient.metrics.endToEnd?.late, namedTimeout(patient)]).toEqual([0, undefined]);
+  });
+
+  test('is named if votes miss it in a system that sets only its elections', () => {
+    const options = { seed: 1, latency: constant(60) };
+    const usual = run(distributedOrchestrator, { ...options, parameters: { coordination: '2pc' } });
+    const patient = run(distributedOrchestrator, {
+      ...options,
+      parameters: { coordination: '2pc', 'engine.timeoutMs': 600 },
+    });
+    expect([usual.outcome, patient.outcome]).toEqual(['stuck', 'recovered']);
+    expect(namedTimeout(usual)).toContain('100 ms');
+  });
+
+  test('rises for latencies that are declared, but not if swarm has drawn them', () => {
+    const profile = swarm(design, 88, { parameters: { engine: '2pc' } });
+    const { latency, forceLatency } = profile;
+    expect(runOn('2pc', { latency, forceLatency }).parameters).toHaveProperty([timeout]);
+    expect(runOn('2pc', { seed: 88, ...profile }).parameters).not.toHaveProperty([timeout]);
+  });
+
+  test('is a typed parameter of a design', () => {
+    const typed = defineDesign({
+      name: 'typed',
+      services: { a: service({ operations: { call: () => 1 } }) },
+      processes: ({ a }) => ({
+        flow: workflow(
+          (n) => n,
+          () => a.call(),
+        ),
+      }),
+    });
+    const { parameters } = run(typed, {
+      seed: 1,
+      parameters: { 'engine.timeoutMs': 500, 'engine.groupCommit': true },
+    });
+    expect(parameters[timeout]).toBe(500);
+    // @ts-expect-error The timeout is a number.
+    expect(() => run(typed, { seed: 1, parameters: { 'engine.timeoutMs': 'long' } })).toThrow(
+      timeout,
+    );
+  });
+
+  test.each(engines)('delays the first leader of %s only with a notice', (engine) => {
+    const { metrics, defaults = [] } = runOn(engine, {
+      parameters: { [timeout]: 2000 },
+      workload: load('single', 10, 0, 500),
+    });
+    expect(defaults.some(({ option }) => option === 'fromMs')).toBe(metrics.endToEnd?.late !== 0);
   });
 
   test("leaves a design's own parameter alone, and rejects what cannot be one", () => {

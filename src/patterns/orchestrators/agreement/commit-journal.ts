@@ -20,6 +20,7 @@ import {
   type LogState,
   recoverLogState,
   type Transaction,
+  transactionsAfter,
 } from './transactions.ts';
 
 function commitCoordination(protocol: CommitProtocol): Coordination {
@@ -27,7 +28,7 @@ function commitCoordination(protocol: CommitProtocol): Coordination {
   return {
     propose: (command) => send('server', { type: 'PROPOSE', command }),
     families: protocol.families,
-    vote: { timeoutMs: voteTimeoutMs, fsyncs: 2 },
+    vote: { timeoutMs: voteTimeoutMs, fsyncs: 2, hasRetried },
     logOf: (server) => committedLog((server as GroupContext).known),
     logOnDisk: (records) => committedLog(recoverLogState(records as readonly GroupRecord[])),
     server: (self, nodes, options) => {
@@ -66,6 +67,11 @@ function commitCoordination(protocol: CommitProtocol): Coordination {
       });
     },
   };
+}
+
+function hasRetried(server: unknown): boolean {
+  const { log, latest } = (server as GroupContext).known;
+  return [latest, ...transactionsAfter(log, 0)].some((one) => one !== null && one.attempt > 0);
 }
 
 const committedLog = ({ log }: LogState): CommittedLog => ({

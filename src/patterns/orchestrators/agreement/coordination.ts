@@ -46,7 +46,12 @@ export interface Coordination {
   /** Set if the server batches its commands only with `groupCommit`. */
   readonly groupCommitBy?: 'protocol';
   /** For atomic commit: the default time for all votes, and the forced writes in series within it. */
-  readonly vote?: { readonly timeoutMs: number; readonly fsyncs: number };
+  readonly vote?: {
+    readonly timeoutMs: number;
+    readonly fsyncs: number;
+    /** Whether the context of the server shows a transaction that was aborted and begun again. */
+    hasRetried(server: unknown): boolean;
+  };
   /** Processes that the server starts. */
   families?(tuning: Tuning): Readonly<Record<string, Family>>;
 }
