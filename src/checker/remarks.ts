@@ -1,10 +1,12 @@
 /** Remarks on a `holds` that may mean less than it seems: a log that stayed empty, or a timeout that never fired. */
+
 import { joinWithAnd } from '../model/data/join-with-and.ts';
 import type { Address } from '../model/machine/effects.ts';
 import { definitionOf, type NodeDefinition } from '../model/node/node.ts';
 import type { Timing } from '../model/system/property.ts';
 import { coverArmed } from './states/coverage.ts';
 import type { Moves } from './states/moves.ts';
+import { readsClock } from './timed/timed-nodes.ts';
 
 /** Something that a search never exercised, although its verdict may depend on it, or what the call level did. */
 export interface Remark {
@@ -16,6 +18,7 @@ export interface Remark {
     | 'call-level'
     | 'fuzzing'
     | 'unordered-links'
+    | 'whole-ticks'
     | 'never-entered'
     | 'never-called'
     | 'never-succeeds'
@@ -38,7 +41,15 @@ export interface Remark {
 
 /** The remarks on a complete search. */
 export function remarksOn(moves: Moves, timing: Timing): readonly Remark[] {
-  return [...unwrittenLogs(moves), ...unfiredTimeouts(moves, timing)];
+  return [...unwrittenLogs(moves), ...unfiredTimeouts(moves, timing), ...wholeTicks(moves, timing)];
+}
+
+/** Whole ticks allow every order that real time allows only while no process compares readings of its clock. */
+function wholeTicks({ instance }: Moves, timing: Timing): readonly Remark[] {
+  if (timing !== 'timed' || !instance.nodes.some(readsClock)) return [];
+  const message =
+    'Clocks were read only at whole ticks, so a bug that needs a moment between two ticks is not excluded. Halve tickMs, or run fuzz.';
+  return [{ kind: 'whole-ticks', processes: [], message }];
 }
 
 function unwrittenLogs(moves: Moves): readonly Remark[] {

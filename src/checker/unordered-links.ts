@@ -71,13 +71,12 @@ export function proofOnUnorderedLinks(
     ({ name, exercised }) =>
       !exercised && proof.properties.some((one) => one.name === name && one.exercised),
   );
-  return isUnseen
-    ? withNote(
-        result,
-        'unordered-links',
-        `The proof treats the links as unordered. Preconditions were looked for only in ${small.distinct.toLocaleString('en')} states of the declared links.`,
-      )
-    : result;
+  if (isUnseen) return undefined;
+  return withNote(
+    result,
+    'unordered-links',
+    'The proof treats the links as unordered and duplicating, which covers every execution of the declared ones. It counts the states of that network, where a machine may get further within the same bounds.',
+  );
 }
 
 function searchUnordered(

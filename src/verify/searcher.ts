@@ -1,6 +1,6 @@
 /** Runs the searches of one verification with its options, and keeps track of why they must stop. */
 import { check } from '../checker/check.ts';
-import type { CheckOptions, CheckResult } from '../checker/check-contract.ts';
+import type { CheckedProperty, CheckOptions, CheckResult } from '../checker/check-contract.ts';
 import { searchOf } from '../checker/own-search.ts';
 import type { Progress } from '../checker/search/search.ts';
 import { canCopyStates } from '../model/system/opaque-execution.ts';
@@ -67,7 +67,12 @@ export class Searcher {
         : check(system, polled);
     const lacksCopies = isEnded || (result.needsBudgetForCopies === true && isCallersBudget);
     if (result.verdict === 'holds' && lacksCopies)
-      return { ...result, verdict: 'unknown', complete: false };
+      return {
+        ...result,
+        verdict: 'unknown',
+        complete: false,
+        properties: result.properties.map(withoutProof),
+      };
     return unknownIfNoProperty(result);
   }
 
@@ -89,3 +94,8 @@ export class Searcher {
     }
   }
 }
+
+const withoutProof = (property: CheckedProperty): CheckedProperty =>
+  property.kind === 'reachable'
+    ? property
+    : { ...property, verdict: 'unknown', reason: 'unfinished' };

@@ -1,6 +1,8 @@
 /** The second law of docs/semantics.md: a budget only withholds a verdict, and a stage with the default bounds changes none. */
+
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { assign } from 'xstate';
 import { alwaysPossible, check, invariant, type View, variant, verify } from '../../src/index.ts';
 import {
   below,
@@ -8,6 +10,7 @@ import {
   countsMessages,
   countsTimeouts,
   pair,
+  periodically,
   resends,
   saves,
   sendsOnce,
@@ -122,5 +125,16 @@ test('a fuzzed violation that needs more copies than the stage has is decided in
     verdict: 'violated',
     stages: [{ verdict: 'holds' }],
     result: { scope: { copies: 2 } },
+  });
+});
+
+test('if the budget cuts the search with more copies, no row holds', () => {
+  const cycles = periodically(assign({ n: ({ context }) => (context.n + 1) % 5100 }));
+  const system = pair(resends, cycles, { network: {}, properties: below(Infinity) });
+  const { result } = verify(system, { maxStates: 11_000, stages: false });
+  expect(result).toMatchObject({
+    distinct: 10_200,
+    verdict: 'unknown',
+    properties: [{ verdict: 'unknown' }],
   });
 });

@@ -182,3 +182,14 @@ test.each<[string, object, Property, CheckOptions, string]>([
     expect([verdict, 'unknown']).toContain(check(system, { ...options, maxStates: 30 }).verdict);
   },
 );
+
+test('credits that circulate are no endless resends', () => {
+  const issues = { entry: Array(70).fill(sendM), on: { BACK: { actions: sendM } } };
+  const returns = { on: { M: { actions: emit(send('a', { type: 'BACK' })) } } };
+  const isAllBack = (view: View) => view.inFlight.length - inFlight(view) === 70;
+  const system = pair(issues, returns, { network: {}, properties: [reachable('p', isAllBack)] });
+  expect([{}, { copies: 70 }].map((scope) => check(system, { scope }).verdict)).toEqual([
+    'unknown',
+    'holds',
+  ]);
+});

@@ -62,7 +62,7 @@ test.each([
 
 test('a premise does not carry over', () => {
   const { properties } = check(stream(invariant('p', () => true, { premise: isOvertaken })), tight);
-  expect(properties).toMatchObject([{ verdict: 'holds', exercised: false }]);
+  expect(properties).toMatchObject([{ verdict: 'unknown', exercised: false }]);
 });
 
 test('on random queues, such a proof agrees with the search of the queues', () => {
@@ -140,9 +140,10 @@ test('a message from the start needs no later sender in a counterexample', () =>
 
 test('a bounded proof names the states beyond it', () => {
   const states = {
-    first: { after: { 1: 'second' } },
+    first: { after: { 1: 'choice' } },
+    choice: { always: { guard: () => true, target: 'second' } },
     second: { after: { 1: 'third' } },
-    third: { entry: assign({ n: 1 }) },
+    third: { type: 'final', entry: assign({ n: 1 }) },
   };
   const system = pair({}, { initial: 'first', states }, { properties: below(1) });
   expect(check(system, bounded).remarks).toMatchObject([
@@ -158,4 +159,13 @@ full.test('a property that is proved for the whole scope holds beside an open on
     'holds',
     'unknown',
   ]);
+});
+
+test('a timed proof says that it has read clocks only at whole ticks', () => {
+  const kindsOf = (clock: boolean) =>
+    check(pair({}, {}, { properties: below(1) }, { clock }), {
+      timing: 'timed',
+      scope: { tickMs: 1, ticks: 2 },
+    }).remarks?.map(({ kind }) => kind);
+  expect([kindsOf(false), kindsOf(true)]).toEqual([undefined, ['whole-ticks']]);
 });

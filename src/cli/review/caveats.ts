@@ -57,7 +57,14 @@ export function caveatsOf({ variants, scopes }: Guarantees, { system }: NamedSys
       (response.result.remarks ?? []).filter(isWanted).map(describeRemark),
     );
   const isCoverage = ({ kind }: Remark) =>
-    !['call-level', 'fuzzing', 'dropped-copies', 'unjudged-progress'].includes(kind);
+    ![
+      'call-level',
+      'fuzzing',
+      'dropped-copies',
+      'unjudged-progress',
+      'unordered-links',
+      'whole-ticks',
+    ].includes(kind);
   const uncovered = asked.filter(
     ({ searches }) =>
       !searches.some(({ response }) => response.verdict === 'holds' && response.result.calls),
