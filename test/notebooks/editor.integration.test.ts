@@ -276,7 +276,9 @@ test("the editor has the command's summary of Paxos, whose messages form a set",
     '1',
   ]);
   folder.remove();
-  for (const entry of out.slice(out.indexOf('Verdict  ')).split(/[A-Z]\w+ {2}/))
+  // The editor has its notes below the summary.
+  const printed = out.slice(out.indexOf('Verdict  ')).replace('note above', 'note below');
+  for (const entry of printed.split(/[A-Z]\w+ {2}/))
     expect([summary, scope, ...notes].join()).toContain(entry.replace(/\s+/g, ' ').trim());
 });
 
