@@ -108,6 +108,8 @@ const differ = (
 ): boolean => new Set(rows.map((row) => listOf(row).toSorted().join())).size > 1;
 
 function whyLatencyIsUnranked(rows: readonly MeasuredRow[]): string | undefined {
+  const withheld = rows.find(({ mismatch }) => mismatch !== undefined);
+  if (withheld) return `${withheld.system} ${withheld.mismatch}`;
   const distorted = rows.filter((row) => has(row, 'scaledWait'));
   if (distorted.length > 0)
     return `the requests of ${namesOf(distorted)} wait for a timer that is scaled with the timeout`;
@@ -151,9 +153,10 @@ function lowest(rows: readonly MeasuredRow[], name: FigureName, label: string): 
     })
     .sort((a, b) => a.value - b.value || (a.row.system < b.row.system ? -1 : 1));
   const [best] = entries;
-  if (best === undefined || rows.length < 2) return [];
+  if (rows.length < 2) return [];
   const obstacle = name === 'p50Ms' && whyLatencyIsUnranked(rows);
   if (obstacle) return [`The ${label} is not ranked, because ${obstacle}.`];
+  if (best === undefined) return [];
   const tied = entries.filter(
     ({ low, value }) => low <= best.high || value <= clearLead * best.value,
   );

@@ -61,6 +61,8 @@ export interface Measurement {
   readonly unanswered: number;
   readonly figures: Readonly<Record<FigureName, Figure>>;
   readonly isOverloaded: boolean;
+  /** How the measured requests differ from those that were asked for. */
+  readonly mismatch?: string;
   /** Empty unless the deployment has several regions. */
   readonly byRegion: ByRegion;
   /** The operations of `--workload`. */
@@ -163,7 +165,7 @@ function measure(
     }
   };
   const verdicts = new RunVerdicts<CellName>();
-  const mixed = settings.mix ? withMix(testbed, settings.mix) : { testbed, shares: [] };
+  const mixed = settings.mix ? withMix(testbed, settings.mix) : testbed;
   const requestsAt = (base: Testbed, name: CellName, perSecond: number, budget: Budget) =>
     measureRequests(
       { ...verdicts.judging(base, name), deployment: { ...deployment, perSecond } },
@@ -176,7 +178,7 @@ function measure(
   };
   const orReason = (experiment: () => Shown): Shown =>
     attempt(experiment, (reason) => ({ reason }));
-  const latency = requestsAt(mixed.testbed, 'p50Ms', deployment.perSecond, sizes.table);
+  const latency = requestsAt(mixed, 'p50Ms', deployment.perSecond, sizes.table);
   const { messages, fsyncs, work } = measureWork(
     verdicts.judging(testbed, 'messages'),
     sizes.costRuns,
@@ -217,7 +219,7 @@ function measure(
     figures[name] = record(
       name,
       shown[name],
-      ['p50Ms', 'p99Ms', 'abortRate'].includes(name) ? mixed.testbed : testbed,
+      ['p50Ms', 'p99Ms', 'abortRate'].includes(name) ? mixed : testbed,
     );
   const otherOperations = others.map(({ name: operation, obstacle, testbed: other }) => {
     const none = (reason: string): Measurement['otherOperations'][number] => ({
@@ -245,7 +247,7 @@ function measure(
   const load = ratesOf(deployment).map((perSecond) => ({
     perSecond,
     p50Ms: orReason(() =>
-      requestsAt(mixed.testbed, `${perSecond}/s p50Ms`, perSecond, sizes.point).percentile(0.5),
+      requestsAt(mixed, `${perSecond}/s p50Ms`, perSecond, sizes.point).percentile(0.5),
     ),
   }));
   const { violation, undecided, rerun } = verdicts;
@@ -264,9 +266,11 @@ function measure(
     figures,
     isOverloaded: latency.isOverloaded,
     byRegion: latency.byRegion(),
-    mix: mixed.shares.map((share) => ({
-      ...share,
-      p50Ms: latency.percentile(0.5, ({ type }) => type === share.operation),
+    ...(latency.mismatch && { mismatch: latency.mismatch }),
+    mix: [...(mixed.mix?.shares ?? [])].map(([operation, share]) => ({
+      operation,
+      percent: Number((100 * share).toPrecision(3)),
+      p50Ms: latency.percentile(0.5, ({ type }) => type === operation),
     })),
     claims: testbed.instance.properties
       .filter(({ kind }) => kind !== 'reachable')

@@ -7,10 +7,8 @@ import { formatMs } from '../protocols/protocol-cells.ts';
 import { countWork, type Work } from './count-work.ts';
 import { callersOf, hasWorkDelays, type Requests } from './deploy.ts';
 import { variantParameters } from './deployed-parameters.ts';
-import type { measureRequests } from './measure-requests.ts';
+import type { Latency } from './measure-requests.ts';
 import { isLocal, type Testbed } from './testbed.ts';
-
-type Latency = ReturnType<typeof measureRequests>;
 
 export interface Caveat {
   readonly kind: keyof ReturnType<typeof textsOf>;

@@ -1,17 +1,31 @@
 /** The latency and the aborts of the requests in a testbed, as figures. */
+
 import { formatCount } from '../../reports/page/cells.ts';
 import { pluralize } from '../../reports/verdict/phrases.ts';
 import { estimate, proportionEstimate } from '../../statistics/estimate.ts';
 import { windDownMs } from '../protocols/sample-requests.ts';
+import { auditSample } from './audit.ts';
 import { type Figure, hasValue, type Shown } from './figure.ts';
-import { type Budget, hasFaults, sampleLoad } from './sample-load.ts';
+import {
+  type Budget,
+  hasFaults,
+  type LoadSample,
+  sampleLoad,
+  waitsForClients,
+} from './sample-load.ts';
 import { ascending, canBound, meanOf, replicatedQuantile } from './steady-state.ts';
 import { areCallersServers, type Testbed } from './testbed.ts';
 import type { AddedFaults, TimedRequest } from './time-requests.ts';
 
-export function measureRequests(testbed: Testbed, budget: Budget, faults: AddedFaults = []) {
+export const measureRequests = (testbed: Testbed, budget: Budget, faults: AddedFaults = []) =>
+  figuresOf(testbed, sampleLoad(testbed, budget, faults), faults);
+
+export type Latency = ReturnType<typeof figuresOf>;
+
+/** A sample that is not what the testbed asks for gives no figure. */
+export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFaults = []) {
   const { deployment } = testbed;
-  const sample = sampleLoad(testbed, budget, faults);
+  const mismatch = auditSample(testbed, sample);
   const { replications, servedPerSecond, clients, lacksClients = false, isQueued = false } = sample;
   const requests = replications.flat();
   const answered = requests.filter(({ ms }) => ms < Infinity).sort((a, b) => a.endMs - b.endMs);
@@ -27,6 +41,7 @@ export function measureRequests(testbed: Testbed, budget: Budget, faults: AddedF
     : `too few clients (${clients})`;
   const percentile = (level: number, isIncluded = (_: TimedRequest) => true): Figure => {
     if (answered.length === 0) return { reason: silence };
+    if (mismatch !== undefined) return { reason: mismatch };
     if (aborted.length === answered.length) return { reason: 'every request aborts or fails' };
     if (servedPerSecond !== undefined)
       return {
@@ -42,8 +57,10 @@ export function measureRequests(testbed: Testbed, budget: Budget, faults: AddedF
     if (figure === undefined && unanswered === 0)
       return { reason: `needs more than ${formatCount(runs.flat().length)} requests` };
     if (figure === undefined || figure.high === Infinity) return { reason: silence };
-    if (figure.value === 0) return { ...figure, note: 'answered within the client’s site' };
+    if (figure.value === 0) return { ...figure, note: 'answered locally' };
     if (lacksClients) return { ...figure, note: clientLimit };
+    if (waitsForClients(requests.filter(isIncluded)) && !waitsForClients(requests))
+      return { ...figure, note: 'with waits for a free client' };
     // The share of the requests that a fault hits depends on the length of the run, and the order in which a backlog
     // drains on the clients.
     const note =
@@ -72,6 +89,7 @@ export function measureRequests(testbed: Testbed, budget: Budget, faults: AddedF
   };
   const aborts = (): Shown => {
     if (answered.length === 0) return { reason: silence };
+    if (mismatch !== undefined) return { reason: mismatch };
     const { share, low, high } = proportionEstimate(aborted.length, requests.length);
     const between = estimate(
       replications
@@ -99,6 +117,7 @@ export function measureRequests(testbed: Testbed, budget: Budget, faults: AddedF
     });
   };
   return {
+    mismatch,
     clients,
     lacksClients,
     isOverloaded: servedPerSecond !== undefined && !lacksClients,

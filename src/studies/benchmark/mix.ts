@@ -1,47 +1,111 @@
 /** The mix of operations that `--workload` gives to the runs that measure latency. */
 import { Digest } from '../../model/data/digest.ts';
 import { UserError } from '../../model/data/errors.ts';
-import { type ClientLoop, clientLoops, clientsOf } from '../../model/situation/loop-rules.ts';
+import type { Address } from '../../model/machine/effects.ts';
+import { type ClientLoop, clientLoops } from '../../model/situation/loop-rules.ts';
 import { type ClosedLoop, callOf } from '../../model/situation/loops.ts';
-import { createStreams } from '../../simulator/kernel/random.ts';
+import { declaredOperations } from '../../model/situation/workload.ts';
+import { createStreams, type Seed } from '../../simulator/kernel/random.ts';
 import { drawOperation } from '../../simulator/workload/operation-mix.ts';
-import type { Testbed } from './testbed.ts';
+import { callersOf } from './deploy.ts';
+import { gapMsOf, isLocal, type Testbed } from './testbed.ts';
 
 export type Mix = Pick<ClosedLoop, 'mix' | 'fields'>;
 
-/** A system takes the operations that it declares, so that one file can name the reads and writes of several. */
-export function withMix(testbed: Testbed, given: Mix) {
-  const { instance, callers: processes } = testbed;
-  const declared = clientsOf(instance).get(processes[0] ?? '')?.types ?? [];
-  const own = given.mix?.filter(({ operation }) => declared.includes(operation.type));
-  if (own?.length === 0)
+/** A system takes the operations that any of its clients declares, so that one file can name the reads and writes of several. */
+export function withMix(testbed: Testbed, given: Mix): Testbed {
+  const { instance } = testbed;
+  const declared = new Set(
+    [...declaredOperations(instance).values()].flat().map(({ type }) => type),
+  );
+  const named = given.mix?.filter(({ weight }) => weight !== 0);
+  const types = [...new Set(named?.map(({ operation }) => operation.type) ?? declared)].filter(
+    (type) => declared.has(type),
+  );
+  if (types.length === 0)
     throw new UserError(
-      `the workload has none of its operations; add ${[...new Set(declared)].join(' or ')} to the mix`,
+      `the workload has none of its operations; add ${[...declared].join(' or ')} to the mix`,
       'invalid-workload',
     );
-  const loop = { ...given, ...(own && { mix: own }), loop: 'closed', processes } as const;
-  const [{ mix }] = clientLoops(instance, [loop]) as [ClientLoop];
-  const total = mix.reduce((sum, { weight }) => sum + weight, 0);
-  const weights = new Map<string, number>();
-  for (const { operation, weight } of mix)
-    weights.set(operation.type, (weights.get(operation.type) ?? 0) + weight);
-  const mixed: Testbed = {
+  const loops = types.map((type) => {
+    const able = callersOf(instance, type);
+    const process = [
+      ...testbed.callers,
+      ...able.filter((one) => isLocal(testbed, one)),
+      ...able,
+    ].find((one) => able.includes(one)) as Address;
+    const [{ mix }] = clientLoops(instance, [
+      {
+        ...given,
+        ...(named && { mix: ofType(named, type) }),
+        loop: 'closed',
+        processes: [process],
+      },
+    ]) as [ClientLoop];
+    return { process, mix: ofType(mix, type) };
+  });
+  const mix = loops.flatMap((loop) => loop.mix);
+  const weightOf = (part: typeof mix): number => part.reduce((sum, { weight }) => sum + weight, 0);
+  return {
     ...testbed,
-    mixedTypes: [...weights.keys()],
+    callers: [...new Set(loops.map(({ process }) => process))],
     areRequestsDistinct: mix.some(({ fields }) =>
       Object.values(fields).some(({ kind }) => kind === 'serial'),
     ),
-    operation(caller, nth, turn, seed = 1) {
-      const streams = createStreams(`${seed}/${nth}`, new Digest());
-      const operation = drawOperation(mix, caller, 'load', streams)(turn + 1);
-      return callOf(operation) === undefined
-        ? operation
-        : { ...operation, call: `${caller}#${nth}` };
+    mix: {
+      shares: new Map(types.map((type) => [type, weightOf(ofType(mix, type)) / weightOf(mix)])),
+      operations: (placed, seed, arrivalsMs) => drawRequests(mix, placed, seed, arrivalsMs),
     },
   };
-  const shares = [...weights].map(([operation, weight]) => ({
-    operation,
-    percent: Number(((100 * weight) / total).toPrecision(3)),
-  }));
-  return { testbed: mixed, shares };
+}
+
+const ofType = <T extends { readonly operation: { readonly type: string } }>(
+  entries: readonly T[],
+  type: string,
+): T[] => entries.filter(({ operation }) => operation.type === type);
+
+/** Each caller warms up each of its operations. Then the callers that declare an operation get it in turn. */
+function drawRequests(
+  mix: ClientLoop['mix'],
+  testbed: Testbed,
+  seed: Seed,
+  arrivalsMs: readonly number[],
+) {
+  const { instance, callers, startUpMs, isOnce } = testbed;
+  const streamsOf = (name: string | number) => createStreams(`${seed}/${name}`, new Digest());
+  const types = [...new Set(mix.map(({ operation }) => operation.type))];
+  const pools = types.map((type) => {
+    const able = callersOf(instance, type);
+    return callers.filter((caller) => able.includes(caller));
+  });
+  const gapMs = gapMsOf(testbed);
+  const warmUps = (isOnce ? [] : types).flatMap((type, at) =>
+    (pools[at] ?? []).map((process) => ({
+      process,
+      entries: ofType(mix, type),
+      draw: `${process} ${type}`,
+      atMs: startUpMs + (callers.indexOf(process) + at) * gapMs,
+    })),
+  );
+  const turns = new Map<string, number>();
+  const measured = arrivalsMs.map((atMs, draw) => {
+    const { type } = drawOperation(mix, '', 'load', streamsOf(draw))(0);
+    const pool = pools[types.indexOf(type)] as readonly Address[];
+    const key = pool.join();
+    // A rare operation would mostly come from the first site if each run began there.
+    const turn = turns.get(key) ?? Math.floor(pool.length * streamsOf(draw).draw('turn', 'load'));
+    turns.set(key, turn + 1);
+    return { process: pool[turn % pool.length] as Address, entries: mix, draw, atMs };
+  });
+  const serials = new Map<Address, number>();
+  return [...warmUps.sort((a, b) => a.atMs - b.atMs), ...measured].map(
+    ({ process, entries, draw, atMs }, nth) => {
+      const serial = (serials.get(process) ?? 0) + 1;
+      serials.set(process, serial);
+      const drawn = drawOperation(entries, process, 'load', streamsOf(draw))(serial);
+      const operation =
+        callOf(drawn) === undefined ? drawn : { ...drawn, call: `${process}#${nth}` };
+      return { process, operation, atMs };
+    },
+  );
 }

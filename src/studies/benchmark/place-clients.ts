@@ -6,7 +6,7 @@ import { callersOf } from './deploy.ts';
 import { areCallersServers, isLocal, type Testbed } from './testbed.ts';
 
 /**
- * With regions, each site gets the same number of clients. If there are too few for that, the result has a testbed for
+ * With regions, each site gets as many clients of each role. If there are too few for that, the result has a testbed for
  * each site in turn. Servers that take requests themselves stay where they are. Without regions they share
  * a load unless one of them leads, since the clients of other systems are beside the leader too.
  */
@@ -16,22 +16,51 @@ export function placeClients(base: Testbed, count: number): readonly Testbed[] {
     const testbed = withClients(base, count);
     if (base.leader === undefined && areCallersServers(testbed)) return [testbed];
     const local = testbed.callers.filter((caller) => isLocal(testbed, caller));
-    return [{ ...testbed, callers: local.length > 0 ? local : base.callers }];
+    return [{ ...testbed, callers: completed(testbed, local, base.callers) }];
   }
   const sites = [...new Set(base.positions)].map((position) => base.positions.indexOf(position));
   const testbed = withClients(base, sites.length * Math.ceil(count / sites.length));
-  const movable = testbed.clients.filter((client) =>
-    testbed.callers.some((caller) => nodeOfAddress(caller) === client),
+  const movable = testbed.callers.filter((caller) =>
+    testbed.clients.includes(nodeOfAddress(caller)),
   );
   if (movable.length === 0) return [testbed];
-  const placed = (clients: readonly string[], siteOf: (index: number) => number): Testbed => ({
+  const spread = new Map(
+    rolesOf({ ...testbed, callers: movable }).flatMap((role) => {
+      const nodes = [...new Set(role.map(nodeOfAddress))];
+      const even = nodes.slice(0, nodes.length - (nodes.length % sites.length));
+      return even.map((node, index) => [node, sites[index % sites.length] as number] as const);
+    }),
+  );
+  const isSpread = (caller: Address): boolean => spread.has(nodeOfAddress(caller));
+  const clients = completed(testbed, movable.filter(isSpread), movable);
+  return (clients.every(isSpread) ? [0] : sites).map((site) => ({
     ...testbed,
-    callers: testbed.callers.filter((caller) => clients.includes(nodeOfAddress(caller))),
-    clientSites: new Map(clients.map((client, index) => [client, siteOf(index)])),
-  });
-  if (movable.length < sites.length) return sites.map((site) => placed(movable, () => site));
-  const even = movable.slice(0, movable.length - (movable.length % sites.length));
-  return [placed(even, (index) => sites[index % sites.length] as number)];
+    callers: completed(testbed, clients, testbed.callers),
+    clientSites: new Map(
+      clients.map(nodeOfAddress).map((node) => [node, spread.get(node) ?? site]),
+    ),
+  }));
+}
+
+/** For each measured operation, the processes that declare it. */
+function poolsOf({ instance, mix, operation, callers }: Testbed): readonly (readonly Address[])[] {
+  const types = mix?.shares.keys() ?? [operation(callers[0] as Address, 0, 0).type];
+  return [...types].map((type) => callersOf(instance, type));
+}
+
+/** The callers, grouped by the measured operations that they declare, such as readers and writers. */
+export function rolesOf(testbed: Testbed): readonly (readonly Address[])[] {
+  const pools = poolsOf(testbed);
+  const keys = testbed.callers.map((caller) => pools.map((pool) => pool.includes(caller)).join());
+  return [...new Set(keys)].map((key) => testbed.callers.filter((_, at) => keys[at] === key));
+}
+
+/** Adds those of `others` that declare an operation which none of the `chosen` does. */
+function completed(testbed: Testbed, chosen: readonly Address[], others: readonly Address[]) {
+  const needed = poolsOf(testbed)
+    .filter((pool) => !pool.some((one) => chosen.includes(one)))
+    .flat();
+  return [...chosen, ...others.filter((one) => needed.includes(one))];
 }
 
 /** Adds clients unless the user has set their number. Every process that takes the requests becomes a caller. */
@@ -45,9 +74,6 @@ export function withClients(testbed: Testbed, count: number): Testbed {
   const clients = placementOf(instance, testbed.deployment.nodes).clients.filter(
     (client) => !testbed.sites.flat().includes(client),
   );
-  const types = testbed.mixedTypes ?? [testbed.operation(testbed.callers[0] as Address, 0, 0).type];
-  const callers = types
-    .map((type) => callersOf(instance, type))
-    .reduce((common, next) => common.filter((caller) => next.includes(caller)));
+  const callers = [...new Set(poolsOf({ ...testbed, instance }).flat())];
   return { ...testbed, instance, clients, callers };
 }

@@ -1,8 +1,9 @@
 /** Chooses the length of the runs and the number of clients for a load, and finds out whether the system keeps up. */
+import { nodeOfAddress } from '../../model/machine/effects.ts';
 import { quantile } from '../../statistics/order-statistics.ts';
 import { loadClients } from '../protocols/measure-commit-latency.ts';
 import { lastingSchedules } from './lasting-faults.ts';
-import { placeClients } from './place-clients.ts';
+import { placeClients, rolesOf } from './place-clients.ts';
 import {
   afterTransient,
   ascending,
@@ -39,7 +40,7 @@ export interface LoadSample {
   readonly servedPerSecond?: number | undefined;
 }
 
-const maxClients = 100;
+export const maxClients = 100;
 
 export const hasFaults = (faults: AddedFaults): boolean => faults.length > 0 && faults !== 'none';
 
@@ -52,7 +53,9 @@ export function sampleLoad(testbed: Testbed, budget: Budget, faults: AddedFaults
     const clients = placements[0]?.callers.length ?? 1;
     // Added faults must meet runs of the same length in all systems.
     const turns = hasFaults(faults) ? 1 : placements.length;
-    const perRun = clients * Math.ceil(budget.requests / runs / turns / clients);
+    // Each placement draws the same operations, so a mix needs all its draws in each.
+    const perRun =
+      clients * Math.ceil(budget.requests / runs / (testbed.mix ? 1 : turns) / clients);
     const replications = seeds
       .slice(0, runs)
       .map((seed) => placements.flatMap((placed) => timeRequests(placed, perRun, seed, faults)));
@@ -184,6 +187,9 @@ function throughputOf(run: Requests): number {
   return (500 * run.length) / (quantile(endsMs, 0.75) - quantile(endsMs, 0.25));
 }
 
+export const waitsForClients = (requests: Requests): boolean =>
+  meanOf(requests.map(({ clientWaitMs }) => clientWaitMs)) > 0.05 * meanMsOf(requests);
+
 /** Requests also wait for a client if the servers are the bottleneck, but then half of the clients do as well. */
 function lacksClients(
   testbed: Testbed,
@@ -192,12 +198,16 @@ function lacksClients(
   costOf: (run: Requests) => number,
 ): boolean {
   const all = runs.flat();
-  if (meanOf(all.map(({ clientWaitMs }) => clientWaitMs)) <= 0.05 * meanMsOf(all)) return false;
+  if (!waitsForClients(all)) return false;
   const { callers, clientSites, clients, seeds } = testbed;
-  const sites = new Set(clientSites?.values() ?? [0]).size;
-  const half = callers.slice(0, sites * Math.floor(callers.length / sites / 2));
+  const waitMsAt = (role: readonly string[]): number =>
+    meanOf(all.map(({ process, clientWaitMs }) => (role.includes(process) ? clientWaitMs : 0)));
+  const busiest = rolesOf(testbed).reduce((a, b) => (waitMsAt(b) > waitMsAt(a) ? b : a));
+  const sites = new Set(busiest.map((caller) => clientSites?.get(nodeOfAddress(caller)))).size;
+  const half = busiest.slice(0, sites * Math.floor(busiest.length / sites / 2));
   if (half.length === 0 || clients.length === 0) return true;
   const [first = []] = runs;
-  const halved = timeRequests({ ...testbed, callers: half }, first.length, seeds[0] ?? 1, faults);
+  const kept = callers.filter((caller) => half.includes(caller) || !busiest.includes(caller));
+  const halved = timeRequests({ ...testbed, callers: kept }, first.length, seeds[0] ?? 1, faults);
   return costOf(halved) > 1.25 * costOf(first);
 }

@@ -4,6 +4,7 @@ import { constant } from '../../model/data/distribution.ts';
 import { type Address, type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Fault } from '../../model/situation/faults.ts';
 import type { Operation } from '../../model/situation/loops.ts';
+import type { Workload } from '../../model/situation/scenario.ts';
 import type { Instance } from '../../model/system/instance.ts';
 import type { PropertyVerdict } from '../../model/system/property.ts';
 import type { AnySystem } from '../../model/system/system.ts';
@@ -33,9 +34,12 @@ export interface Testbed extends Placement {
   /** The processes that get the requests in turn. */
   readonly callers: readonly Address[];
   /** The request with the number `nth` in the run, and the number `turn` at its caller. */
-  readonly operation: (caller: Address, nth: number, turn: number, seed?: Seed) => Operation;
-  /** The types of the requests, if they are drawn from a mix. */
-  readonly mixedTypes?: readonly string[];
+  readonly operation: (caller: Address, nth: number, turn: number) => Operation;
+  /** Replaces `operation`: the share of each type that was asked for, and the requests of a run with its warm-up. */
+  readonly mix?: {
+    readonly shares: ReadonlyMap<string, number>;
+    readonly operations: (placed: Testbed, seed: Seed, arrivalsMs: readonly number[]) => Workload;
+  };
   /** Whether the user has said how requests differ, so that their repetition explains no violation. */
   readonly areRequestsDistinct?: boolean;
   /** Takes the verdicts of each run. Trial runs have none. */
@@ -55,12 +59,11 @@ export interface Testbed extends Placement {
 export const gapMsOf = ({ deployment, spacingMs }: Testbed): number =>
   spacingMs === undefined ? 3 * slowRoundMs(deployment) : spacingMs + idleGapMs(deployment);
 
-/** The end of the warm-up, in which each caller makes one request. */
+/** The end of the warm-up, in which each caller makes one request of each type. */
 export function readyMsOf(testbed: Testbed): number {
-  const { isOnce, startUpMs, callers, detectionMs } = testbed;
-  return isOnce
-    ? startUpMs
-    : Math.ceil(startUpMs + callers.length * gapMsOf(testbed) + detectionMs);
+  const { isOnce, startUpMs, callers, detectionMs, mix } = testbed;
+  const gaps = callers.length + (mix?.shares.size ?? 1) - 1;
+  return isOnce ? startUpMs : Math.ceil(startUpMs + gaps * gapMsOf(testbed) + detectionMs);
 }
 
 /** How long a response is awaited. As in the protocol table, each node in turn can be suspected twice. */
@@ -108,11 +111,13 @@ export function optionsOf(
     forceLatency: constant(deployment.fsyncMs),
     horizonMs: (arrivalsMs.at(-1) ?? readyMsOf(testbed)) + patienceMsOf(testbed),
     faults: [...(rate === 1 ? [] : clocks), ...faults],
-    operations: [...warmUpsMs, ...arrivalsMs].map((atMs, nth) => {
-      const process = callers[nth % callers.length] as Address;
-      const turn = Math.floor(nth / callers.length);
-      return { process, operation: testbed.operation(process, nth, turn, seed), atMs };
-    }),
+    operations:
+      testbed.mix?.operations(testbed, seed, arrivalsMs) ??
+      [...warmUpsMs, ...arrivalsMs].map((atMs, nth) => {
+        const process = callers[nth % callers.length] as Address;
+        const turn = Math.floor(nth / callers.length);
+        return { process, operation: testbed.operation(process, nth, turn), atMs };
+      }),
   };
 }
 

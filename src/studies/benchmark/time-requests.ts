@@ -1,7 +1,9 @@
 /** Runs requests in a testbed under its loss, load and added faults, and times each of them. */
+
 import { UserError } from '../../model/data/errors.ts';
 import type { Fault, Schedule } from '../../model/situation/faults.ts';
 import { callOf } from '../../model/situation/loops.ts';
+import type { Workload } from '../../model/situation/scenario.ts';
 import { resolvePreset } from '../../simulator/aiming/resolve-preset.ts';
 import { validateSchedule } from '../../simulator/faults/schedule.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
@@ -38,6 +40,11 @@ export interface TimedRequest extends Response {
   readonly clientWaitMs: number;
   readonly region: string | undefined;
   readonly type: string;
+  readonly process: string;
+  /** Requests with the same `draw` got their arrival and their operation from the same random numbers. */
+  readonly draw: string;
+  /** The time since the previous arrival, if there is one. */
+  readonly gapMs: number | undefined;
   /** The number of the faults of its run that belong to the deployment. They precede the added ones. */
   readonly ownFaults: number;
   /** Repeats the request's run with a trace, up to this time. */
@@ -64,11 +71,15 @@ export function timeRequests(
   const rerun = (untilMs: number): Run => traced(testbed, options, untilMs);
   const ownFaults = ownFaultsOf(testbed);
   const regions = new Map(callers.map((caller) => [caller, regionOf(testbed, caller)]));
-  const requests = (options.operations ?? []).map(({ process, operation, atMs = 0 }, nth) => ({
+  const { operations = [] } = options;
+  const warmUps = operations.length - count;
+  const requests = operations.map(({ process, operation, atMs = 0 }, nth) => ({
     ...unanswered,
     process,
     arrivalUs: toMicroseconds(atMs),
-    isWarmUp: nth < callers.length,
+    isWarmUp: nth < warmUps,
+    draw: `${seed} ${nth - warmUps}`,
+    gapMs: nth > warmUps ? atMs - (operations[nth - 1]?.atMs ?? 0) : undefined,
     isStarted: false,
     region: regions.get(process),
     type: operation.type,
@@ -119,15 +130,14 @@ function timeSeparately(
   seed: Seed,
   faults: AddedFaults,
 ): readonly TimedRequest[] {
-  const {
-    system,
-    deployment,
-    callers: [caller = ''],
-  } = testbed;
+  const { system, deployment } = testbed;
   const readyMs = readyMsOf(testbed);
   const options = (runSeed: Seed) => optionsWith(testbed, runSeed, [readyMs], faults);
-  const { samples, reruns } = runSeparately({ system, deployment, readyMs, options }, count, seed);
-  const region = regionOf(testbed, caller);
+  const { samples, reruns, offsetsMs } = runSeparately(
+    { system, deployment, readyMs, options },
+    count,
+    seed,
+  );
   return seedsOf(seed, count).map((runSeed, index) => {
     const rerun = reruns[index] as TimedRequest['rerun'];
     const sample = samples.find((one) => one.seed === runSeed);
@@ -136,12 +146,16 @@ function timeSeparately(
       sample ? sample.endMs + windDownMs(deployment) : readyMs + patienceMsOf(testbed),
     );
     testbed.judge?.(run.properties, () => run);
+    const { process, operation } = run.operations?.[0] as Workload[number];
     return {
       ...unanswered,
       ...sample,
-      region,
+      region: regionOf(testbed, process),
+      process,
+      draw: runSeed,
+      gapMs: index > 0 ? (offsetsMs[index] ?? 0) - (offsetsMs[index - 1] ?? 0) : undefined,
       ownFaults: ownFaultsOf(testbed),
-      type: testbed.operation(caller, 0, 0, runSeed).type,
+      type: operation.type,
       rerun,
     };
   });
@@ -179,7 +193,7 @@ const delayed = (faults: Schedule, byMs: number): Schedule =>
 function presetFaults(testbed: Testbed, name: string, options: RunOptions): Schedule {
   const faults = faultsOfServers(testbed, name, options);
   const startMs = Math.min(...faults.filter(isTimed).map(({ atMs = 0 }) => atMs));
-  const firstMs = options.operations?.[testbed.callers.length]?.atMs ?? 0;
+  const firstMs = readyMsOf(testbed);
   return testbed.isOnce || startMs >= firstMs ? faults : delayed(faults, firstMs - startMs);
 }
 

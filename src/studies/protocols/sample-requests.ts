@@ -82,7 +82,7 @@ export function runSeparately(
   target: Omit<LoadTarget, 'gapMs' | 'trace'>,
   requests: number,
   seed: Seed,
-): Load & { readonly reruns: readonly Sample['rerun'][] } {
+): Load & { readonly reruns: readonly Sample['rerun'][]; readonly offsetsMs: readonly number[] } {
   const { system, deployment, readyMs } = target;
   const { horizonMs = 0 } = target.options(seed, [readyMs]);
   const offsetsMs = arrivalsOf(deployment, requests, seed, horizonMs);
@@ -100,7 +100,7 @@ export function runSeparately(
   });
   const reruns = runOnSharedDisks(system, runs, readyMs);
   // With group commit and no CPU limit, a write waits for one other fsync at most, at any load.
-  return { samples, requests, reruns, sustainedPerSecond: null };
+  return { samples, requests, reruns, offsetsMs, sustainedPerSecond: null };
 }
 
 /** Many requests in each run. The commands of a log depend on each other, and its model does its own group commit. */
