@@ -17,6 +17,12 @@ export type BenchmarkRow = FigureRow & {
   readonly verdict: Verdict;
   /** What the verdict rests on. */
   readonly evidence: string;
+  /** The presets under which runs hang because of an undeclared fault. */
+  readonly hangs?: readonly {
+    readonly preset: string;
+    readonly hangs: number;
+    readonly runs: number;
+  }[];
 };
 
 export type MeasuredRow = BenchmarkRow & Measurement;

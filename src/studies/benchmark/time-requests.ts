@@ -146,7 +146,7 @@ function timeSeparately(
       sample ? sample.endMs + windDownMs(deployment) : readyMs + patienceMsOf(testbed),
     );
     testbed.judge?.(run.properties, () => run);
-    const { process, operation } = run.operations?.[0] as Workload[number];
+    const { process, operation } = (run.operations ?? [])[0] as Workload[number];
     return {
       ...unanswered,
       ...sample,

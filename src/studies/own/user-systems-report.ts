@@ -1,6 +1,7 @@
 /** All that a comparison finds about one system, as plain data, so that a worker thread can make it. */
 
-import { fuzzing } from '../../fuzzing/fuzz.ts';
+import { batchRunner } from '../../fuzzing/batch-runner.ts';
+import { Campaign } from '../../fuzzing/campaign.ts';
 import { isUserError } from '../../model/data/errors.ts';
 import type { RunFile } from '../../model/relation/trace.ts';
 import { type Instance, instantiate } from '../../model/system/instance.ts';
@@ -15,6 +16,7 @@ import type { BenchmarkRow } from '../benchmark/columns.ts';
 import { deployedParameters } from '../benchmark/deployed-parameters.ts';
 import { isDefect } from '../benchmark/judge.ts';
 import type { Values } from '../protocols/placement.ts';
+import { countedFailure, type FaultKinds, undeclaredFaults } from './undeclared-faults.ts';
 import {
   type CheckedSystem,
   checkUserSystem,
@@ -36,6 +38,8 @@ export interface ReportRequest {
   readonly checked: Values;
   /** Absent if the system is only checked and run under faults. */
   readonly fuzzed?: Values;
+  /** The faults under which a hang is no violation. */
+  readonly undeclared?: FaultKinds;
 }
 
 export interface SystemSettings extends BenchmarkSettings, Pick<BenchmarkRow, 'lacks'> {
@@ -57,16 +61,19 @@ export function verifiedParameters(
   system: AnySystem,
   settings: SystemSettings,
   { measurement }: BenchmarkResult,
-): Pick<ReportRequest, 'checked' | 'fuzzed'> {
+): Pick<ReportRequest, 'checked' | 'fuzzed' | 'undeclared'> {
   const checked = checkedParameters(system, settings);
   const deployed = 'reason' in measurement ? {} : changedParameters(system, measurement.parameters);
-  return { checked, fuzzed: { ...deployed, ...checked } };
+  const undeclared = settings.obstacle
+    ? []
+    : undeclaredFaults(instantiate(system, checked), settings);
+  return { checked, fuzzed: { ...deployed, ...checked }, undeclared };
 }
 
 /** `onProgress` gets the share of the phases that is done: faults, checker and fuzzer. */
 export function reportOn(
   system: AnySystem,
-  { typed, quick, hasExplorer, checked: parameters, fuzzed }: ReportRequest,
+  { typed, quick, hasExplorer, checked: parameters, fuzzed, undeclared = [] }: ReportRequest,
   onProgress: (task: string, share: number, isNew: boolean) => void = () => {},
 ): SystemReport {
   const phases = fuzzed === undefined ? 2 : 3;
@@ -76,7 +83,7 @@ export function reportOn(
   const subject = { typed, system, parameters };
   const cells = comparedPresets.map((preset, index) => {
     show(presetDescription(preset), index / comparedPresets.length);
-    return measureFaults(subject, preset, sizes.runs);
+    return measureFaults(subject, preset, sizes.runs, undeclared);
   });
   show('the checker', 1);
   const checked = checkUserSystem(subject, sizes.maxStates, (distinct) =>
@@ -90,7 +97,7 @@ export function reportOn(
   ];
   if (check.verdict !== 'violated' && system.execution === undefined) {
     show('the fuzzer', 2);
-    findings.push(fuzzFinding(system, fuzzed, sizes.fuzzShare));
+    findings.push(fuzzFinding(system, fuzzed, sizes.fuzzShare, undeclared));
   }
   return { ...report, findings: [...findings, ...cells.flatMap(cellFindings)] };
 }
@@ -99,7 +106,7 @@ export function reportOn(
 export function conclude(
   report: SystemReport,
   result: BenchmarkResult,
-): Pick<BenchmarkRow, 'verdict' | 'evidence'> & { readonly links: CellLinks } {
+): Pick<BenchmarkRow, 'verdict' | 'evidence' | 'hangs'> & { readonly links: CellLinks } {
   const findings = [...report.findings, ...runFindings(result)];
   const [{ verdict, text, run }] = findings.toSorted(worstFirst) as [Finding];
   const evidence =
@@ -108,7 +115,10 @@ export function conclude(
     ([name, file]) =>
       file ? [[name, explorerAddress(withSystemName(file, report.check.system))]] : [],
   );
-  return { verdict, evidence, links: Object.fromEntries(links) };
+  const hangs = report.cells.flatMap(({ preset, hangs, runs }) =>
+    hangs ? { preset, hangs, runs } : [],
+  );
+  return { verdict, evidence, hangs, links: Object.fromEntries(links) };
 }
 
 /** A number that the user has set, such as a quorum, may be right only at the deployed size. */
@@ -195,17 +205,34 @@ function changedParameters(system: AnySystem, deployed: Values): Values {
 }
 
 /** The start of the campaign of `fuzz`, up to a share of its budget. */
-function fuzzFinding(system: AnySystem, parameters: Values, share: number): Finding {
+function fuzzFinding(
+  system: AnySystem,
+  parameters: Values,
+  share: number,
+  undeclared: FaultKinds,
+): Finding {
   try {
-    const campaign = fuzzing(system, { parameters });
-    let step = campaign.next();
-    while (step.done !== true)
-      step = campaign.next(step.value.violations > 0 || step.value.runs >= share * step.value.of);
+    const campaign = new Campaign(system, { parameters });
+    const runBatch = batchRunner(system, { parameters });
+    let hasHung = false;
+    for (let batch = campaign.nextBatch(); batch !== undefined; batch = campaign.nextBatch()) {
+      // A failure may not count, so it must not end its batch.
+      const result = runBatch(
+        undeclared.length > 0 ? { ...batch, stepsIfFailed: Infinity } : batch,
+      );
+      const failures = result.failures.flatMap((failure) => {
+        const counted = countedFailure(system, failure, undeclared);
+        return counted ? { ...counted, index: failure.index } : [];
+      });
+      hasHung ||= failures.length < result.failures.length;
+      const progress = campaign.add(batch, { ...result, failures });
+      if (progress.violations > 0 || progress.runs >= share * progress.of) break;
+    }
     const {
       violations: [violation],
       runs,
       undecidedRuns,
-    } = step.value;
+    } = campaign.result();
     const set = Object.entries(parameters)
       .map(([name, value]) => ` ${name}=${value}`)
       .join('');
@@ -220,7 +247,10 @@ function fuzzFinding(system: AnySystem, parameters: Values, share: number): Find
           verdict: 'unknown',
           text: `fuzz: ${undecidedRuns} of ${formatCount(runs)} runs undecided`,
         }
-      : { verdict: 'holds', text: `fuzz: no violation in ${formatCount(runs)} runs` };
+      : {
+          verdict: 'holds',
+          text: `fuzz: no violation in ${formatCount(runs)} runs${hasHung ? ', but hangs under undeclared faults' : ''}`,
+        };
   } catch (error) {
     if (!isUserError(error) || isDefect(error)) throw error;
     return { verdict: 'unknown', text: `fuzz: ${error.message}` };

@@ -31,6 +31,7 @@ import { run } from '../../simulator/run.ts';
 import { isWaiting } from '../../simulator/verdicts/outcome.ts';
 import { optionsOfRun, seedOf } from '../../statistics/slices.ts';
 import { type Verification, verify } from '../../verify/index.ts';
+import { type FaultKinds, hangsByUndeclared } from './undeclared-faults.ts';
 
 /** A system, with the command-line argument that names it. */
 export interface UserSystem {
@@ -58,6 +59,8 @@ export interface FaultCell extends LateWrites, Caveats {
   readonly violated: number;
   /** Runs that ended with unfinished work. */
   readonly unfinished: number;
+  /** Those of them that hang only because of an undeclared fault. They do not count as violated. */
+  readonly hangs?: number;
   /** Absent in the data of earlier versions. */
   readonly inertRuns?: InertRuns;
   /** Why some run cannot be trusted or has exhausted a budget, or why no run of real services has tested anything. */
@@ -114,6 +117,7 @@ export function measureFaults(
   userSystem: UserSystem,
   preset: string,
   runs: number,
+  undeclared: FaultKinds = [],
 ): FaultCellWithRun {
   const { system, parameters = {} } = userSystem;
   const options = { seed: 1, runs, preset, parameters };
@@ -121,12 +125,22 @@ export function measureFaults(
     const seed = seedOf(1, index + 1);
     return run(system, optionsOfRun(system, options, seed));
   });
-  const violated = results.filter(({ verdict }) => verdict === 'violated');
   const instance = instantiate(system, results[0]?.parameters);
-  const unfinished = results.filter((result) => isUnfinished(instance, result));
+  const hung = results.filter(
+    (result) =>
+      undeclared.length > 0 &&
+      (result.verdict === 'violated' || isUnfinished(instance, result)) &&
+      hangsByUndeclared(instance, optionsOfRun(system, options, String(result.seed)), undeclared),
+  );
+  const counted = results.filter((result) => !hung.includes(result));
+  const violated = counted.filter(({ verdict }) => verdict === 'violated');
+  const unfinished = [...hung, ...counted.filter((result) => isUnfinished(instance, result))];
   // Another run of real services can test what one has missed, so their merged audit decides.
   const undecided = results.filter(
-    ({ verdict, audit }) => verdict === 'unknown' && !audit?.vacuity,
+    (result) =>
+      result.verdict === 'unknown' &&
+      !result.audit?.vacuity &&
+      (counted.includes(result) || hasExhaustedBudget(result)),
   );
   const exhausted = undecided.filter(hasExhaustedBudget);
   const exampleRun =
@@ -155,6 +169,7 @@ export function measureFaults(
     runs,
     violated: violated.length,
     unfinished: unfinished.length,
+    ...(hung.length > 0 && { hangs: hung.length }),
     inertRuns: countInertRuns(results.map((result) => inertnessOf(result, preset))),
     ...mergeLateWrites([audit?.activity]),
     ...mergeCaveats(results),
@@ -266,7 +281,8 @@ export function cellSummary(cell: FaultCell): string {
   if (violated > 0) return `violated in ${violated} of ${runs}`;
   if (unknown !== undefined) return `unknown: ${unknown.split(':')[0]}`;
   const verdict = unjudged === undefined ? 'holds' : `unknown: ${unjudged}`;
-  const waits = unfinished > 0 ? `, ${unfinished} of ${runs} do not finish` : '';
+  const open = unfinished > 0 ? `, ${unfinished} of ${runs} do not finish` : '';
+  const waits = cell.hangs ? `, ${cell.hangs} of ${runs} hang (undeclared fault)` : open;
   const cut = cell.cut ? `; a run ended before ${cell.cut.before}` : '';
   return (
     verdict +

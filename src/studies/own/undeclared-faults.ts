@@ -1,0 +1,129 @@
+/** Tells a hang under a fault that nobody has declared, which is a measured fact, from a violation. */
+import { isSafety } from '../../checker/config.ts';
+import { attempt, errorFailure, stuckFailure, violationsOf } from '../../fuzzing/attempt.ts';
+import type { Failure } from '../../fuzzing/strategy.ts';
+import { followWalk, instanceOf } from '../../fuzzing/walks.ts';
+import { nodeOfAddress } from '../../model/machine/effects.ts';
+import type { Fault, Schedule } from '../../model/situation/faults.ts';
+import { callOf } from '../../model/situation/loops.ts';
+import { type Instance, instantiate } from '../../model/system/instance.ts';
+import type { AnySystem } from '../../model/system/system.ts';
+import { presetSchedule } from '../../simulator/faults/presets.ts';
+import type { RunOptions } from '../../simulator/options.ts';
+import { run } from '../../simulator/run.ts';
+import type { BenchmarkSettings } from '../benchmark/benchmark.ts';
+import { seedsOf } from '../run-until.ts';
+
+export type FaultKinds = readonly Fault['fault'][];
+
+/** A preset such as `chaos` has only some of its kinds in each schedule. */
+const presetDraws = 50;
+
+/** The kinds that neither the system nor the command declares. Delays and pauses need no declaration. */
+export function undeclaredFaults(
+  instance: Instance,
+  { faults = [], deployment }: Pick<BenchmarkSettings, 'faults' | 'deployment'>,
+): FaultKinds {
+  const { network, system } = instance;
+  const scopes = [system.scope, ...(system.stages ?? []).map(({ scope }) => scope)];
+  const limits = [...scopes, system.fuzz?.limits];
+  const added =
+    typeof faults === 'string'
+      ? seedsOf(1, presetDraws).flatMap((seed) => presetSchedule(instance, faults, seed))
+      : faults;
+  const isDeclared = {
+    loss: deployment.lossPercent > 0 || [network, ...scopes].some((one) => one?.loss),
+    duplication: [network, ...scopes].some((one) => one?.duplication),
+    crash: limits.some((one) => one?.crashes),
+    partition: limits.some((one) => one?.partitions),
+  };
+  return (Object.keys(isDeclared) as (keyof typeof isDeclared)[]).filter(
+    (kind) => !isDeclared[kind] && !added.some(({ fault }) => fault === kind),
+  );
+}
+
+/** Whether the run hangs, and does better without its undeclared faults. */
+export function hangsByUndeclared(
+  instance: Instance,
+  options: RunOptions,
+  undeclared: FaultKinds,
+): boolean {
+  const { faults: all = [] } = options;
+  const faults = withoutKinds(all, undeclared);
+  if (faults.length === all.length) return false;
+  const ending = endingOf(instance, options);
+  if (ending === 'fails' || ending === 'finishes') return false;
+  const without = endingOf(instance, { ...options, faults });
+  return without === 'finishes' || (without === 'waits' && ending === 'stuck');
+}
+
+/** Without `settled`, a hang shows only as a request that is open at the end. A crash of its caller ends a request. */
+function endingOf(
+  instance: Instance,
+  options: RunOptions,
+): 'fails' | 'stuck' | 'waits' | 'finishes' {
+  const open = new Map<string, string>();
+  const listener: RunOptions['listener'] = {
+    effect(effect) {
+      if (effect.type !== 'mark') return;
+      const key = callOf(effect.data) ?? effect.process;
+      if (effect.name === 'invoked') open.set(key, nodeOfAddress(effect.process));
+      if (effect.name === 'returned' || effect.name === 'failed') open.delete(key);
+    },
+    crashed(node) {
+      for (const [key, caller] of open) if (caller === node) open.delete(key);
+    },
+  };
+  const broken = violationsOf(run(instance.system, { ...options, listener }));
+  if (!areHangs(instance, broken)) return 'fails';
+  if (broken.length > 0) return 'stuck';
+  return open.size > 0 ? 'waits' : 'finishes';
+}
+
+/** A hang that the fuzzer has found is repeated without its undeclared faults. Returns the failure that remains. */
+export function countedFailure(
+  system: AnySystem,
+  failure: Failure,
+  undeclared: FaultKinds,
+): Failure | undefined {
+  const instance =
+    'walk' in failure
+      ? instanceOf(system, failure.walk)
+      : instantiate(system, failure.generated.parameters);
+  if (undeclared.length === 0 || !areHangs(instance, failure.broken)) return failure;
+  if ('generated' in failure) {
+    const faults = withoutKinds(failure.generated.faults, undeclared);
+    if (faults.length === failure.generated.faults.length) return failure;
+    const { broken, generated } = attempt(system, instance, { ...failure.generated, faults });
+    return broken.length > 0 ? { broken, generated } : undefined;
+  }
+  // A walk loses and duplicates only as the network declares. Repairs and drops that lose their cause are skipped.
+  const [hasCrashes, hasCuts] = [!undeclared.includes('crash'), !undeclared.includes('partition')];
+  const { decisions, continuation } = failure.walk;
+  const { cut: _, ...uncut } = continuation ?? { seed: 0 };
+  const walk = {
+    ...failure.walk,
+    decisions: decisions.filter(
+      (one) =>
+        (hasCuts || one.type !== 'cut') &&
+        (hasCrashes || !(one.type === 'crash' || 'crashAfter' in one)),
+    ),
+    ...(continuation && !hasCuts && { continuation: uncut }),
+  };
+  try {
+    const { broken, skipped } = followWalk(instance, walk, []);
+    const taken = walk.decisions.filter((_, at) => !skipped.includes(at));
+    return broken.length > 0 ? { broken, walk: { ...walk, decisions: taken } } : undefined;
+  } catch {
+    return { broken: [errorFailure], walk };
+  }
+}
+
+const areHangs = ({ properties }: Instance, broken: readonly string[]): boolean =>
+  broken.every((name) => {
+    const property = properties.find((one) => one.name === name);
+    return property ? !isSafety(property.kind) : name === stuckFailure;
+  });
+
+const withoutKinds = (faults: Schedule, kinds: FaultKinds): Schedule =>
+  faults.filter(({ fault }) => !kinds.includes(fault === 'restart' ? 'crash' : fault));
