@@ -6,8 +6,15 @@ import { nodeZlib } from './node-modules.ts';
 import { serializeForLink } from './run-link.ts';
 
 /** The path of a system's explorer page, as `explore SYSTEM --out` writes it. */
-export const explorerFile = (system: string): string =>
-  `explorer/${system.replaceAll(/[^\w.-]+/g, '-')}.html`;
+export function explorerFile(system: string): string {
+  const name = system.replaceAll(/[^\w.-]+/g, '-');
+  if (name === system || /^[\w/-]+$/.test(system)) return `explorer/${name}.html`;
+  // The paths of two modules may differ only in the replaced characters, so their FNV-1a hash keeps them apart.
+  const hash = new TextEncoder()
+    .encode(system)
+    .reduce((sum, byte) => Math.imul(sum ^ byte, 0x01000193) >>> 0, 0x811c9dc5);
+  return `explorer/${name}-${hash.toString(36)}.html`;
+}
 
 /** The address of the system's live cluster view, without the rest of the explorer. */
 export const clusterViewAddress = (system: string): string =>

@@ -11,7 +11,9 @@ export function tableCsv({ columns, rows }: Table): string {
     ),
   );
   const lineOf = (index: number) => fields.map((field) => textCell(field[index] ?? '')).join(',');
-  return Array.from({ length: rows.length + 1 }, (_, index) => `${lineOf(index)}\n`).join('');
+  const text = Array.from({ length: rows.length + 1 }, (_, index) => `${lineOf(index)}\n`).join('');
+  // Excel reads a file as UTF-8 only after a byte order mark.
+  return /\P{ASCII}/u.test(text) ? `\ufeff${text}` : text;
 }
 
 const number = String.raw`(\d+(?:,\d{3})*(?:\.\d+)?)`;

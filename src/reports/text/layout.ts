@@ -151,7 +151,11 @@ export function paintVerdict(verdict: Verdict, text: string, hasColour: boolean)
   return paint(colour[verdict], text, hasColour);
 }
 
+/** East Asian characters that take two columns. */
+const wide =
+  /[\u1100-\u115f\u2e80-\ua4c6\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6b\uff01-\uff60\uffe0-\uffe6]/g;
+
 function plainLength(text: string): number {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: colours take no room on the screen
-  return text.replace(/\u001b\[\d+m/g, '').length;
+  return text.replace(/\u001b\[\d+m/g, '').replace(wide, '  ').length;
 }
