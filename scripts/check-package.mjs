@@ -181,7 +181,7 @@ function checkCommands(projectDir) {
     ['lab 3 --init', 0, 'Wrote lab3.ts'],
     ['lab 3', 0, 'mayCommit is not written yet'],
     ['lab 3 --solution', 0, '10 of 10 points'],
-    ['compare first.ts payment.ts --quick --out own', 1, 'the checker'],
+    ['compare first.ts payment.ts --quick --verbose --out own', 1, 'the checker'],
   ];
   expectCommands(projectDir, calls);
   if (/npm run/.test(readFileSync(join(projectDir, 'report/index.html'), 'utf8')))

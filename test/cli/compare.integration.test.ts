@@ -13,6 +13,8 @@ import { counterpoint, folderWith, modules } from './terminal.ts';
 const small = modules.broken.replace('properties:', 'parameters: { participants: 1 }, properties:');
 const folder = folderWith({
   'mix.json': '[{"loop":"closed","mix":[{"operation":{"type":"GOT"}}]}]',
+  '主从.mts': small,
+  '多数派.mts': small,
   'a.mts': small,
   'b.mts': small,
   'good.mts': modules.good,
@@ -127,7 +129,7 @@ describe('compare', () => {
 
   test('runs systems of the user under the same faults, checks them, and exits 1 when one is violated', async () => {
     const argv = ['compare', 'good.mts', 'broken.mts', '--quick', '--out', 'own', '--workers', '2'];
-    const { code, out, err } = await counterpoint(argv, { cwd: folder.path });
+    const { code, out, err } = await counterpoint([...argv, '--verbose'], { cwd: folder.path });
     expect(err).toContain('good.mts, broken.mts');
     expect(code).toBe(1);
     expect(out).toMatch(/^no faults +holds +violated in 5 of 5$/m);
@@ -145,9 +147,9 @@ describe('compare', () => {
       { system: 'broken.mts', verdict: 'violated' },
       { system: 'good.mts', figures: { messages: { value: 8 } } },
     ]);
-    expect(out).toMatch(/p99.*no faults.*Do not use broken.mts/s);
+    expect(out).toMatch(/p99.*no faults.*broken.mts is violated/s);
     expect(readFileSync(folder.file('own/index.md'), 'utf8')).toContain('| good.mts');
-    expect(page).toMatch(/Do not use broken.mts.*p99.*no faults/is);
+    expect(page).toMatch(/broken.mts is violated.*p99.*no faults/is);
     // The checker continues after the first violation, so that the page has every verdict.
     expect(checks[1]).toMatchObject({ verdict: 'violated', complete: true });
     // `run` reproduces a cell from its seed.
@@ -159,6 +161,33 @@ describe('compare', () => {
     const repeated = JSON.parse((await counterpoint(line, { cwd: folder.path })).out);
     expect(repeated.verdict).toBe('violated');
     expect(properties).toEqual(['nobody commits']);
+  });
+
+  test('two systems fit on one screen, whose table begins the Markdown, and keep names outside ASCII', async () => {
+    const argv = [
+      'compare',
+      '主从.mts',
+      '多数派.mts',
+      '--quick',
+      '--out',
+      'brief',
+      '--workers',
+      '1',
+    ];
+    const { out } = await counterpoint(argv, { cwd: folder.path, width: 120 });
+    expect(out.split('\n').length).toBeLessThanOrEqual(30);
+    expect(out.split(/\s+/).length).toBeLessThanOrEqual(300);
+    const read = (file: string) => readFileSync(folder.file(`brief/${file}`), 'utf8');
+    const words = (text = '') =>
+      text
+        .replaceAll(/[|\s]+|---/g, ' ')
+        .trim()
+        .split(/ +/);
+    expect(words(read('index.md').split('\n\n')[1])).toEqual(
+      words(out.split('\n\n')[1]?.replace('(95 % interval)', '')),
+    );
+    expect(readdirSync(folder.file('brief/explorer'))).toHaveLength(2);
+    expect(read('index/table-1.csv')).toMatch(/^\ufeffsystem,/);
   });
 
   deep.test(
@@ -186,7 +215,7 @@ describe('compare', () => {
   );
 
   test('the progress advances within one system, and a long list item is indented', async () => {
-    const argv = ['compare', 'deployment', 'a.mts', '--quick', '--out', 'one'];
+    const argv = ['compare', 'deployment', 'a.mts', '--quick', '--out', 'one', '--verbose'];
     const { out, err } = await counterpoint(argv, { cwd: folder.path, width: 50 });
     const percentages = [...err.matchAll(/\] (\d+) %/g)].map(([, percent]) => Number(percent));
     expect(percentages).toEqual(percentages.toSorted((a, b) => a - b));

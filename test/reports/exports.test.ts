@@ -8,6 +8,7 @@ import { chart, chartSvg } from '../../src/reports/diagrams/charts.ts';
 import { machineChart, statechart } from '../../src/reports/index.ts';
 import { details, figure, paragraph, rowsTable } from '../../src/reports/page/document.ts';
 import { colour } from '../../src/reports/page/palette.ts';
+import { table } from '../../src/reports/text/layout.ts';
 import { benchmarkFiles } from '../../src/studies/benchmark/benchmark-files.ts';
 import { quantileCell } from '../../src/studies/protocols/protocol-cells.ts';
 import { cellText } from '../../src/studies/protocols/protocol-table.ts';
@@ -37,6 +38,12 @@ test('the CSV has plain numbers, reasons as notes, and no formula', () => {
 '=a|b,1190,980,1400,2 stalls
 c,,,,"overloaded; serves 500/s"
 `);
+});
+
+test('a column is as wide as a heading in Chinese', () => {
+  expect(table(['主从.mjs'], [['holds']], { width: 80, hasColour: false })).toBe(
+    '主从.mjs\nholds\n',
+  );
 });
 
 test('no SVG needs custom properties, which librsvg lacks', async () => {

@@ -19,7 +19,6 @@ import {
   write,
 } from '../../src/index.ts';
 import type { Fault, Schedule } from '../../src/model/situation/faults.ts';
-import { regionalDistribution, regions } from '../../src/model/situation/latency.ts';
 import {
   kvRaft,
   multiPaxos,
@@ -51,6 +50,7 @@ import { measureFailures } from '../../src/studies/protocols/measure-failures.ts
 import { seedsOf } from '../../src/studies/run-until.ts';
 import { deepSized } from '../sizes.ts';
 import { primaryCopy } from './primary-copy.ts';
+import { roundTripMs } from './quorums.ts';
 import {
   hedgedServer,
   oneWriter,
@@ -277,7 +277,7 @@ test('other names give no winner, and another first scenario the same figures', 
   expect(advice(original, measure(peers('b')))).toEqual([
     tie,
     tie,
-    ...['a', 'b'].map((name) => `${name} survived 1 crash, and claims no property.`),
+    'Each of a and b claims no property.',
   ]);
 });
 
@@ -285,9 +285,8 @@ test('the fastest system wins, unless it is violated', () => {
   const [fast, slow] = [measure(peers('fast')), measure(peers('slow', { needsAll: true }))];
   expect(advice(slow, fast)[0]).toContain('latency: fast,');
   expect(advice(slow, { ...fast, verdict: 'violated' })).toEqual([
-    'Do not use fast: a bug.',
-    'Only slow remains to choose.',
-    'After the worst crash or partition, slow: no service within 12,000\u00a0ms.',
+    'fast is violated, and not ranked: a bug.',
+    'slow after the worst crash or partition: no service within 12,000\u00a0ms.',
   ]);
 });
 
@@ -361,9 +360,9 @@ describe('primary copy', () => {
     expect(advice(synchronous(), local)[0]).toContain('latency: async,');
   });
 
-  test('is not the only choice because another system has no rank', () => {
+  test('does not win because another system has no rank', () => {
     const row = synchronous();
-    expect(advice(row, { ...row, system: 'other', unanswered: 1 }).join()).not.toContain('Only');
+    expect(advice(row, { ...row, system: 'other', unanswered: 1 }).join()).not.toContain('Lowest');
   });
 
   test('has no rank under a load that queues at its only caller', () => {
@@ -381,7 +380,7 @@ describe('primary copy', () => {
 
   test('is named for not surviving a crash', () => {
     expect(advice(synchronous(), measure(peers('n'), fixed)).join()).toContain(
-      'After the worst crash or partition, sync: no service',
+      'sync after the worst crash or partition: no service',
     );
   });
 
@@ -636,13 +635,6 @@ describe('an M/D/1 queue', () => {
   });
 });
 
-function roundTripMs(a: string, b: string): number {
-  const latency = regions({ a, b }, { scatter: false });
-  const oneWay = (from: string, to: string) =>
-    (regionalDistribution(latency, from, to) as { ms: number }).ms;
-  return a === b ? 0 : oneWay('a', 'b') + oneWay('b', 'a');
-}
-
 function expectByRegion(
   system: AnySystem,
   names: readonly string[],
@@ -731,6 +723,8 @@ describe('equal terms', () => {
     const taking = (ms: number, timerMs: number, failoverMs = ms) => ({
       ...row,
       clientTimersMs: [timerMs],
+      crashTimers: { any: true, client: true },
+      waits: { ...row.waits, crash: [[[0, ms] as const]] },
       figures: {
         ...row.figures,
         crashOutageMs: { value: ms, low: ms, high: ms },
@@ -739,6 +733,8 @@ describe('equal terms', () => {
     });
     expect(advice(taking(1000, 500), taking(2000, 500))[1]).toContain('Lowest outage');
     expect(advice(taking(1000, 500), taking(2000, 900))[1]).toContain('different timers');
+    const silent = { ...taking(2000, 900), crashTimers: { any: true, client: false } };
+    expect(advice(taking(1000, 500), silent)[1]).toContain('Lowest outage');
     expect(advice(taking(1100, 2000), taking(2001, 2000, 1050))[1]).toContain('not ranked');
   });
 });

@@ -32,6 +32,7 @@ export interface SweepArguments
   readonly sweep?: string;
   readonly out: string;
   readonly quick?: boolean;
+  readonly verbose?: boolean;
 }
 
 const runCounts = { quick: 5, usual: 20 } as const;

@@ -9,7 +9,7 @@ import { paint, paintVerdict, table, wrapText } from '../../reports/text/layout.
 import type { BenchmarkResult } from '../../studies/benchmark/benchmark.ts';
 import { benchmarkBlocks } from '../../studies/benchmark/benchmark-blocks.ts';
 import { benchmarkFiles } from '../../studies/benchmark/benchmark-files.ts';
-import type { BenchmarkData } from '../../studies/benchmark/columns.ts';
+import { type BenchmarkData, isMeasured } from '../../studies/benchmark/columns.ts';
 import {
   type CheckedSystem,
   cellSummary,
@@ -100,9 +100,14 @@ export async function compareOwn(
   );
   if (json) io.out(jsonDocument({ page, markdown, data, quick, ...results }));
   else {
-    const pageNote = `The page: ${page}${markdown ? `, also as ${markdown}` : ''}${out === flags.out ? '' : `. ${otherReportNote(flags.out)}`}`;
+    const files = `${page}${markdown ? `, also as ${markdown}` : ''}${out === flags.out ? '' : `. ${otherReportNote(flags.out)}`}`;
+    const faults = comparisonText(results, io) + scenarioNotes(userSystems, io);
+    // Without any figure, the table of faults is the comparison.
+    const isVerbose = flags.verbose === true || !benchmark?.rows.some(isMeasured);
     io.out(
-      `${benchmark ? '' : commandText(command, io)}${comparisonText(results, io)}${scenarioNotes(userSystems, io)}${benchmark ? rankingText(benchmark, io) : ''}${wrapText(pageNote, io.width)}`,
+      benchmark
+        ? (isVerbose ? faults : '') + rankingText(benchmark, files, isVerbose, io)
+        : commandText(command, io) + faults + wrapText(`The page: ${files}`, io.width),
     );
   }
   return exitCodeByVerdict[verdict];
@@ -167,7 +172,9 @@ async function compareSystems(
   const blocks = benchmark && (await benchmarkBlocks(benchmark, linksOf));
   const html = userSystemsPage({ systems, sections: reports, benchmark: blocks, command });
   await writeText(join(out, 'index.html'), html, io);
-  for (const { file, text } of blocks ? benchmarkFiles(systems, blocks, command) : []) {
+  for (const { file, text } of blocks
+    ? benchmarkFiles(systems, blocks, command, figures?.rows)
+    : []) {
     await makeFolder(dirname(join(out, file)), io);
     await writeText(join(out, file), text, io);
   }
@@ -203,7 +210,11 @@ async function measureAndVerify(
       ...measurement,
     }));
     const figures = deployment && { deployment, faults, workload, rows };
-    if (figures && !json) io.out(commandText(command, io) + figuresText(figures, io));
+    if (figures && !json)
+      io.out(
+        (flags.verbose ? commandText(command, io) : '') +
+          figuresText(figures, flags.verbose === true, io),
+      );
     const requests = subjects.map((subject, at) => ({
       typed: subject.typed,
       quick,

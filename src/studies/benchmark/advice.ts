@@ -1,18 +1,20 @@
-/** Which system to use, and what is not equal between the systems. */
+/** Which system leads and why, and what is not equal between the systems. */
 import { describeDeployment } from '../protocols/deployment.ts';
 import { formatMs } from '../protocols/protocol-cells.ts';
-import type { FigureName } from './benchmark.ts';
+import type { FigureName, Measurement } from './benchmark.ts';
 import type { Caveat } from './caveats.ts';
 import {
   type BenchmarkData,
   type BenchmarkRow,
   type FigureRow,
+  figureCell,
   isMeasured,
   type MeasuredRow,
 } from './columns.ts';
 import { hasValue } from './figure.ts';
 
 export interface Advice {
+  readonly topic: string;
   readonly text: string;
   readonly isViolation?: true;
 }
@@ -23,13 +25,17 @@ export function situationOf({
   workload,
   rows,
 }: BenchmarkData<FigureRow>): string {
+  const [mix, ...others] = new Set(rows.filter(isMeasured).map(mixText));
   const added = [
     faults && `the faults ${faults}`,
-    workload && `the mix of ${workload}, but not its timing`,
+    workload &&
+      `the mix of ${workload}${mix && others.length === 0 ? ` (${mix})` : ''}, but not its timing`,
   ].filter(Boolean);
-  const isSpread = rows.some((row) => isMeasured(row) && row.byRegion.length > 1);
-  return `${describeDeployment(deployment)}${added.length === 0 ? '' : `; latency and aborts with ${added.join(' and ')}`}.${isSpread ? ' Latency is that of clients at all sites; costs and outages are those of a client at the first.' : ''}`;
+  return `${describeDeployment(deployment)}${added.length === 0 ? '' : `; latency with ${added.join(' and ')}`}.`;
 }
+
+const mixText = ({ mix }: Measurement): string =>
+  mix.map(({ percent, operation }) => `${percent}\u00a0% ${operation}`).join(', ');
 
 const has = (row: MeasuredRow, kind: Caveat['kind']): boolean =>
   row.caveats.some((caveat) => caveat.kind === kind);
@@ -37,12 +43,16 @@ const has = (row: MeasuredRow, kind: Caveat['kind']): boolean =>
 const namesOf = (rows: readonly FigureRow[]): string =>
   new Intl.ListFormat('en-GB').format(rows.map(({ system }) => system));
 
+const about = (topic: string, texts: readonly string[]): readonly Advice[] =>
+  texts.map((text) => ({ topic, text }));
+
 export function adviceOf({ rows }: BenchmarkData): readonly Advice[] {
   const violations = rows
     .filter(({ verdict }) => verdict === 'violated')
     .map(
       ({ system, evidence }): Advice => ({
-        text: `Do not use ${system}: ${evidence}.`,
+        topic: 'Verdict',
+        text: `${system} is violated, and not ranked: ${evidence}.`,
         isViolation: true,
       }),
     );
@@ -52,19 +62,64 @@ export function adviceOf({ rows }: BenchmarkData): readonly Advice[] {
     return reason === undefined ? [] : `${row.system} is not ranked: ${reason}.`;
   });
   const ranked = others.filter(isMeasured).filter((row) => whyUnranked(row) === undefined);
-  const findings =
-    violations.length > 0 && others.length === 1 && ranked.length === 1
-      ? [`Only ${namesOf(ranked)} remains to choose.`]
-      : findingsOf(ranked);
+  const [serving, single] = [
+    ranked.filter(({ isOnce }) => !isOnce),
+    ranked.filter(({ isOnce }) => isOnce),
+  ];
+  if (serving.length > 0 && single.length > 0)
+    unranked.push(
+      `A single request (${namesOf(single)}) is not ranked against a running service (${namesOf(serving)}).`,
+    );
   return [
     ...violations,
-    ...[
-      ...findings,
-      ...ranked.flatMap(stoppageOf),
-      ...unranked,
-      ...(ranked.length > 1 ? ranked.map(guaranteesOf) : []),
-    ].map((text) => ({ text })),
+    ...about(
+      'Latency',
+      [serving, single].flatMap((group) => lowest(group, 'p50Ms', 'median latency')),
+    ),
+    ...about('Fsyncs', sharedFsyncsOf(rows.filter(isMeasured))),
+    ...about('Outage', [
+      ...lowest(serving, 'crashOutageMs', 'outage after a crash'),
+      ...lowest(single, 'crashSettledMs', 'time to settle after a crash'),
+      ...grouped(ranked, stoppageOf),
+    ]),
+    ...about('Ranking', unranked),
+    ...about('Hangs', grouped(rows, hangsOf)),
+    // A system can be fast because it promises less.
+    ...about(
+      'Claims',
+      grouped(ranked.length > 1 ? ranked : [], ({ claims }) => [
+        `claims${claims.length === 0 ? ' no property' : `: ${claims.join('; ')}`}.`,
+      ]),
+    ),
   ];
+}
+
+/** Names the systems that need clearly fewer fsyncs under load, if all others that write need as many as when idle. */
+function sharedFsyncsOf(rows: readonly MeasuredRow[]): readonly string[] {
+  const writing = rows.flatMap((row) => {
+    const { fsyncs, idleFsyncs } = row.underLoad ?? {};
+    if (!hasValue(fsyncs) || !hasValue(idleFsyncs) || idleFsyncs.value <= 0) return [];
+    const [loaded, idle] = [fsyncs, idleFsyncs].map((one) => figureCell(one, 'fsyncs').value);
+    return {
+      ...row,
+      ratio: fsyncs.value / idleFsyncs.value,
+      text: `${loaded} per request, against ${idle} when idle`,
+    };
+  });
+  const most = Math.max(...writing.map(({ ratio }) => Math.min(1, ratio)));
+  const sharing = writing.filter(({ ratio }) => clearLead * ratio < most);
+  if (sharing.length === 0) return [];
+  const texts = sharing.map(({ text }) => text).join('; ');
+  return clearLead * most < 1
+    ? []
+    : [
+        `Only ${namesOf(sharing)} ${sharing.length > 1 ? 'share or skip' : 'shares or skips'} fsyncs under load: ${texts}.`,
+      ];
+}
+
+function hangsOf({ hangs = [] }: BenchmarkRow): readonly string[] {
+  const counts = hangs.map(({ preset, hangs, runs }) => `${preset}\u00a0${hangs}/${runs}`);
+  return counts.length === 0 ? [] : [`hangs in runs with undeclared faults: ${counts.join(', ')}.`];
 }
 
 function whyUnranked(row: BenchmarkRow): string | undefined {
@@ -83,23 +138,15 @@ function whyUnranked(row: BenchmarkRow): string | undefined {
 }
 
 /** A wait without an end has no rank, but it matters more than any. Its note says in which runs. */
-function stoppageOf({ system, isOnce, figures }: MeasuredRow): readonly string[] {
+function stoppageOf({ isOnce, figures }: MeasuredRow): readonly string[] {
   const [crash, partition] = (['crash', 'partition'] as const).map((fault) => {
     const figure = figures[`${fault}${isOnce ? 'Settled' : 'Outage'}Ms`];
     return !hasValue(figure) && figure.note !== undefined ? figure.reason : undefined;
   });
   const reasons = crash === partition ? { 'crash or partition': crash } : { crash, partition };
   return Object.entries(reasons).flatMap(([fault, reason]) =>
-    reason === undefined ? [] : `After the worst ${fault}, ${system}: ${reason}.`,
+    reason === undefined ? [] : `after the worst ${fault}: ${reason}.`,
   );
-}
-
-/** A system can be fast because it promises less. */
-function guaranteesOf({ system, claims, figures: { survivedCrashes } }: MeasuredRow): string {
-  const survived = hasValue(survivedCrashes)
-    ? ` survived ${survivedCrashes.value} ${survivedCrashes.value === 1 ? 'crash' : 'crashes'}, and`
-    : '';
-  return `${system}${survived} claims${claims.length === 0 ? ' no property' : `: ${claims.join('; ')}`}.`;
 }
 
 const differ = (
@@ -120,24 +167,6 @@ function whyLatencyIsUnranked(rows: readonly MeasuredRow[]): string | undefined 
   if (differ(rows, ({ mix }) => mix.map(({ percent }) => percent)))
     return 'the systems take different parts of the mix';
   return undefined;
-}
-
-function findingsOf(rows: readonly MeasuredRow[]): readonly string[] {
-  const groups = [
-    rows.filter(({ isOnce }) => !isOnce),
-    rows.filter(({ isOnce }) => isOnce),
-  ] as const;
-  const [serving, single] = groups;
-  return [
-    ...groups.flatMap((group) => lowest(group, 'p50Ms', 'median latency')),
-    ...lowest(serving, 'crashOutageMs', 'outage after a crash'),
-    ...lowest(single, 'crashSettledMs', 'time to settle after a crash'),
-    ...(serving.length > 0 && single.length > 0
-      ? [
-          `A single request (${namesOf(single)}) is not ranked against a running service (${namesOf(serving)}).`,
-        ]
-      : []),
-  ];
 }
 
 /** Intervals of equal systems sometimes miss each other narrowly, so a winner must lead by this factor too. */
@@ -172,15 +201,16 @@ function lowest(rows: readonly MeasuredRow[], name: FigureName, label: string): 
     return [
       `The ${label} is not ranked, because ${namesOf(refusing)} may lead only by requests that abort early.`,
     ];
-  // A system that masks the fault waits for no timer.
-  const { p50Ms } = best.row.figures;
-  const waitsForTimer = !hasValue(p50Ms) || best.value > maskedLatencies * p50Ms.value;
-  const unscaled = entries.map(({ row }) => row).filter((row) => has(row, 'timers'));
+  const waitsForTimer =
+    name !== 'p50Ms' && best.row.crashTimers.any && stalls(best.row, best.value);
+  const unscaled = entries
+    .map(({ row }) => row)
+    .filter((row) => row.crashTimers.any && has(row, 'timers'));
   if (waitsForTimer && entries.length > 1 && unscaled.length > 0)
     return [
       `The ${label} is not ranked, because the timers of ${namesOf(unscaled)} are not scaled to the timeout.`,
     ];
-  const retrying = entries.map(({ row }) => row).filter((row) => row.clientTimersMs.length > 0);
+  const retrying = entries.map(({ row }) => row).filter((row) => row.crashTimers.client);
   if (waitsForTimer && name === 'crashOutageMs' && differ(retrying, (row) => row.clientTimersMs))
     return [
       `The ${label} is not ranked, because the clients of ${namesOf(retrying)} have different timers.`,
@@ -201,10 +231,18 @@ function lowest(rows: readonly MeasuredRow[], name: FigureName, label: string): 
     waitsForTimer && retrying.length > 0 && 'it can include the retry timer of a client',
     missing.length > 0 && `no figure for ${namesOf(missing)}`,
   ].filter(Boolean);
+  const rival = entries.find(({ row }) => !winners.includes(row));
+  const lead = rival ? ` against ${formatMs(rival.value)}` : '';
   const note = reservations.length === 0 ? '' : ` (${reservations.join('; ')})`;
   return [
-    `Lowest ${label}: ${namesOf(winners)}, ${tied.length > 1 ? 'about ' : ''}${value}${note}.`,
+    `Lowest ${label}: ${namesOf(winners)}, ${tied.length > 1 ? 'about ' : ''}${value}${lead}${note}.`,
   ];
+}
+
+/** A system that masks a crash waits for no timer, even if some fire. */
+function stalls({ isOnce, waits, figures: { p50Ms } }: MeasuredRow, waitMs: number): boolean {
+  if (!isOnce) return waits.crash.some((run) => run.length > 0);
+  return !hasValue(p50Ms) || waitMs > maskedLatencies * p50Ms.value;
 }
 
 /** Whether the median of the successes would reach `rivalMs` if the aborts were the fastest responses. */
@@ -229,27 +267,43 @@ function losesByRetry({ figures, clientTimersMs }: MeasuredRow, bestMs: number):
   );
 }
 
-export function inequalitiesOf({ rows }: BenchmarkData<FigureRow>): readonly string[] {
+/** The caveats which say that a setting of the user has not had its effect. */
+const unmetSettings: readonly Caveat['kind'][] = ['resized', 'inertFaults', 'reliable'];
+
+/** `isBrief` keeps only the differences from what was asked for. */
+export function inequalitiesOf(
+  { rows }: BenchmarkData<FigureRow>,
+  isBrief = false,
+): readonly string[] {
   const measured = rows.filter(isMeasured);
   const operations = [...new Set(measured.map(({ operation }) => operation))].map(
     (name) => `${name} in ${namesOf(measured.filter(({ operation }) => operation === name))}`,
   );
+  const mixes = new Set(measured.map(mixText));
   const textsOf = (row: FigureRow): readonly string[] => [
-    ...(isMeasured(row) && row.mix.length > 0
-      ? [
-          `takes ${row.mix.map(({ percent, operation }) => `${percent}\u00a0% ${operation}`).join(', ')}; its costs and outages are those of ${row.operation}.`,
-        ]
-      : []),
+    ...(isMeasured(row) && mixes.size > 1 ? [`takes ${mixText(row)}.`] : []),
     ...row.lacks.map((name) => `has no parameter ${name}.`),
     ...(isMeasured(row)
-      ? row.caveats.map(({ text }) => text)
-      : [`is not measured: ${row.reason}.`]),
+      ? row.caveats
+          .filter(({ kind }) => !isBrief || unmetSettings.includes(kind))
+          .map(({ text }) => text)
+      : isBrief
+        ? []
+        : [`is not measured: ${row.reason}.`]),
   ];
   return [
     ...(operations.length > 1 ? [`The operations differ: ${operations.join('; ')}.`] : []),
-    ...[...new Set(rows.flatMap(textsOf))].map((text) => {
-      const subjects = rows.filter((row) => textsOf(row).includes(text));
-      return `${subjects.length > 1 ? 'Each of ' : ''}${namesOf(subjects)} ${text}`;
-    }),
+    ...grouped(rows, textsOf),
   ];
+}
+
+/** Gives each predicate the systems that share it as its subject. */
+export function grouped<TRow extends FigureRow>(
+  rows: readonly TRow[],
+  textsOf: (row: TRow) => readonly string[],
+): readonly string[] {
+  return [...new Set(rows.flatMap(textsOf))].map((text) => {
+    const subjects = rows.filter((row) => textsOf(row).includes(text));
+    return `${subjects.length > 1 ? 'Each of ' : ''}${namesOf(subjects)} ${text}`;
+  });
 }

@@ -23,6 +23,7 @@ import {
   columnsOf,
   figureCell,
   isMeasured,
+  loadColumns,
   type MeasuredRow,
   partsOf,
 } from './columns.ts';
@@ -44,7 +45,7 @@ export async function benchmarkBlocks(
       ),
     ),
     paragraph(
-      `${situationOf(data)} Ranges are 95\u00a0% confidence intervals, and in the HTML page a cell opens its run.`,
+      `${situationOf(data)} Idle costs and outages are those of a client at the first site. Ranges are 95\u00a0% confidence intervals, and in the HTML page a cell opens its run.`,
       'note',
     ),
     table(
@@ -57,7 +58,12 @@ export async function benchmarkBlocks(
             cellText({
               value: row.system,
               tone: 'neutral',
-              notes: [isMeasured(row) && (row.mix.length > 0 ? 'mix' : row.operation)],
+              notes: [
+                isMeasured(row) &&
+                  (row.mix.length > 0
+                    ? `mix; costs and outages of ${row.operation}`
+                    : row.operation),
+              ],
             }),
         },
         {
@@ -77,6 +83,7 @@ export async function benchmarkBlocks(
     ...(warning === undefined ? [] : [paragraph(withTone('unknown', warning))]),
     ...(inequalities.length === 0 ? [] : [heading('What is not equal'), list(inequalities)]),
     ...otherOperations(measured, linksOf),
+    ...workUnderLoad(measured),
     ...(await benchmarkCharts(measured)),
     details('Method and placement', [
       ...method.map((text) => paragraph(text)),
@@ -102,6 +109,21 @@ function latencyByPart(rows: readonly MeasuredRow[]): readonly Block[] {
   ];
 }
 
+function workUnderLoad(rows: readonly MeasuredRow[]): readonly Block[] {
+  if (!rows.some(({ underLoad }) => underLoad)) return [];
+  const title = 'Work per request under load';
+  return [
+    heading(title),
+    table(title, rows, [
+      { head: 'system', cell: ({ system }) => system },
+      ...loadColumns.map(({ head, cellOf }) => ({
+        head,
+        cell: (row: MeasuredRow) => cellText(cellOf(row)),
+      })),
+    ]),
+  ];
+}
+
 function otherOperations(
   rows: readonly MeasuredRow[],
   linksOf: (system: string) => CellLinks,
@@ -115,7 +137,7 @@ function otherOperations(
   );
   if (entries.length === 0) return [];
   return [
-    heading('Other operations'),
+    heading('Other operations, without load'),
     table('Other operations, one at a time', entries, [
       { head: 'system', cell: ({ system }) => system },
       { head: 'operation', cell: ({ operation }) => operation },
@@ -139,7 +161,7 @@ function placementText({ system, sites, caller, requests, parameters }: Measured
 const method = [
   'The leader is in the first site. Clients are beside it, except that with regions, latency is measured from every site. They never fail. Their messages to other sites take time, can be lost and are counted. Scenarios are ignored.',
   'Latency runs from the arrival of a request to its response, after a warm-up. A system is overloaded if its backlog keeps growing. It includes aborts, which are the requests that abort or fail. Loss, load and added faults apply to these columns.',
-  'Messages between sites, and fsyncs, are those of a run with requests minus those of an idle run, on a fast network without loss or load. Unlike in the protocol table, acknowledgements count, and heartbeats do not.',
+  'Messages between sites, and fsyncs, are those of a run with requests minus those of an idle run, on a fast network without loss or load. Unlike in the protocol table, acknowledgements count, and heartbeats do not. Under load, all messages and fsyncs of the runs that measure latency count, and the busiest disk has the share of the time in which it writes.',
   'One site crashes or is cut off during a request, and is never repaired. Failover is the time from a fault of the leader until another node leads. The outage is the client’s longest wait for a success, at the worst site of each run; a fault that is masked leaves the latency of one request. A system with one request has the time until it is settled instead. All three are medians.',
   'For the crashes survived, one site after another crashes, the leader first, until no request succeeds. This is an observation of one order, and no proof.',
 ];

@@ -26,6 +26,11 @@ export async function benchmarkCharts(rows: readonly MeasuredRow[]): Promise<rea
   };
   const latenciesMs = rows.flatMap(({ distribution }) => distribution.map(({ ms }) => ms));
   const fastestMs = Math.min(...latenciesMs);
+  const topMs =
+    2 *
+    Math.max(
+      ...rows.flatMap(({ load }) => load.map(({ p50Ms }) => (hasValue(p50Ms) ? p50Ms.high : 0))),
+    );
   const omitted = rows.flatMap(({ system, load }) => {
     const missing = load.flatMap(({ perSecond, p50Ms }) =>
       hasValue(p50Ms) ? [] : `${perSecond}/s (${p50Ms.reason})`,
@@ -73,9 +78,12 @@ export async function benchmarkCharts(rows: readonly MeasuredRow[]): Promise<rea
         const marks = load.flatMap(({ perSecond: x, p50Ms }) =>
           hasValue(p50Ms) ? { ...p50Ms, x, y: p50Ms.value } : [],
         );
-        return { marks, line: marks.map(({ x, y }) => ({ x, y })) };
+        const limit = load.find(({ servedPerSecond }) => servedPerSecond)?.servedPerSecond ?? 0;
+        const last = marks.at(-1);
+        const rise = last && limit > last.x ? [last.y, topMs].map((y) => ({ x: limit, y })) : [];
+        return { marks, line: [...marks.map(({ x, y }) => ({ x, y })), ...rise] };
       },
-      `Poisson arrivals, timed from the arrival. Nodes have no CPU limit, unless a fault adds one.${[...notes, ...omitted].join('')}`,
+      `Poisson arrivals, timed from the arrival. Past its last mark, a line is a lower bound, which turns vertical at the rate that the overloaded system serves. Nodes have no CPU limit, unless a fault adds one.${[...notes, ...omitted].join('')}`,
     ),
     service('crash'),
     service('partition'),

@@ -11,7 +11,7 @@ import type { Seed } from '../../simulator/kernel/random.ts';
 import type { Run } from '../../simulator/options.ts';
 import { runFileOf } from '../../simulator/replay/run-file.ts';
 import { quantile } from '../../statistics/order-statistics.ts';
-import { type Deployment, slowRoundMs } from '../protocols/deployment.ts';
+import type { Deployment } from '../protocols/deployment.ts';
 import type { Values } from '../protocols/placement.ts';
 import { seedsOf } from '../run-until.ts';
 import { type Caveat, caveatsOf, clientTimersOf } from './caveats.ts';
@@ -20,10 +20,12 @@ import { deploy, type Requests } from './deploy.ts';
 import { deployedParameters } from './deployed-parameters.ts';
 import { type Figure, hasValue, type Shown, violatedIn } from './figure.ts';
 import { isDefect, RunVerdicts } from './judge.ts';
+import { type LoadPoint, loadCurve } from './load-curve.ts';
 import { measureOutages, noOutages, type Outages } from './measure-outages.ts';
-import { measureRequests } from './measure-requests.ts';
+import { type Latency, measureRequests } from './measure-requests.ts';
 import { type Mix, withMix } from './mix.ts';
 import type { Budget } from './sample-load.ts';
+import { meanOf } from './steady-state.ts';
 import { survivedCrashes } from './survived-crashes.ts';
 import { regionOf, type Testbed } from './testbed.ts';
 
@@ -70,7 +72,15 @@ export interface Measurement {
     readonly operation: string;
     readonly percent: number;
     readonly p50Ms: Figure;
+    readonly p99Ms: Figure;
+    readonly byRegion: ByRegion;
   }[];
+  /** Per request at the requested load. `idleFsyncs` is what the same requests need one at a time. */
+  readonly underLoad?: Readonly<Record<'messages' | 'fsyncs' | 'diskUtilisation', Figure>> & {
+    readonly idleFsyncs?: Figure;
+  };
+  /** Whether any timer, and whether one of a client, has fired in the runs with a crash. */
+  readonly crashTimers: { readonly any: boolean; readonly client: boolean };
   /** The names of the properties that the system claims. */
   readonly claims: readonly string[];
   readonly clientTimersMs: readonly (number | null)[];
@@ -84,7 +94,7 @@ export interface Measurement {
     readonly isCertain: boolean;
   };
   readonly distribution: readonly { readonly percent: number; readonly ms: number }[];
-  readonly load: readonly { readonly perSecond: number; readonly p50Ms: Figure }[];
+  readonly load: readonly LoadPoint[];
   readonly waits: Readonly<Record<'crash' | 'partition', Outages['waits']>>;
   readonly otherOperations: readonly ({
     readonly operation: string;
@@ -151,6 +161,7 @@ function measure(
   others: readonly Requests[],
   settings: BenchmarkSettings,
 ): BenchmarkResult {
+  const [fired, firedInCrash] = [new Set<string>(), new Set<string>()];
   const { testbed } = main;
   const { deployment, faults, quick } = settings;
   const sizes = benchmarkSizes[quick ? 'quick' : 'usual'];
@@ -168,17 +179,22 @@ function measure(
   const mixed = settings.mix ? withMix(testbed, settings.mix) : testbed;
   const requestsAt = (base: Testbed, name: CellName, perSecond: number, budget: Budget) =>
     measureRequests(
-      { ...verdicts.judging(base, name), deployment: { ...deployment, perSecond } },
+      {
+        ...verdicts.judging(base, name),
+        ...(name === 'p50Ms' && { fired }),
+        deployment: { ...deployment, perSecond },
+      },
       budget,
       faults,
     );
   const outages = (kind: 'crash' | 'partition'): Outages => {
     const name = `${kind}${testbed.isOnce ? 'Settled' : 'Outage'}Ms` as const;
-    return attempt(() => measureOutages(verdicts.judging(testbed, name), kind), noOutages);
+    const watched = { ...testbed, fired: kind === 'crash' ? firedInCrash : fired };
+    return attempt(() => measureOutages(verdicts.judging(watched, name), kind), noOutages);
   };
   const orReason = (experiment: () => Shown): Shown =>
     attempt(experiment, (reason) => ({ reason }));
-  const latency = requestsAt(mixed, 'p50Ms', deployment.perSecond, sizes.table);
+  const latency = requestsAt(mixed, 'p50Ms', deployment.perSecond, budgetFor(mixed, sizes.table));
   const { messages, fsyncs, work } = measureWork(
     verdicts.judging(testbed, 'messages'),
     sizes.costRuns,
@@ -221,6 +237,7 @@ function measure(
       shown[name],
       ['p50Ms', 'p99Ms', 'abortRate'].includes(name) ? mixed : testbed,
     );
+  const idleFsyncs = new Map([[main.name, work.fsyncs]]);
   const otherOperations = others.map(({ name: operation, obstacle, testbed: other }) => {
     const none = (reason: string): Measurement['otherOperations'][number] => ({
       operation,
@@ -233,6 +250,7 @@ function measure(
     return attempt(() => {
       const cost = measureWork(verdicts.judging(other, `${operation} messages`), 1);
       const run = cost.work.run();
+      idleFsyncs.set(operation, cost.work.fsyncs);
       const timed = requestsAt(other, `${operation} p50Ms`, 0, sizes.point);
       const cell = (name: FigureName, shown: Shown) => record(`${operation} ${name}`, shown, other);
       return {
@@ -244,12 +262,18 @@ function measure(
       };
     }, none);
   });
-  const load = ratesOf(deployment).map((perSecond) => ({
-    perSecond,
-    p50Ms: orReason(() =>
-      requestsAt(mixed, `${perSecond}/s p50Ms`, perSecond, sizes.point).percentile(0.5),
+  const load = loadCurve(mixed, latency, (perSecond, isLong) =>
+    attempt<Latency | string>(
+      () =>
+        requestsAt(
+          mixed,
+          `${perSecond}/s p50Ms`,
+          perSecond,
+          isLong ? { ...sizes.point, long: 2 * sizes.point.long } : sizes.point,
+        ),
+      (reason) => reason,
     ),
-  }));
+  );
   const { violation, undecided, rerun } = verdicts;
   if (rerun) runs.verdict = fileOf(rerun());
   const measurement: Measurement = {
@@ -271,13 +295,21 @@ function measure(
       operation,
       percent: Number((100 * share).toPrecision(3)),
       p50Ms: latency.percentile(0.5, ({ type }) => type === operation),
+      p99Ms: latency.percentile(0.99, ({ type }) => type === operation),
+      byRegion: latency.byRegion(operation),
     })),
+    ...(deployment.perSecond > 0 &&
+      !testbed.isOnce && { underLoad: workUnderLoad(latency, idleFsyncs) }),
+    crashTimers: {
+      any: firedInCrash.size > 0,
+      client: testbed.clients.some((client) => firedInCrash.has(client)),
+    },
     claims: testbed.instance.properties
       .filter(({ kind }) => kind !== 'reachable')
       .map(({ name }) => name),
     clientTimersMs: clientTimersOf(testbed).map(({ ms }) => ms),
     ...(undecided && { undecided }),
-    caveats: caveatsOf(main, work, latency),
+    caveats: caveatsOf(main, work, latency, [...fired, ...firedInCrash]),
     ...(violation && { violation }),
     distribution: hasValue(figures.p50Ms) ? distributionOf(latency.sortedMs) : [],
     load,
@@ -293,8 +325,30 @@ const distributionOf = (sortedMs: readonly number[]): Measurement['distribution'
     ms: quantile(sortedMs, percent / 100),
   })).filter(({ ms }) => ms < Infinity);
 
-/** The rates at which this many requests arrive in a slow round trip. */
-const ratesOf = (deployment: Deployment): readonly number[] =>
-  [0.25, 1, 2.5, 5].map((count) =>
-    Number(((1000 * count) / slowRoundMs(deployment)).toPrecision(1)),
-  );
+function workUnderLoad(latency: Latency, idleFsyncs: ReadonlyMap<string, number>) {
+  const isKnown = latency.answered.every(({ type }) => idleFsyncs.has(type));
+  return {
+    messages: latency.usage(({ messages }) => messages),
+    fsyncs: latency.usage(({ fsyncs }) => fsyncs),
+    diskUtilisation: latency.usage(({ diskUtilisation }) => diskUtilisation),
+    ...(isKnown && {
+      idleFsyncs: latency.usage(({ types }) =>
+        meanOf(types.map((type) => idleFsyncs.get(type) ?? 0)),
+      ),
+    }),
+  };
+}
+
+/** A p99 needs 368 requests for its interval. The rest allows for chance, and for the start of a run. */
+const requestsForP99 = 500;
+
+/** Enlarges the sample to give a p99 to each operation of a mix for which the long runs would suffice. */
+function budgetFor({ mix }: Testbed, budget: Budget): Budget {
+  const needs = [...(mix?.shares.values() ?? [])].map((share) => requestsForP99 / share);
+  const within = (limit: number): number => Math.max(0, ...needs.filter((need) => need <= limit));
+  return {
+    ...budget,
+    requests: Math.max(budget.requests, within(budget.long)),
+    short: Math.max(budget.short, Math.ceil(within(budget.runs * budget.long) / budget.runs)),
+  };
+}

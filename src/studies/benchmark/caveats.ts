@@ -16,8 +16,14 @@ export interface Caveat {
   readonly text: string;
 }
 
-export function caveatsOf(requests: Requests, work: Work, latency: Latency): readonly Caveat[] {
-  return Object.entries(textsOf(requests, work, latency)).flatMap(([kind, text]) =>
+/** `fired` has the nodes at which a timer has fired in the runs of a latency or an outage. */
+export function caveatsOf(
+  requests: Requests,
+  work: Work,
+  latency: Latency,
+  fired: readonly string[],
+): readonly Caveat[] {
+  return Object.entries(textsOf(requests, work, latency, fired)).flatMap(([kind, text]) =>
     text ? [{ kind: kind as Caveat['kind'], text }] : [],
   );
 }
@@ -46,7 +52,12 @@ function unscaled(testbed: Testbed): Testbed {
   };
 }
 
-function textsOf({ name, testbed, obstacle }: Requests, work: Work, latency: Latency) {
+function textsOf(
+  { name, testbed, obstacle }: Requests,
+  work: Work,
+  latency: Latency,
+  fired: readonly string[],
+) {
   const { system, instance, deployment, sites, positions, clients, isOnce, clientMs } = testbed;
   const [caller = ''] = testbed.callers;
   const isClient = clients.includes(nodeOfAddress(caller));
@@ -97,7 +108,8 @@ function textsOf({ name, testbed, obstacle }: Requests, work: Work, latency: Lat
       work.fsyncs > work.serverFsyncs &&
       'fsyncs at its client too, which counts in its latency and fsyncs.',
     timers:
-      timers.length > 0 &&
+      // Runs on shared disks do not report their timers.
+      (isOnce ? timers : fired).length > 0 &&
       (hasWorkDelays(instance)
         ? 'keeps its own timers, because scaling them would stretch its processing times too.'
         : system.benchmark?.timeoutMs === undefined &&
@@ -112,12 +124,13 @@ function textsOf({ name, testbed, obstacle }: Requests, work: Work, latency: Lat
     retry:
       isClient &&
       !isOnce &&
-      (clientTimers.length > 0
-        ? `has a client, ${caller}, with its own timer (${clientTimers.join('; ')}), which can decide its outage and p99.`
-        : `has a client, ${caller}, without a retry timer.`),
+      clientTimers.length > 0 &&
+      fired.some((node) => !sites.flat().includes(node)) &&
+      `has a client, ${caller}, whose own timer has fired (${clientTimers.join('; ')}), which can decide its outage and p99.`,
     leader:
       testbed.leader === undefined &&
       !isOnce &&
+      fired.some((node) => sites.flat().includes(node)) &&
       'names no single leader in its field primaries. If it elects one, that can be far from the client.',
     caller: !isLocal(testbed, caller) && `takes its requests at ${caller}, outside the first site.`,
     oneServer:

@@ -75,44 +75,61 @@ export function columnsOf(rows: readonly FigureRow[]): readonly FigureColumn[] {
   ];
 }
 
-/** The median latencies of parts of the requests, such as `p50 from eu-west-1`, with a cell for each row. */
+/** The latencies of parts of the requests, such as `p50 from eu-west-1`, with a cell for each row. */
 export function partsOf(rows: readonly FigureRow[]) {
-  const regional = (prefix: string, byRegion: Measurement['byRegion']) =>
-    byRegion.map(({ region, p50Ms }) => [`${prefix} from ${region}`, p50Ms] as const);
+  const regional = (prefix: string, byRegion: Measurement['byRegion'], suffix = '') =>
+    byRegion.map(({ region, p50Ms }) => [`${prefix} from ${region}${suffix}`, p50Ms] as const);
   const parts = rows.map(
     (row) =>
       new Map<string, Figure>(
         isMeasured(row)
           ? [
               ...regional('p50', row.byRegion),
-              ...row.mix.map(
-                ({ operation, p50Ms }) => [`${operation} p50 in the mix`, p50Ms] as const,
-              ),
-              ...row.otherOperations.flatMap(({ operation, p50Ms, byRegion }) => [
-                [`${operation} p50 without load`, p50Ms] as const,
+              ...row.mix.flatMap(({ operation, p50Ms, p99Ms, byRegion }) => [
+                [`${operation} p50 in the mix`, p50Ms] as const,
+                [`${operation} p99 in the mix`, p99Ms] as const,
                 ...regional(`${operation} p50`, byRegion),
               ]),
+              ...(row.mix.length > 0 ? [] : row.otherOperations).flatMap(
+                ({ operation, p50Ms, byRegion }) => [
+                  [`${operation} p50 without load`, p50Ms] as const,
+                  ...regional(`${operation} p50`, byRegion, ' without load'),
+                ],
+              ),
             ]
           : [],
       ),
   );
   return [...new Set(parts.flatMap((part) => [...part.keys()]))].map((label) => ({
     label,
-    cells: parts.map((part) => figureCell(part.get(label) ?? { reason: '–' }, 'p50Ms')),
+    cells: parts.map((part) => figureCell(part.get(label) ?? { reason: 'no data' }, 'p50Ms')),
   }));
 }
+
+export const loadColumns = (
+  [
+    ['messages', 'messages under load'],
+    ['fsyncs', 'fsyncs under load'],
+    ['diskUtilisation', 'busiest disk'],
+  ] as const
+).map(([name, head]) => ({
+  head,
+  cellOf: (row: FigureRow) =>
+    figureCell((isMeasured(row) && row.underLoad?.[name]) || { reason: 'no data' }, name),
+}));
 
 export const cellOf = (row: FigureRow, name: FigureName): TableCell =>
   isMeasured(row) ? figureCell(row.figures[name], name) : { value: 'not measured', tone: 'note' };
 
-export function figureCell(figure: Figure, name: FigureName): TableCell {
+export function figureCell(figure: Figure, name: FigureName | 'diskUtilisation'): TableCell {
   const notes = [figure.note];
   if (!hasValue(figure))
     return { value: figure.reason, notes, tone: figure.note ? 'unknown' : 'note' };
   if (name.endsWith('Ms')) return { ...quantileCell(figure), notes };
-  const [scale, unit] = name === 'abortRate' ? [100, '\u00a0%'] : [1, ''];
+  const [scale, unit] =
+    name === 'abortRate' || name === 'diskUtilisation' ? [100, '\u00a0%'] : [1, ''];
   const [value, low, high] = [figure.value, figure.low, figure.high].map((number) =>
-    Number((scale * number).toFixed(scale * number < 0.1 ? 2 : 1)),
+    Number((scale * number).toFixed(scale * number < (scale === 1 ? 1 : 0.1) ? 2 : 1)),
   );
   return { value: `${value}${unit}`, interval: low === high ? undefined : `${low}–${high}`, notes };
 }

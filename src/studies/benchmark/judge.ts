@@ -2,6 +2,7 @@
 import { isSafety } from '../../checker/config.ts';
 import type { UserError } from '../../model/data/errors.ts';
 import { withPathToState } from '../../model/data/state-error.ts';
+import { nodeOfAddress } from '../../model/machine/effects.ts';
 import { withoutClockOrRandom } from '../../model/machine/purity.ts';
 import { viewOf } from '../../model/relation/state-view.ts';
 import type { PropertyVerdict } from '../../model/system/property.ts';
@@ -10,7 +11,6 @@ import { Timeline } from '../../simulator/kernel/timeline.ts';
 import type { Run, RunOptions } from '../../simulator/options.ts';
 import { createPropertyEvaluator } from '../../simulator/verdicts/property-evaluator.ts';
 import { simulationOf } from '../protocols/shared-disks.ts';
-import { watch } from '../protocols/watch.ts';
 import type { Observer } from '../run-until.ts';
 import { type Testbed, traced } from './testbed.ts';
 
@@ -20,24 +20,32 @@ export function watchJudged(
   options: RunOptions,
   observe: Observer<void>,
   isDone: (atMs: number, view: () => View) => boolean,
+  timeline = new Timeline(),
 ): View {
-  const { system, judge } = testbed;
-  if (judge === undefined) return watch(testbed, options, observe, isDone);
+  const { system, judge, fired } = testbed;
+  const timerEvents = new Set<string>();
+  const observeTimers: Observer<void> = (effect, atMs) => {
+    if (effect.type === 'arm') timerEvents.add(effect.timer.event.type);
+    if (effect.type === 'step' && timerEvents.has(effect.event.type))
+      fired?.add(nodeOfAddress(effect.process));
+    observe(effect, atMs);
+  };
   return withoutClockOrRandom(() => {
-    const simulation = simulationOf(system, options, new Timeline(), observe);
+    const simulation = simulationOf(system, options, timeline, observeTimers);
     const view = (): View => viewOf(simulation.instance, simulation.state);
-    const evaluator = createPropertyEvaluator(simulation.instance);
+    const evaluator = judge && createPropertyEvaluator(simulation.instance);
     try {
-      let isSafe = evaluator.evaluateState(simulation.state);
+      let isSafe = evaluator?.evaluateState(simulation.state);
       simulation.run(options.horizonMs ?? 0, (state) => {
-        if (isSafe) isSafe = evaluator.evaluateState(state);
+        if (isSafe) isSafe = evaluator?.evaluateState(state);
         return !isDone(simulation.now / 1000, view);
       });
-      evaluator.confirm();
+      evaluator?.confirm();
     } catch (error) {
       throw withPathToState(error, () => `this was at ${simulation.now / 1000} ms`);
     }
-    judge(evaluator.verdicts(), () => traced(testbed, options, simulation.now / 1000 + 0.001));
+    if (evaluator)
+      judge?.(evaluator.verdicts(), () => traced(testbed, options, simulation.now / 1000 + 0.001));
     return view();
   });
 }

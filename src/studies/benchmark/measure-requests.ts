@@ -16,6 +16,7 @@ import {
 import { ascending, canBound, meanOf, replicatedQuantile } from './steady-state.ts';
 import { areCallersServers, type Testbed } from './testbed.ts';
 import type { AddedFaults, TimedRequest } from './time-requests.ts';
+import type { Usage } from './usage.ts';
 
 export const measureRequests = (testbed: Testbed, budget: Budget, faults: AddedFaults = []) =>
   figuresOf(testbed, sampleLoad(testbed, budget, faults), faults);
@@ -116,19 +117,33 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
       return run.faults.slice(last.ownFaults).every((fault) => run.inertFaults.includes(fault));
     });
   };
+  /** The mean over the seeds. */
+  const usage = (amountOf: (usage: Usage) => number): Figure => {
+    const runs = replications.map((run) => [...new Set(run.flatMap(({ usage }) => usage ?? []))]);
+    const result = estimate(
+      runs.flatMap((all) => (all.length > 0 ? meanOf(all.map(amountOf)) : [])),
+    );
+    if (mismatch !== undefined || unanswered > 0) return { reason: mismatch ?? 'no response' };
+    if (result === undefined) return { reason: 'no data' };
+    const { mean, low, high } = result;
+    return { value: mean, low: Math.max(0, low ?? mean), high: high ?? mean };
+  };
   return {
+    usage,
+    answered,
+    servedPerSecond,
     mismatch,
     clients,
     lacksClients,
-    isOverloaded: servedPerSecond !== undefined && !lacksClients,
+    isOverloaded: servedPerSecond !== undefined && !lacksClients && mismatch === undefined,
     areFaultsInert,
     percentile,
     shownPercentile,
     aborts,
-    byRegion: () =>
+    byRegion: (type?: string) =>
       (regions.length > 1 ? origins : []).map((region) => ({
         region,
-        p50Ms: percentile(0.5, (one) => one.region === region),
+        p50Ms: percentile(0.5, (one) => one.region === region && one.type === (type ?? one.type)),
       })),
     sortedMs: requests.map(({ ms }) => ms).sort(ascending),
     unanswered,

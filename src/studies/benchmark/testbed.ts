@@ -44,6 +44,8 @@ export interface Testbed extends Placement {
   readonly areRequestsDistinct?: boolean;
   /** Takes the verdicts of each run. Trial runs have none. */
   readonly judge?: (verdicts: readonly PropertyVerdict[], rerun: () => Run) => void;
+  /** Collects the nodes at which a timer fires. */
+  readonly fired?: Set<NodeId>;
   /** Whether a run has only one request, and so no warm-up request. */
   readonly isOnce: boolean;
   /** For a caller that takes concurrent requests: the time that keeps them apart on a network without latency. */

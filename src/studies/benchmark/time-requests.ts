@@ -30,6 +30,7 @@ import {
   type Testbed,
   traced,
 } from './testbed.ts';
+import { type Usage, UsageMeter } from './usage.ts';
 
 /** A preset, or a schedule whose times count from the end of the warm-up. */
 export type AddedFaults = string | Schedule;
@@ -45,6 +46,8 @@ export interface TimedRequest extends Response {
   readonly draw: string;
   /** The time since the previous arrival, if there is one. */
   readonly gapMs: number | undefined;
+  /** That of its whole run, if that has many requests under load. */
+  readonly usage?: Usage | undefined;
   /** The number of the faults of its run that belong to the deployment. They precede the added ones. */
   readonly ownFaults: number;
   /** Repeats the request's run with a trace, up to this time. */
@@ -91,12 +94,15 @@ export function timeRequests(
   );
   const open = new Map<string, (typeof requests)[number]>();
   const log = new RequestLog(0);
+  const meter = new UsageMeter(testbed, readyMs);
   let answered = 0;
+  let doneMs = Infinity;
   let lastEventMs = Math.max(arrivalsMs.at(-1) ?? 0, ...(options.faults ?? []).map(endMsOf));
   watchJudged(
     testbed,
     options,
     (effect, atMs) => {
+      meter.observe(effect);
       if (effect.type !== 'mark') return;
       const { started } = log;
       const response = log.add(effect, atMs);
@@ -115,13 +121,22 @@ export function timeRequests(
       Object.assign(request, response, {
         ms: toMicroseconds(request.clientWaitMs + response.ms) / 1000,
       });
-      if (!request.isWarmUp) answered++;
+      // Nodes outside the quorum still work for the last requests, which counts under load.
+      if (!request.isWarmUp && ++answered === count)
+        doneMs = atMs + (isLoaded ? windDownMs(deployment) : 0);
       lastEventMs = Math.max(lastEventMs, atMs);
     },
-    (atMs) => answered === count || atMs > lastEventMs + patienceMsOf(testbed),
+    (atMs) => atMs >= doneMs || atMs > lastEventMs + patienceMsOf(testbed),
+    meter,
   );
   // Without load, no request is made behind one that gets no response.
-  return requests.filter(({ isWarmUp, isStarted }) => !isWarmUp && (isLoaded || isStarted));
+  const made = requests.filter(({ isWarmUp, isStarted }) => !isWarmUp && (isLoaded || isStarted));
+  if (!isLoaded) return made;
+  const usage = meter.usage(
+    made.map(({ type }) => type),
+    (arrivalsMs.at(-1) ?? 0) - readyMs,
+  );
+  return made.map((request) => ({ ...request, usage }));
 }
 
 function timeSeparately(

@@ -100,7 +100,7 @@ export function countedFailure(
   // A walk loses and duplicates only as the network declares. Repairs and drops that lose their cause are skipped.
   const [hasCrashes, hasCuts] = [!undeclared.includes('crash'), !undeclared.includes('partition')];
   const { decisions, continuation } = failure.walk;
-  const { cut: _, ...uncut } = continuation ?? { seed: 0 };
+  const { cut, ...uncut } = continuation ?? { seed: 0 };
   const walk = {
     ...failure.walk,
     decisions: decisions.filter(
@@ -110,6 +110,7 @@ export function countedFailure(
     ),
     ...(continuation && !hasCuts && { continuation: uncut }),
   };
+  if (walk.decisions.length === decisions.length && (hasCuts || cut === undefined)) return failure;
   try {
     const { broken, skipped } = followWalk(instance, walk, []);
     const taken = walk.decisions.filter((_, at) => !skipped.includes(at));

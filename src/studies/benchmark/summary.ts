@@ -1,0 +1,77 @@
+/** The short table of a comparison, with a column for each system. The terminal and the Markdown begin with it. */
+import { noteOf, type TableCell } from '../protocols/protocol-cells.ts';
+import type { FigureName, Measurement } from './benchmark.ts';
+import { type FigureRow, figureCell, isMeasured } from './columns.ts';
+import { type Figure, hasValue } from './figure.ts';
+
+/** Each line is a label, and a cell for each system. A line that no system has is left out. */
+export function summaryOf(rows: readonly FigureRow[]): readonly (readonly string[])[] {
+  const measured = rows.filter(isMeasured);
+  const line = (label: string, textOf: (row: Measurement) => string | false | undefined) => {
+    const cells = rows.map((row) => isMeasured(row) && textOf(row));
+    return cells.some(Boolean) ? [[label, ...cells.map((cell) => cell || '–')]] : [];
+  };
+  const whole = (name: FigureName) => (row: Measurement) =>
+    plainCell(figureCell(row.figures[name], name));
+  const operations = new Set(measured.flatMap(({ mix }) => mix.map(({ operation }) => operation)));
+  const hasAborts = measured.some(
+    ({ figures: { abortRate } }) => hasValue(abortRate) && abortRate.value > 0,
+  );
+  const compared = [...new Set(measured.map(({ operation }) => operation))].join(' or ');
+  const regions = [
+    ...new Set(measured.flatMap(({ byRegion }) => byRegion.map(({ region }) => region))),
+  ];
+  return [
+    line('latency p50', whole('p50Ms')),
+    line('latency p99', whole('p99Ms')),
+    line(
+      'p50 by region',
+      ({ byRegion, figures }) =>
+        hasValue(figures.p50Ms) &&
+        (byRegion.length < regions.length
+          ? byRegion.map(({ region, p50Ms }) => `${values('p50Ms', p50Ms)} in ${region}`).join(', ')
+          : values('p50Ms', ...byRegion.map(({ p50Ms }) => p50Ms))),
+    ),
+    ...[...operations].map((name) =>
+      line(`${name} p50 / p99`, ({ mix, figures }) => {
+        const part = mix.find(({ operation }) => operation === name);
+        if (part === undefined || !hasValue(figures.p50Ms)) return undefined;
+        const { p50Ms, p99Ms } = part;
+        const isNoted = p50Ms.note !== figures.p50Ms.note;
+        return plainCell({ value: values('p50Ms', p50Ms, p99Ms), notes: [isNoted && p50Ms.note] });
+      }),
+    ),
+    hasAborts ? line('aborts', whole('abortRate')) : [],
+    line(`messages / fsyncs per ${compared}, idle`, ({ figures }) =>
+      values('messages', figures.messages, figures.fsyncs),
+    ),
+    line(
+      'messages / fsyncs under load',
+      ({ underLoad }) => underLoad && values('messages', underLoad.messages, underLoad.fsyncs),
+    ),
+    line(
+      'busiest disk',
+      ({ underLoad }) => underLoad && values('diskUtilisation', underLoad.diskUtilisation),
+    ),
+    line('crash outage', ({ isOnce, figures }) => !isOnce && wait(figures.crashOutageMs)),
+    line('crash settled', ({ isOnce, figures }) => isOnce && wait(figures.crashSettledMs)),
+    line('crashes survived', whole('survivedCrashes')),
+  ].flat();
+}
+
+export const plainCell = (cell: TableCell): string =>
+  [`${cell.value}${cell.interval ? ` (${cell.interval})` : ''}`, noteOf(cell)]
+    .filter(Boolean)
+    .join(', ');
+
+const wait = (figure: Figure): string =>
+  plainCell({ ...figureCell(figure, 'crashOutageMs'), notes: [] });
+
+/** Figures without their intervals, as in `60 / 122 ms`. */
+const values = (name: Parameters<typeof figureCell>[1], ...figures: readonly Figure[]): string =>
+  figures
+    .map((figure) =>
+      figureCell(figure, name).value.replace(/^needs more than .*/, 'too few requests'),
+    )
+    .join(' / ')
+    .replaceAll(/\u00a0ms(?= \/ [\d.,]+\u00a0ms)/g, '');
