@@ -67,11 +67,12 @@ export const plainCell = (cell: TableCell): string =>
 const wait = (figure: Figure): string =>
   plainCell({ ...figureCell(figure, 'crashOutageMs'), notes: [] });
 
-/** Figures without their intervals, as in `60 / 122 ms`. */
+/** Figures without their intervals, as in `60 / 122 ms`. A reason that they share stands once. */
 const values = (name: Parameters<typeof figureCell>[1], ...figures: readonly Figure[]): string =>
   figures
     .map((figure) =>
       figureCell(figure, name).value.replace(/^needs more than .*/, 'too few requests'),
     )
+    .filter((text, at, [first]) => at === 0 || text !== first || figures.some(hasValue))
     .join(' / ')
     .replaceAll(/\u00a0ms(?= \/ [\d.,]+\u00a0ms)/g, '');
