@@ -55,6 +55,7 @@ const probes = {
   prisma: () => [6, 7].every((version) => existsSync(`${prismaPackages(version)}/prisma`)),
   prometheus: () => succeeds('prometheus', '--version'),
   promtool: () => succeeds('promtool', '--version'),
+  python: () => succeeds('python3', '--version'),
   redis: () => findBinary() !== undefined,
   // Spin generates a verifier in C.
   spin: () => succeeds('spin', '-V') && succeeds('gcc', '--version'),

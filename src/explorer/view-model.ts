@@ -13,7 +13,12 @@ import { enabledOperations } from '../model/relation/node-step.ts';
 import { isCut } from '../model/relation/relation.ts';
 import { nodeKey } from '../model/relation/state-key.ts';
 import { sameEnvelope } from '../model/system/network.ts';
-import { declaredDisplay, isComponent, nodeLabel } from '../reports/diagrams/display-labels.ts';
+import {
+  declaredDisplay,
+  isComponent,
+  nodeLabel,
+  visibleContext,
+} from '../reports/diagrams/display-labels.ts';
 import { describeRecordedRun } from '../reports/story/recorded.ts';
 import { type StoryParts, storyParts } from '../reports/story/story.ts';
 import { formatMessage } from '../reports/story/words.ts';
@@ -135,7 +140,7 @@ function nodeView(session: ExplorerSession, definition: NodeDefinition) {
       process: entry.process === id ? '' : entry.process,
       isDurable: entryIndex < durable,
     })),
-    processes: processesOf(definition, node),
+    processes: processesOf(instance, definition, node),
     summary: isComponent(definition) ? summaryOf(instance, definition, node) : undefined,
   };
 }
@@ -149,7 +154,7 @@ function summaryOf(instance: Instance, definition: NodeDefinition, node: NodeSta
   return { state: [state, badge].filter(Boolean).join(', '), fields };
 }
 
-function processesOf(definition: NodeDefinition, node: NodeState) {
+function processesOf(instance: Instance, definition: NodeDefinition, node: NodeState) {
   if (!node.up) return [];
   return node.running.map(({ address, state }) => {
     const { machine } = definitionOf(definition, address).stepper;
@@ -157,13 +162,14 @@ function processesOf(definition: NodeDefinition, node: NodeState) {
     const [operation, ...otherOperations] =
       processIndex < 0 ? [] : enabledOperations(definition, node, processIndex);
     const { snapshot, timers } = state;
+    const context = visibleContext(instance, snapshot.context);
     return {
       address,
       state: describeValue(snapshot.value),
       chart: chartKey(machine),
       live: activeStates(machine, snapshot.value),
       isFinal: snapshot.status !== 'active',
-      context: isEmpty(snapshot.context) ? '' : JSON.stringify(snapshot.context, undefined, 2),
+      context: isEmpty(context) ? '' : JSON.stringify(context, undefined, 2),
       timers: timers.map(({ delay, distribution }) => ({
         name: delay,
         after: describeDistribution(distribution),

@@ -11,6 +11,7 @@ import { type Message, nodeOfAddress } from '../../model/machine/effects.ts';
 import { nodeOfDecision } from '../../model/relation/causality.ts';
 import { nodeAt } from '../../model/system/state.ts';
 import {
+  customDisplay,
   isWorker,
   messageLabel,
   nodeLabel,
@@ -191,7 +192,10 @@ function messagePhrase(instance: Instance, message: Message): string {
   }
   if (isCancellation(message)) return 'a cancellation';
   if (!isResponse(message))
-    return label ?? (instance.system.display === undefined ? formatMessage(message) : message.type);
+    return (
+      label ??
+      (customDisplay(instance.system.display) === undefined ? formatMessage(message) : message.type)
+    );
   if (message.type === 'failed') return `the error ${error}`;
   return truncateText(`the reply${inParentheses(output)}`, maxCallLength);
 }

@@ -19,6 +19,7 @@ import {
   declaredDisplay,
   displayOf,
   nodeLabel,
+  visibleContext,
 } from '../../reports/diagrams/display-labels.ts';
 import { formatMessage, formatPayloadValue, truncateText } from '../../reports/story/words.ts';
 import { describeLogEntry } from '../labels.ts';
@@ -150,16 +151,20 @@ function processDisplay(
     nodeAt((path[0] as Visit).state, definition.index),
     running.address,
   );
-  return { fields: initialProcess === undefined ? {} : changedFields(initialProcess, running) };
+  return {
+    fields: initialProcess === undefined ? {} : changedFields(instance, initialProcess, running),
+  };
 }
 
 /** The context fields that differ from their initial values. This hides configuration, which never changes. */
 function changedFields(
+  instance: Instance,
   initialProcess: RunningProcess,
   currentProcess: RunningProcess,
 ): Readonly<Record<string, string>> {
   const initial = initialProcess.state.snapshot.context ?? {};
-  const changed = Object.entries(currentProcess.state.snapshot.context ?? {}).filter(
+  const current = visibleContext(instance, currentProcess.state.snapshot.context);
+  const changed = Object.entries(current ?? {}).filter(
     ([name, value]) =>
       value !== initial[name] && keyOf({ value }) !== keyOf({ value: initial[name] }),
   );

@@ -1,4 +1,4 @@
-/** Defines how the cluster view displays a system. A display does not affect runs, checks or digests. */
+/** Defines how traces and the cluster view display a system. A display does not affect runs, checks or digests. */
 import type { EventObject } from 'xstate';
 import type { Address, Message, NodeId } from '../machine/effects.ts';
 import type { LiveProcess, RecordsView, View } from './view.ts';
@@ -45,6 +45,8 @@ export interface Display {
       ) => ProcessDisplay | null
     >
   >;
+  /** The context fields that traces and the explorer leave out, unless a violated property reads them. They remain part of the state. */
+  readonly hiddenFields?: readonly string[];
   /** The name of a node's site. The nodes of one site are drawn together. */
   readonly site?: (node: NodeId) => string | undefined;
   /** The label of a message in flight. Default: its type. */

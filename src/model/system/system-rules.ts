@@ -72,7 +72,14 @@ export const knownFields = {
   },
   symmetry: { sets: true, permute: true },
   observer: { initial: true, on: true },
-  display: { hues: true, machines: true, message: true, request: true, site: true },
+  display: {
+    hiddenFields: true,
+    hues: true,
+    machines: true,
+    message: true,
+    request: true,
+    site: true,
+  },
   rule: { description: true, disabled: true },
   span: { from: true, to: true },
   ratio: { of: true, per: true },
@@ -176,8 +183,15 @@ function validateParts(definition: UnvalidatedOptions, label: string): void {
       `${label}: on of the observer`,
     );
   }
-  if (definition.display !== undefined)
+  if (definition.display !== undefined) {
     rejectUnknownFields(definition.display, knownFields.display, `the display of ${label}`);
+    const { hiddenFields = [] } = definition.display as UnvalidatedOptions;
+    if (!Array.isArray(hiddenFields) || hiddenFields.some((name) => typeof name !== 'string'))
+      throw new UserError(
+        `the display of ${label}: hiddenFields is ${formatValue(hiddenFields)}; give a list of the names of context fields`,
+        'invalid-system',
+      );
+  }
   if (definition.fuzz !== undefined)
     rejectUnknownFields(
       definition.fuzz,

@@ -37,7 +37,18 @@ export const isComponent = ({ processes }: NodeDefinition): boolean =>
 
 /** The system's display. Without one, components get the display of the patterns. */
 export const displayOf = ({ system }: Instance, definition: NodeDefinition): Display | undefined =>
-  system.display ?? (isComponent(definition) ? patternDisplay : undefined);
+  customDisplay(system.display) ?? (isComponent(definition) ? patternDisplay : undefined);
+
+/** A display that only hides fields keeps the default labels and panels. */
+export const customDisplay = (display: Display | undefined): Display | undefined =>
+  display?.hiddenFields !== undefined && Object.keys(display).length === 1 ? undefined : display;
+
+/** A context without the fields that the display hides. */
+export function visibleContext(instance: Instance | undefined, context: unknown): unknown {
+  const hidden = instance?.system.display?.hiddenFields;
+  if (hidden === undefined || typeof context !== 'object' || context === null) return context;
+  return Object.fromEntries(Object.entries(context).filter(([name]) => !hidden.includes(name)));
+}
 
 /** Null for a hidden process, and undefined if its machine has no display. */
 export function declaredDisplay(

@@ -3,7 +3,9 @@
 import { differences, fieldDifferences } from '../../model/data/value-text.ts';
 import { type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Path } from '../../model/relation/path.ts';
+import { StateView } from '../../model/relation/state-view.ts';
 import type { View } from '../../model/system/view.ts';
+import { visibleContext } from '../diagrams/display-labels.ts';
 import { hasChanged } from './facts.ts';
 import { contextPart, type Part } from './reads.ts';
 
@@ -48,7 +50,7 @@ export function changesIn(
   });
   const contexts = end.all
     .filter(({ node }) => !components.has(node))
-    .map(({ address }) => contextPart(address));
+    .map(({ address }) => visiblePart(contextPart(address)));
   const namesRead = parts.filter(({ kind }) => kind === 'value').map(({ name }) => name);
   const isRead = (change: string): boolean =>
     namesRead.some((name) => change.startsWith(name) && /^[ :.[]/.test(change.slice(name.length)));
@@ -62,3 +64,8 @@ export function changesIn(
     `${others.length - maxOtherChanges} more fields`,
   ];
 }
+
+const visiblePart = (context: Part): Part => ({
+  ...context,
+  valueIn: (view) => visibleContext(StateView.instanceOf(view), context.valueIn(view)),
+});

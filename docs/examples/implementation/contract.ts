@@ -1,0 +1,52 @@
+// What an implementation offers to the simulator. Inputs and outputs are JSON.
+import { type Message, UserError } from 'counterpoint';
+
+export interface Implementation<State = object> {
+  /** The first input is `{ type: 'init', saved, ...input }`. Messages, timers and operations follow. */
+  step(input: Message): Output<State>;
+  close?(): void;
+}
+
+export interface Output<State = object> {
+  /** What properties and traces see as the context. It need not be the whole state. */
+  state: State;
+  /** Replaces what is on the disk, before anything is sent. After a crash, `init` has it as `saved`. */
+  save?: unknown;
+  send?: { to: string; message: Message & Record<string, unknown> }[];
+  marks?: { name: string; data?: unknown }[];
+  /** `true` starts or restarts a timer, and `false` cancels it. It fires as `{ type: name }`. */
+  timers?: Record<string, boolean>;
+}
+
+type Fields = Record<string, unknown>;
+const isObject = (value: unknown): value is Fields =>
+  Object.prototype.toString.call(value) === '[object Object]';
+const isListOf = (list: unknown, isValid: (item: Fields) => boolean) =>
+  Array.isArray(list) && list.every((item) => isObject(item) && isValid(item));
+const isSend = ({ to, message }: Fields) =>
+  typeof to === 'string' && isObject(message) && typeof message.type === 'string';
+
+/** The output as JSON. A misspelt field would silently drop an effect, so it is an error. */
+export function encode(output: unknown, timerNames: readonly string[]): string {
+  const text = JSON.stringify(output, rejectLossy);
+  const invalid = (fix: string) => new UserError(`the implementation answered ${text}; ${fix}`);
+  if (!isObject(output)) throw invalid('return an object');
+  const { state, save: _, send = [], marks = [], timers = {}, ...others } = output;
+  const isTimer = ([name, on]: [string, unknown]) => timerNames.includes(name) && on === !!on;
+  if (Object.keys(others).length > 0) throw invalid('use only state, save, send, marks and timers');
+  if (!isObject(state) || 'inputHistory' in state)
+    throw invalid('state must be an object without the field inputHistory');
+  if (!isListOf(send, isSend)) throw invalid('send must be a list of { to, message: { type } }');
+  if (!isListOf(marks, ({ name }) => typeof name === 'string'))
+    throw invalid('marks must be a list of { name, data }');
+  if (!isObject(timers) || !Object.entries(timers).every(isTimer))
+    throw invalid('timers must map the names of declared delays to true or false');
+  return text;
+}
+
+function rejectLossy(_: string, value: unknown): unknown {
+  const isEmptied = value instanceof Map || value instanceof Set || value instanceof Promise;
+  if (isEmptied || (typeof value === 'number' && !Number.isFinite(value)))
+    throw new UserError(`the implementation answered with ${value}; return only JSON values`);
+  return value;
+}

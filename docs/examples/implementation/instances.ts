@@ -1,0 +1,71 @@
+// A search returns to earlier states, but an instance cannot be copied. So a new one replays the inputs.
+import { createHash } from 'node:crypto';
+import { isUserError, UserError } from 'counterpoint';
+import { encode, type Implementation } from './contract.ts';
+
+/** The inputs since the last start as JSON lines, and a hash of them and their outputs. */
+export type History = { inputs: string; hash: string };
+export const noHistory: History = { inputs: '', hash: '' };
+
+/** These caches affect only speed and memory. */
+const [maxOutputs, maxPairs] = [10_000, 50];
+
+/** Makes an implementation a pure function of its history and its next input. */
+export function stepFunction(create: () => Implementation, timerNames: readonly string[]) {
+  const outputs = new Map<string, string>();
+  const pairs = new Map<string, Implementation[]>();
+  let failure: UserError | undefined;
+
+  function stepBoth(pair: Implementation[], input: string): string {
+    const [first = '', second] = pair.map((one) => encode(one.step(JSON.parse(input)), timerNames));
+    if (first !== second) throw nondeterminism(`${input} gave ${first}, then ${second}`);
+    return first;
+  }
+
+  function execute(history: History, input: string): string {
+    const pair = pairs.get(history.hash) ?? [create(), create()];
+    let surplus: Implementation[] | undefined = pair;
+    try {
+      if (!pairs.delete(history.hash)) {
+        const lines = history.inputs.split('\n').slice(0, -1);
+        const { hash } = lines.reduce((at, one) => extend(at, one, stepBoth(pair, one)), noHistory);
+        if (hash !== history.hash) throw nondeterminism(`a replay differed before ${input}`);
+      }
+      const output = stepBoth(pair, input);
+      const { hash } = extend(history, input, output);
+      if (!pairs.has(hash)) surplus = evict(pairs.set(hash, pair), maxPairs);
+      return output;
+    } finally {
+      for (const instance of surplus ?? []) instance.close?.();
+    }
+  }
+
+  return (history: History, input: string) => {
+    // A search may discard a trial that throws. A broken contract must not be lost, so all later steps fail too.
+    if (failure) throw failure;
+    try {
+      const output = outputs.get(history.hash + input) ?? execute(history, input);
+      if (outputs.size >= maxOutputs) outputs.clear();
+      outputs.set(history.hash + input, output);
+      return { output, inputHistory: extend(history, input, output) };
+    } catch (error) {
+      if (isUserError(error)) failure = error;
+      throw error;
+    }
+  };
+}
+
+const extend = ({ inputs, hash }: History, input: string, output: string): History => ({
+  inputs: `${inputs}${input}\n`,
+  hash: createHash('sha256').update(`${hash}${input}${output}`).digest('base64'),
+});
+
+const nondeterminism = (difference: string) =>
+  new UserError(
+    `the implementation is not deterministic: ${difference}; look for a clock, a random number, an unordered set or a variable that instances share`,
+  );
+
+function evict<T>(cache: Map<string, T>, maxSize: number): T | undefined {
+  const [oldest] = cache;
+  return oldest && cache.size > maxSize && cache.delete(oldest[0]) ? oldest[1] : undefined;
+}

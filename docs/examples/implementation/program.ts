@@ -1,0 +1,44 @@
+// An implementation in any language, as a program that reads and prints JSON lines.
+import { UserError } from 'counterpoint';
+import { startChild } from './child.ts';
+import type { Implementation } from './contract.ts';
+
+/** The deadline is for one step, and the first step includes the start of the program. */
+export function program<State = object>(command: string[], { deadlineMs = 10_000 } = {}) {
+  // The children start within a step, which cannot read the environment.
+  const env = { ...process.env };
+  const children: ReturnType<typeof startChild>[] = [];
+  const closed: number[][] = [[], []];
+  let [instances, requests] = [0, 0];
+  return (): Implementation<State> => {
+    const instance = instances++;
+    // A hash seed differs only between processes, so the two instances of a node get one each.
+    const side = instance % 2;
+    return {
+      close: () => closed[side]?.push(instance),
+      step(input) {
+        const request = { id: requests++, instance, input, closed: closed[side]?.splice(0) };
+        try {
+          children[side] ??= startChild(command, env, deadlineMs);
+          return outputIn(children[side].ask(JSON.stringify(request)), request.id);
+        } catch (error) {
+          for (const child of children.splice(0)) child?.stop();
+          const { message } = error as Error;
+          throw new UserError(`given ${JSON.stringify(input)}, "${command.join(' ')}" ${message}`);
+        }
+      },
+    };
+  };
+}
+
+function outputIn(text: string, requestId: number) {
+  try {
+    const { id, ...output } = JSON.parse(text);
+    if (id === requestId) return output;
+  } catch {
+    // Text that is not JSON gets the same advice as a wrong id.
+  }
+  throw new Error(
+    `printed '${text.trim().slice(0, 200)}'; print one line of JSON with the id of the request, and log to stderr`,
+  );
+}

@@ -1,0 +1,66 @@
+// Three servers of any Raft. Their inputs are { type: 'init', self, members, saved }, their own messages,
+// the timers `election` and `heartbeat`, and for a leader { type: 'propose', command }.
+import type { AnySystem, NetworkOptions } from 'counterpoint';
+import { constant, defineSystem, replicate, UserError, uniform } from 'counterpoint';
+import type { Implementation } from './contract.ts';
+import { host, withoutHistory } from './host.ts';
+import { observe, properties, type RaftState } from './raft-invariants.ts';
+
+const members = ['s1', 's2', 's3'];
+
+/** Set `crashes: false` for a Raft that saves nothing, and `network` to what its transport guarantees. */
+export function raftCluster(
+  create: () => Implementation<RaftState>,
+  { crashes = true, network = { loss: true, duplication: true } as NetworkOptions } = {},
+): AnySystem {
+  const server = host(() => withMarks(create()), {
+    delays: { election: uniform(150, 300), heartbeat: constant(75) },
+    accepts: ({ isLeader }, input) => isLeader || input.type !== 'propose' || 'from' in input,
+  });
+  const proposals = (self: string) =>
+    [1, 2, 3].map((number) => ({ type: 'propose', command: `${self}.${number}` }));
+  return defineSystem({
+    ...withoutHistory,
+    name: 'raft-implementation',
+    nodes: () =>
+      replicate('s', members.length, (self) => server({ self, members }, proposals(self))),
+    network,
+    scope: { crashes: crashes ? 1 : 0 },
+    fuzz: crashes ? {} : { limits: { crashes: 0 } },
+    settled: () => true,
+    primaries: ({ all }) => all.flatMap((one) => (one.up && one.context.isLeader ? one.node : [])),
+    observe,
+    properties,
+  });
+}
+
+function withMarks(server: Implementation<RaftState>): Implementation<RaftState> {
+  let [ledTerm, lastCommitted] = [-1, '[]'];
+  return {
+    close: () => server.close?.(),
+    step(input) {
+      const output = server.step(input);
+      if (!isRaftState(output?.state))
+        throw new UserError(
+          `the state is ${JSON.stringify(output?.state)}; return { term, isLeader, log: [{ term, command }], commitIndex }, with a string or null as a command`,
+        );
+      const { term, isLeader, log, commitIndex } = output.state;
+      const marks = [...(output.marks ?? [])];
+      const committed = log.slice(0, commitIndex);
+      const text = JSON.stringify(committed);
+      if (isLeader && term !== ledTerm) marks.push({ name: 'elected', data: { term, log } });
+      if (text !== lastCommitted) marks.push({ name: 'committed', data: { term, log: committed } });
+      [ledTerm, lastCommitted] = [isLeader ? term : -1, text];
+      return { ...output, marks };
+    },
+  };
+}
+
+/** A program has no types, and a missing field would make an invariant vacuous. */
+const isRaftState = (state?: RaftState) =>
+  typeof state?.isLeader === 'boolean' &&
+  Array.isArray(state.log) &&
+  [state.term, state.commitIndex].every((count) => Number.isInteger(count) && count >= 0) &&
+  state.log.every(
+    ({ term, command }) => term >= 0 && (command === null || typeof command === 'string'),
+  );

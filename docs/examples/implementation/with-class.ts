@@ -1,0 +1,17 @@
+// The tutorial's chain with another tail. The other nodes and the properties stay.
+import type { AnySystem } from 'counterpoint';
+import { system as chain } from '../chain/chain.ts';
+import type { Implementation } from './contract.ts';
+import { host, withoutHistory } from './host.ts';
+import { Tail } from './tail.ts';
+
+export function chainWith(create: () => Implementation): AnySystem {
+  const tail = host(create);
+  const nodes: typeof chain.nodes = (parameters) => ({
+    ...chain.nodes(parameters),
+    [`s${parameters.servers}`]: tail({}),
+  });
+  return { ...chain, ...withoutHistory, nodes };
+}
+
+export const system = chainWith(() => new Tail());

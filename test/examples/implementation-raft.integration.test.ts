@@ -1,0 +1,41 @@
+// The invariants for any Raft accept a correct one, and each rejects a planted bug.
+import { expect, test } from 'vitest';
+import { raftCluster } from '../../docs/examples/implementation/raft-cluster.ts';
+import { fuzz } from '../../src/fuzzing/index.ts';
+import { type AnySystem, type Property, run } from '../../src/index.ts';
+import { smallRaft } from './small-raft.ts';
+
+test('a correct Raft holds', () => {
+  expect(fuzz(raftCluster(smallRaft), { seed: 1, runs: 20 }).verdict).toBe('holds');
+});
+
+test.each([
+  ['election safety', 'votes twice'],
+  ['leader append-only', 'overwrites'],
+  ['log matching', 'overwrites'],
+  ['leader completeness', 'votes for any log'],
+  ['state machine safety', 'overwrites'],
+  ['committed on a majority', 'commits alone'],
+] as const)('%s is violated by a Raft that %s', (name, bug) => {
+  const fails = (cluster: AnySystem, seed: number) => {
+    const properties = (cluster.properties as Property[]).filter((one) => one.name === name);
+    const faults = [{ fault: 'loss', probability: 0.5 }] as const;
+    return (
+      run({ ...cluster, properties }, { seed, faults, horizonMs: 2000 }).verdict === 'violated'
+    );
+  };
+  const faulty = raftCluster(() => smallRaft(bug));
+  const seed = Array.from({ length: 300 }).findIndex((_, seed) => fails(faulty, seed));
+  expect(seed).not.toBe(-1);
+  expect(fails(raftCluster(smallRaft), seed)).toBe(false);
+});
+
+test('a state without a commit index is rejected', () => {
+  const state = { term: 0, isLeader: false, log: [] } as never;
+  expect(() =>
+    run(
+      raftCluster(() => ({ step: () => ({ state }) })),
+      { seed: 1 },
+    ),
+  ).toThrow('commitIndex');
+});

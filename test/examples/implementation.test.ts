@@ -1,0 +1,110 @@
+// The host of docs/examples/implementation, with implementations in this process.
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { encode, type Implementation } from '../../docs/examples/implementation/contract.ts';
+import { host } from '../../docs/examples/implementation/host.ts';
+import { noHistory, stepFunction } from '../../docs/examples/implementation/instances.ts';
+import { chainWith, system } from '../../docs/examples/implementation/with-class.ts';
+import { clusterHandler } from '../../src/explorer/cluster/handler.ts';
+import { openSession } from '../../src/explorer/session.ts';
+import { present } from '../../src/explorer/view-model.ts';
+import { type AnySystem, check, constant, defineSystem, invariant, run } from '../../src/index.ts';
+
+function recorder(): Implementation {
+  const types: string[] = [];
+  return { step: ({ type }) => ({ state: { count: types.push(type), types } }) };
+}
+
+test('a step from any earlier history, also in another host, has seen exactly its inputs', () => {
+  const moves = fc.array(fc.tuple(fc.nat(), fc.string({ unit: 'binary' }), fc.boolean()));
+  const [here, there] = [stepFunction(recorder, []), stepFunction(recorder, [])];
+  const property = fc.property(moves, (list) => {
+    const start = { history: noHistory, types: [] as string[] };
+    const visited = [start];
+    for (const [pick, type, isHere] of list) {
+      const from = visited[pick % visited.length] ?? start;
+      const next = (isHere ? here : there)(from.history, JSON.stringify({ type }));
+      const types = [...from.types, type];
+      expect(JSON.parse(next.output).state.types).toEqual(types);
+      visited.push({ history: next.inputHistory, types });
+    }
+  });
+  fc.assert(property, { seed: 1 });
+});
+
+test('old instances are closed, and old outputs are forgotten', () => {
+  let [created, closed] = [0, 0];
+  const step = stepFunction(() => {
+    created++;
+    return { ...recorder(), close: () => closed++ };
+  }, []);
+  for (let type = 0; type < 11_000; type++) step(noHistory, `{"type":"${type}"}`);
+  step(noHistory, '{"type":"0"}');
+  expect([created, created - closed]).toEqual([2 * 11_001, 100]);
+});
+
+test('a difference between two instances, or in a later replay, fails all further steps', () => {
+  let shared = 0;
+  const counting = chainWith(() => ({ step: () => ({ state: { count: shared++ } }) }));
+  expect(() => run(counting, { seed: 1 })).toThrow(/not deterministic.*"count":0.*"count":1/);
+  const step = stepFunction(() => ({ step: () => ({ state: { shared } }) }), []);
+  const { inputHistory } = step(noHistory, '1');
+  step(inputHistory, '2');
+  shared++;
+  expect(() => step(inputHistory, '3')).toThrow('a replay differed');
+  expect(() => step(noHistory, '1')).toThrow('a replay differed');
+});
+
+test.each([
+  [undefined, 'return an object'],
+  [Promise.resolve(), 'only JSON'],
+  [{ state: { votes: new Set() } }, 'only JSON'],
+  [{}, 'state must be'],
+  [{ state: {}, sent: [] }, 'use only'],
+  [{ state: {}, send: [{ to: 'a' }] }, 'send must be'],
+  [{ state: {}, marks: ['done'] }, 'marks must be'],
+  [{ state: {}, timers: { rety: true } }, 'declared delays'],
+])('the output %j is rejected: %s', (output, advice) => {
+  expect(() => encode(output, ['retry'])).toThrow(advice);
+});
+
+test('a tail that never replies is stuck, although its history grows', () => {
+  const mute = chainWith(() => ({ step: () => ({ state: {} }) }));
+  expect(run(mute, { seed: 1 }).outcome).toBe('stuck');
+});
+
+test.each([
+  ['holds', 3, 5],
+  ['violated', 9, 5],
+  ['unknown', Infinity, Infinity],
+])('check says %s if a hidden counter stops at %d and fails at %d', (verdict, last, bad) => {
+  const create = (): Implementation => {
+    let count = 0;
+    return { step: () => ({ state: { isBad: ++count === bad }, timers: { tick: count < last } }) };
+  };
+  const counter = host(create, { delays: { tick: constant(1) } });
+  const ticking = defineSystem({
+    name: 'ticking',
+    nodes: () => ({ counter: counter({}) }),
+    properties: [invariant('good', ({ all }) => all.every((one) => !one.up || !one.context.isBad))],
+  });
+  expect(check(ticking, { maxStates: 100 }).verdict).toBe(verdict);
+});
+
+test('hiddenFields must be a list of names', () => {
+  const display = { hiddenFields: 'inputHistory' as never };
+  expect(() => defineSystem({ ...system, display })).toThrow('give a list');
+});
+
+test.each([
+  ['the explorer', (shown: AnySystem) => present(openSession(shown)).shown],
+  [
+    'the cluster view',
+    (shown: AnySystem) => clusterHandler(shown, { untilMs: 200 })({ type: 'frames' }),
+  ],
+])('%s leaves out the hidden fields, and nothing else', (_, view) => {
+  const { display: _display, ...plain } = system;
+  expect(JSON.stringify(view(plain))).toContain('inputHistory');
+  expect(JSON.stringify(view(system))).not.toContain('inputHistory');
+  expect(view({ ...plain, display: { hiddenFields: ['absent'] } })).toEqual(view(plain));
+});
