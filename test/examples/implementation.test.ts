@@ -2,8 +2,9 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { encode, type Implementation } from '../../docs/examples/implementation/contract.ts';
+import { extend, flatten, noHistory } from '../../docs/examples/implementation/history.ts';
 import { host } from '../../docs/examples/implementation/host.ts';
-import { noHistory, stepFunction } from '../../docs/examples/implementation/instances.ts';
+import { stepFunction } from '../../docs/examples/implementation/instances.ts';
 import { chainWith, system } from '../../docs/examples/implementation/with-class.ts';
 import { clusterHandler } from '../../src/explorer/cluster/handler.ts';
 import { openSession } from '../../src/explorer/session.ts';
@@ -30,6 +31,13 @@ test('a step from any earlier history, also in another host, has seen exactly it
     }
   });
   fc.assert(property, { seed: 1 });
+});
+
+test('a long history keeps its order in a few shared trees', () => {
+  const lines = Array.from({ length: 1023 }, (_, at) => `${at}`);
+  const { inputs } = lines.reduce((history, line) => extend(history, line, ''), noHistory);
+  // 1023 is 33333 in base four.
+  expect([flatten(inputs), inputs.length]).toEqual([lines, 15]);
 });
 
 test('old instances are closed, and old outputs are forgotten', () => {

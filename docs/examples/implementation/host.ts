@@ -3,7 +3,8 @@ import type { Distribution, Message, ProcessView } from 'counterpoint';
 import { defineProcess, mark, replaceRecords, send } from 'counterpoint';
 import { type AnyEventObject, enqueueActions, setup } from 'xstate';
 import type { Implementation, Output } from './contract.ts';
-import { type History, noHistory, stepFunction } from './instances.ts';
+import { type History, noHistory } from './history.ts';
+import { stepFunction } from './instances.ts';
 
 interface Options<State> {
   /** The duration of each timer. */
@@ -24,7 +25,7 @@ export function host<State extends object>(
     guards: { accepts: ({ context, event }) => accepts(context as State, event) },
     actions: {
       step: enqueueActions(({ context, event, enqueue }) => {
-        const isFirst = context.inputHistory.inputs === '';
+        const isFirst = context.inputHistory.count === 0;
         const input = isFirst ? { saved: null, ...event.input, type: 'init' } : event;
         const { output, inputHistory } = step(context.inputHistory, JSON.stringify(input));
         const { state, save, marks = [], send: sent = [], timers }: Output = JSON.parse(output);

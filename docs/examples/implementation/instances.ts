@@ -1,11 +1,7 @@
 // A search returns to earlier states, but an instance cannot be copied. So a new one replays the inputs.
-import { createHash } from 'node:crypto';
 import { isUserError, UserError } from 'counterpoint';
 import { encode, type Implementation } from './contract.ts';
-
-/** The inputs since the last start as JSON lines, and a hash of them and their outputs. */
-export type History = { inputs: string; hash: string };
-export const noHistory: History = { inputs: '', hash: '' };
+import { extend, flatten, type History, noHistory } from './history.ts';
 
 /** These caches affect only speed and memory. */
 const [maxOutputs, maxPairs] = [10_000, 50];
@@ -27,7 +23,7 @@ export function stepFunction(create: () => Implementation, timerNames: readonly 
     let surplus: Implementation[] | undefined = pair;
     try {
       if (!pairs.delete(history.hash)) {
-        const lines = history.inputs.split('\n').slice(0, -1);
+        const lines = flatten(history.inputs);
         const { hash } = lines.reduce((at, one) => extend(at, one, stepBoth(pair, one)), noHistory);
         if (hash !== history.hash) throw nondeterminism(`a replay differed before ${input}`);
       }
@@ -54,11 +50,6 @@ export function stepFunction(create: () => Implementation, timerNames: readonly 
     }
   };
 }
-
-const extend = ({ inputs, hash }: History, input: string, output: string): History => ({
-  inputs: `${inputs}${input}\n`,
-  hash: createHash('sha256').update(`${hash}${input}${output}`).digest('base64'),
-});
 
 const nondeterminism = (difference: string) =>
   new UserError(

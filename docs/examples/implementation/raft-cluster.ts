@@ -4,7 +4,7 @@ import type { AnySystem, NetworkOptions } from 'counterpoint';
 import { constant, defineSystem, replicate, UserError, uniform } from 'counterpoint';
 import type { Implementation } from './contract.ts';
 import { host, withoutHistory } from './host.ts';
-import { observe, properties, type RaftState } from './raft-invariants.ts';
+import { observe, properties, type RaftState, startsWith } from './raft-invariants.ts';
 
 const members = ['s1', 's2', 's3'];
 
@@ -35,7 +35,7 @@ export function raftCluster(
 }
 
 function withMarks(server: Implementation<RaftState>): Implementation<RaftState> {
-  let [ledTerm, lastCommitted] = [-1, '[]'];
+  let before: RaftState = { term: 0, isLeader: false, log: [], commitIndex: 0 };
   return {
     close: () => server.close?.(),
     step(input) {
@@ -47,10 +47,13 @@ function withMarks(server: Implementation<RaftState>): Implementation<RaftState>
       const { term, isLeader, log, commitIndex } = output.state;
       const marks = [...(output.marks ?? [])];
       const committed = log.slice(0, commitIndex);
-      const text = JSON.stringify(committed);
-      if (isLeader && term !== ledTerm) marks.push({ name: 'elected', data: { term, log } });
-      if (text !== lastCommitted) marks.push({ name: 'committed', data: { term, log: committed } });
-      [ledTerm, lastCommitted] = [isLeader ? term : -1, text];
+      const wasLeader = before.isLeader && before.term === term;
+      if (isLeader && !wasLeader) marks.push({ name: 'elected', data: { term, log } });
+      if (isLeader && wasLeader && !startsWith(log, before.log))
+        marks.push({ name: 'overwritten' });
+      if (!startsWith(before.log.slice(0, before.commitIndex), committed))
+        marks.push({ name: 'committed', data: { term, log: committed } });
+      before = { term, isLeader, log: log.map((entry) => ({ ...entry })), commitIndex };
       return { ...output, marks };
     },
   };

@@ -1,5 +1,5 @@
 // The five properties of Figure 3 of the Raft paper, for fixed members and an uncompacted log.
-import { invariant, type Observer, type ProcessView, transition } from 'counterpoint';
+import { invariant, type Observer, type ProcessView } from 'counterpoint';
 
 type Entry = { term: number; command: string | null };
 /** `commitIndex` is the number of committed entries of `log`. */
@@ -10,12 +10,14 @@ interface Observed {
   leaders: { process: string; term: number; log: Entry[] }[];
   committed: { entry: Entry; inTerm: number }[];
   conflicts: Entry[];
+  hasOverwritten: boolean;
 }
 type Cluster = { all: readonly ProcessView[]; observed: Observed };
 
 export const observe: Observer<Observed> = {
-  initial: { leaders: [], committed: [], conflicts: [] },
+  initial: { leaders: [], committed: [], conflicts: [], hasOverwritten: false },
   on(seen, { name, data, process }) {
+    if (name === 'overwritten') return { ...seen, hasOverwritten: true };
     if (name !== 'elected' && name !== 'committed') return seen;
     const { term, log } = data as RaftState;
     if (name === 'elected') return { ...seen, leaders: [...seen.leaders, { process, term, log }] };
@@ -28,20 +30,14 @@ export const observe: Observer<Observed> = {
 
 const isSame = (a?: Entry, b?: Entry) => a?.term === b?.term && a?.command === b?.command;
 const stateOf = (server?: ProcessView) => (server?.up ? (server.context as RaftState) : undefined);
-const startsWith = (log: Entry[], prefix: Entry[]) =>
+export const startsWith = (log: Entry[], prefix: Entry[]) =>
   prefix.every((one, at) => isSame(one, log[at]));
 
 export const properties = [
   invariant('election safety', ({ observed: { leaders } }: Cluster) =>
     leaders.every((a) => leaders.every((b) => a.term !== b.term || a.process === b.process)),
   ),
-  transition('leader append-only', (before: Cluster, after: Cluster) =>
-    before.all.map(stateOf).every((old, at) => {
-      const now = stateOf(after.all[at]);
-      const stillLeads = old?.isLeader && now?.isLeader && old.term === now.term;
-      return !stillLeads || startsWith(now.log, old.log);
-    }),
-  ),
+  invariant('leader append-only', ({ observed }: Cluster) => !observed.hasOverwritten),
   invariant('log matching', ({ all }: Cluster) => {
     const logs = all.map((server) => stateOf(server)?.log ?? []);
     const match = (a: Entry[], b: Entry[]) =>

@@ -44,7 +44,7 @@ export const customDisplay = (display: Display | undefined): Display | undefined
   display?.hiddenFields !== undefined && Object.keys(display).length === 1 ? undefined : display;
 
 /** A context without the fields that the display hides. */
-export function visibleContext(instance: Instance | undefined, context: unknown): unknown {
+export function visibleContext<T>(instance: Instance | undefined, context: T): T | object {
   const hidden = instance?.system.display?.hiddenFields;
   if (hidden === undefined || typeof context !== 'object' || context === null) return context;
   return Object.fromEntries(Object.entries(context).filter(([name]) => !hidden.includes(name)));
