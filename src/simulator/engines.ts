@@ -12,7 +12,7 @@ import type { Instance } from '../model/system/instance.ts';
 import type { View } from '../model/system/view.ts';
 import { linkRuleBetween } from './events/links.ts';
 import { currentLeaders } from './faults/leader.ts';
-import { profileSettings } from './faults/swarm.ts';
+import { profileLatencies } from './faults/swarm-draws.ts';
 import type { Seed } from './kernel/random.ts';
 import type { Metrics } from './metrics/metrics.ts';
 import { type PreparedSystem, prepareSystem } from './prepared.ts';
@@ -54,7 +54,7 @@ export function fittedParameters(instance: Instance, settings: RunSettings, seed
 /** The latencies that `swarm` draws for a seed are faults, although they reach a run as ordinary options. */
 function hasSwarmLatencies(instance: Instance, settings: RunSettings, seed?: Seed): boolean {
   if (seed === undefined) return false;
-  const { latency, forceLatency } = profileSettings(instance, seed);
+  const { latency, forceLatency } = profileLatencies(instance, seed);
   return isEqualData([latency, forceLatency], [settings.latency, settings.forceLatency]);
 }
 

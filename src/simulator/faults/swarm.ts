@@ -4,7 +4,6 @@
  * heals the system, then leaves time to recover.
  */
 
-import { Digest } from '../../model/data/digest.ts';
 import type { Distribution } from '../../model/data/distribution.ts';
 import { validateOptions } from '../../model/data/fields.ts';
 import { memoize } from '../../model/data/memoize.ts';
@@ -13,12 +12,19 @@ import type { Fault, Schedule, Span } from '../../model/situation/faults.ts';
 import type { LinkRule } from '../../model/situation/latency.ts';
 import type { Instance } from '../../model/system/instance.ts';
 import type { AnySystem, GivenParameters } from '../../model/system/system.ts';
-import { createStreams, type Seed, validateSeed } from '../kernel/random.ts';
+import { type Seed, validateSeed } from '../kernel/random.ts';
 import { runOptionFields } from '../options.ts';
 import { everyQueueOrder, situationOf } from '../run-settings.ts';
 import { recoveryMs } from '../topology/topology.ts';
 import { catalogue, type Field, faultKinds } from './catalogue.ts';
 import { type FaultModel, faultModelOf } from './fault-model.ts';
+import {
+  hasTimingBounds,
+  type ProfileRandom,
+  profileLatencies,
+  profileRandom,
+  roundToTenths,
+} from './swarm-draws.ts';
 
 /** The options of `run` that a seed draws. */
 export interface Profile {
@@ -82,48 +88,14 @@ const faultPhaseMs = (random: ProfileRandom): number =>
 export function profileSettings(instance: Instance, seed: Seed): Omit<Profile, 'faults'> {
   const { pairedWith } = instance.system;
   const random = profileRandom(validateSeed(seed));
-  const hasTimingBounds = (pairedWith ?? instance).timing !== 'asynchronous';
-  // Scale the delays down if the system assumes bounded delays.
-  const delayScale = hasTimingBounds ? 0.1 : 1;
   return {
-    latency: drawDistribution(random, 'latency', 40 * delayScale, 10 * delayScale),
-    forceLatency: drawDistribution(random, 'disk', 30 * delayScale, 5 * delayScale),
-    links: random.happens('bandwidth', hasTimingBounds ? 0 : 0.2)
+    ...profileLatencies(instance, seed),
+    links: random.happens('bandwidth', hasTimingBounds(instance) ? 0 : 0.2)
       ? [{ msPerByte: roundToTenThousandths(random.between('bandwidth', 0.0005, 0.05)) }]
       : [],
     horizonMs: faultPhaseMs(random) + (pairedWith?.recoveryMs ?? recoveryMs(instance)),
     ...everyQueueOrder(instance),
   };
-}
-
-type ProfileRandom = ReturnType<typeof profileRandom>;
-
-/**
- * One random stream for each kind of draw, so that adding a kind of fault does not change the draws for other kinds.
- */
-function profileRandom(seed: Seed) {
-  const streams = createStreams(seed, new Digest());
-  const draw = (feature: string) => streams.stream('swarm', feature);
-  return {
-    draw,
-    between: (feature: string, min: number, max: number): number =>
-      min + draw(feature)() * (max - min),
-    happens: (feature: string, probability: number): boolean => draw(`${feature}?`)() < probability,
-  };
-}
-
-function drawDistribution(
-  random: ProfileRandom,
-  feature: string,
-  meanMs: number,
-  minMs: number,
-): Distribution {
-  const mean = roundToTenths(random.between(feature, 0.05 * meanMs, meanMs));
-  const min = roundToTenths(random.between(feature, 0, Math.min(minMs, mean)));
-  const kind = random.draw(`${feature} law`)();
-  if (kind < 0.7) return { kind: 'exponential', meanMs: mean, minMs: min };
-  if (kind < 0.85) return { kind: 'uniform', minMs: min, maxMs: roundToTenths(2 * mean) };
-  return { kind: 'logNormal', medianMs: roundToTenths(mean / 2), sigma: 1.2, offsetMs: min };
 }
 
 /**
@@ -274,10 +246,6 @@ function drawHeal(instance: Instance, random: ProfileRandom, atMs: number): Faul
   const size = 1 + Math.floor(draw() * (ids.length - 1));
   const healed = shuffled(ids, draw).slice(0, size);
   return { fault: 'heal', atMs, nodes: ids.filter((id) => healed.includes(id)) };
-}
-
-function roundToTenths(value: number): number {
-  return Math.round(value * 10) / 10;
 }
 
 function roundToHundredths(value: number): number {
