@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { system as groupCommit } from '../../docs/examples/group-commit.ts';
 import { fuzz } from '../../src/fuzzing/fuzz.ts';
 import { type AnySystem, instantiate, invariant } from '../../src/index.ts';
-import { adviceOf } from '../../src/studies/benchmark/advice.ts';
+import { adviceOf, situationOf } from '../../src/studies/benchmark/advice.ts';
 import {
   type BenchmarkSettings,
   benchmark,
@@ -18,6 +18,7 @@ import { figuresOf } from '../../src/studies/benchmark/measure-requests.ts';
 import { withMix } from '../../src/studies/benchmark/mix.ts';
 import { placeClients } from '../../src/studies/benchmark/place-clients.ts';
 import { sampleLoad } from '../../src/studies/benchmark/sample-load.ts';
+import { summaryOf } from '../../src/studies/benchmark/summary.ts';
 import { optionsOf, type Testbed } from '../../src/studies/benchmark/testbed.ts';
 import { undeclaredFaults } from '../../src/studies/own/undeclared-faults.ts';
 import { conclude, reportOn } from '../../src/studies/own/user-systems-report.ts';
@@ -92,6 +93,34 @@ test('the winner is that of the formula in every spelling, and no protocol beats
   fc.assert(law, { seed: 1, numRuns: 5, endOnFailure: true });
 });
 
+test('a protocol does not beat its copy by taking writes only at its best server', () => {
+  const sites = () => [0, 1, 2].map((at) => [`s${at + 1}`, `sClient${at}`]);
+  const measure = (name: string, others: readonly ('GET' | 'PUT')[]) =>
+    rowOf(
+      name,
+      {
+        ...quorums({ GET: 1, PUT: 3, clients: [others, ['PUT', 'GET'], others] }),
+        benchmark: { sites },
+      },
+      { regions: west.join() },
+      { mix: reading(10) },
+    );
+  const [all, one] = [measure('all', ['PUT', 'GET']), measure('one', ['GET'])];
+  expect(said('Latency', all, one)).toMatch(/not ranked.*different regions/);
+  expect(summaryOf([all, one])).toContainEqual([
+    'PUT p50 / p99',
+    expect.not.stringContaining('only'),
+    expect.stringContaining('only from us-east-1'),
+  ]);
+});
+
+test('the setup says where the clients are, unless every region has some', () => {
+  const rows = [rowOf('a', quorums(majority))];
+  const textOf = (set = {}) => situationOf({ deployment: deploymentFrom(set), faults: null, rows });
+  expect(textOf()).toContain('Clients share');
+  expect(textOf({ regions: west.join() })).not.toContain('Clients share');
+});
+
 describe('the audit', () => {
   function testbedOf(
     clients: NonNullable<Quorums['clients']>,
@@ -148,6 +177,16 @@ describe('the audit', () => {
     };
     expect(winnerOf(row, slow)).toBe('a');
     expect(winnerOf(row, slow, { ...slow, system: 'c', mismatch })).toBeUndefined();
+  });
+
+  test('names the lost responses if they have skewed the sample', () => {
+    const { figures } = rowOf(
+      'a',
+      quorums({ GET: 1, PUT: 3, clients: [['PUT'], ['GET']] }),
+      { lossPercent: 5 },
+      { mix: reading(50) },
+    );
+    expect(figures.p50Ms).toEqual({ reason: expect.stringMatching(/requests get no response$/) });
   });
 
   test('follows a warm-up of each operation at each client that declares it', () => {
@@ -246,7 +285,7 @@ test('each operation of a mix has its p50 and p99 under load', () => {
     'a',
     quorums({ GET: 1, PUT: 3, clients: [['GET'], ['PUT']] }),
     set,
-    { mix: reading(80) },
+    { mix: reading(95) },
   );
   expect(mix.flatMap(({ p50Ms, p99Ms }) => [p50Ms, p99Ms].map(numberOf))).toEqual([0, 0, 6, 6]);
   expect(numberOf(underLoad?.messages)).toBe(4);

@@ -1,4 +1,5 @@
 /** Which system leads and why, and what is not equal between the systems. */
+import { nodeOfAddress } from '../../model/machine/effects.ts';
 import { describeDeployment } from '../protocols/deployment.ts';
 import { formatMs } from '../protocols/protocol-cells.ts';
 import type { FigureName, Measurement } from './benchmark.ts';
@@ -31,7 +32,15 @@ export function situationOf({
     workload &&
       `the mix of ${workload}${mix && others.length === 0 ? ` (${mix})` : ''}, but not its timing`,
   ].filter(Boolean);
-  return `${describeDeployment(deployment)}${added.length === 0 ? '' : `; latency with ${added.join(' and ')}`}.`;
+  // Papers usually count a round trip from the client to the leader, which takes no time here.
+  const isBeside =
+    deployment.regions.length < 2 &&
+    rows
+      .filter(isMeasured)
+      .some(
+        ({ sites, caller }) => !sites.some(({ nodes }) => nodes.includes(nodeOfAddress(caller))),
+      );
+  return `${describeDeployment(deployment)}${added.length === 0 ? '' : `; latency with ${added.join(' and ')}`}.${isBeside ? ' Clients share the machine of the leader or first node.' : ''}`;
 }
 
 const mixText = ({ mix }: Measurement): string =>
@@ -166,6 +175,12 @@ function whyLatencyIsUnranked(rows: readonly MeasuredRow[]): string | undefined 
     return 'the systems take requests in different regions';
   if (differ(rows, ({ mix }) => mix.map(({ percent }) => percent)))
     return 'the systems take different parts of the mix';
+  if (
+    differ(rows, ({ mix }) =>
+      mix.map(({ percent, byRegion }) => [percent, byRegion.map(({ region }) => region)]),
+    )
+  )
+    return 'the systems take an operation of the mix in different regions';
   return undefined;
 }
 

@@ -54,7 +54,7 @@ function shareMismatch<T>(found: readonly T[], value: T, share: number, label: s
 }
 
 /** A region for each equal share of an operation. Clients belong at every site, but a server that takes requests cannot move. */
-function originsOf(asked: Testbed, type: string): readonly (string | undefined)[] {
+export function originsOf(asked: Testbed, type: string): readonly (string | undefined)[] {
   const { regions } = asked.deployment;
   const callers = callersOf(asked.instance, type).filter(
     (caller) => !asked.isOnce || asked.callers.includes(caller),

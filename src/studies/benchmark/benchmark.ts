@@ -341,14 +341,20 @@ function workUnderLoad(latency: Latency, idleFsyncs: ReadonlyMap<string, number>
 
 /** A p99 needs 368 requests for its interval. The rest allows for chance, and for the start of a run. */
 const requestsForP99 = 500;
+/** Under load, the budget always covers an operation with this share, that of the writes in YCSB's workload B. */
+const rareShare = 0.05;
 
-/** Enlarges the sample to give a p99 to each operation of a mix for which the long runs would suffice. */
+/** Enlarges the sample to give a p99 to each operation of a mix, unless it is too rare. */
 function budgetFor({ mix }: Testbed, budget: Budget): Budget {
   const needs = [...(mix?.shares.values() ?? [])].map((share) => requestsForP99 / share);
   const within = (limit: number): number => Math.max(0, ...needs.filter((need) => need <= limit));
+  const limit = Math.max(budget.runs * budget.long, requestsForP99 / rareShare);
+  const perRun = Math.ceil(within(limit) / budget.runs);
   return {
     ...budget,
     requests: Math.max(budget.requests, within(budget.long)),
-    short: Math.max(budget.short, Math.ceil(within(budget.runs * budget.long) / budget.runs)),
+    short: Math.max(budget.short, perRun),
+    // The latencies in a queue are correlated, so each counts for less.
+    long: Math.max(budget.long, Math.ceil(1.25 * perRun)),
   };
 }

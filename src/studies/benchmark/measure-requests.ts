@@ -4,7 +4,7 @@ import { formatCount } from '../../reports/page/cells.ts';
 import { pluralize } from '../../reports/verdict/phrases.ts';
 import { estimate, proportionEstimate } from '../../statistics/estimate.ts';
 import { windDownMs } from '../protocols/sample-requests.ts';
-import { auditSample } from './audit.ts';
+import { auditSample, originsOf } from './audit.ts';
 import { type Figure, hasValue, type Shown } from './figure.ts';
 import {
   type Budget,
@@ -26,7 +26,6 @@ export type Latency = ReturnType<typeof figuresOf>;
 /** A sample that is not what the testbed asks for gives no figure. */
 export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFaults = []) {
   const { deployment } = testbed;
-  const mismatch = auditSample(testbed, sample);
   const { replications, servedPerSecond, clients, lacksClients = false, isQueued = false } = sample;
   const requests = replications.flat();
   const answered = requests.filter(({ ms }) => ms < Infinity).sort((a, b) => a.endMs - b.endMs);
@@ -36,6 +35,9 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
     requests.length === 0
       ? 'the warm-up gets no response'
       : `${unanswered} of ${requests.length} requests get no response`;
+  const audited = auditSample(testbed, sample);
+  // Without load, a client makes no request after one that gets no response, which skews the sample.
+  const mismatch = audited && unanswered > 0 && deployment.perSecond === 0 ? silence : audited;
   const length = `in runs of ${formatCount(sample.perRun)} requests`;
   const clientLimit = areCallersServers(testbed)
     ? `one request at a time at ${pluralize(clients, 'server')}`
@@ -141,10 +143,12 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
     shownPercentile,
     aborts,
     byRegion: (type?: string) =>
-      (regions.length > 1 ? origins : []).map((region) => ({
-        region,
-        p50Ms: percentile(0.5, (one) => one.region === region && one.type === (type ?? one.type)),
-      })),
+      (regions.length > 1 ? origins : [])
+        .filter((region) => type === undefined || originsOf(testbed, type).includes(region))
+        .map((region) => ({
+          region,
+          p50Ms: percentile(0.5, (one) => one.region === region && one.type === (type ?? one.type)),
+        })),
     sortedMs: requests.map(({ ms }) => ms).sort(ascending),
     unanswered,
   };

@@ -33,12 +33,19 @@ export function summaryOf(rows: readonly FigureRow[]): readonly (readonly string
           : values('p50Ms', ...byRegion.map(({ p50Ms }) => p50Ms))),
     ),
     ...[...operations].map((name) =>
-      line(`${name} p50 / p99`, ({ mix, figures }) => {
+      line(`${name} p50 / p99`, ({ mix, figures, byRegion }) => {
         const part = mix.find(({ operation }) => operation === name);
         if (part === undefined || !hasValue(figures.p50Ms)) return undefined;
         const { p50Ms, p99Ms } = part;
         const isNoted = p50Ms.note !== figures.p50Ms.note;
-        return plainCell({ value: values('p50Ms', p50Ms, p99Ms), notes: [isNoted && p50Ms.note] });
+        const origins = part.byRegion.map(({ region }) => region);
+        return plainCell({
+          value: values('p50Ms', p50Ms, p99Ms),
+          notes: [
+            isNoted && p50Ms.note,
+            origins.length < byRegion.length && `only from ${origins.join(', ')}`,
+          ],
+        });
       }),
     ),
     hasAborts ? line('aborts', whole('abortRate')) : [],
