@@ -1,4 +1,5 @@
 /** Generates the parameters and workload of a run, from the values in the system's `fuzz` declaration. */
+
 import fc from 'fast-check-4';
 import { isUserError, UserError } from '../model/data/errors.ts';
 import { type ParameterValue, parameterValues } from '../model/data/parameters.ts';
@@ -8,6 +9,7 @@ import { configurationsOf } from '../model/system/configurations.ts';
 import type { Instance } from '../model/system/instance.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import { situationOf } from '../simulator/run-settings.ts';
+import { busiestRun } from './busiest-run.ts';
 import { withParameters } from './given-operations.ts';
 import { crashingNodes } from './limits.ts';
 import { type GeneratedRun, type ScenarioOptions, scenarios } from './scenarios.ts';
@@ -114,12 +116,6 @@ function configurationOf(system: AnySystem, options: ScenarioOptions): Configura
       return { ...run, operations: specializeClients(run.operations, random) };
     },
   };
-}
-
-/** The first of the runs with the most operations. */
-export function busiestRun(runs: readonly GeneratedRun[]): GeneratedRun {
-  const sizeOf = ({ operations = [] }: GeneratedRun): number => operations.length;
-  return runs.reduce((best, next) => (sizeOf(next) > sizeOf(best) ? next : best));
 }
 
 /**

@@ -31,7 +31,8 @@ import {
 } from '../simulator/verdicts/property-evaluator.ts';
 import { settledVerdicts } from '../simulator/verdicts/settled-sample.ts';
 import { stuckFailure } from './attempt.ts';
-import { busiestRun, type Configuration } from './configurations.ts';
+import { busiestRun } from './busiest-run.ts';
+import type { Configuration } from './configurations.ts';
 import { isExcluded, limitOf } from './limits.ts';
 import { applyIfEnabled } from './shrink-decisions.ts';
 import { continueWalk, type WalkContinuation } from './walk-continuation.ts';
