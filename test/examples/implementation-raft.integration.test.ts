@@ -30,6 +30,15 @@ test.each([
   expect(fails(raftCluster(smallRaft), seed)).toBe(false);
 });
 
+test('a Raft that does nothing tests no invariant', () => {
+  const state = { term: 0, isLeader: false, log: [], commitIndex: 0 };
+  const idle = raftCluster(() => ({ step: () => ({ state }) }));
+  const exercised = (cluster: AnySystem) =>
+    fuzz(cluster, { seed: 1, runs: 5 }).properties.map((one) => one.exercised);
+  expect(exercised(idle)).toEqual(Array(6).fill(false));
+  expect(exercised(raftCluster(smallRaft))).toEqual(Array(6).fill(true));
+});
+
 test('a state without a commit index is rejected', () => {
   const state = { term: 0, isLeader: false, log: [] } as never;
   expect(() =>

@@ -5,10 +5,12 @@ import { encode, type Implementation } from '../../docs/examples/implementation/
 import { extend, flatten, noHistory } from '../../docs/examples/implementation/history.ts';
 import { host } from '../../docs/examples/implementation/host.ts';
 import { stepFunction } from '../../docs/examples/implementation/instances.ts';
+import { Tail } from '../../docs/examples/implementation/tail.ts';
 import { chainWith, system } from '../../docs/examples/implementation/with-class.ts';
 import { clusterHandler } from '../../src/explorer/cluster/handler.ts';
 import { openSession } from '../../src/explorer/session.ts';
 import { present } from '../../src/explorer/view-model.ts';
+import { fuzz } from '../../src/fuzzing/index.ts';
 import { type AnySystem, check, constant, defineSystem, invariant, run } from '../../src/index.ts';
 
 function recorder(): Implementation {
@@ -47,8 +49,9 @@ test('old instances are closed, and old outputs are forgotten', () => {
     return { ...recorder(), close: () => closed++ };
   }, []);
   for (let type = 0; type < 11_000; type++) step(noHistory, `{"type":"${type}"}`);
+  const before = created;
   step(noHistory, '{"type":"0"}');
-  expect([created, created - closed]).toEqual([2 * 11_001, 100]);
+  expect([created - before, created - closed]).toEqual([2, 100]);
 });
 
 test('a difference between two instances, or in a later replay, fails all further steps', () => {
@@ -60,19 +63,39 @@ test('a difference between two instances, or in a later replay, fails all furthe
   step(inputHistory, '2');
   shared++;
   expect(() => step(inputHistory, '3')).toThrow('a replay differed');
-  expect(() => step(noHistory, '1')).toThrow('a replay differed');
+  expect(() => step(noHistory, '1')).toThrow(/in an earlier step.*a replay differed/);
+});
+
+test.each([1, 2, 3])('a global variable does not pass for a disk, with seed %d', (seed) => {
+  let value: number | null = null;
+  const leaking = chainWith(() => {
+    const tail = new Tail();
+    return {
+      step(input: Parameters<Tail['step']>[0]) {
+        tail.state.value = value;
+        const output = tail.step(input);
+        value = tail.state.value;
+        return { ...output, state: {} };
+      },
+    };
+  });
+  expect(() => fuzz(leaking, { seed, runs: 100 })).toThrow('a variable that instances share');
 });
 
 test.each([
   [undefined, 'return an object'],
   [Promise.resolve(), 'only JSON'],
   [{ state: { votes: new Set() } }, 'only JSON'],
+  [{ state: {}, save: null }, 'omit save'],
+  [{ state: { checksum: 2 ** 63 } }, 'as a string'],
+  [{ state: { term: 1n } }, 'as a string'],
+  [{ state: {}, save: new Uint8Array(1) }, 'only JSON'],
   [{}, 'state must be'],
   [{ state: {}, sent: [] }, 'use only'],
   [{ state: {}, send: [{ to: 'a' }] }, 'send must be'],
   [{ state: {}, marks: ['done'] }, 'marks must be'],
   [{ state: {}, timers: { rety: true } }, 'declared delays'],
-])('the output %j is rejected: %s', (output, advice) => {
+])('the output %o is rejected: %s', (output, advice) => {
   expect(() => encode(output, ['retry'])).toThrow(advice);
 });
 

@@ -31,11 +31,12 @@ export function encode(output: unknown, timerNames: readonly string[]): string {
   const text = JSON.stringify(output, rejectLossy);
   const invalid = (fix: string) => new UserError(`the implementation answered ${text}; ${fix}`);
   if (!isObject(output)) throw invalid('return an object');
-  const { state, save: _, send = [], marks = [], timers = {}, ...others } = output;
+  const { state, save, send = [], marks = [], timers = {}, ...others } = output;
   const isTimer = ([name, on]: [string, unknown]) => timerNames.includes(name) && on === !!on;
   if (Object.keys(others).length > 0) throw invalid('use only state, save, send, marks and timers');
   if (!isObject(state) || 'inputHistory' in state)
     throw invalid('state must be an object without the field inputHistory');
+  if (save === null) throw invalid('omit save to keep what is on the disk, or save {} to empty it');
   if (!isListOf(send, isSend)) throw invalid('send must be a list of { to, message: { type } }');
   if (!isListOf(marks, ({ name }) => typeof name === 'string'))
     throw invalid('marks must be a list of { name, data }');
@@ -44,9 +45,20 @@ export function encode(output: unknown, timerNames: readonly string[]): string {
   return text;
 }
 
-function rejectLossy(_: string, value: unknown): unknown {
+function rejectLossy(key: string, value: unknown): unknown {
+  const place = key && ` as "${key}"`;
   const isEmptied = value instanceof Map || value instanceof Set || value instanceof Promise;
-  if (isEmptied || (typeof value === 'number' && !Number.isFinite(value)))
-    throw new UserError(`the implementation answered with ${value}; return only JSON values`);
+  if (
+    isEmptied ||
+    ArrayBuffer.isView(value) ||
+    (typeof value === 'number' && !Number.isFinite(value))
+  )
+    throw new UserError(
+      `the implementation answered with ${value}${place}; return only JSON values`,
+    );
+  if (typeof value === 'bigint' || (Number.isInteger(value) && !Number.isSafeInteger(value)))
+    throw new UserError(
+      `the implementation answered with ${value}${place}; return a BigInt or a number beyond 2^53 as a string`,
+    );
   return value;
 }

@@ -5,11 +5,14 @@ import { extend, flatten, type History, noHistory } from './history.ts';
 
 /** These caches affect only speed and memory. */
 const [maxOutputs, maxPairs] = [10_000, 50];
+/** How many histories are tested for shared variables, and up to which length. */
+const [maxSamples, maxSampleLength] = [200, 6];
 
 /** Makes an implementation a pure function of its history and its next input. */
 export function stepFunction(create: () => Implementation, timerNames: readonly string[]) {
   const outputs = new Map<string, string>();
   const pairs = new Map<string, Implementation[]>();
+  const samples: History[] = [];
   let failure: UserError | undefined;
 
   function stepBoth(pair: Implementation[], input: string): string {
@@ -18,18 +21,37 @@ export function stepFunction(create: () => Implementation, timerNames: readonly 
     return first;
   }
 
+  function replay(pair: Implementation[], history: History): void {
+    const lines = flatten(history.inputs);
+    const { hash } = lines.reduce((at, one) => extend(at, one, stepBoth(pair, one)), noHistory);
+    if (hash !== history.hash)
+      throw nondeterminism(`a replay differed at or before ${lines.at(-1)}`);
+  }
+
+  /** A global variable survives a simulated crash, and both instances agree on it. So another history gets to overwrite it. */
+  function testIsolation(history: History): void {
+    if (samples.length >= maxSamples || history.count > maxSampleLength) return;
+    samples.push(history);
+    const other = samples[Buffer.from(history.hash, 'base64').readUInt16BE() % samples.length];
+    for (const one of [other ?? history, history]) {
+      const pair = [create(), create()];
+      try {
+        replay(pair, one);
+      } finally {
+        for (const instance of pair) instance.close?.();
+      }
+    }
+  }
+
   function execute(history: History, input: string): string {
     const pair = pairs.get(history.hash) ?? [create(), create()];
     let surplus: Implementation[] | undefined = pair;
     try {
-      if (!pairs.delete(history.hash)) {
-        const lines = flatten(history.inputs);
-        const { hash } = lines.reduce((at, one) => extend(at, one, stepBoth(pair, one)), noHistory);
-        if (hash !== history.hash) throw nondeterminism(`a replay differed before ${input}`);
-      }
+      if (!pairs.delete(history.hash)) replay(pair, history);
       const output = stepBoth(pair, input);
-      const { hash } = extend(history, input, output);
-      if (!pairs.has(hash)) surplus = evict(pairs.set(hash, pair), maxPairs);
+      const next = extend(history, input, output);
+      testIsolation(next);
+      if (!pairs.has(next.hash)) surplus = evict(pairs.set(next.hash, pair), maxPairs);
       return output;
     } finally {
       for (const instance of surplus ?? []) instance.close?.();
@@ -38,7 +60,8 @@ export function stepFunction(create: () => Implementation, timerNames: readonly 
 
   return (history: History, input: string) => {
     // A search may discard a trial that throws. A broken contract must not be lost, so all later steps fail too.
-    if (failure) throw failure;
+    if (failure)
+      throw new UserError(`it had already failed in an earlier step or run: ${failure.message}`);
     try {
       const output = outputs.get(history.hash + input) ?? execute(history, input);
       if (outputs.size >= maxOutputs) outputs.clear();

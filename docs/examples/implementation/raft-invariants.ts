@@ -33,30 +33,48 @@ const stateOf = (server?: ProcessView) => (server?.up ? (server.context as RaftS
 export const startsWith = (log: Entry[], prefix: Entry[]) =>
   prefix.every((one, at) => isSame(one, log[at]));
 
+const onceElected = { premise: ({ observed }: Cluster) => observed.leaders.length > 0 };
+const onceCommitted = { premise: ({ observed }: Cluster) => observed.committed.length > 1 };
+
 export const properties = [
-  invariant('election safety', ({ observed: { leaders } }: Cluster) =>
-    leaders.every((a) => leaders.every((b) => a.term !== b.term || a.process === b.process)),
+  invariant(
+    'election safety',
+    ({ observed: { leaders } }: Cluster) =>
+      leaders.every((a) => leaders.every((b) => a.term !== b.term || a.process === b.process)),
+    onceElected,
   ),
-  invariant('leader append-only', ({ observed }: Cluster) => !observed.hasOverwritten),
-  invariant('log matching', ({ all }: Cluster) => {
-    const logs = all.map((server) => stateOf(server)?.log ?? []);
-    const match = (a: Entry[], b: Entry[]) =>
-      startsWith(b, a.slice(0, a.findLastIndex(({ term }, at) => term === b[at]?.term) + 1));
-    return logs.every((a, at) => logs.slice(0, at).every((b) => match(a, b)));
-  }),
-  invariant('leader completeness', ({ observed: { leaders, committed } }: Cluster) =>
-    leaders.every(({ term, log }) =>
-      committed.every(({ entry, inTerm }, at) => term <= inTerm || isSame(log[at], entry)),
-    ),
+  invariant('leader append-only', ({ observed }: Cluster) => !observed.hasOverwritten, onceElected),
+  invariant(
+    'log matching',
+    ({ all }: Cluster) => {
+      const logs = all.map((server) => stateOf(server)?.log ?? []);
+      const match = (a: Entry[], b: Entry[]) =>
+        startsWith(b, a.slice(0, a.findLastIndex(({ term }, at) => term === b[at]?.term) + 1));
+      return logs.every((a, at) => logs.slice(0, at).every((b) => match(a, b)));
+    },
+    onceCommitted,
   ),
-  invariant('state machine safety', ({ observed }: Cluster) => observed.conflicts.length === 0, {
-    premise: ({ observed }: Cluster) => observed.committed.length > 1,
-  }),
+  invariant(
+    'leader completeness',
+    ({ observed: { leaders, committed } }: Cluster) =>
+      leaders.every(({ term, log }) =>
+        committed.every(({ entry, inTerm }, at) => term <= inTerm || isSame(log[at], entry)),
+      ),
+    onceCommitted,
+  ),
+  invariant(
+    'state machine safety',
+    ({ observed }: Cluster) => observed.conflicts.length === 0,
+    onceCommitted,
+  ),
   // A lost entry breaks this lemma long before a leader lacks it. A crashed server is judged after its restart.
-  invariant('committed on a majority', ({ all, observed: { committed } }: Cluster) =>
-    committed.every(({ entry }, at) => {
-      const holders = all.map(stateOf).filter((state) => !state || isSame(state.log[at], entry));
-      return holders.length > all.length / 2;
-    }),
+  invariant(
+    'committed on a majority',
+    ({ all, observed: { committed } }: Cluster) =>
+      committed.every(({ entry }, at) => {
+        const holders = all.map(stateOf).filter((state) => !state || isSame(state.log[at], entry));
+        return holders.length > all.length / 2;
+      }),
+    onceCommitted,
   ),
 ];
