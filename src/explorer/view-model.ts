@@ -13,12 +13,8 @@ import { enabledOperations } from '../model/relation/node-step.ts';
 import { isCut } from '../model/relation/relation.ts';
 import { nodeKey } from '../model/relation/state-key.ts';
 import { sameEnvelope } from '../model/system/network.ts';
-import {
-  declaredDisplay,
-  isComponent,
-  nodeLabel,
-  visibleContext,
-} from '../reports/diagrams/display-labels.ts';
+import { declaredDisplay, isComponent, nodeLabel } from '../reports/diagrams/display-labels.ts';
+import { visibleContext } from '../reports/diagrams/visible-context.ts';
 import { describeRecordedRun } from '../reports/story/recorded.ts';
 import { type StoryParts, storyParts } from '../reports/story/story.ts';
 import { formatMessage } from '../reports/story/words.ts';

@@ -45,9 +45,10 @@ export function encode(output: unknown, timerNames: readonly string[]): string {
   return text;
 }
 
-function rejectLossy(key: string, value: unknown): unknown {
+function rejectLossy(this: Record<string, unknown>, key: string, value: unknown): unknown {
   const place = key && ` as "${key}"`;
-  const isEmptied = value instanceof Map || value instanceof Set || value instanceof Promise;
+  // Vega-Lite gives every Set a toJSON, which has already turned `value` into text.
+  const isEmptied = [Map, Set, Promise].some((type) => this[key] instanceof type);
   if (
     isEmptied ||
     ArrayBuffer.isView(value) ||

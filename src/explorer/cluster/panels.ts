@@ -1,4 +1,5 @@
 /** Builds the panel that the cluster view shows for a node, from the system's `display` or from defaults. */
+
 import type { EventObject } from 'xstate';
 import { keyOf } from '../../model/data/plain-data.ts';
 import { describeValue, type Instance } from '../../model/index.ts';
@@ -19,8 +20,8 @@ import {
   declaredDisplay,
   displayOf,
   nodeLabel,
-  visibleContext,
 } from '../../reports/diagrams/display-labels.ts';
+import { visibleContext } from '../../reports/diagrams/visible-context.ts';
 import { formatMessage, formatPayloadValue, truncateText } from '../../reports/story/words.ts';
 import { describeLogEntry } from '../labels.ts';
 import type { ExplorerSession, Visit } from '../session.ts';

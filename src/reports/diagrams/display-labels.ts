@@ -43,13 +43,6 @@ export const displayOf = ({ system }: Instance, definition: NodeDefinition): Dis
 export const customDisplay = (display: Display | undefined): Display | undefined =>
   display?.hiddenFields !== undefined && Object.keys(display).length === 1 ? undefined : display;
 
-/** A context without the fields that the display hides. */
-export function visibleContext<T>(instance: Instance | undefined, context: T): T | object {
-  const hidden = instance?.system.display?.hiddenFields;
-  if (hidden === undefined || typeof context !== 'object' || context === null) return context;
-  return Object.fromEntries(Object.entries(context).filter(([name]) => !hidden.includes(name)));
-}
-
 /** Null for a hidden process, and undefined if its machine has no display. */
 export function declaredDisplay(
   instance: Instance,

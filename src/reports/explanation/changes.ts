@@ -5,7 +5,7 @@ import { type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Path } from '../../model/relation/path.ts';
 import { StateView } from '../../model/relation/state-view.ts';
 import type { View } from '../../model/system/view.ts';
-import { visibleContext } from '../diagrams/display-labels.ts';
+import { visibleContext } from '../diagrams/visible-context.ts';
 import { hasChanged } from './facts.ts';
 import { contextPart, type Part } from './reads.ts';
 
