@@ -89,7 +89,10 @@ test.each([
 
 test('messages quote neither the password of a URL nor nondeterministic data', () => {
   expect(() => postgres('postgres://app:made-up@db/shop')).toThrow(/^(?!.*made-up).*app:\*\*\*@db/);
-  const { reason } = run(systemReturning("'made-up' + process.cpuUsage().user"), { seed: 1 });
+  // The kernel counts CPU time in ticks, so two executions differ only if each waits for the next one.
+  const nextTick =
+    '((start) => { while (process.cpuUsage().user === start); return start; })(process.cpuUsage().user)';
+  const { reason } = run(systemReturning(`'made-up' + ${nextTick}`), { seed: 1 });
   expect(reason).toContain('the same inputs gave different results;');
 });
 
