@@ -2,7 +2,7 @@
 // A child inherits stderr, so the output of a command ends only when all its children have ended.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync } from 'node:fs';
+import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { program } from '../../docs/examples/implementation/program.ts';
@@ -66,6 +66,20 @@ test.each([
 test('a silent program misses its deadline', () => {
   const silent = chainWith(program(['sleep', '1000'], { deadlineMs: 50 }));
   expect(() => fuzz(silent, { seed: 1, runs: 5 })).toThrow('no line within 50 ms');
+});
+
+test('a program runs although closing a file reads the clock, as with graceful-fs', async () => {
+  const cwd = project(faulty('console.log(input.type)'));
+  writeFileSync(
+    join(cwd, 'patched.ts'),
+    `import fs from 'node:fs';
+    import { syncBuiltinESMExports } from 'node:module';
+    const { closeSync } = fs;
+    fs.closeSync = (descriptor) => { closeSync(descriptor); fs.closedAt = Date.now(); };
+    syncBuiltinESMExports();
+    export { system } from './faulty.ts';`,
+  );
+  expect(await outputOfNpx('counterpoint fuzz patched.ts', cwd, 2)).toMatch(/printed\s+'PUT/);
 });
 
 test.each(['fuzz', 'check'])('%s reports a dead program once', async (name) => {

@@ -51,7 +51,8 @@ test('old instances are closed, and old outputs are forgotten', () => {
   for (let type = 0; type < 11_000; type++) step(noHistory, `{"type":"${type}"}`);
   const before = created;
   step(noHistory, '{"type":"0"}');
-  expect([created - before, created - closed]).toEqual([2, 100]);
+  expect(created).toBeGreaterThan(before);
+  expect(created - closed).toBe(100);
 });
 
 test('a difference between two instances, or in a later replay, fails all further steps', () => {
@@ -80,6 +81,32 @@ test.each([1, 2, 3])('a global variable does not pass for a disk, with seed %d',
     };
   });
   expect(() => fuzz(leaking, { seed, runs: 100 })).toThrow('a variable that instances share');
+});
+
+test('a global variable is detected however late in a history or a search it is first used', () => {
+  const property = fc.property(fc.nat(40), fc.nat(150), (idleSteps, idleRuns) => {
+    let value = 0;
+    const leaking = (): Implementation => ({
+      step({ type }) {
+        if (type.startsWith('put')) value = Number(type.slice(3));
+        return { state: type === 'get' ? { value } : {} };
+      },
+    });
+    const step = stepFunction(leaking, []);
+    const liveUntilCrash = (run: number, type: string) => {
+      const idle = Array<string>(idleSteps).fill('tick');
+      [`start ${run} ${type}`, ...idle, type, ...idle].reduce(
+        (history, type) => step(history, JSON.stringify({ type })).inputHistory,
+        noHistory,
+      );
+    };
+    for (let run = 0; run < idleRuns; run++) liveUntilCrash(run, 'tick');
+    expect(() => {
+      for (let run = 0; run < 500; run++)
+        for (const type of [`put${run % 3}`, 'get']) liveUntilCrash(run, type);
+    }).toThrow('a variable that instances share');
+  });
+  fc.assert(property, { seed: 1, numRuns: 8, endOnFailure: true });
 });
 
 test.each([

@@ -2,17 +2,15 @@
 import { isUserError, UserError } from 'counterpoint';
 import { encode, type Implementation } from './contract.ts';
 import { extend, flatten, type History, noHistory } from './history.ts';
+import { isolationTest } from './isolation.ts';
 
 /** These caches affect only speed and memory. */
 const [maxOutputs, maxPairs] = [10_000, 50];
-/** How many histories are tested for shared variables, and up to which length. */
-const [maxSamples, maxSampleLength] = [200, 6];
 
 /** Makes an implementation a pure function of its history and its next input. */
 export function stepFunction(create: () => Implementation, timerNames: readonly string[]) {
   const outputs = new Map<string, string>();
   const pairs = new Map<string, Implementation[]>();
-  const samples: History[] = [];
   let failure: UserError | undefined;
 
   function stepBoth(pair: Implementation[], input: string): string {
@@ -28,20 +26,14 @@ export function stepFunction(create: () => Implementation, timerNames: readonly 
       throw nondeterminism(`a replay differed at or before ${lines.at(-1)}`);
   }
 
-  /** A global variable survives a simulated crash, and both instances agree on it. So another history gets to overwrite it. */
-  function testIsolation(history: History): void {
-    if (samples.length >= maxSamples || history.count > maxSampleLength) return;
-    samples.push(history);
-    const other = samples[Buffer.from(history.hash, 'base64').readUInt16BE() % samples.length];
-    for (const one of [other ?? history, history]) {
-      const pair = [create(), create()];
-      try {
-        replay(pair, one);
-      } finally {
-        for (const instance of pair) instance.close?.();
-      }
+  const testIsolation = isolationTest((history) => {
+    const pair = [create(), create()];
+    try {
+      replay(pair, history);
+    } finally {
+      for (const instance of pair) instance.close?.();
     }
-  }
+  });
 
   function execute(history: History, input: string): string {
     const pair = pairs.get(history.hash) ?? [create(), create()];

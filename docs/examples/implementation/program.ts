@@ -5,8 +5,9 @@ import type { Implementation } from './contract.ts';
 
 /** The deadline is for one step, and the first step includes the start of the program. */
 export function program<State = object>(command: string[], { deadlineMs = 10_000 } = {}) {
-  // The children start within a step, which cannot read the environment.
-  const env = { ...process.env };
+  // The children start within a step, which cannot read the environment or the clock.
+  // But graceful-fs, which many tools load, reads the clock whenever a file is closed.
+  const [env, RealDate] = [{ ...process.env }, Date];
   const children: ReturnType<typeof startChild>[] = [];
   const closed: number[][] = [[], []];
   let [instances, requests] = [0, 0];
@@ -18,6 +19,8 @@ export function program<State = object>(command: string[], { deadlineMs = 10_000
       close: () => closed[side]?.push(instance),
       step(input) {
         const request = { id: requests++, instance, input, closed: closed[side]?.splice(0) };
+        const GuardedDate = Date;
+        globalThis.Date = RealDate;
         try {
           children[side] ??= startChild(command, env, deadlineMs);
           return outputIn(children[side].ask(JSON.stringify(request)), request.id);
@@ -25,6 +28,8 @@ export function program<State = object>(command: string[], { deadlineMs = 10_000
           for (const child of children.splice(0)) child?.stop();
           const { message } = error as Error;
           throw new UserError(`given ${JSON.stringify(input)}, "${command.join(' ')}" ${message}`);
+        } finally {
+          globalThis.Date = GuardedDate;
         }
       },
     };
