@@ -266,8 +266,10 @@ export function deepFreeze<T>(value: T, visit?: (object: object) => void): T {
   // The bytes of a buffer cannot be frozen.
   if (ArrayBuffer.isView(value)) return value;
   visit?.(value);
+  // V8 reads the elements of a frozen array slowly.
+  const children = Object.values(value);
   Object.freeze(value);
-  for (const child of Object.values(value)) deepFreeze(child, visit);
+  for (const child of children) if (typeof child === 'object') deepFreeze(child, visit);
   return value;
 }
 
