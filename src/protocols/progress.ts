@@ -7,8 +7,9 @@
 export const statesOnly = (): null => null;
 
 /**
- * Whether a scheduler decision crashes a node, between steps or within one. If a goal asks nothing of a node that is
- * down, the path to it must do without these, or it could end the waiting by a crash of the waiter.
+ * Whether a scheduler decision can crash a node: between steps, within one, or by a failed write. If a goal asks nothing
+ * of a node that is down, the path to it must do without these, or it could end the waiting by crashing the waiter.
  */
 export const isCrash = (decision: object): boolean =>
-  ('type' in decision && decision.type === 'crash') || 'crashAfter' in decision;
+  ('type' in decision && (decision.type === 'crash' || decision.type === 'failWrite')) ||
+  'crashAfter' in decision;

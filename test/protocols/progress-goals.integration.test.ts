@@ -114,3 +114,38 @@ test.each([
     expect([without, spare]).toEqual(['violated', 'violated']);
   },
 );
+
+test.each([
+  ['two-phase-commit/non-blocking', 'non-blocking', {}, { participants: 1 }],
+  ['three-phase-commit', 'non-blocking', neverTimesOut('participant'), { participants: 2 }],
+  [
+    'paxos',
+    'termination',
+    proposerDoesNotRetry,
+    { acceptors: 1, proposers: 1, learners: 0, ballots: 1 },
+  ],
+  [
+    'multi-paxos',
+    'termination',
+    neverTimesOut('client'),
+    { servers: 1, clients: 1, commands: 1, ballots: 1 },
+  ],
+] as const)(
+  'in %s, a violation of %s stays with more faults',
+  (name, property, bug, parameters) => {
+    const scopes = [
+      { crashes: 1 },
+      { crashes: 2 },
+      { crashes: 3 },
+      { crashes: 1, failedWrites: 2 },
+    ];
+    const results = scopes.map((faults) =>
+      check(systemOf(name, bug), {
+        parameters,
+        properties: [property],
+        scope: { ...faults, restarts: 0, partitions: 0 },
+      }),
+    );
+    expect(results.map(({ verdict }) => verdict)).toEqual(scopes.map(() => 'violated'));
+  },
+);

@@ -6,12 +6,14 @@
  * Participants are named p1, p2, ..., or p1/participant on a shared node, and have the states `committed` and
  * `aborted`. Each protocol defines its own AC5, which depends on which other processes must learn the decision.
  */
+
 import { mergeFields } from '../../model/data/merge-fields.ts';
 import type { Address } from '../../model/machine/effects.ts';
 import { optionalStates } from '../../model/machine/state-paths.ts';
 import { alwaysPossible, invariant } from '../../model/system/property.ts';
 import type { Observer } from '../../model/system/system.ts';
 import type { LiveProcess, ProcessView, View } from '../../model/system/view.ts';
+import { isCrash } from '../progress.ts';
 
 export type Decision = 'commit' | 'abort';
 
@@ -162,7 +164,7 @@ export const nonBlocking = alwaysPossible<CommitView>(
   (view) => participants(view).every((process) => !process.up || hasDecided(process)),
   {
     description: 'Every live participant can always decide, even if no fault is repaired.',
-    without: isRepair,
+    without: (decision) => isRepair(decision) || isCrash(decision),
   },
 );
 

@@ -2,9 +2,11 @@
  * The properties specific to quorum three-phase commit and E3PC, and when a run is legitimately blocked: the connected
  * participants are not a quorum, or no decision rule applies to their states.
  */
+
 import type { Address } from '../../../model/machine/effects.ts';
 import { alwaysPossible } from '../../../model/system/property.ts';
 import type { LiveProcess } from '../../../model/system/view.ts';
+import { isCrash } from '../../progress.ts';
 import { type CommitView, hasDecided, isWaiting, participants, reaches } from '../properties.ts';
 import type { participant } from './participant.ts';
 import { firstEpoch, leaderOf, nextEpochOf, weightOf } from './quorums.ts';
@@ -23,8 +25,8 @@ function connectedComponents(view: CommitView): readonly (readonly Participant[]
 }
 
 /** Whether a step is a failure or a repair. The properties below must reach their goals without such steps. */
-const changesConnectivity = ({ type }: { readonly type: string }): boolean =>
-  ['crash', 'restart', 'failWrite', 'loseDisk', 'cut', 'mend'].includes(type);
+const changesConnectivity = (decision: { readonly type: string }): boolean =>
+  isCrash(decision) || ['restart', 'loseDisk', 'cut', 'mend'].includes(decision.type);
 
 /**
  * Keidar and Dolev's claim: connected participants that form both a commit and an abort quorum can always decide. It is

@@ -2,8 +2,10 @@
  * The properties specific to three-phase commit, and when a run is legitimately blocked: after a total failure, or
  * without an election left.
  */
+
 import type { Address } from '../../../model/machine/effects.ts';
 import { alwaysPossible } from '../../../model/system/property.ts';
+import { isCrash } from '../../progress.ts';
 import {
   type CommitView,
   hasDecided,
@@ -25,7 +27,7 @@ export const nonBlocking = alwaysPossible<CommitView>(
   {
     description:
       'Unless all sites fail, every live participant can always decide, even if no fault is repaired.',
-    without: isRepair,
+    without: (decision) => isRepair(decision) || isCrash(decision),
   },
 );
 

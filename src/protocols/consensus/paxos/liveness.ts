@@ -78,6 +78,7 @@ export const termination = alwaysPossible<PaxosView>(
     description:
       'Once all faults are repaired, every proposer and learner can still learn the value, if a ballot is left.',
     from: (view) => someoneHasBallotLeft(view, () => true),
+    without: isCrash,
   },
 );
 

@@ -1,4 +1,5 @@
 /** The properties of Multi-Paxos, in addition to those of all replicated logs. */
+
 import {
   commonPrefixLength,
   firstChangedIndex,
@@ -7,6 +8,7 @@ import {
   maxLength,
 } from '../../../model/data/memoize.ts';
 import { alwaysPossible, invariant } from '../../../model/system/property.ts';
+import { isCrash } from '../../progress.ts';
 import type { ServerRecord } from './messages.ts';
 import {
   type CountedVotes,
@@ -131,4 +133,5 @@ export const termination = alwaysPossible<MultiPaxosView>('termination', settled
   description:
     'Once all faults are repaired, every client can get a response and every server can catch up, if a ballot is left.',
   from: hasBallotLeft,
+  without: isCrash,
 });
