@@ -18,3 +18,10 @@ test.each(['20.19.0', '22.20.0', '24.11.0', '26.0.0'])(
     expect(rejecting.map(([name]) => name)).toEqual([]);
   },
 );
+
+// pnpm would bind such a peer to our aliased copy, whatever version the user has installed.
+test('no peer is also a dependency under an alias', () => {
+  const { dependencies, peerDependencies, peerDependenciesMeta } = require('../../package.json');
+  for (const peer of Object.keys({ ...peerDependencies, ...peerDependenciesMeta }))
+    expect(Object.values(dependencies).join()).not.toContain(`npm:${peer}@`);
+});
