@@ -5,7 +5,7 @@ import { isUserError, UserError } from '../model/data/errors.ts';
 import type { ExitCode, Io } from './io.ts';
 import { notes } from './output/endings.ts';
 import { createProgram } from './program.ts';
-import { usageError } from './usage-errors.ts';
+import { usageError, withListHint } from './usage-errors.ts';
 
 /** Runs the command with these arguments and returns its exit code. Never throws. */
 export async function main(argv: readonly string[], io: Io): Promise<ExitCode> {
@@ -40,7 +40,7 @@ function reportError(error: unknown, program: Command, argv: readonly string[], 
     return 2;
   }
   if (isUserError(error)) {
-    io.err(`${error.message.replace(/\s*\n\s*/g, ' ')}${suffix(error.code)}\n`);
+    io.err(`${withListHint(error.message.replace(/\s*\n\s*/g, ' '), argv)}${suffix(error.code)}\n`);
     return 2;
   }
   io.err(`${notes.bug}\n${error instanceof Error ? error.stack : String(error)}\n`);

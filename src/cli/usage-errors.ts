@@ -70,3 +70,21 @@ export function usageError(
         : `${message}; \`${commandName} ${command}--help\` lists the options`;
   }
 }
+
+const listOption = /^--(set|scope|strategies|buckets|for|status)(=|$)/;
+
+/**
+ * PowerShell can pass an unquoted `0,4,16` as `0 4 16`. If the message rejects such a value, this adds the fix. Spaces
+ * are not read as commas, since `1m 30s` or `1 500` would silently become two values.
+ */
+export function withListHint(message: string, argv: readonly string[]): string {
+  const spaced = argv.find((argument, index) => {
+    const option = argv.slice(0, index + 1).findLast((word) => word.startsWith('--')) ?? '';
+    const [, value] = /^(?:\S*=)?([^\s,=]+(?: [^\s,=]+)+)$/.exec(argument) ?? [];
+    if (value === undefined || !listOption.test(option)) return false;
+    const hasSpaceBeforeUnit = /^[\d.]+ [a-z%]+$/.test(value);
+    return !hasSpaceBeforeUnit && message.includes(`${value}"`);
+  });
+  if (spaced === undefined) return message;
+  return `${message} (a list needs commas, and in PowerShell also quotes: "${spaced.replaceAll(' ', ',')}")`;
+}
