@@ -12,6 +12,7 @@ import {
   type Schedule,
 } from '../../src/index.ts';
 import { twoPhaseCommit } from '../../src/protocols/index.ts';
+import { validateSchedule } from '../../src/simulator/faults/schedule.ts';
 import { full } from '../sizes.ts';
 
 /** A message takes 10 ms and a forced write 5 ms, so PREPARE arrives at 10 ms, the votes at 25 and COMMIT at 40. */
@@ -349,4 +350,15 @@ const invalidFaults: readonly (readonly [object, RegExp])[] = [
 test('an invalid fault gives a one-line error', () => {
   for (const [fault, message] of invalidFaults)
     expect(() => runWithFaults([fault as never])).toThrow(message);
+});
+
+test('the repetitions of all faults together are limited', () => {
+  const repeat = { everyMs: 2, times: 500_000 };
+  const pause = { fault: 'pause', node: 'p1', forMs: 1, repeat } as const;
+  const loss = { fault: 'loss', probability: 0.1, forMs: 1, repeat } as const;
+  const instance = instantiate(twoPhaseCommit);
+  expect(() => validateSchedule(instance, [pause, loss])).not.toThrow();
+  expect(() => validateSchedule(instance, [pause, loss, loss])).toThrow(
+    /^fault 3 \(loss\): repeat.times is 500000, .* 1000000 times in all/,
+  );
 });

@@ -34,6 +34,7 @@ import { validateProcessFault } from './process-faults.ts';
 /** Returns the schedule if it is valid for the system. Throws a {@link UserError} otherwise. */
 export function validateSchedule(instance: Instance, schedule: Schedule): Schedule {
   validateFaults(schedule);
+  validateRepetitions(schedule);
   for (const [index, fault] of schedule.entries()) {
     if (targetsLeader(instance, fault))
       validateLeaderFault(instance, fault, faultLabel(fault, index));
@@ -120,6 +121,22 @@ function repeatError(fault: Fault): string | undefined {
   if (forMs === undefined) return 'a fault that repeats must end; give forMs';
   if (forMs < repeat.everyMs) return undefined;
   return `it lasts ${forMs} ms and repeats every ${repeat.everyMs} ms; it must end before it repeats`;
+}
+
+/** A run queues all repetitions before it starts, even those after its horizon, so they must fit into memory. */
+const maxRepetitions = 1_000_000;
+
+function validateRepetitions(schedule: Schedule): void {
+  let total = 0;
+  for (const [index, fault] of schedule.entries()) {
+    const times = ('repeat' in fault ? fault.repeat?.times : undefined) ?? 0;
+    total += times;
+    if (total > maxRepetitions)
+      throw new UserError(
+        `${faultLabel(fault, index)}: repeat.times is ${times}, but the faults of a run can repeat at most ${maxRepetitions} times in all; lower it to the length of the run divided by everyMs`,
+        'invalid-faults',
+      );
+  }
 }
 
 const nodeFieldKinds: ReadonlySet<string | undefined> = new Set([
