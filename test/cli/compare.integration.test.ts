@@ -2,10 +2,13 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { inflateRawSync } from 'node:zlib';
 import { compile } from 'vega-lite';
 import { afterAll, describe, expect, test, vi } from 'vitest';
+import { protocolSummary } from '../../src/cli/output/protocol-summary.ts';
 import { replay } from '../../src/index.ts';
 import { twoPhaseCommit } from '../../src/protocols/index.ts';
 import { linkedRun } from '../../src/reports/page/run-link.ts';
 import type { compare } from '../../src/studies/compare.ts';
+import type { ProtocolData } from '../../src/studies/protocols/measure-protocols.ts';
+import { noteOf, protocolColumns } from '../../src/studies/protocols/protocol-cells.ts';
 import { deep } from '../sizes.ts';
 import { counterpoint, folderWith, modules } from './terminal.ts';
 
@@ -43,10 +46,33 @@ vi.mock('../../src/studies/index.ts', async (original) => {
   };
 });
 
+/** Each cell has the value and the notes of the whole table, and the margins cover each interval. */
+function expectShortTable(data: ProtocolData): void {
+  const text = protocolSummary(data, { width: 1000, hasColour: false });
+  const [heads = [], ...lines] = (text.match(/^.* {2}.*$/gm) ?? []).map((line) =>
+    line.split(/ {2,}/).slice(1),
+  );
+  expect(heads).toHaveLength(4);
+  const margins = [...text.matchAll(/±(\d+) %/g)].map(([, percent]) => Number(percent) / 100);
+  for (const [line, row] of data.rows.entries()) {
+    const cells = lines[line] ?? [];
+    for (const { head, cell } of protocolColumns.filter(({ head }) => heads.includes(head))) {
+      const whole = cell(row, data.deployment);
+      const [value, mark] = cells[heads.indexOf(head)]?.split(/ (?=\[)/) ?? [];
+      expect(value).toBe(whole.value.replaceAll('\u00a0', ' '));
+      if (noteOf(whole) !== '') expect(text).toContain(`${mark} ${noteOf(whole)}.`);
+    }
+    for (const [index, estimate] of [row.failoverMs, row.p50Ms].entries())
+      if (estimate !== null)
+        for (const end of [estimate.low, estimate.high])
+          expect(Math.abs(end / estimate.value - 1)).toBeLessThanOrEqual(margins[index] ?? 0);
+  }
+}
+
 describe('compare', () => {
   test('writes the page and the data, prints their path, and exits 0 if all claims match', async () => {
     injected.found = undefined;
-    const { code, out } = await counterpoint(['compare', '--quick', '--out', 'fine'], {
+    const { code, out } = await counterpoint(['compare', '--quick', '--out', 'fine', '--verbose'], {
       cwd: folder.path,
     });
     expect(code).toBe(0);
@@ -65,6 +91,7 @@ describe('compare', () => {
       counterpoint: 'comparison',
       quick: true,
     });
+    expectShortTable(JSON.parse(readFileSync(folder.file('fine/data.json'), 'utf8')).protocols);
     // Next to the page are its Markdown text, its charts with their specifications, and its data.
     const text = readFileSync(folder.file('fine/two-phase-commit.md'), 'utf8');
     for (const [, file = ''] of text.matchAll(/\]\((two-phase-commit\/[^)]+)\)/g))

@@ -148,7 +148,7 @@ describe('the process', () => {
       const out = join(folder, 'report');
       for (const attempt of ['first', 'second']) {
         const ended = await start(['compare', '--out', out], (err, interrupt) => {
-          if (err.includes('%: Two-phase commit')) interrupt();
+          if (err.includes('%: the protocols')) interrupt();
         });
         expect(ended.code, attempt).toBe(3);
         expect(ended.out).toMatch(/^Stopped: the report in/);

@@ -59,3 +59,19 @@ test('a log gets a line for each part of a comparison, whatever that part counts
   line.end();
   expect(lines.map((text) => text.split('%: ')[1]).join('')).toBe('runs: 0\ncheck: 5\ncheck: 35\n');
 });
+
+test('a log of the report gets one line for each study, however its jobs overlap', () => {
+  const lines: string[] = [];
+  const started: string[] = [];
+  const line = taskProgressLine(
+    { err: (text: string) => lines.push(text) } as never,
+    false,
+    () => started,
+  );
+  for (const [done, jobs] of [['a'], [], ['b', 'b', 'c'], ['b']].entries()) {
+    started.push(...jobs);
+    line.show(progressAt(done));
+  }
+  line.end();
+  expect(lines.map((text) => text.split(': ')[1]).join('')).toBe('a\nb\nc\n');
+});

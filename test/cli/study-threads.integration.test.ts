@@ -26,4 +26,5 @@ test('the calling thread runs the studies that no worker has taken', async () =>
   expect((await result)?.isEqual).toBe(true);
   expect(parts).toContain('faults of Three-phase commit');
   expect(threads.progress()).toEqual([1]);
+  expect(threads.started()).toEqual(study.systems);
 }, 180_000);

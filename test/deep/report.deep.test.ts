@@ -39,10 +39,12 @@ afterAll(() => {
 });
 
 test.runIf(reportFolder === undefined)(
-  'the table is printed once, while the studies still run',
+  'a log has one line for each study, and then the short table',
   () => {
-    expect(printed.match(/^round trips/gm)).toHaveLength(3);
-    expect(printed.lastIndexOf('\nround trips')).toBeLessThan(printed.lastIndexOf(' left: '));
+    // The protocols have one line for the pages of a quick report.
+    const studies = startPagesOf(false).length - startPagesOf(true).length;
+    expect(printed.match(/^\[[#-]{10}\]/gm)).toHaveLength(1 + studies);
+    expect(printed).toMatch(/figures match.*\nRaft +available.*\nOpen\s+\S+\nData/s);
   },
 );
 

@@ -20,12 +20,7 @@ import { namedSystem } from '../arguments/system-argument.ts';
 import { isWorkflowFile } from '../arguments/workflow-argument.ts';
 import { makeFolder, prepareReport, reportFolder } from '../files/report-folder.ts';
 import type { ExitCode, Io } from '../io.ts';
-import {
-  compareText,
-  earlyText,
-  otherReportNote,
-  unfinishedReport,
-} from '../output/compare-output.ts';
+import { compareText, otherReportNote, unfinishedReport } from '../output/compare-output.ts';
 import { jsonDocument } from '../output/json-document.ts';
 import { taskProgressLine } from '../output/progress.ts';
 import { studyThreads } from '../threads/study-threads.ts';
@@ -92,15 +87,13 @@ export async function compareCommand(
   const size = quick ? ['--quick'] : full ? ['--full'] : [];
   const args = ['compare', ...systems, '--out', flags.out, ...size, ...setArguments(set)];
   const command = `${io.commandName} ${shellCommand(args)}`;
-  let [hasPage, hasTable] = [false, false];
+  let hasPage = false;
   const writeEarly: CompareOptions['early'] = async (finishedPages, table) => {
     await write(finishedPages);
     if (io.isLive) io.err('\r\u001b[K');
     if (!json && !hasPage) io.err(`The first page is ready: ${pages[0]}\n`);
     hasPage = true;
     if (table === undefined) return;
-    if (!json) io.out(earlyText(command, table, io));
-    hasTable = true;
     // Writes the explorer pages now rather than at the end, while the workers keep the other cores busy.
     await writeMissingExplorers(reportSystems);
   };
@@ -120,7 +113,8 @@ export async function compareCommand(
   const { cells, isEqual } = comparison;
   if (json) io.out(jsonDocument({ page: pages[0], pages, data, quick, isEqual, cells }));
   else {
-    io.out(compareText(comparison, { command, pages, data, followsTable: hasTable }, io));
+    const isShort = systems.length === 0 && flags.verbose !== true;
+    io.out(compareText(comparison, { command, pages, data, isShort }, io));
     if (out !== flags.out) io.out(wrapText(otherReportNote(flags.out), io.width));
   }
   return isEqual ? 0 : 1;
@@ -202,8 +196,14 @@ async function runComparison(
   json: boolean,
   io: Io,
 ): Promise<Comparison> {
-  const line = taskProgressLine(io, json);
   const threads = studyThreads();
+  const startedStudies = () => [
+    'the protocols',
+    ...threads.started().map((name) => `the study of ${name}`),
+  ];
+  // With --full, a study takes so long that a log needs signs of life from its parts.
+  const logsStudies = systems.length === 0 && !options.full;
+  const line = taskProgressLine(io, json, logsStudies ? startedStudies : undefined);
   const fullReportOptions: CompareOptions = {
     frontPage: true,
     elsewhere: threads.start,

@@ -54,7 +54,10 @@ export function declarePublishing({ add, io, finish, finishLong }: Declarations)
     .addOption(workersOption)
     .option('--parts <dir>', 'store the runs of a sweep in this folder; running it again resumes')
     .addOption(shardOption)
-    .option('--verbose', 'for systems in one deployment: print all figures, faults and differences')
+    .option(
+      '--verbose',
+      'for a deployment or the report: print all figures, faults and differences',
+    )
     .addOption(jsonOption)
     .action((systems: readonly string[], flags: ComparePageArguments) =>
       finishLong(async () => {

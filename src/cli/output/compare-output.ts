@@ -10,31 +10,27 @@ import type { ProtocolData } from '../../studies/protocols/measure-protocols.ts'
 import { noteOf, problems, protocolColumns } from '../../studies/protocols/protocol-cells.ts';
 import type { Io } from '../io.ts';
 import { jsonDocument } from './json-document.ts';
+import { protocolSummary } from './protocol-summary.ts';
 
 /** The command that was run, and the files that it wrote. */
 export interface WrittenFiles {
   readonly command: string;
   readonly pages: readonly string[];
   readonly data: string;
-  /** Whether {@link earlyText} has been printed. */
-  readonly followsTable?: boolean;
-}
-
-/** The beginning of the output, which need not wait for the studies. */
-export function earlyText(command: string, protocols: ProtocolData, io: Io): string {
-  return `${paint('dim', command, io.hasColour)}\n\n${protocolText(protocols, io)}\n`;
+  /** Prints the short protocol table, and only the first page, which links to the others. */
+  readonly isShort: boolean;
 }
 
 export function compareText(
   { cells, findings = [], data: { protocols } }: Comparison,
-  { command, pages, data, followsTable }: WrittenFiles,
+  { command, pages, data, isShort }: WrittenFiles,
   io: Io,
 ): string {
   const { width, hasColour } = io;
   const contradicting = cells.filter(contradictsClaim);
   const [firstPage = '', ...otherPages] = pages;
   const sections = [
-    followsTable ? '' : `${paint('dim', command, hasColour)}\n`,
+    `${paint('dim', command, hasColour)}\n`,
     findings.length === 0
       ? countsTable(cells, io)
       : findings.map(({ title }) => wrapText(`- ${title}.`, width, 0, 2)).join(''),
@@ -44,11 +40,11 @@ export function compareText(
     matchSummary(cells)
       .map((line) => wrapText(`${line}.`, width))
       .join(''),
-    protocols === undefined || followsTable ? '' : protocolText(protocols, io),
+    protocols === undefined ? '' : (isShort ? protocolSummary : protocolText)(protocols, io),
     [
       wrapText(`Open ${paint('bold', firstPage, hasColour)}`, width),
       // One path per line, so that terminals make it clickable.
-      ...otherPages.map((page) => `     ${page}\n`),
+      ...(isShort ? [] : otherPages).map((page) => `     ${page}\n`),
       wrapText(`Data ${data}`, width),
     ].join(''),
   ];

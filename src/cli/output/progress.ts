@@ -70,19 +70,30 @@ interface TaskProgress {
   readonly of: number;
 }
 
-/** Shows the progress and the estimated time left. */
+/** Shows the progress and the estimated time left. With `startedParts`, a log gets only one line for each of them. */
 export function taskProgressLine(
   io: Io,
   json: boolean,
+  startedParts?: () => readonly string[],
 ): { readonly show: (task: TaskProgress) => void; readonly end: () => void } {
   const line = statusLine(io, json);
   const startedAt = performance.now();
+  const textOf = (task: TaskProgress): string =>
+    formatTaskProgress(task, (performance.now() - startedAt) / 1000);
+  const loggedParts = new Set<string>();
   let lastTask: TaskProgress | undefined;
   const show = (task: TaskProgress): void => {
     const isForced = lastTask === undefined || (task.what !== lastTask.what && io.isLive);
     lastTask = task;
+    if (startedParts !== undefined && !io.isLive) {
+      for (const what of startedParts()) {
+        if (!loggedParts.has(what)) line.show(() => textOf({ ...task, what }), true);
+        loggedParts.add(what);
+      }
+      return;
+    }
     const status = (): Status => ({
-      text: formatTaskProgress(task, (performance.now() - startedAt) / 1000),
+      text: textOf(task),
       // A part that counts its runs or states is still the same phase.
       phase: task.what.replace(/: [^:]*\d[^:]*$/, ''),
     });

@@ -14,6 +14,8 @@ export interface StudyThreads {
   start(studies: readonly PlainOptions[]): readonly Promise<Comparison>[];
   /** Runs the unclaimed studies in the calling thread, whose code is already JIT-compiled. */
   runRemaining(onProgress: (task: string) => void): Promise<void>;
+  /** The names of the studies that a thread has taken so far. */
+  started(): readonly string[];
   /** The progress of each study, from 0 to 1. */
   progress(): readonly number[];
   /** Terminates all workers, finished or not. */
@@ -51,6 +53,8 @@ export function studyThreads(): StudyThreads {
       );
     },
     runRemaining: (onProgress) => drainStudyQueue(queue, settle, onProgress),
+    started: () =>
+      queue.studies.slice(0, Atomics.load(queue.next, 0)).flatMap(({ systems = [] }) => systems),
     progress: () => Array.from(queue.progress, (thousandths) => thousandths / 1000),
     async close() {
       await Promise.all(workers.map((worker) => worker.terminate()));
