@@ -1,5 +1,6 @@
 /** Evaluates the invariants of the samples. */
 import { isUserError, UserError } from '../model/data/errors.ts';
+import { formatValue } from '../model/data/fields.ts';
 import type { Defect } from './program.ts';
 import type { EffectCounts, ResolvedSamples } from './samples.ts';
 
@@ -32,7 +33,7 @@ export function invariantDefects(
     }
     if (typeof result !== 'boolean')
       throw new UserError(
-        `the invariant "${name}" returns ${String(result)}; it must return true or false`,
+        `the invariant "${name}" returns ${formatValue(result)}; it must return true or false`,
         'invalid-property',
       );
     const what = `the invariant "${name}" is violated`;

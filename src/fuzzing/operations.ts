@@ -1,6 +1,7 @@
 /** Arbitraries for client operations: which ones are started, in which order, and with which gaps. */
 import fc from 'fast-check-4';
 import { UserError } from '../model/data/errors.ts';
+import { formatValue } from '../model/data/fields.ts';
 import { clientsOf } from '../model/situation/loop-rules.ts';
 import type { Loops } from '../model/situation/loops.ts';
 import type { PlannedOperation, Scenario, Workload } from '../model/situation/scenario.ts';
@@ -100,12 +101,12 @@ export function operations(system: AnySystem, options: OperationOptions = {}): A
 export function operationBounds({ gapsUpToMs = 200, operationsAtMost = 5 }: OperationOptions) {
   if (!(Number.isInteger(gapsUpToMs) && gapsUpToMs >= 0))
     throw new UserError(
-      `the operations' gapsUpToMs is ${gapsUpToMs}; it must be a whole number of milliseconds, 0 or more`,
+      `the operations' gapsUpToMs is ${formatValue(gapsUpToMs)}; it must be a whole number of milliseconds, 0 or more`,
       'invalid-workload',
     );
   if (!(Number.isInteger(operationsAtMost) && operationsAtMost >= 0))
     throw new UserError(
-      `the operations' operationsAtMost is ${operationsAtMost}; it must be a whole number, 0 or more`,
+      `the operations' operationsAtMost is ${formatValue(operationsAtMost)}; it must be a whole number, 0 or more`,
       'invalid-workload',
     );
   return { gapsUpToMs, operationsAtMost };

@@ -4,6 +4,7 @@
 
 import fc from 'fast-check-4';
 import { suggestion, UserError } from '../model/data/errors.ts';
+import { formatValue } from '../model/data/fields.ts';
 import type { TraceEntry } from '../model/relation/trace.ts';
 import type { Fault, Schedule } from '../model/situation/faults.ts';
 import type { Loops } from '../model/situation/loops.ts';
@@ -240,7 +241,7 @@ function validateKinds(
 function validateCount(option: string, value: number, min: number): number {
   if (Number.isInteger(value) && value >= min) return value;
   throw new UserError(
-    `the schedules' ${option} is ${value}; it must be a whole number, ${min} or more`,
+    `the schedules' ${option} is ${formatValue(value)}; it must be a whole number, ${min} or more`,
     'invalid-faults',
   );
 }

@@ -4,7 +4,7 @@
  */
 
 import { UserError } from '../model/data/errors.ts';
-import { validateOptions } from '../model/data/fields.ts';
+import { formatValue, validateOptions } from '../model/data/fields.ts';
 import { canonical, type PlainData } from '../model/data/plain-data.ts';
 import type { Verdict } from '../model/system/property.ts';
 import { type Explanation, explain, type Placement, placements } from './explanation.ts';
@@ -72,7 +72,7 @@ export function checkHistory<State>(
   assertModel(model, 'the model');
   if (!(maxSteps > 0))
     throw new UserError(
-      `maxSteps is ${maxSteps}; it must be a number of steps, 1 or more`,
+      `maxSteps is ${formatValue(maxSteps)}; it must be a number of steps, 1 or more`,
       'invalid-history',
     );
   for (const [index, operation] of operations.entries())
@@ -214,9 +214,11 @@ function assertOperation<State>(
       'invalid-history',
     );
   };
-  if (!Number.isFinite(invoked)) reject(`invoked is ${invoked}; it must be a number`);
+  if (!Number.isFinite(invoked)) reject(`invoked is ${formatValue(invoked)}; it must be a number`);
   if (returned !== undefined && !Number.isFinite(returned))
-    reject(`returned is ${returned}; it must be a number, or absent if the operation is pending`);
+    reject(
+      `returned is ${formatValue(returned)}; it must be a number, or absent if the operation is pending`,
+    );
   if (returned !== undefined && returned < invoked)
     reject(`it returned at ${returned}, before it was invoked at ${invoked}`);
   const rejection = model.refuse?.(operation);

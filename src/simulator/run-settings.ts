@@ -1,7 +1,7 @@
 /** Resolves the settings of a run: the caller's options override the scenario, which overrides the defaults. */
 import { type Distribution, validateDistribution } from '../model/data/distribution.ts';
 import { suggestion, UserError } from '../model/data/errors.ts';
-import { validateOptionalList } from '../model/data/fields.ts';
+import { formatValue, validateOptionalList } from '../model/data/fields.ts';
 import type { Schedule } from '../model/situation/faults.ts';
 import type { Latency, LinkRule } from '../model/situation/latency.ts';
 import type { Loops } from '../model/situation/loops.ts';
@@ -94,14 +94,14 @@ export function settingsOf(scenario: Scenario | undefined, options: RunOptions):
   const horizonMs = options.horizonMs ?? scenario?.horizonMs ?? defaultSettings.horizonMs;
   if (!(Number.isFinite(horizonMs) && horizonMs > 0))
     throw new UserError(
-      `the horizon is ${horizonMs} ms; it must be a number of milliseconds above zero`,
+      `the horizon is ${formatValue(horizonMs)} ms; it must be a number of milliseconds above zero`,
       'invalid-option',
     );
   const answerWithinMs =
     options.answerWithinMs ?? scenario?.answerWithinMs ?? defaultSettings.answerWithinMs;
   if (!(Number.isFinite(answerWithinMs) && answerWithinMs > 0))
     throw new UserError(
-      `answerWithinMs is ${answerWithinMs}; it must be a number of milliseconds above zero`,
+      `answerWithinMs is ${formatValue(answerWithinMs)}; it must be a number of milliseconds above zero`,
       'invalid-option',
     );
   const queueOrder = options.queueOrder ?? scenario?.queueOrder;

@@ -1,7 +1,7 @@
 /** Executes a slice of a batch of runs, and summarises each run. */
 
 import { UserError } from '../model/data/errors.ts';
-import { validateOptionalList } from '../model/data/fields.ts';
+import { formatValue, validateOptionalList } from '../model/data/fields.ts';
 import { type Caveats, mergeCaveats } from '../model/system/caveats.ts';
 import { type LateWrites, mergeLateWrites } from '../model/system/late-writes.ts';
 import type { PropertyVerdict, Verdict } from '../model/system/property.ts';
@@ -64,7 +64,7 @@ export function runSlice(
   validateSeed(options.seed);
   if (!(Number.isSafeInteger(requestedRuns) && requestedRuns >= 1))
     throw new UserError(
-      `the number of runs is ${requestedRuns}; it must be a whole number, 1 or more`,
+      `the number of runs is ${formatValue(requestedRuns)}; it must be a whole number, 1 or more`,
       'invalid-option',
     );
   const distributions = new Distributions();

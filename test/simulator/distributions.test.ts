@@ -102,6 +102,8 @@ test('an invalid distribution gives a one-line error', () => {
     [() => logNormal(1, Number.NaN), /sigma is NaN; it must be a number, zero or more/],
     [() => pareto(1, 0), /pareto\(1, 0\): the shape is 0; it must be a number above zero/],
     [() => empirical([]), /empirical\(\.\.\.\): the list of samples is empty/],
+    [() => empirical(['1.5' as never]), /sample 1 is "1.5"; it must be/],
+    [() => pareto('1' as never, 2), /pareto\("1", 2\): the minimum is "1"/],
     [() => empirical([1, -2]), /sample 2 is -2; it must be/],
   ];
   for (const [action, message] of invalidCases) expect(action).toThrow(message);

@@ -43,3 +43,26 @@ describe.each(Object.entries(optionCases))('%s', (_, { options, call, isCostly }
     expect(isUserError(error) ? error.message : error).toMatch(/misspelt/);
   });
 });
+
+/** Copies of the value, each with one of its numbers as a string. */
+function* withQuotedNumber(value: unknown): Generator<readonly [string, unknown]> {
+  if (typeof value === 'number') yield [`"${value}"`, String(value)];
+  if (typeof value !== 'object' || value === null) return;
+  if (Object.isFrozen(value) && !('ms' in value)) return;
+  for (const [key, child] of Object.entries(value))
+    for (const [quoted, changed] of withQuotedNumber(child))
+      yield [quoted, Object.assign(Array.isArray(value) ? [] : {}, value, { [key]: changed })];
+}
+
+test('a message that rejects a string in place of a number shows its quotes', async () => {
+  const messages: (readonly [quoted: string, message: string])[] = [];
+  for (const { options, call, isCostly } of Object.values(optionCases))
+    for (const [quoted, input] of isCostly ? [] : withQuotedNumber(options))
+      try {
+        await call(input as never);
+      } catch (error) {
+        messages.push([quoted, String(error)]);
+      }
+  expect(messages.length).toBeGreaterThan(30);
+  expect(messages.filter(([quoted, message]) => !message.includes(quoted))).toEqual([]);
+});

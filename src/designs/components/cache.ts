@@ -1,5 +1,6 @@
 /** A key-value cache whose entries expire, after Memcached. */
 import { UserError } from '../../model/data/errors.ts';
+import { formatValue } from '../../model/data/fields.ts';
 import { type Capacity, service, type Timer } from '../service.ts';
 
 export interface CacheOptions<V> extends Capacity {
@@ -32,7 +33,10 @@ export function cache<V>(options: CacheOptions<V> = {}) {
   const { ttlMs, evictAfterMs, entries = {}, ...capacity } = options;
   for (const [name, ms] of Object.entries({ ttlMs, evictAfterMs }))
     if (ms !== undefined && !(Number.isFinite(ms) && ms > 0))
-      throw new UserError(`cache: ${name} is ${ms}; it must be a number above 0`, 'invalid-system');
+      throw new UserError(
+        `cache: ${name} is ${formatValue(ms)}; it must be a number above 0`,
+        'invalid-system',
+      );
   const losesEntries = (ttlMs ?? evictAfterMs) !== undefined;
   const remove = (state: CacheState<V>, key: string): void => {
     delete state.entries[key];

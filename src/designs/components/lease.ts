@@ -1,5 +1,6 @@
 /** Leases with fencing tokens (Gray and Cheriton 1989; the sequencers of Chubby, Burrows 2006). */
 import { UserError } from '../../model/data/errors.ts';
+import { formatValue } from '../../model/data/fields.ts';
 import { reject } from '../errors.ts';
 import { type Capacity, service } from '../service.ts';
 import { block } from '../store.ts';
@@ -28,7 +29,10 @@ interface Held {
  */
 export function lease({ ttlMs = 500, ...capacity }: LeaseOptions = {}) {
   if (!(Number.isFinite(ttlMs) && ttlMs > 0))
-    throw new UserError(`lease: ttlMs is ${ttlMs}; it must be a number above 0`, 'invalid-system');
+    throw new UserError(
+      `lease: ttlMs is ${formatValue(ttlMs)}; it must be a number above 0`,
+      'invalid-system',
+    );
   const release = (state: { held: Held[] }, token: number): void => {
     state.held = state.held.filter((held) => held.token !== token);
   };

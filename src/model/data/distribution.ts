@@ -2,6 +2,7 @@
  * Delays as probability distributions. The simulator samples them; the checker ignores them under asynchronous timing.
  */
 import { UserError } from './errors.ts';
+import { formatValue } from './fields.ts';
 
 /** A probability distribution of durations in milliseconds. */
 export type Distribution =
@@ -19,12 +20,12 @@ export type Distribution =
 
 /** Always `ms` milliseconds. */
 export function constant(ms: number): Distribution {
-  return validateDistribution({ kind: 'constant', ms }, `constant(${ms})`);
+  return validateDistribution({ kind: 'constant', ms }, callText('constant', ms));
 }
 
 /** Uniform between `minMs` and `maxMs` milliseconds. */
 export function uniform(minMs: number, maxMs: number): Distribution {
-  return validateDistribution({ kind: 'uniform', minMs, maxMs }, `uniform(${minMs}, ${maxMs})`);
+  return validateDistribution({ kind: 'uniform', minMs, maxMs }, callText('uniform', minMs, maxMs));
 }
 
 /**
@@ -33,7 +34,7 @@ export function uniform(minMs: number, maxMs: number): Distribution {
  */
 export function exponential(meanMs: number, minMs = 0): Distribution {
   const distribution: Distribution = { kind: 'exponential', meanMs, minMs };
-  return validateDistribution(distribution, `exponential(${meanMs}, ${minMs})`);
+  return validateDistribution(distribution, callText('exponential', meanMs, minMs));
 }
 
 /**
@@ -42,7 +43,7 @@ export function exponential(meanMs: number, minMs = 0): Distribution {
  */
 export function logNormal(medianMs: number, sigma: number, offsetMs = 0): Distribution {
   const distribution: Distribution = { kind: 'logNormal', medianMs, sigma, offsetMs };
-  return validateDistribution(distribution, `logNormal(${medianMs}, ${sigma}, ${offsetMs})`);
+  return validateDistribution(distribution, callText('logNormal', medianMs, sigma, offsetMs));
 }
 
 /**
@@ -50,12 +51,16 @@ export function logNormal(medianMs: number, sigma: number, offsetMs = 0): Distri
  * mean is `minMs * shape / (shape - 1)`, and infinite for a shape of 1 or less.
  */
 export function pareto(minMs: number, shape: number): Distribution {
-  return validateDistribution({ kind: 'pareto', minMs, shape }, `pareto(${minMs}, ${shape})`);
+  return validateDistribution({ kind: 'pareto', minMs, shape }, callText('pareto', minMs, shape));
 }
 
 /** Samples uniformly from the measured durations. */
 export function empirical(samplesMs: readonly number[]): Distribution {
   return validateDistribution({ kind: 'empirical', samplesMs: [...samplesMs] }, 'empirical(...)');
+}
+
+function callText(name: string, ...values: readonly unknown[]): string {
+  return `${name}(${values.map(formatValue).join(', ')})`;
 }
 
 /** Returns the distribution, or throws a {@link UserError} that names `label`. */
@@ -108,8 +113,9 @@ export function distributionError(distribution: Distribution): string | undefine
     }
     case 'empirical': {
       const { samplesMs } = distribution;
-      if (!Array.isArray(samplesMs) || samplesMs.length === 0)
-        return fieldError('the list of samples', 'empty', 'a list of at least one duration');
+      const expected = 'a list of at least one duration';
+      if (!Array.isArray(samplesMs)) return fieldError('samplesMs', samplesMs, expected);
+      if (samplesMs.length === 0) return `: the list of samples is empty; it must be ${expected}`;
       for (const [index, sample] of samplesMs.entries()) {
         const problem = durationError(`sample ${index + 1}`, sample);
         if (problem !== undefined) return problem;
@@ -127,7 +133,7 @@ function durationError(field: string, value: unknown): string | undefined {
 }
 
 function fieldError(field: string, value: unknown, expected: string): string {
-  return `: ${field} is ${String(value)}; it must be ${expected}`;
+  return `: ${field} is ${formatValue(value)}; it must be ${expected}`;
 }
 
 /** Formats a distribution: `10 ms`, `uniform 5 to 15 ms`. */

@@ -73,6 +73,9 @@ export function formatValue(value: unknown): string {
   if (typeof value === 'function')
     return value.name === '' ? 'a function' : `function ${value.name}`;
   if (value instanceof Promise) return 'a promise';
+  // JSON would show NaN and Infinity as null.
+  if (typeof value === 'number') return String(value);
+  if (typeof value === 'bigint') return `${value}n`;
   let text: string | undefined;
   try {
     text = JSON.stringify(value);

@@ -1,6 +1,7 @@
 /** An instance: a system with its parameters filled in, its machines validated and its addresses resolved. */
 
 import { closestName, suggestion, UserError } from '../data/errors.ts';
+import { formatValue } from '../data/fields.ts';
 import { type ParameterValue, parameterValues } from '../data/parameters.ts';
 import type { Address, NodeId } from '../machine/effects.ts';
 import { handlesEvent, userEvents } from '../machine/handled-events.ts';
@@ -288,7 +289,7 @@ function validateProcessOptions(
       );
     if (weight !== undefined && !(Number.isFinite(weight) && weight >= 0))
       throw new UserError(
-        `${address}: the choice ${event.type} has the weight ${weight}; it must be a number, zero or more`,
+        `${address}: the choice ${event.type} has the weight ${formatValue(weight)}; it must be a number, zero or more`,
         'invalid-system',
       );
     if (immediate === true && after !== undefined)

@@ -9,7 +9,7 @@
 
 import type { Distribution } from '../../model/data/distribution.ts';
 import { UserError } from '../../model/data/errors.ts';
-import { validateOptions } from '../../model/data/fields.ts';
+import { formatValue, validateOptions } from '../../model/data/fields.ts';
 import type { Phase } from '../services/phases.ts';
 
 /** The error of a failed composition: an error name, or the names from all branches of a race. */
@@ -300,7 +300,7 @@ export function loop<T>(
   validateFunction(guard, 'the guard of a loop');
   if (!(Number.isSafeInteger(atMost) && atMost >= 0))
     throw new UserError(
-      `a loop has atMost ${atMost}; it must be a whole number, zero or more: a loop without a bound may never end`,
+      `a loop has atMost ${formatValue(atMost)}; it must be a whole number, zero or more: a loop without a bound may never end`,
       'invalid-system',
     );
   return {
@@ -325,7 +325,7 @@ export function forEach<T>(
   validateFunction(items, 'the items of a forEach');
   if (!(Number.isSafeInteger(concurrency) && concurrency >= 0))
     throw new UserError(
-      `a forEach has concurrency ${concurrency}; it must be a whole number, zero (all at once) or more`,
+      `a forEach has concurrency ${formatValue(concurrency)}; it must be a whole number, zero (all at once) or more`,
       'invalid-system',
     );
   validateCancellable([validateComposition(body, 'the body of a forEach')], 'a forEach');

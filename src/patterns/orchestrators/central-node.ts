@@ -6,7 +6,7 @@ import {
   validateDistribution,
 } from '../../model/data/distribution.ts';
 import { UserError } from '../../model/data/errors.ts';
-import { type FieldsOf, validateOptions } from '../../model/data/fields.ts';
+import { type FieldsOf, formatValue, validateOptions } from '../../model/data/fields.ts';
 import { withCurrentNames } from '../../model/data/renamed-options.ts';
 import { type Address, type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import { defineFamily, defineNode, defineProcess, type Node } from '../../model/machine/process.ts';
@@ -163,7 +163,7 @@ export function centralNode(
   const engine = workflowEngine(workflows, directory, options, 'desk', [id]);
   if (!(Number.isSafeInteger(compactAfter) && compactAfter >= 1))
     throw new UserError(
-      `orchestrator ${id}: compactAfter is ${compactAfter}; it must be a whole number, 1 or more`,
+      `orchestrator ${id}: compactAfter is ${formatValue(compactAfter)}; it must be a whole number, 1 or more`,
       'invalid-system',
     );
   const recover = (records: readonly LogRecord[]) => {

@@ -3,7 +3,7 @@
  */
 
 import { UserError } from '../../model/data/errors.ts';
-import { validateOptions } from '../../model/data/fields.ts';
+import { formatValue, validateOptions } from '../../model/data/fields.ts';
 import { withCurrentNames } from '../../model/data/renamed-options.ts';
 import type { NodeId } from '../../model/machine/effects.ts';
 import { send } from '../../model/machine/effects.ts';
@@ -131,12 +131,12 @@ export function withOrchestrators<
     );
   if (!(phi >= 1 && phi <= 100))
     throw new UserError(
-      `phi is ${phi}; it must be a number from 1 to 100: 3 is one false suspicion in a thousand heartbeats`,
+      `phi is ${formatValue(phi)}; it must be a number from 1 to 100: 3 is one false suspicion in a thousand heartbeats`,
       'invalid-system',
     );
   if (!(Number.isSafeInteger(orchestrators) && orchestrators >= 2))
     throw new UserError(
-      `orchestrators is ${orchestrators}; it must be a whole number, 2 or more (one alone is withOrchestrator)`,
+      `orchestrators is ${formatValue(orchestrators)}; it must be a whole number, 2 or more (one alone is withOrchestrator)`,
       'invalid-system',
     );
   validateTimeout(options.timeoutMs, 'timeoutMs');

@@ -5,6 +5,7 @@
 import type { Distribution } from '../../model/data/distribution.ts';
 import { encodedSize } from '../../model/data/encoded-size.ts';
 import { suggestion, UserError } from '../../model/data/errors.ts';
+import { formatValue } from '../../model/data/fields.ts';
 import type { Message, NodeId } from '../../model/machine/effects.ts';
 import type { RoutedEnvelope } from '../../model/node/node.ts';
 import type { PacketLossFault } from '../../model/situation/faults.ts';
@@ -226,9 +227,13 @@ export function validateLinks(instance: Instance, settings: RunSettings): void {
     for (const id of [rule.from ?? [], rule.to ?? []].flat()) instance.node(id);
     const { msPerByte = 0, capacity = 1, fifo } = rule;
     if (!(Number.isFinite(msPerByte) && msPerByte >= 0))
-      reject(`msPerByte is ${msPerByte}; it must be a number of milliseconds, zero or more`);
+      reject(
+        `msPerByte is ${formatValue(msPerByte)}; it must be a number of milliseconds, zero or more`,
+      );
     if (!(Number.isInteger(capacity) && capacity >= 1))
-      reject(`the capacity is ${capacity}; it must be a whole number of messages, 1 or more`);
+      reject(
+        `the capacity is ${formatValue(capacity)}; it must be a whole number of messages, 1 or more`,
+      );
     if (rule.capacity !== undefined && keepsDelivered(network))
       reject(`a ${network.order} network has no queues; leave the capacity out`);
     if (fifo === false && isQueue(network))
@@ -237,7 +242,7 @@ export function validateLinks(instance: Instance, settings: RunSettings): void {
   for (const [type, bytes] of Object.entries(messageBytes))
     if (!(Number.isFinite(bytes) && bytes >= 0))
       throw new UserError(
-        `messageBytes of ${type} is ${bytes}; it must be a number of bytes, zero or more`,
+        `messageBytes of ${type} is ${formatValue(bytes)}; it must be a number of bytes, zero or more`,
         'invalid-system',
       );
 }
