@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { relative } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { compiledLibrary, libraryFile } from './test/compiled-library.ts';
+import { FailuresOnly } from './test/failures-only.ts';
 import { LongestFirst } from './test/longest-first.ts';
 import { missingFile, skipReasons } from './test/skip-reasons.ts';
 import { slowestFiles } from './test/slowest-files.ts';
@@ -73,7 +74,7 @@ export default defineConfig(({ mode }) => ({
     reporters: [
       ...(process.env.CI === 'true' ? [slowestFiles] : []),
       ...(process.env.TEST_REPORT ? ['json'] : []),
-      'default',
+      mode === 'quick' ? new FailuresOnly() : 'default',
       skipReasons,
     ],
     outputFile: process.env.TEST_REPORT ?? {},
