@@ -36,3 +36,7 @@ test('its glossary has the terms of docs/terms.md, in their order', () => {
   );
   expect(chinese.slice(chinese.indexOf('English') + 1)).toEqual(terms.slice(1));
 });
+
+test.each(['README.md', page])('%s shows the demo before the long report', (file) => {
+  expect(readText(file)).toMatch(/npm ci\n +npx counterpoint demo .*\n +npm start/);
+});

@@ -10,9 +10,9 @@ const readText = (file: string): string => readFileSync(join(root, file), 'utf8'
 /** `npm run check:package` sets this to a project with the packed package. */
 const cwd = process.env.COUNTERPOINT_INSTALLED ?? root;
 
-/** The commands of a page, each with the output that follows it. One without must hold. */
+/** The commands of a page, each with the output that follows it. One without must hold, unless it has a comment. */
 const stepsOf = (file: string) =>
-  [...readText(file).matchAll(/^ {4}npx ([^\n]*)\n(?:\n```text \w+\n(.*?)^```)?/gms)].map(
+  [...readText(file).matchAll(/^ {4}npx ([^\n#]*)\n(?:\n```text \w+\n(.*?)^```)?/gms)].map(
     ([, command = '', quotation = 'Verdict  holds']) => ({ command, quotation }),
   );
 
