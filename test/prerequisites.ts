@@ -3,7 +3,8 @@
  * test is reported as skipped. With CI=true it fails instead, unless it needs `../shared` and that whole folder is absent.
  */
 import { spawnSync } from 'node:child_process';
-import { appendFileSync, existsSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { findChromium } from '../scripts/find-chromium.mjs';
@@ -39,6 +40,19 @@ export const newestPrograms = fileURLToPath(new URL('../.ci/newest/bin', import.
 const succeeds = (command: string, option: string): boolean =>
   spawnSync(command, [option]).status === 0;
 
+/** Windows allows it only to administrators, or in Developer Mode. A folder can always be linked as a `junction`. */
+function canLinkFiles(): boolean {
+  const folder = mkdtempSync(join(tmpdir(), 'counterpoint-link-'));
+  try {
+    symlinkSync(fileURLToPath(import.meta.url), join(folder, 'link'));
+    return existsSync(join(folder, 'link'));
+  } catch {
+    return false;
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
 const probes = {
   alertmanager: () => succeeds('prometheus-alertmanager', '--version'),
   chromium: () => existsSync(chromiumPath),
@@ -59,6 +73,7 @@ const probes = {
   redis: () => findBinary() !== undefined,
   // Spin generates a verifier in C.
   spin: () => succeeds('spin', '-V') && succeeds('gcc', '--version'),
+  'symbolic-links': canLinkFiles,
   temporal: () =>
     existsSync(`${temporalPackages}/@temporalio/worker`) && succeeds(temporalCli, '--version'),
 };

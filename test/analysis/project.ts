@@ -22,7 +22,7 @@ export function projectWith(
   for (const [name, text] of Object.entries({ 'package.json': '{ "type": "module" }', ...files }))
     writeFileSync(create(name), text);
   for (const name of ['xstate', '@temporalio', ...packages])
-    symlinkSync(installed(name), create(`node_modules/${name}`));
+    symlinkSync(installed(name), create(`node_modules/${name}`), 'junction');
   return {
     cwd,
     report: async (source: string) =>

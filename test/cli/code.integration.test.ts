@@ -1,6 +1,7 @@
 // The commands on production code: `file.ts#name` with its samples.
 import { existsSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';
+import { hasTool } from '../prerequisites.ts';
 import { counterpoint, folderWith, splitArguments } from './terminal.ts';
 
 const renewal = `import { assign, fromPromise, setup } from 'xstate';
@@ -74,7 +75,7 @@ test('workflow reports the default checks with their lines', async () => {
   expect(code).toBe(1);
 });
 
-test('a module is found through a symbolic link', async () => {
+test.runIf(hasTool('symbolic-links'))('a module is found through a symbolic link', async () => {
   symlinkSync(folder.file('renewal.ts'), folder.file('linked.ts'));
   expect((await command('workflow linked.ts')).code).toBe(1);
 });

@@ -3,6 +3,7 @@ import { linkSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from 'nod
 import { afterAll, expect, test } from 'vitest';
 import { readText, writeText } from '../../src/files/index.ts';
 import { trackInputs } from '../../src/files/inputs.ts';
+import { hasTool } from '../prerequisites.ts';
 import { counterpoint, folderWith, modules, splitArguments } from './terminal.ts';
 
 const definition = { StartAt: 'Done', States: { Done: { Type: 'Succeed' } } };
@@ -21,15 +22,18 @@ afterAll(() => folder.remove());
 const io = { cwd: folder.path };
 mkdirSync(folder.file('flows'));
 folder.write('flows/a.asl.json', JSON.stringify(definition));
-symlinkSync(folder.file('flows/a.asl.json'), folder.file('page.html'));
-symlinkSync(folder.file('rules.yml'), folder.file('symbolic.csv'));
+const hasLinks = hasTool('symbolic-links');
+if (hasLinks) {
+  symlinkSync(folder.file('flows/a.asl.json'), folder.file('page.html'));
+  symlinkSync(folder.file('rules.yml'), folder.file('symbolic.csv'));
+}
 linkSync(folder.file('rules.yml'), folder.file('hard.csv'));
-symlinkSync(folder.path, folder.file('here'));
+symlinkSync(folder.path, folder.file('here'), 'junction');
 
 const alertsCommand =
   'alerts rules.yml --incident two-phase-commit --scenario coordinator-crash --runs 1';
 
-test.each([
+test.for([
   'workflow template.yaml#Loan --out template.yaml',
   'check template.yaml#Loan --trace template.yaml',
   'run template.yaml#Loan --seed 1 --picture here/template.yaml',
@@ -42,7 +46,8 @@ test.each([
   'check own.mjs --export promela deep.mjs',
   'check own.mjs --export promela data.json',
   'run two-phase-commit --seed 1 --faults faults --trace faults',
-])('%s is rejected', async (line) => {
+])('%s is rejected', async (line, { skip }) => {
+  skip(!hasLinks && /page\.html|symbolic\.csv/.test(line));
   const before = readdirSync(folder.path);
   const { code, err } = await counterpoint(splitArguments(line), io);
   expect({ code, err }).toEqual({ code: 2, err: expect.stringContaining('would overwrite') });

@@ -1,9 +1,10 @@
 // `workflow` as a CI gate: folders, exit codes, the config file, SARIF, Terraform and locations.
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { dirname, normalize } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { stringify } from 'yaml';
 import { main } from '../../src/cli/command.ts';
+import { hasTool } from '../prerequisites.ts';
 import { event, flows, node, processOf, tasks } from '../workflows/bpmn/xml.ts';
 import { counterpoint, folderWith, splitArguments } from './terminal.ts';
 
@@ -118,7 +119,7 @@ test.each([
   const expected = text
     .split('\n')
     .findLastIndex((candidate) => /Approve\\?"?:|id="Approve"/.test(candidate));
-  expect([file, line]).toEqual([name, expected + 1]);
+  expect([file, line]).toEqual([normalize(name), expected + 1]);
 });
 
 describe('a folder', () => {
@@ -139,7 +140,7 @@ describe('a folder', () => {
     });
     expect((await data('.')).skipped.map(({ file }: { file: string }) => file)).toEqual([
       'README.md',
-      'cdk.out/tree.json',
+      normalize('cdk.out/tree.json'),
       'main.tf',
       'node_modules',
       'sam.yaml#Shop',
@@ -164,19 +165,25 @@ describe('a folder', () => {
     expect((await run('. --json')).out).toContain('a call with a timeout');
   });
 
-  test('follows symbolic links, also one that leads back', async () => {
-    const { folder, data } = project({
-      'elsewhere/a.json': hangingJson,
-      'here/fine.asl.json': validDefinition,
-    });
-    symlinkSync('../elsewhere/a.json', folder.file('here/link.json'));
-    symlinkSync('.', folder.file('here/loop'));
-    symlinkSync('gone', folder.file('here/gone.asl.json'));
-    expect(await data('here')).toMatchObject({
-      workflows: [{ file: 'here/link.json' }, { file: 'here/fine.asl.json' }],
-      refused: [expect.stringContaining('gone.asl.json cannot be read')],
-    });
-  });
+  test.runIf(hasTool('symbolic-links'))(
+    'follows symbolic links, also one that leads back',
+    async () => {
+      const { folder, data } = project({
+        'elsewhere/a.json': hangingJson,
+        'here/fine.asl.json': validDefinition,
+      });
+      symlinkSync('../elsewhere/a.json', folder.file('here/link.json'));
+      symlinkSync('.', folder.file('here/loop'));
+      symlinkSync('gone', folder.file('here/gone.asl.json'));
+      expect(await data('here')).toMatchObject({
+        workflows: [
+          { file: normalize('here/link.json') },
+          { file: normalize('here/fine.asl.json') },
+        ],
+        refused: [expect.stringContaining('gone.asl.json cannot be read')],
+      });
+    },
+  );
 
   test.each([
     ['main.tf', 'definition = jsonencode({ StartAt = "A" })', /terraform show -json/],

@@ -10,6 +10,7 @@ import { reportFolder } from '../../src/cli/files/report-folder.ts';
 import { writeText } from '../../src/files/writing.ts';
 import { twoPhaseCommit } from '../../src/protocols/index.ts';
 import { run, runFileOf } from '../../src/simulator/index.ts';
+import { hasTool } from '../prerequisites.ts';
 import { counterpoint, folderWith, modules, splitArguments } from './terminal.ts';
 
 const faults = '[{"fault":"loss","probability":0.1}]';
@@ -28,12 +29,15 @@ describe('a written file', () => {
     expect(readdirSync(folder.path)).toEqual(before);
   });
 
-  test('is written through a symbolic link, which is kept', async () => {
-    folder.write('target.txt', 'old');
-    symlinkSync(folder.file('target.txt'), folder.file('link.txt'));
-    await writeText('link.txt', 'new', io);
-    expect(readFileSync(folder.file('target.txt'), 'utf8')).toBe('new');
-  });
+  test.runIf(hasTool('symbolic-links'))(
+    'is written through a symbolic link, which is kept',
+    async () => {
+      folder.write('target.txt', 'old');
+      symlinkSync(folder.file('target.txt'), folder.file('link.txt'));
+      await writeText('link.txt', 'new', io);
+      expect(readFileSync(folder.file('target.txt'), 'utf8')).toBe('new');
+    },
+  );
 
   test.skipIf(!existsSync('/dev/full'))('on a full disk is reported as such', async () => {
     const argv = splitArguments('run two-phase-commit --seed 1 --export mermaid /dev/full');

@@ -58,6 +58,7 @@ export function moduleWith(source: string): string {
   symlinkSync(
     fileURLToPath(new URL('../../node_modules', import.meta.url)),
     join(folder, 'node_modules'),
+    'junction',
   );
   writeFileSync(join(folder, 'workflow.ts'), source);
   return join(folder, 'workflow.ts');
@@ -67,7 +68,7 @@ export function moduleWith(source: string): string {
 export function temporalProject(sdk: string, file: string): string {
   const folder = temporaryFolder();
   mkdirSync(join(folder, 'node_modules/@temporalio'), { recursive: true });
-  symlinkSync(sdk, join(folder, 'node_modules/@temporalio/workflow'));
+  symlinkSync(sdk, join(folder, 'node_modules/@temporalio/workflow'), 'junction');
   copyFileSync(file, join(folder, 'workflow.ts'));
   return join(folder, 'workflow.ts');
 }

@@ -41,7 +41,7 @@ test.runIf(hasTool('postgres') && hasTool('frameworks'))(
   'init writes the wallet of the guide, which is overdrawn until it locks its row',
   async () => {
     const { path: cwd, file } = emptyProject();
-    symlinkSync(frameworkPackages, join(cwd, 'node_modules'));
+    symlinkSync(frameworkPackages, join(cwd, 'node_modules'), 'junction');
     await followGuide('docs/your-service.md', {
       cwd,
       generated: 'real-services',

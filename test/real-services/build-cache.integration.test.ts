@@ -7,6 +7,7 @@ import { run } from '../../src/index.ts';
 import { client, defineRealServices } from '../../src/real-services/index.ts';
 import { Thread } from '../../src/real-services/node/thread.ts';
 import { root } from '../cli/terminal.ts';
+import { hasTool } from '../prerequisites.ts';
 import { deep, deepSized } from '../sizes.ts';
 import { projects } from './projects.ts';
 import { resultsOf } from './results.ts';
@@ -37,7 +38,7 @@ const files = {
     export const main = () => seen;`,
 };
 
-test('a build is reused until one of its inputs changes', () => {
+test.runIf(hasTool('symbolic-links'))('a build is reused until one of its inputs changes', () => {
   const folder = project(files);
   let threads = 0;
   const typeInNewThread = () => {

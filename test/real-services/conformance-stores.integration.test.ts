@@ -41,7 +41,7 @@ describe.runIf(hasTool('postgres'))('the tutorial’s shop', () => {
       'shop.ts': example('shop.ts').replace(correct, planted),
       'customer.ts': example('customer.ts'),
     });
-    symlinkSync(join(root, 'node_modules'), folder.file('node_modules'));
+    symlinkSync(join(root, 'node_modules'), folder.file('node_modules'), 'junction');
     const env = { DATABASE_URL: 'postgres://db/shop', BANK_URL: 'http://bank' };
     return defineRealServices({
       name: 'planted-shop',

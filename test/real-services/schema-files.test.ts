@@ -1,7 +1,7 @@
 /** A folder of migrations is read in the order of its tool. Flyway's is from "Migrations" and "Callback Events" in its manual. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join, relative } from 'node:path';
+import { dirname, join, relative, sep } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { readSchema } from '../../src/real-services/postgres/schema-files.ts';
 
@@ -12,7 +12,10 @@ function read(files: Readonly<Record<string, string>>) {
     mkdirSync(dirname(join(path, name)), { recursive: true });
     writeFileSync(join(path, name), text);
   }
-  return readSchema({ path }).map(({ name, sql }) => ({ name: relative(path, name), sql }));
+  return readSchema({ path }).map(({ name, sql }) => ({
+    name: relative(path, name).replaceAll(sep, '/'),
+    sql,
+  }));
 }
 
 const orderOf = (names: string): string =>

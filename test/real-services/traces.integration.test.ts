@@ -40,7 +40,7 @@ function folderOf(app: string) {
     'user.mjs': payer,
     'db.mjs': poolWrapper,
   });
-  symlinkSync(frameworkPackages, folder.file('node_modules'));
+  symlinkSync(frameworkPackages, folder.file('node_modules'), 'junction');
   return folder;
 }
 

@@ -97,7 +97,8 @@ describe('a run with crashes and losses', () => {
         }
         const calls = trace.steps.filter(({ call }) => call !== undefined);
         expect(calls.length).toBeGreaterThan(0);
-        for (const { source } of calls) expect(source?.file).toContain(`examples/${name}.ts`);
+        for (const { source } of calls)
+          expect(source?.file.replaceAll('\\', '/')).toContain(`examples/${name}.ts`);
         for (const { changes, kind, text } of trace.steps)
           if (changes.length > 0) expect(`${kind} ${text}`).not.toMatch(/recovers another|goes on/);
         expect(trace.steps.map(stepText).join('\n') + callDiagram(trace)).not.toMatch(internals);

@@ -1,6 +1,6 @@
 /** Reads a schema or a folder of migrations. */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, sep } from 'node:path';
 import { fileReason } from '../../files/reading.ts';
 import { decodeText } from '../../files/text.ts';
 import { UserError } from '../../model/data/errors.ts';
@@ -36,7 +36,9 @@ export function readSchema(source: SchemaSource): readonly SchemaFile[] {
   const { path } = source;
   try {
     if (!statSync(path).isDirectory()) return [readFile(path)];
-    const all = readdirSync(path, { recursive: true, encoding: 'utf8' });
+    const all = readdirSync(path, { recursive: true, encoding: 'utf8' }).map((name) =>
+      name.replaceAll(sep, '/'),
+    );
     const present = new Set(all);
     // db-migrate pairs NAME-up.sql with NAME-down.sql.
     const isPairedDown = (name: string): boolean =>

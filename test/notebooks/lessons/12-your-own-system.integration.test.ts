@@ -40,8 +40,8 @@ function installFolder(): string {
   if (packedFolder !== undefined) return packedFolder;
   const folder = mkdtempSync(join(tmpdir(), 'seat-'));
   mkdirSync(join(folder, 'node_modules'));
-  symlinkSync(packageFolder, join(folder, 'node_modules/counterpoint'));
-  symlinkSync(join(root, 'node_modules/xstate'), join(folder, 'node_modules/xstate'));
+  symlinkSync(packageFolder, join(folder, 'node_modules/counterpoint'), 'junction');
+  symlinkSync(join(root, 'node_modules/xstate'), join(folder, 'node_modules/xstate'), 'junction');
   return folder;
 }
 

@@ -35,9 +35,13 @@ function project() {
   const folder = mkdtempSync(join(tmpdir(), 'register-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   mkdirSync(join(folder, 'node_modules'));
-  symlinkSync(root, join(folder, 'node_modules/counterpoint'));
+  symlinkSync(root, join(folder, 'node_modules/counterpoint'), 'junction');
   for (const dependency of ['xstate', '@xstate', 'fast-check', 'vitest'])
-    symlinkSync(join(root, 'node_modules', dependency), join(folder, 'node_modules', dependency));
+    symlinkSync(
+      join(root, 'node_modules', dependency),
+      join(folder, 'node_modules', dependency),
+      'junction',
+    );
   const write = (file: string, text: string) => writeFileSync(join(folder, file), text);
   // Vitest would transform a linked package, unlike an installed one.
   write(

@@ -30,7 +30,7 @@ export const raceBugs = {
 export function plantedSystems() {
   const folder = mkdtempSync(join(tmpdir(), 'counterpoint-programs-'));
   cpSync(new URL('planted', import.meta.url), folder, { recursive: true });
-  symlinkSync(frameworkPackages, join(folder, 'node_modules'));
+  symlinkSync(frameworkPackages, join(folder, 'node_modules'), 'junction');
   const entry = (name: string) => pathToFileURL(join(folder, `${name}.mjs`));
   const shop = defineRealServices({
     name: 'shop',

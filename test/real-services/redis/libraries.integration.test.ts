@@ -40,7 +40,7 @@ const systemOf = async (name: string): Promise<System> =>
 afterAll(() => folder.remove());
 
 describe.runIf(hasTool('redis') && hasTool('frameworks'))('with a Redis node', () => {
-  beforeAll(() => symlinkSync(frameworkPackages, folder.file('node_modules')));
+  beforeAll(() => symlinkSync(frameworkPackages, folder.file('node_modules'), 'junction'));
 
   const causesOf = (system: System, file: RunFile): string =>
     explain(system, file)

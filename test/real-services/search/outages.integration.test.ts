@@ -26,7 +26,7 @@ test.runIf(hasTool('postgres') && hasTool('frameworks')).each([
   ['true', 'holds', undefined],
 ])('a second read that falls back to %s after its retry: %s', (fallback, ...expected) => {
   const folder = project({ 'app.mjs': app(fallback), 'user.mjs': payer });
-  symlinkSync(frameworkPackages, folder.file('node_modules'));
+  symlinkSync(frameworkPackages, folder.file('node_modules'), 'junction');
   const nodes = {
     db: postgres('create table blocks as select 1 as id'),
     api: program(folder.url('app.mjs')),
