@@ -23,7 +23,10 @@ export interface AnalyseOptions {
   readonly baseline?: string | false | undefined;
   /** Maps tasks to their compensations, in addition to the config file. A name that is not a task is an error. */
   readonly compensations?: Readonly<Record<string, string>> | undefined;
-  /** The maximum number of states to visit in each workflow. */
+  /**
+   * The maximum number of states to visit in each workflow. Default 200,000, and for a machine or a function the
+   * `bounds.states` of its samples.
+   */
   readonly maxStates?: number | undefined;
   /** The content of the source `-`. Default: the standard input of the process. */
   readonly readInput?: () => Promise<string | Uint8Array>;

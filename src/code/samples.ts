@@ -50,6 +50,7 @@ export interface Samples<TState = any> {
   readonly idempotent?: readonly string[];
   /** Maps a call to the call that compensates it. These pairs are added to those inferred from call names. */
   readonly compensations?: ByName<string | readonly string[]>;
+  /** The limits of the search, such as the number of crashes and of states. */
   readonly bounds?: Bounds;
   /**
    * The rules to skip: a whole rule, such as `timer-lost`, or a rule for one subject, such as `unbounded-wait:bill`.

@@ -34,7 +34,9 @@ export interface DesignOptions<
   S extends ServicesByName,
   R extends ProcessesByName,
 > {
+  /** The name in the output and in run files. */
   readonly name: string;
+  /** One sentence on what it models. */
   readonly description?: string;
   /** The parameters, which `--set` changes. */
   readonly parameters?: P;
@@ -42,6 +44,10 @@ export interface DesignOptions<
   readonly services: S | ((parameters: ParameterValues<P>) => S);
   /** The workflows, jobs, workers and handlers by name. */
   readonly processes: (services: Clients<S>, parameters: ParameterValues<P>) => R;
+  /**
+   * Returns what must be true, given constructors such as `invariant`. A predicate gets each service and process under
+   * its name.
+   */
   readonly properties?: (
     kinds: DesignPropertyKinds<DesignView<S, R, ParameterValues<P>>, R>,
   ) => readonly Property<DesignView<S, R, ParameterValues<P>>>[];
@@ -86,6 +92,7 @@ export interface DesignOptions<
   readonly constraint?: (view: DesignView<S, R, ParameterValues<P>>) => boolean;
   /** How long the orchestrator waits for a response before it resends a request. Default `constant(200)`. */
   readonly resendAfter?: Distribution;
+  /** The settings of the orchestrator. Its kind is chosen by the parameter `engine`. */
   readonly engine?: {
     /**
      * The shortest election timeout of replicated orchestrators, which scales all timers of their protocol. Default 150,
@@ -93,6 +100,7 @@ export interface DesignOptions<
      */
     readonly timeoutMs?: number;
   };
+  /** Named settings of a run, such as its faults and its load. The first is the default of `run`, swarms and `fuzz`. */
   readonly scenarios?: Readonly<Record<string, Scenario>>;
   /** Parameter sweeps by name, which `compare` runs. */
   readonly sweeps?: Readonly<Record<string, Sweep>>;

@@ -90,7 +90,12 @@ export type DesignProcess = Workflow | Job | Worker | Handler;
 export function workflow<I, R>(
   inputs: readonly I[] | ((number: number) => I),
   body: (input: I) => Steps<R>,
-  options: { readonly cancellable?: boolean; readonly executions?: number } = {},
+  options: {
+    /** Whether any step can throw the error `cancelled`. Default false. */
+    readonly cancellable?: boolean;
+    /** If `inputs` is a function, the number of executions without a workload. Default 2. */
+    readonly executions?: number;
+  } = {},
 ): NoInfer<Workflow<I, R>> {
   if (!Array.isArray(inputs) && (typeof inputs !== 'function' || typeof body !== 'function'))
     throw new UserError(
@@ -149,7 +154,12 @@ export const inputAt = ({ inputs, generate }: Workflow, number: number): unknown
  */
 export function job<R, M extends object = object, P = never>(
   body: (name: string, memory: SecondParameter<NoInfer<M>, P>) => Steps<R>,
-  ...inputs: OptionsOrIndex<NodeOptions<M> & { readonly restarts?: boolean }>
+  ...inputs: OptionsOrIndex<
+    NodeOptions<M> & {
+      /** Whether the job starts again after a crash. If not, it fails with `crashed`. Default true. */
+      readonly restarts?: boolean;
+    }
+  >
 ): NoInfer<Job<R, M>> {
   const options = optionsAmong(inputs);
   validateBody('job', body);

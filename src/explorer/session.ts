@@ -103,9 +103,11 @@ export interface ExplorerSession {
 }
 
 export interface SessionOptions {
+  /** Values for the system's parameters. The others have those of the scenario, or else their defaults. */
   readonly parameters?: Readonly<Record<string, unknown>>;
   /** A scenario of the system, with its parameters, workload and faults. */
   readonly scenario?: string | undefined;
+  /** The seed of the simulator and of random steps. Default 1. */
   readonly seed?: number | string | undefined;
   /** Scope bounds. If given, the session starts with the offered faults limited to these bounds. */
   readonly scope?: Readonly<Record<string, unknown>>;

@@ -26,7 +26,13 @@ const nearbyRuns = 50;
 export function fuzzAgain(
   system: AnySystem,
   property: string,
-  { near, ...options }: FuzzOptions & { readonly near?: GeneratedRun } = {},
+  {
+    near,
+    ...options
+  }: FuzzOptions & {
+    /** A run that has violated the property, whose faults and operations are tried first. */
+    readonly near?: GeneratedRun;
+  } = {},
 ): { readonly verdict: Verdict; readonly reason?: string } {
   if (near?.regionalSettings !== undefined && system.execution !== undefined) {
     const { regionalSettings, ...rest } = near;

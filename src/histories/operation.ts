@@ -39,6 +39,7 @@ export function callOf({ f, key, input, output }: Operation): Call {
   return call;
 }
 
+/** Whether the operation has no response. */
 export function isPending(operation: Operation): boolean {
   return operation.returned === undefined;
 }

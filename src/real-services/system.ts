@@ -64,8 +64,14 @@ type EndCondition<V extends { readonly parameters: unknown }> = Condition<V> | C
 
 /** The options of {@link defineRealServices}. */
 export interface RealServicesOptions<P extends ParameterSpecs, N extends Declarations> {
+  /** The name in the output and in run files. */
   readonly name: string;
+  /** One sentence on what it models. */
   readonly description?: string;
+  /**
+   * The parameters with their defaults, such as `{ servers: 3 }`, which `--set` changes. {@link integer} and {@link
+   * oneOf} restrict their values.
+   */
   readonly parameters?: P;
   /** The nodes by host name. */
   readonly nodes: N | ((parameters: ParameterValues<P>) => N);

@@ -26,9 +26,11 @@ import type { LoadObservation, RequestObservation } from './metrics/requests.ts'
 
 /** The options of a run. Only the seed is required. */
 export interface RunOptions<TParameters = Readonly<Record<string, unknown>>> {
+  /** Decides every random draw, so the same seed and options give the same run. */
   readonly seed: Seed;
   /** One of the system's scenarios by name. Default: the first that the system declares, if any. */
   readonly scenario?: string;
+  /** Values for the system's parameters. The others have those of the scenario, or else their defaults. */
   readonly parameters?: TParameters;
   /** Faults in addition to those of the scenario. */
   readonly faults?: Schedule;
@@ -36,11 +38,18 @@ export interface RunOptions<TParameters = Readonly<Record<string, unknown>>> {
   readonly operations?: Workload;
   /** Open or closed loops that generate the operations, as an alternative to `operations`. */
   readonly workload?: Loops;
+  /** The one-way latency of messages between nodes. Default: that of the scenario, or `uniform(5, 15)`. */
   readonly latency?: Latency;
   /** Rules for single links, after those of the scenario. */
   readonly links?: readonly LinkRule[];
+  /**
+   * The sizes of messages by type, for links with a bandwidth. Default: those of the scenario, or the size of their
+   * JSON.
+   */
   readonly messageBytes?: Readonly<Record<string, number>>;
+  /** How long a forced write takes. Default: as in the scenario, or `constant(2)`. */
   readonly forceLatency?: Distribution;
+  /** The pause before each operation, the first included. Default: that of the scenario, or none. */
   readonly think?: Distribution;
   /**
    * The limit of virtual time, in ms. Default: that of the scenario, or 10,000. If the load or a fault lasts longer,

@@ -65,7 +65,12 @@ export interface Situation {
 /** Throws a {@link UserError} for an unknown scenario or parameter. */
 export function situationOf(
   system: AnySystem,
-  options: WorkloadOptions & { readonly scenario?: string; readonly parameters?: object },
+  options: WorkloadOptions & {
+    /** One of the system's scenarios by name. Default: the first, if any. */
+    readonly scenario?: string;
+    /** Values for the system's parameters. The others have those of the scenario, or else their defaults. */
+    readonly parameters?: object;
+  },
 ): Situation {
   const named = scenarioOf(system, options.scenario);
   const parameters = { ...named?.scenario.parameters, ...options.parameters };

@@ -20,6 +20,7 @@ export interface ManyOptions<TParameters = Readonly<Record<string, unknown>>>
   extends Omit<RunOptions<TParameters>, 'trace' | 'histograms'> {
   /** The base seed. Run `i`, counted from 1, has the seed `seed/i`, with which it can be reproduced alone. */
   readonly seed: Seed;
+  /** The number of runs. */
   readonly runs: number;
   /** The name of a preset. Each run draws its own faults and latencies from it, in addition to `faults`. */
   readonly preset?: string;

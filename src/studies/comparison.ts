@@ -48,6 +48,7 @@ export interface CompareOptions {
   readonly assumptions?: Readonly<Record<string, unknown>>;
   /** The incidents to include in the page of incidents, by name. Default: all. */
   readonly incidents?: readonly string[];
+  /** Called with the step in progress, and the share of the work that is done. */
   readonly progress?: (progress: CompareProgress) => void;
   /**
    * Writes the front page as `index.html`, with findings of all studies and links to their pages. `systems` must be

@@ -16,14 +16,17 @@ import { run } from '../simulator/run.ts';
 import { situationOf } from '../simulator/run-settings.ts';
 
 export interface CrashTableOptions {
+  /** The seed of every run. */
   readonly seed: RunOptions['seed'];
   /** The node that crashes; `all`, the default, tries each node. */
   readonly node?: NodeId | 'all';
+  /** Values for the system's parameters. The others have those of the scenario, or else their defaults. */
   readonly parameters?: RunOptions['parameters'];
   /** A scenario of the system, with its own faults. */
   readonly scenario?: string;
   /** The client operations, which override those of the scenario. */
   readonly operations?: RunOptions['operations'];
+  /** Open or closed loops that generate the operations, as an alternative to `operations`. */
   readonly workload?: RunOptions['workload'];
   /** The time limit of each run. Default: that of the scenario. */
   readonly horizonMs?: number;

@@ -13,7 +13,9 @@ export interface VerifyOptions<TParameters = Readonly<Record<string, unknown>>>
    * With such an option, an unfinished search is still followed by rising bounds, sampling and fuzzing, unless this is false.
    */
   readonly stages?: boolean;
-  /** Budget: the wall-clock time for all searches together, beyond which the verdict is `unknown`. */
+  /**
+   * Budget: the wall-clock time for all searches together, beyond which the verdict is `unknown`. Default: no limit.
+   */
   readonly maxSeconds?: number;
   /** Called with the result of each stage when it ends. */
   readonly onStage?: (stage: StageResult) => void;

@@ -1,8 +1,4 @@
-/**
- * Matchers for Vitest. A failing matcher prints the trace, writes the run file, and prints the command that replays it.
- *
- * `expect.extend(matchers); expect(system).toHold({ scope: { crashes: 1 } });`
- */
+/** Matchers for Vitest. A failing matcher prints the trace, writes the run file, and prints the command that replays it. */
 
 import type {} from 'vitest';
 import { propertyLocation } from '../files/property-location.ts';
@@ -101,6 +97,19 @@ function resultOf(
   return { pass: verdict === 'unknown' ? isNot === true : verdict === 'holds', message };
 }
 
+/**
+ * Vitest matchers that check, run or fuzz a system, and pass only if the verdict is `holds`.
+ *
+ *     expect.extend(matchers);
+ *
+ *     test('the protocol survives faults', { timeout: 600_000 }, async () => {
+ *       expect(system).toHold({ scope: { crashes: 1 } });
+ *       expect(system).toHoldInRun({ seed: 1 });
+ *       await expect(system).toHoldInFuzzing({ runs: 200 });
+ *     });
+ *
+ * They take the options of {@link verify}, {@link run} and {@link fuzz}. The verdict `unknown` fails, also with `.not`.
+ */
 export const matchers = {
   toHold(this: MatcherContext, received: unknown, options: VerifyOptions = {}): MatcherResult {
     const system = isTransitionSystem(received) ? received : requireSystem(received, 'toHold');

@@ -19,13 +19,17 @@ import type { Space } from './space.ts';
 import type { Steps } from './steps.ts';
 
 /**
- * Why a verdict is unknown. `unfinished`: the search or the analysis did not finish; `bounds`: it depends on states
- * beyond the system's constraint or boundary; `history`: the budget for one history ran out; `late timers`: a timer can
- * starve under synchronous timing; `not replayed`: the system does not reproduce a counterexample of the call level;
- * `approximation`: a goal stays possible only through a failure that the call level allows at any time;
- * `unconfirmed`: a simulated run suggests a violation, but is too long to confirm it; `service time`: a timeout is shorter
- * than the time of its service, which a search without durations ignores; `copies`: its counterexample rests on a message
- * that only the check's limit on copies has dropped.
+ * Why a verdict is unknown.
+ *
+ * - `unfinished`: the search or the analysis did not finish.
+ * - `bounds`: it depends on states beyond the system's constraint or boundary.
+ * - `history`: the budget for one history ran out.
+ * - `late timers`: a timer can starve under synchronous timing.
+ * - `not replayed`: the system does not reproduce a counterexample of the call level.
+ * - `approximation`: a goal stays possible only through a failure that the call level allows at any time.
+ * - `unconfirmed`: a simulated run suggests a violation, but is too long to confirm it.
+ * - `service time`: a timeout is shorter than the time of its service, which a search without durations ignores.
+ * - `copies`: its counterexample rests on a message that only the check's limit on copies has dropped.
  */
 export type UnknownReason =
   | 'unfinished'

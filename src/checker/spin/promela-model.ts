@@ -7,8 +7,11 @@ import type { Space } from '../search/space.ts';
 import { blockComment, identifier } from './promela-text.ts';
 
 export interface PromelaOptions {
+  /** Values for the system's parameters. The others keep their defaults. */
   readonly parameters?: Readonly<Record<string, unknown>>;
+  /** As in `check`, but `timed` is rejected. Default: the system's timing. */
   readonly timing?: Timing;
+  /** The bounds on faults. A bound that is left out has the system's default. */
   readonly scope?: Readonly<Record<string, unknown>>;
   /** As in `check`. By default key order is exact if `check` finds that the model depends on it. */
   readonly exactKeyOrder?: boolean;

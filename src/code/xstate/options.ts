@@ -40,6 +40,7 @@ type Payloads<TEvent extends { type: string }> = {
  */
 export interface MachineSamples<TMachine extends AnyStateMachine = AnyStateMachine>
   extends Omit<Samples<SnapshotFrom<TMachine>>, 'input' | 'events'> {
+  /** The inputs with which the machine starts. Each is tried. */
   readonly input?: Values<InputFrom<TMachine>>;
   /** The payloads of each event from outside, also of child machines. An empty list means that it is never sent. */
   readonly events?: Payloads<EventFromLogic<TMachine>> &
@@ -56,7 +57,7 @@ export interface MachineSamples<TMachine extends AnyStateMachine = AnyStateMachi
   readonly provide?: Parameters<TMachine['provide']>[0];
   /** For a function that creates the machine: the arguments with which it is called. */
   readonly arguments?: readonly unknown[];
-  /** Whether the host restarts `after` timers when it restores a snapshot. XState itself does not. */
+  /** Whether the host restarts `after` timers when it restores a snapshot. XState itself does not. Default false. */
   readonly restoreTimers?: boolean;
   /**
    * Whether a final snapshot is a failure, which needs compensation. Default: inferred from the name of the final

@@ -23,7 +23,9 @@ import { requestOf, timerName } from './steps.ts';
 import { structureOf } from './structure.ts';
 
 export interface MachineProcessOptions<TMachine extends AnyStateMachine> {
+  /** The input of the machine. */
   readonly input?: InputFrom<TMachine>;
+  /** The simulated services that its promise actors call. */
   readonly services?: Pick<Services<string>, 'ids' | 'call'>;
   /** The service of each promise actor. Default: the service with the actor's name. */
   readonly calls?: Readonly<Record<string, string>>;
@@ -31,6 +33,7 @@ export interface MachineProcessOptions<TMachine extends AnyStateMachine> {
   readonly operations?: readonly AnyEventObject[];
   /** Which plain actions to run or skip, as in `MachineSamples.actions`. */
   readonly actions?: Readonly<Record<string, 'run' | 'skip'>>;
+  /** Whether `after` timers start again when the snapshot is restored after a crash. Default false. */
   readonly restoreTimers?: boolean;
 }
 

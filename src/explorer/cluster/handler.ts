@@ -23,7 +23,10 @@ import { parseRequest } from './request-schema.ts';
 import { usedLinks } from './used-links.ts';
 
 export interface ClusterOptions extends Pick<SessionOptions, 'parameters' | 'scenario' | 'seed'> {
-  /** A recorded run or a counterexample. Default: a new run. */
+  /**
+   * A recorded run, or the `counterexample` of a checked property. It plays with its own parameters. Default: a new
+   * run.
+   */
   readonly file?: RunFile;
   /** The time that is shown first. Default 0. */
   readonly atMs?: number;
@@ -31,7 +34,7 @@ export interface ClusterOptions extends Pick<SessionOptions, 'parameters' | 'sce
   readonly untilMs?: number;
   /** Shows the last step of `file` first, which for a counterexample is its violation. */
   readonly atEnd?: boolean;
-  /** Replaces the default sentence of each step. */
+  /** Returns a sentence for a step in place of the default one, or `undefined` to skip the step. */
   readonly narrate?: Narrator;
 }
 

@@ -34,7 +34,14 @@ export type ParameterValues<P extends ParameterSpecs> = {
 /** A whole number from `min` to `max`, both included. */
 export function integer(
   value: number,
-  range: { readonly min?: number; readonly max?: number; readonly description?: string } = {},
+  range: {
+    /** The smallest value. Default 0. */
+    readonly min?: number;
+    /** The largest value. Default: no limit. */
+    readonly max?: number;
+    /** What the parameter means. */
+    readonly description?: string;
+  } = {},
 ): Parameter<number> {
   validateOptions('integer', range, { min: true, max: true, description: true });
   return { kind: 'parameter', default: value, ...range };

@@ -62,6 +62,7 @@ type Recovery<TMachine extends AnyStateMachine> = TMachine extends AnyStateMachi
 
 /** The options of a process. Only `machine` and its `input` are required. */
 export interface ProcessOptions<TMachine extends AnyStateMachine> {
+  /** The XState machine, which has no clock, randomness or I/O of its own. */
   readonly machine: TMachine;
   /** Input of the machine at its first start. */
   readonly input?: InputFrom<TMachine>;
@@ -85,6 +86,7 @@ export interface ProcessOptions<TMachine extends AnyStateMachine> {
    * written, and from its original input. By default the machine restarts with its original input (amnesia).
    */
   readonly recover?: Recovery<TMachine>;
+  /** The events that the process can take spontaneously, such as a vote. Default: none. */
   readonly choices?: readonly Choice<EventFrom<TMachine>>[];
   /**
    * Computes the choices that depend on the context and so cannot be listed in advance. They are never immediate. While
@@ -100,7 +102,10 @@ export interface ProcessOptions<TMachine extends AnyStateMachine> {
    * operator. Unlike declared operations, they never start by themselves.
    */
   readonly commands?: readonly string[];
-  /** If true, a property can name this process by the id of its node: `records('charge')`, `processes.charge`. */
+  /**
+   * If true, a property can name this process by the id of its node: `records('charge')`, `processes.charge`. Default
+   * false.
+   */
   readonly isMain?: boolean;
   /**
    * We have named the processes of its node. So a sender that one of them hides appears there as `node/`.
@@ -130,7 +135,7 @@ export interface ProcessOptions<TMachine extends AnyStateMachine> {
   /**
    * If true, every event carries `now`, the node's clock in ms, and timer events also carry `waited`. With `in-runs`,
    * events carry `now` only in simulated runs, so that the process can be checked under every timing. When `now` is
-   * absent, the machine must allow for any time.
+   * absent, the machine must allow for any time. Default false.
    */
   readonly clock?: boolean | 'in-runs';
   /** @internal With `clock: true`: whether the step has the same effects at any time, so that a replay needs no clock for it. */
@@ -252,7 +257,9 @@ export function defineFamily<TMachine extends AnyStateMachine>(
 
 /** Declares a node that hosts several processes, or families, or both. */
 export function defineNode<TProcesses extends Readonly<Record<string, Process>>>(options: {
+  /** The processes by name. They crash and restart together. */
   readonly processes: TProcesses;
+  /** The families by name, each from {@link defineFamily}. Default: none. */
   readonly families?: Readonly<Record<string, Family>>;
 }): Node<TProcesses> {
   validateNode(options);

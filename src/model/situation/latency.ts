@@ -32,6 +32,7 @@ export interface LinkRule {
   readonly from?: NodeId | readonly NodeId[];
   /** Default: to every node. */
   readonly to?: NodeId | readonly NodeId[];
+  /** The one-way latency of these links. Default: that of the run. */
   readonly latency?: Distribution;
   /** Transmission time of a byte: the inverse of the bandwidth. Default 0. */
   readonly msPerByte?: number;
@@ -59,7 +60,12 @@ const regionTables: readonly RegionTable[] = [awsRegions, gcpRegions];
  */
 export function regions(
   places: Readonly<Record<NodeId, string>>,
-  options: { readonly otherwise?: string; readonly scatter?: boolean } = {},
+  options: {
+    /** The region of the nodes that `places` leaves out. Without it, such a node is an error. */
+    readonly otherwise?: string;
+    /** Whether latencies vary as the measured ones did. Default true. */
+    readonly scatter?: boolean;
+  } = {},
 ): RegionalLatency {
   validateOptions('regions', options, { otherwise: true, scatter: true });
   const { otherwise, scatter = true } = options;

@@ -93,7 +93,7 @@ interface LoopBase {
   readonly name?: string;
   /** The clients; each has its own copy of the loop. Default: all processes that declare operations. */
   readonly processes?: readonly Address[];
-  /** Default: the operations that the process declares, all equally likely. */
+  /** The operations to draw from, by weight. Default: those that the process declares, all equally likely. */
   readonly mix?: readonly MixedOperation[];
   /** Fields of all operations of the mix. */
   readonly fields?: Fields;
@@ -103,7 +103,7 @@ interface LoopBase {
   readonly fromMs?: number;
   /** End of the loop. Default: the end of the run. */
   readonly untilMs?: number;
-  /** Default: no retries. */
+  /** How users repeat an operation that fails or times out. Default: no retries. */
   readonly retries?: Retries;
 }
 
@@ -120,6 +120,7 @@ export interface ClosedLoop extends LoopBase {
 
 export interface OpenLoop extends LoopBase {
   readonly loop: 'open';
+  /** When the operations of each client arrive. */
   readonly arrivals: Arrivals;
 }
 

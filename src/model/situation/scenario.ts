@@ -26,24 +26,30 @@ export type Workload = readonly PlannedOperation[];
 
 /** The settings of a run. The simulator has defaults for all of them. */
 export interface Scenario {
+  /** One sentence on what happens in it. */
   readonly description: string;
+  /** Values for the system's parameters. The others keep their defaults. */
   readonly parameters?: Readonly<Record<string, ParameterValue>>;
-  /** One-way latency of messages between nodes. */
+  /** One-way latency of messages between nodes. Default `uniform(5, 15)`. */
   readonly latency?: Latency;
   /** Rules for single links: latency, bandwidth, bounded queues, order. */
   readonly links?: readonly LinkRule[];
   /** Sizes of messages by type, in bytes. Default: the size of their canonical JSON in UTF-8. */
   readonly messageBytes?: Readonly<Record<string, number>>;
-  /** How long a forced write takes. */
+  /** How long a forced write takes. Default `constant(2)`. */
   readonly forceLatency?: Distribution;
-  /** The pause before each operation, the first included. */
+  /** The pause before each operation, the first included. Default: none. */
   readonly think?: Distribution;
   /** The operations of the run. They replace those that the processes declare. */
   readonly operations?: Workload;
   /** Loops that generate the operations, instead of a list. */
   readonly workload?: Loops;
+  /** The faults to inject. Default: none. */
   readonly faults?: Schedule;
-  /** The latest end of the run, in virtual time. */
+  /**
+   * The latest end of the run, in virtual time. Default 10,000, counted from the end of a load or fault that lasts
+   * longer.
+   */
   readonly horizonMs?: number;
   /** The response deadline for the availability metrics, in ms. Default 1,000. */
   readonly answerWithinMs?: number;

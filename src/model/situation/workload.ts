@@ -19,7 +19,9 @@ import { validateLoops, validateOperations } from './workload-schemas.ts';
 
 /** The workload of a run: a list of operations, or loops, or neither for the declared operations. */
 export interface WorkloadOptions {
+  /** The operations to start, in place of those of the scenario and of the processes. */
   readonly operations?: Workload | undefined;
+  /** Open or closed loops that generate the operations, as an alternative to `operations`. */
   readonly workload?: Loops | undefined;
 }
 

@@ -27,18 +27,26 @@ export type NetworkOrder = 'set' | 'duplicating' | 'unordered' | 'fifo' | 'mailb
 export type IdleDelivery = 'consume' | 'wait' | 'disabled';
 
 export interface NetworkSemantics {
+  /**
+   * Which message can be delivered next. With `unordered`, the default, any can. `fifo` keeps the order of each link,
+   * and `mailbox` that of all messages to a node. With `set` and `duplicating`, a delivered message stays in flight.
+   */
   readonly order: NetworkOrder;
   /**
    * Whether messages may be lost. A `set` network needs no such option: a message that is never delivered counts as
-   * lost.
+   * lost. Default false.
    */
   readonly loss: boolean;
-  /** On a FIFO network, whether only the head of a queue may be lost, or any message. */
+  /** On a FIFO network, whether only the head of a queue may be lost, or any message. Default `head`. */
   readonly loses: 'head' | 'any';
-  /** Types of messages that are never lost. */
+  /** Types of messages that are never lost. Default: none. */
   readonly reliable: readonly string[];
-  /** Whether a delivered message may leave a copy in flight. */
+  /** Whether a delivered message may leave a copy in flight. Default false. */
   readonly duplication: boolean;
+  /**
+   * What happens to a message that its receiver does not handle. Default `consume`, or `wait` on a `set` or
+   * `duplicating` network.
+   */
   readonly idle: IdleDelivery;
 }
 

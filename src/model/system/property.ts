@@ -74,6 +74,7 @@ export interface Reachable<V> extends PropertyBase<V> {
 export interface AlwaysPossible<V> extends PropertyBase<V> {
   readonly kind: 'alwaysPossible';
   readonly goal: (view: V) => boolean;
+  /** Selects the states from which the goal must be reachable. Default: all. */
   readonly from?: (view: V) => boolean;
   /**
    * Selects the decisions that the path to the goal may not use. If more than 32 properties have this option, the check
@@ -189,7 +190,10 @@ export function isExercisedIn<V>(property: Property<V>, view: V): boolean {
 export type PropertyOptions<V> = Pick<PropertyBase<V>, 'description' | 'premise' | 'claimedUnder'>;
 
 type Options<V> = PropertyOptions<V>;
-type DeadlineOptions<V> = Options<V> & { readonly withinMs?: number };
+type DeadlineOptions<V> = Options<V> & {
+  /** A deadline for the goal. It counts from the start, or in `leadsTo` from the trigger. Default: none. */
+  readonly withinMs?: number;
+};
 type AlwaysPossibleOptions<V> = Options<V> & Pick<AlwaysPossible<V>, 'from' | 'without'>;
 
 /**

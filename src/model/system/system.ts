@@ -57,10 +57,18 @@ export type Start<N extends Nodes = Nodes> = {
 
 /** The options of {@link defineSystem}. */
 export interface SystemOptions<P extends ParameterSpecs, N extends Nodes, O> {
+  /** The name in the output and in run files. */
   readonly name: string;
+  /** One sentence on what it models. */
   readonly description?: string;
+  /**
+   * The parameters with their defaults, such as `{ servers: 3 }`, which `--set` changes. {@link integer} and {@link
+   * oneOf} restrict their values.
+   */
   readonly parameters?: P;
+  /** Returns the nodes by name. Each is a {@link defineProcess} or a {@link defineNode}. */
   readonly nodes: (parameters: ParameterValues<P>) => N;
+  /** What can happen to messages. By default they can be reordered, but are neither lost nor duplicated. */
   readonly network?: NetworkOptions;
   /**
    * Sets of interchangeable nodes, which differ only in their names. A check with `symmetry` counts states up to
@@ -91,7 +99,14 @@ export interface SystemOptions<P extends ParameterSpecs, N extends Nodes, O> {
    * large. A variant inherits them unless it changes the parameters, network, timing or scope.
    */
   readonly stages?: readonly Stage<NoInfer<View<N, O, ParameterValues<P>>>>[];
+  /**
+   * Folds marks into ghost state, which properties read as `observed`. Keep it small, since it is part of every state.
+   */
   readonly observe?: Observer<O>;
+  /**
+   * What must be true: a list of properties, or a function from their constructors to one, which gives typed
+   * predicates. Default: none.
+   */
   readonly properties?: Properties<View<N, O, ParameterValues<P>>>;
   /**
    * Auxiliary invariants from the system's safety argument. The parameter `lemmas` adds them to the properties; `fuzz`
@@ -132,6 +147,7 @@ export interface SystemOptions<P extends ParameterSpecs, N extends Nodes, O> {
   readonly spans?: Readonly<Record<string, Span>>;
   /** Ratios by name: `{ amplification: { of: 'messagesByType.call.sent', per: 'operations.arrived' } }`. */
   readonly ratios?: Readonly<Record<string, Ratio>>;
+  /** Named settings of a run, such as its faults and its load. The first is the default of `run`, swarms and `fuzz`. */
   readonly scenarios?: Readonly<Record<string, Scenario>>;
   /** Parameter sweeps by name. `compare` runs the first, unless it is given other systems too. */
   readonly sweeps?: Readonly<Record<string, Sweep>>;
@@ -172,13 +188,18 @@ export interface SystemOptions<P extends ParameterSpecs, N extends Nodes, O> {
 
 /** A rule of a protocol, and how the machines change without it. */
 export interface RuleSwitch {
+  /** What the rule demands. */
   readonly description: string;
+  /** The changes that switch it off, as in a {@link variant}. */
   readonly disabled: Pick<Variation, 'provide' | 'patch' | 'recover'>;
 }
 
 /** The alternative configurations that the fuzzer may try. The system's properties must hold in all of them. */
 export interface FuzzSpace {
-  /** Other values of parameters, such as `{ snapshotEvery: [1, 3] }`. Parameters that the user sets are not varied. */
+  /**
+   * Other values of parameters, such as `{ snapshotEvery: [1, 3] }`, from which all strategies but `faults` draw.
+   * Parameters that the user sets are not varied.
+   */
   readonly parameters?: Readonly<Record<string, readonly ParameterValue[]>>;
   /** `any`: a client may start any of its operations, in any order. Default `declared`. */
   readonly order?: 'declared' | 'any';

@@ -34,6 +34,7 @@ export interface AlertNotice {
 export interface MonitorOptions extends RuleOptions {
   /** The nodes with exporters. */
   readonly nodes: readonly string[];
+  /** The groups of Prometheus rules that the monitor evaluates. */
   readonly rules: readonly RuleGroup[];
   /** The time between two scrapes. Default 15 seconds. */
   readonly everyMs?: number;

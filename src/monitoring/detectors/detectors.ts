@@ -25,8 +25,13 @@ function withBaseline(
   };
 }
 
-/** A detector that flags values more than `limit` standard deviations from the mean. Default limit: 4. */
-export function zScore(options: BaselineOptions & { readonly limit?: number } = {}): Detector {
+/** A detector that flags values more than `limit` standard deviations from the mean. */
+export function zScore(
+  options: BaselineOptions & {
+    /** The number of standard deviations above which it alarms. Default 4. */
+    readonly limit?: number;
+  } = {},
+): Detector {
   validateOptions('zScore', options, { ...baselineOptions, limit: true });
   const { limit = 4 } = options;
   return withBaseline(options, (value) => Math.abs(value) > limit);
@@ -34,10 +39,15 @@ export function zScore(options: BaselineOptions & { readonly limit?: number } = 
 
 /**
  * An exponentially weighted moving average (Roberts 1959): `z = lambda x + (1 - lambda) z`. Detects small, sustained
- * shifts. Defaults: lambda 0.2, limit 2.962 standard deviations of z.
+ * shifts.
  */
 export function ewma(
-  options: BaselineOptions & { readonly lambda?: number; readonly limit?: number } = {},
+  options: BaselineOptions & {
+    /** The weight of the newest value. Default 0.2. */
+    readonly lambda?: number;
+    /** The distance from the mean above which it alarms, in standard deviations of z. Default 2.962. */
+    readonly limit?: number;
+  } = {},
 ): Detector {
   validateOptions('ewma', options, { ...baselineOptions, lambda: true, limit: true });
   const { lambda = 0.2, limit = 2.962 } = options;
@@ -51,10 +61,15 @@ export function ewma(
 
 /**
  * CUSUM (Page 1954): sums the deviations beyond `k` standard deviations from the mean, and alarms if the sum exceeds
- * `h`. Defaults: k 0.5, h 5. After an alarm the sum is capped, so that the alarm ends when the shift does.
+ * `h`. After an alarm the sum is capped, so that the alarm ends when the shift does.
  */
 export function cusum(
-  options: BaselineOptions & { readonly k?: number; readonly h?: number } = {},
+  options: BaselineOptions & {
+    /** The deviation that is tolerated, in standard deviations. Default 0.5. */
+    readonly k?: number;
+    /** The sum above which it alarms. Default 5. */
+    readonly h?: number;
+  } = {},
 ): Detector {
   validateOptions('cusum', options, { ...baselineOptions, k: true, h: true });
   const { k = 0.5, h = 5 } = options;
@@ -72,10 +87,15 @@ export function cusum(
 
 /**
  * The Page-Hinkley test for an increase: the sum of the deviations above `tolerance`, compared with its lowest value so
- * far. Defaults: tolerance 0.5, limit 10.
+ * far.
  */
 export function pageHinkley(
-  options: BaselineOptions & { readonly tolerance?: number; readonly limit?: number } = {},
+  options: BaselineOptions & {
+    /** The increase that is tolerated, in standard deviations. Default 0.5. */
+    readonly tolerance?: number;
+    /** The rise of the sum above which it alarms. Default 10. */
+    readonly limit?: number;
+  } = {},
 ): Detector {
   validateOptions('pageHinkley', options, { ...baselineOptions, tolerance: true, limit: true });
   const { tolerance = 0.5, limit = 10 } = options;
@@ -88,6 +108,7 @@ export function pageHinkley(
   });
 }
 
+/** The constructors of the anomaly detectors, by name. */
 export const detectors = {
   'z-score': zScore,
   ewma,

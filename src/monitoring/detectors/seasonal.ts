@@ -8,9 +8,11 @@ import type { DetectorState } from './baseline.ts';
 export interface SeasonOptions {
   /** The number of values per season, such as 96 for a day sampled every 15 minutes. Default 1: no seasonality. */
   readonly period?: number;
-  /** The smoothing factors of level, trend and season, from 0 to 1. Defaults 0.3, 0.05 and 0.2. */
+  /** The smoothing factor of the level, from 0 to 1. Default 0.3. */
   readonly level?: number;
+  /** The smoothing factor of the trend. Default 0.05. */
   readonly trend?: number;
+  /** The smoothing factor of the season. Default 0.2. */
   readonly season?: number;
   /** The detector alarms if the prediction error exceeds this multiple of the typical error. Default 5. */
   readonly limit?: number;

@@ -14,7 +14,7 @@ import { type TrafficEvent, trafficListener } from './traffic.ts';
 export interface ScrapeOptions {
   /** The time between two scrapes. Default 15 seconds. */
   readonly everyMs?: number;
-  /** Upper bounds of the buckets of response times, in seconds. */
+  /** Upper bounds of the buckets of response times, in seconds. Default {@link defaultBuckets}. */
   readonly buckets?: readonly number[];
 }
 

@@ -94,7 +94,10 @@ export function withCompositions<
 >(
   services: Services<TService, TNodes>,
   compositions: Readonly<Record<TId, Composition>>,
-  options: { readonly policies?: Policies } = {},
+  options: {
+    /** The policies around calls: one list for all services, or lists by service or task. Default: none. */
+    readonly policies?: Policies;
+  } = {},
 ): Services<TService | TId, TNodes & NodesById<TId>> {
   validateOptions('withCompositions', options, { policies: true });
   const registry = registryWith(services, compositions, (id) => `${id}/desk`);

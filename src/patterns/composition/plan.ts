@@ -129,6 +129,7 @@ const compositionKinds: ReadonlySet<unknown> = new Set<Composition['kind']>([
   ...(['loop', 'forEach', 'attempt'] as const),
 ]);
 
+/** Whether the value is a composition, such as a `task` or a `sequence`. */
 export const isComposition = (value: unknown): value is Composition =>
   compositionKinds.has(((value ?? {}) as { readonly kind?: unknown }).kind);
 
@@ -242,8 +243,8 @@ export function parallel(...branches: readonly Composition[]): Parallel {
 }
 
 /**
- * Runs the branches concurrently. The first to succeed provides the output, and the others are cancelled. Fails if all
- * fail.
+ * Runs the branches concurrently. The first to succeed provides the output, and the others are cancelled. If all fail,
+ * it fails with `all-failed` and the list of their errors.
  */
 export function race(...branches: readonly Composition[]): Race {
   if (branches.length === 0)
@@ -293,7 +294,10 @@ export function choice<T>(
 export function loop<T>(
   guard: (data: T, rounds: number) => boolean,
   body: Composition,
-  options: { readonly atMost: number },
+  options: {
+    /** The largest number of rounds. */
+    readonly atMost: number;
+  },
 ): Loop {
   validateOptions('loop', options, { atMost: true });
   const { atMost } = options;
@@ -318,7 +322,10 @@ export function loop<T>(
 export function forEach<T>(
   items: (data: T) => readonly unknown[],
   body: Composition,
-  options: { readonly concurrency?: number } = {},
+  options: {
+    /** How many items run at once. Default 0, which means all. */
+    readonly concurrency?: number;
+  } = {},
 ): ForEach {
   validateOptions('forEach', options, { concurrency: true });
   const { concurrency = 0 } = options;

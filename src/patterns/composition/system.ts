@@ -59,6 +59,7 @@ function blocked({ observed, all }: CompositionView): string | undefined {
   return `${calls} waiting for a lost message, with no retry`;
 }
 
+/** The built-in system `composition`: an order flow with its services and callers. */
 export const compositionSystem = defineSystem({
   name: 'composition',
   description:

@@ -215,4 +215,5 @@ export function actingSystemOf(machine: AlertMachine) {
   });
 }
 
+/** A shop with an alert and its remediation, to check whether they can flap forever. */
 export const actingSystem = actingSystemOf(alertMachine);

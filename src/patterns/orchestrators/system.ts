@@ -55,6 +55,7 @@ export function parcelReleases(
   );
 }
 
+/** The built-in system `central-orchestrator`, which books each parcel with the faster of two carriers. */
 export const centralOrchestrator = defineSystem({
   name: 'central-orchestrator',
   description:

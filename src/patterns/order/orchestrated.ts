@@ -91,6 +91,7 @@ export function orderNodes(
   };
 }
 
+/** The built-in system `orchestrated-order`: the order flow as a durable workflow with an atomic step. */
 export const orchestratedOrder = defineSystem({
   name: 'orchestrated-order',
   description:

@@ -106,7 +106,12 @@ export function stackPolicies(
 /** A node with a client and its policies. The client is the process `client`. */
 export function defineCaller(
   services: Services<string>,
-  options: { readonly policies: readonly Policy[]; readonly operations?: readonly Request[] },
+  options: {
+    /** The policies around each call, the outermost first. */
+    readonly policies: readonly Policy[];
+    /** The requests that the client makes, in order, unless a run has a workload. Default: none. */
+    readonly operations?: readonly Request[];
+  },
 ): Node {
   validateOptions('defineCaller', options, { policies: true, operations: true });
   validateRequests('defineCaller', options.operations);

@@ -27,6 +27,7 @@ export function validateRequests(owner: string, requests: readonly Request[] | u
     validateOptions(owner, request, requestFields, `operations[${index}].`);
 }
 
+/** The machine of {@link defineClient}, which sends each operation as a call. */
 export function clientMachine(services: Services<string>) {
   return setup({
     types: {

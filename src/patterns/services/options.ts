@@ -19,15 +19,21 @@ export type ServiceEffects = 'none' | 'every' | 'once';
 export type InputFunction<T> = { of(input: unknown): T }['of'];
 
 export interface ServiceOptions {
-  /** The service time of a call. Default `constant(0)`. */
+  /**
+   * The service time of a call, or a function from its input to one. It is longer on a slow node. Default
+   * `constant(0)`.
+   */
   readonly time?: Distribution | InputFunction<Distribution>;
   /** The number of workers: calls served at the same time. Default 1. */
   readonly concurrency?: number;
-  /** The length of the queue; a call beyond it fails at once. Null, the default: no limit. */
+  /** How many calls can wait; a further one fails at once with `full`. Null, the default: no limit. */
   readonly queue?: number | null;
   /** Which waiting call is served next: the one that came first, or last. Default fifo. */
   readonly discipline?: 'fifo' | 'lifo';
-  /** A call that has waited for this time fails. Default: calls wait without a limit. */
+  /**
+   * A call that has waited for this time fails with `waited`, while work that has begun continues. Default: calls wait
+   * without a limit.
+   */
   readonly queueTimeout?: Distribution;
   /**
    * Computes a call's priority from its input. The waiting call with the highest priority is served first; if the queue
@@ -37,12 +43,11 @@ export interface ServiceOptions {
   /**
    * Load shedding by controlled delay (CoDel; Maurer 2015, after Nichols and Jacobson 2012). A call normally waits at
    * most `interval`. Once the queue has been non-empty for a whole `interval`, new calls wait at most `target`.
-   * Default: no load shedding.
-   *
-   * It cannot be combined with `queueTimeout`.
+   * Default: no load shedding.  It cannot be combined with `queueTimeout`. A call that waits too long fails with
+   * `shed`.
    */
   readonly loadShedding?: { readonly interval: Distribution; readonly target: Distribution };
-  /** The probability that work on a call fails. Default 0. */
+  /** The probability that a call fails with `error`. A run draws the result, and a check explores both. Default 0. */
   readonly errorRate?: number;
   /** The reason why a call with this input fails, or undefined. Default: no call is rejected. */
   readonly rejects?: InputFunction<string | undefined>;
@@ -61,7 +66,7 @@ export interface ServiceOptions {
   readonly effects?: ServiceEffects;
   /**
    * Alternating outages: the service fails after the time `after`, and recovers after the time `repair`. While it is
-   * down, it rejects new calls.
+   * down, it rejects new calls with `unavailable`. Default: none.
    */
   readonly breakdowns?: { readonly after: Distribution; readonly repair: Distribution };
   /** @deprecated Use `handler`. */

@@ -26,6 +26,7 @@ export interface Observed {
   readonly votes: Readonly<Record<Address, Vote>>;
 }
 
+/** Collects the votes and decisions that the properties of atomic commitment read. */
 export const observer: Observer<Observed> = {
   initial: { decided: {}, votes: {} },
   on(observed, { name, process, data }) {

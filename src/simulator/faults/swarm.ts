@@ -55,6 +55,7 @@ export function swarm<TSystem extends AnySystem>(
   system: TSystem,
   seed: Seed,
   options?: {
+    /** Values for the system's parameters. The others have those of the scenario, or else their defaults. */
     readonly parameters?: GivenParameters<TSystem>;
     /** The scenario whose parameters are used. Default: the first that the system declares, if any. */
     readonly scenario?: string;

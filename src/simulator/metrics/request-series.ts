@@ -11,7 +11,23 @@ import {
 } from './recovery.ts';
 import { type Entry, isImpaired, type Kind, kindOf, startMs } from './request-entries.ts';
 
-/** From the start of the first impaired request to that of the last. */
+/**
+ * A period in which at least a tenth of the requests are impaired: they fail, are late or are degraded. It lasts from
+ * the start of the first such request to that of the last.
+ *
+ * - A smaller share counts too if it is three times as high as in the best period. One or two errors among many requests
+ *   are no incident, unless they stall the load.
+ * - Operations that do significantly worse than the others have their own incidents. So do those of a closed loop whose
+ *   users had to wait, and that incident lasts while they wait.
+ * - A lull belongs to the incident if it is shorter than the period in which the incident's requests have arrived so far,
+ *   and shorter than a tenth of the load.
+ * - If requests are late throughout the load, a period of errors is an incident of its own.
+ * - If some later requests are impaired, the recovery is undecided where their share does not differ from a tenth at 95 %
+ *   confidence. It is also undecided if they are more than two and more than 1 %, and the earlier requests did better but
+ *   are too few to prove a rise.
+ * - Empty polls are not requests, so an idle queue shows its recovery only with its next message. Without one, its row on
+ *   a dashboard counts the later polls.
+ */
 export interface Incident {
   /** Absent if the requests of all operations count. Otherwise, incidents of other operations can overlap this one. */
   readonly operations?: readonly string[];

@@ -14,12 +14,15 @@ import type { Services } from './services.ts';
 import type { ExecutionEnvironment } from './visit.ts';
 
 export interface ExecutionOptions {
+  /** The input of the execution. Default `{}`. */
   readonly input?: Json;
+  /** Gives the response to each call of a task. */
   readonly services: Services;
   /** The random seed for jitter, `States.MathRandom` and `States.UUID`. Default 1. */
   readonly seed?: number | string;
   /** The start time, in ms since the epoch. Default 2026-01-01. */
   readonly startMs?: number;
+  /** The name of the execution in its context object. Default `execution`. */
   readonly name?: string;
 }
 

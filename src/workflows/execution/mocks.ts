@@ -16,6 +16,7 @@ export function defaultResponse({ resource, input }: Pick<TaskCall, 'resource' |
   return service === undefined ? input : {};
 }
 
+/** Services that always succeed. A Lambda function or an activity echoes its input, and the others return `{}`. */
 export const answering: Services = (call) => ({
   result: { kind: 'return', value: defaultResponse(call) },
 });

@@ -4,17 +4,22 @@ import type { Family, Process } from '../../../model/machine/process.ts';
 import type { Propose } from '../journal.ts';
 
 export interface Timing {
-  /** The election timeout is drawn from this range for each orchestrator. */
+  /** The shortest election timeout of an orchestrator. Default 150, which `timeoutMs` scales. */
   readonly electionMinMs: number;
+  /** The longest election timeout. Default 300, which `timeoutMs` scales. */
   readonly electionMaxMs: number;
-  /** The heartbeat interval. 0 disables heartbeats, for checks without message loss. */
+  /**
+   * The heartbeat interval. 0 disables heartbeats, for checks without message loss. Default 50, which `timeoutMs`
+   * scales.
+   */
   readonly heartbeatMs: number;
-  /** The failure detector: a fixed heartbeat timeout, or φ accrual. */
+  /** The failure detector: a fixed heartbeat timeout, or φ accrual. Default `timeout`. */
   readonly detector: 'timeout' | 'phi';
-  /** The suspicion threshold of the φ accrual failure detector. */
+  /** The suspicion threshold of the φ accrual failure detector. Default 8. */
   readonly phi: number;
   /**
    * The upper bound on both the epoch and the number of attempts per transaction. It is needed only for model checking.
+   * Default 1,000,000.
    */
   readonly epochs: number;
 }

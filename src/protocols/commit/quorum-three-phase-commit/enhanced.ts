@@ -46,6 +46,7 @@ export const enhancedParticipant = participant.provide({
   },
 });
 
+/** E3PC (Keidar and Dolev 1998), in which a connected majority always decides. */
 export const enhancedThreePhaseCommit = defineSystem({
   name: 'three-phase-commit/enhanced',
   description: 'E3PC: a connected majority always decides, by continuing the latest attempt.',

@@ -90,6 +90,7 @@ export const transactionManager = setup({
   },
 });
 
+/** The system of TwoPhase.tla (Gray and Lamport 2006), without logs, timeouts or crashes. */
 export const abstractTwoPhaseCommit = defineSystem({
   name: 'two-phase-commit/abstract',
   description:

@@ -72,6 +72,7 @@ function firstAcceptors(
   return [...preferred, ...others].slice(0, quorum);
 }
 
+/** The machine of a Paxos proposer (Lamport 2001). */
 export const proposer = setup({
   types: {
     context: {} as ProposerContext,

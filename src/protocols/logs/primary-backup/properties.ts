@@ -22,12 +22,14 @@ export type PrimaryBackupView = Pick<
   'observed' | 'all' | 'isConnected'
 >;
 
+/** No view has two primaries. */
 export const onePrimary: Invariant<PrimaryBackupView> = invariant(
   'one primary per view',
   ({ observed }) => observed.divided === null,
   { description: 'In each view, at most one incarnation of one server acts as primary.' },
 );
 
+/** Only the primary or the backup of a view becomes the primary of the next. */
 export const succession: Invariant<PrimaryBackupView> = invariant(
   'succession',
   ({ observed }) => observed.usurped === null,
@@ -37,6 +39,7 @@ export const succession: Invariant<PrimaryBackupView> = invariant(
   },
 );
 
+/** No change of view loses an acknowledged request. */
 export const acknowledgedKept: Invariant<PrimaryBackupView> = invariant(
   'acknowledged requests are kept',
   ({ observed }) => observed.lost === null,

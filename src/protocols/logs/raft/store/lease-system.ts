@@ -78,6 +78,7 @@ export const leaseScenarios = {
   },
 } as const satisfies Record<string, Scenario>;
 
+/** The key-value store on Raft, whose leader answers reads under a lease. */
 export const kvRaftLeases = variant(kvRaft, 'leases', {
   description: 'A key-value store on Raft with leader leases for reads, under bounded clock drift.',
   parameters: { leases: true },
