@@ -1,27 +1,23 @@
 /** Reads the public API from the package's declaration files, with the TypeScript compiler. */
-import { createRequire } from 'node:module';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import type TypeScript from 'typescript';
+import { isOwn, membersOf, optionsOf } from './api-members.ts';
+import { commentText, type Declared, type Documented, documented, ts } from './api-text.ts';
 import { textOf } from './course.ts';
-
-// `import` would scan the compiler's nine megabytes for the names of its exports.
-const ts = createRequire(import.meta.url)('typescript') as typeof TypeScript;
 
 export type ApiKind = 'function' | 'class' | 'interface' | 'type' | 'variable';
 
-interface Documented {
-  readonly name: string;
-  /** The declaration, without its comment and members. */
-  readonly signature: string;
-  /** Markdown, in which `{@link NAME}` refers to an export. */
-  readonly comment: string;
-  /** The text of the `@deprecated` tag. */
-  readonly deprecation: string | undefined;
+export interface ApiEntry extends Documented {
+  /** The package's types in the signature, by the names that they have there. */
+  readonly types: ReadonlyMap<string, ApiSymbol>;
 }
 
-export interface ApiSymbol extends Documented {
+export interface ApiSymbol extends ApiEntry {
   readonly kind: ApiKind;
-  readonly members: readonly Documented[];
+  /** The source file that declares it, such as `src/simulator/run.ts`. */
+  readonly file: string;
+  /** The members of a type, or the options of a function. */
+  readonly members: readonly ApiEntry[];
 }
 
 export interface ApiModule {
@@ -30,6 +26,8 @@ export interface ApiModule {
   readonly comment: string;
   /** A symbol that several modules export under one name is the same object in each. */
   readonly exports: readonly ApiSymbol[];
+  /** The types that no module exports, and to which the signatures of this module are the first to lead. */
+  readonly unexported: readonly ApiSymbol[];
 }
 
 /** `folder` has the declarations of `src`, as `dist` does. */
@@ -46,24 +44,28 @@ export function readApi(folder: string): readonly ApiModule[] {
     });
   const program = ts.createProgram([...entries.values()], options, host);
   const checker = program.getTypeChecker();
-  const described = new Map<TypeScript.Symbol, ApiSymbol[]>();
-  const describeOnce = (exported: TypeScript.Symbol): ApiSymbol => {
-    const isAlias = (exported.flags & ts.SymbolFlags.Alias) !== 0;
-    const target = isAlias ? checker.getAliasedSymbol(exported) : exported;
-    const known = described.get(target) ?? [];
-    const symbol =
-      known.find(({ name }) => name === exported.name) ?? describe(exported, target, checker);
-    described.set(target, [...known, symbol]);
-    return symbol;
-  };
-  return [...entries].map(([name, path]) => {
+  const describe = describer(checker, folder);
+  const modules = [...entries].map(([name, path]) => {
     const file = program.getSourceFile(path);
     const module = file && checker.getSymbolAtLocation(file);
     if (file === undefined || module === undefined) throw new Error(`${path} is missing`);
-    const exports = checker.getExportsOfModule(module).map(describeOnce);
-    const comment = commentText(/^\/\*\*[\s\S]*?\*\//.exec(file.text)?.[0] ?? '');
+    const exports = checker.getExportsOfModule(module).map(describe);
+    const comment = openingComment(file.text);
     return { name, comment, exports: exports.sort((a, b) => a.name.localeCompare(b.name, 'en')) };
   });
+  const known = new Set(modules.flatMap(({ exports }) => exports));
+  return modules.map((module) => ({ ...module, unexported: furtherTypes(module.exports, known) }));
+}
+
+/** The types to which the symbols lead, directly or through others, and which are not yet `known`. Adds them there. */
+function furtherTypes(symbols: readonly ApiSymbol[], known: Set<ApiSymbol>): readonly ApiSymbol[] {
+  const queue = [...symbols];
+  for (const symbol of queue)
+    for (const type of [symbol, ...symbol.members].flatMap(({ types }) => [...types.values()])) {
+      if (!known.has(type)) queue.push(type);
+      known.add(type);
+    }
+  return queue.slice(symbols.length);
 }
 
 /** The declaration file of each entry point, by its import specifier. */
@@ -81,98 +83,91 @@ function entryPoints(folder: string): ReadonlyMap<string, string> {
   );
 }
 
-function describe(
-  exported: TypeScript.Symbol,
-  target: TypeScript.Symbol,
-  checker: TypeScript.TypeChecker,
-): ApiSymbol {
+/** Returns a function that describes a symbol, once for each name under which it is exported. */
+function describer(checker: TypeScript.TypeChecker, folder: string) {
+  const described = new Map<TypeScript.Symbol, readonly ApiSymbol[]>();
+  const targetOf = (symbol: TypeScript.Symbol): TypeScript.Symbol =>
+    symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol;
+  const fileOf = ({ declarations }: Declared): string =>
+    join('src', relative(folder, declarations?.[0]?.getSourceFile().fileName ?? ''))
+      .replaceAll('\\', '/')
+      .replace(/\.d\.ts$/, '.ts');
+
+  function typesIn({ declarations = [] }: Declared, signature: string) {
+    const shown = new Set(signature.match(/[\w$]+/g));
+    const types = new Map<string, ApiSymbol>();
+    const visit = (node: TypeScript.Node): void => {
+      ts.forEachChild(node, visit);
+      if (!ts.isIdentifier(node) || !shown.has(node.text) || types.has(node.text)) return;
+      const symbol = checker.getSymbolAtLocation(node);
+      const target = symbol && targetOf(symbol);
+      if (!target || !(target.flags & namedType) || !isOwn(target)) return;
+      const names = described.get(target) ?? [];
+      const current = names.find(({ deprecation }) => deprecation === undefined);
+      types.set(node.text, current ?? describe(target));
+    };
+    declarations.forEach(visit);
+    return types;
+  }
+
+  // Types refer to each other in cycles, so they are looked up only after the exports are described.
+  const withTypes = <T extends Documented>(text: T, symbol: Declared) => {
+    let types: ReadonlyMap<string, ApiSymbol> | undefined;
+    return {
+      ...text,
+      get types() {
+        types ??= typesIn(symbol, text.signature);
+        return types;
+      },
+    };
+  };
+
+  function describe(exported: TypeScript.Symbol): ApiSymbol {
+    const target = targetOf(exported);
+    const known = described.get(target) ?? [];
+    const earlier = known.find(({ name }) => name === exported.name);
+    if (earlier !== undefined) return earlier;
+    const kind = kindOf(target);
+    const members = (kind === 'function' ? optionsOf : membersOf)(target, checker).map((member) =>
+      withTypes(documented(member), member),
+    );
+    const file = fileOf(target);
+    const own = documented(target);
+    const rename = new RegExp(`\\b${target.name.replaceAll('$', '\\$')}\\b`);
+    const text = {
+      ...own,
+      name: exported.name,
+      signature: own.signature.replace(rename, () => exported.name),
+      comment: own.comment || commentOfMainExport(target.name, file),
+      deprecation: documented(exported).deprecation ?? own.deprecation,
+    };
+    const symbol = withTypes({ ...text, kind, file, members }, target);
+    described.set(target, [...known, symbol]);
+    return symbol;
+  }
+  return describe;
+}
+
+/** A file starts with a comment on its purpose, which its first exported value need not repeat. */
+function commentOfMainExport(name: string, file: string): string {
+  const source = textOf(file);
+  const [, first] = /^export (?:const|function|class) (\w+)/m.exec(source) ?? [];
+  return first === name ? openingComment(source) : '';
+}
+
+const openingComment = (source: string): string =>
+  commentText(/^\/\*\*[\s\S]*?\*\//.exec(source)?.[0] ?? '');
+
+const namedType = ts.SymbolFlags.Interface | ts.SymbolFlags.TypeAlias | ts.SymbolFlags.Class;
+
+function kindOf({ flags, valueDeclaration }: TypeScript.Symbol): ApiKind {
   const kinds = [
     ['function', ts.SymbolFlags.Function],
     ['class', ts.SymbolFlags.Class],
     ['variable', ts.SymbolFlags.Variable],
     ['interface', ts.SymbolFlags.Interface],
   ] as const;
-  const { type } = (target.valueDeclaration ?? {}) as { readonly type?: TypeScript.Node };
-  const isArrow = type !== undefined && ts.isFunctionTypeNode(type);
-  const kind = isArrow
-    ? 'function'
-    : (kinds.find(([, flag]) => target.flags & flag)?.[0] ?? 'type');
-  const properties =
-    kind === 'class' || kind === 'interface'
-      ? checker.getPropertiesOfType(checker.getDeclaredTypeOfSymbol(target))
-      : [];
-  const members = [target.members?.get(ts.InternalSymbolName.Constructor) ?? [], properties]
-    .flat()
-    .filter(({ name, declarations = [] }) => !/^#|^__[@#]/.test(name) && declarations.some(isOwn))
-    .map(documented);
-  const own = documented(target);
-  const rename = new RegExp(`\\b${target.name.replaceAll('$', '\\$')}\\b`);
-  return {
-    ...own,
-    name: exported.name,
-    signature: own.signature.replace(rename, () => exported.name),
-    deprecation: documented(exported).deprecation ?? own.deprecation,
-    kind,
-    members: members.filter(({ comment }) => !comment.startsWith('@internal')),
-  };
-}
-
-const isOwn = (node: TypeScript.Node): boolean =>
-  !node.getSourceFile().fileName.endsWith('es5.d.ts');
-
-function documented({ name, declarations = [] }: TypeScript.Symbol): Documented {
-  const comments = declarations.flatMap((node) => {
-    const owner = ts.isVariableDeclaration(node) ? node.parent.parent : node;
-    // The comment of an export list that has one name belongs to that name.
-    const isAlone = ts.isExportSpecifier(node) && node.parent.elements.length === 1;
-    const before = [owner, ...(isAlone ? [node.parent.parent] : [])].map((part) =>
-      part.getFullText().slice(0, part.getLeadingTriviaWidth()),
-    );
-    return (
-      before
-        .join('')
-        .match(/\/\*\*[\s\S]*?\*\//g)
-        ?.slice(-1) ?? []
-    );
-  });
-  const [comment = '', deprecation] = comments.map(commentText).join('\n\n').split('@deprecated');
-  return {
-    name: name === '__constructor' ? 'constructor' : name,
-    signature: declarations.map(signatureOf).join('\n'),
-    comment: comment.trim(),
-    deprecation: deprecation?.trim(),
-  };
-}
-
-const commentText = (comment: string): string =>
-  comment
-    .replace(/^\/\*\*\s?|\s*\*\/$/g, '')
-    .replace(/^ *\* ?/gm, '')
-    .trim();
-
-/** The inferred type of a built-in system or machine would fill a megabyte. */
-const maxInferredLength = 600;
-
-function signatureOf(node: TypeScript.Declaration): string {
-  let text = node.getText();
-  if (ts.isInterfaceDeclaration(node) || ts.isClassDeclaration(node))
-    text = text.slice(0, node.members.pos - node.getStart() - 1);
-  if (ts.isVariableDeclaration(node)) text = `const ${text}`;
-  text = text.replace(/import\([^)]*\)\./g, '').replace(/^(export |declare )+|[;\s]+$/g, '');
-  if (!ts.isTypeAliasDeclaration(node) && text.length > maxInferredLength)
-    text = text.replace(/^([^\n]*?\b(?:System|StateMachine))<[\s\S]*$/, '$1<…>');
-  const lines = text
-    .split('\n')
-    .map((line) => line.replace(/^( {4})+/, (indent) => indent.slice(indent.length / 2)));
-  const shown = lines.length > 80 ? [...lines.slice(0, 80), '  …'] : lines;
-  return ts.isFunctionDeclaration(node)
-    ? withParameterLines(node, shown.join('\n'))
-    : shown.join('\n');
-}
-
-/** Puts each parameter of a long signature on its own line. */
-function withParameterLines(node: TypeScript.FunctionDeclaration, text: string): string {
-  const parameters = node.parameters.map((parameter) => parameter.getText());
-  if (text.length <= 90 || parameters.length === 0) return text;
-  return text.replace(`(${parameters.join(', ')})`, () => `(\n  ${parameters.join(',\n  ')},\n)`);
+  const { type } = (valueDeclaration ?? {}) as { readonly type?: TypeScript.Node };
+  if (type !== undefined && ts.isFunctionTypeNode(type)) return 'function';
+  return kinds.find(([, flag]) => flags & flag)?.[0] ?? 'type';
 }

@@ -1,8 +1,8 @@
-/** The API reference: an overview, a page for each entry point, and a page for each export. */
+/** The API reference: an overview, a page for each entry point, and a page for each export and each type that it needs. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { escapeHtml } from '../../src/reports/page/markup.ts';
-import type { ApiKind, ApiModule, ApiSymbol } from './api-model.ts';
+import type { ApiEntry, ApiKind, ApiModule, ApiSymbol } from './api-model.ts';
 import { root, textOf } from './course.ts';
 import { highlighted } from './highlight.ts';
 import { link, linkCards, type SitePage } from './layout.ts';
@@ -23,15 +23,28 @@ const isType = ({ kind }: ApiSymbol): boolean => kind === 'interface' || kind ==
 /** Apart from the overview, every page is two folders below the root. */
 const toRoot = '../../';
 
+/** A symbol that several modules export has its page in the first. */
+export function apiUrls(modules: readonly ApiModule[]): ReadonlyMap<ApiSymbol, string> {
+  const urls = new Map<ApiSymbol, string>();
+  const counts = new Map<string, number>();
+  for (const module of modules)
+    for (const symbol of [...module.exports, ...module.unexported]) {
+      if (urls.has(symbol)) continue;
+      const path = `manual/${folders[symbol.kind]}/${slugOf(module)}.${symbol.name}`;
+      // Types that are not exported can share a name.
+      const count = (counts.get(path) ?? 0) + 1;
+      counts.set(path, count);
+      urls.set(symbol, `${path}${count === 1 ? '' : `-${count}`}.html`);
+    }
+  return urls;
+}
+
 export function apiPages(modules: readonly ApiModule[]): readonly SitePage[] {
-  // A symbol that several modules export has its page in the first.
-  const homes = new Map(
-    modules.toReversed().flatMap((module) => module.exports.map((symbol) => [symbol, module])),
-  );
-  const urlOf = (symbol: ApiSymbol): string =>
-    `manual/${folders[symbol.kind]}/${slugOf(homes.get(symbol) as ApiModule)}.${symbol.name}.html`;
+  const urls = apiUrls(modules);
+  const urlOf = (symbol: ApiSymbol): string => urls.get(symbol) as string;
+  const withoutPage = new Set(urls.keys());
   const byName = new Map<string, ApiSymbol[]>();
-  for (const symbol of homes.keys())
+  for (const symbol of new Set(modules.flatMap(({ exports }) => exports)))
     byName.set(symbol.name, [...(byName.get(symbol.name) ?? []), symbol]);
   const groupsAt = (current?: ApiModule) => [
     { title: 'API reference', pages: [{ text: 'Overview', href: 'manual/modules.html' }] },
@@ -64,9 +77,11 @@ export function apiPages(modules: readonly ApiModule[]): readonly SitePage[] {
     });
     return [
       page(moduleUrl(module), module.name, moduleBody(module, taught, hrefOf)),
-      ...module.exports
-        .filter((symbol) => homes.get(symbol) === module)
-        .map((symbol) => page(urlOf(symbol), symbol.name, symbolBody(symbol, module, hrefOf))),
+      ...[...module.exports, ...module.unexported]
+        .filter((symbol) => withoutPage.delete(symbol))
+        .map((symbol) =>
+          page(urlOf(symbol), symbol.name, symbolBody(symbol, module, hrefOf, urlOf)),
+        ),
     ];
   });
   const overview = { url: 'manual/modules.html', title: 'API reference', groups: groupsAt() };
@@ -125,31 +140,47 @@ function moduleBody(module: ApiModule, taught: ReadonlySet<string>, hrefOf: Href
   return `<h1>${module.name}</h1><p class="lead">${purposeOf(module)}</p>${sections.join('')}`;
 }
 
-function symbolBody(symbol: ApiSymbol, module: ApiModule, hrefOf: HrefOf): string {
+function symbolBody(
+  symbol: ApiSymbol,
+  module: ApiModule,
+  hrefOf: HrefOf,
+  urlOf: (symbol: ApiSymbol) => string,
+): string {
   const { name, kind, signature, members } = symbol;
-  const otherHref: HrefOf = (other) => (other === name ? undefined : hrefOf(other));
-  const description = ({ comment, deprecation }: ApiSymbol['members'][number]): string =>
+  const linksOf =
+    ({ types }: ApiEntry): HrefOf =>
+    (other) => {
+      const type = types.get(other);
+      return type === undefined || type === symbol ? undefined : toRoot + urlOf(type);
+    };
+  const description = ({ comment, deprecation }: ApiEntry): string =>
     (deprecation === undefined
       ? ''
       : `<div class="unequal">${prose(`**Deprecated.** ${deprecation}`, hrefOf)}</div>`) +
     prose(comment, hrefOf);
   // The grammar accepts a member only in its class or interface.
-  const memberCode = (text: string): string =>
-    highlighted(`${kind} _ {\n${text}\n}`, 'ts', otherHref).split('\n').slice(1, -1).join('\n');
+  const owner = kind === 'class' ? kind : 'interface';
+  const memberCode = (member: ApiEntry): string =>
+    highlighted(`${owner} _ {\n${member.signature}\n}`, 'ts', linksOf(member))
+      .split('\n')
+      .slice(1, -1)
+      .join('\n');
   const memberSections = members.map(
     (member) =>
-      `<h3>${escapeHtml(member.name)}</h3>${codeBlock(memberCode(member.signature))}${description(member)}`,
+      `<h3>${escapeHtml(member.name)}</h3>${codeBlock(memberCode(member))}${description(member)}`,
   );
   return [
     `<p class="eyebrow">${kind} in ${link(toRoot + moduleUrl(module), module.name)}</p>`,
     `<h1>${escapeHtml(name)}</h1>`,
-    codeBlock(highlighted(signature, 'ts', otherHref)),
+    codeBlock(highlighted(signature, 'ts', linksOf(symbol))),
     description(symbol),
     members.length === 0
       ? ''
-      : `<h2>Members</h2><div class="members">${memberSections.join('')}</div>`,
+      : `<h2>${kind === 'function' ? 'Options' : 'Members'}</h2><div class="members">${memberSections.join('')}</div>`,
     `<h2>Import</h2>`,
-    listing(`import ${isType(symbol) ? 'type ' : ''}{ ${name} } from '${module.name}';`, 'ts'),
+    module.exports.includes(symbol)
+      ? listing(`import ${isType(symbol) ? 'type ' : ''}{ ${name} } from '${module.name}';`, 'ts')
+      : '<p>This name is not exported, and a release can change it.</p>',
   ].join('\n');
 }
 

@@ -1,5 +1,6 @@
 /** The manual: the README, and every Markdown file that is reachable from it or from the course. */
 import { posix } from 'node:path';
+import type { ApiSymbol } from './api-model.ts';
 import { titleOf } from './cells.ts';
 import { coursePages, textOf } from './course.ts';
 import type { SitePage } from './layout.ts';
@@ -14,13 +15,18 @@ export type ManualPage = SitePage & { readonly kind: Kind };
 type Kind = Section['kind'];
 
 /** The pages of the manual. Adds the targets of all their links to `linkedFiles`. */
-export async function manualPages(linkedFiles: Set<string>): Promise<readonly ManualPage[]> {
+export async function manualPages(
+  linkedFiles: Set<string>,
+  apiUrls: ReadonlyMap<ApiSymbol, string>,
+): Promise<readonly ManualPage[]> {
   const course = new Set(coursePages().values());
   const bodyByFile = new Map<string, string>();
   // `withSiteLinks` adds link targets to `linkedFiles`, so this loop visits those too.
   for (const file of linkedFiles.add('README.md')) {
     if (!file.endsWith('.md') || course.has(file)) continue;
-    const markdown = withSiteLinks(textOf(file), file, rootFrom(siteUrl(file)), linkedFiles);
+    const toRoot = rootFrom(siteUrl(file));
+    const linked = withSiteLinks(textOf(file), file, toRoot, linkedFiles);
+    const markdown = isAboutCode(file) ? linked : withApiLinks(linked, toRoot, apiUrls);
     bodyByFile.set(file, withAnchors(markdownHtml(await withStateDiagrams(markdown))));
   }
   const chapters = [...chaptersOf([...bodyByFile.keys()])].map(([title, entries]) => ({
@@ -45,6 +51,23 @@ export async function manualPages(linkedFiles: Set<string>): Promise<readonly Ma
     })),
   );
 }
+
+/** A link whose text is a name of the API, and whose target is the file that declares it, goes to its page instead. */
+function withApiLinks(
+  markdown: string,
+  toRoot: string,
+  apiUrls: ReadonlyMap<ApiSymbol, string>,
+): string {
+  return markdown.replace(/(\[`(\w+)(?:\([^`]*)?`\])\(([^)]+)\)/g, (link, text, name, target) => {
+    for (const [symbol, url] of apiUrls)
+      if (symbol.name === name && toRoot + siteUrl(symbol.file) === target)
+        return `${text}(${toRoot}${url})`;
+    return link;
+  });
+}
+
+/** These pages name a function to show its code, rather than its options. */
+const isAboutCode = (file: string): boolean => internal.test(file) || file === 'docs/semantics.md';
 
 /** The files about the project itself, rather than about its use. */
 const internal =

@@ -35,6 +35,7 @@ export const redirects: Readonly<Record<string, string>> = {
 export const formerlyLinked = [
   'docs/examples/api',
   'src/model/relation/causality.ts',
+  'src/checker/search/verdicts.ts',
   'src/designs/calls',
   'src/studies/own/user-systems.ts',
 ];

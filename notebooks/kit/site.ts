@@ -1,6 +1,6 @@
 /** Builds the site in memory: the course, the explorer pages, the manual, the API reference and the search. */
 import type { SiteFiles } from '../../src/cli/files/site-files.ts';
-import { apiPages } from './api-pages.ts';
+import { apiPages, apiUrls } from './api-pages.ts';
 import { bundle } from './bundle.ts';
 import { coursePages } from './course.ts';
 import { landingPage, missingReportPage } from './landing.ts';
@@ -27,7 +27,11 @@ export async function buildSite(declarations?: string): Promise<SiteFiles> {
   const api = declarations ? (await import('./api-model.ts')).readApi(declarations) : [];
   const linkedFiles = new Set(['docs/report.md', ...formerlyLinked]);
   const course = await compileCourse([...coursePages().keys()], linkedFiles);
-  const pages = [...course.pages, ...(await manualPages(linkedFiles)), ...apiPages(api)];
+  const pages = [
+    ...course.pages,
+    ...(await manualPages(linkedFiles, apiUrls(api))),
+    ...apiPages(api),
+  ];
   return new Map([
     ...filesOf([landingPage(), missingReportPage, searchPage, ...pages]),
     ['assets/sections.js', `var sections = ${JSON.stringify(sectionsOf(pages))};\n`],
