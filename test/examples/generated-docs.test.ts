@@ -1,4 +1,5 @@
-// The list in docs/systems.md matches the built-in systems.
+// The lists of built-in systems and of the reasons for `unknown` match the code.
+import { readFileSync } from 'node:fs';
 import type { AnySystem, AnyTransitionSystem } from 'counterpoint';
 import { builtInSystems } from 'counterpoint/patterns';
 import { describe, expect, test } from 'vitest';
@@ -39,6 +40,17 @@ describe('docs/systems.md', () => {
     const head = ['name', 'description', 'timing and network', 'variants'];
     expectGenerated('docs/systems.md', 'systems', markdownTable(head, rows));
   });
+});
+
+test('docs/verdicts.md explains exactly the reasons for `unknown` that the code has', () => {
+  const read = (path: string) => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
+  const [union = ''] =
+    /type UnknownReason =[^;]+/.exec(read('src/checker/search/verdicts.ts')) ?? [];
+  const reasons = [...union.matchAll(/'(.+?)'/g)].map(([, reason]) => reason);
+  const section = read('docs/verdicts.md')
+    .split(/^#+ /m)
+    .find((part) => part.startsWith('Reasons'));
+  expect(section?.match(/(?<=^\| `).+?(?=` \| [A-Z])/gm)?.sort()).toEqual(reasons.sort());
 });
 
 /** The timing and the network, omitting the values that the page lists as defaults. */

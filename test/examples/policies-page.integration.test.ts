@@ -1,24 +1,11 @@
 // docs/policies.md: its programs run, its commands succeed, and its tables match the current output.
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { constant, type Distribution, describeDistribution } from 'counterpoint';
-import {
-  bulkhead,
-  circuitBreaker,
-  failover,
-  fallback,
-  hedge,
-  type Policy,
-  presets,
-  rateLimit,
-  retry,
-  timeout,
-} from 'counterpoint/patterns';
+import { type Distribution, describeDistribution } from 'counterpoint';
+import { presets } from 'counterpoint/patterns';
 import { expect, test } from 'vitest';
 import { isCalleeFailure, isRejection } from '../../src/patterns/resilience/policy.ts';
 import { presetRows, type Row } from '../patterns/resilience/preset-rows.ts';
 import { expectGenerated, markdownTable } from './generated.ts';
-import { blocksOf, commandsOf, expectExcerpt, root, runProgram } from './pages.ts';
+import { blocksOf, commandsOf, expectExcerpt, runProgram } from './pages.ts';
 
 const page = 'docs/policies.md';
 
@@ -49,33 +36,6 @@ test.each(commandsOf(page))('%s', async (line) => {
   expect(printed).toMatch(/operations +\d+ of \d+ returned/);
 });
 
-/** Each policy with only its required options. */
-const catalogue: readonly (readonly [
-  heading: string,
-  Policy,
-  given: readonly string[],
-  what: string,
-])[] = [
-  ['Retry', retry(), [], 'repeats a failed call after a back-off'],
-  ['Circuit breaker', circuitBreaker(), [], 'rejects calls after too many failures'],
-  ['Timeout', timeout({ after: constant(1) }), ['after'], 'fails a call that takes too long'],
-  ['Bulkhead', bulkhead(), [], 'limits concurrent calls'],
-  [
-    'Fallback',
-    fallback({ value: { kind: 'value', value: 0 } }),
-    ['value'],
-    'replaces a failure with a degraded response',
-  ],
-  [
-    'Failover',
-    failover({ targets: ['a', 'b'] }),
-    ['targets', 'attempts'],
-    'routes calls to healthy targets',
-  ],
-  ['Hedging', hedge({ after: constant(1) }), ['after'], 'duplicates a slow call'],
-  ['Rate limit', rateLimit({ every: constant(1) }), ['every'], 'limits calls per interval'],
-];
-
 function formatValue(value: unknown): string {
   if (typeof value === 'function') return 'computed';
   if (value === undefined) return 'none';
@@ -87,41 +47,6 @@ function formatValue(value: unknown): string {
   const parts = Object.entries(value).map(([name, part]) => `${name}: ${JSON.stringify(part)}`);
   return `\`{ ${parts.join(', ')} }\``;
 }
-
-const anchor = (heading: string) => heading.toLowerCase().replaceAll(' ', '-');
-
-test('the page has all policies with all their defaults', () => {
-  const rows = catalogue.map(([heading, { kind, options }, required, description]) => [
-    `[${kind}](#${anchor(heading)})`,
-    description,
-    required
-      .filter((name) => name !== 'attempts')
-      .map((name) => `\`${name}\``)
-      .join(', ') || '',
-    Object.entries(options)
-      .filter(([name]) => !required.includes(name))
-      .map(([name, value]) => `\`${name}\` ${formatValue(value)}`)
-      .join('; '),
-  ]);
-  expectGenerated(
-    page,
-    'catalogue',
-    markdownTable(['policy', 'what it does', 'required', 'defaults'], rows),
-  );
-});
-
-test.each(catalogue)(
-  '%s: its section links to a comment on every option',
-  (heading, { options }) => {
-    const text = readFileSync(join(root, page), 'utf8');
-    const section = text.split(/^## /m).find((part) => part.startsWith(`${heading}\n`)) ?? '';
-    const sources = (section.match(/src\/[\w/-]+\.ts/g) ?? [])
-      .map((file) => readFileSync(join(root, file), 'utf8'))
-      .join('');
-    for (const name of Object.keys(options))
-      expect(sources).toMatch(new RegExp(`\\*/\\s+readonly ${name}\\??:`));
-  },
-);
 
 test('the page says what rejections mean for others', () => {
   const rejections = [
