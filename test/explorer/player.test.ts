@@ -56,3 +56,18 @@ test('an acceptor that fails to raise its promise still shows its vote', async (
   await playTo(/a1 receives Accept/);
   expect(stateOf('a1')).toBe('accepted');
 });
+
+test('after an action, the end is that of the continued run', async () => {
+  const { player, crash, stateOf } = await readerOf(paxos, { scenario: 'fault-free' });
+  await crash('a1');
+  await player.goTo(() => player.endStep);
+  expect([player.isAtEnd, stateOf('a2')]).toEqual([true, 'accepted']);
+});
+
+test('an endless run returns to its last step so far, and only then goes on', async () => {
+  const { player, rewind } = await readerOf(raft, idle);
+  const { step } = player;
+  expect(player.endStep).toBeGreaterThan(step);
+  await rewind();
+  expect(player.endStep).toBe(step);
+});

@@ -111,6 +111,18 @@ export class Player {
     return this.frameAt(this.step + 1) === undefined && this.response?.end !== undefined;
   }
 
+  /**
+   * Where "Go to end" leads: to the last step so far. If that is no later than now, as after an action, the run goes on
+   * to its violation or its end. It may have neither, so it goes only as far as the frames.
+   */
+  get endStep(): number {
+    if (this.response === undefined) return this.step;
+    const { last, frames } = this.response;
+    if (last.atUs > this.atUs) return last.step;
+    const violation = frames.find(({ step, isBreakpoint }) => step > this.step && isBreakpoint);
+    return Math.max(this.step, last.step, (violation ?? frames.at(-1))?.step ?? 0);
+  }
+
   #nextStop(): Frame | undefined {
     return this.response?.frames.find(
       ({ step, caption, isBreakpoint }) =>

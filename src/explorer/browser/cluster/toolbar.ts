@@ -76,9 +76,7 @@ export class Toolbar {
       icon('M2 2v8M9.5 2l-4 4 4 4', 'Go to start', () => this.goTo(() => 0)),
       icon('M8 2L4 6l4 4', 'Previous step', () => this.stepBack()),
       icon('M4 2l4 4-4 4', 'Next step', () => this.stepForward()),
-      icon('M10 2v8M2.5 2l4 4-4 4', 'Go to end', () =>
-        this.goTo(() => Math.max(player.step, player.response?.last.step ?? 0)),
-      ),
+      icon('M10 2v8M2.5 2l4 4-4 4', 'Go to end', () => this.goTo(() => player.endStep)),
       speed,
       el('span', { class: 'time' }, [this.#slider, this.#clock]),
     ]);
