@@ -10,7 +10,7 @@ import type { TraceSource } from '../story/story.ts';
 import { type TimersAndDisks, timersAndDisks } from '../story/timers-and-disks.ts';
 import { isWorker, type NodeLabel } from './display-labels.ts';
 import { ArrowCollector } from './picture-arrows.ts';
-import { recordLines, shortName, triggerOf, wrapLabel } from './picture-labels.ts';
+import { recordLines, responseLines, shortName, triggerOf, wrapLabel } from './picture-labels.ts';
 import type { Box, CutRange, Position, Row, Segment } from './picture-parts.ts';
 import type { TraceLabels } from './trace-labels.ts';
 
@@ -174,6 +174,10 @@ export class PictureDrawer {
           this.#enterState(lane, process, state, at);
         return;
       }
+      case 'mark':
+        if (effect.name === 'returned')
+          this.box(process, at, { kind: 'note', lines: responseLines(effect.data) });
+        return;
       case 'stop':
         if (process !== lane.node) lane.states.delete(process);
         return;

@@ -20,6 +20,7 @@ const maxNarrowLines = 3;
 const maxLines = 16;
 const maxWordLength = 20;
 const maxPayloadLength = 19;
+const maxResultLength = 40;
 
 /**
  * Wraps at spaces, after commas and after the dots of a nested state, and inside a word that fills a wide line. Only a
@@ -64,6 +65,13 @@ export function recordLines(record: unknown, phrase: (name: string) => string): 
   return withPayload(phrase(name), Object.fromEntries(fields));
 }
 
+/** The label of a response, such as `returns 2`. It is empty unless the data of the mark `returned` has a result. */
+export function responseLines(data: unknown): readonly string[] {
+  const result = (data as { readonly result?: unknown } | null | undefined)?.result;
+  if (result === undefined) return [];
+  return wrapLabel(`returns ${truncateText(formatPayloadValue(result), maxResultLength)}`);
+}
+
 export function shortName(record: unknown): string {
   if (typeof record !== 'object' || record === null)
     return truncateText(formatPayloadValue(record), maxWordLength);
@@ -97,7 +105,8 @@ function shortPayload(payload: object): string {
       .map(formatField),
     ...leavesOf(payload, 'type')
       .filter((value) => typeof value === 'string')
-      .slice(0, 1),
+      .slice(0, 1)
+      .map(formatPayloadValue),
     ...entries.filter(([, value]) => typeof value === 'boolean').map(formatField),
   ];
   const visible = parts.slice(0, 1).map((part) => truncateText(part, maxPayloadLength));

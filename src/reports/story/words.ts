@@ -100,7 +100,7 @@ export function formatPayloadValue(value: unknown): string {
   if (Array.isArray(value))
     return value.length === 0 ? 'none' : joinWithAnd(value.map(formatPayloadValue));
   if (typeof value === 'object' && value !== null) return `{${formatFields(value)}}`;
-  return withoutPasswords(String(value));
+  return value === '' ? '""' : withoutPasswords(String(value));
 }
 
 /** The display name of a timer, such as `electionTimeout`, `retry timer` or `100 ms timer`. */

@@ -9,6 +9,7 @@ import {
 } from '../../../reports/diagrams/space-time.ts';
 import { steppingScript } from '../../../reports/diagrams/stepping.ts';
 import { hues } from '../../../reports/page/palette.ts';
+import { historySentence } from '../../../reports/story/framing.ts';
 import { story, type TraceSource } from '../../../reports/story/story.ts';
 import { el } from '../dom.ts';
 import { mountTraceViewer } from '../trace/viewer.ts';
@@ -33,7 +34,9 @@ export function runView(source: TraceSource, options: SpaceTimeOptions = {}): HT
     el(
       'div',
       { class: 'run-view' },
-      calls ? [callsOf(calls)] : [diagramOf(source, options), textOf(source)],
+      calls
+        ? [callsOf(calls)]
+        : [...explanationsOf(source), diagramOf(source, options), textOf(source)],
     ),
   );
 }
@@ -46,6 +49,15 @@ export function validateDiagramOptions(view: string, options: SpaceTimeOptions):
         `the hue of "${state}" is ${formatValue(hue)}; it must be one of ${hues.join(', ')}`,
         'invalid-option',
       );
+}
+
+/** The diagram names a violated property, but cannot show why a history has no valid order. */
+function explanationsOf(source: TraceSource): readonly HTMLElement[] {
+  const explanations =
+    'outcome' in source
+      ? source.properties.flatMap(({ explanation }) => explanation ?? [])
+      : Object.values(source.explanations);
+  return explanations.map((explanation) => el('p', {}, [historySentence(explanation)]));
 }
 
 function diagramOf(source: TraceSource, options: SpaceTimeOptions): HTMLElement {
