@@ -237,7 +237,7 @@ export function statusNote(propertyStatus: PropertyStatus): string {
     const goalNote = goal === true ? 'its goal is reached now' : 'its goal is not reached now';
     return `${goalNote}; only the checker can decide whether it holds`;
   }
-  return exercised ? 'in every state so far' : 'its premise has not occurred yet';
+  return exercised ? 'not violated in this run so far' : 'its premise has not occurred yet';
 }
 
 /** Describes why automatic stepping stopped. */

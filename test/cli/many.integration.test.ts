@@ -149,7 +149,7 @@ describe('run --runs', () => {
     );
     expect(code).toBe(3);
     expect(out).toMatch(/unknown: stopped after \d+ of 100,000 runs, none of which violated/);
-    expect(out).toMatch(/AC1 agreement +in every state +unknown/);
+    expect(out).toMatch(/^Undecided in .* runs?: AC1 agreement/m);
   });
 
   test('interrupted within its first runs, it exits with 3 and does not claim that no run finished', async () => {

@@ -42,7 +42,7 @@ describe.each(examples.map(([name, line, property]) => ({ name, line, property }
       if (width === 80)
         expectPinned(out.replace(/, [\d.]+ s\b/, ', TIME'), `test/golden/terminal/${name}.txt`);
       const summary = out.trimEnd().split('\n\n').at(-1) ?? '';
-      expect(summary).toMatch(/^ +Verdict /);
+      expect(summary).toMatch(/^( +Outcome .*\n)? +Verdict (?![\s\S]*Outcome)/);
       expect(summary.split('\n').length).toBeLessThanOrEqual(6);
       if (property === undefined) return;
       expect(out.split('\n')[0]).toContain(`FAIL  ${property}`);

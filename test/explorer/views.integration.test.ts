@@ -12,10 +12,10 @@ const contents = `
   import * as core from 'counterpoint';
   import * as views from 'counterpoint/views';
   import { chartSvg } from 'counterpoint/reports';
-  import { raft } from 'counterpoint/protocols';
+  import { builtInSystem, raft } from 'counterpoint/protocols';
   import { system as booking } from './docs/examples/booking.ts';
   import { system as ring, withRule } from './docs/examples/teaching/ring.ts';
-  Object.assign(globalThis, core, views, { chartSvg, raft, booking, ring, broken: withRule(() => true) });
+  Object.assign(globalThis, core, views, { builtInSystem, chartSvg, raft, booking, ring, broken: withRule(() => true) });
   globalThis.allViews = (system) => [
     views.clusterView(system, { autoplay: true }),
     views.runView(core.run(system, { seed: 1, trace: true })),
@@ -70,7 +70,7 @@ describe.runIf(hasTool('chromium'))('in a page', () => {
     [
       'verify',
       "{ stages: [{ description: 'two', parameters: { members: 2 } }] }",
-      /default configuration is too large.*holds: two/s,
+      /default configuration is not proved.*holds: two/s,
     ],
     [
       'verify',
@@ -87,6 +87,23 @@ describe.runIf(hasTool('chromium'))('in a page', () => {
   test('a counterexample to progress says what cannot happen', async () => {
     await show('verdictView(ring, verify(ring, { scope: { crashes: 1 } }))');
     expect(await verdictText()).toMatch(/No continuation.*someone leads/);
+  });
+
+  test('a stale read is explained above its diagram, which has the results', async () => {
+    await show(`[builtInSystem('calibration/single-copy')].map((one) =>
+      verdictView(one, check(one, { parameters: { servers: 2 } })))`);
+    expect(await page.locator('.run-view > p:first-child').innerText()).toMatch(/returned/);
+    expect(await page.locator('.space-time').textContent()).toContain('returns ');
+  });
+
+  test('an unfinished check gives advice, whose options finish it', async () => {
+    const textWith = async (options: string) => {
+      await show(`verdictView(ring, check(ring, { maxStates: 5, ...${options} }))`);
+      return verdictText();
+    };
+    const [, options = ''] = /higher maxStates.*add (\{.*\}),/s.exec(await textWith('{}')) ?? [];
+    expect(await textWith(options)).toMatch(/holds in every(?!.*Try)/s);
+    expect(await textWith('{ scope: { partitions: 1 } }')).toMatch(/Try(?!.*duplicates)/s);
   });
 
   test('a design has its counterexample as calls, and names the guards of the command', async () => {

@@ -16,7 +16,7 @@ import {
 } from '../../reports/verdict/parameters-text.ts';
 import { formatSettings } from '../../reports/verdict/phrases.ts';
 import { withConstantData } from '../../reports/verdict/property-notes.ts';
-import { boundedProofs, proofEntries } from '../../reports/verdict/stages.ts';
+import { boundedProofs, proofEntries, provesWholeScope } from '../../reports/verdict/stages.ts';
 import { warningsOf } from '../../reports/verdict/warnings.ts';
 import type { CheckResponse } from '../arguments/check-request.ts';
 import { type Confirmation, describeConfirmation } from '../commands/confirm.ts';
@@ -31,7 +31,7 @@ import {
   pluralize,
 } from './formatting.ts';
 import { counterexampleCommands } from './inspection-hints.ts';
-import { propertyTable } from './property-table.ts';
+import { propertyTable, sampledProperties } from './property-table.ts';
 import { searchTable } from './search-table.ts';
 import { nextCommands, smallerScopeHint } from './smaller-scope.ts';
 import { stagesText } from './stages-output.ts';
@@ -121,11 +121,11 @@ export function checkText(response: CheckResponse, details: CheckDetails): strin
   const { width } = io;
   const counterexample = counterexampleText(response, details);
   if (result.schedules !== undefined) {
-    const { activity } = result.schedules;
+    const { activity, runs } = result.schedules;
     return sections(
       counterexample,
       wrapText(`${describeSystem(response, details)}, ${response.seconds} s`, width, 0, 2),
-      counterexample === '' && propertyTable(withConstantData(result), io),
+      counterexample === '' && sampledProperties(withConstantData(result), runs, io),
       counterexample === '' && activity && activityText(activity, io),
       remarksText(response, io, details.commandWith),
       counterexampleCommands(result, details),
@@ -318,7 +318,7 @@ function skippedNote(
   const unchecked = declaredProperties.filter(
     ({ name }) => !result.properties.some((property) => property.name === name),
   );
-  if (stage !== undefined) {
+  if (stage !== undefined && !provesWholeScope({ result, stage, stages }, system)) {
     const isProved = (name: string) =>
       stages.some(({ verdict, properties }) => verdict === 'holds' && properties.includes(name));
     const names = unchecked.map(({ name }) => name);

@@ -31,7 +31,7 @@ export function notEvaluatedNote(
   width: number,
 ): string {
   const note = describeNotEvaluated(system, verdicts);
-  return note && `\n${wrapText(note, width)}`;
+  return note && wrapText(note, width, 0, 2);
 }
 
 export function describeOutcome(

@@ -17,7 +17,7 @@ import { shellCommand } from '../arguments/arguments.ts';
 import type { Io } from '../io.ts';
 import { activityText } from './activity-text.ts';
 import { formatCount, notEvaluatedNote, pluralize } from './formatting.ts';
-import { propertyTable } from './property-table.ts';
+import { sampledProperties } from './property-table.ts';
 
 /** A violation and the path of its run file. */
 export interface SavedViolation extends Violation {
@@ -101,8 +101,9 @@ export function fuzzText(
   return sections(
     ...[...early, ...others].map((violation) => violationText(violation, result, details)),
     showsProperties && wrapText(setup.filter(Boolean).join(', '), io.width, 0, 2),
-    showsProperties && propertyTable(result.properties, io),
-    showsProperties && notEvaluatedNote(details.system, result.properties, io.width),
+    showsProperties &&
+      sampledProperties(result.properties, result.runs, io) +
+        notEvaluatedNote(details.system, result.properties, io.width),
     showsProperties && result.activity && activityText(result.activity, io),
     isVerbose && strategiesText(result, io),
     isVerbose && coverageText(result, io).join(''),

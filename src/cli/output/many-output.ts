@@ -34,7 +34,7 @@ import {
   totalOf,
 } from './metric-tables.ts';
 import { pairingText, worseOf } from './pairing-output.ts';
-import { propertyTable } from './property-table.ts';
+import { sampledProperties } from './property-table.ts';
 import { scenarioNote } from './scenario-text.ts';
 
 /** The comparison with a second system on the same seeds. */
@@ -142,7 +142,7 @@ function summaryTables(many: ManyRuns, heading: string, isVerbose: boolean, io: 
   return sections(
     outcomeTable(many, heading, isVerbose, io),
     stoppedNote(many, io) + table(undefined, rows, io),
-    isVerbose && propertyTable(many.properties, io),
+    isVerbose && sampledProperties(many.properties, many.runs, io),
     isVerbose && figureTable(many, io),
     isVerbose && distributionTable(many.distributions, io),
   );

@@ -1,7 +1,8 @@
-/** The table of the properties of a run or a check: name, kind, verdict. */
+/** The verdict of each property, after a search of states or a sample of runs. */
 import type { PropertyVerdict } from '../../index.ts';
-import { paintVerdict, table } from '../../reports/text/layout.ts';
+import { paintVerdict, table, wrapText } from '../../reports/text/layout.ts';
 import { propertyNote } from '../../reports/verdict/property-notes.ts';
+import { describeRunCount } from '../../reports/verdict/run-verdict.ts';
 import type { Io } from '../io.ts';
 import { describeKind } from './formatting.ts';
 
@@ -20,3 +21,27 @@ export function propertyTable(
     io,
   );
 }
+
+/** Runs prove nothing about other runs, so these lines name no kind of property, such as "in every state". */
+export function sampledProperties(
+  properties: readonly PropertyVerdict[],
+  runs: number,
+  { width }: Pick<Io, 'width'>,
+): string {
+  const groups = new Map<string, string[]>();
+  for (const property of properties) {
+    const { name, kind, verdict, exercised } = property;
+    const isGoal = kind === 'reachable';
+    const label = (isGoal ? goalLabels : claimLabels)[verdict];
+    const note = isGoal && exercised ? '' : propertyNote(property);
+    groups.set(label, [...(groups.get(label) ?? []), note ? `${name} (${note})` : name]);
+  }
+  return [...groups]
+    .map(([label, names]) =>
+      wrapText(`${label} in ${describeRunCount(runs)}: ${names.join(', ')}.`, width, 0, 2),
+    )
+    .join('');
+}
+
+const claimLabels = { holds: 'Not violated', violated: 'Violated', unknown: 'Undecided' };
+const goalLabels = { holds: 'Reached', violated: 'Not reached', unknown: 'Not reached' };

@@ -7,7 +7,7 @@ import type { ExplainedReplay } from '../../reports/story/causes.ts';
 import { describeRecordedRun } from '../../reports/story/recorded.ts';
 import { isFault } from '../../reports/story/story.ts';
 import { paint, wrapText } from '../../reports/text/layout.ts';
-import { commandsText, sections, summaryText } from '../../reports/text/summary.ts';
+import { commandsText, entriesText, sections, summaryText } from '../../reports/text/summary.ts';
 import { failureText, fullTraceText } from '../../reports/text/trace-text.ts';
 import { isOfRealServices } from '../../reports/text/traffic-warning.ts';
 import { formatSettings } from '../../reports/verdict/phrases.ts';
@@ -114,6 +114,8 @@ export function replayText(
   const hadFault = (file.header.faults ?? []).length > 0 || replay?.trace.some(isFault) === true;
   const story =
     failure === undefined && showsAllSteps && replay !== undefined && fullTraceText(replay, io);
+  const outcome =
+    replay && ending && describeOutcome(ending.outcome, ending.reason, replay.end, hadFault);
   return sections(
     failure &&
       failureText(failure.explained, { title: 'Trace', locate: failure.locate, showsAllSteps }, io),
@@ -136,21 +138,18 @@ export function replayText(
       ],
       io,
     ),
-    summaryText(
-      verdict,
-      sentence,
-      [
+    entriesText([['Outcome', outcome]], io) +
+      summaryText(
+        verdict,
+        sentence,
         [
-          'Outcome',
-          replay && ending && describeOutcome(ending.outcome, ending.reason, replay.end, hadFault),
+          [
+            'Bounds',
+            note === undefined ? `${extent}; the final state matches the recording` : extent,
+          ],
         ],
-        [
-          'Bounds',
-          note === undefined ? `${extent}; the final state matches the recording` : extent,
-        ],
-      ],
-      io,
-    ),
+        io,
+      ),
   );
 }
 

@@ -12,10 +12,17 @@ import type { ExplainedReplay } from '../../reports/story/causes.ts';
 import { historySentence } from '../../reports/story/framing.ts';
 import { faultLines } from '../../reports/story/inert-text.ts';
 import { table, wrapText } from '../../reports/text/layout.ts';
-import { commandsText, failureHeading, sections, summaryText } from '../../reports/text/summary.ts';
+import {
+  commandsText,
+  entriesText,
+  failureHeading,
+  sections,
+  summaryText,
+} from '../../reports/text/summary.ts';
 import { failureText, fullTraceText } from '../../reports/text/trace-text.ts';
 import { describeLimits, describeSubstitutions } from '../../reports/verdict/activity-limits.ts';
 import { describeParameters } from '../../reports/verdict/parameters-text.ts';
+import type { Entry } from '../../reports/verdict/phrases.ts';
 import {
   describeRunVerdict,
   marksNoResponse,
@@ -38,7 +45,7 @@ import {
 } from './formatting.ts';
 import { caveatEntries, describeUnrecovered, incidentEntries } from './incident-output.ts';
 import { inspectionHints } from './inspection-hints.ts';
-import { propertyTable } from './property-table.ts';
+import { sampledProperties } from './property-table.ts';
 import {
   backlogTable,
   includedNote,
@@ -114,6 +121,19 @@ export function runText(result: Run, output: OutputOptions, io: Io): string {
   const isUnmarked = marksNoResponse(result);
   const unrecovered =
     outcome === 'recovered' && !isUnmarked ? describeUnrecovered(metrics) : undefined;
+  const notEvaluated =
+    result.audit?.undecided === undefined ? notEvaluatedNote(system, result.properties, width) : '';
+  // A violation stops the run early, so there is no outcome to report.
+  const ending: readonly Entry[] =
+    violated === undefined
+      ? [
+          [
+            'Outcome',
+            unrecovered ?? describeOutcome(outcome, reason, end, hadFault, metrics.operations),
+          ],
+          ...(isUnmarked ? [] : incidentEntries(result)),
+        ]
+      : [];
   return sections(
     explained === undefined
       ? verdict === 'violated' &&
@@ -121,9 +141,7 @@ export function runText(result: Run, output: OutputOptions, io: Io): string {
       : failureText(explained, { title: 'Trace', name, locate, showsAllSteps }, io),
     setup,
     story,
-    violated === undefined && propertyTable(result.properties, io),
-    (violated ?? result.audit?.undecided) === undefined &&
-      notEvaluatedNote(system, result.properties, width),
+    violated === undefined && sampledProperties(result.properties, 1, io) + notEvaluated,
     violated === undefined && result.audit && activityText(result.audit.activity, io),
     (result.stoppedAtViolation ? wrapText(stoppedMessage, width) : '') +
       table(undefined, metricRows(result, output.alerts), io),
@@ -136,32 +154,27 @@ export function runText(result: Run, output: OutputOptions, io: Io): string {
           io,
         )
       : commandsText([['Reproduce', command]], io),
-    summaryText(
-      verdict,
-      describeRunVerdict(result, output.preset),
-      // A violation stops the run early, so there is no outcome to report.
-      violated === undefined
-        ? [
-            [
-              'Outcome',
-              unrecovered ?? describeOutcome(outcome, reason, end, hadFault, metrics.operations),
-            ],
-            ...(isUnmarked ? [] : incidentEntries(result)),
-            ...caveatEntries(result, verdict),
-            [
-              'Limits',
-              result.workload && metrics.operations.arrived === 0 && !result.cut && noLoadMessage,
-            ],
-            [
-              'Limits',
-              verdict === 'holds'
-                ? describeLimits(system.execution, result.audit?.activity)
-                : describeSubstitutions(result.audit?.activity),
-            ],
-          ]
-        : [['Waiting', result.waits !== undefined && reason], ...engineEntries(result)],
-      io,
-    ),
+    entriesText(ending, io) +
+      summaryText(
+        verdict,
+        describeRunVerdict(result, output.preset),
+        violated === undefined
+          ? [
+              ...caveatEntries(result, verdict),
+              [
+                'Limits',
+                result.workload && metrics.operations.arrived === 0 && !result.cut && noLoadMessage,
+              ],
+              [
+                'Limits',
+                verdict === 'holds'
+                  ? describeLimits(system.execution, result.audit?.activity)
+                  : describeSubstitutions(result.audit?.activity),
+              ],
+            ]
+          : [['Waiting', result.waits !== undefined && reason], ...engineEntries(result)],
+        io,
+      ),
   );
 }
 
@@ -247,10 +260,13 @@ function metricRows(run: Run, alerts: OutputOptions['alerts']): string[][] {
   for (const [name, ratio] of Object.entries(metrics.ratios))
     if (ratio !== null) rows.push([name, toThreeDigits(ratio)]);
   const { inRequests, everyClient, answerWithinMs, longestOutageMs, endsInOutage } = availability;
-  if (isMeasured && endToEnd === undefined && inRequests !== null && everyClient !== null) {
+  const isFullyServed = inRequests === 1 && everyClient === 1 && returned === arrived;
+  // Nodes can block after the last response. Then "100 %" would seem to contradict the outcome.
+  const showsAvailability = isMeasured && !(isFullyServed && outcome === 'blocked');
+  if (showsAvailability && endToEnd === undefined && inRequests !== null && everyClient !== null) {
     const clauses = [
       `${percent(inRequests)} of the operations completed within ${milliseconds(answerWithinMs)}${includedNote({ aborts: aborted })}`,
-      describeTimeServed(everyClient, operations, virtualMs <= answerWithinMs),
+      !isFullyServed && describeTimeServed(everyClient, operations, virtualMs <= answerWithinMs),
       outcome === 'blocked' && 'blocked nodes are not counted here',
     ];
     rows.push(['availability', clauses.filter(Boolean).join('; ')]);

@@ -3,7 +3,12 @@
 import type { Sampling } from '../../checker/walks/sampling.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import { paint, paintVerdict, wrapText } from '../../reports/text/layout.ts';
-import { boundedProofs, stageSummary, stagesTitle } from '../../reports/verdict/stages.ts';
+import {
+  boundedProofs,
+  provesWholeScope,
+  stageSummary,
+  stagesTitle,
+} from '../../reports/verdict/stages.ts';
 import type { CheckResponse } from '../arguments/check-request.ts';
 import type { CheckDetails } from './check-details.ts';
 import { pluralize } from './formatting.ts';
@@ -13,8 +18,9 @@ const stuckMeaning =
 
 export function stagesText(
   response: CheckResponse,
-  { commandWith, hasStages, io }: CheckDetails,
+  { commandWith, hasStages, system, isVerbose, io }: CheckDetails,
 ): string {
+  if (!isVerbose && provesWholeScope(response, system)) return '';
   const { stages = [], sampling, fuzzing } = response;
   const inSummary = boundedProofs(response);
   const lines = stages
@@ -36,7 +42,7 @@ export function stagesText(
           : `     ${paint('dim', commandWith(stage), io.hasColour)}\n`,
       ];
     });
-  const title = stagesTitle(response, hasStages);
+  const title = stagesTitle(response, system);
   const configuration = `${hasStages && stages.length > 0 ? 'the default' : 'this'} configuration`;
   const samples =
     fuzzing?.violated !== undefined

@@ -45,13 +45,15 @@ export function summaryText(
   verdict: Verdict,
   sentence: string,
   entries: readonly (Entry | undefined)[],
-  { width, hasColour }: Terminal,
+  terminal: Terminal,
 ): string {
-  const all: readonly Entry[] = [
-    ['Verdict', paintVerdict(verdict, sentence, hasColour)],
-    ...entries.filter((entry) => entry !== undefined),
-  ];
-  return all
+  const first: Entry = ['Verdict', paintVerdict(verdict, sentence, terminal.hasColour)];
+  return entriesText([first, ...entries.filter((entry) => entry !== undefined)], terminal);
+}
+
+/** Labelled lines of a summary. */
+export function entriesText(entries: readonly Entry[], { width, hasColour }: Terminal): string {
+  return entries
     .filter(isPresent)
     .map(([label, text, form]) => {
       if (form === 'command') return commandsText([[label, text]], { width, hasColour });

@@ -15,7 +15,7 @@ import { describeAssumptions, type Entry, formatSettings } from './phrases.ts';
 import { describeProtocolBounds } from './protocol-bounds.ts';
 import { describeLargest, describeProved, describeUnproved } from './proved-bounds.ts';
 import { optionsPrinter } from './repeated-check.ts';
-import { boundedProofs, proofEntries, provesOnlySafety } from './stages.ts';
+import { boundedProofs, proofEntries, provesOnlySafety, provesWholeScope } from './stages.ts';
 import { untestedProgress } from './untested-progress.ts';
 
 /** What follows the verdict of a search, in the terminal and in the lessons. */
@@ -26,7 +26,8 @@ export function summaryEntries(
 ): readonly Entry[] {
   const { result, stage, stages = [], chosenParameters } = evidence;
   const { verdict, calls } = result;
-  const ofStage: Entry = ['Stage', stage !== undefined && stages[stage]?.description];
+  const isOfStage = stage !== undefined && !provesWholeScope(evidence, system);
+  const ofStage: Entry = ['Stage', isOfStage && stages[stage]?.description];
   const bounds = [
     chosenParameters && formatSettings(chosenParameters),
     calls?.isDesign ? describeDesignBounds(result) : describeProtocolBounds(result, system),

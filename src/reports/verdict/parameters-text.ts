@@ -5,6 +5,7 @@ import type {
   CheckResult,
   ConfigurationResult,
 } from '../../index.ts';
+import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import { parameterValues } from '../../model/data/parameters.ts';
 import { configurationsOf } from '../../model/system/configurations.ts';
 import type { CheckEvidence } from './evidence.ts';
@@ -43,14 +44,18 @@ export function ownParameters({ parameters, calls }: CheckResult): CheckResult['
   return calls?.isDesign && engine === 'central' && orchestrators ? own : parameters;
 }
 
-/** One line for each search with other parameter values. */
+/** The searches with other parameter values. The smallest values that hold share one line. */
 export function otherConfigurations({
   alsoChecked = [],
   smallest = [],
 }: CheckEvidence): readonly string[] {
+  const safe = smallest.filter(({ verdict }) => verdict === 'holds');
+  const others = smallest.filter((each) => !safe.includes(each));
+  const settings = safe.map(({ parameters }) => `with ${formatSettings(parameters)}`);
   return [
     ...alsoChecked.map(describeConfiguration),
-    ...smallest.map((each) =>
+    ...(safe.length > 0 ? [`Also checked ${joinWithAnd(settings)}: holds (safety only)`] : []),
+    ...others.map((each) =>
       each.error === undefined
         ? `${describeConfiguration(each)} (safety only)`
         : `Not checked with ${formatSettings(each.parameters)}: ${each.error}`,

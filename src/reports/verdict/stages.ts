@@ -1,6 +1,8 @@
 /** The stages of a check, and the bounds within which they prove something. */
 import { isSafetyClaim } from '../../checker/config.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
+import type { AnySystem, AnyTransitionSystem } from '../../model/index.ts';
+import { stagesOf } from '../../model/system/stage.ts';
 import type { StageResult, Verification } from '../../verify/index.ts';
 import { type Entry, pluralize } from './phrases.ts';
 import type { CheckPrinter } from './repeated-check.ts';
@@ -21,12 +23,29 @@ export function stageSummary(stage: StageResult, verdictText: string = stage.ver
   return `${verdictText}: ${description} (${notes.filter(Boolean).join('; ')})`;
 }
 
-/** Why there are stages. `hasStages` says whether the system declares them. */
-export function stagesTitle({ result }: Pick<Verification, 'result'>, hasStages: boolean): string {
-  return result.properties.some(({ foundWithin }) => foundWithin)
-    ? 'The search of this configuration did not finish. Within smaller bounds:'
-    : `${hasStages ? 'The default' : 'This'} configuration is too large to search. Within smaller bounds:`;
+type Staged = Pick<Verification, 'result' | 'stage' | 'stages' | 'sampling'>;
+type Checked = AnySystem | AnyTransitionSystem;
+
+/** What the stages mean for the configuration that was asked for. */
+export function stagesTitle(evidence: Staged, system: Checked): string {
+  if (provesWholeScope(evidence, system)) return 'These searches cover the whole scope:';
+  if (!hasDeclaredStages(evidence, system))
+    return 'The search of this configuration did not finish. Within smaller bounds:';
+  // Sampling follows the stages unless one of them has the default bounds.
+  return evidence.sampling === undefined
+    ? 'Each stage covers only its own bounds:'
+    : 'The default configuration is not proved. Within smaller bounds:';
 }
+
+/** A stage that the check has chosen gives `holds` only if it covers the declared scope, so it adds no bound. */
+export const provesWholeScope = (evidence: Staged, system: Checked): boolean =>
+  evidence.result.verdict === 'holds' &&
+  evidence.stage !== undefined &&
+  !hasDeclaredStages(evidence, system);
+
+const hasDeclaredStages = ({ stages = [] }: Staged, system: Checked): boolean =>
+  system.kind === 'system' &&
+  stagesOf(system).some(({ description }) => description === stages[0]?.description);
 
 /** Whether the safety properties of a protocol hold in its whole scope, while another property is open. */
 export function provesOnlySafety({ properties, calls }: Verification['result']): boolean {

@@ -1,13 +1,15 @@
 /** The result of a check as an element. */
+
+import { isSafetyClaim } from '../../../checker/config.ts';
 import type { CheckResult } from '../../../checker/index.ts';
 import { callReaderOf } from '../../../model/calls/reader.ts';
 import {
   type AnySystem,
   type AnyTransitionSystem,
+  instantiate,
   type Property,
   UserError,
 } from '../../../model/index.ts';
-import { stagesOf } from '../../../model/system/stage.ts';
 import { validateSystem } from '../../../model/system/validate-system.ts';
 import type { SpaceTimeOptions } from '../../../reports/diagrams/space-time.ts';
 import { explain } from '../../../reports/explanation/explain.ts';
@@ -15,7 +17,11 @@ import { replaySentence } from '../../../reports/story/framing.ts';
 import { statePathRows } from '../../../reports/story/state-path.ts';
 import { summaryEntries } from '../../../reports/verdict/check-summary.ts';
 import { describeStateCounts, describeVerdict } from '../../../reports/verdict/check-verdict.ts';
-import { type CheckEvidence, reportedProperty } from '../../../reports/verdict/evidence.ts';
+import {
+  type CheckEvidence,
+  ranOutOfBudget,
+  reportedProperty,
+} from '../../../reports/verdict/evidence.ts';
 import {
   describeParameters,
   otherConfigurations,
@@ -23,7 +29,7 @@ import {
 } from '../../../reports/verdict/parameters-text.ts';
 import type { Entry } from '../../../reports/verdict/phrases.ts';
 import { propertyNote, withConstantData } from '../../../reports/verdict/property-notes.ts';
-import { stageSummary, stagesTitle } from '../../../reports/verdict/stages.ts';
+import { provesWholeScope, stageSummary, stagesTitle } from '../../../reports/verdict/stages.ts';
 import { warningsAndNotes } from '../../../reports/verdict/warnings.ts';
 import { replay } from '../../../simulator/replay/replay.ts';
 import { unknownIfNoProperty, type Verification } from '../../../verify/verification.ts';
@@ -32,6 +38,9 @@ import { runView, validateDiagramOptions } from './run-view.ts';
 import { requireDocument, styled } from './style.ts';
 
 type Checked = AnySystem | AnyTransitionSystem;
+
+const duplicationAdvice =
+  'if the protocol tolerates duplicates, add { safetyOnly: true, scope: { duplication: true } }, which often needs far fewer states';
 
 const weakerGuards =
   'a page can miss a forgotten yield*, a variable that helpers share, and a TypeError that a catch hides; run npx counterpoint check on the design too';
@@ -96,22 +105,48 @@ function propertyTable(system: Checked, result: CheckResult): Child {
 }
 
 function summaryList(system: Checked, evidence: CheckEvidence): HTMLElement {
-  const { result, stages = [] } = evidence;
+  const { result } = evidence;
+  const stages = provesWholeScope(evidence, system) ? [] : (evidence.stages ?? []);
   const parameters = describeParameters(ownParameters(result), system, true);
-  const hasStages = system.kind === 'system' && stagesOf(system).length > 0;
   const entries: readonly Entry[] = [
     ['Verdict', describeVerdict(evidence)],
     ['Search', [parameters, describeStateCounts(result)].filter(Boolean).join('; ')],
     ...otherConfigurations(evidence).map((text): Entry => ['', text]),
-    ['Stages', stages.length > 0 && stagesTitle(evidence, hasStages)],
+    ['Stages', stages.length > 0 && stagesTitle(evidence, system)],
     ...stages.map((stage): Entry => ['', stageSummary(stage), 'item']),
     ...summaryEntries(evidence, system),
+    ...adviceEntries(system, evidence),
     ['Guards', isDesign(system) && weakerGuards],
   ];
   const items = entries.flatMap(([label, text, form]) =>
     text ? [label && el('dt', {}, [label]), el('dd', { class: form }, [text])] : [],
   );
   return el('dl', { class: 'check-summary' }, items);
+}
+
+/** What can decide a check that has used up its budget. A value that keeps growing has its own warning. */
+function adviceEntries(system: Checked, { result, stop }: CheckEvidence): readonly Entry[] {
+  const isOutOfTime = result.verdict === 'unknown' && stop === 'seconds';
+  if (!isOutOfTime && (!ranOutOfBudget(result) || stop || result.stoppedAtGrowth)) return [];
+  const budget = isOutOfTime ? 'maxSeconds' : 'maxStates';
+  return [
+    ['Try', `smaller parameters, a higher ${budget}, or npx counterpoint check in a terminal`],
+    ['or', shrinksWithDuplication(system, result) && duplicationAdvice],
+  ];
+}
+
+/** Whether duplication is all that the monotone reduction lacks, for a safety property that is still open. */
+function shrinksWithDuplication(system: Checked, result: CheckResult): boolean {
+  const { scope, timing, calls, parameters, properties } = result;
+  return (
+    system.kind === 'system' &&
+    calls === undefined &&
+    timing === 'asynchronous' &&
+    scope?.partitions === 0 &&
+    !scope.duplication &&
+    properties.some((one) => isSafetyClaim(one) && one.verdict === 'unknown') &&
+    instantiate(system, parameters).network.order === 'unordered'
+  );
 }
 
 const isDesign = (system: Checked): boolean =>
