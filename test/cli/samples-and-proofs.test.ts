@@ -51,7 +51,8 @@ describe('a sample claims nothing about other runs', () => {
     'in the explorer and a matcher, for %s',
     (name) => {
       const system = builtInSystem(name) as AnySystem;
-      expect(evaluateProperties(openSession(system)).map(statusNote).join()).not.toMatch(proof);
+      for (const status of evaluateProperties(openSession(system)))
+        expect(statusNote({ ...status, exercised: true })).not.toMatch(proof);
       const negated = () => expect(system).not.toHoldInRun({ seed: 1 });
       expect(negated).toThrow('in this run');
       expect(negated).not.toThrow(proof);
