@@ -245,6 +245,9 @@ describe('run', () => {
     expect(unstarted).toBeGreaterThan(1);
     expect(out).toContain(`, ${unstarted} not started yet\n`);
     expect(out).toContain('ended: no recovery was seen');
+    const saved = folder.file('open.jsonl');
+    await counterpoint(splitArguments(`${line} --out ${saved}`));
+    expect((await counterpoint(['replay', saved])).out).toMatch(/Outcome +ended:/);
   });
 
   test('the crash table stops at Ctrl-C with the partial result and exit 3', async () => {

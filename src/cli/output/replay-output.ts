@@ -16,6 +16,7 @@ import {
   type OpenedRun,
   withUnknownEnding,
 } from '../../simulator/replay/open-run.ts';
+import { needsDriver } from '../../simulator/workload/workload-driver.ts';
 import { shellCommand } from '../arguments/arguments.ts';
 import type { Io } from '../io.ts';
 import { describeOutcome, pluralize } from './formatting.ts';
@@ -114,8 +115,11 @@ export function replayText(
   const hadFault = (file.header.faults ?? []).length > 0 || replay?.trace.some(isFault) === true;
   const story =
     failure === undefined && showsAllSteps && replay !== undefined && fullTraceText(replay, io);
-  const outcome =
-    replay && ending && describeOutcome(ending.outcome, ending.reason, replay.end, hadFault);
+  // Under load, a settled end is no recovery: the requests may have failed until the load stopped.
+  const isUnmeasured = ending?.outcome === 'recovered' && needsDriver(file.header);
+  const outcome = isUnmeasured
+    ? 'ended: nothing is stuck; `run` also measures whether the requests were served'
+    : replay && ending && describeOutcome(ending.outcome, ending.reason, replay.end, hadFault);
   return sections(
     failure &&
       failureText(failure.explained, { title: 'Trace', locate: failure.locate, showsAllSteps }, io),
