@@ -246,7 +246,7 @@ describe('run', () => {
     expect(out).toContain(`, ${unstarted} not started yet\n`);
     expect(out).toContain('ended: no recovery was seen');
     const saved = folder.file('open.jsonl');
-    await counterpoint(splitArguments(`${line} --out ${saved}`));
+    await counterpoint(splitArguments(`${line} --trace ${saved}`));
     expect((await counterpoint(['replay', saved])).out).toMatch(/Outcome +ended:/);
   });
 
