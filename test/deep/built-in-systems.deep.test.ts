@@ -5,9 +5,9 @@ import { builtInSystems } from '../../src/patterns/index.ts';
 import { folderWith } from '../cli/terminal.ts';
 import { packageProcess } from '../command-process.ts';
 
-const [holds, violated] = [0, 1];
+const [holds, violated, unknown] = [0, 1, 3];
 
-/** These variants show a violation on purpose. Any other command must exit with `holds`. */
+/** Most of these variants show a violation on purpose. Any other command must exit with `holds`. */
 const exitCodes: Readonly<Record<string, number>> = {
   // A run cannot evaluate the property `non-blocking`.
   'check two-phase-commit/non-blocking': violated,
@@ -19,6 +19,8 @@ const exitCodes: Readonly<Record<string, number>> = {
   'fuzz order/isolation': violated,
   'check orchestrated-order/isolation': violated,
   'fuzz orchestrated-order/isolation': violated,
+  // Three servers with clocks exceed the state budget, and a timed system gets no bounded proof.
+  'check kv-raft/leases': unknown,
 };
 
 const names = builtInSystems()
