@@ -48,3 +48,11 @@ test('a state without a commit index is rejected', () => {
     ),
   ).toThrow('commitIndex');
 });
+
+test('an adapter can have marks of its own, and leave a timer undefined', () => {
+  const state = { term: 0, isLeader: false, log: [], commitIndex: 0 };
+  const marks = ['elected', 'committed', 'overwritten'].map((name) => ({ name }));
+  const timers = { election: undefined as never };
+  const cluster = raftCluster(() => ({ step: () => ({ state, marks, timers }) }));
+  expect(run(cluster, { seed: 1 }).verdict).toBe('holds');
+});

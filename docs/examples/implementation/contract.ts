@@ -32,7 +32,8 @@ export function encode(output: unknown, timerNames: readonly string[]): string {
   const invalid = (fix: string) => new UserError(`the implementation answered ${text}; ${fix}`);
   if (!isObject(output)) throw invalid('return an object');
   const { state, save, send = [], marks = [], timers = {}, ...others } = output;
-  const isTimer = ([name, on]: [string, unknown]) => timerNames.includes(name) && on === !!on;
+  const isTimer = ([name, on]: [string, unknown]) =>
+    timerNames.includes(name) && (on === undefined || on === !!on);
   if (Object.keys(others).length > 0) throw invalid('use only state, save, send, marks and timers');
   if (!isObject(state) || 'inputHistory' in state)
     throw invalid('state must be an object without the field inputHistory');

@@ -4,7 +4,8 @@ import type { AnySystem, NetworkOptions } from 'counterpoint';
 import { constant, defineSystem, replicate, UserError, uniform } from 'counterpoint';
 import type { Implementation } from './contract.ts';
 import { host, withoutHistory } from './host.ts';
-import { observe, properties, type RaftState, startsWith } from './raft-invariants.ts';
+import { properties } from './raft-invariants.ts';
+import { observe, type RaftState, startsWith } from './raft-observer.ts';
 
 const members = ['s1', 's2', 's3'];
 
@@ -40,6 +41,8 @@ function withMarks(server: Implementation<RaftState>): Implementation<RaftState>
     close: () => server.close?.(),
     step(input) {
       const output = server.step(input);
+      if (output instanceof Promise)
+        throw new UserError('step returned a promise; make it synchronous, or use program');
       if (!isRaftState(output?.state))
         throw new UserError(
           `the state is ${JSON.stringify(output?.state)}; return { term, isLeader, log: [{ term, command }], commitIndex }, with a string or null as a command`,
@@ -48,11 +51,11 @@ function withMarks(server: Implementation<RaftState>): Implementation<RaftState>
       const marks = [...(output.marks ?? [])];
       const committed = log.slice(0, commitIndex);
       const wasLeader = before.isLeader && before.term === term;
-      if (isLeader && !wasLeader) marks.push({ name: 'elected', data: { term, log } });
+      if (isLeader && !wasLeader) marks.push({ name: 'raft elected', data: { term, log } });
       if (isLeader && wasLeader && !startsWith(log, before.log))
-        marks.push({ name: 'overwritten' });
+        marks.push({ name: 'raft overwritten' });
       if (!startsWith(before.log.slice(0, before.commitIndex), committed))
-        marks.push({ name: 'committed', data: { term, log: committed } });
+        marks.push({ name: 'raft committed', data: { term, log: committed } });
       before = { term, isLeader, log: log.map((entry) => ({ ...entry })), commitIndex };
       return { ...output, marks };
     },
@@ -64,6 +67,7 @@ const isRaftState = (state?: RaftState) =>
   typeof state?.isLeader === 'boolean' &&
   Array.isArray(state.log) &&
   [state.term, state.commitIndex].every((count) => Number.isInteger(count) && count >= 0) &&
+  state.log.every(Boolean) &&
   state.log.every(
     ({ term, command }) => term >= 0 && (command === null || typeof command === 'string'),
   );
