@@ -1,6 +1,7 @@
 /** A sample never reads as a proof, and a proof never reads as an unfinished search. */
 import { readFileSync } from 'node:fs';
 import { afterAll, describe, expect, test } from 'vitest';
+import { sampledProperties } from '../../src/cli/output/property-table.ts';
 import { statusNote } from '../../src/explorer/labels.ts';
 import { evaluateProperties } from '../../src/explorer/property-status.ts';
 import { openSession } from '../../src/explorer/session.ts';
@@ -99,4 +100,14 @@ describe('a proof', () => {
     expect(out).toMatch(/default configuration is not proved.*Stage +no loss/s);
     expect(out).not.toContain('too large');
   });
+});
+
+test.each([
+  ['reachable', 'holds', 'Reached in at least one of these 100 runs'],
+  ['reachable', 'unknown', 'Not reached in these 100 runs'],
+  ['invariant', 'violated', 'Violated in at least one of these 100 runs'],
+  ['invariant', 'holds', 'Not violated in these 100 runs'],
+] as const)('what one run can show is not said of all: %s, %s', (kind, verdict, text) => {
+  const property = { name: 'paid', kind, verdict, exercised: true };
+  expect(sampledProperties([property as never], 100, { width: 100 })).toContain(text);
 });

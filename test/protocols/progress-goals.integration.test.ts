@@ -118,18 +118,8 @@ test.each([
 test.each([
   ['two-phase-commit/non-blocking', 'non-blocking', {}, { participants: 1 }],
   ['three-phase-commit', 'non-blocking', neverTimesOut('participant'), { participants: 2 }],
-  [
-    'paxos',
-    'termination',
-    proposerDoesNotRetry,
-    { acceptors: 1, proposers: 1, learners: 0, ballots: 1 },
-  ],
-  [
-    'multi-paxos',
-    'termination',
-    neverTimesOut('client'),
-    { servers: 1, clients: 1, commands: 1, ballots: 1 },
-  ],
+  ['paxos', 'termination', {}, { acceptors: 1, proposers: 1, learners: 0, ballots: 1 }],
+  ['multi-paxos', 'termination', {}, { servers: 1, clients: 1, commands: 1, ballots: 1 }],
 ] as const)(
   'in %s, a violation of %s stays with more faults',
   (name, property, bug, parameters) => {

@@ -32,13 +32,14 @@ export function sampledProperties(
   for (const property of properties) {
     const { name, kind, verdict, exercised } = property;
     const isGoal = kind === 'reachable';
-    const label = (isGoal ? goalLabels : claimLabels)[verdict];
+    const isOfAllRuns = runs <= 1 || (verdict === 'holds') !== isGoal;
+    const label = `${(isGoal ? goalLabels : claimLabels)[verdict]} in${isOfAllRuns ? '' : ' at least one of'}`;
     const note = isGoal && exercised ? '' : propertyNote(property);
     groups.set(label, [...(groups.get(label) ?? []), note ? `${name} (${note})` : name]);
   }
   return [...groups]
     .map(([label, names]) =>
-      wrapText(`${label} in ${describeRunCount(runs)}: ${names.join(', ')}.`, width, 0, 2),
+      wrapText(`${label} ${describeRunCount(runs)}: ${names.join(', ')}.`, width, 0, 2),
     )
     .join('');
 }

@@ -30,15 +30,15 @@ export interface Scenario {
   readonly description: string;
   /** Values for the system's parameters. The others keep their defaults. */
   readonly parameters?: Readonly<Record<string, ParameterValue>>;
-  /** One-way latency of messages between nodes. Default `uniform(5, 15)`. */
+  /** One-way latency of messages between nodes. Default `uniform(5, 15)`, or `uniform(0.5, 4)` for real services. */
   readonly latency?: Latency;
   /** Rules for single links: latency, bandwidth, bounded queues, order. */
   readonly links?: readonly LinkRule[];
   /** Sizes of messages by type, in bytes. Default: the size of their canonical JSON in UTF-8. */
   readonly messageBytes?: Readonly<Record<string, number>>;
-  /** How long a forced write takes. Default `constant(2)`. */
+  /** How long a forced write takes. Default `constant(2)`, or `constant(0.1)` for real services. */
   readonly forceLatency?: Distribution;
-  /** The pause before each operation, the first included. Default: none. */
+  /** The pause before each operation, the first included. Default: none, or `uniform(0, 100)` for real services. */
   readonly think?: Distribution;
   /** The operations of the run. They replace those that the processes declare. */
   readonly operations?: Workload;
