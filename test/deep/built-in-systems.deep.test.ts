@@ -21,6 +21,8 @@ const exitCodes: Readonly<Record<string, number>> = {
   'fuzz orchestrated-order/isolation': violated,
   // Three servers with clocks exceed the state budget, and a timed system gets no bounded proof.
   'check kv-raft/leases': unknown,
+  // Each resend is executed again, so the states are infinite.
+  'check central-orchestrator/without-keys': unknown,
 };
 
 const names = builtInSystems()
