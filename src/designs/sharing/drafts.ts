@@ -42,10 +42,18 @@ const listDrafts = new WeakMap<object, ListTraps>();
 function listDraft(snapshot: readonly unknown[]): unknown[] {
   const elements = [...snapshot];
   if (!elements.some(isObject)) return elements;
+  Object.defineProperty(elements, customInspect, { value: inspectList, configurable: true });
   const traps = new ListTraps(elements);
   const draft = new Proxy(elements, traps);
   listDrafts.set(draft, traps);
   return draft;
+}
+
+/** Node 26 prints a proxy as `Proxy([...])`, unless its target has this method. The traps leave it out of the keys. */
+const customInspect = Symbol.for('nodejs.util.inspect.custom');
+
+function inspectList(this: readonly unknown[]): unknown[] {
+  return this.slice();
 }
 
 class ListTraps implements ProxyHandler<unknown[]> {
@@ -76,6 +84,15 @@ class ListTraps implements ProxyHandler<unknown[]> {
   getOwnPropertyDescriptor(target: unknown[], key: PropertyKey) {
     this.get(target, key);
     return Reflect.getOwnPropertyDescriptor(target, key);
+  }
+
+  ownKeys(target: unknown[]) {
+    return Reflect.ownKeys(target).filter((key) => key !== customInspect);
+  }
+
+  /** A proxy must list every key of a frozen target. */
+  preventExtensions(target: unknown[]) {
+    return Reflect.deleteProperty(target, customInspect) && Reflect.preventExtensions(target);
   }
 
   /** An assignment comes here too. */
