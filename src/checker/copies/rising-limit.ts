@@ -48,16 +48,22 @@ export function searchWithEnoughCopies(
 ): CheckResult {
   let result = search(options);
   if (config.declaresCopies) return result;
+  let finishedCopies = copiesOf(result);
+  const searchAgain: SearchWith = (raisedOptions) => {
+    const raised = search(raisedOptions);
+    if (raised.complete) finishedCopies = Math.max(finishedCopies, copiesOf(raised));
+    return raised;
+  };
   while (result.merged && copiesOf(result) < maxCopies) {
     const next = hasUnconfirmedViolation(result)
-      ? withNextLimit(result, options, search)
-      : probeHigherLimits(result, options, search);
+      ? withNextLimit(result, options, searchAgain)
+      : probeHigherLimits(result, options, searchAgain);
     const isRaised = copiesOf(next) > copiesOf(result);
     result = next;
     if (!isRaised || isFinal(result)) break;
   }
   return result.verdict === 'holds' && result.merged && !dropsOnlyLosable(result)
-    ? withCopiesRemark(result)
+    ? withCopiesRemark(result, finishedCopies + 1)
     : result;
 }
 
@@ -99,7 +105,9 @@ function probeHigherLimits(
   let budget = Math.min(hasOwnBudget ? Infinity : options.maxStates, share);
   const isBudgetLow = budget < share;
   const higher = limits.filter((copies) => copies > copiesOf(baseline));
+  let isSpent = false;
   for (const copies of isLarge ? new Set([higher[0] ?? maxCopies, maxCopies]) : higher) {
+    if (isSpent && copies < maxCopies) continue;
     const raised = search({ ...withCopies(options, copies), maxStates: budget });
     // An incomplete search counts only if it was meant to stop at a safety violation. Otherwise it may have left
     // properties undecided or missed the shortest liveness counterexample.
@@ -115,9 +123,12 @@ function probeHigherLimits(
         : search(withCopies(options, copies));
     // In a large check, the searches for all limits share one state budget.
     if (isLarge) budget -= raised.distinct;
-    // A higher limit never gives fewer states, so the next search would exceed the budget.
-    if (raised.distinct >= budget)
-      return isBudgetLow ? { ...baseline, needsBudgetForCopies: true } : baseline;
+    if (raised.distinct < budget) continue;
+    if (isBudgetLow) return { ...baseline, needsBudgetForCopies: true };
+    // A higher limit never gives fewer states, so no further search would finish. A small one with the highest limit
+    // still finds a short violation that needs many copies.
+    isSpent = true;
+    budget = smallCheckStates;
   }
   return baseline;
 }
@@ -133,8 +144,8 @@ function changesVerdict(baseline: CheckResult, raised: CheckResult): boolean {
   });
 }
 
-function withCopiesRemark(result: CheckResult): CheckResult {
+function withCopiesRemark(result: CheckResult, advisedCopies: number): CheckResult {
   const copies = copiesOf(result);
-  const message = `The check has dropped messages that the network would deliver, to keep at most ${copies === 1 ? '1 copy' : `${copies} copies`} of each in flight. If a machine or a property counts equal messages, raise the limit with --scope copies=${copies + 1}.`;
+  const message = `The check has dropped messages that the network would deliver, to keep at most ${copies === 1 ? '1 copy' : `${copies} copies`} of each in flight. If a machine or a property counts equal messages, raise the limit with --scope copies=${advisedCopies}.`;
   return withNote(result, 'dropped-copies', message);
 }
