@@ -265,6 +265,7 @@ describe('parameters', () => {
 
   const invalidInputs: readonly (readonly [object, RegExp])[] = [
     [{ server: 1 }, /system "shop" has no parameter "server"; did you mean "servers"\?/],
+    [{ servers: Infinity }, /parameter servers of "shop" is Infinity;/],
     [{ servers: 8 }, /parameter servers of "shop" is 8; it must be a whole number from 1 to 7/],
     [{ servers: 1.5 }, /is 1\.5; it must be a whole number/],
     [{ servers: '' }, /is ""; it must be/],

@@ -1,7 +1,7 @@
 /** The parameters of a system, which `--set` changes, and the validation of their values. */
 
 import { suggestion, UserError } from './errors.ts';
-import { validateOptions } from './fields.ts';
+import { formatValue, validateOptions } from './fields.ts';
 import { numericSetting, unitsHint } from './typed-number.ts';
 
 /** A parameter with its valid values. A bare number, string or boolean is a parameter without a range. */
@@ -92,7 +92,7 @@ function validateValue(
 ): ParameterValue {
   const reject = (expected: string): never => {
     throw new UserError(
-      `parameter ${name} of "${system}" is ${JSON.stringify(value)}; it must be ${expected}`,
+      `parameter ${name} of "${system}" is ${formatValue(value)}; it must be ${expected}`,
       'invalid-parameter',
     );
   };
