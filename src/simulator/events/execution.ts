@@ -165,18 +165,18 @@ export class Execution {
   scheduleEffects(node: number, effects: readonly Executed[]): void {
     const { driver, injector, scheduler, recorder, timeline } = this.#parts;
     const schedule = this.scheduleOf(node);
+    const sharesFsyncs = scheduler.sharesFsyncs(schedule);
     for (const effect of effects) {
       if (effect.type === 'mark') {
         driver?.onMark(effect.name, effect.data);
         injector.onMark(effect.name);
       }
-      recorder.effect(effect, node, timeline.now);
+      recorder.effect(effect, node, timeline.now, sharesFsyncs);
     }
     scheduler.effects(node, schedule, effects);
     const state = this.node(node);
     if (!state.up) return;
-    const savedFsyncs = scheduler.write(node, schedule, state);
-    if (savedFsyncs > 0) recorder.savedFsyncs(node, savedFsyncs);
+    if (scheduler.write(node, schedule, state) && sharesFsyncs) recorder.sharedFsync(node);
     if (driver !== undefined)
       recorder.isWriting(node, schedule.writing !== undefined, timeline.now);
     if (isNodeBlocked(state)) return;

@@ -102,7 +102,7 @@ export class MetricsRecorder {
     if (this.#statusChanges.length > 0) this.#applyStatusChanges(atUs);
   }
 
-  effect(executed: Executed, node: number, atUs: number): void {
+  effect(executed: Executed, node: number, atUs: number, sharesFsyncs: boolean): void {
     if (this.#isClosed) return;
     const effect = this.#services?.meter.effect(executed, atUs) ?? executed;
     this.#listener?.effect?.(effect, this.#idOf(node), atUs);
@@ -118,11 +118,11 @@ export class MetricsRecorder {
         return;
       }
       case 'write':
-        this.#node(node).writes[effect.durability]++;
+      case 'replace': {
+        const durability = effect.type === 'write' ? effect.durability : 'forced';
+        if (durability === 'unforced' || !sharesFsyncs) this.#node(node).writes[durability]++;
         return;
-      case 'replace':
-        this.#node(node).writes.forced++;
-        return;
+      }
       case 'failed':
         this.#node(node).failedWrites++;
         return;
@@ -157,9 +157,9 @@ export class MetricsRecorder {
     this.#node(node).timersFired++;
   }
 
-  /** Forced writes that share an fsync count as one. */
-  savedFsyncs(node: number, count: number): void {
-    if (!this.#isClosed) this.#node(node).writes.forced -= count;
+  /** Forced writes that share an fsync count as one, when it begins. */
+  sharedFsync(node: number): void {
+    if (!this.#isClosed) this.#node(node).writes.forced++;
   }
 
   isWriting(node: number, isWriting: boolean, atUs: number): void {

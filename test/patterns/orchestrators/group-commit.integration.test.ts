@@ -1,5 +1,5 @@
 // The engines share fsyncs on equal terms, and acknowledge nothing before it is durable.
-import { constant, regions, replay, runFileOf, variant } from 'counterpoint';
+import { constant, type RunOptions, regions, replay, runFileOf, variant } from 'counterpoint';
 import { describe, expect, test } from 'vitest';
 import { reproduce } from '../../../src/simulator/replay/recorded-run.ts';
 import { design, load, runOn, serviceMs } from './engine-design.ts';
@@ -86,6 +86,21 @@ test('a shared fsync counts once, and covers only the records written before it 
     const waitMs = ((durable[index] as number) - atUs) / 1000;
     expect(waitMs >= fsyncMs && waitMs <= 2 * fsyncMs).toBe(true);
   }
+});
+
+test.each<Partial<RunOptions>>([
+  { faults: [{ fault: 'crash', node: 'leader', atMs: 400, forMs: 100 }] },
+  { faults: [{ fault: 'failed-write', node: 'leader', atMs: 400, forMs: 100 }] },
+  { horizonMs: 400 },
+])('records that still wait for an fsync add none: %j', (options) => {
+  const { trace, metrics } = runOn('central', { ...rush, ...options });
+  const ends = trace.filter(({ effects }) =>
+    effects.some(({ type }) => type === 'durable' || type === 'failed'),
+  );
+  const ended = new Set(ends.map(({ atUs }) => atUs)).size;
+  // A crash or the horizon interrupts one fsync.
+  const interrupted = options.faults?.[0]?.fault === 'failed-write' ? 0 : 1;
+  expect(metrics.writes.forced).toBe(ended + interrupted);
 });
 
 test.each(['central', 'paxos'])(
