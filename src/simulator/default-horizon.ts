@@ -20,8 +20,8 @@ export const maxExtraEvents = 1_000_000;
 /** A protocol can lose a request for good, and so can a node that stays down. Then a run waits only briefly. */
 const shortPatienceMs = 5000;
 
-/** An election begins within two timeouts, and may have to be repeated. */
-const timeoutsPerFailover = 5;
+/** An election begins within the longest timeout, and may have to be repeated. */
+const timeoutsPerFailover = 2.5;
 
 /** The horizon of a scenario is meant for its own load and faults, so only those of the caller extend it. */
 export function planHorizon(
@@ -110,7 +110,7 @@ function nextWorkMs(simulation: Simulation, { lastMs, marginMs }: HorizonPlan): 
 /** With a long timeout, orchestrators make no progress for a long time and still fail over. So a run waits for that. */
 function failoverMs({ system, parameters, nodes }: Instance): number {
   const { timeoutMs } = splitEngineParameters(system, parameters).settings;
-  const timeouts = enginesOf(nodes).map((engine) => timeoutMs ?? engine.timeoutMs ?? 0);
+  const timeouts = enginesOf(nodes).map((engine) => engine.longestTimeoutMs?.(timeoutMs) ?? 0);
   return timeoutsPerFailover * Math.max(0, ...timeouts);
 }
 

@@ -158,7 +158,7 @@ export function withOrchestrators<
   const description: Engine = {
     nodes: ids,
     groupCommitBy: protocol.groupCommitBy,
-    timeoutMs: options.timeoutMs,
+    longestTimeoutMs: (timeoutMs) => withTimeout(tuning, timeoutMs).electionMaxMs,
     ...(chosenMs === undefined && { defaultTimeout: defaultTimeoutOf(protocol, ids) }),
     ...(options.timeoutMs === undefined && {
       missedVoteTimeoutMs: (view) => missedVoteTimeoutMs(view, protocol),

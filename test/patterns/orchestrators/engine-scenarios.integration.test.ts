@@ -65,6 +65,19 @@ describe('the timeout', () => {
     expect(metrics.endToEnd?.late).toBeGreaterThan(0);
   });
 
+  test('lets a run wait as long if it is given as the bounds of an election', () => {
+    const { outcome, metrics } = run(distributedOrchestrator, {
+      seed: 1,
+      parameters: { electionMinMs: 100_000, electionMaxMs: 200_000, heartbeatMs: 10_000 },
+      faults: [crashAt(201_000)],
+      workload: load('order', 2, 201_000, 203_000),
+    });
+    expect([outcome, metrics.operations.returned]).toEqual([
+      'recovered',
+      metrics.operations.arrived,
+    ]);
+  });
+
   test('of a design makes orders late, and the parameter overrides it', () => {
     const slow = designWith({ engine: { timeoutMs: 2000 } });
     const options = {
