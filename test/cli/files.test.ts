@@ -6,7 +6,7 @@ import { parseRunFile, readRunFile, readSchedule, writeRunFile } from '../../src
 import { type Decision, faultKinds, type RunFile, type RunHeader } from '../../src/index.ts';
 import { twoPhaseCommit } from '../../src/protocols/index.ts';
 import { run, runFileOf } from '../../src/simulator/index.ts';
-import { expectIfPinned } from '../seeds.ts';
+import { expectIfPinned, soakSeed, soakSeeds } from '../seeds.ts';
 import { schedule } from '../simulator/schedules.ts';
 import { sized } from '../sizes.ts';
 import { counterpoint, folderWith, splitArguments } from './terminal.ts';
@@ -39,7 +39,7 @@ const recorded = (seed: number): RunFile => {
 describe('run files', () => {
   test('read back what was written, whatever decisions there are', async () => {
     const decisionTypes = new Set<string>();
-    for (let seed = 1; seed <= 20; seed++) {
+    for (const seed of soakSeeds(20)) {
       const file = recorded(seed);
       for (const { decision } of file.decisions) decisionTypes.add(decision.type);
       await writeRunFile('run.jsonl', file, { cwd: folder.path });
@@ -162,7 +162,7 @@ describe('fault files', () => {
 
   test('hold every schedule of every kind of fault, unchanged', async () => {
     const kinds = new Set<string>();
-    for (const faults of fc.sample(schedule, { seed: 81, numRuns: sized(300, 80) })) {
+    for (const faults of fc.sample(schedule, { seed: soakSeed(81), numRuns: sized(300, 80) })) {
       for (const { fault } of faults) kinds.add(fault);
       folder.write('faults.json', JSON.stringify(faults));
       const read = await readSchedule('faults.json', { cwd: folder.path });
@@ -170,7 +170,7 @@ describe('fault files', () => {
       // A run accepts everything that the file schema allows.
       run(twoPhaseCommit, { seed: 1, faults: read, horizonMs: 1 });
     }
-    expect(kinds).toEqual(new Set(faultKinds));
+    expectIfPinned(kinds).toEqual(new Set(faultKinds));
   });
 
   test.each([

@@ -200,7 +200,7 @@ describe.runIf(hasTool('postgres'))('against PostgreSQL', () => {
       if (Object.values(errors).some((error) => ends.includes(error))) counts.failed++;
     }
     expectIfPinned(Math.min(counts.waited, counts.failed)).toBeGreaterThan(numRuns / 5);
-    expect(Math.max(counts.cutShort, counts.hadChoice)).toBeLessThan(numRuns / 3);
+    expectIfPinned(Math.max(counts.cutShort, counts.hadChoice)).toBeLessThan(numRuns / 3);
   });
 
   test.each([

@@ -8,6 +8,7 @@ import {
   type Operation,
   register,
 } from '../../src/histories/index.ts';
+import { expectIfPinned, soakSeed } from '../seeds.ts';
 import { isLegal, naiveCheck } from './naive.ts';
 import { histories, subjects } from './random-histories.ts';
 
@@ -97,7 +98,7 @@ test.each(Object.entries(subjects))(
   (name, subject) => {
     const model = { ...subject.model, describe: ({ process }: Operation) => `#${process}` };
     let conflicts = 0;
-    for (const generated of fc.sample(histories(subject), { seed: 1, numRuns: 500 })) {
+    for (const generated of fc.sample(histories(subject), { seed: soakSeed(1), numRuns: 500 })) {
       const history = generated.map((operation, process) => ({ ...operation, process }));
       const [late, early] = [...(sentenceOf(history, model) ?? '').matchAll(/#(\d)/g)].map(
         ([, index]) => history[Number(index)],
@@ -121,6 +122,6 @@ test.each(Object.entries(subjects))(
       expect(isDecisive, JSON.stringify(history)).toBe(true);
     }
     // A write to the sieve can be lost, so it rules out no response.
-    expect(conflicts > 5).toBe(name !== 'sieve');
+    expectIfPinned(conflicts > 5).toBe(name !== 'sieve');
   },
 );

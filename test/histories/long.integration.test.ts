@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { checkHistory, type Operation, register } from '../../src/histories/index.ts';
 import { MemoryBudget } from '../../src/histories/search/memory.ts';
 import { Search } from '../../src/histories/search/search.ts';
+import { expectIfPinned, soakSeed, soakSeeds } from '../seeds.ts';
 import { registerHistory, seededRandom } from './simulated-histories.ts';
 
 /** The same model, without the register-specific pruning. */
@@ -38,9 +39,9 @@ describe('a long history', () => {
 });
 
 test('the register-specific pruning changes no verdict', () => {
-  const random = seededRandom(5);
+  const random = seededRandom(soakSeed(5));
   const verdicts = { holds: 0, violated: 0, unknown: 0 };
-  for (let seed = 0; seed < 600; seed++) {
+  for (const seed of soakSeeds(600, 0)) {
     const shape = { operations: 5 + random(25), clients: 2 + random(4), lostOneIn: 6 };
     const valid = registerHistory(random(2) === 0 ? { ...shape, values: 3 } : shape, seed);
     const corruptIndex = random(valid.length);
@@ -55,8 +56,8 @@ test('the register-specific pruning changes no verdict', () => {
     expect(explanation?.blocked).toBe(unpruned.explanation?.blocked);
     verdicts[verdict]++;
   }
-  expect(verdicts.holds).toBeGreaterThan(150);
-  expect(verdicts.violated).toBeGreaterThan(50);
+  expectIfPinned(verdicts.holds).toBeGreaterThan(150);
+  expectIfPinned(verdicts.violated).toBeGreaterThan(50);
 });
 
 test('a search that runs out of memory gives unknown, and does not throw', () => {

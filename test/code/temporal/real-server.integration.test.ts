@@ -8,7 +8,6 @@ import { modelOf } from '../../../src/code/durable/model.ts';
 import type { StepEvent } from '../../../src/code/program.ts';
 import { temporalHost } from '../../../src/code/temporal/host.ts';
 import { hasTool, temporalPackages } from '../../prerequisites.ts';
-import { expectIfPinned } from '../../seeds.ts';
 import { deepSized } from '../../sizes.ts';
 import {
   analyseWorkflow,
@@ -117,8 +116,7 @@ describe.runIf(hasTool('temporal'))('on a real Temporal server', () => {
     expect(executions).toHaveLength(count);
     // Whether a workflow task has several events depends on real time, so only a large sample is sure to include such a
     // task.
-    if (count >= 200)
-      expectIfPinned(tasks.filter(({ jobs }) => jobs.length > 1).length).toBeGreaterThan(0);
+    if (count >= 200) expect(tasks.filter(({ jobs }) => jobs.length > 1).length).toBeGreaterThan(0);
 
     // Negative control: a history with a different last command matches no path.
     const model = modelOf(temporalHost(pathOf('workflows.ts')), samples);
