@@ -23,6 +23,7 @@ const files = matching(filesOfTier('deep'), positionals)
   .sort()
   .sort((a, b) => limitMinutesOf(b) - limitMinutesOf(a))
   .filter((_, index) => index % shards === shard - 1);
+if (files.length === 0) reject(`--shard ${values.shard} has no file; use fewer shards.`);
 
 if (values.list) console.log(files.join('\n'));
 else {
@@ -32,6 +33,8 @@ else {
     const outcome = await limitedRun(
       ['--mode', 'deep', file],
       Number(values.limit ?? limitMinutesOf(file)),
+      // Nothing else requires the tools of these files, so a missing one fails as it does in CI.
+      { CI: 'true' },
     );
     const seconds = ((Date.now() - startMs) / 1000).toFixed(0);
     rows.push(`${outcome.padEnd(9)} ${seconds.padStart(5)} s  ${file}`);

@@ -1,4 +1,5 @@
 /** The tier, the area and the isolation of each test file fit what the file and its helpers do. */
+import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { areasOf } from '../areas.ts';
@@ -53,6 +54,24 @@ test('a file joins the soak by a property, or by the seeds of a helper', () => {
   expect(files).toContain('test/model/digest.test.ts');
   expect(files).toContain('test/protocols/paxos/swarm.integration.test.ts');
   expect(files).not.toContain('test/statistics/sweep/error-rate.integration.test.ts');
+});
+
+test('a file that relaxes a coverage floor gets new seeds', () => {
+  const relaxesFloor = (file: string): boolean =>
+    withHelpers(file).some(({ text }) => /^import \{[^}]*\bexpectIfPinned\b/m.test(text));
+  const hasNewSeeds = (file: string): boolean =>
+    withHelpers(file).some(({ text }) => /fc\.assert\(|^import \{[^}]*\bsoakSeed/m.test(text));
+  expect(testFiles.filter((file) => relaxesFloor(file) && !hasNewSeeds(file))).toEqual([]);
+});
+
+test('a shard of the release list without a file is an error', () => {
+  const args = ['test/run-release.ts', 'deep/raft-elections', '--shard', '2/2', '--list'];
+  const { status, stderr } = spawnSync(process.execPath, ['--import', 'tsx', ...args], {
+    cwd: new URL('../..', import.meta.url),
+    encoding: 'utf8',
+  });
+  expect(stderr).toContain('--shard 2/2 has no file');
+  expect(status).toBe(2);
 });
 
 test('a file that changes modules or the process is listed as isolated', () => {
