@@ -57,7 +57,11 @@ export function addedParameters({ system, parameters }: Instance, load: Workload
 
 function withOperations(instance: Instance, workload: Workload): Instance {
   validateOperations(workload);
-  for (const [index, planned] of workload.entries()) validateOperation(instance, planned, index);
+  const clients = clientsOf(instance);
+  const processes = instance.nodes.flatMap((node) => node.processes);
+  const commands = new Map(processes.map(({ address, process }) => [address, process.commands]));
+  for (const [index, planned] of workload.entries())
+    validateOperation(clients, commands.get(planned.process) ?? [], planned, index);
   rejectUnsorted(workload);
   let omitsOperations = false;
   const changed = withProcesses(instance, (definition) => {
@@ -157,15 +161,12 @@ export function declaredOperations(
 }
 
 function validateOperation(
-  instance: Instance,
+  clients: ReturnType<typeof clientsOf>,
+  commands: readonly string[],
   { process, operation, afterMs, atMs }: PlannedOperation,
   index: number,
 ): void {
   const label = `operation ${index + 1}`;
-  const clients = clientsOf(instance);
-  const commands =
-    instance.nodes.flatMap(({ processes }) => processes).find(({ address }) => address === process)
-      ?.process.commands ?? [];
   const client =
     clients.get(process) ?? (commands.length > 0 ? { declared: [], types: commands } : undefined);
   if (client === undefined)
