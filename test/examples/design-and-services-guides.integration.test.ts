@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { frameworkPackages, hasTool } from '../prerequisites.ts';
 import { isDeep } from '../sizes.ts';
-import { followGuide, outputOfNode } from './guide.ts';
+import { followGuide, outputOfNode, withPackage } from './guide.ts';
 import { blocksOf, createUserFolder, root } from './pages.ts';
 
 const [holds, violated, unknown] = [0, 1, 3];
@@ -27,13 +27,13 @@ test.each([
 
 test('a lease and a deadline get the verdicts of their guide', () =>
   followGuide('docs/leases-and-deadlines.md', {
-    cwd: emptyProject().path,
+    cwd: withPackage(emptyProject().path),
     exitCodes: [violated, holds, violated, violated, holds, violated],
   }));
 
 test('each change to a large design leaves the states that its guide quotes', () =>
   followGuide('docs/large-designs.md', {
-    cwd: emptyProject().path,
+    cwd: withPackage(emptyProject().path),
     exitCodes: [ifDeep(unknown), holds, holds, holds, ifDeep(holds)],
   }));
 

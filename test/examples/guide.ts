@@ -1,10 +1,10 @@
 // Follows a guide as its reader does: saves its files, applies its diffs, and compares the output of its commands.
 import { execFile } from 'node:child_process';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify, stripVTControlCharacters } from 'node:util';
 import { expect } from 'vitest';
-import { commandProcess } from '../command-process.ts';
+import { commandProcess, packedFolder } from '../command-process.ts';
 import { root } from './pages.ts';
 
 interface Reader {
@@ -44,6 +44,16 @@ export function expectQuotation(output: string, quotation: string): void {
     expect(rest).toContain(passage);
     rest = rest.slice(rest.indexOf(passage) + passage.length);
   }
+}
+
+/** Gives a project the packed package if CI provides one, whose command starts faster than that of the checkout. */
+export function withPackage(cwd: string): string {
+  if (packedFolder === undefined) return cwd;
+  // Without a manifest of its own, a folder in the checkout would import the checkout.
+  writeFileSync(join(cwd, 'package.json'), '{ "type": "module" }');
+  mkdirSync(join(cwd, 'node_modules'));
+  symlinkSync(packedFolder, join(cwd, 'node_modules/counterpoint'), 'junction');
+  return cwd;
 }
 
 /** Runs `counterpoint` or `vitest`. In a project that has installed the package, that copy runs. */

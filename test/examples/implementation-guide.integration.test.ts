@@ -8,9 +8,9 @@ import { expect, onTestFinished, test } from 'vitest';
 import { program } from '../../docs/examples/implementation/program.ts';
 import { chainWith } from '../../docs/examples/implementation/with-class.ts';
 import { fuzz } from '../../src/fuzzing/index.ts';
-import { commandProcess } from '../command-process.ts';
+import { packageProcess } from '../command-process.ts';
 import { hasTool } from '../prerequisites.ts';
-import { followGuide, outputOfNpx } from './guide.ts';
+import { followGuide, outputOfNpx, withPackage } from './guide.ts';
 import { createUserFolder, root } from './pages.ts';
 
 /** A program that runs this statement before it answers a PUT. */
@@ -35,7 +35,7 @@ function project(command: readonly string[] = []): string {
     import { chainWith } from './implementation/with-class.ts';
     export const system = chainWith(program(${JSON.stringify(command)}));`,
   );
-  return path;
+  return withPackage(path);
 }
 
 test('the bug of the class is found, replayed and fixed', () =>
@@ -91,7 +91,7 @@ test.each(['fuzz', 'check'])('%s reports a dead program once', async (name) => {
 
 test('a hung program and its own child end with a killed command', async () => {
   const cwd = project(['sh', '-c', 'sleep 1000 & echo hung >&2; wait']);
-  const command = spawn(process.execPath, [...commandProcess, 'fuzz', 'faulty.ts'], { cwd });
+  const command = spawn(process.execPath, [...packageProcess, 'fuzz', 'faulty.ts'], { cwd });
   command.stderr.on('data', (text) => String(text).includes('hung') && command.kill('SIGKILL'));
   expect(await once(command, 'close')).toEqual([null, 'SIGKILL']);
 });
