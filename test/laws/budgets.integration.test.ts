@@ -3,7 +3,15 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { assign } from 'xstate';
-import { alwaysPossible, check, invariant, type View, variant, verify } from '../../src/index.ts';
+import {
+  alwaysPossible,
+  check,
+  invariant,
+  reachable,
+  type View,
+  variant,
+  verify,
+} from '../../src/index.ts';
 import {
   below,
   countOf,
@@ -15,6 +23,7 @@ import {
   saves,
   sendsOnce,
 } from '../checker/timer-systems.ts';
+import { burst } from './burst.ts';
 import { countingRecipes, countingSystem, expectedVerdict, optionsOf } from './counting-systems.ts';
 
 test('what follows an unfinished search gives the verdict of the finished one, or unknown', () => {
@@ -29,6 +38,24 @@ test('what follows an unfinished search gives the verdict of the finished one, o
     }),
     { seed: 1, numRuns: 10, endOnFailure: true },
   );
+});
+
+test('a proof with few copies does not stand for a search with more that the budget has cut', () => {
+  const system = burst(3, 8, [
+    invariant('few', ({ inFlight }: View) => inFlight.length < 24),
+    reachable(
+      'four',
+      ({ inFlight }: View) => inFlight.filter(({ from }) => from === 'c1').length > 3,
+    ),
+  ]);
+  const verdicts = [30_000, 100_000].map((maxStates) => {
+    const { verdict, result } = verify(system, { maxStates, stages: true });
+    return [verdict, result.properties[0]?.verdict];
+  });
+  expect(verdicts).toEqual([
+    ['unknown', 'unknown'],
+    ['violated', 'violated'],
+  ]);
 });
 
 test('a stage with the default bounds changes nothing', () => {

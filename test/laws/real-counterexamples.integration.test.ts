@@ -2,26 +2,24 @@
 
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { assign, createMachine, emit } from 'xstate';
+import { assign, emit } from 'xstate';
 import {
   alwaysPossible,
   type CheckOptions,
   check,
-  defineProcess,
-  defineSystem,
   eventually,
   invariant,
   type Property,
   type RunFile,
   reachable,
   replay,
-  replicate,
   send,
   type View,
   verify,
 } from '../../src/index.ts';
 import { explain } from '../../src/reports/explanation/explain.ts';
 import { below, pair, periodically } from '../checker/timer-systems.ts';
+import { burst } from './burst.ts';
 import {
   type CountingRecipe,
   countingRecipes,
@@ -186,32 +184,14 @@ test.each<[string, object, Property, CheckOptions, string]>([
   },
 );
 
-/** Each client sends one job three times. The first search has 7 states for each, and one with two copies has 9. */
-const burst = (clients: number, property: Property) =>
-  defineSystem({
-    name: 'burst',
-    nodes: () => ({
-      b: defineProcess({ machine: createMachine({ on: { M: {} } }) }),
-      ...replicate('c', clients, () =>
-        defineProcess({
-          machine: createMachine({ on: { GO: { actions: sendM } } }),
-          operations: Array(3).fill({ type: 'GO' }),
-        }),
-      ),
-    }),
-    properties: [property],
-  });
-
+// With three jobs, the first search has 7 states for each client, and one with two copies has 9.
 test.each([1, 4, 5])('a short violation with three copies is found among %i clients', (clients) => {
   const isFew = ({ inFlight }: View) => inFlight.filter(({ from }) => from === 'c1').length < 3;
-  expect(check(burst(clients, invariant('few', isFew))).verdict).toBe('violated');
+  expect(check(burst(clients, 3, [invariant('few', isFew)])).verdict).toBe('violated');
 });
 
 test('the note on dropped copies advises a limit that no finished search has had', () => {
-  const system = burst(
-    5,
-    invariant('few', (view: View) => inFlight(view) < 15),
-  );
+  const system = burst(5, 3, [invariant('few', (view: View) => inFlight(view) < 15)]);
   const advised = /copies=(\d+)/.exec(check(system).remarks?.at(-1)?.message ?? '')?.[1];
   expect(check(system, { scope: { copies: Number(advised) } }).verdict).toBe('violated');
 });
