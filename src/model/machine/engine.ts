@@ -11,7 +11,7 @@ export interface Engine {
   readonly nodes: readonly NodeId[];
   /** Who adds group commit under a workload: the simulated disk, or the protocol. Absent if the protocol always has it. */
   readonly groupCommitBy?: 'disk' | 'protocol' | undefined;
-  /** The longest election timeout, with the given value of the parameter `engine.timeoutMs`. */
+  /** A bound on the election timeouts, with the given value of the parameter `engine.timeoutMs`. */
   longestTimeoutMs?(timeoutMs: number | undefined): number;
   /** Absent if the engine has no timeout, or the system has chosen one. */
   readonly defaultTimeout?: {

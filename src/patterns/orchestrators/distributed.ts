@@ -35,6 +35,7 @@ import { divergedNodes } from './split-brain.ts';
 import {
   defaultTimeoutOf,
   defaultTuning,
+  longestTimeoutMs,
   missedVoteTimeoutMs,
   tunable,
   tunableFamilies,
@@ -158,7 +159,8 @@ export function withOrchestrators<
   const description: Engine = {
     nodes: ids,
     groupCommitBy: protocol.groupCommitBy,
-    longestTimeoutMs: (timeoutMs) => withTimeout(tuning, timeoutMs).electionMaxMs,
+    longestTimeoutMs: (timeoutMs) =>
+      longestTimeoutMs(withTimeout(tuning, timeoutMs), orchestrators),
     ...(chosenMs === undefined && { defaultTimeout: defaultTimeoutOf(protocol, ids) }),
     ...(options.timeoutMs === undefined && {
       missedVoteTimeoutMs: (view) => missedVoteTimeoutMs(view, protocol),

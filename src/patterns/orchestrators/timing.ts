@@ -31,6 +31,10 @@ export function withTimeout(tuning: Tuning, timeoutMs: number | undefined): Tuni
   };
 }
 
+/** The commit protocols stagger their timeouts by rank. The result bounds those of Raft and Paxos too. */
+export const longestTimeoutMs = ({ electionMinMs, electionMaxMs }: Tuning, nodes: number): number =>
+  electionMinMs + (nodes - 1) * Math.max(electionMaxMs - electionMinMs, 1);
+
 export function validateTimeout(ms: number | undefined, label: string): void {
   if (ms !== undefined && !(Number.isSafeInteger(ms) && ms >= 1))
     throw new UserError(

@@ -78,6 +78,17 @@ describe('the timeout', () => {
     ]);
   });
 
+  test('lets a run wait for the last node of a commit protocol, whose timeout is the longest', () => {
+    const { metrics } = run(distributedOrchestrator, {
+      seed: 1,
+      parameters: { coordination: '3pc', orchestrators: 7, [timeout]: 100_000 },
+      faults: [1, 2, 3, 4, 5, 6].map((n) => ({ ...crashAt(1000), node: `orchestrator${n}` })),
+      workload: load('order', 2, 1000, 3000),
+    });
+    expect(metrics.operations.arrived).toBeGreaterThan(0);
+    expect(metrics.operations.returned).toBe(metrics.operations.arrived);
+  });
+
   test('of a design makes orders late, and the parameter overrides it', () => {
     const slow = designWith({ engine: { timeoutMs: 2000 } });
     const options = {
