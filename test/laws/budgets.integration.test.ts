@@ -2,17 +2,19 @@
 
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { assign } from 'xstate';
+import { assign, emit } from 'xstate';
 import {
   alwaysPossible,
   check,
   invariant,
   reachable,
+  send,
   type View,
   variant,
   verify,
 } from '../../src/index.ts';
 import {
+  add,
   below,
   countOf,
   countsMessages,
@@ -50,12 +52,25 @@ test('a proof with few copies does not stand for a search with more that the bud
   ]);
   const verdicts = [30_000, 100_000].map((maxStates) => {
     const { verdict, result } = verify(system, { maxStates, stages: true });
+    expect(result.properties[0]?.provedWithin).toBeUndefined();
     return [verdict, result.properties[0]?.verdict];
   });
   expect(verdicts).toEqual([
     ['unknown', 'unknown'],
     ['violated', 'violated'],
   ]);
+});
+
+test('a bounded proof that rests on dropped copies has their note', () => {
+  const resendsAndCounts = periodically([add, emit(send('b', { type: 'M' }))]);
+  const system = pair(
+    { ...resendsAndCounts, context: { n: 0 } },
+    {},
+    { network: {}, properties: [invariant('few', ({ inFlight }: View) => inFlight.length < 100)] },
+  );
+  const { verdict, result } = verify(system, { maxStates: 300, stages: true });
+  expect([verdict, result.properties[0]?.provedWithin?.length]).toEqual(['unknown', 1]);
+  expect(result.remarks?.map(({ kind }) => kind)).toEqual(['dropped-copies']);
 });
 
 test('a stage with the default bounds changes nothing', () => {
