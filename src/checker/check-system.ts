@@ -39,7 +39,7 @@ import type { SystemSpace } from './states/system-space.ts';
 import { symmetryOf } from './symmetry/check-symmetric.ts';
 import { unenteredStates } from './unentered-states.ts';
 import { unhandledMessages } from './unhandled-messages.ts';
-import { proofOnUnorderedLinks } from './unordered-links.ts';
+import { checkWithUnorderedLinks } from './unordered-links.ts';
 
 /**
  * Checks the system. If the default limit of one in-flight copy per message could hide a verdict, repeats the check
@@ -48,7 +48,7 @@ import { proofOnUnorderedLinks } from './unordered-links.ts';
 export function checkSystem(system: AnySystem, options: ValidatedOptions): CheckResult {
   const config = resolveConfig(system, options);
   return (
-    proofOnUnorderedLinks(system, config, options, checkAsDeclared) ??
+    checkWithUnorderedLinks(system, config, options, checkAsDeclared) ??
     checkAsDeclared(system, options, config)
   );
 }

@@ -1,6 +1,7 @@
 /**
  * Proves safety over FIFO links by a search of unordered links with duplication. Every FIFO execution is one of those, and
- * there the monotone reduction merges the resends that would fill the queues.
+ * there the monotone reduction merges the resends that would fill the queues. A counterexample counts only if it
+ * replays on the queues.
  */
 
 import { isUserError } from '../model/data/errors.ts';
@@ -10,6 +11,7 @@ import type { AnySystem } from '../model/system/system.ts';
 import type { CheckResult, ValidatedOptions } from './check-contract.ts';
 import { type CheckConfig, isSafetyClaim } from './config.ts';
 import { mayLoseAll } from './copies/confirmation.ts';
+import { violationOnDeclaredNetwork } from './retransmissions.ts';
 import { measureWork } from './search/budget.ts';
 import type { Progress } from './search/search.ts';
 import { withNote } from './with-remark.ts';
@@ -38,8 +40,8 @@ function applies(
   );
 }
 
-/** The result for the declared links, or undefined if they must be searched themselves. */
-export function proofOnUnorderedLinks(
+/** The result for the declared links, or undefined if only a plain search of them is left to do. */
+export function checkWithUnorderedLinks(
   system: AnySystem,
   config: CheckConfig,
   options: ValidatedOptions,
@@ -59,6 +61,8 @@ export function proofOnUnorderedLinks(
   );
   if (small.complete || small.verdict !== 'unknown' || lacksGoal) return undefined;
   const proof = searchUnordered(system, config, options, search);
+  if (proof?.verdict === 'violated')
+    return withReplayedViolation(search(system, options), proof, config, options);
   // A search that is not saturated has let a predicate read the messages, whose order a bag forgets.
   if (proof?.verdict !== 'holds' || !proof.saturated) return undefined;
   const properties = small.properties.map(({ reason: _, ...property }) => ({
@@ -79,6 +83,38 @@ export function proofOnUnorderedLinks(
   );
 }
 
+/**
+ * A counterexample on unordered links may need an order that queues exclude. But it often only skips messages, which they can
+ * lose, and each such loss makes their own search one step deeper. So it is tried on them if that search has not finished.
+ */
+function withReplayedViolation(
+  declared: CheckResult,
+  unordered: CheckResult,
+  config: CheckConfig,
+  options: ValidatedOptions,
+): CheckResult {
+  if (declared.complete || declared.verdict !== 'unknown' || !unordered.saturated) return declared;
+  const found = unlessRejected(() => violationOnDeclaredNetwork(config, options, unordered));
+  if (found === undefined) return declared;
+  const { scope, skipped, notAsked } = declared;
+  const properties = declared.properties.map((one) => (one.name === found.name ? found : one));
+  return withNote(
+    { ...unordered, scope, properties, skipped, notAsked },
+    'unordered-links',
+    'The counterexample was found on unordered links, whose states are counted here, and then replayed on the declared ones.',
+  );
+}
+
+function unlessRejected<T>(work: () => T): T | undefined {
+  try {
+    return work();
+  } catch (error) {
+    // A machine may rightly throw at a step that the declared links or the bounds exclude.
+    if (isUserError(error)) return undefined;
+    throw error;
+  }
+}
+
 function searchUnordered(
   system: AnySystem,
   { applicable }: CheckConfig,
@@ -87,8 +123,8 @@ function searchUnordered(
 ): CheckResult | undefined {
   const network = { ...system.network, order: 'unordered', loses: 'head' } as const;
   const work = measureWork();
-  try {
-    return search(
+  return unlessRejected(() =>
+    search(
       { ...system, network },
       {
         ...options,
@@ -103,10 +139,6 @@ function searchUnordered(
         onProgress: (progress: Progress) =>
           options.onProgress?.(progress) !== false && work() < maxWork,
       },
-    );
-  } catch (error) {
-    // A machine may rightly throw at a message that the declared links never deliver out of order.
-    if (isUserError(error)) return undefined;
-    throw error;
-  }
+    ),
+  );
 }

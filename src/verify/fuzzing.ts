@@ -6,6 +6,7 @@ import { type CheckConfig, isSafety, isSafetyClaim, resolveConfig } from '../che
 import { realCounterexample } from '../checker/copies/real-counterexample.ts';
 import { withBudget } from '../checker/search/budget.ts';
 import { withNote } from '../checker/with-remark.ts';
+import { replayWithin } from '../checker/within-check.ts';
 import { stuckFailure } from '../fuzzing/attempt.ts';
 import {
   type CheckFailure,
@@ -22,7 +23,6 @@ import type { AnySystem } from '../model/system/system.ts';
 import type { Searcher } from './searcher.ts';
 import { judgeStuckRun } from './stuck-runs.ts';
 import type { Evidence } from './verification.ts';
-import { replayWithin } from './within-check.ts';
 
 /**
  * The budget counts steps, so that the result is the same on every computer. It grows with the searches, and so stays a

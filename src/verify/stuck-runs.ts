@@ -4,11 +4,11 @@ import { isSafety } from '../checker/config.ts';
 import { maxCopies, mayLoseAll } from '../checker/copies/confirmation.ts';
 import { goalSearchStates, searchGoal } from '../checker/goal-search.ts';
 import type { DecisionPrefix } from '../checker/prefix.ts';
+import type { Replayed } from '../checker/within-check.ts';
 import { stuckFailure } from '../fuzzing/attempt.ts';
 import { continueAfter, type Subject } from '../fuzzing/check-runs.ts';
 import { isTemporal } from '../model/system/property.ts';
 import { livenessOf } from '../simulator/verdicts/unfinished.ts';
-import type { Replayed } from './within-check.ts';
 
 /** Either why the run does not count, as a clause after "but", or the evidence that a reader should know. */
 export type Judgement = { readonly objection: string } | { readonly note?: string };

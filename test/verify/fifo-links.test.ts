@@ -8,7 +8,9 @@ import {
   check,
   invariant,
   type Property,
+  type RunFile,
   reachable,
+  replay,
   send,
   type View,
   verify,
@@ -60,12 +62,31 @@ test.each([
   expect(check(stream(property, ...below(1)), tight).verdict).toBe('unknown');
 });
 
+test('a counterexample on unordered links counts once it replays on the queues, with their losses', () => {
+  const lossy = pair(periodically(to('b', 'X', 'Z', 'Y')), needsOrder, {
+    network: { order: 'fifo', loss: true },
+    properties: [invariant('p', (view: View) => !isOvertaken(view))],
+  });
+  const { verdict, scope, saturated, properties } = check(lossy, tight);
+  expect([verdict, scope?.duplication, saturated]).toEqual(['violated', false, true]);
+  const file = properties[0]?.counterexample as RunFile;
+  expect(file.decisions.map(({ decision }) => decision.type)).toEqual([
+    'fire',
+    'drop',
+    'drop',
+    'deliver',
+  ]);
+  expect(replay(lossy, file).violated).toEqual(['p']);
+  // A search of the queues that finishes keeps its shortest trace.
+  expect(check(lossy, bounded).saturated).toBeUndefined();
+});
+
 test('a premise does not carry over', () => {
   const { properties } = check(stream(invariant('p', () => true, { premise: isOvertaken })), tight);
   expect(properties).toMatchObject([{ verdict: 'unknown', exercised: false }]);
 });
 
-test('on random queues, such a proof agrees with the search of the queues', () => {
+test('on random queues, such a proof or counterexample agrees with the search of the queues', () => {
   let proofs = 0;
   for (const [at, drawn] of fc
     .sample(timerRecipes, { seed: soakSeed(127), numRuns: sized(120, 30) })
@@ -82,12 +103,16 @@ test('on random queues, such a proof agrees with the search of the queues', () =
       scope: { timeouts: 2, copies: 2 },
     };
     const system = systemOf(recipe);
-    if (!check(system, { ...options, maxStates: 12 }).saturated) continue;
+    const { saturated, verdict, properties } = check(system, { ...options, maxStates: 12 });
+    if (!saturated) continue;
     expect(
       check(system, { ...options, reduce: false, maxStates: 2000 }).verdict,
       `recipe ${at}`,
-    ).not.toBe('violated');
-    proofs++;
+    ).not.toBe(verdict === 'holds' ? 'violated' : 'holds');
+    for (const { name, counterexample } of properties)
+      if (counterexample)
+        expect(replay(system, counterexample as RunFile).violated).toContain(name);
+    if (verdict === 'holds') proofs++;
   }
   expectIfPinned(proofs).toBeGreaterThan(sized(5, 0));
 });

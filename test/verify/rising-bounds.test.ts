@@ -4,6 +4,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { assign, emit } from 'xstate';
 import { resolveConfig } from '../../src/checker/config.ts';
+import { replayWithin } from '../../src/checker/within-check.ts';
 import {
   type AnySystem,
   alwaysPossible,
@@ -21,7 +22,6 @@ import { checkSummary } from '../../src/reports/text/check-text.ts';
 import { withFuzzing } from '../../src/verify/fuzzing.ts';
 import { RisingBounds } from '../../src/verify/rising-bounds.ts';
 import { Searcher } from '../../src/verify/searcher.ts';
-import { replayWithin } from '../../src/verify/within-check.ts';
 import { normalizeRecipe, systemOf } from '../checker/random-systems.ts';
 import {
   below,

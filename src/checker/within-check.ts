@@ -1,9 +1,5 @@
 /** Tells whether an execution from elsewhere, such as a fuzzed run, is one that a check covers. */
 
-import type { CheckConfig } from '../checker/config.ts';
-import { pollBudget } from '../checker/search/budget.ts';
-import { boundOf, outOfBoundsTarget } from '../checker/search/space.ts';
-import { firstViolatedProperty } from '../checker/walks/violated-property.ts';
 import { isEqualData } from '../model/data/plain-data.ts';
 import { openImmediateChoices } from '../model/relation/choices.ts';
 import { type Decision, isActing } from '../model/relation/decision.ts';
@@ -21,6 +17,10 @@ import { isQueue } from '../model/system/network.ts';
 import type { Property } from '../model/system/property.ts';
 import { faultKindOf, type State } from '../model/system/state.ts';
 import type { View } from '../model/system/view.ts';
+import type { CheckConfig } from './config.ts';
+import { pollBudget } from './search/budget.ts';
+import { boundOf, outOfBoundsTarget } from './search/space.ts';
+import { firstViolatedProperty } from './walks/violated-property.ts';
 
 export type Replayed =
   /** The decisions that the check would take. They end at the first violation of a safety property, if there is one. */
