@@ -171,6 +171,9 @@ function resultOf(
     reduced,
     ...(isSaturated && { saturated: true }),
     ...(summary.verdict === 'unknown' && space.moves.hasLogs && { hasLogs: true }),
+    ...(summary.verdict === 'unknown' &&
+      boundsSteps(scope) &&
+      !space.moves.hasWaiting(false) && { lacksTimers: true }),
     ...(space.moves.trimmer?.hasTrimmed && { trimmedLogs: true }),
     ...(symmetry === undefined ? {} : { symmetry: symmetry.sets }),
     order: options.order,

@@ -2,6 +2,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { assign, emit } from 'xstate';
+import { measureWork } from '../../src/checker/search/budget.ts';
 import {
   type AnySystem,
   alwaysPossible,
@@ -19,6 +20,7 @@ import { RisingBounds } from '../../src/verify/rising-bounds.ts';
 import { Searcher } from '../../src/verify/searcher.ts';
 import { normalizeRecipe, systemOf } from '../checker/random-systems.ts';
 import {
+  add,
   below,
   countOf,
   countsMessages,
@@ -144,6 +146,23 @@ test('the bound on resends rises, and only where they prevent a proof', () => {
   expect(
     boundsOf(pair(resends, {}, { network: { order: 'fifo', loss: true }, properties: below(1) })),
   ).toEqual([undefined]);
+});
+
+test('a search that has seen no timer is not repeated with a bound on resends, until it has more work', () => {
+  const bounce = (target: string) => ({ on: { M: { actions: [add, ...to(target, 'M')] } } });
+  const system = pair({ context: { n: 0 }, entry: to('b', 'M'), ...bounce('b') }, bounce('a'), {
+    network: { order: 'fifo' },
+    scope: { crashes: 0 },
+    properties: below(Infinity),
+  });
+  const rising = new RisingBounds(system, new Searcher({}), { maxStates: 100 });
+  const work = measureWork();
+  check(system, { safetyOnly: true, scope: { timeouts: 0 }, maxStates: 100 });
+  const resendsAfter = (total: number) => {
+    rising.searchUpTo(total);
+    return rising.unfinished?.summary.scope?.resends;
+  };
+  expect([1.5 * work(), 1_000_000].map(resendsAfter)).toEqual([undefined, 0]);
 });
 
 test('a message from the start needs no later sender in a counterexample', () => {
