@@ -1,10 +1,21 @@
 import { expect, test } from 'vitest';
 import { assign, createMachine, emit } from 'xstate';
+import { resolveConfig } from '../../src/checker/config.ts';
+import { timedSpace } from '../../src/checker/timed/timed-space.ts';
 import { sampleExecutions } from '../../src/checker/walks/sampling.ts';
+import {
+  isTick,
+  type Step,
+  TimedGraph,
+  type TimedPath,
+} from '../../src/checker/walks/timed/graph.ts';
+import { delay, race } from '../../src/checker/walks/timed/probe.ts';
 import { defineProcess, defineSystem, type RunFile, send, type View } from '../../src/index.ts';
+import type { TimedBounds } from '../../src/model/system/timed-scope.ts';
 import { explain } from '../../src/reports/explanation/explain.ts';
 import { waitsIn } from '../../src/reports/explanation/waits.ts';
 import { story } from '../../src/reports/story/story.ts';
+import { add, pair } from './timer-systems.ts';
 
 const beat = () => send('server', { type: 'BEAT' });
 const worker = createMachine({
@@ -63,6 +74,58 @@ test.each([{ ticks: 19 }, { loss: false }])(
     expect(sampled?.sampling.walks.steps).toBeLessThan(20_000);
   },
 );
+
+/** After a tick, `a` makes an offer, which it later withdraws. The path ends with the offer. */
+function offered(scope: object) {
+  const tell = (to: string, type: string) => emit(send(to, { type }));
+  const offerer = {
+    initial: 'idle',
+    states: {
+      idle: { after: { 100: 'offering' } },
+      offering: { entry: tell('b', 'OFFER'), after: { 300: 'withdrawn' } },
+      withdrawn: { entry: tell('b', 'CANCEL') },
+    },
+  };
+  const taker = { on: { OFFER: { actions: add }, CANCEL: { actions: tell('a', 'OK') } } };
+  const config = resolveConfig(
+    pair(offerer, taker, { timing: 'timed', scope: { tickMs: 100, ...scope } }),
+    {},
+  );
+  const graph = new TimedGraph(
+    timedSpace(config.instance, config.scope, config.bounds as TimedBounds),
+    [],
+  );
+  const wanted = [isTick, ({ label }: Step) => label[0]?.type === 'fire'];
+  const path = graph.extend({ start: graph.starts[0] as number, steps: [] }, (enabled) =>
+    enabled.find(wanted.shift() ?? (() => false)),
+  );
+  return { graph, path };
+}
+
+const first = () => 0;
+const namesOf = ({ steps }: TimedPath) =>
+  steps
+    .map(({ label: [one] }) => (one?.type === 'deliver' ? one.message.type : (one?.type ?? 'tick')))
+    .join(' ');
+const racedFrom = (graph: TimedGraph, { start, steps }: TimedPath) =>
+  graph.extend({ start, steps: steps.slice(0, -1) }, race(graph, steps.at(-1) as Step, 0, first));
+
+test('a delay holds a message until the next change of its sender, whose effects overtake it in a race', () => {
+  const { graph, path } = offered({ crashes: 0, latency: '0..' });
+  const delayed = graph.extend(
+    path,
+    delay(graph, { ...path, node: 0, cost: 0, visits: 1 }, 10, first),
+  );
+  expect(namesOf(racedFrom(graph, delayed))).toBe('tick fire tick tick tick fire CANCEL OK OFFER');
+});
+
+test.each([
+  [1, 'tick fire crash restart OFFER'],
+  [0, 'tick fire OFFER'],
+])('with crashes=%i, a race takes the steps %s', (crashes, steps) => {
+  const { graph, path } = offered({ crashes });
+  expect(namesOf(racedFrom(graph, path))).toBe(steps);
+});
 
 test('an error in a walk comes with its path', () => {
   const onExpiry = () => {

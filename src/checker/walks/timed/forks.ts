@@ -1,11 +1,8 @@
 /** The paths from which later walks continue: the cheapest one to each change of a machine's state. */
-import { memoize } from '../../../model/data/memoize.ts';
 import { pickWeighted, type Random } from '../../../model/data/random-choice.ts';
-import type { NodeState } from '../../../model/node/node.ts';
-import type { SystemSpace } from '../../states/system-space.ts';
-import { isTick, type Step, spendsFault, type TimedPath } from './graph.ts';
+import { isTick, type Step, spendsFault, type TimedGraph, type TimedPath } from './graph.ts';
 
-interface Fork extends TimedPath {
+export interface Fork extends TimedPath {
   /** The index of the node whose role the last step has changed. */
   readonly node: number;
   readonly cost: number;
@@ -13,30 +10,30 @@ interface Fork extends TimedPath {
 }
 
 export class Forks {
-  readonly #space: SystemSpace;
+  readonly #graph: TimedGraph;
   /** The keys have no node names, so the election of any server is the same change. */
   readonly #byChange = new Map<string, Fork>();
-  readonly #roleOf = memoize(({ running }: NodeState) =>
-    JSON.stringify(running.map(({ state: { snapshot } }) => [snapshot.machine.id, snapshot.value])),
-  );
 
-  constructor(space: SystemSpace) {
-    this.#space = space;
+  constructor(graph: TimedGraph) {
+    this.#graph = graph;
   }
 
-  /** Returns the number of steps up to each change of role on the path. */
-  add({ start, steps }: TimedPath): readonly number[] {
+  /**
+   * Returns the number of steps up to each change of role on the path. A probe ends too soon to explore what follows a
+   * change, so it is no visit.
+   */
+  add({ start, steps }: TimedPath, by: 'walk' | 'probe'): readonly number[] {
     const lengths: number[] = [];
-    let before = this.#rolesIn(start);
+    let before = this.#graph.rolesIn(start);
     let cost = 0;
     for (const [at, step] of steps.entries()) {
       cost += costOf(step);
-      const roles = this.#rolesIn(step.target);
+      const roles = this.#graph.rolesIn(step.target);
       const node = roles.findIndex((role, index) => role !== before[index]);
       if (node < 0) continue;
       const change = `${before[node]} ${roles[node]} ${roles.toSorted()}`;
       const known = this.#byChange.get(change);
-      const visits = (known?.visits ?? 0) + 1;
+      const visits = known === undefined ? 1 : known.visits + Number(by === 'walk');
       if (known !== undefined && known.cost < cost) known.visits = visits;
       else this.#byChange.set(change, { start, steps: steps.slice(0, at + 1), node, cost, visits });
       before = roles;
@@ -52,13 +49,6 @@ export class Forks {
       weight: 1 / fork.visits,
     }));
     return pickWeighted(weighted, random)?.fork;
-  }
-
-  #rolesIn(state: number): readonly string[] {
-    const { moves } = this.#space;
-    return moves.instance.nodes.map((_, node) =>
-      this.#roleOf(moves.node(node, this.#space.value(state, node))),
-    );
   }
 }
 

@@ -1,5 +1,7 @@
 /** The timed states of the search, followed one path at a time. A path is within the bounds of the check by construction. */
+import { memoize } from '../../../model/data/memoize.ts';
 import { StateError } from '../../../model/data/state-error.ts';
+import type { NodeState } from '../../../model/node/node.ts';
 import { nodeOfDecision } from '../../../model/relation/causality.ts';
 import type { Decision } from '../../../model/relation/decision.ts';
 import type { Property } from '../../../model/system/property.ts';
@@ -35,6 +37,9 @@ export class TimedGraph {
   readonly space: SystemSpace;
   readonly starts: number[] = [];
   readonly #judges: readonly { readonly property: Property; readonly isViolated: Judge }[];
+  readonly #roleOf = memoize(({ running }: NodeState) =>
+    JSON.stringify(running.map(({ state: { snapshot } }) => [snapshot.machine.id, snapshot.value])),
+  );
 
   constructor(space: SystemSpace, properties: readonly Property[]) {
     this.space = space;
@@ -107,6 +112,14 @@ export class TimedGraph {
     );
   }
 
+  /** The role of a node consists of the states of its machines, without their contexts. */
+  rolesIn(state: number): readonly string[] {
+    const { moves } = this.space;
+    return moves.instance.nodes.map((_, node) =>
+      this.#roleOf(moves.node(node, this.space.value(state, node))),
+    );
+  }
+
   #violatedAt(target: number, source?: number): Property | undefined {
     return this.#judges.find(({ isViolated }) => isViolated(target, source))?.property;
   }
@@ -128,6 +141,9 @@ export const isTick = ({ label }: Step): boolean => label.length === 0;
 /** Whether the step uses up a fault that the scope counts. */
 export const spendsFault = ({ label }: Step): boolean =>
   label.some((decision) => 'crashAfter' in decision || faultKindOf(decision) !== undefined);
+
+export const hasCrash = ({ label }: Step): boolean =>
+  label.some((decision) => decision.type === 'crash' || 'crashAfter' in decision);
 
 /** What a decision is about, without its payload and times. The delivery and the loss of a message have one subject. */
 export function subjectOf(decision: Decision): string {
