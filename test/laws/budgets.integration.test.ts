@@ -42,24 +42,27 @@ test('what follows an unfinished search gives the verdict of the finished one, o
   );
 });
 
-test('a proof with few copies does not stand for a search with more that the budget has cut', () => {
-  const system = burst(3, 8, [
-    invariant('few', ({ inFlight }: View) => inFlight.length < 24),
-    reachable(
-      'four',
-      ({ inFlight }: View) => inFlight.filter(({ from }) => from === 'c1').length > 3,
-    ),
-  ]);
-  const verdicts = [30_000, 100_000].map((maxStates) => {
-    const { verdict, result } = verify(system, { maxStates, stages: true });
-    expect(result.properties[0]?.provedWithin).toBeUndefined();
-    return [verdict, result.properties[0]?.verdict];
-  });
-  expect(verdicts).toEqual([
-    ['unknown', 'unknown'],
-    ['violated', 'violated'],
-  ]);
-});
+test.each([false, true])(
+  'a proof with few copies does not stand for a search with more that the budget has cut, with loss=%s',
+  (loss) => {
+    const system = burst(3, 8, [
+      invariant('few', ({ inFlight }: View) => inFlight.length < 24),
+      reachable(
+        'five',
+        ({ inFlight }: View) => inFlight.filter(({ from }) => from === 'c1').length > 4,
+      ),
+    ]);
+    const verdicts = [30_000, 100_000].map((maxStates) => {
+      const { verdict, result } = verify(system, { maxStates, scope: { loss }, stages: true });
+      expect(result.properties[0]?.provedWithin).toBeUndefined();
+      return [verdict, result.properties[0]?.verdict];
+    });
+    expect(verdicts).toEqual([
+      ['unknown', 'unknown'],
+      ['violated', 'violated'],
+    ]);
+  },
+);
 
 test('a bounded proof that rests on dropped copies has their note', () => {
   const resendsAndCounts = periodically([add, emit(send('b', { type: 'M' }))]);
