@@ -1,7 +1,18 @@
 import { expect, test } from 'vitest';
 import { createMachine, emit } from 'xstate';
 import { system as groupCommit } from '../../docs/examples/group-commit.ts';
-import { defineProcess, defineSystem, mark, send, write } from '../../src/index.ts';
+import {
+  type AnySystem,
+  defineProcess,
+  defineSystem,
+  integer,
+  mark,
+  replicate,
+  send,
+  write,
+} from '../../src/index.ts';
+import { type Figure, hasValue } from '../../src/studies/benchmark/figure.ts';
+import { summaryOf } from '../../src/studies/benchmark/summary.ts';
 import { majority, numberOf, reading, rowOf, said, winnerOf } from './comparisons.ts';
 import { quorums } from './quorums.ts';
 import { singleServer } from './single-server.ts';
@@ -29,7 +40,7 @@ test('each operation of a mix has its p50 and p99 under load', () => {
     { mix: reading(95) },
   );
   expect(mix.flatMap(({ p50Ms, p99Ms }) => [p50Ms, p99Ms].map(numberOf))).toEqual([0, 0, 6, 6]);
-  expect(numberOf(underLoad?.messages)).toBe(4);
+  expect(numberOf(underLoad?.messages)).toBeCloseTo(4, 1);
 });
 
 test.each([
@@ -41,25 +52,116 @@ test.each([
   expect(crashTimers.client).toBe(kinds.length > 0);
 });
 
-test('heartbeats count under load only for the time in which requests arrive', () => {
-  const beat = [emit(send('s1', { type: 'BEAT' })), emit(write('beat', 'forced'))];
-  const machine = createMachine({
-    id: 'heart',
-    initial: 'beating',
-    states: { beating: { after: { 10: { target: 'beating', reenter: true, actions: beat } } } },
+const echo = createMachine({
+  on: { NOTE: { actions: emit(({ event }) => send(event.from, { type: 'DONE' })) } },
+});
+
+/** A request takes three messages, and a round of the timer one message and one fsync. */
+function withTimer(periodMs: number, kind: 'heartbeat' | 'flush'): AnySystem {
+  const round = [emit(send('s2', { type: 'BEAT' })), emit(write('x', 'forced'))];
+  const states = {
+    heartbeat: {
+      idle: { after: { [periodMs]: { target: 'idle', reenter: true, actions: round } } },
+    },
+    flush: {
+      idle: { on: { NOTE: 'dirty' } },
+      dirty: { after: { [periodMs]: { target: 'idle', actions: round } } },
+    },
+  }[kind];
+  const ask = emit(send(['s2', 's3'], { type: 'NOTE' }));
+  const client = createMachine({
+    initial: 'idle',
+    states: {
+      idle: { on: { PUT: { target: 'waiting', actions: ask } } },
+      waiting: { on: { DONE: { target: 'idle', actions: emit(mark('returned')) } } },
+    },
   });
-  const server = createMachine({ id: 'server', on: { GET: { actions: emit(mark('returned')) } } });
+  return defineSystem({
+    name: kind,
+    parameters: { clients: integer(1, { min: 1, max: 100 }) },
+    nodes: ({ clients }) => ({
+      s1: defineProcess({ machine: createMachine({}) }),
+      s2: defineProcess({ machine: echo }),
+      s3: defineProcess({ machine: createMachine({ initial: 'idle', states }) }),
+      ...replicate('c', clients, () =>
+        defineProcess({ machine: client, operations: [{ type: 'PUT' }] }),
+      ),
+    }),
+    benchmark: { once: false, sites: () => [['s1'], ['s2'], ['s3']] },
+  });
+}
+
+/** The interval reaches within 1 % of the truth, and the value within 15 %. */
+function expectNear(figure: Figure | undefined, truth: number): void {
+  if (!hasValue(figure)) throw new Error(figure?.reason);
+  expect(figure.low).toBeLessThanOrEqual(truth * 1.01);
+  expect(figure.high).toBeGreaterThanOrEqual(truth * 0.99);
+  expect(Math.abs(figure.value / truth - 1)).toBeLessThan(0.15);
+}
+
+const timed = { p50Ms: 20, p99Ms: 20, fsyncMs: 5, perSecond: 500 };
+
+test.each([
+  ['heartbeat', 10, []],
+  ['heartbeat', 200, []],
+  ['heartbeat', 1000, []],
+  ['flush', 50, []],
+  ['flush', 200, []],
+  ['flush', 1000, []],
+  ['heartbeat', 10, [{ fault: 'pause', node: 's2', forMs: 1500 }]],
+] as const)('a %s every %d ms has its long-run usage, with faults %j', (kind, periodMs, faults) => {
+  const { underLoad } = rowOf('a', withTimer(periodMs, kind), timed, { faults });
+  // The timer of a flush starts only after the fsync of the last one.
+  const perSecond = 1000 / (periodMs + (kind === 'flush' ? timed.fsyncMs : 0));
+  expectNear(underLoad?.messages, 3 + perSecond / timed.perSecond);
+  expectNear(underLoad?.fsyncs, perSecond / timed.perSecond);
+  expectNear(underLoad?.diskUtilisation, (perSecond * timed.fsyncMs) / 1000);
+  expect(underLoad?.fsyncs.note).toBe(faults.length > 0 ? 'without the added faults' : undefined);
+});
+
+test('a timer that is slower than the run is named beside the figures', () => {
+  const row = rowOf('a', withTimer(60_000, 'flush'), timed);
+  const lines = summaryOf([row]).filter(([label]) => /under load|disk/.test(label ?? ''));
+  expect(lines.map(([, cell]) => cell)).toEqual([
+    expect.stringMatching(/^3 \/ 0, without timers of over [78][.\d]*\ss$/),
+    expect.stringMatching(/^0\s%, without timers/),
+  ]);
+});
+
+test('the usage does not depend on the budget', () => {
+  const [quick, usual] = [true, false].map(
+    (quick) => rowOf('a', withTimer(200, 'flush'), timed, { quick }).underLoad,
+  );
+  expect(quick?.diskUtilisation).toEqual(usual?.diskUtilisation);
+});
+
+test('an overloaded server has one fsync for each request, and a disk that never rests', () => {
+  const { underLoad, isOverloaded } = rowOf('a', singleServer(), { perSecond: 1500 });
+  expect(isOverloaded).toBe(true);
+  expectNear(underLoad?.fsyncs, 1);
+  expectNear(underLoad?.diskUtilisation, 1);
+});
+
+test.each([
+  [0, undefined],
+  [500, 'overlaps requests at c, which must wait for each response'],
+])('a client that does not wait for its response, at %d requests a second', (perSecond, reason) => {
+  const client = createMachine({
+    on: {
+      PUT: { actions: emit(send('s2', { type: 'NOTE' })) },
+      DONE: { actions: emit(mark('returned')) },
+    },
+  });
   const system = defineSystem({
-    name: 'heartbeats',
+    name: 'hasty',
     nodes: () => ({
-      s1: defineProcess({ machine: server, operations: [{ type: 'GET' }] }),
-      s2: defineProcess({ machine }),
+      s1: defineProcess({ machine: createMachine({}) }),
+      s2: defineProcess({ machine: echo }),
+      c: defineProcess({ machine: client, operations: [{ type: 'PUT' }] }),
     }),
     benchmark: { sites: () => [['s1'], ['s2']] },
   });
-  const set = { p50Ms: 50, p99Ms: 50, fsyncMs: 0, perSecond: 500 };
-  const { underLoad } = rowOf('a', system, set);
-  // There are 100 heartbeats in a second, each with a message and an fsync.
-  for (const figure of [underLoad?.messages, underLoad?.fsyncs])
-    expect(numberOf(figure)).toBeCloseTo(100 / 500, 1);
+  const { mismatch, figures } = rowOf('a', system, { p50Ms: 1, p99Ms: 1, perSecond });
+  expect(mismatch).toBe(reason);
+  expect(figures.p50Ms).toMatchObject(reason ? { reason } : { value: 2 });
 });

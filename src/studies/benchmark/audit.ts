@@ -18,7 +18,9 @@ export function auditSample(asked: Testbed, sample: LoadSample): string | undefi
   const types = draws.map(({ type }) => type);
   // An overload ends a measurement before the clients have been at every site.
   const hasRegions = asked.deployment.regions.length > 1 && sample.servedPerSecond === undefined;
+  const unpaired = requests.find(({ isUnpaired }) => isUnpaired);
   return [
+    unpaired && `overlaps requests at ${unpaired.process}, which must wait for each response`,
     rateMismatch(draws, asked.deployment.perSecond),
     ...[...(asked.mix?.shares ?? [])].map(([type, share]) =>
       shareMismatch(types, type, share, type),

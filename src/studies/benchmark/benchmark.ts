@@ -25,9 +25,9 @@ import { measureOutages, noOutages, type Outages } from './measure-outages.ts';
 import { type Latency, measureRequests } from './measure-requests.ts';
 import { type Mix, withMix } from './mix.ts';
 import type { Budget } from './sample-load.ts';
-import { meanOf } from './steady-state.ts';
 import { survivedCrashes } from './survived-crashes.ts';
 import { regionOf, type Testbed } from './testbed.ts';
+import { measureUsage, noUsage, type Usage } from './usage.ts';
 
 export interface BenchmarkSettings {
   readonly deployment: Deployment;
@@ -75,10 +75,8 @@ export interface Measurement {
     readonly p99Ms: Figure;
     readonly byRegion: ByRegion;
   }[];
-  /** Per request at the requested load. `idleFsyncs` is what the same requests need one at a time. */
-  readonly underLoad?: Readonly<Record<'messages' | 'fsyncs' | 'diskUtilisation', Figure>> & {
-    readonly idleFsyncs?: Figure;
-  };
+  /** At the requested load. */
+  readonly underLoad?: Usage;
   /** Whether any timer, and whether one of a client, has fired in the runs with a crash. */
   readonly crashTimers: { readonly any: boolean; readonly client: boolean };
   /** The names of the properties that the system claims. */
@@ -274,6 +272,9 @@ function measure(
       (reason) => reason,
     ),
   );
+  const underLoad =
+    latency.placements.length > 0 &&
+    attempt(() => measureUsage(latency, faults ?? [], idleFsyncs), noUsage);
   const { violation, undecided, rerun } = verdicts;
   if (rerun) runs.verdict = fileOf(rerun());
   const measurement: Measurement = {
@@ -298,8 +299,7 @@ function measure(
       p99Ms: latency.percentile(0.99, ({ type }) => type === operation),
       byRegion: latency.byRegion(operation),
     })),
-    ...(deployment.perSecond > 0 &&
-      !testbed.isOnce && { underLoad: workUnderLoad(latency, idleFsyncs) }),
+    ...(underLoad && { underLoad }),
     crashTimers: {
       any: firedInCrash.size > 0,
       client: testbed.clients.some((client) => firedInCrash.has(client)),
@@ -324,20 +324,6 @@ const distributionOf = (sortedMs: readonly number[]): Measurement['distribution'
     percent,
     ms: quantile(sortedMs, percent / 100),
   })).filter(({ ms }) => ms < Infinity);
-
-function workUnderLoad(latency: Latency, idleFsyncs: ReadonlyMap<string, number>) {
-  const isKnown = latency.answered.every(({ type }) => idleFsyncs.has(type));
-  return {
-    messages: latency.usage(({ messages }) => messages),
-    fsyncs: latency.usage(({ fsyncs }) => fsyncs),
-    diskUtilisation: latency.usage(({ diskUtilisation }) => diskUtilisation),
-    ...(isKnown && {
-      idleFsyncs: latency.usage(({ types }) =>
-        meanOf(types.map((type) => idleFsyncs.get(type) ?? 0)),
-      ),
-    }),
-  };
-}
 
 /** A p99 needs 368 requests for its interval. The rest allows for chance, and for the start of a run. */
 const requestsForP99 = 500;

@@ -1,6 +1,6 @@
 /** The points of the chart of latency against load: the requested rate, a light load, and three towards saturation. */
 import { slowRoundMs } from '../protocols/deployment.ts';
-import { type Figure, hasValue } from './figure.ts';
+import type { Figure } from './figure.ts';
 import type { Latency } from './measure-requests.ts';
 import { placeClients, rolesOf } from './place-clients.ts';
 import { maxClients } from './sample-load.ts';
@@ -40,8 +40,7 @@ export function loadCurve(
       .sort((a, b) => b.rate - a.rate);
     const served = known.find(({ servedPerSecond }) => servedPerSecond)?.servedPerSecond;
     // By the utilisation law, at the highest rate so far: group commit moves the limit as the load grows.
-    const disk = known[0]?.usage(({ diskMs }) => diskMs);
-    const diskLimit = hasValue(disk) ? 1000 / disk.value : Infinity;
+    const diskLimit = 1000 / (known[0]?.diskMs ?? 0);
     const rate =
       diskLimit < clientLimit
         ? diskLimit * shares.servers[step]

@@ -16,7 +16,6 @@ import {
 import { ascending, canBound, meanOf, replicatedQuantile } from './steady-state.ts';
 import { areCallersServers, type Testbed } from './testbed.ts';
 import type { AddedFaults, TimedRequest } from './time-requests.ts';
-import type { Usage } from './usage.ts';
 
 export const measureRequests = (testbed: Testbed, budget: Budget, faults: AddedFaults = []) =>
   figuresOf(testbed, sampleLoad(testbed, budget, faults), faults);
@@ -119,19 +118,14 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
       return run.faults.slice(last.ownFaults).every((fault) => run.inertFaults.includes(fault));
     });
   };
-  /** The mean over the seeds. */
-  const usage = (amountOf: (usage: Usage) => number): Figure => {
-    const runs = replications.map((run) => [...new Set(run.flatMap(({ usage }) => usage ?? []))]);
-    const result = estimate(
-      runs.flatMap((all) => (all.length > 0 ? meanOf(all.map(amountOf)) : [])),
-    );
-    if (mismatch !== undefined || unanswered > 0) return { reason: mismatch ?? 'no response' };
-    if (result === undefined) return { reason: 'no data' };
-    const { mean, low, high } = result;
-    return { value: mean, low: Math.max(0, low ?? mean), high: high ?? mean };
-  };
   return {
-    usage,
+    /** The time that the busiest disk spends on a request, or 0 if it is not known. */
+    diskMs:
+      mismatch === undefined && unanswered === 0
+        ? meanOf(requests.map(({ diskMs = 0 }) => diskMs))
+        : 0,
+    placements: sample.placements ?? [],
+    overload: sample.overload,
     answered,
     servedPerSecond,
     mismatch,

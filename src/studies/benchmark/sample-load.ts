@@ -38,6 +38,10 @@ export interface LoadSample {
   readonly lacksClients?: boolean;
   /** The throughput, if the backlog keeps growing. */
   readonly servedPerSecond?: number | undefined;
+  /** The added faults with which it does so. */
+  readonly overload?: AddedFaults;
+  /** The testbeds of the runs under load, or only the overloaded one. */
+  readonly placements?: readonly Testbed[];
 }
 
 export const maxClients = 100;
@@ -119,6 +123,7 @@ function underLoad(
   const perRun = isQueued ? budget.long : budget.short;
   const sample = {
     perRun,
+    placements,
     clients: callers.length,
     isDisturbed,
     isQueued,
@@ -139,6 +144,8 @@ function underLoad(
         return {
           ...sample,
           replications,
+          placements: [placed],
+          overload: faults,
           servedPerSecond: meanOf(runs.map(throughputOf)),
           lacksClients: lacksClients(placed, runs, faults, (one) => 1 / throughputOf(one)),
         };

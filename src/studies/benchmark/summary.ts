@@ -54,11 +54,17 @@ export function summaryOf(rows: readonly FigureRow[]): readonly (readonly string
     ),
     line(
       'messages / fsyncs under load',
-      ({ underLoad }) => underLoad && values('messages', underLoad.messages, underLoad.fsyncs),
+      ({ underLoad }) =>
+        underLoad &&
+        plainCell({
+          value: values('messages', underLoad.messages, underLoad.fsyncs),
+          notes: [underLoad.messages.note],
+        }),
     ),
     line(
       'busiest disk',
-      ({ underLoad }) => underLoad && values('diskUtilisation', underLoad.diskUtilisation),
+      ({ underLoad }) =>
+        underLoad && plainCell(figureCell(underLoad.diskUtilisation, 'diskUtilisation')),
     ),
     line('crash outage', ({ isOnce, figures }) => !isOnce && wait(figures.crashOutageMs)),
     line('crash settled', ({ isOnce, figures }) => isOnce && wait(figures.crashSettledMs)),

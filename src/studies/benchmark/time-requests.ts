@@ -30,7 +30,7 @@ import {
   type Testbed,
   traced,
 } from './testbed.ts';
-import { type Usage, UsageMeter } from './usage.ts';
+import { type Reading, UsageMeter } from './usage-meter.ts';
 
 /** A preset, or a schedule whose times count from the end of the warm-up. */
 export type AddedFaults = string | Schedule;
@@ -46,8 +46,12 @@ export interface TimedRequest extends Response {
   readonly draw: string;
   /** The time since the previous arrival, if there is one. */
   readonly gapMs: number | undefined;
-  /** That of its whole run, if that has many requests under load. */
-  readonly usage?: Usage | undefined;
+  /** Its caller began another request meanwhile, and gave more responses than can be paired with them. */
+  readonly isUnpaired?: boolean;
+  /** What its run had used at its response, if that run has many requests. */
+  readonly reading?: Reading;
+  /** The time per request of the busiest disk in its whole run, if that has many requests under load. */
+  readonly diskMs?: number;
   /** The number of the faults of its run that belong to the deployment. They precede the added ones. */
   readonly ownFaults: number;
   /** Repeats the request's run with a trace, up to this time. */
@@ -93,6 +97,7 @@ export function timeRequests(
     callers.map((caller) => [caller, requests.filter(({ process }) => process === caller)]),
   );
   const open = new Map<string, (typeof requests)[number]>();
+  const displaced = new Map<string, (typeof requests)[number]>();
   const log = new RequestLog(0);
   const meter = new UsageMeter(testbed, readyMs);
   let answered = 0;
@@ -111,15 +116,20 @@ export function timeRequests(
       const [next] = queue;
       if (log.started > started && next !== undefined && next.arrivalUs <= toMicroseconds(atMs)) {
         queue.shift();
+        const previous = open.get(key);
+        if (previous) displaced.set(key, previous);
         open.set(key, next);
         next.isStarted = true;
         if (isLoaded) next.clientWaitMs = atMs - next.arrivalUs / 1000;
       }
       const request = open.get(key);
+      if (request === undefined && ['returned', 'failed'].includes(effect.name))
+        Object.assign(displaced.get(key) ?? {}, { isUnpaired: true });
       if (response === undefined || request === undefined) return;
       open.delete(key);
       Object.assign(request, response, {
         ms: toMicroseconds(request.clientWaitMs + response.ms) / 1000,
+        reading: meter.read(),
       });
       // Nodes outside the quorum still work for the last requests, which counts under load.
       if (!request.isWarmUp && ++answered === count)
@@ -132,11 +142,8 @@ export function timeRequests(
   // Without load, no request is made behind one that gets no response.
   const made = requests.filter(({ isWarmUp, isStarted }) => !isWarmUp && (isLoaded || isStarted));
   if (!isLoaded) return made;
-  const usage = meter.usage(
-    made.map(({ type }) => type),
-    (arrivalsMs.at(-1) ?? 0) - readyMs,
-  );
-  return made.map((request) => ({ ...request, usage }));
+  const diskMs = Math.max(0, ...meter.read().diskMs.values()) / made.length;
+  return made.map((request) => ({ ...request, diskMs }));
 }
 
 function timeSeparately(

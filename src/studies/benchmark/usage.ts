@@ -1,79 +1,134 @@
-/** What the requests of a run under load use: messages between sites, fsyncs, and the time of the busiest disk. */
-import { nodeOfAddress } from '../../model/machine/effects.ts';
-import type { Executed } from '../../model/node/node.ts';
-import { Timeline } from '../../simulator/kernel/timeline.ts';
-import { hostsOf, type Testbed } from './testbed.ts';
+/** What requests use under load, by the batch means of one long run (Law, Simulation Modeling and Analysis, chapter 9). */
+import { estimate } from '../../statistics/estimate.ts';
+import type { Figure } from './figure.ts';
+import { lastingSchedules } from './lasting-faults.ts';
+import type { Latency } from './measure-requests.ts';
+import { hasFaults } from './sample-load.ts';
+import { meanOf } from './steady-state.ts';
+import { readyMsOf, type Testbed } from './testbed.ts';
+import { type AddedFaults, type TimedRequest, timeRequests } from './time-requests.ts';
+import type { Reading } from './usage-meter.ts';
 
-export interface Usage {
-  /** Per request, with heartbeats and retransmissions. */
-  readonly messages: number;
-  readonly fsyncs: number;
-  /** The share of the time in which the busiest disk writes. */
-  readonly diskUtilisation: number;
-  /** The time that this disk spends on a request. */
-  readonly diskMs: number;
-  /** The types of all requests of the run. */
-  readonly types: readonly string[];
+/** Per request, with heartbeats and retransmissions. `idleFsyncs` is what the same requests need one at a time. */
+export type Usage = Readonly<Record<'messages' | 'fsyncs' | 'diskUtilisation', Figure>> & {
+  readonly idleFsyncs?: Figure;
+};
+
+/** The runs for latency can be shorter than a timer. This one is the same with every budget. */
+const longRun = { seconds: 10, minRequests: 1000, maxRequests: 5000, batches: 10 };
+
+/** Consecutive responses, and the readings before the first and at the last. */
+interface Batch {
+  readonly responses: readonly TimedRequest[];
+  readonly from: Reading;
+  readonly to: Reading;
 }
 
-/** The timeline of a run, which sees each fsync with its duration. It counts from `fromMs` on. */
-export class UsageMeter extends Timeline {
-  readonly #fromUs: number;
-  /** The length of the pause that ends the warm-up. */
-  readonly #pauseUs: number;
-  readonly #hosts: ReadonlyMap<string, number>;
-  readonly #disks = new Map<number, { firstUs: number; lastUs: number; busyUs: number }>();
-  readonly #inPause = { messages: 0, fsyncs: 0 };
-  readonly #inRun = { messages: 0, fsyncs: 0 };
-  #lastUs = 0;
+export const noUsage = (reason: string): Usage => ({
+  messages: { reason },
+  fsyncs: { reason },
+  diskUtilisation: { reason },
+});
 
-  constructor(testbed: Testbed, fromMs: number) {
-    super();
-    this.#fromUs = 1000 * fromMs;
-    this.#pauseUs = 1000 * testbed.detectionMs;
-    this.#hosts = new Map(hostsOf(testbed).flatMap((host, at) => host.map((node) => [node, at])));
-  }
-
-  override writeEnd(node: number, durationUs: number): number {
-    const lastUs = super.writeEnd(node, durationUs);
-    this.#count('fsyncs');
-    if (this.now < this.#fromUs) return lastUs;
-    const { firstUs = this.now, busyUs = 0 } = this.#disks.get(node) ?? {};
-    this.#disks.set(node, { firstUs, lastUs, busyUs: busyUs + durationUs });
-    return lastUs;
-  }
-
-  observe(effect: Executed): void {
-    if (effect.type !== 'send') return;
-    const { from, to } = effect.envelope;
-    if (this.#hosts.get(nodeOfAddress(from)) !== this.#hosts.get(nodeOfAddress(to)))
-      this.#count('messages');
-  }
-
-  #count(name: 'messages' | 'fsyncs'): void {
-    if (this.now >= this.#fromUs) this.#inRun[name]++;
-    else if (this.now >= this.#fromUs - this.#pauseUs) this.#inPause[name]++;
-    this.#lastUs = this.now;
-  }
-
-  /** `spanMs` is the time in which the requests have arrived. A disk with a backlog works for longer. */
-  usage(types: readonly string[], spanMs: number): Usage {
-    const shares = [...this.#disks.values()].map(
-      ({ firstUs, lastUs, busyUs }) => busyUs / Math.max(1000 * spanMs, lastUs - firstUs),
+/** `idleFsyncs` has those of each type of request. */
+export function measureUsage(
+  { placements, overload, servedPerSecond, mismatch, unanswered }: Latency,
+  faults: AddedFaults,
+  idleFsyncs: ReadonlyMap<string, number>,
+): Usage {
+  if (mismatch !== undefined || unanswered > 0) return noUsage(mismatch ?? 'no response');
+  const [first] = placements as [Testbed];
+  const { perSecond } = first.deployment;
+  const wanted = longRun.seconds * (servedPerSecond ?? perSecond);
+  const count = Math.round(Math.min(Math.max(wanted, longRun.minRequests), longRun.maxRequests));
+  // The cost of a transient fault would be spread over however many requests the run has.
+  const lasting = overload ?? lastingSchedules(first, faults, (1000 * count) / perSecond)[0] ?? [];
+  const runs = placements.map((placed) =>
+    batchesOf(placed, timeRequests(placed, count, placed.seeds[0] ?? 1, lasting), !overload),
+  );
+  if (runs.some((run) => run.length === 0)) return noUsage('no response');
+  const note = [
+    hasFaults(faults) && `${hasFaults(lasting) ? 'with the lasting' : 'without the added'} faults`,
+    runs.map(unseenTimersOf).find(Boolean),
+  ]
+    .filter(Boolean)
+    .join(', ');
+  const figure = (valuesOf: (run: readonly Batch[]) => readonly number[], max = Infinity) => {
+    const values = runs.map(valuesOf);
+    const means = (values[0] ?? []).map((_, at) => meanOf(values.map((run) => run[at] ?? 0)));
+    const { mean = 0, low, high } = estimate(means) ?? {};
+    const [value = 0, ...bounds] = [mean, low, high].map((one) =>
+      Math.min(Math.max(0, one ?? mean), max),
     );
-    // Heartbeats go on after the last arrival, so they are deducted at their rate in the pause. The pause can
-    // include the end of a slow request, which a long backlog must not multiply, so it counts at most once.
-    const tailUs = Math.max(0, this.#lastUs - this.#fromUs - 1000 * spanMs);
-    const pauses = Math.min(1, tailUs / this.#pauseUs);
-    const perRequest = (name: 'messages' | 'fsyncs'): number =>
-      Math.max(0, this.#inRun[name] - pauses * this.#inPause[name]) / types.length;
-    return {
-      messages: perRequest('messages'),
-      fsyncs: perRequest('fsyncs'),
-      diskUtilisation: Math.max(0, ...shares),
-      diskMs:
-        Math.max(0, ...[...this.#disks.values()].map(({ busyUs }) => busyUs)) / 1000 / types.length,
-      types,
-    };
-  }
+    return { value, low: bounds[0] ?? value, high: bounds[1] ?? value, ...(note && { note }) };
+  };
+  const perRequest = (amountOf: (batch: Batch) => number) =>
+    figure((run) => ratiosOf(run, amountOf, ({ responses }) => responses.length));
+  const isIdleKnown = runs
+    .flat()
+    .every(({ responses }) => responses.every(({ type }) => idleFsyncs.has(type)));
+  return {
+    messages: perRequest(({ from, to }) => to.messages - from.messages),
+    fsyncs: perRequest(({ from, to }) => to.fsyncs - from.fsyncs),
+    diskUtilisation: figure(busiestDiskOf, 1),
+    ...(isIdleKnown && {
+      idleFsyncs: perRequest(({ responses }) =>
+        responses.reduce((sum, { type }) => sum + (idleFsyncs.get(type) ?? 0), 0),
+      ),
+    }),
+  };
+}
+
+/**
+ * None if a request has no response. A steady run loses its first and last tenth, in which it fills and drains. An
+ * overloaded one counts whole, since some of a request's work can be done long before its response.
+ */
+function batchesOf(testbed: Testbed, run: readonly TimedRequest[], isSteady: boolean): Batch[] {
+  if (run.length === 0 || run.some(({ reading }) => reading === undefined)) return [];
+  const responses = run.toSorted((a, b) => a.endMs - b.endMs);
+  const atMs = readyMsOf(testbed);
+  const start: Reading = { atMs, messages: 0, fsyncs: 0, diskMs: new Map(), oldestTimerMs: atMs };
+  const margin = isSteady ? run.length / 10 : 0;
+  const cutAt = (batch: number): number =>
+    Math.round(margin + ((run.length - 2 * margin) * batch) / longRun.batches);
+  const readingAt = (batch: number): Reading => responses[cutAt(batch) - 1]?.reading ?? start;
+  return Array.from({ length: longRun.batches }, (_, batch) => ({
+    responses: responses.slice(cutAt(batch), cutAt(batch + 1)),
+    from: readingAt(batch),
+    to: readingAt(batch + 1),
+  }));
+}
+
+/** A value for each batch. Their mean is the ratio of the totals, and their variance is that of the ratio estimator. */
+function ratiosOf(
+  run: readonly Batch[],
+  amountOf: (batch: Batch) => number,
+  sizeOf: (batch: Batch) => number,
+): readonly number[] {
+  const size = meanOf(run.map(sizeOf)) || Infinity;
+  const ratio = meanOf(run.map(amountOf)) / size;
+  return run.map((batch) => ratio + (amountOf(batch) - ratio * sizeOf(batch)) / size);
+}
+
+const durationMsOf = ({ from, to }: Batch): number => to.atMs - from.atMs;
+
+const busiestDiskOf = (run: readonly Batch[]): readonly number[] =>
+  [...(run.at(-1)?.to.diskMs.keys() ?? [])]
+    .map((disk) =>
+      ratiosOf(
+        run,
+        ({ from, to }) => (to.diskMs.get(disk) ?? 0) - (from.diskMs.get(disk) ?? 0),
+        durationMsOf,
+      ),
+    )
+    .reduce(
+      (a, b) => (meanOf(b) > meanOf(a) ? b : a),
+      run.map(() => 0),
+    );
+
+/** A timer that runs throughout the batches may cause work that they lack, so their length is named. */
+function unseenTimersOf(run: readonly Batch[]): string | false {
+  const [{ from }, { to }] = [run[0] as Batch, run.at(-1) as Batch];
+  const seconds = Number(((to.atMs - from.atMs) / 1000).toPrecision(2));
+  return to.oldestTimerMs <= from.atMs && `without timers of over ${seconds}\u00a0s`;
 }
