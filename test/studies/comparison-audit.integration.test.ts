@@ -6,6 +6,7 @@ import { withMix } from '../../src/studies/benchmark/mix.ts';
 import { placeClients } from '../../src/studies/benchmark/place-clients.ts';
 import { sampleLoad } from '../../src/studies/benchmark/sample-load.ts';
 import { optionsOf, type Testbed } from '../../src/studies/benchmark/testbed.ts';
+import { measureUsage } from '../../src/studies/benchmark/usage.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
 import { seedsOf } from '../../src/studies/run-until.ts';
 import { majority, reading, roles, rowOf, west, winnerOf } from './comparisons.ts';
@@ -51,12 +52,13 @@ describe('the audit', () => {
     ],
   ])('withholds the figures and the winner after %s', (_, plant, reason) => {
     const asked = testbedOf([['PUT'], ['GET']]);
-    const { percentile, aborts, usage, mismatch = '' } = audited(asked, plant(asked));
+    const latency = audited(asked, plant(asked));
+    const { percentile, aborts, mismatch = '' } = latency;
     for (const figure of [
       percentile(0.5),
       percentile(0.99),
       aborts(),
-      usage(({ fsyncs }) => fsyncs),
+      measureUsage(latency, [], new Map()).fsyncs,
     ])
       expect(figure).toEqual({ reason: expect.stringMatching(reason) });
     const row = rowOf('a', quorums(majority));

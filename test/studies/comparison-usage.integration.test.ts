@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { createMachine, emit } from 'xstate';
 import { system as groupCommit } from '../../docs/examples/group-commit.ts';
 import {
@@ -8,6 +8,7 @@ import {
   integer,
   mark,
   replicate,
+  type Schedule,
   send,
   write,
 } from '../../src/index.ts';
@@ -15,6 +16,7 @@ import { type Figure, hasValue } from '../../src/studies/benchmark/figure.ts';
 import { summaryOf } from '../../src/studies/benchmark/summary.ts';
 import { majority, numberOf, reading, rowOf, said, winnerOf } from './comparisons.ts';
 import { quorums } from './quorums.ts';
+import { type Replicated, replicated } from './replicated.ts';
 import { singleServer } from './single-server.ts';
 
 test('a disk follows the utilisation law up to its limit, and only group commit shares fsyncs', () => {
@@ -53,6 +55,7 @@ test.each([
 });
 
 const echo = createMachine({
+  types: {} as { events: { type: 'NOTE'; from: string } },
   on: { NOTE: { actions: emit(({ event }) => send(event.from, { type: 'DONE' })) } },
 });
 
@@ -116,16 +119,72 @@ test.each([
   expectNear(underLoad?.messages, 3 + perSecond / timed.perSecond);
   expectNear(underLoad?.fsyncs, perSecond / timed.perSecond);
   expectNear(underLoad?.diskUtilisation, (perSecond * timed.fsyncMs) / 1000);
-  expect(underLoad?.fsyncs.note).toBe(faults.length > 0 ? 'without the added faults' : undefined);
+  expect(underLoad?.fsyncs.note?.includes('without the added faults')).toBe(faults.length > 0);
 });
 
-test('a timer that is slower than the run is named beside the figures', () => {
+test('the window stands beside the figures, since a timer can be slower', () => {
   const row = rowOf('a', withTimer(60_000, 'flush'), timed);
-  const lines = summaryOf([row]).filter(([label]) => /under load|disk/.test(label ?? ''));
+  const lines = summaryOf([row]).filter(([label]) => /under load|disk|measured/.test(label ?? ''));
   expect(lines.map(([, cell]) => cell)).toEqual([
-    expect.stringMatching(/^3 \/ 0, without timers of over [78][.\d]*\ss$/),
-    expect.stringMatching(/^0\s%, without timers/),
+    '3 / 0',
+    '0\u00a0%',
+    expect.stringMatching(/^3\.\d to (9\.\d|10)\ss into the load$/),
   ]);
+});
+
+test('work that each request defers by a timer counts', () => {
+  const set = { p50Ms: 1, p99Ms: 1, perSecond: 100 };
+  const { underLoad } = rowOf('a', replicated({ expiryMs: 5000 }), set);
+  expectNear(underLoad?.fsyncs, 3);
+});
+
+test('requests that are still in flight count, however many they are', () => {
+  const set = { p50Ms: 40, p99Ms: 40, fsyncMs: 0, perSecond: 20_000 };
+  expectNear(rowOf('a', replicated({}), set).underLoad?.messages, 3);
+});
+
+describe('the system that shares fsyncs', () => {
+  const set = { p50Ms: 1, p99Ms: 1, perSecond: 300 };
+  const sentence = (options: Replicated, more = {}, faults: Schedule = []): string =>
+    said(
+      'Fsyncs',
+      rowOf('a', replicated(options), { ...set, ...more }, { faults }),
+      rowOf('plain', singleServer(), set),
+    );
+
+  test.each<[string, Schedule]>([
+    ['a crashed backup', [{ fault: 'crash', node: 's3' }]],
+    ['a backup that falls behind', [{ fault: 'slow-disk', node: 's3', factor: 10 }]],
+    ['lost copies', [{ fault: 'loss', probability: 0.5, links: [['c', 's3']] }]],
+  ])('is not one with %s', (_, faults) => {
+    expect(sentence({}, {}, faults)).toBe('');
+  });
+
+  test('is not one that defers them beyond a short run', () => {
+    expect(sentence({ expiryMs: 400 }, { fsyncMs: 0.01, perSecond: 20_000 })).toBe('');
+  });
+
+  test('can be one that flushes on a timer', () => {
+    const flushing = rowOf('flushing', withTimer(50, 'flush'), set);
+    expect(said('Fsyncs', flushing, rowOf('plain', singleServer(), set))).toMatch(
+      /^Only flushing .*against 1 for one alone/,
+    );
+    expect(said('Fsyncs', flushing, rowOf('grouped', groupCommit, set))).toBe('');
+  });
+});
+
+test.each([
+  ['silent', /^in a run of 5,000 requests, 5\d\s% get no response$/],
+  ['failed', /^in a run of 5,000 requests, 5\d\s% abort$/],
+] as const)('a system that is %s once its log is full does not win', (whenFull, reason) => {
+  const set = { p50Ms: 1, p99Ms: 1, fsyncMs: 0, perSecond: 500 };
+  const [full, slow] = [
+    rowOf('full', replicated({ whenFull }), set),
+    rowOf('slow', replicated({}), { ...set, fsyncMs: 1 }),
+  ];
+  expect(full.underLoad?.failure).toMatch(reason);
+  expect(winnerOf(full, slow)).toBeUndefined();
+  expect(said('Ranking', full, slow)).toMatch(/^full is not ranked: in a run/);
 });
 
 test('the usage does not depend on the budget', () => {
@@ -144,7 +203,7 @@ test('an overloaded server has one fsync for each request, and a disk that never
 
 test.each([
   [0, undefined],
-  [500, 'overlaps requests at c, which must wait for each response'],
+  [500, 'overlaps requests at c, which must wait for each response or mark each with its own call'],
 ])('a client that does not wait for its response, at %d requests a second', (perSecond, reason) => {
   const client = createMachine({
     on: {
@@ -161,7 +220,8 @@ test.each([
     }),
     benchmark: { sites: () => [['s1'], ['s2']] },
   });
-  const { mismatch, figures } = rowOf('a', system, { p50Ms: 1, p99Ms: 1, perSecond });
+  const { mismatch, figures, unanswered } = rowOf('a', system, { p50Ms: 1, p99Ms: 1, perSecond });
+  expect(unanswered).toBe(0);
   expect(mismatch).toBe(reason);
   expect(figures.p50Ms).toMatchObject(reason ? { reason } : { value: 2 });
 });

@@ -13,6 +13,8 @@ import {
   type MeasuredRow,
 } from './columns.ts';
 import { hasValue } from './figure.ts';
+import { clearLead } from './steady-state.ts';
+import type { Usage } from './usage.ts';
 
 export interface Advice {
   readonly topic: string;
@@ -103,27 +105,19 @@ export function adviceOf({ rows }: BenchmarkData): readonly Advice[] {
   ];
 }
 
-/** Names the systems that need clearly fewer fsyncs under load, if all others that write need as many as when idle. */
+/** Names the systems that share fsyncs, if it is known that the others do not, although some of them write. */
 function sharedFsyncsOf(rows: readonly MeasuredRow[]): readonly string[] {
-  const writing = rows.flatMap((row) => {
-    const { fsyncs, idleFsyncs } = row.underLoad ?? {};
-    if (!hasValue(fsyncs) || !hasValue(idleFsyncs) || idleFsyncs.value <= 0) return [];
-    const [loaded, idle] = [fsyncs, idleFsyncs].map((one) => figureCell(one, 'fsyncs').value);
-    return {
-      ...row,
-      ratio: fsyncs.value / idleFsyncs.value,
-      text: `${loaded} per request, against ${idle} when idle`,
-    };
+  const sharing = rows.filter(({ underLoad }) => underLoad?.sharesFsyncs);
+  const others = rows.filter((row) => !sharing.includes(row)).map(({ underLoad }) => underLoad);
+  if (sharing.length === 0 || others.some((usage) => usage?.sharesFsyncs !== false)) return [];
+  if (!others.some((usage) => usage?.singleFsyncs)) return [];
+  const texts = sharing.map(({ underLoad }) => {
+    const { fsyncs, singleFsyncs = 0 } = underLoad as Usage;
+    return `${figureCell(fsyncs, 'fsyncs').value} per request, against ${Number(singleFsyncs.toFixed(2))} for one alone`;
   });
-  const most = Math.max(...writing.map(({ ratio }) => Math.min(1, ratio)));
-  const sharing = writing.filter(({ ratio }) => clearLead * ratio < most);
-  if (sharing.length === 0) return [];
-  const texts = sharing.map(({ text }) => text).join('; ');
-  return clearLead * most < 1
-    ? []
-    : [
-        `Only ${namesOf(sharing)} ${sharing.length > 1 ? 'share or skip' : 'shares or skips'} fsyncs under load: ${texts}.`,
-      ];
+  return [
+    `Only ${namesOf(sharing)} ${sharing.length > 1 ? 'share or skip' : 'shares or skips'} fsyncs under load: ${texts.join('; ')}.`,
+  ];
 }
 
 function hangsOf({ hangs = [] }: BenchmarkRow): readonly string[] {
@@ -143,7 +137,7 @@ function whyUnranked(row: BenchmarkRow): string | undefined {
   if (row.isOverloaded) return 'it is overloaded';
   if (row.unanswered > 0)
     return `${row.unanswered} of its ${row.requests} requests get no response`;
-  return undefined;
+  return row.underLoad?.failure;
 }
 
 /** A wait without an end has no rank, but it matters more than any. Its note says in which runs. */
@@ -184,8 +178,6 @@ function whyLatencyIsUnranked(rows: readonly MeasuredRow[]): string | undefined 
   return undefined;
 }
 
-/** Intervals of equal systems sometimes miss each other narrowly, so a winner must lead by this factor too. */
-const clearLead = 1.05;
 /** A wait of up to this many median latencies is that of an ordinary request. */
 const maskedLatencies = 3;
 

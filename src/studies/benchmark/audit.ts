@@ -20,7 +20,8 @@ export function auditSample(asked: Testbed, sample: LoadSample): string | undefi
   const hasRegions = asked.deployment.regions.length > 1 && sample.servedPerSecond === undefined;
   const unpaired = requests.find(({ isUnpaired }) => isUnpaired);
   return [
-    unpaired && `overlaps requests at ${unpaired.process}, which must wait for each response`,
+    unpaired &&
+      `overlaps requests at ${unpaired.process}, which must wait for each response or mark each with its own call`,
     rateMismatch(draws, asked.deployment.perSecond),
     ...[...(asked.mix?.shares ?? [])].map(([type, share]) =>
       shareMismatch(types, type, share, type),

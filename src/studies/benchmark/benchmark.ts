@@ -15,7 +15,7 @@ import type { Deployment } from '../protocols/deployment.ts';
 import type { Values } from '../protocols/placement.ts';
 import { seedsOf } from '../run-until.ts';
 import { type Caveat, caveatsOf, clientTimersOf } from './caveats.ts';
-import { measureWork } from './count-work.ts';
+import { measureWork, singleFsyncsOf } from './count-work.ts';
 import { deploy, type Requests } from './deploy.ts';
 import { deployedParameters } from './deployed-parameters.ts';
 import { type Figure, hasValue, type Shown, violatedIn } from './figure.ts';
@@ -235,7 +235,6 @@ function measure(
       shown[name],
       ['p50Ms', 'p99Ms', 'abortRate'].includes(name) ? mixed : testbed,
     );
-  const idleFsyncs = new Map([[main.name, work.fsyncs]]);
   const otherOperations = others.map(({ name: operation, obstacle, testbed: other }) => {
     const none = (reason: string): Measurement['otherOperations'][number] => ({
       operation,
@@ -248,7 +247,6 @@ function measure(
     return attempt(() => {
       const cost = measureWork(verdicts.judging(other, `${operation} messages`), 1);
       const run = cost.work.run();
-      idleFsyncs.set(operation, cost.work.fsyncs);
       const timed = requestsAt(other, `${operation} p50Ms`, 0, sizes.point);
       const cell = (name: FigureName, shown: Shown) => record(`${operation} ${name}`, shown, other);
       return {
@@ -274,7 +272,7 @@ function measure(
   );
   const underLoad =
     latency.placements.length > 0 &&
-    attempt(() => measureUsage(latency, faults ?? [], idleFsyncs), noUsage);
+    attempt(() => measureUsage(latency, faults ?? [], singleFsyncsOf([main, ...others])), noUsage);
   const { violation, undecided, rerun } = verdicts;
   if (rerun) runs.verdict = fileOf(rerun());
   const measurement: Measurement = {

@@ -29,7 +29,10 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
   const requests = replications.flat();
   const answered = requests.filter(({ ms }) => ms < Infinity).sort((a, b) => a.endMs - b.endMs);
   const aborted = answered.filter(({ isAborted }) => isAborted);
-  const unanswered = requests.length - answered.length;
+  // The responses to overlapping requests cannot be paired with them, but are not missing.
+  const unanswered = requests.some(({ isUnpaired }) => isUnpaired)
+    ? 0
+    : requests.length - answered.length;
   const silence =
     requests.length === 0
       ? 'the warm-up gets no response'
@@ -89,7 +92,7 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
       answered.find(({ ms }) => low <= ms && ms <= high),
     );
   };
-  const aborts = (): Shown => {
+  const abortRate = (): Figure => {
     if (answered.length === 0) return { reason: silence };
     if (mismatch !== undefined) return { reason: mismatch };
     const { share, low, high } = proportionEstimate(aborted.length, requests.length);
@@ -98,15 +101,16 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
         .filter((run) => run.length > 0)
         .map((run) => meanOf(run.map(({ isAborted }) => Number(isAborted)))),
     );
-    return shown(
-      {
-        value: share,
-        low: Math.max(0, Math.min(low, between?.low ?? low)),
-        high: Math.min(1, Math.max(high, between?.high ?? high)),
-        ...(unanswered > 0 && { note: silence }),
-      },
-      aborted[0],
-    );
+    return {
+      value: share,
+      low: Math.max(0, Math.min(low, between?.low ?? low)),
+      high: Math.min(1, Math.max(high, between?.high ?? high)),
+      ...(unanswered > 0 && { note: silence }),
+    };
+  };
+  const aborts = (): Shown => {
+    const figure = abortRate();
+    return hasValue(figure) ? shown(figure, aborted[0]) : figure;
   };
   /** Whether no added fault has touched anything before the last response of its run. */
   const areFaultsInert = (): boolean => {
@@ -135,6 +139,7 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
     areFaultsInert,
     percentile,
     shownPercentile,
+    abortRate,
     aborts,
     byRegion: (type?: string) =>
       (regions.length > 1 ? origins : [])

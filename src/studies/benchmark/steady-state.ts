@@ -97,3 +97,6 @@ export function isOverloaded(runs: Replications, perSecond: number): boolean {
     ([0, 1] as const).every((half) => meanOf(growths.map((growth) => growth[half])) > 0.5)
   );
 }
+
+/** Intervals of equal systems sometimes miss each other narrowly, so a difference must reach this factor too. */
+export const clearLead = 1.05;

@@ -54,18 +54,15 @@ export function summaryOf(rows: readonly FigureRow[]): readonly (readonly string
     ),
     line(
       'messages / fsyncs under load',
-      ({ underLoad }) =>
-        underLoad &&
-        plainCell({
-          value: values('messages', underLoad.messages, underLoad.fsyncs),
-          notes: [underLoad.messages.note],
-        }),
+      ({ underLoad }) => underLoad && values('messages', underLoad.messages, underLoad.fsyncs),
     ),
     line(
       'busiest disk',
       ({ underLoad }) =>
-        underLoad && plainCell(figureCell(underLoad.diskUtilisation, 'diskUtilisation')),
+        hasValue(underLoad?.diskUtilisation) &&
+        plainCell({ ...figureCell(underLoad.diskUtilisation, 'diskUtilisation'), notes: [] }),
     ),
+    line('both measured', ({ underLoad }) => underLoad?.messages.note),
     line('crash outage', ({ isOnce, figures }) => !isOnce && wait(figures.crashOutageMs)),
     line('crash settled', ({ isOnce, figures }) => isOnce && wait(figures.crashSettledMs)),
     line('crashes survived', whole('survivedCrashes')),

@@ -72,6 +72,9 @@ export function readyMsOf(testbed: Testbed): number {
 export const patienceMsOf = ({ deployment, detectionMs }: Testbed): number =>
   (2 * deployment.nodes + 6) * Math.max(detectionMs, deployment.timeoutMs);
 
+/** How long work is awaited that a timer defers beyond a response. */
+export const deferralMsOf = ({ detectionMs }: Testbed): number => 2 * detectionMs;
+
 /** The groups of nodes between which messages take time, can be lost and are counted. */
 export const hostsOf = ({ sites, clients, clientSites }: Testbed): Sites =>
   (sites.length > 0 ? sites : [[]]).map((site, at) => [

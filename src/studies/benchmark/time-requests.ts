@@ -66,6 +66,7 @@ export function timeRequests(
   count: number,
   seed: Seed,
   faults: AddedFaults,
+  meter = new UsageMeter(testbed),
 ): readonly TimedRequest[] {
   if (testbed.isOnce) return timeSeparately(testbed, count, seed, faults);
   const { deployment, callers } = testbed;
@@ -99,7 +100,6 @@ export function timeRequests(
   const open = new Map<string, (typeof requests)[number]>();
   const displaced = new Map<string, (typeof requests)[number]>();
   const log = new RequestLog(0);
-  const meter = new UsageMeter(testbed, readyMs);
   let answered = 0;
   let doneMs = Infinity;
   let lastEventMs = Math.max(arrivalsMs.at(-1) ?? 0, ...(options.faults ?? []).map(endMsOf));
@@ -131,9 +131,7 @@ export function timeRequests(
         ms: toMicroseconds(request.clientWaitMs + response.ms) / 1000,
         reading: meter.read(),
       });
-      // Nodes outside the quorum still work for the last requests, which counts under load.
-      if (!request.isWarmUp && ++answered === count)
-        doneMs = atMs + (isLoaded ? windDownMs(deployment) : 0);
+      if (!request.isWarmUp && ++answered === count) doneMs = atMs + (isLoaded ? meter.drainMs : 0);
       lastEventMs = Math.max(lastEventMs, atMs);
     },
     (atMs) => atMs >= doneMs || atMs > lastEventMs + patienceMsOf(testbed),

@@ -1,25 +1,31 @@
 /** What requests use under load, by the batch means of one long run (Law, Simulation Modeling and Analysis, chapter 9). */
-import { estimate } from '../../statistics/estimate.ts';
-import type { Figure } from './figure.ts';
+import { formatCount } from '../../reports/page/cells.ts';
+import { estimate, proportionEstimate } from '../../statistics/estimate.ts';
+import { type Figure, hasValue } from './figure.ts';
 import { lastingSchedules } from './lasting-faults.ts';
 import type { Latency } from './measure-requests.ts';
 import { hasFaults } from './sample-load.ts';
-import { meanOf } from './steady-state.ts';
-import { readyMsOf, type Testbed } from './testbed.ts';
+import { clearLead, meanOf } from './steady-state.ts';
+import { deferralMsOf, readyMsOf, type Testbed } from './testbed.ts';
 import { type AddedFaults, type TimedRequest, timeRequests } from './time-requests.ts';
-import type { Reading } from './usage-meter.ts';
+import { type Reading, UsageMeter } from './usage-meter.ts';
 
-/** Per request, with heartbeats and retransmissions. `idleFsyncs` is what the same requests need one at a time. */
+/** Per request, with heartbeats and retransmissions. The note of a figure has the window in which it was measured. */
 export type Usage = Readonly<Record<'messages' | 'fsyncs' | 'diskUtilisation', Figure>> & {
-  readonly idleFsyncs?: Figure;
+  /** How the system fails in this run, although it does not in the shorter ones for latency. */
+  readonly failure?: string;
+  /** The fsyncs of the same requests, each alone. */
+  readonly singleFsyncs?: number;
+  /** Absent if lost or deferred work may explain why there are fewer fsyncs. */
+  readonly sharesFsyncs?: boolean;
 };
 
 /** The runs for latency can be shorter than a timer. This one is the same with every budget. */
-const longRun = { seconds: 10, minRequests: 1000, maxRequests: 5000, batches: 10 };
+const longRun = { seconds: 20, minRequests: 1000, maxRequests: 5000, batches: 10 };
 
-/** Consecutive responses, and the readings before the first and at the last. */
+/** The readings before the first of some consecutive responses, and at the last. */
 interface Batch {
-  readonly responses: readonly TimedRequest[];
+  readonly responses: number;
   readonly from: Reading;
   readonly to: Reading;
 }
@@ -30,70 +36,126 @@ export const noUsage = (reason: string): Usage => ({
   diskUtilisation: { reason },
 });
 
-/** `idleFsyncs` has those of each type of request. */
+/** `fsyncsAlone` has those of one request of each type. */
 export function measureUsage(
-  { placements, overload, servedPerSecond, mismatch, unanswered }: Latency,
+  latency: Latency,
   faults: AddedFaults,
-  idleFsyncs: ReadonlyMap<string, number>,
+  fsyncsAlone: ReadonlyMap<string, number>,
 ): Usage {
+  const { placements, overload, servedPerSecond, mismatch, unanswered } = latency;
   if (mismatch !== undefined || unanswered > 0) return noUsage(mismatch ?? 'no response');
   const [first] = placements as [Testbed];
-  const { perSecond } = first.deployment;
+  const { perSecond, lossPercent } = first.deployment;
   const wanted = longRun.seconds * (servedPerSecond ?? perSecond);
   const count = Math.round(Math.min(Math.max(wanted, longRun.minRequests), longRun.maxRequests));
   // The cost of a transient fault would be spread over however many requests the run has.
   const lasting = overload ?? lastingSchedules(first, faults, (1000 * count) / perSecond)[0] ?? [];
-  const runs = placements.map((placed) =>
-    batchesOf(placed, timeRequests(placed, count, placed.seeds[0] ?? 1, lasting), !overload),
+  const runs = placements.map((placed) => {
+    const meter = new UsageMeter(placed, 2 * deferralMsOf(placed));
+    return { meter, requests: timeRequests(placed, count, placed.seeds[0] ?? 1, lasting, meter) };
+  });
+  const requests = runs.flatMap((run) => run.requests);
+  const withFaults = hasFaults(lasting) ? ', with the lasting faults from the start' : '';
+  const failure = failureOf(
+    requests,
+    overload || hasFaults(faults) ? undefined : latency.abortRate(),
   );
-  if (runs.some((run) => run.length === 0)) return noUsage('no response');
-  const note = [
-    hasFaults(faults) && `${hasFaults(lasting) ? 'with the lasting' : 'without the added'} faults`,
-    runs.map(unseenTimersOf).find(Boolean),
-  ]
-    .filter(Boolean)
-    .join(', ');
-  const figure = (valuesOf: (run: readonly Batch[]) => readonly number[], max = Infinity) => {
-    const values = runs.map(valuesOf);
+  if (failure) {
+    const reason = `in a run of ${formatCount(count)} requests${withFaults}, ${failure}`;
+    return { ...noUsage(reason), failure: reason };
+  }
+  const windows = runs.map((run) => batchesOf(run.requests, run.meter.start, !overload));
+  if (windows.some((batches) => batches.some(({ responses }) => responses === 0)))
+    return noUsage(`no steady state in a run of ${formatCount(count)} requests`);
+  const [from, to] = [windows[0]?.[0]?.from, windows[0]?.at(-1)?.to].map((reading) =>
+    Number((((reading?.atMs ?? 0) - readyMsOf(first)) / 1000).toPrecision(2)),
+  );
+  const note = `${from} to ${to}\u00a0s into the ${overload ? 'overload' : 'load'}${withFaults || (hasFaults(faults) ? ', without the added faults' : '')}`;
+  const figure = (valuesOf: (window: readonly Batch[]) => readonly number[], max = Infinity) => {
+    const values = windows.map(valuesOf);
     const means = (values[0] ?? []).map((_, at) => meanOf(values.map((run) => run[at] ?? 0)));
     const { mean = 0, low, high } = estimate(means) ?? {};
     const [value = 0, ...bounds] = [mean, low, high].map((one) =>
       Math.min(Math.max(0, one ?? mean), max),
     );
-    return { value, low: bounds[0] ?? value, high: bounds[1] ?? value, ...(note && { note }) };
+    return { value, low: bounds[0] ?? value, high: bounds[1] ?? value, note };
   };
-  const perRequest = (amountOf: (batch: Batch) => number) =>
-    figure((run) => ratiosOf(run, amountOf, ({ responses }) => responses.length));
-  const isIdleKnown = runs
-    .flat()
-    .every(({ responses }) => responses.every(({ type }) => idleFsyncs.has(type)));
-  return {
-    messages: perRequest(({ from, to }) => to.messages - from.messages),
-    fsyncs: perRequest(({ from, to }) => to.fsyncs - from.fsyncs),
-    diskUtilisation: figure(busiestDiskOf, 1),
-    ...(isIdleKnown && {
-      idleFsyncs: perRequest(({ responses }) =>
-        responses.reduce((sum, { type }) => sum + (idleFsyncs.get(type) ?? 0), 0),
+  const perRequest = (name: 'messages' | 'fsyncs') =>
+    figure((window) =>
+      ratiosOf(
+        window,
+        ({ from, to }) => to[name] - from[name],
+        ({ responses }) => responses,
       ),
-    }),
+    );
+  const usage = {
+    messages: perRequest('messages'),
+    fsyncs: perRequest('fsyncs'),
+    diskUtilisation: figure(busiestDiskOf, 1),
   };
+  const singleFsyncs = meanOf(requests.map(({ type }) => fsyncsAlone.get(type) ?? Number.NaN));
+  // A lost message spares at most the work of its request, but another fault can spare that of all.
+  const lostShare = onlyDelays(lasting) ? (usage.messages.value * lossPercent) / 100 : 1;
+  return { ...usage, ...sharingOf(runs, usage.fsyncs.value, singleFsyncs, lostShare) };
+}
+
+const onlyDelays = (faults: AddedFaults): boolean =>
+  typeof faults !== 'string' &&
+  faults.every(({ fault }) => ['slow', 'slow-disk', 'delay'].includes(fault));
+
+/** Deferred fsyncs are not saved, so they must be fewer both in the window and in the whole run, which must drain. */
+function sharingOf(
+  runs: readonly { readonly meter: UsageMeter; readonly requests: readonly TimedRequest[] }[],
+  fsyncs: number,
+  singleFsyncs: number,
+  lostShare: number,
+): Pick<Usage, 'singleFsyncs' | 'sharesFsyncs'> {
+  // A request alone has nothing to compare with if it gets no response, or if its fsyncs come after its run.
+  if (!(singleFsyncs > 0)) return fsyncs > 0 ? {} : { sharesFsyncs: false };
+  if (clearLead * fsyncs >= singleFsyncs) return { singleFsyncs, sharesFsyncs: false };
+  const whole = meanOf(runs.map(({ meter, requests }) => meter.read().fsyncs / requests.length));
+  const isShared =
+    clearLead * Math.max(fsyncs, whole) < singleFsyncs * (1 - lostShare) &&
+    runs.every(({ meter, requests }) =>
+      meter.isDrained(Math.max(...requests.map(({ endMs }) => endMs))),
+    );
+  return { singleFsyncs, ...(isShared && { sharesFsyncs: true }) };
+}
+
+/** `expected` is the share of aborts in shorter runs, if their conditions are the same. */
+function failureOf(
+  requests: readonly TimedRequest[],
+  expected: Figure | undefined,
+): string | undefined {
+  const percent = (count: number): string =>
+    `${Number(((100 * count) / requests.length).toPrecision(2))}\u00a0%`;
+  const unanswered = requests.filter(({ endMs }) => endMs === Infinity).length;
+  if (unanswered > 0) return `${percent(unanswered)} get no response`;
+  const aborted = requests.filter(({ isAborted }) => isAborted).length;
+  // Aborts come in bursts, so the intervals of two equal runs can miss each other.
+  return hasValue(expected) && proportionEstimate(aborted, requests.length).low > 2 * expected.high
+    ? `${percent(aborted)} abort`
+    : undefined;
 }
 
 /**
- * None if a request has no response. A steady run loses its first and last tenth, in which it fills and drains. An
- * overloaded one counts whole, since some of a request's work can be done long before its response.
+ * The window of a steady run follows the first third of its arrivals, and ends with the last. An overloaded run counts whole,
+ * since some of a request's work can be done long before its response.
  */
-function batchesOf(testbed: Testbed, run: readonly TimedRequest[], isSteady: boolean): Batch[] {
-  if (run.length === 0 || run.some(({ reading }) => reading === undefined)) return [];
+function batchesOf(run: readonly TimedRequest[], start: Reading, isSteady: boolean): Batch[] {
   const responses = run.toSorted((a, b) => a.endMs - b.endMs);
-  const atMs = readyMsOf(testbed);
-  const start: Reading = { atMs, messages: 0, fsyncs: 0, diskMs: new Map(), oldestTimerMs: atMs };
-  const margin = isSteady ? run.length / 10 : 0;
+  const answeredBefore = (nth: number): number => {
+    const { endMs, ms } = run[nth] as TimedRequest;
+    return responses.findLastIndex((response) => response.endMs <= endMs - ms) + 1;
+  };
+  const [first, last] = isSteady
+    ? [Math.max(1, answeredBefore(Math.floor(run.length / 3))), answeredBefore(run.length - 1)]
+    : [0, run.length];
   const cutAt = (batch: number): number =>
-    Math.round(margin + ((run.length - 2 * margin) * batch) / longRun.batches);
+    Math.round(first + (Math.max(0, last - first) * batch) / longRun.batches);
   const readingAt = (batch: number): Reading => responses[cutAt(batch) - 1]?.reading ?? start;
   return Array.from({ length: longRun.batches }, (_, batch) => ({
-    responses: responses.slice(cutAt(batch), cutAt(batch + 1)),
+    responses: cutAt(batch + 1) - cutAt(batch),
     from: readingAt(batch),
     to: readingAt(batch + 1),
   }));
@@ -101,34 +163,25 @@ function batchesOf(testbed: Testbed, run: readonly TimedRequest[], isSteady: boo
 
 /** A value for each batch. Their mean is the ratio of the totals, and their variance is that of the ratio estimator. */
 function ratiosOf(
-  run: readonly Batch[],
+  window: readonly Batch[],
   amountOf: (batch: Batch) => number,
   sizeOf: (batch: Batch) => number,
 ): readonly number[] {
-  const size = meanOf(run.map(sizeOf)) || Infinity;
-  const ratio = meanOf(run.map(amountOf)) / size;
-  return run.map((batch) => ratio + (amountOf(batch) - ratio * sizeOf(batch)) / size);
+  const size = meanOf(window.map(sizeOf)) || Infinity;
+  const ratio = meanOf(window.map(amountOf)) / size;
+  return window.map((batch) => ratio + (amountOf(batch) - ratio * sizeOf(batch)) / size);
 }
 
-const durationMsOf = ({ from, to }: Batch): number => to.atMs - from.atMs;
-
-const busiestDiskOf = (run: readonly Batch[]): readonly number[] =>
-  [...(run.at(-1)?.to.diskMs.keys() ?? [])]
+const busiestDiskOf = (window: readonly Batch[]): readonly number[] =>
+  [...(window.at(-1)?.to.diskMs.keys() ?? [])]
     .map((disk) =>
       ratiosOf(
-        run,
+        window,
         ({ from, to }) => (to.diskMs.get(disk) ?? 0) - (from.diskMs.get(disk) ?? 0),
-        durationMsOf,
+        ({ from, to }) => to.atMs - from.atMs,
       ),
     )
     .reduce(
       (a, b) => (meanOf(b) > meanOf(a) ? b : a),
-      run.map(() => 0),
+      window.map(() => 0),
     );
-
-/** A timer that runs throughout the batches may cause work that they lack, so their length is named. */
-function unseenTimersOf(run: readonly Batch[]): string | false {
-  const [{ from }, { to }] = [run[0] as Batch, run.at(-1) as Batch];
-  const seconds = Number(((to.atMs - from.atMs) / 1000).toPrecision(2));
-  return to.oldestTimerMs <= from.atMs && `without timers of over ${seconds}\u00a0s`;
-}

@@ -1,0 +1,70 @@
+/** A client of concurrent calls, which sends each write to a primary and a backup. Both fsync it, and the primary answers. */
+import { createMachine, emit, enqueueActions } from 'xstate';
+import { type AnySystem, defineProcess, defineSystem, mark, send, write } from '../../src/index.ts';
+
+export interface Replicated {
+  /** The backup fsyncs once more, this long after each write. */
+  readonly expiryMs?: number;
+  /** What the primary does once its log is full. */
+  readonly whenFull?: 'silent' | 'failed';
+}
+
+type Message = { type: string; from?: string; call: string };
+
+const logSize = 2400;
+
+export function replicated({ expiryMs, whenFull }: Replicated): AnySystem {
+  const client = createMachine({
+    types: {} as { events: Message },
+    on: {
+      PUT: {
+        actions: emit(({ event }) => send(['s2', 's3'], { type: 'STORE', call: event.call })),
+      },
+      DONE: { actions: emit(({ event }) => mark('returned', { call: event.call })) },
+      FULL: { actions: emit(({ event }) => mark('failed', { call: event.call })) },
+    },
+  });
+  const primary = createMachine({
+    types: {} as { events: Message; context: { length: number } },
+    context: { length: 0 },
+    on: {
+      STORE: {
+        actions: enqueueActions(({ enqueue, context: { length }, event: { from = '', call } }) => {
+          if (whenFull && length === logSize) {
+            if (whenFull === 'failed') enqueue.emit(send(from, { type: 'FULL', call }));
+            return;
+          }
+          enqueue.assign({ length: length + 1 });
+          enqueue.emit(write('x', 'forced'));
+          enqueue.emit(send(from, { type: 'DONE', call }));
+        }),
+      },
+    },
+  });
+  const backup = createMachine({
+    types: {} as { events: Message },
+    on: {
+      STORE: {
+        actions: enqueueActions(({ enqueue, event }) => {
+          enqueue.emit(write('x', 'forced'));
+          if (expiryMs)
+            enqueue.raise({ ...event, type: 'EXPIRE' }, { delay: expiryMs, id: event.call });
+        }),
+      },
+      EXPIRE: { actions: emit(write('y', 'forced')) },
+    },
+  });
+  return defineSystem({
+    name: 'replicated',
+    nodes: () => ({
+      s1: defineProcess({ machine: createMachine({}) }),
+      s2: defineProcess({ machine: primary }),
+      s3: defineProcess({ machine: backup }),
+      c: defineProcess({ machine: client, operations: [{ type: 'PUT', call: 'first' }] }),
+    }),
+    benchmark: {
+      sites: () => [['s1'], ['s2'], ['s3']],
+      operation: (nth) => ({ type: 'PUT', call: `call${nth}` }),
+    },
+  });
+}
