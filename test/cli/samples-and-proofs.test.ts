@@ -65,7 +65,7 @@ describe('a proof', () => {
   const resending = (name: string, stages: string) =>
     folder.file(
       `${name}.mjs`,
-      `import { defineProcess, defineSystem, invariant, send } from 'counterpoint';
+      `import { alwaysPossible, defineProcess, defineSystem, invariant, send } from 'counterpoint';
       import { createMachine, emit } from 'xstate';
       const sending = { entry: emit(send('b', { type: 'PING' })), after: { 10: { target: 'sending', reenter: true } } };
       export const system = defineSystem({
@@ -99,6 +99,14 @@ describe('a proof', () => {
     const out = await outputOf(`check '${resending('part', stages)}'`);
     expect(out).toMatch(/default configuration is not proved.*Stage +no loss/s);
     expect(out).not.toContain('too large');
+  });
+
+  test('of safety within the default bounds does not call them smaller', async () => {
+    const stages = `stages: [{ description: 'all', safetyOnly: true }],
+      properties: [invariant('up', ({ isUp }) => isUp('b')), alwaysPossible('back', ({ isUp }) => isUp('b'))]`;
+    const { out } = await counterpoint(['check', resending('safety', stages), '--verbose']);
+    expect(out).toMatch(/holds: all/);
+    expect(out).not.toContain('ithin smaller bounds');
   });
 });
 

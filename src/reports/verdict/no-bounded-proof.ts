@@ -16,7 +16,8 @@ export function whyNoBoundedProof(
   if (properties.every(({ kind }) => !isSafety(kind) || kind === 'reachable'))
     return `rising bounds apply only to safety properties, so bound ${value} in the machines, or use fuzz`;
   const smallest = stages.find((stage) => stage.scope?.timeouts !== undefined);
-  if (smallest === undefined) return 'rising bounds do not apply to this system with these options';
+  if (smallest === undefined)
+    return 'rising bounds prove nothing about this system with these options';
   const cause = 'even the smallest of the rising bounds is too large';
   if (smallest.growth !== undefined)
     return `${cause}, so bound ${smallest.growth.value} in the machines`;

@@ -29,12 +29,16 @@ type Checked = AnySystem | AnyTransitionSystem;
 /** What the stages mean for the configuration that was asked for. */
 export function stagesTitle(evidence: Staged, system: Checked): string {
   if (provesWholeScope(evidence, system)) return 'These searches cover the whole scope:';
+  const hasFullBounds = evidence.stages?.some(
+    ({ safetyOnly, scope, parameters }) => safetyOnly && !scope && !parameters,
+  );
+  const lesser = hasFullBounds ? 'Searches that cover a part of it:' : 'Within smaller bounds:';
   if (!hasDeclaredStages(evidence, system))
-    return 'The search of this configuration did not finish. Within smaller bounds:';
+    return `The search of this configuration did not finish. ${lesser}`;
   // Sampling follows the stages unless one of them has the default bounds.
   return evidence.sampling === undefined
     ? 'Each stage covers only its own bounds:'
-    : 'The default configuration is not proved. Within smaller bounds:';
+    : `The default configuration is not proved. ${lesser}`;
 }
 
 /** A stage that the check has chosen gives `holds` only if it covers the declared scope, so it adds no bound. */
