@@ -153,6 +153,15 @@ test.each(deepSampled(policyCases, 41).map((one) => [one.name, one] as const))(
   },
 );
 
+test('a totalTime that ends between the admissions of parallel calls replays without a timeout', () => {
+  const one = policyCases.find(({ name }) =>
+    name.includes('totalTime around bulkheadQueue, failing, parallel'),
+  );
+  const found = decided(policyDesign(one as PolicyCase, 'leadsTo', 'first'));
+  expect(found && repeats(found)).toBe(true);
+  expect(JSON.stringify(found?.result.properties[0]?.counterexample)).not.toContain('"cancel"');
+});
+
 // A run cannot show that a random outcome never comes, so fairness gives the verdicts on liveness.
 test.each(deepSampled(flakyCases, 7).map((one) => [one.name, one] as const))(
   '%s',

@@ -127,11 +127,18 @@ function inOrderOfAdmission(
     const actor = actorOf(step.caller, step.step.key);
     const sending = hints.findLastIndex(({ caller }) => caller === actor);
     const { kind = '', atMs } = hints[sending] ?? {};
-    if (['start', 'response', 'timer', 'backoff'].includes(kind) && atMs === step.atMs)
-      hints.push(...hints.splice(sending, 1));
+    if (!['start', 'response', 'timer', 'backoff'].includes(kind) || atMs !== step.atMs) continue;
+    // The move has also started the totalTime of a parallel call, which cannot end before it.
+    const waits = (hint: Hint, index: number): boolean =>
+      index === 0 || endsTotalTime(path[hint.step ?? -1], step.caller);
+    const since = hints.splice(sending);
+    hints.push(...since.filter((hint, index) => !waits(hint, index)), ...since.filter(waits));
   }
   return hints;
 }
+
+const endsTotalTime = (step: PathStep | undefined, caller: CallerModel): boolean =>
+  step?.of === 'service' && step.name.includes(`totalTime of ${caller.id} `);
 
 function hintsOfStep(step: PathStep, endings: Map<CallerModel, Hint>): readonly Hint[] {
   const { states } = step.after;
