@@ -124,7 +124,7 @@ test.each([
 
 test('the window stands beside the figures, since a timer can be slower', () => {
   const row = rowOf('a', withTimer(60_000, 'flush'), timed);
-  const lines = summaryOf([row]).filter(([label]) => /under load|disk|measured/.test(label ?? ''));
+  const lines = summaryOf([row]).filter(([label]) => /under load|disk/.test(label ?? ''));
   expect(lines.map(([, cell]) => cell)).toEqual([
     '3 / 0',
     '0\u00a0%',
@@ -164,10 +164,22 @@ describe('the system that shares fsyncs', () => {
     expect(sentence({ expiryMs: 400 }, { fsyncMs: 0.01, perSecond: 20_000 })).toBe('');
   });
 
+  test('is not one that rejects requests', () => {
+    expect(sentence({ rejectsEvery: 3 })).toBe('');
+  });
+
+  test('is not the only one beside a system that shares a little, or that also has a checkpoint', () => {
+    const grouped = rowOf('grouped', groupCommit, set);
+    const slightly = rowOf('slightly', groupCommit, { ...set, perSecond: 130 });
+    const ticking = rowOf('ticking', withTimer(10, 'heartbeat'), set);
+    expect(numberOf(slightly.underLoad?.fsyncs)).toBeCloseTo(1 / (0.26 + Math.exp(-0.26)), 1);
+    expect([said('Fsyncs', grouped, slightly), said('Fsyncs', grouped, ticking)]).toEqual(['', '']);
+  });
+
   test('can be one that flushes on a timer', () => {
     const flushing = rowOf('flushing', withTimer(50, 'flush'), set);
     expect(said('Fsyncs', flushing, rowOf('plain', singleServer(), set))).toMatch(
-      /^Only flushing .*against 1 for one alone/,
+      /^Only flushing .*against 1 for a lone request/,
     );
     expect(said('Fsyncs', flushing, rowOf('grouped', groupCommit, set))).toBe('');
   });
@@ -185,6 +197,12 @@ test.each([
   expect(full.underLoad?.failure).toMatch(reason);
   expect(winnerOf(full, slow)).toBeUndefined();
   expect(said('Ranking', full, slow)).toMatch(/^full is not ranked: in a run/);
+});
+
+test('a fault that begins after the run changes no usage', () => {
+  const faults = [{ fault: 'crash', node: 's2', atMs: 60_000 }] as const;
+  const { underLoad } = rowOf('a', replicated({}), { ...timed, fsyncMs: 1 }, { faults });
+  expectNear(underLoad?.fsyncs, 2);
 });
 
 test('the usage does not depend on the budget', () => {

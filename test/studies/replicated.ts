@@ -7,13 +7,15 @@ export interface Replicated {
   readonly expiryMs?: number;
   /** What the primary does once its log is full. */
   readonly whenFull?: 'silent' | 'failed';
+  /** The primary rejects every such request without a write. */
+  readonly rejectsEvery?: number;
 }
 
 type Message = { type: string; from?: string; call: string };
 
 const logSize = 2400;
 
-export function replicated({ expiryMs, whenFull }: Replicated): AnySystem {
+export function replicated({ expiryMs, whenFull, rejectsEvery = Infinity }: Replicated): AnySystem {
   const client = createMachine({
     types: {} as { events: Message },
     on: {
@@ -35,6 +37,10 @@ export function replicated({ expiryMs, whenFull }: Replicated): AnySystem {
             return;
           }
           enqueue.assign({ length: length + 1 });
+          if ((length + 1) % rejectsEvery === 0) {
+            enqueue.emit(send(from, { type: 'FULL', call }));
+            return;
+          }
           enqueue.emit(write('x', 'forced'));
           enqueue.emit(send(from, { type: 'DONE', call }));
         }),

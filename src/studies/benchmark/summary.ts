@@ -62,7 +62,7 @@ export function summaryOf(rows: readonly FigureRow[]): readonly (readonly string
         hasValue(underLoad?.diskUtilisation) &&
         plainCell({ ...figureCell(underLoad.diskUtilisation, 'diskUtilisation'), notes: [] }),
     ),
-    line('both measured', ({ underLoad }) => underLoad?.messages.note),
+    line('window under load', ({ underLoad }) => underLoad?.messages.note),
     line('crash outage', ({ isOnce, figures }) => !isOnce && wait(figures.crashOutageMs)),
     line('crash settled', ({ isOnce, figures }) => isOnce && wait(figures.crashSettledMs)),
     line('crashes survived', whole('survivedCrashes')),

@@ -123,8 +123,9 @@ export function timeRequests(
         if (isLoaded) next.clientWaitMs = atMs - next.arrivalUs / 1000;
       }
       const request = open.get(key);
-      if (request === undefined && ['returned', 'failed'].includes(effect.name))
-        Object.assign(displaced.get(key) ?? {}, { isUnpaired: true });
+      const overlapped = request ? undefined : displaced.get(key);
+      if (overlapped && ['returned', 'failed'].includes(effect.name))
+        Object.assign(overlapped, { isUnpaired: true });
       if (response === undefined || request === undefined) return;
       open.delete(key);
       Object.assign(request, response, {

@@ -16,7 +16,7 @@ export type Usage = Readonly<Record<'messages' | 'fsyncs' | 'diskUtilisation', F
   readonly failure?: string;
   /** The fsyncs of the same requests, each alone. */
   readonly singleFsyncs?: number;
-  /** Absent if lost or deferred work may explain why there are fewer fsyncs. */
+  /** True if the run has clearly fewer fsyncs than that, false if it has all of them, and absent if neither is certain. */
   readonly sharesFsyncs?: boolean;
 };
 
@@ -49,7 +49,9 @@ export function measureUsage(
   const wanted = longRun.seconds * (servedPerSecond ?? perSecond);
   const count = Math.round(Math.min(Math.max(wanted, longRun.minRequests), longRun.maxRequests));
   // The cost of a transient fault would be spread over however many requests the run has.
-  const lasting = overload ?? lastingSchedules(first, faults, (1000 * count) / perSecond)[0] ?? [];
+  const runMs = (1000 * count) / perSecond;
+  const begun = typeof faults === 'string' ? faults : faults.filter(({ atMs = 0 }) => atMs < runMs);
+  const lasting = overload ?? lastingSchedules(first, begun, runMs)[0] ?? [];
   const runs = placements.map((placed) => {
     const meter = new UsageMeter(placed, 2 * deferralMsOf(placed));
     return { meter, requests: timeRequests(placed, count, placed.seeds[0] ?? 1, lasting, meter) };
@@ -70,16 +72,11 @@ export function measureUsage(
   const [from, to] = [windows[0]?.[0]?.from, windows[0]?.at(-1)?.to].map((reading) =>
     Number((((reading?.atMs ?? 0) - readyMsOf(first)) / 1000).toPrecision(2)),
   );
-  const note = `${from} to ${to}\u00a0s into the ${overload ? 'overload' : 'load'}${withFaults || (hasFaults(faults) ? ', without the added faults' : '')}`;
-  const figure = (valuesOf: (window: readonly Batch[]) => readonly number[], max = Infinity) => {
-    const values = windows.map(valuesOf);
-    const means = (values[0] ?? []).map((_, at) => meanOf(values.map((run) => run[at] ?? 0)));
-    const { mean = 0, low, high } = estimate(means) ?? {};
-    const [value = 0, ...bounds] = [mean, low, high].map((one) =>
-      Math.min(Math.max(0, one ?? mean), max),
-    );
-    return { value, low: bounds[0] ?? value, high: bounds[1] ?? value, note };
-  };
+  const note = `${from} to ${to}\u00a0s into the load${overload ? ' with a growing backlog' : ''}${withFaults || (hasFaults(faults) ? ', without the added faults' : '')}`;
+  const figure = (valuesOf: (window: readonly Batch[]) => readonly number[], max = Infinity) => ({
+    ...meanOfBatches(windows.map(valuesOf), max),
+    note,
+  });
   const perRequest = (name: 'messages' | 'fsyncs') =>
     figure((window) =>
       ratiosOf(
@@ -94,33 +91,27 @@ export function measureUsage(
     diskUtilisation: figure(busiestDiskOf, 1),
   };
   const singleFsyncs = meanOf(requests.map(({ type }) => fsyncsAlone.get(type) ?? Number.NaN));
-  // A lost message spares at most the work of its request, but another fault can spare that of all.
-  const lostShare = onlyDelays(lasting) ? (usage.messages.value * lossPercent) / 100 : 1;
-  return { ...usage, ...sharingOf(runs, usage.fsyncs.value, singleFsyncs, lostShare) };
+  // Fsyncs that are deferred, or that come from a periodic timer, would distort the ratio.
+  if (Number.isNaN(singleFsyncs) || !runs.every(isDrained)) return usage;
+  // An abort or a lost message spares at most the work of its request, but most faults can spare that of all.
+  const spared = onlySlows(lasting)
+    ? meanOf(requests.map(({ isAborted }) => Number(isAborted))) +
+      (usage.messages.value * lossPercent) / 100
+    : 1;
+  const fsyncs = meanOf(runs.map(({ meter }) => meter.read().fsyncs)) / count;
+  const expected = singleFsyncs * (1 - spared);
+  if (clearLead * fsyncs < expected) return { ...usage, singleFsyncs, sharesFsyncs: true };
+  // Two systems with group commit can save a little more and a little less than a clear share.
+  const hasAll = singleFsyncs > 0 ? fsyncs >= 0.995 * expected : fsyncs === 0;
+  return { ...usage, singleFsyncs, ...(hasAll && { sharesFsyncs: false }) };
 }
 
-const onlyDelays = (faults: AddedFaults): boolean =>
+const onlySlows = (faults: AddedFaults): boolean =>
   typeof faults !== 'string' &&
-  faults.every(({ fault }) => ['slow', 'slow-disk', 'delay'].includes(fault));
+  faults.every(({ fault }) => ['slow', 'slow-disk', 'packet-loss'].includes(fault));
 
-/** Deferred fsyncs are not saved, so they must be fewer both in the window and in the whole run, which must drain. */
-function sharingOf(
-  runs: readonly { readonly meter: UsageMeter; readonly requests: readonly TimedRequest[] }[],
-  fsyncs: number,
-  singleFsyncs: number,
-  lostShare: number,
-): Pick<Usage, 'singleFsyncs' | 'sharesFsyncs'> {
-  // A request alone has nothing to compare with if it gets no response, or if its fsyncs come after its run.
-  if (!(singleFsyncs > 0)) return fsyncs > 0 ? {} : { sharesFsyncs: false };
-  if (clearLead * fsyncs >= singleFsyncs) return { singleFsyncs, sharesFsyncs: false };
-  const whole = meanOf(runs.map(({ meter, requests }) => meter.read().fsyncs / requests.length));
-  const isShared =
-    clearLead * Math.max(fsyncs, whole) < singleFsyncs * (1 - lostShare) &&
-    runs.every(({ meter, requests }) =>
-      meter.isDrained(Math.max(...requests.map(({ endMs }) => endMs))),
-    );
-  return { singleFsyncs, ...(isShared && { sharesFsyncs: true }) };
-}
+const isDrained = ({ meter, requests }: { meter: UsageMeter; requests: readonly TimedRequest[] }) =>
+  meter.isDrained(Math.max(...requests.map(({ endMs }) => endMs)));
 
 /** `expected` is the share of aborts in shorter runs, if their conditions are the same. */
 function failureOf(
@@ -159,6 +150,14 @@ function batchesOf(run: readonly TimedRequest[], start: Reading, isSteady: boole
     from: readingAt(batch),
     to: readingAt(batch + 1),
   }));
+}
+
+/** The estimate from the value of each batch in each placement of the clients. */
+function meanOfBatches(values: readonly (readonly number[])[], max: number) {
+  const means = (values[0] ?? []).map((_, at) => meanOf(values.map((run) => run[at] ?? 0)));
+  const { mean = 0, low, high } = estimate(means) ?? {};
+  const clamp = (one: number): number => Math.min(Math.max(0, one), max);
+  return { value: clamp(mean), low: clamp(low ?? mean), high: clamp(high ?? mean) };
 }
 
 /** A value for each batch. Their mean is the ratio of the totals, and their variance is that of the ratio estimator. */
