@@ -164,6 +164,13 @@ describe('the system that shares fsyncs', () => {
     expect(sentence({ expiryMs: 400 }, { fsyncMs: 0.01, perSecond: 20_000 })).toBe('');
   });
 
+  test('is not known where a crash saves fsyncs too', () => {
+    const { underLoad } = rowOf('a', replicated({}), set, {
+      faults: [{ fault: 'crash', node: 's3' }],
+    });
+    expect([underLoad?.singleFsyncs, underLoad?.sharesFsyncs]).toEqual([2, undefined]);
+  });
+
   test('is not one that rejects requests', () => {
     expect(sentence({ rejectsEvery: 3 })).toBe('');
   });

@@ -102,7 +102,8 @@ export function measureUsage(
   const expected = singleFsyncs * (1 - spared);
   if (clearLead * fsyncs < expected) return { ...usage, singleFsyncs, sharesFsyncs: true };
   // Two systems with group commit can save a little more and a little less than a clear share.
-  const hasAll = singleFsyncs > 0 ? fsyncs >= 0.995 * expected : fsyncs === 0;
+  const least = Math.max(0.995 * expected, singleFsyncs / clearLead);
+  const hasAll = singleFsyncs > 0 ? fsyncs >= least : fsyncs === 0;
   return { ...usage, singleFsyncs, ...(hasAll && { sharesFsyncs: false }) };
 }
 
