@@ -48,9 +48,9 @@ export function measureUsage(
   const { perSecond, lossPercent } = first.deployment;
   const wanted = longRun.seconds * (servedPerSecond ?? perSecond);
   const count = Math.round(Math.min(Math.max(wanted, longRun.minRequests), longRun.maxRequests));
-  // The cost of a transient fault would be spread over however many requests the run has.
   const runMs = (1000 * count) / perSecond;
   const begun = typeof faults === 'string' ? faults : faults.filter(({ atMs = 0 }) => atMs < runMs);
+  // The cost of a transient fault would be spread over however many requests the run has.
   const lasting = overload ?? lastingSchedules(first, begun, runMs)[0] ?? [];
   const runs = placements.map((placed) => {
     const meter = new UsageMeter(placed, 2 * deferralMsOf(placed));
