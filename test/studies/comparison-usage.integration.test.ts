@@ -7,6 +7,7 @@ import {
   defineSystem,
   integer,
   mark,
+  type Operation,
   replicate,
   type Schedule,
   send,
@@ -164,11 +165,20 @@ describe('the system that shares fsyncs', () => {
     expect(sentence({ expiryMs: 400 }, { fsyncMs: 0.01, perSecond: 20_000 })).toBe('');
   });
 
-  test('is not known where a crash saves fsyncs too', () => {
-    const { underLoad } = rowOf('a', replicated({}), set, {
-      faults: [{ fault: 'crash', node: 's3' }],
+  test('is not one whose rare writes are sometimes rejected, or cheaper than the declared one', () => {
+    const sharing = (operation: Operation, options: Replicated) => {
+      const call = { call: { kind: 'serial' } } as const;
+      const mix = [
+        { operation, weight: 1 },
+        { operation: { type: 'GET' }, weight: 9 },
+      ];
+      return rowOf('a', replicated(options), set, { mix: { mix, fields: call } }).underLoad;
+    };
+    expect(sharing({ type: 'PUT' }, { rejectsEvery: 2 })?.sharesFsyncs).not.toBe(true);
+    expect(sharing({ type: 'PUT', isLocal: true }, {})).toMatchObject({
+      singleFsyncs: expect.closeTo(0.1, 1),
+      sharesFsyncs: false,
     });
-    expect([underLoad?.singleFsyncs, underLoad?.sharesFsyncs]).toEqual([2, undefined]);
   });
 
   test('is not one that rejects requests', () => {
@@ -206,10 +216,25 @@ test.each([
   expect(said('Ranking', full, slow)).toMatch(/^full is not ranked: in a run/);
 });
 
-test('a fault that begins after the run changes no usage', () => {
-  const faults = [{ fault: 'crash', node: 's2', atMs: 60_000 }] as const;
+test.each<[string, Schedule]>([
+  ['begins after the run', [{ fault: 'crash', node: 's2', atMs: 60_000 }]],
+  [
+    'spans the end of the run',
+    [
+      { fault: 'crash', node: 's2', atMs: 9000 },
+      { fault: 'restart', node: 's2', atMs: 11_000 },
+    ],
+  ],
+])('an outage that %s changes no usage', (_, faults) => {
   const { underLoad } = rowOf('a', replicated({}), { ...timed, fsyncMs: 1 }, { faults });
   expectNear(underLoad?.fsyncs, 2);
+});
+
+test('a fault that was moved to the start costs no rank', () => {
+  const faults = [{ fault: 'crash', node: 's2', atMs: 9000 }] as const;
+  const row = rowOf('a', replicated({}), { ...timed, fsyncMs: 1 }, { faults });
+  expect(row.underLoad?.fsyncs).toEqual({ reason: expect.stringMatching(/moved.*no response/) });
+  expect(said('Ranking', row)).toBe('');
 });
 
 test('the usage does not depend on the budget', () => {

@@ -1,4 +1,4 @@
-/** A client of concurrent calls, which sends each write to a primary and a backup. Both fsync it, and the primary answers. */
+/** A client of concurrent calls, which sends each write to a primary and a backup. Both fsync it, and the primary answers. Reads are local. */
 import { createMachine, emit, enqueueActions } from 'xstate';
 import { type AnySystem, defineProcess, defineSystem, mark, send, write } from '../../src/index.ts';
 
@@ -11,7 +11,7 @@ export interface Replicated {
   readonly rejectsEvery?: number;
 }
 
-type Message = { type: string; from?: string; call: string };
+type Message = { type: string; from?: string; call: string; isLocal?: boolean };
 
 const logSize = 2400;
 
@@ -20,8 +20,11 @@ export function replicated({ expiryMs, whenFull, rejectsEvery = Infinity }: Repl
     types: {} as { events: Message },
     on: {
       PUT: {
-        actions: emit(({ event }) => send(['s2', 's3'], { type: 'STORE', call: event.call })),
+        actions: emit(({ event: { call, isLocal } }) =>
+          send(isLocal ? 's2' : ['s2', 's3'], { type: 'STORE', call }),
+        ),
       },
+      GET: { actions: emit(({ event }) => mark('returned', { call: event.call })) },
       DONE: { actions: emit(({ event }) => mark('returned', { call: event.call })) },
       FULL: { actions: emit(({ event }) => mark('failed', { call: event.call })) },
     },
@@ -66,7 +69,13 @@ export function replicated({ expiryMs, whenFull, rejectsEvery = Infinity }: Repl
       s1: defineProcess({ machine: createMachine({}) }),
       s2: defineProcess({ machine: primary }),
       s3: defineProcess({ machine: backup }),
-      c: defineProcess({ machine: client, operations: [{ type: 'PUT', call: 'first' }] }),
+      c: defineProcess({
+        machine: client,
+        operations: [
+          { type: 'PUT', call: 'first' },
+          { type: 'GET', call: 'second' },
+        ],
+      }),
     }),
     benchmark: {
       sites: () => [['s1'], ['s2'], ['s3']],

@@ -15,7 +15,7 @@ import type { Deployment } from '../protocols/deployment.ts';
 import type { Values } from '../protocols/placement.ts';
 import { seedsOf } from '../run-until.ts';
 import { type Caveat, caveatsOf, clientTimersOf } from './caveats.ts';
-import { measureWork, singleFsyncsOf } from './count-work.ts';
+import { measureWork } from './count-work.ts';
 import { deploy, type Requests } from './deploy.ts';
 import { deployedParameters } from './deployed-parameters.ts';
 import { type Figure, hasValue, type Shown, violatedIn } from './figure.ts';
@@ -271,8 +271,7 @@ function measure(
     ),
   );
   const underLoad =
-    latency.placements.length > 0 &&
-    attempt(() => measureUsage(latency, faults ?? [], singleFsyncsOf([main, ...others])), noUsage);
+    latency.placements.length > 0 && attempt(() => measureUsage(latency, faults ?? []), noUsage);
   const { violation, undecided, rerun } = verdicts;
   if (rerun) runs.verdict = fileOf(rerun());
   const measurement: Measurement = {

@@ -7,18 +7,9 @@ import type { Seed } from '../../simulator/kernel/random.ts';
 import { estimate } from '../../statistics/estimate.ts';
 import { RequestLog, type Response } from '../protocols/sample-requests.ts';
 import { seedsOf } from '../run-until.ts';
-import type { Requests } from './deploy.ts';
 import type { Figure } from './figure.ts';
 import { watchJudged } from './judge.ts';
-import {
-  deferralMsOf,
-  hostsOf,
-  leaderWith,
-  optionsOf,
-  readyMsOf,
-  type Testbed,
-  traced,
-} from './testbed.ts';
+import { hostsOf, leaderWith, optionsOf, readyMsOf, type Testbed, traced } from './testbed.ts';
 
 const stepMs = 0.01;
 
@@ -39,17 +30,6 @@ export function measureWork(testbed: Testbed, runs: number) {
     return { reason: isSilent ? 'no durable write' : 'no more than when idle' };
   };
   return { messages: figure('messages'), fsyncs: figure('fsyncs'), work };
-}
-
-/** The fsyncs of each type of request, where one has no neighbour with which it could share them. */
-export function singleFsyncsOf(requests: readonly Requests[]): ReadonlyMap<string, number> {
-  return new Map(
-    requests.flatMap(({ name, testbed, obstacle }) => {
-      const patient = { ...testbed, detectionMs: deferralMsOf(testbed) };
-      const work = obstacle ? undefined : countWork(patient, 1, testbed.seeds[0] ?? 1);
-      return work?.isAnswered ? [[name, work.fsyncs]] : [];
-    }),
-  );
 }
 
 export function countWork(testbed: Testbed, requests: number, firstSeed: Seed) {

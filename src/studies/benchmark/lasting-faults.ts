@@ -28,10 +28,12 @@ export function lastingSchedules(
 export const endMsOf = (fault: Fault): number =>
   (fault.atMs ?? 0) + (('forMs' in fault && fault.forMs) || 0);
 
+export const isRepair = ({ fault }: Fault): boolean => fault === 'restart' || fault === 'heal';
+
 /** The faults that have no end, or are as long as a run and begin within it. */
 function lastingFaults(faults: Schedule, runMs: number): Schedule {
   return faults.filter((fault) => {
-    if (fault.fault === 'restart' || fault.fault === 'heal') return false;
+    if (isRepair(fault)) return false;
     const { atMs = 0 } = fault;
     const { everyMs = 0, times = 1 } = ('repeat' in fault ? fault.repeat : undefined) ?? {};
     const hasEnd = 'forMs' in fault && fault.forMs !== undefined;

@@ -66,13 +66,16 @@ export function timeRequests(
   count: number,
   seed: Seed,
   faults: AddedFaults,
-  meter = new UsageMeter(testbed),
+  given: { readonly meter?: UsageMeter; readonly arrivalsMs?: readonly number[] } = {},
 ): readonly TimedRequest[] {
   if (testbed.isOnce) return timeSeparately(testbed, count, seed, faults);
   const { deployment, callers } = testbed;
   const isLoaded = deployment.perSecond > 0;
   const [readyMs, gapMs] = [readyMsOf(testbed), gapMsOf(testbed)];
-  const arrivalsMs = arrivalsOf(deployment, count, seed, gapMs, gapMs).map((ms) => readyMs + ms);
+  const {
+    meter = new UsageMeter(testbed),
+    arrivalsMs = arrivalsOf(deployment, count, seed, gapMs, gapMs).map((ms) => readyMs + ms),
+  } = given;
   const base = optionsWith(testbed, seed, arrivalsMs, faults);
   // An overloaded system needs time to drain its queue.
   const options = { ...base, horizonMs: (base.horizonMs ?? 0) + count * deployment.timeoutMs };

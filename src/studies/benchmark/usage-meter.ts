@@ -20,8 +20,8 @@ export class UsageMeter extends Timeline {
   readonly drainMs: number;
   readonly #hosts: ReadonlyMap<string, number>;
   readonly #diskMs = new Map<number, number>();
+  readonly #fsyncsAtUs: number[] = [];
   #messages = 0;
-  #fsyncs = 0;
   #writesUntilUs = 0;
 
   constructor(testbed: Testbed, extraDrainMs = 0) {
@@ -33,7 +33,7 @@ export class UsageMeter extends Timeline {
 
   override writeEnd(node: number, durationUs: number): number {
     if (this.now >= 1000 * this.start.atMs) {
-      this.#fsyncs++;
+      this.#fsyncsAtUs.push(this.now);
       this.#diskMs.set(node, (this.#diskMs.get(node) ?? 0) + durationUs / 1000);
     }
     this.#writesUntilUs = Math.max(this.#writesUntilUs, this.now + durationUs);
@@ -51,9 +51,14 @@ export class UsageMeter extends Timeline {
     return {
       atMs: this.now / 1000,
       messages: this.#messages,
-      fsyncs: this.#fsyncs,
+      fsyncs: this.#fsyncsAtUs.length,
       diskMs: new Map(this.#diskMs),
     };
+  }
+
+  fsyncsBetween(fromMs: number, toMs: number): number {
+    const [fromUs, toUs] = [Math.round(1000 * fromMs), Math.round(1000 * toMs)];
+    return this.#fsyncsAtUs.filter((atUs) => fromUs <= atUs && atUs < toUs).length;
   }
 
   /** Whether all disks rest in the second half of the drain. */

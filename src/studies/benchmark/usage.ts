@@ -2,23 +2,21 @@
 import { formatCount } from '../../reports/page/cells.ts';
 import { estimate, proportionEstimate } from '../../statistics/estimate.ts';
 import { type Figure, hasValue } from './figure.ts';
-import { lastingSchedules } from './lasting-faults.ts';
+import { isRepair, lastingSchedules } from './lasting-faults.ts';
 import type { Latency } from './measure-requests.ts';
 import { hasFaults } from './sample-load.ts';
-import { clearLead, meanOf } from './steady-state.ts';
+import { type Sharing, sharingOf } from './shared-fsyncs.ts';
+import { meanOf } from './steady-state.ts';
 import { deferralMsOf, readyMsOf, type Testbed } from './testbed.ts';
 import { type AddedFaults, type TimedRequest, timeRequests } from './time-requests.ts';
 import { type Reading, UsageMeter } from './usage-meter.ts';
 
 /** Per request, with heartbeats and retransmissions. The note of a figure has the window in which it was measured. */
-export type Usage = Readonly<Record<'messages' | 'fsyncs' | 'diskUtilisation', Figure>> & {
-  /** How the system fails in this run, although it does not in the shorter ones for latency. */
-  readonly failure?: string;
-  /** The fsyncs of the same requests, each alone. */
-  readonly singleFsyncs?: number;
-  /** True if the run has clearly fewer fsyncs than that, false if it has all of them, and absent if neither is certain. */
-  readonly sharesFsyncs?: boolean;
-};
+export type Usage = Readonly<Record<'messages' | 'fsyncs' | 'diskUtilisation', Figure>> &
+  Sharing & {
+    /** How the system fails in this run, although it does not in the shorter ones for latency. */
+    readonly failure?: string;
+  };
 
 /** The runs for latency can be shorter than a timer. This one is the same with every budget. */
 const longRun = { seconds: 20, minRequests: 1000, maxRequests: 5000, batches: 10 };
@@ -36,35 +34,32 @@ export const noUsage = (reason: string): Usage => ({
   diskUtilisation: { reason },
 });
 
-/** `fsyncsAlone` has those of one request of each type. */
-export function measureUsage(
-  latency: Latency,
-  faults: AddedFaults,
-  fsyncsAlone: ReadonlyMap<string, number>,
-): Usage {
+export function measureUsage(latency: Latency, faults: AddedFaults): Usage {
   const { placements, overload, servedPerSecond, mismatch, unanswered } = latency;
   if (mismatch !== undefined || unanswered > 0) return noUsage(mismatch ?? 'no response');
   const [first] = placements as [Testbed];
-  const { perSecond, lossPercent } = first.deployment;
+  const { perSecond } = first.deployment;
   const wanted = longRun.seconds * (servedPerSecond ?? perSecond);
   const count = Math.round(Math.min(Math.max(wanted, longRun.minRequests), longRun.maxRequests));
   const runMs = (1000 * count) / perSecond;
-  const begun = typeof faults === 'string' ? faults : faults.filter(({ atMs = 0 }) => atMs < runMs);
+  const begun =
+    typeof faults === 'string'
+      ? faults
+      : faults.filter((fault) => (fault.atMs ?? 0) < runMs || isRepair(fault));
   // The cost of a transient fault would be spread over however many requests the run has.
   const lasting = overload ?? lastingSchedules(first, begun, runMs)[0] ?? [];
   const runs = placements.map((placed) => {
     const meter = new UsageMeter(placed, 2 * deferralMsOf(placed));
-    return { meter, requests: timeRequests(placed, count, placed.seeds[0] ?? 1, lasting, meter) };
+    const requests = timeRequests(placed, count, placed.seeds[0] ?? 1, lasting, { meter });
+    return { testbed: placed, meter, requests };
   });
   const requests = runs.flatMap((run) => run.requests);
-  const withFaults = hasFaults(lasting) ? ', with the lasting faults from the start' : '';
-  const failure = failureOf(
-    requests,
-    overload || hasFaults(faults) ? undefined : latency.abortRate(),
-  );
+  const withFaults = hasFaults(lasting) ? ', with the lasting faults moved to its start' : '';
+  const failure = failureOf(requests, latency.abortRate());
   if (failure) {
     const reason = `in a run of ${formatCount(count)} requests${withFaults}, ${failure}`;
-    return { ...noUsage(reason), failure: reason };
+    // A fault that was moved is not the one that was asked for, so it costs no rank.
+    return { ...noUsage(reason), ...(!hasFaults(lasting) && { failure: reason }) };
   }
   const windows = runs.map((run) => batchesOf(run.requests, run.meter.start, !overload));
   if (windows.some((batches) => batches.some(({ responses }) => responses === 0)))
@@ -85,40 +80,16 @@ export function measureUsage(
         ({ responses }) => responses,
       ),
     );
-  const usage = {
+  return {
     messages: perRequest('messages'),
     fsyncs: perRequest('fsyncs'),
     diskUtilisation: figure(busiestDiskOf, 1),
+    ...sharingOf(runs, lasting),
   };
-  const singleFsyncs = meanOf(requests.map(({ type }) => fsyncsAlone.get(type) ?? Number.NaN));
-  // Fsyncs that are deferred, or that come from a periodic timer, would distort the ratio.
-  if (Number.isNaN(singleFsyncs) || !runs.every(isDrained)) return usage;
-  // An abort or a lost message spares at most the work of its request, but most faults can spare that of all.
-  const spared = onlySlows(lasting)
-    ? meanOf(requests.map(({ isAborted }) => Number(isAborted))) +
-      (usage.messages.value * lossPercent) / 100
-    : 1;
-  const fsyncs = meanOf(runs.map(({ meter }) => meter.read().fsyncs)) / count;
-  const expected = singleFsyncs * (1 - spared);
-  if (clearLead * fsyncs < expected) return { ...usage, singleFsyncs, sharesFsyncs: true };
-  // Two systems with group commit can save a little more and a little less than a clear share.
-  const least = Math.max(0.995 * expected, singleFsyncs / clearLead);
-  const hasAll = singleFsyncs > 0 ? fsyncs >= least : fsyncs === 0;
-  return { ...usage, singleFsyncs, ...(hasAll && { sharesFsyncs: false }) };
 }
 
-const onlySlows = (faults: AddedFaults): boolean =>
-  typeof faults !== 'string' &&
-  faults.every(({ fault }) => ['slow', 'slow-disk', 'packet-loss'].includes(fault));
-
-const isDrained = ({ meter, requests }: { meter: UsageMeter; requests: readonly TimedRequest[] }) =>
-  meter.isDrained(Math.max(...requests.map(({ endMs }) => endMs)));
-
-/** `expected` is the share of aborts in shorter runs, if their conditions are the same. */
-function failureOf(
-  requests: readonly TimedRequest[],
-  expected: Figure | undefined,
-): string | undefined {
+/** `expected` is the share of aborts in the shorter runs. */
+function failureOf(requests: readonly TimedRequest[], expected: Figure): string | undefined {
   const percent = (count: number): string =>
     `${Number(((100 * count) / requests.length).toPrecision(2))}\u00a0%`;
   const unanswered = requests.filter(({ endMs }) => endMs === Infinity).length;
