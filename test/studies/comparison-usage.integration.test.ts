@@ -156,6 +156,10 @@ describe('the system that shares fsyncs', () => {
   test.each<[string, Schedule]>([
     ['a crashed backup', [{ fault: 'crash', node: 's3' }]],
     ['a backup that falls behind', [{ fault: 'slow-disk', node: 's3', factor: 10 }]],
+    [
+      'a backup that crashes late',
+      [{ fault: 'crash', node: 's3', point: { moment: 'before', nth: 200, any: 'write' } }],
+    ],
     ['lost copies', [{ fault: 'loss', probability: 0.5, links: [['c', 's3']] }]],
   ])('is not one with %s', (_, faults) => {
     expect(sentence({}, {}, faults)).toBe('');
@@ -181,6 +185,10 @@ describe('the system that shares fsyncs', () => {
     });
   });
 
+  test('is not one whose later requests are cheaper at any load', () => {
+    expect(sentence({ newFiles: 300 }, { fsyncMs: 1 })).toBe('');
+  });
+
   test('is not one that rejects requests', () => {
     expect(sentence({ rejectsEvery: 3 })).toBe('');
   });
@@ -203,18 +211,26 @@ describe('the system that shares fsyncs', () => {
 });
 
 test.each([
-  ['silent', /^in a run of 5,000 requests, 5\d\s% get no response$/],
-  ['failed', /^in a run of 5,000 requests, 5\d\s% abort$/],
-] as const)('a system that is %s once its log is full does not win', (whenFull, reason) => {
-  const set = { p50Ms: 1, p99Ms: 1, fsyncMs: 0, perSecond: 500 };
-  const [full, slow] = [
-    rowOf('full', replicated({ whenFull }), set),
-    rowOf('slow', replicated({}), { ...set, fsyncMs: 1 }),
-  ];
-  expect(full.underLoad?.failure).toMatch(reason);
-  expect(winnerOf(full, slow)).toBeUndefined();
-  expect(said('Ranking', full, slow)).toMatch(/^full is not ranked: in a run/);
-});
+  ['silent', /^in a run of 5,000 requests, 5\d\s% get no response$/, []],
+  ['failed', /^in a run of 5,000 requests, 5\d\s% abort$/, []],
+  [
+    'silent',
+    /with the lasting faults, 5\d\s% get no/,
+    [{ fault: 'slow-disk', node: 's3', factor: 2 }],
+  ],
+] as const)(
+  'a system that is %s once its log is full does not win: %s',
+  (whenFull, reason, faults) => {
+    const set = { p50Ms: 1, p99Ms: 1, fsyncMs: 0, perSecond: 500 };
+    const [full, slow] = [
+      rowOf('full', replicated({ whenFull }), set, { faults }),
+      rowOf('slow', replicated({}), { ...set, fsyncMs: 1 }),
+    ];
+    expect(full.underLoad?.failure).toMatch(reason);
+    expect(winnerOf(full, slow)).toBeUndefined();
+    expect(said('Ranking', full, slow)).toMatch(/^full is not ranked: in a run/);
+  },
+);
 
 test.each<[string, Schedule]>([
   ['begins after the run', [{ fault: 'crash', node: 's2', atMs: 60_000 }]],

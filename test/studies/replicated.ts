@@ -9,13 +9,20 @@ export interface Replicated {
   readonly whenFull?: 'silent' | 'failed';
   /** The primary rejects every such request without a write. */
   readonly rejectsEvery?: number;
+  /** The first writes create a file, which takes a second fsync at the primary. */
+  readonly newFiles?: number;
 }
 
 type Message = { type: string; from?: string; call: string; isLocal?: boolean };
 
 const logSize = 2400;
 
-export function replicated({ expiryMs, whenFull, rejectsEvery = Infinity }: Replicated): AnySystem {
+export function replicated({
+  expiryMs,
+  whenFull,
+  rejectsEvery = Infinity,
+  newFiles = 0,
+}: Replicated): AnySystem {
   const client = createMachine({
     types: {} as { events: Message },
     on: {
@@ -45,6 +52,7 @@ export function replicated({ expiryMs, whenFull, rejectsEvery = Infinity }: Repl
             return;
           }
           enqueue.emit(write('x', 'forced'));
+          if (length < newFiles) enqueue.emit(write('directory', 'forced'));
           enqueue.emit(send(from, { type: 'DONE', call }));
         }),
       },

@@ -18,10 +18,8 @@ export function auditSample(asked: Testbed, sample: LoadSample): string | undefi
   const types = draws.map(({ type }) => type);
   // An overload ends a measurement before the clients have been at every site.
   const hasRegions = asked.deployment.regions.length > 1 && sample.servedPerSecond === undefined;
-  const unpaired = requests.find(({ isUnpaired }) => isUnpaired);
   return [
-    unpaired &&
-      `overlaps requests at ${unpaired.process}, which must wait for each response or mark each with its own call`,
+    overlapOf(requests),
     rateMismatch(draws, asked.deployment.perSecond),
     ...[...(asked.mix?.shares ?? [])].map(([type, share]) =>
       shareMismatch(types, type, share, type),
@@ -35,6 +33,14 @@ export function auditSample(asked: Testbed, sample: LoadSample): string | undefi
       });
     }),
   ].find(Boolean);
+}
+
+export function overlapOf(requests: readonly TimedRequest[]): string | undefined {
+  const unpaired = requests.find(({ isUnpaired }) => isUnpaired);
+  return (
+    unpaired &&
+    `overlaps requests at ${unpaired.process}, which must wait for each response or mark each with its own call`
+  );
 }
 
 /** The sum of exponential gaps has a gamma distribution, whose cube root is nearly normal (Wilson and Hilferty 1931). */

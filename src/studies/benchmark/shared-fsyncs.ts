@@ -11,79 +11,79 @@ export interface Sharing {
   readonly sharesFsyncs?: boolean;
 }
 
-export interface MeteredRun {
+interface MeteredRun {
   readonly testbed: Testbed;
   readonly meter: UsageMeter;
   readonly requests: readonly TimedRequest[];
 }
 
-/** The lone requests of each type. */
-const sampleSize = 30;
+/** The first requests that are repeated far apart: so many of the rarest type, within a limit. */
+const sample = { perType: 60, max: 200 };
+
+/** A run that goes on after its last response, so that the work which timers defer is counted. */
+export function meteredRun(
+  testbed: Testbed,
+  count: number,
+  faults: AddedFaults,
+  arrivalsMs?: readonly number[],
+): MeteredRun {
+  const meter = new UsageMeter(testbed, 2 * deferralMsOf(testbed));
+  const requests = timeRequests(testbed, count, testbed.seeds[0] ?? 1, faults, {
+    meter,
+    arrivalsMs,
+  });
+  return { testbed, meter, requests };
+}
 
 export function sharingOf(runs: readonly MeteredRun[], faults: AddedFaults): Sharing {
   // Fsyncs that are still deferred, or that come from a periodic timer, belong to no request.
   if (!runs.every(isDrained)) return {};
-  const requests = runs.flatMap((run) => run.requests);
-  const lone = loneRequests(runs[0] as MeteredRun, faults);
+  // A fault with an end would be over before the requests that are far apart.
+  if (typeof faults === 'string' || faults.some((fault) => 'forMs' in fault)) return {};
+  const rarest = Math.min(1, ...(runs[0]?.testbed.mix?.shares.values() ?? []));
+  const count = Math.min(sample.max, Math.ceil(sample.perType / rarest));
+  const lone = runs.flatMap(({ testbed }) => loneRequests(testbed, count, faults));
   const costs = new Map(
-    [...new Set(requests.map(({ type }) => type))].map((type) => {
+    [...new Set(lone.map(({ type }) => type))].map((type) => {
       const own = lone.filter((one) => one.type === type);
       const successes = own.filter(({ isAborted }) => !isAborted).map(({ fsyncs }) => fsyncs);
       const least = successes.length > 0 ? Math.min(...successes) : 0;
       return [type, { least, mean: meanOf(own.map(({ fsyncs }) => fsyncs)) }];
     }),
   );
-  const singleFsyncs = meanOf(requests.map(({ type }) => costs.get(type)?.mean ?? Number.NaN));
+  const singleFsyncs = perRequest(runs, ({ type }) => costs.get(type)?.mean ?? Number.NaN);
   if (Number.isNaN(singleFsyncs) || lone.some(({ ms }) => ms === Infinity)) return {};
   // Costs vary by chance and payload, so a success is expected to need only as much as the cheapest, and an abort nothing.
-  const least = meanOf(
-    requests.map(({ type, isAborted }) => (isAborted ? 0 : (costs.get(type)?.least ?? 0))),
-  );
-  const fsyncs = runs.reduce((sum, { meter }) => sum + meter.read().fsyncs, 0) / requests.length;
-  if (clearLead * fsyncs < least) return { singleFsyncs, sharesFsyncs: true };
+  const leastOf = (some: readonly MeteredRun[]): number =>
+    perRequest(some, ({ type, isAborted }) => (isAborted ? 0 : (costs.get(type)?.least ?? 0)));
+  const [fsyncs, least] = [fsyncsOf(runs), leastOf(runs)];
+  if (clearLead * fsyncs < least) {
+    // Later requests can be cheaper for another reason, such as keys that exist, so the first ones must save some too.
+    const first = runs.map(({ testbed }) => meteredRun(testbed, count, faults));
+    return { singleFsyncs, ...(fsyncsOf(first) < leastOf(first) && { sharesFsyncs: true }) };
+  }
   // A system that saves only a little can have the same group commit as one that saves a clear share.
   const needsAll = fsyncs >= 0.995 * least && clearLead * fsyncs >= singleFsyncs;
   return { singleFsyncs, ...(needsAll && { sharesFsyncs: false }) };
 }
 
+const perRequest = (runs: readonly MeteredRun[], amountOf: (request: TimedRequest) => number) =>
+  meanOf(runs.flatMap(({ requests }) => requests.map(amountOf)));
+
+const fsyncsOf = (runs: readonly MeteredRun[]): number =>
+  runs.reduce((sum, { meter }) => sum + meter.read().fsyncs, 0) /
+  runs.flatMap(({ requests }) => requests).length;
+
 const isDrained = ({ meter, requests }: MeteredRun): boolean =>
   meter.isDrained(Math.max(...requests.map(({ endMs }) => endMs)));
 
-/** The first requests of a run again, each with the fsyncs until the next. */
-function loneRequests({ testbed, requests }: MeteredRun, faults: AddedFaults) {
-  const { mix, callers, deployment, seeds } = testbed;
-  const chosen = [...(mix?.shares.keys() ?? [undefined])]
-    .flatMap((type) =>
-      requests
-        .flatMap((one, nth) => (one.type === (type ?? one.type) ? nth : []))
-        .slice(0, sampleSize),
-    )
-    .sort((a, b) => a - b);
-  // Without a mix, each caller takes its declared operations in turn, so a few callers get through all of them.
-  const lone: Testbed = mix
-    ? { ...testbed, mix: { ...mix, operations: only(chosen, requests.length, mix) } }
-    : { ...testbed, callers: callers.slice(0, deployment.nodes) };
-  const gapMs = deferralMsOf(lone) + gapMsOf(lone);
-  const arrivalsMs = chosen.map((_, at) => readyMsOf(lone) + at * gapMs);
-  const meter = new UsageMeter(lone, gapMs);
-  return timeRequests(lone, chosen.length, seeds[0] ?? 1, faults, { meter, arrivalsMs }).map(
-    (request, at) => ({
-      ...request,
-      fsyncs: meter.fsyncsBetween(arrivalsMs[at] ?? 0, arrivalsMs[at + 1] ?? Infinity),
-    }),
-  );
+/** The first requests of a run, so far apart that each has the fsyncs until the next. */
+function loneRequests(testbed: Testbed, count: number, faults: AddedFaults) {
+  const gapMs = deferralMsOf(testbed) + gapMsOf(testbed);
+  const arrivalsMs = Array.from({ length: count }, (_, at) => readyMsOf(testbed) + at * gapMs);
+  const { meter, requests } = meteredRun(testbed, count, faults, arrivalsMs);
+  return requests.map((request, at) => ({
+    ...request,
+    fsyncs: meter.fsyncsBetween(arrivalsMs[at] ?? 0, arrivalsMs[at + 1] ?? Infinity),
+  }));
 }
-
-type Mix = NonNullable<Testbed['mix']>;
-
-/** The warm-up of a mix, and the chosen ones of its first `count` requests. */
-const only =
-  (chosen: readonly number[], count: number, mix: Mix): Mix['operations'] =>
-  (placed, seed, arrivalsMs) => {
-    const all = mix.operations(placed, seed, Array(count).fill(0));
-    const drawn = all.slice(-count).filter((_, nth) => chosen.includes(nth));
-    return [
-      ...all.slice(0, -count),
-      ...drawn.map((one, at) => ({ ...one, atMs: arrivalsMs[at] ?? 0 })),
-    ];
-  };

@@ -66,7 +66,7 @@ export function timeRequests(
   count: number,
   seed: Seed,
   faults: AddedFaults,
-  given: { readonly meter?: UsageMeter; readonly arrivalsMs?: readonly number[] } = {},
+  given: { readonly meter?: UsageMeter; readonly arrivalsMs?: readonly number[] | undefined } = {},
 ): readonly TimedRequest[] {
   if (testbed.isOnce) return timeSeparately(testbed, count, seed, faults);
   const { deployment, callers } = testbed;

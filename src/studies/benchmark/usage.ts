@@ -1,15 +1,16 @@
 /** What requests use under load, by the batch means of one long run (Law, Simulation Modeling and Analysis, chapter 9). */
 import { formatCount } from '../../reports/page/cells.ts';
 import { estimate, proportionEstimate } from '../../statistics/estimate.ts';
+import { overlapOf } from './audit.ts';
 import { type Figure, hasValue } from './figure.ts';
 import { isRepair, lastingSchedules } from './lasting-faults.ts';
 import type { Latency } from './measure-requests.ts';
 import { hasFaults } from './sample-load.ts';
-import { type Sharing, sharingOf } from './shared-fsyncs.ts';
+import { meteredRun, type Sharing, sharingOf } from './shared-fsyncs.ts';
 import { meanOf } from './steady-state.ts';
-import { deferralMsOf, readyMsOf, type Testbed } from './testbed.ts';
-import { type AddedFaults, type TimedRequest, timeRequests } from './time-requests.ts';
-import { type Reading, UsageMeter } from './usage-meter.ts';
+import { readyMsOf, type Testbed } from './testbed.ts';
+import type { AddedFaults, TimedRequest } from './time-requests.ts';
+import type { Reading } from './usage-meter.ts';
 
 /** Per request, with heartbeats and retransmissions. The note of a figure has the window in which it was measured. */
 export type Usage = Readonly<Record<'messages' | 'fsyncs' | 'diskUtilisation', Figure>> &
@@ -48,18 +49,17 @@ export function measureUsage(latency: Latency, faults: AddedFaults): Usage {
       : faults.filter((fault) => (fault.atMs ?? 0) < runMs || isRepair(fault));
   // The cost of a transient fault would be spread over however many requests the run has.
   const lasting = overload ?? lastingSchedules(first, begun, runMs)[0] ?? [];
-  const runs = placements.map((placed) => {
-    const meter = new UsageMeter(placed, 2 * deferralMsOf(placed));
-    const requests = timeRequests(placed, count, placed.seeds[0] ?? 1, lasting, { meter });
-    return { testbed: placed, meter, requests };
-  });
+  const runs = placements.map((placed) => meteredRun(placed, count, lasting));
   const requests = runs.flatMap((run) => run.requests);
-  const withFaults = hasFaults(lasting) ? ', with the lasting faults moved to its start' : '';
+  const isMoved = hasFaults(lasting) && !keepsTimes(lasting, faults);
+  const withFaults = hasFaults(lasting)
+    ? `, with the lasting faults${isMoved ? ' moved to its start' : ''}`
+    : '';
   const failure = failureOf(requests, latency.abortRate());
   if (failure) {
     const reason = `in a run of ${formatCount(count)} requests${withFaults}, ${failure}`;
     // A fault that was moved is not the one that was asked for, so it costs no rank.
-    return { ...noUsage(reason), ...(!hasFaults(lasting) && { failure: reason }) };
+    return { ...noUsage(reason), ...(!isMoved && { failure: reason }) };
   }
   const windows = runs.map((run) => batchesOf(run.requests, run.meter.start, !overload));
   if (windows.some((batches) => batches.some(({ responses }) => responses === 0)))
@@ -88,10 +88,18 @@ export function measureUsage(latency: Latency, faults: AddedFaults): Usage {
   };
 }
 
+const keepsTimes = (lasting: AddedFaults, given: AddedFaults): boolean =>
+  typeof lasting !== 'string' &&
+  typeof given !== 'string' &&
+  !given.some(isRepair) &&
+  lasting.every((fault) => given.includes(fault));
+
 /** `expected` is the share of aborts in the shorter runs. */
 function failureOf(requests: readonly TimedRequest[], expected: Figure): string | undefined {
   const percent = (count: number): string =>
     `${Number(((100 * count) / requests.length).toPrecision(2))}\u00a0%`;
+  const overlap = overlapOf(requests);
+  if (overlap) return `it ${overlap}`;
   const unanswered = requests.filter(({ endMs }) => endMs === Infinity).length;
   if (unanswered > 0) return `${percent(unanswered)} get no response`;
   const aborted = requests.filter(({ isAborted }) => isAborted).length;
