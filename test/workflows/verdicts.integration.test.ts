@@ -52,6 +52,11 @@ test.each([
     );
 });
 
+test('a branch that spins until the workflow times out has a finding, also under a Catch', () => {
+  const { findings } = workflowFindings(randomWorkflow(117_228_517, 2));
+  expect(findings.map(({ rule }) => rule)).toContain('infinite-loop');
+});
+
 test('a check of a chain, in which hundreds of links come into use one by one, counts every state once', () => {
   const stateCount = (length: number): number => {
     const states = Array.from({ length }, (_, index) => [

@@ -118,9 +118,10 @@ function infiniteLoops({ graph, paths }: RuleContext, variables: Variables): rea
     const isExitPlanned =
       [...nodes].some((node) => lineage(node).some(({ catchers }) => catchers.length > 0)) ||
       cycle.some(({ out }) => out.some(({ fault }) => fault === 'no rule'));
-    const isRaced = lineage(first).some(
-      ({ machines, catchers }) => machines.length > 1 && catchers.length > 0,
-    );
+    // A loop that neither works nor waits is no way to await another branch.
+    const isRaced =
+      [...nodes].some(({ type }) => type !== 'Pass' && type !== 'Choice') &&
+      lineage(first).some(({ machines, catchers }) => machines.length > 1 && catchers.length > 0);
     if (isRaced || (stuck === undefined && isExitPlanned)) continue;
     const states = namesOf(new Set([first, ...nodes]));
     const finding = findingOf('infinite-loop', {
