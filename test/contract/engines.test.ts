@@ -86,11 +86,9 @@ test('on generated designs, sets agree with the explicit engine, and zones reach
   const compared = { symbolic: 0, zones: 0 };
   for (const seed of designSeeds(sized(12, 7))) {
     const scope = { timeouts: seed % 2, crashes: Number(seed % 3 === 0) };
-    const goal = goalOf(generatedDesign(seed, 'alone'), {
-      scope,
-      maxStates: 5000,
-      stopAtViolation: false,
-    });
+    const newGoal = () =>
+      goalOf(generatedDesign(seed, 'alone'), { scope, maxStates: 5000, stopAtViolation: false });
+    const goal = newGoal();
     const properties = goal.properties.filter(
       (one) => !engines.symbolic.whyNot({ ...goal, properties: [one] }),
     );
@@ -100,7 +98,11 @@ test('on generated designs, sets agree with the explicit engine, and zones reach
     const sets = start(engines.symbolic, problem)({ states: Infinity });
     expect(verdictsOf(sets), `design ${seed}`).toEqual(verdictsOf(expected));
     compared.symbolic += sets.verdicts.length;
-    const [untimedViews, timedViews] = [problem, timed(problem)].map(viewsOf);
+    // The sets take every limit that some step can reach for reachable, and a model remembers that.
+    const fresh = { ...newGoal(), properties };
+    const [untimedViews, timedViews] = [fresh, timed(fresh)].map((one) =>
+      withFullCaches(one.model, () => viewsOf(one)),
+    );
     expect(
       [...(timedViews ?? [])].filter((view) => !untimedViews?.has(view)),
       `design ${seed}`,

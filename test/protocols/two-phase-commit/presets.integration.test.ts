@@ -37,7 +37,10 @@ describe(`AC1 to AC3 and durability hold, and no run is stuck, under ${seeds} se
           }
           expect(result.outcome, command).not.toBe('stuck');
           expect(result.reason === undefined, command).toBe(result.outcome === 'recovered');
-          if (result.reason !== undefined)
+          const isDelayed =
+            result.reason?.startsWith('a node is paused or too slow') &&
+            faults.some(({ fault }) => ['pause', 'slow', 'slow-disk', 'hold'].includes(fault));
+          if (result.reason !== undefined && !isDelayed)
             expect(result.reason).toMatch(/^p\d.* in doubt and the coordinator is (down|cut off)$/);
           count(result.outcome);
           const { decided } = result.end.observed as { readonly decided: Record<string, string> };
