@@ -1,4 +1,4 @@
-/** Pruning, kept steps and the schedules that are left out change no set of outcomes, on generated services. */
+/** Pruning and kept steps change no set of outcomes, on generated services. With two operations, nor do the schedules that are left out. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { client, defineRealServices, postgres, program } from '../../../src/real-services/index.ts';
@@ -50,7 +50,8 @@ describe.runIf(hasTool('postgres'))('a search with pruning and kept steps', () =
       const outcomesOf = (isReduced: boolean) => {
         const { verdict, ends } = explore(
           system,
-          { allSchedules: !isReduced },
+          // With three, the default can miss a fault that only two other operations together expose, as its README says.
+          { allSchedules: !isReduced || scripts.length > 2 },
           { prunes: isReduced, keepsSteps: isReduced },
         );
         const outcomes = ends.map(({ observed: { rows, results } }) =>
