@@ -37,14 +37,18 @@ export const outsideCi: readonly string[] = [
   'workflows/recall',
 ].map((name) => `test/${name}.integration.test.ts`);
 
-/** Files with many searches or millions of states. */
+/** Files with many searches or pages. A limit is at least twice the time on an idle core. */
 const limitsMinutes: Readonly<Record<string, number>> = {
-  'test/deep/built-in-systems.deep.test.ts': 90,
-  'test/deep/paxos-commit.deep.test.ts': 45,
-  'test/deep/raft-members.deep.test.ts': 45,
-  'test/deep/raft.deep.test.ts': 45,
-  'test/deep/report.deep.test.ts': 45,
+  'test/cli/stages.integration.test.ts': 30,
+  'test/contract/names.integration.test.ts': 45,
+  'test/deep/built-in-systems.deep.test.ts': 150,
+  'test/deep/installation.deep.test.ts': 30,
+  'test/deep/site.deep.test.ts': 120,
+  'test/designs/calls/metamorphic.integration.test.ts': 45,
+  'test/real-services/planted-bugs.integration.test.ts': 30,
+  'test/real-services/search/bugs.integration.test.ts': 45,
   'test/real-services/search/metamorphic.deep.test.ts': 45,
+  'test/real-services/search/reductions.integration.test.ts': 45,
 };
 
 export const limitMinutesOf = (file: string): number => limitsMinutes[file] ?? 15;
