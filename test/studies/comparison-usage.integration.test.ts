@@ -253,6 +253,44 @@ test('a fault that was moved to the start costs no rank', () => {
   expect(said('Ranking', row)).toBe('');
 });
 
+test('an outage of another node moves no lasting fault', () => {
+  const faults: Schedule = [
+    { fault: 'crash', node: 's3' },
+    { fault: 'crash', node: 's1', atMs: 100 },
+    { fault: 'restart', node: 's1', atMs: 200 },
+  ];
+  const { underLoad } = rowOf('a', replicated({}), { ...timed, fsyncMs: 1 }, { faults });
+  expect(underLoad?.fsyncs.note).toMatch(/with the lasting faults$/);
+});
+
+test('a server that takes concurrent requests itself lacks no clients while its disk is busy', () => {
+  const server = createMachine({
+    types: {} as { events: { type: 'PUT'; call: string } },
+    on: {
+      PUT: {
+        actions: [
+          emit(write('x', 'forced')),
+          emit(({ event }) => mark('returned', { call: event.call })),
+        ],
+      },
+    },
+  });
+  const system = defineSystem({
+    name: 'direct',
+    nodes: () => ({
+      s1: defineProcess({ machine: server, operations: [{ type: 'PUT', call: 'first' }] }),
+      s2: defineProcess({ machine: echo }),
+      s3: defineProcess({ machine: echo }),
+    }),
+    benchmark: {
+      sites: () => [['s1'], ['s2'], ['s3']],
+      operation: (nth) => ({ type: 'PUT', call: `call${nth}` }),
+    },
+  });
+  expect(said('Ranking', rowOf('a', system, { perSecond: 200 }))).toBe('');
+  expect(said('Ranking', rowOf('a', system, { perSecond: 900 }))).toMatch(/it is overloaded/);
+});
+
 test('the usage does not depend on the budget', () => {
   const [quick, usual] = [true, false].map(
     (quick) => rowOf('a', withTimer(200, 'flush'), timed, { quick }).underLoad,

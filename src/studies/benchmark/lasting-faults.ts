@@ -45,7 +45,7 @@ function lastingFaults(faults: Schedule, runMs: number): Schedule {
   });
 }
 
-function repairs(repair: Fault, fault: Fault): boolean {
+export function repairs(repair: Fault, fault: Fault): boolean {
   if ((repair.atMs ?? 0) < (fault.atMs ?? 0)) return false;
   if (repair.fault === 'restart') return fault.fault === 'crash' && fault.node === repair.node;
   return (

@@ -12,7 +12,7 @@ import {
   isSteady,
   meanOf,
 } from './steady-state.ts';
-import type { Testbed } from './testbed.ts';
+import { areCallersServers, type Testbed } from './testbed.ts';
 import { type AddedFaults, type TimedRequest, timeRequests } from './time-requests.ts';
 
 export interface Budget {
@@ -205,7 +205,9 @@ function lacksClients(
   costOf: (run: Requests) => number,
 ): boolean {
   const all = runs.flat();
-  if (!waitsForClients(all)) return false;
+  // A server that takes concurrent requests keeps them waiting only while it is busy.
+  const isConcurrent = testbed.spacingMs !== undefined && areCallersServers(testbed);
+  if (isConcurrent || !waitsForClients(all)) return false;
   const { callers, clientSites, clients, seeds } = testbed;
   const waitMsAt = (role: readonly string[]): number =>
     meanOf(all.map(({ process, clientWaitMs }) => (role.includes(process) ? clientWaitMs : 0)));

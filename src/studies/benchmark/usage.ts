@@ -3,7 +3,7 @@ import { formatCount } from '../../reports/page/cells.ts';
 import { estimate, proportionEstimate } from '../../statistics/estimate.ts';
 import { overlapOf } from './audit.ts';
 import { type Figure, hasValue } from './figure.ts';
-import { isRepair, lastingSchedules } from './lasting-faults.ts';
+import { isRepair, lastingSchedules, repairs } from './lasting-faults.ts';
 import type { Latency } from './measure-requests.ts';
 import { hasFaults } from './sample-load.ts';
 import { meteredRun, type Sharing, sharingOf } from './shared-fsyncs.ts';
@@ -91,8 +91,7 @@ export function measureUsage(latency: Latency, faults: AddedFaults): Usage {
 const keepsTimes = (lasting: AddedFaults, given: AddedFaults): boolean =>
   typeof lasting !== 'string' &&
   typeof given !== 'string' &&
-  !given.some(isRepair) &&
-  lasting.every((fault) => given.includes(fault));
+  lasting.every((fault) => given.includes(fault) && !given.some((one) => repairs(one, fault)));
 
 /** `expected` is the share of aborts in the shorter runs. */
 function failureOf(requests: readonly TimedRequest[], expected: Figure): string | undefined {
