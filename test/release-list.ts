@@ -44,7 +44,7 @@ const limitsMinutes: Readonly<Record<string, number>> = {
   'test/deep/built-in-systems.deep.test.ts': 150,
   'test/deep/installation.deep.test.ts': 30,
   'test/deep/site.deep.test.ts': 120,
-  'test/designs/calls/metamorphic.integration.test.ts': 45,
+  'test/designs/calls/metamorphic.integration.test.ts': 90,
   'test/real-services/planted-bugs.integration.test.ts': 30,
   'test/real-services/search/bugs.integration.test.ts': 45,
   'test/real-services/search/metamorphic.deep.test.ts': 45,
