@@ -37,7 +37,7 @@ export const outsideCi: readonly string[] = [
   'workflows/recall',
 ].map((name) => `test/${name}.integration.test.ts`);
 
-/** Files with many searches or pages. A limit is at least twice the time on an idle core. */
+/** Files with many searches or pages. A limit is at least twice the measured CPU time. */
 const limitsMinutes: Readonly<Record<string, number>> = {
   'test/cli/stages.integration.test.ts': 30,
   'test/contract/names.integration.test.ts': 45,
