@@ -44,6 +44,8 @@ export interface Task {
   readonly pending: readonly PendingStep[];
   /** Set while only the step `end` is left. */
   readonly outcome?: Outcome;
+  /** Set at the call level while the node is down, if its restart will find that outcome in the log. */
+  readonly isLogged?: true;
   /** Set before the first start, unless all start together. */
   readonly isUnstarted?: true;
 }
@@ -131,6 +133,12 @@ const newTask = ({ processes }: Host, id: string, isRestart: boolean): Task =>
   isRestart && runsOnce(processes[processOf(id)] as DesignProcess)
     ? { ...waitingFor('end', id), outcome: { status: 'failed', error: 'crashed' } }
     : waitingFor('start', id);
+
+/** The state after a crash that has interrupted the write of a job's outcome. */
+export const withLoggedOutcome = (restarted: HostState, job: Task): HostState => ({
+  ...restarted,
+  tasks: putTask(restarted.tasks, { ...job, isLogged: true }),
+});
 
 /** Adds an execution of a job that a workload has requested. */
 export const startJob = (

@@ -1,11 +1,13 @@
 /** A node with memory, several processes or a handler as one caller, whose position is the state of `../host.ts`. */
 
 import { describeCall, describeOutcome, describeResult } from '../../model/data/call-text.ts';
+import { isEqualData } from '../../model/data/plain-data.ts';
 import { boundsOf } from '../../model/system/ticks.ts';
 import type {
   Actor,
   Call,
   CallerModel,
+  CrashTarget,
   Position,
   ServiceModel,
 } from '../../patterns/calls/model.ts';
@@ -27,6 +29,7 @@ import {
   unstartedIn,
   usesMemory,
   viewOfHost,
+  withLoggedOutcome,
 } from '../host.ts';
 import type { PendingStep } from '../stepper.ts';
 import type { CallInstruction } from '../steps.ts';
@@ -105,10 +108,30 @@ export function hostModel(
     return { ...after, tasks };
   }
 
+  /**
+   * Reduction: if a crash changes nothing else on the node, one during the write of an outcome looks like one after it.
+   * `logged-outcomes.test.ts` compares with the message level.
+   */
+  function crashTargetsOf(state: HostState): readonly CrashTarget[] {
+    const restarted = startHost(host, state.outcomes, unstartedIn(state));
+    const changesMore =
+      Object.keys(host.processes).length > 1 || !isEqualData(state.memory, host.memory);
+    const ending = state.tasks.filter(({ id, outcome }) => changesMore && outcome && !slotOf(id));
+    return [
+      { position: positionOf(restarted, []) },
+      ...ending.map((job) => ({
+        position: positionOf(withLoggedOutcome(restarted, job), []),
+        interrupts: keyOf(job, job.pending[0] as PendingStep),
+      })),
+    ];
+  }
+
   function positionOf(state: HostState, timedOut: readonly Call[]): Position {
     const name = [state.memory, state.outcomes, ...state.tasks].map(idOf).join();
     const known = positions.get(name);
     if (known !== undefined) return known;
+    // The restart shows this outcome before any task runs.
+    const logged = state.tasks.find(({ isLogged }) => isLogged);
     const steps = state.tasks.flatMap((task) =>
       task.pending.map((step) => ({ key: keyOf(task, step), task, step, slot: slotOf(task.id) })),
     );
@@ -120,7 +143,13 @@ export function hostModel(
     });
     const sleeps = steps.flatMap(({ key, task, step }) =>
       step.kind === 'sleep' && !calls.some((call) => call.key === key)
-        ? { key, text: `sleep(${step.ms})`, ms: step.ms, isUnstarted: task.isUnstarted }
+        ? {
+            key,
+            text: `sleep(${step.ms})`,
+            ms: step.ms,
+            isUnstarted: task.isUnstarted,
+            isHeld: logged !== undefined && task !== logged,
+          }
         : [],
     );
     const next = (key: string, result: Result): HostState => {
@@ -131,12 +160,12 @@ export function hostModel(
       return startExecution(host, state, { ...request, round: 0 });
     };
     const successors = new Map<string, Position>();
-    let afterCrash: Position | undefined;
+    let targets: readonly CrashTarget[] | undefined;
     const position: Position = {
       key: String(positions.size),
       history: state.tasks.flatMap(({ history }) => history),
       timedOut,
-      calls: [...calls, ...taking],
+      calls: logged ? [] : [...calls, ...taking],
       sleeps,
       cancelled: [],
       sessions: steps.flatMap(
@@ -162,8 +191,8 @@ export function hostModel(
         return !result || !usesMemory(host, state, task, step.id, result);
       },
       crash() {
-        afterCrash ??= positionOf(startHost(host, state.outcomes, unstartedIn(state)), []);
-        return { position: afterCrash, pool: poolCrash };
+        targets ??= logged ? [] : crashTargetsOf(state);
+        return { targets, pool: poolCrash };
       },
       describe(key, result) {
         if (taking.some((call) => call.key === key)) {

@@ -46,8 +46,10 @@ const afterDelay = {
 };
 
 /** The steps of tasks and of calls to handlers that have a wording of their own. */
-function describeNodeStep({ from: { position }, step }: CallerEdge): string | undefined {
+function describeNodeStep({ caller, from: { position }, step }: CallerEdge): string | undefined {
   const call = step.call?.text;
+  if (step.interrupts !== undefined)
+    return `crashes while it writes the outcome of ${actorOf(caller, step.interrupts).id}, which the restart will find in the log`;
   const isOwnStep = step.type === 'wake' || step.call?.isLocal === true;
   const ofTask = isOwnStep ? position.describe?.(step.key as string, step.result) : undefined;
   if (ofTask !== undefined) return ofTask;

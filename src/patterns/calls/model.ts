@@ -154,6 +154,8 @@ export interface Position {
     readonly ms?: number;
     /** Whether a task waits here for its first start. */
     readonly isUnstarted?: true | undefined;
+    /** Whether it cannot end here, although its time runs. */
+    readonly isHeld?: boolean;
   }[];
   /** The calls that the program started and abandoned on its way here, without waiting in between. */
   readonly cancelled: readonly Call[];
@@ -173,10 +175,16 @@ export interface Position {
   readonly visible?: unknown;
   /** Whether the time of this result matters to no other call or sleep. Default: if there is no other. */
   isIndependent?(key: string, result: Result | undefined): boolean;
-  /** The position after a crash, if that is not the start, and what the crash does to its handler. */
-  crash?(): { readonly position?: Position; readonly pool: PoolCrash | undefined };
+  /** Where a crash can lead, if that is not the start, and what it does to the node's handler. */
+  crash?(): { readonly targets?: readonly CrashTarget[]; readonly pool: PoolCrash | undefined };
   /** The end of a sleep or of a local call in words, if it is the start or the end of a task. */
   describe?(key: string, result: Result | undefined): string | undefined;
+}
+
+export interface CrashTarget {
+  readonly position: Position;
+  /** The key of a sleep that has just ended a job. The crash interrupts the write of its outcome, which survives in the log. */
+  readonly interrupts?: string;
 }
 
 /** The local calls that take effect with a crash: `reset`, or `stop` and later `start` if a restart takes time. */

@@ -9,10 +9,10 @@ import type { PathStep } from '../engines/explicit/space.ts';
 import { type Actor, actorOf, type CallerModel, type CallModel } from '../model.ts';
 import { reachesService } from '../semantics/step.ts';
 import type { CallerEdge } from '../tables.ts';
-import { isStartOf, type Move, type MoveKind } from './moves.ts';
+import { type Cut, isStartOf, type Move, type MoveKind } from './moves.ts';
 import { isLimit } from './policy-timers.ts';
 
-export interface Hint {
+export interface Hint extends Cut {
   /** The index of its step in the path. */
   readonly step?: number;
   /** `permit` is any response or timer that reaches a bulkhead. */
@@ -23,8 +23,6 @@ export interface Hint {
   readonly result?: Result | undefined;
   readonly isResend?: boolean;
   readonly isSleep?: boolean;
-  /** Whether the request only reaches its service, which takes time to work on it. */
-  readonly startsWork?: boolean;
   /** For the last move of a program: whether it is only judged here, or is taken; see endings.ts. */
   readonly ending?: 'judged' | 'taken';
   /** For work: how long it takes. */
@@ -45,13 +43,20 @@ export function hintsFor(
   /** The move that ends a program makes its outcome visible, so it waits for the step `end`. */
   const endings = new Map<CallerModel, Hint>();
   const restarts = new Map<PathStep | undefined, Hint>();
+  /** The ends of jobs that a restart has found in the log. They have no move of their own. */
+  const recovered = new Set<PathStep | undefined>();
   const byStep = path.map((step, at) =>
-    [restarts.get(step) ?? [], hintsOfStep(step, endings)].flat().map((hint) => {
-      if (hint.kind !== 'crash') return { ...hint, atMs: step.atMs };
-      const restart = restartAfter(step, path.slice(at + 1));
-      if (hasDowntime) restarts.set(restart, { ...hint, kind: 'restart' });
-      return { ...hint, atMs: step.atMs, restartAtMs: (restart ?? path.at(-1))?.atMs };
-    }),
+    [restarts.get(step) ?? [], recovered.has(step) ? [] : hintsOfStep(step, endings)]
+      .flat()
+      .map((hint) => {
+        if (hint.kind !== 'crash') return { ...hint, atMs: step.atMs };
+        const rest = path.slice(at + 1);
+        const end = recoveredEnd(step, rest);
+        const restart = restartAfter(step, rest) ?? end;
+        recovered.add(end);
+        if (hasDowntime || end) restarts.set(restart, { ...hint, kind: 'restart' });
+        return { ...hint, atMs: step.atMs, restartAtMs: (restart ?? path.at(-1))?.atMs };
+      }),
   );
   return withArrivals(inOrderOfAdmission(path, byStep, new Set(heldBack)));
 }
@@ -148,8 +153,13 @@ function hintsOfStep(step: PathStep, endings: Map<CallerModel, Hint>): readonly 
     return [{ kind: step.isAlert ? 'alert' : 'service timer', service: step.service.id, states }];
   if (step.of === 'orchestrator') return [{ kind: step.cost === 'crashes' ? 'crash' : 'timer' }];
   if (step.of !== 'caller') return [];
-  const { type, call, key, result, isExpired, continuation, next } = step.step;
+  const { type, call, key, result, isExpired, continuation, interrupts, next } = step.step;
   const caller = actorOf(step.caller, key);
+  if (interrupts !== undefined)
+    return [
+      { kind: 'timer', caller: actorOf(step.caller, interrupts), isSleep: true, leavesWrite: true },
+      { kind: 'crash', caller },
+    ];
   if (call?.isLocal === true)
     return [{ kind: 'timer', caller, service: call.service.id, isResend: false }];
   const hints: Hint[] = [];
@@ -184,6 +194,12 @@ const restartAfter = (crash: PathStep, rest: readonly PathStep[]): PathStep | un
       (step.step.type === 'ready' || step.step.type === 'wake') &&
       (crash.of === 'caller' ? step.caller === crash.caller : step.caller.kind === 'workflow'),
   );
+
+/** The end of the job whose write the crash has interrupted. */
+const recoveredEnd = (crash: PathStep, rest: readonly PathStep[]): PathStep | undefined =>
+  crash.of === 'caller' && crash.step.interrupts !== undefined
+    ? rest.find((step) => step.of === 'caller' && step.step.key === crash.step.interrupts)
+    : undefined;
 
 function hintAtCaller(edge: CallerEdge): Hint | undefined {
   const { type, call, key, result } = edge.step;

@@ -6,6 +6,7 @@
 import { findTimer, type Timer } from '../../../model/machine/timers.ts';
 import { type Executed, findProcess } from '../../../model/node/node.ts';
 import { MissingClock } from '../../../model/node/process-steps.ts';
+import { tailLength } from '../../../model/node/storage.ts';
 import { openImmediateChoices } from '../../../model/relation/choices.ts';
 import { type Decision, type Fire, isActing } from '../../../model/relation/decision.ts';
 import { type DecisionLimits, enabledDecisions } from '../../../model/relation/enabled.ts';
@@ -40,6 +41,14 @@ export interface Move {
   readonly effects: readonly (readonly Executed[])[];
 }
 
+/** Why a move ends early. */
+export interface Cut {
+  /** Whether the request only reaches its service, which takes time to work on it. */
+  readonly startsWork?: boolean;
+  /** Whether the write of an outcome stays in progress, since a crash follows. */
+  readonly leavesWrite?: boolean;
+}
+
 /** The delays that stand for work, and decide nothing. */
 const internalDelays = ['service', 'replay'];
 
@@ -50,7 +59,14 @@ export function messageMoves(
   instance: Instance,
   scope: FullScope,
   models: readonly ServiceModel[],
-  { isTimed, hasDowntime }: Readonly<Record<'isTimed' | 'hasDowntime', boolean>>,
+  {
+    isTimed,
+    hasDowntime,
+    interrupted,
+  }: Readonly<Record<'isTimed' | 'hasDowntime', boolean>> & {
+    /** The nodes that crash while they write the outcome of a job. */
+    readonly interrupted: readonly string[];
+  },
   heldBack: readonly Actor[],
 ) {
   const { copies } = scope;
@@ -68,6 +84,10 @@ export function messageMoves(
 
   const isImmediate = (state: State): boolean => openImmediateChoices(instance, state).length > 0;
 
+  /** A restart that finds an outcome in the log changes what properties see, so it is a move of its own. */
+  const hasInterruptedWrite = (state: State, node: string): boolean =>
+    interrupted.includes(node) && tailLength(nodeAt(state, nodeOf(`${node}/main`)).disk) > 0;
+
   /** Undefined for an internal decision. */
   function kindOf(state: State, decision: Decision): MoveKind | undefined {
     switch (decision.type) {
@@ -83,7 +103,7 @@ export function messageMoves(
       case 'invoke':
         return isService(decision.process) ? 'alert' : undefined;
       case 'restart':
-        return hasDowntime ? 'restart' : undefined;
+        return hasDowntime || hasInterruptedWrite(state, decision.node) ? 'restart' : undefined;
       case 'crash':
       case 'drop':
         return decision.type;
@@ -118,7 +138,7 @@ export function messageMoves(
   }
 
   /** Takes internal decisions until none is left. A choice of a service gives one move for each alternative. */
-  function settle(start: Move): readonly Move[] {
+  function settle(start: Move, leavesWrite = false): readonly Move[] {
     for (let move = start; move.decisions.length < maxInternalDecisions; ) {
       const state = lastState(move);
       const internal = enabledDecisions(instance, state, limits).filter(
@@ -130,7 +150,7 @@ export function messageMoves(
       if (choices.length > 0) return choices.flatMap((choice) => settle(extend(before, choice)));
       // The last restart keeps the whole log.
       const next = internal.findLast(({ type }) => type === 'restart') ?? internal[0];
-      if (next === undefined) return [move];
+      if (next === undefined || (leavesWrite && next.type === 'durable')) return [move];
       move = extend(move, next);
     }
     return [];
@@ -159,10 +179,10 @@ export function messageMoves(
   return {
     start: (state: State) => unlessClockMatters(() => settle(empty(state))),
     openings,
-    take(state: State, decision: Decision, onlyStartsWork = false) {
+    take(state: State, decision: Decision, { startsWork, leavesWrite }: Cut = {}) {
       return unlessClockMatters(() => {
-        const moves = settle(extend(empty(state), decision));
-        const endsWork = isTimed && !onlyStartsWork && kindOf(state, decision) === 'request';
+        const moves = settle(extend(empty(state), decision), leavesWrite);
+        const endsWork = isTimed && !startsWork && kindOf(state, decision) === 'request';
         return endsWork ? moves.flatMap(withWork) : moves;
       });
     },

@@ -114,6 +114,9 @@ function followPath(
     {
       isTimed: endMs !== undefined,
       hasDowntime,
+      interrupted: path.flatMap((one) =>
+        one.of === 'caller' && one.step.interrupts !== undefined ? one.caller.id : [],
+      ),
     },
     heldBack,
   );
@@ -200,10 +203,10 @@ function followPath(
   const followed = new Set<Hint | undefined>();
   let budget = maxMoves + 4 * hints.length;
   /** Each move that begins with the decision, with the services' states after it. */
-  const successors = (parent: Candidate, decision: Decision, onlyStartsWork = false) => {
+  const successors = (parent: Candidate, decision: Decision, hint?: Hint) => {
     budget--;
     return moves
-      .take(lastState(parent.move), decision, onlyStartsWork)
+      .take(lastState(parent.move), decision, hint)
       .map((move) => ({ move, states: project(lastState(move)).states }));
   };
 
@@ -216,7 +219,7 @@ function followPath(
       const isPermit = hint.kind === 'permit' && (kind === 'response' || kind === 'timer');
       const isMeant = kind === 'work' ? hint.workMs !== undefined : kind === hint.kind;
       if (!isPermit && !(isMeant && mayOpen(hint, decision))) continue;
-      for (const { move, states } of successors(from, decision, hint.startsWork)) {
+      for (const { move, states } of successors(from, decision, hint)) {
         if (!isEqualData(states, expected) || !fulfils(hint, move)) continue;
         const next = after(from, move, hint);
         // A breaker that rejects a retry of the path has to become half-open first.

@@ -21,7 +21,7 @@ import {
   withLate,
 } from './caller-state.ts';
 import { conclude } from './conclusions.ts';
-import { crash } from './crashes.ts';
+import { crashes } from './crashes.ts';
 import { isHeldBack, onConnection } from './handovers.ts';
 import { passUp } from './policies.ts';
 import { allTimeouts } from './policy-steps.ts';
@@ -88,7 +88,7 @@ export function arrivals(context: CallerContext, state: CallerState): readonly A
   if (pool !== undefined)
     found.push({
       call: context.isTimed ? pool.stop : pool.reset,
-      steps: () => [crash(context, state)],
+      steps: () => crashes(context, state),
     });
   return found;
 }

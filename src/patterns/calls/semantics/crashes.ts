@@ -8,15 +8,19 @@ import { abandon, enter } from './program-steps.ts';
 import { reroutes } from './routes.ts';
 import type { CallerStep } from './step.ts';
 
-export function crash(context: CallerContext, { position, open, late }: CallerState): CallerStep {
-  const next = enter(
-    context,
-    position.crash?.().position ?? context.caller.start,
-    [],
-    open.reduce(abandon, late),
-  );
+export function crashes(
+  context: CallerContext,
+  { position, open, late }: CallerState,
+): readonly CallerStep[] {
   const [only, other] = open.filter(({ call }) => call.isLocal !== true);
-  return { type: 'crash', cost: 'crashes', next, ...(only && !other && { call: only.call }) };
+  const targets = position.crash?.().targets ?? [{ position: context.caller.start }];
+  return targets.map(({ position: after, ...write }) => ({
+    type: 'crash',
+    cost: 'crashes',
+    next: enter(context, after, [], open.reduce(abandon, late)),
+    ...(only && !other && { call: only.call }),
+    ...write,
+  }));
 }
 
 /** The state after a restart of the orchestrator, which forgets attempts and responses, and sends each call again. */

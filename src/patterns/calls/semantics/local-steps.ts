@@ -21,7 +21,7 @@ import {
   withLate,
 } from './caller-state.ts';
 import { conclude } from './conclusions.ts';
-import { crash } from './crashes.ts';
+import { crashes } from './crashes.ts';
 import { hedges, rejections, routeChoices, timeouts } from './policy-steps.ts';
 import { advance, enter } from './program-steps.ts';
 import { respond } from './responses.ts';
@@ -33,7 +33,7 @@ export function* localSteps(context: CallerContext, state: CallerState): Generat
   if (hasEnded) return;
   if (position.outcome !== undefined && context.caller.kind !== 'worker')
     yield { type: 'end', next: { ...state, hasEnded: true } };
-  for (const { key } of position.sleeps) {
+  for (const { key } of position.sleeps.filter(({ isHeld }) => !isHeld)) {
     const resumed = position.resume(key, { output: null });
     for (const successor of advance(context, { key }, resumed, open, late))
       yield { type: 'wake', key, ...successor };
@@ -42,7 +42,7 @@ export function* localSteps(context: CallerContext, state: CallerState): Generat
   if (position.cancel !== undefined)
     yield { type: 'cancel', next: enter(context, position.cancel(), open, late) };
   if (context.isDurable || context.caller.kind === 'flow' || context.faults.crashes === 0) return;
-  if (position.crash?.().pool === undefined) yield crash(context, state);
+  if (position.crash?.().pool === undefined) yield* crashes(context, state);
 }
 
 /** The losses of late requests. Only a property that asks what is still possible needs them. */

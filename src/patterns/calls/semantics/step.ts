@@ -1,7 +1,7 @@
 /** A step of one caller at the call level. */
 import { type Handover, type Result, unwrap } from '../../../model/data/call-data.ts';
 import type { Policy } from '../../resilience/policy.ts';
-import type { Call, CallerModel, Failure, Gate } from '../model.ts';
+import type { Call, CallerModel, CrashTarget, Failure, Gate } from '../model.ts';
 import type { CallerState, OpenCall } from './caller-state.ts';
 
 /** A step, discriminated by `type`. A field that its type does not have reads as undefined. */
@@ -44,7 +44,7 @@ type Action =
   | { readonly type: 'wake'; readonly key: string }
   // With declared durations: the backoff of a call ends, or else the caller's delay.
   | ({ readonly type: 'ready' } & Partial<OfOpenCall>)
-  | { readonly type: 'crash'; readonly call?: Call }
+  | ({ readonly type: 'crash'; readonly call?: Call } & Pick<CrashTarget, 'interrupts'>)
   | { readonly type: 'cancel' | 'end' };
 
 /** The ways in which an attempt ends. `call` is a request, its execution and its response at once. */

@@ -1,0 +1,82 @@
+/** A node crashes while it writes the outcome of a job, and its restart finds the outcome in the log. */
+import { describe, expect, test } from 'vitest';
+import { defineDesign, handler, job, service } from '../../../src/designs/index.ts';
+import type { AnySystem } from '../../../src/index.ts';
+import { missedByCalls } from './levels.ts';
+import { checked, violatedIn } from './start-designs.ts';
+
+const counter = service({ state: { n: 0 }, operations: { add: (state) => ++state.n } });
+const options = { memory: { isDone: false, starts: 0 }, node: 'app' };
+
+type Neighbour = 'nothing' | 'a job' | 'a handler';
+
+const design = (neighbour: Neighbour, property: string): AnySystem =>
+  defineDesign({
+    name: 'logged-outcome',
+    services: { counter },
+    scope: { timeouts: 0 },
+    processes: ({ counter }) => ({
+      j: job(function* (_, memory) {
+        yield* counter.add();
+        memory.isDone = true;
+      }, options),
+      ...(neighbour === 'a job' && {
+        k: job(function* (_, memory) {
+          memory.starts++;
+          yield* counter.add();
+        }, options),
+      }),
+      ...(neighbour === 'a handler' && {
+        app: handler(() => counter.add(), { memory: options.memory }),
+      }),
+    }),
+    properties: ({ transition, leadsTo }) =>
+      [
+        transition(
+          'done first',
+          (before, after) =>
+            before.j.status === 'completed' ||
+            after.j.status !== 'completed' ||
+            after.j.memory.isDone,
+        ),
+        transition(
+          'recovers first',
+          (before, after) =>
+            before.j.status === 'completed' ||
+            after.j.status !== 'completed' ||
+            after.j.memory.isDone ||
+            after.j.memory.starts === 0,
+        ),
+        leadsTo(
+          'runs again',
+          ({ j }) => j.status === 'running' && !j.memory.isDone,
+          ({ j }) => j.memory.isDone || j.status === 'failed',
+        ),
+      ].filter(({ name }) => name === property),
+  });
+
+describe.for<Neighbour>(['nothing', 'a job', 'a handler'])('beside %s', (neighbour) => {
+  describe.for<Record<string, number>>([
+    {},
+    { callsWithinMs: 100 },
+    { callsWithinMs: 100, restartsAfterMs: 500, restartsWithinMs: 1000 },
+    { callsWithinMs: 100, startsWithinMs: 50 },
+  ])('with %j', (scope) => {
+    test.for(['done first', 'runs again'])('only that crash violates "%s"', (property) => {
+      const system = design(neighbour, property);
+      const [result] = checked(system, scope).properties;
+      expect(result?.verdict).toBe('violated');
+      if (property === 'done first')
+        expect(violatedIn(system, result?.counterexample)).toEqual([property]);
+      expect(checked(system, { ...scope, crashes: 0 }).verdict).toBe('holds');
+    });
+
+    test('no task runs between the crash and the outcome', () => {
+      expect(checked(design(neighbour, 'recovers first'), scope).verdict).toBe('holds');
+    });
+  });
+});
+
+test('the call level includes the message level for a generated design with that crash', () => {
+  expect(missedByCalls(280_573, 'central')).toEqual([]);
+});
