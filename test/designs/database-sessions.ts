@@ -61,6 +61,8 @@ function sessionsOf(scripts: readonly Script[]) {
   const clients = withClients({ db: server }, (all) => all).result;
   const { db } = clients as Clients<{ db: typeof server }>;
 
+  /** The assumptions that a check of the requests so far would print. */
+  const assumed = new Set<string>();
   const known = new Map<unknown, ReturnType<typeof progressAfter>>();
   function progressOf({ histories }: World, session: number) {
     const history = histories[session] ?? [];
@@ -99,6 +101,15 @@ function sessionsOf(scripts: readonly Script[]) {
     if (ways.length === 0) return [{ ...world, waiting: [...others, session] }];
     const isBegin = next.operation === 'begin' && scripts[session]?.end !== 'autocommit';
     return ways.flatMap(({ store, result }) => {
+      const output = 'output' in result ? result.output : undefined;
+      const { state } = world.store;
+      for (const { text } of server.assumptions?.(
+        next.operation,
+        next.input,
+        state as never,
+        output,
+      ) ?? [])
+        assumed.add(text);
       const history = [...(world.histories[session] ?? []), { id: next.id, ...result }];
       const after = { store, histories: world.histories.with(session, history), waiting: others };
       const isDone = isBegin || progressOf(after, session).results.length > results.length;
@@ -107,6 +118,7 @@ function sessionsOf(scripts: readonly Script[]) {
   }
 
   return {
+    assumed,
     initial: {
       store: initialStore(server),
       histories: scripts.map(() => []),
@@ -142,14 +154,19 @@ export function component(scripts: readonly Script[]): Subject {
   };
 }
 
-/** The first step of the trace that the component cannot take, and whether it had another outcome for an earlier one. */
+/**
+ * The first step of the trace that the component cannot take, and whether it had another outcome for an earlier one.
+ * Such a step is no difference if the component has said that it tries only a few orders of many rows.
+ */
 export function follow(scripts: readonly Script[], trace: Trace) {
-  const { initial, step, observe } = sessionsOf(scripts);
+  const { initial, step, observe, assumed } = sessionsOf(scripts);
   let worlds = [initial];
   let hasOtherOutcome = false;
   for (const [at, { session, seen }] of trace.entries()) {
     const next = worlds.flatMap((world) => step(world, session));
     worlds = next.filter((world) => isDeepStrictEqual(observe(world), seen));
+    if (worlds.length === 0 && [...assumed].some((text) => text.includes('in few orders')))
+      return { hasOtherOutcome: true };
     if (worlds.length === 0)
       return { hasOtherOutcome, difference: { at, seen, instead: observe(next[0] as World) } };
     hasOtherOutcome ||= worlds.length < next.length;
