@@ -1,24 +1,14 @@
-import { describe, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { createMachine, emit } from 'xstate';
 import { system as groupCommit } from '../../docs/examples/group-commit.ts';
-import {
-  type AnySystem,
-  defineProcess,
-  defineSystem,
-  integer,
-  mark,
-  type Operation,
-  replicate,
-  type Schedule,
-  send,
-  write,
-} from '../../src/index.ts';
+import { defineProcess, defineSystem, mark, type Schedule, send, write } from '../../src/index.ts';
 import { type Figure, hasValue } from '../../src/studies/benchmark/figure.ts';
 import { summaryOf } from '../../src/studies/benchmark/summary.ts';
 import { majority, numberOf, reading, rowOf, said, winnerOf } from './comparisons.ts';
 import { quorums } from './quorums.ts';
-import { type Replicated, replicated } from './replicated.ts';
+import { replicated } from './replicated.ts';
 import { singleServer } from './single-server.ts';
+import { echo, withTimer } from './with-timer.ts';
 
 test('a disk follows the utilisation law up to its limit, and only group commit shares fsyncs', () => {
   const plain = rowOf('plain', singleServer(), { perSecond: 400 });
@@ -54,46 +44,6 @@ test.each([
   expect(caveats.map(({ kind }) => kind)).toEqual(kinds);
   expect(crashTimers.client).toBe(kinds.length > 0);
 });
-
-const echo = createMachine({
-  types: {} as { events: { type: 'NOTE'; from: string } },
-  on: { NOTE: { actions: emit(({ event }) => send(event.from, { type: 'DONE' })) } },
-});
-
-/** A request takes three messages, and a round of the timer one message and one fsync. */
-function withTimer(periodMs: number, kind: 'heartbeat' | 'flush'): AnySystem {
-  const round = [emit(send('s2', { type: 'BEAT' })), emit(write('x', 'forced'))];
-  const states = {
-    heartbeat: {
-      idle: { after: { [periodMs]: { target: 'idle', reenter: true, actions: round } } },
-    },
-    flush: {
-      idle: { on: { NOTE: 'dirty' } },
-      dirty: { after: { [periodMs]: { target: 'idle', actions: round } } },
-    },
-  }[kind];
-  const ask = emit(send(['s2', 's3'], { type: 'NOTE' }));
-  const client = createMachine({
-    initial: 'idle',
-    states: {
-      idle: { on: { PUT: { target: 'waiting', actions: ask } } },
-      waiting: { on: { DONE: { target: 'idle', actions: emit(mark('returned')) } } },
-    },
-  });
-  return defineSystem({
-    name: kind,
-    parameters: { clients: integer(1, { min: 1, max: 100 }) },
-    nodes: ({ clients }) => ({
-      s1: defineProcess({ machine: createMachine({}) }),
-      s2: defineProcess({ machine: echo }),
-      s3: defineProcess({ machine: createMachine({ initial: 'idle', states }) }),
-      ...replicate('c', clients, () =>
-        defineProcess({ machine: client, operations: [{ type: 'PUT' }] }),
-      ),
-    }),
-    benchmark: { once: false, sites: () => [['s1'], ['s2'], ['s3']] },
-  });
-}
 
 /** The interval reaches within 1 % of the truth, and the value within 15 %. */
 function expectNear(figure: Figure | undefined, truth: number): void {
@@ -142,72 +92,6 @@ test('work that each request defers by a timer counts', () => {
 test('requests that are still in flight count, however many they are', () => {
   const set = { p50Ms: 40, p99Ms: 40, fsyncMs: 0, perSecond: 20_000 };
   expectNear(rowOf('a', replicated({}), set).underLoad?.messages, 3);
-});
-
-describe('the system that shares fsyncs', () => {
-  const set = { p50Ms: 1, p99Ms: 1, perSecond: 300 };
-  const sentence = (options: Replicated, more = {}, faults: Schedule = []): string =>
-    said(
-      'Fsyncs',
-      rowOf('a', replicated(options), { ...set, ...more }, { faults }),
-      rowOf('plain', singleServer(), set),
-    );
-
-  test.each<[string, Schedule]>([
-    ['a crashed backup', [{ fault: 'crash', node: 's3' }]],
-    ['a backup that falls behind', [{ fault: 'slow-disk', node: 's3', factor: 10 }]],
-    [
-      'a backup that crashes late',
-      [{ fault: 'crash', node: 's3', point: { moment: 'before', nth: 200, any: 'write' } }],
-    ],
-    ['lost copies', [{ fault: 'loss', probability: 0.5, links: [['c', 's3']] }]],
-  ])('is not one with %s', (_, faults) => {
-    expect(sentence({}, {}, faults)).toBe('');
-  });
-
-  test('is not one that defers them beyond a short run', () => {
-    expect(sentence({ expiryMs: 400 }, { fsyncMs: 0.01, perSecond: 20_000 })).toBe('');
-  });
-
-  test('is not one whose rare writes are sometimes rejected, or cheaper than the declared one', () => {
-    const sharing = (operation: Operation, options: Replicated) => {
-      const call = { call: { kind: 'serial' } } as const;
-      const mix = [
-        { operation, weight: 1 },
-        { operation: { type: 'GET' }, weight: 9 },
-      ];
-      return rowOf('a', replicated(options), set, { mix: { mix, fields: call } }).underLoad;
-    };
-    expect(sharing({ type: 'PUT' }, { rejectsEvery: 2 })?.sharesFsyncs).not.toBe(true);
-    expect(sharing({ type: 'PUT', isLocal: true }, {})).toMatchObject({
-      singleFsyncs: expect.closeTo(0.1, 1),
-      sharesFsyncs: false,
-    });
-  });
-
-  test('is not one whose later requests are cheaper at any load', () => {
-    expect(sentence({ newFiles: 300 }, { fsyncMs: 1 })).toBe('');
-  });
-
-  test('is not one that rejects requests', () => {
-    expect(sentence({ rejectsEvery: 3 })).toBe('');
-  });
-
-  test('is not the only one beside a system that shares a little, or that also has a checkpoint', () => {
-    const grouped = rowOf('grouped', groupCommit, set);
-    const slightly = rowOf('slightly', groupCommit, { ...set, perSecond: 130 });
-    const ticking = rowOf('ticking', withTimer(10, 'heartbeat'), set);
-    expect(numberOf(slightly.underLoad?.fsyncs)).toBeCloseTo(1 / (0.26 + Math.exp(-0.26)), 1);
-    expect([said('Fsyncs', grouped, slightly), said('Fsyncs', grouped, ticking)]).toEqual(['', '']);
-  });
-
-  test('can be one that flushes on a timer', () => {
-    const flushing = rowOf('flushing', withTimer(50, 'flush'), set);
-    expect(said('Fsyncs', flushing, rowOf('plain', singleServer(), set))).toMatch(
-      /^Only flushing .*against 1 for a lone request/,
-    );
-    expect(said('Fsyncs', flushing, rowOf('grouped', groupCommit, set))).toBe('');
-  });
 });
 
 test.each([

@@ -4,35 +4,23 @@
  */
 import { nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
-import { estimate } from '../../statistics/estimate.ts';
 import { RequestLog, type Response } from '../protocols/sample-requests.ts';
 import { seedsOf } from '../run-until.ts';
-import type { Figure } from './figure.ts';
 import { watchJudged } from './judge.ts';
 import { hostsOf, leaderWith, optionsOf, readyMsOf, type Testbed, traced } from './testbed.ts';
 
 const stepMs = 0.01;
 
+/** The time in which a request and all that follows from it end, unless they wait for a timer. */
+const promptMs = 30 * stepMs;
+
+export const costs = ['messages', 'fsyncs', 'serverFsyncs'] as const;
+type Cost = (typeof costs)[number];
+
 export type Work = ReturnType<typeof countWork>;
 
-export function measureWork(testbed: Testbed, runs: number) {
-  const works = testbed.seeds
-    .slice(0, runs)
-    .map((seed) => countWork(testbed, testbed.isOnce ? 1 : 40, seed));
-  const work = works[0] as (typeof works)[number];
-  const figure = (name: 'messages' | 'fsyncs'): Figure => {
-    const result = estimate(works.map((one) => one[name]));
-    if (result === undefined || works.some(({ isAnswered }) => !isAnswered))
-      return { reason: 'some requests get no response' };
-    const { mean, low, high } = result;
-    if (mean > 0) return { value: mean, low: Math.max(0, low ?? mean), high: high ?? mean };
-    const isSilent = name === 'fsyncs' && !work.hasFsyncs;
-    return { reason: isSilent ? 'no durable write' : 'no more than when idle' };
-  };
-  return { messages: figure('messages'), fsyncs: figure('fsyncs'), work };
-}
-
-export function countWork(testbed: Testbed, requests: number, firstSeed: Seed) {
+/** Requests are `gapMs` apart, and the last has that time for its work. Without a gap, each follows the last response. */
+export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, gapMs = 0) {
   const readyMs = readyMsOf(testbed);
   const fast = { regions: [], p50Ms: stepMs, p99Ms: stepMs, fsyncMs: stepMs };
   const onFastNetwork = { ...testbed, deployment: { ...testbed.deployment, ...fast } };
@@ -42,15 +30,17 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed) {
       (one) => testbed.leader === undefined || leaderWith(onFastNetwork, one) === testbed.leader,
     ) ?? firstSeed;
   const hosts = new Map(hostsOf(testbed).flatMap((host, at) => host.map((node) => [node, at])));
+  // The warm-up defers work too.
+  const firstMs = readyMs + (testbed.isOnce ? 0 : gapMs);
   let clientPair: string | undefined;
   const count = (length: number, knownEndMs?: number) => {
     const arrivalsMs = Array.from(
       { length },
-      (_, index) => readyMs + (30 * stepMs + (testbed.spacingMs ?? 0)) * index,
+      (_, index) => firstMs + (promptMs + (testbed.spacingMs ?? 0) + gapMs) * index,
     );
     const options = optionsOf(onFastNetwork, seed, arrivalsMs);
-    const patienceMs = (options.horizonMs ?? 0) - readyMs;
-    const counts = { messages: 0, fsyncs: 0, clientFsyncs: 0, lateFsyncs: 0 };
+    const patienceMs = (options.horizonMs ?? 0) - readyMs + gapMs;
+    const times: Record<Cost, number[]> = { messages: [], fsyncs: [], serverFsyncs: [] };
     const log = new RequestLog(readyMs);
     const responses: Response[] = [];
     let endMs = knownEndMs ?? readyMs + patienceMs;
@@ -61,41 +51,46 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed) {
         if (atMs < readyMs || atMs > endMs) return;
         const response = log.add(effect, atMs);
         if (response)
-          endMs = atMs + (responses.push(response) < length ? patienceMs : testbed.detectionMs);
+          endMs =
+            atMs +
+            (responses.push(response) < length ? patienceMs : Math.max(testbed.detectionMs, gapMs));
         if (effect.type === 'send') {
           const [from, to] = [
             nodeOfAddress(effect.envelope.from),
             nodeOfAddress(effect.envelope.to),
           ];
-          if (hosts.get(from) !== hosts.get(to)) counts.messages++;
+          if (hosts.get(from) !== hosts.get(to)) times.messages.push(atMs);
           else if (from !== to && testbed.clients.includes(from) && testbed.clients.includes(to))
             clientPair ??= `${from} and ${to}`;
         }
         if (effect.type !== 'durable') return;
-        counts.fsyncs++;
-        if (atMs > (responses[length - 1]?.endMs ?? Infinity)) counts.lateFsyncs++;
-        if (testbed.clients.includes(nodeOfAddress(effect.process))) counts.clientFsyncs++;
+        times.fsyncs.push(atMs);
+        if (!testbed.clients.includes(nodeOfAddress(effect.process))) times.serverFsyncs.push(atMs);
       },
       (atMs) => atMs > endMs,
     );
-    return { ...counts, responses, endMs, options };
+    return { ...times, responses, endMs, options };
   };
   const busy = count(requests);
   // A system that expects its request at the start is not idle without it: it times out.
   const idle = readyMs === 0 ? undefined : count(0, busy.endMs);
-  const perRequest = (name: 'messages' | 'fsyncs' | 'clientFsyncs'): number =>
-    (busy[name] - (idle?.[name] ?? 0)) / requests;
   const { responses, options, endMs } = busy;
+  const lastMs = responses[requests - 1]?.endMs ?? Infinity;
+  const costsUntil = (untilMs: number): Record<Cost, number> => {
+    const countOf = (times: readonly number[] = []) => times.filter((ms) => ms <= untilMs).length;
+    const of = (name: Cost) => (countOf(busy[name]) - countOf(idle?.[name])) / requests;
+    return { messages: of('messages'), fsyncs: of('fsyncs'), serverFsyncs: of('serverFsyncs') };
+  };
   return {
-    messages: perRequest('messages'),
-    fsyncs: perRequest('fsyncs'),
-    serverFsyncs: perRequest('fsyncs') - perRequest('clientFsyncs'),
+    ...costsUntil(endMs),
+    /** Without the work that timers defer beyond the last response. */
+    prompt: costsUntil(lastMs + promptMs),
     /** The fsyncs after the last response. */
-    lateFsyncs: busy.lateFsyncs,
-    idlePerSecond: (1000 * (idle?.messages ?? 0)) / (endMs - readyMs),
+    lateFsyncs: busy.fsyncs.filter((ms) => ms > lastMs).length,
+    idlePerSecond: (1000 * (idle?.messages.length ?? 0)) / (endMs - readyMs),
     /** Two supposed clients of which one sends to the other. */
     clientPair,
-    hasFsyncs: busy.fsyncs > 0,
+    hasFsyncs: busy.fsyncs.length > 0,
     isAnswered: responses.length === requests,
     successShare: responses.filter(({ isAborted }) => !isAborted).length / requests,
     /** On this network, the latency is the wait for timers. */

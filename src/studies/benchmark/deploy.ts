@@ -144,8 +144,9 @@ function tryOut(name: string, given: Testbed): Requests & { readonly weight: num
 function obstacleOf(first: Work, repeated: Work): string | undefined {
   if (!repeated.isAnswered) return 'gets no response';
   if (first.successShare > 0 && repeated.successShare < 0.2) return 'fails';
+  // Requests in a row share the work that a timer defers, and skip none of it.
   const isSkipped = (name: 'messages' | 'serverFsyncs'): boolean =>
-    first[name] >= 1 && repeated[name] < Math.max(0.9, first[name] / 8);
+    first.prompt[name] >= 1 && repeated.prompt[name] < Math.max(0.9, first.prompt[name] / 8);
   return isSkipped('messages') || isSkipped('serverFsyncs') ? noWork : undefined;
 }
 
