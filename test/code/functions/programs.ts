@@ -78,7 +78,9 @@ export class NativeExecution {
         const id = `${name}.#${this.#counts.get(name)}`;
         const settle = (response: Response): void =>
           'code' in response
-            ? reject(Object.assign(new Error(), response))
+            ? reject(
+                Object.assign(new Error(), { name: 'ServiceError', service: name, ...response }),
+              )
             : resolve(response.value);
         const dueMs = name === 'sleep' ? this.nowMs + Number(input) : undefined;
         this.pending.set(id, { id, input, dueMs, settle });
