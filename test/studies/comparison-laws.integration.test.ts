@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { fuzz } from '../../src/fuzzing/fuzz.ts';
 import { type AnySystem, instantiate, invariant } from '../../src/index.ts';
-import { situationOf } from '../../src/studies/benchmark/advice.ts';
+import { situationOf } from '../../src/studies/benchmark/conditions.ts';
 import { summaryOf } from '../../src/studies/benchmark/summary.ts';
 import { undeclaredFaults } from '../../src/studies/own/undeclared-faults.ts';
 import { conclude, reportOn } from '../../src/studies/own/user-systems-report.ts';

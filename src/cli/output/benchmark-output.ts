@@ -2,7 +2,7 @@
 
 import { paint, paintVerdict, table, wrapText } from '../../reports/text/layout.ts';
 import { pluralize } from '../../reports/verdict/phrases.ts';
-import { adviceOf, grouped, inequalitiesOf, situationOf } from '../../studies/benchmark/advice.ts';
+import { adviceOf } from '../../studies/benchmark/advice.ts';
 import {
   type BenchmarkData,
   cellOf,
@@ -11,6 +11,7 @@ import {
   loadColumns,
   partsOf,
 } from '../../studies/benchmark/columns.ts';
+import { grouped, inequalitiesOf, situationOf } from '../../studies/benchmark/conditions.ts';
 import { plainCell, summaryOf } from '../../studies/benchmark/summary.ts';
 import type { Io } from '../io.ts';
 

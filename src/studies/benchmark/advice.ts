@@ -1,17 +1,15 @@
-/** Which system leads and why, and what is not equal between the systems. */
-import { nodeOfAddress } from '../../model/machine/effects.ts';
-import { describeDeployment } from '../protocols/deployment.ts';
+/** Which system leads, and why. */
 import { formatMs } from '../protocols/protocol-cells.ts';
-import type { FigureName, Measurement } from './benchmark.ts';
+import type { FigureName } from './benchmark.ts';
 import type { Caveat } from './caveats.ts';
 import {
   type BenchmarkData,
   type BenchmarkRow,
-  type FigureRow,
   figureCell,
   isMeasured,
   type MeasuredRow,
 } from './columns.ts';
+import { grouped, namesOf } from './conditions.ts';
 import { hasValue } from './figure.ts';
 import { clearLead } from './steady-state.ts';
 import type { Usage } from './usage.ts';
@@ -22,37 +20,8 @@ export interface Advice {
   readonly isViolation?: true;
 }
 
-export function situationOf({
-  deployment,
-  faults,
-  workload,
-  rows,
-}: BenchmarkData<FigureRow>): string {
-  const [mix, ...others] = new Set(rows.filter(isMeasured).map(mixText));
-  const added = [
-    faults && `the faults ${faults}`,
-    workload &&
-      `the mix of ${workload}${mix && others.length === 0 ? ` (${mix})` : ''}, but not its timing`,
-  ].filter(Boolean);
-  // Papers usually count a round trip from the client to the leader, which takes no time here.
-  const isBeside =
-    deployment.regions.length < 2 &&
-    rows
-      .filter(isMeasured)
-      .some(
-        ({ sites, caller }) => !sites.some(({ nodes }) => nodes.includes(nodeOfAddress(caller))),
-      );
-  return `${describeDeployment(deployment)}${added.length === 0 ? '' : `; latency with ${added.join(' and ')}`}.${isBeside ? ' Clients share the machine of the leader or first node.' : ''}`;
-}
-
-const mixText = ({ mix }: Measurement): string =>
-  mix.map(({ percent, operation }) => `${percent}\u00a0% ${operation}`).join(', ');
-
 const has = (row: MeasuredRow, kind: Caveat['kind']): boolean =>
   row.caveats.some((caveat) => caveat.kind === kind);
-
-const namesOf = (rows: readonly FigureRow[]): string =>
-  new Intl.ListFormat('en-GB').format(rows.map(({ system }) => system));
 
 const about = (topic: string, texts: readonly string[]): readonly Advice[] =>
   texts.map((text) => ({ topic, text }));
@@ -272,45 +241,4 @@ function losesByRetry({ figures, clientTimersMs }: MeasuredRow, bestMs: number):
       (ms) => ms === null || (ms <= clearLead * outage.value && outage.low - ms <= bestMs),
     )
   );
-}
-
-/** The caveats which say that a setting of the user has not had its effect. */
-const unmetSettings: readonly Caveat['kind'][] = ['resized', 'inertFaults', 'reliable'];
-
-/** `isBrief` keeps only the differences from what was asked for. */
-export function inequalitiesOf(
-  { rows }: BenchmarkData<FigureRow>,
-  isBrief = false,
-): readonly string[] {
-  const measured = rows.filter(isMeasured);
-  const operations = [...new Set(measured.map(({ operation }) => operation))].map(
-    (name) => `${name} in ${namesOf(measured.filter(({ operation }) => operation === name))}`,
-  );
-  const mixes = new Set(measured.map(mixText));
-  const textsOf = (row: FigureRow): readonly string[] => [
-    ...(isMeasured(row) && mixes.size > 1 ? [`takes ${mixText(row)}.`] : []),
-    ...row.lacks.map((name) => `has no parameter ${name}.`),
-    ...(isMeasured(row)
-      ? row.caveats
-          .filter(({ kind }) => !isBrief || unmetSettings.includes(kind))
-          .map(({ text }) => text)
-      : isBrief
-        ? []
-        : [`is not measured: ${row.reason}.`]),
-  ];
-  return [
-    ...(operations.length > 1 ? [`The operations differ: ${operations.join('; ')}.`] : []),
-    ...grouped(rows, textsOf),
-  ];
-}
-
-/** Gives each predicate the systems that share it as its subject. */
-export function grouped<TRow extends FigureRow>(
-  rows: readonly TRow[],
-  textsOf: (row: TRow) => readonly string[],
-): readonly string[] {
-  return [...new Set(rows.flatMap(textsOf))].map((text) => {
-    const subjects = rows.filter((row) => textsOf(row).includes(text));
-    return `${subjects.length > 1 ? 'Each of ' : ''}${namesOf(subjects)} ${text}`;
-  });
 }

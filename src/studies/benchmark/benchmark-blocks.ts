@@ -13,7 +13,7 @@ import {
 import { regionWarning } from '../protocols/deployment.ts';
 import type { TableCell } from '../protocols/protocol-cells.ts';
 import { cellText } from '../protocols/protocol-table.ts';
-import { adviceOf, inequalitiesOf, situationOf } from './advice.ts';
+import { adviceOf } from './advice.ts';
 import type { CellName } from './benchmark.ts';
 import { benchmarkCharts } from './benchmark-charts.ts';
 import {
@@ -27,6 +27,7 @@ import {
   type MeasuredRow,
   partsOf,
 } from './columns.ts';
+import { inequalitiesOf, situationOf } from './conditions.ts';
 import { maxDeferralTimeouts } from './lone-work.ts';
 
 export type CellLinks = Readonly<Partial<Record<CellName | 'verdict', string>>>;
