@@ -116,6 +116,16 @@ test.each([
   },
 );
 
+test('a system that slows down after the runs for latency wins only while it stays ahead', () => {
+  const set = { p50Ms: 1, p99Ms: 1, fsyncMs: 1, perSecond: 250 };
+  const ageing = rowOf('ageing', replicated({ whenFull: 'slow' }), set);
+  const steady = (fsyncMs: number) => rowOf('steady', replicated({}), { ...set, fsyncMs });
+  expect(said('Latency', ageing, steady(1.4))).toMatch(
+    /not ranked, because ageing is slower than steady in a longer run/,
+  );
+  expect(winnerOf(ageing, steady(2.8))).toBe('ageing');
+});
+
 test.each<[string, Schedule]>([
   ['begins after the run', [{ fault: 'crash', node: 's2', atMs: 60_000 }]],
   [

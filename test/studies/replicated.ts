@@ -6,7 +6,7 @@ export interface Replicated {
   /** The backup fsyncs once more, this long after each write. */
   readonly expiryMs?: number;
   /** What the primary does once its log is full. */
-  readonly whenFull?: 'silent' | 'failed';
+  readonly whenFull?: 'silent' | 'failed' | 'slow';
   /** The primary rejects every such request without a write. */
   readonly rejectsEvery?: number;
   /** The first writes create a file, which takes a second fsync at the primary. */
@@ -42,7 +42,7 @@ export function replicated({
     on: {
       STORE: {
         actions: enqueueActions(({ enqueue, context: { length }, event: { from = '', call } }) => {
-          if (whenFull && length === logSize) {
+          if (whenFull && whenFull !== 'slow' && length === logSize) {
             if (whenFull === 'failed') enqueue.emit(send(from, { type: 'FULL', call }));
             return;
           }
@@ -52,6 +52,7 @@ export function replicated({
             return;
           }
           enqueue.emit(write('x', 'forced'));
+          if (whenFull === 'slow' && length >= logSize) enqueue.emit(write('spill', 'forced'));
           if (length < newFiles) enqueue.emit(write('directory', 'forced'));
           enqueue.emit(send(from, { type: 'DONE', call }));
         }),

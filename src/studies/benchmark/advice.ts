@@ -171,6 +171,8 @@ function lowest(rows: readonly MeasuredRow[], name: FigureName, label: string): 
   );
   if (winners.length === rows.length)
     return [`No clear difference in ${label}: ${namesOf(winners)} take about ${value}.`];
+  const [overtaken] = name === 'p50Ms' ? winners.flatMap((row) => overtakingOf(row, rows)) : [];
+  if (overtaken) return [`The ${label} is not ranked, because ${overtaken}.`];
   const rivalMs = entries.find(({ row }) => !winners.includes(row))?.low ?? Infinity;
   const refusing = winners.filter((row) => name === 'p50Ms' && mayWinByAborts(row, rivalMs));
   if (refusing.length > 0)
@@ -213,6 +215,17 @@ function lowest(rows: readonly MeasuredRow[], name: FigureName, label: string): 
   return [
     `Lowest ${label}: ${namesOf(winners)}, ${tied.length > 1 ? 'about ' : ''}${value}${lead}${note}.`,
   ];
+}
+
+/** A system can slow down only after as many requests as the runs for latency have. */
+function overtakingOf(row: MeasuredRow, rivals: readonly MeasuredRow[]): readonly string[] {
+  const own = row.underLoad?.p50Ms;
+  return rivals.flatMap(({ system, underLoad }) => {
+    const other = underLoad?.p50Ms;
+    return hasValue(own) && hasValue(other) && own.low > clearLead * other.high
+      ? `${row.system} is slower than ${system} in a longer run, with ${formatMs(own.value)} against ${formatMs(other.value)}`
+      : [];
+  });
 }
 
 /** A system that masks a crash waits for no timer, even if some fire. */

@@ -7,7 +7,7 @@ import { isRepair, lastingSchedules, repairs } from './lasting-faults.ts';
 import type { Latency } from './measure-requests.ts';
 import { hasFaults } from './sample-load.ts';
 import { meteredRun, type Sharing, sharingOf } from './shared-fsyncs.ts';
-import { meanOf } from './steady-state.ts';
+import { meanOf, replicatedQuantile } from './steady-state.ts';
 import { readyMsOf, type Testbed } from './testbed.ts';
 import type { AddedFaults, TimedRequest } from './time-requests.ts';
 import type { Reading } from './usage-meter.ts';
@@ -17,6 +17,8 @@ export type Usage = Readonly<Record<'messages' | 'fsyncs' | 'diskUtilisation', F
   Sharing & {
     /** How the system fails in this run, although it does not in the shorter ones for latency. */
     readonly failure?: string;
+    /** The median latency in the window, if this run has the same faults as those. */
+    readonly p50Ms?: Figure;
   };
 
 /** The runs for latency can be shorter than a timer. This one is the same with every budget. */
@@ -52,6 +54,7 @@ export function measureUsage(latency: Latency, faults: AddedFaults): Usage {
   const runs = placements.map((placed) => meteredRun(placed, count, lasting));
   const requests = runs.flatMap((run) => run.requests);
   const isMoved = hasFaults(lasting) && !keepsTimes(lasting, faults);
+  const hasAllFaults = !hasFaults(faults) || (!isMoved && lasting.length === faults.length);
   const withFaults = hasFaults(lasting)
     ? `, with the lasting faults${isMoved ? ' moved to its start' : ''}`
     : '';
@@ -85,7 +88,18 @@ export function measureUsage(latency: Latency, faults: AddedFaults): Usage {
     fsyncs: perRequest('fsyncs'),
     diskUtilisation: figure(busiestDiskOf, 1),
     ...sharingOf(runs, lasting),
+    ...(hasAllFaults && { p50Ms: medianOf(runs.map((run) => run.requests)) }),
   };
+}
+
+/** The batches of the last two thirds stand for replications. */
+function medianOf(runs: readonly (readonly TimedRequest[])[]): Figure {
+  const cutAt = ({ length }: readonly unknown[], batch: number): number =>
+    Math.round((length * (1 + (2 * batch) / longRun.batches)) / 3);
+  const batches = Array.from({ length: longRun.batches }, (_, batch) =>
+    runs.flatMap((run) => run.slice(cutAt(run, batch), cutAt(run, batch + 1))).map(({ ms }) => ms),
+  );
+  return replicatedQuantile(batches, 0.5, true) ?? { reason: 'no steady state' };
 }
 
 const keepsTimes = (lasting: AddedFaults, given: AddedFaults): boolean =>
