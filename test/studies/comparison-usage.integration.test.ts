@@ -2,8 +2,10 @@ import { expect, test } from 'vitest';
 import { createMachine, emit } from 'xstate';
 import { system as groupCommit } from '../../docs/examples/group-commit.ts';
 import { defineProcess, defineSystem, mark, type Schedule, send, write } from '../../src/index.ts';
+import { figureCell } from '../../src/studies/benchmark/columns.ts';
 import { type Figure, hasValue } from '../../src/studies/benchmark/figure.ts';
 import { summaryOf } from '../../src/studies/benchmark/summary.ts';
+import type { Usage } from '../../src/studies/benchmark/usage.ts';
 import { majority, numberOf, reading, rowOf, said, winnerOf } from './comparisons.ts';
 import { quorums } from './quorums.ts';
 import { replicated } from './replicated.ts';
@@ -81,6 +83,11 @@ test('the window stands beside the figures, since a timer can be slower', () => 
     '0\u00a0%',
     expect.stringMatching(/^3\.\d to (9\.\d|10)\ss into the load$/),
   ]);
+});
+
+test('rare fsyncs are not rounded to none', () => {
+  const { fsyncs } = rowOf('a', withTimer(1000, 'flush'), timed).underLoad as Usage;
+  expect(figureCell(fsyncs, 'fsyncs').value).toBe('0.002');
 });
 
 test('work that each request defers by a timer counts', () => {

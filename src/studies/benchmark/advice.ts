@@ -82,7 +82,7 @@ function sharedFsyncsOf(rows: readonly MeasuredRow[]): readonly string[] {
   if (!others.some((usage) => usage?.singleFsyncs)) return [];
   const texts = sharing.map(({ underLoad }) => {
     const { fsyncs, singleFsyncs = 0 } = underLoad as Usage;
-    return `${hasValue(fsyncs) && fsyncs.value < 0.005 ? 'under 0.01' : figureCell(fsyncs, 'fsyncs').value} per request, against ${Number(singleFsyncs.toFixed(2))} for a lone request`;
+    return `${figureCell(fsyncs, 'fsyncs').value} per request, against ${Number(singleFsyncs.toFixed(2))} for a lone request`;
   });
   return [
     `Only ${namesOf(sharing)} ${sharing.length > 1 ? 'share or skip' : 'shares or skips'} fsyncs under load: ${texts.join('; ')}.`,

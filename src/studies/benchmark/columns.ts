@@ -128,8 +128,11 @@ export function figureCell(figure: Figure, name: FigureName | 'diskUtilisation')
   if (name.endsWith('Ms')) return { ...quantileCell(figure), notes };
   const [scale, unit] =
     name === 'abortRate' || name === 'diskUtilisation' ? [100, '\u00a0%'] : [1, ''];
+  // A rare event keeps one digit, so that 0 means none.
+  const isRare = figure.value > 1e-6 && scale * figure.value < 0.005;
+  const smallDigits = isRare ? Math.ceil(-Math.log10(scale * figure.value)) : 2;
   const [value, low, high] = [figure.value, figure.low, figure.high].map((number) =>
-    Number((scale * number).toFixed(scale * number < (scale === 1 ? 1 : 0.1) ? 2 : 1)),
+    Number((scale * number).toFixed(scale * number < (scale === 1 ? 1 : 0.1) ? smallDigits : 1)),
   );
   return { value: `${value}${unit}`, interval: low === high ? undefined : `${low}–${high}`, notes };
 }
