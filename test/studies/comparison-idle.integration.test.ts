@@ -1,8 +1,9 @@
 /** The idle cost is that of a lone request, whatever the timers. */
 import { describe, expect, test } from 'vitest';
-import { numberOf, rowOf } from './comparisons.ts';
+import { numberOf, rowOf, said } from './comparisons.ts';
 import { replicated } from './replicated.ts';
 import { withTimer } from './with-timer.ts';
+import { type WriteBehind, writeBehind } from './write-behind.ts';
 
 const set = { p50Ms: 1, p99Ms: 1 };
 
@@ -29,4 +30,29 @@ describe.each([{}, { timeoutMs: 100 }])('with the declaration %j', (declared) =>
 
 test('the fsync of a timer that each request starts counts once', () => {
   expect(numberOf(rowOf('a', replicated({ expiryMs: 30_000 }), set).figures.fsyncs)).toBe(3);
+});
+
+test.each<[WriteBehind, number, boolean]>([
+  [{ readMessages: 4 }, 1, false],
+  [{ readMessages: 4, ticks: 30 }, 1, false],
+  [{ rounds: 5 }, 5, false],
+  [{ ticks: 5, beats: true }, 1, false],
+  [{ skipsEqual: true }, 1, true],
+  [{ ticks: 5, benchmark: { once: true } }, 1, true],
+  [{ ticks: 5, beats: true, benchmark: { once: true, timeoutMs: 500 } }, 1, true],
+])('write-behind with %j is measured on its write, with %d flushes', (options, flushes, isOnce) => {
+  const row = rowOf('a', writeBehind(options), set);
+  expect([row.operation, row.isOnce]).toEqual(['PUT', isOnce]);
+  expect([row.figures.messages, row.figures.fsyncs].map(numberOf)).toEqual([
+    2 * flushes,
+    3 * flushes,
+  ]);
+  expect(row.figures.messages.note !== undefined).toBe(options.beats === true && !isOnce);
+});
+
+test("a read is not ranked against another system's write", () => {
+  const reading = rowOf('a', writeBehind({ readMessages: 4, isDurable: false }), set);
+  const writing = rowOf('b', writeBehind({ readMessages: 4 }), set);
+  expect([reading.operation, writing.operation]).toEqual(['GET', 'PUT']);
+  expect(said('Latency', reading, writing)).toMatch(/not ranked.*costliest operation/);
 });

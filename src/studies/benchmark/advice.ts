@@ -132,6 +132,9 @@ function whyLatencyIsUnranked(rows: readonly MeasuredRow[]): string | undefined 
   const distorted = rows.filter((row) => has(row, 'scaledWait'));
   if (distorted.length > 0)
     return `the requests of ${namesOf(distorted)} wait for a timer that is scaled with the timeout`;
+  const measured = rows.filter(({ mix }) => mix.length === 0).map(({ operation }) => operation);
+  if (rows.some((row) => row.otherOperations.some(({ operation }) => measured.includes(operation))))
+    return 'the systems differ in their costliest operation; choose one with --workload';
   const missing = rows.filter(({ figures }) => !hasValue(figures.p50Ms));
   if (rows.length - missing.length < 2) return `there is no figure for ${namesOf(missing)}`;
   if (differ(rows, ({ byRegion }) => byRegion.map(({ region }) => region)))

@@ -102,7 +102,7 @@ function textsOf(
       isOnce &&
       (obstacle === undefined
         ? 'serves one request per run, so it has no warm-up and no outage.'
-        : `is measured on the first request of each run, because a repeated ${name} ${obstacle}. Declare benchmark.operation for distinct requests, or benchmark.once.`),
+        : `is measured on the first request of each run, because a repeated ${name} ${obstacle}. Declare benchmark.operation for distinct requests, or benchmark.once: false to repeat it all the same.`),
     durability: work.serverFsyncs <= 0 && `makes no durable write on a server for ${name}.`,
     clientFsync:
       work.fsyncs > work.serverFsyncs &&

@@ -15,7 +15,12 @@ const stepMs = 0.01;
 const promptMs = 30 * stepMs;
 
 export const costs = ['messages', 'fsyncs', 'serverFsyncs'] as const;
-type Cost = (typeof costs)[number];
+export type Cost = (typeof costs)[number];
+
+interface Event {
+  readonly atMs: number;
+  readonly type?: string;
+}
 
 export type Work = ReturnType<typeof countWork>;
 
@@ -40,7 +45,7 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
     );
     const options = optionsOf(onFastNetwork, seed, arrivalsMs);
     const patienceMs = (options.horizonMs ?? 0) - readyMs + gapMs;
-    const times: Record<Cost, number[]> = { messages: [], fsyncs: [], serverFsyncs: [] };
+    const events: Record<Cost, Event[]> = { messages: [], fsyncs: [], serverFsyncs: [] };
     const log = new RequestLog(readyMs);
     const responses: Response[] = [];
     let endMs = knownEndMs ?? readyMs + patienceMs;
@@ -59,26 +64,35 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
             nodeOfAddress(effect.envelope.from),
             nodeOfAddress(effect.envelope.to),
           ];
-          if (hosts.get(from) !== hosts.get(to)) times.messages.push(atMs);
+          if (hosts.get(from) !== hosts.get(to))
+            events.messages.push({ atMs, type: effect.envelope.message.type });
           else if (from !== to && testbed.clients.includes(from) && testbed.clients.includes(to))
             clientPair ??= `${from} and ${to}`;
         }
         if (effect.type !== 'durable') return;
-        times.fsyncs.push(atMs);
-        if (!testbed.clients.includes(nodeOfAddress(effect.process))) times.serverFsyncs.push(atMs);
+        events.fsyncs.push({ atMs });
+        if (!testbed.clients.includes(nodeOfAddress(effect.process)))
+          events.serverFsyncs.push({ atMs });
       },
       (atMs) => atMs > endMs,
     );
-    return { ...times, responses, endMs, options };
+    return { ...events, responses, endMs, options };
   };
   const busy = count(requests);
-  // A system that expects its request at the start is not idle without it: it times out.
-  const idle = readyMs === 0 ? undefined : count(0, busy.endMs);
   const { responses, options, endMs } = busy;
   const lastMs = responses[requests - 1]?.endMs ?? Infinity;
+  // A system that expects its request at the start times out without it. So its idle run stands only for the
+  // heartbeats after the response, and only if they do not end.
+  const isAtStart = readyMs === 0;
+  const rests =
+    within([...busy.messages, ...busy.fsyncs], (lastMs + endMs) / 2, endMs).length === 0;
+  const idle = isAtStart && rests ? undefined : count(0, endMs);
   const costsUntil = (untilMs: number): Record<Cost, number> => {
-    const countOf = (times: readonly number[] = []) => times.filter((ms) => ms <= untilMs).length;
-    const of = (name: Cost) => (countOf(busy[name]) - countOf(idle?.[name])) / requests;
+    const fromMs = isAtStart ? lastMs + promptMs : -1;
+    const of = (name: Cost): number =>
+      (within(busy[name], -1, fromMs).length +
+        excessOf(within(busy[name], fromMs, untilMs), within(idle?.[name], fromMs, untilMs))) /
+      requests;
     return { messages: of('messages'), fsyncs: of('fsyncs'), serverFsyncs: of('serverFsyncs') };
   };
   return {
@@ -86,8 +100,10 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
     /** Without the work that timers defer beyond the last response. */
     prompt: costsUntil(lastMs + promptMs),
     /** The fsyncs after the last response. */
-    lateFsyncs: busy.fsyncs.filter((ms) => ms > lastMs).length,
-    idlePerSecond: (1000 * (idle?.messages.length ?? 0)) / (endMs - readyMs),
+    lateFsyncs: excessOf(within(busy.fsyncs, lastMs, endMs), within(idle?.fsyncs, lastMs, endMs)),
+    idlePerSecond: isAtStart
+      ? 0
+      : (1000 * within(idle?.messages, firstMs, endMs).length) / (endMs - firstMs),
     /** Two supposed clients of which one sends to the other. */
     clientPair,
     hasFsyncs: busy.fsyncs.length > 0,
@@ -97,4 +113,15 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
     timerWaitMs: responses.reduce((sum, { ms }) => sum + ms, 0) / requests,
     run: () => traced(testbed, options, responses[3]?.endMs ?? endMs),
   };
+}
+
+const within = (events: readonly Event[] | undefined, afterMs: number, untilMs: number) =>
+  events?.filter(({ atMs }) => afterMs < atMs && atMs <= untilMs) ?? [];
+
+/** Each type of message counts by itself, so that a request gets no credit for the heartbeats that it postpones. */
+function excessOf(busy: readonly Event[], idle: readonly Event[]): number {
+  const counts = new Map<Event['type'], number>();
+  for (const { type } of busy) counts.set(type, (counts.get(type) ?? 0) + 1);
+  for (const { type } of idle) counts.set(type, (counts.get(type) ?? 0) - 1);
+  return [...counts.values()].reduce((sum, count) => sum + Math.max(0, count), 0);
 }

@@ -12,6 +12,7 @@ import { topologyOf } from '../../simulator/topology/topology.ts';
 import { slowRoundMs } from '../protocols/deployment.ts';
 import { declaredTimeoutMs, placementOf, type Values } from '../protocols/placement.ts';
 import { countWork, type Work } from './count-work.ts';
+import { firstWork, quietGapMs } from './lone-work.ts';
 import { isLocal, leaderWith, type Testbed } from './testbed.ts';
 
 /** A kind of request, and the testbed that makes it. */
@@ -122,11 +123,11 @@ const noWork = 'does not repeat the work of the first';
 function tryOut(name: string, given: Testbed): Requests & { readonly weight: number } {
   const [seed = 1] = given.seeds;
   let single = { ...given, isOnce: true };
-  let first = countWork(single, 1, seed);
+  let first = firstWork(single, seed);
   if (first.successShare === 0 && single.startUpMs > 0) {
     // The participants of a single transaction give up if it does not begin at once.
     single = { ...single, startUpMs: 0 };
-    first = countWork(single, 1, seed);
+    first = firstWork(single, seed);
   }
   const isConcurrent = callOf(given.operation(given.callers[0] ?? '', 0, 0)) !== undefined;
   const testbed = isConcurrent ? { ...given, spacingMs: 4 * first.timerWaitMs } : given;
@@ -136,17 +137,24 @@ function tryOut(name: string, given: Testbed): Requests & { readonly weight: num
     );
   const weight = first.isAnswered ? Math.max(0, 1000 * first.serverFsyncs + first.messages) : -1;
   if (testbed.isOnce || testbed.system.benchmark?.once === false) return { name, testbed, weight };
-  const obstacle = obstacleOf(first, countWork(testbed, 20, seed));
+  const obstacle = obstacleOf(first, testbed, seed);
   return { name, weight, ...(obstacle ? { obstacle, testbed: single } : { testbed }) };
 }
 
 /** A server that takes a repeated request for a duplicate responds from its memory, which is no figure of the protocol. */
-function obstacleOf(first: Work, repeated: Work): string | undefined {
+function obstacleOf(first: Work, testbed: Testbed, seed: Seed): string | undefined {
+  const repeated = countWork(testbed, 20, seed);
   if (!repeated.isAnswered) return 'gets no response';
   if (first.successShare > 0 && repeated.successShare < 0.2) return 'fails';
-  // Requests in a row share the work that a timer defers, and skip none of it.
-  const isSkipped = (name: 'messages' | 'serverFsyncs'): boolean =>
-    first.prompt[name] >= 1 && repeated.prompt[name] < Math.max(0.9, first.prompt[name] / 8);
+  const isSkipped = (name: 'messages' | 'serverFsyncs'): boolean => {
+    const skips = (once: Work['prompt'], again: Work['prompt']): boolean =>
+      once[name] >= 1 && again[name] < Math.max(0.9, once[name] / 8);
+    // Requests in a row share the work that a timer defers, so only requests far apart show whether it is skipped.
+    return (
+      skips(first.prompt, repeated.prompt) ||
+      (skips(first, repeated) && skips(first, countWork(testbed, 2, seed, quietGapMs(testbed))))
+    );
+  };
   return isSkipped('messages') || isSkipped('serverFsyncs') ? noWork : undefined;
 }
 

@@ -3,20 +3,18 @@ import type { Seed } from '../../simulator/kernel/random.ts';
 import { declaredDelaysMs, highQuantileMs } from '../../simulator/topology/declared-timers.ts';
 import { topologyOf } from '../../simulator/topology/topology.ts';
 import { estimate } from '../../statistics/estimate.ts';
-import { costs, countWork, type Work } from './count-work.ts';
+import { type Cost, costs, countWork, type Work } from './count-work.ts';
 import type { Figure } from './figure.ts';
-import { deferralMsOf, readyMsOf, type Testbed } from './testbed.ts';
+import { readyMsOf, type Testbed } from './testbed.ts';
 
-/** Work behind a timer of more timeouts than this is not awaited. */
-export const maxDeferralTimeouts = 100;
+/** In timeouts: how long deferred work is awaited at least, and the longest timer that extends this wait. */
+export const deferral = { leastWait: 10, longestTimer: 100 };
 
-/** A run with long gaps has many heartbeats, so this many requests show first whether the gaps matter. */
-const probeRequests = 3;
+/** A run with long gaps has many heartbeats, so two requests show first whether the gaps matter. */
+const requestCounts = { inRow: 40, probe: 2, apart: 10 };
 
 export function measureWork(testbed: Testbed, runs: number) {
-  const works = testbed.seeds
-    .slice(0, runs)
-    .map((seed) => loneWork(testbed, testbed.isOnce ? 1 : 40, seed));
+  const works = loneWorks(testbed, testbed.seeds.slice(0, runs));
   const work = works[0] as (typeof works)[number];
   const figure = (name: 'messages' | 'fsyncs'): Figure => {
     const result = estimate(works.map((one) => one[name]));
@@ -32,33 +30,46 @@ export function measureWork(testbed: Testbed, runs: number) {
 
 /**
  * Requests in a row share the work that a timer defers, and requests far apart can each replace a heartbeat. Either count
- * can be too low, so each cost is the greater of the two.
+ * can be too low, so a cost that the gaps raise is the greater of the two.
  */
-function loneWork(testbed: Testbed, requests: number, seed: Seed): Work {
-  const inRow = countWork(testbed, requests, seed);
-  // Without an idle run, a longer wait would count heartbeats.
-  if (!inRow.isAnswered || readyMsOf(testbed) === 0) return inRow;
-  const gapMs = quietGapMs(testbed);
-  const few = Math.min(requests, probeRequests);
-  const near = few === requests ? inRow : countWork(testbed, few, seed);
-  const far = countWork(testbed, few, seed, gapMs);
-  if (costs.every((name) => far[name] <= near[name])) return inRow;
-  const apart = few === requests ? far : countWork(testbed, requests, seed, gapMs);
-  if (!apart.isAnswered) return inRow;
-  return {
-    ...inRow,
-    ...Object.fromEntries(costs.map((name) => [name, Math.max(inRow[name], apart[name])])),
-    lateFsyncs: Math.max(inRow.lateFsyncs, apart.lateFsyncs),
-    hasFsyncs: inRow.hasFsyncs || apart.hasFsyncs,
-  };
+function loneWorks(testbed: Testbed, seeds: readonly Seed[]): readonly Work[] {
+  if (testbed.isOnce) return seeds.map((seed) => firstWork(testbed, seed));
+  const [gapMs, [first = 1]] = [quietGapMs(testbed), seeds];
+  const near = countWork(testbed, requestCounts.probe, first);
+  const far = countWork(testbed, requestCounts.probe, first, gapMs);
+  const raised = costs.filter((name) => far[name] > near[name]);
+  return seeds.map((seed) => {
+    const inRow = countWork(testbed, requestCounts.inRow, seed);
+    const apart = raised.length > 0 ? countWork(testbed, requestCounts.apart, seed, gapMs) : far;
+    return greater(inRow, apart, raised);
+  });
 }
 
-/** Twice the longest timer, since one can start another. */
-function quietGapMs(testbed: Testbed): number {
-  const { instance, clockRate, deployment } = testbed;
+/** The work of the only request of a run. */
+export function firstWork(testbed: Testbed, seed: Seed): Work {
+  const [brief, whole] = [0, quietGapMs(testbed)].map((gapMs) =>
+    countWork(testbed, 1, seed, gapMs),
+  ) as [Work, Work];
+  // Without a start-up, a brief wait cannot tell heartbeats from deferred work.
+  return greater(readyMsOf(testbed) === 0 ? { ...brief, ...brief.prompt } : brief, whole, costs);
+}
+
+const greater = (near: Work, far: Work, names: readonly Cost[]): Work =>
+  far.isAnswered
+    ? {
+        ...near,
+        ...Object.fromEntries(names.map((name) => [name, Math.max(near[name], far[name])])),
+        lateFsyncs: far.lateFsyncs,
+        idlePerSecond: far.idlePerSecond,
+        hasFsyncs: near.hasFsyncs || far.hasFsyncs,
+      }
+    : near;
+
+/** Twice the longest timer, since one can start another. A count of ticks can take longer, so there is a minimum. */
+export function quietGapMs({ instance, clockRate, deployment: { timeoutMs } }: Testbed): number {
   const armedMs = topologyOf(instance).timers.map(({ length }) => highQuantileMs(length));
   const lengthsMs = [...declaredDelaysMs(instance), ...armedMs]
     .map((ms) => ms / clockRate)
-    .filter((ms) => ms <= maxDeferralTimeouts * deployment.timeoutMs);
-  return Math.ceil(Math.max(deferralMsOf(testbed), 2 * Math.max(0, ...lengthsMs)));
+    .filter((ms) => ms <= deferral.longestTimer * timeoutMs);
+  return Math.ceil(Math.max(deferral.leastWait * timeoutMs, 2 * Math.max(0, ...lengthsMs)));
 }
