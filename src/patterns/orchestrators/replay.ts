@@ -30,25 +30,19 @@ export function isInserted(workflow: string, key: string, release: number, catal
 }
 
 /**
- * Whether the workflow can receive a cancellation. One that is catching up must first request a step that it had
- * before. If that step is part of an atomic step, the workflow itself postpones the cancellation until the outcome.
+ * A workflow that is catching up gets a cancellation only once it has requested a step that it had before. If that
+ * step is part of an atomic step, the workflow itself postpones the cancellation until the outcome.
  */
-function canBeCancelled(flowState: FlowAt, release: number, catalog: Catalog): boolean {
-  const { workflow, held, isCatchingUp } = flowState;
-  return (
-    isCatchingUp !== true ||
-    held.some(
-      ({ key, isTakenBack }) =>
-        isTakenBack !== true && !isInserted(workflow, key, release, catalog),
-    )
+const waitsForEarlierStep = ({ workflow, held }: FlowAt, release: number, catalog: Catalog) =>
+  held.some(
+    ({ key, isTakenBack }) => isTakenBack !== true && !isInserted(workflow, key, release, catalog),
   );
-}
 
 export function nextMove(flowState: FlowAt, release: number, catalog: Catalog): ReplayMove {
-  const { workflow, unheard: history, held } = flowState;
+  const { workflow, unheard: history, held, isCatchingUp } = flowState;
   for (const [index, { key, release: loggedRelease = 1 }] of history.entries()) {
     if (key === undefined) {
-      if (canBeCancelled(flowState, release, catalog)) return { deliver: index };
+      if (isCatchingUp !== true) return { deliver: index };
       continue;
     }
     if (held.some((step) => step.key === key)) return { deliver: index };
@@ -64,5 +58,9 @@ export function nextMove(flowState: FlowAt, release: number, catalog: Catalog): 
     );
     return resultIndex < 0 ? { start: inserted } : { deliver: resultIndex };
   }
-  return { start: held };
+  // The earlier release may have postponed a cancellation through several atomic steps, so it follows their events.
+  const cancellation = history.findIndex(({ key }) => key === undefined);
+  return cancellation >= 0 && waitsForEarlierStep(flowState, release, catalog)
+    ? { deliver: cancellation }
+    : { start: held };
 }

@@ -44,3 +44,35 @@ test.each([
 ] as const)('the atomic step (%s) is decided, and the order is then cancelled', (spans, record) => {
   for (const atMs of [25, 120]) expect(cancelAt(atMs, spans)).toEqual([record, record, 1]);
 });
+
+test.each(['2pc', 'saga'] as const)(
+  'a cancellation that waited for one atomic step (%s) also waits for the next, if that had begun',
+  (spans) => {
+    const audited = defineServices({ audit: { time: constant(200), effects: 'once' } });
+    const ids = ['stock', 'payments', 'trucks', 'drivers'];
+    const resources = withResources(audited, Object.fromEntries(ids.map((id) => [id, {}])));
+    const steps = ids.map((id) => withId(id, task(id)));
+    const [buy, ship] = [atomic(steps.slice(0, 2), { spans }), atomic(steps.slice(2), { spans })];
+    const releases = [sequence(buy, ship), sequence(buy, withId('audit', task('audit')), ship)];
+    const services = withOrchestrator(resources, { order: releases });
+    const nodes = () => ({ client: defineClient(services, [order]), ...services.nodes });
+    const cancel = { type: 'CANCEL_WORKFLOW', workflow: 'order', key: 'a' };
+    for (let atMs = 30; atMs <= 120; atMs += 5) {
+      const { end } = run(defineSystem({ name: 'shop', nodes }), {
+        seed: 1,
+        latency: constant(10),
+        operations: [
+          { process: desk, operation: { type: 'DEPLOY', release: 2 }, atMs: 0 },
+          { process: 'client', operation: order, atMs: 10 },
+          { process: desk, operation: cancel, atMs: 25 },
+        ],
+        faults: [{ fault: 'crash', node: 'orchestrator', atMs, forMs: 30 }],
+      });
+      const [trucks, drivers] = ['trucks', 'drivers'].map(
+        (id) => (end.records(id).durable.at(-1) as { record: string } | undefined)?.record,
+      );
+      expect([undefined, 'confirmed', 'taken'], `crash at ${atMs} ms`).toContain(trucks);
+      expect(drivers, `crash at ${atMs} ms`).toBe(trucks);
+    }
+  },
+);
