@@ -208,15 +208,18 @@ describe.runIf(hasTool('postgres'))('against PostgreSQL', () => {
     ['advisory locks and deadlocks', lockingSchedules, 'deadlock'],
   ])('generated schedules agree with %s', async (_, schedules, error) => {
     const traces = [];
+    let beyondBound = 0;
     for (const schedule of fc.sample(fc.oneof(schedules, contended(schedules)), {
       seed: soakSeed(1),
       numRuns: 90,
     })) {
       const trace = await interleave(await postgres(schedule.scripts), schedule);
-      const { difference } = follow(schedule.scripts, trace);
+      const { difference, isBeyondBound } = follow(schedule.scripts, trace);
+      if (isBeyondBound) beyondBound++;
       expect(difference?.instead, JSON.stringify(schedule)).toEqual(difference?.seen);
       traces.push(JSON.stringify(trace));
     }
+    expect(beyondBound).toBeLessThan(4);
     for (const word of ['waiting', error])
       expectIfPinned(traces.filter((text) => text.includes(word)).length, word).toBeGreaterThan(3);
   });

@@ -166,7 +166,7 @@ export function follow(scripts: readonly Script[], trace: Trace) {
     const next = worlds.flatMap((world) => step(world, session));
     worlds = next.filter((world) => isDeepStrictEqual(observe(world), seen));
     if (worlds.length === 0 && [...assumed].some((text) => text.includes('in few orders')))
-      return { hasOtherOutcome: true };
+      return { hasOtherOutcome: true, isBeyondBound: true };
     if (worlds.length === 0)
       return { hasOtherOutcome, difference: { at, seen, instead: observe(next[0] as World) } };
     hasOtherOutcome ||= worlds.length < next.length;
