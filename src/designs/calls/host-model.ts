@@ -1,7 +1,6 @@
 /** A node with memory, several processes or a handler as one caller, whose position is the state of `../host.ts`. */
 
 import { describeCall, describeOutcome, describeResult } from '../../model/data/call-text.ts';
-import { isEqualData } from '../../model/data/plain-data.ts';
 import { boundsOf } from '../../model/system/ticks.ts';
 import type {
   Actor,
@@ -108,15 +107,9 @@ export function hostModel(
     return { ...after, tasks };
   }
 
-  /**
-   * Reduction: if a crash changes nothing else on the node, one during the write of an outcome looks like one after it.
-   * `logged-outcomes.test.ts` compares with the message level.
-   */
   function crashTargetsOf(state: HostState): readonly CrashTarget[] {
     const restarted = startHost(host, state.outcomes, unstartedIn(state));
-    const changesMore =
-      Object.keys(host.processes).length > 1 || !isEqualData(state.memory, host.memory);
-    const ending = state.tasks.filter(({ id, outcome }) => changesMore && outcome && !slotOf(id));
+    const ending = state.tasks.filter(({ id, outcome }) => outcome && !slotOf(id));
     return [
       { position: positionOf(restarted, []) },
       ...ending.map((job) => ({

@@ -18,6 +18,7 @@ import type { HostContext } from '../messages/host-steps.ts';
 import type { Outcome } from '../stepper.ts';
 import { type Awaited, Callers, laneOf } from './callers.ts';
 import { Calls } from './calls.ts';
+import { recoveredOutcomes } from './logged-outcomes.ts';
 import { Notation } from './notation.ts';
 import { roundFailure } from './polling.ts';
 import { asResponse, deskOf, Services } from './services.ts';
@@ -69,10 +70,20 @@ export class DesignReader {
     drafts.atMs = atUs === undefined ? undefined : atUs / 1000;
     const node = nodeOfDecision(decision);
     const wasUp = node !== undefined && this.#nodeAt(node).up;
+    const { processes, services, hosts } = this.#parts;
+    const hasJobs = (id: string) =>
+      processes[id]?.kind === 'job' || hosts.some(({ name }) => name === id);
+    const recovered =
+      decision.type === 'restart' && hasJobs(decision.node)
+        ? recoveredOutcomes(decision.node, this.#nodeAt(decision.node), nodeAt(decision.node))
+        : [];
     this.#nodeAt = nodeAt;
-    const { processes, services } = this.#parts;
     const isJob = ['job', 'worker'].includes(processes[node ?? '']?.kind ?? '');
-    this.#faults.read(decision, isJob);
+    this.#faults.read(decision, isJob && recovered.length === 0);
+    for (const [lane, outcome] of recovered) {
+      const text = `${describeOutcome(outcome)}, as it had logged just before the crash`;
+      drafts.add({ kind: 'event', lane, text });
+    }
     if (decision.type === 'drop' && ['call', 'reply', 'failed'].includes(decision.message.type))
       calls.lose(decision.message as Call);
     if (decision.type === 'deliver' && decision.message.type === 'call')

@@ -88,6 +88,7 @@ function describeCallerStep({ from: { position, delay, open }, step }: CallerEdg
       return `the ${response === undefined ? 'request' : 'response to'} ${call} is lost`;
     }
     case 'ready':
+      if (step.next.hasEnded) return `is up again, and ${position.outcome?.text}`;
       return delay === undefined ? `the backoff of ${call} ends` : afterDelay[delay];
     case 'timeout':
       return `${call} times out${step.whileBlocked === true ? ' while it waits' : ''}${describeContinuation(step)}`;

@@ -183,7 +183,7 @@ export interface Position {
 
 export interface CrashTarget {
   readonly position: Position;
-  /** The key of a sleep that has just ended a job. The crash interrupts the write of its outcome, which survives in the log. */
+  /** The key of the last step of a job. The crash interrupts the write of its outcome, which survives in the log. */
   readonly interrupts?: string;
 }
 

@@ -1,6 +1,13 @@
 /** A node crashes while it writes the outcome of a job, and its restart finds the outcome in the log. */
 import { describe, expect, test } from 'vitest';
-import { defineDesign, handler, job, service } from '../../../src/designs/index.ts';
+import {
+  defineDesign,
+  handler,
+  job,
+  lease,
+  service,
+  workflow,
+} from '../../../src/designs/index.ts';
 import type { AnySystem } from '../../../src/index.ts';
 import { missedByCalls } from './levels.ts';
 import { checked, violatedIn } from './start-designs.ts';
@@ -79,4 +86,60 @@ describe.for<Neighbour>(['nothing', 'a job', 'a handler'])('beside %s', (neighbo
 
 test('the call level includes the message level for a generated design with that crash', () => {
   expect(missedByCalls(280_573, 'central')).toEqual([]);
+});
+
+describe.for([{}, { restarts: false }])(
+  'a job with %j whose lease expires during that downtime',
+  (options) => {
+    const system = defineDesign({
+      name: 'nightly',
+      services: { lock: lease({ ttlMs: 500 }) },
+      scope: { timeouts: 0, startsWithinMs: 0 },
+      processes: ({ lock }) => ({ j: job(() => lock.acquire(), options) }),
+      properties: ({ transition }) => [
+        transition(
+          'completes under its lease',
+          (before, { j, lock }) =>
+            before.j.status === 'completed' || j.status !== 'completed' || lock.held.length > 0,
+        ),
+      ],
+    });
+
+    test.for<[Record<string, number>, string]>([
+      [{}, 'violated'],
+      [{ callsWithinMs: 50, restartsWithinMs: 1000 }, 'violated'],
+      [{ callsWithinMs: 50, restartsAfterMs: 1000, restartsWithinMs: 2000 }, 'violated'],
+      [{ callsWithinMs: 50, restartsWithinMs: 1000, crashes: 0 }, 'holds'],
+      [{ callsWithinMs: 50, restartsWithinMs: 300, crashes: 2 }, 'holds'],
+    ])('with %j', ([scope, verdict]) => {
+      const [result] = checked(system, scope).properties;
+      expect(result?.verdict).toBe(verdict);
+      if (verdict === 'violated')
+        expect(violatedIn(system, result?.counterexample)).toEqual(['completes under its lease']);
+    });
+  },
+);
+
+test('a cycle replays if the handler of the node admits a request before the outcome shows', () => {
+  const system = defineDesign({
+    name: 'warm-up',
+    services: { counter },
+    scope: { timeouts: 0 },
+    processes({ counter }) {
+      const app = handler(() => counter.add(), { memory: options.memory });
+      const j = job(function* (_, memory) {
+        yield* counter.add();
+        memory.isDone = true;
+      }, options);
+      return { app, j, order: workflow(['a'], () => app(undefined)) };
+    },
+    properties: ({ leadsTo }) => [
+      leadsTo(
+        'warms up',
+        ({ j }) => j.status === 'running' && !j.memory.isDone,
+        ({ j }) => j.memory.isDone,
+      ),
+    ],
+  });
+  expect(checked(system).verdict).toBe('violated');
 });

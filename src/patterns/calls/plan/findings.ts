@@ -156,7 +156,7 @@ function lostBeforeEnd(path: readonly PathStep[]): readonly string[] {
   return edges.flatMap(({ caller, from, step }, at) => {
     if (step.cost || step.next.position.outcome === undefined) return [];
     const later = edges.slice(at).filter((edge) => edge.caller === caller);
-    if (later.some((edge) => edge.step.type === 'end')) return [];
+    if (later.some((edge) => edge.step.next.hasEnded)) return [];
     const lost = later.flatMap((edge) => (edge.step.type === 'lose' ? edge.step.call.text : []));
     return abandonedBy(from, step).flatMap(({ text }) =>
       lost.includes(text) ? operationOf(text) : [],

@@ -52,9 +52,10 @@ export function hintsFor(
         if (hint.kind !== 'crash') return { ...hint, atMs: step.atMs };
         const rest = path.slice(at + 1);
         const end = recoveredEnd(step, rest);
-        const restart = restartAfter(step, rest) ?? end;
+        const restart = restartAfter(step, rest) ?? (end && firstNeedOf(step, rest, end));
         recovered.add(end);
-        if (hasDowntime || end) restarts.set(restart, { ...hint, kind: 'restart' });
+        if (hasDowntime || interruptsWrite(step))
+          restarts.set(restart, { ...hint, kind: 'restart' });
         return { ...hint, atMs: step.atMs, restartAtMs: (restart ?? path.at(-1))?.atMs };
       }),
   );
@@ -155,11 +156,14 @@ function hintsOfStep(step: PathStep, endings: Map<CallerModel, Hint>): readonly 
   if (step.of !== 'caller') return [];
   const { type, call, key, result, isExpired, continuation, interrupts, next } = step.step;
   const caller = actorOf(step.caller, key);
-  if (interrupts !== undefined)
+  if (interrupts !== undefined) {
+    const job = actorOf(step.caller, interrupts);
+    const last = endings.get(step.caller) ?? { kind: 'timer', caller: job, isSleep: true };
     return [
-      { kind: 'timer', caller: actorOf(step.caller, interrupts), isSleep: true, leavesWrite: true },
+      { ...last, leavesWrite: true },
       { kind: 'crash', caller },
     ];
+  }
   if (call?.isLocal === true)
     return [{ kind: 'timer', caller, service: call.service.id, isResend: false }];
   const hints: Hint[] = [];
@@ -195,11 +199,24 @@ const restartAfter = (crash: PathStep, rest: readonly PathStep[]): PathStep | un
       (crash.of === 'caller' ? step.caller === crash.caller : step.caller.kind === 'workflow'),
   );
 
-/** The end of the job whose write the crash has interrupted. */
+export const interruptsWrite = (step: PathStep): step is PathStep & CallerEdge =>
+  step.of === 'caller' && step.step.interrupts !== undefined;
+
+/** The end of the task whose write the crash has interrupted. */
 const recoveredEnd = (crash: PathStep, rest: readonly PathStep[]): PathStep | undefined =>
-  crash.of === 'caller' && crash.step.interrupts !== undefined
+  interruptsWrite(crash)
     ? rest.find((step) => step.of === 'caller' && step.step.key === crash.step.interrupts)
     : undefined;
+
+/** Without durations, a handler admits requests at once after its crash, so its node must be up by the first. */
+const firstNeedOf = (crash: PathStep, rest: readonly PathStep[], end: PathStep) =>
+  rest.find(
+    (step) =>
+      step === end ||
+      (step.of === 'caller' &&
+        interruptsWrite(crash) &&
+        step.step.call?.service.id === crash.caller.id),
+  );
 
 function hintAtCaller(edge: CallerEdge): Hint | undefined {
   const { type, call, key, result } = edge.step;

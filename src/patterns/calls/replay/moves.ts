@@ -143,14 +143,18 @@ export function messageMoves(
       const state = lastState(move);
       const internal = enabledDecisions(instance, state, limits).filter(
         (decision) =>
-          isActing(decision) && !isDuplicate(decision) && kindOf(state, decision) === undefined,
+          isActing(decision) &&
+          !isDuplicate(decision) &&
+          kindOf(state, decision) === undefined &&
+          !(leavesWrite && decision.type === 'durable' && interrupted.includes(decision.node)),
       );
       const before = move;
       const choices = internal.filter(({ type }) => type === 'choose');
-      if (choices.length > 0) return choices.flatMap((choice) => settle(extend(before, choice)));
+      if (choices.length > 0)
+        return choices.flatMap((choice) => settle(extend(before, choice), leavesWrite));
       // The last restart keeps the whole log.
       const next = internal.findLast(({ type }) => type === 'restart') ?? internal[0];
-      if (next === undefined || (leavesWrite && next.type === 'durable')) return [move];
+      if (next === undefined) return [move];
       move = extend(move, next);
     }
     return [];

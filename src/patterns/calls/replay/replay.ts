@@ -25,6 +25,7 @@ import {
   type Hint,
   heldBackWorkflows,
   hintsFor,
+  interruptsWrite,
   mayOpen,
   withEndsAtTimeouts,
 } from './hints.ts';
@@ -114,9 +115,7 @@ function followPath(
     {
       isTimed: endMs !== undefined,
       hasDowntime,
-      interrupted: path.flatMap((one) =>
-        one.of === 'caller' && one.step.interrupts !== undefined ? one.caller.id : [],
-      ),
+      interrupted: path.filter(interruptsWrite).map(({ caller }) => caller.id),
     },
     heldBack,
   );

@@ -1,6 +1,6 @@
 /** The crash of a process, and the restart of an orchestrator. */
 
-import type { Call } from '../model.ts';
+import type { Call, CallerModel, CrashTarget, Position } from '../model.ts';
 import { failoverAttemptOf, withAttempt, withoutAttempt, withoutSiblings } from './attempts.ts';
 import type { CallerContext } from './caller-context.ts';
 import { type CallerState, hasKeptResponse, type OpenCall } from './caller-state.ts';
@@ -13,7 +13,7 @@ export function crashes(
   { position, open, late }: CallerState,
 ): readonly CallerStep[] {
   const [only, other] = open.filter(({ call }) => call.isLocal !== true);
-  const targets = position.crash?.().targets ?? [{ position: context.caller.start }];
+  const targets = position.crash?.().targets ?? targetsOfProgram(context, position);
   return targets.map(({ position: after, ...write }) => ({
     type: 'crash',
     cost: 'crashes',
@@ -22,6 +22,19 @@ export function crashes(
     ...write,
   }));
 }
+
+/**
+ * Reduction: without durations, a crash during the write of an outcome only delays the step `end`, which can wait for any
+ * time. `logged-outcomes.test.ts` finds the same violation with and without them.
+ */
+function targetsOfProgram({ caller, isTimed }: CallerContext, position: Position): CrashTarget[] {
+  const isEnding = isTimed && isWritingOutcome(caller, position);
+  return [{ position: caller.start }, ...(isEnding ? [{ position, interrupts: 'end' }] : [])];
+}
+
+/** Whether this is a job on a node of its own that has taken its last step. */
+export const isWritingOutcome = ({ kind, start }: CallerModel, position: Position): boolean =>
+  kind === 'job' && position.outcome !== undefined && position !== start;
 
 /** The state after a restart of the orchestrator, which forgets attempts and responses, and sends each call again. */
 export function afterRestart(context: CallerContext, state: CallerState): CallerState {

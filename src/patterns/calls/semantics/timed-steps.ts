@@ -30,6 +30,7 @@ import {
   withCopies,
 } from './caller-state.ts';
 import type { CallerRules } from './caller-steps.ts';
+import { isWritingOutcome } from './crashes.ts';
 import { bulkheadAbove, hasQueue } from './policies.ts';
 import { depthOf, reroutes } from './routes.ts';
 import type { CallerStep } from './step.ts';
@@ -115,7 +116,8 @@ export function withDurations(
   function* localSteps(state: CallerState): Generator<CallerStep> {
     const { open, delay } = state;
     for (const { written } of open) validateTimed(written);
-    if (delay !== undefined && restartOfHandler(state).length === 0) yield ready(state);
+    if (delay !== undefined && restartOfHandler(state).length === 0)
+      yield ready(state, delay === 'restart' && isWritingOutcome(caller, state.position));
     for (const step of rules.localSteps(state))
       for (const enabled of [ifEnabled(state, step) ?? []].flat()) yield* timed(state, enabled);
     if (delay === undefined) for (const one of open) yield* stepsOfCall(state, one);
@@ -248,9 +250,10 @@ const keepsAttempts = ({ policies }: Call): boolean =>
       (kind === 'timeout' && layer < bulkheadAbove(policies, policies.length)),
   );
 
-const ready = (state: CallerState): CallerStep => ({
+/** `hasEnded`: the restart finds the outcome in the log. */
+const ready = (state: CallerState, hasEnded = state.hasEnded): CallerStep => ({
   type: 'ready',
-  next: withDelay(state, undefined),
+  next: { ...withDelay(state, undefined), hasEnded },
 });
 
 /** The pool of a handler admits requests again in the step in which its node is up. */
