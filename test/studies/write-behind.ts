@@ -1,6 +1,14 @@
 /** A primary that answers a write at once, and later fsyncs it and sends it to two backups, which fsync it too. */
 import { assign, createMachine, emit, enqueueActions } from 'xstate';
-import { type AnySystem, defineProcess, defineSystem, mark, send, write } from '../../src/index.ts';
+import {
+  type AnySystem,
+  defineProcess,
+  defineSystem,
+  mark,
+  type Received,
+  send,
+  write,
+} from '../../src/index.ts';
 
 export interface WriteBehind {
   /** The flush comes with this tick of 100 ms after the write. */
@@ -21,7 +29,9 @@ export function writeBehind(options: WriteBehind): AnySystem {
   const { ticks = 1, rounds = 1, skipsEqual, beats, readMessages = 0, isDurable = true } = options;
   const backups = ['s2', 's3'];
   const fsync = isDurable ? [emit(write('x', 'forced'))] : [];
-  const reply = emit(({ event }) => send(event.from, { type: 'DONE' }));
+  const reply = emit(({ event }) =>
+    send((event as Received<{ type: string }>).from, { type: 'DONE' }),
+  );
   const tick = enqueueActions(({ context: { left }, enqueue }) => {
     enqueue.assign({ left: Math.max(0, left - 1) });
     if (left > 0 && left <= rounds) {
