@@ -1,5 +1,7 @@
 /** The idle cost is that of a lone request, whatever the timers. */
 import { describe, expect, test } from 'vitest';
+import { createMachine, emit } from 'xstate';
+import { defineProcess, defineSystem, mark, send, write } from '../../src/index.ts';
 import { numberOf, rowOf, said } from './comparisons.ts';
 import { replicated } from './replicated.ts';
 import { withTimer } from './with-timer.ts';
@@ -37,6 +39,8 @@ test.each<[WriteBehind, number, boolean]>([
   [{ readMessages: 4, ticks: 30 }, 1, false],
   [{ rounds: 5 }, 5, false],
   [{ ticks: 5, beats: true }, 1, false],
+  [{ beats: true, isLazy: true }, 1, false],
+  [{ beats: true, isLazy: true, benchmark: { once: true } }, 1, true],
   [{ skipsEqual: true }, 1, true],
   [{ ticks: 5, benchmark: { once: true } }, 1, true],
   [{ ticks: 5, beats: true, benchmark: { once: true, timeoutMs: 500 } }, 1, true],
@@ -55,4 +59,37 @@ test("a read is not ranked against another system's write", () => {
   const writing = rowOf('b', writeBehind({ readMessages: 4 }), set);
   expect([reading.operation, writing.operation]).toEqual(['GET', 'PUT']);
   expect(said('Latency', reading, writing)).toMatch(/not ranked.*costliest operation/);
+});
+
+test('a read is ranked against a write that would cost its system the same', () => {
+  const tied = rowOf('a', writeBehind({ readMessages: 2, isDurable: false }), set);
+  const writing = rowOf('b', writeBehind({}), set);
+  expect([tied.operation, writing.operation]).toEqual(['GET', 'PUT']);
+  expect(said('Latency', tied, writing)).toMatch(/^No clear difference/);
+});
+
+test('a lock that is acquired and released in turn does not expire between the two', () => {
+  const reply = [emit(write('x', 'forced')), emit(send('c', { type: 'DONE' }))];
+  const lock = createMachine({
+    initial: 'free',
+    states: {
+      free: { on: { ACQUIRE: { target: 'held', actions: reply }, RELEASE: { actions: reply } } },
+      held: {
+        on: { RELEASE: { target: 'free', actions: reply } },
+        after: { 2000: { target: 'free', actions: emit(write('x', 'forced')) } },
+      },
+    },
+  });
+  const ask = { actions: emit(({ event }) => send('s1', { type: event.type })) };
+  const client = createMachine({
+    on: { ACQUIRE: ask, RELEASE: ask, DONE: { actions: emit(mark('returned')) } },
+  });
+  const operations = [{ type: 'ACQUIRE' }, { type: 'RELEASE' }];
+  const nodes = () => ({
+    s1: defineProcess({ machine: lock }),
+    c: defineProcess({ machine: client, operations }),
+  });
+  const row = rowOf('a', defineSystem({ name: 'lock', nodes }), set);
+  expect(row.operation).toBe('ACQUIRE, RELEASE in turn');
+  expect(numberOf(row.figures.fsyncs)).toBeCloseTo(1, 1);
 });

@@ -130,6 +130,7 @@ test('a system that slows down after the runs for latency wins only while it sta
   expect(said('Latency', ageing, steady(1.4))).toMatch(
     /not ranked, because ageing is slower than steady in a longer run/,
   );
+  expect(said('Latency', ageing, steady(1))).toMatch(/ageing is slower than steady/);
   expect(winnerOf(ageing, steady(2.8))).toBe('ageing');
 });
 

@@ -19,6 +19,8 @@ export interface WriteBehind {
   readonly skipsEqual?: boolean;
   /** Whether a tick without a flush sends a heartbeat. */
   readonly beats?: boolean;
+  /** Whether heartbeats begin only with the first write. */
+  readonly isLazy?: boolean;
   /** The messages that a read sends. */
   readonly readMessages?: number;
   readonly isDurable?: boolean;
@@ -32,12 +34,13 @@ export function writeBehind(options: WriteBehind): AnySystem {
   const reply = emit(({ event }) =>
     send((event as Received<{ type: string }>).from, { type: 'DONE' }),
   );
-  const tick = enqueueActions(({ context: { left }, enqueue }) => {
+  const tick = enqueueActions(({ context: { left, isStored }, enqueue }) => {
     enqueue.assign({ left: Math.max(0, left - 1) });
     if (left > 0 && left <= rounds) {
       if (isDurable) enqueue.emit(write('x', 'forced'));
       enqueue.emit(send(backups, { type: 'COPY' }));
-    } else if (beats) enqueue.emit(send(backups, { type: 'BEAT' }));
+    } else if (beats && (isStored || !options.isLazy))
+      enqueue.emit(send(backups, { type: 'BEAT' }));
   });
   const primary = createMachine({
     context: { left: 0, isStored: false },

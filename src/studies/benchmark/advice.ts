@@ -10,7 +10,7 @@ import {
   type MeasuredRow,
 } from './columns.ts';
 import { grouped, namesOf } from './conditions.ts';
-import { hasValue } from './figure.ts';
+import { type Figure, hasValue } from './figure.ts';
 import { clearLead } from './steady-state.ts';
 import type { Usage } from './usage.ts';
 
@@ -126,14 +126,29 @@ const differ = (
   listOf: (row: MeasuredRow) => readonly unknown[],
 ): boolean => new Set(rows.map((row) => listOf(row).toSorted().join())).size > 1;
 
+/** Whether a system is measured on an operation that costs its rival less than the rival's own, and not for a tie. */
+function hasEasierOperation(row: MeasuredRow, rival: MeasuredRow): boolean {
+  const isTied = isCheaperIn(row, rival.operation) === false;
+  return row.mix.length === 0 && isCheaperIn(rival, row.operation) === true && !isTied;
+}
+
+/** Undefined unless the system has this operation beside the measured one. */
+function isCheaperIn({ figures, otherOperations }: MeasuredRow, name: string): boolean | undefined {
+  const other = otherOperations.find(({ operation }) => operation === name);
+  const countOf = (figure: Figure) => (hasValue(figure) ? Math.round(figure.value) : 0);
+  return (
+    other &&
+    (['messages', 'fsyncs'] as const).some((cost) => countOf(other[cost]) < countOf(figures[cost]))
+  );
+}
+
 function whyLatencyIsUnranked(rows: readonly MeasuredRow[]): string | undefined {
   const withheld = rows.find(({ mismatch }) => mismatch !== undefined);
   if (withheld) return `${withheld.system} ${withheld.mismatch}`;
   const distorted = rows.filter((row) => has(row, 'scaledWait'));
   if (distorted.length > 0)
     return `the requests of ${namesOf(distorted)} wait for a timer that is scaled with the timeout`;
-  const measured = rows.filter(({ mix }) => mix.length === 0).map(({ operation }) => operation);
-  if (rows.some((row) => row.otherOperations.some(({ operation }) => measured.includes(operation))))
+  if (rows.some((row) => rows.some((rival) => hasEasierOperation(row, rival))))
     return 'the systems differ in their costliest operation; choose one with --workload';
   const missing = rows.filter(({ figures }) => !hasValue(figures.p50Ms));
   if (rows.length - missing.length < 2) return `there is no figure for ${namesOf(missing)}`;
@@ -172,10 +187,10 @@ function lowest(rows: readonly MeasuredRow[], name: FigureName, label: string): 
   const value = [...new Set([best, tied.at(-1) ?? best].map(({ value }) => formatMs(value)))].join(
     ' to ',
   );
-  if (winners.length === rows.length)
-    return [`No clear difference in ${label}: ${namesOf(winners)} take about ${value}.`];
   const [overtaken] = name === 'p50Ms' ? winners.flatMap((row) => overtakingOf(row, rows)) : [];
   if (overtaken) return [`The ${label} is not ranked, because ${overtaken}.`];
+  if (winners.length === rows.length)
+    return [`No clear difference in ${label}: ${namesOf(winners)} take about ${value}.`];
   const rivalMs = entries.find(({ row }) => !winners.includes(row))?.low ?? Infinity;
   const refusing = winners.filter((row) => name === 'p50Ms' && mayWinByAborts(row, rivalMs));
   if (refusing.length > 0)
@@ -222,10 +237,13 @@ function lowest(rows: readonly MeasuredRow[], name: FigureName, label: string): 
 
 /** A system can slow down only after as many requests as the runs for latency have. */
 function overtakingOf(row: MeasuredRow, rivals: readonly MeasuredRow[]): readonly string[] {
-  const own = row.underLoad?.p50Ms;
+  const [own, early] = [row.underLoad?.p50Ms, row.figures.p50Ms];
+  if (!hasValue(own) || !hasValue(early)) return [];
+  // The interval of a run that collapses on the way still reaches down to its start.
+  const leastMs = own.value > 2 * early.high ? own.value : own.low;
   return rivals.flatMap(({ system, underLoad }) => {
     const other = underLoad?.p50Ms;
-    return hasValue(own) && hasValue(other) && own.low > clearLead * other.high
+    return hasValue(other) && leastMs > clearLead * other.high
       ? `${row.system} is slower than ${system} in a longer run, with ${formatMs(own.value)} against ${formatMs(other.value)}`
       : [];
   });

@@ -19,7 +19,8 @@ export type Cost = (typeof costs)[number];
 
 interface Event {
   readonly atMs: number;
-  readonly type?: string;
+  /** The type of a message, or the process of an fsync. */
+  readonly type: string;
 }
 
 export type Work = ReturnType<typeof countWork>;
@@ -35,13 +36,16 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
       (one) => testbed.leader === undefined || leaderWith(onFastNetwork, one) === testbed.leader,
     ) ?? firstSeed;
   const hosts = new Map(hostsOf(testbed).flatMap((host, at) => host.map((node) => [node, at])));
-  // The warm-up defers work too.
-  const firstMs = readyMs + (testbed.isOnce ? 0 : gapMs);
+  // The request of the warm-up defers work too, and begins the first cycle.
+  const gapsBefore = (index: number): number =>
+    testbed.isOnce ? 0 : Math.floor((index + 1) / (testbed.cycleLength ?? 1));
+  const quietMs = readyMs + (testbed.isOnce ? 0 : gapMs);
   let clientPair: string | undefined;
   const count = (length: number, knownEndMs?: number) => {
     const arrivalsMs = Array.from(
       { length },
-      (_, index) => firstMs + (promptMs + (testbed.spacingMs ?? 0) + gapMs) * index,
+      (_, index) =>
+        readyMs + (promptMs + (testbed.spacingMs ?? 0)) * index + gapMs * gapsBefore(index),
     );
     const options = optionsOf(onFastNetwork, seed, arrivalsMs);
     const patienceMs = (options.horizonMs ?? 0) - readyMs + gapMs;
@@ -70,9 +74,10 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
             clientPair ??= `${from} and ${to}`;
         }
         if (effect.type !== 'durable') return;
-        events.fsyncs.push({ atMs });
+        const fsync = { atMs, type: effect.process };
+        events.fsyncs.push(fsync);
         if (!testbed.clients.includes(nodeOfAddress(effect.process)))
-          events.serverFsyncs.push({ atMs });
+          events.serverFsyncs.push(fsync);
       },
       (atMs) => atMs > endMs,
     );
@@ -81,29 +86,39 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
   const busy = count(requests);
   const { responses, options, endMs } = busy;
   const lastMs = responses[requests - 1]?.endMs ?? Infinity;
+  const promptEndMs = lastMs + promptMs;
+  const lasting = (events?: readonly Event[]) => within(events, (lastMs + 2 * endMs) / 3, endMs);
   // A system that expects its request at the start times out without it. So its idle run stands only for the
   // heartbeats after the response, and only if they do not end.
   const isAtStart = readyMs === 0;
-  const rests =
-    within([...busy.messages, ...busy.fsyncs], (lastMs + endMs) / 2, endMs).length === 0;
+  const rests = lasting([...busy.messages, ...busy.fsyncs]).length === 0;
   const idle = isAtStart && rests ? undefined : count(0, endMs);
+  /** Without a warm-up, the request can start heartbeats that the idle run lacks. They are not its cost. */
+  const caused = (name: Cost): readonly Event[] => {
+    const endless = new Set(testbed.isOnce ? lasting(busy[name]).map(({ type }) => type) : []);
+    for (const { type } of lasting(idle?.[name])) endless.delete(type);
+    return busy[name].filter(({ atMs, type }) => atMs <= promptEndMs || !endless.has(type));
+  };
   const costsUntil = (untilMs: number): Record<Cost, number> => {
-    const fromMs = isAtStart ? lastMs + promptMs : -1;
+    const fromMs = isAtStart ? promptEndMs : -1;
     const of = (name: Cost): number =>
       (within(busy[name], -1, fromMs).length +
-        excessOf(within(busy[name], fromMs, untilMs), within(idle?.[name], fromMs, untilMs))) /
+        excessOf(within(caused(name), fromMs, untilMs), within(idle?.[name], fromMs, untilMs))) /
       requests;
     return { messages: of('messages'), fsyncs: of('fsyncs'), serverFsyncs: of('serverFsyncs') };
   };
   return {
     ...costsUntil(endMs),
     /** Without the work that timers defer beyond the last response. */
-    prompt: costsUntil(lastMs + promptMs),
+    prompt: costsUntil(promptEndMs),
     /** The fsyncs after the last response. */
-    lateFsyncs: excessOf(within(busy.fsyncs, lastMs, endMs), within(idle?.fsyncs, lastMs, endMs)),
+    lateFsyncs: excessOf(
+      within(caused('fsyncs'), lastMs, endMs),
+      within(idle?.fsyncs, lastMs, endMs),
+    ),
     idlePerSecond: isAtStart
       ? 0
-      : (1000 * within(idle?.messages, firstMs, endMs).length) / (endMs - firstMs),
+      : (1000 * within(idle?.messages, quietMs, endMs).length) / (endMs - quietMs),
     /** Two supposed clients of which one sends to the other. */
     clientPair,
     hasFsyncs: busy.fsyncs.length > 0,
@@ -118,9 +133,9 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
 const within = (events: readonly Event[] | undefined, afterMs: number, untilMs: number) =>
   events?.filter(({ atMs }) => afterMs < atMs && atMs <= untilMs) ?? [];
 
-/** Each type of message counts by itself, so that a request gets no credit for the heartbeats that it postpones. */
+/** Each type counts by itself, so that a request gets no credit for the heartbeats that it postpones. */
 function excessOf(busy: readonly Event[], idle: readonly Event[]): number {
-  const counts = new Map<Event['type'], number>();
+  const counts = new Map<string, number>();
   for (const { type } of busy) counts.set(type, (counts.get(type) ?? 0) + 1);
   for (const { type } of idle) counts.set(type, (counts.get(type) ?? 0) - 1);
   return [...counts.values()].reduce((sum, count) => sum + Math.max(0, count), 0);

@@ -68,7 +68,11 @@ export function deploy(
   const [main, ...others] = tried as [(typeof tried)[number], ...typeof tried];
   if (main.obstacle !== undefined && operation === undefined && types.length > 1) {
     // Operations such as acquire and release only work in their declared order.
-    const inTurn = { ...base, operation: repeating(instance, () => true) };
+    const inTurn = {
+      ...base,
+      operation: repeating(instance, () => true),
+      cycleLength: declaredOperations(instance).get(base.callers[0] ?? '')?.length ?? 1,
+    };
     const cycle = tryOut(`${types.join(', ')} in turn`, inTurn);
     if (main.obstacle !== noWork && cycle.obstacle === undefined) return [cycle];
   }

@@ -5,7 +5,7 @@ import { topologyOf } from '../../simulator/topology/topology.ts';
 import { estimate } from '../../statistics/estimate.ts';
 import { type Cost, costs, countWork, type Work } from './count-work.ts';
 import type { Figure } from './figure.ts';
-import { readyMsOf, type Testbed } from './testbed.ts';
+import type { Testbed } from './testbed.ts';
 
 /** In timeouts: how long deferred work is awaited at least, and the longest timer that extends this wait. */
 export const deferral = { leastWait: 10, longestTimer: 100 };
@@ -35,23 +35,31 @@ export function measureWork(testbed: Testbed, runs: number) {
 function loneWorks(testbed: Testbed, seeds: readonly Seed[]): readonly Work[] {
   if (testbed.isOnce) return seeds.map((seed) => firstWork(testbed, seed));
   const [gapMs, [first = 1]] = [quietGapMs(testbed), seeds];
-  const near = countWork(testbed, requestCounts.probe, first);
-  const far = countWork(testbed, requestCounts.probe, first, gapMs);
-  const raised = costs.filter((name) => far[name] > near[name]);
+  const { cycleLength = 1 } = testbed;
+  // With the request of the warm-up, each run ends where a cycle does.
+  const inCycles = (requests: number): number =>
+    cycleLength * Math.ceil((requests + 1) / cycleLength) - 1;
+  const near = countWork(testbed, inCycles(requestCounts.probe), first);
+  const far = countWork(testbed, inCycles(requestCounts.probe), first, gapMs);
+  const raised = costs.filter((name) => far[name] > near.prompt[name]);
+  // Longer gaps get fewer requests, so that the run has no more heartbeats.
+  const leastGapMs = deferral.leastWait * testbed.deployment.timeoutMs;
+  const count = Math.max(
+    requestCounts.probe,
+    Math.floor((requestCounts.apart * leastGapMs) / gapMs),
+  );
   return seeds.map((seed) => {
-    const inRow = countWork(testbed, requestCounts.inRow, seed);
-    const apart = raised.length > 0 ? countWork(testbed, requestCounts.apart, seed, gapMs) : far;
+    const inRow = countWork(testbed, inCycles(requestCounts.inRow), seed);
+    const apart = raised.length > 0 ? countWork(testbed, inCycles(count), seed, gapMs) : far;
     return greater(inRow, apart, raised);
   });
 }
 
-/** The work of the only request of a run. */
+/** The work of the only request of a run. The second gap shows which work never ends. */
 export function firstWork(testbed: Testbed, seed: Seed): Work {
-  const [brief, whole] = [0, quietGapMs(testbed)].map((gapMs) =>
-    countWork(testbed, 1, seed, gapMs),
-  ) as [Work, Work];
-  // Without a start-up, a brief wait cannot tell heartbeats from deferred work.
-  return greater(readyMsOf(testbed) === 0 ? { ...brief, ...brief.prompt } : brief, whole, costs);
+  const brief = countWork(testbed, 1, seed);
+  const whole = countWork(testbed, 1, seed, 2 * quietGapMs(testbed));
+  return greater({ ...brief, ...brief.prompt }, whole, costs);
 }
 
 const greater = (near: Work, far: Work, names: readonly Cost[]): Work =>
