@@ -99,19 +99,22 @@ export function callKey(
 export const stepNameOf = (key: string): string =>
   key.slice(key.lastIndexOf(':') + 1).replaceAll(/#\d+/g, '#');
 
-/** The {@link stepNameOf} of every call and wait of a composition. */
-export function stepNames(composition: Composition): ReadonlySet<string> {
+/** The {@link stepNameOf} of every call and wait of a composition, and whether it is part of an atomic step. */
+export function stepNames(composition: Composition): ReadonlyMap<string, boolean> {
+  type Names = readonly (readonly [string, boolean])[];
   const namesInRoot = (root: Composition) => namesIn(root, root.kind === 'sequence' ? [] : ['1']);
-  const namesIn = (part: Composition, path: readonly string[]): readonly string[] => {
+  const namesIn = (part: Composition, path: readonly string[]): Names => {
     const partPath =
       part.id === undefined ? path : [...path.filter((name) => name === '#'), part.id];
-    if (part.kind === 'task' || part.kind === 'wait') return [partPath.join('.')];
+    if (part.kind === 'task' || part.kind === 'wait') return [[partPath.join('.'), false]];
     if (part.kind === 'forEach') return namesInRoot(part.body);
-    return childrenOf(part).flatMap((inner, index) =>
+    const names = childrenOf(part).flatMap((inner, index) =>
       namesIn(inner, [...partPath, part.kind === 'loop' ? '#' : String(index + 1)]),
     );
+    const isAtomic = part.kind === 'sequence' && part.spans !== undefined;
+    return isAtomic ? names.map(([name]) => [name, true]) : names;
   };
-  return new Set(namesInRoot(composition));
+  return new Map(namesInRoot(composition));
 }
 
 /** The key of the enclosing atomic step, which all its calls share as their transaction id. */

@@ -65,6 +65,8 @@ export interface Catalog {
   hadAtomicStep(workflow: string, release: number): boolean;
   /** Whether the release has the step with this key. */
   hasStep(workflow: string, release: number, key: string): boolean;
+  /** Whether that step is part of an atomic step. */
+  isAtomic(workflow: string, release: number, key: string): boolean;
 }
 
 /** Routes all requests of workflows, including timers, to the engine of their node. */
@@ -142,5 +144,7 @@ export function catalogOf(
         .some(({ hasAtomicStep }) => hasAtomicStep),
     hasStep: (workflow, release, key) =>
       releaseOf(workflow, release)?.steps?.has(stepNameOf(key)) ?? true,
+    isAtomic: (workflow, release, key) =>
+      releaseOf(workflow, release)?.steps?.get(stepNameOf(key)) === true,
   };
 }

@@ -29,20 +29,24 @@ export function isInserted(workflow: string, key: string, release: number, catal
   return earlierReleases.some((earlierRelease) => !catalog.hasStep(workflow, earlierRelease, key));
 }
 
-/**
- * A workflow that is catching up gets a cancellation only once it has requested a step that it had before. If that
- * step is part of an atomic step, the workflow itself postpones the cancellation until the outcome.
- */
-const waitsForEarlierStep = ({ workflow, held }: FlowAt, release: number, catalog: Catalog) =>
-  held.some(
+/** The steps that the workflow waits for, and that it had before. */
+const earlierSteps = ({ workflow, held }: FlowAt, release: number, catalog: Catalog) =>
+  held.filter(
     ({ key, isTakenBack }) => isTakenBack !== true && !isInserted(workflow, key, release, catalog),
   );
 
+/**
+ * A workflow that is catching up gets a cancellation only once it has requested a step that it had before. Within
+ * atomic steps it would postpone the cancellation, and then stop at a step inserted between two. So there the
+ * cancellation follows their logged events.
+ */
 export function nextMove(flowState: FlowAt, release: number, catalog: Catalog): ReplayMove {
   const { workflow, unheard: history, held, isCatchingUp } = flowState;
+  const earlier = earlierSteps(flowState, release, catalog);
+  const stopsAtOnce = earlier.some(({ key }) => !catalog.isAtomic(workflow, release, key));
   for (const [index, { key, release: loggedRelease = 1 }] of history.entries()) {
     if (key === undefined) {
-      if (isCatchingUp !== true) return { deliver: index };
+      if (isCatchingUp !== true || stopsAtOnce) return { deliver: index };
       continue;
     }
     if (held.some((step) => step.key === key)) return { deliver: index };
@@ -58,9 +62,6 @@ export function nextMove(flowState: FlowAt, release: number, catalog: Catalog): 
     );
     return resultIndex < 0 ? { start: inserted } : { deliver: resultIndex };
   }
-  // The earlier release may have postponed a cancellation through several atomic steps, so it follows their events.
   const cancellation = history.findIndex(({ key }) => key === undefined);
-  return cancellation >= 0 && waitsForEarlierStep(flowState, release, catalog)
-    ? { deliver: cancellation }
-    : { start: held };
+  return cancellation >= 0 && earlier.length > 0 ? { deliver: cancellation } : { start: held };
 }

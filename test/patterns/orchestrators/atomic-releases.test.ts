@@ -76,3 +76,37 @@ test.each(['2pc', 'saga'] as const)(
     }
   },
 );
+
+test('the late response of a step that the cancellation has abandoned does not overtake it', () => {
+  const audited = defineServices({ audit: { time: constant(20), effects: 'once' } });
+  const resources = withResources(audited, { stock: {}, payments: {} });
+  const buy = atomic([withId('stock', task('stock')), withId('pay', task('payments'))], {
+    spans: 'saga',
+  });
+  const post = withId('post', task('audit'));
+  const releases = [sequence(buy, post), sequence(withId('audit', task('audit')), buy, post)];
+  const services = withOrchestrator(resources, { order: releases });
+  const nodes = () => ({ client: defineClient(services, [order]), ...services.nodes });
+  const cancel = { type: 'CANCEL_WORKFLOW', workflow: 'order', key: 'a' };
+  const isCancelled = (atMs: number, crashMs: number, seed = 1): boolean =>
+    run(defineSystem({ name: 'shop', nodes }), {
+      seed,
+      latency: constant(10),
+      forceLatency: constant(4),
+      operations: [
+        { process: desk, operation: { type: 'DEPLOY', release: 2 }, atMs: 0 },
+        { process: 'client', operation: order, atMs: 10 },
+        { process: desk, operation: cancel, atMs },
+      ],
+      faults: [{ fault: 'crash', node: 'orchestrator', atMs: crashMs, forMs: 30 }],
+    }).metrics.marks['flow-completed'] === undefined;
+  const times = Array.from({ length: 30 }, (_, at) => 100 + 2 * at);
+  const inTime = times.filter((atMs) => isCancelled(atMs, 5000));
+  expect(inTime.length).toBeGreaterThan(0);
+  expect(inTime.length).toBeLessThan(times.length);
+  // The seed decides whether a write in progress survives the crash.
+  for (const atMs of inTime.slice(-2))
+    for (const afterMs of [5, 7])
+      for (const seed of [1, 2, 3, 4, 5, 6])
+        expect(isCancelled(atMs, atMs + afterMs, seed), `${atMs} + ${afterMs} ms`).toBe(true);
+});
