@@ -50,7 +50,10 @@ describe.each(['json', 'yaml'] as const)('as %s', (format) => {
       fc.property(
         anyDefinition,
         trickyStrings,
-        fc.dictionary(trickyStrings, fc.jsonValue()),
+        // JSON writes -0 as 0, and YAML keeps it.
+        fc
+          .dictionary(trickyStrings, fc.jsonValue())
+          .map((value) => JSON.parse(JSON.stringify(value))),
         (definition, text, value) => {
           const { StartAt: start, States: states } = definition as {
             StartAt: string;
