@@ -5,10 +5,13 @@ import {
   handler,
   job,
   lease,
+  reject,
   service,
+  withPolicies,
   workflow,
 } from '../../../src/designs/index.ts';
-import type { AnySystem } from '../../../src/index.ts';
+import { type AnySystem, constant, type RunFile } from '../../../src/index.ts';
+import { circuitBreaker, rateLimit, retry } from '../../../src/patterns/index.ts';
 import { missedByCalls } from './levels.ts';
 import { checked, violatedIn } from './start-designs.ts';
 
@@ -142,4 +145,43 @@ test('a cycle replays if the handler of the node admits a request before the out
     ],
   });
   expect(checked(system).verdict).toBe('violated');
+});
+
+test.for([
+  ['a rate limit', [rateLimit({ every: constant(5000), tokens: 1 })]],
+  [
+    'a breaker',
+    [
+      retry({ attempts: 2 }),
+      circuitBreaker({ window: { kind: 'consecutive', failures: 1 }, on: ['down'] }),
+    ],
+  ],
+] as const)('the counterexample ends with that restart if %s has ended the job', ([, policies]) => {
+  const mail = service({
+    state: { sent: 0 },
+    operations: { send: (state, isDown: boolean) => (isDown ? reject('down') : ++state.sent) },
+  });
+  const system = defineDesign({
+    name: 'mailer',
+    services: { mail, lock: lease({ ttlMs: 500 }) },
+    scope: { timeouts: 0, startsWithinMs: 0, callsWithinMs: 20, restartsWithinMs: 1000 },
+    processes({ mail, lock }) {
+      const send = withPolicies(mail.send, policies);
+      return {
+        j: job(function* () {
+          yield* lock.acquire();
+          yield* send(false);
+          yield* send(true);
+        }),
+      };
+    },
+    properties: ({ transition }) => [
+      transition(
+        'ends under its lease',
+        (before, { j, lock }) => before.j.status === j.status || lock.held.length > 0,
+      ),
+    ],
+  });
+  const file = checked(system).properties[0]?.counterexample as RunFile | undefined;
+  expect(file?.decisions.at(-1)).toMatchObject({ atUs: 500_000, decision: { type: 'restart' } });
 });

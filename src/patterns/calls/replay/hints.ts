@@ -25,6 +25,8 @@ export interface Hint extends Cut {
   readonly isSleep?: boolean;
   /** For the last move of a program: whether it is only judged here, or is taken; see endings.ts. */
   readonly ending?: 'judged' | 'taken';
+  /** For a crash: the job whose outcome is being written. */
+  readonly interrupts?: Actor;
   /** For work: how long it takes. */
   readonly workMs?: number;
   /** The states of the services afterwards, if the move can change them. */
@@ -54,12 +56,24 @@ export function hintsFor(
         const end = recoveredEnd(step, rest);
         const restart = restartAfter(step, rest) ?? (end && firstNeedOf(step, rest, end));
         recovered.add(end);
+        const { interrupts: _, ...own } = hint;
         if (hasDowntime || interruptsWrite(step))
-          restarts.set(restart, { ...hint, kind: 'restart' });
+          restarts.set(restart, { ...own, kind: 'restart' });
         return { ...hint, atMs: step.atMs, restartAtMs: (restart ?? path.at(-1))?.atMs };
       }),
   );
-  return withArrivals(inOrderOfAdmission(path, byStep, new Set(heldBack)));
+  return withArrivals(withOpenWrites(inOrderOfAdmission(path, byStep, new Set(heldBack))));
+}
+
+/** The move that begins an interrupted write comes just before the crash, even if a policy has ended the job within an earlier one. */
+function withOpenWrites(hints: readonly Hint[]): readonly Hint[] {
+  const all: Hint[] = [];
+  for (const hint of hints) {
+    const at = all.findLastIndex(({ caller }) => caller && caller === hint.interrupts);
+    if (at >= 0) all.push({ ...(all.splice(at, 1)[0] as Hint), leavesWrite: true });
+    all.push(hint);
+  }
+  return all;
 }
 
 /** A request arrives early enough for the work on it. If it has not been sent by then, it arrives just before its effect. */
@@ -156,14 +170,7 @@ function hintsOfStep(step: PathStep, endings: Map<CallerModel, Hint>): readonly 
   if (step.of !== 'caller') return [];
   const { type, call, key, result, isExpired, continuation, interrupts, next } = step.step;
   const caller = actorOf(step.caller, key);
-  if (interrupts !== undefined) {
-    const job = actorOf(step.caller, interrupts);
-    const last = endings.get(step.caller) ?? { kind: 'timer', caller: job, isSleep: true };
-    return [
-      { ...last, leavesWrite: true },
-      { kind: 'crash', caller },
-    ];
-  }
+  if (interrupts !== undefined) return hintsOfWrite(step.caller, interrupts, endings);
   if (call?.isLocal === true)
     return [{ kind: 'timer', caller, service: call.service.id, isResend: false }];
   const hints: Hint[] = [];
@@ -198,6 +205,18 @@ const restartAfter = (crash: PathStep, rest: readonly PathStep[]): PathStep | un
       (step.step.type === 'ready' || step.step.type === 'wake') &&
       (crash.of === 'caller' ? step.caller === crash.caller : step.caller.kind === 'workflow'),
   );
+
+function hintsOfWrite(
+  caller: CallerModel,
+  key: string,
+  endings: ReadonlyMap<CallerModel, Hint>,
+): readonly Hint[] {
+  const job = actorOf(caller, key);
+  const crash: Hint = { kind: 'crash', caller, interrupts: job };
+  const last: Hint | undefined =
+    job === caller ? endings.get(caller) : { kind: 'timer', caller: job, isSleep: true };
+  return last ? [last, crash] : [crash];
+}
 
 export const interruptsWrite = (step: PathStep): step is PathStep & CallerEdge =>
   step.of === 'caller' && step.step.interrupts !== undefined;

@@ -241,7 +241,11 @@ function followPath(
     const [progress, deviations] = [from.progress + 1, from.deviations + 1];
     if (maySkip && hint !== undefined && isEqualData(expected, visible.states))
       push({ ...from, progress, deviations, isTried: false });
-    for (const { decision } of moves.openings(lastState(from.move)))
+    // The monitor lets the waits that a restart begins be as late as it could have been. Only the path can justify that.
+    const openings = moves
+      .openings(lastState(from.move))
+      .filter(({ kind }) => kind !== 'crash' || from.clock === undefined);
+    for (const { decision } of openings)
       for (const { move, states } of successors(from, decision)) {
         if (isEqualData(states, visible.states)) push({ ...after(from, move), deviations });
         else if (maySkip && isEqualData(states, expected))
