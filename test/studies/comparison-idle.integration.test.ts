@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { createMachine, emit } from 'xstate';
 import { defineProcess, defineSystem, mark, send, write } from '../../src/index.ts';
 import { numberOf, rowOf, said } from './comparisons.ts';
+import { quorums } from './quorums.ts';
 import { replicated } from './replicated.ts';
 import { withTimer } from './with-timer.ts';
 import { type WriteBehind, writeBehind } from './write-behind.ts';
@@ -92,4 +93,16 @@ test('a lock that is acquired and released in turn does not expire between the t
   const row = rowOf('a', defineSystem({ name: 'lock', nodes }), set);
   expect(row.operation).toBe('ACQUIRE, RELEASE in turn');
   expect(numberOf(row.figures.fsyncs)).toBeCloseTo(1, 1);
+});
+
+test('of two operations with equal costs the slower is measured, whichever is declared first', () => {
+  const measured = [
+    ['GET', 'PUT'],
+    ['PUT', 'GET'],
+  ].map(
+    (types) =>
+      rowOf('a', quorums({ GET: 2, PUT: 3, isVolatile: true, clients: [types as never] }))
+        .operation,
+  );
+  expect(measured).toEqual(['PUT', 'PUT']);
 });

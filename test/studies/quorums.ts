@@ -19,6 +19,8 @@ export interface Quorums {
   /** The operations of each client. */
   readonly clients?: readonly (readonly ('GET' | 'PUT')[])[];
   readonly hasSettled?: boolean;
+  /** Whether the copies treat a write like a read, without an fsync. */
+  readonly isVolatile?: boolean;
   /** A timer of the client that does nothing. */
   readonly timerMs?: number;
 }
@@ -52,7 +54,9 @@ export function quorums(options: Quorums): AnySystem {
             serial: context.serial + 1,
             missing: event.type === 'GET' ? options.GET : options.PUT,
           })),
-          emit(({ context: { serial }, event: { type } }) => send(copies, { type, serial })),
+          emit(({ context: { serial }, event: { type } }) =>
+            send(copies, { type: options.isVolatile ? 'GET' : type, serial }),
+          ),
         ],
         on: {
           OK: {

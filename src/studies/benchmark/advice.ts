@@ -10,7 +10,7 @@ import {
   type MeasuredRow,
 } from './columns.ts';
 import { grouped, namesOf } from './conditions.ts';
-import { type Figure, hasValue } from './figure.ts';
+import { hasValue } from './figure.ts';
 import { clearLead } from './steady-state.ts';
 import type { Usage } from './usage.ts';
 
@@ -126,20 +126,13 @@ const differ = (
   listOf: (row: MeasuredRow) => readonly unknown[],
 ): boolean => new Set(rows.map((row) => listOf(row).toSorted().join())).size > 1;
 
-/** Whether a system is measured on an operation that costs its rival less than the rival's own, and not for a tie. */
-function hasEasierOperation(row: MeasuredRow, rival: MeasuredRow): boolean {
-  const isTied = isCheaperIn(row, rival.operation) === false;
-  return row.mix.length === 0 && isCheaperIn(rival, row.operation) === true && !isTied;
-}
-
-/** Undefined unless the system has this operation beside the measured one. */
-function isCheaperIn({ figures, otherOperations }: MeasuredRow, name: string): boolean | undefined {
-  const other = otherOperations.find(({ operation }) => operation === name);
-  const countOf = (figure: Figure) => (hasValue(figure) ? Math.round(figure.value) : 0);
-  return (
-    other &&
-    (['messages', 'fsyncs'] as const).some((cost) => countOf(other[cost]) < countOf(figures[cost]))
-  );
+/** Whether two systems are measured on different operations, although one has both and they are not alike there. */
+function differInOperation(a: MeasuredRow, b: MeasuredRow): boolean {
+  const shared = [
+    ...a.otherOperations.filter(({ operation }) => operation === b.operation),
+    ...b.otherOperations.filter(({ operation }) => operation === a.operation),
+  ];
+  return a.mix.length === 0 && shared.length > 0 && !shared.some(({ isAlike }) => isAlike);
 }
 
 function whyLatencyIsUnranked(rows: readonly MeasuredRow[]): string | undefined {
@@ -148,7 +141,7 @@ function whyLatencyIsUnranked(rows: readonly MeasuredRow[]): string | undefined 
   const distorted = rows.filter((row) => has(row, 'scaledWait'));
   if (distorted.length > 0)
     return `the requests of ${namesOf(distorted)} wait for a timer that is scaled with the timeout`;
-  if (rows.some((row) => rows.some((rival) => hasEasierOperation(row, rival))))
+  if (rows.some((row) => rows.some((rival) => differInOperation(row, rival))))
     return 'the systems differ in their costliest operation; choose one with --workload';
   const missing = rows.filter(({ figures }) => !hasValue(figures.p50Ms));
   if (rows.length - missing.length < 2) return `there is no figure for ${namesOf(missing)}`;

@@ -97,6 +97,8 @@ export interface Measurement {
   readonly otherOperations: readonly ({
     readonly operation: string;
     readonly byRegion: ByRegion;
+    /** Set if it has the cost and the latency of the compared operation. */
+    readonly isAlike?: true;
   } & Record<'p50Ms' | 'messages' | 'fsyncs', Figure>)[];
 }
 
@@ -235,7 +237,7 @@ function measure(
       shown[name],
       ['p50Ms', 'p99Ms', 'abortRate'].includes(name) ? mixed : testbed,
     );
-  const otherOperations = others.map(({ name: operation, obstacle, testbed: other }) => {
+  const otherOperations = others.map(({ name: operation, obstacle, isAlike, testbed: other }) => {
     const none = (reason: string): Measurement['otherOperations'][number] => ({
       operation,
       byRegion: [],
@@ -252,6 +254,7 @@ function measure(
       return {
         operation,
         byRegion: timed.byRegion(),
+        ...(isAlike && { isAlike }),
         p50Ms: cell('p50Ms', timed.shownPercentile(0.5)),
         messages: cell('messages', { ...cost.messages, run }),
         fsyncs: cell('fsyncs', { ...cost.fsyncs, run }),

@@ -7,6 +7,7 @@ import { formatMs } from '../protocols/protocol-cells.ts';
 import { countWork, type Work } from './count-work.ts';
 import { callersOf, hasWorkDelays, type Requests } from './deploy.ts';
 import { variantParameters } from './deployed-parameters.ts';
+import { deferral } from './lone-work.ts';
 import type { Latency } from './measure-requests.ts';
 import { isLocal, type Testbed } from './testbed.ts';
 
@@ -95,6 +96,9 @@ function textsOf(
       isOnce &&
       work.lateFsyncs > 0 &&
       `makes ${work.lateFsyncs} of its fsyncs after the response. They count here, and not in the protocol table.`,
+    endless:
+      work.endless.length > 0 &&
+      `starts work with its request that does not end within ${2 * deferral.leastWait} timeouts. It is taken for heartbeats, and is not in its messages and fsyncs.`,
     extraSites:
       extra.length > 0 &&
       `has ${sites.length} machines, since ${extra.flat().join(', ')} ${extra.length === 1 ? 'has its' : 'have their'} own.`,
@@ -103,7 +107,10 @@ function textsOf(
       (obstacle === undefined
         ? 'serves one request per run, so it has no warm-up and no outage.'
         : `is measured on the first request of each run, because a repeated ${name} ${obstacle}. Declare benchmark.operation for distinct requests, or benchmark.once: false to repeat it all the same.`),
-    durability: work.serverFsyncs <= 0 && `makes no durable write on a server for ${name}.`,
+    durability:
+      work.serverFsyncs <= 0 &&
+      !work.endless.includes('serverFsyncs') &&
+      `makes no durable write on a server for ${name}.`,
     clientFsync:
       work.fsyncs > work.serverFsyncs &&
       'fsyncs at its client too, which counts in its latency and fsyncs.',

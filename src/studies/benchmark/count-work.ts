@@ -21,6 +21,8 @@ interface Event {
   readonly atMs: number;
   /** The type of a message, or the process of an fsync. */
   readonly type: string;
+  /** The sender and the receiver of a message. */
+  readonly link?: string;
 }
 
 export type Work = ReturnType<typeof countWork>;
@@ -36,9 +38,11 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
       (one) => testbed.leader === undefined || leaderWith(onFastNetwork, one) === testbed.leader,
     ) ?? firstSeed;
   const hosts = new Map(hostsOf(testbed).flatMap((host, at) => host.map((node) => [node, at])));
-  // The request of the warm-up defers work too, and begins the first cycle.
+  // The request of the warm-up begins a cycle, which both runs finish. That defers work too, so a gap follows it.
+  const cycleLength = testbed.isOnce ? 1 : (testbed.cycleLength ?? 1);
+  const total = cycleLength - 1 + requests;
   const gapsBefore = (index: number): number =>
-    testbed.isOnce ? 0 : Math.floor((index + 1) / (testbed.cycleLength ?? 1));
+    testbed.isOnce ? 0 : Math.floor((index + 1) / cycleLength);
   const quietMs = readyMs + (testbed.isOnce ? 0 : gapMs);
   let clientPair: string | undefined;
   const count = (length: number, knownEndMs?: number) => {
@@ -59,7 +63,7 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
       (effect, atMs) => {
         if (atMs < readyMs || atMs > endMs) return;
         const response = log.add(effect, atMs);
-        if (response)
+        if (response && knownEndMs === undefined)
           endMs =
             atMs +
             (responses.push(response) < length ? patienceMs : Math.max(testbed.detectionMs, gapMs));
@@ -69,7 +73,11 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
             nodeOfAddress(effect.envelope.to),
           ];
           if (hosts.get(from) !== hosts.get(to))
-            events.messages.push({ atMs, type: effect.envelope.message.type });
+            events.messages.push({
+              atMs,
+              type: effect.envelope.message.type,
+              link: `${from} ${to}`,
+            });
           else if (from !== to && testbed.clients.includes(from) && testbed.clients.includes(to))
             clientPair ??= `${from} and ${to}`;
         }
@@ -83,21 +91,21 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
     );
     return { ...events, responses, endMs, options };
   };
-  const busy = count(requests);
+  const busy = count(total);
   const { responses, options, endMs } = busy;
-  const lastMs = responses[requests - 1]?.endMs ?? Infinity;
+  const lastMs = responses[total - 1]?.endMs ?? Infinity;
   const promptEndMs = lastMs + promptMs;
   const lasting = (events?: readonly Event[]) => within(events, (lastMs + 2 * endMs) / 3, endMs);
   // A system that expects its request at the start times out without it. So its idle run stands only for the
   // heartbeats after the response, and only if they do not end.
   const isAtStart = readyMs === 0;
   const rests = lasting([...busy.messages, ...busy.fsyncs]).length === 0;
-  const idle = isAtStart && rests ? undefined : count(0, endMs);
+  const idle = isAtStart && rests ? undefined : count(cycleLength - 1, endMs);
   /** Without a warm-up, the request can start heartbeats that the idle run lacks. They are not its cost. */
   const caused = (name: Cost): readonly Event[] => {
-    const endless = new Set(testbed.isOnce ? lasting(busy[name]).map(({ type }) => type) : []);
-    for (const { type } of lasting(idle?.[name])) endless.delete(type);
-    return busy[name].filter(({ atMs, type }) => atMs <= promptEndMs || !endless.has(type));
+    const endless = new Set(testbed.isOnce ? lasting(busy[name]).map(streamOf) : []);
+    for (const event of lasting(idle?.[name])) endless.delete(streamOf(event));
+    return busy[name].filter((event) => event.atMs <= promptEndMs || !endless.has(streamOf(event)));
   };
   const costsUntil = (untilMs: number): Record<Cost, number> => {
     const fromMs = isAtStart ? promptEndMs : -1;
@@ -111,6 +119,8 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
     ...costsUntil(endMs),
     /** Without the work that timers defer beyond the last response. */
     prompt: costsUntil(promptEndMs),
+    /** The costs of which a part has been left out as endless. */
+    endless: costs.filter((name) => caused(name).length < busy[name].length),
     /** The fsyncs after the last response. */
     lateFsyncs: excessOf(
       within(caused('fsyncs'), lastMs, endMs),
@@ -122,13 +132,15 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
     /** Two supposed clients of which one sends to the other. */
     clientPair,
     hasFsyncs: busy.fsyncs.length > 0,
-    isAnswered: responses.length === requests,
-    successShare: responses.filter(({ isAborted }) => !isAborted).length / requests,
+    isAnswered: responses.length === total,
+    successShare: responses.filter(({ isAborted }) => !isAborted).length / total,
     /** On this network, the latency is the wait for timers. */
-    timerWaitMs: responses.reduce((sum, { ms }) => sum + ms, 0) / requests,
+    timerWaitMs: responses.reduce((sum, { ms }) => sum + ms, 0) / total,
     run: () => traced(testbed, options, responses[3]?.endMs ?? endMs),
   };
 }
+
+const streamOf = ({ type, link }: Event): string => `${type} ${link}`;
 
 const within = (events: readonly Event[] | undefined, afterMs: number, untilMs: number) =>
   events?.filter(({ atMs }) => afterMs < atMs && atMs <= untilMs) ?? [];

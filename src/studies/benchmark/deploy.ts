@@ -1,5 +1,6 @@
 /** Makes the testbed of a system. Trial runs find what it does not declare: its time scale, its leader and its request. */
 import { UserError } from '../../model/data/errors.ts';
+import { memoize } from '../../model/data/memoize.ts';
 import { type Address, type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import { callOf, type Operation } from '../../model/situation/loops.ts';
 import { declaredOperations } from '../../model/situation/workload.ts';
@@ -13,7 +14,9 @@ import { slowRoundMs } from '../protocols/deployment.ts';
 import { declaredTimeoutMs, placementOf, type Values } from '../protocols/placement.ts';
 import { countWork, type Work } from './count-work.ts';
 import { firstWork, quietGapMs } from './lone-work.ts';
+import { ascending, clearLead } from './steady-state.ts';
 import { isLocal, leaderWith, type Testbed } from './testbed.ts';
+import { timeRequests } from './time-requests.ts';
 
 /** A kind of request, and the testbed that makes it. */
 export interface Requests {
@@ -21,6 +24,8 @@ export interface Requests {
   readonly testbed: Testbed;
   /** Why it cannot be repeated, if the system does not declare that. */
   readonly obstacle?: string;
+  /** Whether it has the cost and the latency of the first kind. */
+  readonly isAlike?: boolean;
 }
 
 /** The testbeds of all kinds of requests. The first is the one to compare. */
@@ -63,8 +68,9 @@ export function deploy(
       areRequestsDistinct: true,
     });
   });
-  // A write does more than a read, whichever is declared first.
-  if (operation === undefined) tried.sort((a, b) => b.weight - a.weight);
+  // A write does more than a read, or waits for more replicas, whichever is declared first.
+  if (operation === undefined)
+    tried.sort((a, b) => b.weight - a.weight || medianMsOf(b) - medianMsOf(a) || 0);
   const [main, ...others] = tried as [(typeof tried)[number], ...typeof tried];
   if (main.obstacle !== undefined && operation === undefined && types.length > 1) {
     // Operations such as acquire and release only work in their declared order.
@@ -80,8 +86,24 @@ export function deploy(
     throw unmeasurable(
       `${main.name} gets no response without faults; its process must emit mark('returned')`,
     );
-  return [{ ...main, testbed: withCallerPlaced(main.testbed) }, ...others];
+  const isAlike = (other: typeof main): boolean => {
+    if (other.weight !== main.weight) return false;
+    const medians = [main, other].map(medianMsOf);
+    return Math.max(...medians) <= clearLead * Math.min(...medians);
+  };
+  return [
+    { ...main, testbed: withCallerPlaced(main.testbed) },
+    ...others.map((other) => ({ ...other, isAlike: isAlike(other) })),
+  ];
 }
+
+/** Without loss or load. All kinds get the same seed, so those that take the same path have the same median. */
+const medianMsOf = memoize(({ testbed, obstacle }: Requests): number => {
+  if (obstacle !== undefined) return Number.NaN;
+  const deployment = { ...testbed.deployment, perSecond: 0, lossPercent: 0 };
+  const timed = timeRequests({ ...testbed, deployment }, 41, testbed.seeds[0] ?? 1, []);
+  return timed.map(({ ms }) => ms).sort(ascending)[20] ?? Number.NaN;
+});
 
 const unmeasurable = (reason: string) => new UserError(reason, 'invalid-system');
 

@@ -22,6 +22,7 @@ export function measureWork(testbed: Testbed, runs: number) {
       return { reason: 'some requests get no response' };
     const { mean, low, high } = result;
     if (mean > 0) return { value: mean, low: Math.max(0, low ?? mean), high: high ?? mean };
+    if (work.endless.includes(name)) return { reason: 'deferred without end' };
     const isSilent = name === 'fsyncs' && !work.hasFsyncs;
     return { reason: isSilent ? 'no durable write' : 'no more than when idle' };
   };
@@ -36,9 +37,7 @@ function loneWorks(testbed: Testbed, seeds: readonly Seed[]): readonly Work[] {
   if (testbed.isOnce) return seeds.map((seed) => firstWork(testbed, seed));
   const [gapMs, [first = 1]] = [quietGapMs(testbed), seeds];
   const { cycleLength = 1 } = testbed;
-  // With the request of the warm-up, each run ends where a cycle does.
-  const inCycles = (requests: number): number =>
-    cycleLength * Math.ceil((requests + 1) / cycleLength) - 1;
+  const inCycles = (requests: number): number => cycleLength * Math.ceil(requests / cycleLength);
   const near = countWork(testbed, inCycles(requestCounts.probe), first);
   const far = countWork(testbed, inCycles(requestCounts.probe), first, gapMs);
   const raised = costs.filter((name) => far[name] > near.prompt[name]);
@@ -67,6 +66,7 @@ const greater = (near: Work, far: Work, names: readonly Cost[]): Work =>
     ? {
         ...near,
         ...Object.fromEntries(names.map((name) => [name, Math.max(near[name], far[name])])),
+        endless: far.endless,
         lateFsyncs: far.lateFsyncs,
         idlePerSecond: far.idlePerSecond,
         hasFsyncs: near.hasFsyncs || far.hasFsyncs,
