@@ -153,10 +153,11 @@ const implementations: readonly Implementation[] = [
   })),
 ];
 
-/** The live replicas that have applied fewer commands than another one. */
-function laggards({ end }: Run, replicas: readonly string[]): readonly string[] {
+/** The live replicas that have applied fewer commands than another one had at the end of `earlier`. */
+function laggards({ end }: Run, replicas: readonly string[], earlier = end): readonly string[] {
   const { applied } = end.observed as ObservedLog;
-  const longest = Math.max(0, ...Object.values(applied).map((log) => log.length));
+  const logs = Object.values((earlier.observed as ObservedLog).applied);
+  const longest = Math.max(0, ...logs.map((log) => log.length));
   const up = new Set(end.all.filter((item) => item.up).map(({ address }) => address));
   return replicas.filter((replica) => up.has(replica) && (applied[replica]?.length ?? 0) < longest);
 }
@@ -194,16 +195,14 @@ describe.each(implementations)('$what', ({ system, parameters, replicas, bugs })
       // A swarm profile may leave some faults in place, so heal all of them here.
       const transient = faults.filter(({ fault }) => fault !== 'heal');
       const healed = [...transient, { fault: 'heal', atMs: 2000 } as const];
-      const result = run(system, {
-        seed,
-        parameters,
-        ...settings,
-        faults: healed,
-        horizonMs: 20_000,
-      });
+      const runUntil = (horizonMs: number) =>
+        run(system, { seed, parameters, ...settings, faults: healed, horizonMs });
+      const result = runUntil(20_000);
       expect([result.verdict, result.outcome], `seed ${seed}`).toEqual(['holds', 'recovered']);
+      // A slow network can cause an election just before the end, whose entry is still under way.
+      const later = laggards(result, replicas).length > 0 ? runUntil(22_000) : result;
       // A command may be lost with its crashed client, but not once a replica has applied it.
-      expect(laggards(result, replicas), `seed ${seed}`).toEqual([]);
+      expect(laggards(later, replicas, result.end), `seed ${seed}`).toEqual([]);
     }
   });
 
