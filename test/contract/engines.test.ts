@@ -64,6 +64,12 @@ describe.each(Object.entries(engines))('the engine %s', (_, engine) => {
       let outcome = resume({ states: 1 });
       for (let states = 2; outcome.ending === 'paused'; states *= 1.5, pauses++)
         outcome = resume({ states });
+      // Hulls examine a suspect within the current budget. If that is too small, they leave the problem to the zones.
+      if (engine === engines.hulls && outcome.ending === 'too coarse') {
+        const decided = verdictsOf(outcome).filter((text) => !text.endsWith('unknown'));
+        expect(verdictsOf(whole), `design ${seed}`).toEqual(expect.arrayContaining(decided));
+        continue;
+      }
       expect(outcome.summary, `design ${seed}`).toEqual(whole.summary);
       expect(verdictsOf(outcome), `design ${seed}`).toEqual(verdictsOf(whole));
       if (!isFull && pauses > 3) break;
