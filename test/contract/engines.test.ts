@@ -62,7 +62,8 @@ describe.each(Object.entries(engines))('the engine %s', (_, engine) => {
       if (whole.ending !== 'finished') continue;
       const resume = start(engine, problemOf());
       let outcome = resume({ states: 1 });
-      for (let states = 2; outcome.ending === 'paused'; states *= 1.5, pauses++)
+      let own = 0;
+      for (let states = 2; outcome.ending === 'paused'; states *= 1.5, own++)
         outcome = resume({ states });
       // Hulls examine a suspect within the current budget. If that is too small, they leave the problem to the zones.
       if (engine === engines.hulls && outcome.ending === 'too coarse') {
@@ -70,6 +71,7 @@ describe.each(Object.entries(engines))('the engine %s', (_, engine) => {
         expect(verdictsOf(whole), `design ${seed}`).toEqual(expect.arrayContaining(decided));
         continue;
       }
+      pauses += own;
       expect(outcome.summary, `design ${seed}`).toEqual(whole.summary);
       expect(verdictsOf(outcome), `design ${seed}`).toEqual(verdictsOf(whole));
       if (!isFull && pauses > 3) break;
