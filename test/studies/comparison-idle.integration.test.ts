@@ -1,7 +1,16 @@
 /** The idle cost is that of a lone request, whatever the timers. */
 import { describe, expect, test } from 'vitest';
 import { createMachine, emit } from 'xstate';
-import { defineProcess, defineSystem, mark, send, write } from '../../src/index.ts';
+import {
+  type AnySystem,
+  defineProcess,
+  defineSystem,
+  mark,
+  type Received,
+  replicate,
+  send,
+  write,
+} from '../../src/index.ts';
 import { numberOf, rowOf, said } from './comparisons.ts';
 import { quorums } from './quorums.ts';
 import { replicated } from './replicated.ts';
@@ -59,43 +68,72 @@ test("a read is not ranked against another system's write", () => {
   const reading = rowOf('a', writeBehind({ readMessages: 4, isDurable: false }), set);
   const writing = rowOf('b', writeBehind({ readMessages: 4 }), set);
   expect([reading.operation, writing.operation]).toEqual(['GET', 'PUT']);
-  expect(said('Latency', reading, writing)).toMatch(/not ranked.*costliest operation/);
+  expect(said('Latency', reading, writing)).toMatch(/not ranked.*different operations/);
 });
 
-test('a read is ranked against a write that would cost its system the same', () => {
-  const tied = rowOf('a', writeBehind({ readMessages: 2, isDurable: false }), set);
-  const writing = rowOf('b', writeBehind({}), set);
-  expect([tied.operation, writing.operation]).toEqual(['GET', 'PUT']);
-  expect(said('Latency', tied, writing)).toMatch(/^No clear difference/);
-});
-
-test('a lock that is acquired and released in turn does not expire between the two', () => {
-  const reply = [emit(write('x', 'forced')), emit(send('c', { type: 'DONE' }))];
-  const lock = createMachine({
+/** Each change takes an fsync. A second ACQUIRE fails unless the lock is reentrant. */
+function lock(lists: readonly (readonly string[])[], isReentrant = false): AnySystem {
+  const answer = (type: string) =>
+    emit(({ event }) => send((event as Received<{ type: string }>).from, { type }));
+  const logged = [emit(write('x', 'forced')), answer('DONE')];
+  const server = createMachine({
     initial: 'free',
+    on: { STATUS: { actions: answer('DONE') }, RELEASE: { actions: answer('REFUSED') } },
     states: {
-      free: { on: { ACQUIRE: { target: 'held', actions: reply }, RELEASE: { actions: reply } } },
+      free: { on: { ACQUIRE: { target: 'held', actions: logged } } },
       held: {
-        on: { RELEASE: { target: 'free', actions: reply } },
+        on: {
+          ACQUIRE: { actions: isReentrant ? logged : answer('REFUSED') },
+          RELEASE: { target: 'free', actions: logged },
+        },
         after: { 2000: { target: 'free', actions: emit(write('x', 'forced')) } },
       },
     },
   });
-  const ask = { actions: emit(({ event }) => send('s1', { type: event.type })) };
+  const ask = { target: 'waiting', actions: emit(({ event }) => send('s1', { type: event.type })) };
   const client = createMachine({
-    on: { ACQUIRE: ask, RELEASE: ask, DONE: { actions: emit(mark('returned')) } },
+    initial: 'idle',
+    states: {
+      idle: { on: Object.fromEntries(lists.flat().map((type) => [type, ask])) },
+      waiting: {
+        on: {
+          DONE: { target: 'idle', actions: emit(mark('returned')) },
+          REFUSED: { target: 'idle', actions: emit(mark('failed')) },
+        },
+      },
+    },
   });
-  const operations = [{ type: 'ACQUIRE' }, { type: 'RELEASE' }];
+  const clients = lists.map((types, at) => [
+    `c${at}`,
+    defineProcess({ machine: client, operations: types.map((type) => ({ type })) }),
+  ]);
   const nodes = () => ({
-    s1: defineProcess({ machine: lock }),
-    c: defineProcess({ machine: client, operations }),
+    ...replicate('s', 3, () => defineProcess({ machine: server })),
+    ...Object.fromEntries(clients),
   });
-  const row = rowOf('a', defineSystem({ name: 'lock', nodes }), set);
-  expect(row.operation).toBe('ACQUIRE, RELEASE in turn');
-  expect(numberOf(row.figures.fsyncs)).toBeCloseTo(1, 1);
+  return defineSystem({ name: 'lock', nodes });
+}
+
+const inTurn = ['ACQUIRE', 'RELEASE'];
+
+test.each([[[inTurn]], [[['STATUS'], inTurn]]])(
+  'with the clients %j, a lock is acquired and released in turn, and does not expire between',
+  (lists) => {
+    const row = rowOf('a', lock(lists), { ...set, perSecond: 10 });
+    expect(row.operation).toBe('ACQUIRE, RELEASE in turn');
+    expect([row.figures.fsyncs, row.underLoad?.fsyncs].map(numberOf)).toEqual([1, 1]);
+  },
+);
+
+test('a cycle is not ranked against one of its operations', () => {
+  const rows = [false, true].map((isReentrant) =>
+    rowOf(`a${isReentrant}`, lock([inTurn], isReentrant), set),
+  );
+  expect(rows.map(({ operation }) => operation)).toEqual(['ACQUIRE, RELEASE in turn', 'ACQUIRE']);
+  expect(said('Latency', ...rows)).toMatch(/not ranked.*different operations/);
 });
 
-test('of two operations with equal costs the slower is measured, whichever is declared first', () => {
+test('of two operations with equal costs the same is measured, whichever is declared first', () => {
   const measured = [
     ['GET', 'PUT'],
     ['PUT', 'GET'],

@@ -126,13 +126,15 @@ const differ = (
   listOf: (row: MeasuredRow) => readonly unknown[],
 ): boolean => new Set(rows.map((row) => listOf(row).toSorted().join())).size > 1;
 
-/** Whether two systems are measured on different operations, although one has both and they are not alike there. */
-function differInOperation(a: MeasuredRow, b: MeasuredRow): boolean {
-  const shared = [
-    ...a.otherOperations.filter(({ operation }) => operation === b.operation),
-    ...b.otherOperations.filter(({ operation }) => operation === a.operation),
-  ];
-  return a.mix.length === 0 && shared.length > 0 && !shared.some(({ isAlike }) => isAlike);
+/** Whether a system is measured on an operation that its rival has too, but is not measured on, or not alone. */
+function differInOperation(row: MeasuredRow, rival: MeasuredRow): boolean {
+  const measured = ({ cycle, operation }: MeasuredRow) => cycle ?? [operation];
+  const known = [...measured(rival), ...rival.otherOperations.map(({ operation }) => operation)];
+  return (
+    row.mix.length === 0 &&
+    row.operation !== rival.operation &&
+    measured(row).some((type) => known.includes(type))
+  );
 }
 
 function whyLatencyIsUnranked(rows: readonly MeasuredRow[]): string | undefined {
@@ -142,7 +144,7 @@ function whyLatencyIsUnranked(rows: readonly MeasuredRow[]): string | undefined 
   if (distorted.length > 0)
     return `the requests of ${namesOf(distorted)} wait for a timer that is scaled with the timeout`;
   if (rows.some((row) => rows.some((rival) => differInOperation(row, rival))))
-    return 'the systems differ in their costliest operation; choose one with --workload';
+    return 'the systems are measured on different operations; choose one with --workload or benchmark.operation';
   const missing = rows.filter(({ figures }) => !hasValue(figures.p50Ms));
   if (rows.length - missing.length < 2) return `there is no figure for ${namesOf(missing)}`;
   if (differ(rows, ({ byRegion }) => byRegion.map(({ region }) => region)))

@@ -55,6 +55,8 @@ type ByRegion = readonly { readonly region: string; readonly p50Ms: Figure }[];
 
 export interface Measurement {
   readonly operation: string;
+  /** The types of its requests, if they are made in turn. */
+  readonly cycle?: readonly string[];
   readonly parameters: Values;
   readonly sites: readonly { readonly nodes: readonly string[]; readonly region: string | null }[];
   readonly caller: string;
@@ -97,8 +99,6 @@ export interface Measurement {
   readonly otherOperations: readonly ({
     readonly operation: string;
     readonly byRegion: ByRegion;
-    /** Set if it has the cost and the latency of the compared operation. */
-    readonly isAlike?: true;
   } & Record<'p50Ms' | 'messages' | 'fsyncs', Figure>)[];
 }
 
@@ -237,7 +237,7 @@ function measure(
       shown[name],
       ['p50Ms', 'p99Ms', 'abortRate'].includes(name) ? mixed : testbed,
     );
-  const otherOperations = others.map(({ name: operation, obstacle, isAlike, testbed: other }) => {
+  const otherOperations = others.map(({ name: operation, obstacle, testbed: other }) => {
     const none = (reason: string): Measurement['otherOperations'][number] => ({
       operation,
       byRegion: [],
@@ -254,7 +254,6 @@ function measure(
       return {
         operation,
         byRegion: timed.byRegion(),
-        ...(isAlike && { isAlike }),
         p50Ms: cell('p50Ms', timed.shownPercentile(0.5)),
         messages: cell('messages', { ...cost.messages, run }),
         fsyncs: cell('fsyncs', { ...cost.fsyncs, run }),
@@ -279,6 +278,7 @@ function measure(
   if (rerun) runs.verdict = fileOf(rerun());
   const measurement: Measurement = {
     operation: main.name,
+    ...(testbed.cycle && { cycle: testbed.cycle }),
     parameters: testbed.instance.parameters,
     sites: testbed.sites.map((nodes) => ({
       nodes,

@@ -98,7 +98,7 @@ function textsOf(
       `makes ${work.lateFsyncs} of its fsyncs after the response. They count here, and not in the protocol table.`,
     endless:
       work.endless.length > 0 &&
-      `starts work with its request that does not end within ${2 * deferral.leastWait} timeouts. It is taken for heartbeats, and is not in its messages and fsyncs.`,
+      `starts work with its request that still goes on after ${deferral.leastWait} timeouts. It is taken for heartbeats, and is not in its messages and fsyncs.`,
     extraSites:
       extra.length > 0 &&
       `has ${sites.length} machines, since ${extra.flat().join(', ')} ${extra.length === 1 ? 'has its' : 'have their'} own.`,

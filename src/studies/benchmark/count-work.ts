@@ -21,8 +21,7 @@ interface Event {
   readonly atMs: number;
   /** The type of a message, or the process of an fsync. */
   readonly type: string;
-  /** The sender and the receiver of a message. */
-  readonly link?: string;
+  readonly sender?: string;
 }
 
 export type Work = ReturnType<typeof countWork>;
@@ -39,7 +38,7 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
     ) ?? firstSeed;
   const hosts = new Map(hostsOf(testbed).flatMap((host, at) => host.map((node) => [node, at])));
   // The request of the warm-up begins a cycle, which both runs finish. That defers work too, so a gap follows it.
-  const cycleLength = testbed.isOnce ? 1 : (testbed.cycleLength ?? 1);
+  const cycleLength = testbed.isOnce ? 1 : (testbed.cycle?.length ?? 1);
   const total = cycleLength - 1 + requests;
   const gapsBefore = (index: number): number =>
     testbed.isOnce ? 0 : Math.floor((index + 1) / cycleLength);
@@ -76,7 +75,7 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
             events.messages.push({
               atMs,
               type: effect.envelope.message.type,
-              link: `${from} ${to}`,
+              sender: from,
             });
           else if (from !== to && testbed.clients.includes(from) && testbed.clients.includes(to))
             clientPair ??= `${from} and ${to}`;
@@ -140,7 +139,7 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
   };
 }
 
-const streamOf = ({ type, link }: Event): string => `${type} ${link}`;
+const streamOf = ({ type, sender }: Event): string => `${type} ${sender}`;
 
 const within = (events: readonly Event[] | undefined, afterMs: number, untilMs: number) =>
   events?.filter(({ atMs }) => afterMs < atMs && atMs <= untilMs) ?? [];

@@ -1,6 +1,5 @@
 /** Makes the testbed of a system. Trial runs find what it does not declare: its time scale, its leader and its request. */
 import { UserError } from '../../model/data/errors.ts';
-import { memoize } from '../../model/data/memoize.ts';
 import { type Address, type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import { callOf, type Operation } from '../../model/situation/loops.ts';
 import { declaredOperations } from '../../model/situation/workload.ts';
@@ -14,9 +13,7 @@ import { slowRoundMs } from '../protocols/deployment.ts';
 import { declaredTimeoutMs, placementOf, type Values } from '../protocols/placement.ts';
 import { countWork, type Work } from './count-work.ts';
 import { firstWork, quietGapMs } from './lone-work.ts';
-import { ascending, clearLead } from './steady-state.ts';
 import { isLocal, leaderWith, type Testbed } from './testbed.ts';
-import { timeRequests } from './time-requests.ts';
 
 /** A kind of request, and the testbed that makes it. */
 export interface Requests {
@@ -24,8 +21,6 @@ export interface Requests {
   readonly testbed: Testbed;
   /** Why it cannot be repeated, if the system does not declare that. */
   readonly obstacle?: string;
-  /** Whether it has the cost and the latency of the first kind. */
-  readonly isAlike?: boolean;
 }
 
 /** The testbeds of all kinds of requests. The first is the one to compare. */
@@ -68,42 +63,30 @@ export function deploy(
       areRequestsDistinct: true,
     });
   });
-  // A write does more than a read, or waits for more replicas, whichever is declared first.
+  // A write does more than a read, whichever is declared first. Names break a tie, so that two systems agree.
   if (operation === undefined)
-    tried.sort((a, b) => b.weight - a.weight || medianMsOf(b) - medianMsOf(a) || 0);
+    tried.sort(
+      (a, b) =>
+        b.weight - a.weight || b.successShare - a.successShare || (a.name < b.name ? 1 : -1),
+    );
   const [main, ...others] = tried as [(typeof tried)[number], ...typeof tried];
-  if (main.obstacle !== undefined && operation === undefined && types.length > 1) {
+  if (main.obstacle !== undefined && main.obstacle !== noWork && operation === undefined) {
     // Operations such as acquire and release only work in their declared order.
-    const inTurn = {
-      ...base,
-      operation: repeating(instance, () => true),
-      cycleLength: declaredOperations(instance).get(base.callers[0] ?? '')?.length ?? 1,
-    };
-    const cycle = tryOut(`${types.join(', ')} in turn`, inTurn);
-    if (main.obstacle !== noWork && cycle.obstacle === undefined) return [cycle];
+    const { callers } = main.testbed;
+    const cycle = (declaredOperations(instance).get(callers[0] ?? '') ?? []).map(
+      ({ type }) => type,
+    );
+    const names = [...new Set(cycle)];
+    const inTurn = { ...base, callers, cycle, operation: repeating(instance, () => true) };
+    const whole = names.length > 1 && tryOut(`${names.join(', ')} in turn`, inTurn);
+    if (whole && whole.obstacle === undefined) return [whole];
   }
   if (main.weight < 0)
     throw unmeasurable(
       `${main.name} gets no response without faults; its process must emit mark('returned')`,
     );
-  const isAlike = (other: typeof main): boolean => {
-    if (other.weight !== main.weight) return false;
-    const medians = [main, other].map(medianMsOf);
-    return Math.max(...medians) <= clearLead * Math.min(...medians);
-  };
-  return [
-    { ...main, testbed: withCallerPlaced(main.testbed) },
-    ...others.map((other) => ({ ...other, isAlike: isAlike(other) })),
-  ];
+  return [{ ...main, testbed: withCallerPlaced(main.testbed) }, ...others];
 }
-
-/** Without loss or load. All kinds get the same seed, so those that take the same path have the same median. */
-const medianMsOf = memoize(({ testbed, obstacle }: Requests): number => {
-  if (obstacle !== undefined) return Number.NaN;
-  const deployment = { ...testbed.deployment, perSecond: 0, lossPercent: 0 };
-  const timed = timeRequests({ ...testbed, deployment }, 41, testbed.seeds[0] ?? 1, []);
-  return timed.map(({ ms }) => ms).sort(ascending)[20] ?? Number.NaN;
-});
 
 const unmeasurable = (reason: string) => new UserError(reason, 'invalid-system');
 
@@ -146,7 +129,10 @@ function repeating(
 
 const noWork = 'does not repeat the work of the first';
 
-function tryOut(name: string, given: Testbed): Requests & { readonly weight: number } {
+function tryOut(
+  name: string,
+  given: Testbed,
+): Requests & Record<'weight' | 'successShare', number> {
   const [seed = 1] = given.seeds;
   let single = { ...given, isOnce: true };
   let first = firstWork(single, seed);
@@ -162,9 +148,10 @@ function tryOut(name: string, given: Testbed): Requests & { readonly weight: num
       `${first.clientPair} have operations like clients, but exchange messages like servers; list the servers in benchmark.sites`,
     );
   const weight = first.isAnswered ? Math.max(0, 1000 * first.serverFsyncs + first.messages) : -1;
-  if (testbed.isOnce || testbed.system.benchmark?.once === false) return { name, testbed, weight };
+  const tried = { name, weight, successShare: first.successShare };
+  if (testbed.isOnce || testbed.system.benchmark?.once === false) return { ...tried, testbed };
   const obstacle = obstacleOf(first, testbed, seed);
-  return { name, weight, ...(obstacle ? { obstacle, testbed: single } : { testbed }) };
+  return { ...tried, ...(obstacle ? { obstacle, testbed: single } : { testbed }) };
 }
 
 /** A server that takes a repeated request for a duplicate responds from its memory, which is no figure of the protocol. */

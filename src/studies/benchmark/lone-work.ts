@@ -36,7 +36,7 @@ export function measureWork(testbed: Testbed, runs: number) {
 function loneWorks(testbed: Testbed, seeds: readonly Seed[]): readonly Work[] {
   if (testbed.isOnce) return seeds.map((seed) => firstWork(testbed, seed));
   const [gapMs, [first = 1]] = [quietGapMs(testbed), seeds];
-  const { cycleLength = 1 } = testbed;
+  const cycleLength = testbed.cycle?.length ?? 1;
   const inCycles = (requests: number): number => cycleLength * Math.ceil(requests / cycleLength);
   const near = countWork(testbed, inCycles(requestCounts.probe), first);
   const far = countWork(testbed, inCycles(requestCounts.probe), first, gapMs);

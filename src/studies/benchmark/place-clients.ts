@@ -43,7 +43,19 @@ export function placeClients(base: Testbed, count: number): readonly Testbed[] {
 }
 
 /** For each measured operation, the processes that declare it. */
-function poolsOf({ instance, mix, operation, callers }: Testbed): readonly (readonly Address[])[] {
+function poolsOf({
+  instance,
+  mix,
+  cycle,
+  operation,
+  callers,
+}: Testbed): readonly (readonly Address[])[] {
+  if (cycle && !mix)
+    return [
+      cycle
+        .map((type) => callersOf(instance, type))
+        .reduce((a, b) => a.filter((one) => b.includes(one))),
+    ];
   const types = mix?.shares.keys() ?? [operation(callers[0] as Address, 0, 0).type];
   return [...types].map((type) => callersOf(instance, type));
 }
