@@ -54,9 +54,11 @@ const isResponse = ({ type }: HistoryEvent): boolean =>
  */
 const hasDataError = ({ events }: ExecutionResult): boolean =>
   events.some(
-    ({ type, cause }) =>
+    ({ type, cause }, at) =>
       cause?.includes('could not be found') ||
       cause?.includes('ResultPath') ||
+      // If a Parallel catches the error of a Pass state, no event has its cause.
+      (type === 'PassStateEntered' && events[at + 1]?.type !== 'PassStateExited') ||
       type === 'MapIterationFailed',
   );
 
