@@ -84,7 +84,10 @@ describe.runIf(hasTool('postgres'))('against PostgreSQL', () => {
     [observer, ...connections] = [await open(), await open(), await open(), await open()];
     await observer.query('CREATE TABLE items (id serial UNIQUE, value int, code int UNIQUE)');
   }, 300_000);
-  afterAll(() => server.stop());
+  afterAll(async () => {
+    await cancelSteps();
+    await server.stop();
+  });
 
   /** The steps that have been sent and have not ended. */
   const running = new Map<Connection, Promise<unknown>>();
@@ -137,11 +140,16 @@ describe.runIf(hasTool('postgres'))('against PostgreSQL', () => {
     }
   }
 
-  async function postgres(scripts: readonly Script[]): Promise<Subject> {
+  /** A schedule can end while two sessions wait. */
+  async function cancelSteps(): Promise<void> {
     for (const [{ pid }, step] of running) {
       await observer.query(`SELECT pg_cancel_backend(${pid})`);
       await step;
     }
+  }
+
+  async function postgres(scripts: readonly Script[]): Promise<Subject> {
+    await cancelSteps();
     for (const [at, connection] of connections.entries()) {
       const level = levels[scripts[at]?.isolation ?? 'read-committed'];
       await connection.query(`${reset}; SET default_transaction_isolation = '${level}'`);
