@@ -11,6 +11,7 @@ import {
   send,
   write,
 } from '../../src/index.ts';
+import type { MeasuredRow } from '../../src/studies/benchmark/columns.ts';
 import { numberOf, rowOf, said } from './comparisons.ts';
 import { quorums } from './quorums.ts';
 import { replicated } from './replicated.ts';
@@ -133,14 +134,18 @@ test('a cycle is not ranked against one of its operations', () => {
   expect(said('Latency', ...rows)).toMatch(/not ranked.*different operations/);
 });
 
-test('of two operations with equal costs the same is measured, whichever is declared first', () => {
-  const measured = [
-    ['GET', 'PUT'],
-    ['PUT', 'GET'],
-  ].map(
-    (types) =>
-      rowOf('a', quorums({ GET: 2, PUT: 3, isVolatile: true, clients: [types as never] }))
-        .operation,
+test('a protocol does not beat its copy that declares two operations of equal cost in the other order', () => {
+  const rows = (
+    [
+      ['GET', 'PUT'],
+      ['PUT', 'GET'],
+    ] as const
+  ).map((types) =>
+    rowOf(types[0], quorums({ GET: 1, PUT: 3, isVolatile: true, clients: [types] })),
   );
-  expect(measured).toEqual(['PUT', 'PUT']);
+  for (const topic of ['Latency', 'Outage'])
+    expect(said(topic, ...rows)).toMatch(/not ranked.*different operations/);
+  const [reading, writing] = rows as [MeasuredRow, MeasuredRow];
+  const renamed = { ...writing, operation: 'WRITE', otherOperations: [] };
+  expect(said('Latency', reading, renamed)).toMatch(/not ranked.*different operations/);
 });

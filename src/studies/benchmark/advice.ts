@@ -10,7 +10,7 @@ import {
   type MeasuredRow,
 } from './columns.ts';
 import { grouped, namesOf } from './conditions.ts';
-import { hasValue } from './figure.ts';
+import { type Figure, hasValue } from './figure.ts';
 import { clearLead } from './steady-state.ts';
 import type { Usage } from './usage.ts';
 
@@ -126,16 +126,35 @@ const differ = (
   listOf: (row: MeasuredRow) => readonly unknown[],
 ): boolean => new Set(rows.map((row) => listOf(row).toSorted().join())).size > 1;
 
-/** Whether a system is measured on an operation that its rival has too, but is not measured on, or not alone. */
-function differInOperation(row: MeasuredRow, rival: MeasuredRow): boolean {
+/** Operations with different names, such as PUT and WRITE, are comparable unless a system has a better match. */
+function differInOperation(rows: readonly MeasuredRow[]): boolean {
   const measured = ({ cycle, operation }: MeasuredRow) => cycle ?? [operation];
-  const known = [...measured(rival), ...rival.otherOperations.map(({ operation }) => operation)];
-  return (
-    row.mix.length === 0 &&
-    row.operation !== rival.operation &&
-    measured(row).some((type) => known.includes(type))
+  const hasOperationOf = (row: MeasuredRow, rival: MeasuredRow): boolean =>
+    [...measured(row), ...row.otherOperations.map(({ operation }) => operation)].some((type) =>
+      measured(rival).includes(type),
+    );
+  return rows.some((row) =>
+    rows.some(
+      (rival) =>
+        row.operation !== rival.operation && (hasOperationOf(row, rival) || hasSlowerTie(row)),
+    ),
   );
 }
+
+/** Whether only the order of declaration has kept a slower operation from being measured. */
+function hasSlowerTie({ figures, otherOperations }: MeasuredRow): boolean {
+  const countOf = (figure: Figure): number => (hasValue(figure) ? Math.round(figure.value) : 0);
+  return otherOperations.some(
+    ({ messages, fsyncs, p50Ms }) =>
+      countOf(messages) === countOf(figures.messages) &&
+      countOf(fsyncs) === countOf(figures.fsyncs) &&
+      hasValue(p50Ms) &&
+      hasValue(figures.p50Ms) &&
+      p50Ms.low > clearLead * figures.p50Ms.high,
+  );
+}
+
+const differentOperations = 'the systems are measured on different operations; choose one with';
 
 function whyLatencyIsUnranked(rows: readonly MeasuredRow[]): string | undefined {
   const withheld = rows.find(({ mismatch }) => mismatch !== undefined);
@@ -143,8 +162,8 @@ function whyLatencyIsUnranked(rows: readonly MeasuredRow[]): string | undefined 
   const distorted = rows.filter((row) => has(row, 'scaledWait'));
   if (distorted.length > 0)
     return `the requests of ${namesOf(distorted)} wait for a timer that is scaled with the timeout`;
-  if (rows.some((row) => rows.some((rival) => differInOperation(row, rival))))
-    return 'the systems are measured on different operations; choose one with --workload or benchmark.operation';
+  if (rows.every(({ mix }) => mix.length === 0) && differInOperation(rows))
+    return `${differentOperations} --workload or benchmark.operation`;
   const missing = rows.filter(({ figures }) => !hasValue(figures.p50Ms));
   if (rows.length - missing.length < 2) return `there is no figure for ${namesOf(missing)}`;
   if (differ(rows, ({ byRegion }) => byRegion.map(({ region }) => region)))
@@ -172,7 +191,10 @@ function lowest(rows: readonly MeasuredRow[], name: FigureName, label: string): 
     .sort((a, b) => a.value - b.value || (a.row.system < b.row.system ? -1 : 1));
   const [best] = entries;
   if (rows.length < 2) return [];
-  const obstacle = name === 'p50Ms' && whyLatencyIsUnranked(rows);
+  const obstacle =
+    name === 'p50Ms'
+      ? whyLatencyIsUnranked(rows)
+      : differInOperation(rows) && `${differentOperations} benchmark.operation`;
   if (obstacle) return [`The ${label} is not ranked, because ${obstacle}.`];
   if (best === undefined) return [];
   const tied = entries.filter(

@@ -21,7 +21,8 @@ interface Event {
   readonly atMs: number;
   /** The type of a message, or the process of an fsync. */
   readonly type: string;
-  readonly sender?: string;
+  readonly from?: string;
+  readonly to?: string;
 }
 
 export type Work = ReturnType<typeof countWork>;
@@ -75,7 +76,8 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
             events.messages.push({
               atMs,
               type: effect.envelope.message.type,
-              sender: from,
+              from,
+              to,
             });
           else if (from !== to && testbed.clients.includes(from) && testbed.clients.includes(to))
             clientPair ??= `${from} and ${to}`;
@@ -102,9 +104,13 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
   const idle = isAtStart && rests ? undefined : count(cycleLength - 1, endMs);
   /** Without a warm-up, the request can start heartbeats that the idle run lacks. They are not its cost. */
   const caused = (name: Cost): readonly Event[] => {
-    const endless = new Set(testbed.isOnce ? lasting(busy[name]).map(streamOf) : []);
-    for (const event of lasting(idle?.[name])) endless.delete(streamOf(event));
-    return busy[name].filter((event) => event.atMs <= promptEndMs || !endless.has(streamOf(event)));
+    const standing = new Set(lasting(idle?.[name]).map(linkOf));
+    const isNew = (event: Event) => testbed.isOnce && !standing.has(linkOf(event));
+    // Gossip can be silent on one link for long, so its sender stands for all.
+    const endless = new Set(lasting(busy[name]).filter(isNew).map(streamOf));
+    return busy[name].filter(
+      (event) => event.atMs <= promptEndMs || !(isNew(event) && endless.has(streamOf(event))),
+    );
   };
   const costsUntil = (untilMs: number): Record<Cost, number> => {
     const fromMs = isAtStart ? promptEndMs : -1;
@@ -139,7 +145,8 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
   };
 }
 
-const streamOf = ({ type, sender }: Event): string => `${type} ${sender}`;
+const streamOf = ({ type, from }: Event): string => `${type} ${from}`;
+const linkOf = (event: Event): string => `${streamOf(event)} ${event.to}`;
 
 const within = (events: readonly Event[] | undefined, afterMs: number, untilMs: number) =>
   events?.filter(({ atMs }) => afterMs < atMs && atMs <= untilMs) ?? [];

@@ -63,12 +63,9 @@ export function deploy(
       areRequestsDistinct: true,
     });
   });
-  // A write does more than a read, whichever is declared first. Names break a tie, so that two systems agree.
+  // A write does more than a read, whichever is declared first.
   if (operation === undefined)
-    tried.sort(
-      (a, b) =>
-        b.weight - a.weight || b.successShare - a.successShare || (a.name < b.name ? 1 : -1),
-    );
+    tried.sort((a, b) => b.weight - a.weight || b.successShare - a.successShare);
   const [main, ...others] = tried as [(typeof tried)[number], ...typeof tried];
   if (main.obstacle !== undefined && main.obstacle !== noWork && operation === undefined) {
     // Operations such as acquire and release only work in their declared order.
