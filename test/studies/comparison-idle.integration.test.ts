@@ -12,7 +12,7 @@ import {
   write,
 } from '../../src/index.ts';
 import type { MeasuredRow } from '../../src/studies/benchmark/columns.ts';
-import { numberOf, rowOf, said } from './comparisons.ts';
+import { numberOf, reading, rowOf, said } from './comparisons.ts';
 import { quorums } from './quorums.ts';
 import { replicated } from './replicated.ts';
 import { withTimer } from './with-timer.ts';
@@ -148,4 +148,25 @@ test('a protocol does not beat its copy that declares two operations of equal co
   const [reading, writing] = rows as [MeasuredRow, MeasuredRow];
   const renamed = { ...writing, operation: 'WRITE', otherOperations: [] };
   expect(said('Latency', reading, renamed)).toMatch(/not ranked.*different operations/);
+});
+
+describe('beside a rival whose operation has another name', () => {
+  const twoOperations = (first: 'GET' | 'PUT', second: 'GET' | 'PUT') =>
+    quorums({ GET: 1, PUT: 3, isVolatile: true, clients: [[first, second]] });
+  const outageBeside = (row: MeasuredRow) =>
+    said('Outage', row, { ...row, system: 'b', operation: 'OTHER', otherOperations: [] });
+
+  test('the faster of two operations is ranked if the system declares it', () => {
+    const system = twoOperations('GET', 'PUT');
+    const benchmark = { operation: () => ({ type: 'GET' }) };
+    expect(outageBeside(rowOf('a', system))).toMatch(/different operations/);
+    expect(outageBeside(rowOf('a', { ...system, benchmark }))).toMatch(/^No clear difference/);
+  });
+
+  test.each([5, 95])('a mix with %d percent reads does not change what is ranked', (percent) => {
+    const outageOf = (system: AnySystem) =>
+      outageBeside(rowOf('a', system, {}, { mix: reading(percent) }));
+    expect(outageOf(twoOperations('PUT', 'GET'))).not.toMatch(/different operations/);
+    expect(outageOf(twoOperations('GET', 'PUT'))).toMatch(/different operations/);
+  });
 });

@@ -142,15 +142,20 @@ function differInOperation(rows: readonly MeasuredRow[]): boolean {
 }
 
 /** Whether only the order of declaration has kept a slower operation from being measured. */
-function hasSlowerTie({ figures, otherOperations }: MeasuredRow): boolean {
+function hasSlowerTie(row: MeasuredRow): boolean {
+  const { figures, mix, otherOperations } = row;
+  const own =
+    mix.length > 0
+      ? mix.find(({ operation }) => operation === row.operation)?.p50Ms
+      : figures.p50Ms;
+  if (row.isOperationDeclared || !hasValue(own)) return false;
   const countOf = (figure: Figure): number => (hasValue(figure) ? Math.round(figure.value) : 0);
   return otherOperations.some(
     ({ messages, fsyncs, p50Ms }) =>
       countOf(messages) === countOf(figures.messages) &&
       countOf(fsyncs) === countOf(figures.fsyncs) &&
       hasValue(p50Ms) &&
-      hasValue(figures.p50Ms) &&
-      p50Ms.low > clearLead * figures.p50Ms.high,
+      p50Ms.low > clearLead * own.high,
   );
 }
 

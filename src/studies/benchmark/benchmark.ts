@@ -57,6 +57,8 @@ export interface Measurement {
   readonly operation: string;
   /** The types of its requests, if they are made in turn. */
   readonly cycle?: readonly string[];
+  /** Whether `benchmark.operation` has chosen it. */
+  readonly isOperationDeclared?: true;
   readonly parameters: Values;
   readonly sites: readonly { readonly nodes: readonly string[]; readonly region: string | null }[];
   readonly caller: string;
@@ -279,6 +281,7 @@ function measure(
   const measurement: Measurement = {
     operation: main.name,
     ...(testbed.cycle && { cycle: testbed.cycle }),
+    ...(testbed.system.benchmark?.operation && { isOperationDeclared: true }),
     parameters: testbed.instance.parameters,
     sites: testbed.sites.map((nodes) => ({
       nodes,
