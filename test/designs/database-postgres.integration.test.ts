@@ -176,6 +176,23 @@ describe.runIf(hasTool('postgres'))('against PostgreSQL', () => {
     expect(await anomaliesOf(component)).toEqual(await anomaliesOf(postgres));
   });
 
+  test('a serializable transaction can read a row, and insert its key after a concurrent delete', async () => {
+    await cancelSteps();
+    const [reader, deleter] = connections as [Connection, Connection];
+    for (const connection of connections) await connection.query(reset);
+    // PostgreSQL locks pages of an index, so the old and the new code must be far apart.
+    await observer.query(
+      'CREATE TABLE large (id int UNIQUE, code int UNIQUE); INSERT INTO large SELECT n, n FROM generate_series(1, 10000) n; ANALYZE large',
+    );
+    await reader.query('BEGIN ISOLATION LEVEL SERIALIZABLE');
+    expect(await reader.column('SELECT code FROM large WHERE id = 2')).toEqual(['2']);
+    await deleter.query(
+      'BEGIN ISOLATION LEVEL SERIALIZABLE; DELETE FROM large WHERE code = 2; COMMIT',
+    );
+    await reader.query('INSERT INTO large VALUES (2, 20000); COMMIT');
+    expect(await observer.column('SELECT code FROM large WHERE id = 2')).toEqual(['20000']);
+  });
+
   test.each([
     ['read committed', schedulesAt('read-committed')],
     ['snapshot isolation', schedulesAt('snapshot')],
@@ -183,14 +200,15 @@ describe.runIf(hasTool('postgres'))('against PostgreSQL', () => {
     ['mixed levels', readingFirst(schedulesAt('read-committed', 'snapshot', 'serializable'))],
   ])('generated schedules agree under %s', async (_, schedules) => {
     const numRuns = 60;
-    const counts = { waited: 0, failed: 0, hadChoice: 0, cutShort: 0 };
+    const counts = { waited: 0, failed: 0, hadChoice: 0, cutShort: 0, beyondBound: 0 };
     for (const schedule of fc.sample(fc.oneof(schedules, contended(schedules)), {
       seed: soakSeed(1),
       numRuns,
     })) {
       const { scripts } = schedule;
       const trace = await interleave(await postgres(scripts), schedule);
-      const { difference, hasOtherOutcome } = follow(scripts, trace);
+      const { difference, hasOtherOutcome, isBeyondBound } = follow(scripts, trace);
+      if (isBeyondBound) counts.beyondBound++;
       // The documented difference: PostgreSQL fails serializable transactions sooner, and also without need.
       const failsSooner =
         scripts.filter(({ isolation }) => isolation === 'serializable').length > 1 &&
@@ -207,6 +225,7 @@ describe.runIf(hasTool('postgres'))('against PostgreSQL', () => {
       const ends = trace.at(-1)?.seen.results.map((list) => list.at(-1)) ?? [];
       if (Object.values(errors).some((error) => ends.includes(error))) counts.failed++;
     }
+    expect(counts.beyondBound).toBeLessThan(4);
     expectIfPinned(Math.min(counts.waited, counts.failed)).toBeGreaterThan(numRuns / 5);
     expectIfPinned(Math.max(counts.cutShort, counts.hadChoice)).toBeLessThan(numRuns / 3);
   });

@@ -2,7 +2,7 @@
  * Serializable snapshot isolation (Cahill and others 2008; Ports and Grittner 2012). A transaction that has read what a
  * concurrent one writes must come before it. Every anomaly has two such conflicts in a row, the second of them with the
  * transaction that commits first. Here the last of these transactions to commit fails. As in PostgreSQL, only
- * serializable transactions take part.
+ * serializable transactions take part, and the check of a unique key is not a read.
  */
 import { distinct, isSame, matches, merged, type Row } from './database-rows.ts';
 
