@@ -12,7 +12,7 @@ import {
   write,
 } from '../../src/index.ts';
 import type { MeasuredRow } from '../../src/studies/benchmark/columns.ts';
-import { numberOf, reading, rowOf, said } from './comparisons.ts';
+import { numberOf, rowOf, said, west, winnerOf } from './comparisons.ts';
 import { quorums } from './quorums.ts';
 import { replicated } from './replicated.ts';
 import { withTimer } from './with-timer.ts';
@@ -134,39 +134,35 @@ test('a cycle is not ranked against one of its operations', () => {
   expect(said('Latency', ...rows)).toMatch(/not ranked.*different operations/);
 });
 
-test('a protocol does not beat its copy that declares two operations of equal cost in the other order', () => {
-  const rows = (
-    [
-      ['GET', 'PUT'],
-      ['PUT', 'GET'],
-    ] as const
-  ).map((types) =>
-    rowOf(types[0], quorums({ GET: 1, PUT: 3, isVolatile: true, clients: [types] })),
+describe('with two operations of equal cost', () => {
+  const declaring = (...types: ('GET' | 'PUT')[]) =>
+    quorums({ GET: 2, PUT: 3, isVolatile: true, clients: Array(12).fill(types) });
+  const renamed = (row: MeasuredRow) => ({ ...row, operation: 'OTHER', otherOperations: [] });
+
+  test.each([
+    [0, 1],
+    [0, 2],
+    [0, 4],
+    [300, 1],
+  ])(
+    'at %d requests a second and with seed %d, a protocol does not beat its copy that declares them in the other order',
+    (perSecond, seed) => {
+      const reading = rowOf('a', declaring('GET', 'PUT'), { perSecond }, { seed });
+      const writing = rowOf('b', declaring('PUT', 'GET'), { perSecond }, { seed });
+      for (const topic of ['Latency', 'Outage'])
+        for (const rival of [writing, renamed(writing)])
+          expect(said(topic, reading, rival)).toMatch(/not ranked.*different operations/);
+    },
   );
-  for (const topic of ['Latency', 'Outage'])
-    expect(said(topic, ...rows)).toMatch(/not ranked.*different operations/);
-  const [reading, writing] = rows as [MeasuredRow, MeasuredRow];
-  const renamed = { ...writing, operation: 'WRITE', otherOperations: [] };
-  expect(said('Latency', reading, renamed)).toMatch(/not ranked.*different operations/);
-});
 
-describe('beside a rival whose operation has another name', () => {
-  const twoOperations = (first: 'GET' | 'PUT', second: 'GET' | 'PUT') =>
-    quorums({ GET: 1, PUT: 3, isVolatile: true, clients: [[first, second]] });
-  const outageBeside = (row: MeasuredRow) =>
-    said('Outage', row, { ...row, system: 'b', operation: 'OTHER', otherOperations: [] });
-
-  test('the faster of two operations is ranked if the system declares it', () => {
-    const system = twoOperations('GET', 'PUT');
-    const benchmark = { operation: () => ({ type: 'GET' }) };
-    expect(outageBeside(rowOf('a', system))).toMatch(/different operations/);
-    expect(outageBeside(rowOf('a', { ...system, benchmark }))).toMatch(/^No clear difference/);
-  });
-
-  test.each([5, 95])('a mix with %d percent reads does not change what is ranked', (percent) => {
-    const outageOf = (system: AnySystem) =>
-      outageBeside(rowOf('a', system, {}, { mix: reading(percent) }));
-    expect(outageOf(twoOperations('PUT', 'GET'))).not.toMatch(/different operations/);
-    expect(outageOf(twoOperations('GET', 'PUT'))).toMatch(/different operations/);
+  test('systems that name theirs in benchmark.operation are ranked', () => {
+    const [reading, writing] = ['GET', 'PUT'].map((type) =>
+      rowOf(
+        type,
+        { ...declaring('GET', 'PUT'), benchmark: { operation: () => ({ type }) } },
+        { regions: west },
+      ),
+    ) as [MeasuredRow, MeasuredRow];
+    expect(winnerOf({ ...reading, otherOperations: [] }, renamed(writing))).toBe('GET');
   });
 });

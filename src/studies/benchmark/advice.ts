@@ -10,7 +10,7 @@ import {
   type MeasuredRow,
 } from './columns.ts';
 import { grouped, namesOf } from './conditions.ts';
-import { type Figure, hasValue } from './figure.ts';
+import { hasValue } from './figure.ts';
 import { clearLead } from './steady-state.ts';
 import type { Usage } from './usage.ts';
 
@@ -126,7 +126,7 @@ const differ = (
   listOf: (row: MeasuredRow) => readonly unknown[],
 ): boolean => new Set(rows.map((row) => listOf(row).toSorted().join())).size > 1;
 
-/** Operations with different names, such as PUT and WRITE, are comparable unless a system has a better match. */
+/** Operations with different names, such as PUT and WRITE, are comparable unless a system may have a better match. */
 function differInOperation(rows: readonly MeasuredRow[]): boolean {
   const measured = ({ cycle, operation }: MeasuredRow) => cycle ?? [operation];
   const hasOperationOf = (row: MeasuredRow, rival: MeasuredRow): boolean =>
@@ -135,27 +135,8 @@ function differInOperation(rows: readonly MeasuredRow[]): boolean {
     );
   return rows.some((row) =>
     rows.some(
-      (rival) =>
-        row.operation !== rival.operation && (hasOperationOf(row, rival) || hasSlowerTie(row)),
+      (rival) => row.operation !== rival.operation && (hasOperationOf(row, rival) || row.isTied),
     ),
-  );
-}
-
-/** Whether only the order of declaration has kept a slower operation from being measured. */
-function hasSlowerTie(row: MeasuredRow): boolean {
-  const { figures, mix, otherOperations } = row;
-  const own =
-    mix.length > 0
-      ? mix.find(({ operation }) => operation === row.operation)?.p50Ms
-      : figures.p50Ms;
-  if (row.isOperationDeclared || !hasValue(own)) return false;
-  const countOf = (figure: Figure): number => (hasValue(figure) ? Math.round(figure.value) : 0);
-  return otherOperations.some(
-    ({ messages, fsyncs, p50Ms }) =>
-      countOf(messages) === countOf(figures.messages) &&
-      countOf(fsyncs) === countOf(figures.fsyncs) &&
-      hasValue(p50Ms) &&
-      p50Ms.low > clearLead * own.high,
   );
 }
 

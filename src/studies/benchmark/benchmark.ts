@@ -57,8 +57,8 @@ export interface Measurement {
   readonly operation: string;
   /** The types of its requests, if they are made in turn. */
   readonly cycle?: readonly string[];
-  /** Whether `benchmark.operation` has chosen it. */
-  readonly isOperationDeclared?: true;
+  /** Whether only the order of declaration has chosen it, among operations of equal cost. */
+  readonly isTied?: true;
   readonly parameters: Values;
   readonly sites: readonly { readonly nodes: readonly string[]; readonly region: string | null }[];
   readonly caller: string;
@@ -281,7 +281,7 @@ function measure(
   const measurement: Measurement = {
     operation: main.name,
     ...(testbed.cycle && { cycle: testbed.cycle }),
-    ...(testbed.system.benchmark?.operation && { isOperationDeclared: true }),
+    ...(main.isTied && { isTied: true }),
     parameters: testbed.instance.parameters,
     sites: testbed.sites.map((nodes) => ({
       nodes,

@@ -21,6 +21,8 @@ export interface Requests {
   readonly testbed: Testbed;
   /** Why it cannot be repeated, if the system does not declare that. */
   readonly obstacle?: string;
+  /** Whether only the order of declaration has put it first. */
+  readonly isTied?: boolean;
 }
 
 /** The testbeds of all kinds of requests. The first is the one to compare. */
@@ -64,9 +66,8 @@ export function deploy(
     });
   });
   // A write does more than a read, whichever is declared first.
-  if (operation === undefined)
-    tried.sort((a, b) => b.weight - a.weight || b.successShare - a.successShare);
-  const [main, ...others] = tried as [(typeof tried)[number], ...typeof tried];
+  if (operation === undefined) tried.sort(byCost);
+  const [main, ...others] = tried as [Tried, ...Tried[]];
   if (main.obstacle !== undefined && main.obstacle !== noWork && operation === undefined) {
     // Operations such as acquire and release only work in their declared order.
     const { callers } = main.testbed;
@@ -82,8 +83,16 @@ export function deploy(
     throw unmeasurable(
       `${main.name} gets no response without faults; its process must emit mark('returned')`,
     );
-  return [{ ...main, testbed: withCallerPlaced(main.testbed) }, ...others];
+  const isTied =
+    operation === undefined &&
+    others.some((other) => other.obstacle === main.obstacle && byCost(main, other) === 0);
+  return [{ ...main, isTied, testbed: withCallerPlaced(main.testbed) }, ...others];
 }
+
+type Tried = Requests & Record<'weight' | 'successShare', number>;
+
+const byCost = (a: Tried, b: Tried): number =>
+  b.weight - a.weight || b.successShare - a.successShare;
 
 const unmeasurable = (reason: string) => new UserError(reason, 'invalid-system');
 
@@ -126,10 +135,7 @@ function repeating(
 
 const noWork = 'does not repeat the work of the first';
 
-function tryOut(
-  name: string,
-  given: Testbed,
-): Requests & Record<'weight' | 'successShare', number> {
+function tryOut(name: string, given: Testbed): Tried {
   const [seed = 1] = given.seeds;
   let single = { ...given, isOnce: true };
   let first = firstWork(single, seed);
