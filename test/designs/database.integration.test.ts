@@ -9,12 +9,14 @@ import { drive } from './driver.ts';
 import {
   anomalies,
   anomaliesOf,
+  initialRows,
   interleave,
   read,
   type Schedule,
   type Script,
   type Statement,
   schedulesAt,
+  type Trace,
 } from './transactions.ts';
 
 test('each isolation level allows the anomalies that PostgreSQL documents', async () => {
@@ -38,13 +40,14 @@ test('a serializable transaction can read a row, and insert its key after a conc
   ]);
 });
 
-/** Whether one script can take an id that another frees. PostgreSQL does not serialize that either. */
-function mayReuseKey(scripts: readonly Script[]): boolean {
-  const having = (kind: Statement['kind']) =>
-    scripts.filter(({ statements }) =>
-      statements.some((one) => one.kind === kind || ('column' in one && one.column === 'id')),
-    );
-  return having('insert').some((taker) => having('delete').some((other) => other !== taker));
+/** Whether a commit takes an id that an earlier one has freed. PostgreSQL does not serialize that either. */
+function reusesKey(trace: Trace): boolean {
+  const ids = [initialRows, ...trace.map(({ seen }) => seen.rows)].map((rows) =>
+    rows.map(({ id }) => id),
+  );
+  return ids
+    .flat()
+    .some((id) => /10+1/.test(ids.map((present) => Number(present.includes(id))).join('')));
 }
 
 test('serializable transactions that commit have the results of a serial order, and snapshots need not', async () => {
@@ -67,7 +70,8 @@ test('serializable transactions that commit have the results of a serial order, 
           end: 'commit',
         }),
       );
-      const end = await endOf({ scripts, order: generated.order });
+      const trace = await interleave(component(scripts), { scripts, order: generated.order });
+      const end = trace.at(-1)?.seen;
       const committed = [0, 1, 2].filter((at) => end?.results[at]?.at(-1) === 'commit');
       let isSerial = committed.length === 0;
       for (const order of orders(committed)) {
@@ -80,8 +84,7 @@ test('serializable transactions that commit have the results of a serial order, 
           JSON.stringify([serial?.results, serial?.rows]) ===
           JSON.stringify([order.map((at) => end?.results[at]), end?.rows]);
       }
-      if (!isSerial && !mayReuseKey(committed.map((at) => scripts[at] as Script)))
-        failures[isolation]++;
+      if (!isSerial && !reusesKey(trace)) failures[isolation]++;
     }
   expect(failures).toEqual({
     serializable: 0,
