@@ -135,7 +135,9 @@ function differInOperation(rows: readonly MeasuredRow[]): boolean {
     );
   return rows.some((row) =>
     rows.some(
-      (rival) => row.operation !== rival.operation && (hasOperationOf(row, rival) || row.isTied),
+      (rival) =>
+        row.operation !== rival.operation &&
+        (row.isTied || hasOperationOf(row, rival) || measured(row).length > measured(rival).length),
     ),
   );
 }
@@ -154,7 +156,7 @@ function whyLatencyIsUnranked(rows: readonly MeasuredRow[]): string | undefined 
   if (rows.length - missing.length < 2) return `there is no figure for ${namesOf(missing)}`;
   if (differ(rows, ({ byRegion }) => byRegion.map(({ region }) => region)))
     return 'the systems take requests in different regions';
-  if (differ(rows, ({ mix }) => mix.map(({ percent }) => percent)))
+  if (differ(rows, ({ mix }) => mix.map(({ percent, weight }) => [percent, weight])))
     return 'the systems take different parts of the mix';
   if (
     differ(rows, ({ mix }) =>

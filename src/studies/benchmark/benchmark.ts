@@ -23,7 +23,7 @@ import { type LoadPoint, loadCurve } from './load-curve.ts';
 import { measureWork } from './lone-work.ts';
 import { measureOutages, noOutages, type Outages } from './measure-outages.ts';
 import { type Latency, measureRequests } from './measure-requests.ts';
-import { type Mix, withMix } from './mix.ts';
+import { type Mix, ofType, weightOf, withMix } from './mix.ts';
 import type { Budget } from './sample-load.ts';
 import { survivedCrashes } from './survived-crashes.ts';
 import { regionOf, type Testbed } from './testbed.ts';
@@ -57,7 +57,7 @@ export interface Measurement {
   readonly operation: string;
   /** The types of its requests, if they are made in turn. */
   readonly cycle?: readonly string[];
-  /** Whether only the order of declaration has chosen it, among operations of equal cost. */
+  /** Whether another operation costs as much, and the system names none. */
   readonly isTied?: true;
   readonly parameters: Values;
   readonly sites: readonly { readonly nodes: readonly string[]; readonly region: string | null }[];
@@ -75,6 +75,8 @@ export interface Measurement {
   readonly mix: readonly {
     readonly operation: string;
     readonly percent: number;
+    /** Its weight in the workload, if that has a `mix`. */
+    readonly weight?: number;
     readonly p50Ms: Figure;
     readonly p99Ms: Figure;
     readonly byRegion: ByRegion;
@@ -298,6 +300,7 @@ function measure(
     mix: [...(mixed.mix?.shares ?? [])].map(([operation, share]) => ({
       operation,
       percent: Number((100 * share).toPrecision(3)),
+      ...(settings.mix?.mix && { weight: weightOf(ofType(settings.mix.mix, operation)) }),
       p50Ms: latency.percentile(0.5, ({ type }) => type === operation),
       p99Ms: latency.percentile(0.99, ({ type }) => type === operation),
       byRegion: latency.byRegion(operation),

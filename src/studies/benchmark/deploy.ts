@@ -21,7 +21,7 @@ export interface Requests {
   readonly testbed: Testbed;
   /** Why it cannot be repeated, if the system does not declare that. */
   readonly obstacle?: string;
-  /** Whether only the order of declaration has put it first. */
+  /** Whether another kind costs as much, and the system names none. */
   readonly isTied?: boolean;
 }
 
@@ -66,7 +66,8 @@ export function deploy(
     });
   });
   // A write does more than a read, whichever is declared first.
-  if (operation === undefined) tried.sort(byCost);
+  if (operation === undefined)
+    tried.sort((a, b) => b.weight - a.weight || b.successShare - a.successShare);
   const [main, ...others] = tried as [Tried, ...Tried[]];
   if (main.obstacle !== undefined && main.obstacle !== noWork && operation === undefined) {
     // Operations such as acquire and release only work in their declared order.
@@ -83,16 +84,11 @@ export function deploy(
     throw unmeasurable(
       `${main.name} gets no response without faults; its process must emit mark('returned')`,
     );
-  const isTied =
-    operation === undefined &&
-    others.some((other) => other.obstacle === main.obstacle && byCost(main, other) === 0);
+  const isTied = operation === undefined && others.some(({ weight }) => weight === main.weight);
   return [{ ...main, isTied, testbed: withCallerPlaced(main.testbed) }, ...others];
 }
 
 type Tried = Requests & Record<'weight' | 'successShare', number>;
-
-const byCost = (a: Tried, b: Tried): number =>
-  b.weight - a.weight || b.successShare - a.successShare;
 
 const unmeasurable = (reason: string) => new UserError(reason, 'invalid-system');
 
@@ -161,7 +157,9 @@ function tryOut(name: string, given: Testbed): Tried {
 function obstacleOf(first: Work, testbed: Testbed, seed: Seed): string | undefined {
   const repeated = countWork(testbed, 20, seed);
   if (!repeated.isAnswered) return 'gets no response';
-  if (first.successShare > 0 && repeated.successShare < 0.2) return 'fails';
+  // Operations do not work in turn if one of them always fails.
+  const leastShare = testbed.cycle ? 1 - 0.5 / testbed.cycle.length : 0.2;
+  if (first.successShare > 0 && repeated.successShare < leastShare) return 'fails';
   const isSkipped = (name: 'messages' | 'serverFsyncs'): boolean => {
     const skips = (once: Work['prompt'], again: Work['prompt']): boolean =>
       once[name] >= 1 && again[name] < Math.max(0.9, once[name] / 8);

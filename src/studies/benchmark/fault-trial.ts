@@ -12,6 +12,7 @@ import { linksBetween, RequestLog } from '../protocols/sample-requests.ts';
 import { runUntil } from '../run-until.ts';
 import { callersOf } from './deploy.ts';
 import { watchJudged } from './judge.ts';
+import { serviceTest } from './service-test.ts';
 import { gapMsOf, optionsOf, patienceMsOf, readyMsOf, type Testbed } from './testbed.ts';
 
 export interface SingleFault {
@@ -78,6 +79,7 @@ export function runTrial(deployed: Testbed, fault: SingleFault, moment: Moment):
   const stalls = new Stalls(faultMs, moment.latencyMs + 2 * slowRoundMs(testbed.deployment));
   const hitsLeader = fault.nodes.some((node) => node === testbed.leader);
   const recovery = new Recovery(system, { ...fault, ...moment, hitsLeader, isOnce });
+  const isServedBy = serviceTest(testbed);
   let [isServed, endMs] = [false, faultMs];
   const end = watchJudged(
     testbed,
@@ -89,11 +91,15 @@ export function runTrial(deployed: Testbed, fault: SingleFault, moment: Moment):
         outages.arrived(toMicroseconds(atMs));
         stalls.asked(atMs);
       }
-      if (response === undefined || response.isAborted) return;
+      const isSuccess = response?.isAborted === false;
+      // Service can also stop later, when a lease ends or the fault is noticed.
+      isServed ||= isServedBy(
+        effect,
+        isSuccess && atMs - response.ms > faultMs + 2.5 * detectionMs,
+      );
+      if (!isSuccess) return;
       outages.succeeded({ arrivedAt: toMicroseconds(atMs - response.ms) }, toMicroseconds(atMs));
       stalls.succeeded(atMs);
-      // Service can also stop later, when a lease ends or the fault is noticed.
-      isServed ||= atMs - response.ms > faultMs + 2.5 * detectionMs;
     },
     (atMs, view) => {
       recovery.add(atMs, view);

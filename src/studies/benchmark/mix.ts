@@ -45,7 +45,6 @@ export function withMix(testbed: Testbed, given: Mix): Testbed {
     return { process, mix: ofType(mix, type) };
   });
   const mix = loops.flatMap((loop) => loop.mix);
-  const weightOf = (part: typeof mix): number => part.reduce((sum, { weight }) => sum + weight, 0);
   return {
     ...testbed,
     callers: [...new Set(loops.map(({ process }) => process))],
@@ -59,7 +58,10 @@ export function withMix(testbed: Testbed, given: Mix): Testbed {
   };
 }
 
-const ofType = <T extends { readonly operation: { readonly type: string } }>(
+export const weightOf = (entries: readonly { readonly weight?: number }[]): number =>
+  entries.reduce((sum, { weight = 1 }) => sum + weight, 0);
+
+export const ofType = <T extends { readonly operation: { readonly type: string } }>(
   entries: readonly T[],
   type: string,
 ): T[] => entries.filter(({ operation }) => operation.type === type);

@@ -10,6 +10,7 @@ import type { Shown } from './figure.ts';
 import { watchJudged } from './judge.ts';
 import { momentsOf } from './measure-outages.ts';
 import { withClients } from './place-clients.ts';
+import { serviceTest } from './service-test.ts';
 import { gapMsOf, optionsOf, patienceMsOf, readyMsOf, type Testbed, traced } from './testbed.ts';
 
 export function survivedCrashes(testbed: Testbed): Shown {
@@ -47,8 +48,9 @@ function servedRuns(testbed: Testbed, domains: Sites): readonly RunOptions[] {
     // Service can go on for a while, until a lease ends or the crash is noticed.
     const fromMs = crashMs + 2.5 * detectionMs;
     const operations = [...(last.operations ?? [])];
-    const horizonMs = fromMs + patienceMsOf(testbed);
     const gapMs = Math.max(gapMsOf(testbed), detectionMs / callers.length);
+    const cycleMs = (testbed.cycle?.length ?? 0) * callers.length * gapMs;
+    const horizonMs = fromMs + patienceMsOf(testbed) + cycleMs;
     for (let index = 0; fromMs + index * gapMs < horizonMs; index++) {
       const process = callers[index % callers.length] ?? '';
       if (down.includes(nodeOfAddress(process))) continue;
@@ -64,12 +66,13 @@ function servedRuns(testbed: Testbed, domains: Sites): readonly RunOptions[] {
       faults: [...(last.faults ?? []), ...crashes],
     };
     const log = new RequestLog(fromMs);
+    const isServedBy = serviceTest(testbed);
     let servedMs = Infinity;
     const end = watch(
       testbed,
       options,
       (effect, atMs) => {
-        if (log.add(effect, atMs)?.isAborted === false) servedMs = atMs + 0.001;
+        if (isServedBy(effect, log.add(effect, atMs)?.isAborted === false)) servedMs = atMs + 0.001;
       },
       () => servedMs < Infinity,
     );
