@@ -1,66 +1,101 @@
 /** A read never stands in for a write, whatever the names and the order of the operations. */
 import { expect, test } from 'vitest';
 import { assign, emit, setup } from 'xstate';
-import { type AnySystem, defineProcess, defineSystem, mark, send, write } from '../../src/index.ts';
-import { numberOf, rowOf, said, west, winnerOf } from './comparisons.ts';
+import {
+  type AnySystem,
+  defineProcess,
+  defineSystem,
+  integer,
+  mark,
+  send,
+  write,
+} from '../../src/index.ts';
+import { numberOf, rowOf, said, west } from './comparisons.ts';
 
 interface Options {
   /** The copies that a write waits for. A GET waits for one. */
   readonly quorum: number;
-  readonly isDurable?: boolean;
+  /** The number of copies that write to their disks. */
+  readonly disks?: number;
   /** Whether the client gives up on a request, in place of waiting for ever. */
   readonly givesUp?: boolean;
+  /** After giving up so many times, the client is content with a majority. */
+  readonly patience?: number;
+  /** Whether the client repeats the mark of each invocation, with its own data. */
+  readonly marks?: boolean;
+  /** Whether a GET of a missing key fails. */
+  readonly isStrict?: boolean;
 }
 
-/** Three copies of one key. An INSERT fails if the key exists. */
-function store(types: readonly string[], { quorum, isDurable, givesUp }: Options): AnySystem {
-  type Message = { type: string; from?: string; serial?: number };
-  const reply = (type: string) =>
-    emit(({ event }: { event: Message }) => send(event.from ?? '', { type, serial: event.serial }));
-  const copy = setup({
-    types: { events: {} as Message },
+type Message = { type: string; key?: string; from?: string; serial?: number };
+
+/** An INSERT fails if the key exists. */
+function copyOf(isDurable: boolean, isStrict: boolean) {
+  const save = [...(isDurable ? (['save'] as const) : []), 'apply', 'accept'] as const;
+  return setup({
+    types: { context: {} as { keys: string[] }, events: {} as Message },
+    guards: {
+      isRefused: ({ context, event: { type, key = '' } }) =>
+        context.keys.includes(key) ? type === 'INSERT' : type === 'GET' && isStrict,
+      isRead: ({ event }) => event.type === 'GET',
+    },
     actions: {
-      accept: reply('OK') as never,
-      refuse: reply('REFUSED') as never,
-      save: isDurable ? emit(write('x', 'forced')) : assign({}),
+      accept: emit(({ event }) => send(event.from ?? '', { type: 'OK', serial: event.serial })),
+      refuse: emit(({ event }) => send(event.from ?? '', { type: 'NO', serial: event.serial })),
+      save: emit(write('x', 'forced')),
+      apply: assign(({ context, event: { type, key = '' } }) => ({
+        keys: [...context.keys.filter((one) => one !== key), ...(type === 'DELETE' ? [] : [key])],
+      })),
     },
   }).createMachine({
-    initial: 'absent',
+    context: { keys: [] },
     on: {
-      GET: { actions: 'accept' },
-      DELETE: { target: '.absent', actions: ['save', 'accept'] },
-      '*': { actions: ['save', 'accept'] },
-    },
-    states: {
-      absent: { on: { INSERT: { target: 'present', actions: ['save', 'accept'] } } },
-      present: { on: { INSERT: { actions: 'refuse' } } },
+      '*': [
+        { guard: 'isRefused', actions: 'refuse' },
+        { guard: 'isRead', actions: 'accept' },
+        { actions: save },
+      ],
     },
   });
+}
+
+/** Three copies, and clients that each have their own key. */
+function store(types: readonly string[], options: Options): AnySystem {
+  const { quorum, disks = 0, givesUp, patience = Infinity, marks, isStrict = false } = options;
   const copies = ['s1', 's2', 's3'];
   const client = setup({
-    types: { context: {} as { serial: number; missing: number }, events: {} as Message },
+    types: {
+      context: {} as { serial: number; missing: number; timeouts: number },
+      events: {} as Message,
+    },
     guards: { isCurrent: ({ context, event }) => event.serial === context.serial },
-    actions: { fail: emit(mark('failed')) },
+    actions: {
+      fail: emit(mark('failed')),
+      countTimeout: assign(({ context }) => ({ timeouts: context.timeouts + 1 })),
+    },
   }).createMachine({
-    context: { serial: 0, missing: 0 },
+    context: { serial: 0, missing: 0, timeouts: 0 },
     initial: 'idle',
     states: {
       idle: { on: Object.fromEntries(types.map((type) => [type, 'waiting'])) },
       waiting: {
         entry: [
+          emit(mark(marks ? 'invoked' : 'began', { type: 'request' })),
           assign(({ context, event }) => ({
             serial: context.serial + 1,
-            missing: event.type === 'GET' ? 1 : quorum,
+            missing: event.type === 'GET' ? 1 : context.timeouts < patience ? quorum : 2,
           })),
-          emit(({ context: { serial }, event: { type } }) => send(copies, { type, serial })),
+          emit(({ context: { serial }, event: { type, key } }) =>
+            send(copies, { type, key, serial }),
+          ),
         ],
-        after: givesUp ? { 500: { target: 'idle', actions: 'fail' } } : {},
+        after: givesUp ? { 500: { target: 'idle', actions: ['fail', 'countTimeout'] } } : {},
         on: {
           OK: {
             guard: 'isCurrent',
             actions: assign(({ context }) => ({ missing: context.missing - 1 })),
           },
-          REFUSED: { guard: 'isCurrent', target: 'idle', actions: 'fail' },
+          NO: { guard: 'isCurrent', target: 'idle', actions: 'fail' },
         },
         always: {
           guard: ({ context }) => context.missing === 0,
@@ -70,13 +105,17 @@ function store(types: readonly string[], { quorum, isDurable, givesUp }: Options
       },
     },
   });
-  const operations = types.map((type) => ({ type }));
-  const nodes = () =>
-    Object.fromEntries([
-      ...copies.map((id) => [id, defineProcess({ machine: copy })]),
-      ['c1', defineProcess({ machine: client, operations })],
-    ]);
-  return defineSystem({ name: 'store', nodes });
+  const clientOf = (key: string) =>
+    defineProcess({ machine: client, operations: types.map((type) => ({ type, key })) });
+  return defineSystem({
+    name: 'store',
+    parameters: { clients: integer(1, { min: 1, max: 100 }) },
+    nodes: ({ clients }) =>
+      Object.fromEntries([
+        ...copies.map((id, at) => [id, defineProcess({ machine: copyOf(at < disks, isStrict) })]),
+        ...Array.from({ length: clients }, (_, at) => [`c${at}`, clientOf(`k${at}`)]),
+      ]),
+  });
 }
 
 const set = { regions: west };
@@ -93,32 +132,48 @@ test.each([
     expect(said(topic, ...rows)).not.toMatch(/^Lowest|^No clear/);
 });
 
-test('operations are not made in turn if one of them then always fails', () => {
-  const row = rowOf('a', store(['INSERT', 'GET'], { quorum: 3 }));
+test.each([
+  [['INSERT', 'GET'], false],
+  [['GET', 'INSERT'], true],
+])('%j are not made in turn, since one of them then always fails', (types, isStrict) => {
+  const row = rowOf('a', store(types, { quorum: 3, isStrict }));
   expect([row.operation, row.isOnce]).toEqual(['INSERT', true]);
 });
 
-test.each([
-  [3, false, 0],
-  [3, true, 0],
-  [2, false, 1],
-  [2, true, 1],
-])(
-  'in turn with reads, writes to %d copies (givesUp: %s) survive %d crashes',
-  (quorum, givesUp, crashes) => {
-    const system = store(['INSERT', 'GET', 'DELETE'], { quorum, givesUp, isDurable: true });
-    const { cycle, figures } = rowOf('a', system);
-    expect(cycle).toHaveLength(3);
-    expect(numberOf(figures.survivedCrashes)).toBe(crashes);
-    expect(Number.isFinite(numberOf(figures.crashOutageMs))).toBe(crashes > 0);
-  },
-);
+const inTurn = ['INSERT', 'GET', 'DELETE'];
+
+test.each<[Options, number]>([
+  [{ quorum: 3 }, 0],
+  [{ quorum: 3, givesUp: true }, 0],
+  [{ quorum: 2 }, 1],
+  [{ quorum: 2, givesUp: true }, 1],
+  [{ quorum: 2, marks: true }, 1],
+  [{ quorum: 2, disks: 1 }, 1],
+])('in turn with reads, writes with %j survive %d crashes', (options, crashes) => {
+  const { cycle, figures } = rowOf('a', store(inTurn, { disks: 3, ...options }));
+  expect(cycle).toEqual(inTurn);
+  expect(numberOf(figures.survivedCrashes)).toBe(crashes);
+  expect(Number.isFinite(numberOf(figures.crashOutageMs))).toBe(crashes > 0);
+});
+
+test('a read does not end the outage of the writes', () => {
+  const { figures } = rowOf('a', store(inTurn, { quorum: 3, givesUp: true, patience: 6 }));
+  expect(numberOf(figures.crashOutageMs)).toBeGreaterThan(5 * 500);
+});
+
+test.each([set, { perSecond: 200 }])('with %j, added clients keep to their own keys', (load) => {
+  const { figures } = rowOf('a', store(inTurn, { quorum: 3, disks: 3 }), load);
+  expect(numberOf(figures.abortRate)).toBe(0);
+});
 
 test.each([
-  [{ GET: 90, PUT: 10 }, undefined],
-  [{ SET: 10, PUT: 10 }, 'most'],
-])('with the weights %j, the winner of the mix is %s', (weights, winner) => {
+  [{ GET: 90, PUT: 10 }, 0, /not ranked/],
+  [{ GET: 50, PUT: 50 }, 3, /not ranked/],
+  [{ GET: 50, PUT: 50 }, 0, /^Lowest.*: all.*\(GET against PUT/],
+  [{ SET: 10, PUT: 10 }, 0, /^Lowest.*: most.*\(PUT against SET/],
+  [{ SET: 10, PUT: 10 }, 3, /^Lowest.*: most.*\(PUT against SET/],
+])('with the weights %j and %d disks, the latency of the mix is %s', (weights, disks, text) => {
   const mix = Object.entries(weights).map(([type, weight]) => ({ operation: { type }, weight }));
-  const all = rowOf('all', store(['GET', 'SET'], { quorum: 3 }), set, { mix: { mix } });
-  expect(winnerOf(all, rowOf('most', majority, set, { mix: { mix } }))).toBe(winner);
+  const all = rowOf('all', store(['GET', 'SET'], { quorum: 3, disks }), set, { mix: { mix } });
+  expect(said('Latency', all, rowOf('most', majority, set, { mix: { mix } }))).toMatch(text);
 });

@@ -136,11 +136,13 @@ function differInOperation(rows: readonly MeasuredRow[]): boolean {
   return rows.some((row) =>
     rows.some(
       (rival) =>
-        row.operation !== rival.operation &&
+        measured(row).join() !== measured(rival).join() &&
         (row.isTied || hasOperationOf(row, rival) || measured(row).length > measured(rival).length),
     ),
   );
 }
+
+const mixNamesOf = ({ mix }: MeasuredRow) => mix.map(({ operation }) => operation);
 
 const differentOperations = 'the systems are measured on different operations; choose one with';
 
@@ -156,7 +158,12 @@ function whyLatencyIsUnranked(rows: readonly MeasuredRow[]): string | undefined 
   if (rows.length - missing.length < 2) return `there is no figure for ${namesOf(missing)}`;
   if (differ(rows, ({ byRegion }) => byRegion.map(({ region }) => region)))
     return 'the systems take requests in different regions';
-  if (differ(rows, ({ mix }) => mix.map(({ percent, weight }) => [percent, weight])))
+  const lacksCostliest = ({ mix, cycle, operation, isTied }: MeasuredRow) =>
+    !isTied && !mix.some((part) => (cycle ?? [operation]).includes(part.operation));
+  if (
+    differ(rows, ({ mix }) => mix.map(({ percent, weight }) => [percent, weight])) ||
+    (differ(rows, mixNamesOf) && differ(rows, (row) => [lacksCostliest(row)]))
+  )
     return 'the systems take different parts of the mix';
   if (
     differ(rows, ({ mix }) =>
@@ -227,6 +234,9 @@ function lowest(rows: readonly MeasuredRow[], name: FigureName, label: string): 
   );
   const missing = rows.filter((row) => !hasValue(row.figures[name]));
   const reservations = [
+    name === 'p50Ms' &&
+      differ(rows, mixNamesOf) &&
+      entries.map(({ row }) => mixNamesOf(row).join(', ')).join(' against '),
     name === 'p50Ms' && volatile.length > 0 && `no durable write in ${namesOf(volatile)}`,
     name === 'p50Ms' && aborting.length > 0 && `aborts in ${namesOf(aborting)}`,
     waitsForTimer && retrying.length > 0 && 'it can include the retry timer of a client',

@@ -62,6 +62,7 @@ export function deploy(
     return tryOut(type, {
       ...testbed,
       operation: (_caller, nth) => operation(nth),
+      repeated: undefined,
       areRequestsDistinct: true,
     });
   });
@@ -76,7 +77,7 @@ export function deploy(
       ({ type }) => type,
     );
     const names = [...new Set(cycle)];
-    const inTurn = { ...base, callers, cycle, operation: repeating(instance, () => true) };
+    const inTurn = repeating({ ...base, callers, cycle }, () => true);
     const whole = names.length > 1 && tryOut(`${names.join(', ')} in turn`, inTurn);
     if (whole && whole.obstacle === undefined) return [whole];
   }
@@ -110,23 +111,20 @@ function withType(testbed: Testbed, type: string): Testbed {
     throw unmeasurable(
       `benchmark.operation gives ${type}, which is in the \`operations\` of no process`,
     );
-  const operation = repeating(testbed.instance, (declared) => declared.type === type);
-  return { ...testbed, callers: [caller], operation };
+  return repeating({ ...testbed, callers: [caller] }, (declared) => declared.type === type);
 }
 
-/** Repeats the declared operations of a caller. A client that is added for load takes those of another. */
-function repeating(
-  instance: Instance,
-  isUsed: (operation: Operation) => boolean,
-): Testbed['operation'] {
-  const declared = declaredOperations(instance);
-  const fallback = [...declared.values()].find((list) => list.some(isUsed)) ?? [];
-  return (caller, nth, turn) => {
+/** Each caller repeats those of its declared operations that are selected, or else those of another. */
+export function repeating(testbed: Testbed, repeated: (operation: Operation) => boolean): Testbed {
+  const declared = declaredOperations(testbed.instance);
+  const fallback = [...declared.values()].find((list) => list.some(repeated)) ?? [];
+  const operation: Testbed['operation'] = (caller, nth, turn) => {
     const own = declared.get(caller);
-    const list = (own?.some(isUsed) ? own : fallback).filter(isUsed);
-    const operation = list[turn % list.length] as Operation;
-    return callOf(operation) === undefined ? operation : { ...operation, call: `${caller}#${nth}` };
+    const list = (own?.some(repeated) ? own : fallback).filter(repeated);
+    const next = list[turn % list.length] as Operation;
+    return callOf(next) === undefined ? next : { ...next, call: `${caller}#${nth}` };
   };
+  return { ...testbed, operation, repeated };
 }
 
 const noWork = 'does not repeat the work of the first';
@@ -159,10 +157,11 @@ function obstacleOf(first: Work, testbed: Testbed, seed: Seed): string | undefin
   if (!repeated.isAnswered) return 'gets no response';
   // Operations do not work in turn if one of them always fails.
   const leastShare = testbed.cycle ? 1 - 0.5 / testbed.cycle.length : 0.2;
-  if (first.successShare > 0 && repeated.successShare < leastShare) return 'fails';
+  if ((testbed.cycle || first.successShare > 0) && repeated.successShare < leastShare)
+    return 'fails';
   const isSkipped = (name: 'messages' | 'serverFsyncs'): boolean => {
     const skips = (once: Work['prompt'], again: Work['prompt']): boolean =>
-      once[name] >= 1 && again[name] < Math.max(0.9, once[name] / 8);
+      once[name] >= 1 && again[name] * (testbed.cycle?.length ?? 1) < Math.max(0.9, once[name] / 8);
     // Requests in a row share the work that a timer defers, so only requests far apart show whether it is skipped.
     return (
       skips(first.prompt, repeated.prompt) ||

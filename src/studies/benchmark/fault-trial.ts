@@ -12,7 +12,7 @@ import { linksBetween, RequestLog } from '../protocols/sample-requests.ts';
 import { runUntil } from '../run-until.ts';
 import { callersOf } from './deploy.ts';
 import { watchJudged } from './judge.ts';
-import { serviceTest } from './service-test.ts';
+import { serviceParts } from './service-parts.ts';
 import { gapMsOf, optionsOf, patienceMsOf, readyMsOf, type Testbed } from './testbed.ts';
 
 export interface SingleFault {
@@ -75,11 +75,11 @@ export function runTrial(deployed: Testbed, fault: SingleFault, moment: Moment):
     horizonMs,
   };
   const log = new RequestLog(requestMs);
-  const outages = new OutageTracker();
-  const stalls = new Stalls(faultMs, moment.latencyMs + 2 * slowRoundMs(testbed.deployment));
+  const ordinaryMs = moment.latencyMs + 2 * slowRoundMs(testbed.deployment);
+  const { parts, partOf } = serviceParts(testbed);
+  const services = parts.map(() => new Service(faultMs, ordinaryMs));
   const hitsLeader = fault.nodes.some((node) => node === testbed.leader);
   const recovery = new Recovery(system, { ...fault, ...moment, hitsLeader, isOnce });
-  const isServedBy = serviceTest(testbed);
   let [isServed, endMs] = [false, faultMs];
   const end = watchJudged(
     testbed,
@@ -87,31 +87,29 @@ export function runTrial(deployed: Testbed, fault: SingleFault, moment: Moment):
     (effect, atMs) => {
       const { started } = log;
       const response = isOnce ? undefined : log.add(effect, atMs);
-      if (log.started > started) {
-        outages.arrived(toMicroseconds(atMs));
-        stalls.asked(atMs);
-      }
-      const isSuccess = response?.isAborted === false;
+      const service = services[parts.indexOf(partOf(effect))];
+      if (log.started > started) service?.asked(atMs);
+      if (service === undefined || response === undefined || response.isAborted) return;
+      service.succeeded(atMs - response.ms, atMs);
       // Service can also stop later, when a lease ends or the fault is noticed.
-      isServed ||= isServedBy(
-        effect,
-        isSuccess && atMs - response.ms > faultMs + 2.5 * detectionMs,
-      );
-      if (!isSuccess) return;
-      outages.succeeded({ arrivedAt: toMicroseconds(atMs - response.ms) }, toMicroseconds(atMs));
-      stalls.succeeded(atMs);
+      service.isBack ||= atMs - response.ms > faultMs + 2.5 * detectionMs;
+      isServed = services.every(({ isBack }) => isBack);
     },
     (atMs, view) => {
       recovery.add(atMs, view);
       if (atMs < faultMs) return false;
       endMs = atMs;
       if (isOnce) isServed = recovery.settledMs < Infinity;
-      return isServed && (isOnce || (recovery.failoverMs !== Infinity && !stalls.wasLastSlow));
+      const isSlow = services.some(({ wasLastSlow }) => wasLastSlow);
+      return isServed && (isOnce || (recovery.failoverMs !== Infinity && !isSlow));
     },
   );
   const result = { fault, failoverMs: recovery.failoverMs, options, endMs, cause: undefined };
-  const waitMs = isOnce ? recovery.settledMs : (outages.metrics().longestOutageMs ?? 0);
-  if (isServed) return { ...result, waitMs, stalls: stalls.ended };
+  const worst =
+    services.find(({ isBack }) => !isBack) ??
+    services.reduce((a, b) => (b.outageMs > a.outageMs ? b : a));
+  const waitMs = isOnce ? recovery.settledMs : worst.outageMs;
+  if (isServed) return { ...result, waitMs, stalls: worst.stalls };
   const cause = isOnce
     ? system.blocked?.(end)
     : survivor
@@ -120,16 +118,18 @@ export function runTrial(deployed: Testbed, fault: SingleFault, moment: Moment):
   return {
     ...result,
     waitMs: Infinity,
-    stalls: [...stalls.ended, [stalls.sinceMs ?? 0, null]],
+    stalls: [...worst.stalls, [worst.sinceMs ?? 0, null]],
     cause,
   };
 }
 
 /** Collects the long waits after a fault. There can be several, as when a client returns to the crashed leader. */
-class Stalls {
-  readonly ended: [number, number][] = [];
+class Service {
+  readonly stalls: [number, number][] = [];
+  isBack = false;
   sinceMs: number | undefined;
   wasLastSlow = false;
+  readonly #outages = new OutageTracker();
   readonly #faultMs: number;
   readonly #ordinaryMs: number;
 
@@ -138,15 +138,21 @@ class Stalls {
     this.#ordinaryMs = ordinaryMs;
   }
 
+  get outageMs(): number {
+    return this.#outages.metrics().longestOutageMs ?? 0;
+  }
+
   asked(atMs: number): void {
+    this.#outages.arrived(toMicroseconds(atMs));
     this.sinceMs ??= Math.max(0, atMs - this.#faultMs);
   }
 
-  succeeded(atMs: number): void {
+  succeeded(askedMs: number, atMs: number): void {
+    this.#outages.succeeded({ arrivedAt: toMicroseconds(askedMs) }, toMicroseconds(atMs));
     const untilMs = atMs - this.#faultMs;
     const fromMs = this.sinceMs ?? untilMs;
     this.wasLastSlow = untilMs - fromMs > this.#ordinaryMs;
-    if (this.wasLastSlow) this.ended.push([fromMs, untilMs]);
+    if (this.wasLastSlow) this.stalls.push([fromMs, untilMs]);
     this.sinceMs = undefined;
   }
 }

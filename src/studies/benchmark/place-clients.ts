@@ -2,7 +2,7 @@
 import { type Address, nodeOfAddress } from '../../model/machine/effects.ts';
 import { prepareSystem } from '../../simulator/prepared.ts';
 import { moreClients, placementOf } from '../protocols/placement.ts';
-import { callersOf } from './deploy.ts';
+import { callersOf, repeating } from './deploy.ts';
 import { areCallersServers, isLocal, type Testbed } from './testbed.ts';
 
 /**
@@ -87,5 +87,7 @@ export function withClients(testbed: Testbed, count: number): Testbed {
     (client) => !testbed.sites.flat().includes(client),
   );
   const callers = [...new Set(poolsOf({ ...testbed, instance }).flat())];
-  return { ...testbed, instance, clients, callers };
+  const enlarged = { ...testbed, instance, clients, callers };
+  // An added client can declare its own keys.
+  return testbed.repeated ? repeating(enlarged, testbed.repeated) : enlarged;
 }

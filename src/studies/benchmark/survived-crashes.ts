@@ -10,7 +10,7 @@ import type { Shown } from './figure.ts';
 import { watchJudged } from './judge.ts';
 import { momentsOf } from './measure-outages.ts';
 import { withClients } from './place-clients.ts';
-import { serviceTest } from './service-test.ts';
+import { serviceParts } from './service-parts.ts';
 import { gapMsOf, optionsOf, patienceMsOf, readyMsOf, type Testbed, traced } from './testbed.ts';
 
 export function survivedCrashes(testbed: Testbed): Shown {
@@ -66,13 +66,17 @@ function servedRuns(testbed: Testbed, domains: Sites): readonly RunOptions[] {
       faults: [...(last.faults ?? []), ...crashes],
     };
     const log = new RequestLog(fromMs);
-    const isServedBy = serviceTest(testbed);
+    const { parts, partOf } = serviceParts(testbed);
+    const unserved = new Set(parts);
     let servedMs = Infinity;
     const end = watch(
       testbed,
       options,
       (effect, atMs) => {
-        if (isServedBy(effect, log.add(effect, atMs)?.isAborted === false)) servedMs = atMs + 0.001;
+        const part = partOf(effect);
+        if (log.add(effect, atMs)?.isAborted !== false) return;
+        unserved.delete(part);
+        if (unserved.size === 0) servedMs = atMs + 0.001;
       },
       () => servedMs < Infinity,
     );

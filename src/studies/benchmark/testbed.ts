@@ -35,6 +35,8 @@ export interface Testbed extends Placement {
   readonly callers: readonly Address[];
   /** The request with the number `nth` in the run, and the number `turn` at its caller. */
   readonly operation: (caller: Address, nth: number, turn: number) => Operation;
+  /** Selects the declared operations that `operation` repeats, unless the system makes its own. */
+  readonly repeated?: ((operation: Operation) => boolean) | undefined;
   /** The types of the operations that only work in turn, such as an acquire and its release. No long gap parts them. */
   readonly cycle?: readonly string[];
   /** Replaces `operation`: the share of each type that was asked for, and the requests of a run with its warm-up. */
