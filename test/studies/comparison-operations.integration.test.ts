@@ -10,7 +10,7 @@ import {
   send,
   write,
 } from '../../src/index.ts';
-import { numberOf, rowOf, said, west } from './comparisons.ts';
+import { numberOf, rowOf, said, west, winnerOf } from './comparisons.ts';
 
 interface Options {
   /** The copies that a write waits for. A GET waits for one. */
@@ -25,18 +25,24 @@ interface Options {
   readonly marks?: boolean;
   /** Whether a GET of a missing key fails. */
   readonly isStrict?: boolean;
+  /** The time after which a copy forgets its keys. A DELETE then fails, as does the release of a lease. */
+  readonly leaseMs?: number;
+  /** The operations of the first client, if it has others. */
+  readonly first?: readonly string[];
 }
 
 type Message = { type: string; key?: string; from?: string; serial?: number };
 
 /** An INSERT fails if the key exists. */
-function copyOf(isDurable: boolean, isStrict: boolean) {
+function copyOf(isDurable: boolean, { isStrict = false, leaseMs }: Options) {
   const save = [...(isDurable ? (['save'] as const) : []), 'apply', 'accept'] as const;
   return setup({
     types: { context: {} as { keys: string[] }, events: {} as Message },
     guards: {
       isRefused: ({ context, event: { type, key = '' } }) =>
-        context.keys.includes(key) ? type === 'INSERT' : type === 'GET' && isStrict,
+        context.keys.includes(key)
+          ? type === 'INSERT'
+          : (type === 'GET' && isStrict) || (type === 'DELETE' && leaseMs !== undefined),
       isRead: ({ event }) => event.type === 'GET',
     },
     actions: {
@@ -53,15 +59,22 @@ function copyOf(isDurable: boolean, isStrict: boolean) {
       '*': [
         { guard: 'isRefused', actions: 'refuse' },
         { guard: 'isRead', actions: 'accept' },
-        { actions: save },
+        { actions: save, target: '.written' },
       ],
+    },
+    initial: 'empty',
+    states: {
+      empty: {},
+      written: {
+        after: leaseMs ? { [leaseMs]: { target: 'empty', actions: assign({ keys: [] }) } } : {},
+      },
     },
   });
 }
 
 /** Three copies, and clients that each have their own key. */
 function store(types: readonly string[], options: Options): AnySystem {
-  const { quorum, disks = 0, givesUp, patience = Infinity, marks, isStrict = false } = options;
+  const { quorum, disks = 0, givesUp, patience = Infinity, marks, first = types } = options;
   const copies = ['s1', 's2', 's3'];
   const client = setup({
     types: {
@@ -105,15 +118,18 @@ function store(types: readonly string[], options: Options): AnySystem {
       },
     },
   });
-  const clientOf = (key: string) =>
-    defineProcess({ machine: client, operations: types.map((type) => ({ type, key })) });
+  const clientOf = (at: number) =>
+    defineProcess({
+      machine: client,
+      operations: (at === 0 ? first : types).map((type) => ({ type, key: `k${at}` })),
+    });
   return defineSystem({
     name: 'store',
     parameters: { clients: integer(1, { min: 1, max: 100 }) },
     nodes: ({ clients }) =>
       Object.fromEntries([
-        ...copies.map((id, at) => [id, defineProcess({ machine: copyOf(at < disks, isStrict) })]),
-        ...Array.from({ length: clients }, (_, at) => [`c${at}`, clientOf(`k${at}`)]),
+        ...copies.map((id, at) => [id, defineProcess({ machine: copyOf(at < disks, options) })]),
+        ...Array.from({ length: clients }, (_, at) => [`c${at}`, clientOf(at)]),
       ]),
   });
 }
@@ -159,6 +175,47 @@ test.each<[Options, number]>([
 test('a read does not end the outage of the writes', () => {
   const { figures } = rowOf('a', store(inTurn, { quorum: 3, givesUp: true, patience: 6 }));
   expect(numberOf(figures.crashOutageMs)).toBeGreaterThan(5 * 500);
+});
+
+const writes = ['INSERT', 'DELETE'];
+
+test('the read of another client does not count for its failed write', () => {
+  const system = store([...inTurn, 'GET'], { quorum: 3, disks: 3, givesUp: true, first: writes });
+  expect(numberOf(rowOf('a', system).figures.survivedCrashes)).toBe(0);
+});
+
+test.each([
+  [1000, set],
+  [3000, set],
+  [10_000, {}],
+])('a lease of %d ms with %j changes no figure, since a round has no pause', (leaseMs, where) => {
+  const figuresWith = (more: Partial<Options>) =>
+    rowOf('a', store(writes, { quorum: 2, disks: 3, ...more }), where).figures;
+  const [leased, plain] = [figuresWith({ leaseMs }), figuresWith({})];
+  expect([leased.abortRate, leased.survivedCrashes].map(numberOf)).toEqual([0, 1]);
+  for (const name of ['p50Ms', 'crashOutageMs', 'partitionOutageMs'] as const)
+    expect(numberOf(leased[name]) / numberOf(plain[name])).toBeCloseTo(1, 0);
+});
+
+test('the outage of a write that gives up is its timeout and one round', () => {
+  const system = store(inTurn, { quorum: 3, disks: 3, givesUp: true, patience: 1 });
+  const { crashOutageMs } = rowOf('a', system, set).figures;
+  const longestRequestMs = 150;
+  expect(numberOf(crashOutageMs)).toBeGreaterThan(500);
+  expect(numberOf(crashOutageMs)).toBeLessThan(500 + inTurn.length * longestRequestMs);
+});
+
+test.each([
+  [100, true],
+  [100_000, false],
+])('under a light load, aborts by a lease of %d ms are explained: %s', (leaseMs, isExplained) => {
+  const { caveats } = rowOf('a', store(writes, { quorum: 2, disks: 3, leaseMs }), { perSecond: 5 });
+  expect(caveats.some(({ kind }) => kind === 'partedCycle')).toBe(isExplained);
+});
+
+test('a cycle that is declared twice is the same cycle', () => {
+  const twice = rowOf('all', store([...writes, ...writes], { quorum: 3, disks: 3 }), set);
+  expect(winnerOf(twice, rowOf('most', store(writes, { quorum: 2, disks: 3 }), set))).toBe('most');
 });
 
 test.each([set, { perSecond: 200 }])('with %j, added clients keep to their own keys', (load) => {

@@ -133,12 +133,20 @@ function differInOperation(rows: readonly MeasuredRow[]): boolean {
     [...measured(row), ...row.otherOperations.map(({ operation }) => operation)].some((type) =>
       measured(rival).includes(type),
     );
-  return rows.some((row) =>
-    rows.some(
-      (rival) =>
-        measured(row).join() !== measured(rival).join() &&
-        (row.isTied || hasOperationOf(row, rival) || measured(row).length > measured(rival).length),
-    ),
+  const sharesOf = (row: MeasuredRow) =>
+    [...new Set(measured(row))].map(
+      (type) => measured(row).filter((one) => one === type).length / measured(row).length,
+    );
+  const namedSharesOf = (row: MeasuredRow) =>
+    [...new Set(measured(row))].map((type, at) => `${type} ${sharesOf(row)[at]}`);
+  return (
+    differ(rows, sharesOf) ||
+    rows.some((row) =>
+      rows.some(
+        (rival) =>
+          differ([row, rival], namedSharesOf) && (row.isTied || hasOperationOf(row, rival)),
+      ),
+    )
   );
 }
 

@@ -7,6 +7,7 @@ import { formatMs } from '../protocols/protocol-cells.ts';
 import { countWork, type Work } from './count-work.ts';
 import { callersOf, hasWorkDelays, type Requests } from './deploy.ts';
 import { variantParameters } from './deployed-parameters.ts';
+import { hasValue } from './figure.ts';
 import { deferral } from './lone-work.ts';
 import type { Latency } from './measure-requests.ts';
 import { isLocal, type Testbed } from './testbed.ts';
@@ -76,6 +77,7 @@ function textsOf(
   const extra = sites.filter((_, at) => positions.indexOf(positions[at] ?? 0) < at);
   const hasLoss = deployment.lossPercent > 0;
   const { loss, reliable } = instance.network;
+  const abortRate = latency.abortRate();
   const waitMs = work.timerWaitMs;
   const ownWaitMs =
     testbed.clockRate === 1
@@ -107,6 +109,12 @@ function textsOf(
       (obstacle === undefined
         ? 'serves one request per run, so it has no warm-up and no outage.'
         : `is measured on the first request of each run, because a repeated ${name} ${obstacle}. Declare benchmark.operation for distinct requests, or benchmark.once: false to repeat it all the same.`),
+    partedCycle:
+      testbed.cycle !== undefined &&
+      deployment.perSecond > 0 &&
+      hasValue(abortRate) &&
+      abortRate.value > 0 &&
+      'gets the operations of its turn one by one under load, so a pause or another client between them can cause its aborts.',
     durability:
       work.serverFsyncs <= 0 &&
       !work.endless.includes('serverFsyncs') &&

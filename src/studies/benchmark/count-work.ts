@@ -38,11 +38,9 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
       (one) => testbed.leader === undefined || leaderWith(onFastNetwork, one) === testbed.leader,
     ) ?? firstSeed;
   const hosts = new Map(hostsOf(testbed).flatMap((host, at) => host.map((node) => [node, at])));
-  // The request of the warm-up begins a cycle, which both runs finish. That defers work too, so a gap follows it.
-  const cycleLength = testbed.isOnce ? 1 : (testbed.cycle?.length ?? 1);
-  const total = cycleLength - 1 + requests;
+  // The warm-up defers work too, so a gap follows it.
   const gapsBefore = (index: number): number =>
-    testbed.isOnce ? 0 : Math.floor((index + 1) / cycleLength);
+    testbed.isOnce ? 0 : 1 + Math.floor(index / (testbed.cycle?.length ?? 1));
   const quietMs = readyMs + (testbed.isOnce ? 0 : gapMs);
   let clientPair: string | undefined;
   const count = (length: number, knownEndMs?: number) => {
@@ -92,16 +90,16 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
     );
     return { ...events, responses, endMs, options };
   };
-  const busy = count(total);
+  const busy = count(requests);
   const { responses, options, endMs } = busy;
-  const lastMs = responses[total - 1]?.endMs ?? Infinity;
+  const lastMs = responses[requests - 1]?.endMs ?? Infinity;
   const promptEndMs = lastMs + promptMs;
   const lasting = (events?: readonly Event[]) => within(events, (lastMs + 2 * endMs) / 3, endMs);
   // A system that expects its request at the start times out without it. So its idle run stands only for the
   // heartbeats after the response, and only if they do not end.
   const isAtStart = readyMs === 0;
   const rests = lasting([...busy.messages, ...busy.fsyncs]).length === 0;
-  const idle = isAtStart && rests ? undefined : count(cycleLength - 1, endMs);
+  const idle = isAtStart && rests ? undefined : count(0, endMs);
   /** Without a warm-up, the request can start heartbeats that the idle run lacks. They are not its cost. */
   const caused = (name: Cost): readonly Event[] => {
     const standing = new Set(lasting(idle?.[name]).map(linkOf));
@@ -137,10 +135,10 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
     /** Two supposed clients of which one sends to the other. */
     clientPair,
     hasFsyncs: busy.fsyncs.length > 0,
-    isAnswered: responses.length === total,
-    successShare: responses.filter(({ isAborted }) => !isAborted).length / total,
+    isAnswered: responses.length === requests,
+    successShare: responses.filter(({ isAborted }) => !isAborted).length / requests,
     /** On this network, the latency is the wait for timers. */
-    timerWaitMs: responses.reduce((sum, { ms }) => sum + ms, 0) / total,
+    timerWaitMs: responses.reduce((sum, { ms }) => sum + ms, 0) / requests,
     run: () => traced(testbed, options, responses[3]?.endMs ?? endMs),
   };
 }

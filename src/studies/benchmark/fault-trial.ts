@@ -8,12 +8,12 @@ import { OutageTracker } from '../../simulator/metrics/outages.ts';
 import type { RunOptions } from '../../simulator/options.ts';
 import { slowRoundMs } from '../protocols/deployment.ts';
 import { Recovery } from '../protocols/recovery.ts';
-import { linksBetween, RequestLog } from '../protocols/sample-requests.ts';
+import { linksBetween, RequestLog, type Response } from '../protocols/sample-requests.ts';
 import { runUntil } from '../run-until.ts';
 import { callersOf } from './deploy.ts';
 import { watchJudged } from './judge.ts';
 import { serviceParts } from './service-parts.ts';
-import { gapMsOf, optionsOf, patienceMsOf, readyMsOf, type Testbed } from './testbed.ts';
+import { gapMsOf, optionsOf, patienceMsOf, readyMsOf, roundAt, type Testbed } from './testbed.ts';
 
 export interface SingleFault {
   readonly nodes: readonly NodeId[];
@@ -43,22 +43,22 @@ export interface Moment {
   readonly latencyMs: number;
 }
 
-/** Spreads the faults of the seeds evenly over a request, and the requests over the phases of periodic timers. */
+/** Spreads the faults of the seeds evenly over a round, and the requests over the phases of periodic timers. */
 export function momentOf(testbed: Testbed, seed: Seed, index: number): Moment | undefined {
   const phase = testbed.isOnce ? 0 : (index * Math.SQRT2) % 1;
   const requestMs = readyMsOf(testbed) + Math.round(phase * testbed.detectionMs);
   const log = new RequestLog(requestMs);
-  const options = optionsOf(testbed, seed, [requestMs]);
-  const response = runUntil(testbed.system, options, (effect, atMs) => log.add(effect, atMs));
+  const arrivalsMs = roundAt(testbed, testbed.callers[0] ?? '', requestMs);
+  const responses: Response[] = [];
+  const last = runUntil(testbed.system, optionsOf(testbed, seed, arrivalsMs), (effect, atMs) => {
+    const response = log.add(effect, atMs);
+    return response && responses.push(response) === arrivalsMs.length ? response : undefined;
+  });
+  if (last === undefined) return undefined;
+  const { ms, endMs } = responses[index % responses.length] as Response;
   const share = (0.5 + index * 0.618) % 1;
-  return (
-    response && {
-      seed,
-      requestMs,
-      latencyMs: response.ms,
-      faultMs: response.endMs - share * response.ms,
-    }
-  );
+  const latencyMs = Math.max(...responses.map((response) => response.ms));
+  return { seed, requestMs, latencyMs, faultMs: endMs - share * ms };
 }
 
 export function runTrial(deployed: Testbed, fault: SingleFault, moment: Moment): Trial {
@@ -66,9 +66,12 @@ export function runTrial(deployed: Testbed, fault: SingleFault, moment: Moment):
   const { seed, requestMs, faultMs } = moment;
   const survivor = isOnce ? deployed : withSurvivingCaller(deployed, fault);
   const testbed = survivor ?? deployed;
-  const gapMs = Math.max(gapMsOf(testbed), detectionMs / 5);
+  const roundMs = roundAt(testbed, testbed.callers[0] ?? '', 0);
+  const gapMs = Math.max((roundMs.at(-1) ?? 0) + gapMsOf(testbed), detectionMs / 5);
   const length = isOnce ? 1 : Math.ceil(patienceMsOf(testbed) / gapMs);
-  const arrivalsMs = Array.from({ length }, (_, index) => requestMs + index * gapMs);
+  const arrivalsMs = Array.from({ length }, (_, index) =>
+    roundMs.map((ms) => requestMs + index * gapMs + ms),
+  ).flat();
   const horizonMs = faultMs + patienceMsOf(testbed);
   const options = {
     ...optionsOf(testbed, seed, arrivalsMs, scheduleOf(testbed, fault, faultMs)),

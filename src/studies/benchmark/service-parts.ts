@@ -16,7 +16,9 @@ export function serviceParts({ cycle }: Testbed): {
     const { type = '' } = (effect.data ?? {}) as Partial<Operation>;
     // A machine may repeat the mark of an invocation, with other data.
     if (effect.name === 'invoked' && cycle?.includes(type)) open.set(key, type);
-    return open.get(key) ?? '';
+    const part = open.get(key) ?? '';
+    if (effect.name === 'returned' || effect.name === 'failed') open.delete(key);
+    return part;
   };
   return { parts, partOf };
 }

@@ -11,7 +11,15 @@ import { watchJudged } from './judge.ts';
 import { momentsOf } from './measure-outages.ts';
 import { withClients } from './place-clients.ts';
 import { serviceParts } from './service-parts.ts';
-import { gapMsOf, optionsOf, patienceMsOf, readyMsOf, type Testbed, traced } from './testbed.ts';
+import {
+  gapMsOf,
+  optionsOf,
+  patienceMsOf,
+  readyMsOf,
+  roundAt,
+  type Testbed,
+  traced,
+} from './testbed.ts';
 
 export function survivedCrashes(testbed: Testbed): Shown {
   const domains = declaredGroups(testbed.instance, 'faultDomains') ?? testbed.sites;
@@ -48,15 +56,18 @@ function servedRuns(testbed: Testbed, domains: Sites): readonly RunOptions[] {
     // Service can go on for a while, until a lease ends or the crash is noticed.
     const fromMs = crashMs + 2.5 * detectionMs;
     const operations = [...(last.operations ?? [])];
-    const gapMs = Math.max(gapMsOf(testbed), detectionMs / callers.length);
-    const cycleMs = (testbed.cycle?.length ?? 0) * callers.length * gapMs;
+    const roundMs = (testbed.cycle?.length ?? 1) * gapMsOf(testbed);
+    const gapMs = Math.max(roundMs, detectionMs / callers.length);
+    const cycleMs = testbed.cycle ? callers.length * gapMs : 0;
     const horizonMs = fromMs + patienceMsOf(testbed) + cycleMs;
     for (let index = 0; fromMs + index * gapMs < horizonMs; index++) {
       const process = callers[index % callers.length] ?? '';
       if (down.includes(nodeOfAddress(process))) continue;
-      const turn = operations.filter((planned) => planned.process === process).length;
-      const operation = testbed.operation(process, operations.length, turn);
-      operations.push({ process, operation, atMs: fromMs + index * gapMs });
+      for (const atMs of roundAt(testbed, process, fromMs + index * gapMs)) {
+        const turn = operations.filter((planned) => planned.process === process).length;
+        const operation = testbed.operation(process, operations.length, turn);
+        operations.push({ process, operation, atMs });
+      }
     }
     const crashes = victims.map((node): Fault => ({ fault: 'crash', node, atMs: crashMs }));
     const options = {

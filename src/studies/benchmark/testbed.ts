@@ -5,6 +5,7 @@ import { type Address, type NodeId, nodeOfAddress } from '../../model/machine/ef
 import type { Fault } from '../../model/situation/faults.ts';
 import type { Operation } from '../../model/situation/loops.ts';
 import type { Workload } from '../../model/situation/scenario.ts';
+import { declaredOperations } from '../../model/situation/workload.ts';
 import type { Instance } from '../../model/system/instance.ts';
 import type { PropertyVerdict } from '../../model/system/property.ts';
 import type { AnySystem } from '../../model/system/system.ts';
@@ -65,10 +66,22 @@ export interface Testbed extends Placement {
 export const gapMsOf = ({ deployment, spacingMs }: Testbed): number =>
   spacingMs === undefined ? 3 * slowRoundMs(deployment) : spacingMs + idleGapMs(deployment);
 
-/** The end of the warm-up, in which each caller makes one request of each type. */
+/**
+ * The arrivals of a caller's round: its whole cycle, or else one request. A lease would end in a pause, so they come
+ * together and the caller queues them. Only one that takes concurrent requests needs gaps.
+ */
+export function roundAt(testbed: Testbed, caller: Address, atMs: number): readonly number[] {
+  const { cycle, mix, instance, spacingMs } = testbed;
+  if (cycle === undefined || mix) return [atMs];
+  const gapMs = spacingMs === undefined ? 0 : gapMsOf(testbed);
+  return (declaredOperations(instance).get(caller) ?? []).map((_, at) => atMs + at * gapMs);
+}
+
+/** The end of the warm-up, in which each caller makes one round, or one request of each type of a mix. */
 export function readyMsOf(testbed: Testbed): number {
   const { isOnce, startUpMs, callers, detectionMs, mix } = testbed;
-  const gaps = callers.length + (mix?.shares.size ?? 1) - 1;
+  const requests = callers.flatMap((caller) => roundAt(testbed, caller, 0)).length;
+  const gaps = requests + (mix?.shares.size ?? 1) - 1;
   return isOnce ? startUpMs : Math.ceil(startUpMs + gaps * gapMsOf(testbed) + detectionMs);
 }
 
@@ -104,8 +117,7 @@ export function optionsOf(
   arrivalsMs: readonly number[],
   faults: readonly Fault[] = [],
 ): RunOptions {
-  const { instance, deployment, sites, positions, callers, clockRate: rate, startUpMs } = testbed;
-  const warmUpsMs = testbed.isOnce ? [] : callers.map((_, at) => startUpMs + at * gapMsOf(testbed));
+  const { instance, deployment, sites, positions, clockRate: rate } = testbed;
   const hosts = hostsOf(testbed);
   const byPosition = hosts.map((_, at) => hosts.filter((_, site) => positions[site] === at).flat());
   const clocks = instance.nodes.map(({ id }): Fault => ({ fault: 'clock-drift', node: id, rate }));
@@ -121,13 +133,31 @@ export function optionsOf(
     horizonMs: (arrivalsMs.at(-1) ?? readyMsOf(testbed)) + patienceMsOf(testbed),
     faults: [...(rate === 1 ? [] : clocks), ...faults],
     operations:
-      testbed.mix?.operations(testbed, seed, arrivalsMs) ??
-      [...warmUpsMs, ...arrivalsMs].map((atMs, nth) => {
-        const process = callers[nth % callers.length] as Address;
-        const turn = Math.floor(nth / callers.length);
-        return { process, operation: testbed.operation(process, nth, turn), atMs };
-      }),
+      testbed.mix?.operations(testbed, seed, arrivalsMs) ?? requestsOf(testbed, arrivalsMs),
   };
+}
+
+/** The warm-up, and a request for each arrival. The callers take turns by rounds, and under load by requests. */
+function requestsOf(testbed: Testbed, arrivalsMs: readonly number[]): Workload {
+  const { callers, deployment, startUpMs, spacingMs } = testbed;
+  const requests: Workload[number][] = [];
+  const turns = new Map<Address, number>();
+  const add = (process: Address, atMs: number): void => {
+    const turn = turns.get(process) ?? 0;
+    turns.set(process, turn + 1);
+    requests.push({ process, operation: testbed.operation(process, requests.length, turn), atMs });
+  };
+  for (const caller of testbed.isOnce ? [] : callers)
+    for (const atMs of roundAt(testbed, caller, startUpMs + requests.length * gapMsOf(testbed)))
+      add(caller, atMs);
+  for (let [at, round] = [0, 0]; at < arrivalsMs.length; round++) {
+    const caller = callers[round % callers.length] as Address;
+    const size = deployment.perSecond > 0 ? 1 : roundAt(testbed, caller, 0).length;
+    const ownMs = arrivalsMs.slice(at, at + size);
+    for (const atMs of ownMs) add(caller, spacingMs === undefined ? (ownMs[0] as number) : atMs);
+    at += size;
+  }
+  return requests;
 }
 
 /** Repeats a run up to a time, with its trace and its properties. */
