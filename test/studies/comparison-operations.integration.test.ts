@@ -29,9 +29,11 @@ interface Options {
   readonly leaseMs?: number;
   /** The operations of the first client, if it has others. */
   readonly first?: readonly string[];
+  /** Whether the client takes an operation while it waits, and whether its operations then have a `call`. */
+  readonly overlaps?: 'without calls' | 'with calls';
 }
 
-type Message = { type: string; key?: string; from?: string; serial?: number };
+type Message = { type: string; key?: string; from?: string; serial?: number; call?: string };
 
 /** An INSERT fails if the key exists. */
 function copyOf(isDurable: boolean, { isStrict = false, leaseMs }: Options) {
@@ -74,16 +76,25 @@ function copyOf(isDurable: boolean, { isStrict = false, leaseMs }: Options) {
 
 /** Three copies, and clients that each have their own key. */
 function store(types: readonly string[], options: Options): AnySystem {
-  const { quorum, disks = 0, givesUp, patience = Infinity, marks, first = types } = options;
+  const {
+    quorum,
+    disks = 0,
+    givesUp,
+    patience = Infinity,
+    marks,
+    first = types,
+    overlaps,
+  } = options;
+  const hasCalls = overlaps === 'with calls';
   const copies = ['s1', 's2', 's3'];
   const client = setup({
     types: {
-      context: {} as { serial: number; missing: number; timeouts: number },
+      context: {} as { serial: number; missing: number; timeouts: number; call?: string },
       events: {} as Message,
     },
     guards: { isCurrent: ({ context, event }) => event.serial === context.serial },
     actions: {
-      fail: emit(mark('failed')),
+      fail: emit(({ context: { call } }) => mark('failed', call && { call })),
       countTimeout: assign(({ context }) => ({ timeouts: context.timeouts + 1 })),
     },
   }).createMachine({
@@ -96,6 +107,7 @@ function store(types: readonly string[], options: Options): AnySystem {
           emit(mark(marks ? 'invoked' : 'began', { type: 'request' })),
           assign(({ context, event }) => ({
             serial: context.serial + 1,
+            ...(hasCalls && { call: event.call ?? '' }),
             missing: event.type === 'GET' ? 1 : context.timeouts < patience ? quorum : 2,
           })),
           emit(({ context: { serial }, event: { type, key } }) =>
@@ -104,6 +116,9 @@ function store(types: readonly string[], options: Options): AnySystem {
         ],
         after: givesUp ? { 500: { target: 'idle', actions: ['fail', 'countTimeout'] } } : {},
         on: {
+          ...Object.fromEntries(
+            (overlaps ? types : []).map((type) => [type, { target: 'waiting', reenter: true }]),
+          ),
           OK: {
             guard: 'isCurrent',
             actions: assign(({ context }) => ({ missing: context.missing - 1 })),
@@ -113,7 +128,7 @@ function store(types: readonly string[], options: Options): AnySystem {
         always: {
           guard: ({ context }) => context.missing === 0,
           target: 'idle',
-          actions: emit(mark('returned')),
+          actions: emit(({ context: { call } }) => mark('returned', call && { call })),
         },
       },
     },
@@ -121,7 +136,11 @@ function store(types: readonly string[], options: Options): AnySystem {
   const clientOf = (at: number) =>
     defineProcess({
       machine: client,
-      operations: (at === 0 ? first : types).map((type) => ({ type, key: `k${at}` })),
+      operations: (at === 0 ? first : types).map((type, nth) => ({
+        type,
+        key: `k${at}`,
+        ...(hasCalls && { call: `c${at}-${nth}` }),
+      })),
     });
   return defineSystem({
     name: 'store',
@@ -211,6 +230,24 @@ test.each([
 ])('under a light load, aborts by a lease of %d ms are explained: %s', (leaseMs, isExplained) => {
   const { caveats } = rowOf('a', store(writes, { quorum: 2, disks: 3, leaseMs }), { perSecond: 5 });
   expect(caveats.some(({ kind }) => kind === 'partedCycle')).toBe(isExplained);
+});
+
+const reads = (count: number) => ['INSERT', ...Array<string>(count).fill('GET'), 'DELETE'];
+
+test.each<[Options['overlaps'] & string, string[], object, boolean]>([
+  ['without calls', writes, {}, true],
+  ['without calls', writes, { perSecond: 10 }, true],
+  ['with calls', reads(6), set, false],
+])('a client that takes operations %s keeps %j apart with %j', (overlaps, types, where, quick) => {
+  const system = store(types, { quorum: 2, disks: 3, overlaps });
+  const { cycle, figures } = rowOf('a', system, where, { quick });
+  expect([cycle, numberOf(figures.survivedCrashes)]).toEqual([types, 1]);
+  expect(numberOf(figures.crashOutageMs)).toBeLessThan(150);
+});
+
+test('with a long cycle, each region still has its share of the requests', () => {
+  const row = rowOf('a', store(reads(8), { quorum: 2, disks: 3 }), set);
+  expect([row.mismatch, row.requests % (10 * west.length)]).toEqual([undefined, 0]);
 });
 
 test('a cycle that is declared twice is the same cycle', () => {

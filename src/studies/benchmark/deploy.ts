@@ -78,7 +78,7 @@ export function deploy(
     );
     const names = [...new Set(cycle)];
     const inTurn = repeating({ ...base, callers, cycle }, () => true);
-    const whole = names.length > 1 && tryOut(`${names.join(', ')} in turn`, inTurn);
+    const whole = names.length > 1 && tryOut(`${names.join(', ')} in turn`, withQueueing(inTurn));
     if (whole && whole.obstacle === undefined) return [whole];
   }
   if (main.weight < 0)
@@ -127,6 +127,17 @@ export function repeating(testbed: Testbed, repeated: (operation: Operation) => 
   return { ...testbed, operation, repeated };
 }
 
+/** A caller without a busy state takes operations that arrive together at once, so they do not each get a response. */
+function withQueueing(testbed: Testbed): Testbed {
+  const { deployment, cycle = [], seeds } = testbed;
+  if (isConcurrent(testbed)) return testbed;
+  const idle = { ...testbed, queues: true, deployment: { ...deployment, perSecond: 0 } };
+  return { ...testbed, queues: countWork(idle, cycle.length, seeds[0] ?? 1).isAnswered };
+}
+
+const isConcurrent = ({ operation, callers }: Testbed): boolean =>
+  callOf(operation(callers[0] ?? '', 0, 0)) !== undefined;
+
 const noWork = 'does not repeat the work of the first';
 
 function tryOut(name: string, given: Testbed): Tried {
@@ -138,8 +149,7 @@ function tryOut(name: string, given: Testbed): Tried {
     single = { ...single, startUpMs: 0 };
     first = firstWork(single, seed);
   }
-  const isConcurrent = callOf(given.operation(given.callers[0] ?? '', 0, 0)) !== undefined;
-  const testbed = isConcurrent ? { ...given, spacingMs: 4 * first.timerWaitMs } : given;
+  const testbed = isConcurrent(given) ? { ...given, spacingMs: 4 * first.timerWaitMs } : given;
   if (first.clientPair !== undefined && testbed.system.benchmark?.sites === undefined)
     throw unmeasurable(
       `${first.clientPair} have operations like clients, but exchange messages like servers; list the servers in benchmark.sites`,

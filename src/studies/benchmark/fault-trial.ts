@@ -67,12 +67,14 @@ export function runTrial(deployed: Testbed, fault: SingleFault, moment: Moment):
   const survivor = isOnce ? deployed : withSurvivingCaller(deployed, fault);
   const testbed = survivor ?? deployed;
   const roundMs = roundAt(testbed, testbed.callers[0] ?? '', 0);
-  const gapMs = Math.max((roundMs.at(-1) ?? 0) + gapMsOf(testbed), detectionMs / 5);
-  const length = isOnce ? 1 : Math.ceil(patienceMsOf(testbed) / gapMs);
+  // The fault can come at the end of a round, and each operation must have its turn after the wait.
+  const spanMs = roundMs.at(-1) ?? 0;
+  const gapMs = Math.max(spanMs + gapMsOf(testbed), detectionMs / 5);
+  const length = isOnce ? 1 : Math.ceil((patienceMsOf(testbed) + 2 * spanMs) / gapMs);
   const arrivalsMs = Array.from({ length }, (_, index) =>
     roundMs.map((ms) => requestMs + index * gapMs + ms),
   ).flat();
-  const horizonMs = faultMs + patienceMsOf(testbed);
+  const horizonMs = faultMs + patienceMsOf(testbed) + spanMs;
   const options = {
     ...optionsOf(testbed, seed, arrivalsMs, scheduleOf(testbed, fault, faultMs)),
     horizonMs,

@@ -12,7 +12,7 @@ import {
   isSteady,
   meanOf,
 } from './steady-state.ts';
-import { areCallersServers, type Testbed } from './testbed.ts';
+import { areCallersServers, type Testbed, turnSizeOf } from './testbed.ts';
 import { type AddedFaults, type TimedRequest, timeRequests } from './time-requests.ts';
 
 export interface Budget {
@@ -55,11 +55,13 @@ export function sampleLoad(testbed: Testbed, budget: Budget, faults: AddedFaults
     const placements = placeClients(testbed, 1);
     const runs = Math.min(seeds.length, Math.ceil(budget.requests / 20));
     const clients = placements[0]?.callers.length ?? 1;
+    const [first = testbed] = placements;
+    // Every client gets as many turns, so that no region weighs more.
+    const lap = first.callers.reduce((sum, caller) => sum + turnSizeOf(first, caller), 0);
     // Added faults must meet runs of the same length in all systems.
     const turns = hasFaults(faults) ? 1 : placements.length;
     // Each placement draws the same operations, so a mix needs all its draws in each.
-    const perRun =
-      clients * Math.ceil(budget.requests / runs / (testbed.mix ? 1 : turns) / clients);
+    const perRun = lap * Math.ceil(budget.requests / runs / (testbed.mix ? 1 : turns) / lap);
     const replications = seeds
       .slice(0, runs)
       .map((seed) => placements.flatMap((placed) => timeRequests(placed, perRun, seed, faults)));

@@ -40,6 +40,8 @@ export interface Testbed extends Placement {
   readonly repeated?: ((operation: Operation) => boolean) | undefined;
   /** The types of the operations that only work in turn, such as an acquire and its release. No long gap parts them. */
   readonly cycle?: readonly string[];
+  /** Whether the caller of a cycle leaves an operation waiting until the one before has ended. */
+  readonly queues?: boolean;
   /** Replaces `operation`: the share of each type that was asked for, and the requests of a run with its warm-up. */
   readonly mix?: {
     readonly shares: ReadonlyMap<string, number>;
@@ -68,12 +70,12 @@ export const gapMsOf = ({ deployment, spacingMs }: Testbed): number =>
 
 /**
  * The arrivals of a caller's round: its whole cycle, or else one request. A lease would end in a pause, so they come
- * together and the caller queues them. Only one that takes concurrent requests needs gaps.
+ * together if the caller queues them. Otherwise gaps keep them from overlapping.
  */
 export function roundAt(testbed: Testbed, caller: Address, atMs: number): readonly number[] {
-  const { cycle, mix, instance, spacingMs } = testbed;
+  const { cycle, mix, instance, queues } = testbed;
   if (cycle === undefined || mix) return [atMs];
-  const gapMs = spacingMs === undefined ? 0 : gapMsOf(testbed);
+  const gapMs = queues ? 0 : gapMsOf(testbed);
   return (declaredOperations(instance).get(caller) ?? []).map((_, at) => atMs + at * gapMs);
 }
 
@@ -137,9 +139,13 @@ export function optionsOf(
   };
 }
 
-/** The warm-up, and a request for each arrival. The callers take turns by rounds, and under load by requests. */
+/** The requests that a caller gets when it is its turn: a round, or under load one. */
+export const turnSizeOf = (testbed: Testbed, caller: Address): number =>
+  testbed.deployment.perSecond > 0 ? 1 : roundAt(testbed, caller, 0).length;
+
+/** The warm-up, and a request for each arrival. */
 function requestsOf(testbed: Testbed, arrivalsMs: readonly number[]): Workload {
-  const { callers, deployment, startUpMs, spacingMs } = testbed;
+  const { callers, startUpMs, queues } = testbed;
   const requests: Workload[number][] = [];
   const turns = new Map<Address, number>();
   const add = (process: Address, atMs: number): void => {
@@ -152,9 +158,9 @@ function requestsOf(testbed: Testbed, arrivalsMs: readonly number[]): Workload {
       add(caller, atMs);
   for (let [at, round] = [0, 0]; at < arrivalsMs.length; round++) {
     const caller = callers[round % callers.length] as Address;
-    const size = deployment.perSecond > 0 ? 1 : roundAt(testbed, caller, 0).length;
+    const size = turnSizeOf(testbed, caller);
     const ownMs = arrivalsMs.slice(at, at + size);
-    for (const atMs of ownMs) add(caller, spacingMs === undefined ? (ownMs[0] as number) : atMs);
+    for (const atMs of ownMs) add(caller, queues ? (ownMs[0] as number) : atMs);
     at += size;
   }
   return requests;
