@@ -23,6 +23,12 @@ const timed = (problem: Problem): Problem => ({
   faults: { ...problem.faults, durations },
 });
 
+/** Each problem has its own calls, whose functions never compare equal. */
+const summaryOf = ({ summary }: Outcome) => ({
+  ...summary,
+  waitingCalls: summary?.waitingCalls?.map(({ text }) => text),
+});
+
 /** One problem for each property, since an engine may accept only some kinds. */
 function problemsOf(system: AnySystem): Problem[] {
   const goal = goalOf(system);
@@ -72,7 +78,7 @@ describe.each(Object.entries(engines))('the engine %s', (_, engine) => {
         continue;
       }
       pauses += own;
-      expect(outcome.summary, `design ${seed}`).toEqual(whole.summary);
+      expect(summaryOf(outcome), `design ${seed}`).toEqual(summaryOf(whole));
       expect(verdictsOf(outcome), `design ${seed}`).toEqual(verdictsOf(whole));
       if (!isFull && pauses > 3) break;
     }
