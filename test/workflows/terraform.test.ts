@@ -63,6 +63,10 @@ test('states that only Terraform can compute are rejected with the way to a plan
   expect(() => readWorkflow(text, 'main.tf')).toThrow('terraform show -json');
 });
 
+test.each(['{= 1 }', 'x = { [: 1 ] }'])('a bracket as the name in %s is rejected', (item) => {
+  expect(() => readWorkflows(`locals {\n${item}\n}`, 'main.tf')).toThrow('in place of a name');
+});
+
 test('damaged source is read or rejected, and never crashes or hangs', () => {
   const damage = fc.tuple(
     fc.nat(source.length),

@@ -149,6 +149,9 @@ class Reader {
     const end = this.#closing.get(this.#position++) as number;
     while (this.#position < end)
       if (this.#is('\n') || this.#is(',')) this.#position++;
+      // The partner of a bracket that was taken for a key begins no item, so reading would not move on.
+      else if (this.#isAtEnd())
+        this.#reject('has a bracket in place of a name; `terraform validate` shows where');
       else read();
     this.#position = end + 1;
   }
