@@ -1,6 +1,6 @@
 /** A read never stands in for a write, whatever the names and the order of the operations. */
 import { expect, test } from 'vitest';
-import { assign, emit, setup } from 'xstate';
+import { assign, emit, enqueueActions, setup } from 'xstate';
 import {
   type AnySystem,
   defineProcess,
@@ -27,6 +27,8 @@ interface Options {
   readonly isStrict?: boolean;
   /** The time after which a copy forgets its keys. A DELETE then fails, as does the release of a lease. */
   readonly leaseMs?: number;
+  /** The period with which a copy flushes and acknowledges its writes. */
+  readonly tickMs?: number;
   /** The operations of the first client, if it has others. */
   readonly first?: readonly string[];
   /** Whether the client takes an operation while it waits, and whether its operations then have a `call`. */
@@ -36,10 +38,12 @@ interface Options {
 type Message = { type: string; key?: string; from?: string; serial?: number; call?: string };
 
 /** An INSERT fails if the key exists. */
-function copyOf(isDurable: boolean, { isStrict = false, leaseMs }: Options) {
-  const save = [...(isDurable ? (['save'] as const) : []), 'apply', 'accept'] as const;
+function copyOf(isDurable: boolean, { isStrict = false, leaseMs, tickMs }: Options) {
+  const save = tickMs
+    ? (['apply', 'hold'] as const)
+    : ([...(isDurable ? (['save'] as const) : []), 'apply', 'accept'] as const);
   return setup({
-    types: { context: {} as { keys: string[] }, events: {} as Message },
+    types: { context: {} as { keys: string[]; batch: Message[] }, events: {} as Message },
     guards: {
       isRefused: ({ context, event: { type, key = '' } }) =>
         context.keys.includes(key)
@@ -51,22 +55,30 @@ function copyOf(isDurable: boolean, { isStrict = false, leaseMs }: Options) {
       accept: emit(({ event }) => send(event.from ?? '', { type: 'OK', serial: event.serial })),
       refuse: emit(({ event }) => send(event.from ?? '', { type: 'NO', serial: event.serial })),
       save: emit(write('x', 'forced')),
+      hold: assign(({ context, event }) => ({ batch: [...context.batch, event] })),
+      flush: enqueueActions(({ context: { batch }, enqueue }) => {
+        if (batch.length > 0) enqueue.emit(write('x', 'forced'));
+        for (const { from = '', serial } of batch) enqueue.emit(send(from, { type: 'OK', serial }));
+        enqueue.assign({ batch: [] });
+      }),
       apply: assign(({ context, event: { type, key = '' } }) => ({
         keys: [...context.keys.filter((one) => one !== key), ...(type === 'DELETE' ? [] : [key])],
       })),
     },
   }).createMachine({
-    context: { keys: [] },
+    context: { keys: [], batch: [] },
     on: {
       '*': [
         { guard: 'isRefused', actions: 'refuse' },
         { guard: 'isRead', actions: 'accept' },
-        { actions: save, target: '.written' },
+        { actions: save, ...(leaseMs && { target: '.written' }) },
       ],
     },
     initial: 'empty',
     states: {
-      empty: {},
+      empty: {
+        after: tickMs ? { [tickMs]: { target: 'empty', reenter: true, actions: 'flush' } } : {},
+      },
       written: {
         after: leaseMs ? { [leaseMs]: { target: 'empty', actions: assign({ keys: [] }) } } : {},
       },
@@ -207,7 +219,7 @@ test.each([
   [1000, set],
   [3000, set],
   [10_000, {}],
-])('a lease of %d ms with %j changes no figure, since a round has no pause', (leaseMs, where) => {
+])('a lease of %d ms with %j outlasts a round, and changes no figure', (leaseMs, where) => {
   const figuresWith = (more: Partial<Options>) =>
     rowOf('a', store(writes, { quorum: 2, disks: 3, ...more }), where).figures;
   const [leased, plain] = [figuresWith({ leaseMs }), figuresWith({})];
@@ -244,6 +256,22 @@ test.each<[Options['overlaps'] & string, string[], object, boolean]>([
   expect([cycle, numberOf(figures.survivedCrashes)]).toEqual([types, 1]);
   expect(numberOf(figures.crashOutageMs)).toBeLessThan(150);
 });
+
+test.each<[number, Partial<Options>]>([
+  [50, {}],
+  [75, {}],
+  [60, { overlaps: 'with calls' }],
+])(
+  'with a flush every %d ms and %j, a write waits half of that and has its own fsyncs',
+  (tickMs, more) => {
+    const figuresWith = (options: Partial<Options>) =>
+      rowOf('a', store(writes, { quorum: 2, disks: 3, ...options }), set).figures;
+    const [ticking, prompt] = [figuresWith({ tickMs, ...more }), figuresWith({})];
+    const waitMs = numberOf(ticking.p50Ms) - numberOf(prompt.p50Ms);
+    expect(Math.abs(waitMs / tickMs - 0.5)).toBeLessThan(0.15);
+    expect(numberOf(ticking.fsyncs)).toBe(3);
+  },
+);
 
 test('with a long cycle, each region still has its share of the requests', () => {
   const row = rowOf('a', store(reads(8), { quorum: 2, disks: 3 }), set);

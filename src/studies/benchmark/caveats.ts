@@ -111,10 +111,9 @@ function textsOf(
         : `is measured on the first request of each run, because a repeated ${name} ${obstacle}. Declare benchmark.operation for distinct requests, or benchmark.once: false to repeat it all the same.`),
     partedCycle:
       testbed.cycle !== undefined &&
-      deployment.perSecond > 0 &&
       hasValue(abortRate) &&
       abortRate.value > 0 &&
-      'gets the operations of its turn one by one under load, so a pause or another client between them can cause its aborts.',
+      'gets the operations of its turn one by one, so a pause or another client between them can cause its aborts.',
     durability:
       work.serverFsyncs <= 0 &&
       !work.endless.includes('serverFsyncs') &&

@@ -13,7 +13,7 @@ import { slowRoundMs } from '../protocols/deployment.ts';
 import { declaredTimeoutMs, placementOf, type Values } from '../protocols/placement.ts';
 import { countWork, type Work } from './count-work.ts';
 import { firstWork, quietGapMs } from './lone-work.ts';
-import { isLocal, leaderWith, type Testbed } from './testbed.ts';
+import { isLocal, leaderWith, readyMsOf, responsesTo, roundAt, type Testbed } from './testbed.ts';
 
 /** A kind of request, and the testbed that makes it. */
 export interface Requests {
@@ -129,10 +129,18 @@ export function repeating(testbed: Testbed, repeated: (operation: Operation) => 
 
 /** A caller without a busy state takes operations that arrive together at once, so they do not each get a response. */
 function withQueueing(testbed: Testbed): Testbed {
-  const { deployment, cycle = [], seeds } = testbed;
   if (isConcurrent(testbed)) return testbed;
-  const idle = { ...testbed, queues: true, deployment: { ...deployment, perSecond: 0 } };
-  return { ...testbed, queues: countWork(idle, cycle.length, seeds[0] ?? 1).isAnswered };
+  const queued = { ...testbed, queues: true };
+  const arrivalsMs = roundAt(queued, testbed.callers[0] ?? '', readyMsOf(queued));
+  return responsesTo(queued, testbed.seeds[0] ?? 1, arrivalsMs) ? queued : testbed;
+}
+
+/** The first request can come just before a periodic timer. The operations of a cycle must not overlap at any phase. */
+function withSpacing(testbed: Testbed, first: Work, seed: Seed): Testbed {
+  const spaced = { ...testbed, spacingMs: 4 * first.timerWaitMs };
+  if (testbed.cycle === undefined) return spaced;
+  const waitMs = Math.max(first.timerWaitMs, countWork(spaced, 20, seed).timerWaitMs);
+  return { ...testbed, spacingMs: 4 * waitMs };
 }
 
 const isConcurrent = ({ operation, callers }: Testbed): boolean =>
@@ -149,7 +157,7 @@ function tryOut(name: string, given: Testbed): Tried {
     single = { ...single, startUpMs: 0 };
     first = firstWork(single, seed);
   }
-  const testbed = isConcurrent(given) ? { ...given, spacingMs: 4 * first.timerWaitMs } : given;
+  const testbed = isConcurrent(given) ? withSpacing(given, first, seed) : given;
   if (first.clientPair !== undefined && testbed.system.benchmark?.sites === undefined)
     throw unmeasurable(
       `${first.clientPair} have operations like clients, but exchange messages like servers; list the servers in benchmark.sites`,

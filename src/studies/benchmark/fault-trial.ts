@@ -9,11 +9,18 @@ import type { RunOptions } from '../../simulator/options.ts';
 import { slowRoundMs } from '../protocols/deployment.ts';
 import { Recovery } from '../protocols/recovery.ts';
 import { linksBetween, RequestLog, type Response } from '../protocols/sample-requests.ts';
-import { runUntil } from '../run-until.ts';
 import { callersOf } from './deploy.ts';
 import { watchJudged } from './judge.ts';
 import { serviceParts } from './service-parts.ts';
-import { gapMsOf, optionsOf, patienceMsOf, readyMsOf, roundAt, type Testbed } from './testbed.ts';
+import {
+  gapMsOf,
+  optionsOf,
+  patienceMsOf,
+  readyMsOf,
+  responsesTo,
+  roundAt,
+  type Testbed,
+} from './testbed.ts';
 
 export interface SingleFault {
   readonly nodes: readonly NodeId[];
@@ -47,14 +54,9 @@ export interface Moment {
 export function momentOf(testbed: Testbed, seed: Seed, index: number): Moment | undefined {
   const phase = testbed.isOnce ? 0 : (index * Math.SQRT2) % 1;
   const requestMs = readyMsOf(testbed) + Math.round(phase * testbed.detectionMs);
-  const log = new RequestLog(requestMs);
   const arrivalsMs = roundAt(testbed, testbed.callers[0] ?? '', requestMs);
-  const responses: Response[] = [];
-  const last = runUntil(testbed.system, optionsOf(testbed, seed, arrivalsMs), (effect, atMs) => {
-    const response = log.add(effect, atMs);
-    return response && responses.push(response) === arrivalsMs.length ? response : undefined;
-  });
-  if (last === undefined) return undefined;
+  const responses = responsesTo(testbed, seed, arrivalsMs);
+  if (responses === undefined) return undefined;
   const { ms, endMs } = responses[index % responses.length] as Response;
   const share = (0.5 + index * 0.618) % 1;
   const latencyMs = Math.max(...responses.map((response) => response.ms));

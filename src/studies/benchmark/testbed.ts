@@ -15,7 +15,9 @@ import { simulate } from '../../simulator/run.ts';
 import { type Deployment, latencyOf, slowRoundMs } from '../protocols/deployment.ts';
 import { idleGapMs } from '../protocols/experiment.ts';
 import type { Placement, Sites, Values } from '../protocols/placement.ts';
+import { RequestLog, type Response } from '../protocols/sample-requests.ts';
 import { watch } from '../protocols/watch.ts';
+import { runUntil } from '../run-until.ts';
 
 export interface Testbed extends Placement {
   /** The system without its scenarios. */
@@ -145,7 +147,7 @@ export const turnSizeOf = (testbed: Testbed, caller: Address): number =>
 
 /** The warm-up, and a request for each arrival. */
 function requestsOf(testbed: Testbed, arrivalsMs: readonly number[]): Workload {
-  const { callers, startUpMs, queues } = testbed;
+  const { callers, startUpMs } = testbed;
   const requests: Workload[number][] = [];
   const turns = new Map<Address, number>();
   const add = (process: Address, atMs: number): void => {
@@ -159,11 +161,20 @@ function requestsOf(testbed: Testbed, arrivalsMs: readonly number[]): Workload {
   for (let [at, round] = [0, 0]; at < arrivalsMs.length; round++) {
     const caller = callers[round % callers.length] as Address;
     const size = turnSizeOf(testbed, caller);
-    const ownMs = arrivalsMs.slice(at, at + size);
-    for (const atMs of ownMs) add(caller, queues ? (ownMs[0] as number) : atMs);
+    for (const atMs of arrivalsMs.slice(at, at + size)) add(caller, atMs);
     at += size;
   }
   return requests;
+}
+
+/** The responses in a run without faults, unless one is missing. */
+export function responsesTo(testbed: Testbed, seed: Seed, arrivalsMs: readonly number[]) {
+  const log = new RequestLog(arrivalsMs[0] ?? 0);
+  const responses: Response[] = [];
+  return runUntil(testbed.system, optionsOf(testbed, seed, arrivalsMs), (effect, atMs) => {
+    const response = log.add(effect, atMs);
+    return response && responses.push(response) === arrivalsMs.length ? responses : undefined;
+  });
 }
 
 /** Repeats a run up to a time, with its trace and its properties. */
