@@ -273,6 +273,21 @@ test.each<[number, Partial<Options>]>([
   },
 );
 
+test.each([
+  [['PUT'], 40, 0],
+  [writes, 40, 0],
+  [['INSERT'], 40, 0],
+  [['INSERT'], 70, 0],
+  [['INSERT'], 70, 200],
+])(
+  'on a fast network, %j with a flush every %d ms at %d a second waits half of that',
+  (types, tickMs, perSecond) => {
+    const { isOnce, figures } = rowOf('a', store(types, { quorum: 2, tickMs }), { perSecond });
+    expect(isOnce).toBe(types.join() === 'INSERT');
+    expect(Math.abs((numberOf(figures.p50Ms) - 3) / tickMs - 0.5)).toBeLessThan(0.15);
+  },
+);
+
 test('with a long cycle, each region still has its share of the requests', () => {
   const row = rowOf('a', store(reads(8), { quorum: 2, disks: 3 }), set);
   expect([row.mismatch, row.requests % (10 * west.length)]).toEqual([undefined, 0]);

@@ -134,7 +134,7 @@ function textsOf(
     timerWait:
       !isWaitScaled &&
       waitMs > 1 + 10 * clientMs &&
-      `waits about ${formatMs(waitMs)} in each request for timers or processing.`,
+      `waits about ${formatMs(waitMs)} for timers or processing in ${isOnce ? 'a sampled request' : 'each of several requests in a row'}.`,
     retry:
       isClient &&
       !isOnce &&

@@ -2,6 +2,7 @@
 import { nodeOfAddress } from '../../model/machine/effects.ts';
 import { quantile } from '../../statistics/order-statistics.ts';
 import { loadClients } from '../protocols/measure-commit-latency.ts';
+import { countWork } from './count-work.ts';
 import { lastingSchedules } from './lasting-faults.ts';
 import { placeClients, rolesOf } from './place-clients.ts';
 import {
@@ -12,7 +13,7 @@ import {
   isSteady,
   meanOf,
 } from './steady-state.ts';
-import { areCallersServers, type Testbed, turnSizeOf } from './testbed.ts';
+import { areCallersServers, gapMsOf, type Testbed, turnSizeOf } from './testbed.ts';
 import { type AddedFaults, type TimedRequest, timeRequests } from './time-requests.ts';
 
 export interface Budget {
@@ -48,6 +49,11 @@ export const maxClients = 100;
 
 export const hasFaults = (faults: AddedFaults): boolean => faults.length > 0 && faults !== 'none';
 
+/** A request that arrives while the last one still waits for a timer would begin just after it, and wait a whole period. */
+function idleSpacingMs({ judge: _, fired: __, ...testbed }: Testbed): number {
+  return Math.max(gapMsOf(testbed), 2 * countWork(testbed, 5, testbed.seeds[0] ?? 1).timerWaitMs);
+}
+
 export function sampleLoad(testbed: Testbed, budget: Budget, faults: AddedFaults): LoadSample {
   const { deployment, isOnce, seeds } = testbed;
   if (isOnce) return inBatches(testbed, budget.requests, faults);
@@ -62,9 +68,12 @@ export function sampleLoad(testbed: Testbed, budget: Budget, faults: AddedFaults
     const turns = hasFaults(faults) ? 1 : placements.length;
     // Each placement draws the same operations, so a mix needs all its draws in each.
     const perRun = lap * Math.ceil(budget.requests / runs / (testbed.mix ? 1 : turns) / lap);
+    const gapMs = idleSpacingMs(testbed);
     const replications = seeds
       .slice(0, runs)
-      .map((seed) => placements.flatMap((placed) => timeRequests(placed, perRun, seed, faults)));
+      .map((seed) =>
+        placements.flatMap((placed) => timeRequests(placed, perRun, seed, faults, { gapMs })),
+      );
     return { replications, perRun, clients };
   }
   const runMs = (1000 * budget.long) / deployment.perSecond;

@@ -66,13 +66,18 @@ export function timeRequests(
   count: number,
   seed: Seed,
   faults: AddedFaults,
-  given: { readonly meter?: UsageMeter; readonly arrivalsMs?: readonly number[] | undefined } = {},
+  given: {
+    readonly meter?: UsageMeter;
+    readonly gapMs?: number;
+    readonly arrivalsMs?: readonly number[] | undefined;
+  } = {},
 ): readonly TimedRequest[] {
   if (testbed.isOnce) return timeSeparately(testbed, count, seed, faults);
   const { deployment, callers } = testbed;
   const isLoaded = deployment.perSecond > 0;
-  const [readyMs, gapMs] = [readyMsOf(testbed), gapMsOf(testbed)];
+  const readyMs = readyMsOf(testbed);
   const {
+    gapMs = gapMsOf(testbed),
     meter = new UsageMeter(testbed),
     arrivalsMs = arrivalsOf(deployment, count, seed, gapMs, gapMs).map((ms) => readyMs + ms),
   } = given;
@@ -156,18 +161,22 @@ function timeSeparately(
 ): readonly TimedRequest[] {
   const { system, deployment } = testbed;
   const readyMs = readyMsOf(testbed);
-  const options = (runSeed: Seed) => optionsWith(testbed, runSeed, [readyMs], faults);
+  const options = (runSeed: Seed, [startUpMs = 0]: readonly number[]) =>
+    optionsWith({ ...testbed, startUpMs }, runSeed, [startUpMs], faults);
+  // A system that expects its request at the start gets it then.
+  const spreadMs = readyMs > 0 ? testbed.detectionMs : 0;
   const { samples, reruns, offsetsMs } = runSeparately(
     { system, deployment, readyMs, options },
     count,
     seed,
+    spreadMs,
   );
   return seedsOf(seed, count).map((runSeed, index) => {
     const rerun = reruns[index] as TimedRequest['rerun'];
     const sample = samples.find((one) => one.seed === runSeed);
     // Runs on shared disks evaluate no property.
     const run = rerun(
-      sample ? sample.endMs + windDownMs(deployment) : readyMs + patienceMsOf(testbed),
+      sample ? sample.endMs + windDownMs(deployment) : readyMs + spreadMs + patienceMsOf(testbed),
     );
     testbed.judge?.(run.properties, () => run);
     const { process, operation } = (run.operations ?? [])[0] as Workload[number];

@@ -6,6 +6,7 @@ import type { Fault, LinkList } from '../../model/situation/faults.ts';
 import { callOf } from '../../model/situation/loops.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import { createStreams, type Seed } from '../../simulator/kernel/random.ts';
+import { toMicroseconds } from '../../simulator/kernel/sampling.ts';
 import { isAbort } from '../../simulator/metrics/requests.ts';
 import type { Run, RunOptions } from '../../simulator/options.ts';
 import { quantile } from '../../statistics/order-statistics.ts';
@@ -77,26 +78,33 @@ export class RequestLog {
 /** The time after a response in which the other nodes learn the outcome, and write it to their disks. */
 export const windDownMs = (deployment: Deployment): number => 2 * slowRoundMs(deployment);
 
-/** A run for each request. Transactions and sagas are independent of each other: they share the disks, and no rows. */
+/**
+ * A run for each request. Transactions and sagas are independent of each other: they share the disks, and no rows.
+ * With `spreadMs`, a request comes up to that much later in its own run, so that requests meet every phase of a timer.
+ */
 export function runSeparately(
   target: Omit<LoadTarget, 'gapMs' | 'trace'>,
   requests: number,
   seed: Seed,
+  spreadMs = 0,
 ): Load & { readonly reruns: readonly Sample['rerun'][]; readonly offsetsMs: readonly number[] } {
   const { system, deployment, readyMs } = target;
   const { horizonMs = 0 } = target.options(seed, [readyMs]);
   const offsetsMs = arrivalsOf(deployment, requests, seed, horizonMs);
   const samples: Sample[] = [];
   const runs = seedsOf(seed, requests).map((runSeed, index) => {
-    const log = new RequestLog(readyMs);
+    const lateMs = toMicroseconds(spreadMs * ((index * Math.SQRT2) % 1)) / 1000;
+    const startMs = readyMs + lateMs;
+    const log = new RequestLog(startMs);
     const endOf = (effect: Executed, endMs: number): number | undefined => {
       const response = log.add(effect, endMs);
       if (response === undefined) return undefined;
       const rerun = (untilMs: number): Run => reruns[index]?.(untilMs) as Run;
-      samples.push({ ...response, ms: endMs - readyMs, seed: runSeed, rerun });
+      samples.push({ ...response, ms: endMs - startMs, seed: runSeed, rerun });
       return deployment.perSecond === 0 ? 0 : endMs + windDownMs(deployment);
     };
-    return { options: target.options(runSeed, [readyMs]), offsetMs: offsetsMs[index] ?? 0, endOf };
+    const offsetMs = (offsetsMs[index] ?? 0) + spreadMs - lateMs;
+    return { options: target.options(runSeed, [startMs]), offsetMs, endOf };
   });
   const reruns = runOnSharedDisks(system, runs, readyMs);
   // With group commit and no CPU limit, a write waits for one other fsync at most, at any load.

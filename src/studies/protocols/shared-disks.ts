@@ -24,8 +24,8 @@ export interface ConcurrentRun {
 }
 
 /**
- * Executes the runs, which are sorted by their offsets. A run uses the shared disks from its own time `sharedFromMs`
- * on. Returns for each run a function that repeats it alone with a trace, with the same waits for the disks.
+ * Executes the runs. A run uses the shared disks from its own time `sharedFromMs` on.
+ * Returns for each run a function that repeats it alone with a trace, with the same waits for the disks.
  */
 export function runOnSharedDisks(
   system: AnySystem,
