@@ -22,11 +22,12 @@ function writesAt(offsetsMs: readonly number[]) {
   const runs = offsetsMs.map((offsetMs, index) => ({
     options: { seed: 1, forceLatency: constant(fsyncMs) },
     offsetMs,
+    sharedFromMs: 0,
     endOf: (effect: { type: string; name?: string }, atMs: number): undefined => {
       if (effect.name === 'returned') durationsMs[index] = atMs;
     },
   }));
-  return { reruns: runOnSharedDisks(system, runs, 0), durationsMs };
+  return { reruns: runOnSharedDisks(system, runs), durationsMs };
 }
 
 test('the writes that arrive during an fsync share the next one, and a rerun waits as long', () => {

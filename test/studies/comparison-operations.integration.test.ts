@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { assign, emit, enqueueActions, setup } from 'xstate';
 import {
   type AnySystem,
+  constant,
   defineProcess,
   defineSystem,
   integer,
@@ -29,6 +30,8 @@ interface Options {
   readonly leaseMs?: number;
   /** The period with which a copy flushes and acknowledges its writes. */
   readonly tickMs?: number;
+  /** The period of an fsync that belongs to no request. */
+  readonly checkpointMs?: number;
   /** The operations of the first client, if it has others. */
   readonly first?: readonly string[];
   /** Whether the client takes an operation while it waits, and whether its operations then have a `call`. */
@@ -38,7 +41,8 @@ interface Options {
 type Message = { type: string; key?: string; from?: string; serial?: number; call?: string };
 
 /** An INSERT fails if the key exists. */
-function copyOf(isDurable: boolean, { isStrict = false, leaseMs, tickMs }: Options) {
+function copyOf(isDurable: boolean, { isStrict = false, leaseMs, tickMs, checkpointMs }: Options) {
+  const periodMs = tickMs ?? checkpointMs;
   const save = tickMs
     ? (['apply', 'hold'] as const)
     : ([...(isDurable ? (['save'] as const) : []), 'apply', 'accept'] as const);
@@ -77,7 +81,9 @@ function copyOf(isDurable: boolean, { isStrict = false, leaseMs, tickMs }: Optio
     initial: 'empty',
     states: {
       empty: {
-        after: tickMs ? { [tickMs]: { target: 'empty', reenter: true, actions: 'flush' } } : {},
+        after: periodMs
+          ? { [periodMs]: { target: 'empty', reenter: true, actions: tickMs ? 'flush' : 'save' } }
+          : {},
       },
       written: {
         after: leaseMs ? { [leaseMs]: { target: 'empty', actions: assign({ keys: [] }) } } : {},
@@ -287,6 +293,36 @@ test.each([
     expect(Math.abs((numberOf(figures.p50Ms) - 3) / tickMs - 0.5)).toBeLessThan(0.15);
   },
 );
+
+test('the only request of a run meets each phase equally, whatever the longest timer', () => {
+  const { figures } = rowOf(
+    'a',
+    store(['INSERT'], { quorum: 2, tickMs: 330, givesUp: true }),
+    {},
+    { quick: false },
+  );
+  expect(Math.abs(numberOf(figures.p50Ms) / 330 - 0.5)).toBeLessThan(0.05);
+});
+
+test('the periodic fsyncs of runs that still wait for their request load no disk', () => {
+  const latencyWith = (givesUp: boolean) =>
+    rowOf('a', store(['INSERT'], { quorum: 2, disks: 3, checkpointMs: 100, givesUp }), {
+      perSecond: 40,
+      fsyncMs: 5,
+    }).figures.p50Ms;
+  expect(numberOf(latencyWith(true)) / numberOf(latencyWith(false))).toBeLessThan(1.05);
+});
+
+test.each([
+  [{ forMs: 2000 }, /not ranked.*set perSecond/],
+  [{}, /^Lowest.*: tick10,/],
+])('with the delay %j and different gaps, the latency is %s', (end, text) => {
+  const faults = [{ fault: 'delay', by: constant(50), atMs: 0, ...end } as const];
+  const rows = [10, 100].map((tickMs) =>
+    rowOf(`tick${tickMs}`, store(['PUT'], { quorum: 2, tickMs }), {}, { faults }),
+  );
+  expect(said('Latency', ...rows)).toMatch(text);
+});
 
 test('with a long cycle, each region still has its share of the requests', () => {
   const row = rowOf('a', store(reads(8), { quorum: 2, disks: 3 }), set);

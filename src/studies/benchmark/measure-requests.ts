@@ -130,6 +130,7 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
         : 0,
     placements: sample.placements ?? [],
     overload: sample.overload,
+    faultGapMs: sample.faultGapMs,
     answered,
     servedPerSecond,
     mismatch,

@@ -3,7 +3,7 @@ import { nodeOfAddress } from '../../model/machine/effects.ts';
 import { quantile } from '../../statistics/order-statistics.ts';
 import { loadClients } from '../protocols/measure-commit-latency.ts';
 import { countWork } from './count-work.ts';
-import { lastingSchedules } from './lasting-faults.ts';
+import { endMsOf, lastingSchedules } from './lasting-faults.ts';
 import { placeClients, rolesOf } from './place-clients.ts';
 import {
   afterTransient,
@@ -34,6 +34,8 @@ export interface LoadSample {
   readonly clients: number;
   /** Whether the runs under load had added faults. */
   readonly isDisturbed?: boolean;
+  /** The least gap between requests without load, if added faults begin or end among them. */
+  readonly faultGapMs?: number;
   readonly isQueued?: boolean;
   readonly isUnsteady?: boolean;
   readonly lacksClients?: boolean;
@@ -74,7 +76,9 @@ export function sampleLoad(testbed: Testbed, budget: Budget, faults: AddedFaults
       .map((seed) =>
         placements.flatMap((placed) => timeRequests(placed, perRun, seed, faults, { gapMs })),
       );
-    return { replications, perRun, clients };
+    const areTimed =
+      hasFaults(faults) && (typeof faults === 'string' || faults.some((one) => endMsOf(one) > 0));
+    return { replications, perRun, clients, ...(areTimed && { faultGapMs: gapMs }) };
   }
   const runMs = (1000 * budget.long) / deployment.perSecond;
   for (const lasting of lastingSchedules(testbed, faults, runMs)) {

@@ -164,7 +164,7 @@ function timeSeparately(
   const options = (runSeed: Seed, [startUpMs = 0]: readonly number[]) =>
     optionsWith({ ...testbed, startUpMs }, runSeed, [startUpMs], faults);
   // A system that expects its request at the start gets it then.
-  const spreadMs = readyMs > 0 ? testbed.detectionMs : 0;
+  const spreadMs = readyMs > 0 ? 4 * testbed.detectionMs : 0;
   const { samples, reruns, offsetsMs } = runSeparately(
     { system, deployment, readyMs, options },
     count,

@@ -6,7 +6,6 @@ import type { Fault, LinkList } from '../../model/situation/faults.ts';
 import { callOf } from '../../model/situation/loops.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import { createStreams, type Seed } from '../../simulator/kernel/random.ts';
-import { toMicroseconds } from '../../simulator/kernel/sampling.ts';
 import { isAbort } from '../../simulator/metrics/requests.ts';
 import type { Run, RunOptions } from '../../simulator/options.ts';
 import { quantile } from '../../statistics/order-statistics.ts';
@@ -93,7 +92,7 @@ export function runSeparately(
   const offsetsMs = arrivalsOf(deployment, requests, seed, horizonMs);
   const samples: Sample[] = [];
   const runs = seedsOf(seed, requests).map((runSeed, index) => {
-    const lateMs = toMicroseconds(spreadMs * ((index * Math.SQRT2) % 1)) / 1000;
+    const lateMs = spreadMs && delayOf(runSeed, spreadMs);
     const startMs = readyMs + lateMs;
     const log = new RequestLog(startMs);
     const endOf = (effect: Executed, endMs: number): number | undefined => {
@@ -104,11 +103,18 @@ export function runSeparately(
       return deployment.perSecond === 0 ? 0 : endMs + windDownMs(deployment);
     };
     const offsetMs = (offsetsMs[index] ?? 0) + spreadMs - lateMs;
-    return { options: target.options(runSeed, [startMs]), offsetMs, endOf };
+    return { options: target.options(runSeed, [startMs]), offsetMs, sharedFromMs: startMs, endOf };
   });
-  const reruns = runOnSharedDisks(system, runs, readyMs);
+  const reruns = runOnSharedDisks(system, runs);
   // With group commit and no CPU limit, a write waits for one other fsync at most, at any load.
   return { samples, requests, reruns, offsetsMs, sustainedPerSecond: null };
+}
+
+/** One uniform draw favours some phases unless it spans whole periods. The sum of two is even for any much shorter period. */
+function delayOf(seed: Seed, spreadMs: number): number {
+  const streams = createStreams(seed, new Digest());
+  const halfUs = (): number => streams.duration('arrival', 'load', uniform(0, spreadMs / 2));
+  return (halfUs() + halfUs()) / 1000;
 }
 
 /** Many requests in each run. The commands of a log depend on each other, and its model does its own group commit. */

@@ -19,23 +19,23 @@ export interface ConcurrentRun {
   readonly options: RunOptions;
   /** The time on the common clock at which the run begins. */
   readonly offsetMs: number;
+  /** The run's own time from which it uses the shared disks. */
+  readonly sharedFromMs: number;
   /** Returns the run's own time at which it is to end, as soon as that is known. */
   readonly endOf: Observer<number>;
 }
 
 /**
- * Executes the runs. A run uses the shared disks from its own time `sharedFromMs` on.
- * Returns for each run a function that repeats it alone with a trace, with the same waits for the disks.
+ * Executes the runs. Returns for each run a function that repeats it alone with a trace, with the same waits for the disks.
  */
 export function runOnSharedDisks(
   system: AnySystem,
   runs: readonly ConcurrentRun[],
-  sharedFromMs: number,
 ): readonly ((horizonMs: number) => Run)[] {
   const disks = new Disks();
-  const sharedFromUs = toMicroseconds(sharedFromMs);
   const queue = new EventQueue<{ readonly at: number; readonly advance: () => void }>();
-  const reruns = runs.map(({ options, offsetMs, endOf }) => {
+  const reruns = runs.map(({ options, offsetMs, sharedFromMs, endOf }) => {
+    const sharedFromUs = toMicroseconds(sharedFromMs);
     const offsetUs = toMicroseconds(offsetMs);
     const writeEndsUs: number[] = [];
     const begin = (): void => {
