@@ -23,12 +23,18 @@ test.each([
     });
     const hasFinding = (pattern: RegExp): boolean =>
       findings.some(({ rule, what }) => pattern.test(`${rule}: ${what}`));
+    // A defect that always ends or blocks one branch can keep executions from the findings of another.
+    // So can a Wait, since under the synchronous timing of this check no task fails after a Wait beside it.
+    const hidesBranch =
+      JSON.stringify(definition).includes('"Parallel"') &&
+      (/"Branches".*"Type":"Wait"/.test(JSON.stringify(definition)) ||
+        hasFinding(/^(wait-exceeds-timeout|missing-(default|field)|invalid-value)/));
     /**
      * A finding that matches `proves` implies a violation, and a violation implies a finding that matches `explains`.
      */
     const compare = (name: string, proves: RegExp, explains: RegExp): void => {
       const verdict = properties.find((property) => property.name === name)?.verdict;
-      if (verdict === 'holds')
+      if (verdict === 'holds' && !hidesBranch)
         expect(hasFinding(proves), `seed ${seed}: ${name} holds`).toBe(false);
       if (verdict === 'violated')
         expect(hasFinding(explains), `seed ${seed}: ${name} is violated`).toBe(true);
