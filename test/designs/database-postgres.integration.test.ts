@@ -218,7 +218,20 @@ describe.runIf(hasTool('postgres'))('against PostgreSQL', () => {
             list.at(-1) === 'serialization-failure' &&
             difference.instead.results[at]?.at(-1) !== 'serialization-failure',
         );
-      if (failsSooner) counts.cutShort++;
+      // The other one: PostgreSQL lets two conflicts in a row pass if a transaction that only reads can come first.
+      const onlyReads = ({ statements }: Script, at: number) =>
+        statements.every(
+          ({ kind }, nth) => kind.startsWith('select') || difference?.seen.results[at]?.[nth] === 0,
+        );
+      const sparesReader =
+        scripts.filter(({ isolation }) => isolation === 'serializable').length > 2 &&
+        scripts.some(onlyReads) &&
+        difference?.seen.results.some(
+          (list, at) =>
+            list.at(-1) === 'commit' &&
+            difference.instead.results[at]?.at(-1) === 'serialization-failure',
+        );
+      if (failsSooner || sparesReader) counts.cutShort++;
       else expect(difference?.instead, JSON.stringify(schedule)).toEqual(difference?.seen);
       if (hasOtherOutcome) counts.hadChoice++;
       if (trace.some(({ seen }) => seen.statuses.includes('waiting'))) counts.waited++;

@@ -18,7 +18,7 @@ export const databaseAssumptions = (defaultIsolation: Isolation) =>
       };
     if (isolation === 'serializable')
       yield {
-        text: 'a serializable transaction fails only if it must, while PostgreSQL also fails others',
+        text: 'a serializable transaction fails only after two conflicts in a row, while PostgreSQL also fails others',
         excludes: (name: string) =>
           `a needless serialization failure in ${name}, which PostgreSQL can have`,
       };

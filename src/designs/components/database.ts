@@ -62,6 +62,8 @@ interface DatabaseOptions extends Capacity {
  * - An abandoned transaction takes no further lock once its process has begun the next one. It ends when that process
  *   abandons an equal transaction.
  * - If a process has left several equal statements waiting, only one of them takes effect, or three if they increment.
+ * - Of three serializable transactions with two conflicts in a row, the last to commit fails. PostgreSQL can let it commit
+ *   if one of the three only reads.
  * - The connection of a session breaks only in a crash of the database.
  * - A lost connection has no error code of its own, and a crash skips no serial numbers.
  */
