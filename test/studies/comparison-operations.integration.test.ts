@@ -32,6 +32,8 @@ interface Options {
   readonly tickMs?: number;
   /** The period of an fsync that belongs to no request. */
   readonly checkpointMs?: number;
+  /** The time from the start after which a copy refuses everything. */
+  readonly sessionMs?: number;
   /** The operations of the first client, if it has others. */
   readonly first?: readonly string[];
   /** Whether the client takes an operation while it waits, and whether its operations then have a `call`. */
@@ -41,7 +43,10 @@ interface Options {
 type Message = { type: string; key?: string; from?: string; serial?: number; call?: string };
 
 /** An INSERT fails if the key exists. */
-function copyOf(isDurable: boolean, { isStrict = false, leaseMs, tickMs, checkpointMs }: Options) {
+function copyOf(
+  isDurable: boolean,
+  { isStrict = false, leaseMs, tickMs, checkpointMs, sessionMs }: Options,
+) {
   const periodMs = tickMs ?? checkpointMs;
   const save = tickMs
     ? (['apply', 'hold'] as const)
@@ -78,8 +83,10 @@ function copyOf(isDurable: boolean, { isStrict = false, leaseMs, tickMs, checkpo
         { actions: save, ...(leaseMs && { target: '.written' }) },
       ],
     },
+    after: sessionMs ? { [sessionMs]: '.expired' } : {},
     initial: 'empty',
     states: {
+      expired: { on: { '*': { actions: 'refuse' } } },
       empty: {
         after: periodMs
           ? { [periodMs]: { target: 'empty', reenter: true, actions: tickMs ? 'flush' : 'save' } }
@@ -304,6 +311,18 @@ test('the only request of a run meets each phase equally, whatever the longest t
   expect(Math.abs(numberOf(figures.p50Ms) / 330 - 0.5)).toBeLessThan(0.05);
 });
 
+test.each([3500, 5000])(
+  'the only request of a run comes within a session of %d ms',
+  (sessionMs) => {
+    const system = {
+      ...store(['INSERT'], { quorum: 2, sessionMs }),
+      benchmark: { timeoutMs: 1000 },
+    };
+    const { isOnce, figures } = rowOf('a', system, { timeoutMs: 1000 });
+    expect([isOnce, numberOf(figures.abortRate)]).toEqual([true, 0]);
+  },
+);
+
 test('the periodic fsyncs of runs that still wait for their request load no disk', () => {
   const latencyWith = (givesUp: boolean) =>
     rowOf('a', store(['INSERT'], { quorum: 2, disks: 3, checkpointMs: 100, givesUp }), {
@@ -316,6 +335,7 @@ test('the periodic fsyncs of runs that still wait for their request load no disk
 test.each([
   [{ forMs: 2000 }, /not ranked.*set perSecond/],
   [{}, /^Lowest.*: tick10,/],
+  [{ forMs: 600_000 }, /^Lowest.*: tick10,/],
 ])('with the delay %j and different gaps, the latency is %s', (end, text) => {
   const faults = [{ fault: 'delay', by: constant(50), atMs: 0, ...end } as const];
   const rows = [10, 100].map((tickMs) =>

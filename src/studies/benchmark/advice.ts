@@ -164,8 +164,9 @@ function whyLatencyIsUnranked(rows: readonly MeasuredRow[]): string | undefined 
     return `${differentOperations} --workload or benchmark.operation`;
   const missing = rows.filter(({ figures }) => !hasValue(figures.p50Ms));
   if (rows.length - missing.length < 2) return `there is no figure for ${namesOf(missing)}`;
-  const gapsMs = rows.flatMap(({ faultGapMs }) => faultGapMs ?? []);
-  if (Math.max(...gapsMs) > clearLead * Math.min(...gapsMs))
+  const gapsMs = rows.flatMap(({ faultGap }) => faultGap?.ms ?? []);
+  const areTimed = rows.some(({ faultGap }) => faultGap?.areTimed);
+  if (areTimed && Math.max(...gapsMs) > clearLead * Math.min(...gapsMs))
     return 'the systems need different gaps between idle requests, so the added faults meet different shares of them; set perSecond';
   if (differ(rows, ({ byRegion }) => byRegion.map(({ region }) => region)))
     return 'the systems take requests in different regions';

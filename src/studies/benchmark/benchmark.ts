@@ -69,8 +69,8 @@ export interface Measurement {
   readonly isOverloaded: boolean;
   /** How the measured requests differ from those that were asked for. */
   readonly mismatch?: string;
-  /** The least gap between requests without load, if added faults begin or end among them. */
-  readonly faultGapMs?: number;
+  /** With added faults and no load: the least gap between requests, and whether a fault begins or ends among them. */
+  readonly faultGap?: { readonly ms: number; readonly areTimed: boolean };
   /** Empty unless the deployment has several regions. */
   readonly byRegion: ByRegion;
   /** The operations of `--workload`. */
@@ -298,7 +298,7 @@ function measure(
     figures,
     isOverloaded: latency.isOverloaded,
     byRegion: latency.byRegion(),
-    ...(latency.faultGapMs && { faultGapMs: latency.faultGapMs }),
+    ...(latency.faultGap && { faultGap: latency.faultGap }),
     ...(latency.mismatch && { mismatch: latency.mismatch }),
     mix: [...(mixed.mix?.shares ?? [])].map(([operation, share]) => ({
       operation,

@@ -130,7 +130,7 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
         : 0,
     placements: sample.placements ?? [],
     overload: sample.overload,
-    faultGapMs: sample.faultGapMs,
+    faultGap: sample.faultGap,
     answered,
     servedPerSecond,
     mismatch,

@@ -13,7 +13,7 @@ import {
   isSteady,
   meanOf,
 } from './steady-state.ts';
-import { areCallersServers, gapMsOf, type Testbed, turnSizeOf } from './testbed.ts';
+import { areCallersServers, gapMsOf, readyMsOf, type Testbed, turnSizeOf } from './testbed.ts';
 import { type AddedFaults, type TimedRequest, timeRequests } from './time-requests.ts';
 
 export interface Budget {
@@ -34,8 +34,8 @@ export interface LoadSample {
   readonly clients: number;
   /** Whether the runs under load had added faults. */
   readonly isDisturbed?: boolean;
-  /** The least gap between requests without load, if added faults begin or end among them. */
-  readonly faultGapMs?: number;
+  /** With added faults and no load: the least gap between requests, and whether a fault begins or ends among them. */
+  readonly faultGap?: { readonly ms: number; readonly areTimed: boolean };
   readonly isQueued?: boolean;
   readonly isUnsteady?: boolean;
   readonly lacksClients?: boolean;
@@ -76,9 +76,13 @@ export function sampleLoad(testbed: Testbed, budget: Budget, faults: AddedFaults
       .map((seed) =>
         placements.flatMap((placed) => timeRequests(placed, perRun, seed, faults, { gapMs })),
       );
+    const runMs = Math.max(...replications.flat().map(({ endMs }) => endMs)) - readyMsOf(first);
+    const isWithin = (ms = 0): boolean => ms > 0 && ms < runMs;
     const areTimed =
-      hasFaults(faults) && (typeof faults === 'string' || faults.some((one) => endMsOf(one) > 0));
-    return { replications, perRun, clients, ...(areTimed && { faultGapMs: gapMs }) };
+      typeof faults === 'string' ||
+      faults.some((one) => isWithin(one.atMs) || isWithin(endMsOf(one)));
+    const faultGap = { ms: gapMs, areTimed };
+    return { replications, perRun, clients, ...(hasFaults(faults) && { faultGap }) };
   }
   const runMs = (1000 * budget.long) / deployment.perSecond;
   for (const lasting of lastingSchedules(testbed, faults, runMs)) {

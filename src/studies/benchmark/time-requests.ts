@@ -27,6 +27,7 @@ import {
   patienceMsOf,
   readyMsOf,
   regionOf,
+  responsesTo,
   type Testbed,
   traced,
 } from './testbed.ts';
@@ -164,7 +165,7 @@ function timeSeparately(
   const options = (runSeed: Seed, [startUpMs = 0]: readonly number[]) =>
     optionsWith({ ...testbed, startUpMs }, runSeed, [startUpMs], faults);
   // A system that expects its request at the start gets it then.
-  const spreadMs = readyMs > 0 ? 4 * testbed.detectionMs : 0;
+  const spreadMs = readyMs > 0 ? spreadMsOf(testbed, seed) : 0;
   const { samples, reruns, offsetsMs } = runSeparately(
     { system, deployment, readyMs, options },
     count,
@@ -192,6 +193,14 @@ function timeSeparately(
       rerun,
     };
   });
+}
+
+/** A session that begins with the run must not end before its request. */
+function spreadMsOf(testbed: Testbed, seed: Seed): number {
+  const succeedsAfter = (ms: number): boolean =>
+    responsesTo(testbed, seed, [readyMsOf(testbed) + ms])?.[0]?.isAborted === false;
+  const widestMs = 4 * testbed.detectionMs;
+  return [widestMs, testbed.detectionMs, 0].find(succeedsAfter) ?? widestMs;
 }
 
 const ownFaultsOf = (testbed: Testbed): number =>
