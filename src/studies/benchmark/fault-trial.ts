@@ -130,7 +130,7 @@ export function runTrial(deployed: Testbed, fault: SingleFault, moment: Moment):
   };
 }
 
-/** Collects the long waits after a fault. There can be several, as when a client returns to the crashed leader. */
+/** The outage of one part of the service, and its long waits after a fault. There can be several, as when a client returns to the crashed leader. */
 class Service {
   readonly stalls: [number, number][] = [];
   isBack = false;

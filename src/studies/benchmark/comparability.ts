@@ -1,0 +1,78 @@
+/** Why the figures of several systems cannot be ranked against each other. */
+import type { Caveat } from './caveats.ts';
+import type { MeasuredRow } from './columns.ts';
+import { namesOf } from './conditions.ts';
+import { hasValue } from './figure.ts';
+import { clearLead } from './steady-state.ts';
+
+export const has = (row: MeasuredRow, kind: Caveat['kind']): boolean =>
+  row.caveats.some((caveat) => caveat.kind === kind);
+
+export const differ = (
+  rows: readonly MeasuredRow[],
+  listOf: (row: MeasuredRow) => readonly unknown[],
+): boolean => new Set(rows.map((row) => listOf(row).toSorted().join())).size > 1;
+
+const measured = ({ cycle, operation }: MeasuredRow) => cycle ?? [operation];
+
+/** Operations with different names, such as PUT and WRITE, are comparable unless a system may have a better match. */
+function differInOperation(rows: readonly MeasuredRow[]): boolean {
+  const hasOperationOf = (row: MeasuredRow, rival: MeasuredRow): boolean =>
+    [...measured(row), ...row.otherOperations.map(({ operation }) => operation)].some((type) =>
+      measured(rival).includes(type),
+    );
+  const sharesOf = (row: MeasuredRow) =>
+    [...new Set(measured(row))].map(
+      (type) => measured(row).filter((one) => one === type).length / measured(row).length,
+    );
+  const namedSharesOf = (row: MeasuredRow) =>
+    [...new Set(measured(row))].map((type, at) => `${type} ${sharesOf(row)[at]}`);
+  return (
+    differ(rows, sharesOf) ||
+    rows.some((row) =>
+      rows.some(
+        (rival) =>
+          differ([row, rival], namedSharesOf) && (row.isTied || hasOperationOf(row, rival)),
+      ),
+    )
+  );
+}
+
+export const mixNamesOf = ({ mix }: MeasuredRow) => mix.map(({ operation }) => operation);
+
+const differentOperations = 'the systems are measured on different operations; choose one with';
+
+export const whyOutageIsUnranked = (rows: readonly MeasuredRow[]): string | undefined =>
+  differInOperation(rows) ? `${differentOperations} benchmark.operation` : undefined;
+
+export function whyLatencyIsUnranked(rows: readonly MeasuredRow[]): string | undefined {
+  const withheld = rows.find(({ mismatch }) => mismatch !== undefined);
+  if (withheld) return `${withheld.system} ${withheld.mismatch}`;
+  const distorted = rows.filter((row) => has(row, 'scaledWait'));
+  if (distorted.length > 0)
+    return `the requests of ${namesOf(distorted)} wait for a timer that is scaled with the timeout`;
+  if (rows.every(({ mix }) => mix.length === 0) && differInOperation(rows))
+    return `${differentOperations} --workload or benchmark.operation`;
+  const missing = rows.filter(({ figures }) => !hasValue(figures.p50Ms));
+  if (rows.length - missing.length < 2) return `there is no figure for ${namesOf(missing)}`;
+  const gapsMs = rows.flatMap(({ faultGap }) => faultGap?.ms ?? []);
+  const areTimed = rows.some(({ faultGap }) => faultGap?.areTimed);
+  if (areTimed && Math.max(...gapsMs) > clearLead * Math.min(...gapsMs))
+    return 'the systems need different gaps between idle requests, so the added faults meet different shares of them; set perSecond';
+  if (differ(rows, ({ byRegion }) => byRegion.map(({ region }) => region)))
+    return 'the systems take requests in different regions';
+  const lacksCostliest = (row: MeasuredRow) =>
+    !row.isTied && !mixNamesOf(row).some((type) => measured(row).includes(type));
+  if (
+    differ(rows, ({ mix }) => mix.map(({ percent, weight }) => [percent, weight])) ||
+    (differ(rows, mixNamesOf) && differ(rows, (row) => [lacksCostliest(row)]))
+  )
+    return 'the systems take different parts of the mix';
+  if (
+    differ(rows, ({ mix }) =>
+      mix.map(({ percent, byRegion }) => [percent, byRegion.map(({ region }) => region)]),
+    )
+  )
+    return 'the systems take an operation of the mix in different regions';
+  return undefined;
+}
