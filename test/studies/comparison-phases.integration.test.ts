@@ -80,3 +80,18 @@ test.each([
   );
   expect(said('Latency', ...rows)).toMatch(text);
 });
+
+test.each([
+  [true, false, /not ranked.*tick50.*one phase/],
+  [false, false, /^Lowest.*: tick50,/],
+  [true, true, /^Lowest.*: tick50,/],
+])('if two systems declare once as %s and %s, the latency is %s', (first, second, text) => {
+  const rowWith = (tickMs: number, once: boolean) =>
+    rowOf(
+      `tick${tickMs}`,
+      { ...store(['INSERT'], { quorum: 2, tickMs }), ...(once && { benchmark: { once } }) },
+      {},
+      { quick: false },
+    );
+  expect(said('Latency', rowWith(50, first), rowWith(75, second))).toMatch(text);
+});

@@ -11,6 +11,7 @@ import { hasValue } from './figure.ts';
 import { deferral } from './lone-work.ts';
 import type { Latency } from './measure-requests.ts';
 import { isLocal, type Testbed } from './testbed.ts';
+import { spreadMsOf } from './time-requests.ts';
 
 export interface Caveat {
   readonly kind: keyof ReturnType<typeof textsOf>;
@@ -83,6 +84,7 @@ function textsOf(
     testbed.clockRate === 1
       ? waitMs
       : countWork(unscaled(testbed), isOnce ? 1 : 5, testbed.seeds[0] ?? 1).timerWaitMs;
+  const waitsForTimer = waitMs > 1 + 10 * clientMs;
   const isWaitScaled = Math.abs(waitMs - ownWaitMs) > 1 + 10 * clientMs;
   return {
     size:
@@ -133,8 +135,13 @@ function textsOf(
       `waits about ${formatMs(waitMs)} in each request for a scaled timer, and ${formatMs(ownWaitMs)} with its own. Give the system and the deployment the same timeoutMs.`,
     timerWait:
       !isWaitScaled &&
-      waitMs > 1 + 10 * clientMs &&
+      waitsForTimer &&
       `waits about ${formatMs(waitMs)} for timers or processing in ${isOnce ? 'a sampled request' : 'each of several requests in a row'}.`,
+    onePhase:
+      isOnce &&
+      waitsForTimer &&
+      spreadMsOf(testbed) === 0 &&
+      'gets its request at the same time in every run, so it meets only one phase of a periodic timer, if it has one.',
     retry:
       isClient &&
       !isOnce &&

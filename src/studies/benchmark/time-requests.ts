@@ -164,8 +164,7 @@ function timeSeparately(
   const readyMs = readyMsOf(testbed);
   const options = (runSeed: Seed, [startUpMs = 0]: readonly number[]) =>
     optionsWith({ ...testbed, startUpMs }, runSeed, [startUpMs], faults);
-  // A system that expects its request at the start gets it then.
-  const spreadMs = readyMs > 0 ? spreadMsOf(testbed, seed) : 0;
+  const spreadMs = spreadMsOf(testbed);
   const { samples, reruns, offsetsMs } = runSeparately(
     { system, deployment, readyMs, options },
     count,
@@ -195,12 +194,17 @@ function timeSeparately(
   });
 }
 
-/** A session that begins with the run must not end before its request. */
-function spreadMsOf(testbed: Testbed, seed: Seed): number {
+/**
+ * How much the time of a run's only request varies. A system can expect it at the start, or within a session that begins
+ * with the run. A narrow spread would favour some phases, so there is a wide one or none.
+ */
+export function spreadMsOf(testbed: Testbed): number {
+  if (readyMsOf(testbed) === 0) return 0;
+  const [seed = 1] = testbed.seeds;
   const succeedsAfter = (ms: number): boolean =>
     responsesTo(testbed, seed, [readyMsOf(testbed) + ms])?.[0]?.isAborted === false;
-  const widestMs = 4 * testbed.detectionMs;
-  return [widestMs, testbed.detectionMs, 0].find(succeedsAfter) ?? widestMs;
+  const spreadMs = 4 * testbed.detectionMs;
+  return [spreadMs, 0].find(succeedsAfter) ?? spreadMs;
 }
 
 const ownFaultsOf = (testbed: Testbed): number =>
