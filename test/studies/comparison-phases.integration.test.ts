@@ -1,6 +1,7 @@
 /** Requests meet every phase of a periodic timer, so they wait half of its period. */
 import { expect, test } from 'vitest';
-import { constant } from '../../src/index.ts';
+import { createMachine, emit } from 'xstate';
+import { constant, defineProcess, defineSystem, mark, replicate } from '../../src/index.ts';
 import { numberOf, rowOf, said, west } from './comparisons.ts';
 import { type Options, store } from './key-store.ts';
 
@@ -84,7 +85,7 @@ test.each([
 test.each([
   [true, false, /not ranked.*tick50.*one phase/],
   [false, false, /^Lowest.*: tick50,/],
-  [true, true, /^Lowest.*: tick50,/],
+  [true, true, /not ranked.*one phase/],
 ])('if two systems declare once as %s and %s, the latency is %s', (first, second, text) => {
   const rowWith = (tickMs: number, once: boolean) =>
     rowOf(
@@ -94,4 +95,23 @@ test.each([
       { quick: false },
     );
   expect(said('Latency', rowWith(50, first), rowWith(75, second))).toMatch(text);
+});
+
+test('a fixed delay has no phase, so a system that declares once keeps its rank', () => {
+  const rowWith = (delayMs: number) => {
+    const machine = createMachine({
+      initial: 'idle',
+      states: {
+        idle: { on: { PUT: 'working' } },
+        working: { after: { [delayMs]: { target: 'idle', actions: emit(mark('returned')) } } },
+      },
+    });
+    const nodes = () =>
+      replicate('s', 3, () => defineProcess({ machine, operations: [{ type: 'PUT' }] }));
+    return rowOf(
+      `delay${delayMs}`,
+      defineSystem({ name: 'delay', nodes, benchmark: { once: true } }),
+    );
+  };
+  expect(said('Latency', rowWith(10), rowWith(100))).toMatch(/^Lowest.*: delay10,/);
 });

@@ -55,6 +55,13 @@ function unscaled(testbed: Testbed): Testbed {
   };
 }
 
+/** A timer that the request starts takes as long if the request comes a millisecond later. One that already runs does not. */
+function dependsOnPhase(testbed: Testbed): boolean {
+  const waitMsAt = (startUpMs: number): number =>
+    countWork({ ...testbed, startUpMs }, 1, testbed.seeds[0] ?? 1).timerWaitMs;
+  return Math.abs(waitMsAt(testbed.startUpMs + 1) - waitMsAt(testbed.startUpMs)) > 0.5;
+}
+
 function textsOf(
   { name, testbed, obstacle }: Requests,
   work: Work,
@@ -141,7 +148,8 @@ function textsOf(
       isOnce &&
       waitsForTimer &&
       spreadMsOf(testbed) === 0 &&
-      'gets its request at the same time in every run, so it meets only one phase of a periodic timer, if it has one.',
+      dependsOnPhase(testbed) &&
+      'gets its request at the same time in every run, and its latency depends on that time, as with a periodic timer.',
     retry:
       isClient &&
       !isOnce &&

@@ -56,8 +56,8 @@ export function whyLatencyIsUnranked(rows: readonly MeasuredRow[]): string | und
   const missing = rows.filter(({ figures }) => !hasValue(figures.p50Ms));
   if (rows.length - missing.length < 2) return `there is no figure for ${namesOf(missing)}`;
   const phased = rows.filter((row) => has(row, 'onePhase'));
-  if (phased.length > 0 && rows.some((row) => has(row, 'timerWait') && !phased.includes(row)))
-    return `only the requests of ${namesOf(phased)} always meet one phase of the timers`;
+  if (phased.length > 0)
+    return `the requests of ${namesOf(phased)} always meet one phase of the timers`;
   const gapsMs = rows.flatMap(({ faultGap }) => faultGap?.ms ?? []);
   const areTimed = rows.some(({ faultGap }) => faultGap?.areTimed);
   if (areTimed && Math.max(...gapsMs) > clearLead * Math.min(...gapsMs))
