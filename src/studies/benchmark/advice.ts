@@ -1,6 +1,5 @@
 /** Which system leads, and why. */
 import { formatMs } from '../protocols/protocol-cells.ts';
-import type { FigureName } from './benchmark.ts';
 import {
   type BenchmarkData,
   type BenchmarkRow,
@@ -17,6 +16,7 @@ import {
 } from './comparability.ts';
 import { grouped, namesOf } from './conditions.ts';
 import { hasValue } from './figure.ts';
+import type { FigureName } from './measurement.ts';
 import { clearLead } from './steady-state.ts';
 import type { Usage } from './usage.ts';
 

@@ -14,7 +14,6 @@ import { regionWarning } from '../protocols/deployment.ts';
 import type { TableCell } from '../protocols/protocol-cells.ts';
 import { cellText } from '../protocols/protocol-table.ts';
 import { adviceOf } from './advice.ts';
-import type { CellName } from './benchmark.ts';
 import { benchmarkCharts } from './benchmark-charts.ts';
 import {
   type BenchmarkData,
@@ -29,6 +28,7 @@ import {
 } from './columns.ts';
 import { inequalitiesOf, situationOf } from './conditions.ts';
 import { deferral } from './lone-work.ts';
+import type { CellName } from './measurement.ts';
 
 export type CellLinks = Readonly<Partial<Record<CellName | 'verdict', string>>>;
 

@@ -14,20 +14,21 @@ import { quantile } from '../../statistics/order-statistics.ts';
 import type { Deployment } from '../protocols/deployment.ts';
 import type { Values } from '../protocols/placement.ts';
 import { seedsOf } from '../run-until.ts';
-import { type Caveat, caveatsOf, clientTimersOf } from './caveats.ts';
+import { caveatsOf, clientTimersOf } from './caveats.ts';
 import { deploy, type Requests } from './deploy.ts';
 import { deployedParameters } from './deployed-parameters.ts';
 import { type Figure, hasValue, type Shown, violatedIn } from './figure.ts';
 import { isDefect, RunVerdicts } from './judge.ts';
-import { type LoadPoint, loadCurve } from './load-curve.ts';
+import { loadCurve } from './load-curve.ts';
 import { measureWork } from './lone-work.ts';
 import { measureOutages, noOutages, type Outages } from './measure-outages.ts';
 import { type Latency, measureRequests } from './measure-requests.ts';
+import type { CellName, FigureName, Measurement } from './measurement.ts';
 import { type Mix, ofType, weightOf, withMix } from './mix.ts';
 import type { Budget } from './sample-load.ts';
 import { survivedCrashes } from './survived-crashes.ts';
 import { regionOf, type Testbed } from './testbed.ts';
-import { measureUsage, noUsage, type Usage } from './usage.ts';
+import { measureUsage, noUsage } from './usage.ts';
 
 export interface BenchmarkSettings {
   readonly deployment: Deployment;
@@ -37,75 +38,6 @@ export interface BenchmarkSettings {
   readonly mix?: Mix | undefined;
   readonly seed: Seed;
   readonly quick: boolean;
-}
-
-export type FigureName =
-  | 'p50Ms'
-  | 'p99Ms'
-  | 'messages'
-  | 'fsyncs'
-  | 'abortRate'
-  | 'survivedCrashes'
-  | `${'crash' | 'partition'}${'Failover' | 'Outage' | 'Settled'}Ms`;
-
-/** A figure of the compared operation, or of the other operation or the load that precedes its name. */
-export type CellName = FigureName | `${string} ${FigureName}`;
-
-type ByRegion = readonly { readonly region: string; readonly p50Ms: Figure }[];
-
-export interface Measurement {
-  readonly operation: string;
-  /** The types of its requests, if they are made in turn. */
-  readonly cycle?: readonly string[];
-  /** Whether another operation costs as much, and the system names none. */
-  readonly isTied?: true;
-  readonly parameters: Values;
-  readonly sites: readonly { readonly nodes: readonly string[]; readonly region: string | null }[];
-  readonly caller: string;
-  readonly isOnce: boolean;
-  readonly requests: number;
-  readonly unanswered: number;
-  readonly figures: Readonly<Record<FigureName, Figure>>;
-  readonly isOverloaded: boolean;
-  /** How the measured requests differ from those that were asked for. */
-  readonly mismatch?: string;
-  /** With added faults and no load: the least gap between requests, and whether a fault begins or ends among them. */
-  readonly faultGap?: { readonly ms: number; readonly areTimed: boolean };
-  /** Empty unless the deployment has several regions. */
-  readonly byRegion: ByRegion;
-  /** The operations of `--workload`. */
-  readonly mix: readonly {
-    readonly operation: string;
-    readonly percent: number;
-    /** Its weight in the workload, if that has a `mix`. */
-    readonly weight?: number;
-    readonly p50Ms: Figure;
-    readonly p99Ms: Figure;
-    readonly byRegion: ByRegion;
-  }[];
-  /** At the requested load. */
-  readonly underLoad?: Usage;
-  /** Whether any timer, and whether one of a client, has fired in the runs with a crash. */
-  readonly crashTimers: { readonly any: boolean; readonly client: boolean };
-  /** The names of the properties that the system claims. */
-  readonly claims: readonly string[];
-  readonly clientTimersMs: readonly (number | null)[];
-  /** A property whose check has exhausted its budget in some run. */
-  readonly undecided?: string;
-  readonly caveats: readonly Caveat[];
-  /** A property that a run of a figure violates. It is not certain if a repeated request may be the cause. */
-  readonly violation?: {
-    readonly property: string;
-    readonly figure: CellName;
-    readonly isCertain: boolean;
-  };
-  readonly distribution: readonly { readonly percent: number; readonly ms: number }[];
-  readonly load: readonly LoadPoint[];
-  readonly waits: Readonly<Record<'crash' | 'partition', Outages['waits']>>;
-  readonly otherOperations: readonly ({
-    readonly operation: string;
-    readonly byRegion: ByRegion;
-  } & Record<'p50Ms' | 'messages' | 'fsyncs', Figure>)[];
 }
 
 export interface BenchmarkResult {

@@ -2,8 +2,8 @@
 import type { Verdict } from '../../model/system/property.ts';
 import type { Deployment } from '../protocols/deployment.ts';
 import { quantileCell, type TableCell } from '../protocols/protocol-cells.ts';
-import type { FigureName, Measurement } from './benchmark.ts';
 import { type Figure, hasValue } from './figure.ts';
+import type { FigureName, Measurement } from './measurement.ts';
 
 /** What is known of a system before it is verified. */
 export type FigureRow = {

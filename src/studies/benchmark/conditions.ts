@@ -1,9 +1,9 @@
 /** The conditions of a comparison in words, and what is not equal between the systems. */
 import { nodeOfAddress } from '../../model/machine/effects.ts';
 import { describeDeployment } from '../protocols/deployment.ts';
-import type { Measurement } from './benchmark.ts';
 import type { Caveat } from './caveats.ts';
 import { type BenchmarkData, type FigureRow, isMeasured } from './columns.ts';
+import type { Measurement } from './measurement.ts';
 
 export function situationOf({
   deployment,

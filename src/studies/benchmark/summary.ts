@@ -1,8 +1,8 @@
 /** The short table of a comparison, with a column for each system. The terminal and the Markdown begin with it. */
 import { noteOf, type TableCell } from '../protocols/protocol-cells.ts';
-import type { FigureName, Measurement } from './benchmark.ts';
 import { type FigureRow, figureCell, isMeasured } from './columns.ts';
 import { type Figure, hasValue } from './figure.ts';
+import type { FigureName, Measurement } from './measurement.ts';
 
 /** Each line is a label, and a cell for each system. A line that no system has is left out. */
 export function summaryOf(rows: readonly FigureRow[]): readonly (readonly string[])[] {
