@@ -62,7 +62,8 @@ test.each<[WriteBehind, number, boolean]>([
     2 * flushes,
     3 * flushes,
   ]);
-  expect(row.figures.messages.note !== undefined).toBe(options.beats === true && !isOnce);
+  const beatsWhenIdle = options.beats === true && !(options.isLazy && isOnce);
+  expect(row.figures.messages.note !== undefined).toBe(beatsWhenIdle);
 });
 
 test("a read is not ranked against another system's write", () => {

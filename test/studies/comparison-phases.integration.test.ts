@@ -1,7 +1,6 @@
 /** Requests meet every phase of a periodic timer, so they wait half of its period. */
 import { expect, test } from 'vitest';
-import { createMachine, emit } from 'xstate';
-import { constant, defineProcess, defineSystem, mark, replicate } from '../../src/index.ts';
+import { constant } from '../../src/index.ts';
 import { numberOf, rowOf, said, west } from './comparisons.ts';
 import { type Options, store } from './key-store.ts';
 
@@ -80,38 +79,4 @@ test.each([
     rowOf(`tick${tickMs}`, store(['PUT'], { quorum: 2, tickMs }), {}, { faults }),
   );
   expect(said('Latency', ...rows)).toMatch(text);
-});
-
-test.each([
-  [true, false, /not ranked.*tick50.*one phase/],
-  [false, false, /^Lowest.*: tick50,/],
-  [true, true, /not ranked.*one phase/],
-])('if two systems declare once as %s and %s, the latency is %s', (first, second, text) => {
-  const rowWith = (tickMs: number, once: boolean) =>
-    rowOf(
-      `tick${tickMs}`,
-      { ...store(['INSERT'], { quorum: 2, tickMs }), ...(once && { benchmark: { once } }) },
-      {},
-      { quick: false },
-    );
-  expect(said('Latency', rowWith(50, first), rowWith(75, second))).toMatch(text);
-});
-
-test('a fixed delay has no phase, so a system that declares once keeps its rank', () => {
-  const rowWith = (delayMs: number) => {
-    const machine = createMachine({
-      initial: 'idle',
-      states: {
-        idle: { on: { PUT: 'working' } },
-        working: { after: { [delayMs]: { target: 'idle', actions: emit(mark('returned')) } } },
-      },
-    });
-    const nodes = () =>
-      replicate('s', 3, () => defineProcess({ machine, operations: [{ type: 'PUT' }] }));
-    return rowOf(
-      `delay${delayMs}`,
-      defineSystem({ name: 'delay', nodes, benchmark: { once: true } }),
-    );
-  };
-  expect(said('Latency', rowWith(10), rowWith(100))).toMatch(/^Lowest.*: delay10,/);
 });

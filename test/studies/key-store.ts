@@ -27,6 +27,10 @@ export interface Options {
   readonly leaseMs?: number;
   /** The period with which a copy flushes and acknowledges its writes. */
   readonly tickMs?: number;
+  /** The number of ticks from one flush to the next. */
+  readonly ticks?: number;
+  /** Whether a copy begins with a forced write. */
+  readonly formats?: boolean;
   /** The period of an fsync that belongs to no request. */
   readonly checkpointMs?: number;
   /** The time from the start after which a copy refuses everything. */
@@ -42,14 +46,17 @@ type Message = { type: string; key?: string; from?: string; serial?: number; cal
 /** An INSERT fails if the key exists. */
 function copyOf(
   isDurable: boolean,
-  { isStrict = false, leaseMs, tickMs, checkpointMs, sessionMs }: Options,
+  { isStrict = false, leaseMs, tickMs, ticks = 1, checkpointMs, sessionMs, formats }: Options,
 ) {
   const periodMs = tickMs ?? checkpointMs;
   const save = tickMs
     ? (['apply', 'hold'] as const)
     : ([...(isDurable ? (['save'] as const) : []), 'apply', 'accept'] as const);
   return setup({
-    types: { context: {} as { keys: string[]; batch: Message[] }, events: {} as Message },
+    types: {
+      context: {} as { keys: string[]; batch: Message[]; tick: number },
+      events: {} as Message,
+    },
     guards: {
       isRefused: ({ context, event: { type, key = '' } }) =>
         context.keys.includes(key)
@@ -62,7 +69,9 @@ function copyOf(
       refuse: emit(({ event }) => send(event.from ?? '', { type: 'NO', serial: event.serial })),
       save: emit(write('x', 'forced')),
       hold: assign(({ context, event }) => ({ batch: [...context.batch, event] })),
-      flush: enqueueActions(({ context: { batch }, enqueue }) => {
+      flush: enqueueActions(({ context: { batch, tick }, enqueue }) => {
+        enqueue.assign({ tick: (tick + 1) % ticks });
+        if (tick + 1 < ticks) return;
         if (batch.length > 0) enqueue.emit(write('x', 'forced'));
         for (const { from = '', serial } of batch) enqueue.emit(send(from, { type: 'OK', serial }));
         enqueue.assign({ batch: [] });
@@ -72,7 +81,7 @@ function copyOf(
       })),
     },
   }).createMachine({
-    context: { keys: [], batch: [] },
+    context: { keys: [], batch: [], tick: 0 },
     on: {
       '*': [
         { guard: 'isRefused', actions: 'refuse' },
@@ -80,7 +89,10 @@ function copyOf(
         { actions: save, ...(leaseMs && { target: '.written' }) },
       ],
     },
-    after: sessionMs ? { [sessionMs]: '.expired' } : {},
+    after: {
+      ...(sessionMs && { [sessionMs]: '.expired' }),
+      ...(formats && { 0: { actions: 'save' } }),
+    },
     initial: 'empty',
     states: {
       expired: { on: { '*': { actions: 'refuse' } } },

@@ -25,7 +25,11 @@ export interface Benchmark<TParameters = Readonly<Record<string, unknown>>> {
   readonly faultDomains?: (parameters: TParameters) => readonly (readonly NodeId[])[];
   /** The request with this number, which is unique in a run. Default: the costliest declared one is repeated. */
   readonly operation?: (nth: number) => Operation;
-  /** Whether a run has one request, at its start, as in a model of one transaction. Default: a trial run decides. */
+  /**
+   * Whether a run has one request, as in a model of one transaction. Default: a trial run decides.
+   *
+   * The request comes at the start. If the system has a periodic timer and takes a later request alike, the time varies.
+   */
   readonly once?: boolean;
 }
 

@@ -10,8 +10,8 @@ import { variantParameters } from './deployed-parameters.ts';
 import { hasValue } from './figure.ts';
 import { deferral } from './lone-work.ts';
 import type { Latency } from './measure-requests.ts';
+import { lateRequestsOf, meetsOnePhase } from './single-request.ts';
 import { isLocal, type Testbed } from './testbed.ts';
-import { spreadMsOf } from './time-requests.ts';
 
 export interface Caveat {
   readonly kind: keyof ReturnType<typeof textsOf>;
@@ -53,13 +53,6 @@ function unscaled(testbed: Testbed): Testbed {
     detectionMs: clockRate * detectionMs,
     startUpMs: clockRate * startUpMs,
   };
-}
-
-/** A timer that the request starts takes as long if the request comes a millisecond later. One that already runs does not. */
-function dependsOnPhase(testbed: Testbed): boolean {
-  const waitMsAt = (startUpMs: number): number =>
-    countWork({ ...testbed, startUpMs }, 1, testbed.seeds[0] ?? 1).timerWaitMs;
-  return Math.abs(waitMsAt(testbed.startUpMs + 1) - waitMsAt(testbed.startUpMs)) > 0.5;
 }
 
 function textsOf(
@@ -145,11 +138,12 @@ function textsOf(
       waitsForTimer &&
       `waits about ${formatMs(waitMs)} for timers or processing in ${isOnce ? 'a sampled request' : 'each of several requests in a row'}.`,
     onePhase:
-      isOnce &&
-      waitsForTimer &&
-      spreadMsOf(testbed) === 0 &&
-      dependsOnPhase(testbed) &&
+      meetsOnePhase(testbed) &&
       'gets its request at the same time in every run, and its latency depends on that time, as with a periodic timer.',
+    startUp:
+      testbed.startUpMs === 0 &&
+      lateRequestsOf(testbed) === 'different' &&
+      'gets its request at the start of a run, as benchmark.once declares. A later one has another latency.',
     retry:
       isClient &&
       !isOnce &&

@@ -42,8 +42,20 @@ export const mixNamesOf = ({ mix }: MeasuredRow) => mix.map(({ operation }) => o
 
 const differentOperations = 'the systems are measured on different operations; choose one with';
 
+/** Why the time of a run's only request may explain a lead. */
+function whyTimesDiffer(rows: readonly MeasuredRow[]): string | undefined {
+  const phased = rows.filter((row) => has(row, 'onePhase'));
+  if (phased.length > 0)
+    return `the requests of ${namesOf(phased)} always meet one phase of the timers`;
+  const early = rows.filter((row) => has(row, 'startUp'));
+  const late = rows.filter(({ isAtStart }) => !isAtStart);
+  if (early.length > 0 && late.length > 0)
+    return `the requests of ${namesOf(early)} come at the start of a run, as benchmark.once declares, and those of ${namesOf(late)} later`;
+  return undefined;
+}
+
 export const whyOutageIsUnranked = (rows: readonly MeasuredRow[]): string | undefined =>
-  differInOperation(rows) ? `${differentOperations} benchmark.operation` : undefined;
+  differInOperation(rows) ? `${differentOperations} benchmark.operation` : whyTimesDiffer(rows);
 
 export function whyLatencyIsUnranked(rows: readonly MeasuredRow[]): string | undefined {
   const withheld = rows.find(({ mismatch }) => mismatch !== undefined);
@@ -55,9 +67,8 @@ export function whyLatencyIsUnranked(rows: readonly MeasuredRow[]): string | und
     return `${differentOperations} --workload or benchmark.operation`;
   const missing = rows.filter(({ figures }) => !hasValue(figures.p50Ms));
   if (rows.length - missing.length < 2) return `there is no figure for ${namesOf(missing)}`;
-  const phased = rows.filter((row) => has(row, 'onePhase'));
-  if (phased.length > 0)
-    return `the requests of ${namesOf(phased)} always meet one phase of the timers`;
+  const mistimed = whyTimesDiffer(rows);
+  if (mistimed) return mistimed;
   const gapsMs = rows.flatMap(({ faultGap }) => faultGap?.ms ?? []);
   const areTimed = rows.some(({ faultGap }) => faultGap?.areTimed);
   if (areTimed && Math.max(...gapsMs) > clearLead * Math.min(...gapsMs))

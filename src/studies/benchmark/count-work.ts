@@ -110,11 +110,18 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
       (event) => event.atMs <= promptEndMs || !(isNew(event) && endless.has(streamOf(event))),
     );
   };
+  /** An idle run can also time out long after a late request. If the busy run comes to rest, only work in both cancels. */
+  const unrelated = (name: Cost): readonly Event[] | undefined => {
+    if (!testbed.isOnce || !rests) return idle?.[name];
+    const keyOf = (event: Event): string => `${linkOf(event)} ${event.atMs}`;
+    const shared = new Set(busy[name].map(keyOf));
+    return idle?.[name].filter((event) => event.atMs <= promptEndMs || shared.has(keyOf(event)));
+  };
   const costsUntil = (untilMs: number): Record<Cost, number> => {
     const fromMs = isAtStart ? promptEndMs : -1;
     const of = (name: Cost): number =>
       (within(busy[name], -1, fromMs).length +
-        excessOf(within(caused(name), fromMs, untilMs), within(idle?.[name], fromMs, untilMs))) /
+        excessOf(within(caused(name), fromMs, untilMs), within(unrelated(name), fromMs, untilMs))) /
       requests;
     return { messages: of('messages'), fsyncs: of('fsyncs'), serverFsyncs: of('serverFsyncs') };
   };
@@ -127,7 +134,7 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
     /** The fsyncs after the last response. */
     lateFsyncs: excessOf(
       within(caused('fsyncs'), lastMs, endMs),
-      within(idle?.fsyncs, lastMs, endMs),
+      within(unrelated('fsyncs'), lastMs, endMs),
     ),
     idlePerSecond: isAtStart
       ? 0

@@ -13,6 +13,7 @@ import { slowRoundMs } from '../protocols/deployment.ts';
 import { declaredTimeoutMs, placementOf, type Values } from '../protocols/placement.ts';
 import { countWork, type Work } from './count-work.ts';
 import { firstWork, quietGapMs } from './lone-work.ts';
+import { hasPeriodicTimer, lateRequestsOf, lateWindow, withSpread } from './single-request.ts';
 import { isLocal, leaderWith, readyMsOf, responsesTo, roundAt, type Testbed } from './testbed.ts';
 
 /** A kind of request, and the testbed that makes it. */
@@ -55,17 +56,24 @@ export function deploy(
   };
   const asking = withType(placed, types[0] as string);
   const detectionMs = ownTimeoutMs === undefined ? timeScaleMs(asking) : deployment.timeoutMs;
-  const base = withLeaderFirst({ ...asking, detectionMs, startUpMs: once ? 0 : 3 * detectionMs });
-  const tried = types.map((type, index) => {
-    const testbed = withType(base, type);
-    if (index > 0 || operation === undefined) return tryOut(type, testbed);
-    return tryOut(type, {
-      ...testbed,
-      operation: (_caller, nth) => operation(nth),
-      repeated: undefined,
-      areRequestsDistinct: true,
-    });
+  const kindOf = (testbed: Testbed, index: number): Testbed => ({
+    ...withType(testbed, types[index] as string),
+    ...(index === 0 &&
+      operation && {
+        operation: (_caller, nth) => operation(nth),
+        repeated: undefined,
+        areRequestsDistinct: true,
+      }),
   });
+  const atStart = { ...asking, detectionMs };
+  // The start is one phase of a periodic timer. Later requests stand for all phases, unless the start is special.
+  const isLate =
+    !once ||
+    (hasPeriodicTimer(atStart) &&
+      types.every((_, index) => lateRequestsOf(kindOf(atStart, index)) === 'like the first'));
+  const startUpMs = isLate ? lateWindow.from * detectionMs : 0;
+  const base = withLeaderFirst({ ...atStart, startUpMs });
+  const tried = types.map((type, index) => tryOut(type, kindOf(base, index)));
   // A write does more than a read, whichever is declared first.
   if (operation === undefined)
     tried.sort((a, b) => b.weight - a.weight || b.successShare - a.successShare);
@@ -164,9 +172,10 @@ function tryOut(name: string, given: Testbed): Tried {
     );
   const weight = first.isAnswered ? Math.max(0, 1000 * first.serverFsyncs + first.messages) : -1;
   const tried = { name, weight, successShare: first.successShare };
-  if (testbed.isOnce || testbed.system.benchmark?.once === false) return { ...tried, testbed };
+  if (testbed.isOnce) return { ...tried, testbed: withSpread(single) };
+  if (testbed.system.benchmark?.once === false) return { ...tried, testbed };
   const obstacle = obstacleOf(first, testbed, seed);
-  return { ...tried, ...(obstacle ? { obstacle, testbed: single } : { testbed }) };
+  return { ...tried, ...(obstacle ? { obstacle, testbed: withSpread(single) } : { testbed }) };
 }
 
 /** A server that takes a repeated request for a duplicate responds from its memory, which is no figure of the protocol. */
@@ -225,10 +234,11 @@ function withLeaderFirst(testbed: Testbed): Testbed {
 
 /** A caller that leads, or that runs the only transaction, is a coordinator. It fails with the first site. */
 function withCallerPlaced(testbed: Testbed): Testbed {
-  const { sites, clients, callers, leader, isOnce, startUpMs } = testbed;
+  const { system, sites, clients, callers, leader, isOnce, startUpMs } = testbed;
+  const isTransaction = system.benchmark?.once === true || startUpMs === 0;
   const node = nodeOfAddress(callers[0] ?? '');
   const isCoordinator =
-    leader === undefined ? isOnce && (startUpMs === 0 || clients.length === 1) : leader === node;
+    leader === undefined ? isOnce && (isTransaction || clients.length === 1) : leader === node;
   if (!isCoordinator || !clients.includes(node)) return testbed;
   return {
     ...testbed,

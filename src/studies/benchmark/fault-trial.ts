@@ -52,8 +52,8 @@ export interface Moment {
 
 /** Spreads the faults of the seeds evenly over a round, and the requests over the phases of periodic timers. */
 export function momentOf(testbed: Testbed, seed: Seed, index: number): Moment | undefined {
-  const phase = testbed.isOnce ? 0 : (index * Math.SQRT2) % 1;
-  const requestMs = readyMsOf(testbed) + Math.round(phase * testbed.detectionMs);
+  const spreadMs = testbed.isOnce ? (testbed.spreadMs ?? 0) : testbed.detectionMs;
+  const requestMs = readyMsOf(testbed) + Math.round(((index * Math.SQRT2) % 1) * spreadMs);
   const arrivalsMs = roundAt(testbed, testbed.callers[0] ?? '', requestMs);
   const responses = responsesTo(testbed, seed, arrivalsMs);
   if (responses === undefined) return undefined;

@@ -30,6 +30,8 @@ export interface Measurement {
   readonly sites: readonly { readonly nodes: readonly string[]; readonly region: string | null }[];
   readonly caller: string;
   readonly isOnce: boolean;
+  /** Whether the only request of a run comes at its start. */
+  readonly isAtStart?: true;
   readonly requests: number;
   readonly unanswered: number;
   readonly figures: Readonly<Record<FigureName, Figure>>;

@@ -61,6 +61,8 @@ export interface Testbed extends Placement {
   readonly spacingMs?: number;
   /** The time that the system gets to start, and to elect a leader. */
   readonly startUpMs: number;
+  /** The only request of a run comes up to this much later, so that the runs meet every phase of a timer. */
+  readonly spreadMs?: number;
   /** The node that leads after the warm-up, with each of the `seeds`. */
   readonly leader?: NodeId;
   readonly seeds: readonly Seed[];

@@ -27,7 +27,6 @@ import {
   patienceMsOf,
   readyMsOf,
   regionOf,
-  responsesTo,
   type Testbed,
   traced,
 } from './testbed.ts';
@@ -160,11 +159,10 @@ function timeSeparately(
   seed: Seed,
   faults: AddedFaults,
 ): readonly TimedRequest[] {
-  const { system, deployment } = testbed;
+  const { system, deployment, spreadMs = 0 } = testbed;
   const readyMs = readyMsOf(testbed);
   const options = (runSeed: Seed, [startUpMs = 0]: readonly number[]) =>
     optionsWith({ ...testbed, startUpMs }, runSeed, [startUpMs], faults);
-  const spreadMs = spreadMsOf(testbed);
   const { samples, reruns, offsetsMs } = runSeparately(
     { system, deployment, readyMs, options },
     count,
@@ -192,19 +190,6 @@ function timeSeparately(
       rerun,
     };
   });
-}
-
-/**
- * How much the time of a run's only request varies. A system can expect it at the start, or within a session that begins
- * with the run. A narrow spread would favour some phases, so there is a wide one or none.
- */
-export function spreadMsOf(testbed: Testbed): number {
-  if (readyMsOf(testbed) === 0) return 0;
-  const [seed = 1] = testbed.seeds;
-  const succeedsAfter = (ms: number): boolean =>
-    responsesTo(testbed, seed, [readyMsOf(testbed) + ms])?.[0]?.isAborted === false;
-  const spreadMs = 4 * testbed.detectionMs;
-  return [spreadMs, 0].find(succeedsAfter) ?? spreadMs;
 }
 
 const ownFaultsOf = (testbed: Testbed): number =>
