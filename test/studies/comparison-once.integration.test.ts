@@ -10,6 +10,8 @@ import {
   send,
   write,
 } from '../../src/index.ts';
+import { inequalitiesOf } from '../../src/studies/benchmark/conditions.ts';
+import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
 import { numberOf, rowOf, said, west } from './comparisons.ts';
 import { type Options, store } from './key-store.ts';
 
@@ -67,7 +69,8 @@ test('a system that refuses a late request is marked as measured at one phase, a
   const rows = [50, 140].map((tickMs) =>
     rowOf(`tick${tickMs}`, declared(inserting({ tickMs, sessionMs: 500 }, 1000))),
   );
-  expect(rows[0]?.figures.p50Ms.note).toMatch(/one phase/);
+  const data = { deployment: deploymentFrom({}), faults: null, rows: rows.slice(0, 1) };
+  expect(inequalitiesOf(data, true).join()).toMatch(/its latency depends on that time/);
   expect(said('Latency', ...rows)).toMatch(/not ranked.*one phase/);
   expect(said('Outage', ...rows)).toMatch(/not ranked.*one phase/);
 });
@@ -98,20 +101,23 @@ test('a fixed delay has no phase, so a system that declares once keeps its rank'
 });
 
 test.each([
-  [false, 0],
-  [true, 0],
-  [false, 1],
-  [true, 1],
+  [false, 0, false],
+  [true, 0, false],
+  [false, 1, false],
+  [true, 1, false],
+  [false, 1, true],
+  [true, 1, true],
 ])(
-  'the abort of a transaction that never begins cancels no deferred fsync (once: %s, unrelated fsyncs: %d)',
-  (once, unrelated) => {
+  'the abort of a transaction that never begins cancels no deferred fsync (once: %s, unrelated fsyncs: %d, heartbeats: %s)',
+  (once, unrelated, beats) => {
+    const actions = beats ? emit(send('c', { type: 'BEAT' })) : [];
     const save = emit(write('x', 'forced'));
     const participant = createMachine({
       type: 'parallel',
       states: {
         clock: {
           initial: 'ticking',
-          states: { ticking: { after: { 500: { target: 'ticking', reenter: true } } } },
+          states: { ticking: { after: { 500: { target: 'ticking', reenter: true, actions } } } },
         },
         cleaning: { after: unrelated ? { 20000: { actions: save } } : {} },
         transaction: {

@@ -140,17 +140,9 @@ function measure(
   const [crash, partition] = [outages('crash'), outages('partition')];
   const costRun = work.run();
   const idle = Number(work.idlePerSecond.toPrecision(2));
-  const caveats = caveatsOf(main, work, latency, [...fired, ...firedInCrash]);
-  const isPhased = caveats.some(({ kind }) => kind === 'onePhase');
-  const percentile = (level: number): Shown => {
-    const figure = latency.shownPercentile(level);
-    return isPhased && hasValue(figure)
-      ? { note: 'at one phase of its timers', ...figure }
-      : figure;
-  };
   const shown: Record<FigureName, Shown> = {
-    p50Ms: percentile(0.5),
-    p99Ms: percentile(0.99),
+    p50Ms: latency.shownPercentile(0.5),
+    p99Ms: latency.shownPercentile(0.99),
     messages: {
       ...messages,
       run: costRun,
@@ -259,7 +251,7 @@ function measure(
       .map(({ name }) => name),
     clientTimersMs: clientTimersOf(testbed).map(({ ms }) => ms),
     ...(undecided && { undecided }),
-    caveats,
+    caveats: caveatsOf(main, work, latency, [crash, partition], [...fired, ...firedInCrash]),
     ...(violation && { violation }),
     distribution: hasValue(figures.p50Ms) ? distributionOf(latency.sortedMs) : [],
     load,

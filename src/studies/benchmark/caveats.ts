@@ -9,8 +9,9 @@ import { callersOf, hasWorkDelays, type Requests } from './deploy.ts';
 import { variantParameters } from './deployed-parameters.ts';
 import { hasValue } from './figure.ts';
 import { deferral } from './lone-work.ts';
+import type { Outages } from './measure-outages.ts';
 import type { Latency } from './measure-requests.ts';
-import { lateRequestsOf, meetsOnePhase } from './single-request.ts';
+import { isStartSpecial, meetsOnePhase } from './single-request.ts';
 import { isLocal, type Testbed } from './testbed.ts';
 
 export interface Caveat {
@@ -24,9 +25,10 @@ export function caveatsOf(
   requests: Requests,
   work: Work,
   latency: Latency,
+  outages: readonly Outages[],
   fired: readonly string[],
 ): readonly Caveat[] {
-  return Object.entries(textsOf(requests, work, latency, fired)).flatMap(([kind, text]) =>
+  return Object.entries(textsOf(requests, work, latency, outages, fired)).flatMap(([kind, text]) =>
     text ? [{ kind: kind as Caveat['kind'], text }] : [],
   );
 }
@@ -59,6 +61,7 @@ function textsOf(
   { name, testbed, obstacle }: Requests,
   work: Work,
   latency: Latency,
+  outages: readonly Outages[],
   fired: readonly string[],
 ) {
   const { system, instance, deployment, sites, positions, clients, isOnce, clientMs } = testbed;
@@ -140,10 +143,13 @@ function textsOf(
     onePhase:
       meetsOnePhase(testbed) &&
       'gets its request at the same time in every run, and its latency depends on that time, as with a periodic timer.',
+    settlesAtOnePhase:
+      outages.some(({ isOnePhase }) => isOnePhase) &&
+      'gets its request at the same time in every run, and its time to settle may come from one phase of a periodic timer.',
     startUp:
       testbed.startUpMs === 0 &&
-      lateRequestsOf(testbed) === 'different' &&
-      'gets its request at the start of a run, as benchmark.once declares. A later one has another latency.',
+      isStartSpecial(testbed) &&
+      'gets its request at the start of a run, which meets its start-up. A later request has another latency.',
     retry:
       isClient &&
       !isOnce &&

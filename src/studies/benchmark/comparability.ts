@@ -43,19 +43,24 @@ export const mixNamesOf = ({ mix }: MeasuredRow) => mix.map(({ operation }) => o
 const differentOperations = 'the systems are measured on different operations; choose one with';
 
 /** Why the time of a run's only request may explain a lead. */
-function whyTimesDiffer(rows: readonly MeasuredRow[]): string | undefined {
-  const phased = rows.filter((row) => has(row, 'onePhase'));
+function whyTimesDiffer(
+  rows: readonly MeasuredRow[],
+  kind: 'onePhase' | 'settlesAtOnePhase',
+): string | undefined {
+  const phased = rows.filter((row) => has(row, kind));
   if (phased.length > 0)
     return `the requests of ${namesOf(phased)} always meet one phase of the timers`;
   const early = rows.filter((row) => has(row, 'startUp'));
   const late = rows.filter(({ isAtStart }) => !isAtStart);
   if (early.length > 0 && late.length > 0)
-    return `the requests of ${namesOf(early)} come at the start of a run, as benchmark.once declares, and those of ${namesOf(late)} later`;
+    return `the requests of ${namesOf(early)} meet the start-up, and those of ${namesOf(late)} come after it`;
   return undefined;
 }
 
 export const whyOutageIsUnranked = (rows: readonly MeasuredRow[]): string | undefined =>
-  differInOperation(rows) ? `${differentOperations} benchmark.operation` : whyTimesDiffer(rows);
+  differInOperation(rows)
+    ? `${differentOperations} benchmark.operation`
+    : whyTimesDiffer(rows, 'settlesAtOnePhase');
 
 export function whyLatencyIsUnranked(rows: readonly MeasuredRow[]): string | undefined {
   const withheld = rows.find(({ mismatch }) => mismatch !== undefined);
@@ -67,7 +72,7 @@ export function whyLatencyIsUnranked(rows: readonly MeasuredRow[]): string | und
     return `${differentOperations} --workload or benchmark.operation`;
   const missing = rows.filter(({ figures }) => !hasValue(figures.p50Ms));
   if (rows.length - missing.length < 2) return `there is no figure for ${namesOf(missing)}`;
-  const mistimed = whyTimesDiffer(rows);
+  const mistimed = whyTimesDiffer(rows, 'onePhase');
   if (mistimed) return mistimed;
   const gapsMs = rows.flatMap(({ faultGap }) => faultGap?.ms ?? []);
   const areTimed = rows.some(({ faultGap }) => faultGap?.areTimed);

@@ -34,8 +34,15 @@ const mixText = ({ mix }: Measurement): string =>
 export const namesOf = (rows: readonly FigureRow[]): string =>
   new Intl.ListFormat('en-GB').format(rows.map(({ system }) => system));
 
-/** The caveats which say that a setting of the user has not had its effect. */
-const unmetSettings: readonly Caveat['kind'][] = ['resized', 'inertFaults', 'reliable'];
+/** The caveats which say that a setting of the user has not had its effect, or that a figure holds for one time only. */
+const unmetSettings: readonly Caveat['kind'][] = [
+  'resized',
+  'inertFaults',
+  'reliable',
+  'onePhase',
+  'settlesAtOnePhase',
+  'startUp',
+];
 
 /** `isBrief` keeps only the differences from what was asked for. */
 export function inequalitiesOf(

@@ -95,8 +95,6 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
   const lastMs = responses[requests - 1]?.endMs ?? Infinity;
   const promptEndMs = lastMs + promptMs;
   const lasting = (events?: readonly Event[]) => within(events, (lastMs + 2 * endMs) / 3, endMs);
-  // A system that expects its request at the start times out without it. So its idle run stands only for the
-  // heartbeats after the response, and only if they do not end.
   const isAtStart = readyMs === 0;
   const rests = lasting([...busy.messages, ...busy.fsyncs]).length === 0;
   const idle = isAtStart && rests ? undefined : count(0, endMs);
@@ -110,19 +108,24 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
       (event) => event.atMs <= promptEndMs || !(isNew(event) && endless.has(streamOf(event))),
     );
   };
-  /** An idle run can also time out long after a late request. If the busy run comes to rest, only work in both cancels. */
+  /**
+   * A system that expects a single request can time out without it. So its idle run stands only for heartbeats, for the
+   * wait of a late request, and for what the busy run does at the same time after the response.
+   */
   const unrelated = (name: Cost): readonly Event[] | undefined => {
-    if (!testbed.isOnce || !rests) return idle?.[name];
+    if (!testbed.isOnce) return idle?.[name];
     const keyOf = (event: Event): string => `${linkOf(event)} ${event.atMs}`;
     const shared = new Set(busy[name].map(keyOf));
-    return idle?.[name].filter((event) => event.atMs <= promptEndMs || shared.has(keyOf(event)));
+    const heartbeats = new Set(lasting(busy[name]).map(streamOf));
+    return idle?.[name].filter(
+      (event) =>
+        heartbeats.has(streamOf(event)) ||
+        (event.atMs <= promptEndMs ? !isAtStart : shared.has(keyOf(event))),
+    );
   };
   const costsUntil = (untilMs: number): Record<Cost, number> => {
-    const fromMs = isAtStart ? promptEndMs : -1;
     const of = (name: Cost): number =>
-      (within(busy[name], -1, fromMs).length +
-        excessOf(within(caused(name), fromMs, untilMs), within(unrelated(name), fromMs, untilMs))) /
-      requests;
+      excessOf(within(caused(name), -1, untilMs), within(unrelated(name), -1, untilMs)) / requests;
     return { messages: of('messages'), fsyncs: of('fsyncs'), serverFsyncs: of('serverFsyncs') };
   };
   return {

@@ -13,8 +13,17 @@ import { slowRoundMs } from '../protocols/deployment.ts';
 import { declaredTimeoutMs, placementOf, type Values } from '../protocols/placement.ts';
 import { countWork, type Work } from './count-work.ts';
 import { firstWork, quietGapMs } from './lone-work.ts';
-import { hasPeriodicTimer, lateRequestsOf, lateWindow, withSpread } from './single-request.ts';
-import { isLocal, leaderWith, readyMsOf, responsesTo, roundAt, type Testbed } from './testbed.ts';
+import { withPeriod } from './running-timers.ts';
+import { takesLateRequest, withRequestTime } from './single-request.ts';
+import {
+  isLocal,
+  lateWindow,
+  leaderWith,
+  readyMsOf,
+  responsesTo,
+  roundAt,
+  type Testbed,
+} from './testbed.ts';
 
 /** A kind of request, and the testbed that makes it. */
 export interface Requests {
@@ -66,11 +75,7 @@ export function deploy(
       }),
   });
   const atStart = { ...asking, detectionMs };
-  // The start is one phase of a periodic timer. Later requests stand for all phases, unless the start is special.
-  const isLate =
-    !once ||
-    (hasPeriodicTimer(atStart) &&
-      types.every((_, index) => lateRequestsOf(kindOf(atStart, index)) === 'like the first'));
+  const isLate = !once || types.every((_, index) => takesLateRequest(kindOf(atStart, index)));
   const startUpMs = isLate ? lateWindow.from * detectionMs : 0;
   const base = withLeaderFirst({ ...atStart, startUpMs });
   const tried = types.map((type, index) => tryOut(type, kindOf(base, index)));
@@ -87,14 +92,15 @@ export function deploy(
     const names = [...new Set(cycle)];
     const inTurn = repeating({ ...base, callers, cycle }, () => true);
     const whole = names.length > 1 && tryOut(`${names.join(', ')} in turn`, withQueueing(inTurn));
-    if (whole && whole.obstacle === undefined) return [whole];
+    if (whole && whole.obstacle === undefined)
+      return [{ ...whole, testbed: withPeriod(whole.testbed) }];
   }
   if (main.weight < 0)
     throw unmeasurable(
       `${main.name} gets no response without faults; its process must emit mark('returned')`,
     );
   const isTied = operation === undefined && others.some(({ weight }) => weight === main.weight);
-  return [{ ...main, isTied, testbed: withCallerPlaced(main.testbed) }, ...others];
+  return [{ ...main, isTied, testbed: withPeriod(withCallerPlaced(main.testbed)) }, ...others];
 }
 
 type Tried = Requests & Record<'weight' | 'successShare', number>;
@@ -172,10 +178,10 @@ function tryOut(name: string, given: Testbed): Tried {
     );
   const weight = first.isAnswered ? Math.max(0, 1000 * first.serverFsyncs + first.messages) : -1;
   const tried = { name, weight, successShare: first.successShare };
-  if (testbed.isOnce) return { ...tried, testbed: withSpread(single) };
+  if (testbed.isOnce) return { ...tried, testbed: withRequestTime(single) };
   if (testbed.system.benchmark?.once === false) return { ...tried, testbed };
   const obstacle = obstacleOf(first, testbed, seed);
-  return { ...tried, ...(obstacle ? { obstacle, testbed: withSpread(single) } : { testbed }) };
+  return { ...tried, ...(obstacle ? { obstacle, testbed: withRequestTime(single) } : { testbed }) };
 }
 
 /** A server that takes a repeated request for a duplicate responds from its memory, which is no figure of the protocol. */

@@ -1,8 +1,9 @@
 /** One run in which a group of nodes crashes or is cut off during a request, and is never repaired. */
 
+import { Digest } from '../../model/data/digest.ts';
 import { type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Fault } from '../../model/situation/faults.ts';
-import type { Seed } from '../../simulator/kernel/random.ts';
+import { createStreams, type Seed } from '../../simulator/kernel/random.ts';
 import { toMicroseconds } from '../../simulator/kernel/sampling.ts';
 import { OutageTracker } from '../../simulator/metrics/outages.ts';
 import type { RunOptions } from '../../simulator/options.ts';
@@ -30,6 +31,7 @@ export interface SingleFault {
 /** Times count from the fault, and are infinite for what did not happen. */
 export interface Trial {
   readonly fault: SingleFault;
+  readonly moment: Moment;
   /** The longest wait for a success or, with a single request, the time until the system is settled. */
   readonly waitMs: number;
   /** The waits that are longer than that of an ordinary request. One without an end has null. */
@@ -50,10 +52,19 @@ export interface Moment {
   readonly latencyMs: number;
 }
 
-/** Spreads the faults of the seeds evenly over a round, and the requests over the phases of periodic timers. */
-export function momentOf(testbed: Testbed, seed: Seed, index: number): Moment | undefined {
+/** The requests of the seeds cover the longest period evenly. Each falls in a random cycle of it, which mixes the phases of other timers. */
+function delayMsOf(testbed: Testbed, seed: Seed, index: number): number {
   const spreadMs = testbed.isOnce ? (testbed.spreadMs ?? 0) : testbed.detectionMs;
-  const requestMs = readyMsOf(testbed) + Math.round(((index * Math.SQRT2) % 1) * spreadMs);
+  if (spreadMs === 0) return 0;
+  const periodMs = testbed.periodMs || spreadMs;
+  const draw = createStreams(seed, new Digest()).draw('arrival', 'load');
+  const cycles = Math.floor(draw * Math.ceil(spreadMs / periodMs));
+  return Math.round((cycles + ((index * Math.SQRT2) % 1)) * periodMs);
+}
+
+/** Spreads the faults of the seeds evenly over a round. */
+export function momentOf(testbed: Testbed, seed: Seed, index: number): Moment | undefined {
+  const requestMs = readyMsOf(testbed) + delayMsOf(testbed, seed, index);
   const arrivalsMs = roundAt(testbed, testbed.callers[0] ?? '', requestMs);
   const responses = responsesTo(testbed, seed, arrivalsMs);
   if (responses === undefined) return undefined;
@@ -111,7 +122,14 @@ export function runTrial(deployed: Testbed, fault: SingleFault, moment: Moment):
       return isServed && (isOnce || (recovery.failoverMs !== Infinity && !isSlow));
     },
   );
-  const result = { fault, failoverMs: recovery.failoverMs, options, endMs, cause: undefined };
+  const result = {
+    fault,
+    moment,
+    failoverMs: recovery.failoverMs,
+    options,
+    endMs,
+    cause: undefined,
+  };
   const worst =
     services.find(({ isBack }) => !isBack) ??
     services.reduce((a, b) => (b.outageMs > a.outageMs ? b : a));

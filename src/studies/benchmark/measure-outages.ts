@@ -7,7 +7,8 @@ import { formatMs } from '../protocols/protocol-cells.ts';
 import { watch } from '../protocols/watch.ts';
 import { type Moment, momentOf, runTrial, type SingleFault, type Trial } from './fault-trial.ts';
 import { hasValue, type Shown, violatedIn } from './figure.ts';
-import { ascending } from './steady-state.ts';
+import { dependsOnTime } from './single-request.ts';
+import { ascending, clearLead } from './steady-state.ts';
 import { patienceMsOf, type Testbed, traced } from './testbed.ts';
 
 export interface Outages {
@@ -15,6 +16,8 @@ export interface Outages {
   readonly outage: Shown;
   /** For a system with one request: the time until it is settled. */
   readonly settled: Shown;
+  /** Whether that time comes from one phase of a periodic timer. */
+  readonly isOnePhase?: boolean;
   /** The stalls of each run. */
   readonly waits: readonly Trial['stalls'][];
 }
@@ -68,7 +71,20 @@ export function measureOutages(testbed: Testbed, kind: 'crash' | 'partition'): O
   const unsafe = [...new Set([...worst, ...atLeader])]
     .map((trial) => runOf(testbed, trial))
     .find(violatedIn);
-  return { ...noOutages('one request per run'), settled: unsafe ? { ...wait, run: unsafe } : wait };
+  const settled = unsafe ? { ...wait, run: unsafe } : wait;
+  const median = worst.find(({ waitMs }) => hasValue(wait) && waitMs === wait.value);
+  const isOnePhase = median !== undefined && settlesAtOnePhase(testbed, median);
+  return { ...noOutages('one request per run'), settled, isOnePhase };
+}
+
+/** A wait for a deadline depends on the time of the request too. Beside a long wait, a short period does not matter. */
+function settlesAtOnePhase(testbed: Testbed, { fault, moment, waitMs }: Trial): boolean {
+  const { spreadMs, periodMs = 0 } = testbed;
+  if (spreadMs || waitMs + periodMs <= clearLead * waitMs) return false;
+  return dependsOnTime((laterMs) => {
+    const [requestMs, faultMs] = [moment.requestMs + laterMs, moment.faultMs + laterMs];
+    return runTrial(testbed, fault, { ...moment, requestMs, faultMs }).waitMs;
+  });
 }
 
 /** Adds what the longest wait of the median run does not show: that it is an ordinary one, or one of several. */

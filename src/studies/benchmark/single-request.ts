@@ -1,13 +1,10 @@
-/** When the only request of a run comes. Trial runs show how its latency depends on that time. */
+/** When the only request of a run comes: at the start, or late and at another time in each run. */
 import { countWork } from './count-work.ts';
-import { watchJudged } from './judge.ts';
+import { runningTimers } from './running-timers.ts';
 import { clearLead } from './steady-state.ts';
-import { optionsOf, responsesTo, type Testbed } from './testbed.ts';
+import { lateHorizonMsOf, lateWindow, responsesTo, type Testbed } from './testbed.ts';
 
-/** In units of `detectionMs`: the time that a system gets to start, and the spread of the requests after it. */
-export const lateWindow = { from: 3, length: 4 };
-
-/** Shares of the window. They are dense at its beginning, which is all that a short session may include. */
+/** Shares of the window. They are dense at its beginning, since a system can stop taking requests soon after. */
 const probes = Array.from({ length: 17 }, (_, at) => (at / 16) ** 3);
 
 /** The latency on a network without jitter, if the request succeeds. */
@@ -23,57 +20,58 @@ const lateLatenciesMs = (testbed: Testbed): readonly number[] =>
       latencyAt(testbed, (lateWindow.from + share * lateWindow.length) * testbed.detectionMs) ?? [],
   );
 
-/** The start can meet a phase that the probes have missed, so their range is extended by its width. */
-export function lateRequestsOf(testbed: Testbed): 'like the first' | 'different' | 'refused' {
+/** Whether late requests succeed with another latency than one at the start, as when that waits for an election. */
+export function isStartSpecial(testbed: Testbed): boolean {
   const [firstMs, lateMs] = [latencyAt(testbed, 0), lateLatenciesMs(testbed)];
-  if (lateMs.length === 0) return firstMs === undefined ? 'like the first' : 'refused';
+  if (lateMs.length === 0) return false;
   const [low, high] = [Math.min(...lateMs), Math.max(...lateMs)];
+  // The start can meet a phase that the probes have missed.
   const slackMs = clearLead * high - low;
-  const isAlike = firstMs !== undefined && low - slackMs <= firstMs && firstMs <= high + slackMs;
-  return isAlike ? 'like the first' : 'different';
-}
-
-/** Whether timers fire both before and in the window of late requests, in a run without any. */
-export function hasPeriodicTimer(testbed: Testbed): boolean {
-  const fromMs = lateWindow.from * testbed.detectionMs;
-  const horizonMs = fromMs + lateWindow.length * testbed.detectionMs;
-  const fired = new Set<string>();
-  let hasFiredBefore = false;
-  watchJudged(
-    { ...testbed, fired },
-    { ...optionsOf(testbed, testbed.seeds[0] ?? 1, []), horizonMs },
-    () => {},
-    (atMs) => {
-      if (atMs > fromMs) return !hasFiredBefore || fired.size > 0;
-      hasFiredBefore ||= fired.size > 0;
-      fired.clear();
-      return false;
-    },
-  );
-  return hasFiredBefore && fired.size > 0;
+  return firstMs === undefined || firstMs < low - slackMs || firstMs > high + slackMs;
 }
 
 /**
- * A count of ticks can make a period longer than any timer, so the spread also covers several of the longest latencies.
- * A narrow spread would favour some phases, so a system whose session ends within it gets none.
+ * A late request would use up a deadline that counts from the start, and one at the start meets one phase of a periodic
+ * timer. The declaration of `once` decides only if the system has neither kind of timer, or a special start and no deadline.
  */
-export function withSpread(testbed: Testbed): Testbed {
-  const { startUpMs, detectionMs, seeds } = testbed;
-  if (startUpMs === 0) return testbed;
-  const succeedsAfter = (ms: number): boolean =>
-    responsesTo(testbed, seeds[0] ?? 1, [startUpMs + ms])?.[0]?.isAborted === false;
-  const wideMs = lateWindow.length * Math.max(detectionMs, ...lateLatenciesMs(testbed));
-  return { ...testbed, spreadMs: [wideMs, 0].find(succeedsAfter) ?? wideMs };
+export function takesLateRequest(testbed: Testbed): boolean {
+  const isDeclared = testbed.system.benchmark?.once === true;
+  const isSpecial = isStartSpecial(testbed);
+  if (isSpecial && (isDeclared || latencyAt(testbed, 0) === undefined)) return !isDeclared;
+  if (latencyAt(testbed, lateHorizonMsOf(testbed)) === undefined) return false;
+  const { periodMs, endsMs } = runningTimers(testbed, []);
+  // The timers of an election are no deadlines, and one that ends within the first period only staggers the nodes.
+  const settledMs = Math.min(
+    isSpecial ? Infinity : periodMs,
+    lateWindow.from * testbed.detectionMs,
+  );
+  const hasDeadline = endsMs.some((ms) => ms > settledMs);
+  return !hasDeadline && (periodMs > 0 || !isDeclared);
+}
+
+/** A count of ticks can make a period longer than any timer, so the spread also covers several of the longest latencies. */
+export function withRequestTime(testbed: Testbed): Testbed {
+  const { startUpMs, detectionMs } = testbed;
+  if (startUpMs === 0 || !takesLateRequest(testbed)) return { ...testbed, startUpMs: 0 };
+  const spreadMs = lateWindow.length * Math.max(detectionMs, ...lateLatenciesMs(testbed));
+  // A narrower spread would favour some phases.
+  return latencyAt(testbed, startUpMs + spreadMs) === undefined
+    ? testbed
+    : { ...testbed, spreadMs };
 }
 
 /** Less than a millisecond, which is the shortest period of most models. */
 const shiftMs = 0.6;
 
 /** A timer that the request starts takes as long if the request comes a little later. One that already runs does not. */
+export const dependsOnTime = (waitMsAfter: (laterMs: number) => number): boolean =>
+  Math.abs(waitMsAfter(shiftMs) - waitMsAfter(0)) > shiftMs / 2;
+
 export function meetsOnePhase(testbed: Testbed): boolean {
-  if (!testbed.isOnce || testbed.spreadMs) return false;
-  const waitMsAt = (startUpMs: number): number =>
-    countWork({ ...testbed, startUpMs }, 1, testbed.seeds[0] ?? 1).timerWaitMs;
-  const changeMs = waitMsAt(testbed.startUpMs + shiftMs) - waitMsAt(testbed.startUpMs);
-  return Math.abs(changeMs) > shiftMs / 2;
+  const { isOnce, spreadMs, startUpMs, seeds } = testbed;
+  if (!isOnce || spreadMs) return false;
+  return dependsOnTime(
+    (laterMs) =>
+      countWork({ ...testbed, startUpMs: startUpMs + laterMs }, 1, seeds[0] ?? 1).timerWaitMs,
+  );
 }

@@ -63,6 +63,8 @@ export interface Testbed extends Placement {
   readonly startUpMs: number;
   /** The only request of a run comes up to this much later, so that the runs meet every phase of a timer. */
   readonly spreadMs?: number;
+  /** The longest period of a timer that runs by itself, or 0. */
+  readonly periodMs?: number;
   /** The node that leads after the warm-up, with each of the `seeds`. */
   readonly leader?: NodeId;
   readonly seeds: readonly Seed[];
@@ -94,6 +96,13 @@ export function readyMsOf(testbed: Testbed): number {
 /** How long a response is awaited. As in the protocol table, each node in turn can be suspected twice. */
 export const patienceMsOf = ({ deployment, detectionMs }: Testbed): number =>
   (2 * deployment.nodes + 6) * Math.max(detectionMs, deployment.timeoutMs);
+
+/** The times of a run's only request if it comes late, in units of `detectionMs`. */
+export const lateWindow = { from: 3, length: 4 };
+
+/** The end of the wait for a response to the last of them. */
+export const lateHorizonMsOf = (testbed: Testbed): number =>
+  (lateWindow.from + lateWindow.length) * testbed.detectionMs + patienceMsOf(testbed);
 
 /** How long work is awaited that a timer defers beyond a response. */
 export const deferralMsOf = ({ detectionMs }: Testbed): number => 2 * detectionMs;
