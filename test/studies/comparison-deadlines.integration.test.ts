@@ -1,14 +1,16 @@
 /** A wait after a crash has the whole of a deadline that counts from the start, and half the period of a sweep. */
 import { expect, test } from 'vitest';
-import { assign, createMachine, emit, raise, setup } from 'xstate';
+import { assign, createMachine, emit, enqueueActions, raise, setup } from 'xstate';
 import { defineProcess, defineSystem, mark, replicate, send, write } from '../../src/index.ts';
-import { hasValue } from '../../src/studies/benchmark/figure.ts';
+import { type Figure, hasValue } from '../../src/studies/benchmark/figure.ts';
 import { numberOf, rowOf, said } from './comparisons.ts';
 
 const every = <TAction>(ms: number | undefined, actions: TAction) => ({
   initial: 'waiting',
   states: { waiting: { after: ms ? { [ms]: { target: 'waiting', reenter: true, actions } } : {} } },
 });
+const covers = (figure: Figure, ms: number) =>
+  hasValue(figure) && figure.low < ms && ms < figure.high;
 const failAfter = (ms: number | undefined) => (ms ? { [ms]: '#failed' } : {});
 const servers = () =>
   replicate('s', 3, () =>
@@ -64,9 +66,11 @@ test.each<[Timers, number]>([
   [{ deadlineMs: 10_000 }, 10_000],
   [{ deadlineMs: 10_000, beatMs: 200 }, 10_000],
   [{ deadlineMs: 5000, beatMs: 200 }, 5000],
+  [{ deadlineMs: 5000, beatMs: 500 }, 5000],
   [{ deadlineMs: 10_000, logAtMs: 0 }, 10_000],
   [{ stepMs: 700, beatMs: 200, beginMs: 4000 }, 700],
   [{ sweepMs: 1000 }, 500],
+  [{ sweepMs: 500, beatMs: 6000 }, 250],
   [{ sweepMs: 3100 }, 1550],
   [{ sweepMs: 7000, beatMs: 200 }, 3500],
   [{ sweepMs: 1000, deadlineMs: 60_000 }, 500],
@@ -78,8 +82,8 @@ test.each<[Timers, number]>([
     numberOf(found.figures.crashSettledMs),
     2,
   );
-  const error = Math.abs(numberOf(told.figures.crashSettledMs) / ms - 1);
-  expect(error).toBeLessThan(timers.sweepMs ? 0.15 : 0.02);
+  if (timers.sweepMs) expect(covers(told.figures.crashSettledMs, ms)).toBe(true);
+  else expect(Math.abs(numberOf(told.figures.crashSettledMs) / ms - 1)).toBeLessThan(0.02);
   expect(said('Outage', told, found)).toMatch(/^No clear difference/);
 });
 
@@ -89,39 +93,55 @@ test('a sweep has no rank if its saga must begin at the start', () => {
   expect(said('Outage', sweeping, other)).toMatch(/not ranked.*sweeping.*one phase/);
 });
 
-test.each([5000, 7000])('a service that fails over at a sweep every %d ms waits half', (ms) => {
-  const machine = setup({
-    types: { context: {} as { server: number } },
-    actions: { sweep: raise({ type: 'SWEEP' }) },
-  }).createMachine({
-    type: 'parallel',
-    context: { server: 0 },
-    states: {
-      sweeper: every(ms, 'sweep' as const),
-      request: {
-        initial: 'idle',
-        states: {
-          idle: { on: { PUT: 'waiting' } },
-          waiting: {
-            entry: emit(({ context }) => send(`s${(context.server % 3) + 1}`, { type: 'DO' })),
-            on: {
-              DONE: { target: 'idle', actions: emit(mark('returned')) },
-              SWEEP: {
-                target: 'waiting',
-                reenter: true,
-                actions: assign(({ context }) => ({ server: context.server + 1 })),
+test.each([
+  [5000, 1, 0],
+  [7000, 1, 0],
+  [100, 25, 0],
+  [100, 90, 0],
+  [100, 1, 7000],
+  [1000, 1, 12_000],
+])(
+  'a service that fails over on a tick of %d ms, every %d ticks, waits half of that (other timer: %d ms)',
+  (ms, ticks, otherMs) => {
+    const machine = setup({
+      types: { context: {} as { server: number; tick: number } },
+      actions: {
+        sweep: enqueueActions(({ context: { tick }, enqueue }) => {
+          enqueue.assign({ tick: tick + 1 });
+          if ((tick + 1) % ticks === 0) enqueue.raise({ type: 'SWEEP' });
+        }),
+      },
+    }).createMachine({
+      type: 'parallel',
+      context: { server: 0, tick: 0 },
+      states: {
+        sweeper: every(ms, 'sweep' as const),
+        other: every(otherMs, []),
+        request: {
+          initial: 'idle',
+          states: {
+            idle: { on: { PUT: 'waiting' } },
+            waiting: {
+              entry: emit(({ context }) => send(`s${(context.server % 3) + 1}`, { type: 'DO' })),
+              on: {
+                DONE: { target: 'idle', actions: emit(mark('returned')) },
+                SWEEP: {
+                  target: 'waiting',
+                  reenter: true,
+                  actions: assign(({ context }) => ({ server: context.server + 1 })),
+                },
               },
             },
           },
         },
       },
-    },
-  });
-  const system = defineSystem({
-    name: 'service',
-    nodes: () => ({ ...servers(), c: defineProcess({ machine, operations: [{ type: 'PUT' }] }) }),
-    benchmark: { timeoutMs: 1000 },
-  });
-  const outage = rowOf('a', system, {}, { quick: false }).figures.crashOutageMs;
-  expect(hasValue(outage) && outage.low < ms / 2 && ms / 2 < outage.high).toBe(true);
-});
+    });
+    const system = defineSystem({
+      name: 'service',
+      nodes: () => ({ ...servers(), c: defineProcess({ machine, operations: [{ type: 'PUT' }] }) }),
+      benchmark: { timeoutMs: 1000 },
+    });
+    const outage = rowOf('a', system, {}, { quick: false }).figures.crashOutageMs;
+    expect(covers(outage, (ms * ticks) / 2), JSON.stringify(outage)).toBe(true);
+  },
+);

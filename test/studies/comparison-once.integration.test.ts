@@ -75,6 +75,15 @@ test('a system that refuses a late request is marked as measured at one phase, a
   expect(said('Outage', ...rows)).toMatch(/not ranked.*one phase/);
 });
 
+test('a checkpoint that a request at the start never meets costs the rank', () => {
+  const rows = [10_000, 0].map((sessionMs) =>
+    rowOf(`session${sessionMs}`, inserting({ disks: 3, checkpointMs: 100, sessionMs }, 1000), {
+      fsyncMs: 10,
+    }),
+  );
+  expect(said('Latency', ...rows)).toMatch(/not ranked.*session10000.*one phase/);
+});
+
 test('a request at the start keeps its wait for the start-up, and is not ranked against a later one', () => {
   const system = inserting({ disks: 3, formats: true });
   const [found, told] = [rowOf('found', system), rowOf('told', declared(system))];
@@ -101,17 +110,21 @@ test('a fixed delay has no phase, so a system that declares once keeps its rank'
 });
 
 test.each([
-  [false, 0, false],
-  [true, 0, false],
-  [false, 1, false],
-  [true, 1, false],
-  [false, 1, true],
-  [true, 1, true],
-])(
-  'the abort of a transaction that never begins cancels no deferred fsync (once: %s, unrelated fsyncs: %d, heartbeats: %s)',
-  (once, unrelated, beats) => {
-    const actions = beats ? emit(send('c', { type: 'BEAT' })) : [];
+  [false, 0, 'nothing'],
+  [true, 0, 'nothing'],
+  [false, 1, 'nothing'],
+  [true, 1, 'nothing'],
+  [false, 1, 'heartbeat'],
+  [true, 1, 'heartbeat'],
+  [false, 0, 'checkpoint'],
+  [true, 0, 'checkpoint'],
+] as const)(
+  'the abort of a transaction that never begins cancels no deferred fsync (once: %s, unrelated fsyncs: %d, periodic: %s)',
+  (once, unrelated, periodic) => {
     const save = emit(write('x', 'forced'));
+    const actions = { nothing: [], heartbeat: emit(send('c', { type: 'BEAT' })), checkpoint: save }[
+      periodic
+    ];
     const participant = createMachine({
       type: 'parallel',
       states: {

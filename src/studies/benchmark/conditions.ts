@@ -35,7 +35,7 @@ export const namesOf = (rows: readonly FigureRow[]): string =>
   new Intl.ListFormat('en-GB').format(rows.map(({ system }) => system));
 
 /** The caveats which say that a setting of the user has not had its effect, or that a figure holds for one time only. */
-const unmetSettings: readonly Caveat['kind'][] = [
+const urgentKinds: readonly Caveat['kind'][] = [
   'resized',
   'inertFaults',
   'reliable',
@@ -44,7 +44,7 @@ const unmetSettings: readonly Caveat['kind'][] = [
   'startUp',
 ];
 
-/** `isBrief` keeps only the differences from what was asked for. */
+/** `isBrief` keeps only the urgent caveats. */
 export function inequalitiesOf(
   { rows }: BenchmarkData<FigureRow>,
   isBrief = false,
@@ -59,7 +59,7 @@ export function inequalitiesOf(
     ...row.lacks.map((name) => `has no parameter ${name}.`),
     ...(isMeasured(row)
       ? row.caveats
-          .filter(({ kind }) => !isBrief || unmetSettings.includes(kind))
+          .filter(({ kind }) => !isBrief || urgentKinds.includes(kind))
           .map(({ text }) => text)
       : isBrief
         ? []

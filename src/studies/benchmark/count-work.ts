@@ -23,6 +23,8 @@ interface Event {
   readonly type: string;
   readonly from?: string;
   readonly to?: string;
+  /** The event that the process of an fsync has handled last. */
+  readonly cause?: string | undefined;
 }
 
 export type Work = ReturnType<typeof countWork>;
@@ -54,11 +56,13 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
     const events: Record<Cost, Event[]> = { messages: [], fsyncs: [], serverFsyncs: [] };
     const log = new RequestLog(readyMs);
     const responses: Response[] = [];
+    const handled = new Map<string, string>();
     let endMs = knownEndMs ?? readyMs + patienceMs;
     watchJudged(
       testbed,
       { ...options, horizonMs: endMs + length * patienceMs },
       (effect, atMs) => {
+        if (effect.type === 'step') handled.set(effect.process, effect.event.type);
         if (atMs < readyMs || atMs > endMs) return;
         const response = log.add(effect, atMs);
         if (response && knownEndMs === undefined)
@@ -81,7 +85,7 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
             clientPair ??= `${from} and ${to}`;
         }
         if (effect.type !== 'durable') return;
-        const fsync = { atMs, type: effect.process };
+        const fsync = { atMs, type: effect.process, cause: handled.get(effect.process) };
         events.fsyncs.push(fsync);
         if (!testbed.clients.includes(nodeOfAddress(effect.process)))
           events.serverFsyncs.push(fsync);
@@ -109,17 +113,18 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
     );
   };
   /**
-   * A system that expects a single request can time out without it. So its idle run stands only for heartbeats, for the
-   * wait of a late request, and for what the busy run does at the same time after the response.
+   * The idle events that are subtracted. A system that expects a single request can time out without it, so these are
+   * only its periodic events, those before the response to a late request, and later ones that the busy run has too.
    */
   const unrelated = (name: Cost): readonly Event[] | undefined => {
     if (!testbed.isOnce) return idle?.[name];
-    const keyOf = (event: Event): string => `${linkOf(event)} ${event.atMs}`;
+    const keyOf = (event: Event): string => `${linkOf(event)} ${event.cause} ${event.atMs}`;
     const shared = new Set(busy[name].map(keyOf));
-    const heartbeats = new Set(lasting(busy[name]).map(streamOf));
+    const sourceOf = (event: Event): string => `${streamOf(event)} ${event.cause}`;
+    const periodic = new Set(lasting(busy[name]).map(sourceOf));
     return idle?.[name].filter(
       (event) =>
-        heartbeats.has(streamOf(event)) ||
+        periodic.has(sourceOf(event)) ||
         (event.atMs <= promptEndMs ? !isAtStart : shared.has(keyOf(event))),
     );
   };

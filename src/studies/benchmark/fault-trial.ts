@@ -1,15 +1,14 @@
 /** One run in which a group of nodes crashes or is cut off during a request, and is never repaired. */
 
-import { Digest } from '../../model/data/digest.ts';
 import { type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Fault } from '../../model/situation/faults.ts';
-import { createStreams, type Seed } from '../../simulator/kernel/random.ts';
+import type { Seed } from '../../simulator/kernel/random.ts';
 import { toMicroseconds } from '../../simulator/kernel/sampling.ts';
 import { OutageTracker } from '../../simulator/metrics/outages.ts';
 import type { RunOptions } from '../../simulator/options.ts';
 import { slowRoundMs } from '../protocols/deployment.ts';
 import { Recovery } from '../protocols/recovery.ts';
-import { linksBetween, RequestLog, type Response } from '../protocols/sample-requests.ts';
+import { delayOf, linksBetween, RequestLog, type Response } from '../protocols/sample-requests.ts';
 import { callersOf } from './deploy.ts';
 import { watchJudged } from './judge.ts';
 import { serviceParts } from './service-parts.ts';
@@ -52,19 +51,14 @@ export interface Moment {
   readonly latencyMs: number;
 }
 
-/** The requests of the seeds cover the longest period evenly. Each falls in a random cycle of it, which mixes the phases of other timers. */
-function delayMsOf(testbed: Testbed, seed: Seed, index: number): number {
-  const spreadMs = testbed.isOnce ? (testbed.spreadMs ?? 0) : testbed.detectionMs;
-  if (spreadMs === 0) return 0;
-  const periodMs = testbed.periodMs || spreadMs;
-  const draw = createStreams(seed, new Digest()).draw('arrival', 'load');
-  const cycles = Math.floor(draw * Math.ceil(spreadMs / periodMs));
-  return Math.round((cycles + ((index * Math.SQRT2) % 1)) * periodMs);
-}
-
-/** Spreads the faults of the seeds evenly over a round. */
-export function momentOf(testbed: Testbed, seed: Seed, index: number): Moment | undefined {
-  const requestMs = readyMsOf(testbed) + delayMsOf(testbed, seed, index);
+/** Spreads the faults of the seeds evenly over a round. Its time is random, since a fixed stride can keep step with a timer. */
+export function momentOf(
+  testbed: Testbed,
+  seed: Seed,
+  index: number,
+  spreadMs: number,
+): Moment | undefined {
+  const requestMs = readyMsOf(testbed) + (spreadMs && delayOf(seed, spreadMs));
   const arrivalsMs = roundAt(testbed, testbed.callers[0] ?? '', requestMs);
   const responses = responsesTo(testbed, seed, arrivalsMs);
   if (responses === undefined) return undefined;

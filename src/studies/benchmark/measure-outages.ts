@@ -7,6 +7,7 @@ import { formatMs } from '../protocols/protocol-cells.ts';
 import { watch } from '../protocols/watch.ts';
 import { type Moment, momentOf, runTrial, type SingleFault, type Trial } from './fault-trial.ts';
 import { hasValue, type Shown, violatedIn } from './figure.ts';
+import { longestPeriodMs } from './running-timers.ts';
 import { dependsOnTime } from './single-request.ts';
 import { ascending, clearLead } from './steady-state.ts';
 import { patienceMsOf, type Testbed, traced } from './testbed.ts';
@@ -30,7 +31,7 @@ export function measureOutages(testbed: Testbed, kind: 'crash' | 'partition'): O
   const { system, isOnce, leader } = testbed;
   if (isOnce && system.settled === undefined)
     return noOutages('one request per run, and it declares no function settled');
-  const { worst, atLeader } = runTrials(testbed, faultsOf(testbed, kind));
+  const { worst, atLeader } = runAtAllPhases(testbed, faultsOf(testbed, kind));
   if (worst.length < Math.min(minTrials, testbed.seeds.length))
     return noOutages('requests get no response even without the fault');
   const within = `within ${formatMs(patienceMsOf(testbed))}`;
@@ -77,14 +78,17 @@ export function measureOutages(testbed: Testbed, kind: 'crash' | 'partition'): O
   return { ...noOutages('one request per run'), settled, isOnePhase };
 }
 
-/** A wait for a deadline depends on the time of the request too. Beside a long wait, a short period does not matter. */
+/** A later request waits less for a deadline too. But a period later it waits a period less, and for a periodic timer as long. */
 function settlesAtOnePhase(testbed: Testbed, { fault, moment, waitMs }: Trial): boolean {
-  const { spreadMs, periodMs = 0 } = testbed;
-  if (spreadMs || waitMs + periodMs <= clearLead * waitMs) return false;
-  return dependsOnTime((laterMs) => {
+  const periodMs = testbed.spreadMs ? 0 : longestPeriodMs(testbed);
+  if (waitMs + periodMs <= clearLead * waitMs) return false;
+  const waitMsAfter = (laterMs: number): number => {
     const [requestMs, faultMs] = [moment.requestMs + laterMs, moment.faultMs + laterMs];
     return runTrial(testbed, fault, { ...moment, requestMs, faultMs }).waitMs;
-  });
+  };
+  const isDeadline =
+    waitMs > 1.5 * periodMs && Math.abs(waitMs - periodMs - waitMsAfter(periodMs)) < periodMs / 2;
+  return !isDeadline && dependsOnTime(waitMsAfter);
 }
 
 /** Adds what the longest wait of the median run does not show: that it is an ordinary one, or one of several. */
@@ -113,16 +117,34 @@ const screenedSeeds = 3;
 /** A commit protocol may block or disagree only in a short part of its transaction. */
 const singleRequestMoments = 30;
 
+const firstSpreadMs = ({ isOnce, spreadMs = 0, detectionMs }: Testbed): number =>
+  isOnce ? spreadMs : 6 * detectionMs;
+
+/** A wait can be most of a period, also of one that counts ticks. So the trials are repeated until they span two such waits. */
+function runAtAllPhases(
+  testbed: Testbed,
+  faults: readonly SingleFault[],
+  spreadMs = firstSpreadMs(testbed),
+): ReturnType<typeof runTrials> {
+  const trials = runTrials(testbed, faults, momentsOf(testbed, spreadMs));
+  const waitsMs = [
+    ...trials.worst.map(({ waitMs }) => waitMs),
+    ...trials.atLeader.map(({ failoverMs = 0 }) => failoverMs),
+  ];
+  const longestMs = Math.max(0, ...waitsMs.filter(Number.isFinite));
+  if (spreadMs === 0 || spreadMs >= 2 * longestMs) return trials;
+  return runAtAllPhases(testbed, faults, 2.5 * longestMs);
+}
+
 /**
  * The worst fault of each seed. The first seeds try all faults. Later ones try those that have been the worst, and all
  * again if these do much less harm than before, as when another node leads.
  */
-function runTrials(testbed: Testbed, faults: readonly SingleFault[]) {
+function runTrials(testbed: Testbed, faults: readonly SingleFault[], moments: readonly Moment[]) {
   const leaderFault = faults.find(({ nodes }) => nodes.some((node) => node === testbed.leader));
   const suspects = new Set(leaderFault && [leaderFault]);
   const [worst, atLeader]: [Trial[], Trial[]] = [[], []];
   const { isOnce } = testbed;
-  const moments = momentsOf(testbed);
   const latencyMs = Math.max(testbed.spacingMs ?? 0, ...moments.map((moment) => moment.latencyMs));
   for (const moment of moments.map((moment) => ({ ...moment, latencyMs }))) {
     const trials = [...suspects].map((fault) => runTrial(testbed, fault, moment));
@@ -143,11 +165,11 @@ function runTrials(testbed: Testbed, faults: readonly SingleFault[]) {
   return { worst, atLeader };
 }
 
-export function momentsOf(testbed: Testbed): readonly Moment[] {
+export function momentsOf(testbed: Testbed, spreadMs = firstSpreadMs(testbed)): readonly Moment[] {
   const { seeds, isOnce } = testbed;
   return Array.from(
     { length: isOnce ? singleRequestMoments : seeds.length },
-    (_, index) => momentOf(testbed, seeds[index] ?? `${seeds[0]}/${index}`, index) ?? [],
+    (_, index) => momentOf(testbed, seeds[index] ?? `${seeds[0]}/${index}`, index, spreadMs) ?? [],
   ).flat();
 }
 

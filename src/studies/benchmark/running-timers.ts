@@ -34,8 +34,8 @@ export function runningTimers(testbed: Testbed, arrivalsMs: readonly number[]): 
 }
 
 /** A request can start a periodic timer, or stop it. */
-export function withPeriod(testbed: Testbed): Testbed {
-  const runs = testbed.isOnce ? [[], [readyMsOf(testbed)]] : [[]];
-  const periodsMs = runs.map((arrivalsMs) => runningTimers(testbed, arrivalsMs).periodMs);
-  return { ...testbed, periodMs: Math.max(...periodsMs) };
-}
+export const longestPeriodMs = (testbed: Testbed): number =>
+  Math.max(
+    runningTimers(testbed, []).periodMs,
+    runningTimers(testbed, [readyMsOf(testbed)]).periodMs,
+  );

@@ -1,6 +1,7 @@
 /** When the only request of a run comes: at the start, or late and at another time in each run. */
+import { delayOf } from '../protocols/sample-requests.ts';
 import { countWork } from './count-work.ts';
-import { runningTimers } from './running-timers.ts';
+import { longestPeriodMs, runningTimers } from './running-timers.ts';
 import { clearLead } from './steady-state.ts';
 import { lateHorizonMsOf, lateWindow, responsesTo, type Testbed } from './testbed.ts';
 
@@ -31,22 +32,22 @@ export function isStartSpecial(testbed: Testbed): boolean {
 }
 
 /**
- * A late request would use up a deadline that counts from the start, and one at the start meets one phase of a periodic
- * timer. The declaration of `once` decides only if the system has neither kind of timer, or a special start and no deadline.
+ * A late request would use up a deadline, which is any timer that begins with the run and stops. One at the start meets
+ * one phase of a periodic timer. Without either, or if the start is special, the declaration of `once` selects the start.
  */
 export function takesLateRequest(testbed: Testbed): boolean {
   const isDeclared = testbed.system.benchmark?.once === true;
   const isSpecial = isStartSpecial(testbed);
-  if (isSpecial && (isDeclared || latencyAt(testbed, 0) === undefined)) return !isDeclared;
+  if (isSpecial && isDeclared) return false;
+  if (isSpecial && latencyAt(testbed, 0) === undefined) return true;
   if (latencyAt(testbed, lateHorizonMsOf(testbed)) === undefined) return false;
   const { periodMs, endsMs } = runningTimers(testbed, []);
   // The timers of an election are no deadlines, and one that ends within the first period only staggers the nodes.
-  const settledMs = Math.min(
+  const startedMs = Math.min(
     isSpecial ? Infinity : periodMs,
     lateWindow.from * testbed.detectionMs,
   );
-  const hasDeadline = endsMs.some((ms) => ms > settledMs);
-  return !hasDeadline && (periodMs > 0 || !isDeclared);
+  return endsMs.every((ms) => ms <= startedMs) && (periodMs > 0 || !isDeclared);
 }
 
 /** A count of ticks can make a period longer than any timer, so the spread also covers several of the longest latencies. */
@@ -67,11 +68,20 @@ const shiftMs = 0.6;
 export const dependsOnTime = (waitMsAfter: (laterMs: number) => number): boolean =>
   Math.abs(waitMsAfter(shiftMs) - waitMsAfter(0)) > shiftMs / 2;
 
+/** Enough to meet a pause that matters for the p99. */
+const phaseProbes = 100;
+
+/** A request can wait for a timer, or for the disk or the node that a periodic timer keeps busy. */
 export function meetsOnePhase(testbed: Testbed): boolean {
   const { isOnce, spreadMs, startUpMs, seeds } = testbed;
   if (!isOnce || spreadMs) return false;
-  return dependsOnTime(
-    (laterMs) =>
-      countWork({ ...testbed, startUpMs: startUpMs + laterMs }, 1, seeds[0] ?? 1).timerWaitMs,
-  );
+  const timerWaitMsAfter = (laterMs: number): number =>
+    countWork({ ...testbed, startUpMs: startUpMs + laterMs }, 1, seeds[0] ?? 1).timerWaitMs;
+  if (dependsOnTime(timerWaitMsAfter)) return true;
+  const periodMs = longestPeriodMs(testbed);
+  const latenciesMs = Array.from(
+    { length: periodMs > 0 ? phaseProbes : 0 },
+    (_, at) => latencyAt(testbed, startUpMs + periodMs + delayOf(at, 2 * periodMs)) ?? [],
+  ).flat();
+  return Math.max(...latenciesMs) > clearLead * Math.min(...latenciesMs);
 }

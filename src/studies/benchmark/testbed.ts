@@ -63,8 +63,6 @@ export interface Testbed extends Placement {
   readonly startUpMs: number;
   /** The only request of a run comes up to this much later, so that the runs meet every phase of a timer. */
   readonly spreadMs?: number;
-  /** The longest period of a timer that runs by itself, or 0. */
-  readonly periodMs?: number;
   /** The node that leads after the warm-up, with each of the `seeds`. */
   readonly leader?: NodeId;
   readonly seeds: readonly Seed[];

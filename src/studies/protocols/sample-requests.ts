@@ -111,7 +111,7 @@ export function runSeparately(
 }
 
 /** One uniform draw favours some phases unless it spans whole periods. The sum of two is even for any much shorter period. */
-function delayOf(seed: Seed, spreadMs: number): number {
+export function delayOf(seed: Seed, spreadMs: number): number {
   const streams = createStreams(seed, new Digest());
   const halfUs = (): number => streams.duration('arrival', 'load', uniform(0, spreadMs / 2));
   return (halfUs() + halfUs()) / 1000;
