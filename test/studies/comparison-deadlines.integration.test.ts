@@ -87,6 +87,17 @@ test.each<[Timers, number]>([
   expect(said('Outage', told, found)).toMatch(/^No clear difference/);
 });
 
+test('a timeout that caps the wait for a slow sweep hides no phase', () => {
+  const system = saga(false, { stepMs: 3000, sweepMs: 8000 });
+  const figures = Array.from(
+    { length: 20 },
+    (_, seed) => rowOf('a', system, { fsyncMs: 20 }, { seed }).figures.crashSettledMs,
+  );
+  // The sweep comes first in three of eight phases, so the median is the timeout, less a part of the step.
+  const misses = figures.filter((figure) => !hasValue(figure) || figure.high < 2975);
+  expect(misses).toEqual([]);
+});
+
 test('a sweep has no rank if its saga must begin at the start', () => {
   const sweeping = rowOf('sweeping', saga(true, { sweepMs: 1000, beginMs: 2000 }));
   const other = rowOf('other', saga(true, { stepMs: 700 }));

@@ -13,6 +13,7 @@ import { slowRoundMs } from '../protocols/deployment.ts';
 import { declaredTimeoutMs, placementOf, type Values } from '../protocols/placement.ts';
 import { countWork, type Work } from './count-work.ts';
 import { firstWork, quietGapMs } from './lone-work.ts';
+import { withTimers } from './running-timers.ts';
 import { takesLateRequest, withRequestTime } from './single-request.ts';
 import {
   isLocal,
@@ -91,14 +92,15 @@ export function deploy(
     const names = [...new Set(cycle)];
     const inTurn = repeating({ ...base, callers, cycle }, () => true);
     const whole = names.length > 1 && tryOut(`${names.join(', ')} in turn`, withQueueing(inTurn));
-    if (whole && whole.obstacle === undefined) return [whole];
+    if (whole && whole.obstacle === undefined)
+      return [{ ...whole, testbed: withTimers(whole.testbed) }];
   }
   if (main.weight < 0)
     throw unmeasurable(
       `${main.name} gets no response without faults; its process must emit mark('returned')`,
     );
   const isTied = operation === undefined && others.some(({ weight }) => weight === main.weight);
-  return [{ ...main, isTied, testbed: withCallerPlaced(main.testbed) }, ...others];
+  return [{ ...main, isTied, testbed: withTimers(withCallerPlaced(main.testbed)) }, ...others];
 }
 
 type Tried = Requests & Record<'weight' | 'successShare', number>;

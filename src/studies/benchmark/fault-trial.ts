@@ -51,7 +51,18 @@ export interface Moment {
   readonly latencyMs: number;
 }
 
-/** Spreads the faults of the seeds evenly over a round. Its time is random, since a fixed stride can keep step with a timer. */
+/** A lease could end while the client waits for the round at `requestMs`, so it makes a round in each timeout until then. */
+function roundsBefore(testbed: Testbed, requestMs: number): readonly number[] {
+  if (testbed.isOnce) return [];
+  const roundMs = roundAt(testbed, testbed.callers[0] ?? '', 0);
+  const gapMs = Math.max((roundMs.at(-1) ?? 0) + gapMsOf(testbed), testbed.detectionMs);
+  const length = Math.floor((requestMs - readyMsOf(testbed)) / gapMs);
+  return Array.from({ length }, (_, at) =>
+    roundMs.map((ms) => requestMs - (length - at) * gapMs + ms),
+  ).flat();
+}
+
+/** The round begins at a random time, since a fixed stride can keep step with a timer. The faults of the seeds cover it evenly. */
 export function momentOf(
   testbed: Testbed,
   seed: Seed,
@@ -60,7 +71,8 @@ export function momentOf(
 ): Moment | undefined {
   const requestMs = readyMsOf(testbed) + (spreadMs && delayOf(seed, spreadMs));
   const arrivalsMs = roundAt(testbed, testbed.callers[0] ?? '', requestMs);
-  const responses = responsesTo(testbed, seed, arrivalsMs);
+  const allMs = [...roundsBefore(testbed, requestMs), ...arrivalsMs];
+  const responses = responsesTo(testbed, seed, allMs)?.slice(-arrivalsMs.length);
   if (responses === undefined) return undefined;
   const { ms, endMs } = responses[index % responses.length] as Response;
   const share = (0.5 + index * 0.618) % 1;
@@ -82,8 +94,9 @@ export function runTrial(deployed: Testbed, fault: SingleFault, moment: Moment):
     roundMs.map((ms) => requestMs + index * gapMs + ms),
   ).flat();
   const horizonMs = faultMs + patienceMsOf(testbed) + spanMs;
+  const allMs = [...roundsBefore(testbed, requestMs), ...arrivalsMs];
   const options = {
-    ...optionsOf(testbed, seed, arrivalsMs, scheduleOf(testbed, fault, faultMs)),
+    ...optionsOf(testbed, seed, allMs, scheduleOf(testbed, fault, faultMs)),
     horizonMs,
   };
   const log = new RequestLog(requestMs);

@@ -7,7 +7,6 @@ import { formatMs } from '../protocols/protocol-cells.ts';
 import { watch } from '../protocols/watch.ts';
 import { type Moment, momentOf, runTrial, type SingleFault, type Trial } from './fault-trial.ts';
 import { hasValue, type Shown, violatedIn } from './figure.ts';
-import { longestPeriodMs } from './running-timers.ts';
 import { dependsOnTime } from './single-request.ts';
 import { ascending, clearLead } from './steady-state.ts';
 import { patienceMsOf, type Testbed, traced } from './testbed.ts';
@@ -78,10 +77,10 @@ export function measureOutages(testbed: Testbed, kind: 'crash' | 'partition'): O
   return { ...noOutages('one request per run'), settled, isOnePhase };
 }
 
-/** A later request waits less for a deadline too. But a period later it waits a period less, and for a periodic timer as long. */
+/** A request one period later waits one period less for a deadline, but equally long for a periodic timer. */
 function settlesAtOnePhase(testbed: Testbed, { fault, moment, waitMs }: Trial): boolean {
-  const periodMs = testbed.spreadMs ? 0 : longestPeriodMs(testbed);
-  if (waitMs + periodMs <= clearLead * waitMs) return false;
+  const { spreadMs, periodMs = 0 } = testbed;
+  if (spreadMs || waitMs + periodMs <= clearLead * waitMs) return false;
   const waitMsAfter = (laterMs: number): number => {
     const [requestMs, faultMs] = [moment.requestMs + laterMs, moment.faultMs + laterMs];
     return runTrial(testbed, fault, { ...moment, requestMs, faultMs }).waitMs;
@@ -117,10 +116,13 @@ const screenedSeeds = 3;
 /** A commit protocol may block or disagree only in a short part of its transaction. */
 const singleRequestMoments = 30;
 
-const firstSpreadMs = ({ isOnce, spreadMs = 0, detectionMs }: Testbed): number =>
-  isOnce ? spreadMs : 6 * detectionMs;
+/** A single request that must come at one time has no spread. */
+function firstSpreadMs({ isOnce, spreadMs = 0, detectionMs, periodMs = 0 }: Testbed): number {
+  const leastMs = isOnce ? spreadMs : 6 * detectionMs;
+  return leastMs && Math.max(leastMs, 2 * periodMs);
+}
 
-/** A wait can be most of a period, also of one that counts ticks. So the trials are repeated until they span two such waits. */
+/** A period that counts ticks shows only in the waits. So the trials are repeated until they span twice the longest wait. */
 function runAtAllPhases(
   testbed: Testbed,
   faults: readonly SingleFault[],

@@ -1,7 +1,9 @@
 /** Chooses the length of the runs and the number of clients for a load, and finds out whether the system keeps up. */
 import { nodeOfAddress } from '../../model/machine/effects.ts';
+import type { Seed } from '../../simulator/kernel/random.ts';
 import { quantile } from '../../statistics/order-statistics.ts';
 import { loadClients } from '../protocols/measure-commit-latency.ts';
+import { delayOf } from '../protocols/sample-requests.ts';
 import { countWork } from './count-work.ts';
 import { endMsOf, lastingSchedules } from './lasting-faults.ts';
 import { placeClients, rolesOf } from './place-clients.ts';
@@ -38,6 +40,8 @@ export interface LoadSample {
   readonly faultGap?: { readonly ms: number; readonly areTimed: boolean };
   readonly isQueued?: boolean;
   readonly isUnsteady?: boolean;
+  /** Whether the runs are so short that all may miss a periodic pause. */
+  readonly mayMissPauses?: boolean;
   readonly lacksClients?: boolean;
   /** The throughput, if the backlog keeps growing. */
   readonly servedPerSecond?: number | undefined;
@@ -51,10 +55,20 @@ export const maxClients = 100;
 
 export const hasFaults = (faults: AddedFaults): boolean => faults.length > 0 && faults !== 'none';
 
-/** A request that arrives while the last one still waits for a timer would begin just after it, and wait a whole period. */
+/** A request that arrives while the last one still waits for a timer or a pause would begin just after it. */
 function idleSpacingMs({ judge: _, fired: __, ...testbed }: Testbed): number {
-  return Math.max(gapMsOf(testbed), 2 * countWork(testbed, 5, testbed.seeds[0] ?? 1).timerWaitMs);
+  const { timerWaitMs } = countWork(testbed, 5, testbed.seeds[0] ?? 1);
+  return Math.max(gapMsOf(testbed), 2 * timerWaitMs, testbed.pause?.ms ?? 0);
 }
+
+/** A run can be shorter than the period of a pause, so each seed begins its warm-up at another phase. */
+const atPhaseOf = (seed: Seed, testbed: Testbed): Testbed =>
+  testbed.pause
+    ? { ...testbed, startUpMs: testbed.startUpMs + delayOf(seed, 2 * testbed.pause.periodMs) }
+    : testbed;
+
+/** The periods of a pause that all runs together span: fewer select the long budget, or are too few for a p99. */
+const pausePeriods = { short: 10, least: 3 };
 
 export function sampleLoad(testbed: Testbed, budget: Budget, faults: AddedFaults): LoadSample {
   const { deployment, isOnce, seeds } = testbed;
@@ -74,7 +88,9 @@ export function sampleLoad(testbed: Testbed, budget: Budget, faults: AddedFaults
     const replications = seeds
       .slice(0, runs)
       .map((seed) =>
-        placements.flatMap((placed) => timeRequests(placed, perRun, seed, faults, { gapMs })),
+        placements.flatMap((placed) =>
+          timeRequests(atPhaseOf(seed, placed), perRun, seed, faults, { gapMs }),
+        ),
       );
     const runMs = Math.max(...replications.flat().map(({ endMs }) => endMs)) - readyMsOf(first);
     const isWithin = (ms = 0): boolean => ms > 0 && ms < runMs;
@@ -128,11 +144,14 @@ function underLoad(
   faults: AddedFaults,
   { keepsUp = false } = {},
 ): LoadSample {
-  const { seeds, deployment, callers } = placements[0] as Testbed;
+  const { seeds, deployment, callers, pause } = placements[0] as Testbed;
+  const spansFewer = (periods: number, perRun: number): boolean =>
+    (1000 * budget.runs * perRun) / deployment.perSecond < periods * (pause?.periodMs ?? 0);
   const isDisturbed = hasFaults(faults);
   // The pilot run is not measured, since choosing by it would favour calm samples.
   const isQueued =
     isDisturbed ||
+    spansFewer(pausePeriods.short, budget.short) ||
     placements.some((placed) => {
       const pilot = timeRequests(placed, budget.short, seeds.at(-1) ?? 1, faults);
       return (
@@ -147,13 +166,14 @@ function underLoad(
     isDisturbed,
     isQueued,
     isUnsteady: false,
+    mayMissPauses: spansFewer(pausePeriods.least, perRun),
     lacksClients: false,
   };
   const replications: Requests[] = [];
   for (const placed of placements) {
     const runs: Requests[] = [];
     for (const [index, seed] of seeds.slice(0, budget.runs).entries()) {
-      const run = timeRequests(placed, perRun, seed, faults);
+      const run = timeRequests(atPhaseOf(seed, placed), perRun, seed, faults);
       runs.push(run);
       replications[index] = [
         ...(replications[index] ?? []),
@@ -236,6 +256,12 @@ function lacksClients(
   if (half.length === 0 || clients.length === 0) return true;
   const [first = []] = runs;
   const kept = callers.filter((caller) => half.includes(caller) || !busiest.includes(caller));
-  const halved = timeRequests({ ...testbed, callers: kept }, first.length, seeds[0] ?? 1, faults);
+  const [seed = 1] = seeds;
+  const halved = timeRequests(
+    atPhaseOf(seed, { ...testbed, callers: kept }),
+    first.length,
+    seed,
+    faults,
+  );
   return costOf(halved) > 1.25 * costOf(first);
 }

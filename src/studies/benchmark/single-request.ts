@@ -1,19 +1,11 @@
 /** When the only request of a run comes: at the start, or late and at another time in each run. */
-import { delayOf } from '../protocols/sample-requests.ts';
 import { countWork } from './count-work.ts';
-import { longestPeriodMs, runningTimers } from './running-timers.ts';
+import { longestPeriodMs, runningTimers, withTimers } from './running-timers.ts';
 import { clearLead } from './steady-state.ts';
-import { lateHorizonMsOf, lateWindow, responsesTo, type Testbed } from './testbed.ts';
+import { lateHorizonMsOf, latencyAt, lateWindow, type Testbed } from './testbed.ts';
 
 /** Shares of the window. They are dense at its beginning, since a system can stop taking requests soon after. */
 const probes = Array.from({ length: 17 }, (_, at) => (at / 16) ** 3);
-
-/** The latency on a network without jitter, if the request succeeds. */
-function latencyAt(testbed: Testbed, atMs: number): number | undefined {
-  const deployment = { ...testbed.deployment, regions: [], p99Ms: testbed.deployment.p50Ms };
-  const [response] = responsesTo({ ...testbed, deployment }, testbed.seeds[0] ?? 1, [atMs]) ?? [];
-  return response?.isAborted === false ? response.endMs - atMs : undefined;
-}
 
 const lateLatenciesMs = (testbed: Testbed): readonly number[] =>
   probes.flatMap(
@@ -33,7 +25,7 @@ export function isStartSpecial(testbed: Testbed): boolean {
 
 /**
  * A late request would use up a deadline, which is any timer that begins with the run and stops. One at the start meets
- * one phase of a periodic timer. Without either, or if the start is special, the declaration of `once` selects the start.
+ * one phase of a periodic timer. With neither kind of timer, or if the start is special, `once` selects the start.
  */
 export function takesLateRequest(testbed: Testbed): boolean {
   const isDeclared = testbed.system.benchmark?.once === true;
@@ -41,7 +33,8 @@ export function takesLateRequest(testbed: Testbed): boolean {
   if (isSpecial && isDeclared) return false;
   if (isSpecial && latencyAt(testbed, 0) === undefined) return true;
   if (latencyAt(testbed, lateHorizonMsOf(testbed)) === undefined) return false;
-  const { periodMs, endsMs } = runningTimers(testbed, []);
+  const { repeating, endsMs } = runningTimers(testbed);
+  const periodMs = longestPeriodMs(repeating);
   // The timers of an election are no deadlines, and one that ends within the first period only staggers the nodes.
   const startedMs = Math.min(
     isSpecial ? Infinity : periodMs,
@@ -50,11 +43,14 @@ export function takesLateRequest(testbed: Testbed): boolean {
   return endsMs.every((ms) => ms <= startedMs) && (periodMs > 0 || !isDeclared);
 }
 
-/** A count of ticks can make a period longer than any timer, so the spread also covers several of the longest latencies. */
+/** A count of ticks can make a period longer than any timer, so the spread covers several of the longest latencies too. */
 export function withRequestTime(testbed: Testbed): Testbed {
   const { startUpMs, detectionMs } = testbed;
   if (startUpMs === 0 || !takesLateRequest(testbed)) return { ...testbed, startUpMs: 0 };
-  const spreadMs = lateWindow.length * Math.max(detectionMs, ...lateLatenciesMs(testbed));
+  const spreadMs = Math.max(
+    lateWindow.length * Math.max(detectionMs, ...lateLatenciesMs(testbed)),
+    2 * (withTimers(testbed).pause?.periodMs ?? 0),
+  );
   // A narrower spread would favour some phases.
   return latencyAt(testbed, startUpMs + spreadMs) === undefined
     ? testbed
@@ -68,20 +64,11 @@ const shiftMs = 0.6;
 export const dependsOnTime = (waitMsAfter: (laterMs: number) => number): boolean =>
   Math.abs(waitMsAfter(shiftMs) - waitMsAfter(0)) > shiftMs / 2;
 
-/** Enough to meet a pause that matters for the p99. */
-const phaseProbes = 100;
-
-/** A request can wait for a timer, or for the disk or the node that a periodic timer keeps busy. */
+/** The search for pauses finds none if the system refuses its late requests, so the wait for timers is tested too. */
 export function meetsOnePhase(testbed: Testbed): boolean {
-  const { isOnce, spreadMs, startUpMs, seeds } = testbed;
+  const { isOnce, spreadMs, startUpMs, seeds, pause } = testbed;
   if (!isOnce || spreadMs) return false;
   const timerWaitMsAfter = (laterMs: number): number =>
     countWork({ ...testbed, startUpMs: startUpMs + laterMs }, 1, seeds[0] ?? 1).timerWaitMs;
-  if (dependsOnTime(timerWaitMsAfter)) return true;
-  const periodMs = longestPeriodMs(testbed);
-  const latenciesMs = Array.from(
-    { length: periodMs > 0 ? phaseProbes : 0 },
-    (_, at) => latencyAt(testbed, startUpMs + periodMs + delayOf(at, 2 * periodMs)) ?? [],
-  ).flat();
-  return Math.max(...latenciesMs) > clearLead * Math.min(...latenciesMs);
+  return pause !== undefined || dependsOnTime(timerWaitMsAfter);
 }

@@ -63,6 +63,10 @@ export interface Testbed extends Placement {
   readonly startUpMs: number;
   /** The only request of a run comes up to this much later, so that the runs meet every phase of a timer. */
   readonly spreadMs?: number;
+  /** The longest period of a timer that runs by itself, or 0. */
+  readonly periodMs?: number;
+  /** The longest time for which a periodic timer delays requests, as for a checkpoint, and the longest period of such a timer. */
+  readonly pause?: { readonly ms: number; readonly periodMs: number } | undefined;
   /** The node that leads after the warm-up, with each of the `seeds`. */
   readonly leader?: NodeId;
   readonly seeds: readonly Seed[];
@@ -184,6 +188,13 @@ export function responsesTo(testbed: Testbed, seed: Seed, arrivalsMs: readonly n
     const response = log.add(effect, atMs);
     return response && responses.push(response) === arrivalsMs.length ? responses : undefined;
   });
+}
+
+/** The latency of a lone request on a network without jitter, if it succeeds. */
+export function latencyAt(testbed: Testbed, atMs: number): number | undefined {
+  const deployment = { ...testbed.deployment, regions: [], p99Ms: testbed.deployment.p50Ms };
+  const [response] = responsesTo({ ...testbed, deployment }, testbed.seeds[0] ?? 1, [atMs]) ?? [];
+  return response?.isAborted === false ? response.endMs - atMs : undefined;
 }
 
 /** Repeats a run up to a time, with its trace and its properties. */
