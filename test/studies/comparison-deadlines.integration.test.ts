@@ -1,6 +1,14 @@
 /** A wait after a crash has the whole of a deadline that counts from the start, and half the period of a sweep. */
 import { expect, test } from 'vitest';
-import { assign, createMachine, emit, enqueueActions, raise, setup } from 'xstate';
+import {
+  type AnyStateMachine,
+  assign,
+  createMachine,
+  emit,
+  enqueueActions,
+  raise,
+  setup,
+} from 'xstate';
 import { defineProcess, defineSystem, mark, replicate, send, write } from '../../src/index.ts';
 import { type Figure, hasValue } from '../../src/studies/benchmark/figure.ts';
 import { numberOf, rowOf, said } from './comparisons.ts';
@@ -104,6 +112,44 @@ test('a sweep has no rank if its saga must begin at the start', () => {
   expect(said('Outage', sweeping, other)).toMatch(/not ranked.*sweeping.*one phase/);
 });
 
+/** A client that asks the next server if a sweep finds it waiting. */
+const request = {
+  initial: 'idle',
+  states: {
+    idle: { on: { PUT: 'waiting' } },
+    waiting: {
+      entry: 'ask',
+      on: {
+        DONE: { target: 'idle', actions: 'respond' },
+        SWEEP: { target: 'waiting', reenter: true, actions: 'moveOn' },
+      },
+    },
+  },
+} as const;
+
+const clientSetup = (ticks = 1) =>
+  setup({
+    types: { context: {} as { server: number; tick: number } },
+    actions: {
+      ask: emit(({ context }) => send(`s${(context.server % 3) + 1}`, { type: 'DO' })),
+      respond: emit(mark('returned')),
+      moveOn: assign(({ context }) => ({ server: context.server + 1 })),
+      sweep: enqueueActions(({ context: { tick }, enqueue }) => {
+        enqueue.assign({ tick: tick + 1 });
+        if ((tick + 1) % ticks === 0) enqueue.raise({ type: 'SWEEP' });
+      }),
+    },
+  });
+
+function outageOf(machine: AnyStateMachine): Figure {
+  const system = defineSystem({
+    name: 'service',
+    nodes: () => ({ ...servers(), c: defineProcess({ machine, operations: [{ type: 'PUT' }] }) }),
+    benchmark: { timeoutMs: 1000 },
+  });
+  return rowOf('a', system, {}, { quick: false }).figures.crashOutageMs;
+}
+
 test.each([
   [5000, 1, 0],
   [7000, 1, 0],
@@ -114,45 +160,37 @@ test.each([
 ])(
   'a service that fails over on a tick of %d ms, every %d ticks, waits half of that (other timer: %d ms)',
   (ms, ticks, otherMs) => {
-    const machine = setup({
-      types: { context: {} as { server: number; tick: number } },
-      actions: {
-        sweep: enqueueActions(({ context: { tick }, enqueue }) => {
-          enqueue.assign({ tick: tick + 1 });
-          if ((tick + 1) % ticks === 0) enqueue.raise({ type: 'SWEEP' });
-        }),
-      },
-    }).createMachine({
+    const machine = clientSetup(ticks).createMachine({
       type: 'parallel',
       context: { server: 0, tick: 0 },
       states: {
         sweeper: every(ms, 'sweep' as const),
         other: every(otherMs, []),
-        request: {
-          initial: 'idle',
-          states: {
-            idle: { on: { PUT: 'waiting' } },
-            waiting: {
-              entry: emit(({ context }) => send(`s${(context.server % 3) + 1}`, { type: 'DO' })),
-              on: {
-                DONE: { target: 'idle', actions: emit(mark('returned')) },
-                SWEEP: {
-                  target: 'waiting',
-                  reenter: true,
-                  actions: assign(({ context }) => ({ server: context.server + 1 })),
-                },
-              },
-            },
-          },
-        },
+        request,
       },
     });
-    const system = defineSystem({
-      name: 'service',
-      nodes: () => ({ ...servers(), c: defineProcess({ machine, operations: [{ type: 'PUT' }] }) }),
-      benchmark: { timeoutMs: 1000 },
-    });
-    const outage = rowOf('a', system, {}, { quick: false }).figures.crashOutageMs;
+    const outage = outageOf(machine);
     expect(covers(outage, (ms * ticks) / 2), JSON.stringify(outage)).toBe(true);
   },
 );
+
+test.each([250, 500])('a check that each response restarts after %d ms meets every phase', (ms) => {
+  const machine = clientSetup().createMachine({
+    type: 'parallel',
+    context: { server: 0, tick: 0 },
+    states: {
+      check: {
+        initial: 'waiting',
+        states: {
+          waiting: {
+            after: { [ms]: { target: 'waiting', reenter: true, actions: 'sweep' } },
+            on: { DONE: { target: 'waiting', reenter: true } },
+          },
+        },
+      },
+      request,
+    },
+  });
+  // A crash after the response shortens the wait by the gap to the next request, so the median is not exactly half.
+  expect(Math.abs(numberOf(outageOf(machine)) / ms - 0.5)).toBeLessThan(0.25);
+});

@@ -1,6 +1,6 @@
 /** A server that pauses for a share of the time delays that share of the requests. A pause of the benchmark ends no lease. */
 import { expect, test } from 'vitest';
-import { assign, createMachine, emit, enqueueActions } from 'xstate';
+import { assign, createMachine, emit, enqueueActions, setup } from 'xstate';
 import {
   defineProcess,
   defineSystem,
@@ -14,27 +14,42 @@ import {
 import { hasValue } from '../../src/studies/benchmark/figure.ts';
 import { numberOf, rowOf } from './comparisons.ts';
 
+/** A `dirty` server skips the pause unless it has had a request, and the timer of a `lazy` one starts with a request. */
+type Kind = 'always' | 'dirty' | 'lazy' | 'refusing';
+
 /** It answers at once, except in the last `pauseMs` of each period. */
-function pausing(periodMs: number, pauseMs: number, benchmark: object) {
-  const server = createMachine({
-    types: {} as { context: { held: string[] }; events: Received<{ type: 'DO' }> },
-    context: { held: [] },
-    initial: 'up',
+function pausing(periodMs: number, pauseMs: number, benchmark: object, kind: Kind = 'always') {
+  const server = setup({
+    types: {} as {
+      context: { held: string[]; isDirty: boolean };
+      events: Received<{ type: 'DO' }>;
+    },
+    actions: {
+      answer: emit(({ event }) => send(event.from, { type: 'DONE' })),
+      refuse: emit(({ event }) => send(event.from, { type: 'BUSY' })),
+      hold: assign(({ context, event }) => ({ held: [...context.held, event.from] })),
+      soil: assign({ isDirty: true }),
+    },
+  }).createMachine({
+    context: { held: [], isDirty: false },
+    initial: kind === 'lazy' ? 'clean' : 'up',
     states: {
+      clean: { on: { DO: { target: 'up', actions: 'answer' } } },
       up: {
-        after: { [periodMs - pauseMs]: 'paused' },
-        on: { DO: { actions: emit(({ event }) => send(event.from, { type: 'DONE' })) } },
+        after: {
+          [periodMs - pauseMs]: [
+            { guard: ({ context }) => kind !== 'dirty' || context.isDirty, target: 'paused' },
+            { target: 'up', reenter: true },
+          ],
+        },
+        on: { DO: { actions: ['answer', 'soil'] } },
       },
       paused: {
-        after: { [pauseMs]: 'up' },
-        on: {
-          DO: {
-            actions: assign(({ context, event }) => ({ held: [...context.held, event.from] })),
-          },
-        },
+        after: { [pauseMs]: kind === 'lazy' ? 'clean' : 'up' },
+        on: { DO: { actions: kind === 'refusing' ? 'refuse' : 'hold' } },
         exit: enqueueActions(({ context, enqueue }) => {
           for (const client of context.held) enqueue.emit(send(client, { type: 'DONE' }));
-          enqueue.assign({ held: [] });
+          enqueue.assign({ held: [], isDirty: false });
         }),
       },
     },
@@ -45,7 +60,10 @@ function pausing(periodMs: number, pauseMs: number, benchmark: object) {
       idle: { on: { PUT: 'waiting' } },
       waiting: {
         entry: emit(send('s1', { type: 'DO' })),
-        on: { DONE: { target: 'idle', actions: emit(mark('returned')) } },
+        on: {
+          DONE: { target: 'idle', actions: emit(mark('returned')) },
+          BUSY: { target: 'idle', actions: emit(mark('failed')) },
+        },
       },
     },
   });
@@ -85,7 +103,20 @@ test.each([
   },
 );
 
-test('runs that together are shorter than three periods give no p99', () => {
+test.each<[Kind, 'p99Ms' | 'abortRate', number]>([
+  ['dirty', 'p99Ms', 105],
+  ['lazy', 'p99Ms', 105],
+  ['refusing', 'abortRate', 0.04],
+])('a %s server that pauses for 140 ms in 3,500 has the %s %d', (kind, name, expected) => {
+  const system = pausing(3500, 140, { timeoutMs: 1000 }, kind);
+  const figure = rowOf('a', system, {}, { quick: false }).figures[name];
+  expect(
+    hasValue(figure) && figure.low < expected && expected < figure.high,
+    JSON.stringify(figure),
+  ).toBe(true);
+});
+
+test('runs that are shorter than three periods give no p99', () => {
   const { figures } = rowOf('a', pausing(5000, 100, { timeoutMs: 1000 }), { perSecond: 500 });
   expect(figures.p99Ms).toEqual({ reason: expect.stringMatching(/periodic pauses/) });
   expect(numberOf(figures.p50Ms)).toBe(0);

@@ -28,8 +28,8 @@ export interface Benchmark<TParameters = Readonly<Record<string, unknown>>> {
   /**
    * Whether a run has one request, as in a model of one transaction. Default: a trial run decides.
    *
-   * The request comes at the start, unless the system has a periodic timer, no deadline that counts from the start, and
-   * the same latency for a later request. It then comes at a random time.
+   * The request comes at a random time if the system has a periodic timer, no deadline that counts from the start, and
+   * the same latency for a later request. Otherwise it comes at the start.
    */
   readonly once?: boolean;
 }

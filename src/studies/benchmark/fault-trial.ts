@@ -51,18 +51,21 @@ export interface Moment {
   readonly latencyMs: number;
 }
 
-/** A lease could end while the client waits for the round at `requestMs`, so it makes a round in each timeout until then. */
+/**
+ * A lease could end while the client waits for the round at `requestMs`, so it makes one round per timeout period until then.
+ * They count from the warm-up, so that a timer which a request restarts has a random phase too.
+ */
 function roundsBefore(testbed: Testbed, requestMs: number): readonly number[] {
   if (testbed.isOnce) return [];
+  const readyMs = readyMsOf(testbed);
   const roundMs = roundAt(testbed, testbed.callers[0] ?? '', 0);
-  const gapMs = Math.max((roundMs.at(-1) ?? 0) + gapMsOf(testbed), testbed.detectionMs);
-  const length = Math.floor((requestMs - readyMsOf(testbed)) / gapMs);
-  return Array.from({ length }, (_, at) =>
-    roundMs.map((ms) => requestMs - (length - at) * gapMs + ms),
-  ).flat();
+  const leastMs = (roundMs.at(-1) ?? 0) + gapMsOf(testbed);
+  const gapMs = Math.max(leastMs, testbed.detectionMs);
+  const length = Math.ceil((requestMs - leastMs - readyMs) / gapMs);
+  return Array.from({ length }, (_, at) => roundMs.map((ms) => readyMs + at * gapMs + ms)).flat();
 }
 
-/** The round begins at a random time, since a fixed stride can keep step with a timer. The faults of the seeds cover it evenly. */
+/** The faults of the seeds cover a round evenly. It begins at a random time, since a fixed stride can keep step with a timer. */
 export function momentOf(
   testbed: Testbed,
   seed: Seed,

@@ -56,7 +56,7 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
     if (sample.isUnsteady)
       return { reason: unanswered > 0 ? silence : `no steady state ${length}` };
     if (sample.mayMissPauses && level > 0.5)
-      return { reason: `too few of its periodic pauses ${length}` };
+      return { reason: `meets too few periodic pauses ${length}` };
     const runs = replications.map((run) => run.filter(isIncluded).map(({ ms }) => ms));
     // The burst of an added fault is in every run, so no sample misses it.
     const isBounded = !isQueued || hasFaults(faults) || canBound(runs, level);

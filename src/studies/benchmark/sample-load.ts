@@ -40,7 +40,7 @@ export interface LoadSample {
   readonly faultGap?: { readonly ms: number; readonly areTimed: boolean };
   readonly isQueued?: boolean;
   readonly isUnsteady?: boolean;
-  /** Whether the runs are so short that all may miss a periodic pause. */
+  /** Whether the runs are too short for the share of requests that a periodic pause delays. */
   readonly mayMissPauses?: boolean;
   readonly lacksClients?: boolean;
   /** The throughput, if the backlog keeps growing. */
@@ -55,20 +55,24 @@ export const maxClients = 100;
 
 export const hasFaults = (faults: AddedFaults): boolean => faults.length > 0 && faults !== 'none';
 
-/** A request that arrives while the last one still waits for a timer or a pause would begin just after it. */
+/** The periods of a pause that a run must span for a p99. */
+const pausePeriods = 3;
+
+/**
+ * A request that arrives while the last one still waits for a timer or a pause would begin just after it. A run has at
+ * least 20 requests, which must also span the periods of a pause.
+ */
 function idleSpacingMs({ judge: _, fired: __, ...testbed }: Testbed): number {
   const { timerWaitMs } = countWork(testbed, 5, testbed.seeds[0] ?? 1);
-  return Math.max(gapMsOf(testbed), 2 * timerWaitMs, testbed.pause?.ms ?? 0);
+  const { ms = 0, periodMs = 0 } = testbed.pause ?? {};
+  return Math.max(gapMsOf(testbed), 2 * timerWaitMs, ms, (pausePeriods * periodMs) / 20);
 }
 
-/** A run can be shorter than the period of a pause, so each seed begins its warm-up at another phase. */
+/** A run can be shorter than the period of a timer, so each seed begins its warm-up at another phase. */
 const atPhaseOf = (seed: Seed, testbed: Testbed): Testbed =>
-  testbed.pause
-    ? { ...testbed, startUpMs: testbed.startUpMs + delayOf(seed, 2 * testbed.pause.periodMs) }
+  testbed.periodMs
+    ? { ...testbed, startUpMs: testbed.startUpMs + delayOf(seed, 2 * testbed.periodMs) }
     : testbed;
-
-/** The periods of a pause that all runs together span: fewer select the long budget, or are too few for a p99. */
-const pausePeriods = { short: 10, least: 3 };
 
 export function sampleLoad(testbed: Testbed, budget: Budget, faults: AddedFaults): LoadSample {
   const { deployment, isOnce, seeds } = testbed;
@@ -145,13 +149,13 @@ function underLoad(
   { keepsUp = false } = {},
 ): LoadSample {
   const { seeds, deployment, callers, pause } = placements[0] as Testbed;
-  const spansFewer = (periods: number, perRun: number): boolean =>
-    (1000 * budget.runs * perRun) / deployment.perSecond < periods * (pause?.periodMs ?? 0);
+  const mayMissPauses = (perRun: number): boolean =>
+    (1000 * perRun) / deployment.perSecond < pausePeriods * (pause?.periodMs ?? 0);
   const isDisturbed = hasFaults(faults);
   // The pilot run is not measured, since choosing by it would favour calm samples.
   const isQueued =
     isDisturbed ||
-    spansFewer(pausePeriods.short, budget.short) ||
+    mayMissPauses(budget.short) ||
     placements.some((placed) => {
       const pilot = timeRequests(placed, budget.short, seeds.at(-1) ?? 1, faults);
       return (
@@ -166,7 +170,7 @@ function underLoad(
     isDisturbed,
     isQueued,
     isUnsteady: false,
-    mayMissPauses: spansFewer(pausePeriods.least, perRun),
+    mayMissPauses: mayMissPauses(perRun),
     lacksClients: false,
   };
   const replications: Requests[] = [];

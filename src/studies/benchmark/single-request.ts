@@ -33,8 +33,11 @@ export function takesLateRequest(testbed: Testbed): boolean {
   if (isSpecial && isDeclared) return false;
   if (isSpecial && latencyAt(testbed, 0) === undefined) return true;
   if (latencyAt(testbed, lateHorizonMsOf(testbed)) === undefined) return false;
-  const { repeating, endsMs } = runningTimers(testbed);
-  const periodMs = longestPeriodMs(repeating);
+  const timers = runningTimers(testbed);
+  const periodMs = longestPeriodMs(testbed, timers);
+  const endsMs = timers
+    .flatMap(({ firingsMs, goesOn }) => (goesOn ? [] : firingsMs.slice(-1)))
+    .filter((ms) => ms <= lateHorizonMsOf(testbed));
   // The timers of an election are no deadlines, and one that ends within the first period only staggers the nodes.
   const startedMs = Math.min(
     isSpecial ? Infinity : periodMs,

@@ -65,7 +65,7 @@ export interface Testbed extends Placement {
   readonly spreadMs?: number;
   /** The longest period of a timer that runs by itself, or 0. */
   readonly periodMs?: number;
-  /** The longest time for which a periodic timer delays requests, as for a checkpoint, and the longest period of such a timer. */
+  /** The longest time for which a timer delays requests, as for a checkpoint, and the longest period of such a timer. */
   readonly pause?: { readonly ms: number; readonly periodMs: number } | undefined;
   /** The node that leads after the warm-up, with each of the `seeds`. */
   readonly leader?: NodeId;
@@ -190,10 +190,19 @@ export function responsesTo(testbed: Testbed, seed: Seed, arrivalsMs: readonly n
   });
 }
 
-/** The latency of a lone request on a network without jitter, if it succeeds. */
-export function latencyAt(testbed: Testbed, atMs: number): number | undefined {
-  const deployment = { ...testbed.deployment, regions: [], p99Ms: testbed.deployment.p50Ms };
-  const [response] = responsesTo({ ...testbed, deployment }, testbed.seeds[0] ?? 1, [atMs]) ?? [];
+export const withoutJitter = (testbed: Testbed): Testbed => ({
+  ...testbed,
+  deployment: { ...testbed.deployment, regions: [], p99Ms: testbed.deployment.p50Ms },
+});
+
+/** The latency of a request on a network without jitter, if it succeeds. Other requests can come before it. */
+export function latencyAt(
+  testbed: Testbed,
+  atMs: number,
+  earlierMs: readonly number[] = [],
+): number | undefined {
+  const [seed = 1] = testbed.seeds;
+  const response = responsesTo(withoutJitter(testbed), seed, [...earlierMs, atMs])?.at(-1);
   return response?.isAborted === false ? response.endMs - atMs : undefined;
 }
 
