@@ -1,4 +1,4 @@
-/** A server that pauses for a share of the time delays that share of the requests. A pause of the benchmark ends no lease. */
+/** A server that pauses delays its share of the requests, or the figure says that it may miss the pause. */
 import { expect, test } from 'vitest';
 import { assign, createMachine, emit, enqueueActions, setup } from 'xstate';
 import {
@@ -11,7 +11,7 @@ import {
   send,
   write,
 } from '../../src/index.ts';
-import { hasValue } from '../../src/studies/benchmark/figure.ts';
+import { type Figure, hasValue } from '../../src/studies/benchmark/figure.ts';
 import { numberOf, rowOf } from './comparisons.ts';
 
 /** A `dirty` server skips the pause unless it has had a request, and the timer of a `lazy` one starts with a request. */
@@ -80,11 +80,14 @@ function pausing(periodMs: number, pauseMs: number, benchmark: object, kind: Kin
   });
 }
 
+const covers = (figure: Figure, expected: number) =>
+  hasValue(figure) && figure.low < expected && expected < figure.high;
+
 test.each([
-  [3000, 100, {}, 0],
-  [3000, 100, { timeoutMs: 1000 }, 0],
-  [3000, 100, { timeoutMs: 1000 }, 200],
-  [10_000, 500, { timeoutMs: 1000 }, 0],
+  [1000, 100, {}, 0],
+  [1000, 100, { timeoutMs: 1000 }, 0],
+  [1000, 40, { timeoutMs: 1000 }, 0],
+  [1000, 100, { timeoutMs: 1000 }, 200],
   [10_000, 500, { timeoutMs: 1000, once: true }, 0],
 ])(
   'every %d ms a pause of %d ms, with %j at %d a second, has the p99 of the formula',
@@ -95,32 +98,26 @@ test.each([
       { perSecond },
       { quick: false },
     ).figures;
-    const expectedMs = pauseMs - 0.01 * periodMs;
-    expect(
-      hasValue(p99Ms) && p99Ms.low < expectedMs && expectedMs < p99Ms.high,
-      JSON.stringify(p99Ms),
-    ).toBe(true);
+    expect(covers(p99Ms, pauseMs - 0.01 * periodMs), JSON.stringify(p99Ms)).toBe(true);
+    expect(p99Ms.note ?? '').not.toMatch(/timer/);
   },
 );
 
-test.each<[Kind, 'p99Ms' | 'abortRate', number]>([
-  ['dirty', 'p99Ms', 105],
-  ['lazy', 'p99Ms', 105],
-  ['refusing', 'abortRate', 0.04],
-])('a %s server that pauses for 140 ms in 3,500 has the %s %d', (kind, name, expected) => {
-  const system = pausing(3500, 140, { timeoutMs: 1000 }, kind);
-  const figure = rowOf('a', system, {}, { quick: false }).figures[name];
-  expect(
-    hasValue(figure) && figure.low < expected && expected < figure.high,
-    JSON.stringify(figure),
-  ).toBe(true);
-});
-
-test('runs that are shorter than three periods give no p99', () => {
-  const { figures } = rowOf('a', pausing(5000, 100, { timeoutMs: 1000 }), { perSecond: 500 });
-  expect(figures.p99Ms).toEqual({ reason: expect.stringMatching(/periodic pauses/) });
-  expect(numberOf(figures.p50Ms)).toBe(0);
-});
+test.each(
+  (['always', 'dirty', 'lazy', 'refusing'] as const).flatMap((kind) =>
+    [0, 1000].map((perSecond) => [kind, perSecond] as const),
+  ),
+)(
+  'the tail and the aborts name the slow timer of a %s server at %d a second',
+  (kind, perSecond) => {
+    const system = pausing(3500, 40, { timeoutMs: 1000 }, kind);
+    const { p50Ms, p99Ms, abortRate } = rowOf('a', system, { perSecond }, { quick: false }).figures;
+    expect(numberOf(p50Ms)).toBe(0);
+    expect(p50Ms.note).not.toMatch(/timer/);
+    for (const figure of [p99Ms, abortRate].filter(hasValue))
+      expect(figure.note).toMatch(/3,[45]\d\d.ms timer/);
+  },
+);
 
 test('a lease that lapses after three idle timeouts adds nothing to the outage', () => {
   const outageWith = (leaseMs: number) => {

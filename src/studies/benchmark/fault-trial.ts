@@ -53,7 +53,7 @@ export interface Moment {
 
 /**
  * A lease could end while the client waits for the round at `requestMs`, so it makes one round per timeout period until then.
- * They count from the warm-up, so that a timer which a request restarts has a random phase too.
+ * These rounds are timed from the end of the warm-up, so that a timer which a request restarts has a random phase too.
  */
 function roundsBefore(testbed: Testbed, requestMs: number): readonly number[] {
   if (testbed.isOnce) return [];
@@ -65,7 +65,7 @@ function roundsBefore(testbed: Testbed, requestMs: number): readonly number[] {
   return Array.from({ length }, (_, at) => roundMs.map((ms) => readyMs + at * gapMs + ms)).flat();
 }
 
-/** The faults of the seeds cover a round evenly. It begins at a random time, since a fixed stride can keep step with a timer. */
+/** The faults of the seeds cover a round evenly. The round begins at a random time, since a fixed stride can keep step with a timer. */
 export function momentOf(
   testbed: Testbed,
   seed: Seed,

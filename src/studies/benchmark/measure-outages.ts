@@ -116,7 +116,7 @@ const screenedSeeds = 3;
 /** A commit protocol may block or disagree only in a short part of its transaction. */
 const singleRequestMoments = 30;
 
-/** The span of the rounds in which faults strike. A single request that must come at one time has none. */
+/** The window in which the round with the fault begins. A single request that must come at one time has none. */
 function firstSpreadMs({ isOnce, spreadMs = 0, detectionMs, periodMs = 0 }: Testbed): number {
   const leastMs = isOnce ? spreadMs : 6 * detectionMs;
   return leastMs && Math.max(leastMs, 2 * periodMs);

@@ -3,6 +3,7 @@
 import { formatCount } from '../../reports/page/cells.ts';
 import { pluralize } from '../../reports/verdict/phrases.ts';
 import { estimate, proportionEstimate } from '../../statistics/estimate.ts';
+import { formatMs } from '../protocols/protocol-cells.ts';
 import { windDownMs } from '../protocols/sample-requests.ts';
 import { auditSample, originsOf } from './audit.ts';
 import { type Figure, hasValue, type Shown } from './figure.ts';
@@ -44,7 +45,17 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
   const clientLimit = areCallersServers(testbed)
     ? `one request at a time at ${pluralize(clients, 'server')}`
     : `too few clients (${clients})`;
+  /** Rare work, such as a checkpoint, changes the tail and the aborts, but not the median. */
+  const withMissedTimer = (figure: Figure): Figure => {
+    if (!sample.missedTimerMs || !hasValue(figure)) return figure;
+    const missed = `may miss the effect of a ${formatMs(sample.missedTimerMs)} timer`;
+    return { ...figure, note: [figure.note, missed].filter(Boolean).join('; ') };
+  };
   const percentile = (level: number, isIncluded = (_: TimedRequest) => true): Figure => {
+    const figure = quantileOf(level, isIncluded);
+    return level > 0.5 ? withMissedTimer(figure) : figure;
+  };
+  const quantileOf = (level: number, isIncluded: (request: TimedRequest) => boolean): Figure => {
     if (answered.length === 0) return { reason: silence };
     if (mismatch !== undefined) return { reason: mismatch };
     if (aborted.length === answered.length) return { reason: 'every request aborts or fails' };
@@ -55,8 +66,6 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
       };
     if (sample.isUnsteady)
       return { reason: unanswered > 0 ? silence : `no steady state ${length}` };
-    if (sample.mayMissPauses && level > 0.5)
-      return { reason: `meets too few periodic pauses ${length}` };
     const runs = replications.map((run) => run.filter(isIncluded).map(({ ms }) => ms));
     // The burst of an added fault is in every run, so no sample misses it.
     const isBounded = !isQueued || hasFaults(faults) || canBound(runs, level);
@@ -111,7 +120,7 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
     };
   };
   const aborts = (): Shown => {
-    const figure = abortRate();
+    const figure = withMissedTimer(abortRate());
     return hasValue(figure) ? shown(figure, aborted[0]) : figure;
   };
   /** Whether no added fault has touched anything before the last response of its run. */

@@ -1,16 +1,8 @@
-/** The timers that fire in a run without faults, and the pauses that they cause. */
+/** The timers that fire in a run without faults. */
+import type { Seed } from '../../simulator/kernel/random.ts';
+import { delayOf } from '../protocols/sample-requests.ts';
 import { watch } from '../protocols/watch.ts';
-import { clearLead } from './steady-state.ts';
-import {
-  gapMsOf,
-  lateHorizonMsOf,
-  latencyAt,
-  optionsOf,
-  patienceMsOf,
-  readyMsOf,
-  type Testbed,
-  withoutJitter,
-} from './testbed.ts';
+import { lateHorizonMsOf, optionsOf, patienceMsOf, readyMsOf, type Testbed } from './testbed.ts';
 
 interface RunningTimer {
   readonly firingsMs: readonly number[];
@@ -18,6 +10,7 @@ interface RunningTimer {
   readonly gapMs: number;
   /** The time from its last start to its firing. */
   readonly lengthMs: number;
+  /** Whether it still fires at the end of the run. */
   readonly goesOn: boolean;
 }
 
@@ -26,7 +19,7 @@ export function runningTimers(
   arrivalsMs: readonly number[] = [],
 ): readonly RunningTimer[] {
   const horizonMs = lateHorizonMsOf(testbed) + patienceMsOf(testbed);
-  const options = optionsOf(withoutJitter(testbed), testbed.seeds[0] ?? 1, arrivalsMs);
+  const options = optionsOf(testbed, testbed.seeds[0] ?? 1, arrivalsMs);
   const timers = new Map<string, { armedMs: number; lengthMs: number; firingsMs: number[] }>();
   watch(testbed, { ...options, horizonMs }, (effect, atMs) => {
     if (effect.type === 'arm') {
@@ -52,41 +45,36 @@ export function runningTimers(
 export const longestPeriodMs = (testbed: Testbed, timers: readonly RunningTimer[]): number =>
   Math.max(0, ...timers.map(({ gapMs }) => gapMs).filter((ms) => ms <= patienceMsOf(testbed)));
 
-/** The share of the time from which pauses matter for a p99. */
-const leastPausedShare = 0.005;
-
-/** A timer causes a pause if a request just after it fails or takes longer, and one half a period later does not. */
-function pauseOf(
-  testbed: Testbed,
-  timers: readonly RunningTimer[],
-  earlierMs: readonly number[],
-): Testbed['pause'] {
-  const fromMs = readyMsOf(testbed) + earlierMs.length * gapMsOf(testbed);
-  const pauses = timers.flatMap(({ firingsMs, gapMs, lengthMs, goesOn }) => {
-    const atMs = firingsMs.find((ms) => ms > fromMs);
-    // Under a stream of requests, a timer that a request starts is periodic too.
-    const periodMs = goesOn || testbed.isOnce ? gapMs : lengthMs;
-    if (atMs === undefined || periodMs === 0 || periodMs > patienceMsOf(testbed)) return [];
-    const [afterMs, usualMs] = [0.001, periodMs / 2].map((ms) =>
-      latencyAt(testbed, atMs + ms, earlierMs),
-    );
-    if (usualMs === undefined) return [];
-    if (afterMs === undefined) return { ms: 0, periodMs };
-    const leastMs = Math.max(clearLead * usualMs, usualMs + leastPausedShare * periodMs);
-    return afterMs > leastMs ? { ms: afterMs - usualMs, periodMs } : [];
-  });
-  if (pauses.length === 0) return undefined;
-  const longest = (name: 'ms' | 'periodMs') => Math.max(...pauses.map((pause) => pause[name]));
-  return { ms: longest('ms'), periodMs: longest('periodMs') };
-}
-
-/** A request can start or stop a periodic timer, and a checkpoint can be skipped unless a request has written something. */
+/** The only request of a run can stop a periodic timer, and any request can start a timer. */
 export function withTimers(testbed: Testbed): Testbed {
-  const firstMs = [readyMsOf(testbed)];
-  const [idle, busy] = [runningTimers(testbed), runningTimers(testbed, firstMs)];
+  const readyMs = readyMsOf(testbed);
+  const [idle, busy] = [runningTimers(testbed), runningTimers(testbed, [readyMs])];
+  const periodMs = longestPeriodMs(testbed, testbed.isOnce ? [...idle, ...busy] : idle);
+  const others = busy
+    .filter(({ firingsMs }) => firingsMs.some((atMs) => atMs > readyMs))
+    .filter(({ goesOn, gapMs }) => !goesOn || gapMs > patienceMsOf(testbed));
   return {
     ...testbed,
-    periodMs: longestPeriodMs(testbed, testbed.isOnce ? [...idle, ...busy] : idle),
-    pause: testbed.isOnce ? pauseOf(testbed, idle, []) : pauseOf(testbed, busy, firstMs),
+    periodMs,
+    otherTimerMs: Math.max(0, ...others.map(({ lengthMs }) => lengthMs)),
   };
+}
+
+/** The lengths of a timer that a run spans if it meets all phases by itself, and that runs at random phases span together. */
+const enoughSpans = { alone: 3, together: 10 };
+
+/** A run that is too short to meet all phases of a periodic timer begins its warm-up at a random one. */
+export function atRandomPhase(testbed: Testbed, seed: Seed, runMs: number): Testbed {
+  const { startUpMs, periodMs = 0 } = testbed;
+  if (runMs >= enoughSpans.alone * periodMs) return testbed;
+  return { ...testbed, startUpMs: startUpMs + delayOf(seed, 2 * periodMs) };
+}
+
+/** The slowest timer whose work, such as a checkpoint, runs of this length may miss; or 0. */
+export function missedTimerMs(testbed: Testbed, runs: number, runMs: number): number {
+  const { periodMs = 0, otherTimerMs = 0 } = testbed;
+  return Math.max(
+    runs * runMs < enoughSpans.together * periodMs ? periodMs : 0,
+    runMs < enoughSpans.alone * otherTimerMs ? otherTimerMs : 0,
+  );
 }

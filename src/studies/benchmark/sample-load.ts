@@ -1,12 +1,11 @@
 /** Chooses the length of the runs and the number of clients for a load, and finds out whether the system keeps up. */
 import { nodeOfAddress } from '../../model/machine/effects.ts';
-import type { Seed } from '../../simulator/kernel/random.ts';
 import { quantile } from '../../statistics/order-statistics.ts';
 import { loadClients } from '../protocols/measure-commit-latency.ts';
-import { delayOf } from '../protocols/sample-requests.ts';
 import { countWork } from './count-work.ts';
 import { endMsOf, lastingSchedules } from './lasting-faults.ts';
 import { placeClients, rolesOf } from './place-clients.ts';
+import { atRandomPhase, missedTimerMs } from './running-timers.ts';
 import {
   afterTransient,
   ascending,
@@ -40,8 +39,8 @@ export interface LoadSample {
   readonly faultGap?: { readonly ms: number; readonly areTimed: boolean };
   readonly isQueued?: boolean;
   readonly isUnsteady?: boolean;
-  /** Whether the runs are too short for the share of requests that a periodic pause delays. */
-  readonly mayMissPauses?: boolean;
+  /** The slowest timer whose work the runs may have missed, or 0. */
+  readonly missedTimerMs?: number;
   readonly lacksClients?: boolean;
   /** The throughput, if the backlog keeps growing. */
   readonly servedPerSecond?: number | undefined;
@@ -55,24 +54,10 @@ export const maxClients = 100;
 
 export const hasFaults = (faults: AddedFaults): boolean => faults.length > 0 && faults !== 'none';
 
-/** The periods of a pause that a run must span for a p99. */
-const pausePeriods = 3;
-
-/**
- * A request that arrives while the last one still waits for a timer or a pause would begin just after it. A run has at
- * least 20 requests, which must also span the periods of a pause.
- */
+/** A request that arrives while the last one still waits for a timer would begin just after it, and wait a whole period. */
 function idleSpacingMs({ judge: _, fired: __, ...testbed }: Testbed): number {
-  const { timerWaitMs } = countWork(testbed, 5, testbed.seeds[0] ?? 1);
-  const { ms = 0, periodMs = 0 } = testbed.pause ?? {};
-  return Math.max(gapMsOf(testbed), 2 * timerWaitMs, ms, (pausePeriods * periodMs) / 20);
+  return Math.max(gapMsOf(testbed), 2 * countWork(testbed, 5, testbed.seeds[0] ?? 1).timerWaitMs);
 }
-
-/** A run can be shorter than the period of a timer, so each seed begins its warm-up at another phase. */
-const atPhaseOf = (seed: Seed, testbed: Testbed): Testbed =>
-  testbed.periodMs
-    ? { ...testbed, startUpMs: testbed.startUpMs + delayOf(seed, 2 * testbed.periodMs) }
-    : testbed;
 
 export function sampleLoad(testbed: Testbed, budget: Budget, faults: AddedFaults): LoadSample {
   const { deployment, isOnce, seeds } = testbed;
@@ -89,11 +74,13 @@ export function sampleLoad(testbed: Testbed, budget: Budget, faults: AddedFaults
     // Each placement draws the same operations, so a mix needs all its draws in each.
     const perRun = lap * Math.ceil(budget.requests / runs / (testbed.mix ? 1 : turns) / lap);
     const gapMs = idleSpacingMs(testbed);
+    // Each gap is lengthened by up to as much again.
+    const spanMs = 1.5 * gapMs * perRun;
     const replications = seeds
       .slice(0, runs)
       .map((seed) =>
         placements.flatMap((placed) =>
-          timeRequests(atPhaseOf(seed, placed), perRun, seed, faults, { gapMs }),
+          timeRequests(atRandomPhase(placed, seed, spanMs), perRun, seed, faults, { gapMs }),
         ),
       );
     const runMs = Math.max(...replications.flat().map(({ endMs }) => endMs)) - readyMsOf(first);
@@ -102,7 +89,13 @@ export function sampleLoad(testbed: Testbed, budget: Budget, faults: AddedFaults
       typeof faults === 'string' ||
       faults.some((one) => isWithin(one.atMs) || isWithin(endMsOf(one)));
     const faultGap = { ms: gapMs, areTimed };
-    return { replications, perRun, clients, ...(hasFaults(faults) && { faultGap }) };
+    return {
+      replications,
+      perRun,
+      clients,
+      missedTimerMs: missedTimerMs(testbed, runs, spanMs),
+      ...(hasFaults(faults) && { faultGap }),
+    };
   }
   const runMs = (1000 * budget.long) / deployment.perSecond;
   for (const lasting of lastingSchedules(testbed, faults, runMs)) {
@@ -148,14 +141,11 @@ function underLoad(
   faults: AddedFaults,
   { keepsUp = false } = {},
 ): LoadSample {
-  const { seeds, deployment, callers, pause } = placements[0] as Testbed;
-  const mayMissPauses = (perRun: number): boolean =>
-    (1000 * perRun) / deployment.perSecond < pausePeriods * (pause?.periodMs ?? 0);
+  const { seeds, deployment, callers } = placements[0] as Testbed;
   const isDisturbed = hasFaults(faults);
   // The pilot run is not measured, since choosing by it would favour calm samples.
   const isQueued =
     isDisturbed ||
-    mayMissPauses(budget.short) ||
     placements.some((placed) => {
       const pilot = timeRequests(placed, budget.short, seeds.at(-1) ?? 1, faults);
       return (
@@ -163,21 +153,22 @@ function underLoad(
       );
     });
   const perRun = isQueued ? budget.long : budget.short;
+  const spanMs = (1000 * perRun) / deployment.perSecond;
   const sample = {
     perRun,
+    missedTimerMs: missedTimerMs(placements[0] as Testbed, budget.runs, spanMs),
     placements,
     clients: callers.length,
     isDisturbed,
     isQueued,
     isUnsteady: false,
-    mayMissPauses: mayMissPauses(perRun),
     lacksClients: false,
   };
   const replications: Requests[] = [];
   for (const placed of placements) {
     const runs: Requests[] = [];
     for (const [index, seed] of seeds.slice(0, budget.runs).entries()) {
-      const run = timeRequests(atPhaseOf(seed, placed), perRun, seed, faults);
+      const run = timeRequests(atRandomPhase(placed, seed, spanMs), perRun, seed, faults);
       runs.push(run);
       replications[index] = [
         ...(replications[index] ?? []),
@@ -261,11 +252,7 @@ function lacksClients(
   const [first = []] = runs;
   const kept = callers.filter((caller) => half.includes(caller) || !busiest.includes(caller));
   const [seed = 1] = seeds;
-  const halved = timeRequests(
-    atPhaseOf(seed, { ...testbed, callers: kept }),
-    first.length,
-    seed,
-    faults,
-  );
+  const phased = atRandomPhase(testbed, seed, (1000 * first.length) / testbed.deployment.perSecond);
+  const halved = timeRequests({ ...phased, callers: kept }, first.length, seed, faults);
   return costOf(halved) > 1.25 * costOf(first);
 }

@@ -1,11 +1,19 @@
 /** When the only request of a run comes: at the start, or late and at another time in each run. */
+import { delayOf } from '../protocols/sample-requests.ts';
 import { countWork } from './count-work.ts';
-import { longestPeriodMs, runningTimers, withTimers } from './running-timers.ts';
+import { longestPeriodMs, runningTimers } from './running-timers.ts';
 import { clearLead } from './steady-state.ts';
-import { lateHorizonMsOf, latencyAt, lateWindow, type Testbed } from './testbed.ts';
+import { lateHorizonMsOf, lateWindow, responsesTo, type Testbed } from './testbed.ts';
 
 /** Shares of the window. They are dense at its beginning, since a system can stop taking requests soon after. */
 const probes = Array.from({ length: 17 }, (_, at) => (at / 16) ** 3);
+
+/** The latency on a network without jitter, if the request succeeds. */
+function latencyAt(testbed: Testbed, atMs: number): number | undefined {
+  const deployment = { ...testbed.deployment, regions: [], p99Ms: testbed.deployment.p50Ms };
+  const [response] = responsesTo({ ...testbed, deployment }, testbed.seeds[0] ?? 1, [atMs]) ?? [];
+  return response?.isAborted === false ? response.endMs - atMs : undefined;
+}
 
 const lateLatenciesMs = (testbed: Testbed): readonly number[] =>
   probes.flatMap(
@@ -52,7 +60,7 @@ export function withRequestTime(testbed: Testbed): Testbed {
   if (startUpMs === 0 || !takesLateRequest(testbed)) return { ...testbed, startUpMs: 0 };
   const spreadMs = Math.max(
     lateWindow.length * Math.max(detectionMs, ...lateLatenciesMs(testbed)),
-    2 * (withTimers(testbed).pause?.periodMs ?? 0),
+    2 * longestPeriodMs(testbed, runningTimers(testbed)),
   );
   // A narrower spread would favour some phases.
   return latencyAt(testbed, startUpMs + spreadMs) === undefined
@@ -67,11 +75,19 @@ const shiftMs = 0.6;
 export const dependsOnTime = (waitMsAfter: (laterMs: number) => number): boolean =>
   Math.abs(waitMsAfter(shiftMs) - waitMsAfter(0)) > shiftMs / 2;
 
-/** The search for pauses finds none if the system refuses its late requests, so the wait for timers is tested too. */
+/** Enough to meet most pauses that matter for the p99. */
+const phaseProbes = 200;
+
+/** A request can wait for a timer, or for the disk or the node that a periodic timer keeps busy. */
 export function meetsOnePhase(testbed: Testbed): boolean {
-  const { isOnce, spreadMs, startUpMs, seeds, pause } = testbed;
+  const { isOnce, spreadMs, startUpMs, seeds, periodMs = 0 } = testbed;
   if (!isOnce || spreadMs) return false;
   const timerWaitMsAfter = (laterMs: number): number =>
     countWork({ ...testbed, startUpMs: startUpMs + laterMs }, 1, seeds[0] ?? 1).timerWaitMs;
-  return pause !== undefined || dependsOnTime(timerWaitMsAfter);
+  if (dependsOnTime(timerWaitMsAfter)) return true;
+  const latenciesMs = Array.from(
+    { length: periodMs > 0 ? phaseProbes : 0 },
+    (_, at) => latencyAt(testbed, startUpMs + periodMs + delayOf(at, 2 * periodMs)) ?? [],
+  ).flat();
+  return Math.max(...latenciesMs) > clearLead * Math.min(...latenciesMs);
 }

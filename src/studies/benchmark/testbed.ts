@@ -65,8 +65,8 @@ export interface Testbed extends Placement {
   readonly spreadMs?: number;
   /** The longest period of a timer that runs by itself, or 0. */
   readonly periodMs?: number;
-  /** The longest time for which a timer delays requests, as for a checkpoint, and the longest period of such a timer. */
-  readonly pause?: { readonly ms: number; readonly periodMs: number } | undefined;
+  /** The length of the longest other timer that fires after a request, or 0. */
+  readonly otherTimerMs?: number;
   /** The node that leads after the warm-up, with each of the `seeds`. */
   readonly leader?: NodeId;
   readonly seeds: readonly Seed[];
@@ -188,22 +188,6 @@ export function responsesTo(testbed: Testbed, seed: Seed, arrivalsMs: readonly n
     const response = log.add(effect, atMs);
     return response && responses.push(response) === arrivalsMs.length ? responses : undefined;
   });
-}
-
-export const withoutJitter = (testbed: Testbed): Testbed => ({
-  ...testbed,
-  deployment: { ...testbed.deployment, regions: [], p99Ms: testbed.deployment.p50Ms },
-});
-
-/** The latency of a request on a network without jitter, if it succeeds. Other requests can come before it. */
-export function latencyAt(
-  testbed: Testbed,
-  atMs: number,
-  earlierMs: readonly number[] = [],
-): number | undefined {
-  const [seed = 1] = testbed.seeds;
-  const response = responsesTo(withoutJitter(testbed), seed, [...earlierMs, atMs])?.at(-1);
-  return response?.isAborted === false ? response.endMs - atMs : undefined;
 }
 
 /** Repeats a run up to a time, with its trace and its properties. */
