@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { assign, createMachine, emit, enqueueActions, setup } from 'xstate';
 import {
+  constant,
   defineProcess,
   defineSystem,
   integer,
@@ -14,8 +15,8 @@ import {
 import { type Figure, hasValue } from '../../src/studies/benchmark/figure.ts';
 import { numberOf, rowOf } from './comparisons.ts';
 
-/** A `dirty` server skips the pause unless it has had a request, and the timer of a `lazy` one starts with a request. */
-type Kind = 'always' | 'dirty' | 'lazy' | 'refusing';
+/** A `dirty` server skips the pause unless it has had a request, and the timer of a `lazy` one starts with a request. That of a `started` one starts with the first. */
+type Kind = 'always' | 'dirty' | 'lazy' | 'started' | 'refusing';
 
 /** It answers at once, except in the last `pauseMs` of each period. */
 function pausing(periodMs: number, pauseMs: number, benchmark: object, kind: Kind = 'always') {
@@ -32,7 +33,7 @@ function pausing(periodMs: number, pauseMs: number, benchmark: object, kind: Kin
     },
   }).createMachine({
     context: { held: [], isDirty: false },
-    initial: kind === 'lazy' ? 'clean' : 'up',
+    initial: kind === 'lazy' || kind === 'started' ? 'clean' : 'up',
     states: {
       clean: { on: { DO: { target: 'up', actions: 'answer' } } },
       up: {
@@ -118,6 +119,22 @@ test.each(
       expect(figure.note).toMatch(/3,[45]\d\d.ms timer/);
   },
 );
+
+test('a loop that the first request starts is named, although the runs together span many periods', () => {
+  const system = pausing(1000, 50, { timeoutMs: 1000 }, 'started');
+  expect(rowOf('a', system, {}, { quick: false }).figures.p99Ms.note).toMatch(/1,000.ms timer/);
+});
+
+test('single requests name a period that outlasts the wait for a response', () => {
+  const system = pausing(15_000, 1000, { timeoutMs: 1000, once: true });
+  expect(rowOf('a', system, {}, { quick: false }).figures.p99Ms.note).toMatch(/15,000.ms timer/);
+});
+
+test('a fault that outlasts the runs is not timed, whatever their phase', () => {
+  const faults = [{ fault: 'delay', by: constant(5), atMs: 0, forMs: 5000 } as const];
+  const { faultGap } = rowOf('a', pausing(10_000, 1, { timeoutMs: 1000 }), {}, { faults });
+  expect(faultGap?.areTimed).toBe(false);
+});
 
 test('a lease that lapses after three idle timeouts adds nothing to the outage', () => {
   const outageWith = (leaseMs: number) => {

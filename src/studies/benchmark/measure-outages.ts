@@ -117,9 +117,10 @@ const screenedSeeds = 3;
 const singleRequestMoments = 30;
 
 /** The window in which the round with the fault begins. A single request that must come at one time has none. */
-function firstSpreadMs({ isOnce, spreadMs = 0, detectionMs, periodMs = 0 }: Testbed): number {
-  const leastMs = isOnce ? spreadMs : 6 * detectionMs;
-  return leastMs && Math.max(leastMs, 2 * periodMs);
+function firstSpreadMs(testbed: Testbed): number {
+  const { isOnce, spreadMs = 0, detectionMs, periodMs = 0, otherTimerMs = 0 } = testbed;
+  if (isOnce) return spreadMs && Math.max(spreadMs, 2 * periodMs);
+  return 2 * Math.max(3 * detectionMs, periodMs, Math.min(otherTimerMs, patienceMsOf(testbed)));
 }
 
 /** A period that counts ticks shows only in the waits. So the trials are repeated until they span twice the longest wait. */

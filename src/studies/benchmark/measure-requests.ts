@@ -45,7 +45,7 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
   const clientLimit = areCallersServers(testbed)
     ? `one request at a time at ${pluralize(clients, 'server')}`
     : `too few clients (${clients})`;
-  /** Rare work, such as a checkpoint, changes the tail and the aborts, but not the median. */
+  /** A short and rare pause, such as a checkpoint, changes only the tail and the aborts. */
   const withMissedTimer = (figure: Figure): Figure => {
     if (!sample.missedTimerMs || !hasValue(figure)) return figure;
     const missed = `may miss the effect of a ${formatMs(sample.missedTimerMs)} timer`;

@@ -5,6 +5,8 @@ import { watch } from '../protocols/watch.ts';
 import { lateHorizonMsOf, optionsOf, patienceMsOf, readyMsOf, type Testbed } from './testbed.ts';
 
 interface RunningTimer {
+  /** Its process and its event. */
+  readonly key: string;
   readonly firingsMs: readonly number[];
   /** The time between its last two firings, or 0. */
   readonly gapMs: number;
@@ -31,13 +33,13 @@ export function runningTimers(
     timer.firingsMs.push(atMs);
     timer.lengthMs = atMs - timer.armedMs;
   });
-  return [...timers.values()].flatMap(({ firingsMs, lengthMs }) => {
+  return [...timers].flatMap(([key, { firingsMs, lengthMs }]) => {
     const lastMs = firingsMs.at(-1);
     if (lastMs === undefined) return [];
     const gapsMs = firingsMs.slice(1).map((atMs, at) => atMs - (firingsMs[at] as number));
     // The length of a periodic timer can be random.
     const goesOn = gapsMs.some((gapMs) => lastMs + 2 * gapMs > horizonMs);
-    return { firingsMs, gapMs: gapsMs.at(-1) ?? 0, lengthMs, goesOn };
+    return { key, firingsMs, gapMs: gapsMs.at(-1) ?? 0, lengthMs, goesOn };
   });
 }
 
@@ -48,19 +50,19 @@ export const longestPeriodMs = (testbed: Testbed, timers: readonly RunningTimer[
 /** The only request of a run can stop a periodic timer, and any request can start a timer. */
 export function withTimers(testbed: Testbed): Testbed {
   const readyMs = readyMsOf(testbed);
-  const [idle, busy] = [runningTimers(testbed), runningTimers(testbed, [readyMs])];
+  // Without its warm-up, a service has only the timers whose phase does not depend on a request.
+  const idle = runningTimers({ ...testbed, isOnce: true });
+  const busy = runningTimers(testbed, [readyMs]);
   const periodMs = longestPeriodMs(testbed, testbed.isOnce ? [...idle, ...busy] : idle);
-  const others = busy
+  const periodic = idle.filter(({ goesOn, gapMs }) => goesOn && gapMs <= periodMs);
+  const othersMs = busy
+    .filter(({ key }) => periodic.every((timer) => timer.key !== key))
     .filter(({ firingsMs }) => firingsMs.some((atMs) => atMs > readyMs))
-    .filter(({ goesOn, gapMs }) => !goesOn || gapMs > patienceMsOf(testbed));
-  return {
-    ...testbed,
-    periodMs,
-    otherTimerMs: Math.max(0, ...others.map(({ lengthMs }) => lengthMs)),
-  };
+    .map(({ goesOn, gapMs, lengthMs }) => (goesOn ? gapMs : lengthMs));
+  return { ...testbed, periodMs, otherTimerMs: Math.max(0, ...othersMs) };
 }
 
-/** The lengths of a timer that a run spans if it meets all phases by itself, and that runs at random phases span together. */
+/** How many periods one run must span, and how many all runs at random phases must span together. */
 const enoughSpans = { alone: 3, together: 10 };
 
 /** A run that is too short to meet all phases of a periodic timer begins its warm-up at a random one. */
@@ -72,7 +74,9 @@ export function atRandomPhase(testbed: Testbed, seed: Seed, runMs: number): Test
 
 /** The slowest timer whose work, such as a checkpoint, runs of this length may miss; or 0. */
 export function missedTimerMs(testbed: Testbed, runs: number, runMs: number): number {
-  const { periodMs = 0, otherTimerMs = 0 } = testbed;
+  const { isOnce, periodMs = 0, otherTimerMs = 0 } = testbed;
+  // Single requests are spread over every period that is shorter than the wait for a response.
+  if (isOnce) return otherTimerMs > patienceMsOf(testbed) ? otherTimerMs : 0;
   return Math.max(
     runs * runMs < enoughSpans.together * periodMs ? periodMs : 0,
     runMs < enoughSpans.alone * otherTimerMs ? otherTimerMs : 0,

@@ -83,7 +83,13 @@ export function sampleLoad(testbed: Testbed, budget: Budget, faults: AddedFaults
           timeRequests(atRandomPhase(placed, seed, spanMs), perRun, seed, faults, { gapMs }),
         ),
       );
-    const runMs = Math.max(...replications.flat().map(({ endMs }) => endMs)) - readyMsOf(first);
+    // Added faults count from the end of the warm-up, which the phase of a run moves.
+    const runMs = Math.max(
+      ...replications.flatMap((run, at) => {
+        const readyMs = readyMsOf(atRandomPhase(first, seeds[at] ?? 1, spanMs));
+        return run.map(({ endMs }) => endMs - readyMs);
+      }),
+    );
     const isWithin = (ms = 0): boolean => ms > 0 && ms < runMs;
     const areTimed =
       typeof faults === 'string' ||
@@ -132,7 +138,12 @@ function inBatches(testbed: Testbed, requests: number, faults: AddedFaults): Loa
   const replications = Array.from({ length: batches }, (_, at) =>
     streams.flatMap((stream) => stream.slice(at * length, (at + 1) * length)),
   );
-  return { replications, perRun: 1, clients: 1 };
+  return {
+    replications,
+    perRun: 1,
+    clients: 1,
+    missedTimerMs: missedTimerMs(testbed, requests, 0),
+  };
 }
 
 function underLoad(

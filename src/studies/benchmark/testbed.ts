@@ -63,9 +63,9 @@ export interface Testbed extends Placement {
   readonly startUpMs: number;
   /** The only request of a run comes up to this much later, so that the runs meet every phase of a timer. */
   readonly spreadMs?: number;
-  /** The longest period of a timer that runs by itself, or 0. */
+  /** The longest period of a timer that runs without any request, or 0. With a single request, also of one that it starts. */
   readonly periodMs?: number;
-  /** The length of the longest other timer that fires after a request, or 0. */
+  /** The longest period or length of any other timer that fires after the warm-up, or 0. */
   readonly otherTimerMs?: number;
   /** The node that leads after the warm-up, with each of the `seeds`. */
   readonly leader?: NodeId;
