@@ -13,7 +13,8 @@ import {
   write,
 } from '../../src/index.ts';
 import { type Figure, hasValue } from '../../src/studies/benchmark/figure.ts';
-import { numberOf, rowOf } from './comparisons.ts';
+import { numberOf, rowOf, said } from './comparisons.ts';
+import { type Options, store } from './key-store.ts';
 
 /** A `dirty` server skips the pause unless it has had a request, and the timer of a `lazy` one starts with a request. That of a `started` one starts with the first. */
 type Kind = 'always' | 'dirty' | 'lazy' | 'started' | 'refusing';
@@ -134,6 +135,55 @@ test('a fault that outlasts the runs is not timed, whatever their phase', () => 
   const faults = [{ fault: 'delay', by: constant(5), atMs: 0, forMs: 5000 } as const];
   const { faultGap } = rowOf('a', pausing(10_000, 1, { timeoutMs: 1000 }), {}, { faults });
   expect(faultGap?.areTimed).toBe(false);
+});
+
+test('a queue whose runs end before its pause cannot win', () => {
+  const rowWith = (name: string, options: Partial<Options>) =>
+    rowOf(
+      name,
+      { ...store(['PUT'], { quorum: 1, disks: 3, ...options }), benchmark: { timeoutMs: 1000 } },
+      { perSecond: 350 },
+    );
+  const [checkpointing, plain, slow] = [
+    rowWith('checkpointing', { checkpointMs: 15_000 }),
+    rowWith('plain', {}),
+    rowWith('slow', { tickMs: 40 }),
+  ];
+  expect(checkpointing.figures.p50Ms.note).toMatch(/15,00\d.ms timer/);
+  expect(said('Latency', checkpointing, slow)).toMatch(/not ranked.*checkpointing.*slow timer/);
+  expect(said('Latency', plain, slow)).toMatch(/^Lowest.*: plain,/);
+});
+
+test('a timer that a secondary operation of the mix starts is named', () => {
+  const machine = createMachine({
+    initial: 'clean',
+    on: { PUT: { actions: [emit(write('x', 'forced')), emit(mark('returned'))] } },
+    states: {
+      clean: { on: { DELETE: { target: 'dirty', actions: emit(mark('returned')) } } },
+      dirty: { after: { 4800: 'clean' }, on: { DELETE: { actions: emit(mark('returned')) } } },
+    },
+  });
+  const operations = [{ type: 'PUT' }, { type: 'DELETE' }];
+  const nodes = () => replicate('s', 3, () => defineProcess({ machine, operations }));
+  const system = defineSystem({ name: 'compacting', nodes, benchmark: { timeoutMs: 1000 } });
+  const mix = { mix: operations.map((operation) => ({ operation })) };
+  expect(rowOf('a', system, {}, { mix }).figures.abortRate.note).toMatch(/4,800.ms timer/);
+});
+
+test('requests of several timeouts build no backlog before a fault', () => {
+  const machine = createMachine({
+    initial: 'idle',
+    states: {
+      idle: { on: { PUT: 'working' } },
+      working: { after: { 3000: { target: 'idle', actions: emit(mark('returned')) } } },
+    },
+  });
+  const nodes = () => ({
+    ...replicate('s', 3, () => defineProcess({ machine: createMachine({}) })),
+    c: defineProcess({ machine, operations: [{ type: 'PUT' }] }),
+  });
+  const system = defineSystem({ name: 'slow', nodes, benchmark: { timeoutMs: 1000 } });
+  expect(numberOf(rowOf('a', system).figures.crashOutageMs)).toBeCloseTo(3000, -2);
 });
 
 test('a lease that lapses after three idle timeouts adds nothing to the outage', () => {

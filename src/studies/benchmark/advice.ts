@@ -156,6 +156,11 @@ function lowest(rows: readonly MeasuredRow[], name: FigureName, label: string): 
     return [
       `The ${label} is not ranked, because ${namesOf(refusing)} may lead only by requests that abort early.`,
     ];
+  const unproven = winners.filter((row) => name === 'p50Ms' && row.missedTimerMs !== undefined);
+  if (unproven.length > 0)
+    return [
+      `The ${label} is not ranked, because the runs of ${namesOf(unproven)} may miss the backlog after a slow timer; lower perSecond.`,
+    ];
   const waitsForTimer =
     name !== 'p50Ms' && best.row.crashTimers.any && stalls(best.row, best.value);
   const unscaled = entries

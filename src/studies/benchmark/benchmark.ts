@@ -25,6 +25,7 @@ import { measureOutages, noOutages, type Outages } from './measure-outages.ts';
 import { type Latency, measureRequests } from './measure-requests.ts';
 import type { CellName, FigureName, Measurement } from './measurement.ts';
 import { type Mix, ofType, weightOf, withMix } from './mix.ts';
+import { withTimers } from './running-timers.ts';
 import type { Budget } from './sample-load.ts';
 import { survivedCrashes } from './survived-crashes.ts';
 import { regionOf, type Testbed } from './testbed.ts';
@@ -114,7 +115,7 @@ function measure(
     }
   };
   const verdicts = new RunVerdicts<CellName>();
-  const mixed = settings.mix ? withMix(testbed, settings.mix) : testbed;
+  const mixed = settings.mix ? withTimers(withMix(testbed, settings.mix)) : testbed;
   const requestsAt = (base: Testbed, name: CellName, perSecond: number, budget: Budget) =>
     measureRequests(
       {
@@ -232,6 +233,7 @@ function measure(
     isOverloaded: latency.isOverloaded,
     byRegion: latency.byRegion(),
     ...(latency.faultGap && { faultGap: latency.faultGap }),
+    ...(latency.missedTimerMs && { missedTimerMs: latency.missedTimerMs }),
     ...(latency.mismatch && { mismatch: latency.mismatch }),
     mix: [...(mixed.mix?.shares ?? [])].map(([operation, share]) => ({
       operation,

@@ -45,6 +45,8 @@ export interface Trial {
 
 export interface Moment {
   readonly seed: Seed;
+  /** The arrivals between the warm-up and the round of the fault, which begins at `requestMs`. */
+  readonly earlierMs: readonly number[];
   readonly requestMs: number;
   readonly faultMs: number;
   /** How long a request can take without the fault. */
@@ -55,11 +57,17 @@ export interface Moment {
  * A lease could end while the client waits for the round at `requestMs`, so it makes one round per timeout period until then.
  * These rounds are timed from the end of the warm-up, so that a timer which a request restarts has a random phase too.
  */
-function roundsBefore(testbed: Testbed, requestMs: number): readonly number[] {
+function roundsBefore(testbed: Testbed, seed: Seed, requestMs: number): readonly number[] {
   if (testbed.isOnce) return [];
   const readyMs = readyMsOf(testbed);
   const roundMs = roundAt(testbed, testbed.callers[0] ?? '', 0);
-  const leastMs = (roundMs.at(-1) ?? 0) + gapMsOf(testbed);
+  const last = responsesTo(
+    testbed,
+    seed,
+    roundMs.map((ms) => readyMs + ms),
+  )?.at(-1);
+  // Slow requests must not build a backlog.
+  const leastMs = 1.25 * ((last?.endMs ?? readyMs) - readyMs) + gapMsOf(testbed);
   const gapMs = Math.max(leastMs, testbed.detectionMs);
   const length = Math.ceil((requestMs - leastMs - readyMs) / gapMs);
   return Array.from({ length }, (_, at) => roundMs.map((ms) => readyMs + at * gapMs + ms)).flat();
@@ -74,13 +82,15 @@ export function momentOf(
 ): Moment | undefined {
   const requestMs = readyMsOf(testbed) + (spreadMs && delayOf(seed, spreadMs));
   const arrivalsMs = roundAt(testbed, testbed.callers[0] ?? '', requestMs);
-  const allMs = [...roundsBefore(testbed, requestMs), ...arrivalsMs];
-  const responses = responsesTo(testbed, seed, allMs)?.slice(-arrivalsMs.length);
+  const earlierMs = roundsBefore(testbed, seed, requestMs);
+  const responses = responsesTo(testbed, seed, [...earlierMs, ...arrivalsMs])?.slice(
+    -arrivalsMs.length,
+  );
   if (responses === undefined) return undefined;
   const { ms, endMs } = responses[index % responses.length] as Response;
   const share = (0.5 + index * 0.618) % 1;
   const latencyMs = Math.max(...responses.map((response) => response.ms));
-  return { seed, requestMs, latencyMs, faultMs: endMs - share * ms };
+  return { seed, earlierMs, requestMs, latencyMs, faultMs: endMs - share * ms };
 }
 
 export function runTrial(deployed: Testbed, fault: SingleFault, moment: Moment): Trial {
@@ -97,7 +107,7 @@ export function runTrial(deployed: Testbed, fault: SingleFault, moment: Moment):
     roundMs.map((ms) => requestMs + index * gapMs + ms),
   ).flat();
   const horizonMs = faultMs + patienceMsOf(testbed) + spanMs;
-  const allMs = [...roundsBefore(testbed, requestMs), ...arrivalsMs];
+  const allMs = [...moment.earlierMs, ...arrivalsMs];
   const options = {
     ...optionsOf(testbed, seed, allMs, scheduleOf(testbed, fault, faultMs)),
     horizonMs,

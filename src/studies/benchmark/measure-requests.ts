@@ -45,15 +45,17 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
   const clientLimit = areCallersServers(testbed)
     ? `one request at a time at ${pluralize(clients, 'server')}`
     : `too few clients (${clients})`;
-  /** A short and rare pause, such as a checkpoint, changes only the tail and the aborts. */
+  const { missedTimerMs = 0 } = sample;
+  // A rare pause changes the tail and the aborts. In a queue, the backlog after a long one can move the median too.
+  const isMedianInDoubt = isQueued && missedTimerMs > deployment.timeoutMs;
   const withMissedTimer = (figure: Figure): Figure => {
-    if (!sample.missedTimerMs || !hasValue(figure)) return figure;
-    const missed = `may miss the effect of a ${formatMs(sample.missedTimerMs)} timer`;
+    if (!missedTimerMs || !hasValue(figure)) return figure;
+    const missed = `may miss the effect of a ${formatMs(missedTimerMs)} timer`;
     return { ...figure, note: [figure.note, missed].filter(Boolean).join('; ') };
   };
   const percentile = (level: number, isIncluded = (_: TimedRequest) => true): Figure => {
     const figure = quantileOf(level, isIncluded);
-    return level > 0.5 ? withMissedTimer(figure) : figure;
+    return level > 0.5 || isMedianInDoubt ? withMissedTimer(figure) : figure;
   };
   const quantileOf = (level: number, isIncluded: (request: TimedRequest) => boolean): Figure => {
     if (answered.length === 0) return { reason: silence };
@@ -142,6 +144,7 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
     placements: sample.placements ?? [],
     overload: sample.overload,
     faultGap: sample.faultGap,
+    missedTimerMs: isMedianInDoubt ? missedTimerMs : undefined,
     answered,
     servedPerSecond,
     mismatch,

@@ -40,6 +40,8 @@ export interface Measurement {
   readonly mismatch?: string;
   /** With added faults and no load: the least gap between requests, and whether a fault begins or ends among them. */
   readonly faultGap?: { readonly ms: number; readonly areTimed: boolean };
+  /** A timer whose effect on the median latency the runs may have missed. */
+  readonly missedTimerMs?: number;
   /** Empty unless the deployment has several regions. */
   readonly byRegion: ByRegion;
   /** The operations of `--workload`. */

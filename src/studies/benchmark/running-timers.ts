@@ -57,7 +57,7 @@ export function withTimers(testbed: Testbed): Testbed {
   const periodic = idle.filter(({ goesOn, gapMs }) => goesOn && gapMs <= periodMs);
   const othersMs = busy
     .filter(({ key }) => periodic.every((timer) => timer.key !== key))
-    .filter(({ firingsMs }) => firingsMs.some((atMs) => atMs > readyMs))
+    .filter(({ firingsMs }) => firingsMs.some((atMs) => atMs > testbed.startUpMs))
     .map(({ goesOn, gapMs, lengthMs }) => (goesOn ? gapMs : lengthMs));
   return { ...testbed, periodMs, otherTimerMs: Math.max(0, ...othersMs) };
 }

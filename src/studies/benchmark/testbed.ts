@@ -65,7 +65,7 @@ export interface Testbed extends Placement {
   readonly spreadMs?: number;
   /** The longest period of a timer that runs without any request, or 0. With a single request, also of one that it starts. */
   readonly periodMs?: number;
-  /** The longest period or length of any other timer that fires after the warm-up, or 0. */
+  /** The longest period or length of any other timer that fires after the start-up, or 0. */
   readonly otherTimerMs?: number;
   /** The node that leads after the warm-up, with each of the `seeds`. */
   readonly leader?: NodeId;
