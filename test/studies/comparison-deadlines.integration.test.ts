@@ -141,13 +141,13 @@ const clientSetup = (ticks = 1) =>
     },
   });
 
-function outageOf(machine: AnyStateMachine): Figure {
+function figuresOf(machine: AnyStateMachine) {
   const system = defineSystem({
     name: 'service',
     nodes: () => ({ ...servers(), c: defineProcess({ machine, operations: [{ type: 'PUT' }] }) }),
     benchmark: { timeoutMs: 1000 },
   });
-  return rowOf('a', system, {}, { quick: false }).figures.crashOutageMs;
+  return rowOf('a', system, {}, { quick: false }).figures;
 }
 
 test.each([
@@ -169,7 +169,7 @@ test.each([
         request,
       },
     });
-    const outage = outageOf(machine);
+    const outage = figuresOf(machine).crashOutageMs;
     expect(covers(outage, (ms * ticks) / 2), JSON.stringify(outage)).toBe(true);
   },
 );
@@ -192,5 +192,39 @@ test.each([250, 500])('a check that each response restarts after %d ms meets eve
     },
   });
   // A crash after the response shortens the wait by the gap to the next request, so the median is not exactly half.
-  expect(Math.abs(numberOf(outageOf(machine)) / ms - 0.5)).toBeLessThan(0.25);
+  expect(Math.abs(numberOf(figuresOf(machine).crashOutageMs) / ms - 0.5)).toBeLessThan(0.25);
 });
+
+test.each([4, 5])(
+  'a request of %d steps that each try the crashed server first still succeeds',
+  (steps) => {
+    const machine = clientSetup().createMachine({
+      context: { server: 0, tick: 0 },
+      initial: 'idle',
+      states: {
+        idle: { on: { PUT: { target: 'waiting', actions: assign({ server: 0, tick: 1 }) } } },
+        waiting: {
+          entry: 'ask',
+          after: { 1000: { target: 'waiting', reenter: true, actions: 'moveOn' } },
+          on: {
+            DONE: [
+              {
+                guard: ({ context }) => context.tick === steps,
+                target: 'idle',
+                actions: 'respond',
+              },
+              {
+                target: 'waiting',
+                reenter: true,
+                actions: assign(({ context }) => ({ server: 0, tick: context.tick + 1 })),
+              },
+            ],
+          },
+        },
+      },
+    });
+    const { crashOutageMs, survivedCrashes } = figuresOf(machine);
+    expect(numberOf(crashOutageMs) / 1000).toBeCloseTo(steps, 1);
+    expect(numberOf(survivedCrashes)).toBe(2);
+  },
+);

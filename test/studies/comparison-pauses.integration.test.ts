@@ -154,6 +154,15 @@ test('a queue whose runs end before its pause cannot win', () => {
   expect(said('Latency', plain, slow)).toMatch(/^Lowest.*: plain,/);
 });
 
+test('a queue names a timer below the timeout, if its runs are shorter still', () => {
+  const system = {
+    ...store(['PUT'], { quorum: 1, disks: 3, checkpointMs: 900 }),
+    benchmark: { timeoutMs: 1000 },
+  };
+  const set = { perSecond: 3500, fsyncMs: 0.2, p50Ms: 0.1, p99Ms: 0.2 };
+  expect(rowOf('a', system, set).missedTimerMs).toBeCloseTo(900, -1);
+});
+
 test('a timer that a secondary operation of the mix starts is named', () => {
   const machine = createMachine({
     initial: 'clean',

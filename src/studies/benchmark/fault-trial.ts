@@ -93,7 +93,12 @@ export function momentOf(
   return { seed, earlierMs, requestMs, latencyMs, faultMs: endMs - share * ms };
 }
 
-export function runTrial(deployed: Testbed, fault: SingleFault, moment: Moment): Trial {
+export function runTrial(
+  deployed: Testbed,
+  fault: SingleFault,
+  moment: Moment,
+  extraMs = 0,
+): Trial {
   const { system, isOnce, detectionMs } = deployed;
   const { seed, requestMs, faultMs } = moment;
   const survivor = isOnce ? deployed : withSurvivingCaller(deployed, fault);
@@ -106,7 +111,7 @@ export function runTrial(deployed: Testbed, fault: SingleFault, moment: Moment):
   const arrivalsMs = Array.from({ length }, (_, index) =>
     roundMs.map((ms) => requestMs + index * gapMs + ms),
   ).flat();
-  const horizonMs = faultMs + patienceMsOf(testbed) + spanMs;
+  const horizonMs = faultMs + patienceMsOf(testbed) + spanMs + extraMs;
   const allMs = [...moment.earlierMs, ...arrivalsMs];
   const options = {
     ...optionsOf(testbed, seed, allMs, scheduleOf(testbed, fault, faultMs)),
@@ -142,6 +147,9 @@ export function runTrial(deployed: Testbed, fault: SingleFault, moment: Moment):
       return isServed && (isOnce || (recovery.failoverMs !== Infinity && !isSlow));
     },
   );
+  // A slow request has used up a part of the wait for the next one.
+  if (!isServed && extraMs === 0 && services.some((one) => !one.isBack && one.wasLastSlow))
+    return runTrial(deployed, fault, moment, patienceMsOf(testbed));
   const result = {
     fault,
     moment,
@@ -196,7 +204,7 @@ class Service {
     this.#outages.succeeded({ arrivedAt: toMicroseconds(askedMs) }, toMicroseconds(atMs));
     const untilMs = atMs - this.#faultMs;
     const fromMs = this.sinceMs ?? untilMs;
-    this.wasLastSlow = untilMs - fromMs > this.#ordinaryMs;
+    this.wasLastSlow = Math.max(untilMs - fromMs, atMs - askedMs) > this.#ordinaryMs;
     if (this.wasLastSlow) this.stalls.push([fromMs, untilMs]);
     this.sinceMs = undefined;
   }

@@ -45,9 +45,11 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
   const clientLimit = areCallersServers(testbed)
     ? `one request at a time at ${pluralize(clients, 'server')}`
     : `too few clients (${clients})`;
-  const { missedTimerMs = 0 } = sample;
+  const { missedTimerMs = 0, perRun } = sample;
   // A rare pause changes the tail and the aborts. In a queue, the backlog after a long one can move the median too.
-  const isMedianInDoubt = isQueued && missedTimerMs > deployment.timeoutMs;
+  const isMedianInDoubt =
+    isQueued &&
+    missedTimerMs > Math.min(deployment.timeoutMs, (1000 * perRun) / deployment.perSecond);
   const withMissedTimer = (figure: Figure): Figure => {
     if (!missedTimerMs || !hasValue(figure)) return figure;
     const missed = `may miss the effect of a ${formatMs(missedTimerMs)} timer`;

@@ -79,13 +79,18 @@ function servedRuns(testbed: Testbed, domains: Sites): readonly RunOptions[] {
     const log = new RequestLog(fromMs);
     const { parts, partOf } = serviceParts(testbed);
     const unserved = new Set(parts);
+    const started = new Map<string, number>();
     let servedMs = Infinity;
     const end = watch(
       testbed,
       options,
       (effect, atMs) => {
         const part = partOf(effect);
-        if (log.add(effect, atMs)?.isAborted !== false) return;
+        const before = log.started;
+        const response = log.add(effect, atMs);
+        if (effect.type === 'mark' && log.started > before)
+          started.set(effect.process, (started.get(effect.process) ?? 0) + 1);
+        if (response?.isAborted !== false) return;
         unserved.delete(part);
         if (unserved.size === 0) servedMs = atMs + 0.001;
       },
@@ -93,9 +98,15 @@ function servedRuns(testbed: Testbed, domains: Sites): readonly RunOptions[] {
     );
     if (servedMs === Infinity) break;
     leader = system.primaries?.(end).find((node) => !down.includes(node));
+    // Requests that still wait for their client would use up the wait after the next crash.
+    const waiting = callers.flatMap((caller) =>
+      operations
+        .filter(({ process, atMs = 0 }) => process === caller && atMs >= fromMs)
+        .slice(started.get(caller) ?? 0),
+    );
     last = {
       ...options,
-      operations: operations.filter(({ atMs = 0 }) => atMs <= servedMs),
+      operations: operations.filter((one) => (one.atMs ?? 0) <= servedMs && !waiting.includes(one)),
       horizonMs: servedMs,
     };
     runs.push(last);
