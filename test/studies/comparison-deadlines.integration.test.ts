@@ -228,3 +228,36 @@ test.each([4, 5])(
     expect(numberOf(survivedCrashes)).toBe(2);
   },
 );
+
+test('concurrent requests that wait for one failover are one stall', () => {
+  const machine = setup({
+    types: { context: {} as { server: number; open: string[] } },
+    actions: { ask: emit(({ context }) => send(`s${context.server}`, { type: 'DO' })) },
+  }).createMachine({
+    context: { server: 1, open: [] },
+    initial: 'idle',
+    on: {
+      PUT: { actions: assign(({ context, event }) => ({ open: [...context.open, event.call] })) },
+    },
+    states: {
+      idle: { always: { guard: ({ context }) => context.open.length > 0, target: 'waiting' } },
+      waiting: {
+        entry: 'ask',
+        after: { 1000: { target: 'waiting', reenter: true, actions: assign({ server: 2 }) } },
+        on: {
+          DONE: {
+            target: 'idle',
+            actions: enqueueActions(({ context, enqueue }) => {
+              for (const call of context.open) enqueue.emit(mark('returned', { call }));
+              enqueue.assign({ open: [] });
+            }),
+          },
+        },
+      },
+    },
+  });
+  const operations = [{ type: 'PUT', call: 'a' }];
+  const nodes = () => ({ ...servers(), c: defineProcess({ machine, operations }) });
+  const system = defineSystem({ name: 'batches', nodes, benchmark: { timeoutMs: 1000 } });
+  expect(rowOf('a', system).waits.crash.map((stalls) => stalls.length)).toEqual([1, 1, 1, 1, 1, 1]);
+});

@@ -93,6 +93,39 @@ test('a request at the start keeps its wait for the start-up, and is not ranked 
   expect(said('Latency', told, slow)).toMatch(/^Lowest.*: told,/);
 });
 
+const crashAtWrite = (nth: number) => ({
+  faults: [
+    {
+      fault: 'crash',
+      node: 's1',
+      point: { moment: 'before', nth, any: 'write' },
+      forMs: 10,
+    } as const,
+  ],
+});
+
+test('a checkpoint does not use up the crash point of a single request', () => {
+  const system = declared(inserting({ quorum: 3, disks: 3, checkpointMs: 700, givesUp: true }));
+  expect(numberOf(rowOf('a', system, {}, crashAtWrite(1)).figures.abortRate)).toBe(1);
+});
+
+test.each([
+  [1, true],
+  [5, false],
+])('if a service crashes at its write %d, the warm-up has used up the point: %s', (nth, isUsed) => {
+  const { mismatch } = rowOf('a', store(['PUT'], { quorum: 2, disks: 3 }), {}, crashAtWrite(nth));
+  expect(mismatch?.includes('before the measured requests') ?? false).toBe(isUsed);
+});
+
+test.each([0, 2000])(
+  'single requests at %d a second have a latency with handlingMs only if none would queue',
+  (perSecond) => {
+    const faults = [{ fault: 'slow', node: 's1', atMs: 0, handlingMs: 1 } as const];
+    const { mismatch } = rowOf('a', declared(inserting({ disks: 3 })), { perSecond }, { faults });
+    expect(mismatch?.includes('handlingMs') ?? false).toBe(perSecond > 0);
+  },
+);
+
 test('a fixed delay has no phase, so a system that declares once keeps its rank', () => {
   const rowWith = (delayMs: number) => {
     const machine = createMachine({

@@ -1,12 +1,14 @@
-/** Tests the requests of a measurement against the rate, the mix and the regions that were asked for. */
+/** Tests the requests of a measurement against the rate, the mix, the regions and the faults that were asked for. */
+
 import { nodeOfAddress } from '../../model/machine/effects.ts';
+import type { Fault } from '../../model/situation/faults.ts';
 import { normalQuantile } from '../../statistics/estimate.ts';
 import { binomialRange } from '../../statistics/order-statistics.ts';
 import { callersOf } from './deploy.ts';
 import type { LoadSample } from './sample-load.ts';
 import { meanOf } from './steady-state.ts';
 import { regionOf, type Testbed } from './testbed.ts';
-import type { TimedRequest } from './time-requests.ts';
+import { type AddedFaults, isTimed, type TimedRequest } from './time-requests.ts';
 
 const confidence = 1 - 1e-6;
 
@@ -71,4 +73,26 @@ export function originsOf(asked: Testbed, type: string): readonly (string | unde
   return callers.some((caller) => asked.clients.includes(nodeOfAddress(caller)))
     ? [...new Set(asked.positions)].map((position) => regions[position % regions.length])
     : callers.map((caller) => regionOf(asked, caller));
+}
+
+/** Why the added faults cannot have the effect that was asked for. `first` is the earliest answered request. */
+export function auditFaults(
+  testbed: Testbed,
+  first: TimedRequest | undefined,
+  faults: AddedFaults,
+): string | undefined {
+  if (typeof faults === 'string' || first === undefined) return undefined;
+  const limitsCpu = faults.some((fault) => 'handlingMs' in fault && fault.handlingMs);
+  if (limitsCpu && testbed.isOnce && testbed.deployment.perSecond > 0)
+    return 'has one request per run, so its requests cannot queue for the handlingMs of a fault';
+  const endsEarly = (fault: Fault, index: number): boolean => {
+    if (isTimed(fault) || !('forMs' in fault) || fault.forMs === undefined) return false;
+    const untilMs = first.endMs - first.ms - fault.forMs;
+    if (untilMs <= 0) return false;
+    const run = first.rerun(untilMs);
+    return !run.inertFaults.includes(run.faults[first.ownFaults + index] as Fault);
+  };
+  return faults.some(endsEarly)
+    ? 'reaches the point of an added fault before the measured requests; raise nth, or use atMs'
+    : undefined;
 }

@@ -29,6 +29,7 @@ import { withTimers } from './running-timers.ts';
 import type { Budget } from './sample-load.ts';
 import { survivedCrashes } from './survived-crashes.ts';
 import { regionOf, type Testbed } from './testbed.ts';
+import { isTimed } from './time-requests.ts';
 import { measureUsage, noUsage } from './usage.ts';
 
 export interface BenchmarkSettings {
@@ -81,6 +82,7 @@ export function benchmark(
       seeds,
       clientMs,
       given: settings.parameters,
+      countsEvents: typeof settings.faults === 'object' && !settings.faults.every(isTimed),
     });
     return measure(main, others, settings);
   } catch (error) {

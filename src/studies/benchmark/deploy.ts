@@ -39,7 +39,7 @@ export interface Requests {
 export function deploy(
   original: AnySystem,
   parameters: Values,
-  settings: Pick<Testbed, 'deployment' | 'given' | 'seeds' | 'clientMs'>,
+  settings: Pick<Testbed, 'deployment' | 'given' | 'seeds' | 'clientMs' | 'countsEvents'>,
 ): readonly [Requests, ...Requests[]] {
   const { scenarios: _, ...system } = original;
   const { instance } = prepareSystem(system, parameters);

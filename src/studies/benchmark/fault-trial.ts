@@ -205,7 +205,9 @@ class Service {
     const untilMs = atMs - this.#faultMs;
     const fromMs = this.sinceMs ?? untilMs;
     this.wasLastSlow = Math.max(untilMs - fromMs, atMs - askedMs) > this.#ordinaryMs;
-    if (this.wasLastSlow) this.stalls.push([fromMs, untilMs]);
+    // Concurrent requests that waited together are one stall.
+    const isNew = this.stalls.length === 0 || untilMs - fromMs > this.#ordinaryMs;
+    if (this.wasLastSlow && isNew) this.stalls.push([fromMs, untilMs]);
     this.sinceMs = undefined;
   }
 }

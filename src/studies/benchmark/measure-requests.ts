@@ -5,7 +5,7 @@ import { pluralize } from '../../reports/verdict/phrases.ts';
 import { estimate, proportionEstimate } from '../../statistics/estimate.ts';
 import { formatMs } from '../protocols/protocol-cells.ts';
 import { windDownMs } from '../protocols/sample-requests.ts';
-import { auditSample, originsOf } from './audit.ts';
+import { auditFaults, auditSample, originsOf } from './audit.ts';
 import { type Figure, hasValue, type Shown } from './figure.ts';
 import {
   type Budget,
@@ -38,7 +38,7 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
     requests.length === 0
       ? 'the warm-up gets no response'
       : `${unanswered} of ${requests.length} requests get no response`;
-  const audited = auditSample(testbed, sample);
+  const audited = auditSample(testbed, sample) ?? auditFaults(testbed, answered[0], faults);
   // Without load, a client makes no request after one that gets no response, which skews the sample.
   const mismatch = audited && unanswered > 0 && deployment.perSecond === 0 ? silence : audited;
   const length = `in runs of ${formatCount(sample.perRun)} requests`;

@@ -40,6 +40,8 @@ export function takesLateRequest(testbed: Testbed): boolean {
   const isSpecial = isStartSpecial(testbed);
   if (isSpecial && isDeclared) return false;
   if (isSpecial && latencyAt(testbed, 0) === undefined) return true;
+  // Heartbeats would use up the count of a crash point before a late request.
+  if (testbed.countsEvents) return false;
   if (latencyAt(testbed, lateHorizonMsOf(testbed)) === undefined) return false;
   const timers = runningTimers(testbed);
   const periodMs = longestPeriodMs(testbed, timers);

@@ -26,6 +26,8 @@ export interface Testbed extends Placement {
   readonly deployment: Deployment;
   /** The parameters that the user has set. */
   readonly given: Values;
+  /** Whether an added fault has a point or a mark, which counts events from the start of a run. */
+  readonly countsEvents?: boolean;
   /** The site beside which each client is. Default: the first. */
   readonly clientSites?: ReadonlyMap<NodeId, number>;
   /** The speed of all clocks. It scales every timer and lease alike, wherever they are defined. */

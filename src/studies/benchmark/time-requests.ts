@@ -215,7 +215,7 @@ function optionsWith(
   return optionsOf(testbed, seed, arrivalsMs, [...loss, ...added]);
 }
 
-const isTimed = (fault: Fault): boolean => !('point' in fault || 'mark' in fault);
+export const isTimed = (fault: Fault): boolean => !('point' in fault || 'mark' in fault);
 
 const delayed = (faults: Schedule, byMs: number): Schedule =>
   faults.map((fault) => (isTimed(fault) ? { ...fault, atMs: byMs + (fault.atMs ?? 0) } : fault));
