@@ -93,13 +93,13 @@ test('a request at the start keeps its wait for the start-up, and is not ranked 
   expect(said('Latency', told, slow)).toMatch(/^Lowest.*: told,/);
 });
 
-const crashAtWrite = (nth: number) => ({
+const crashAtWrite = (nth: number, forMs = 10) => ({
   faults: [
     {
       fault: 'crash',
       node: 's1',
       point: { moment: 'before', nth, any: 'write' },
-      forMs: 10,
+      forMs,
     } as const,
   ],
 });
@@ -110,12 +110,22 @@ test('a checkpoint does not use up the crash point of a single request', () => {
 });
 
 test.each([
-  [1, true],
-  [5, false],
-])('if a service crashes at its write %d, the warm-up has used up the point: %s', (nth, isUsed) => {
-  const { mismatch } = rowOf('a', store(['PUT'], { quorum: 2, disks: 3 }), {}, crashAtWrite(nth));
-  expect(mismatch?.includes('before the measured requests') ?? false).toBe(isUsed);
-});
+  [1, 10, 0, true],
+  [5, 10, 0, false],
+  [5, 60_000, 0, false],
+  [5, 60_000, 100, true],
+])(
+  'a crash at write %d for %d ms, at %d a second, comes in the warm-up of a service: %s',
+  (nth, forMs, perSecond, isEarly) => {
+    const { mismatch } = rowOf(
+      'a',
+      store(['PUT'], { quorum: 2, disks: 3 }),
+      { perSecond },
+      crashAtWrite(nth, forMs),
+    );
+    expect(mismatch?.includes('before the measured requests') ?? false).toBe(isEarly);
+  },
+);
 
 test.each([0, 2000])(
   'single requests at %d a second have a latency with handlingMs only if none would queue',

@@ -8,7 +8,7 @@ import { callersOf } from './deploy.ts';
 import type { LoadSample } from './sample-load.ts';
 import { meanOf } from './steady-state.ts';
 import { regionOf, type Testbed } from './testbed.ts';
-import { type AddedFaults, isTimed, type TimedRequest } from './time-requests.ts';
+import type { AddedFaults, TimedRequest } from './time-requests.ts';
 
 const confidence = 1 - 1e-6;
 
@@ -75,24 +75,26 @@ export function originsOf(asked: Testbed, type: string): readonly (string | unde
     : callers.map((caller) => regionOf(asked, caller));
 }
 
-/** Why the added faults cannot have the effect that was asked for. `first` is the earliest answered request. */
+/** Why the added faults cannot have the effect that was asked for. */
 export function auditFaults(
   testbed: Testbed,
-  first: TimedRequest | undefined,
+  requests: readonly TimedRequest[],
   faults: AddedFaults,
 ): string | undefined {
-  if (typeof faults === 'string' || first === undefined) return undefined;
+  if (typeof faults === 'string') return undefined;
   const limitsCpu = faults.some((fault) => 'handlingMs' in fault && fault.handlingMs);
   if (limitsCpu && testbed.isOnce && testbed.deployment.perSecond > 0)
     return 'has one request per run, so its requests cannot queue for the handlingMs of a fault';
-  const endsEarly = (fault: Fault, index: number): boolean => {
-    if (isTimed(fault) || !('forMs' in fault) || fault.forMs === undefined) return false;
-    const untilMs = first.endMs - first.ms - fault.forMs;
-    if (untilMs <= 0) return false;
-    const run = first.rerun(untilMs);
-    return !run.inertFaults.includes(run.faults[first.ownFaults + index] as Fault);
+  if (!faults.some(hasPoint)) return undefined;
+  const strikesEarly = ({ rerun, readyMs, ownFaults }: TimedRequest): boolean => {
+    if (readyMs === 0) return false;
+    const { faults: all, inertFaults } = rerun(readyMs - 0.001);
+    return all.slice(ownFaults).some((fault) => hasPoint(fault) && !inertFaults.includes(fault));
   };
-  return faults.some(endsEarly)
+  const oneOfEachRun = new Map(requests.map((request) => [request.rerun, request])).values();
+  return [...oneOfEachRun].some(strikesEarly)
     ? 'reaches the point of an added fault before the measured requests; raise nth, or use atMs'
     : undefined;
 }
+
+export const hasPoint = (fault: Fault): boolean => 'point' in fault;

@@ -14,6 +14,7 @@ import { quantile } from '../../statistics/order-statistics.ts';
 import type { Deployment } from '../protocols/deployment.ts';
 import type { Values } from '../protocols/placement.ts';
 import { seedsOf } from '../run-until.ts';
+import { hasPoint } from './audit.ts';
 import { caveatsOf, clientTimersOf } from './caveats.ts';
 import { deploy, type Requests } from './deploy.ts';
 import { deployedParameters } from './deployed-parameters.ts';
@@ -29,7 +30,6 @@ import { withTimers } from './running-timers.ts';
 import type { Budget } from './sample-load.ts';
 import { survivedCrashes } from './survived-crashes.ts';
 import { regionOf, type Testbed } from './testbed.ts';
-import { isTimed } from './time-requests.ts';
 import { measureUsage, noUsage } from './usage.ts';
 
 export interface BenchmarkSettings {
@@ -82,7 +82,7 @@ export function benchmark(
       seeds,
       clientMs,
       given: settings.parameters,
-      countsEvents: typeof settings.faults === 'object' && !settings.faults.every(isTimed),
+      countsEvents: typeof settings.faults === 'object' && settings.faults.some(hasPoint),
     });
     return measure(main, others, settings);
   } catch (error) {

@@ -38,7 +38,7 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
     requests.length === 0
       ? 'the warm-up gets no response'
       : `${unanswered} of ${requests.length} requests get no response`;
-  const audited = auditSample(testbed, sample) ?? auditFaults(testbed, answered[0], faults);
+  const audited = auditSample(testbed, sample) ?? auditFaults(testbed, requests, faults);
   // Without load, a client makes no request after one that gets no response, which skews the sample.
   const mismatch = audited && unanswered > 0 && deployment.perSecond === 0 ? silence : audited;
   const length = `in runs of ${formatCount(sample.perRun)} requests`;

@@ -26,7 +26,7 @@ export interface Testbed extends Placement {
   readonly deployment: Deployment;
   /** The parameters that the user has set. */
   readonly given: Values;
-  /** Whether an added fault has a point or a mark, which counts events from the start of a run. */
+  /** Whether an added fault has a point, which counts events from the start of a run. */
   readonly countsEvents?: boolean;
   /** The site beside which each client is. Default: the first. */
   readonly clientSites?: ReadonlyMap<NodeId, number>;

@@ -54,6 +54,8 @@ export interface TimedRequest extends Response {
   readonly diskMs?: number;
   /** The number of the faults of its run that belong to the deployment. They precede the added ones. */
   readonly ownFaults: number;
+  /** The end of the warm-up of its run. */
+  readonly readyMs: number;
   /** Repeats the request's run with a trace, up to this time. */
   readonly rerun: (untilMs: number) => Run;
 }
@@ -100,6 +102,7 @@ export function timeRequests(
     region: regions.get(process),
     type: operation.type,
     ownFaults,
+    readyMs,
     rerun,
   }));
   const waiting = new Map(
@@ -186,6 +189,7 @@ function timeSeparately(
       draw: runSeed,
       gapMs: index > 0 ? (offsetsMs[index] ?? 0) - (offsetsMs[index - 1] ?? 0) : undefined,
       ownFaults: ownFaultsOf(testbed),
+      readyMs,
       type: operation.type,
       rerun,
     };
@@ -215,7 +219,7 @@ function optionsWith(
   return optionsOf(testbed, seed, arrivalsMs, [...loss, ...added]);
 }
 
-export const isTimed = (fault: Fault): boolean => !('point' in fault || 'mark' in fault);
+const isTimed = (fault: Fault): boolean => !('point' in fault || 'mark' in fault);
 
 const delayed = (faults: Schedule, byMs: number): Schedule =>
   faults.map((fault) => (isTimed(fault) ? { ...fault, atMs: byMs + (fault.atMs ?? 0) } : fault));
