@@ -80,3 +80,14 @@ test.each([
   );
   expect(said('Latency', ...rows)).toMatch(text);
 });
+
+test.each([{ atMs: 0 }, { point: { moment: 'after', nth: 5, any: 'write' } } as const])(
+  'with a crash at %j and different gaps, the latency is not ranked',
+  (time) => {
+    const faults = [{ fault: 'crash', node: 's1', ...time } as const];
+    const rows = [10, 100].map((tickMs) =>
+      rowOf(`tick${tickMs}`, store(['PUT'], { quorum: 2, tickMs }), {}, { faults }),
+    );
+    expect(said('Latency', ...rows)).toMatch(/not ranked.*set perSecond/);
+  },
+);
