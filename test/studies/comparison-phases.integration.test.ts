@@ -1,6 +1,15 @@
 /** Requests meet every phase of a periodic timer, so they wait half of its period. */
 import { expect, test } from 'vitest';
-import { constant } from '../../src/index.ts';
+import { type AnyEventObject, createMachine, emit } from 'xstate';
+import {
+  constant,
+  defineProcess,
+  defineSystem,
+  mark,
+  replicate,
+  send,
+  write,
+} from '../../src/index.ts';
 import { numberOf, rowOf, said, west } from './comparisons.ts';
 import { type Options, store } from './key-store.ts';
 
@@ -81,13 +90,43 @@ test.each([
   expect(said('Latency', ...rows)).toMatch(text);
 });
 
-test.each([{ atMs: 0 }, { point: { moment: 'after', nth: 5, any: 'write' } } as const])(
-  'with a crash at %j and different gaps, the latency is not ranked',
-  (time) => {
-    const faults = [{ fault: 'crash', node: 's1', ...time } as const];
-    const rows = [10, 100].map((tickMs) =>
-      rowOf(`tick${tickMs}`, store(['PUT'], { quorum: 2, tickMs }), {}, { faults }),
-    );
-    expect(said('Latency', ...rows)).toMatch(/not ranked.*set perSecond/);
-  },
-);
+test.each([
+  [{ fault: 'slow-disk', node: 's1', factor: 50 }, 'with calls', /set perSecond/],
+  [{ fault: 'slow-disk', node: 's1', factor: 50 }, undefined, 100],
+  [{ fault: 'slow-disk', node: 's1', factor: 10 }, 'with calls', 20],
+] as const)('idle requests under %j, from a client %s, give %s', (fault, overlaps, expected) => {
+  const machine = createMachine({
+    types: {} as { events: { type: 'PUT'; id?: string } },
+    on: {
+      PUT: {
+        actions: [
+          emit(write('x', 'forced')),
+          emit(({ event }) => send('c', { type: 'OK', id: event.id })),
+        ],
+      },
+    },
+  });
+  const ask = emit(({ event }: { event: AnyEventObject }) =>
+    send('s1', { type: 'PUT', id: event.call }),
+  );
+  const answer = emit(({ event }: { event: AnyEventObject }) =>
+    mark('returned', event.id && { call: event.id }),
+  );
+  const client = overlaps
+    ? createMachine({ on: { PUT: { actions: ask }, OK: { actions: answer } } })
+    : createMachine({
+        initial: 'idle',
+        states: {
+          idle: { on: { PUT: { target: 'waiting', actions: ask } } },
+          waiting: { on: { OK: { target: 'idle', actions: answer } } },
+        },
+      });
+  const operations = [{ type: 'PUT', ...(overlaps && { call: 'a' }) }];
+  const nodes = () => ({
+    ...replicate('s', 3, () => defineProcess({ machine })),
+    c: defineProcess({ machine: client, operations }),
+  });
+  const row = rowOf('a', defineSystem({ name: 'disk', nodes }), {}, { faults: [fault] });
+  if (typeof expected === 'number') expect(numberOf(row.figures.p50Ms)).toBeCloseTo(expected, 0);
+  else expect(row.mismatch).toMatch(expected);
+});

@@ -24,10 +24,6 @@ export function lastingSchedules(
   return [[], ...servers.map((node): Schedule => [{ fault: 'crash', node }])];
 }
 
-/** Whether a fault without a later time stops a node or a link. Even if it lasts, it hits mostly the requests of the failover. */
-export const startsRecovery = ({ fault, atMs = 0 }: Fault): boolean =>
-  atMs === 0 && ['crash', 'partition', 'pause', 'hold'].includes(fault);
-
 /** The last time at which a fault can begin or end. */
 export const endMsOf = (fault: Fault): number =>
   (fault.atMs ?? 0) + (('forMs' in fault && fault.forMs) || 0);

@@ -3,7 +3,7 @@ import { nodeOfAddress } from '../../model/machine/effects.ts';
 import { quantile } from '../../statistics/order-statistics.ts';
 import { loadClients } from '../protocols/measure-commit-latency.ts';
 import { countWork } from './count-work.ts';
-import { endMsOf, lastingSchedules, startsRecovery } from './lasting-faults.ts';
+import { endMsOf, lastingSchedules } from './lasting-faults.ts';
 import { placeClients, rolesOf } from './place-clients.ts';
 import { atRandomPhase, missedTimerMs } from './running-timers.ts';
 import {
@@ -93,7 +93,7 @@ export function sampleLoad(testbed: Testbed, budget: Budget, faults: AddedFaults
     const isWithin = (ms = 0): boolean => ms > 0 && ms < runMs;
     const areTimed =
       typeof faults === 'string' ||
-      faults.some((one) => isWithin(one.atMs) || isWithin(endMsOf(one)) || startsRecovery(one));
+      faults.some((one) => isWithin(one.atMs) || isWithin(endMsOf(one)));
     const faultGap = { ms: gapMs, areTimed };
     return {
       replications,
