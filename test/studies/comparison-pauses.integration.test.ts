@@ -116,7 +116,7 @@ test.each(
     const { p50Ms, p99Ms, abortRate } = rowOf('a', system, { perSecond }, { quick: false }).figures;
     expect(numberOf(p50Ms)).toBe(0);
     expect(p50Ms.note).not.toMatch(/timer/);
-    for (const figure of [p99Ms, abortRate].filter(hasValue))
+    for (const figure of [abortRate, ...[p99Ms].filter(hasValue)])
       expect(figure.note).toMatch(/3,[45]\d\d.ms timer/);
   },
 );
