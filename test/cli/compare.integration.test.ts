@@ -243,7 +243,11 @@ describe('compare', () => {
 
   test('the progress advances within one system, and a long list item is indented', async () => {
     const argv = ['compare', 'deployment', 'a.mts', '--quick', '--out', 'one', '--verbose'];
-    const { out, err } = await counterpoint(argv, { cwd: folder.path, width: 50 });
+    const { out, err } = await counterpoint([...argv, '--requests', '150'], {
+      cwd: folder.path,
+      width: 50,
+    });
+    expect(out).toContain('150 × 1 request');
     const percentages = [...err.matchAll(/\] (\d+) %/g)].map(([, percent]) => Number(percent));
     expect(percentages).toEqual(percentages.toSorted((a, b) => a - b));
     expect(err).toContain('33 % a.mts: the checker');
@@ -266,6 +270,9 @@ describe('compare', () => {
     ['deployment --set nodes=2', 'nodes is "2"; it must be a whole number from 3 to 9'],
     ['--set nodes=5', 'compare deployment --set'],
     ['--quick --full', 'contradict'],
+    ['good.mts --requests 100', '--requests belongs to a deployment'],
+    ['orders --requests 100', '--requests belongs to a deployment'],
+    ['a.mts b.mts --requests 20001', 'from 1 to 20000'],
     ['incidents --workers 1', 'incidents selects a study, which takes no --workers; omit it'],
     ['orders --workers 1', 'orders selects a study, which takes no --workers; omit it\n'],
     [

@@ -29,11 +29,8 @@ import {
 } from '../../src/protocols/index.ts';
 import type { QuantileEstimate } from '../../src/statistics/order-statistics.ts';
 import { adviceOf } from '../../src/studies/benchmark/advice.ts';
-import {
-  type BenchmarkSettings,
-  benchmark,
-  benchmarkSizes,
-} from '../../src/studies/benchmark/benchmark.ts';
+import { type BenchmarkSettings, benchmark } from '../../src/studies/benchmark/benchmark.ts';
+import { benchmarkSizes } from '../../src/studies/benchmark/budget.ts';
 import type { MeasuredRow } from '../../src/studies/benchmark/columns.ts';
 import { deploy } from '../../src/studies/benchmark/deploy.ts';
 import { deployedParameters } from '../../src/studies/benchmark/deployed-parameters.ts';

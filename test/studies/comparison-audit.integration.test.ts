@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { benchmarkSizes } from '../../src/studies/benchmark/benchmark.ts';
+import { benchmarkSizes } from '../../src/studies/benchmark/budget.ts';
 import { deploy } from '../../src/studies/benchmark/deploy.ts';
 import { figuresOf } from '../../src/studies/benchmark/measure-requests.ts';
 import { withMix } from '../../src/studies/benchmark/mix.ts';

@@ -12,7 +12,11 @@ import {
   send,
   write,
 } from '../../src/index.ts';
+import { deploy } from '../../src/studies/benchmark/deploy.ts';
 import { type Figure, hasValue } from '../../src/studies/benchmark/figure.ts';
+import { momentsOf } from '../../src/studies/benchmark/measure-outages.ts';
+import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
+import { seedsOf } from '../../src/studies/run-until.ts';
 import { numberOf, rowOf, said } from './comparisons.ts';
 import { type Options, store } from './key-store.ts';
 
@@ -121,6 +125,33 @@ test.each(
   },
 );
 
+test('runs under load are lengthened to span a timer, if the long budget allows it', () => {
+  const { latencyRuns, figures } = rowOf('a', pausing(500, 1, { timeoutMs: 1000 }), {
+    perSecond: 400,
+  });
+  expect(latencyRuns.count * latencyRuns.requests).toBe(10 * 0.5 * 400);
+  expect(figures.abortRate.note).toBeUndefined();
+});
+
+test('faults strike on both sides of a timer that fires once, such as a term of office', () => {
+  const machine = createMachine({
+    initial: 'first',
+    on: { PUT: { actions: emit(mark('returned')) } },
+    states: { first: { after: { 11000: 'second' } }, second: {} },
+  });
+  const nodes = () =>
+    replicate('s', 3, () => defineProcess({ machine, operations: [{ type: 'PUT' }] }));
+  const system = defineSystem({ name: 'term', nodes, benchmark: { timeoutMs: 1000 } });
+  const [{ testbed }] = deploy(
+    system,
+    {},
+    { deployment: deploymentFrom({}), seeds: seedsOf(1, 20), clientMs: 0, given: {} },
+  );
+  const late = momentsOf(testbed).filter(({ faultMs }) => faultMs > 11_000);
+  expect(late.length).toBeGreaterThan(5);
+  expect(late.length).toBeLessThan(20);
+});
+
 test('a loop that the first request starts is named, although the runs together span many periods', () => {
   const system = pausing(1000, 50, { timeoutMs: 1000 }, 'started');
   expect(rowOf('a', system, {}, { quick: false }).figures.p99Ms.note).toMatch(/1,000.ms timer/);
@@ -151,6 +182,7 @@ test('a queue whose runs end before its pause cannot win', () => {
   ];
   expect(checkpointing.figures.p50Ms.note).toMatch(/15,00\d.ms timer/);
   expect(said('Latency', checkpointing, slow)).toMatch(/not ranked.*checkpointing.*slow timer/);
+  expect(checkpointing.latencyRuns.ms).toBeLessThan(15_000);
   expect(said('Latency', plain, slow)).toMatch(/^Lowest.*: plain,/);
 });
 
@@ -192,7 +224,9 @@ test('requests of several timeouts build no backlog before a fault', () => {
     c: defineProcess({ machine, operations: [{ type: 'PUT' }] }),
   });
   const system = defineSystem({ name: 'slow', nodes, benchmark: { timeoutMs: 1000 } });
-  expect(numberOf(rowOf('a', system).figures.crashOutageMs)).toBeCloseTo(3000, -2);
+  const { crashOutageMs } = rowOf('a', system).figures;
+  expect(numberOf(crashOutageMs)).toBeCloseTo(3000, -2);
+  expect(crashOutageMs.note).toMatch(/no stall/);
 });
 
 test('a lease that lapses after three idle timeouts adds nothing to the outage', () => {

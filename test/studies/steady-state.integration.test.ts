@@ -1,6 +1,6 @@
 /** The estimators of a benchmark under load, on an M/D/1 queue from Lindley's recursion. */
 import { expect, test } from 'vitest';
-import { benchmarkSizes } from '../../src/studies/benchmark/benchmark.ts';
+import { benchmarkSizes } from '../../src/studies/benchmark/budget.ts';
 import {
   afterTransient,
   canBound,

@@ -30,7 +30,7 @@ export function obstacleOf(subject: NamedSystem): string | undefined {
 /** The settings of each system. A parameter that is a system's size, as in `servers=5`, sets the nodes of all. */
 export async function benchmarkSettings(
   subjects: readonly NamedSystem[],
-  { set = {}, seed = 1, quick = false, ...flags }: SweepArguments,
+  { set = {}, seed = 1, quick = false, requests, ...flags }: SweepArguments,
   io: Io,
 ): Promise<readonly SystemSettings[]> {
   const systems = subjects.map((subject) => requireMachines(subject));
@@ -73,6 +73,7 @@ export async function benchmarkSettings(
       mix,
       seed,
       quick,
+      requests,
       obstacle: obstacleOf(subject),
     };
     // Rejects an invalid value before any work starts.

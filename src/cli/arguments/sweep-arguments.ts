@@ -32,6 +32,7 @@ export interface SweepArguments
   readonly sweep?: string;
   readonly out: string;
   readonly quick?: boolean;
+  readonly requests?: number;
   readonly verbose?: boolean;
 }
 

@@ -119,7 +119,7 @@ const commandText = (command: string, io: Io): string =>
 /** The threads do not change the result, so the command omits them. */
 function argumentsOf(
   specifiers: readonly string[],
-  { out, quick, set = {}, faults, workload, seed }: SweepArguments,
+  { out, quick, set = {}, faults, workload, seed, requests }: SweepArguments,
   hasBenchmark: boolean,
 ): readonly string[] {
   const pairs = Object.entries(set).map(([name, value]) => `${name}=${value}`);
@@ -133,6 +133,7 @@ function argumentsOf(
     ...(faults === undefined ? [] : ['--faults', faults]),
     ...(workload === undefined ? [] : ['--workload', workload]),
     ...(seed === undefined ? [] : ['--seed', String(seed)]),
+    ...(requests === undefined ? [] : ['--requests', String(requests)]),
     ...(pairs.length > 0 ? ['--set', ...pairs] : []),
   ];
 }

@@ -40,6 +40,11 @@ export async function compareCommand(
 ): Promise<ExitCode> {
   const { quick = false, full = false, json = false, set = {} } = flags;
   const deployed = deployedSystems(systems, flags);
+  if (flags.requests !== undefined && !deployed)
+    throw new UserError(
+      `--requests belongs to a deployment, not to a sweep or a study; write ${io.commandName} compare A B, or compare deployment A`,
+      'invalid-usage',
+    );
   const swept = deployed ? undefined : sweptSystem(systems, flags, io);
   if (swept !== undefined) {
     const { compareSweep } = await import('./compare-sweep.ts');
@@ -58,9 +63,7 @@ export async function compareCommand(
         'invalid-usage',
       );
     const { compareOwn } = await import('./compare-own.ts');
-    const isDeployed =
-      systems.includes('deployment') ||
-      (flags.set ?? flags.faults ?? flags.workload ?? flags.seed) !== undefined;
+    const isDeployed = systems.includes('deployment') || asksForDeployment(flags);
     return compareOwn(deployed ?? systems, { ...flags, isDeployed }, io);
   }
   // Rejects an unknown name before any work starts, and suggests the closest match.
@@ -143,10 +146,11 @@ function deployedSystems(
     return undefined;
   if (systems.some((name) => !studyNames.includes(name))) return systems;
   const hasStudy = names.some((name) => standaloneStudies.includes(name));
-  return !hasStudy && (flags.set ?? flags.faults ?? flags.workload ?? flags.seed) !== undefined
-    ? systems
-    : undefined;
+  return !hasStudy && asksForDeployment(flags) ? systems : undefined;
 }
+
+const asksForDeployment = ({ set, faults, workload, seed, requests }: ComparePageArguments) =>
+  (set ?? faults ?? workload ?? seed ?? requests) !== undefined;
 
 /** The system to sweep, if an option asks for a sweep. With a study, or without a system, `--set` does not. */
 function sweptSystem(

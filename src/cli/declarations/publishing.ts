@@ -51,6 +51,11 @@ export function declarePublishing({ add, io, finish, finishLong }: Declarations)
       'the most runs of one setting; default 20',
       positiveIntegerParser('--runs', 'runs'),
     )
+    .option(
+      '--requests <n>',
+      'lengthen the latency runs of a deployment to this many requests',
+      positiveIntegerParser('--requests', 'requests', 20_000),
+    )
     .addOption(workersOption)
     .option('--parts <dir>', 'store the runs of a sweep in this folder; running it again resumes')
     .addOption(shardOption)

@@ -8,11 +8,17 @@ import {
   cellOf,
   columnsOf,
   type FigureRow,
+  isMeasured,
   loadColumns,
   partsOf,
 } from '../../studies/benchmark/columns.ts';
 import { grouped, inequalitiesOf, situationOf } from '../../studies/benchmark/conditions.ts';
-import { plainCell, summaryOf } from '../../studies/benchmark/summary.ts';
+import {
+  latencyRunsLabel,
+  latencyRunsOf,
+  plainCell,
+  summaryOf,
+} from '../../studies/benchmark/summary.ts';
 import type { Io } from '../io.ts';
 
 /** What is printed before the systems are verified. */
@@ -38,6 +44,7 @@ function allFigures({ rows, deployment }: BenchmarkData<FigureRow>): readonly st
       ...rows.map(column.cellOf).map(plainCell),
     ]),
     ...partsOf(rows).map(({ label, cells }) => [label, ...cells.map(plainCell)]),
+    [latencyRunsLabel, ...rows.map((row) => (isMeasured(row) ? latencyRunsOf(row) : '–'))],
   ];
 }
 

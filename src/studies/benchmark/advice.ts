@@ -159,7 +159,7 @@ function lowest(rows: readonly MeasuredRow[], name: FigureName, label: string): 
   const unproven = winners.filter((row) => name === 'p50Ms' && row.missedTimerMs !== undefined);
   if (unproven.length > 0)
     return [
-      `The ${label} is not ranked, because the runs of ${namesOf(unproven)} may miss the backlog after a slow timer; lower perSecond.`,
+      `The ${label} is not ranked, because the runs of ${namesOf(unproven)} may miss the backlog after a slow timer; raise --requests.`,
     ];
   const waitsForTimer =
     name !== 'p50Ms' && best.row.crashTimers.any && stalls(best.row, best.value);

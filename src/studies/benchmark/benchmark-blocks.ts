@@ -26,9 +26,10 @@ import {
   type MeasuredRow,
   partsOf,
 } from './columns.ts';
-import { inequalitiesOf, situationOf } from './conditions.ts';
+import { grouped, inequalitiesOf, situationOf } from './conditions.ts';
 import { deferral } from './lone-work.ts';
 import type { CellName } from './measurement.ts';
+import { latencyRunsOf } from './summary.ts';
 
 export type CellLinks = Readonly<Partial<Record<CellName | 'verdict', string>>>;
 
@@ -80,6 +81,9 @@ export async function benchmarkBlocks(
         })),
       ],
       { isCards: true },
+    ),
+    ...grouped(measured, (row) => [`has latency runs of ${latencyRunsOf(row)}.`]).map((text) =>
+      paragraph(text, 'note'),
     ),
     ...latencyByPart(measured),
     ...(warning === undefined ? [] : [paragraph(withTone('unknown', warning))]),
@@ -163,7 +167,7 @@ function placementText({ system, sites, caller, requests, parameters }: Measured
 const method = [
   'The leader is in the first site. Clients are beside it, except that with regions, latency is measured from every site. They never fail. Their messages to other sites take time, can be lost and are counted. Scenarios are ignored.',
   'Latency runs from the arrival of a request to its response, after a warm-up. A system is overloaded if its backlog keeps growing. It includes aborts, which are the requests that abort or fail. Loss, load and added faults apply to these columns.',
-  `Messages between sites, and fsyncs, are those of a run with lone requests minus those of an idle run, on a fast network without loss. Deferred work is awaited for ${deferral.leastWait} timeouts, or for twice the longest timer of up to ${deferral.longestTimer} timeouts. Unlike in the protocol table, acknowledgements count. Heartbeats do not, nor do the deferred messages that replace heartbeats of their own type. Under load, they are all those of the named window in one run of 1,000 to 5,000 requests, heartbeats included. That run has only the faults that last. The busiest disk has the share of the time in which it writes.`,
+  `Messages between sites, and fsyncs, are those of a run with lone requests minus those of an idle run, on a fast network without loss. Deferred work is awaited for ${deferral.leastWait} timeouts, or for twice the longest timer of up to ${deferral.longestTimer} timeouts. Unlike in the protocol table, acknowledgements count. Heartbeats do not, nor do the deferred messages that replace heartbeats of their own type. Under load, they are all those of the named window in one run of at least 1,000 requests, heartbeats included. That run has only the faults that last. The busiest disk has the share of the time in which it writes.`,
   'One site crashes or is cut off during a request, and is never repaired. Failover is the time from a fault of the leader until another node leads. The outage is the client’s longest wait for a success, at the worst site of each run; a fault that is masked leaves the latency of one request. A system with one request has the time until it is settled instead. All three are medians.',
   'For the crashes survived, one site after another crashes, the leader first, until no request succeeds. This is an observation of one order, and no proof.',
 ];

@@ -15,6 +15,7 @@ import type { Deployment } from '../protocols/deployment.ts';
 import type { Values } from '../protocols/placement.ts';
 import { seedsOf } from '../run-until.ts';
 import { hasPoint } from './audit.ts';
+import { type Budget, benchmarkSizes, budgetFor } from './budget.ts';
 import { caveatsOf, clientTimersOf } from './caveats.ts';
 import { deploy, type Requests } from './deploy.ts';
 import { deployedParameters } from './deployed-parameters.ts';
@@ -27,7 +28,6 @@ import { type Latency, measureRequests } from './measure-requests.ts';
 import type { CellName, FigureName, Measurement } from './measurement.ts';
 import { type Mix, ofType, weightOf, withMix } from './mix.ts';
 import { withTimers } from './running-timers.ts';
-import type { Budget } from './sample-load.ts';
 import { survivedCrashes } from './survived-crashes.ts';
 import { regionOf, type Testbed } from './testbed.ts';
 import { measureUsage, noUsage } from './usage.ts';
@@ -40,28 +40,14 @@ export interface BenchmarkSettings {
   readonly mix?: Mix | undefined;
   readonly seed: Seed;
   readonly quick: boolean;
+  /** The least number of requests in a run for latency or for the work under load. */
+  readonly requests?: number | undefined;
 }
 
 export interface BenchmarkResult {
   readonly measurement: Measurement | { readonly reason: string };
   readonly runs: Readonly<Partial<Record<CellName | 'verdict', RunFile>>>;
 }
-
-/** `table` is the budget of the latency columns, and `point` that of a point of the load chart, or of another operation. */
-export const benchmarkSizes = {
-  quick: {
-    seeds: 6,
-    costRuns: 2,
-    table: { requests: 120, runs: 5, short: 150, long: 1000 },
-    point: { requests: 60, runs: 3, short: 50, long: 300 },
-  },
-  usual: {
-    seeds: 20,
-    costRuns: 4,
-    table: { requests: 500, runs: 10, short: 200, long: 2000 },
-    point: { requests: 120, runs: 4, short: 80, long: 500 },
-  },
-} as const;
 
 /** For a client that asks again at once, which would stop time on a link without latency. */
 const nearbyClientMs = 0.25;
@@ -104,7 +90,7 @@ function measure(
 ): BenchmarkResult {
   const [fired, firedInCrash] = [new Set<string>(), new Set<string>()];
   const { testbed } = main;
-  const { deployment, faults, quick } = settings;
+  const { deployment, faults, quick, requests = 0 } = settings;
   const sizes = benchmarkSizes[quick ? 'quick' : 'usual'];
   /** An experiment that does not fit the system leaves the figures of the others. */
   const attempt = <T>(experiment: () => T, failed: (reason: string) => T): T => {
@@ -135,7 +121,8 @@ function measure(
   };
   const orReason = (experiment: () => Shown): Shown =>
     attempt(experiment, (reason) => ({ reason }));
-  const latency = requestsAt(mixed, 'p50Ms', deployment.perSecond, budgetFor(mixed, sizes.table));
+  const budget = budgetFor(mixed, sizes.table, requests);
+  const latency = requestsAt(mixed, 'p50Ms', deployment.perSecond, budget);
   const { messages, fsyncs, work } = measureWork(
     verdicts.judging(testbed, 'messages'),
     sizes.costRuns,
@@ -214,7 +201,8 @@ function measure(
     ),
   );
   const underLoad =
-    latency.placements.length > 0 && attempt(() => measureUsage(latency, faults ?? []), noUsage);
+    latency.placements.length > 0 &&
+    attempt(() => measureUsage(latency, faults ?? [], requests), noUsage);
   const { violation, undecided, rerun } = verdicts;
   if (rerun) runs.verdict = fileOf(rerun());
   const measurement: Measurement = {
@@ -230,6 +218,7 @@ function measure(
     isOnce: testbed.isOnce,
     ...(testbed.startUpMs === 0 && { isAtStart: true }),
     requests: latency.sortedMs.length,
+    latencyRuns: latency.runs,
     unanswered: latency.unanswered,
     figures,
     isOverloaded: latency.isOverloaded,
@@ -270,23 +259,3 @@ const distributionOf = (sortedMs: readonly number[]): Measurement['distribution'
     percent,
     ms: quantile(sortedMs, percent / 100),
   })).filter(({ ms }) => ms < Infinity);
-
-/** A p99 needs 368 requests for its interval. The rest allows for chance, and for the start of a run. */
-const requestsForP99 = 500;
-/** Under load, the budget always covers an operation with this share, that of the writes in YCSB's workload B. */
-const rareShare = 0.05;
-
-/** Enlarges the sample to give a p99 to each operation of a mix, unless it is too rare. */
-function budgetFor({ mix }: Testbed, budget: Budget): Budget {
-  const needs = [...(mix?.shares.values() ?? [])].map((share) => requestsForP99 / share);
-  const within = (limit: number): number => Math.max(0, ...needs.filter((need) => need <= limit));
-  const limit = Math.max(budget.runs * budget.long, requestsForP99 / rareShare);
-  const perRun = Math.ceil(within(limit) / budget.runs);
-  return {
-    ...budget,
-    requests: Math.max(budget.requests, within(budget.long)),
-    short: Math.max(budget.short, perRun),
-    // The latencies in a queue are correlated, so each counts for less.
-    long: Math.max(budget.long, Math.ceil(1.25 * perRun)),
-  };
-}

@@ -6,14 +6,10 @@ import { estimate, proportionEstimate } from '../../statistics/estimate.ts';
 import { formatMs } from '../protocols/protocol-cells.ts';
 import { windDownMs } from '../protocols/sample-requests.ts';
 import { auditFaults, auditSample, originsOf } from './audit.ts';
+import type { Budget } from './budget.ts';
 import { type Figure, hasValue, type Shown } from './figure.ts';
-import {
-  type Budget,
-  hasFaults,
-  type LoadSample,
-  sampleLoad,
-  waitsForClients,
-} from './sample-load.ts';
+import type { Measurement } from './measurement.ts';
+import { hasFaults, type LoadSample, sampleLoad, waitsForClients } from './sample-load.ts';
 import { ascending, canBound, meanOf, replicatedQuantile } from './steady-state.ts';
 import { areCallersServers, type Testbed } from './testbed.ts';
 import type { AddedFaults, TimedRequest } from './time-requests.ts';
@@ -143,6 +139,7 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
       mismatch === undefined && unanswered === 0
         ? meanOf(requests.map(({ diskMs = 0 }) => diskMs))
         : 0,
+    runs: runsOf(requests, perRun),
     placements: sample.placements ?? [],
     overload: sample.overload,
     faultGap: sample.faultGap,
@@ -167,5 +164,20 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
         })),
     sortedMs: requests.map(({ ms }) => ms).sort(ascending),
     unanswered,
+  };
+}
+
+/** No figure shows what a system does only after more requests or more time than these runs have. */
+function runsOf(requests: readonly TimedRequest[], perRun: number): Measurement['latencyRuns'] {
+  const lengthsMs = new Map<TimedRequest['rerun'], number>();
+  for (const { rerun, readyMs, endMs } of requests)
+    lengthsMs.set(
+      rerun,
+      Math.max(lengthsMs.get(rerun) ?? 0, endMs < Infinity ? endMs - readyMs : 0),
+    );
+  return {
+    count: lengthsMs.size,
+    requests: perRun,
+    ms: Math.round(meanOf([...lengthsMs.values()]) || 0),
   };
 }

@@ -33,6 +33,8 @@ export interface Measurement {
   /** Whether the only request of a run comes at its start. */
   readonly isAtStart?: true;
   readonly requests: number;
+  /** The number of the runs for latency, the requests of each, and the mean time from its warm-up to its last response. */
+  readonly latencyRuns: Readonly<Record<'count' | 'requests' | 'ms', number>>;
   readonly unanswered: number;
   readonly figures: Readonly<Record<FigureName, Figure>>;
   readonly isOverloaded: boolean;

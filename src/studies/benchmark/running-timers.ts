@@ -72,6 +72,10 @@ export function atRandomPhase(testbed: Testbed, seed: Seed, runMs: number): Test
   return { ...testbed, startUpMs: startUpMs + delayOf(seed, 2 * periodMs) };
 }
 
+/** How long each of these runs must be to miss no timer. */
+export const spanningRunMs = ({ periodMs = 0, otherTimerMs = 0 }: Testbed, runs: number): number =>
+  Math.max((enoughSpans.together * periodMs) / runs, enoughSpans.alone * otherTimerMs);
+
 /** The slowest timer whose work, such as a checkpoint, runs of this length may miss; or 0. */
 export function missedTimerMs(testbed: Testbed, runs: number, runMs: number): number {
   const { isOnce, periodMs = 0, otherTimerMs = 0 } = testbed;

@@ -2,6 +2,7 @@
 import { nodeOfAddress } from '../../model/machine/effects.ts';
 import { quantile } from '../../statistics/order-statistics.ts';
 import { loadClients } from '../protocols/measure-commit-latency.ts';
+import type { Budget } from './budget.ts';
 import { countWork } from './count-work.ts';
 import { endMsOf, lastingSchedules } from './lasting-faults.ts';
 import { placeClients, rolesOf } from './place-clients.ts';
@@ -14,17 +15,8 @@ import {
   isSteady,
   meanOf,
 } from './steady-state.ts';
-import { areCallersServers, gapMsOf, readyMsOf, type Testbed, turnSizeOf } from './testbed.ts';
+import { areCallersServers, gapMsOf, type Testbed, turnSizeOf } from './testbed.ts';
 import { type AddedFaults, type TimedRequest, timeRequests } from './time-requests.ts';
-
-export interface Budget {
-  /** The requests in all, without load or with one request per run. */
-  readonly requests: number;
-  /** The runs under load, and the requests of each: `long` if they queue or meet added faults. */
-  readonly runs: number;
-  readonly short: number;
-  readonly long: number;
-}
 
 type Requests = readonly TimedRequest[];
 
@@ -61,7 +53,7 @@ function idleSpacingMs({ judge: _, fired: __, ...testbed }: Testbed): number {
 
 export function sampleLoad(testbed: Testbed, budget: Budget, faults: AddedFaults): LoadSample {
   const { deployment, isOnce, seeds } = testbed;
-  if (isOnce) return inBatches(testbed, budget.requests, faults);
+  if (isOnce) return inBatches(testbed, Math.max(budget.requests, budget.least ?? 0), faults);
   if (deployment.perSecond === 0) {
     const placements = placeClients(testbed, 1);
     const runs = Math.min(seeds.length, Math.ceil(budget.requests / 20));
@@ -72,7 +64,8 @@ export function sampleLoad(testbed: Testbed, budget: Budget, faults: AddedFaults
     // Added faults must meet runs of the same length in all systems.
     const turns = hasFaults(faults) ? 1 : placements.length;
     // Each placement draws the same operations, so a mix needs all its draws in each.
-    const perRun = lap * Math.ceil(budget.requests / runs / (testbed.mix ? 1 : turns) / lap);
+    const share = budget.requests / runs / (testbed.mix ? 1 : turns);
+    const perRun = lap * Math.ceil(Math.max(share, budget.least ?? 0) / lap);
     const gapMs = idleSpacingMs(testbed);
     // Each gap is lengthened by up to as much again.
     const spanMs = 1.5 * gapMs * perRun;
@@ -85,10 +78,9 @@ export function sampleLoad(testbed: Testbed, budget: Budget, faults: AddedFaults
       );
     // Added faults count from the end of the warm-up, which the phase of a run moves.
     const runMs = Math.max(
-      ...replications.flatMap((run, at) => {
-        const readyMs = readyMsOf(atRandomPhase(first, seeds[at] ?? 1, spanMs));
-        return run.map(({ endMs }) => endMs - readyMs);
-      }),
+      ...replications.map((run) =>
+        run.reduce((ms, { endMs, readyMs }) => Math.max(ms, endMs - readyMs), 0),
+      ),
     );
     const isWithin = (ms = 0): boolean => ms > 0 && ms < runMs;
     const areTimed =

@@ -1,4 +1,5 @@
 /** The short table of a comparison, with a column for each system. The terminal and the Markdown begin with it. */
+import { formatCount } from '../../reports/page/cells.ts';
 import { noteOf, type TableCell } from '../protocols/protocol-cells.ts';
 import { type FigureRow, figureCell, isMeasured } from './columns.ts';
 import { type Figure, hasValue } from './figure.ts';
@@ -48,6 +49,7 @@ export function summaryOf(rows: readonly FigureRow[]): readonly (readonly string
         });
       }),
     ),
+    line(latencyRunsLabel, latencyRunsOf),
     hasAborts ? line('aborts', whole('abortRate')) : [],
     line(`messages / fsyncs per ${compared}, idle`, ({ figures }) =>
       values('messages', figures.messages, figures.fsyncs),
@@ -67,6 +69,18 @@ export function summaryOf(rows: readonly FigureRow[]): readonly (readonly string
     line('crash settled', ({ isOnce, figures }) => isOnce && wait(figures.crashSettledMs)),
     line('crashes survived', whole('survivedCrashes')),
   ].flat();
+}
+
+export const latencyRunsLabel = 'latency runs (--requests)';
+
+export function latencyRunsOf({
+  latencyRuns: { count, requests, ms },
+  isOnce,
+}: Measurement): string {
+  const runs = `${formatCount(count)}\u00a0×\u00a0${formatCount(requests)}`;
+  return isOnce
+    ? `${runs} request`
+    : `${runs} requests, ${formatCount(Number((ms / 1000).toPrecision(2)))}\u00a0s`;
 }
 
 export const plainCell = (cell: TableCell): string =>

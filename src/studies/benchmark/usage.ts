@@ -21,7 +21,7 @@ export type Usage = Readonly<Record<'messages' | 'fsyncs' | 'diskUtilisation', F
     readonly p50Ms?: Figure;
   };
 
-/** The runs for latency can be shorter than a timer. This one is the same with every budget. */
+/** The runs for latency can be shorter than a timer. This one is the same with `--quick`. */
 const longRun = { seconds: 20, minRequests: 1000, maxRequests: 5000, batches: 10 };
 
 /** The readings before the first of some consecutive responses, and at the last. */
@@ -37,13 +37,15 @@ export const noUsage = (reason: string): Usage => ({
   diskUtilisation: { reason },
 });
 
-export function measureUsage(latency: Latency, faults: AddedFaults): Usage {
+export function measureUsage(latency: Latency, faults: AddedFaults, least = 0): Usage {
   const { placements, overload, servedPerSecond, mismatch, unanswered } = latency;
   if (mismatch !== undefined || unanswered > 0) return noUsage(mismatch ?? 'no response');
   const [first] = placements as [Testbed];
   const { perSecond } = first.deployment;
   const wanted = longRun.seconds * (servedPerSecond ?? perSecond);
-  const count = Math.round(Math.min(Math.max(wanted, longRun.minRequests), longRun.maxRequests));
+  const count = Math.round(
+    Math.max(Math.min(wanted, longRun.maxRequests), longRun.minRequests, least),
+  );
   const runMs = (1000 * count) / perSecond;
   const begun =
     typeof faults === 'string'
