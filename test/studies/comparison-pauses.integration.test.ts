@@ -164,8 +164,8 @@ test('single requests name a period that outlasts the wait for a response', () =
 
 test('a fault that outlasts the runs is not timed, whatever their phase', () => {
   const faults = [{ fault: 'delay', by: constant(5), atMs: 0, forMs: 5000 } as const];
-  const { faultGap } = rowOf('a', pausing(10_000, 1, { timeoutMs: 1000 }), {}, { faults });
-  expect(faultGap?.areTimed).toBe(false);
+  const { hasTimedFault } = rowOf('a', pausing(10_000, 1, { timeoutMs: 1000 }), {}, { faults });
+  expect(hasTimedFault).toBeUndefined();
 });
 
 test('a queue whose runs end before its pause cannot win', () => {

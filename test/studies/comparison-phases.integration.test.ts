@@ -91,7 +91,7 @@ test.each([
 });
 
 test.each([
-  [{ fault: 'slow-disk', node: 's1', factor: 50 }, 'with calls', /set perSecond/],
+  [{ fault: 'slow-disk', node: 's1', factor: 50 }, 'with calls', 100],
   [{ fault: 'slow-disk', node: 's1', factor: 50 }, undefined, 100],
   [{ fault: 'slow-disk', node: 's1', factor: 10 }, 'with calls', 20],
 ] as const)('idle requests under %j, from a client %s, give %s', (fault, overlaps, expected) => {
@@ -127,6 +127,5 @@ test.each([
     c: defineProcess({ machine: client, operations }),
   });
   const row = rowOf('a', defineSystem({ name: 'disk', nodes }), {}, { faults: [fault] });
-  if (typeof expected === 'number') expect(numberOf(row.figures.p50Ms)).toBeCloseTo(expected, 0);
-  else expect(row.mismatch).toMatch(expected);
+  expect(numberOf(row.figures.p50Ms)).toBeCloseTo(expected, 0);
 });

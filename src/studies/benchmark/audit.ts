@@ -5,7 +5,7 @@ import type { Fault } from '../../model/situation/faults.ts';
 import { normalQuantile } from '../../statistics/estimate.ts';
 import { binomialRange } from '../../statistics/order-statistics.ts';
 import { callersOf } from './deploy.ts';
-import { hasFaults, type LoadSample } from './sample-load.ts';
+import type { LoadSample } from './sample-load.ts';
 import { meanOf } from './steady-state.ts';
 import { regionOf, type Testbed } from './testbed.ts';
 import type { AddedFaults, TimedRequest } from './time-requests.ts';
@@ -75,31 +75,12 @@ export function originsOf(asked: Testbed, type: string): readonly (string | unde
     : callers.map((caller) => regionOf(asked, caller));
 }
 
-/** So few overlapping requests hardly move a median. */
-const maxOverlapShare = 0.1;
-
-/** The share of the answered requests that a concurrent caller begins while an earlier one is under way. */
-function overlapShare(requests: readonly TimedRequest[]): number {
-  const answered = requests.filter(({ ms }) => ms < Infinity);
-  const endsMs = new Map<string, number>();
-  const overlaps = answered.map(({ rerun, process, ms, endMs }, at) => {
-    if (rerun !== answered[at - 1]?.rerun) endsMs.clear();
-    const lastMs = endsMs.get(process) ?? 0;
-    endsMs.set(process, Math.max(lastMs, endMs));
-    return Number(endMs - ms < lastMs - 0.002);
-  });
-  return meanOf(overlaps);
-}
-
 /** Why the added faults cannot have the effect that was asked for. */
 export function auditFaults(
   testbed: Testbed,
   requests: readonly TimedRequest[],
   faults: AddedFaults,
 ): string | undefined {
-  const isIdle = testbed.deployment.perSecond === 0;
-  if (isIdle && hasFaults(faults) && overlapShare(requests) > maxOverlapShare)
-    return 'gets requests before it has answered the last, under the added faults; set perSecond';
   if (typeof faults === 'string') return undefined;
   const limitsCpu = faults.some((fault) => 'handlingMs' in fault && fault.handlingMs);
   if (limitsCpu && testbed.isOnce && testbed.deployment.perSecond > 0)

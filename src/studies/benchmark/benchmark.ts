@@ -223,7 +223,7 @@ function measure(
     figures,
     isOverloaded: latency.isOverloaded,
     byRegion: latency.byRegion(),
-    ...(latency.faultGap && { faultGap: latency.faultGap }),
+    ...(latency.hasTimedFault && { hasTimedFault: true }),
     ...(latency.missedTimerMs && { missedTimerMs: latency.missedTimerMs }),
     ...(latency.mismatch && { mismatch: latency.mismatch }),
     mix: [...(mixed.mix?.shares ?? [])].map(([operation, share]) => ({

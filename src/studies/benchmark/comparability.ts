@@ -74,10 +74,12 @@ export function whyLatencyIsUnranked(rows: readonly MeasuredRow[]): string | und
   if (rows.length - missing.length < 2) return `there is no figure for ${namesOf(missing)}`;
   const mistimed = whyTimesDiffer(rows, 'onePhase');
   if (mistimed) return mistimed;
-  const gapsMs = rows.flatMap(({ faultGap }) => faultGap?.ms ?? []);
-  const areTimed = rows.some(({ faultGap }) => faultGap?.areTimed);
-  if (areTimed && Math.max(...gapsMs) > clearLead * Math.min(...gapsMs))
-    return 'the systems need different gaps between idle requests, so the added faults meet different shares of them; set perSecond';
+  const runsMs = rows.map(({ latencyRuns }) => latencyRuns.ms);
+  if (
+    rows.some((row) => row.hasTimedFault) &&
+    Math.max(...runsMs) > clearLead * Math.min(...runsMs)
+  )
+    return 'the runs without load take different times, so the added faults meet different shares of their requests; set perSecond';
   if (differ(rows, ({ byRegion }) => byRegion.map(({ region }) => region)))
     return 'the systems take requests in different regions';
   const lacksCostliest = (row: MeasuredRow) =>

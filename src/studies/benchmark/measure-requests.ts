@@ -142,7 +142,7 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
     runs: runsOf(requests, perRun),
     placements: sample.placements ?? [],
     overload: sample.overload,
-    faultGap: sample.faultGap,
+    hasTimedFault: sample.hasTimedFault,
     missedTimerMs: isMedianInDoubt ? missedTimerMs : undefined,
     answered,
     servedPerSecond,
@@ -170,10 +170,10 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
 /** No figure shows what a system does only after more requests or more time than these runs have. */
 function runsOf(requests: readonly TimedRequest[], perRun: number): Measurement['latencyRuns'] {
   const lengthsMs = new Map<TimedRequest['rerun'], number>();
-  for (const { rerun, readyMs, endMs } of requests)
+  for (const { rerun, readyMs, endMs, ms } of requests)
     lengthsMs.set(
       rerun,
-      Math.max(lengthsMs.get(rerun) ?? 0, endMs < Infinity ? endMs - readyMs : 0),
+      Math.max(lengthsMs.get(rerun) ?? 0, endMs < Infinity ? endMs - ms - readyMs : 0),
     );
   return {
     count: lengthsMs.size,

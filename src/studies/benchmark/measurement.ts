@@ -33,15 +33,15 @@ export interface Measurement {
   /** Whether the only request of a run comes at its start. */
   readonly isAtStart?: true;
   readonly requests: number;
-  /** The number of the runs for latency, the requests of each, and the mean time from its warm-up to its last response. */
+  /** The number of the runs for latency, the requests of each, and the mean time from its warm-up to its last request. */
   readonly latencyRuns: Readonly<Record<'count' | 'requests' | 'ms', number>>;
   readonly unanswered: number;
   readonly figures: Readonly<Record<FigureName, Figure>>;
   readonly isOverloaded: boolean;
   /** How the measured requests differ from those that were asked for. */
   readonly mismatch?: string;
-  /** With added faults and no load: the least gap between requests, and whether a fault begins or ends among them. */
-  readonly faultGap?: { readonly ms: number; readonly areTimed: boolean };
+  /** Without load: whether an added fault begins or ends among the requests. */
+  readonly hasTimedFault?: true;
   /** A timer whose effect on the median latency the runs may have missed. */
   readonly missedTimerMs?: number;
   /** Empty unless the deployment has several regions. */

@@ -27,8 +27,8 @@ export interface LoadSample {
   readonly clients: number;
   /** Whether the runs under load had added faults. */
   readonly isDisturbed?: boolean;
-  /** With added faults and no load: the least gap between requests, and whether a fault begins or ends among them. */
-  readonly faultGap?: { readonly ms: number; readonly areTimed: boolean };
+  /** Without load: whether an added fault begins or ends among the requests. */
+  readonly hasTimedFault?: boolean;
   readonly isQueued?: boolean;
   readonly isUnsteady?: boolean;
   /** The slowest timer whose work the runs may have missed, or 0. */
@@ -86,13 +86,12 @@ export function sampleLoad(testbed: Testbed, budget: Budget, faults: AddedFaults
     const areTimed =
       typeof faults === 'string' ||
       faults.some((one) => isWithin(one.atMs) || isWithin(endMsOf(one)));
-    const faultGap = { ms: gapMs, areTimed };
     return {
       replications,
       perRun,
       clients,
       missedTimerMs: missedTimerMs(testbed, runs, spanMs),
-      ...(hasFaults(faults) && { faultGap }),
+      hasTimedFault: hasFaults(faults) && areTimed,
     };
   }
   const runMs = (1000 * budget.long) / deployment.perSecond;

@@ -20,6 +20,7 @@ import {
 import { seedsOf } from '../run-until.ts';
 import { watchJudged } from './judge.ts';
 import { endMsOf } from './lasting-faults.ts';
+import { oneAtATime } from './one-at-a-time.ts';
 import {
   gapMsOf,
   hostsOf,
@@ -85,7 +86,8 @@ export function timeRequests(
   } = given;
   const base = optionsWith(testbed, seed, arrivalsMs, faults);
   // An overloaded system needs time to drain its queue.
-  const options = { ...base, horizonMs: (base.horizonMs ?? 0) + count * deployment.timeoutMs };
+  const planned = { ...base, horizonMs: (base.horizonMs ?? 0) + count * deployment.timeoutMs };
+  const options = isLoaded ? planned : oneAtATime(testbed, planned, count, gapMs);
   const rerun = (untilMs: number): Run => traced(testbed, options, untilMs);
   const ownFaults = ownFaultsOf(testbed);
   const regions = new Map(callers.map((caller) => [caller, regionOf(testbed, caller)]));
@@ -113,7 +115,7 @@ export function timeRequests(
   const log = new RequestLog(0);
   let answered = 0;
   let doneMs = Infinity;
-  let lastEventMs = Math.max(arrivalsMs.at(-1) ?? 0, ...(options.faults ?? []).map(endMsOf));
+  let lastEventMs = Math.max(operations.at(-1)?.atMs ?? 0, ...(options.faults ?? []).map(endMsOf));
   watchJudged(
     testbed,
     options,

@@ -1,0 +1,114 @@
+/** Without load no two requests overlap, whatever delays them and however the clients are written. */
+import { expect, test } from 'vitest';
+import { type AnyEventObject, assign, createMachine, emit } from 'xstate';
+import {
+  constant,
+  defineProcess,
+  defineSystem,
+  integer,
+  mark,
+  replicate,
+  send,
+  write,
+} from '../../src/index.ts';
+import { numberOf, reading, rowOf, said, west } from './comparisons.ts';
+import { quorums } from './quorums.ts';
+
+type Step = { event: AnyEventObject };
+
+/** The primary refuses a request while it replicates another, which it repeats every `retryMs`. */
+function locking(retryMs: number, hasCalls: boolean) {
+  const primary = createMachine({
+    types: {} as { context: { from: string; id?: string }; events: AnyEventObject },
+    context: { from: '' },
+    initial: 'free',
+    states: {
+      free: {
+        on: {
+          DO: {
+            target: 'locked',
+            actions: assign(({ event }) => ({ from: event.from, id: event.id })),
+          },
+        },
+      },
+      locked: {
+        entry: emit(send('s2', { type: 'COPY' })),
+        after: { [retryMs]: { target: 'locked', reenter: true } },
+        on: {
+          DO: { actions: emit(({ event }) => send(event.from, { type: 'failed', id: event.id })) },
+          ACK: {
+            target: 'free',
+            actions: emit(({ context: { from, id } }) => send(from, { type: 'returned', id })),
+          },
+        },
+      },
+    },
+  });
+  const backup = createMachine({
+    on: { COPY: { actions: [emit(write('x', 'forced')), emit(send('s1', { type: 'ACK' }))] } },
+  });
+  const ask = emit(({ event }: Step) => send('s1', { type: 'DO', id: event.call }));
+  const answer = emit(({ event }: Step) => mark(event.type, event.id && { call: event.id }));
+  const answers = (target?: string) => ({
+    returned: { target, actions: answer },
+    failed: { target, actions: answer },
+  });
+  const machine = hasCalls
+    ? createMachine({ on: { PUT: { actions: ask }, ...answers() } })
+    : createMachine({
+        initial: 'idle',
+        states: {
+          idle: { on: { PUT: { target: 'waiting', actions: ask } } },
+          waiting: { on: answers('idle') },
+        },
+      });
+  return defineSystem({
+    name: 'locking',
+    parameters: { clients: integer(1, { min: 1, max: 100 }) },
+    network: { loss: true, reliable: ['DO', 'returned', 'failed'] },
+    primaries: () => ['s1'],
+    nodes: ({ clients }) => ({
+      ...replicate('s', 3, (id) => defineProcess({ machine: id === 's1' ? primary : backup })),
+      ...replicate('c', clients, (id) =>
+        defineProcess({ machine, operations: [{ type: 'PUT', ...(hasCalls && { call: id }) }] }),
+      ),
+    }),
+  });
+}
+
+test.each(
+  [{}, { regions: west }].flatMap((set) => [false, true].map((calls) => [set, calls] as const)),
+)(
+  'under loss with %j and calls: %s, nothing aborts and the median is that without loss',
+  (set, hasCalls) => {
+    const [plain, lossy] = [0, 5].map(
+      (lossPercent) => rowOf('a', locking(1000, hasCalls), { ...set, lossPercent }).figures,
+    );
+    expect(numberOf(lossy?.abortRate)).toBe(0);
+    expect(Math.abs(numberOf(lossy?.p50Ms) / numberOf(plain?.p50Ms) - 1)).toBeLessThan(0.05);
+  },
+);
+
+test('a separate reader waits for no write to a slow disk', () => {
+  const faults = ['s1', 's2', 's3'].map(
+    (node) => ({ fault: 'slow-disk', node, factor: 25 }) as const,
+  );
+  const system = quorums({ GET: 2, PUT: 2, clients: [['PUT'], ['GET']] });
+  const { mix } = rowOf('a', system, { p50Ms: 1, p99Ms: 1 }, { faults, mix: reading(70) });
+  expect([mix[0]?.p99Ms, mix[1]?.p50Ms].map(numberOf)).toEqual([2, 52]);
+});
+
+test('requests that take several timeouts are all answered', () => {
+  const faults = [{ fault: 'delay', by: constant(1500) } as const];
+  const { unanswered, requests } = rowOf('a', locking(60_000, false), {}, { faults });
+  expect([unanswered, requests]).toEqual([0, 120]);
+});
+
+test('a system that stalls through a fault does not win by making fewer requests in it', () => {
+  const faults = [{ fault: 'slow-disk', node: 's2', factor: 200, forMs: 400 } as const];
+  const rows = [
+    rowOf('stalling', locking(60_000, false), {}, { faults }),
+    rowOf('masking', quorums({ GET: 2, PUT: 2 }), {}, { faults }),
+  ];
+  expect(said('Latency', ...rows)).toMatch(/not ranked.*different times.*set perSecond/);
+});
