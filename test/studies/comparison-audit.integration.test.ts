@@ -58,7 +58,7 @@ describe('the audit', () => {
       percentile(0.5),
       percentile(0.99),
       aborts(),
-      measureUsage(latency, []).fsyncs,
+      measureUsage(latency, []).usage?.fsyncs,
     ])
       expect(figure).toEqual({ reason: expect.stringMatching(reason) });
     const row = rowOf('a', quorums(majority));

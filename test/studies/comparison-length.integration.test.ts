@@ -1,10 +1,11 @@
-/** The length of the runs is printed, and `--requests` raises it. */
+/** The length of the runs is printed, and a drift or `--requests` raises it. */
 import { expect, test } from 'vitest';
-import { assign, emit, setup } from 'xstate';
+import { type AnyEventObject, assign, createMachine, emit, setup } from 'xstate';
 import { defineProcess, defineSystem, mark, replicate, write } from '../../src/index.ts';
+import type { MeasuredRow } from '../../src/studies/benchmark/columns.ts';
 import { hasValue } from '../../src/studies/benchmark/figure.ts';
 import { summaryOf } from '../../src/studies/benchmark/summary.ts';
-import { numberOf, reading, rowOf, west } from './comparisons.ts';
+import { numberOf, reading, rowOf, said, west } from './comparisons.ts';
 import { store } from './key-store.ts';
 
 /** Each server has one fsync per request, and two once it has served so many. No timer announces that. */
@@ -33,15 +34,69 @@ function ageing(requests: number) {
 }
 
 test.each([0, 30])(
-  'at %d a second, longer runs meet what follows a count of requests',
+  'at %d a second, runs are lengthened to meet what follows a count of requests',
   (perSecond) => {
-    const [brief, long] = [undefined, 3000].map((requests) =>
-      rowOf('a', ageing(200), { perSecond }, { requests }),
+    const [steady, changing] = [Infinity, 100].map((count) =>
+      rowOf('a', ageing(count), { perSecond }),
     );
-    expect(brief?.latencyRuns.requests).toBeLessThan(200);
-    expect([brief, long].map((row) => numberOf(row?.figures.p50Ms))).toEqual([2, 4]);
+    expect([steady, changing].map((row) => numberOf(row?.figures.p50Ms))).toEqual([2, 4]);
+    expect(steady?.latencyRuns.requests).toBeLessThan(200);
+    expect(changing?.load.slice(0, 2).map(({ p50Ms }) => Math.round(numberOf(p50Ms)))).toEqual([
+      4, 4,
+    ]);
   },
 );
+
+test('a median that changes late in the long runs is withheld, and --requests reaches a later change', () => {
+  const set = { perSecond: 30 };
+  expect(rowOf('a', ageing(220), set).figures.p50Ms).toEqual({
+    reason: 'no steady state in runs of 1,000 requests',
+  });
+  const mediansMs = [undefined, 4000].map((requests) =>
+    numberOf(rowOf('a', ageing(400), set, { requests }).figures.p50Ms),
+  );
+  expect(mediansMs).toEqual([2, 4]);
+});
+
+/** The first read of a key takes an fsync, and later ones none. */
+function caching(isCaching: boolean) {
+  const machine = createMachine({
+    types: {} as { context: { keys: number[] }; events: AnyEventObject },
+    context: { keys: [] },
+    on: {
+      GET: [
+        {
+          guard: ({ context, event }) => isCaching && context.keys.includes(event.key),
+          actions: emit(mark('returned')),
+        },
+        {
+          actions: [
+            emit(write('x', 'forced')),
+            assign(({ context, event }) => ({
+              keys: isCaching ? [...context.keys, event.key] : [],
+            })),
+            emit(mark('returned')),
+          ],
+        },
+      ],
+    },
+  });
+  const operations = [{ type: 'GET', key: 0 }];
+  const nodes = () => replicate('s', 3, () => defineProcess({ machine, operations }));
+  return defineSystem({ name: 'caching', nodes, benchmark: { once: false } });
+}
+
+test.each([
+  [40, /^Lowest.*: cached, 0.00.ms against 2/],
+  [2000, /not ranked, because the mean of cached falls.*--requests/],
+])('a cache of %d equally likely keys is not taken for no cache', (keys, text) => {
+  const mix = { fields: { key: { kind: 'uniform', keys } } } as const;
+  const [cached, plain] = [true, false].map((is) =>
+    rowOf(is ? 'cached' : 'plain', caching(is), {}, { mix }),
+  );
+  expect(said('Latency', cached as MeasuredRow, plain as MeasuredRow)).toMatch(text);
+  expect(plain?.trend).toBeUndefined();
+});
 
 test('the work under load comes from a run that is as long', () => {
   const fsyncsWith = (requests?: number) =>
@@ -71,7 +126,8 @@ test.each([
     ...more,
     requests: 10 * (brief.isOnce ? count : requests),
   });
-  expect(long.requests).toBeGreaterThan(9 * brief.requests);
+  expect(long.trend).toBeUndefined();
+  expect(long.requests).toBeGreaterThan(8 * brief.requests);
   const [{ p50Ms }, expected] = [brief.figures, numberOf(long.figures.p50Ms)];
   expect(hasValue(p50Ms) && p50Ms.low <= expected && expected <= p50Ms.high).toBe(true);
 });

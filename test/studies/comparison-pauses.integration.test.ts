@@ -153,8 +153,12 @@ test('faults strike on both sides of a timer that fires once, such as a term of 
 });
 
 test('a loop that the first request starts is named, although the runs together span many periods', () => {
-  const system = pausing(1000, 50, { timeoutMs: 1000 }, 'started');
-  expect(rowOf('a', system, {}, { quick: false }).figures.p99Ms.note).toMatch(/1,000.ms timer/);
+  const p99With = (pauseMs: number) =>
+    rowOf('a', pausing(1000, pauseMs, { timeoutMs: 1000 }, 'started'), {}, { quick: false }).figures
+      .p99Ms;
+  expect(p99With(2).note).toMatch(/1,000.ms timer/);
+  // The long run meets a longer pause, which lengthens the others.
+  expect(Math.abs(numberOf(p99With(50)) - 40)).toBeLessThan(5);
 });
 
 test('single requests name a period that outlasts the wait for a response', () => {

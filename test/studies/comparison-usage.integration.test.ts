@@ -125,8 +125,14 @@ test.each([
 
 test('a system that slows down after the runs for latency wins only while it stays ahead', () => {
   const set = { p50Ms: 1, p99Ms: 1, fsyncMs: 1, perSecond: 250 };
-  const ageing = rowOf('ageing', replicated({ whenFull: 'slow' }), set);
-  const steady = (fsyncMs: number) => rowOf('steady', replicated({}), { ...set, fsyncMs });
+  // With an added fault, the runs are not lengthened.
+  const faults = [{ fault: 'slow-disk', node: 's3', factor: 1.01 } as const];
+  const ageing = rowOf('ageing', replicated({ whenFull: 'slow' }), set, { faults });
+  const steady = (fsyncMs: number) =>
+    rowOf('steady', replicated({}), { ...set, fsyncMs }, { faults });
+  expect(winnerOf(rowOf('ageing', replicated({ whenFull: 'slow' }), set), steady(1.4))).toBe(
+    'steady',
+  );
   expect(said('Latency', ageing, steady(1.4))).toMatch(
     /not ranked, because ageing is slower than steady in a longer run/,
   );

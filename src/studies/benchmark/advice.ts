@@ -148,6 +148,13 @@ function lowest(rows: readonly MeasuredRow[], name: FigureName, label: string): 
   );
   const [overtaken] = name === 'p50Ms' ? winners.flatMap((row) => overtakingOf(row, rows)) : [];
   if (overtaken) return [`The ${label} is not ranked, because ${overtaken}.`];
+  const moving = entries.find(({ row }) =>
+    row.trend === 'rises' ? winners.includes(row) : row.trend && winners.some((one) => one !== row),
+  )?.row;
+  if (name === 'p50Ms' && moving)
+    return [
+      `The ${label} is not ranked, because the mean of ${moving.system} ${moving.trend} during its runs; raise --requests.`,
+    ];
   if (winners.length === rows.length)
     return [`No clear difference in ${label}: ${namesOf(winners)} take about ${value}.`];
   const rivalMs = entries.find(({ row }) => !winners.includes(row))?.low ?? Infinity;

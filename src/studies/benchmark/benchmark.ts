@@ -15,7 +15,7 @@ import type { Deployment } from '../protocols/deployment.ts';
 import type { Values } from '../protocols/placement.ts';
 import { seedsOf } from '../run-until.ts';
 import { hasPoint } from './audit.ts';
-import { type Budget, benchmarkSizes, budgetFor } from './budget.ts';
+import { type Budget, benchmarkSizes, withLeast } from './budget.ts';
 import { caveatsOf, clientTimersOf } from './caveats.ts';
 import { deploy, type Requests } from './deploy.ts';
 import { deployedParameters } from './deployed-parameters.ts';
@@ -23,6 +23,7 @@ import { type Figure, hasValue, type Shown, violatedIn } from './figure.ts';
 import { isDefect, RunVerdicts } from './judge.ts';
 import { loadCurve } from './load-curve.ts';
 import { measureWork } from './lone-work.ts';
+import { measureLatency } from './measure-latency.ts';
 import { measureOutages, noOutages, type Outages } from './measure-outages.ts';
 import { type Latency, measureRequests } from './measure-requests.ts';
 import type { CellName, FigureName, Measurement } from './measurement.ts';
@@ -30,7 +31,6 @@ import { type Mix, ofType, weightOf, withMix } from './mix.ts';
 import { withTimers } from './running-timers.ts';
 import { survivedCrashes } from './survived-crashes.ts';
 import { regionOf, type Testbed } from './testbed.ts';
-import { measureUsage, noUsage } from './usage.ts';
 
 export interface BenchmarkSettings {
   readonly deployment: Deployment;
@@ -90,7 +90,7 @@ function measure(
 ): BenchmarkResult {
   const [fired, firedInCrash] = [new Set<string>(), new Set<string>()];
   const { testbed } = main;
-  const { deployment, faults, quick, requests = 0 } = settings;
+  const { deployment, faults = [], quick } = settings;
   const sizes = benchmarkSizes[quick ? 'quick' : 'usual'];
   /** An experiment that does not fit the system leaves the figures of the others. */
   const attempt = <T>(experiment: () => T, failed: (reason: string) => T): T => {
@@ -104,14 +104,15 @@ function measure(
   };
   const verdicts = new RunVerdicts<CellName>();
   const mixed = settings.mix ? withTimers(withMix(testbed, settings.mix)) : testbed;
+  const { latency, underLoad, least } = measureLatency(
+    { ...verdicts.judging(mixed, 'p50Ms'), fired, deployment },
+    sizes.table,
+    { faults, least: settings.requests ?? 0, attempt },
+  );
   const requestsAt = (base: Testbed, name: CellName, perSecond: number, budget: Budget) =>
     measureRequests(
-      {
-        ...verdicts.judging(base, name),
-        ...(name === 'p50Ms' && { fired }),
-        deployment: { ...deployment, perSecond },
-      },
-      budget,
+      { ...verdicts.judging(base, name), deployment: { ...deployment, perSecond } },
+      withLeast(budget, least),
       faults,
     );
   const outages = (kind: 'crash' | 'partition'): Outages => {
@@ -121,8 +122,6 @@ function measure(
   };
   const orReason = (experiment: () => Shown): Shown =>
     attempt(experiment, (reason) => ({ reason }));
-  const budget = budgetFor(mixed, sizes.table, requests);
-  const latency = requestsAt(mixed, 'p50Ms', deployment.perSecond, budget);
   const { messages, fsyncs, work } = measureWork(
     verdicts.judging(testbed, 'messages'),
     sizes.costRuns,
@@ -200,9 +199,6 @@ function measure(
       (reason) => reason,
     ),
   );
-  const underLoad =
-    latency.placements.length > 0 &&
-    attempt(() => measureUsage(latency, faults ?? [], requests), noUsage);
   const { violation, undecided, rerun } = verdicts;
   if (rerun) runs.verdict = fileOf(rerun());
   const measurement: Measurement = {
@@ -219,6 +215,7 @@ function measure(
     ...(testbed.startUpMs === 0 && { isAtStart: true }),
     requests: latency.sortedMs.length,
     latencyRuns: latency.runs,
+    ...(latency.trend && { trend: latency.trend }),
     unanswered: latency.unanswered,
     figures,
     isOverloaded: latency.isOverloaded,

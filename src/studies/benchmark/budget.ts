@@ -34,11 +34,18 @@ const requestsForP99 = 500;
 /** Under load, the budget always covers an operation with this share, that of the writes in YCSB's workload B. */
 const rareShare = 0.05;
 
-/**
- * Lengthens the runs to `least` requests. Where the long budget suffices, it also gives a p99 to each operation of a mix,
- * and lets the runs under load span the timers.
- */
-export function budgetFor(testbed: Testbed, budget: Budget, least: number): Budget {
+/** The shortest run that is tested for a drift, or gives the work under load. */
+export const longRunRequests = 1000;
+
+export const withLeast = (budget: Budget, least: number): Budget => ({
+  ...budget,
+  short: Math.max(budget.short, least),
+  long: Math.max(budget.long, least),
+  least,
+});
+
+/** Where the long budget suffices, gives a p99 to each operation of a mix, and lets the runs under load span the timers. */
+export function budgetFor(testbed: Testbed, budget: Budget): Budget {
   const needs = [...(testbed.mix?.shares.values() ?? [])].map((share) => requestsForP99 / share);
   const within = (limit: number): number => Math.max(0, ...needs.filter((need) => need <= limit));
   const limit = Math.max(budget.runs * budget.long, requestsForP99 / rareShare);
@@ -49,9 +56,8 @@ export function budgetFor(testbed: Testbed, budget: Budget, least: number): Budg
   return {
     runs: budget.runs,
     requests: Math.max(budget.requests, within(budget.long)),
-    short: Math.max(budget.short, least, perRun, spanning <= budget.long ? spanning : 0),
+    short: Math.max(budget.short, perRun, spanning <= budget.long ? spanning : 0),
     // The latencies in a queue are correlated, so each counts for less.
-    long: Math.max(budget.long, least, Math.ceil(1.25 * perRun)),
-    least,
+    long: Math.max(budget.long, Math.ceil(1.25 * perRun)),
   };
 }

@@ -6,7 +6,8 @@ import { estimate, proportionEstimate } from '../../statistics/estimate.ts';
 import { formatMs } from '../protocols/protocol-cells.ts';
 import { windDownMs } from '../protocols/sample-requests.ts';
 import { auditFaults, auditSample, originsOf } from './audit.ts';
-import type { Budget } from './budget.ts';
+import { type Budget, longRunRequests } from './budget.ts';
+import { driftsFrom, trendOf } from './drift.ts';
 import { type Figure, hasValue, type Shown } from './figure.ts';
 import type { Measurement } from './measurement.ts';
 import { hasFaults, type LoadSample, sampleLoad, waitsForClients } from './sample-load.ts';
@@ -51,8 +52,12 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
     const missed = `may miss the effect of a ${formatMs(missedTimerMs)} timer`;
     return { ...figure, note: [figure.note, missed].filter(Boolean).join('; ') };
   };
+  // In a short run, the turns of the regions would look like a trend.
+  const showsDrift = !hasFaults(faults) && perRun >= longRunRequests;
   const percentile = (level: number, isIncluded = (_: TimedRequest) => true): Figure => {
     const figure = quantileOf(level, isIncluded);
+    if (showsDrift && driftsFrom(figure, level, requests.filter(isIncluded)))
+      return { reason: `no steady state ${length}` };
     return level > 0.5 || isMedianInDoubt ? withMissedTimer(figure) : figure;
   };
   const quantileOf = (level: number, isIncluded: (request: TimedRequest) => boolean): Figure => {
@@ -103,6 +108,17 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
       answered.find(({ ms }) => low <= ms && ms <= high),
     );
   };
+  /** Whether a longer run has another percentile, over all or for some region or operation. */
+  const driftsIn = (longer: readonly TimedRequest[]): boolean =>
+    [undefined, ...origins].some((region) =>
+      [undefined, ...(testbed.mix?.shares.keys() ?? [])].some((type) => {
+        const isIncluded = (one: TimedRequest): boolean =>
+          one.region === (region ?? one.region) && one.type === (type ?? one.type);
+        return (region === undefined ? [0.5, 0.99] : [0.5]).some((level) =>
+          driftsFrom(quantileOf(level, isIncluded), level, longer.filter(isIncluded)),
+        );
+      }),
+    );
   const abortRate = (): Figure => {
     if (answered.length === 0) return { reason: silence };
     if (mismatch !== undefined) return { reason: mismatch };
@@ -151,6 +167,8 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
     lacksClients,
     isOverloaded: servedPerSecond !== undefined && !lacksClients && mismatch === undefined,
     areFaultsInert,
+    driftsIn,
+    trend: showsDrift && hasValue(quantileOf(0.5, () => true)) ? trendOf(requests, 3) : undefined,
     percentile,
     shownPercentile,
     abortRate,

@@ -1,6 +1,7 @@
 /** What the benchmark reports of one system. It is also a row of the JSON. */
 import type { Values } from '../protocols/placement.ts';
 import type { Caveat } from './caveats.ts';
+import type { Trend } from './drift.ts';
 import type { Figure } from './figure.ts';
 import type { LoadPoint } from './load-curve.ts';
 import type { Outages } from './measure-outages.ts';
@@ -35,6 +36,8 @@ export interface Measurement {
   readonly requests: number;
   /** The number of the runs for latency, the requests of each, and the mean time from its warm-up to its last request. */
   readonly latencyRuns: Readonly<Record<'count' | 'requests' | 'ms', number>>;
+  /** How the mean latency changes over those runs. */
+  readonly trend?: Trend;
   readonly unanswered: number;
   readonly figures: Readonly<Record<FigureName, Figure>>;
   readonly isOverloaded: boolean;

@@ -56,7 +56,10 @@ export function sampleLoad(testbed: Testbed, budget: Budget, faults: AddedFaults
   if (isOnce) return inBatches(testbed, Math.max(budget.requests, budget.least ?? 0), faults);
   if (deployment.perSecond === 0) {
     const placements = placeClients(testbed, 1);
-    const runs = Math.min(seeds.length, Math.ceil(budget.requests / 20));
+    const runs = Math.min(
+      budget.least ? budget.runs : seeds.length,
+      Math.ceil(budget.requests / 20),
+    );
     const clients = placements[0]?.callers.length ?? 1;
     const [first = testbed] = placements;
     // Every client gets as many turns, so that no region weighs more.

@@ -76,11 +76,12 @@ export const latencyRunsLabel = 'latency runs (--requests)';
 export function latencyRunsOf({
   latencyRuns: { count, requests, ms },
   isOnce,
+  trend,
 }: Measurement): string {
   const runs = `${formatCount(count)}\u00a0×\u00a0${formatCount(requests)}`;
   return isOnce
     ? `${runs} request`
-    : `${runs} requests, ${formatCount(Number((ms / 1000).toPrecision(2)))}\u00a0s`;
+    : `${runs} requests, ${formatCount(Number((ms / 1000).toPrecision(2)))}\u00a0s${trend ? `, in which the latency ${trend}` : ''}`;
 }
 
 export const plainCell = (cell: TableCell): string =>

@@ -45,6 +45,8 @@ export interface TimedRequest extends Response {
   readonly process: string;
   /** Requests with the same `draw` got their arrival and their operation from the same random numbers. */
   readonly draw: string;
+  /** The share of the measured requests of its run that come before it. */
+  readonly progress: number;
   /** The time since the previous arrival, if there is one. */
   readonly gapMs: number | undefined;
   /** Its caller began another request meanwhile, and gave more responses than can be paired with them. */
@@ -99,6 +101,7 @@ export function timeRequests(
     arrivalUs: toMicroseconds(atMs),
     isWarmUp: nth < warmUps,
     draw: `${seed} ${nth - warmUps}`,
+    progress: (nth - warmUps) / count,
     gapMs: nth > warmUps ? atMs - (operations[nth - 1]?.atMs ?? 0) : undefined,
     isStarted: false,
     region: regions.get(process),
@@ -189,6 +192,7 @@ function timeSeparately(
       region: regionOf(testbed, process),
       process,
       draw: runSeed,
+      progress: 0,
       gapMs: index > 0 ? (offsetsMs[index] ?? 0) - (offsetsMs[index - 1] ?? 0) : undefined,
       ownFaults: ownFaultsOf(testbed),
       readyMs,

@@ -2,6 +2,7 @@
 import { formatCount } from '../../reports/page/cells.ts';
 import { estimate, proportionEstimate } from '../../statistics/estimate.ts';
 import { overlapOf } from './audit.ts';
+import { longRunRequests } from './budget.ts';
 import { type Figure, hasValue } from './figure.ts';
 import { isRepair, lastingSchedules, repairs } from './lasting-faults.ts';
 import type { Latency } from './measure-requests.ts';
@@ -22,7 +23,14 @@ export type Usage = Readonly<Record<'messages' | 'fsyncs' | 'diskUtilisation', F
   };
 
 /** The runs for latency can be shorter than a timer. This one is the same with `--quick`. */
-const longRun = { seconds: 20, minRequests: 1000, maxRequests: 5000, batches: 10 };
+const longRun = { seconds: 20, maxRequests: 5000, batches: 10 };
+
+/** The `count` requests of each placement of the clients, unless the run has failed. */
+export interface LongRun {
+  readonly usage?: Usage;
+  readonly count?: number;
+  readonly requests?: readonly TimedRequest[];
+}
 
 /** The readings before the first of some consecutive responses, and at the last. */
 interface Batch {
@@ -37,15 +45,14 @@ export const noUsage = (reason: string): Usage => ({
   diskUtilisation: { reason },
 });
 
-export function measureUsage(latency: Latency, faults: AddedFaults, least = 0): Usage {
+export function measureUsage(latency: Latency, faults: AddedFaults, least = 0): LongRun {
   const { placements, overload, servedPerSecond, mismatch, unanswered } = latency;
-  if (mismatch !== undefined || unanswered > 0) return noUsage(mismatch ?? 'no response');
+  if (mismatch !== undefined || unanswered > 0)
+    return { usage: noUsage(mismatch ?? 'no response') };
   const [first] = placements as [Testbed];
   const { perSecond } = first.deployment;
   const wanted = longRun.seconds * (servedPerSecond ?? perSecond);
-  const count = Math.round(
-    Math.max(Math.min(wanted, longRun.maxRequests), longRun.minRequests, least),
-  );
+  const count = Math.round(Math.max(Math.min(wanted, longRun.maxRequests), longRunRequests, least));
   const runMs = (1000 * count) / perSecond;
   const begun =
     typeof faults === 'string'
@@ -64,11 +71,11 @@ export function measureUsage(latency: Latency, faults: AddedFaults, least = 0): 
   if (failure) {
     const reason = `in a run of ${formatCount(count)} requests${withFaults}, ${failure}`;
     // A fault that was moved is not the one that was asked for, so it costs no rank.
-    return { ...noUsage(reason), ...(!isMoved && { failure: reason }) };
+    return { usage: { ...noUsage(reason), ...(!isMoved && { failure: reason }) } };
   }
   const windows = runs.map((run) => batchesOf(run.requests, run.meter.start, !overload));
   if (windows.some((batches) => batches.some(({ responses }) => responses === 0)))
-    return noUsage(`no steady state in a run of ${formatCount(count)} requests`);
+    return { usage: noUsage(`no steady state in a run of ${formatCount(count)} requests`) };
   const [from, to] = [windows[0]?.[0]?.from, windows[0]?.at(-1)?.to].map((reading) =>
     Number((((reading?.atMs ?? 0) - readyMsOf(first)) / 1000).toPrecision(2)),
   );
@@ -85,13 +92,14 @@ export function measureUsage(latency: Latency, faults: AddedFaults, least = 0): 
         ({ responses }) => responses,
       ),
     );
-  return {
+  const usage = {
     messages: perRequest('messages'),
     fsyncs: perRequest('fsyncs'),
     diskUtilisation: figure(busiestDiskOf, 1),
     ...sharingOf(runs, lasting),
     ...(hasAllFaults && { p50Ms: medianOf(runs.map((run) => run.requests)) }),
   };
+  return { usage, count, requests };
 }
 
 /** The batches of the last two thirds stand for replications. */
@@ -110,7 +118,7 @@ const keepsTimes = (lasting: AddedFaults, given: AddedFaults): boolean =>
   lasting.every((fault) => given.includes(fault) && !given.some((one) => repairs(one, fault)));
 
 /** `expected` is the share of aborts in the shorter runs. */
-function failureOf(requests: readonly TimedRequest[], expected: Figure): string | undefined {
+export function failureOf(requests: readonly TimedRequest[], expected: Figure): string | undefined {
   const percent = (count: number): string =>
     `${Number(((100 * count) / requests.length).toPrecision(2))}\u00a0%`;
   const overlap = overlapOf(requests);

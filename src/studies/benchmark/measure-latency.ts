@@ -1,0 +1,56 @@
+/** The latency at the requested load, from runs that are lengthened if a long run shows another. */
+import { type Budget, budgetFor, longRunRequests, withLeast } from './budget.ts';
+import { trendOf } from './drift.ts';
+import { type Latency, measureRequests } from './measure-requests.ts';
+import { hasFaults, sampleLoad } from './sample-load.ts';
+import type { Testbed } from './testbed.ts';
+import type { AddedFaults } from './time-requests.ts';
+import { failureOf, type LongRun, measureUsage, noUsage } from './usage.ts';
+
+/** Gives `failed` the reason if the experiment does not fit the system. */
+type Attempt = <T>(experiment: () => T, failed: (reason: string) => T) => T;
+
+/** `least` is the least length of a run. The result has the one that the system has needed. */
+export function measureLatency(
+  testbed: Testbed,
+  budget: Budget,
+  settings: { readonly faults: AddedFaults; readonly least: number; readonly attempt: Attempt },
+): { readonly latency: Latency; readonly underLoad: LongRun['usage']; readonly least: number } {
+  const { faults, least, attempt } = settings;
+  const latency = measureRequests(testbed, withLeast(budgetFor(testbed, budget), least), faults);
+  const isLoaded = latency.placements.length > 0;
+  // The weight of an added fault depends on the length of a run, which must be the same for all systems.
+  const mayLengthen = !testbed.isOnce && !hasFaults(faults);
+  const long = attempt<LongRun>(
+    () =>
+      isLoaded
+        ? measureUsage(latency, faults, least)
+        : mayLengthen
+          ? idleRun(testbed, budget, latency)
+          : {},
+    (reason) => (isLoaded ? { usage: noUsage(reason) } : {}),
+  );
+  const { count = 0, requests = [] } = long;
+  // Longer runs cost only time, so weaker evidence suffices than for the trend that is reported.
+  return mayLengthen &&
+    count > latency.runs.requests &&
+    (latency.driftsIn(requests) || (latency.servedPerSecond === undefined && trendOf(requests, 2)))
+    ? measureLatency(testbed, budget, { ...settings, least: count })
+    : { latency, underLoad: long.usage, least };
+}
+
+/** It gives no figure, and a model whose bounds it exceeds keeps those of the short runs. */
+function idleRun(
+  { judge: _, fired: __, ...testbed }: Testbed,
+  budget: Budget,
+  latency: Latency,
+): LongRun {
+  const count = longRunRequests;
+  if (latency.runs.requests >= count || latency.unanswered > 0) return {};
+  const requests = sampleLoad(
+    testbed,
+    { ...budget, runs: 1, least: count },
+    [],
+  ).replications.flat();
+  return failureOf(requests, latency.abortRate()) ? {} : { count, requests };
+}
