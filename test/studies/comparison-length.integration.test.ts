@@ -1,6 +1,6 @@
 /** The length of the runs is printed, and a drift or `--requests` raises it. */
 import { expect, test } from 'vitest';
-import { type AnyEventObject, assign, createMachine, emit, setup } from 'xstate';
+import { type AnyEventObject, assign, emit, setup } from 'xstate';
 import { defineProcess, defineSystem, mark, replicate, write } from '../../src/index.ts';
 import type { MeasuredRow } from '../../src/studies/benchmark/columns.ts';
 import { hasValue } from '../../src/studies/benchmark/figure.ts';
@@ -58,39 +58,35 @@ test('a median that changes late in the long runs is withheld, and --requests re
   expect(mediansMs).toEqual([2, 4]);
 });
 
-/** The first read of a key takes an fsync, and later ones none. */
+/** The first read of a key takes an fsync, and later ones none. A write takes far longer. */
 function caching(isCaching: boolean) {
-  const machine = createMachine({
+  const machine = setup({
     types: {} as { context: { keys: number[] }; events: AnyEventObject },
+    guards: { isHit: ({ context, event }) => context.keys.includes(event.key) },
+    actions: {
+      save: emit(write('x', 'forced')),
+      keep: assign(({ context, event }) => ({
+        keys: isCaching ? [...context.keys, event.key] : [],
+      })),
+      answer: emit(mark('returned')),
+    },
+  }).createMachine({
     context: { keys: [] },
     on: {
-      GET: [
-        {
-          guard: ({ context, event }) => isCaching && context.keys.includes(event.key),
-          actions: emit(mark('returned')),
-        },
-        {
-          actions: [
-            emit(write('x', 'forced')),
-            assign(({ context, event }) => ({
-              keys: isCaching ? [...context.keys, event.key] : [],
-            })),
-            emit(mark('returned')),
-          ],
-        },
-      ],
+      PUT: { actions: [...Array<'save'>(50).fill('save'), 'answer'] },
+      GET: [{ guard: 'isHit', actions: 'answer' }, { actions: ['save', 'keep', 'answer'] }],
     },
   });
-  const operations = [{ type: 'GET', key: 0 }];
+  const operations = ['GET', 'PUT'].map((type) => ({ type, key: 0 }));
   const nodes = () => replicate('s', 3, () => defineProcess({ machine, operations }));
   return defineSystem({ name: 'caching', nodes, benchmark: { once: false } });
 }
 
 test.each([
   [40, /^Lowest.*: cached, 0.00.ms against 2/],
-  [2000, /not ranked, because the mean of cached falls.*--requests/],
+  [2000, /not ranked, because the latency of cached falls.*--requests/],
 ])('a cache of %d equally likely keys is not taken for no cache', (keys, text) => {
-  const mix = { fields: { key: { kind: 'uniform', keys } } } as const;
+  const mix = { ...reading(90), fields: { key: { kind: 'uniform', keys } } } as const;
   const [cached, plain] = [true, false].map((is) =>
     rowOf(is ? 'cached' : 'plain', caching(is), {}, { mix }),
   );

@@ -153,7 +153,7 @@ function lowest(rows: readonly MeasuredRow[], name: FigureName, label: string): 
   )?.row;
   if (name === 'p50Ms' && moving)
     return [
-      `The ${label} is not ranked, because the mean of ${moving.system} ${moving.trend} during its runs; raise --requests.`,
+      `The ${label} is not ranked, because the latency of ${moving.system} ${moving.trend} during its runs; raise --requests.`,
     ];
   if (winners.length === rows.length)
     return [`No clear difference in ${label}: ${namesOf(winners)} take about ${value}.`];

@@ -1,16 +1,19 @@
 /** Whether the latency still changes as a run goes on, as while a cache fills or a log grows. */
-import { quantile } from '../../statistics/order-statistics.ts';
 import { type Figure, hasValue } from './figure.ts';
-import { ascending, clearLead, meanOf, replicatedQuantile } from './steady-state.ts';
+import { clearLead, meanOf, replicatedQuantile } from './steady-state.ts';
 import type { TimedRequest } from './time-requests.ts';
 
 const batches = 20;
 
-/** The latencies of each twentieth of the runs. */
-function batchesOf(requests: readonly TimedRequest[]): readonly (readonly number[])[] {
-  const latenciesMs = Array.from({ length: batches }, (): number[] => []);
-  for (const { progress, ms } of requests) latenciesMs[Math.floor(progress * batches)]?.push(ms);
-  return latenciesMs;
+/** The values of each twentieth of the runs. */
+function batchesOf(
+  requests: readonly TimedRequest[],
+  read = ({ ms }: TimedRequest) => ms,
+): readonly (readonly number[])[] {
+  const values = Array.from({ length: batches }, (): number[] => []);
+  for (const request of requests)
+    values[Math.floor(request.progress * batches)]?.push(read(request));
+  return values;
 }
 
 /**
@@ -34,25 +37,45 @@ export function driftsFrom(
 
 export type Trend = 'rises' | 'falls';
 
+/** The least change in the mean rank from one half of a run to the other, as when 4 % more requests hit a cache. */
+const leastShift = 0.02;
+
 /**
- * A median can rest while the share of cache hits grows towards a half. So this is the Mann-Kendall test of the batch means,
- * at so many standard deviations. Latencies count up to their 95th percentile, since a few slow ones would hide a trend.
+ * A median can rest while the share of cache hits grows towards a half. So this tests the slope of the mean rank over the
+ * batches, at so many standard errors. With ranks, slow operations and rare retries hide no trend.
  */
-export function trendOf(requests: readonly TimedRequest[], deviations: number): Trend | undefined {
-  if (requests.length === 0) return undefined;
-  const capMs = quantile(requests.map(({ ms }) => ms).sort(ascending), 0.95);
-  const meansMs = batchesOf(requests)
+export function trendOf(requests: readonly TimedRequest[], errors: number): Trend | undefined {
+  const rankOf = ranking(requests);
+  const ranks = batchesOf(requests, rankOf)
     .filter((batch) => batch.length > 0)
-    .map((batch) => meanOf(batch.map((ms) => Math.min(ms, capMs))));
-  const { length } = meansMs;
-  const score = meansMs
-    .flatMap((ms, at) => meansMs.slice(at + 1).map((laterMs) => Math.sign(laterMs - ms)))
-    .reduce((sum, sign) => sum + sign, 0);
-  const limit = deviations * Math.sqrt((length * (length - 1) * (2 * length + 5)) / 18);
-  const [earlyMs, lateMs] = [
-    meanOf(meansMs.slice(0, length / 2)),
-    meanOf(meansMs.slice(length / 2)),
-  ];
-  if (score > limit && lateMs > clearLead * earlyMs) return 'rises';
-  return -score > limit && earlyMs > clearLead * lateMs ? 'falls' : undefined;
+    .map(meanOf);
+  const { length } = ranks;
+  const [mean, middle] = [meanOf(ranks), (length - 1) / 2];
+  const spread = (length ** 2 - 1) / 12;
+  const slope = meanOf(ranks.map((rank, at) => (rank - mean) * (at - middle))) / spread;
+  const residual = meanOf(ranks.map((rank, at) => (rank - mean - slope * (at - middle)) ** 2));
+  const error = Math.sqrt(residual / spread / (length - 2));
+  if (!(Math.abs(slope) > Math.max(errors * error, (2 * leastShift) / length))) return undefined;
+  return slope > 0 ? 'rises' : 'falls';
+}
+
+/** The share of the requests of the same region and operation that are clearly faster, with half of the ties. */
+function ranking(requests: readonly TimedRequest[]): (request: TimedRequest) => number {
+  const stratumOf = ({ region, type }: TimedRequest): string => `${region} ${type}`;
+  const gradeOf = ({ ms }: TimedRequest): number => Math.round(Math.log(ms) / Math.log(clearLead));
+  const counts = new Map<string, Map<number, number>>();
+  for (const request of requests) {
+    const grades = counts.get(stratumOf(request)) ?? new Map<number, number>();
+    const grade = gradeOf(request);
+    counts.set(stratumOf(request), grades.set(grade, (grades.get(grade) ?? 0) + 1));
+  }
+  return (request) => {
+    let [faster, all] = [0, 0];
+    const own = gradeOf(request);
+    for (const [grade, count] of counts.get(stratumOf(request)) ?? []) {
+      faster += grade < own ? count : grade === own ? count / 2 : 0;
+      all += count;
+    }
+    return faster / all;
+  };
 }

@@ -34,7 +34,8 @@ export function measureLatency(
   // Longer runs cost only time, so weaker evidence suffices than for the trend that is reported.
   return mayLengthen &&
     count > latency.runs.requests &&
-    (latency.driftsIn(requests) || (latency.servedPerSecond === undefined && trendOf(requests, 2)))
+    (latency.driftsIn(requests) ||
+      (latency.servedPerSecond === undefined && trendOf(requests, 2.5)))
     ? measureLatency(testbed, budget, { ...settings, least: count })
     : { latency, underLoad: long.usage, least };
 }

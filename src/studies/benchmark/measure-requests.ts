@@ -168,7 +168,7 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
     isOverloaded: servedPerSecond !== undefined && !lacksClients && mismatch === undefined,
     areFaultsInert,
     driftsIn,
-    trend: showsDrift && hasValue(quantileOf(0.5, () => true)) ? trendOf(requests, 3) : undefined,
+    trend: showsDrift && hasValue(quantileOf(0.5, () => true)) ? trendOf(requests, 3.5) : undefined,
     percentile,
     shownPercentile,
     abortRate,

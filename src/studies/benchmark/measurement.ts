@@ -36,7 +36,7 @@ export interface Measurement {
   readonly requests: number;
   /** The number of the runs for latency, the requests of each, and the mean time from its warm-up to its last request. */
   readonly latencyRuns: Readonly<Record<'count' | 'requests' | 'ms', number>>;
-  /** How the mean latency changes over those runs. */
+  /** How the latency changes over those runs. */
   readonly trend?: Trend;
   readonly unanswered: number;
   readonly figures: Readonly<Record<FigureName, Figure>>;
