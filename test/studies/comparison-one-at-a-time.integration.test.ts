@@ -1,6 +1,6 @@
 /** Without load no two requests overlap, whatever delays them and however the clients are written. */
 import { expect, test } from 'vitest';
-import { type AnyEventObject, assign, createMachine, emit } from 'xstate';
+import { type AnyEventObject, assign, createMachine, emit, setup } from 'xstate';
 import {
   constant,
   defineProcess,
@@ -16,30 +16,25 @@ import { quorums } from './quorums.ts';
 
 type Step = { event: AnyEventObject };
 
-/** The primary refuses a request while it replicates another, which it repeats every `retryMs`. */
-function locking(retryMs: number, hasCalls: boolean) {
-  const primary = createMachine({
+/** The primary refuses a request while it replicates another, which it repeats every `retryMs`. It answers before or after that. */
+function locking(retryMs: number, hasCalls: boolean, isEarly = false) {
+  const primary = setup({
     types: {} as { context: { from: string; id?: string }; events: AnyEventObject },
+    actions: {
+      note: assign(({ event }) => ({ from: event.from, id: event.id })),
+      accept: emit(({ context: { from, id } }) => send(from, { type: 'returned', id })),
+    },
+  }).createMachine({
     context: { from: '' },
     initial: 'free',
     states: {
-      free: {
-        on: {
-          DO: {
-            target: 'locked',
-            actions: assign(({ event }) => ({ from: event.from, id: event.id })),
-          },
-        },
-      },
+      free: { on: { DO: { target: 'locked', actions: isEarly ? ['note', 'accept'] : 'note' } } },
       locked: {
         entry: emit(send('s2', { type: 'COPY' })),
         after: { [retryMs]: { target: 'locked', reenter: true } },
         on: {
           DO: { actions: emit(({ event }) => send(event.from, { type: 'failed', id: event.id })) },
-          ACK: {
-            target: 'free',
-            actions: emit(({ context: { from, id } }) => send(from, { type: 'returned', id })),
-          },
+          ACK: { target: 'free', actions: isEarly ? [] : 'accept' },
         },
       },
     },
@@ -88,6 +83,45 @@ test.each(
     expect(Math.abs(numberOf(lossy?.p50Ms) / numberOf(plain?.p50Ms) - 1)).toBeLessThan(0.05);
   },
 );
+
+test.each([
+  [{ lossPercent: 10 }, []],
+  [{ lossPercent: 5, regions: west }, []],
+  [{}, [{ fault: 'slow-disk', node: 's2', factor: 50 }]],
+] as const)(
+  'with %j and %j, a lock that outlasts its response refuses no request',
+  (set, faults) => {
+    const { figures, requests } = rowOf('a', locking(1000, false, true), set, { faults });
+    expect(numberOf(figures.abortRate)).toBe(0);
+    expect(requests).toBeGreaterThanOrEqual(120);
+  },
+);
+
+test('a token that circulates for ever holds up no request', () => {
+  const nodes = () => ({
+    ...replicate('s', 3, (id) => {
+      const pass = emit(send(`s${(Number(id[1]) % 3) + 1}`, { type: 'TOKEN' }));
+      return defineProcess({
+        machine: createMachine({
+          entry: id === 's1' ? pass : [],
+          on: { TOKEN: { actions: pass } },
+        }),
+      });
+    }),
+    c: defineProcess({
+      machine: createMachine({
+        initial: 'idle',
+        states: {
+          idle: { on: { PUT: 'working' } },
+          working: { after: { 3: { target: 'idle', actions: emit(mark('returned')) } } },
+        },
+      }),
+      operations: [{ type: 'PUT' }],
+    }),
+  });
+  const { latencyRuns } = rowOf('a', defineSystem({ name: 'ring', nodes }));
+  expect(latencyRuns.ms / latencyRuns.requests).toBeLessThan(40);
+});
 
 test('a separate reader waits for no write to a slow disk', () => {
   const faults = ['s1', 's2', 's3'].map(

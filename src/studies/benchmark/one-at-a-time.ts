@@ -1,6 +1,7 @@
-/** Without load, a request waits until the one before it has been answered, whichever client made that. */
+/** Without load, a request waits until the one before it is over, whichever client made that. */
 import type { Address } from '../../model/machine/effects.ts';
 import type { PlannedOperation } from '../../model/situation/scenario.ts';
+import type { Simulation, SteeringTimeline } from '../../simulator/events/simulation.ts';
 import type { PendingEvent } from '../../simulator/kernel/pending.ts';
 import { toMicroseconds } from '../../simulator/kernel/sampling.ts';
 import { Timeline } from '../../simulator/kernel/timeline.ts';
@@ -10,87 +11,136 @@ import { RequestLog } from '../protocols/sample-requests.ts';
 import { watchJudged } from './judge.ts';
 import { endMsOf } from './lasting-faults.ts';
 import { patienceMsOf, type Testbed } from './testbed.ts';
+import { TrailingWork } from './trailing-work.ts';
 
-/** Offers each arrival of a listed operation to `admit`, which returns its time or a later one at which to ask again. */
-class GatedTimeline extends Timeline {
-  readonly #admit: (process: Address, turn: number, atUs: number) => number;
+/** A lost message that is not sent again within so many timeouts never will be. */
+const resendTimeouts = 3;
 
-  constructor(admit: (process: Address, turn: number, atUs: number) => number) {
+/** Decides when each of the measured requests arrives. */
+class Pacer extends Timeline implements SteeringTimeline {
+  readonly arrivalsUs: number[] = [];
+  readonly #testbed: Testbed;
+  readonly #measured: readonly PlannedOperation[];
+  /** For each caller, the number of each of its requests among the measured ones. Those of the warm-up are negative. */
+  readonly #numbers = new Map<Address, number[]>();
+  readonly #faultsEndUs: number;
+  readonly #lapUs: number;
+  /** The callers that have left a request unanswered. Nobody waits for them until they answer again. */
+  readonly #silent = new Set<Address>();
+  #awaited: Address | undefined;
+  #work: TrailingWork | undefined;
+  #freeUs = 0;
+  #slot = 0;
+
+  constructor(testbed: Testbed, options: RunOptions, count: number, gapMs: number) {
     super();
-    this.#admit = admit;
+    const { operations = [], faults = [], horizonMs = 0 } = options;
+    this.#testbed = testbed;
+    this.#measured = operations.slice(-count);
+    for (const [index, { process }] of operations.entries()) {
+      if (!this.#numbers.has(process)) this.#numbers.set(process, []);
+      this.#numbers.get(process)?.push(index - operations.length + count);
+    }
+    this.#faultsEndUs = toMicroseconds(Math.min(horizonMs, Math.max(0, ...faults.map(endMsOf))));
+    const [firstMs = 0, lastMs = 0] = [0, -1].map((at) => this.#measured.at(at)?.atMs);
+    this.#lapUs = toMicroseconds(lastMs - firstMs + gapMs);
+  }
+
+  attach(simulation: Simulation): void {
+    const log = new RequestLog(0);
+    this.#work = new TrailingWork(simulation);
+    simulation.execution.observer = (decision, { effects }) => {
+      this.#work?.add(decision, effects, this.#awaited !== undefined);
+      for (const effect of effects) {
+        const response = log.add(effect, this.now / 1000);
+        if (response === undefined || effect.type !== 'mark') continue;
+        this.#silent.delete(effect.process);
+        if (this.now - toMicroseconds(response.ms) >= (this.arrivalsUs.at(-1) ?? Infinity))
+          this.#rest(this.now);
+      }
+    };
   }
 
   override takeNext(): PendingEvent | undefined {
     for (;;) {
       const event = super.takeNext();
       if (event?.kind !== 'ask' || event.cause.kind !== 'listed') return event;
-      const at = this.#admit(event.cause.line.process, event.cause.next, event.at);
-      if (at === event.at) return event;
-      this.schedule({ ...event, at });
+      const { process } = event.cause.line;
+      const nth = this.#numbers.get(process)?.[event.cause.next] ?? -1;
+      if (nth < 0) return event;
+      if (nth === this.arrivalsUs.length && this.#isFree(event.at)) {
+        this.#admit(process, event.at);
+        return event;
+      }
+      this.schedule({ ...event, at: this.#slotAfter(Math.max(event.at, this.now)) });
+    }
+  }
+
+  #isFree(atUs: number): boolean {
+    const [work, { cycle, mix, detectionMs }] = [this.#work, this.#testbed];
+    if (atUs < this.#freeUs) return false;
+    if (work === undefined || this.#awaited !== undefined) return true;
+    const limitUs = Math.min(
+      work.lastUs + toMicroseconds(resendTimeouts * detectionMs),
+      this.#freeUs + toMicroseconds(patienceMsOf(this.#testbed)),
+    );
+    // A lease would end while the rest of its cycle waits for a resend that may never come.
+    const isMidCycle =
+      cycle && !mix && this.#measured[this.arrivalsUs.length]?.operation.type !== cycle[0];
+    return atUs >= limitUs || !(work.isUnderWay || (work.awaitsResend && !isMidCycle));
+  }
+
+  #admit(process: Address, atUs: number): void {
+    if (this.#awaited !== undefined) this.#silent.add(this.#awaited);
+    this.arrivalsUs.push(atUs);
+    this.#work?.clear();
+    this.#awaited = process;
+    this.#freeUs = Math.max(atUs, this.#faultsEndUs) + toMicroseconds(patienceMsOf(this.#testbed));
+    if (this.#silent.has(process)) this.#rest(atUs);
+  }
+
+  #rest(fromUs: number): void {
+    this.#awaited = undefined;
+    this.#freeUs = fromUs + toMicroseconds(slowRoundMs(this.#testbed.deployment));
+  }
+
+  /**
+   * A request that has waited for a timer ends at one phase of it. So the next does not follow it by some gap, but takes a later
+   * one of the planned times, which repeat.
+   */
+  #slotAfter(atUs: number): number {
+    for (const { length } = this.#measured; ; this.#slot++) {
+      const plannedUs = toMicroseconds(this.#measured[this.#slot % length]?.atMs ?? 0);
+      const slotUs = plannedUs + Math.floor(this.#slot / length) * this.#lapUs;
+      if (slotUs > atUs) return slotUs;
     }
   }
 }
 
-/**
- * The options with the last `count` operations moved, as a trial run shows to be necessary. A request that waited for a timer
- * ends at one phase of it. So the next does not follow the response by some gap, but takes the first of the planned times
- * that leaves a round trip after it. These times repeat, `gapMs` after the last.
- */
+/** The options with their last `count` operations postponed as a trial run requires. `gapMs` is the least gap between them. */
 export function oneAtATime(
   { judge: _, fired: __, ...testbed }: Testbed,
   options: RunOptions,
   count: number,
   gapMs: number,
 ): RunOptions {
-  const { operations = [], faults = [], horizonMs = 0 } = options;
-  const warmUps = operations.length - count;
-  const plannedUs = operations.slice(warmUps).map(({ atMs = 0 }) => toMicroseconds(atMs));
-  const lapUs = (plannedUs.at(-1) ?? 0) - (plannedUs[0] ?? 0) + toMicroseconds(gapMs);
-  const slotUs = (at: number): number =>
-    (plannedUs[at % count] as number) + Math.floor(at / count) * lapUs;
-  const indices = new Map<Address, number[]>(operations.map(({ process }) => [process, []]));
-  for (const [index, { process }] of operations.entries()) indices.get(process)?.push(index);
-  const faultsEndUs = toMicroseconds(Math.min(horizonMs, Math.max(0, ...faults.map(endMsOf))));
-  const restUs = toMicroseconds(slowRoundMs(testbed.deployment));
-  const arrivalsUs: number[] = [];
-  /** The callers that have left a request unanswered. Nobody waits for them until they answer again. */
-  const silent = new Set<Address>();
-  let awaited: Address | undefined;
-  let [slot, freeUs] = [0, 0];
-  const timeline = new GatedTimeline((process, turn, atUs) => {
-    const nth = (indices.get(process)?.[turn] ?? 0) - warmUps;
-    if (nth < 0) return atUs;
-    if (nth > arrivalsUs.length || atUs < freeUs) {
-      while (slotUs(slot) <= Math.max(atUs, timeline.now)) slot++;
-      return slotUs(slot);
-    }
-    if (awaited !== undefined) silent.add(awaited);
-    awaited = silent.has(process) ? undefined : process;
-    arrivalsUs.push(atUs);
-    freeUs = awaited
-      ? Math.max(atUs, faultsEndUs) + toMicroseconds(patienceMsOf(testbed))
-      : atUs + restUs;
-    return atUs;
-  });
-  const log = new RequestLog(0);
+  const { operations = [], horizonMs = 0 } = options;
+  const pacer = new Pacer(testbed, options, count, gapMs);
+  const longest = {
+    ...options,
+    horizonMs: horizonMs + 3 * count * (patienceMsOf(testbed) + gapMs),
+  };
   watchJudged(
     testbed,
-    { ...options, horizonMs: horizonMs + count * 2 * (patienceMsOf(testbed) + gapMs) },
-    (effect, atMs) => {
-      const response = log.add(effect, atMs);
-      if (response === undefined || effect.type !== 'mark') return;
-      silent.delete(effect.process);
-      if (toMicroseconds(atMs - response.ms) < (arrivalsUs.at(-1) ?? Infinity)) return;
-      [awaited, freeUs] = [undefined, toMicroseconds(atMs) + restUs];
-    },
-    () => arrivalsUs.length === count,
-    timeline,
+    longest,
+    () => {},
+    () => pacer.arrivalsUs.length === count,
+    pacer,
   );
-  const moved = (operation: PlannedOperation, index: number): PlannedOperation =>
-    index < warmUps ? operation : { ...operation, atMs: (arrivalsUs[index - warmUps] ?? 0) / 1000 };
-  return {
-    ...options,
-    operations: operations.map(moved),
-    horizonMs: horizonMs + ((arrivalsUs.at(-1) ?? 0) - (plannedUs.at(-1) ?? 0)) / 1000,
-  };
+  const paced = operations.map((operation, index) => {
+    const atUs = pacer.arrivalsUs[index - operations.length + count];
+    return atUs === undefined ? operation : { ...operation, atMs: atUs / 1000 };
+  });
+  const delayMs = (paced.at(-1)?.atMs ?? 0) - (operations.at(-1)?.atMs ?? 0);
+  return { ...options, operations: paced, horizonMs: horizonMs + delayMs };
 }
