@@ -94,6 +94,14 @@ test.each([
   expect(plain?.trend).toBeUndefined();
 });
 
+test('a cache that is only overloaded while it is cold is not called so', () => {
+  const mix = { ...reading(100), fields: { key: { kind: 'uniform', keys: 500 } } } as const;
+  const rows = [true, false].map((is) => rowOf('a', caching(is), { perSecond: 4000 }, { mix }));
+  expect(
+    rows.map(({ figures }) => /overloaded|serves/.test(JSON.stringify(figures.p50Ms))),
+  ).toEqual([false, true]);
+});
+
 test('the work under load comes from a run that is as long', () => {
   const fsyncsWith = (requests?: number) =>
     numberOf(rowOf('a', ageing(400), { perSecond: 30 }, { requests }).underLoad?.fsyncs);

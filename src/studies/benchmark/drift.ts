@@ -1,6 +1,7 @@
 /** Whether the latency still changes as a run goes on, as while a cache fills or a log grows. */
+import { quantile } from '../../statistics/order-statistics.ts';
 import { type Figure, hasValue } from './figure.ts';
-import { clearLead, meanOf, replicatedQuantile } from './steady-state.ts';
+import { ascending, clearLead, meanOf, replicatedQuantile } from './steady-state.ts';
 import type { TimedRequest } from './time-requests.ts';
 
 const batches = 20;
@@ -79,3 +80,31 @@ function ranking(requests: readonly TimedRequest[]): (request: TimedRequest) => 
     return faster / all;
   };
 }
+
+/** The rate of responses in the middle half of a run. */
+export function throughputOf(run: readonly TimedRequest[]): number {
+  const endsMs = run.map(({ endMs }) => endMs).sort(ascending);
+  return (500 * run.length) / (quantile(endsMs, 0.75) - quantile(endsMs, 0.25));
+}
+
+/** Chance moves the throughput of some hundred requests of a mix by less than this factor. */
+const clearSpeedUp = 1.15;
+
+const halfOf = (run: readonly TimedRequest[], half: 0 | 1) =>
+  run.filter(({ progress }) => Math.floor(2 * progress) === half);
+
+/** Whether overloaded runs serve their second halves faster than their first. */
+export function speedsUp(runs: readonly (readonly TimedRequest[])[]): boolean {
+  const rateIn = (half: 0 | 1): number =>
+    meanOf(runs.map((run) => throughputOf(halfOf(run, half))));
+  return rateIn(1) > clearSpeedUp * rateIn(0);
+}
+
+/** Whether the second half of a longer run keeps up with the load, or serves more than the overloaded runs. */
+export const outpaces = (
+  run: readonly TimedRequest[],
+  servedPerSecond: number,
+  perSecond: number,
+): boolean =>
+  run.length > 0 &&
+  throughputOf(halfOf(run, 1)) > Math.min(clearSpeedUp * servedPerSecond, perSecond);

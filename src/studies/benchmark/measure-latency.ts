@@ -1,10 +1,10 @@
 /** The latency at the requested load, from runs that are lengthened if a long run shows another. */
 import { type Budget, budgetFor, longRunRequests, withLeast } from './budget.ts';
-import { trendOf } from './drift.ts';
+import { outpaces, trendOf } from './drift.ts';
 import { type Latency, measureRequests } from './measure-requests.ts';
 import { hasFaults, sampleLoad } from './sample-load.ts';
 import type { Testbed } from './testbed.ts';
-import type { AddedFaults } from './time-requests.ts';
+import type { AddedFaults, TimedRequest } from './time-requests.ts';
 import { failureOf, type LongRun, measureUsage, noUsage } from './usage.ts';
 
 /** Gives `failed` the reason if the experiment does not fit the system. */
@@ -31,13 +31,20 @@ export function measureLatency(
     (reason) => (isLoaded ? { usage: noUsage(reason) } : {}),
   );
   const { count = 0, requests = [] } = long;
-  // Longer runs cost only time, so weaker evidence suffices than for the trend that is reported.
-  return mayLengthen &&
-    count > latency.runs.requests &&
-    (latency.driftsIn(requests) ||
-      (latency.servedPerSecond === undefined && trendOf(requests, 2.5)))
+  return mayLengthen && count > latency.runs.requests && refutes(requests, latency, testbed)
     ? measureLatency(testbed, budget, { ...settings, least: count })
     : { latency, underLoad: long.usage, least };
+}
+
+/** Longer runs cost only time, so weaker evidence suffices than for the trend that is reported. */
+function refutes(
+  longer: readonly TimedRequest[],
+  latency: Latency,
+  { deployment }: Testbed,
+): boolean {
+  return latency.servedPerSecond === undefined
+    ? latency.driftsIn(longer) || trendOf(longer, 2.5) !== undefined
+    : outpaces(longer, latency.servedPerSecond, deployment.perSecond);
 }
 
 /** It gives no figure, and a model whose bounds it exceeds keeps those of the short runs. */

@@ -54,6 +54,8 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
   };
   // In a short run, the turns of the regions would look like a trend.
   const showsDrift = !hasFaults(faults) && perRun >= longRunRequests;
+  // The batches of a queue are correlated, so their standard error is too small.
+  const trendErrors = isQueued ? 5 : 3.5;
   const percentile = (level: number, isIncluded = (_: TimedRequest) => true): Figure => {
     const figure = quantileOf(level, isIncluded);
     if (showsDrift && driftsFrom(figure, level, requests.filter(isIncluded)))
@@ -168,7 +170,10 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
     isOverloaded: servedPerSecond !== undefined && !lacksClients && mismatch === undefined,
     areFaultsInert,
     driftsIn,
-    trend: showsDrift && hasValue(quantileOf(0.5, () => true)) ? trendOf(requests, 3.5) : undefined,
+    trend:
+      showsDrift && hasValue(quantileOf(0.5, () => true))
+        ? trendOf(requests, trendErrors)
+        : undefined,
     percentile,
     shownPercentile,
     abortRate,

@@ -2,8 +2,9 @@
 import { nodeOfAddress } from '../../model/machine/effects.ts';
 import { quantile } from '../../statistics/order-statistics.ts';
 import { loadClients } from '../protocols/measure-commit-latency.ts';
-import type { Budget } from './budget.ts';
+import { type Budget, longRunRequests } from './budget.ts';
 import { countWork } from './count-work.ts';
+import { speedsUp, throughputOf } from './drift.ts';
 import { endMsOf, lastingSchedules } from './lasting-faults.ts';
 import { placeClients, rolesOf } from './place-clients.ts';
 import { atRandomPhase, missedTimerMs } from './running-timers.ts';
@@ -179,15 +180,18 @@ function underLoad(
         ...(replications[index] ?? []),
         ...(isDisturbed ? run : afterTransient(run)),
       ];
-      if (isQueued && !keepsUp && isOverloaded(excessesOf(runs), deployment.perSecond))
-        return {
-          ...sample,
-          replications,
-          placements: [placed],
-          overload: faults,
-          servedPerSecond: meanOf(runs.map(throughputOf)),
-          lacksClients: lacksClients(placed, runs, faults, (one) => 1 / throughputOf(one)),
-        };
+      if (!isQueued || keepsUp || !isOverloaded(excessesOf(runs), deployment.perSecond)) continue;
+      // A server whose cache is filling may yet catch up.
+      if (!isDisturbed && perRun >= longRunRequests && speedsUp(runs))
+        return { ...sample, replications, isUnsteady: true };
+      return {
+        ...sample,
+        replications,
+        placements: [placed],
+        overload: faults,
+        servedPerSecond: meanOf(runs.map(throughputOf)),
+        lacksClients: lacksClients(placed, runs, faults, (one) => 1 / throughputOf(one)),
+      };
     }
     sample.lacksClients ||= lacksClients(placed, runs, faults, meanMsOf);
     sample.isUnsteady ||= isQueued && !isDisturbed && !reachesSteadyState(runs);
@@ -225,12 +229,6 @@ function excessesOf(
     ]),
   );
   return runs.map((run) => run.map((one) => one.ms - (centres.get(keyOf(one)) ?? 0)));
-}
-
-/** The rate of responses in the middle half of a run. */
-function throughputOf(run: Requests): number {
-  const endsMs = run.map(({ endMs }) => endMs).sort(ascending);
-  return (500 * run.length) / (quantile(endsMs, 0.75) - quantile(endsMs, 0.25));
 }
 
 export const waitsForClients = (requests: Requests): boolean =>
