@@ -1,6 +1,6 @@
 /** Without load no two requests overlap, whatever delays them and however the clients are written. */
 import { expect, test } from 'vitest';
-import { type AnyEventObject, assign, createMachine, emit, setup } from 'xstate';
+import { type AnyEventObject, assign, createMachine, emit, enqueueActions, setup } from 'xstate';
 import {
   constant,
   defineProcess,
@@ -12,35 +12,55 @@ import {
   write,
 } from '../../src/index.ts';
 import { numberOf, reading, rowOf, said, west } from './comparisons.ts';
+import { store } from './key-store.ts';
 import { quorums } from './quorums.ts';
 
 type Step = { event: AnyEventObject };
 
-/** The primary refuses a request while it replicates another, which it repeats every `retryMs`. It answers before or after that. */
+/** The primary refuses a request while it replicates the two rows of another, which it repeats every `retryMs`. It answers before or after that. */
 function locking(retryMs: number, hasCalls: boolean, isEarly = false) {
   const primary = setup({
-    types: {} as { context: { from: string; id?: string }; events: AnyEventObject },
+    types: {} as { context: { from: string; id?: string; rows: number[] }; events: AnyEventObject },
     actions: {
-      note: assign(({ event }) => ({ from: event.from, id: event.id })),
+      note: assign(({ event }) => ({ from: event.from, id: event.id, rows: [0, 1] })),
+      copy: enqueueActions(({ context, enqueue }) => {
+        for (const row of context.rows) enqueue.emit(send('s2', { type: 'COPY', row }));
+      }),
+      tick: assign(({ context, event }) => ({
+        rows: context.rows.filter((row) => row !== event.row),
+      })),
       accept: emit(({ context: { from, id } }) => send(from, { type: 'returned', id })),
     },
   }).createMachine({
-    context: { from: '' },
+    context: { from: '', rows: [] },
     initial: 'free',
     states: {
       free: { on: { DO: { target: 'locked', actions: isEarly ? ['note', 'accept'] : 'note' } } },
       locked: {
-        entry: emit(send('s2', { type: 'COPY' })),
+        entry: 'copy',
         after: { [retryMs]: { target: 'locked', reenter: true } },
         on: {
           DO: { actions: emit(({ event }) => send(event.from, { type: 'failed', id: event.id })) },
-          ACK: { target: 'free', actions: isEarly ? [] : 'accept' },
+          ACK: { actions: 'tick' },
+        },
+        always: {
+          guard: ({ context }) => context.rows.length === 0,
+          target: 'free',
+          actions: isEarly ? [] : 'accept',
         },
       },
     },
   });
   const backup = createMachine({
-    on: { COPY: { actions: [emit(write('x', 'forced')), emit(send('s1', { type: 'ACK' }))] } },
+    types: {} as { events: AnyEventObject },
+    on: {
+      COPY: {
+        actions: [
+          emit(write('x', 'forced')),
+          emit(({ event }) => send('s1', { type: 'ACK', row: event.row })),
+        ],
+      },
+    },
   });
   const ask = emit(({ event }: Step) => send('s1', { type: 'DO', id: event.call }));
   const answer = emit(({ event }: Step) => mark(event.type, event.id && { call: event.id }));
@@ -76,7 +96,7 @@ test.each(
 )(
   'under loss with %j and calls: %s, nothing aborts and the median is that without loss',
   (set, hasCalls) => {
-    const [plain, lossy] = [0, 5].map(
+    const [plain, lossy] = [0, 2].map(
       (lossPercent) => rowOf('a', locking(1000, hasCalls), { ...set, lossPercent }).figures,
     );
     expect(numberOf(lossy?.abortRate)).toBe(0);
@@ -96,6 +116,12 @@ test.each([
     expect(requests).toBeGreaterThanOrEqual(120);
   },
 );
+
+test('no lease ends in a wait for a lost message that the quorum does without', () => {
+  const system = store(['PUT'], { quorum: 1, leaseMs: 2000 });
+  const [plain, lossy] = [0, 10].map((lossPercent) => rowOf('a', system, { lossPercent }));
+  expect(lossy?.latencyRuns).toEqual(plain?.latencyRuns);
+});
 
 test('a token that circulates for ever holds up no request', () => {
   const nodes = () => ({

@@ -13,8 +13,8 @@ import { endMsOf } from './lasting-faults.ts';
 import { patienceMsOf, type Testbed } from './testbed.ts';
 import { TrailingWork } from './trailing-work.ts';
 
-/** A lost message that is not sent again within so many timeouts never will be. */
-const resendTimeouts = 3;
+/** A loss that is not repaired within so many timeouts never will be. */
+const repairTimeouts = 3;
 
 /** Decides when each of the measured requests arrives. */
 class Pacer extends Timeline implements SteeringTimeline {
@@ -27,13 +27,22 @@ class Pacer extends Timeline implements SteeringTimeline {
   readonly #lapUs: number;
   /** The callers that have left a request unanswered. Nobody waits for them until they answer again. */
   readonly #silent = new Set<Address>();
+  readonly #ignored: ReadonlySet<string>;
+  readonly #unrepaired = new Set<string>();
   #awaited: Address | undefined;
   #work: TrailingWork | undefined;
   #freeUs = 0;
   #slot = 0;
 
-  constructor(testbed: Testbed, options: RunOptions, count: number, gapMs: number) {
+  constructor(
+    testbed: Testbed,
+    options: RunOptions,
+    count: number,
+    gapMs: number,
+    ignored: readonly string[],
+  ) {
     super();
+    this.#ignored = new Set(ignored);
     const { operations = [], faults = [], horizonMs = 0 } = options;
     this.#testbed = testbed;
     this.#measured = operations.slice(-count);
@@ -77,23 +86,30 @@ class Pacer extends Timeline implements SteeringTimeline {
   }
 
   #isFree(atUs: number): boolean {
-    const [work, { cycle, mix, detectionMs }] = [this.#work, this.#testbed];
+    const work = this.#work;
     if (atUs < this.#freeUs) return false;
     if (work === undefined || this.#awaited !== undefined) return true;
     const limitUs = Math.min(
-      work.lastUs + toMicroseconds(resendTimeouts * detectionMs),
+      work.lastUs + toMicroseconds(repairTimeouts * this.#testbed.detectionMs),
       this.#freeUs + toMicroseconds(patienceMsOf(this.#testbed)),
     );
-    // A lease would end while the rest of its cycle waits for a resend that may never come.
-    const isMidCycle =
-      cycle && !mix && this.#measured[this.arrivalsUs.length]?.operation.type !== cycle[0];
-    return atUs >= limitUs || !(work.isUnderWay || (work.awaitsResend && !isMidCycle));
+    const lost = work.lost
+      .map(({ message }) => message.type)
+      .filter((type) => !this.#ignored.has(type));
+    if (atUs < limitUs) return lost.length === 0 && !work.isUnderWay;
+    for (const type of lost) this.#unrepaired.add(type);
+    return true;
+  }
+
+  /** The types of the lost messages whose repair was always awaited in vain. */
+  get futile(): readonly string[] {
+    return [...this.#unrepaired].filter((type) => !this.#work?.repaired.has(type));
   }
 
   #admit(process: Address, atUs: number): void {
     if (this.#awaited !== undefined) this.#silent.add(this.#awaited);
     this.arrivalsUs.push(atUs);
-    this.#work?.clear();
+    this.#work?.beginRequest();
     this.#awaited = process;
     this.#freeUs = Math.max(atUs, this.#faultsEndUs) + toMicroseconds(patienceMsOf(this.#testbed));
     if (this.#silent.has(process)) this.#rest(atUs);
@@ -117,15 +133,16 @@ class Pacer extends Timeline implements SteeringTimeline {
   }
 }
 
-/** The options with their last `count` operations postponed as a trial run requires. `gapMs` is the least gap between them. */
+/** The options with their last `count` operations postponed as a trial run requires. `gapMs` is the least gap between them, and no request waits for a lost message of an `ignored` type. */
 export function oneAtATime(
   { judge: _, fired: __, ...testbed }: Testbed,
   options: RunOptions,
   count: number,
   gapMs: number,
+  ignored: readonly string[] = [],
 ): RunOptions {
   const { operations = [], horizonMs = 0 } = options;
-  const pacer = new Pacer(testbed, options, count, gapMs);
+  const pacer = new Pacer(testbed, options, count, gapMs, ignored);
   const longest = {
     ...options,
     horizonMs: horizonMs + 3 * count * (patienceMsOf(testbed) + gapMs),
@@ -137,6 +154,9 @@ export function oneAtATime(
     () => pacer.arrivalsUs.length === count,
     pacer,
   );
+  // A quorum does without its lost messages, and a lease would end in the wait for them.
+  if (pacer.futile.length > 0)
+    return oneAtATime(testbed, options, count, gapMs, [...ignored, ...pacer.futile]);
   const paced = operations.map((operation, index) => {
     const atUs = pacer.arrivalsUs[index - operations.length + count];
     return atUs === undefined ? operation : { ...operation, atMs: atUs / 1000 };
