@@ -9,7 +9,6 @@ import { auditFaults, auditSample, originsOf } from './audit.ts';
 import { type Budget, longRunRequests } from './budget.ts';
 import { driftsFrom, trendOf } from './drift.ts';
 import { type Figure, hasValue, type Shown } from './figure.ts';
-import type { Measurement } from './measurement.ts';
 import { hasFaults, type LoadSample, sampleLoad, waitsForClients } from './sample-load.ts';
 import { ascending, canBound, meanOf, replicatedQuantile } from './steady-state.ts';
 import { areCallersServers, type Testbed } from './testbed.ts';
@@ -191,7 +190,7 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
 }
 
 /** No figure shows what a system does only after more requests or more time than these runs have. */
-function runsOf(requests: readonly TimedRequest[], perRun: number): Measurement['latencyRuns'] {
+function runsOf(requests: readonly TimedRequest[], perRun: number) {
   const lengthsMs = new Map<TimedRequest['rerun'], number>();
   for (const { rerun, readyMs, endMs, ms } of requests)
     lengthsMs.set(
