@@ -12,7 +12,6 @@ import {
   write,
 } from '../../src/index.ts';
 import { numberOf, reading, rowOf, said, west } from './comparisons.ts';
-import { store } from './key-store.ts';
 import { quorums } from './quorums.ts';
 
 type Step = { event: AnyEventObject };
@@ -117,36 +116,108 @@ test.each([
   },
 );
 
-test('no lease ends in a wait for a lost message that the quorum does without', () => {
-  const system = store(['PUT'], { quorum: 1, leaseMs: 2000 });
-  const [plain, lossy] = [0, 10].map((lossPercent) => rowOf('a', system, { lossPercent }));
-  expect(lossy?.latencyRuns).toEqual(plain?.latencyRuns);
-});
-
-test('a token that circulates for ever holds up no request', () => {
-  const nodes = () => ({
-    ...replicate('s', 3, (id) => {
-      const pass = emit(send(`s${(Number(id[1]) % 3) + 1}`, { type: 'TOKEN' }));
-      return defineProcess({
-        machine: createMachine({
-          entry: id === 's1' ? pass : [],
-          on: { TOKEN: { actions: pass } },
-        }),
-      });
-    }),
-    c: defineProcess({
-      machine: createMachine({
-        initial: 'idle',
-        states: {
-          idle: { on: { PUT: 'working' } },
-          working: { after: { 3: { target: 'idle', actions: emit(mark('returned')) } } },
+test.each(['GET', 'PUT'])(
+  'under loss, no cached value expires in a wait, with %s first in the mix',
+  (first) => {
+    const answer = emit(mark('returned'));
+    const machine = createMachine({
+      initial: 'empty',
+      on: {
+        PUT: { target: '.empty', actions: [emit(send(['s2', 's3'], { type: 'COPY' })), answer] },
+      },
+      states: {
+        empty: {
+          on: {
+            GET: {
+              target: 'cached',
+              actions: [
+                emit(write('x', 'forced')),
+                emit(send(['s2', 's3'], { type: 'NOTE' })),
+                answer,
+              ],
+            },
+          },
         },
-      }),
-      operations: [{ type: 'PUT' }],
+        cached: { after: { 2000: 'empty' }, on: { GET: { actions: answer } } },
+      },
+    });
+    const nodes = () => ({
+      ...replicate('s', 3, () => defineProcess({ machine: createMachine({}) })),
+      c: defineProcess({ machine, operations: [{ type: 'GET' }, { type: 'PUT' }] }),
+    });
+    const { mix } = reading(75);
+    const more = { mix: { mix: first === 'GET' ? mix : mix.toReversed() } };
+    const [plain, lossy] = [0, 10].map((lossPercent) =>
+      rowOf(
+        'a',
+        defineSystem({ name: 'expiring', nodes, benchmark: { once: false } }),
+        { lossPercent },
+        more,
+      ),
+    );
+    expect(numberOf(lossy?.figures.p50Ms)).toBe(0);
+    expect(lossy?.distribution).toEqual(plain?.distribution);
+  },
+);
+
+test('a lock that only a heartbeat releases after a loss refuses no request', () => {
+  const release = emit(send('s3', { type: 'RELEASE' }));
+  const primary = createMachine({
+    initial: 'beating',
+    states: { beating: { after: { 500: { target: 'beating', reenter: true, actions: release } } } },
+    on: {
+      PUT: { actions: emit(send('s3', { type: 'LOCK' })) },
+      YES: { actions: [emit(mark('returned')), release] },
+      NO: { actions: emit(mark('failed')) },
+    },
+  });
+  const holder = createMachine({
+    initial: 'free',
+    states: {
+      free: { on: { LOCK: { target: 'locked', actions: emit(send('s1', { type: 'YES' })) } } },
+      locked: { on: { RELEASE: 'free', LOCK: { actions: emit(send('s1', { type: 'NO' })) } } },
+    },
+  });
+  const system = defineSystem({
+    name: 'beating',
+    network: { loss: true, reliable: ['LOCK', 'YES', 'NO'] },
+    nodes: () => ({
+      s1: defineProcess({ machine: primary, operations: [{ type: 'PUT' }] }),
+      s2: defineProcess({ machine: holder }),
+      s3: defineProcess({ machine: holder }),
     }),
   });
-  const { latencyRuns } = rowOf('a', defineSystem({ name: 'ring', nodes }));
-  expect(latencyRuns.ms / latencyRuns.requests).toBeLessThan(40);
+  expect(numberOf(rowOf('a', system, { lossPercent: 5 }).figures.abortRate)).toBe(0);
+});
+
+test('a token that goes on circulating holds up the next request for ten steps only', () => {
+  const passOn = (id: string) =>
+    createMachine({
+      types: {} as { events: { type: 'TOKEN'; hops: number } },
+      on: {
+        TOKEN: {
+          guard: ({ event }) => event.hops > 0,
+          actions: emit(({ event }) =>
+            send(id === 's1' ? 's2' : 's1', { type: 'TOKEN', hops: event.hops - 1 }),
+          ),
+        },
+      },
+    });
+  const machine = createMachine({
+    on: {
+      PUT: { actions: [emit(send('s2', { type: 'TOKEN', hops: 30 })), emit(mark('returned'))] },
+    },
+  });
+  const nodes = () => ({
+    ...replicate('s', 3, (id) => defineProcess({ machine: passOn(id) })),
+    c: defineProcess({ machine, operations: [{ type: 'PUT' }] }),
+  });
+  const { ms, requests } = rowOf('a', defineSystem({ name: 'ring', nodes }), {
+    p50Ms: 20,
+    p99Ms: 20,
+  }).latencyRuns;
+  expect(ms / (requests - 1)).toBeGreaterThan(10 * 20);
+  expect(ms / (requests - 1)).toBeLessThan(30 * 20);
 });
 
 test('a separate reader waits for no write to a slow disk', () => {
@@ -168,7 +239,7 @@ test('a system that stalls through a fault does not win by making fewer requests
   const faults = [{ fault: 'slow-disk', node: 's2', factor: 200, forMs: 400 } as const];
   const rows = [
     rowOf('stalling', locking(60_000, false), {}, { faults }),
-    rowOf('masking', quorums({ GET: 2, PUT: 2 }), {}, { faults }),
+    rowOf('masking', quorums({ GET: 2, PUT: 2, isVolatile: true }), {}, { faults }),
   ];
   expect(said('Latency', ...rows)).toMatch(/not ranked.*different times.*set perSecond/);
 });

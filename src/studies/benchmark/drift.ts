@@ -1,4 +1,5 @@
 /** Whether the latency still changes as a run goes on, as while a cache fills or a log grows. */
+import { estimate } from '../../statistics/estimate.ts';
 import { quantile } from '../../statistics/order-statistics.ts';
 import { type Figure, hasValue } from './figure.ts';
 import { ascending, clearLead, meanOf, replicatedQuantile } from './steady-state.ts';
@@ -87,17 +88,21 @@ export function throughputOf(run: readonly TimedRequest[]): number {
   return (500 * run.length) / (quantile(endsMs, 0.75) - quantile(endsMs, 0.25));
 }
 
-/** Chance moves the throughput of some hundred requests of a mix by less than this factor. */
+/** The least change of a throughput that counts. */
 const clearSpeedUp = 1.15;
 
 const halfOf = (run: readonly TimedRequest[], half: 0 | 1) =>
   run.filter(({ progress }) => Math.floor(2 * progress) === half);
 
-/** Whether overloaded runs serve their second halves faster than their first. */
-export function speedsUp(runs: readonly (readonly TimedRequest[])[]): boolean {
-  const rateIn = (half: 0 | 1): number =>
-    meanOf(runs.map((run) => throughputOf(halfOf(run, half))));
-  return rateIn(1) > clearSpeedUp * rateIn(0);
+/** Whether overloaded runs serve their second halves faster than their first. If few requests are costly, chance can make it seem so. */
+export function speedUpOf(
+  runs: readonly (readonly TimedRequest[])[],
+): 'clear' | 'possible' | undefined {
+  const gain = estimate(
+    runs.map((run) => Math.log(throughputOf(halfOf(run, 1)) / throughputOf(halfOf(run, 0)))),
+  );
+  if (gain === undefined || !(gain.mean > Math.log(clearSpeedUp))) return undefined;
+  return (gain.low ?? 0) > 0 ? 'clear' : 'possible';
 }
 
 /** Whether the second half of a longer run keeps up with the load, or serves more than the overloaded runs. */

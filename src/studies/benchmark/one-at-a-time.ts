@@ -7,18 +7,25 @@ import { toMicroseconds } from '../../simulator/kernel/sampling.ts';
 import { Timeline } from '../../simulator/kernel/timeline.ts';
 import type { RunOptions } from '../../simulator/options.ts';
 import { slowRoundMs } from '../protocols/deployment.ts';
-import { RequestLog } from '../protocols/sample-requests.ts';
+import { arrivalsOf, lossOf, RequestLog, type Response } from '../protocols/sample-requests.ts';
 import { watchJudged } from './judge.ts';
 import { endMsOf } from './lasting-faults.ts';
-import { patienceMsOf, type Testbed } from './testbed.ts';
+import { clearLead, meanOf } from './steady-state.ts';
+import { hostsOf, optionsOf, patienceMsOf, readyMsOf, type Testbed } from './testbed.ts';
 import { TrailingWork } from './trailing-work.ts';
 
-/** A loss that is not repaired within so many timeouts never will be. */
-const repairTimeouts = 3;
+export interface Pace {
+  /** The least gap between the planned arrivals. */
+  readonly gapMs: number;
+  /** Whether a request that has lost a message gets time for the repair, which may release a lock. */
+  readonly awaitsRepair?: boolean;
+}
 
 /** Decides when each of the measured requests arrives. */
 class Pacer extends Timeline implements SteeringTimeline {
   readonly arrivalsUs: number[] = [];
+  /** The responses to the requests that have lost no message before them. */
+  readonly unharmed: Response[] = [];
   readonly #testbed: Testbed;
   readonly #measured: readonly PlannedOperation[];
   /** For each caller, the number of each of its requests among the measured ones. Those of the warm-up are negative. */
@@ -27,22 +34,15 @@ class Pacer extends Timeline implements SteeringTimeline {
   readonly #lapUs: number;
   /** The callers that have left a request unanswered. Nobody waits for them until they answer again. */
   readonly #silent = new Set<Address>();
-  readonly #ignored: ReadonlySet<string>;
-  readonly #unrepaired = new Set<string>();
+  readonly #repairUs: number;
   #awaited: Address | undefined;
   #work: TrailingWork | undefined;
   #freeUs = 0;
   #slot = 0;
 
-  constructor(
-    testbed: Testbed,
-    options: RunOptions,
-    count: number,
-    gapMs: number,
-    ignored: readonly string[],
-  ) {
+  constructor(testbed: Testbed, options: RunOptions, count: number, { gapMs, awaitsRepair }: Pace) {
     super();
-    this.#ignored = new Set(ignored);
+    this.#repairUs = awaitsRepair ? toMicroseconds(patienceMsOf(testbed) / 2) : 0;
     const { operations = [], faults = [], horizonMs = 0 } = options;
     this.#testbed = testbed;
     this.#measured = operations.slice(-count);
@@ -64,8 +64,9 @@ class Pacer extends Timeline implements SteeringTimeline {
         const response = log.add(effect, this.now / 1000);
         if (response === undefined || effect.type !== 'mark') continue;
         this.#silent.delete(effect.process);
-        if (this.now - toMicroseconds(response.ms) >= (this.arrivalsUs.at(-1) ?? Infinity))
-          this.#rest(this.now);
+        if (this.now - toMicroseconds(response.ms) < (this.arrivalsUs.at(-1) ?? Infinity)) continue;
+        if (!this.#work?.hasLoss) this.unharmed.push(response);
+        this.#rest(this.now);
       }
     };
   }
@@ -86,24 +87,15 @@ class Pacer extends Timeline implements SteeringTimeline {
   }
 
   #isFree(atUs: number): boolean {
-    const work = this.#work;
     if (atUs < this.#freeUs) return false;
-    if (work === undefined || this.#awaited !== undefined) return true;
-    const limitUs = Math.min(
-      work.lastUs + toMicroseconds(repairTimeouts * this.#testbed.detectionMs),
-      this.#freeUs + toMicroseconds(patienceMsOf(this.#testbed)),
+    if (
+      this.#awaited !== undefined ||
+      atUs > this.#freeUs + toMicroseconds(patienceMsOf(this.#testbed))
+    )
+      return true;
+    return (
+      !(this.#work?.hasLoss && atUs < this.#freeUs + this.#repairUs) && !this.#work?.isUnderWay
     );
-    const lost = work.lost
-      .map(({ message }) => message.type)
-      .filter((type) => !this.#ignored.has(type));
-    if (atUs < limitUs) return lost.length === 0 && !work.isUnderWay;
-    for (const type of lost) this.#unrepaired.add(type);
-    return true;
-  }
-
-  /** The types of the lost messages whose repair was always awaited in vain. */
-  get futile(): readonly string[] {
-    return [...this.#unrepaired].filter((type) => !this.#work?.repaired.has(type));
   }
 
   #admit(process: Address, atUs: number): void {
@@ -133,34 +125,65 @@ class Pacer extends Timeline implements SteeringTimeline {
   }
 }
 
-/** The options with their last `count` operations postponed as a trial run requires. `gapMs` is the least gap between them, and no request waits for a lost message of an `ignored` type. */
-export function oneAtATime(
+function trialRun(
   { judge: _, fired: __, ...testbed }: Testbed,
   options: RunOptions,
   count: number,
-  gapMs: number,
-  ignored: readonly string[] = [],
-): RunOptions {
-  const { operations = [], horizonMs = 0 } = options;
-  const pacer = new Pacer(testbed, options, count, gapMs, ignored);
-  const longest = {
-    ...options,
-    horizonMs: horizonMs + 3 * count * (patienceMsOf(testbed) + gapMs),
-  };
+  pace: Pace,
+): Pacer {
+  const pacer = new Pacer(testbed, options, count, pace);
+  const horizonMs = (options.horizonMs ?? 0) + 3 * count * (patienceMsOf(testbed) + pace.gapMs);
   watchJudged(
     testbed,
-    longest,
+    { ...options, horizonMs },
     () => {},
     () => pacer.arrivalsUs.length === count,
     pacer,
   );
-  // A quorum does without its lost messages, and a lease would end in the wait for them.
-  if (pacer.futile.length > 0)
-    return oneAtATime(testbed, options, count, gapMs, [...ignored, ...pacer.futile]);
+  return pacer;
+}
+
+/** The options with their last `count` operations postponed as a trial run requires. */
+export function oneAtATime(
+  testbed: Testbed,
+  options: RunOptions,
+  count: number,
+  pace: Pace,
+): RunOptions {
+  const { operations = [], horizonMs = 0 } = options;
+  const { arrivalsUs } = trialRun(testbed, options, count, pace);
   const paced = operations.map((operation, index) => {
-    const atUs = pacer.arrivalsUs[index - operations.length + count];
+    const atUs = arrivalsUs[index - operations.length + count];
     return atUs === undefined ? operation : { ...operation, atMs: atUs / 1000 };
   });
   const delayMs = (paced.at(-1)?.atMs ?? 0) - (operations.at(-1)?.atMs ?? 0);
   return { ...options, operations: paced, horizonMs: horizonMs + delayMs };
+}
+
+/** Enough losses to show what they do to the next request, however rare they are in the deployment. */
+const pilot = { requests: 100, lossPercent: 10 };
+
+/**
+ * A wait after a loss lets a lock be released, but it also lets a lease or a cached value expire. So two pilot runs
+ * decide, by the geometric mean of the latencies of the requests that lose no message themselves.
+ */
+export function gainsByRepair(testbed: Testbed, gapMs: number): boolean {
+  const [seed, readyMs] = [testbed.seeds.at(-1) ?? 1, readyMsOf(testbed)];
+  const deployment = { ...testbed.deployment, lossPercent: pilot.lossPercent };
+  const arrivalsMs = arrivalsOf(deployment, pilot.requests, seed, gapMs, gapMs).map(
+    (ms) => readyMs + ms,
+  );
+  const options = optionsOf(
+    testbed,
+    seed,
+    arrivalsMs,
+    lossOf(deployment, hostsOf(testbed), readyMs),
+  );
+  const costOf = (awaitsRepair: boolean): number =>
+    meanOf(
+      trialRun(testbed, options, pilot.requests, { gapMs, awaitsRepair }).unharmed.map(
+        ({ ms, isAborted }) => Math.log(isAborted ? patienceMsOf(testbed) : Math.max(ms, 0.001)),
+      ),
+    );
+  return costOf(false) > costOf(true) + Math.log(clearLead);
 }

@@ -4,8 +4,9 @@ import { quantile } from '../../statistics/order-statistics.ts';
 import { loadClients } from '../protocols/measure-commit-latency.ts';
 import { type Budget, longRunRequests } from './budget.ts';
 import { countWork } from './count-work.ts';
-import { speedsUp, throughputOf } from './drift.ts';
+import { speedUpOf, throughputOf } from './drift.ts';
 import { endMsOf, lastingSchedules } from './lasting-faults.ts';
+import { gainsByRepair } from './one-at-a-time.ts';
 import { placeClients, rolesOf } from './place-clients.ts';
 import { atRandomPhase, missedTimerMs } from './running-timers.ts';
 import {
@@ -71,13 +72,19 @@ export function sampleLoad(testbed: Testbed, budget: Budget, faults: AddedFaults
     const share = budget.requests / runs / (testbed.mix ? 1 : turns);
     const perRun = lap * Math.ceil(Math.max(share, budget.least ?? 0) / lap);
     const gapMs = idleSpacingMs(testbed);
+    const mayLose =
+      deployment.lossPercent > 0 ||
+      (typeof faults === 'string'
+        ? hasFaults(faults)
+        : faults.some(({ fault }) => fault === 'loss'));
+    const pace = { gapMs, awaitsRepair: mayLose && gainsByRepair(first, gapMs) };
     // Each gap is lengthened by up to as much again.
     const spanMs = 1.5 * gapMs * perRun;
     const replications = seeds
       .slice(0, runs)
       .map((seed) =>
         placements.flatMap((placed) =>
-          timeRequests(atRandomPhase(placed, seed, spanMs), perRun, seed, faults, { gapMs }),
+          timeRequests(atRandomPhase(placed, seed, spanMs), perRun, seed, faults, pace),
         ),
       );
     // Added faults count from the end of the warm-up, which the phase of a run moves.
@@ -182,8 +189,9 @@ function underLoad(
       ];
       if (!isQueued || keepsUp || !isOverloaded(excessesOf(runs), deployment.perSecond)) continue;
       // A server whose cache is filling may yet catch up.
-      if (!isDisturbed && perRun >= longRunRequests && speedsUp(runs))
-        return { ...sample, replications, isUnsteady: true };
+      const speedUp = !isDisturbed && perRun >= longRunRequests && speedUpOf(runs);
+      if (speedUp && runs.length < budget.runs) continue;
+      if (speedUp === 'clear') return { ...sample, replications, isUnsteady: true };
       return {
         ...sample,
         replications,
