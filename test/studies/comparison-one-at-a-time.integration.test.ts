@@ -34,7 +34,14 @@ function locking(retryMs: number, hasCalls: boolean, isEarly = false) {
     context: { from: '', rows: [] },
     initial: 'free',
     states: {
-      free: { on: { DO: { target: 'locked', actions: isEarly ? ['note', 'accept'] : 'note' } } },
+      free: {
+        on: {
+          DO: [
+            { guard: ({ event }) => event.operation === 'GET', actions: ['note', 'accept'] },
+            { target: 'locked', actions: isEarly ? ['note', 'accept'] : 'note' },
+          ],
+        },
+      },
       locked: {
         entry: 'copy',
         after: { [retryMs]: { target: 'locked', reenter: true } },
@@ -61,7 +68,9 @@ function locking(retryMs: number, hasCalls: boolean, isEarly = false) {
       },
     },
   });
-  const ask = emit(({ event }: Step) => send('s1', { type: 'DO', id: event.call }));
+  const ask = emit(({ event }: Step) =>
+    send('s1', { type: 'DO', operation: event.type, id: event.call }),
+  );
   const answer = emit(({ event }: Step) => mark(event.type, event.id && { call: event.id }));
   const answers = (target?: string) => ({
     returned: { target, actions: answer },
@@ -72,7 +81,12 @@ function locking(retryMs: number, hasCalls: boolean, isEarly = false) {
     : createMachine({
         initial: 'idle',
         states: {
-          idle: { on: { PUT: { target: 'waiting', actions: ask } } },
+          idle: {
+            on: {
+              PUT: { target: 'waiting', actions: ask },
+              GET: { target: 'waiting', actions: ask },
+            },
+          },
           waiting: { on: answers('idle') },
         },
       });
@@ -84,7 +98,10 @@ function locking(retryMs: number, hasCalls: boolean, isEarly = false) {
     nodes: ({ clients }) => ({
       ...replicate('s', 3, (id) => defineProcess({ machine: id === 's1' ? primary : backup })),
       ...replicate('c', clients, (id) =>
-        defineProcess({ machine, operations: [{ type: 'PUT', ...(hasCalls && { call: id }) }] }),
+        defineProcess({
+          machine,
+          operations: hasCalls ? [{ type: 'PUT', call: id }] : [{ type: 'PUT' }, { type: 'GET' }],
+        }),
       ),
     }),
   });
@@ -115,6 +132,12 @@ test.each([
     expect(requests).toBeGreaterThanOrEqual(120);
   },
 );
+
+test.each([1, 2, 3])('with the seed %d, the lock of a rare write refuses no read', (seed) => {
+  const more = { mix: reading(99), seed, requests: 300 };
+  const { abortRate } = rowOf('a', locking(1000, false, true), { lossPercent: 10 }, more).figures;
+  expect(numberOf(abortRate)).toBe(0);
+});
 
 test.each(['GET', 'PUT'])(
   'under loss, no cached value expires in a wait, with %s first in the mix',

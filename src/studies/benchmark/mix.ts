@@ -45,6 +45,9 @@ export function withMix(testbed: Testbed, given: Mix): Testbed {
     return { process, mix: ofType(mix, type) };
   });
   const mix = loops.flatMap((loop) => loop.mix);
+  const even = loops.flatMap((loop) =>
+    loop.mix.map((entry) => ({ ...entry, weight: weightOf([entry]) / weightOf(loop.mix) })),
+  );
   return {
     ...testbed,
     callers: [...new Set(loops.map(({ process }) => process))],
@@ -54,6 +57,7 @@ export function withMix(testbed: Testbed, given: Mix): Testbed {
     mix: {
       shares: new Map(types.map((type) => [type, weightOf(ofType(mix, type)) / weightOf(mix)])),
       operations: (placed, seed, arrivalsMs) => drawRequests(mix, placed, seed, arrivalsMs),
+      evenOperations: (placed, seed, arrivalsMs) => drawRequests(even, placed, seed, arrivalsMs),
     },
   };
 }

@@ -160,30 +160,24 @@ export function oneAtATime(
   return { ...options, operations: paced, horizonMs: horizonMs + delayMs };
 }
 
-/** Enough losses to show what they do to the next request, however rare they are in the deployment. */
+/** So many requests of each type show what a loss does to the next, however rare the loss or the type is in the measurement. */
 const pilot = { requests: 100, lossPercent: 10 };
 
 /**
  * A wait after a loss lets a lock be released, but it also lets a lease or a cached value expire. So two pilot runs
  * decide, by the geometric mean of the latencies of the requests that lose no message themselves.
  */
-export function gainsByRepair(testbed: Testbed, gapMs: number): boolean {
+export function gainsByRepair({ mix, ...given }: Testbed, gapMs: number): boolean {
+  const deployment = { ...given.deployment, lossPercent: pilot.lossPercent };
+  const testbed = { ...given, ...(mix && { mix: { ...mix, operations: mix.evenOperations } }) };
   const [seed, readyMs] = [testbed.seeds.at(-1) ?? 1, readyMsOf(testbed)];
-  const deployment = { ...testbed.deployment, lossPercent: pilot.lossPercent };
-  const arrivalsMs = arrivalsOf(deployment, pilot.requests, seed, gapMs, gapMs).map(
-    (ms) => readyMs + ms,
-  );
-  const options = optionsOf(
-    testbed,
-    seed,
-    arrivalsMs,
-    lossOf(deployment, hostsOf(testbed), readyMs),
-  );
-  const costOf = (awaitsRepair: boolean): number =>
-    meanOf(
-      trialRun(testbed, options, pilot.requests, { gapMs, awaitsRepair }).unharmed.map(
-        ({ ms, isAborted }) => Math.log(isAborted ? patienceMsOf(testbed) : Math.max(ms, 0.001)),
-      ),
-    );
-  return costOf(false) > costOf(true) + Math.log(clearLead);
+  const count = pilot.requests * (mix?.shares.size ?? 1);
+  const arrivalsMs = arrivalsOf(deployment, count, seed, gapMs, gapMs).map((ms) => readyMs + ms);
+  const loss = lossOf(deployment, hostsOf(testbed), readyMs);
+  const options = optionsOf(testbed, seed, arrivalsMs, loss);
+  const costOf = ({ ms, isAborted }: Response): number =>
+    Math.log(isAborted ? patienceMsOf(testbed) : Math.max(ms, 0.001));
+  const meanCost = (awaitsRepair: boolean): number =>
+    meanOf(trialRun(testbed, options, count, { gapMs, awaitsRepair }).unharmed.map(costOf));
+  return meanCost(false) > meanCost(true) + Math.log(clearLead);
 }

@@ -50,6 +50,12 @@ export interface Testbed extends Placement {
   readonly mix?: {
     readonly shares: ReadonlyMap<string, number>;
     readonly operations: (placed: Testbed, seed: Seed, arrivalsMs: readonly number[]) => Workload;
+    /** The same with equal shares for all types. */
+    readonly evenOperations: (
+      placed: Testbed,
+      seed: Seed,
+      arrivalsMs: readonly number[],
+    ) => Workload;
   };
   /** Whether the user has said how requests differ, so that their repetition explains no violation. */
   readonly areRequestsDistinct?: boolean;
