@@ -139,6 +139,37 @@ test.each([1, 2, 3])('with the seed %d, the lock of a rare write refuses no read
   expect(numberOf(abortRate)).toBe(0);
 });
 
+test('under loss, a lock and an expiring cache together leave no idle latency', () => {
+  const locks = locking(500, false, true);
+  const machine = setup({
+    actions: { answer: emit(({ event }) => mark(event.type === 'failed' ? 'failed' : 'returned')) },
+  }).createMachine({
+    initial: 'empty',
+    on: {
+      PUT: { actions: emit(send('s1', { type: 'DO' })) },
+      returned: { actions: 'answer' },
+      failed: { actions: 'answer' },
+    },
+    states: {
+      empty: { on: { GET: { target: 'cached', actions: [emit(write('x', 'forced')), 'answer'] } } },
+      cached: { after: { 5000: 'empty' }, on: { GET: { actions: 'answer' } } },
+    },
+  });
+  const c1 = defineProcess({ machine, operations: [{ type: 'PUT' }, { type: 'GET' }] });
+  const system = {
+    ...locks,
+    nodes: () => ({ ...locks.nodes({ clients: 1 }), c1 }),
+    benchmark: { once: false },
+  };
+  const [plain, lossy] = [0, 5].map((lossPercent) =>
+    rowOf('a', system, { lossPercent }, { mix: reading(20) }),
+  );
+  expect(plain?.mismatch).toBeUndefined();
+  expect(lossy?.figures.p50Ms).toEqual({
+    reason: expect.stringMatching(/gains and loses.*set perSecond/),
+  });
+});
+
 test.each(['GET', 'PUT'])(
   'under loss, no cached value expires in a wait, with %s first in the mix',
   (first) => {

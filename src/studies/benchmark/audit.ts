@@ -22,6 +22,9 @@ export function auditSample(asked: Testbed, sample: LoadSample): string | undefi
   const hasRegions = asked.deployment.regions.length > 1 && sample.servedPerSecond === undefined;
   return [
     overlapOf(requests),
+    sample.dependsOnPace
+      ? 'both gains and loses by a pause after a lost message; set perSecond'
+      : undefined,
     rateMismatch(draws, asked.deployment.perSecond),
     ...[...(asked.mix?.shares ?? [])].map(([type, share]) =>
       shareMismatch(types, type, share, type),

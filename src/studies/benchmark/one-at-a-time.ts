@@ -7,11 +7,10 @@ import { toMicroseconds } from '../../simulator/kernel/sampling.ts';
 import { Timeline } from '../../simulator/kernel/timeline.ts';
 import type { RunOptions } from '../../simulator/options.ts';
 import { slowRoundMs } from '../protocols/deployment.ts';
-import { arrivalsOf, lossOf, RequestLog, type Response } from '../protocols/sample-requests.ts';
+import { RequestLog, type Response } from '../protocols/sample-requests.ts';
 import { watchJudged } from './judge.ts';
 import { endMsOf } from './lasting-faults.ts';
-import { clearLead, meanOf } from './steady-state.ts';
-import { hostsOf, optionsOf, patienceMsOf, readyMsOf, type Testbed } from './testbed.ts';
+import { patienceMsOf, type Testbed } from './testbed.ts';
 import { TrailingWork } from './trailing-work.ts';
 
 export interface Pace {
@@ -21,11 +20,13 @@ export interface Pace {
   readonly awaitsRepair?: boolean;
 }
 
+export const repairMsOf = (testbed: Testbed): number => patienceMsOf(testbed) / 2;
+
 /** Decides when each of the measured requests arrives. */
 class Pacer extends Timeline implements SteeringTimeline {
   readonly arrivalsUs: number[] = [];
   /** The responses to the requests that have lost no message before them. */
-  readonly unharmed: Response[] = [];
+  readonly unharmed: (Response & { readonly type: string })[] = [];
   readonly #testbed: Testbed;
   readonly #measured: readonly PlannedOperation[];
   /** For each caller, the number of each of its requests among the measured ones. Those of the warm-up are negative. */
@@ -42,7 +43,7 @@ class Pacer extends Timeline implements SteeringTimeline {
 
   constructor(testbed: Testbed, options: RunOptions, count: number, { gapMs, awaitsRepair }: Pace) {
     super();
-    this.#repairUs = awaitsRepair ? toMicroseconds(patienceMsOf(testbed) / 2) : 0;
+    this.#repairUs = awaitsRepair ? toMicroseconds(repairMsOf(testbed)) : 0;
     const { operations = [], faults = [], horizonMs = 0 } = options;
     this.#testbed = testbed;
     this.#measured = operations.slice(-count);
@@ -65,7 +66,8 @@ class Pacer extends Timeline implements SteeringTimeline {
         if (response === undefined || effect.type !== 'mark') continue;
         this.#silent.delete(effect.process);
         if (this.now - toMicroseconds(response.ms) < (this.arrivalsUs.at(-1) ?? Infinity)) continue;
-        if (!this.#work?.hasLoss) this.unharmed.push(response);
+        const type = this.#measured[this.arrivalsUs.length - 1]?.operation.type ?? '';
+        if (!this.#work?.hasLoss) this.unharmed.push({ ...response, type });
         this.#rest(this.now);
       }
     };
@@ -125,7 +127,7 @@ class Pacer extends Timeline implements SteeringTimeline {
   }
 }
 
-function trialRun(
+export function trialRun(
   { judge: _, fired: __, ...testbed }: Testbed,
   options: RunOptions,
   count: number,
@@ -158,26 +160,4 @@ export function oneAtATime(
   });
   const delayMs = (paced.at(-1)?.atMs ?? 0) - (operations.at(-1)?.atMs ?? 0);
   return { ...options, operations: paced, horizonMs: horizonMs + delayMs };
-}
-
-/** So many requests of each type show what a loss does to the next, however rare the loss or the type is in the measurement. */
-const pilot = { requests: 100, lossPercent: 10 };
-
-/**
- * A wait after a loss lets a lock be released, but it also lets a lease or a cached value expire. So two pilot runs
- * decide, by the geometric mean of the latencies of the requests that lose no message themselves.
- */
-export function gainsByRepair({ mix, ...given }: Testbed, gapMs: number): boolean {
-  const deployment = { ...given.deployment, lossPercent: pilot.lossPercent };
-  const testbed = { ...given, ...(mix && { mix: { ...mix, operations: mix.evenOperations } }) };
-  const [seed, readyMs] = [testbed.seeds.at(-1) ?? 1, readyMsOf(testbed)];
-  const count = pilot.requests * (mix?.shares.size ?? 1);
-  const arrivalsMs = arrivalsOf(deployment, count, seed, gapMs, gapMs).map((ms) => readyMs + ms);
-  const loss = lossOf(deployment, hostsOf(testbed), readyMs);
-  const options = optionsOf(testbed, seed, arrivalsMs, loss);
-  const costOf = ({ ms, isAborted }: Response): number =>
-    Math.log(isAborted ? patienceMsOf(testbed) : Math.max(ms, 0.001));
-  const meanCost = (awaitsRepair: boolean): number =>
-    meanOf(trialRun(testbed, options, count, { gapMs, awaitsRepair }).unharmed.map(costOf));
-  return meanCost(false) > meanCost(true) + Math.log(clearLead);
 }

@@ -6,8 +6,8 @@ import { type Budget, longRunRequests } from './budget.ts';
 import { countWork } from './count-work.ts';
 import { speedUpOf, throughputOf } from './drift.ts';
 import { endMsOf, lastingSchedules } from './lasting-faults.ts';
-import { gainsByRepair } from './one-at-a-time.ts';
 import { placeClients, rolesOf } from './place-clients.ts';
+import { effectOfWaiting } from './repair-pilot.ts';
 import { atRandomPhase, missedTimerMs } from './running-timers.ts';
 import {
   afterTransient,
@@ -31,6 +31,8 @@ export interface LoadSample {
   readonly isDisturbed?: boolean;
   /** Without load: whether an added fault begins or ends among the requests. */
   readonly hasTimedFault?: boolean;
+  /** Without load: whether a wait after a loss helps some requests and harms others. */
+  readonly dependsOnPace?: boolean;
   readonly isQueued?: boolean;
   readonly isUnsteady?: boolean;
   /** The slowest timer whose work the runs may have missed, or 0. */
@@ -77,7 +79,8 @@ export function sampleLoad(testbed: Testbed, budget: Budget, faults: AddedFaults
       (typeof faults === 'string'
         ? hasFaults(faults)
         : faults.some(({ fault }) => fault === 'loss'));
-    const pace = { gapMs, awaitsRepair: mayLose && gainsByRepair(first, gapMs) };
+    const waiting = mayLose && effectOfWaiting(first, gapMs);
+    const pace = { gapMs, awaitsRepair: Boolean(waiting) };
     // Each gap is lengthened by up to as much again.
     const spanMs = 1.5 * gapMs * perRun;
     const replications = seeds
@@ -102,6 +105,7 @@ export function sampleLoad(testbed: Testbed, budget: Budget, faults: AddedFaults
       perRun,
       clients,
       missedTimerMs: missedTimerMs(testbed, runs, spanMs),
+      dependsOnPace: waiting === 'mixed',
       hasTimedFault: hasFaults(faults) && areTimed,
     };
   }
