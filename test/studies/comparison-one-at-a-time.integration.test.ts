@@ -164,7 +164,8 @@ test('under loss, a lock and an expiring cache together leave no idle latency', 
   const [plain, lossy] = [0, 5].map((lossPercent) =>
     rowOf('a', system, { lossPercent }, { mix: reading(20) }),
   );
-  expect(plain?.mismatch).toBeUndefined();
+  const slow = rowOf('a', system, {}, { mix: reading(20), faults: 'slow' });
+  expect([plain?.mismatch, slow.mismatch]).toEqual([undefined, undefined]);
   expect(lossy?.figures.p50Ms).toEqual({
     reason: expect.stringMatching(/gains and loses.*set perSecond/),
   });

@@ -26,7 +26,8 @@ export const repairMsOf = (testbed: Testbed): number => patienceMsOf(testbed) / 
 class Pacer extends Timeline implements SteeringTimeline {
   readonly arrivalsUs: number[] = [];
   /** The responses to the requests that have lost no message before them. */
-  readonly unharmed: (Response & { readonly type: string })[] = [];
+  readonly unharmed: (Response & { readonly request: PlannedOperation })[] = [];
+  hasLoss = false;
   readonly #testbed: Testbed;
   readonly #measured: readonly PlannedOperation[];
   /** For each caller, the number of each of its requests among the measured ones. Those of the warm-up are negative. */
@@ -66,8 +67,8 @@ class Pacer extends Timeline implements SteeringTimeline {
         if (response === undefined || effect.type !== 'mark') continue;
         this.#silent.delete(effect.process);
         if (this.now - toMicroseconds(response.ms) < (this.arrivalsUs.at(-1) ?? Infinity)) continue;
-        const type = this.#measured[this.arrivalsUs.length - 1]?.operation.type ?? '';
-        if (!this.#work?.hasLoss) this.unharmed.push({ ...response, type });
+        const request = this.#measured[this.arrivalsUs.length - 1] as PlannedOperation;
+        if (!this.#work?.hasLoss) this.unharmed.push({ ...response, request });
         this.#rest(this.now);
       }
     };
@@ -103,6 +104,7 @@ class Pacer extends Timeline implements SteeringTimeline {
   #admit(process: Address, atUs: number): void {
     if (this.#awaited !== undefined) this.#silent.add(this.#awaited);
     this.arrivalsUs.push(atUs);
+    this.hasLoss ||= this.#work?.hasLoss === true;
     this.#work?.beginRequest();
     this.#awaited = process;
     this.#freeUs = Math.max(atUs, this.#faultsEndUs) + toMicroseconds(patienceMsOf(this.#testbed));
@@ -145,15 +147,20 @@ export function trialRun(
   return pacer;
 }
 
-/** The options with their last `count` operations postponed as a trial run requires. */
+/** The options with their last `count` operations postponed as a trial run requires. `awaitsRepair` is asked only if that run loses a message. */
 export function oneAtATime(
   testbed: Testbed,
   options: RunOptions,
   count: number,
-  pace: Pace,
+  gapMs: number,
+  awaitsRepair?: () => boolean,
 ): RunOptions {
   const { operations = [], horizonMs = 0 } = options;
-  const { arrivalsUs } = trialRun(testbed, options, count, pace);
+  const hasty = trialRun(testbed, options, count, { gapMs });
+  const { arrivalsUs } =
+    hasty.hasLoss && awaitsRepair?.()
+      ? trialRun(testbed, options, count, { gapMs, awaitsRepair: true })
+      : hasty;
   const paced = operations.map((operation, index) => {
     const atUs = arrivalsUs[index - operations.length + count];
     return atUs === undefined ? operation : { ...operation, atMs: atUs / 1000 };

@@ -2,18 +2,18 @@
 import { estimate } from '../../statistics/estimate.ts';
 import { arrivalsOf, lossOf } from '../protocols/sample-requests.ts';
 import { type Pace, repairMsOf, trialRun } from './one-at-a-time.ts';
-import { clearLead } from './steady-state.ts';
+import { clearLead, meanOf } from './steady-state.ts';
 import { hostsOf, optionsOf, patienceMsOf, readyMsOf, type Testbed } from './testbed.ts';
 
 /** So many requests of each type show what a loss does to the next, however rare the loss or the type is in the measurement. */
-const pilot = { requests: 100, lossPercent: 10 };
+const pilot = { requests: 100, moreRequests: 1000, lossPercent: 10 };
 
-/** For each type, the mean logarithm of the latencies of the requests that lose no message themselves, with its margin. */
-function costsOf({ mix, ...given }: Testbed, lossPercent: number, pace: Pace) {
+/** The logarithms of the latencies of the requests that lose no message themselves. */
+function costsOf({ mix, ...given }: Testbed, perType: number, lossPercent: number, pace: Pace) {
   const deployment = { ...given.deployment, lossPercent };
   const testbed = { ...given, ...(mix && { mix: { ...mix, operations: mix.evenOperations } }) };
   const [seed, readyMs] = [testbed.seeds.at(-1) ?? 1, readyMsOf(testbed)];
-  const count = pilot.requests * (mix?.shares.size ?? 1);
+  const count = perType * (mix?.shares.size ?? 1);
   const arrivalsMs = arrivalsOf(deployment, count, seed, pace.gapMs, pace.gapMs).map(
     (ms) => readyMs + ms,
   );
@@ -23,36 +23,47 @@ function costsOf({ mix, ...given }: Testbed, lossPercent: number, pace: Pace) {
     arrivalsMs,
     lossOf(deployment, hostsOf(testbed), readyMs),
   );
-  const { unharmed } = trialRun(testbed, options, count, pace);
-  return new Map(
-    [...new Set(unharmed.map(({ type }) => type))].map((type) => {
-      const costs = unharmed
-        .filter((one) => one.type === type)
-        .map(({ ms, isAborted }) =>
-          Math.log(isAborted ? patienceMsOf(testbed) : Math.max(ms, 0.001)),
-        );
-      const { mean = 0, high } = estimate(costs) ?? {};
-      return [type, { mean, margin: (high ?? Infinity) - mean }];
-    }),
-  );
+  return trialRun(testbed, options, count, pace).unharmed.map(({ request, ms, isAborted }) => ({
+    type: request.operation.type,
+    caller: request.process,
+    cost: Math.log(isAborted ? patienceMsOf(testbed) : Math.max(ms, 0.001)),
+  }));
 }
 
 type Costs = ReturnType<typeof costsOf>;
 
 /** Whether some type is slower in the first run than in the second. `isCertain` asks for that beyond chance. */
-const isSlower = (first: Costs, second: Costs, isCertain: boolean): boolean =>
-  [...first].some(([type, own]) => {
-    const other = second.get(type) ?? own;
-    const margin = isCertain ? Math.hypot(own.margin, other.margin) : 0;
-    return own.mean - other.mean - margin > Math.log(clearLead);
+function isSlower(first: Costs, second: Costs, isCertain: boolean): boolean {
+  return [...new Set(first.map(({ type }) => type))].some((type) => {
+    const runs = [first, second].map((run) => run.filter((one) => one.type === type));
+    const both = runs.flat();
+    // The distances between the regions would hide the difference.
+    const centres = new Map(
+      [...new Set(both.map(({ caller }) => caller))].map((caller) => [
+        caller,
+        meanOf(both.filter((one) => one.caller === caller).map(({ cost }) => cost)),
+      ]),
+    );
+    const [own, other] = runs.map((run) =>
+      estimate(run.map(({ caller, cost }) => cost - (centres.get(caller) ?? 0))),
+    );
+    if (own === undefined || other === undefined) return false;
+    const margins = [own, other].map(({ mean, high }) => (high ?? Infinity) - mean);
+    return own.mean - other.mean - (isCertain ? Math.hypot(...margins) : 0) > Math.log(clearLead);
   });
+}
 
 /** A wait lets a lock be released, but it also lets a lease or a cached value expire. No pace suits a system that has both. */
 export function effectOfWaiting(testbed: Testbed, gapMs: number): 'helps' | 'mixed' | undefined {
-  const hasty = costsOf(testbed, pilot.lossPercent, { gapMs });
-  const patient = costsOf(testbed, pilot.lossPercent, { gapMs, awaitsRepair: true });
-  if (!isSlower(hasty, patient, false)) return undefined;
-  const far = costsOf(testbed, 0, { gapMs: repairMsOf(testbed) });
-  if (!isSlower(far, costsOf(testbed, 0, { gapMs }), true)) return 'helps';
-  return isSlower(hasty, patient, true) ? 'mixed' : undefined;
+  const lossy = (requests: number): [hasty: Costs, patient: Costs] => [
+    costsOf(testbed, requests, pilot.lossPercent, { gapMs }),
+    costsOf(testbed, requests, pilot.lossPercent, { gapMs, awaitsRepair: true }),
+  ];
+  const lossless = (ms: number): Costs => costsOf(testbed, pilot.requests, 0, { gapMs: ms });
+  const runs = lossy(pilot.requests);
+  if (!isSlower(...runs, false)) return undefined;
+  if (!isSlower(lossless(repairMsOf(testbed)), lossless(gapMs), true)) return 'helps';
+  return isSlower(...runs, true) || isSlower(...lossy(pilot.moreRequests), false)
+    ? 'mixed'
+    : undefined;
 }

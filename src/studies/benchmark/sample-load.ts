@@ -74,13 +74,12 @@ export function sampleLoad(testbed: Testbed, budget: Budget, faults: AddedFaults
     const share = budget.requests / runs / (testbed.mix ? 1 : turns);
     const perRun = lap * Math.ceil(Math.max(share, budget.least ?? 0) / lap);
     const gapMs = idleSpacingMs(testbed);
-    const mayLose =
-      deployment.lossPercent > 0 ||
-      (typeof faults === 'string'
-        ? hasFaults(faults)
-        : faults.some(({ fault }) => fault === 'loss'));
-    const waiting = mayLose && effectOfWaiting(first, gapMs);
-    const pace = { gapMs, awaitsRepair: Boolean(waiting) };
+    let waiting: { readonly effect: ReturnType<typeof effectOfWaiting> } | undefined;
+    const awaitsRepair = (): boolean => {
+      waiting ??= { effect: effectOfWaiting(first, gapMs) };
+      return waiting.effect !== undefined;
+    };
+    const pace = { gapMs, awaitsRepair };
     // Each gap is lengthened by up to as much again.
     const spanMs = 1.5 * gapMs * perRun;
     const replications = seeds
@@ -105,7 +104,7 @@ export function sampleLoad(testbed: Testbed, budget: Budget, faults: AddedFaults
       perRun,
       clients,
       missedTimerMs: missedTimerMs(testbed, runs, spanMs),
-      dependsOnPace: waiting === 'mixed',
+      dependsOnPace: waiting?.effect === 'mixed',
       hasTimedFault: hasFaults(faults) && areTimed,
     };
   }

@@ -20,7 +20,7 @@ import {
 import { seedsOf } from '../run-until.ts';
 import { watchJudged } from './judge.ts';
 import { endMsOf } from './lasting-faults.ts';
-import { oneAtATime, type Pace } from './one-at-a-time.ts';
+import { oneAtATime } from './one-at-a-time.ts';
 import {
   gapMsOf,
   hostsOf,
@@ -71,8 +71,10 @@ export function timeRequests(
   count: number,
   seed: Seed,
   faults: AddedFaults,
-  given: Partial<Pace> & {
+  given: {
     readonly meter?: UsageMeter;
+    readonly gapMs?: number;
+    readonly awaitsRepair?: () => boolean;
     readonly arrivalsMs?: readonly number[] | undefined;
   } = {},
 ): readonly TimedRequest[] {
@@ -88,7 +90,9 @@ export function timeRequests(
   const base = optionsWith(testbed, seed, arrivalsMs, faults);
   // An overloaded system needs time to drain its queue.
   const planned = { ...base, horizonMs: (base.horizonMs ?? 0) + count * deployment.timeoutMs };
-  const options = isLoaded ? planned : oneAtATime(testbed, planned, count, { ...given, gapMs });
+  const options = isLoaded
+    ? planned
+    : oneAtATime(testbed, planned, count, gapMs, given.awaitsRepair);
   const rerun = (untilMs: number): Run => traced(testbed, options, untilMs);
   const ownFaults = ownFaultsOf(testbed);
   const regions = new Map(callers.map((caller) => [caller, regionOf(testbed, caller)]));
