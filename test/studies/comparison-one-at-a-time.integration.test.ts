@@ -245,6 +245,49 @@ test('a lock that only a heartbeat releases after a loss refuses no request', ()
   expect(numberOf(rowOf('a', system, { lossPercent: 5 }).figures.abortRate)).toBe(0);
 });
 
+test.each([1000, 30_000])(
+  'a lock of fixed clients that expires after %d ms if its release is lost refuses no request',
+  (expiryMs) => {
+    const reply = (type: string) => emit(({ event }: Step) => send(event.from, { type }));
+    const server = createMachine({
+      initial: 'free',
+      states: {
+        free: { on: { LOCK: { target: 'locked', actions: reply('YES') } } },
+        locked: {
+          after: { [expiryMs]: 'free' },
+          on: { RELEASE: 'free', LOCK: { actions: reply('NO') } },
+        },
+      },
+    });
+    const machine = createMachine({
+      initial: 'idle',
+      states: {
+        idle: { on: { PUT: { target: 'waiting', actions: emit(send('s1', { type: 'LOCK' })) } } },
+        waiting: {
+          on: {
+            YES: {
+              target: 'idle',
+              actions: [emit(mark('returned')), emit(send('s1', { type: 'RELEASE' }))],
+            },
+            NO: { target: 'idle', actions: emit(mark('failed')) },
+          },
+        },
+      },
+    });
+    const system = defineSystem({
+      name: 'expiring lock',
+      network: { loss: true, reliable: ['LOCK', 'YES', 'NO'] },
+      nodes: () => ({
+        ...replicate('s', 3, () => defineProcess({ machine: server })),
+        ...replicate('c', 2, () => defineProcess({ machine, operations: [{ type: 'PUT' }] })),
+      }),
+    });
+    expect(numberOf(rowOf('a', system, { regions: west, lossPercent: 10 }).figures.abortRate)).toBe(
+      0,
+    );
+  },
+);
+
 test('a token that goes on circulating holds up the next request for ten steps only', () => {
   const passOn = (id: string) =>
     createMachine({

@@ -16,11 +16,9 @@ import { TrailingWork } from './trailing-work.ts';
 export interface Pace {
   /** The least gap between the planned arrivals. */
   readonly gapMs: number;
-  /** Whether a request that has lost a message gets time for the repair, which may release a lock. */
-  readonly awaitsRepair?: boolean;
+  /** The time that a request which has lost a message gets for the repair, which may release a lock. */
+  readonly repairMs?: number;
 }
-
-export const repairMsOf = (testbed: Testbed): number => patienceMsOf(testbed) / 2;
 
 /** Decides when each of the measured requests arrives. */
 class Pacer extends Timeline implements SteeringTimeline {
@@ -42,9 +40,9 @@ class Pacer extends Timeline implements SteeringTimeline {
   #freeUs = 0;
   #slot = 0;
 
-  constructor(testbed: Testbed, options: RunOptions, count: number, { gapMs, awaitsRepair }: Pace) {
+  constructor(testbed: Testbed, options: RunOptions, count: number, { gapMs, repairMs = 0 }: Pace) {
     super();
-    this.#repairUs = awaitsRepair ? toMicroseconds(repairMsOf(testbed)) : 0;
+    this.#repairUs = toMicroseconds(repairMs);
     const { operations = [], faults = [], horizonMs = 0 } = options;
     this.#testbed = testbed;
     this.#measured = operations.slice(-count);
@@ -93,7 +91,7 @@ class Pacer extends Timeline implements SteeringTimeline {
     if (atUs < this.#freeUs) return false;
     if (
       this.#awaited !== undefined ||
-      atUs > this.#freeUs + toMicroseconds(patienceMsOf(this.#testbed))
+      atUs > this.#freeUs + this.#repairUs + toMicroseconds(patienceMsOf(this.#testbed))
     )
       return true;
     return (
@@ -136,7 +134,9 @@ export function trialRun(
   pace: Pace,
 ): Pacer {
   const pacer = new Pacer(testbed, options, count, pace);
-  const horizonMs = (options.horizonMs ?? 0) + 3 * count * (patienceMsOf(testbed) + pace.gapMs);
+  const horizonMs =
+    (options.horizonMs ?? 0) +
+    3 * count * (patienceMsOf(testbed) + pace.gapMs + (pace.repairMs ?? 0));
   watchJudged(
     testbed,
     { ...options, horizonMs },
@@ -147,20 +147,18 @@ export function trialRun(
   return pacer;
 }
 
-/** The options with their last `count` operations postponed as a trial run requires. `awaitsRepair` is asked only if that run loses a message. */
+/** The options with their last `count` operations postponed as a trial run requires. `repairMsOf` is asked only if that run loses a message. */
 export function oneAtATime(
   testbed: Testbed,
   options: RunOptions,
   count: number,
   gapMs: number,
-  awaitsRepair?: () => boolean,
+  repairMsOf?: () => number,
 ): RunOptions {
   const { operations = [], horizonMs = 0 } = options;
   const hasty = trialRun(testbed, options, count, { gapMs });
-  const { arrivalsUs } =
-    hasty.hasLoss && awaitsRepair?.()
-      ? trialRun(testbed, options, count, { gapMs, awaitsRepair: true })
-      : hasty;
+  const repairMs = hasty.hasLoss && repairMsOf?.();
+  const { arrivalsUs } = repairMs ? trialRun(testbed, options, count, { gapMs, repairMs }) : hasty;
   const paced = operations.map((operation, index) => {
     const atUs = arrivalsUs[index - operations.length + count];
     return atUs === undefined ? operation : { ...operation, atMs: atUs / 1000 };

@@ -1,7 +1,9 @@
-/** Whether a request without load should wait for the repair of a message that the one before it has lost. */
+/** How long a request without load should wait for the repair of a message that the one before it has lost. */
+import { highQuantileMs } from '../../simulator/topology/declared-timers.ts';
+import { topologyOf } from '../../simulator/topology/topology.ts';
 import { estimate } from '../../statistics/estimate.ts';
 import { arrivalsOf, lossOf } from '../protocols/sample-requests.ts';
-import { type Pace, repairMsOf, trialRun } from './one-at-a-time.ts';
+import { type Pace, trialRun } from './one-at-a-time.ts';
 import { clearLead, meanOf } from './steady-state.ts';
 import { hostsOf, optionsOf, patienceMsOf, readyMsOf, type Testbed } from './testbed.ts';
 
@@ -53,17 +55,36 @@ function isSlower(first: Costs, second: Costs, isCertain: boolean): boolean {
   });
 }
 
+export interface Repair {
+  /** The wait after a loss, or 0 if none helps. */
+  readonly ms: number;
+  /** Whether it also harms some requests. */
+  readonly isMixed?: boolean;
+}
+
+/** In timeouts, the longest timer that can be the expiry of a lock. */
+const longestExpiry = 1000;
+
 /** A wait lets a lock be released, but it also lets a lease or a cached value expire. No pace suits a system that has both. */
-export function effectOfWaiting(testbed: Testbed, gapMs: number): 'helps' | 'mixed' | undefined {
-  const lossy = (requests: number): [hasty: Costs, patient: Costs] => [
-    costsOf(testbed, requests, pilot.lossPercent, { gapMs }),
-    costsOf(testbed, requests, pilot.lossPercent, { gapMs, awaitsRepair: true }),
-  ];
+export function repairOf(testbed: Testbed, gapMs: number): Repair {
+  const lossy = (repairMs: number, requests = pilot.requests): Costs =>
+    costsOf(testbed, requests, pilot.lossPercent, { gapMs, repairMs });
   const lossless = (ms: number): Costs => costsOf(testbed, pilot.requests, 0, { gapMs: ms });
-  const runs = lossy(pilot.requests);
-  if (!isSlower(...runs, false)) return undefined;
-  if (!isSlower(lossless(repairMsOf(testbed)), lossless(gapMs), true)) return 'helps';
-  return isSlower(...runs, true) || isSlower(...lossy(pilot.moreRequests), false)
-    ? 'mixed'
-    : undefined;
+  const usualMs = patienceMsOf(testbed) / 2;
+  const expiryMs = Math.max(
+    ...topologyOf(testbed.instance)
+      .timers.map(({ length }) => (clearLead * highQuantileMs(length)) / testbed.clockRate)
+      .filter((ms) => ms <= longestExpiry * testbed.deployment.timeoutMs),
+  );
+  const [hasty, usual] = [lossy(0), lossy(usualMs)];
+  // A lock whose release is never sent again lasts until it expires.
+  const longer =
+    expiryMs > usualMs && isSlower(usual, lossless(gapMs), true) ? lossy(expiryMs) : usual;
+  const [ms, patient] = isSlower(usual, longer, true) ? [expiryMs, longer] : [usualMs, usual];
+  if (!isSlower(hasty, patient, false)) return { ms: 0 };
+  if (!isSlower(lossless(ms), lossless(gapMs), true)) return { ms };
+  const isMixed =
+    isSlower(hasty, patient, true) ||
+    isSlower(lossy(0, pilot.moreRequests), lossy(ms, pilot.moreRequests), false);
+  return { ms: isMixed ? ms : 0, isMixed };
 }

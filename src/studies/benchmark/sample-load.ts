@@ -7,7 +7,7 @@ import { countWork } from './count-work.ts';
 import { speedUpOf, throughputOf } from './drift.ts';
 import { endMsOf, lastingSchedules } from './lasting-faults.ts';
 import { placeClients, rolesOf } from './place-clients.ts';
-import { effectOfWaiting } from './repair-pilot.ts';
+import { type Repair, repairOf } from './repair-pilot.ts';
 import { atRandomPhase, missedTimerMs } from './running-timers.ts';
 import {
   afterTransient,
@@ -74,19 +74,23 @@ export function sampleLoad(testbed: Testbed, budget: Budget, faults: AddedFaults
     const share = budget.requests / runs / (testbed.mix ? 1 : turns);
     const perRun = lap * Math.ceil(Math.max(share, budget.least ?? 0) / lap);
     const gapMs = idleSpacingMs(testbed);
-    let waiting: { readonly effect: ReturnType<typeof effectOfWaiting> } | undefined;
-    const awaitsRepair = (): boolean => {
-      waiting ??= { effect: effectOfWaiting(first, gapMs) };
-      return waiting.effect !== undefined;
-    };
-    const pace = { gapMs, awaitsRepair };
+    // A client beside a server loses other messages than a distant one, so each placement has its own pilot.
+    const repairs = new Map<Testbed, Repair>();
+    const paceOf = (placed: Testbed) => ({
+      gapMs,
+      repairMsOf: (): number => {
+        const repair = repairs.get(placed) ?? repairOf(placed, gapMs);
+        repairs.set(placed, repair);
+        return repair.ms;
+      },
+    });
     // Each gap is lengthened by up to as much again.
     const spanMs = 1.5 * gapMs * perRun;
     const replications = seeds
       .slice(0, runs)
       .map((seed) =>
         placements.flatMap((placed) =>
-          timeRequests(atRandomPhase(placed, seed, spanMs), perRun, seed, faults, pace),
+          timeRequests(atRandomPhase(placed, seed, spanMs), perRun, seed, faults, paceOf(placed)),
         ),
       );
     // Added faults count from the end of the warm-up, which the phase of a run moves.
@@ -104,7 +108,7 @@ export function sampleLoad(testbed: Testbed, budget: Budget, faults: AddedFaults
       perRun,
       clients,
       missedTimerMs: missedTimerMs(testbed, runs, spanMs),
-      dependsOnPace: waiting?.effect === 'mixed',
+      dependsOnPace: [...repairs.values()].some(({ isMixed }) => isMixed),
       hasTimedFault: hasFaults(faults) && areTimed,
     };
   }

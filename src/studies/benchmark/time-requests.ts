@@ -74,7 +74,7 @@ export function timeRequests(
   given: {
     readonly meter?: UsageMeter;
     readonly gapMs?: number;
-    readonly awaitsRepair?: () => boolean;
+    readonly repairMsOf?: () => number;
     readonly arrivalsMs?: readonly number[] | undefined;
   } = {},
 ): readonly TimedRequest[] {
@@ -90,9 +90,7 @@ export function timeRequests(
   const base = optionsWith(testbed, seed, arrivalsMs, faults);
   // An overloaded system needs time to drain its queue.
   const planned = { ...base, horizonMs: (base.horizonMs ?? 0) + count * deployment.timeoutMs };
-  const options = isLoaded
-    ? planned
-    : oneAtATime(testbed, planned, count, gapMs, given.awaitsRepair);
+  const options = isLoaded ? planned : oneAtATime(testbed, planned, count, gapMs, given.repairMsOf);
   const rerun = (untilMs: number): Run => traced(testbed, options, untilMs);
   const ownFaults = ownFaultsOf(testbed);
   const regions = new Map(callers.map((caller) => [caller, regionOf(testbed, caller)]));
