@@ -245,9 +245,13 @@ test('a lock that only a heartbeat releases after a loss refuses no request', ()
   expect(numberOf(rowOf('a', system, { lossPercent: 5 }).figures.abortRate)).toBe(0);
 });
 
-test.each([1000, 30_000])(
-  'a lock of fixed clients that expires after %d ms if its release is lost refuses no request',
-  (expiryMs) => {
+test.each([
+  [1000, 'fails'],
+  [30_000, 'fails'],
+  [55_000, 'retries'],
+] as const)(
+  'a lock of fixed clients that expires after %d ms if its release is lost holds up no request that %s',
+  (expiryMs, whenHeld) => {
     const reply = (type: string) => emit(({ event }: Step) => send(event.from, { type }));
     const server = createMachine({
       initial: 'free',
@@ -262,14 +266,19 @@ test.each([1000, 30_000])(
     const machine = createMachine({
       initial: 'idle',
       states: {
-        idle: { on: { PUT: { target: 'waiting', actions: emit(send('s1', { type: 'LOCK' })) } } },
+        idle: { on: { PUT: 'waiting' } },
+        refused: { after: { 200: 'waiting' } },
         waiting: {
+          entry: emit(send('s1', { type: 'LOCK' })),
           on: {
             YES: {
               target: 'idle',
               actions: [emit(mark('returned')), emit(send('s1', { type: 'RELEASE' }))],
             },
-            NO: { target: 'idle', actions: emit(mark('failed')) },
+            NO:
+              whenHeld === 'retries'
+                ? 'refused'
+                : { target: 'idle', actions: emit(mark('failed')) },
           },
         },
       },
@@ -282,9 +291,12 @@ test.each([1000, 30_000])(
         ...replicate('c', 2, () => defineProcess({ machine, operations: [{ type: 'PUT' }] })),
       }),
     });
-    expect(numberOf(rowOf('a', system, { regions: west, lossPercent: 10 }).figures.abortRate)).toBe(
-      0,
-    );
+    const { figures, distribution, unanswered } = rowOf('a', system, {
+      regions: west,
+      lossPercent: 10,
+    });
+    expect([numberOf(figures.abortRate), unanswered]).toEqual([0, 0]);
+    expect(distribution.at(-1)?.ms).toBeLessThan(200);
   },
 );
 

@@ -23,8 +23,8 @@ export interface Pace {
 /** Decides when each of the measured requests arrives. */
 class Pacer extends Timeline implements SteeringTimeline {
   readonly arrivalsUs: number[] = [];
-  /** The responses to the requests that have lost no message before them. */
-  readonly unharmed: (Response & { readonly request: PlannedOperation })[] = [];
+  /** How long the requests took without a loss of their own. One that is blocked counts until its first loss, or until it is given up. */
+  readonly unharmed: (Omit<Response, 'endMs'> & { readonly request: PlannedOperation })[] = [];
   hasLoss = false;
   readonly #testbed: Testbed;
   readonly #measured: readonly PlannedOperation[];
@@ -35,6 +35,7 @@ class Pacer extends Timeline implements SteeringTimeline {
   /** The callers that have left a request unanswered. Nobody waits for them until they answer again. */
   readonly #silent = new Set<Address>();
   readonly #repairUs: number;
+  readonly #gapMs: number;
   #awaited: Address | undefined;
   #work: TrailingWork | undefined;
   #freeUs = 0;
@@ -45,6 +46,7 @@ class Pacer extends Timeline implements SteeringTimeline {
     this.#repairUs = toMicroseconds(repairMs);
     const { operations = [], faults = [], horizonMs = 0 } = options;
     this.#testbed = testbed;
+    this.#gapMs = gapMs;
     this.#measured = operations.slice(-count);
     for (const [index, { process }] of operations.entries()) {
       if (!this.#numbers.has(process)) this.#numbers.set(process, []);
@@ -59,14 +61,15 @@ class Pacer extends Timeline implements SteeringTimeline {
     const log = new RequestLog(0);
     this.#work = new TrailingWork(simulation);
     simulation.execution.observer = (decision, { effects }) => {
+      const hadLoss = this.#work?.hasLoss;
       this.#work?.add(decision, effects, this.#awaited !== undefined);
+      if (!hadLoss && this.#work?.hasLoss) this.#noteIfBlocked(this.now);
       for (const effect of effects) {
         const response = log.add(effect, this.now / 1000);
         if (response === undefined || effect.type !== 'mark') continue;
         this.#silent.delete(effect.process);
         if (this.now - toMicroseconds(response.ms) < (this.arrivalsUs.at(-1) ?? Infinity)) continue;
-        const request = this.#measured[this.arrivalsUs.length - 1] as PlannedOperation;
-        if (!this.#work?.hasLoss) this.unharmed.push({ ...response, request });
+        if (!this.#work?.hasLoss) this.#note(response.ms, response.isAborted);
         this.#rest(this.now);
       }
     };
@@ -99,7 +102,18 @@ class Pacer extends Timeline implements SteeringTimeline {
     );
   }
 
+  #note(ms: number, isAborted = false): void {
+    const request = this.#measured[this.arrivalsUs.length - 1] as PlannedOperation;
+    this.unharmed.push({ ms, isAborted, request });
+  }
+
+  #noteIfBlocked(atUs: number): void {
+    const ms = (atUs - (this.arrivalsUs.at(-1) ?? atUs)) / 1000;
+    if (this.#awaited !== undefined && ms > 2 * this.#gapMs) this.#note(ms);
+  }
+
   #admit(process: Address, atUs: number): void {
+    if (!this.#work?.hasLoss) this.#noteIfBlocked(atUs);
     if (this.#awaited !== undefined) this.#silent.add(this.#awaited);
     this.arrivalsUs.push(atUs);
     this.hasLoss ||= this.#work?.hasLoss === true;

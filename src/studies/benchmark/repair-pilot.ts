@@ -1,6 +1,4 @@
 /** How long a request without load should wait for the repair of a message that the one before it has lost. */
-import { highQuantileMs } from '../../simulator/topology/declared-timers.ts';
-import { topologyOf } from '../../simulator/topology/topology.ts';
 import { estimate } from '../../statistics/estimate.ts';
 import { arrivalsOf, lossOf } from '../protocols/sample-requests.ts';
 import { type Pace, trialRun } from './one-at-a-time.ts';
@@ -55,6 +53,12 @@ function isSlower(first: Costs, second: Costs, isCertain: boolean): boolean {
   });
 }
 
+/** A few blocked requests move no mean beyond chance, so one that takes ten times as long as any without loss counts too. */
+function isHarmed(lossy: Costs, lossless: Costs): boolean {
+  const highestOf = (run: Costs): number => Math.max(...run.map(({ cost }) => cost));
+  return isSlower(lossy, lossless, true) || highestOf(lossy) > highestOf(lossless) + Math.log(10);
+}
+
 export interface Repair {
   /** The wait after a loss, or 0 if none helps. */
   readonly ms: number;
@@ -62,27 +66,25 @@ export interface Repair {
   readonly isMixed?: boolean;
 }
 
-/** In timeouts, the longest timer that can be the expiry of a lock. */
-const longestExpiry = 1000;
-
 /** A wait lets a lock be released, but it also lets a lease or a cached value expire. No pace suits a system that has both. */
 export function repairOf(testbed: Testbed, gapMs: number): Repair {
   const lossy = (repairMs: number, requests = pilot.requests): Costs =>
     costsOf(testbed, requests, pilot.lossPercent, { gapMs, repairMs });
   const lossless = (ms: number): Costs => costsOf(testbed, pilot.requests, 0, { gapMs: ms });
-  const usualMs = patienceMsOf(testbed) / 2;
-  const expiryMs = Math.max(
-    ...topologyOf(testbed.instance)
-      .timers.map(({ length }) => (clearLead * highQuantileMs(length)) / testbed.clockRate)
-      .filter((ms) => ms <= longestExpiry * testbed.deployment.timeoutMs),
-  );
-  const [hasty, usual] = [lossy(0), lossy(usualMs)];
-  // A lock whose release is never sent again lasts until it expires.
-  const longer =
-    expiryMs > usualMs && isSlower(usual, lossless(gapMs), true) ? lossy(expiryMs) : usual;
-  const [ms, patient] = isSlower(usual, longer, true) ? [expiryMs, longer] : [usualMs, usual];
+  const [usualMs, near] = [patienceMsOf(testbed) / 2, lossless(gapMs)];
+  const hasty = lossy(0);
+  let [ms, patient] = [usualMs, lossy(usualMs)];
+  // A lock whose release is never sent again lasts until it expires, so a wait that leaves its harm is lengthened.
+  const far = isHarmed(patient, near) && lossless(usualMs);
+  if (far && isHarmed(patient, far))
+    for (const longerMs of [10 * usualMs, 100 * usualMs]) {
+      const longer = lossy(longerMs);
+      if (isHarmed(longer, far)) continue;
+      [ms, patient] = [longerMs, longer];
+      break;
+    }
   if (!isSlower(hasty, patient, false)) return { ms: 0 };
-  if (!isSlower(lossless(ms), lossless(gapMs), true)) return { ms };
+  if (!isSlower(lossless(ms), near, true)) return { ms };
   const isMixed =
     isSlower(hasty, patient, true) ||
     isSlower(lossy(0, pilot.moreRequests), lossy(ms, pilot.moreRequests), false);
