@@ -57,7 +57,8 @@ export function withMix(testbed: Testbed, given: Mix): Testbed {
     mix: {
       shares: new Map(types.map((type) => [type, weightOf(ofType(mix, type)) / weightOf(mix)])),
       operations: (placed, seed, arrivalsMs) => drawRequests(mix, placed, seed, arrivalsMs),
-      evenOperations: (placed, seed, arrivalsMs) => drawRequests(even, placed, seed, arrivalsMs),
+      evenOperations: (placed, seed, arrivalsMs) =>
+        drawRequests(even, placed, seed, arrivalsMs, true),
     },
   };
 }
@@ -76,6 +77,7 @@ function drawRequests(
   testbed: Testbed,
   seed: Seed,
   arrivalsMs: readonly number[],
+  hasOneKey = false,
 ) {
   const { instance, callers, startUpMs, isOnce } = testbed;
   const streamsOf = (name: string | number) => createStreams(`${seed}/${name}`, new Digest());
@@ -101,7 +103,8 @@ function drawRequests(
     // A rare operation would mostly come from the first site if each run began there.
     const turn = turns.get(key) ?? Math.floor(pool.length * streamsOf(draw).draw('turn', 'load'));
     turns.set(key, turn + 1);
-    return { process: pool[turn % pool.length] as Address, entries: mix, draw, atMs };
+    const drawn = hasOneKey ? { entries: ofType(mix, type), draw: 0 } : { entries: mix, draw };
+    return { process: pool[turn % pool.length] as Address, ...drawn, atMs };
   });
   const serials = new Map<Address, number>();
   return [...warmUps.sort((a, b) => a.atMs - b.atMs), ...measured].map(
