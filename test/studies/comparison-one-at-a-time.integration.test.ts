@@ -334,7 +334,7 @@ test('a token that goes on circulating holds up the next request for ten steps o
   expect(ms / (requests - 1)).toBeLessThan(30 * 20);
 });
 
-test('the pilot of a mix asks for one key, so that it meets the lock of any', () => {
+test('the pilot of a mix keeps each key for ten requests, so that it meets the locks of several shards', () => {
   const given = { deployment: deploymentFrom({}), seeds: [1], clientMs: 0, given: {} };
   const [{ testbed }] = deploy(store(['PUT', 'GET'], { quorum: 2 }), {}, given);
   const mixed = withMix(testbed, {
@@ -351,7 +351,8 @@ test('the pilot of a mix asks for one key, so that it meets the lock of any', ()
       ).size,
   );
   expect(measured).toBeGreaterThan(30);
-  expect(pilot).toBe(2);
+  expect(pilot).toBeGreaterThan(5);
+  expect(pilot).toBeLessThanOrEqual(10);
 });
 
 test('a separate reader waits for no write to a slow disk', () => {

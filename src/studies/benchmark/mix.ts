@@ -71,13 +71,16 @@ export const ofType = <T extends { readonly operation: { readonly type: string }
   type: string,
 ): T[] => entries.filter(({ operation }) => operation.type === type);
 
+/** With one key for all, a pilot would reach only one shard. */
+const requestsPerKey = 10;
+
 /** Each caller warms up each of its operations. Then the callers that declare an operation get it in turn. */
 function drawRequests(
   mix: ClientLoop['mix'],
   testbed: Testbed,
   seed: Seed,
   arrivalsMs: readonly number[],
-  hasOneKey = false,
+  keepsKeys = false,
 ) {
   const { instance, callers, startUpMs, isOnce } = testbed;
   const streamsOf = (name: string | number) => createStreams(`${seed}/${name}`, new Digest());
@@ -103,7 +106,9 @@ function drawRequests(
     // A rare operation would mostly come from the first site if each run began there.
     const turn = turns.get(key) ?? Math.floor(pool.length * streamsOf(draw).draw('turn', 'load'));
     turns.set(key, turn + 1);
-    const drawn = hasOneKey ? { entries: ofType(mix, type), draw: 0 } : { entries: mix, draw };
+    const drawn = keepsKeys
+      ? { entries: ofType(mix, type), draw: Math.floor(draw / requestsPerKey) }
+      : { entries: mix, draw };
     return { process: pool[turn % pool.length] as Address, ...drawn, atMs };
   });
   const serials = new Map<Address, number>();

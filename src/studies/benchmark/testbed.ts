@@ -50,7 +50,7 @@ export interface Testbed extends Placement {
   readonly mix?: {
     readonly shares: ReadonlyMap<string, number>;
     readonly operations: (placed: Testbed, seed: Seed, arrivalsMs: readonly number[]) => Workload;
-    /** The same with equal shares for all types, and one value of each random field, so that requests meet each other's locks. */
+    /** The same with equal shares for all types, and the same random fields for several requests in a row, so that they meet each other's locks. */
     readonly evenOperations: (
       placed: Testbed,
       seed: Seed,
