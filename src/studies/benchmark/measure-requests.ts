@@ -51,7 +51,7 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
     const missed = `may miss the effect of a ${formatMs(missedTimerMs)} timer`;
     return { ...figure, note: [figure.note, missed].filter(Boolean).join('; ') };
   };
-  // In a short run, the turns of the regions would look like a trend.
+  // In a short run, the turns of the regions would look like a drift.
   const showsDrift = !hasFaults(faults) && perRun >= longRunRequests;
   // The batches of a queue are correlated, so their standard error is too small.
   const trendErrors = isQueued ? 5 : 3.5;
