@@ -11,11 +11,7 @@ import {
   send,
   write,
 } from '../../src/index.ts';
-import { deploy } from '../../src/studies/benchmark/deploy.ts';
-import { withMix } from '../../src/studies/benchmark/mix.ts';
-import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
 import { numberOf, reading, rowOf, said, west } from './comparisons.ts';
-import { store } from './key-store.ts';
 import { quorums } from './quorums.ts';
 
 type Step = { event: AnyEventObject };
@@ -171,7 +167,7 @@ test('under loss, a lock and an expiring cache together leave no idle latency', 
   const slow = rowOf('a', system, {}, { mix: reading(20), faults: 'slow' });
   expect([plain?.mismatch, slow.mismatch]).toEqual([undefined, undefined]);
   expect(lossy?.figures.p50Ms).toEqual({
-    reason: expect.stringMatching(/gains and loses.*set perSecond/),
+    reason: expect.stringMatching(/after a lost message.*set perSecond/),
   });
 });
 
@@ -332,27 +328,6 @@ test('a token that goes on circulating holds up the next request for ten steps o
   }).latencyRuns;
   expect(ms / (requests - 1)).toBeGreaterThan(10 * 20);
   expect(ms / (requests - 1)).toBeLessThan(30 * 20);
-});
-
-test('the pilot of a mix keeps each key for ten requests, so that it meets the locks of several shards', () => {
-  const given = { deployment: deploymentFrom({}), seeds: [1], clientMs: 0, given: {} };
-  const [{ testbed }] = deploy(store(['PUT', 'GET'], { quorum: 2 }), {}, given);
-  const mixed = withMix(testbed, {
-    ...reading(95),
-    fields: { key: { kind: 'uniform', keys: 100, prefix: 'k' } },
-  });
-  const arrivalsMs = Array.from({ length: 50 }, (_, at) => 10_000 + at);
-  const [measured, pilot] = [mixed.mix?.operations, mixed.mix?.evenOperations].map(
-    (draw) =>
-      new Set(
-        draw?.(mixed, 1, arrivalsMs)
-          .slice(-50)
-          .map(({ operation }) => JSON.stringify(operation)),
-      ).size,
-  );
-  expect(measured).toBeGreaterThan(30);
-  expect(pilot).toBeGreaterThan(5);
-  expect(pilot).toBeLessThanOrEqual(10);
 });
 
 test('a separate reader waits for no write to a slow disk', () => {

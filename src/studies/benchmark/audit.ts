@@ -22,8 +22,8 @@ export function auditSample(asked: Testbed, sample: LoadSample): string | undefi
   const hasRegions = asked.deployment.regions.length > 1 && sample.servedPerSecond === undefined;
   return [
     overlapOf(requests),
-    sample.dependsOnPace
-      ? 'both gains and loses by a pause after a lost message; set perSecond'
+    sample.pause?.isPartlyCured
+      ? 'depends on how long a request waits after a lost message; set perSecond'
       : undefined,
     rateMismatch(draws, asked.deployment.perSecond),
     ...[...(asked.mix?.shares ?? [])].map(([type, share]) =>

@@ -2,9 +2,9 @@
 import { type Budget, budgetFor, longRunRequests, withLeast } from './budget.ts';
 import { outpaces, trendOf } from './drift.ts';
 import { type Latency, measureRequests } from './measure-requests.ts';
-import { hasFaults, sampleLoad } from './sample-load.ts';
+import { sampleIdle } from './sample-idle.ts';
 import type { Testbed } from './testbed.ts';
-import type { AddedFaults, TimedRequest } from './time-requests.ts';
+import { type AddedFaults, hasFaults, type TimedRequest } from './time-requests.ts';
 import { failureOf, type LongRun, measureUsage, noUsage } from './usage.ts';
 
 /** Gives `failed` the reason if the experiment does not fit the system. */
@@ -55,10 +55,11 @@ function idleRun(
 ): LongRun {
   const count = longRunRequests;
   if (latency.runs.requests >= count || latency.unanswered > 0) return {};
-  const requests = sampleLoad(
+  const requests = sampleIdle(
     testbed,
     { ...budget, runs: 1, least: count },
     [],
+    latency.runs.pauseMs ?? 0,
   ).replications.flat();
   return failureOf(requests, latency.abortRate()) ? {} : { count, requests };
 }

@@ -9,10 +9,10 @@ import { auditFaults, auditSample, originsOf } from './audit.ts';
 import { type Budget, longRunRequests } from './budget.ts';
 import { driftsFrom, trendOf } from './drift.ts';
 import { type Figure, hasValue, type Shown } from './figure.ts';
-import { hasFaults, type LoadSample, sampleLoad, waitsForClients } from './sample-load.ts';
+import { type LoadSample, sampleLoad, waitsForClients } from './sample-load.ts';
 import { ascending, canBound, meanOf, replicatedQuantile } from './steady-state.ts';
 import { areCallersServers, type Testbed } from './testbed.ts';
-import type { AddedFaults, TimedRequest } from './time-requests.ts';
+import { type AddedFaults, hasFaults, type TimedRequest } from './time-requests.ts';
 
 export const measureRequests = (testbed: Testbed, budget: Budget, faults: AddedFaults = []) =>
   figuresOf(testbed, sampleLoad(testbed, budget, faults), faults);
@@ -156,7 +156,10 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
       mismatch === undefined && unanswered === 0
         ? meanOf(requests.map(({ diskMs = 0 }) => diskMs))
         : 0,
-    runs: runsOf(requests, perRun),
+    runs: {
+      ...runsOf(requests, perRun),
+      ...(sample.pause?.ms ? { pauseMs: sample.pause.ms } : {}),
+    },
     placements: sample.placements ?? [],
     overload: sample.overload,
     hasTimedFault: sample.hasTimedFault,

@@ -35,7 +35,10 @@ export interface Measurement {
   readonly isAtStart?: true;
   readonly requests: number;
   /** The number of the runs for latency, the requests of each, and the mean time from its warm-up to its last request. */
-  readonly latencyRuns: Readonly<Record<'count' | 'requests' | 'ms', number>>;
+  readonly latencyRuns: Readonly<Record<'count' | 'requests' | 'ms', number>> & {
+    /** Without load: the pause after a request that has lost a message. */
+    readonly pauseMs?: number;
+  };
   /** How the latency changes over those runs. */
   readonly trend?: Trend;
   readonly unanswered: number;

@@ -45,9 +45,6 @@ export function withMix(testbed: Testbed, given: Mix): Testbed {
     return { process, mix: ofType(mix, type) };
   });
   const mix = loops.flatMap((loop) => loop.mix);
-  const even = loops.flatMap((loop) =>
-    loop.mix.map((entry) => ({ ...entry, weight: weightOf([entry]) / weightOf(loop.mix) })),
-  );
   return {
     ...testbed,
     callers: [...new Set(loops.map(({ process }) => process))],
@@ -57,8 +54,6 @@ export function withMix(testbed: Testbed, given: Mix): Testbed {
     mix: {
       shares: new Map(types.map((type) => [type, weightOf(ofType(mix, type)) / weightOf(mix)])),
       operations: (placed, seed, arrivalsMs) => drawRequests(mix, placed, seed, arrivalsMs),
-      evenOperations: (placed, seed, arrivalsMs) =>
-        drawRequests(even, placed, seed, arrivalsMs, true),
     },
   };
 }
@@ -71,16 +66,12 @@ export const ofType = <T extends { readonly operation: { readonly type: string }
   type: string,
 ): T[] => entries.filter(({ operation }) => operation.type === type);
 
-/** With one key for all, a pilot would reach only one shard. */
-const requestsPerKey = 10;
-
 /** Each caller warms up each of its operations. Then the callers that declare an operation get it in turn. */
 function drawRequests(
   mix: ClientLoop['mix'],
   testbed: Testbed,
   seed: Seed,
   arrivalsMs: readonly number[],
-  keepsKeys = false,
 ) {
   const { instance, callers, startUpMs, isOnce } = testbed;
   const streamsOf = (name: string | number) => createStreams(`${seed}/${name}`, new Digest());
@@ -106,10 +97,7 @@ function drawRequests(
     // A rare operation would mostly come from the first site if each run began there.
     const turn = turns.get(key) ?? Math.floor(pool.length * streamsOf(draw).draw('turn', 'load'));
     turns.set(key, turn + 1);
-    const drawn = keepsKeys
-      ? { entries: ofType(mix, type), draw: Math.floor(draw / requestsPerKey) }
-      : { entries: mix, draw };
-    return { process: pool[turn % pool.length] as Address, ...drawn, atMs };
+    return { process: pool[turn % pool.length] as Address, entries: mix, draw, atMs };
   });
   const serials = new Map<Address, number>();
   return [...warmUps.sort((a, b) => a.atMs - b.atMs), ...measured].map(

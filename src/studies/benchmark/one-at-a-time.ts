@@ -7,25 +7,24 @@ import { toMicroseconds } from '../../simulator/kernel/sampling.ts';
 import { Timeline } from '../../simulator/kernel/timeline.ts';
 import type { RunOptions } from '../../simulator/options.ts';
 import { slowRoundMs } from '../protocols/deployment.ts';
-import { RequestLog, type Response } from '../protocols/sample-requests.ts';
+import { RequestLog } from '../protocols/sample-requests.ts';
 import { watchJudged } from './judge.ts';
 import { endMsOf } from './lasting-faults.ts';
 import { patienceMsOf, type Testbed } from './testbed.ts';
 import { TrailingWork } from './trailing-work.ts';
 
-export interface Pace {
+interface Pace {
   /** The least gap between the planned arrivals. */
   readonly gapMs: number;
-  /** The time that a request which has lost a message gets for the repair, which may release a lock. */
-  readonly repairMs?: number;
+  /** The pause after a request that has lost a message. */
+  readonly pauseMs: number;
 }
 
 /** Decides when each of the measured requests arrives. */
 class Pacer extends Timeline implements SteeringTimeline {
   readonly arrivalsUs: number[] = [];
-  /** How long the requests took without a loss of their own. One that is blocked counts until its first loss, or until it is given up. */
-  readonly unharmed: (Omit<Response, 'endMs'> & { readonly request: PlannedOperation })[] = [];
-  hasLoss = false;
+  /** For each request that has lost a message, the time from its arrival to the first loss. */
+  readonly lossesMs: number[] = [];
   readonly #testbed: Testbed;
   readonly #measured: readonly PlannedOperation[];
   /** For each caller, the number of each of its requests among the measured ones. Those of the warm-up are negative. */
@@ -34,19 +33,17 @@ class Pacer extends Timeline implements SteeringTimeline {
   readonly #lapUs: number;
   /** The callers that have left a request unanswered. Nobody waits for them until they answer again. */
   readonly #silent = new Set<Address>();
-  readonly #repairUs: number;
-  readonly #gapMs: number;
+  readonly #pauseUs: number;
   #awaited: Address | undefined;
   #work: TrailingWork | undefined;
   #freeUs = 0;
   #slot = 0;
 
-  constructor(testbed: Testbed, options: RunOptions, count: number, { gapMs, repairMs = 0 }: Pace) {
+  constructor(testbed: Testbed, options: RunOptions, count: number, { gapMs, pauseMs }: Pace) {
     super();
-    this.#repairUs = toMicroseconds(repairMs);
+    this.#pauseUs = toMicroseconds(pauseMs);
     const { operations = [], faults = [], horizonMs = 0 } = options;
     this.#testbed = testbed;
-    this.#gapMs = gapMs;
     this.#measured = operations.slice(-count);
     for (const [index, { process }] of operations.entries()) {
       if (!this.#numbers.has(process)) this.#numbers.set(process, []);
@@ -61,18 +58,20 @@ class Pacer extends Timeline implements SteeringTimeline {
     const log = new RequestLog(0);
     this.#work = new TrailingWork(simulation);
     simulation.execution.observer = (decision, { effects }) => {
-      const hadLoss = this.#work?.hasLoss;
+      const [nth, arrivalUs = Infinity] = [this.arrivalsUs.length - 1, this.arrivalsUs.at(-1)];
       this.#work?.add(decision, effects, this.#awaited !== undefined);
-      if (!hadLoss && this.#work?.hasLoss) this.#noteIfBlocked(this.now);
+      if (this.#work?.hasLoss) this.lossesMs[nth] ??= (this.now - arrivalUs) / 1000;
       for (const effect of effects) {
         const response = log.add(effect, this.now / 1000);
         if (response === undefined || effect.type !== 'mark') continue;
         this.#silent.delete(effect.process);
-        if (this.now - toMicroseconds(response.ms) < (this.arrivalsUs.at(-1) ?? Infinity)) continue;
-        if (!this.#work?.hasLoss) this.#note(response.ms, response.isAborted);
-        this.#rest(this.now);
+        if (this.now - toMicroseconds(response.ms) >= arrivalUs) this.#rest(this.now);
       }
     };
+  }
+
+  get isOver(): boolean {
+    return this.arrivalsUs.length === this.#measured.length && this.now >= this.#freeUs;
   }
 
   override takeNext(): PendingEvent | undefined {
@@ -94,29 +93,15 @@ class Pacer extends Timeline implements SteeringTimeline {
     if (atUs < this.#freeUs) return false;
     if (
       this.#awaited !== undefined ||
-      atUs > this.#freeUs + this.#repairUs + toMicroseconds(patienceMsOf(this.#testbed))
+      atUs > this.#freeUs + this.#pauseUs + toMicroseconds(patienceMsOf(this.#testbed))
     )
       return true;
-    return (
-      !(this.#work?.hasLoss && atUs < this.#freeUs + this.#repairUs) && !this.#work?.isUnderWay
-    );
-  }
-
-  #note(ms: number, isAborted = false): void {
-    const request = this.#measured[this.arrivalsUs.length - 1] as PlannedOperation;
-    this.unharmed.push({ ms, isAborted, request });
-  }
-
-  #noteIfBlocked(atUs: number): void {
-    const ms = (atUs - (this.arrivalsUs.at(-1) ?? atUs)) / 1000;
-    if (this.#awaited !== undefined && ms > 2 * this.#gapMs) this.#note(ms);
+    return !(this.#work?.hasLoss && atUs < this.#freeUs + this.#pauseUs) && !this.#work?.isUnderWay;
   }
 
   #admit(process: Address, atUs: number): void {
-    if (!this.#work?.hasLoss) this.#noteIfBlocked(atUs);
     if (this.#awaited !== undefined) this.#silent.add(this.#awaited);
     this.arrivalsUs.push(atUs);
-    this.hasLoss ||= this.#work?.hasLoss === true;
     this.#work?.beginRequest();
     this.#awaited = process;
     this.#freeUs = Math.max(atUs, this.#faultsEndUs) + toMicroseconds(patienceMsOf(this.#testbed));
@@ -141,42 +126,30 @@ class Pacer extends Timeline implements SteeringTimeline {
   }
 }
 
-export function trialRun(
+/** The options with their last `count` operations postponed as a trial run requires, and the time from each to its first lost message. */
+export function oneAtATime(
   { judge: _, fired: __, ...testbed }: Testbed,
   options: RunOptions,
   count: number,
   pace: Pace,
-): Pacer {
+): { readonly options: RunOptions; readonly lossesMs: readonly number[] } {
+  const { operations = [], horizonMs = 0 } = options;
   const pacer = new Pacer(testbed, options, count, pace);
-  const horizonMs =
-    (options.horizonMs ?? 0) +
-    3 * count * (patienceMsOf(testbed) + pace.gapMs + (pace.repairMs ?? 0));
+  const longestMs = 3 * count * (patienceMsOf(testbed) + pace.gapMs + pace.pauseMs);
   watchJudged(
     testbed,
-    { ...options, horizonMs },
+    { ...options, horizonMs: horizonMs + longestMs },
     () => {},
-    () => pacer.arrivalsUs.length === count,
+    () => pacer.isOver,
     pacer,
   );
-  return pacer;
-}
-
-/** The options with their last `count` operations postponed as a trial run requires. `repairMsOf` is asked only if that run loses a message. */
-export function oneAtATime(
-  testbed: Testbed,
-  options: RunOptions,
-  count: number,
-  gapMs: number,
-  repairMsOf?: () => number,
-): RunOptions {
-  const { operations = [], horizonMs = 0 } = options;
-  const hasty = trialRun(testbed, options, count, { gapMs });
-  const repairMs = hasty.hasLoss && repairMsOf?.();
-  const { arrivalsUs } = repairMs ? trialRun(testbed, options, count, { gapMs, repairMs }) : hasty;
   const paced = operations.map((operation, index) => {
-    const atUs = arrivalsUs[index - operations.length + count];
+    const atUs = pacer.arrivalsUs[index - operations.length + count];
     return atUs === undefined ? operation : { ...operation, atMs: atUs / 1000 };
   });
   const delayMs = (paced.at(-1)?.atMs ?? 0) - (operations.at(-1)?.atMs ?? 0);
-  return { ...options, operations: paced, horizonMs: horizonMs + delayMs };
+  return {
+    options: { ...options, operations: paced, horizonMs: horizonMs + delayMs },
+    lossesMs: pacer.lossesMs,
+  };
 }

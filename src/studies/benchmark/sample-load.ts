@@ -3,12 +3,12 @@ import { nodeOfAddress } from '../../model/machine/effects.ts';
 import { quantile } from '../../statistics/order-statistics.ts';
 import { loadClients } from '../protocols/measure-commit-latency.ts';
 import { type Budget, longRunRequests } from './budget.ts';
-import { countWork } from './count-work.ts';
 import { speedUpOf, throughputOf } from './drift.ts';
-import { endMsOf, lastingSchedules } from './lasting-faults.ts';
+import { lastingSchedules } from './lasting-faults.ts';
+import type { Pause } from './pause-after-loss.ts';
 import { placeClients, rolesOf } from './place-clients.ts';
-import { type Repair, repairOf } from './repair-pilot.ts';
 import { atRandomPhase, missedTimerMs } from './running-timers.ts';
+import { sampleIdle } from './sample-idle.ts';
 import {
   afterTransient,
   ascending,
@@ -17,8 +17,8 @@ import {
   isSteady,
   meanOf,
 } from './steady-state.ts';
-import { areCallersServers, gapMsOf, type Testbed, turnSizeOf } from './testbed.ts';
-import { type AddedFaults, type TimedRequest, timeRequests } from './time-requests.ts';
+import { areCallersServers, type Testbed } from './testbed.ts';
+import { type AddedFaults, hasFaults, type TimedRequest, timeRequests } from './time-requests.ts';
 
 type Requests = readonly TimedRequest[];
 
@@ -31,8 +31,8 @@ export interface LoadSample {
   readonly isDisturbed?: boolean;
   /** Without load: whether an added fault begins or ends among the requests. */
   readonly hasTimedFault?: boolean;
-  /** Without load: whether a wait after a loss helps some requests and harms others. */
-  readonly dependsOnPace?: boolean;
+  /** Without load: the pause after a request that has lost a message. */
+  readonly pause?: Pause;
   readonly isQueued?: boolean;
   readonly isUnsteady?: boolean;
   /** The slowest timer whose work the runs may have missed, or 0. */
@@ -48,70 +48,10 @@ export interface LoadSample {
 
 export const maxClients = 100;
 
-export const hasFaults = (faults: AddedFaults): boolean => faults.length > 0 && faults !== 'none';
-
-/** A request that arrives while the last one still waits for a timer would begin just after it, and wait a whole period. */
-function idleSpacingMs({ judge: _, fired: __, ...testbed }: Testbed): number {
-  return Math.max(gapMsOf(testbed), 2 * countWork(testbed, 5, testbed.seeds[0] ?? 1).timerWaitMs);
-}
-
 export function sampleLoad(testbed: Testbed, budget: Budget, faults: AddedFaults): LoadSample {
-  const { deployment, isOnce, seeds } = testbed;
+  const { deployment, isOnce } = testbed;
   if (isOnce) return inBatches(testbed, Math.max(budget.requests, budget.least ?? 0), faults);
-  if (deployment.perSecond === 0) {
-    const placements = placeClients(testbed, 1);
-    const runs = Math.min(
-      budget.least ? budget.runs : seeds.length,
-      Math.ceil(budget.requests / 20),
-    );
-    const clients = placements[0]?.callers.length ?? 1;
-    const [first = testbed] = placements;
-    // Every client gets as many turns, so that no region weighs more.
-    const lap = first.callers.reduce((sum, caller) => sum + turnSizeOf(first, caller), 0);
-    // Added faults must meet runs of the same length in all systems.
-    const turns = hasFaults(faults) ? 1 : placements.length;
-    // Each placement draws the same operations, so a mix needs all its draws in each.
-    const share = budget.requests / runs / (testbed.mix ? 1 : turns);
-    const perRun = lap * Math.ceil(Math.max(share, budget.least ?? 0) / lap);
-    const gapMs = idleSpacingMs(testbed);
-    // A client beside a server loses other messages than a distant one, so each placement has its own pilot.
-    const repairs = new Map<Testbed, Repair>();
-    const paceOf = (placed: Testbed) => ({
-      gapMs,
-      repairMsOf: (): number => {
-        const repair = repairs.get(placed) ?? repairOf(placed, gapMs);
-        repairs.set(placed, repair);
-        return repair.ms;
-      },
-    });
-    // Each gap is lengthened by up to as much again.
-    const spanMs = 1.5 * gapMs * perRun;
-    const replications = seeds
-      .slice(0, runs)
-      .map((seed) =>
-        placements.flatMap((placed) =>
-          timeRequests(atRandomPhase(placed, seed, spanMs), perRun, seed, faults, paceOf(placed)),
-        ),
-      );
-    // Added faults count from the end of the warm-up, which the phase of a run moves.
-    const runMs = Math.max(
-      ...replications.map((run) =>
-        run.reduce((ms, { endMs, readyMs }) => Math.max(ms, endMs - readyMs), 0),
-      ),
-    );
-    const isWithin = (ms = 0): boolean => ms > 0 && ms < runMs;
-    const areTimed =
-      typeof faults === 'string' ||
-      faults.some((one) => isWithin(one.atMs) || isWithin(endMsOf(one)));
-    return {
-      replications,
-      perRun,
-      clients,
-      missedTimerMs: missedTimerMs(testbed, runs, spanMs),
-      dependsOnPace: [...repairs.values()].some(({ isMixed }) => isMixed),
-      hasTimedFault: hasFaults(faults) && areTimed,
-    };
-  }
+  if (deployment.perSecond === 0) return sampleIdle(testbed, budget, faults);
   const runMs = (1000 * budget.long) / deployment.perSecond;
   for (const lasting of lastingSchedules(testbed, faults, runMs)) {
     const steady = withEnoughClients(testbed, (placed) => underLoad(placed, budget, lasting));

@@ -74,14 +74,16 @@ export function summaryOf(rows: readonly FigureRow[]): readonly (readonly string
 export const latencyRunsLabel = 'latency runs (--requests)';
 
 export function latencyRunsOf({
-  latencyRuns: { count, requests, ms },
+  latencyRuns: { count, requests, ms, pauseMs },
   isOnce,
   trend,
 }: Measurement): string {
   const runs = `${formatCount(count)}\u00a0×\u00a0${formatCount(requests)}`;
+  const seconds = (timeMs: number): string =>
+    `${formatCount(Number((timeMs / 1000).toPrecision(2)))}\u00a0s`;
   return isOnce
     ? `${runs} request`
-    : `${runs} requests, ${formatCount(Number((ms / 1000).toPrecision(2)))}\u00a0s${trend ? `, in which the latency ${trend}` : ''}`;
+    : `${runs} requests, ${seconds(ms)}${pauseMs ? ` with ${seconds(pauseMs)} after each loss` : ''}${trend ? `, in which the latency ${trend}` : ''}`;
 }
 
 export const plainCell = (cell: TableCell): string =>

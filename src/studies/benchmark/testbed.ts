@@ -50,12 +50,6 @@ export interface Testbed extends Placement {
   readonly mix?: {
     readonly shares: ReadonlyMap<string, number>;
     readonly operations: (placed: Testbed, seed: Seed, arrivalsMs: readonly number[]) => Workload;
-    /** The same with equal shares for all types, and the same random fields for several requests in a row, so that they meet each other's locks. */
-    readonly evenOperations: (
-      placed: Testbed,
-      seed: Seed,
-      arrivalsMs: readonly number[],
-    ) => Workload;
   };
   /** Whether the user has said how requests differ, so that their repetition explains no violation. */
   readonly areRequestsDistinct?: boolean;

@@ -36,6 +36,8 @@ import { type Reading, UsageMeter } from './usage-meter.ts';
 /** A preset, or a schedule whose times count from the end of the warm-up. */
 export type AddedFaults = string | Schedule;
 
+export const hasFaults = (faults: AddedFaults): boolean => faults.length > 0 && faults !== 'none';
+
 /** Without a response, its times are infinite. */
 export interface TimedRequest extends Response {
   /** The part of the latency before a client was free. */
@@ -49,6 +51,8 @@ export interface TimedRequest extends Response {
   readonly progress: number;
   /** The time since the previous arrival, if there is one. */
   readonly gapMs: number | undefined;
+  /** Without load: the time from its arrival until it first lost a message, which can be after its response. */
+  readonly lossMs?: number | undefined;
   /** Its caller began another request meanwhile, and gave more responses than can be paired with them. */
   readonly isUnpaired?: boolean;
   /** What its run had used at its response, if that run has many requests. */
@@ -74,7 +78,7 @@ export function timeRequests(
   given: {
     readonly meter?: UsageMeter;
     readonly gapMs?: number;
-    readonly repairMsOf?: () => number;
+    readonly pauseMs?: number;
     readonly arrivalsMs?: readonly number[] | undefined;
   } = {},
 ): readonly TimedRequest[] {
@@ -84,13 +88,16 @@ export function timeRequests(
   const readyMs = readyMsOf(testbed);
   const {
     gapMs = gapMsOf(testbed),
+    pauseMs = 0,
     meter = new UsageMeter(testbed),
     arrivalsMs = arrivalsOf(deployment, count, seed, gapMs, gapMs).map((ms) => readyMs + ms),
   } = given;
   const base = optionsWith(testbed, seed, arrivalsMs, faults);
   // An overloaded system needs time to drain its queue.
   const planned = { ...base, horizonMs: (base.horizonMs ?? 0) + count * deployment.timeoutMs };
-  const options = isLoaded ? planned : oneAtATime(testbed, planned, count, gapMs, given.repairMsOf);
+  const { options, lossesMs } = isLoaded
+    ? { options: planned, lossesMs: [] }
+    : oneAtATime(testbed, planned, count, { gapMs, pauseMs });
   const rerun = (untilMs: number): Run => traced(testbed, options, untilMs);
   const ownFaults = ownFaultsOf(testbed);
   const regions = new Map(callers.map((caller) => [caller, regionOf(testbed, caller)]));
@@ -104,6 +111,7 @@ export function timeRequests(
     draw: `${seed} ${nth - warmUps}`,
     progress: (nth - warmUps) / count,
     gapMs: nth > warmUps ? atMs - (operations[nth - 1]?.atMs ?? 0) : undefined,
+    lossMs: lossesMs[nth - warmUps],
     isStarted: false,
     region: regions.get(process),
     type: operation.type,

@@ -6,11 +6,10 @@ import { longRunRequests } from './budget.ts';
 import { type Figure, hasValue } from './figure.ts';
 import { isRepair, lastingSchedules, repairs } from './lasting-faults.ts';
 import type { Latency } from './measure-requests.ts';
-import { hasFaults } from './sample-load.ts';
 import { meteredRun, type Sharing, sharingOf } from './shared-fsyncs.ts';
 import { meanOf, replicatedQuantile } from './steady-state.ts';
 import { readyMsOf, type Testbed } from './testbed.ts';
-import type { AddedFaults, TimedRequest } from './time-requests.ts';
+import { type AddedFaults, hasFaults, type TimedRequest } from './time-requests.ts';
 import type { Reading } from './usage-meter.ts';
 
 /** Per request, with heartbeats and retransmissions. The note of a figure has the window in which it was measured. */
