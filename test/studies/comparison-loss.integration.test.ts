@@ -10,7 +10,16 @@ import {
   setup,
   stateIn,
 } from 'xstate';
-import { defineProcess, defineSystem, mark, replicate, send, write } from '../../src/index.ts';
+import {
+  type AnySystem,
+  defineProcess,
+  defineSystem,
+  mark,
+  replicate,
+  send,
+  write,
+} from '../../src/index.ts';
+import { builtInSystem } from '../../src/protocols/registry.ts';
 import { hasValue } from '../../src/studies/benchmark/figure.ts';
 import { latencyRunsOf } from '../../src/studies/benchmark/summary.ts';
 import { numberOf, reading, rowOf, west } from './comparisons.ts';
@@ -21,10 +30,12 @@ interface Service {
   readonly whenHeld?: 'fails' | 'retries';
   /** How long the client keeps a value after its last GET. Without it, each GET fetches one. */
   readonly cacheMs?: number | undefined;
+  /** When the client repeats a request for a lock. With it, such a request can be lost. */
+  readonly retryMs?: number;
 }
 
-/** Only the release of a lock can be lost, and that follows the response. So no request is delayed by a loss of its own. */
-function service({ expiryMs, whenHeld = 'fails', cacheMs }: Service) {
+/** Without `retryMs`, only the release of a lock can be lost, which follows the response. So no request is delayed by its own loss. */
+function service({ expiryMs, whenHeld = 'fails', cacheMs, retryMs }: Service) {
   const ticks = Math.ceil((expiryMs ?? 0) / 500);
   const server = createMachine({
     types: {} as { context: { locks: Record<string, number> }; events: AnyEventObject },
@@ -83,6 +94,7 @@ function service({ expiryMs, whenHeld = 'fails', cacheMs }: Service) {
           fetching: { on: { VALUE: { target: 'idle', actions: 'answer' } } },
           refused: { after: { 200: 'locking' } },
           locking: {
+            after: retryMs ? { [retryMs]: { target: 'locking', reenter: true } } : {},
             entry: emit(({ context: { key } }) => send('s2', { type: 'LOCK', key })),
             on: {
               YES: {
@@ -115,7 +127,10 @@ function service({ expiryMs, whenHeld = 'fails', cacheMs }: Service) {
   const operations = ['PUT', 'GET'].map((type) => ({ type, key: 'k' }));
   return defineSystem({
     name: 'service',
-    network: { loss: true, reliable: ['LOCK', 'YES', 'NO', 'FETCH', 'VALUE'] },
+    network: {
+      loss: true,
+      reliable: [...(retryMs ? [] : ['LOCK']), 'YES', 'NO', 'FETCH', 'VALUE'],
+    },
     benchmark: { once: false },
     nodes: () => ({
       ...replicate('s', 3, (id) =>
@@ -165,6 +180,15 @@ test.each([
   expect(row.latencyRuns.pauseMs === undefined).toBe(expiryMs === undefined);
 });
 
+test.each([15_000, 60_100])(
+  'after a retry of %d ms, the requests still keep their pause',
+  (retryMs) => {
+    const system = service({ expiryMs: 1000, retryMs });
+    const row = rowOf('a', system, { lossPercent: 10 }, { mix: reading(10) });
+    expect(numberOf(row.figures.abortRate)).toBe(0);
+  },
+);
+
 test('a lock that outlasts every pause shows in the aborts', () => {
   const row = rowOf('a', service({ expiryMs: 1e9 }), { lossPercent: 10 }, { mix: reading(50) });
   expect(numberOf(row.figures.abortRate)).toBeGreaterThan(0.2);
@@ -176,3 +200,94 @@ test('no pause is chosen for missing a fault that passes', () => {
   const row = rowOf('a', service({}), { lossPercent: 20 }, { mix: reading(10), faults });
   expect(numberOf(row.figures.p50Ms)).toBeGreaterThan(20 * 2);
 });
+
+test.each([
+  ['kv-raft', { regions: west, lossPercent: 10 }, { quick: false }],
+  [
+    'kv-raft/leases',
+    { regions: west, lossPercent: 5 },
+    {
+      mix: {
+        ...reading(80),
+        fields: { key: { kind: 'uniform', keys: 1 }, value: { kind: 'serial' } } as const,
+      },
+    },
+  ],
+])(
+  '%s keeps its latency, although a pause would let lost heartbeats move its leader',
+  async (name, set, more) => {
+    const { mismatch, latencyRuns } = rowOf(
+      'a',
+      (await builtInSystem(name)) as AnySystem,
+      set,
+      more,
+    );
+    expect([mismatch, latencyRuns.pauseMs]).toEqual([undefined, undefined]);
+  },
+);
+
+/** Redlock: a request asks all servers for a lock of 30 s, needs a majority within 50 ms, and sends its release once. */
+function redlock(servers: number) {
+  const server = createMachine({
+    types: {} as { context: { id: number }; events: AnyEventObject },
+    context: { id: 0 },
+    initial: 'free',
+    states: {
+      free: {
+        on: {
+          SET: {
+            target: 'held',
+            actions: [assign(({ event }) => ({ id: event.id })), emit(send('c', { type: 'OK' }))],
+          },
+        },
+      },
+      held: {
+        after: { 30000: 'free' },
+        on: { DEL: { guard: ({ context, event }) => context.id === event.id, target: 'free' } },
+      },
+    },
+  });
+  const all = replicate('s', servers, () => defineProcess({ machine: server }));
+  const machine = setup({
+    types: {} as { context: { grants: number; id: number } },
+    actions: {
+      release: emit(({ context: { id } }) => send(Object.keys(all), { type: 'DEL', id })),
+      accept: emit(mark('returned')),
+      refuse: emit(mark('failed')),
+    },
+  }).createMachine({
+    context: { grants: 0, id: 0 },
+    initial: 'idle',
+    states: {
+      idle: { on: { PUT: 'asking' } },
+      asking: {
+        entry: [
+          assign(({ context }) => ({ grants: 0, id: context.id + 1 })),
+          emit(({ context: { id } }) => send(Object.keys(all), { type: 'SET', id })),
+        ],
+        on: { OK: { actions: assign(({ context }) => ({ grants: context.grants + 1 })) } },
+        always: {
+          guard: ({ context }) => 2 * context.grants > servers,
+          target: 'working',
+        },
+        after: { 50: { target: 'idle', actions: ['release', 'refuse'] } },
+      },
+      working: { after: { 5: { target: 'idle', actions: ['release', 'accept'] } } },
+    },
+  });
+  const c = defineProcess({ machine, operations: [{ type: 'PUT' }] });
+  return defineSystem({ name: 'redlock', network: { loss: true }, nodes: () => ({ ...all, c }) });
+}
+
+test.each([1, 2, 3])(
+  'with the seed %d, the stale locks that a quorum masks add no aborts',
+  (seed) => {
+    const set = { nodes: 7, lossPercent: 10 };
+    const { abortRate } = rowOf('a', redlock(7), set, { seed }).figures;
+    // One server is beside the client, so four of the six other exchanges must fail.
+    const fails = 1 - 0.9 ** 2;
+    expect(hasValue(abortRate) && abortRate.low).toBeLessThanOrEqual(
+      15 * fails ** 4 * (1 - fails) ** 2 + 6 * fails ** 5 * (1 - fails) + fails ** 6,
+    );
+  },
+);

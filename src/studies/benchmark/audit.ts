@@ -22,7 +22,7 @@ export function auditSample(asked: Testbed, sample: LoadSample): string | undefi
   const hasRegions = asked.deployment.regions.length > 1 && sample.servedPerSecond === undefined;
   return [
     overlapOf(requests),
-    sample.pause?.isPartlyCured
+    sample.pause?.isMixed
       ? 'depends on how long a request waits after a lost message; set perSecond'
       : undefined,
     rateMismatch(draws, asked.deployment.perSecond),

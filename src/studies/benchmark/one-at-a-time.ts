@@ -20,11 +20,15 @@ interface Pace {
   readonly pauseMs: number;
 }
 
+/** Retries that back off can outlast the usual wait for a response, so a request that loses a message gets this much more. */
+const backoffMsOf = (testbed: Testbed): number => 9 * patienceMsOf(testbed);
+
 /** Decides when each of the measured requests arrives. */
 class Pacer extends Timeline implements SteeringTimeline {
   readonly arrivalsUs: number[] = [];
   /** For each request that has lost a message, the time from its arrival to the first loss. */
   readonly lossesMs: number[] = [];
+  lastResponseMs = 0;
   readonly #testbed: Testbed;
   readonly #measured: readonly PlannedOperation[];
   /** For each caller, the number of each of its requests among the measured ones. Those of the warm-up are negative. */
@@ -60,10 +64,14 @@ class Pacer extends Timeline implements SteeringTimeline {
     simulation.execution.observer = (decision, { effects }) => {
       const [nth, arrivalUs = Infinity] = [this.arrivalsUs.length - 1, this.arrivalsUs.at(-1)];
       this.#work?.add(decision, effects, this.#awaited !== undefined);
-      if (this.#work?.hasLoss) this.lossesMs[nth] ??= (this.now - arrivalUs) / 1000;
+      if (this.#work?.hasLoss && this.lossesMs[nth] === undefined) {
+        this.lossesMs[nth] = (this.now - arrivalUs) / 1000;
+        if (this.#awaited !== undefined) this.#freeUs += toMicroseconds(backoffMsOf(this.#testbed));
+      }
       for (const effect of effects) {
         const response = log.add(effect, this.now / 1000);
         if (response === undefined || effect.type !== 'mark') continue;
+        this.lastResponseMs = this.now / 1000;
         this.#silent.delete(effect.process);
         if (this.now - toMicroseconds(response.ms) >= arrivalUs) this.#rest(this.now);
       }
@@ -126,16 +134,17 @@ class Pacer extends Timeline implements SteeringTimeline {
   }
 }
 
-/** The options with their last `count` operations postponed as a trial run requires, and the time from each to its first lost message. */
+/** The options with their last `count` operations postponed as a trial run requires, the time from each to its first lost message, and that of the last response. */
 export function oneAtATime(
   { judge: _, fired: __, ...testbed }: Testbed,
   options: RunOptions,
   count: number,
   pace: Pace,
-): { readonly options: RunOptions; readonly lossesMs: readonly number[] } {
+): { readonly options: RunOptions; readonly lossesMs: readonly number[]; readonly endMs: number } {
   const { operations = [], horizonMs = 0 } = options;
   const pacer = new Pacer(testbed, options, count, pace);
-  const longestMs = 3 * count * (patienceMsOf(testbed) + pace.gapMs + pace.pauseMs);
+  const longestMs =
+    3 * count * (patienceMsOf(testbed) + backoffMsOf(testbed) + pace.gapMs + pace.pauseMs);
   watchJudged(
     testbed,
     { ...options, horizonMs: horizonMs + longestMs },
@@ -149,7 +158,12 @@ export function oneAtATime(
   });
   const delayMs = (paced.at(-1)?.atMs ?? 0) - (operations.at(-1)?.atMs ?? 0);
   return {
-    options: { ...options, operations: paced, horizonMs: horizonMs + delayMs },
+    options: {
+      ...options,
+      operations: paced,
+      horizonMs: Math.max(horizonMs + delayMs, pacer.lastResponseMs + 1),
+    },
     lossesMs: pacer.lossesMs,
+    endMs: pacer.lastResponseMs,
   };
 }

@@ -11,11 +11,11 @@ type Requests = readonly TimedRequest[];
 
 export interface Pause {
   readonly ms: number;
-  /** Whether a pause undoes some harm of earlier losses, but leaves or adds another. */
-  readonly isPartlyCured?: boolean;
+  /** Whether it ends most failures or stalls that earlier losses cause, but slows other requests. */
+  readonly isMixed?: boolean;
 }
 
-/** The standard errors at which a difference is worth a test, and at which it is beyond chance. */
+/** The standard errors at which a gain is worth a harmless pause, and at which a harm is beyond chance. */
 const evidence = { some: 2, clear: 3 };
 
 /** `hasty` has the requests without a pause, and `runsWith` makes the same runs with one. */
@@ -26,42 +26,43 @@ export function pauseAfterLoss(
   runsWith: (pauseMs: number) => Iterable<Requests>,
 ): Pause {
   const symptomsIn = symptomsAgainst(lossless, slowRoundMs(testbed.deployment));
-  const harmIn = (requests: Requests): number =>
-    symptomsIn(requests).length > 0
-      ? Infinity
-      : slowness(
-          requests.filter((one) => !meetsLoss(one)),
-          lossless,
-        );
-  if (harmIn(hasty) < evidence.some) return { ms: 0 };
-  const usualMs = patienceMsOf(testbed) / 2;
-  let [ms, patient] = [usualMs, [...runsWith(usualMs)].flat()];
+  const outcomeOf = (ms: number, requests: Requests) => {
+    const spared = requests.filter((one) => !meetsLoss(one));
+    // Under heavy loss few requests are spared, so the others must show whether the pause harms.
+    const isWorse = slowness(requests, hasty) >= evidence.clear;
+    const isSlow = isWorse || slowness(spared, lossless) >= evidence.clear;
+    return { ms, requests, isWorse, isSlow, symptoms: symptomsIn(requests) };
+  };
+  let best = outcomeOf(0, hasty);
+  let mixed: Pause | undefined;
+  const cures = ({ symptoms }: typeof best): boolean =>
+    [...new Set(best.symptoms)].some((kind) => {
+      const [before = 0, after = 0] = [best.symptoms, symptoms].map(
+        (all) => all.filter((one) => one === kind).length,
+      );
+      // A few stalls can come from one election, and stay within the interval of a p99.
+      return 4 * after <= before && (kind === 'fails' || before >= evidence.clear ** 2);
+    });
   // A lock whose release is never sent again lasts until it expires.
-  for (const longerMs of [10 * usualMs, 100 * usualMs]) {
-    const [worst] = symptomsIn(patient);
-    const cured = worst && flatIfAll(runsWith(longerMs), (run) => !symptomsIn(run).includes(worst));
-    if (cured) [ms, patient] = [longerMs, cured];
+  for (const factor of [1, 10, 100]) {
+    // A quorum can mask a stale lock, so that a request aborts only if it loses a message too.
+    const mayGain = factor < 100 && best.requests.some(({ isAborted }) => isAborted);
+    if (!best.isSlow && best.symptoms.length === 0 && !mayGain) break;
+    let next = outcomeOf((factor * patienceMsOf(testbed)) / 2, []);
+    for (const run of runsWith(next.ms)) {
+      next = outcomeOf(next.ms, [...next.requests, ...run]);
+      // A long pause is costly, so its runs end once it has failed.
+      if (factor > 1 && next.isSlow && !cures(next)) break;
+    }
+    const saved = best.symptoms.length - next.symptoms.length;
+    // Once a pause is needed, a harmless longer one is safer, even if the sample is too small to show its gain.
+    const isBetter =
+      best.isSlow || best.ms > 0 || slowness(best.requests, next.requests) >= evidence.some;
+    if (!next.isSlow && (saved > 0 || (saved === 0 && isBetter))) [best, mixed] = [next, undefined];
+    else if (next.isSlow && cures(next)) mixed = { ms: next.ms, isMixed: true };
+    if (next.isWorse && !next.symptoms.includes('fails')) break;
   }
-  // Under heavy loss few requests are spared, so the others must show whether the pause harms.
-  const harm = Math.max(harmIn(patient), slowness(patient, hasty));
-  if (harm < Math.min(evidence.clear, harmIn(hasty))) return { ms };
-  const left = symptomsIn(patient);
-  // A lasting damage slows the rest of its run, so most runs must agree too.
-  const isPartlyCured =
-    symptomsIn(hasty).some((symptom) => !left.includes(symptom)) ||
-    (slowness(hasty, patient) >= evidence.clear &&
-      slowness(hasty, patient, ({ rerun }) => rerun) >= evidence.some);
-  return { ms: isPartlyCured ? ms : 0, isPartlyCured };
-}
-
-/** A long pause is costly, so no run is made after one that fails the test. */
-function flatIfAll(runs: Iterable<Requests>, test: (run: Requests) => boolean) {
-  const kept: Requests[] = [];
-  for (const run of runs) {
-    if (!test(run)) return undefined;
-    kept.push(run);
-  }
-  return kept.flat();
+  return mixed ?? { ms: best.ms };
 }
 
 const stratumOf = ({ region, type }: TimedRequest): string => `${region} ${type}`;
@@ -71,7 +72,7 @@ const meetsLoss = ({ lossMs, ms }: TimedRequest): boolean => lossMs !== undefine
 /** A request that aborts counts as one without a response. */
 const costOf = ({ ms, isAborted }: TimedRequest): number => (isAborted ? Infinity : ms);
 
-/** What requests suffer before they lose a message themselves, and no such request does without loss. The worst comes first. */
+/** What requests suffer before they lose a message themselves, and no such request does without loss. */
 function symptomsAgainst(lossless: Requests, roundMs: number) {
   const limitsMs = new Map<string, number>();
   for (const one of lossless)
@@ -79,50 +80,33 @@ function symptomsAgainst(lossless: Requests, roundMs: number) {
       stratumOf(one),
       Math.max(limitsMs.get(stratumOf(one)) ?? 0, 2 * costOf(one) + roundMs),
     );
-  return (requests: Requests): readonly ('fails' | 'stalls')[] => {
-    const costs = requests.flatMap((one) => {
+  return (requests: Requests): readonly ('fails' | 'stalls')[] =>
+    requests.flatMap((one) => {
       const cost = meetsLoss(one) ? (one.lossMs ?? 0) : costOf(one);
-      return cost > (limitsMs.get(stratumOf(one)) ?? Infinity) ? cost : [];
+      if (cost <= (limitsMs.get(stratumOf(one)) ?? Infinity)) return [];
+      return cost === Infinity ? 'fails' : 'stalls';
     });
-    return [
-      ...(costs.includes(Infinity) ? (['fails'] as const) : []),
-      ...(costs.some(Number.isFinite) ? (['stalls'] as const) : []),
-    ];
-  };
 }
 
 /**
  * The strongest evidence, in standard errors, that more of these requests than of the others exceed some latency, in some
- * region and operation. It is McNemar's statistic, over the requests that come from the same draw, with independent units.
+ * region and operation. It is McNemar's statistic, over the requests that come from the same draw.
  */
-function slowness(
-  own: Requests,
-  other: Requests,
-  unitOf = (one: TimedRequest): unknown => one,
-): number {
+function slowness(own: Requests, other: Requests): number {
   const gradeOf = (one: TimedRequest): number =>
     Math.round(Math.log(costOf(one)) / Math.log(clearLead));
   const keyOf = (one: TimedRequest): string => `${one.draw} ${one.process} ${one.region}`;
   const twins = new Map(other.map((one) => [keyOf(one), gradeOf(one)]));
-  const pairs = own.flatMap((one) => {
-    const twin = twins.get(keyOf(one));
-    return twin === undefined
-      ? []
-      : { stratum: stratumOf(one), unit: unitOf(one), grade: gradeOf(one), twin };
-  });
-  const statistics = [...new Set(pairs.map(({ stratum }) => stratum))].flatMap((name) => {
-    const stratum = pairs.filter((pair) => pair.stratum === name);
-    return [...new Set(stratum.map(({ grade }) => grade))].map((limit) => {
-      const sums = new Map<unknown, number>();
-      for (const { unit, grade, twin } of stratum) {
-        // A lead of one grade does not count.
-        const sign = Number(grade >= limit) - Number(twin >= limit - 1);
-        if (sign !== 0) sums.set(unit, (sums.get(unit) ?? 0) + sign);
-      }
-      const [total, squares] = [1, 2].map((power) =>
-        [...sums.values()].reduce((sum, one) => sum + one ** power, 0),
-      ) as [number, number];
-      return total / Math.sqrt(squares || 1);
+  const statistics = [...new Set(own.map(stratumOf))].flatMap((stratum) => {
+    const pairs = own.flatMap((one) => {
+      const twin = twins.get(keyOf(one));
+      return twin === undefined || stratumOf(one) !== stratum ? [] : { grade: gradeOf(one), twin };
+    });
+    return [...new Set(pairs.map(({ grade }) => grade))].map((limit) => {
+      // A lead of one grade does not count.
+      const more = pairs.filter(({ grade, twin }) => grade >= limit && twin < limit - 1).length;
+      const fewer = pairs.filter(({ grade, twin }) => grade < limit && twin >= limit - 1).length;
+      return (more - fewer) / Math.sqrt(more + fewer || 1);
     });
   });
   return Math.max(0, ...statistics);

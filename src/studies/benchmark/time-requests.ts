@@ -95,8 +95,8 @@ export function timeRequests(
   const base = optionsWith(testbed, seed, arrivalsMs, faults);
   // An overloaded system needs time to drain its queue.
   const planned = { ...base, horizonMs: (base.horizonMs ?? 0) + count * deployment.timeoutMs };
-  const { options, lossesMs } = isLoaded
-    ? { options: planned, lossesMs: [] }
+  const { options, lossesMs, endMs } = isLoaded
+    ? { options: planned, lossesMs: [], endMs: 0 }
     : oneAtATime(testbed, planned, count, { gapMs, pauseMs });
   const rerun = (untilMs: number): Run => traced(testbed, options, untilMs);
   const ownFaults = ownFaultsOf(testbed);
@@ -112,7 +112,7 @@ export function timeRequests(
     progress: (nth - warmUps) / count,
     gapMs: nth > warmUps ? atMs - (operations[nth - 1]?.atMs ?? 0) : undefined,
     lossMs: lossesMs[nth - warmUps],
-    isStarted: false,
+    isMade: false,
     region: regions.get(process),
     type: operation.type,
     ownFaults,
@@ -124,10 +124,16 @@ export function timeRequests(
   );
   const open = new Map<string, (typeof requests)[number]>();
   const displaced = new Map<string, (typeof requests)[number]>();
+  const freeMs = new Map<string, number>();
   const log = new RequestLog(0);
   let answered = 0;
+  let isPaced = true;
   let doneMs = Infinity;
-  let lastEventMs = Math.max(operations.at(-1)?.atMs ?? 0, ...(options.faults ?? []).map(endMsOf));
+  let lastEventMs = Math.max(
+    endMs,
+    operations.at(-1)?.atMs ?? 0,
+    ...(options.faults ?? []).map(endMsOf),
+  );
   watchJudged(
     testbed,
     options,
@@ -144,7 +150,10 @@ export function timeRequests(
         const previous = open.get(key);
         if (previous) displaced.set(key, previous);
         open.set(key, next);
-        next.isStarted = true;
+        // If a request that was given up is answered after all, those behind it get no pause after a loss.
+        isPaced &&=
+          lossesMs.length === 0 || (freeMs.get(effect.process) ?? 0) <= next.arrivalUs / 1000;
+        next.isMade = isPaced;
         if (isLoaded) next.clientWaitMs = atMs - next.arrivalUs / 1000;
       }
       const request = open.get(key);
@@ -153,6 +162,7 @@ export function timeRequests(
         Object.assign(overlapped, { isUnpaired: true });
       if (response === undefined || request === undefined) return;
       open.delete(key);
+      freeMs.set(effect.process, atMs);
       Object.assign(request, response, {
         ms: toMicroseconds(request.clientWaitMs + response.ms) / 1000,
         reading: meter.read(),
@@ -164,7 +174,7 @@ export function timeRequests(
     meter,
   );
   // Without load, no request is made behind one that gets no response.
-  const made = requests.filter(({ isWarmUp, isStarted }) => !isWarmUp && (isLoaded || isStarted));
+  const made = requests.filter(({ isWarmUp, isMade }) => !isWarmUp && (isLoaded || isMade));
   if (!isLoaded) return made;
   const diskMs = Math.max(0, ...meter.read().diskMs.values()) / made.length;
   return made.map((request) => ({ ...request, diskMs }));
