@@ -1,7 +1,16 @@
 import { expect, test } from 'vitest';
-import { createMachine, emit } from 'xstate';
+import { type AnyEventObject, createMachine, emit } from 'xstate';
 import { system as groupCommit } from '../../docs/examples/group-commit.ts';
-import { defineProcess, defineSystem, mark, type Schedule, send, write } from '../../src/index.ts';
+import {
+  defineProcess,
+  defineSystem,
+  integer,
+  mark,
+  replicate,
+  type Schedule,
+  send,
+  write,
+} from '../../src/index.ts';
 import { figureCell } from '../../src/studies/benchmark/columns.ts';
 import { type Figure, hasValue } from '../../src/studies/benchmark/figure.ts';
 import { summaryOf } from '../../src/studies/benchmark/summary.ts';
@@ -237,3 +246,43 @@ test.each([
   expect(mismatch).toBe(reason);
   expect(figures.p50Ms).toMatchObject(reason ? { reason } : { value: 2 });
 });
+
+test.each([
+  [2, true],
+  [0.5, false],
+])(
+  'with an fsync of %d ms, the disk rather than the distant clients is the limit: %s',
+  (fsyncMs, isOverloaded) => {
+    const server = createMachine({
+      types: {} as { events: AnyEventObject },
+      on: {
+        STORE: {
+          actions: [
+            emit(write('x', 'forced')),
+            emit(({ event }) => send(event.from, { type: 'ACK' })),
+          ],
+        },
+      },
+    });
+    const machine = createMachine({
+      initial: 'idle',
+      states: {
+        idle: { on: { PUT: { target: 'waiting', actions: emit(send('s1', { type: 'STORE' })) } } },
+        waiting: { on: { ACK: { target: 'idle', actions: emit(mark('returned')) } } },
+      },
+    });
+    const system = defineSystem({
+      name: 'distant',
+      parameters: { clients: integer(1, { min: 1, max: 100 }) },
+      nodes: ({ clients }) => ({
+        ...replicate('s', 3, () => defineProcess({ machine: server })),
+        ...replicate('c', clients, () => defineProcess({ machine, operations: [{ type: 'PUT' }] })),
+      }),
+    });
+    const regions = ['eu-west-1', 'us-west-1', 'ap-northeast-1'];
+    const { p50Ms } = rowOf('a', system, { regions, fsyncMs, perSecond: 1000 }).figures;
+    expect(p50Ms).toEqual({
+      reason: expect.stringMatching(isOverloaded ? /^overloaded/ : /^too few/),
+    });
+  },
+);

@@ -13,6 +13,7 @@ import {
   afterTransient,
   ascending,
   autocorrelation,
+  clearLead,
   isOverloaded,
   isSteady,
   meanOf,
@@ -212,5 +213,11 @@ function lacksClients(
   const [seed = 1] = seeds;
   const phased = atRandomPhase(testbed, seed, (1000 * first.length) / testbed.deployment.perSecond);
   const halved = timeRequests({ ...phased, callers: kept }, first.length, seed, faults);
-  return costOf(halved) > 1.25 * costOf(first);
+  // More clients do not relieve a disk that is nearly always busy, unless they share its fsyncs.
+  const [diskMs = 0, halvedDiskMs = 0] = [first, halved].map(([one]) => one?.diskMs);
+  const isDiskBound =
+    diskMs * throughputOf(first) > 900 &&
+    diskMs * testbed.deployment.perSecond > 1000 &&
+    halvedDiskMs < clearLead * diskMs;
+  return !isDiskBound && costOf(halved) > 1.25 * costOf(first);
 }
