@@ -9,8 +9,10 @@ import { callOf } from '../../model/situation/loops.ts';
 import { type Instance, instantiate } from '../../model/system/instance.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import { presetSchedule } from '../../simulator/faults/presets.ts';
-import type { RunOptions } from '../../simulator/options.ts';
+import { defaultSettings, type RunOptions } from '../../simulator/options.ts';
 import { run } from '../../simulator/run.ts';
+import { highQuantileMs } from '../../simulator/topology/declared-timers.ts';
+import { topologyOf } from '../../simulator/topology/topology.ts';
 import type { BenchmarkSettings } from '../benchmark/benchmark.ts';
 import { seedsOf } from '../run-until.ts';
 
@@ -57,14 +59,20 @@ export function hangsByUndeclared(
   return without === 'finishes' || (without === 'waits' && ending === 'stuck');
 }
 
+/** A run is not prolonged beyond about this many effects. */
+const maxEffects = 100_000;
+
 /** Without `settled`, a hang shows only as a request that is open at the end. A crash of its caller ends a request. */
 function endingOf(
   instance: Instance,
   options: RunOptions,
+  mayProlong = true,
 ): 'fails' | 'stuck' | 'waits' | 'finishes' {
   const open = new Map<string, string>();
+  let effects = 0;
   const listener: RunOptions['listener'] = {
     effect(effect) {
+      effects++;
       if (effect.type !== 'mark') return;
       const key = callOf(effect.data) ?? effect.process;
       if (effect.name === 'invoked') open.set(key, nodeOfAddress(effect.process));
@@ -74,10 +82,21 @@ function endingOf(
       for (const [key, caller] of open) if (caller === node) open.delete(key);
     },
   };
-  const broken = violationsOf(run(instance.system, { ...options, listener }));
+  const result = run(instance.system, { ...options, listener });
+  const broken = violationsOf(result);
   if (!areHangs(instance, broken)) return 'fails';
   if (broken.length > 0) return 'stuck';
-  return open.size > 0 ? 'waits' : 'finishes';
+  if (open.size === 0) return 'finishes';
+  // A slow retry can still be pending at the horizon.
+  const virtualMs = Math.max(result.virtualMs, defaultSettings.horizonMs);
+  const timersMs = topologyOf(instance).timers.map(({ length }) => highQuantileMs(length));
+  const horizonMs = Math.min(
+    10 * Math.max(virtualMs, ...timersMs.filter(Number.isFinite)),
+    (virtualMs * maxEffects) / effects,
+  );
+  return mayProlong && horizonMs > virtualMs
+    ? endingOf(instance, { ...options, horizonMs }, false)
+    : 'waits';
 }
 
 /** A hang that the fuzzer has found is repeated without its undeclared faults. Returns the failure that remains. */
