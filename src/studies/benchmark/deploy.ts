@@ -248,6 +248,7 @@ function withCallerPlaced(testbed: Testbed): Testbed {
   if (!isCoordinator || !clients.includes(node)) return testbed;
   return {
     ...testbed,
+    ...(leader === undefined && { coordinator: node }),
     sites: sites.with(0, [node, ...(sites[0] ?? [])]),
     clients: clients.filter((client) => client !== node),
   };

@@ -93,25 +93,29 @@ export function momentOf(
   return { seed, earlierMs, requestMs, latencyMs, faultMs: endMs - share * ms };
 }
 
+const maxRounds = 5000;
+
 export function runTrial(
   deployed: Testbed,
   fault: SingleFault,
   moment: Moment,
-  extraMs = 0,
+  { extraMs = 0, denseGapMs = Infinity } = {},
 ): Trial {
-  const { system, isOnce, detectionMs } = deployed;
+  const { system, isOnce, detectionMs, graceMs = 0 } = deployed;
   const { seed, requestMs, faultMs } = moment;
   const survivor = isOnce ? deployed : withSurvivingCaller(deployed, fault);
   const testbed = survivor ?? deployed;
   const roundMs = roundAt(testbed, testbed.callers[0] ?? '', 0);
   // The fault can come at the end of a round, and each operation must have its turn after the wait.
   const spanMs = roundMs.at(-1) ?? 0;
-  const gapMs = Math.max(spanMs + gapMsOf(testbed), detectionMs / 5);
-  const length = isOnce ? 1 : Math.ceil((patienceMsOf(testbed) + 2 * spanMs) / gapMs);
+  const apartMs = spanMs + gapMsOf(testbed);
+  const gapMs = Math.min(denseGapMs, Math.max(apartMs, detectionMs / 5));
+  const watchedMs = graceMs + patienceMsOf(testbed);
+  const length = isOnce ? 1 : Math.ceil((watchedMs + 2 * spanMs) / gapMs);
   const arrivalsMs = Array.from({ length }, (_, index) =>
     roundMs.map((ms) => requestMs + index * gapMs + ms),
   ).flat();
-  const horizonMs = faultMs + patienceMsOf(testbed) + spanMs + extraMs;
+  const horizonMs = faultMs + watchedMs + spanMs + extraMs;
   const allMs = [...moment.earlierMs, ...arrivalsMs];
   const options = {
     ...optionsOf(testbed, seed, allMs, scheduleOf(testbed, fault, faultMs)),
@@ -124,6 +128,7 @@ export function runTrial(
   const hitsLeader = fault.nodes.some((node) => node === testbed.leader);
   const recovery = new Recovery(system, { ...fault, ...moment, hitsLeader, isOnce });
   let [isServed, endMs] = [false, faultMs];
+  let [abortMs, idleMs] = [Infinity, 0];
   const end = watchJudged(
     testbed,
     options,
@@ -131,16 +136,20 @@ export function runTrial(
       const { started } = log;
       const response = isOnce ? undefined : log.add(effect, atMs);
       const service = services[parts.indexOf(partOf(effect))];
-      if (log.started > started) service?.asked(atMs);
+      if (log.started > started) {
+        service?.asked(atMs);
+        [abortMs, idleMs] = [Infinity, Math.max(idleMs, atMs - abortMs)];
+      }
+      if (response?.isAborted) abortMs = atMs;
       if (service === undefined || response === undefined || response.isAborted) return;
       service.succeeded(atMs - response.ms, atMs);
       // Service can also stop later, when a lease ends or the fault is noticed.
-      service.isBack ||= atMs - response.ms > faultMs + 2.5 * detectionMs;
+      service.isBack ||= atMs - response.ms > faultMs + (graceMs || 2.5 * detectionMs);
       isServed = services.every(({ isBack }) => isBack);
     },
     (atMs, view) => {
       recovery.add(atMs, view);
-      if (atMs < faultMs) return false;
+      if (toMicroseconds(atMs) < toMicroseconds(faultMs)) return false;
       endMs = atMs;
       if (isOnce) isServed = recovery.settledMs < Infinity;
       const isSlow = services.some(({ wasLastSlow }) => wasLastSlow);
@@ -149,7 +158,7 @@ export function runTrial(
   );
   // A slow request has used up a part of the wait for the next one.
   if (!isServed && extraMs === 0 && services.some((one) => !one.isBack && one.wasLastSlow))
-    return runTrial(deployed, fault, moment, patienceMsOf(testbed));
+    return runTrial(deployed, fault, moment, { extraMs: patienceMsOf(testbed), denseGapMs });
   const result = {
     fault,
     moment,
@@ -162,6 +171,11 @@ export function runTrial(
     services.find(({ isBack }) => !isBack) ??
     services.reduce((a, b) => (b.outageMs > a.outageMs ? b : a));
   const waitMs = isOnce ? recovery.settledMs : worst.outageMs;
+  // The time in which nobody asks after an abort is no outage, so the requests come closer together until it is negligible.
+  const mayOverlap = testbed.spacingMs !== undefined || (testbed.cycle && !testbed.queues);
+  const denserMs = Math.max(waitMs / 25, mayOverlap ? apartMs : watchedMs / maxRounds);
+  if (isServed && idleMs > waitMs / 20 && denserMs < 0.8 * gapMs)
+    return runTrial(deployed, fault, moment, { extraMs, denseGapMs: denserMs });
   if (isServed) return { ...result, waitMs, stalls: worst.stalls };
   const cause = isOnce
     ? system.blocked?.(end)

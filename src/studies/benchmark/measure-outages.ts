@@ -1,8 +1,9 @@
 /** The worst single crash or partition of a testbed: the failover, and the outage that a client sees. */
 
+import { nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Fault } from '../../model/situation/faults.ts';
 import { quantile, quantileEstimate } from '../../statistics/order-statistics.ts';
-import { declaredGroups } from '../protocols/placement.ts';
+import { declaredGroups, type Sites } from '../protocols/placement.ts';
 import { formatMs } from '../protocols/protocol-cells.ts';
 import { watch } from '../protocols/watch.ts';
 import { type Moment, momentOf, runTrial, type SingleFault, type Trial } from './fault-trial.ts';
@@ -26,11 +27,13 @@ export function noOutages(reason: string): Outages {
   return { failover: { reason }, outage: { reason }, settled: { reason }, waits: [] };
 }
 
-export function measureOutages(testbed: Testbed, kind: 'crash' | 'partition'): Outages {
-  const { system, isOnce, leader } = testbed;
+export function measureOutages(given: Testbed, kind: 'crash' | 'partition'): Outages {
+  const { system, isOnce, leader } = given;
   if (isOnce && system.settled === undefined)
     return noOutages('one request per run, and it declares no function settled');
-  const { worst, atLeader } = runAtAllPhases(testbed, faultsOf(testbed, kind));
+  const faults = faultsOf(given, kind);
+  const testbed = withGrace(given, faults);
+  const { worst, atLeader } = runAtAllPhases(testbed, faults);
   if (worst.length < Math.min(minTrials, testbed.seeds.length))
     return noOutages('requests get no response even without the fault');
   const within = `within ${formatMs(patienceMsOf(testbed))}`;
@@ -52,7 +55,13 @@ export function measureOutages(testbed: Testbed, kind: 'crash' | 'partition'): O
     isOnce &&
     kind === 'partition' &&
     testbed.sites.length > 2 &&
-    worst.every((trial) => doOthersSettle(testbed, trial));
+    worst.every((trial) => doOthersSettle(testbed, trial)) &&
+    // Stateless servers are settled without their caller, so the worst fault alone says nothing about a majority.
+    worst
+      .slice(0, minTrials)
+      .every(({ moment }) =>
+        faults.every((fault) => doOthersSettle(testbed, runTrial(testbed, fault, moment))),
+      );
   const blocks = hasMajority ? 'majority decides, the isolated site blocks' : 'blocks';
   const wait = medianOf(
     testbed,
@@ -107,7 +116,33 @@ function faultsOf(testbed: Testbed, kind: 'crash' | 'partition'): readonly Singl
   const kinds: SingleFault['kind'][] = [kind === 'crash' ? 'crashed' : 'isolated'];
   if (kind === 'partition' && clients.length > 0 && sites.length > 1)
     kinds.push('cut off from the servers');
-  return kinds.flatMap((kind) => domains.map((nodes) => ({ kind, nodes })));
+  const spared = sparingCaller(testbed, domains).filter((nodes) => !domains.includes(nodes));
+  return kinds.flatMap((kind) => [...domains, ...spared].map((nodes) => ({ kind, nodes })));
+}
+
+/** Nobody waits if the caller of a single request is down. These are the groups of nodes that can fail while it is up. */
+export function sparingCaller({ callers, coordinator }: Testbed, domains: Sites): Sites {
+  const caller = nodeOfAddress(callers[0] ?? '');
+  return domains
+    .map((nodes) =>
+      nodes.includes(caller) && coordinator ? nodes.filter((one) => one !== caller) : nodes,
+    )
+    .filter((nodes) => nodes.length > 0 && !nodes.includes(caller));
+}
+
+/** A lease that counts ticks outlasts every timer. If one long trial of some fault shows a later and longer wait, all trials are long. */
+function withGrace(testbed: Testbed, faults: readonly SingleFault[]): Testbed {
+  const moment = testbed.isOnce ? undefined : momentOf(testbed, testbed.seeds[0] ?? 1, 0, 0);
+  if (moment === undefined) return testbed;
+  const { judge: _, fired: __, ...probe } = testbed;
+  const graceMs = patienceMsOf(testbed);
+  const longWaitMs = (fault: SingleFault) => runTrial({ ...probe, graceMs }, fault, moment).waitMs;
+  // A bounded model also stops without any fault.
+  const usualMs = longWaitMs({ kind: 'crashed', nodes: [] });
+  const stopsLate = faults.some(
+    (fault) => longWaitMs(fault) > 2 * Math.max(usualMs, runTrial(probe, fault, moment).waitMs),
+  );
+  return stopsLate ? { ...testbed, graceMs } : testbed;
 }
 
 /** The fewest runs whose range is a 95 % interval of the median. */

@@ -8,7 +8,7 @@ import { watch } from '../protocols/watch.ts';
 import { runTrial } from './fault-trial.ts';
 import type { Shown } from './figure.ts';
 import { watchJudged } from './judge.ts';
-import { momentsOf } from './measure-outages.ts';
+import { momentsOf, sparingCaller } from './measure-outages.ts';
 import { withClients } from './place-clients.ts';
 import { serviceParts } from './service-parts.ts';
 import {
@@ -54,7 +54,7 @@ function servedRuns(testbed: Testbed, domains: Sites): readonly RunOptions[] {
     down.push(...victims);
     const crashMs = last.horizonMs + detectionMs;
     // Service can go on for a while, until a lease ends or the crash is noticed.
-    const fromMs = crashMs + 2.5 * detectionMs;
+    const fromMs = crashMs + patienceMsOf(testbed);
     const operations = [...(last.operations ?? [])];
     const roundMs = (testbed.cycle?.length ?? 1) * gapMsOf(testbed);
     const gapMs = Math.max(roundMs, detectionMs / callers.length);
@@ -114,15 +114,17 @@ function servedRuns(testbed: Testbed, domains: Sites): readonly RunOptions[] {
   return runs;
 }
 
-/** With one request, the sites crash together, and the others must settle whatever the moment. */
+/** With one request, the sites crash together, and the others must settle whatever the moment, with its caller up or down. */
 function settledRuns({ judge: _, ...testbed }: Testbed, domains: Sites): readonly RunOptions[] {
   const moments = momentsOf(testbed);
+  const spared = sparingCaller(testbed, domains);
   const runs: RunOptions[] = [];
   for (let count = 1; count < domains.length; count++)
     for (const moment of moments) {
-      const nodes = domains.slice(0, count).flat();
-      const { waitMs, options, endMs } = runTrial(testbed, { kind: 'crashed', nodes }, moment);
-      if (waitMs === Infinity) return runs;
+      const trialOf = (order: Sites) =>
+        runTrial(testbed, { kind: 'crashed', nodes: order.slice(0, count).flat() }, moment);
+      const { waitMs, options, endMs } = trialOf(domains);
+      if (waitMs === Infinity || trialOf(spared).waitMs === Infinity) return runs;
       if (moment === moments.at(-1)) runs.push({ ...options, horizonMs: endMs + 1 });
     }
   return runs;

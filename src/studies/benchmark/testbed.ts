@@ -34,6 +34,10 @@ export interface Testbed extends Placement {
   readonly clockRate: number;
   /** The order of the time in which the system notices a failure. */
   readonly detectionMs: number;
+  /** How long service can go on after a fault before it stops, if that is longer than a few `detectionMs`. */
+  readonly graceMs?: number;
+  /** The caller of a single request, if it is a machine of the first site only because it may be a coordinator. */
+  readonly coordinator?: NodeId;
   /** The latency between a client and its site. */
   readonly clientMs: number;
   /** The processes that get the requests in turn. */

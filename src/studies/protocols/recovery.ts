@@ -39,7 +39,7 @@ export class Recovery {
     // A leader that was replaced before the fault has no failover.
     if (this.failoverMs === Infinity && this.#system.primaries?.(view()).some(isOther))
       this.failoverMs = isAfterFault ? sinceFaultMs : undefined;
-    if (isOnce && atMs >= faultMs && this.settledMs === Infinity && this.#system.settled?.(view()))
+    if (isOnce && isAfterFault && this.settledMs === Infinity && this.#system.settled?.(view()))
       this.settledMs = sinceFaultMs;
   }
 }

@@ -1,0 +1,177 @@
+/** The figures of a crash are those of the protocol, and not of the moment, the pace or the length of the trials. */
+import { expect, test } from 'vitest';
+import { type AnyEventObject, assign, createMachine, emit, setup } from 'xstate';
+import {
+  defineProcess,
+  defineSystem,
+  mark,
+  needsAllNodes,
+  replicate,
+  send,
+  write,
+} from '../../src/index.ts';
+import { measureFaults } from '../../src/studies/own/user-systems.ts';
+import { numberOf, rowOf } from './comparisons.ts';
+
+interface Client {
+  readonly servers?: number;
+  /** The responses that it needs from all servers. Without it, it asks one at a time. */
+  readonly quorum?: number;
+  readonly timeoutMs?: number;
+  /** At its timeout, it reports an error and keeps the next server for the next request. */
+  readonly failsFast?: boolean;
+  readonly isOnce?: boolean;
+  /** The period of a server's timer that does nothing. */
+  readonly idleTimerMs?: number;
+}
+
+function stateless({ servers = 3, quorum, timeoutMs, failsFast, isOnce, idleTimerMs }: Client) {
+  const server = createMachine({
+    types: {} as { events: AnyEventObject },
+    initial: 'up',
+    states: {
+      up: { after: idleTimerMs ? { [idleTimerMs]: { target: 'up', reenter: true } } : {} },
+    },
+    on: {
+      STORE: {
+        actions: [
+          emit(write('x', 'forced')),
+          emit(({ event }) => send('c', { type: 'ACK', id: event.id })),
+        ],
+      },
+    },
+  });
+  const all = replicate('s', servers, () => defineProcess({ machine: server }));
+  const client = setup({
+    types: {} as { context: { id: number; at: number; acks: number }; events: AnyEventObject },
+    actions: {
+      begin: assign(({ context }) => ({ id: context.id + 1, acks: 0 })),
+      ask: emit(({ context: { id, at } }) =>
+        send(quorum ? Object.keys(all) : `s${(at % servers) + 1}`, { type: 'STORE', id }),
+      ),
+      count: assign(({ context, event }) => ({
+        acks: context.acks + Number(event.id === context.id),
+      })),
+      turn: assign(({ context }) => ({ at: context.at + 1 })),
+      accept: emit(mark('returned')),
+      refuse: emit(mark('failed')),
+    },
+  }).createMachine({
+    context: { id: 0, at: 0, acks: 0 },
+    initial: 'idle',
+    states: {
+      idle: { on: { PUT: 'waiting' } },
+      waiting: {
+        entry: ['begin', 'ask'],
+        on: { ACK: { actions: 'count' } },
+        always: {
+          guard: ({ context }) => context.acks >= (quorum ?? 1),
+          target: isOnce ? 'done' : 'idle',
+          actions: 'accept',
+        },
+        after: timeoutMs
+          ? {
+              [timeoutMs]: failsFast
+                ? { target: 'idle', actions: ['turn', 'refuse'] }
+                : { target: 'waiting', reenter: true, actions: 'turn' },
+            }
+          : {},
+      },
+      done: {},
+    },
+  });
+  return defineSystem({
+    name: 'stateless',
+    nodes: () => ({ ...all, c: defineProcess({ machine: client, operations: [{ type: 'PUT' }] }) }),
+    settled: ({ all }) => all.every((one) => !one.in('waiting')),
+    blocked: needsAllNodes,
+  });
+}
+
+test.each([1, 2, 3, 4, 5])(
+  'a single write to %d of five servers survives the crash of the others',
+  (quorum) => {
+    const { figures } = rowOf('a', stateless({ servers: 5, quorum, isOnce: true }), { nodes: 5 });
+    expect(numberOf(figures.survivedCrashes)).toBe(5 - quorum);
+    expect(numberOf(figures.crashSettledMs) < 10).toBe(quorum < 5);
+    expect(JSON.stringify(figures.partitionSettledMs).includes('majority')).toBe(
+      quorum > 1 && quorum < 5,
+    );
+  },
+);
+
+test.each([1, 2, 3])(
+  'with the seed %d, a single request that asks the next server settles after its timeout',
+  (seed) => {
+    const { figures } = rowOf('a', stateless({ timeoutMs: 1000, isOnce: true }), {}, { seed });
+    expect(Math.abs(numberOf(figures.crashSettledMs) - 1000)).toBeLessThan(10);
+    expect(numberOf(figures.survivedCrashes)).toBe(2);
+  },
+);
+
+test.each([
+  { failsFast: false, idleTimerMs: 10_000 },
+  { failsFast: true, idleTimerMs: 1000 },
+  { failsFast: true, idleTimerMs: 10_000 },
+])('with %j, the outage is the timeout of the client', (options) => {
+  const { crashOutageMs } = rowOf('a', stateless({ timeoutMs: 100, ...options })).figures;
+  expect(Math.abs(numberOf(crashOutageMs) - 103)).toBeLessThan(6);
+});
+
+test.each([10, 30, 100])('a server stops for good when its lease of %d ticks ends', (ticks) => {
+  const holder = createMachine({
+    types: {} as { context: { left: number } },
+    context: { left: ticks },
+    initial: 'up',
+    states: {
+      up: {
+        entry: emit(send('s1', { type: 'RENEW' })),
+        after: {
+          100: {
+            target: 'up',
+            reenter: true,
+            actions: assign(({ context }) => ({ left: context.left - 1 })),
+          },
+        },
+      },
+    },
+    on: {
+      GRANT: { actions: assign({ left: ticks }) },
+      PUT: { guard: ({ context }) => context.left > 0, actions: emit(mark('returned')) },
+    },
+  });
+  const witness = createMachine({
+    on: { RENEW: { actions: emit(send(['s2', 's3'], { type: 'GRANT' })) } },
+  });
+  const system = defineSystem({
+    name: 'leased',
+    benchmark: { timeoutMs: 1000, sites: () => [['s1'], ['s2'], ['s3']] },
+    nodes: () =>
+      replicate('s', 3, (id) =>
+        id === 's1'
+          ? defineProcess({ machine: witness })
+          : defineProcess({ machine: holder, operations: [{ type: 'PUT' }] }),
+      ),
+  });
+  const { crashOutageMs, survivedCrashes } = rowOf('a', system).figures;
+  expect(crashOutageMs).toMatchObject({ reason: expect.stringContaining('no service') });
+  expect(numberOf(survivedCrashes)).toBe(0);
+});
+
+test.each([1000, 10_000, 30_000, 3_600_000])(
+  'a retry after %d ms is no hang, with or without settled',
+  (timeoutMs) => {
+    const system = stateless({ quorum: 3, timeoutMs, isOnce: true });
+    const { settled: _, blocked: __, ...bare } = system;
+    const hangsIn = (preset: string) =>
+      [system, bare].map(
+        (system) =>
+          measureFaults({ typed: 'a', system }, preset, 20, ['loss', 'crash', 'partition']).hangs ??
+          0,
+      );
+    expect([...hangsIn('loss'), ...hangsIn('partition')]).toEqual([0, 0, 0, 0]);
+    const [declared, undeclared] = hangsIn('crash-for-ever');
+    expect(declared).toBeGreaterThan(0);
+    expect(undeclared).toBe(declared);
+  },
+);
