@@ -10,8 +10,9 @@ import {
   send,
   write,
 } from '../../src/index.ts';
+import { hasValue } from '../../src/studies/benchmark/figure.ts';
 import { measureFaults } from '../../src/studies/own/user-systems.ts';
-import { numberOf, rowOf } from './comparisons.ts';
+import { numberOf, rowOf, said } from './comparisons.ts';
 
 interface Client {
   readonly servers?: number;
@@ -72,7 +73,7 @@ function stateless({ servers = 3, quorum, timeoutMs, failsFast, isOnce, idleTime
         after: timeoutMs
           ? {
               [timeoutMs]: failsFast
-                ? { target: 'idle', actions: ['turn', 'refuse'] }
+                ? { target: isOnce ? 'done' : 'idle', actions: ['turn', 'refuse'] }
                 : { target: 'waiting', reenter: true, actions: 'turn' },
             }
           : {},
@@ -175,3 +176,71 @@ test.each([1000, 10_000, 30_000, 3_600_000])(
     expect(undeclared).toBe(declared);
   },
 );
+
+test.each([
+  {},
+  { scenarios: { load: { description: 'Steady load.', workload: [{ loop: 'closed' as const }] } } },
+])('without a retry and with %j, the same runs hang with and without settled', (scenarios) => {
+  const system = { ...stateless({ quorum: 3 }), ...scenarios };
+  const { settled: _, blocked: __, ...bare } = system;
+  const [declared, undeclared] = [system, bare].map(
+    (system) => measureFaults({ typed: 'a', system }, 'crash', 20, ['crash']).hangs,
+  );
+  expect(declared).toBeGreaterThan(0);
+  expect(undeclared).toBe(declared);
+});
+
+test.each([1, 2, 3, 4])('with the seed %d, jitter and an unused retry decide no outage', (seed) => {
+  const rows = [{}, { timeoutMs: 1000 }].map((retry) =>
+    rowOf('a', stateless({ quorum: 2, ...retry }), { p50Ms: 1, p99Ms: 10 }, { seed, quick: false }),
+  );
+  expect(said('Outage', ...rows)).toMatch(/^No clear difference/);
+  for (const { figures } of rows) expect(numberOf(figures.crashOutageMs)).toBeLessThan(25);
+});
+
+test('a single request that gives up, or retries slowly, has figures that say so', () => {
+  const failing = rowOf(
+    'a',
+    stateless({ quorum: 3, timeoutMs: 1000, failsFast: true, isOnce: true }),
+  );
+  expect(failing.figures.survivedCrashes.note).toMatch(/abort/);
+  const { crashSettledMs, survivedCrashes } = rowOf(
+    'a',
+    stateless({ timeoutMs: 30_000, isOnce: true }),
+  ).figures;
+  expect(crashSettledMs).toMatchObject({ reason: expect.stringMatching(/^not settled within 12/) });
+  expect(survivedCrashes.note).toMatch(/12,000/);
+});
+
+test('the interval of an outage that only the next request ends reaches down to the latency', () => {
+  const server = createMachine({
+    types: {} as { events: AnyEventObject },
+    on: {
+      STORE: {
+        actions: [
+          emit(write('x', 'forced')),
+          emit(({ event }) => send('c', { type: 'ACK', id: event.id })),
+        ],
+      },
+    },
+  });
+  const machine = createMachine({
+    types: {} as { context: { at: number }; events: AnyEventObject },
+    context: { at: 0 },
+    on: {
+      PUT: {
+        actions: [
+          assign(({ context }) => ({ at: (context.at % 3) + 1 })),
+          emit(({ context, event }) => send(`s${context.at}`, { type: 'STORE', id: event.call })),
+        ],
+      },
+      ACK: { actions: emit(({ event }) => mark('returned', { call: event.id })) },
+    },
+  });
+  const nodes = () => ({
+    ...replicate('s', 3, () => defineProcess({ machine: server })),
+    c: defineProcess({ machine, operations: [{ type: 'PUT', call: 'a' }] }),
+  });
+  const { crashOutageMs } = rowOf('a', defineSystem({ name: 'balancer', nodes })).figures;
+  expect(hasValue(crashOutageMs) && crashOutageMs.low).toBeLessThan(5);
+});

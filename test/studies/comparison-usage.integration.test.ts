@@ -247,42 +247,34 @@ test.each([
   expect(figures.p50Ms).toMatchObject(reason ? { reason } : { value: 2 });
 });
 
-test.each([
-  [2, true],
-  [0.5, false],
-])(
-  'with an fsync of %d ms, the disk rather than the distant clients is the limit: %s',
-  (fsyncMs, isOverloaded) => {
-    const server = createMachine({
-      types: {} as { events: AnyEventObject },
-      on: {
-        STORE: {
-          actions: [
-            emit(write('x', 'forced')),
-            emit(({ event }) => send(event.from, { type: 'ACK' })),
-          ],
-        },
+test('distant clients alone are not blamed for a load that the disk cannot serve', () => {
+  const server = createMachine({
+    types: {} as { events: AnyEventObject },
+    on: {
+      STORE: {
+        actions: [
+          emit(write('x', 'forced')),
+          emit(({ event }) => send(event.from, { type: 'ACK' })),
+        ],
       },
-    });
-    const machine = createMachine({
-      initial: 'idle',
-      states: {
-        idle: { on: { PUT: { target: 'waiting', actions: emit(send('s1', { type: 'STORE' })) } } },
-        waiting: { on: { ACK: { target: 'idle', actions: emit(mark('returned')) } } },
-      },
-    });
-    const system = defineSystem({
-      name: 'distant',
-      parameters: { clients: integer(1, { min: 1, max: 100 }) },
-      nodes: ({ clients }) => ({
-        ...replicate('s', 3, () => defineProcess({ machine: server })),
-        ...replicate('c', clients, () => defineProcess({ machine, operations: [{ type: 'PUT' }] })),
-      }),
-    });
-    const regions = ['eu-west-1', 'us-west-1', 'ap-northeast-1'];
-    const { p50Ms } = rowOf('a', system, { regions, fsyncMs, perSecond: 1000 }).figures;
-    expect(p50Ms).toEqual({
-      reason: expect.stringMatching(isOverloaded ? /^overloaded/ : /^too few/),
-    });
-  },
-);
+    },
+  });
+  const machine = createMachine({
+    initial: 'idle',
+    states: {
+      idle: { on: { PUT: { target: 'waiting', actions: emit(send('s1', { type: 'STORE' })) } } },
+      waiting: { on: { ACK: { target: 'idle', actions: emit(mark('returned')) } } },
+    },
+  });
+  const system = defineSystem({
+    name: 'distant',
+    parameters: { clients: integer(1, { min: 1, max: 100 }) },
+    nodes: ({ clients }) => ({
+      ...replicate('s', 3, () => defineProcess({ machine: server })),
+      ...replicate('c', clients, () => defineProcess({ machine, operations: [{ type: 'PUT' }] })),
+    }),
+  });
+  const regions = ['eu-west-1', 'us-west-1', 'ap-northeast-1'];
+  const { p50Ms } = rowOf('a', system, { regions, perSecond: 1000 }).figures;
+  expect(p50Ms).toEqual({ reason: expect.stringMatching(/overloaded: serves about (49|50)0/) });
+});

@@ -105,7 +105,9 @@ function whyUnranked(row: BenchmarkRow): string | undefined {
   if (has(row, 'clients'))
     return row.sites.some(({ nodes }) => nodes.includes(row.caller))
       ? 'its requests wait at servers that take one at a time'
-      : 'it has too few clients for the load';
+      : hasValue(row.figures.p50Ms)
+        ? 'it has too few clients for the load'
+        : 'it has too few clients for the load, or is overloaded';
   if (row.isOverloaded) return 'it is overloaded';
   if (row.unanswered > 0)
     return `${row.unanswered} of its ${row.requests} requests get no response`;
@@ -127,6 +129,8 @@ function stoppageOf({ isOnce, figures }: MeasuredRow): readonly string[] {
 /** A wait of up to this many median latencies is that of an ordinary request. */
 const maskedLatencies = 3;
 
+const maskedLead = 1.5;
+
 function lowest(rows: readonly MeasuredRow[], name: FigureName, label: string): readonly string[] {
   const entries = rows
     .flatMap((row) => {
@@ -139,8 +143,13 @@ function lowest(rows: readonly MeasuredRow[], name: FigureName, label: string): 
   const obstacle = name === 'p50Ms' ? whyLatencyIsUnranked(rows) : whyOutageIsUnranked(rows);
   if (obstacle) return [`The ${label} is not ranked, because ${obstacle}.`];
   if (best === undefined) return [];
+  // Without a stall, the longest wait is that of the slowest of a few requests, whose number differs between systems.
+  const isMasked = ({ waits }: MeasuredRow): boolean =>
+    name === 'crashOutageMs' &&
+    2 * waits.crash.filter((run) => run.length > 0).length < waits.crash.length;
   const tied = entries.filter(
-    ({ low, value }) => low <= best.high || value <= clearLead * best.value,
+    ({ row, low, value }) =>
+      low <= best.high || value <= (isMasked(row) ? maskedLead : clearLead) * best.value,
   );
   const winners = tied.map(({ row }) => row);
   const value = [...new Set([best, tied.at(-1) ?? best].map(({ value }) => formatMs(value)))].join(
@@ -162,6 +171,16 @@ function lowest(rows: readonly MeasuredRow[], name: FigureName, label: string): 
   if (refusing.length > 0)
     return [
       `The ${label} is not ranked, because ${namesOf(refusing)} may lead only by requests that abort early.`,
+    ];
+  const diluted = entries
+    .map(({ row }) => row)
+    .filter((row) => name === 'p50Ms' && row.hasColdClients && !winners.includes(row))
+    .filter(({ latencyRuns }) =>
+      winners.some((one) => one.latencyRuns.clients < latencyRuns.clients),
+    );
+  if (diluted.length > 0)
+    return [
+      `The ${label} is not ranked, because more clients share the requests of ${namesOf(diluted)}, and one that asks less often is slower; give the systems the same number.`,
     ];
   const unproven = winners.filter((row) => name === 'p50Ms' && row.missedTimerMs !== undefined);
   if (unproven.length > 0)

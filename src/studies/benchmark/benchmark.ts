@@ -29,6 +29,7 @@ import { type Latency, measureRequests } from './measure-requests.ts';
 import type { CellName, FigureName, Measurement } from './measurement.ts';
 import { type Mix, ofType, weightOf, withMix } from './mix.ts';
 import { withTimers } from './running-timers.ts';
+import { hasColdClients } from './sample-idle.ts';
 import { survivedCrashes } from './survived-crashes.ts';
 import { regionOf, type Testbed } from './testbed.ts';
 
@@ -215,6 +216,10 @@ function measure(
     ...(testbed.startUpMs === 0 && { isAtStart: true }),
     requests: latency.sortedMs.length,
     latencyRuns: latency.runs,
+    ...(attempt(
+      () => hasColdClients(mixed, latency.clients),
+      () => false,
+    ) && { hasColdClients: true }),
     ...(latency.trend && { trend: latency.trend }),
     unanswered: latency.unanswered,
     figures,

@@ -35,6 +35,9 @@ export interface Trial {
   readonly waitMs: number;
   /** The waits that are longer than that of an ordinary request. One without an end has null. */
   readonly stalls: readonly (readonly [fromMs: number, untilMs: number | null])[];
+  /** The time between two requests in that wait, if it is not negligible and a later request has ended the wait. */
+  readonly unaskedMs?: number;
+  readonly hasAbort: boolean;
   /** Undefined if the fault hit no leader. */
   readonly failoverMs: number | undefined;
   /** Why the wait has no end, if that is known. */
@@ -128,19 +131,20 @@ export function runTrial(
   const hitsLeader = fault.nodes.some((node) => node === testbed.leader);
   const recovery = new Recovery(system, { ...fault, ...moment, hitsLeader, isOnce });
   let [isServed, endMs] = [false, faultMs];
-  let [abortMs, idleMs] = [Infinity, 0];
+  let [abortMs, idleMs, hasAbort] = [Infinity, 0, false];
   const end = watchJudged(
     testbed,
     options,
     (effect, atMs) => {
       const { started } = log;
-      const response = isOnce ? undefined : log.add(effect, atMs);
+      const response = log.add(effect, atMs);
+      if (response?.isAborted) [abortMs, hasAbort] = [atMs, true];
+      if (isOnce) return;
       const service = services[parts.indexOf(partOf(effect))];
       if (log.started > started) {
         service?.asked(atMs);
         [abortMs, idleMs] = [Infinity, Math.max(idleMs, atMs - abortMs)];
       }
-      if (response?.isAborted) abortMs = atMs;
       if (service === undefined || response === undefined || response.isAborted) return;
       service.succeeded(atMs - response.ms, atMs);
       // Service can also stop later, when a lease ends or the fault is noticed.
@@ -165,18 +169,23 @@ export function runTrial(
     failoverMs: recovery.failoverMs,
     options,
     endMs,
+    hasAbort,
     cause: undefined,
   };
   const worst =
     services.find(({ isBack }) => !isBack) ??
     services.reduce((a, b) => (b.outageMs > a.outageMs ? b : a));
   const waitMs = isOnce ? recovery.settledMs : worst.outageMs;
-  // The time in which nobody asks after an abort is no outage, so the requests come closer together until it is negligible.
-  const mayOverlap = testbed.spacingMs !== undefined || (testbed.cycle && !testbed.queues);
+  // Service can be back before anybody asks again. So the requests come closer together until that time is negligible.
+  const isConcurrent = testbed.spacingMs !== undefined;
+  const unaskedMs = worst.needsNewRequest ? (isConcurrent ? gapMs : idleMs) : 0;
+  const mayOverlap = isConcurrent || (testbed.cycle && !testbed.queues);
   const denserMs = Math.max(waitMs / 25, mayOverlap ? apartMs : watchedMs / maxRounds);
-  if (isServed && idleMs > waitMs / 20 && denserMs < 0.8 * gapMs)
-    return runTrial(deployed, fault, moment, { extraMs, denseGapMs: denserMs });
-  if (isServed) return { ...result, waitMs, stalls: worst.stalls };
+  if (isServed && unaskedMs <= waitMs / 20) return { ...result, waitMs, stalls: worst.stalls };
+  if (isServed)
+    return denserMs < 0.8 * gapMs
+      ? runTrial(deployed, fault, moment, { extraMs, denseGapMs: denserMs })
+      : { ...result, waitMs, stalls: worst.stalls, unaskedMs };
   const cause = isOnce
     ? system.blocked?.(end)
     : survivor
@@ -196,6 +205,8 @@ class Service {
   isBack = false;
   sinceMs: number | undefined;
   wasLastSlow = false;
+  /** Whether the longest wait was ended by a later request, and so is not the latency of one. */
+  needsNewRequest = false;
   readonly #outages = new OutageTracker();
   readonly #faultMs: number;
   readonly #ordinaryMs: number;
@@ -215,7 +226,10 @@ class Service {
   }
 
   succeeded(askedMs: number, atMs: number): void {
+    const { outageMs } = this;
     this.#outages.succeeded({ arrivedAt: toMicroseconds(askedMs) }, toMicroseconds(atMs));
+    if (this.outageMs > outageMs)
+      this.needsNewRequest = Math.abs(this.outageMs - (atMs - askedMs)) > 0.002;
     const untilMs = atMs - this.#faultMs;
     const fromMs = this.sinceMs ?? untilMs;
     this.wasLastSlow = Math.max(untilMs - fromMs, atMs - askedMs) > this.#ordinaryMs;

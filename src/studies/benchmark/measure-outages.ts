@@ -2,15 +2,18 @@
 
 import { nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Fault } from '../../model/situation/faults.ts';
+import { highQuantileMs } from '../../simulator/topology/declared-timers.ts';
+import { topologyOf } from '../../simulator/topology/topology.ts';
 import { quantile, quantileEstimate } from '../../statistics/order-statistics.ts';
 import { declaredGroups, type Sites } from '../protocols/placement.ts';
 import { formatMs } from '../protocols/protocol-cells.ts';
 import { watch } from '../protocols/watch.ts';
+import { slowTimeouts } from './deploy.ts';
 import { type Moment, momentOf, runTrial, type SingleFault, type Trial } from './fault-trial.ts';
 import { hasValue, type Shown, violatedIn } from './figure.ts';
 import { dependsOnTime } from './single-request.ts';
 import { ascending, clearLead } from './steady-state.ts';
-import { patienceMsOf, type Testbed, traced } from './testbed.ts';
+import { gapMsOf, patienceMsOf, type Testbed, traced } from './testbed.ts';
 
 export interface Outages {
   readonly failover: Shown;
@@ -67,7 +70,7 @@ export function measureOutages(given: Testbed, kind: 'crash' | 'partition'): Out
     testbed,
     worst,
     ({ waitMs }) => waitMs,
-    isOnce ? blocks : `no service ${within}`,
+    isOnce ? (hasSlowTimer(testbed) ? `not settled ${within}` : blocks) : `no service ${within}`,
   );
   if (!isOnce)
     return {
@@ -86,6 +89,12 @@ export function measureOutages(given: Testbed, kind: 'crash' | 'partition'): Out
   return { ...noOutages('one request per run'), settled, isOnePhase };
 }
 
+/** Whether some timer may be too slow to act before a trial ends. */
+export const hasSlowTimer = ({ instance, clockRate, deployment }: Testbed): boolean =>
+  topologyOf(instance).timers.some(
+    ({ length }) => highQuantileMs(length) / clockRate > slowTimeouts * deployment.timeoutMs,
+  );
+
 /** A request one period later waits one period less for a deadline, but equally long for a periodic timer. */
 function settlesAtOnePhase(testbed: Testbed, { fault, moment, waitMs }: Trial): boolean {
   const { spreadMs, periodMs = 0 } = testbed;
@@ -99,10 +108,12 @@ function settlesAtOnePhase(testbed: Testbed, { fault, moment, waitMs }: Trial): 
   return !isDeadline && dependsOnTime(waitMsAfter);
 }
 
-/** Adds what the longest wait of the median run does not show: that it is an ordinary one, or one of several. */
-function withStalls(outage: Shown, trials: readonly Trial[]): Shown {
-  if (!hasValue(outage)) return outage;
-  const { stalls } = trials.find(({ waitMs }) => waitMs === outage.value) as Trial;
+/** Adds what the longest wait of the median run does not show: that it is an ordinary one, one of several, or longer only because nobody asked. */
+function withStalls(given: Shown, trials: readonly Trial[]): Shown {
+  if (!hasValue(given)) return given;
+  const { stalls, unaskedMs = 0 } = trials.find(({ waitMs }) => waitMs === given.value) as Trial;
+  // The request that the fault has hit and the next one can both be lost.
+  const outage = { ...given, low: Math.max(0, given.low - 2 * unaskedMs) };
   if (stalls.length === 1) return outage;
   const totalMs = stalls.reduce((sum, [from, until]) => sum + (until ?? from) - from, 0);
   const remark =
@@ -137,8 +148,8 @@ function withGrace(testbed: Testbed, faults: readonly SingleFault[]): Testbed {
   const { judge: _, fired: __, ...probe } = testbed;
   const graceMs = patienceMsOf(testbed);
   const longWaitMs = (fault: SingleFault) => runTrial({ ...probe, graceMs }, fault, moment).waitMs;
-  // A bounded model also stops without any fault.
-  const usualMs = longWaitMs({ kind: 'crashed', nodes: [] });
+  // A bounded model also stops without any fault, and more requests meet more jitter.
+  const usualMs = Math.max(longWaitMs({ kind: 'crashed', nodes: [] }), gapMsOf(testbed));
   const stopsLate = faults.some(
     (fault) => longWaitMs(fault) > 2 * Math.max(usualMs, runTrial(probe, fault, moment).waitMs),
   );

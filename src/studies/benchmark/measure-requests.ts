@@ -9,7 +9,7 @@ import { auditFaults, auditSample, originsOf } from './audit.ts';
 import { type Budget, longRunRequests } from './budget.ts';
 import { driftsFrom, trendOf } from './drift.ts';
 import { type Figure, hasValue, type Shown } from './figure.ts';
-import { type LoadSample, sampleLoad, waitsForClients } from './sample-load.ts';
+import { includesClientWait, type LoadSample, sampleLoad } from './sample-load.ts';
 import { ascending, canBound, meanOf, replicatedQuantile } from './steady-state.ts';
 import { areCallersServers, type Testbed } from './testbed.ts';
 import { type AddedFaults, hasFaults, type TimedRequest } from './time-requests.ts';
@@ -41,6 +41,8 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
   const clientLimit = areCallersServers(testbed)
     ? `one request at a time at ${pluralize(clients, 'server')}`
     : `too few clients (${clients})`;
+  // Fewer clients serve less, but no run shows whether more would serve the load.
+  const servedLimit = areCallersServers(testbed) ? clientLimit : `${clientLimit} or overloaded`;
   const { missedTimerMs = 0, perRun } = sample;
   // A rare pause changes the tail and the aborts. In a queue, the backlog after a long one can move the median too.
   const isMedianInDoubt =
@@ -67,7 +69,7 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
     if (aborted.length === answered.length) return { reason: 'every request aborts or fails' };
     if (servedPerSecond !== undefined)
       return {
-        reason: `${lacksClients ? clientLimit : 'overloaded'}: serves about ${formatCount(Number(servedPerSecond.toPrecision(2)))}/s`,
+        reason: `${lacksClients ? servedLimit : 'overloaded'}: serves about ${formatCount(Number(servedPerSecond.toPrecision(2)))}/s`,
         ...(sample.isDisturbed && { note: `with the added faults that last, ${length}` }),
       };
     if (sample.isUnsteady)
@@ -81,7 +83,7 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
     if (figure === undefined || figure.high === Infinity) return { reason: silence };
     if (figure.value === 0) return { ...figure, note: 'answered locally' };
     if (lacksClients) return { ...figure, note: clientLimit };
-    if (waitsForClients(requests.filter(isIncluded)) && !waitsForClients(requests))
+    if (!hasFaults(faults) && includesClientWait(requests.filter(isIncluded), level))
       return { ...figure, note: 'with waits for a free client' };
     // The share of the requests that a fault hits depends on the length of the run, and the order in which a backlog
     // drains on the clients.
@@ -158,6 +160,7 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
         : 0,
     runs: {
       ...runsOf(requests, perRun),
+      clients,
       ...(sample.pause?.ms ? { pauseMs: sample.pause.ms } : {}),
     },
     placements: sample.placements ?? [],

@@ -34,11 +34,13 @@ export interface Measurement {
   /** Whether the only request of a run comes at its start. */
   readonly isAtStart?: true;
   readonly requests: number;
-  /** The number of the runs for latency, the requests of each, and the mean time from its warm-up to its last request. */
-  readonly latencyRuns: Readonly<Record<'count' | 'requests' | 'ms', number>> & {
+  /** The number of the runs for latency, the requests and clients of each, and the mean time from its warm-up to its last request. */
+  readonly latencyRuns: Readonly<Record<'count' | 'requests' | 'clients' | 'ms', number>> & {
     /** Without load: the pause after a request that has lost a message. */
     readonly pauseMs?: number;
   };
+  /** Whether a client is slower for asking as rarely as each of those does. */
+  readonly hasColdClients?: true;
   /** How the latency changes over those runs. */
   readonly trend?: Trend;
   readonly unanswered: number;

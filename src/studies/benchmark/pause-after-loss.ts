@@ -3,7 +3,7 @@
  * lets a lease or a cached value expire. It is right if the requests that lose nothing then fare as they do without loss.
  */
 import { slowRoundMs } from '../protocols/deployment.ts';
-import { clearLead } from './steady-state.ts';
+import { costOf, evidence, slowness, stratumOf } from './paired-requests.ts';
 import { patienceMsOf, type Testbed } from './testbed.ts';
 import type { TimedRequest } from './time-requests.ts';
 
@@ -14,9 +14,6 @@ export interface Pause {
   /** Whether it ends most failures or stalls that earlier losses cause, but slows other requests. */
   readonly isMixed?: boolean;
 }
-
-/** The standard errors at which a gain is worth a harmless pause, and at which a harm is beyond chance. */
-const evidence = { some: 2, clear: 3 };
 
 /** `hasty` has the requests without a pause, and `runsWith` makes the same runs with one. */
 export function pauseAfterLoss(
@@ -65,12 +62,7 @@ export function pauseAfterLoss(
   return mixed ?? { ms: best.ms };
 }
 
-const stratumOf = ({ region, type }: TimedRequest): string => `${region} ${type}`;
-
 const meetsLoss = ({ lossMs, ms }: TimedRequest): boolean => lossMs !== undefined && lossMs <= ms;
-
-/** A request that aborts counts as one without a response. */
-const costOf = ({ ms, isAborted }: TimedRequest): number => (isAborted ? Infinity : ms);
 
 /** What requests suffer before they lose a message themselves, and no such request does without loss. */
 function symptomsAgainst(lossless: Requests, roundMs: number) {
@@ -86,28 +78,4 @@ function symptomsAgainst(lossless: Requests, roundMs: number) {
       if (cost <= (limitsMs.get(stratumOf(one)) ?? Infinity)) return [];
       return cost === Infinity ? 'fails' : 'stalls';
     });
-}
-
-/**
- * The strongest evidence, in standard errors, that more of these requests than of the others exceed some latency, in some
- * region and operation. It is McNemar's statistic, over the requests that come from the same draw.
- */
-function slowness(own: Requests, other: Requests): number {
-  const gradeOf = (one: TimedRequest): number =>
-    Math.round(Math.log(costOf(one)) / Math.log(clearLead));
-  const keyOf = (one: TimedRequest): string => `${one.draw} ${one.process} ${one.region}`;
-  const twins = new Map(other.map((one) => [keyOf(one), gradeOf(one)]));
-  const statistics = [...new Set(own.map(stratumOf))].flatMap((stratum) => {
-    const pairs = own.flatMap((one) => {
-      const twin = twins.get(keyOf(one));
-      return twin === undefined || stratumOf(one) !== stratum ? [] : { grade: gradeOf(one), twin };
-    });
-    return [...new Set(pairs.map(({ grade }) => grade))].map((limit) => {
-      // A lead of one grade does not count.
-      const more = pairs.filter(({ grade, twin }) => grade >= limit && twin < limit - 1).length;
-      const fewer = pairs.filter(({ grade, twin }) => grade < limit && twin >= limit - 1).length;
-      return (more - fewer) / Math.sqrt(more + fewer || 1);
-    });
-  });
-  return Math.max(0, ...statistics);
 }

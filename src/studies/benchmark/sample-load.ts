@@ -72,9 +72,31 @@ function withEnoughClients(
   sampleOf: (placements: readonly Testbed[]) => LoadSample,
 ): LoadSample {
   const sample = sampleOf(placeClients(testbed, loadClients(testbed.deployment)));
-  if (!sample.lacksClients) return sample;
+  if (!sample.lacksClients && !isTailHeldUp(sample)) return sample;
   const more = placeClients(testbed, maxClients);
   return (more[0]?.callers.length ?? 0) > sample.clients ? sampleOf(more) : sample;
+}
+
+/** A client that waits for a retry holds up its next requests, which the mean hardly shows. */
+function isTailHeldUp({ replications, servedPerSecond, isDisturbed }: LoadSample): boolean {
+  if (servedPerSecond !== undefined || isDisturbed) return false;
+  const requests = replications.flat();
+  return [undefined, ...new Set(requests.map(({ type }) => type))].some((type) =>
+    includesClientWait(
+      requests.filter((one) => one.type === (type ?? one.type)),
+      0.99,
+    ),
+  );
+}
+
+/** Whether a percentile would be clearly lower without the waits for a free client. */
+export function includesClientWait(requests: Requests, level: number): boolean {
+  const percentile = (msOf: (one: TimedRequest) => number) =>
+    quantile(requests.map(msOf).sort(ascending), level);
+  return (
+    percentile(({ ms }) => ms) >
+    clearLead * percentile(({ ms, clientWaitMs }) => ms - clientWaitMs) + 0.001
+  );
 }
 
 /** Runs of one request share only their disks, whose queues group commit keeps short. So batches are nearly independent. */
@@ -187,7 +209,7 @@ function excessesOf(
   return runs.map((run) => run.map((one) => one.ms - (centres.get(keyOf(one)) ?? 0)));
 }
 
-export const waitsForClients = (requests: Requests): boolean =>
+const waitsForClients = (requests: Requests): boolean =>
   meanOf(requests.map(({ clientWaitMs }) => clientWaitMs)) > 0.05 * meanMsOf(requests);
 
 /** Requests also wait for a client if the servers are the bottleneck, but then half of the clients do as well. */
@@ -213,11 +235,5 @@ function lacksClients(
   const [seed = 1] = seeds;
   const phased = atRandomPhase(testbed, seed, (1000 * first.length) / testbed.deployment.perSecond);
   const halved = timeRequests({ ...phased, callers: kept }, first.length, seed, faults);
-  // More clients do not relieve a disk that is nearly always busy, unless they share its fsyncs.
-  const [diskMs = 0, halvedDiskMs = 0] = [first, halved].map(([one]) => one?.diskMs);
-  const isDiskBound =
-    diskMs * throughputOf(first) > 900 &&
-    diskMs * testbed.deployment.perSecond > 1000 &&
-    halvedDiskMs < clearLead * diskMs;
-  return !isDiskBound && costOf(halved) > 1.25 * costOf(first);
+  return costOf(halved) > 1.25 * costOf(first);
 }

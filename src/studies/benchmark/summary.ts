@@ -44,6 +44,9 @@ export function summaryOf(rows: readonly FigureRow[]): readonly (readonly string
           value: values('p50Ms', p50Ms, p99Ms),
           notes: [
             isNoted && p50Ms.note,
+            ![p50Ms.note, figures.p99Ms.note].includes(p99Ms.note) &&
+              p99Ms.note &&
+              `p99 ${p99Ms.note}`,
             origins.length < byRegion.length && `only from ${origins.join(', ')}`,
           ],
         });
@@ -74,7 +77,7 @@ export function summaryOf(rows: readonly FigureRow[]): readonly (readonly string
 export const latencyRunsLabel = 'latency runs (--requests)';
 
 export function latencyRunsOf({
-  latencyRuns: { count, requests, ms, pauseMs },
+  latencyRuns: { count, requests, clients, ms, pauseMs },
   isOnce,
   trend,
 }: Measurement): string {
@@ -83,7 +86,7 @@ export function latencyRunsOf({
     `${formatCount(Number((timeMs / 1000).toPrecision(2)))}\u00a0s`;
   return isOnce
     ? `${runs} request`
-    : `${runs} requests, ${seconds(ms)}${pauseMs ? ` with ${seconds(pauseMs)} after each loss` : ''}${trend ? `, in which the latency ${trend}` : ''}`;
+    : `${runs} requests, ${clients > 1 ? `${clients}\u00a0clients, ` : ''}${seconds(ms)}${pauseMs ? ` with ${seconds(pauseMs)} after each loss` : ''}${trend ? `, in which the latency ${trend}` : ''}`;
 }
 
 export const plainCell = (cell: TableCell): string =>

@@ -3,12 +3,13 @@ import { type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Fault } from '../../model/situation/faults.ts';
 import type { RunOptions } from '../../simulator/options.ts';
 import { declaredGroups, type Sites } from '../protocols/placement.ts';
+import { formatMs } from '../protocols/protocol-cells.ts';
 import { RequestLog } from '../protocols/sample-requests.ts';
 import { watch } from '../protocols/watch.ts';
-import { runTrial } from './fault-trial.ts';
+import { runTrial, type Trial } from './fault-trial.ts';
 import type { Shown } from './figure.ts';
 import { watchJudged } from './judge.ts';
-import { momentsOf, sparingCaller } from './measure-outages.ts';
+import { hasSlowTimer, momentsOf, sparingCaller } from './measure-outages.ts';
 import { withClients } from './place-clients.ts';
 import { serviceParts } from './service-parts.ts';
 import {
@@ -26,11 +27,20 @@ export function survivedCrashes(testbed: Testbed): Shown {
   if (testbed.isOnce && testbed.system.settled === undefined)
     return { reason: 'one request per run, and it declares no function settled' };
   // A client may know only one server, so there is one for each.
-  const survived = testbed.isOnce
+  const { runs, hasAbort } = testbed.isOnce
     ? settledRuns(testbed, domains)
-    : servedRuns(withClients(testbed, domains.length), domains);
-  const [value, last] = [survived.length, survived.at(-1)];
-  if (last === undefined) return { value, low: value, high: value };
+    : { runs: servedRuns(withClients(testbed, domains.length), domains), hasAbort: false };
+  const [value, last] = [runs.length, runs.at(-1)];
+  const note = [
+    hasAbort && 'the request may abort',
+    value < domains.length - 1 &&
+      hasSlowTimer(testbed) &&
+      `within ${formatMs(patienceMsOf(testbed))}`,
+  ]
+    .filter(Boolean)
+    .join('; ');
+  const figure = { value, low: value, high: value, ...(note && { note }) };
+  if (last === undefined) return figure;
   // Only this run is judged, since the next has more crashes than the system is made for.
   watchJudged(
     testbed,
@@ -38,7 +48,7 @@ export function survivedCrashes(testbed: Testbed): Shown {
     () => {},
     () => false,
   );
-  return { value, low: value, high: value, run: traced(testbed, last, last.horizonMs ?? 0) };
+  return { ...figure, run: traced(testbed, last, last.horizonMs ?? 0) };
 }
 
 /** Each run repeats the one before it, and adds a crash. */
@@ -115,17 +125,21 @@ function servedRuns(testbed: Testbed, domains: Sites): readonly RunOptions[] {
 }
 
 /** With one request, the sites crash together, and the others must settle whatever the moment, with its caller up or down. */
-function settledRuns({ judge: _, ...testbed }: Testbed, domains: Sites): readonly RunOptions[] {
+function settledRuns({ judge: _, ...testbed }: Testbed, domains: Sites) {
   const moments = momentsOf(testbed);
-  const spared = sparingCaller(testbed, domains);
-  const runs: RunOptions[] = [];
-  for (let count = 1; count < domains.length; count++)
-    for (const moment of moments) {
-      const trialOf = (order: Sites) =>
-        runTrial(testbed, { kind: 'crashed', nodes: order.slice(0, count).flat() }, moment);
-      const { waitMs, options, endMs } = trialOf(domains);
-      if (waitMs === Infinity || trialOf(spared).waitMs === Infinity) return runs;
-      if (moment === moments.at(-1)) runs.push({ ...options, horizonMs: endMs + 1 });
-    }
-  return runs;
+  const survived = { runs: [] as RunOptions[], hasAbort: false };
+  for (let count = 1; count < domains.length; count++) {
+    const trials: Trial[] = [];
+    for (const order of [sparingCaller(testbed, domains), domains])
+      for (const moment of moments) {
+        const nodes = order.slice(0, count).flat();
+        trials.push(runTrial(testbed, { kind: 'crashed', nodes }, moment));
+        if (trials.at(-1)?.waitMs === Infinity) return survived;
+      }
+    survived.runs.push(
+      ...trials.slice(-1).map(({ options, endMs }) => ({ ...options, horizonMs: endMs + 1 })),
+    );
+    survived.hasAbort ||= trials.some(({ hasAbort }) => hasAbort);
+  }
+  return survived;
 }

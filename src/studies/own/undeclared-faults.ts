@@ -68,18 +68,19 @@ function endingOf(
   options: RunOptions,
   mayProlong = true,
 ): 'fails' | 'stuck' | 'waits' | 'finishes' {
-  const open = new Map<string, string>();
+  const open = new Map<string, { readonly caller: string; readonly atMs: number }>();
   let effects = 0;
   const listener: RunOptions['listener'] = {
-    effect(effect) {
+    effect(effect, _node, atUs) {
       effects++;
       if (effect.type !== 'mark') return;
       const key = callOf(effect.data) ?? effect.process;
-      if (effect.name === 'invoked') open.set(key, nodeOfAddress(effect.process));
+      if (effect.name === 'invoked')
+        open.set(key, { caller: nodeOfAddress(effect.process), atMs: atUs / 1000 });
       if (effect.name === 'returned' || effect.name === 'failed') open.delete(key);
     },
     crashed(node) {
-      for (const [key, caller] of open) if (caller === node) open.delete(key);
+      for (const [key, { caller }] of open) if (caller === node) open.delete(key);
     },
   };
   const result = run(instance.system, { ...options, listener });
@@ -94,9 +95,12 @@ function endingOf(
     10 * Math.max(virtualMs, ...timersMs.filter(Number.isFinite)),
     (virtualMs * maxEffects) / effects,
   );
-  return mayProlong && horizonMs > virtualMs
-    ? endingOf(instance, { ...options, horizonMs }, false)
-    : 'waits';
+  if (mayProlong && horizonMs > virtualMs)
+    return endingOf(instance, { ...options, horizonMs }, false);
+  // A loop without an end always has a request open, but only a recent one.
+  return [...open.values()].some(({ atMs }) => atMs < (options.horizonMs ?? virtualMs) / 2)
+    ? 'waits'
+    : 'finishes';
 }
 
 /** A hang that the fuzzer has found is repeated without its undeclared faults. Returns the failure that remains. */

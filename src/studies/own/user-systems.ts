@@ -129,7 +129,7 @@ export function measureFaults(
   const hung = results.filter(
     (result) =>
       undeclared.length > 0 &&
-      (result.verdict === 'violated' || isUnfinished(instance, result)) &&
+      (result.verdict === 'violated' || isUnfinished(instance, result) || hasOpenRequest(result)) &&
       hangsByUndeclared(instance, optionsOfRun(system, options, String(result.seed)), undeclared),
   );
   const counted = results.filter((result) => !hung.includes(result));
@@ -180,11 +180,14 @@ export function measureFaults(
 }
 
 /** An `unknown` outcome can also mean that the system does not say when it has finished. */
-function isUnfinished(instance: Instance, { verdict, outcome, end, metrics }: Run): boolean {
+function isUnfinished(instance: Instance, result: Run): boolean {
+  const { verdict, outcome, end } = result;
   if (verdict === 'violated' || outcome === 'recovered') return false;
-  const { arrived, returned, errors } = metrics.operations;
-  return outcome !== 'unknown' || returned + errors < arrived || isWaiting(instance, end);
+  return outcome !== 'unknown' || hasOpenRequest(result) || isWaiting(instance, end);
 }
+
+const hasOpenRequest = ({ metrics: { operations } }: Run): boolean =>
+  operations.returned + operations.errors < operations.arrived;
 
 const hasExhaustedBudget = ({ continuation, properties }: Run): boolean =>
   continuation?.end === 'budget' ||

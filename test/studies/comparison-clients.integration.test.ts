@@ -1,0 +1,102 @@
+/** The number of clients, which the harness chooses, decides no figure and no winner unless the output says so. */
+import { expect, test } from 'vitest';
+import { type AnyEventObject, createMachine, emit, setup } from 'xstate';
+import {
+  defineProcess,
+  defineSystem,
+  integer,
+  mark,
+  replicate,
+  send,
+  write,
+} from '../../src/index.ts';
+import type { MeasuredRow } from '../../src/studies/benchmark/columns.ts';
+import { hasValue } from '../../src/studies/benchmark/figure.ts';
+import { summaryOf } from '../../src/studies/benchmark/summary.ts';
+import { numberOf, reading, rowOf, said, west, winnerOf } from './comparisons.ts';
+
+interface Store {
+  readonly maxClients?: number;
+  /** How long a client answers a GET from its last response. */
+  readonly cacheMs?: number;
+  readonly server?: string;
+}
+
+/** Clients ask one server, and again after a second. */
+function store({ maxClients = 100, cacheMs = 0, server = 's2' }: Store) {
+  const serving = createMachine({
+    types: {} as { events: AnyEventObject },
+    on: {
+      ASK: {
+        actions: [
+          emit(write('x', 'forced')),
+          emit(({ event }) => send(event.from, { type: 'OK' })),
+        ],
+      },
+    },
+  });
+  const machine = setup({ actions: { answer: emit(mark('returned')) } }).createMachine({
+    initial: 'idle',
+    states: {
+      idle: { on: { GET: 'waiting', PUT: 'waiting' } },
+      waiting: {
+        entry: emit(send(server, { type: 'ASK' })),
+        after: { 1000: { target: 'waiting', reenter: true } },
+        on: { OK: { target: cacheMs ? 'cached' : 'idle', actions: 'answer' } },
+      },
+      cached: {
+        after: { [cacheMs || 1]: 'idle' },
+        on: { GET: { actions: 'answer' }, PUT: 'waiting' },
+      },
+    },
+  });
+  return defineSystem({
+    name: 'store',
+    network: { loss: true },
+    benchmark: { once: false },
+    parameters: { clients: integer(1, { min: 1, max: maxClients }) },
+    nodes: ({ clients }) => ({
+      ...replicate('s', 3, () => defineProcess({ machine: serving })),
+      ...replicate('c', clients, () =>
+        defineProcess({ machine, operations: [{ type: 'PUT' }, { type: 'GET' }] }),
+      ),
+    }),
+  });
+}
+
+test.each([1, 2, 3, 4, 5, 6])(
+  'with the seed %d, the p99 is not that of a queue behind a retry',
+  (seed) => {
+    // A retry holds up 0.4 % of the requests.
+    const { p99Ms } = rowOf('a', store({}), { lossPercent: 0.2, perSecond: 100 }, { seed }).figures;
+    expect(hasValue(p99Ms) && p99Ms.low).toBeLessThan(20);
+  },
+);
+
+test.each([0, 10])(
+  'at %d requests a second, no cache beats its copy by having fewer clients',
+  (perSecond) => {
+    const [few, many] = [perSecond ? 9 : 1, 100].map((maxClients) =>
+      rowOf(
+        `c${maxClients}`,
+        store({ maxClients, cacheMs: perSecond ? 3000 : 1500 }),
+        { regions: west, perSecond },
+        { mix: reading(95) },
+      ),
+    ) as [MeasuredRow, MeasuredRow];
+    expect(numberOf(few.figures.p50Ms)).toBeLessThan(numberOf(many.figures.p50Ms));
+    expect(said('Latency', few, many)).toMatch(/not ranked.*more clients/);
+  },
+);
+
+test('without a cache, a system with fewer clients can win', () => {
+  const near = rowOf('near', store({ maxClients: 1 }), { regions: west });
+  const far = rowOf('far', store({ server: 's3' }), { regions: west });
+  expect(winnerOf(near, far)).toBe('near');
+});
+
+test('the summary says if the p99 of an operation includes waits for a client', () => {
+  const set = { regions: west, perSecond: 1200, fsyncMs: 0.1 };
+  const row = rowOf('a', store({ cacheMs: 60_000 }), set, { mix: reading(90) });
+  expect(summaryOf([row]).flat().join()).toMatch(/waits for a free client/);
+});
