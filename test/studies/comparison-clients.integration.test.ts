@@ -96,7 +96,7 @@ test('without a cache, a system with fewer clients can win', () => {
 });
 
 test('the summary says if the p99 of an operation includes waits for a client', () => {
-  const set = { regions: west, perSecond: 2000, fsyncMs: 0.1 };
+  const set = { regions: west, perSecond: 1400, fsyncMs: 0.1 };
   const row = rowOf('a', store({ cacheMs: 60_000 }), set, { mix: reading(90) });
   expect(summaryOf([row]).flat().join()).toMatch(/waits for a free client/);
 });
