@@ -85,7 +85,7 @@ test.each([0, 10])(
       ),
     ) as [MeasuredRow, MeasuredRow];
     expect(numberOf(few.figures.p50Ms)).toBeLessThan(numberOf(many.figures.p50Ms));
-    expect(said('Latency', few, many)).toMatch(/not ranked.*more clients/);
+    expect(said('Latency', few, many)).toMatch(/not ranked.*numbers of clients/);
   },
 );
 
@@ -99,4 +99,10 @@ test('the summary says if the p99 of an operation includes waits for a client', 
   const set = { regions: west, perSecond: 1400, fsyncMs: 0.1 };
   const row = rowOf('a', store({ cacheMs: 60_000 }), set, { mix: reading(90) });
   expect(summaryOf([row]).flat().join()).toMatch(/waits for a free client/);
+});
+
+test('a region whose clients are too few is no certain overload', () => {
+  const set = { regions: ['us-east-1', 'us-east-2', 'ap-northeast-1'], perSecond: 100 };
+  const { p50Ms } = rowOf('a', store({ maxClients: 12 }), set).figures;
+  expect(p50Ms).toEqual({ reason: expect.stringMatching(/^too few clients/) });
 });

@@ -12,7 +12,7 @@ import {
 } from '../../src/index.ts';
 import { hasValue } from '../../src/studies/benchmark/figure.ts';
 import { measureFaults } from '../../src/studies/own/user-systems.ts';
-import { numberOf, rowOf, said } from './comparisons.ts';
+import { numberOf, rowOf, said, west } from './comparisons.ts';
 
 interface Client {
   readonly servers?: number;
@@ -21,12 +21,29 @@ interface Client {
   readonly timeoutMs?: number;
   /** At its timeout, it reports an error and keeps the next server for the next request. */
   readonly failsFast?: boolean;
+  /** The timeouts after which it turns to the next server. */
+  readonly strikes?: number;
+  /** How long it sleeps after an error. */
+  readonly sleepMs?: number;
+  /** Whether each timeout is twice as long as the last. */
+  readonly backsOff?: boolean;
   readonly isOnce?: boolean;
   /** The period of a server's timer that does nothing. */
   readonly idleTimerMs?: number;
 }
 
-function stateless({ servers = 3, quorum, timeoutMs, failsFast, isOnce, idleTimerMs }: Client) {
+function stateless(options: Client) {
+  const {
+    servers = 3,
+    quorum,
+    timeoutMs,
+    failsFast,
+    strikes = 1,
+    sleepMs,
+    backsOff,
+    isOnce,
+    idleTimerMs,
+  } = options;
   const server = createMachine({
     types: {} as { events: AnyEventObject },
     initial: 'up',
@@ -45,10 +62,14 @@ function stateless({ servers = 3, quorum, timeoutMs, failsFast, isOnce, idleTime
   const all = replicate('s', servers, () => defineProcess({ machine: server }));
   const client = setup({
     types: {} as { context: { id: number; at: number; acks: number }; events: AnyEventObject },
+    delays: { doubled: ({ context }) => (timeoutMs ?? 0) * 2 ** context.at },
     actions: {
       begin: assign(({ context }) => ({ id: context.id + 1, acks: 0 })),
       ask: emit(({ context: { id, at } }) =>
-        send(quorum ? Object.keys(all) : `s${(at % servers) + 1}`, { type: 'STORE', id }),
+        send(quorum ? Object.keys(all) : `s${(Math.floor(at / strikes) % servers) + 1}`, {
+          type: 'STORE',
+          id,
+        }),
       ),
       count: assign(({ context, event }) => ({
         acks: context.acks + Number(event.id === context.id),
@@ -72,12 +93,16 @@ function stateless({ servers = 3, quorum, timeoutMs, failsFast, isOnce, idleTime
         },
         after: timeoutMs
           ? {
-              [timeoutMs]: failsFast
-                ? { target: isOnce ? 'done' : 'idle', actions: ['turn', 'refuse'] }
+              [(backsOff ? 'doubled' : timeoutMs) as number]: failsFast
+                ? {
+                    target: isOnce ? 'done' : sleepMs ? 'asleep' : 'idle',
+                    actions: ['turn', 'refuse'],
+                  }
                 : { target: 'waiting', reenter: true, actions: 'turn' },
             }
           : {},
       },
+      asleep: { after: { [sleepMs ?? 1]: 'idle' } },
       done: {},
     },
   });
@@ -204,12 +229,8 @@ test('a single request that gives up, or retries slowly, has figures that say so
     stateless({ quorum: 3, timeoutMs: 1000, failsFast: true, isOnce: true }),
   );
   expect(failing.figures.survivedCrashes.note).toMatch(/abort/);
-  const { crashSettledMs, survivedCrashes } = rowOf(
-    'a',
-    stateless({ timeoutMs: 30_000, isOnce: true }),
-  ).figures;
+  const { crashSettledMs } = rowOf('a', stateless({ timeoutMs: 30_000, isOnce: true })).figures;
   expect(crashSettledMs).toMatchObject({ reason: expect.stringMatching(/^not settled within 12/) });
-  expect(survivedCrashes.note).toMatch(/12,000/);
 });
 
 test('the interval of an outage that only the next request ends reaches down to the latency', () => {
@@ -243,4 +264,104 @@ test('the interval of an outage that only the next request ends reaches down to 
   });
   const { crashOutageMs } = rowOf('a', defineSystem({ name: 'balancer', nodes })).figures;
   expect(hasValue(crashOutageMs) && crashOutageMs.low).toBeLessThan(5);
+});
+
+test.each([
+  [{ strikes: 10 }, 1003],
+  [{ strikes: 20 }, 2003],
+  [{ sleepMs: 2000 }, 2103],
+])('a client with %j is served after %d ms, and survives two crashes', (options, ms) => {
+  const system = {
+    ...stateless({ timeoutMs: 100, failsFast: true, ...options }),
+    benchmark: { timeoutMs: 1000 },
+  };
+  const { crashOutageMs: outage, survivedCrashes } = rowOf('a', system).figures;
+  for (const bound of hasValue(outage) ? [outage.low, outage.high] : [0])
+    expect(Math.abs(bound / ms - 1)).toBeLessThan(0.05);
+  expect(numberOf(survivedCrashes)).toBe(2);
+});
+
+test('a single request that still backs off is not said to block', () => {
+  const system = stateless({ timeoutMs: 1000, strikes: 4, backsOff: true, isOnce: true });
+  expect(rowOf('a', system).figures.crashSettledMs).toMatchObject({
+    reason: expect.stringMatching(/^not settled/),
+  });
+});
+
+test('no outage has a winner by a short client timer, or against a copy that is not measured', () => {
+  const distant = [200, 600].map((timeoutMs) =>
+    rowOf('a', stateless({ timeoutMs }), { regions: west }),
+  );
+  expect(said('Outage', ...distant)).toMatch(/not ranked.*timers/);
+  const system = stateless({ timeoutMs: 1000, isOnce: true });
+  const { settled: _, blocked: __, ...bare } = system;
+  expect(said('Outage', rowOf('a', system), rowOf('b', bare))).toMatch(
+    /not ranked.*no figure for b/,
+  );
+});
+
+test('a system is not settled while a message in flight will give it new work', () => {
+  const holder = createMachine({
+    initial: 'free',
+    states: {
+      free: { on: { RESERVE: { target: 'waiting', actions: emit(send('c', { type: 'OK' })) } } },
+      waiting: { after: { 5000: 'free' }, on: { CONFIRM: 'free' } },
+    },
+  });
+  const machine = createMachine({
+    initial: 'idle',
+    states: {
+      idle: { on: { PUT: { target: 'waiting', actions: emit(send('s3', { type: 'RESERVE' })) } } },
+      waiting: {
+        after: { 300: { target: 'done', actions: emit(mark('failed')) } },
+        on: {
+          OK: {
+            target: 'done',
+            actions: [emit(send('s3', { type: 'CONFIRM' })), emit(mark('returned'))],
+          },
+        },
+      },
+      done: {},
+    },
+  });
+  const system = defineSystem({
+    name: 'holding',
+    nodes: () => ({
+      ...replicate('s', 3, () => defineProcess({ machine: holder })),
+      c: defineProcess({ machine, operations: [{ type: 'PUT' }] }),
+    }),
+    settled: ({ all }) => all.every((one) => !one.in('waiting')),
+  });
+  const { crashSettledMs } = rowOf('a', system, { p50Ms: 20, p99Ms: 20 }).figures;
+  expect(hasValue(crashSettledMs) && crashSettledMs.low).toBeGreaterThan(4900);
+});
+
+test('a primary whose window fills after a crash does not survive it', () => {
+  const backup = createMachine({ on: { COPY: { actions: emit(send('s3', { type: 'ACK' })) } } });
+  const primary = createMachine({
+    types: {} as { context: { open: number } },
+    context: { open: 0 },
+    on: {
+      PUT: {
+        guard: ({ context }) => context.open < 8,
+        actions: [
+          assign(({ context }) => ({ open: context.open + 2 })),
+          emit(send(['s1', 's2'], { type: 'COPY' })),
+          emit(mark('returned')),
+        ],
+      },
+      ACK: { actions: assign(({ context }) => ({ open: context.open - 1 })) },
+    },
+  });
+  const system = defineSystem({
+    name: 'window',
+    benchmark: { sites: () => [['s1'], ['s2'], ['s3']] },
+    nodes: () =>
+      replicate('s', 3, (id) =>
+        id === 's3'
+          ? defineProcess({ machine: primary, operations: [{ type: 'PUT' }] })
+          : defineProcess({ machine: backup }),
+      ),
+  });
+  expect(numberOf(rowOf('a', system).figures.survivedCrashes)).toBe(0);
 });

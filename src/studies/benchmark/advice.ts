@@ -143,6 +143,10 @@ function lowest(rows: readonly MeasuredRow[], name: FigureName, label: string): 
   const obstacle = name === 'p50Ms' ? whyLatencyIsUnranked(rows) : whyOutageIsUnranked(rows);
   if (obstacle) return [`The ${label} is not ranked, because ${obstacle}.`];
   if (best === undefined) return [];
+  // A wait without an end has a note, and loses. A system that was not measured does not.
+  const others = rows.filter((row) => row !== best.row);
+  if (entries.length === 1 && others.every(({ figures }) => figures[name].note === undefined))
+    return [`The ${label} is not ranked, because there is no figure for ${namesOf(others)}.`];
   // Without a stall, the longest wait is that of the slowest of a few requests, whose number differs between systems.
   const isMasked = ({ waits }: MeasuredRow): boolean =>
     name === 'crashOutageMs' &&
@@ -164,6 +168,18 @@ function lowest(rows: readonly MeasuredRow[], name: FigureName, label: string): 
     return [
       `The ${label} is not ranked, because the latency of ${moving.system} ${moving.trend} during its runs; raise --requests.`,
     ];
+  const crowded = entries.filter(({ row }) =>
+    tied.some(
+      (one) =>
+        name === 'p50Ms' &&
+        one.row.latencyRuns.clients < row.latencyRuns.clients &&
+        (row.fewerClientsP50Ms ?? Infinity) <= clearLead * one.high,
+    ),
+  );
+  if (crowded.length > 0)
+    return [
+      `The ${label} is not ranked, because the numbers of clients differ, and fewer would speed up ${namesOf(crowded.map(({ row }) => row))}; give the systems the same number.`,
+    ];
   if (winners.length === rows.length)
     return [`No clear difference in ${label}: ${namesOf(winners)} take about ${value}.`];
   const rivalMs = entries.find(({ row }) => !winners.includes(row))?.low ?? Infinity;
@@ -171,16 +187,6 @@ function lowest(rows: readonly MeasuredRow[], name: FigureName, label: string): 
   if (refusing.length > 0)
     return [
       `The ${label} is not ranked, because ${namesOf(refusing)} may lead only by requests that abort early.`,
-    ];
-  const diluted = entries
-    .map(({ row }) => row)
-    .filter((row) => name === 'p50Ms' && row.hasColdClients && !winners.includes(row))
-    .filter(({ latencyRuns }) =>
-      winners.some((one) => one.latencyRuns.clients < latencyRuns.clients),
-    );
-  if (diluted.length > 0)
-    return [
-      `The ${label} is not ranked, because more clients share the requests of ${namesOf(diluted)}, and one that asks less often is slower; give the systems the same number.`,
     ];
   const unproven = winners.filter((row) => name === 'p50Ms' && row.missedTimerMs !== undefined);
   if (unproven.length > 0)
@@ -243,7 +249,20 @@ function overtakingOf(row: MeasuredRow, rivals: readonly MeasuredRow[]): readonl
 }
 
 /** A system that masks a crash waits for no timer, even if some fire. */
-function stalls({ isOnce, waits, figures: { p50Ms } }: MeasuredRow, waitMs: number): boolean {
+function stalls(row: MeasuredRow, waitMs: number): boolean {
+  const {
+    isOnce,
+    waits,
+    crashTimers,
+    clientTimersMs,
+    figures: { p50Ms },
+  } = row;
+  // Between distant sites, a client's timer can be shorter than an ordinary wait.
+  if (
+    crashTimers.client &&
+    clientTimersMs.some((ms) => ms !== null && ms <= waitMs && hasValue(p50Ms) && ms > p50Ms.value)
+  )
+    return true;
   if (!isOnce) return waits.crash.some((run) => run.length > 0);
   return !hasValue(p50Ms) || waitMs > maskedLatencies * p50Ms.value;
 }

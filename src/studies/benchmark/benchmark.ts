@@ -19,6 +19,7 @@ import { type Budget, benchmarkSizes, withLeast } from './budget.ts';
 import { caveatsOf, clientTimersOf } from './caveats.ts';
 import { deploy, type Requests } from './deploy.ts';
 import { deployedParameters } from './deployed-parameters.ts';
+import { medianWithFewerClients } from './fewer-clients.ts';
 import { type Figure, hasValue, type Shown, violatedIn } from './figure.ts';
 import { isDefect, RunVerdicts } from './judge.ts';
 import { loadCurve } from './load-curve.ts';
@@ -29,7 +30,6 @@ import { type Latency, measureRequests } from './measure-requests.ts';
 import type { CellName, FigureName, Measurement } from './measurement.ts';
 import { type Mix, ofType, weightOf, withMix } from './mix.ts';
 import { withTimers } from './running-timers.ts';
-import { hasColdClients } from './sample-idle.ts';
 import { survivedCrashes } from './survived-crashes.ts';
 import { regionOf, type Testbed } from './testbed.ts';
 
@@ -200,6 +200,10 @@ function measure(
       (reason) => reason,
     ),
   );
+  const fewerClientsP50Ms = attempt(
+    () => medianWithFewerClients(mixed, latency),
+    () => undefined,
+  );
   const { violation, undecided, rerun } = verdicts;
   if (rerun) runs.verdict = fileOf(rerun());
   const measurement: Measurement = {
@@ -216,10 +220,7 @@ function measure(
     ...(testbed.startUpMs === 0 && { isAtStart: true }),
     requests: latency.sortedMs.length,
     latencyRuns: latency.runs,
-    ...(attempt(
-      () => hasColdClients(mixed, latency.clients),
-      () => false,
-    ) && { hasColdClients: true }),
+    ...(fewerClientsP50Ms !== undefined && { fewerClientsP50Ms }),
     ...(latency.trend && { trend: latency.trend }),
     unanswered: latency.unanswered,
     figures,

@@ -204,14 +204,11 @@ function obstacleOf(first: Work, testbed: Testbed, seed: Seed): string | undefin
   return isSkipped('messages') || isSkipped('serverFsyncs') ? noWork : undefined;
 }
 
-/** A timer of more timeouts than this is taken for too long to detect failures. */
-export const slowTimeouts = 10;
-
-/** The longest of the other timers. */
+/** The longest timer, but for those that are too long to detect failures. */
 function timeScaleMs({ instance, deployment }: Testbed): number {
   const lengthsMs = topologyOf(instance)
     .timers.map(({ length }) => highQuantileMs(length))
-    .filter((ms) => ms <= slowTimeouts * deployment.timeoutMs);
+    .filter((ms) => ms <= 10 * deployment.timeoutMs);
   return Math.ceil(Math.max(5 * slowRoundMs(deployment), ...lengthsMs));
 }
 

@@ -8,10 +8,17 @@ import { OutageTracker } from '../../simulator/metrics/outages.ts';
 import type { RunOptions } from '../../simulator/options.ts';
 import { slowRoundMs } from '../protocols/deployment.ts';
 import { Recovery } from '../protocols/recovery.ts';
-import { delayOf, linksBetween, RequestLog, type Response } from '../protocols/sample-requests.ts';
+import {
+  delayOf,
+  linksBetween,
+  RequestLog,
+  type Response,
+  windDownMs,
+} from '../protocols/sample-requests.ts';
 import { callersOf } from './deploy.ts';
 import { watchJudged } from './judge.ts';
 import { serviceParts } from './service-parts.ts';
+import { SlowTimers } from './slow-timers.ts';
 import {
   gapMsOf,
   optionsOf,
@@ -35,9 +42,11 @@ export interface Trial {
   readonly waitMs: number;
   /** The waits that are longer than that of an ordinary request. One without an end has null. */
   readonly stalls: readonly (readonly [fromMs: number, untilMs: number | null])[];
-  /** The time between two requests in that wait, if it is not negligible and a later request has ended the wait. */
-  readonly unaskedMs?: number;
+  /** The part of that wait which may come from the gaps between the requests, unless it is negligible. */
+  readonly unaskedMs: number;
   readonly hasAbort: boolean;
+  /** Whether a single request ends with a timer that is slower than all which have fired. */
+  readonly awaitsTimer: boolean;
   /** Undefined if the fault hit no leader. */
   readonly failoverMs: number | undefined;
   /** Why the wait has no end, if that is known. */
@@ -98,11 +107,38 @@ export function momentOf(
 
 const maxRounds = 5000;
 
-export function runTrial(
+/**
+ * Service can be back before anybody asks again, and a client can count its failures. So if a later request ends the outage,
+ * the requests come closer together until their gaps are a negligible part of it, or until they would overlap.
+ */
+export function runTrial(testbed: Testbed, fault: SingleFault, moment: Moment): Trial {
+  const { spacingMs, cycle, queues, detectionMs } = testbed;
+  const apartMs = (roundAt(testbed, testbed.callers[0] ?? '', 0).at(-1) ?? 0) + gapMsOf(testbed);
+  const isConcurrent = spacingMs !== undefined;
+  const leastMs = isConcurrent || (cycle && !queues) ? apartMs : patienceMsOf(testbed) / maxRounds;
+  let gapMs = Math.max(apartMs, detectionMs / 5);
+  let trial = trialAt(testbed, fault, moment, gapMs);
+  const isCoarse = ({ unaskedMs, waitMs }: Trial): boolean => unaskedMs > waitMs / 20;
+  while (isCoarse(trial) && leastMs < 0.8 * gapMs) {
+    const closerMs = isConcurrent ? leastMs : Math.max(leastMs, gapMs / 4);
+    const closer = trialAt(testbed, fault, moment, closerMs);
+    // A longer wait comes from the load, as at a rate limiter.
+    if (closer.waitMs > trial.waitMs) break;
+    const extrapolatedMs = ((trial.waitMs - closer.waitMs) * closerMs) / (gapMs - closerMs);
+    trial = isConcurrent ? { ...closer, unaskedMs: Math.max(closerMs, extrapolatedMs) } : closer;
+    gapMs = closerMs;
+  }
+  if (!isCoarse(trial)) return { ...trial, unaskedMs: 0 };
+  // The request that the fault has hit and the next one can both be lost.
+  return trial.unaskedMs < Infinity ? trial : { ...trial, unaskedMs: 2 * gapMs };
+}
+
+function trialAt(
   deployed: Testbed,
   fault: SingleFault,
   moment: Moment,
-  { extraMs = 0, denseGapMs = Infinity } = {},
+  gapMs: number,
+  extraMs = 0,
 ): Trial {
   const { system, isOnce, detectionMs, graceMs = 0 } = deployed;
   const { seed, requestMs, faultMs } = moment;
@@ -111,8 +147,6 @@ export function runTrial(
   const roundMs = roundAt(testbed, testbed.callers[0] ?? '', 0);
   // The fault can come at the end of a round, and each operation must have its turn after the wait.
   const spanMs = roundMs.at(-1) ?? 0;
-  const apartMs = spanMs + gapMsOf(testbed);
-  const gapMs = Math.min(denseGapMs, Math.max(apartMs, detectionMs / 5));
   const watchedMs = graceMs + patienceMsOf(testbed);
   const length = isOnce ? 1 : Math.ceil((watchedMs + 2 * spanMs) / gapMs);
   const arrivalsMs = Array.from({ length }, (_, index) =>
@@ -131,20 +165,20 @@ export function runTrial(
   const hitsLeader = fault.nodes.some((node) => node === testbed.leader);
   const recovery = new Recovery(system, { ...fault, ...moment, hitsLeader, isOnce });
   let [isServed, endMs] = [false, faultMs];
-  let [abortMs, idleMs, hasAbort] = [Infinity, 0, false];
+  let abortMs: number | undefined;
+  const timers = new SlowTimers();
   const end = watchJudged(
     testbed,
     options,
     (effect, atMs) => {
       const { started } = log;
       const response = log.add(effect, atMs);
-      if (response?.isAborted) [abortMs, hasAbort] = [atMs, true];
-      if (isOnce) return;
+      if (response?.isAborted) abortMs = atMs;
+      if (isOnce) return timers.add(effect);
       const service = services[parts.indexOf(partOf(effect))];
-      if (log.started > started) {
-        service?.asked(atMs);
-        [abortMs, idleMs] = [Infinity, Math.max(idleMs, atMs - abortMs)];
-      }
+      // A request that does not start at its arrival has waited for its client, which was thus not idle.
+      const isPrompt = atMs < (arrivalsMs[started] ?? Infinity) + 0.001;
+      if (log.started > started) service?.asked(atMs, isPrompt ? abortMs : undefined);
       if (service === undefined || response === undefined || response.isAborted) return;
       service.succeeded(atMs - response.ms, atMs);
       // Service can also stop later, when a lease ends or the fault is noticed.
@@ -152,40 +186,42 @@ export function runTrial(
       isServed = services.every(({ isBack }) => isBack);
     },
     (atMs, view) => {
+      if (atMs > faultMs + recovery.settledMs + windDownMs(testbed.deployment)) return true;
       recovery.add(atMs, view);
       if (toMicroseconds(atMs) < toMicroseconds(faultMs)) return false;
       endMs = atMs;
       if (isOnce) isServed = recovery.settledMs < Infinity;
       const isSlow = services.some(({ wasLastSlow }) => wasLastSlow);
-      return isServed && (isOnce || (recovery.failoverMs !== Infinity && !isSlow));
+      return !isOnce && isServed && recovery.failoverMs !== Infinity && !isSlow;
     },
   );
   // A slow request has used up a part of the wait for the next one.
   if (!isServed && extraMs === 0 && services.some((one) => !one.isBack && one.wasLastSlow))
-    return runTrial(deployed, fault, moment, { extraMs: patienceMsOf(testbed), denseGapMs });
+    return trialAt(deployed, fault, moment, gapMs, patienceMsOf(testbed));
   const result = {
     fault,
     moment,
     failoverMs: recovery.failoverMs,
     options,
     endMs,
-    hasAbort,
+    hasAbort: abortMs !== undefined,
+    awaitsTimer: timers.isPending(patienceMsOf(testbed) / 4),
+    unaskedMs: 0,
     cause: undefined,
   };
   const worst =
     services.find(({ isBack }) => !isBack) ??
     services.reduce((a, b) => (b.outageMs > a.outageMs ? b : a));
   const waitMs = isOnce ? recovery.settledMs : worst.outageMs;
-  // Service can be back before anybody asks again. So the requests come closer together until that time is negligible.
-  const isConcurrent = testbed.spacingMs !== undefined;
-  const unaskedMs = worst.needsNewRequest ? (isConcurrent ? gapMs : idleMs) : 0;
-  const mayOverlap = isConcurrent || (testbed.cycle && !testbed.queues);
-  const denserMs = Math.max(waitMs / 25, mayOverlap ? apartMs : watchedMs / maxRounds);
-  if (isServed && unaskedMs <= waitMs / 20) return { ...result, waitMs, stalls: worst.stalls };
+  // How many gaps the wait of a concurrent caller has shows only at another pace.
+  const idleMs = testbed.spacingMs === undefined ? worst.idleMs : Infinity;
   if (isServed)
-    return denserMs < 0.8 * gapMs
-      ? runTrial(deployed, fault, moment, { extraMs, denseGapMs: denserMs })
-      : { ...result, waitMs, stalls: worst.stalls, unaskedMs };
+    return {
+      ...result,
+      waitMs,
+      stalls: worst.stalls,
+      unaskedMs: worst.needsNewRequest ? idleMs : 0,
+    };
   const cause = isOnce
     ? system.blocked?.(end)
     : survivor
@@ -207,6 +243,9 @@ class Service {
   wasLastSlow = false;
   /** Whether the longest wait was ended by a later request, and so is not the latency of one. */
   needsNewRequest = false;
+  /** The time in that wait between aborts and the next requests. */
+  idleMs = 0;
+  #idleMs = 0;
   readonly #outages = new OutageTracker();
   readonly #faultMs: number;
   readonly #ordinaryMs: number;
@@ -220,7 +259,8 @@ class Service {
     return this.#outages.metrics().longestOutageMs ?? 0;
   }
 
-  asked(atMs: number): void {
+  asked(atMs: number, idleSinceMs = atMs): void {
+    if (this.sinceMs !== undefined) this.#idleMs += atMs - idleSinceMs;
     this.#outages.arrived(toMicroseconds(atMs));
     this.sinceMs ??= Math.max(0, atMs - this.#faultMs);
   }
@@ -228,8 +268,11 @@ class Service {
   succeeded(askedMs: number, atMs: number): void {
     const { outageMs } = this;
     this.#outages.succeeded({ arrivedAt: toMicroseconds(askedMs) }, toMicroseconds(atMs));
-    if (this.outageMs > outageMs)
+    if (this.outageMs > outageMs) {
       this.needsNewRequest = Math.abs(this.outageMs - (atMs - askedMs)) > 0.002;
+      this.idleMs = this.#idleMs;
+    }
+    this.#idleMs = 0;
     const untilMs = atMs - this.#faultMs;
     const fromMs = this.sinceMs ?? untilMs;
     this.wasLastSlow = Math.max(untilMs - fromMs, atMs - askedMs) > this.#ordinaryMs;

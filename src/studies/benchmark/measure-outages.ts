@@ -2,13 +2,10 @@
 
 import { nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Fault } from '../../model/situation/faults.ts';
-import { highQuantileMs } from '../../simulator/topology/declared-timers.ts';
-import { topologyOf } from '../../simulator/topology/topology.ts';
 import { quantile, quantileEstimate } from '../../statistics/order-statistics.ts';
 import { declaredGroups, type Sites } from '../protocols/placement.ts';
 import { formatMs } from '../protocols/protocol-cells.ts';
 import { watch } from '../protocols/watch.ts';
-import { slowTimeouts } from './deploy.ts';
 import { type Moment, momentOf, runTrial, type SingleFault, type Trial } from './fault-trial.ts';
 import { hasValue, type Shown, violatedIn } from './figure.ts';
 import { dependsOnTime } from './single-request.ts';
@@ -70,7 +67,11 @@ export function measureOutages(given: Testbed, kind: 'crash' | 'partition'): Out
     testbed,
     worst,
     ({ waitMs }) => waitMs,
-    isOnce ? (hasSlowTimer(testbed) ? `not settled ${within}` : blocks) : `no service ${within}`,
+    isOnce
+      ? worst.some(({ waitMs, awaitsTimer }) => waitMs === Infinity && awaitsTimer)
+        ? `not settled ${within}`
+        : blocks
+      : `no service ${within}`,
   );
   if (!isOnce)
     return {
@@ -89,12 +90,6 @@ export function measureOutages(given: Testbed, kind: 'crash' | 'partition'): Out
   return { ...noOutages('one request per run'), settled, isOnePhase };
 }
 
-/** Whether some timer may be too slow to act before a trial ends. */
-export const hasSlowTimer = ({ instance, clockRate, deployment }: Testbed): boolean =>
-  topologyOf(instance).timers.some(
-    ({ length }) => highQuantileMs(length) / clockRate > slowTimeouts * deployment.timeoutMs,
-  );
-
 /** A request one period later waits one period less for a deadline, but equally long for a periodic timer. */
 function settlesAtOnePhase(testbed: Testbed, { fault, moment, waitMs }: Trial): boolean {
   const { spreadMs, periodMs = 0 } = testbed;
@@ -111,9 +106,8 @@ function settlesAtOnePhase(testbed: Testbed, { fault, moment, waitMs }: Trial): 
 /** Adds what the longest wait of the median run does not show: that it is an ordinary one, one of several, or longer only because nobody asked. */
 function withStalls(given: Shown, trials: readonly Trial[]): Shown {
   if (!hasValue(given)) return given;
-  const { stalls, unaskedMs = 0 } = trials.find(({ waitMs }) => waitMs === given.value) as Trial;
-  // The request that the fault has hit and the next one can both be lost.
-  const outage = { ...given, low: Math.max(0, given.low - 2 * unaskedMs) };
+  const { stalls, unaskedMs } = trials.find(({ waitMs }) => waitMs === given.value) as Trial;
+  const outage = { ...given, low: Math.max(0, given.low - unaskedMs) };
   if (stalls.length === 1) return outage;
   const totalMs = stalls.reduce((sum, [from, until]) => sum + (until ?? from) - from, 0);
   const remark =

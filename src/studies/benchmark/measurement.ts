@@ -39,8 +39,8 @@ export interface Measurement {
     /** Without load: the pause after a request that has lost a message. */
     readonly pauseMs?: number;
   };
-  /** Whether a client is slower for asking as rarely as each of those does. */
-  readonly hasColdClients?: true;
+  /** The median latency with fewer clients, if it is clearly lower. */
+  readonly fewerClientsP50Ms?: number;
   /** How the latency changes over those runs. */
   readonly trend?: Trend;
   readonly unanswered: number;

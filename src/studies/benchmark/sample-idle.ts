@@ -1,12 +1,10 @@
 /** The runs for latency without load, in which one request is made at a time. */
 import type { Schedule } from '../../model/situation/faults.ts';
-import { slowRoundMs } from '../protocols/deployment.ts';
 import type { Budget } from './budget.ts';
 import { countWork } from './count-work.ts';
 import { endMsOf, lastingSchedules } from './lasting-faults.ts';
-import { evidence, slowness } from './paired-requests.ts';
 import { type Pause, pauseAfterLoss } from './pause-after-loss.ts';
-import { placeClients, rolesOf } from './place-clients.ts';
+import { placeClients } from './place-clients.ts';
 import { atRandomPhase, missedTimerMs } from './running-timers.ts';
 import { gapMsOf, type Testbed, turnSizeOf } from './testbed.ts';
 import { type AddedFaults, hasFaults, type TimedRequest, timeRequests } from './time-requests.ts';
@@ -14,7 +12,7 @@ import { type AddedFaults, hasFaults, type TimedRequest, timeRequests } from './
 type Requests = readonly TimedRequest[];
 
 /** A request that arrives while the last one still waits for a timer would begin just after it, and wait a whole period. */
-function idleSpacingMs({ judge: _, fired: __, ...testbed }: Testbed): number {
+export function idleSpacingMs({ judge: _, fired: __, ...testbed }: Testbed): number {
   return Math.max(gapMsOf(testbed), 2 * countWork(testbed, 5, testbed.seeds[0] ?? 1).timerWaitMs);
 }
 
@@ -88,24 +86,3 @@ const hasLoss = (runs: readonly Requests[]): boolean =>
 /** Added faults count from the end of the warm-up, which the phase of a run moves. */
 const runMsOf = (runs: readonly Requests[]): number =>
   runs.flat().reduce((ms, { endMs, readyMs }) => Math.max(ms, endMs - readyMs), 0);
-
-/** Whether a lone client is clearly slower if it asks as rarely as each of the `clients` does, as when its cache or lease expires. */
-export function hasColdClients(
-  { judge: _, fired: __, ...testbed }: Testbed,
-  clients: number,
-): boolean {
-  const { deployment, seeds } = testbed;
-  if (clients === 1) return false;
-  const [placed = testbed] = placeClients(testbed, 1);
-  const lone = {
-    ...placed,
-    // The last is furthest from the leader, where a cache saves most.
-    callers: rolesOf(placed).flatMap((role) => role.slice(-1)),
-    deployment: { ...deployment, perSecond: 0, lossPercent: 0 },
-  };
-  const gapMs = deployment.perSecond > 0 ? 1000 / deployment.perSecond : idleSpacingMs(lone);
-  const [rare, frequent] = [clients * gapMs, slowRoundMs(deployment)].map((gapMs) =>
-    timeRequests(lone, 60, seeds[0] ?? 1, [], { gapMs }),
-  ) as [Requests, Requests];
-  return slowness(rare, frequent) >= evidence.clear;
-}

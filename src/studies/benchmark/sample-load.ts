@@ -168,10 +168,15 @@ function underLoad(
         placements: [placed],
         overload: faults,
         servedPerSecond: meanOf(runs.map(throughputOf)),
-        lacksClients: lacksClients(placed, runs, faults, (one) => 1 / throughputOf(one)),
+        lacksClients: lacksClients(placed, runs, faults, slowdownOf),
       };
     }
-    sample.lacksClients ||= lacksClients(placed, runs, faults, meanMsOf);
+    sample.lacksClients ||= lacksClients(
+      placed,
+      runs,
+      faults,
+      (half, all) => meanMsOf(half) / meanMsOf(all),
+    );
     sample.isUnsteady ||= isQueued && !isDisturbed && !reachesSteadyState(runs);
   }
   return { ...sample, replications };
@@ -212,12 +217,23 @@ function excessesOf(
 const waitsForClients = (requests: Requests): boolean =>
   meanOf(requests.map(({ clientWaitMs }) => clientWaitMs)) > 0.05 * meanMsOf(requests);
 
+/** The clients of the farthest region can be the limit alone. */
+function slowdownOf(half: Requests, all: Requests): number {
+  const ratios = [...new Set(all.map(({ region }) => region))].map((name) => {
+    const [fewer = [], more = []] = [half, all].map((run) =>
+      run.filter(({ region }) => region === name),
+    );
+    return fewer.length > 0 ? throughputOf(more) / throughputOf(fewer) : 0;
+  });
+  return Math.max(...ratios);
+}
+
 /** Requests also wait for a client if the servers are the bottleneck, but then half of the clients do as well. */
 function lacksClients(
   testbed: Testbed,
   runs: readonly Requests[],
   faults: AddedFaults,
-  costOf: (run: Requests) => number,
+  ratioOf: (half: Requests, all: Requests) => number,
 ): boolean {
   const all = runs.flat();
   // A server that takes concurrent requests keeps them waiting only while it is busy.
@@ -235,5 +251,5 @@ function lacksClients(
   const [seed = 1] = seeds;
   const phased = atRandomPhase(testbed, seed, (1000 * first.length) / testbed.deployment.perSecond);
   const halved = timeRequests({ ...phased, callers: kept }, first.length, seed, faults);
-  return costOf(halved) > 1.25 * costOf(first);
+  return ratioOf(halved, first) > 1.25;
 }

@@ -3,13 +3,12 @@ import { type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Fault } from '../../model/situation/faults.ts';
 import type { RunOptions } from '../../simulator/options.ts';
 import { declaredGroups, type Sites } from '../protocols/placement.ts';
-import { formatMs } from '../protocols/protocol-cells.ts';
 import { RequestLog } from '../protocols/sample-requests.ts';
 import { watch } from '../protocols/watch.ts';
 import { runTrial, type Trial } from './fault-trial.ts';
 import type { Shown } from './figure.ts';
 import { watchJudged } from './judge.ts';
-import { hasSlowTimer, momentsOf, sparingCaller } from './measure-outages.ts';
+import { momentsOf, sparingCaller } from './measure-outages.ts';
 import { withClients } from './place-clients.ts';
 import { serviceParts } from './service-parts.ts';
 import {
@@ -21,6 +20,7 @@ import {
   type Testbed,
   traced,
 } from './testbed.ts';
+import { timeRequests } from './time-requests.ts';
 
 export function survivedCrashes(testbed: Testbed): Shown {
   const domains = declaredGroups(testbed.instance, 'faultDomains') ?? testbed.sites;
@@ -31,15 +31,12 @@ export function survivedCrashes(testbed: Testbed): Shown {
     ? settledRuns(testbed, domains)
     : { runs: servedRuns(withClients(testbed, domains.length), domains), hasAbort: false };
   const [value, last] = [runs.length, runs.at(-1)];
-  const note = [
-    hasAbort && 'the request may abort',
-    value < domains.length - 1 &&
-      hasSlowTimer(testbed) &&
-      `within ${formatMs(patienceMsOf(testbed))}`,
-  ]
-    .filter(Boolean)
-    .join('; ');
-  const figure = { value, low: value, high: value, ...(note && { note }) };
+  const figure = {
+    value,
+    low: value,
+    high: value,
+    ...(hasAbort && { note: 'the request may abort' }),
+  };
   if (last === undefined) return figure;
   // Only this run is judged, since the next has more crashes than the system is made for.
   watchJudged(
@@ -51,9 +48,30 @@ export function survivedCrashes(testbed: Testbed): Shown {
   return { ...figure, run: traced(testbed, last, last.horizonMs ?? 0) };
 }
 
+const roundsPerCaller = 20;
+
+const timesOf = (fromMs: number, untilMs: number, gapMs: number): readonly number[] =>
+  Array.from({ length: Math.ceil((untilMs - fromMs) / gapMs) }, (_, at) => fromMs + at * gapMs);
+
+/** Whether a model stops serving even without a fault, after about as many requests as these crashes get. */
+function isBounded({ judge: _, ...testbed }: Testbed, crashes: number): boolean {
+  const rounds = crashes * roundsPerCaller * testbed.callers.length;
+  const requests = timeRequests(
+    { ...testbed, deployment: { ...testbed.deployment, perSecond: 0, lossPercent: 0 } },
+    rounds,
+    testbed.seeds[0] ?? 1,
+    [],
+  );
+  return (
+    requests.length < rounds ||
+    requests.slice(-roundsPerCaller).every(({ ms, isAborted }) => isAborted || ms === Infinity)
+  );
+}
+
 /** Each run repeats the one before it, and adds a crash. */
 function servedRuns(testbed: Testbed, domains: Sites): readonly RunOptions[] {
   const { system, callers, detectionMs, seeds } = testbed;
+  const keepsAsking = !isBounded(testbed, domains.length);
   const runs: RunOptions[] = [];
   const down: NodeId[] = [];
   let leader = testbed.leader;
@@ -63,17 +81,27 @@ function servedRuns(testbed: Testbed, domains: Sites): readonly RunOptions[] {
     const victims = alive.find((nodes) => nodes.some((node) => node === leader)) ?? alive[0] ?? [];
     down.push(...victims);
     const crashMs = last.horizonMs + detectionMs;
-    // Service can go on for a while, until a lease ends or the crash is noticed.
+    // Service can go on for a while, until a lease ends, a window is full or the crash is noticed.
     const fromMs = crashMs + patienceMsOf(testbed);
     const operations = [...(last.operations ?? [])];
     const roundMs = (testbed.cycle?.length ?? 1) * gapMsOf(testbed);
     const gapMs = Math.max(roundMs, detectionMs / callers.length);
     const cycleMs = testbed.cycle ? callers.length * gapMs : 0;
-    const horizonMs = fromMs + patienceMsOf(testbed) + cycleMs;
-    for (let index = 0; fromMs + index * gapMs < horizonMs; index++) {
+    // An earlier request can keep its client busy for the first half of this wait.
+    const horizonMs = fromMs + 2 * patienceMsOf(testbed) + cycleMs;
+    // A client can need many failures before it turns to another server.
+    const earlyGapMs = Math.max(
+      roundMs,
+      patienceMsOf(testbed) / (roundsPerCaller * callers.length),
+    );
+    const roundsMs = [
+      ...(keepsAsking ? timesOf(crashMs + earlyGapMs, fromMs - earlyGapMs, earlyGapMs) : []),
+      ...timesOf(fromMs, horizonMs, keepsAsking ? Math.min(gapMs, earlyGapMs) : gapMs),
+    ];
+    for (const [index, startMs] of roundsMs.entries()) {
       const process = callers[index % callers.length] ?? '';
       if (down.includes(nodeOfAddress(process))) continue;
-      for (const atMs of roundAt(testbed, process, fromMs + index * gapMs)) {
+      for (const atMs of roundAt(testbed, process, startMs)) {
         const turn = operations.filter((planned) => planned.process === process).length;
         const operation = testbed.operation(process, operations.length, turn);
         operations.push({ process, operation, atMs });
@@ -86,7 +114,7 @@ function servedRuns(testbed: Testbed, domains: Sites): readonly RunOptions[] {
       horizonMs,
       faults: [...(last.faults ?? []), ...crashes],
     };
-    const log = new RequestLog(fromMs);
+    const log = new RequestLog(crashMs);
     const { parts, partOf } = serviceParts(testbed);
     const unserved = new Set(parts);
     const started = new Map<string, number>();
@@ -100,7 +128,7 @@ function servedRuns(testbed: Testbed, domains: Sites): readonly RunOptions[] {
         const response = log.add(effect, atMs);
         if (effect.type === 'mark' && log.started > before)
           started.set(effect.process, (started.get(effect.process) ?? 0) + 1);
-        if (response?.isAborted !== false) return;
+        if (response?.isAborted !== false || atMs - response.ms < fromMs - 0.001) return;
         unserved.delete(part);
         if (unserved.size === 0) servedMs = atMs + 0.001;
       },
@@ -111,7 +139,7 @@ function servedRuns(testbed: Testbed, domains: Sites): readonly RunOptions[] {
     // Requests that still wait for their client would use up the wait after the next crash.
     const waiting = callers.flatMap((caller) =>
       operations
-        .filter(({ process, atMs = 0 }) => process === caller && atMs >= fromMs)
+        .filter(({ process, atMs = 0 }) => process === caller && atMs >= crashMs)
         .slice(started.get(caller) ?? 0),
     );
     last = {

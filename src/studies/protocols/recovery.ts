@@ -39,7 +39,10 @@ export class Recovery {
     // A leader that was replaced before the fault has no failover.
     if (this.failoverMs === Infinity && this.#system.primaries?.(view()).some(isOther))
       this.failoverMs = isAfterFault ? sinceFaultMs : undefined;
-    if (isOnce && isAfterFault && this.settledMs === Infinity && this.#system.settled?.(view()))
-      this.settledMs = sinceFaultMs;
+    // A message in flight can give a settled system new work.
+    if (isOnce && isAfterFault)
+      this.settledMs = this.#system.settled?.(view())
+        ? Math.min(this.settledMs, sinceFaultMs)
+        : Infinity;
   }
 }
