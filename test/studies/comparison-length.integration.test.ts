@@ -113,7 +113,7 @@ test('the table has the runs, their requests and their time', () => {
   const single = rowOf('b', store(['INSERT'], { quorum: 2 }), {}, { requests: 200 });
   const line = summaryOf([loaded, single]).find(([label]) => label?.includes('--requests'));
   expect(line?.slice(1).join('; ').replaceAll('\u00a0', ' ')).toBe(
-    '5 × 1,500 requests, 3 clients, 30 s; 200 × 1 request',
+    '5 × 1,500, 3 clients, 30 s; 200 × 1 request',
   );
 });
 

@@ -52,7 +52,8 @@ export function summaryOf(rows: readonly FigureRow[]): readonly (readonly string
         });
       }),
     ),
-    line(latencyRunsLabel, latencyRunsOf),
+    // The label names the requests, and a narrow column has no room for both words.
+    line(latencyRunsLabel, (row) => latencyRunsOf(row).replace(/ requests(?=.*clients)/, '')),
     hasAborts ? line('aborts', whole('abortRate')) : [],
     line(`messages / fsyncs per ${compared}, idle`, ({ figures }) =>
       values('messages', figures.messages, figures.fsyncs),
