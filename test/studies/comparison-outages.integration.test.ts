@@ -25,8 +25,8 @@ interface Client {
   readonly strikes?: number;
   /** How long it sleeps after an error. */
   readonly sleepMs?: number;
-  /** Whether each timeout is twice as long as the last. */
-  readonly backsOff?: boolean;
+  /** Whether it meanwhile refuses requests, as a circuit breaker does. */
+  readonly refuses?: boolean;
   readonly isOnce?: boolean;
   /** The period of a server's timer that does nothing. */
   readonly idleTimerMs?: number;
@@ -40,7 +40,7 @@ function stateless(options: Client) {
     failsFast,
     strikes = 1,
     sleepMs,
-    backsOff,
+    refuses,
     isOnce,
     idleTimerMs,
   } = options;
@@ -62,7 +62,6 @@ function stateless(options: Client) {
   const all = replicate('s', servers, () => defineProcess({ machine: server }));
   const client = setup({
     types: {} as { context: { id: number; at: number; acks: number }; events: AnyEventObject },
-    delays: { doubled: ({ context }) => (timeoutMs ?? 0) * 2 ** context.at },
     actions: {
       begin: assign(({ context }) => ({ id: context.id + 1, acks: 0 })),
       ask: emit(({ context: { id, at } }) =>
@@ -93,7 +92,7 @@ function stateless(options: Client) {
         },
         after: timeoutMs
           ? {
-              [(backsOff ? 'doubled' : timeoutMs) as number]: failsFast
+              [timeoutMs]: failsFast
                 ? {
                     target: isOnce ? 'done' : sleepMs ? 'asleep' : 'idle',
                     actions: ['turn', 'refuse'],
@@ -102,7 +101,10 @@ function stateless(options: Client) {
             }
           : {},
       },
-      asleep: { after: { [sleepMs ?? 1]: 'idle' } },
+      asleep: {
+        after: { [sleepMs ?? 1]: 'idle' },
+        on: refuses ? { PUT: { actions: 'refuse' } } : {},
+      },
       done: {},
     },
   });
@@ -230,7 +232,9 @@ test('a single request that gives up, or retries slowly, has figures that say so
   );
   expect(failing.figures.survivedCrashes.note).toMatch(/abort/);
   const { crashSettledMs } = rowOf('a', stateless({ timeoutMs: 30_000, isOnce: true })).figures;
-  expect(crashSettledMs).toMatchObject({ reason: expect.stringMatching(/^not settled within 12/) });
+  expect(crashSettledMs).toMatchObject({
+    reason: expect.stringMatching(/^blocks for 12,000\sms or more/),
+  });
 });
 
 test('the interval of an outage that only the next request ends reaches down to the latency', () => {
@@ -270,6 +274,7 @@ test.each([
   [{ strikes: 10 }, 1003],
   [{ strikes: 20 }, 2003],
   [{ sleepMs: 2000 }, 2103],
+  [{ sleepMs: 2000, refuses: true }, 2103],
 ])('a client with %j is served after %d ms, and survives two crashes', (options, ms) => {
   const system = {
     ...stateless({ timeoutMs: 100, failsFast: true, ...options }),
@@ -281,11 +286,16 @@ test.each([
   expect(numberOf(survivedCrashes)).toBe(2);
 });
 
-test('a single request that still backs off is not said to block', () => {
-  const system = stateless({ timeoutMs: 1000, strikes: 4, backsOff: true, isOnce: true });
-  expect(rowOf('a', system).figures.crashSettledMs).toMatchObject({
-    reason: expect.stringMatching(/^not settled/),
-  });
+test('a single request that counts its retries gets time for each crash', () => {
+  const system = stateless({ servers: 5, timeoutMs: 1000, strikes: 5, isOnce: true });
+  expect(numberOf(rowOf('a', system, { nodes: 5 }).figures.survivedCrashes)).toBe(4);
+});
+
+test('an outage that was cut off does not lose to a longer one', () => {
+  const rows = [{ timeoutMs: 15_000 }, { timeoutMs: 10_000, strikes: 3 }].map((retry) =>
+    rowOf('a', stateless(retry)),
+  );
+  expect(said('Outage', ...rows)).toMatch(/not ranked.*end before 30/);
 });
 
 test('no outage has a winner by a short client timer, or against a copy that is not measured', () => {

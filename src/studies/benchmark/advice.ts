@@ -147,14 +147,22 @@ function lowest(rows: readonly MeasuredRow[], name: FigureName, label: string): 
   const others = rows.filter((row) => row !== best.row);
   if (entries.length === 1 && others.every(({ figures }) => figures[name].note === undefined))
     return [`The ${label} is not ranked, because there is no figure for ${namesOf(others)}.`];
+  const cutOff = others.filter(
+    (row) => name !== 'p50Ms' && !hasValue(row.figures[name]) && row.patienceMs < best.value,
+  );
+  if (cutOff.length > 0)
+    return [
+      `The ${label} is not ranked, because the runs of ${namesOf(cutOff)} end before ${formatMs(best.value)}; raise timeoutMs.`,
+    ];
   // Without a stall, the longest wait is that of the slowest of a few requests, whose number differs between systems.
   const isMasked = ({ waits }: MeasuredRow): boolean =>
     name === 'crashOutageMs' &&
     2 * waits.crash.filter((run) => run.length > 0).length < waits.crash.length;
-  const tied = entries.filter(
+  const last = entries.findLastIndex(
     ({ row, low, value }) =>
       low <= best.high || value <= (isMasked(row) ? maskedLead : clearLead) * best.value,
   );
+  const tied = entries.slice(0, last + 1);
   const winners = tied.map(({ row }) => row);
   const value = [...new Set([best, tied.at(-1) ?? best].map(({ value }) => formatMs(value)))].join(
     ' to ',

@@ -31,7 +31,7 @@ import type { CellName, FigureName, Measurement } from './measurement.ts';
 import { type Mix, ofType, weightOf, withMix } from './mix.ts';
 import { withTimers } from './running-timers.ts';
 import { survivedCrashes } from './survived-crashes.ts';
-import { regionOf, type Testbed } from './testbed.ts';
+import { patienceMsOf, regionOf, type Testbed } from './testbed.ts';
 
 export interface BenchmarkSettings {
   readonly deployment: Deployment;
@@ -242,6 +242,7 @@ function measure(
       any: firedInCrash.size > 0,
       client: testbed.clients.some((client) => firedInCrash.has(client)),
     },
+    patienceMs: patienceMsOf(testbed),
     claims: testbed.instance.properties
       .filter(({ kind }) => kind !== 'reachable')
       .map(({ name }) => name),

@@ -18,7 +18,7 @@ import {
 import { callersOf } from './deploy.ts';
 import { watchJudged } from './judge.ts';
 import { serviceParts } from './service-parts.ts';
-import { SlowTimers } from './slow-timers.ts';
+import { clearLead } from './steady-state.ts';
 import {
   gapMsOf,
   optionsOf,
@@ -45,8 +45,6 @@ export interface Trial {
   /** The part of that wait which may come from the gaps between the requests, unless it is negligible. */
   readonly unaskedMs: number;
   readonly hasAbort: boolean;
-  /** Whether a single request ends with a timer that is slower than all which have fired. */
-  readonly awaitsTimer: boolean;
   /** Undefined if the fault hit no leader. */
   readonly failoverMs: number | undefined;
   /** Why the wait has no end, if that is known. */
@@ -111,26 +109,26 @@ const maxRounds = 5000;
  * Service can be back before anybody asks again, and a client can count its failures. So if a later request ends the outage,
  * the requests come closer together until their gaps are a negligible part of it, or until they would overlap.
  */
-export function runTrial(testbed: Testbed, fault: SingleFault, moment: Moment): Trial {
+export function runTrial(testbed: Testbed, fault: SingleFault, moment: Moment, extraMs = 0): Trial {
   const { spacingMs, cycle, queues, detectionMs } = testbed;
   const apartMs = (roundAt(testbed, testbed.callers[0] ?? '', 0).at(-1) ?? 0) + gapMsOf(testbed);
   const isConcurrent = spacingMs !== undefined;
   const leastMs = isConcurrent || (cycle && !queues) ? apartMs : patienceMsOf(testbed) / maxRounds;
   let gapMs = Math.max(apartMs, detectionMs / 5);
-  let trial = trialAt(testbed, fault, moment, gapMs);
-  const isCoarse = ({ unaskedMs, waitMs }: Trial): boolean => unaskedMs > waitMs / 20;
-  while (isCoarse(trial) && leastMs < 0.8 * gapMs) {
+  let trial = trialAt(testbed, fault, moment, gapMs, extraMs);
+  // Only another pace shows more than that the request which the fault has hit, and the next one, can both be lost.
+  let unaskedMs = Math.min(trial.unaskedMs, 2 * gapMs);
+  let doubtMs = trial.unaskedMs;
+  while (doubtMs > trial.waitMs / 20 && leastMs < 0.8 * gapMs) {
     const closerMs = isConcurrent ? leastMs : Math.max(leastMs, gapMs / 4);
-    const closer = trialAt(testbed, fault, moment, closerMs);
+    const closer = trialAt(testbed, fault, moment, closerMs, extraMs);
     // A longer wait comes from the load, as at a rate limiter.
-    if (closer.waitMs > trial.waitMs) break;
+    if (closer.waitMs > clearLead * trial.waitMs) break;
     const extrapolatedMs = ((trial.waitMs - closer.waitMs) * closerMs) / (gapMs - closerMs);
-    trial = isConcurrent ? { ...closer, unaskedMs: Math.max(closerMs, extrapolatedMs) } : closer;
-    gapMs = closerMs;
+    doubtMs = unaskedMs = Math.min(closer.unaskedMs, Math.max(closerMs, extrapolatedMs));
+    [trial, gapMs] = [closer, closerMs];
   }
-  if (!isCoarse(trial)) return { ...trial, unaskedMs: 0 };
-  // The request that the fault has hit and the next one can both be lost.
-  return trial.unaskedMs < Infinity ? trial : { ...trial, unaskedMs: 2 * gapMs };
+  return { ...trial, unaskedMs: unaskedMs > trial.waitMs / 20 ? unaskedMs : 0 };
 }
 
 function trialAt(
@@ -138,7 +136,7 @@ function trialAt(
   fault: SingleFault,
   moment: Moment,
   gapMs: number,
-  extraMs = 0,
+  extraMs: number,
 ): Trial {
   const { system, isOnce, detectionMs, graceMs = 0 } = deployed;
   const { seed, requestMs, faultMs } = moment;
@@ -166,7 +164,6 @@ function trialAt(
   const recovery = new Recovery(system, { ...fault, ...moment, hitsLeader, isOnce });
   let [isServed, endMs] = [false, faultMs];
   let abortMs: number | undefined;
-  const timers = new SlowTimers();
   const end = watchJudged(
     testbed,
     options,
@@ -174,7 +171,7 @@ function trialAt(
       const { started } = log;
       const response = log.add(effect, atMs);
       if (response?.isAborted) abortMs = atMs;
-      if (isOnce) return timers.add(effect);
+      if (isOnce) return;
       const service = services[parts.indexOf(partOf(effect))];
       // A request that does not start at its arrival has waited for its client, which was thus not idle.
       const isPrompt = atMs < (arrivalsMs[started] ?? Infinity) + 0.001;
@@ -186,7 +183,9 @@ function trialAt(
       isServed = services.every(({ isBack }) => isBack);
     },
     (atMs, view) => {
-      if (atMs > faultMs + recovery.settledMs + windDownMs(testbed.deployment)) return true;
+      // The messages that were in flight at the fault must arrive first.
+      if (recovery.settledMs < Infinity && atMs > faultMs + windDownMs(testbed.deployment))
+        return true;
       recovery.add(atMs, view);
       if (toMicroseconds(atMs) < toMicroseconds(faultMs)) return false;
       endMs = atMs;
@@ -205,7 +204,6 @@ function trialAt(
     options,
     endMs,
     hasAbort: abortMs !== undefined,
-    awaitsTimer: timers.isPending(patienceMsOf(testbed) / 4),
     unaskedMs: 0,
     cause: undefined,
   };

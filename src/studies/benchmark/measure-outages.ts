@@ -62,16 +62,14 @@ export function measureOutages(given: Testbed, kind: 'crash' | 'partition'): Out
       .every(({ moment }) =>
         faults.every((fault) => doOthersSettle(testbed, runTrial(testbed, fault, moment))),
       );
-  const blocks = hasMajority ? 'majority decides, the isolated site blocks' : 'blocks';
+  const blocks = hasMajority
+    ? 'majority decides, the isolated site blocks'
+    : `blocks for ${formatMs(patienceMsOf(testbed))} or more`;
   const wait = medianOf(
     testbed,
     worst,
     ({ waitMs }) => waitMs,
-    isOnce
-      ? worst.some(({ waitMs, awaitsTimer }) => waitMs === Infinity && awaitsTimer)
-        ? `not settled ${within}`
-        : blocks
-      : `no service ${within}`,
+    isOnce ? blocks : `no service ${within}`,
   );
   if (!isOnce)
     return {
@@ -108,7 +106,7 @@ function withStalls(given: Shown, trials: readonly Trial[]): Shown {
   if (!hasValue(given)) return given;
   const { stalls, unaskedMs } = trials.find(({ waitMs }) => waitMs === given.value) as Trial;
   const outage = { ...given, low: Math.max(0, given.low - unaskedMs) };
-  if (stalls.length === 1) return outage;
+  if (stalls.length === 1 || unaskedMs > 0) return outage;
   const totalMs = stalls.reduce((sum, [from, until]) => sum + (until ?? from) - from, 0);
   const remark =
     stalls.length === 0 ? 'no stall' : `${stalls.length} stalls, ${formatMs(totalMs)} in all`;

@@ -68,6 +68,8 @@ export interface Measurement {
   readonly underLoad?: Usage;
   /** Whether any timer, and whether one of a client, has fired in the runs with a crash. */
   readonly crashTimers: { readonly any: boolean; readonly client: boolean };
+  /** How long the end of an outage is awaited. */
+  readonly patienceMs: number;
   /** The names of the properties that the system claims. */
   readonly claims: readonly string[];
   readonly clientTimersMs: readonly (number | null)[];

@@ -161,7 +161,14 @@ function settledRuns({ judge: _, ...testbed }: Testbed, domains: Sites) {
     for (const order of [sparingCaller(testbed, domains), domains])
       for (const moment of moments) {
         const nodes = order.slice(0, count).flat();
-        trials.push(runTrial(testbed, { kind: 'crashed', nodes }, moment));
+        trials.push(
+          runTrial(
+            testbed,
+            { kind: 'crashed', nodes },
+            moment,
+            (count - 1) * patienceMsOf(testbed),
+          ),
+        );
         if (trials.at(-1)?.waitMs === Infinity) return survived;
       }
     survived.runs.push(
