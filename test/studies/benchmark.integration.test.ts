@@ -255,7 +255,7 @@ describe('the protocol table agrees', () => {
     );
     // Four messages for each remote participant; two fsyncs for each participant, and the coordinator's.
     expect([figures.messages, figures.fsyncs].map(numberOf)).toEqual([8, 7]);
-    expect(figures.crashSettledMs).toMatchObject({ reason: 'blocks' });
+    expect(figures.crashSettledMs).toMatchObject({ reason: expect.stringMatching(/^blocks for/) });
     expect(kinds).toEqual(['lateFsyncs', 'once', 'timers']);
   });
 

@@ -106,3 +106,21 @@ test('a region whose clients are too few is no certain overload', () => {
   const { p50Ms } = rowOf('a', store({ maxClients: 12 }), set).figures;
   expect(p50Ms).toEqual({ reason: expect.stringMatching(/^too few clients/) });
 });
+
+test('a little loss costs a cache neither its median nor its rank', () => {
+  const [cached, plain] = [1000, 0].map((cacheMs) =>
+    rowOf(
+      `c${cacheMs}`,
+      store({ cacheMs }),
+      { perSecond: 80, lossPercent: 0.5 },
+      { mix: reading(90) },
+    ),
+  ) as [MeasuredRow, MeasuredRow];
+  expect(winnerOf(cached, plain)).toBe('c1000');
+});
+
+test('waits behind retries that leave the median cost no rank', () => {
+  const row = rowOf('a', store({}), { perSecond: 300, lossPercent: 0.5 });
+  expect(said('Ranking', row)).toBe('');
+  expect(row.figures.p50Ms.note).toBeUndefined();
+});

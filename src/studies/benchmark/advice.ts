@@ -176,12 +176,13 @@ function lowest(rows: readonly MeasuredRow[], name: FigureName, label: string): 
     return [
       `The ${label} is not ranked, because the latency of ${moving.system} ${moving.trend} during its runs; raise --requests.`,
     ];
-  const crowded = entries.filter(({ row }) =>
+  // The short runs with fewer clients have cold caches, so a large gain counts even if it does not close the gap.
+  const crowded = entries.filter(({ row, value }) =>
     tied.some(
       (one) =>
         name === 'p50Ms' &&
         one.row.latencyRuns.clients < row.latencyRuns.clients &&
-        (row.fewerClientsP50Ms ?? Infinity) <= clearLead * one.high,
+        (row.fewerClientsP50Ms ?? Infinity) <= Math.max(clearLead * one.high, 0.75 * value),
     ),
   );
   if (crowded.length > 0)

@@ -1,5 +1,6 @@
 /** Whether the number of clients decides the median, as when each has a cache that the others invalidate or that expires. */
 import { quantile } from '../../statistics/order-statistics.ts';
+import { moreClients } from '../protocols/placement.ts';
 import { hasValue } from './figure.ts';
 import type { Latency } from './measure-requests.ts';
 import { placeClients, rolesOf } from './place-clients.ts';
@@ -10,42 +11,65 @@ import { timeRequests } from './time-requests.ts';
 
 const requestsPerRun = 200;
 
-/** The lowest median with a third of the clients, a ninth and so on, if it is clearly lower than with all. The load stays the same. */
-export function medianWithFewerClients(testbed: Testbed, latency: Latency): number | undefined {
-  const placements = latency.placements.length > 0 ? latency.placements : placeClients(testbed, 1);
-  const [{ judge: _, fired: __, ...placed } = testbed] = placements;
-  const roles = rolesOf(placed);
-  const most = Math.max(...roles.map(({ length }) => length));
+const regionsOf = (placed: Testbed) => [
+  ...new Set(placed.callers.map((one) => regionOf(placed, one))),
+];
+
+/** The lowest median with half of the clients, a quarter and so on, if it is clearly lower than with all. The load stays the same. */
+export function medianWithFewerClients(
+  { judge: _, fired: __, ...testbed }: Testbed,
+  latency: Latency,
+): number | undefined {
   const measured = latency.percentile(0.5);
-  if (most === 1 || areCallersServers(placed) || !hasValue(measured)) return undefined;
-  const lossless = { ...placed, deployment: { ...placed.deployment, lossPercent: 0 } };
-  const gapMs = idleSpacingMs(lossless);
-  const regions = [...new Set(placed.callers.map((one) => regionOf(placed, one)))];
-  /** Each role keeps so many callers in each of these regions, or else its first. */
-  const latenciesMs = (perRegion: number, kept = regions): readonly number[] => {
-    const chosen = roles.flatMap((role) => {
+  if (latency.clients === 1 || areCallersServers(testbed) || !hasValue(measured)) return undefined;
+  const gapMs = idleSpacingMs({
+    ...testbed,
+    deployment: { ...testbed.deployment, lossPercent: 0 },
+  });
+  const regions = regionsOf(placeClients(testbed, 1)[0] ?? testbed).length;
+  /** A system may not have fewer clients, so each role also keeps only so many callers in each of these regions, or else its first. */
+  const latenciesMs = (
+    placed: Testbed,
+    perRegion: number,
+    kept = regionsOf(placed),
+  ): readonly number[] => {
+    const chosen = rolesOf(placed).flatMap((role) => {
       const own = kept.flatMap((region) =>
         role.filter((one) => regionOf(placed, one) === region).slice(0, perRegion),
       );
       return own.length > 0 ? own : role.slice(0, 1);
     });
     const callers = placed.callers.filter((one) => chosen.includes(one));
-    const count = Math.ceil((requestsPerRun * kept.length) / regions.length);
-    return timeRequests({ ...lossless, callers }, count, placed.seeds[0] ?? 1, [], { gapMs }).map(
+    const count = Math.ceil((requestsPerRun * kept.length) / regions);
+    return timeRequests({ ...placed, callers }, count, placed.seeds[0] ?? 1, [], { gapMs }).map(
       ({ ms }) => ms,
     );
   };
   const medianOf = (valuesMs: readonly number[]) => quantile(valuesMs.toSorted(ascending), 0.5);
+  const medianWith = (perRegion: number): number =>
+    medianOf(
+      placeClients(testbed, perRegion * regions).flatMap((placed) =>
+        latenciesMs(placed, perRegion),
+      ),
+    );
+  const most = Math.ceil(latency.clients / regions);
   const mediansMs: number[] = [];
-  for (let perRegion = Math.ceil(most / regions.length); perRegion > 1; ) {
-    perRegion = Math.ceil(perRegion / 3);
-    mediansMs.push(medianOf(latenciesMs(perRegion)));
+  // Once the clients are too few for the load, fewer are slower still.
+  const keepsUp = (): boolean => (mediansMs.at(-1) ?? 0) <= 4 * measured.high;
+  for (let perRegion = most; perRegion > 1 && keepsUp(); ) {
+    perRegion = Math.ceil(perRegion / 2);
+    mediansMs.push(medianWith(perRegion));
   }
-  if (regions.length > 1)
-    mediansMs.push(medianOf(regions.flatMap((region) => latenciesMs(1, [region]))));
+  if (regions > 1 && keepsUp()) {
+    const given = { ...moreClients(testbed.instance, 1), ...testbed.given };
+    const alone = placeClients({ ...testbed, given }, 1).flatMap((placed) =>
+      regionsOf(placed).flatMap((region) => latenciesMs(placed, 1, [region])),
+    );
+    mediansMs.push(medianOf(alone));
+  }
   const leastMs = Math.min(...mediansMs);
-  // A short run without loss or faults can be faster with any number of clients.
-  return clearLead * leastMs < Math.min(measured.low, medianOf(latenciesMs(most)))
+  // A short run without faults can be faster with any number of clients.
+  return clearLead * leastMs < measured.low && clearLead * leastMs < medianWith(most)
     ? leastMs
     : undefined;
 }

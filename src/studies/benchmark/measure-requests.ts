@@ -22,8 +22,12 @@ export type Latency = ReturnType<typeof figuresOf>;
 /** A sample that is not what the testbed asks for gives no figure. */
 export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFaults = []) {
   const { deployment } = testbed;
-  const { replications, servedPerSecond, clients, lacksClients = false, isQueued = false } = sample;
+  const { replications, servedPerSecond, clients, isQueued = false } = sample;
   const requests = replications.flat();
+  // A few waits behind a retry raise the mean and the tail, but leave the median that is ranked.
+  const lacksClients =
+    sample.lacksClients === true &&
+    (servedPerSecond !== undefined || hasFaults(faults) || includesClientWait(requests, 0.5));
   const answered = requests.filter(({ ms }) => ms < Infinity).sort((a, b) => a.endMs - b.endMs);
   const aborted = answered.filter(({ isAborted }) => isAborted);
   // The responses to overlapping requests cannot be paired with them, but are not missing.

@@ -17,6 +17,7 @@ import {
   isOverloaded,
   isSteady,
   meanOf,
+  replicatedQuantile,
 } from './steady-state.ts';
 import { areCallersServers, type Testbed } from './testbed.ts';
 import { type AddedFaults, hasFaults, type TimedRequest, timeRequests } from './time-requests.ts';
@@ -74,7 +75,18 @@ function withEnoughClients(
   const sample = sampleOf(placeClients(testbed, loadClients(testbed.deployment)));
   if (!sample.lacksClients && !isTailHeldUp(sample)) return sample;
   const more = placeClients(testbed, maxClients);
-  return (more[0]?.callers.length ?? 0) > sample.clients ? sampleOf(more) : sample;
+  if ((more[0]?.callers.length ?? 0) <= sample.clients) return sample;
+  const larger = sampleOf(more);
+  if (sample.servedPerSecond !== undefined || sample.isDisturbed) return larger;
+  // More clients have colder caches, and must not cure the tail at the cost of the median.
+  const [own, other] = [sample, larger].map(({ replications }) =>
+    replicatedQuantile(
+      replications.map((run) => run.map(({ ms }) => ms)),
+      0.5,
+      true,
+    ),
+  );
+  return own && other && other.low > clearLead * own.high ? sample : larger;
 }
 
 /** A client that waits for a retry holds up its next requests, which the mean hardly shows. */
