@@ -19,7 +19,8 @@ interface Store {
   readonly maxClients?: number;
   /** How long a client answers a GET from its last response. */
   readonly cacheMs?: number;
-  readonly server?: string;
+  /** Without it, the key of a request names its server. */
+  readonly server?: string | null;
 }
 
 /** Clients ask one server, and again after a second. */
@@ -40,7 +41,9 @@ function store({ maxClients = 100, cacheMs = 0, server = 's2' }: Store) {
     states: {
       idle: { on: { GET: 'waiting', PUT: 'waiting' } },
       waiting: {
-        entry: emit(send(server, { type: 'ASK' })),
+        entry: emit(({ event }: { event: AnyEventObject }) =>
+          send(server ?? event.key ?? 's1', { type: 'ASK' }),
+        ),
         after: { 1000: { target: 'waiting', reenter: true } },
         on: { OK: { target: cacheMs ? 'cached' : 'idle', actions: 'answer' } },
       },
@@ -123,4 +126,28 @@ test('waits behind retries that leave the median cost no rank', () => {
   const row = rowOf('a', store({}), { perSecond: 300, lossPercent: 0.5 });
   expect(said('Ranking', row)).toBe('');
   expect(row.figures.p50Ms.note).toBeUndefined();
+});
+
+test('clients that are added for the tail leave the median of each operation', () => {
+  const set = { perSecond: 80, lossPercent: 0.5, p50Ms: 1, p99Ms: 1 };
+  const { mix } = rowOf('a', store({ cacheMs: 1000 }), set, { mix: reading(45) });
+  expect(numberOf(mix[0]?.p50Ms)).toBe(0);
+});
+
+test('the summary says if the median of a region includes waits for a client', () => {
+  const set = { regions: ['us-east-1', 'us-east-2', 'ap-northeast-1'], perSecond: 16 };
+  const line = summaryOf([rowOf('a', store({ maxClients: 3 }), set)]).find(
+    ([label]) => label === 'p50 by region',
+  );
+  expect(line?.[1]).toMatch(/waits for a free client/);
+});
+
+test('eight clients that cannot keep three shards busy are no certain overload', () => {
+  const mix = {
+    ...reading(0),
+    fields: { key: { kind: 'uniform', keys: 3, prefix: 's' } as const },
+  };
+  const set = { perSecond: 1350, p50Ms: 0.05, p99Ms: 0.05 };
+  const { p50Ms } = rowOf('a', store({ maxClients: 8, server: null }), set, { mix }).figures;
+  expect(p50Ms).toEqual({ reason: expect.stringMatching(/^too few clients/) });
 });

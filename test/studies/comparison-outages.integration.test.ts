@@ -375,3 +375,16 @@ test('a primary whose window fills after a crash does not survive it', () => {
   });
   expect(numberOf(rowOf('a', system).figures.survivedCrashes)).toBe(0);
 });
+
+test('a wide interval neither wins nor ties two outages that differ', () => {
+  const row = rowOf('a', stateless({ quorum: 2 }));
+  const rows = [
+    [100, 100],
+    [1000, 1000],
+    [1500, 0],
+  ].map(([value = 0, low = 0]) => ({
+    ...row,
+    figures: { ...row.figures, crashOutageMs: { value, low, high: value } },
+  }));
+  expect(said('Outage', ...rows)).toMatch(/not ranked.*too uncertain/);
+});

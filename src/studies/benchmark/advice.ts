@@ -148,7 +148,11 @@ function lowest(rows: readonly MeasuredRow[], name: FigureName, label: string): 
   if (entries.length === 1 && others.every(({ figures }) => figures[name].note === undefined))
     return [`The ${label} is not ranked, because there is no figure for ${namesOf(others)}.`];
   const cutOff = others.filter(
-    (row) => name !== 'p50Ms' && !hasValue(row.figures[name]) && row.patienceMs < best.value,
+    (row) =>
+      name !== 'p50Ms' &&
+      !hasValue(row.figures[name]) &&
+      row.figures[name].note &&
+      row.patienceMs < best.value,
   );
   if (cutOff.length > 0)
     return [
@@ -158,11 +162,15 @@ function lowest(rows: readonly MeasuredRow[], name: FigureName, label: string): 
   const isMasked = ({ waits }: MeasuredRow): boolean =>
     name === 'crashOutageMs' &&
     2 * waits.crash.filter((run) => run.length > 0).length < waits.crash.length;
-  const last = entries.findLastIndex(
+  const tied = entries.filter(
     ({ row, low, value }) =>
       low <= best.high || value <= (isMasked(row) ? maskedLead : clearLead) * best.value,
   );
-  const tied = entries.slice(0, last + 1);
+  const vague = tied.filter((entry, at) => entry !== entries[at]).map(({ row }) => row);
+  if (vague.length > 0)
+    return [
+      `The ${label} is not ranked, because the figure of ${namesOf(vague)} is too uncertain.`,
+    ];
   const winners = tied.map(({ row }) => row);
   const value = [...new Set([best, tied.at(-1) ?? best].map(({ value }) => formatMs(value)))].join(
     ' to ',

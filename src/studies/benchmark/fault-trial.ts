@@ -119,6 +119,10 @@ export function runTrial(testbed: Testbed, fault: SingleFault, moment: Moment, e
   // Only another pace shows more than that the request which the fault has hit, and the next one, can both be lost.
   let unaskedMs = Math.min(trial.unaskedMs, 2 * gapMs);
   let doubtMs = trial.unaskedMs;
+  if (isConcurrent && doubtMs > 0 && leastMs >= 0.8 * gapMs) {
+    const wider = trialAt(testbed, fault, moment, 2 * gapMs, extraMs);
+    unaskedMs = Math.max(gapMs, wider.waitMs - trial.waitMs);
+  }
   while (doubtMs > trial.waitMs / 20 && leastMs < 0.8 * gapMs) {
     const closerMs = isConcurrent ? leastMs : Math.max(leastMs, gapMs / 4);
     const closer = trialAt(testbed, fault, moment, closerMs, extraMs);

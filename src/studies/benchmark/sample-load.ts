@@ -78,26 +78,32 @@ function withEnoughClients(
   if ((more[0]?.callers.length ?? 0) <= sample.clients) return sample;
   const larger = sampleOf(more);
   if (sample.servedPerSecond !== undefined || sample.isDisturbed) return larger;
-  // More clients have colder caches, and must not cure the tail at the cost of the median.
-  const [own, other] = [sample, larger].map(({ replications }) =>
-    replicatedQuantile(
-      replications.map((run) => run.map(({ ms }) => ms)),
-      0.5,
-      true,
-    ),
-  );
-  return own && other && other.low > clearLead * own.high ? sample : larger;
+  // More clients have colder caches, and must not cure the tail at the cost of a median.
+  const isSlower = partsOf(sample).some((isIncluded) => {
+    const [own, other] = [sample, larger].map(({ replications }) =>
+      replicatedQuantile(
+        replications.map((run) => run.filter(isIncluded).map(({ ms }) => ms)),
+        0.5,
+        true,
+      ),
+    );
+    return own && other && other.value > clearLead * own.high;
+  });
+  return isSlower ? sample : larger;
+}
+
+/** Selects all requests, and those of each operation. */
+function partsOf({ replications }: LoadSample): readonly ((request: TimedRequest) => boolean)[] {
+  const types = new Set(replications.flat().map(({ type }) => type));
+  return [() => true, ...[...types].map((type) => (one: TimedRequest) => one.type === type)];
 }
 
 /** A client that waits for a retry holds up its next requests, which the mean hardly shows. */
-function isTailHeldUp({ replications, servedPerSecond, isDisturbed }: LoadSample): boolean {
-  if (servedPerSecond !== undefined || isDisturbed) return false;
-  const requests = replications.flat();
-  return [undefined, ...new Set(requests.map(({ type }) => type))].some((type) =>
-    includesClientWait(
-      requests.filter((one) => one.type === (type ?? one.type)),
-      0.99,
-    ),
+function isTailHeldUp(sample: LoadSample): boolean {
+  if (sample.servedPerSecond !== undefined || sample.isDisturbed) return false;
+  const requests = sample.replications.flat();
+  return partsOf(sample).some((isIncluded) =>
+    includesClientWait(requests.filter(isIncluded), 0.99),
   );
 }
 
@@ -180,14 +186,14 @@ function underLoad(
         placements: [placed],
         overload: faults,
         servedPerSecond: meanOf(runs.map(throughputOf)),
-        lacksClients: lacksClients(placed, runs, faults, slowdownOf),
+        lacksClients: lacksClients(placed, runs, faults, servesLess),
       };
     }
     sample.lacksClients ||= lacksClients(
       placed,
       runs,
       faults,
-      (half, all) => meanMsOf(half) / meanMsOf(all),
+      (half, all) => meanMsOf(half) > clearLoss * meanMsOf(all),
     );
     sample.isUnsteady ||= isQueued && !isDisturbed && !reachesSteadyState(runs);
   }
@@ -229,15 +235,18 @@ function excessesOf(
 const waitsForClients = (requests: Requests): boolean =>
   meanOf(requests.map(({ clientWaitMs }) => clientWaitMs)) > 0.05 * meanMsOf(requests);
 
-/** The clients of the farthest region can be the limit alone. */
-function slowdownOf(half: Requests, all: Requests): number {
-  const ratios = [...new Set(all.map(({ region }) => region))].map((name) => {
+/** The least factor that counts in a mean latency, or in the throughput of one region. */
+const clearLoss = 1.25;
+
+/** Near the capacity, half of the clients serve only a little less. Those of the farthest region can also be the limit alone. */
+function servesLess(half: Requests, all: Requests): boolean {
+  if (throughputOf(all) > clearLead * throughputOf(half)) return true;
+  return [...new Set(half.map(({ region }) => region))].some((name) => {
     const [fewer = [], more = []] = [half, all].map((run) =>
       run.filter(({ region }) => region === name),
     );
-    return fewer.length > 0 ? throughputOf(more) / throughputOf(fewer) : 0;
+    return more.length > 0 && throughputOf(more) > clearLoss * throughputOf(fewer);
   });
-  return Math.max(...ratios);
 }
 
 /** Requests also wait for a client if the servers are the bottleneck, but then half of the clients do as well. */
@@ -245,7 +254,7 @@ function lacksClients(
   testbed: Testbed,
   runs: readonly Requests[],
   faults: AddedFaults,
-  ratioOf: (half: Requests, all: Requests) => number,
+  isWorse: (half: Requests, all: Requests) => boolean,
 ): boolean {
   const all = runs.flat();
   // A server that takes concurrent requests keeps them waiting only while it is busy.
@@ -263,5 +272,5 @@ function lacksClients(
   const [seed = 1] = seeds;
   const phased = atRandomPhase(testbed, seed, (1000 * first.length) / testbed.deployment.perSecond);
   const halved = timeRequests({ ...phased, callers: kept }, first.length, seed, faults);
-  return ratioOf(halved, first) > 1.25;
+  return isWorse(halved, first);
 }

@@ -25,14 +25,19 @@ export function summaryOf(rows: readonly FigureRow[]): readonly (readonly string
   return [
     line('latency p50', whole('p50Ms')),
     line('latency p99', whole('p99Ms')),
-    line(
-      'p50 by region',
-      ({ byRegion, figures }) =>
-        hasValue(figures.p50Ms) &&
-        (byRegion.length < regions.length
+    line('p50 by region', ({ byRegion, figures }) => {
+      if (!hasValue(figures.p50Ms)) return undefined;
+      const notes = byRegion.flatMap(({ p50Ms }) =>
+        hasValue(p50Ms) && p50Ms.value > 0 && p50Ms.note !== figures.p50Ms.note
+          ? (p50Ms.note ?? [])
+          : [],
+      );
+      const value =
+        byRegion.length < regions.length
           ? byRegion.map(({ region, p50Ms }) => `${values('p50Ms', p50Ms)} in ${region}`).join(', ')
-          : values('p50Ms', ...byRegion.map(({ p50Ms }) => p50Ms))),
-    ),
+          : values('p50Ms', ...byRegion.map(({ p50Ms }) => p50Ms));
+      return plainCell({ value, notes: [...new Set(notes)] });
+    }),
     ...[...operations].map((name) =>
       line(`${name} p50 / p99`, ({ mix, figures, byRegion }) => {
         const part = mix.find(({ operation }) => operation === name);
