@@ -151,3 +151,9 @@ test('eight clients that cannot keep three shards busy are no certain overload',
   const { p50Ms } = rowOf('a', store({ maxClients: 8, server: null }), set, { mix }).figures;
   expect(p50Ms).toEqual({ reason: expect.stringMatching(/^too few clients/) });
 });
+
+test('clients are added if waits for them raise a median, even if their caches get colder', () => {
+  const set = { perSecond: 100, lossPercent: 5 };
+  const row = rowOf('a', store({ cacheMs: 500 }), set, { mix: reading(30) });
+  expect(row.latencyRuns.clients).toBe(100);
+});

@@ -1,6 +1,6 @@
 /** The figures of a crash are those of the protocol, and not of the moment, the pace or the length of the trials. */
 import { expect, test } from 'vitest';
-import { type AnyEventObject, assign, createMachine, emit, setup } from 'xstate';
+import { type AnyEventObject, assign, createMachine, emit, raise, setup } from 'xstate';
 import {
   defineProcess,
   defineSystem,
@@ -387,4 +387,57 @@ test('a wide interval neither wins nor ties two outages that differ', () => {
     figures: { ...row.figures, crashOutageMs: { value, low, high: value } },
   }));
   expect(said('Outage', ...rows)).toMatch(/not ranked.*too uncertain/);
+});
+
+test('a concurrent client that turns at its timeout has that outage, also on a slow network', () => {
+  const server = createMachine({
+    types: {} as { events: AnyEventObject },
+    on: {
+      STORE: {
+        actions: [
+          emit(write('x', 'forced')),
+          emit(({ event }) => send('c', { type: 'ACK', id: event.id })),
+        ],
+      },
+    },
+  });
+  const machine = createMachine({
+    types: {} as { context: { at: number; open: string[] }; events: AnyEventObject },
+    context: { at: 0, open: [] },
+    on: {
+      PUT: {
+        actions: [
+          assign(({ context, event }) => ({ open: [...context.open, event.call] })),
+          emit(({ context, event }) =>
+            send(`s${(context.at % 3) + 1}`, { type: 'STORE', id: event.call }),
+          ),
+          raise(({ context, event }) => ({ type: 'LATE', id: event.call, at: context.at }), {
+            delay: 500,
+          }),
+        ],
+      },
+      ACK: {
+        actions: [
+          assign(({ context, event }) => ({ open: context.open.filter((id) => id !== event.id) })),
+          emit(({ event }) => mark('returned', { call: event.id })),
+        ],
+      },
+      LATE: {
+        guard: ({ context, event }) => context.open.includes(event.id),
+        actions: [
+          assign(({ context, event }) => ({ at: Math.max(context.at, event.at + 1) })),
+          emit(({ event }) => mark('failed', { call: event.id })),
+        ],
+      },
+    },
+  });
+  const nodes = () => ({
+    ...replicate('s', 3, () => defineProcess({ machine: server })),
+    c: defineProcess({ machine, operations: [{ type: 'PUT', call: 'a' }] }),
+  });
+  const { crashOutageMs } = rowOf('a', defineSystem({ name: 'gateway', nodes }), {
+    p50Ms: 5,
+    p99Ms: 25,
+  }).figures;
+  expect(hasValue(crashOutageMs) && crashOutageMs.low).toBeGreaterThan(450);
 });

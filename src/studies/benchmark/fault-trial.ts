@@ -113,7 +113,13 @@ export function runTrial(testbed: Testbed, fault: SingleFault, moment: Moment, e
   const { spacingMs, cycle, queues, detectionMs } = testbed;
   const apartMs = (roundAt(testbed, testbed.callers[0] ?? '', 0).at(-1) ?? 0) + gapMsOf(testbed);
   const isConcurrent = spacingMs !== undefined;
-  const leastMs = isConcurrent || (cycle && !queues) ? apartMs : patienceMsOf(testbed) / maxRounds;
+  // Each closer request of a concurrent caller is one more that is open during the outage.
+  const leastMs =
+    isConcurrent && !cycle
+      ? Math.min(apartMs, Math.max(moment.latencyMs, testbed.deployment.timeoutMs / 40))
+      : cycle && !queues
+        ? apartMs
+        : patienceMsOf(testbed) / maxRounds;
   let gapMs = Math.max(apartMs, detectionMs / 5);
   let trial = trialAt(testbed, fault, moment, gapMs, extraMs);
   // Only another pace shows more than that the request which the fault has hit, and the next one, can both be lost.

@@ -9,7 +9,7 @@ import { auditFaults, auditSample, originsOf } from './audit.ts';
 import { type Budget, longRunRequests } from './budget.ts';
 import { driftsFrom, trendOf } from './drift.ts';
 import { type Figure, hasValue, type Shown } from './figure.ts';
-import { includesClientWait, type LoadSample, sampleLoad } from './sample-load.ts';
+import { includesClientWait, isHeldUp, type LoadSample, sampleLoad } from './sample-load.ts';
 import { ascending, canBound, meanOf, replicatedQuantile } from './steady-state.ts';
 import { areCallersServers, type Testbed } from './testbed.ts';
 import { type AddedFaults, hasFaults, type TimedRequest } from './time-requests.ts';
@@ -27,7 +27,7 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
   // A few waits behind a retry raise the mean and the tail, but leave the median that is ranked.
   const lacksClients =
     sample.lacksClients === true &&
-    (servedPerSecond !== undefined || hasFaults(faults) || includesClientWait(requests, 0.5));
+    (servedPerSecond !== undefined || hasFaults(faults) || isHeldUp(sample, 0.5));
   const answered = requests.filter(({ ms }) => ms < Infinity).sort((a, b) => a.endMs - b.endMs);
   const aborted = answered.filter(({ isAborted }) => isAborted);
   // The responses to overlapping requests cannot be paired with them, but are not missing.

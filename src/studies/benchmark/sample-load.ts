@@ -73,11 +73,13 @@ function withEnoughClients(
   sampleOf: (placements: readonly Testbed[]) => LoadSample,
 ): LoadSample {
   const sample = sampleOf(placeClients(testbed, loadClients(testbed.deployment)));
-  if (!sample.lacksClients && !isTailHeldUp(sample)) return sample;
+  // A client that waits for a retry holds up its next requests, which the mean hardly shows.
+  const isUsual = sample.servedPerSecond === undefined && !sample.isDisturbed;
+  if (!sample.lacksClients && !(isUsual && isHeldUp(sample, 0.99))) return sample;
   const more = placeClients(testbed, maxClients);
   if ((more[0]?.callers.length ?? 0) <= sample.clients) return sample;
   const larger = sampleOf(more);
-  if (sample.servedPerSecond !== undefined || sample.isDisturbed) return larger;
+  if (!isUsual || isHeldUp(sample, 0.5)) return larger;
   // More clients have colder caches, and must not cure the tail at the cost of a median.
   const isSlower = partsOf(sample).some((isIncluded) => {
     const [own, other] = [sample, larger].map(({ replications }) =>
@@ -98,12 +100,11 @@ function partsOf({ replications }: LoadSample): readonly ((request: TimedRequest
   return [() => true, ...[...types].map((type) => (one: TimedRequest) => one.type === type)];
 }
 
-/** A client that waits for a retry holds up its next requests, which the mean hardly shows. */
-function isTailHeldUp(sample: LoadSample): boolean {
-  if (sample.servedPerSecond !== undefined || sample.isDisturbed) return false;
+/** Whether waits for a free client raise a percentile, over all or of some operation. */
+export function isHeldUp(sample: LoadSample, level: number): boolean {
   const requests = sample.replications.flat();
   return partsOf(sample).some((isIncluded) =>
-    includesClientWait(requests.filter(isIncluded), 0.99),
+    includesClientWait(requests.filter(isIncluded), level),
   );
 }
 
