@@ -107,7 +107,7 @@ const maxRounds = 5000;
 
 /**
  * Service can be back before anybody asks again, and a client can count its failures. So if a later request ends the outage,
- * the requests come closer together until their gaps are a negligible part of it, or until they would overlap.
+ * the requests come closer together until their gaps are a negligible part of it, or until they can come no closer.
  */
 export function runTrial(testbed: Testbed, fault: SingleFault, moment: Moment, extraMs = 0): Trial {
   const { spacingMs, cycle, queues, detectionMs } = testbed;
