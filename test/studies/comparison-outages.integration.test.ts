@@ -27,6 +27,8 @@ interface Client {
   readonly sleepMs?: number;
   /** Whether it meanwhile refuses requests, as a circuit breaker does. */
   readonly refuses?: boolean;
+  /** It takes no request after so many. */
+  readonly maxRequests?: number;
   readonly isOnce?: boolean;
   /** The period of a server's timer that does nothing. */
   readonly idleTimerMs?: number;
@@ -41,6 +43,7 @@ function stateless(options: Client) {
     strikes = 1,
     sleepMs,
     refuses,
+    maxRequests = Infinity,
     isOnce,
     idleTimerMs,
   } = options;
@@ -81,7 +84,9 @@ function stateless(options: Client) {
     context: { id: 0, at: 0, acks: 0 },
     initial: 'idle',
     states: {
-      idle: { on: { PUT: 'waiting' } },
+      idle: {
+        on: { PUT: { guard: ({ context }) => context.id < maxRequests, target: 'waiting' } },
+      },
       waiting: {
         entry: ['begin', 'ask'],
         on: { ACK: { actions: 'count' } },
@@ -440,4 +445,12 @@ test('a concurrent client that turns at its timeout has that outage, also on a s
     p99Ms: 25,
   }).figures;
   expect(hasValue(crashOutageMs) && crashOutageMs.low).toBeGreaterThan(450);
+});
+
+test('a model that takes only 36 requests keeps its outage and its crashes survived', () => {
+  const { figures } = rowOf('a', stateless({ servers: 5, quorum: 3, maxRequests: 36 }), {
+    nodes: 5,
+  });
+  expect(numberOf(figures.crashOutageMs)).toBeLessThan(20);
+  expect(numberOf(figures.survivedCrashes)).toBe(2);
 });
