@@ -14,6 +14,18 @@ import { hasValue } from '../../src/studies/benchmark/figure.ts';
 import { measureFaults } from '../../src/studies/own/user-systems.ts';
 import { numberOf, rowOf, said, west } from './comparisons.ts';
 
+const replica = createMachine({
+  types: {} as { events: AnyEventObject },
+  on: {
+    STORE: {
+      actions: [
+        emit(write('x', 'forced')),
+        emit(({ event }) => send('c', { type: 'ACK', id: event.id })),
+      ],
+    },
+  },
+});
+
 interface Client {
   readonly servers?: number;
   /** The responses that it needs from all servers. Without it, it asks one at a time. */
@@ -243,17 +255,6 @@ test('a single request that gives up, or retries slowly, has figures that say so
 });
 
 test('the interval of an outage that only the next request ends reaches down to the latency', () => {
-  const server = createMachine({
-    types: {} as { events: AnyEventObject },
-    on: {
-      STORE: {
-        actions: [
-          emit(write('x', 'forced')),
-          emit(({ event }) => send('c', { type: 'ACK', id: event.id })),
-        ],
-      },
-    },
-  });
   const machine = createMachine({
     types: {} as { context: { at: number }; events: AnyEventObject },
     context: { at: 0 },
@@ -268,7 +269,7 @@ test('the interval of an outage that only the next request ends reaches down to 
     },
   });
   const nodes = () => ({
-    ...replicate('s', 3, () => defineProcess({ machine: server })),
+    ...replicate('s', 3, () => defineProcess({ machine: replica })),
     c: defineProcess({ machine, operations: [{ type: 'PUT', call: 'a' }] }),
   });
   const { crashOutageMs } = rowOf('a', defineSystem({ name: 'balancer', nodes })).figures;
@@ -395,17 +396,6 @@ test('a wide interval neither wins nor ties two outages that differ', () => {
 });
 
 test('a concurrent client that turns at its timeout has that outage, also on a slow network', () => {
-  const server = createMachine({
-    types: {} as { events: AnyEventObject },
-    on: {
-      STORE: {
-        actions: [
-          emit(write('x', 'forced')),
-          emit(({ event }) => send('c', { type: 'ACK', id: event.id })),
-        ],
-      },
-    },
-  });
   const machine = createMachine({
     types: {} as { context: { at: number; open: string[] }; events: AnyEventObject },
     context: { at: 0, open: [] },
@@ -437,7 +427,7 @@ test('a concurrent client that turns at its timeout has that outage, also on a s
     },
   });
   const nodes = () => ({
-    ...replicate('s', 3, () => defineProcess({ machine: server })),
+    ...replicate('s', 3, () => defineProcess({ machine: replica })),
     c: defineProcess({ machine, operations: [{ type: 'PUT', call: 'a' }] }),
   });
   const { crashOutageMs } = rowOf('a', defineSystem({ name: 'gateway', nodes }), {

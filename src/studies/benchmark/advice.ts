@@ -129,6 +129,7 @@ function stoppageOf({ isOnce, figures }: MeasuredRow): readonly string[] {
 /** A wait of up to this many median latencies is that of an ordinary request. */
 const maskedLatencies = 3;
 
+/** The lead that counts over an outage without a stall. */
 const maskedLead = 1.5;
 
 function lowest(rows: readonly MeasuredRow[], name: FigureName, label: string): readonly string[] {

@@ -2,6 +2,7 @@
 import { estimate } from '../../statistics/estimate.ts';
 import { quantile } from '../../statistics/order-statistics.ts';
 import { type Figure, hasValue } from './figure.ts';
+import { stratumOf } from './paired-requests.ts';
 import { ascending, clearLead, meanOf, replicatedQuantile } from './steady-state.ts';
 import type { TimedRequest } from './time-requests.ts';
 
@@ -63,7 +64,6 @@ export function trendOf(requests: readonly TimedRequest[], errors: number): Tren
 
 /** The share of the requests of the same region and operation that are clearly faster, with half of the ties. */
 function ranking(requests: readonly TimedRequest[]): (request: TimedRequest) => number {
-  const stratumOf = ({ region, type }: TimedRequest): string => `${region} ${type}`;
   const gradeOf = ({ ms }: TimedRequest): number => Math.round(Math.log(ms) / Math.log(clearLead));
   const counts = new Map<string, Map<number, number>>();
   for (const request of requests) {

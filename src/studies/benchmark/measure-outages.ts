@@ -6,11 +6,12 @@ import { quantile, quantileEstimate } from '../../statistics/order-statistics.ts
 import { declaredGroups, type Sites } from '../protocols/placement.ts';
 import { formatMs } from '../protocols/protocol-cells.ts';
 import { watch } from '../protocols/watch.ts';
-import { type Moment, momentOf, runTrial, type SingleFault, type Trial } from './fault-trial.ts';
+import { type Moment, momentOf, type SingleFault, type Trial } from './fault-trial.ts';
 import { hasValue, type Shown, violatedIn } from './figure.ts';
 import { dependsOnTime } from './single-request.ts';
 import { ascending, clearLead } from './steady-state.ts';
 import { gapMsOf, patienceMsOf, type Testbed, traced } from './testbed.ts';
+import { runTrial } from './trial-pace.ts';
 
 export interface Outages {
   readonly failover: Shown;

@@ -5,6 +5,7 @@ import { loadClients } from '../protocols/measure-commit-latency.ts';
 import { type Budget, longRunRequests } from './budget.ts';
 import { speedUpOf, throughputOf } from './drift.ts';
 import { lastingSchedules } from './lasting-faults.ts';
+import { stratumOf } from './paired-requests.ts';
 import type { Pause } from './pause-after-loss.ts';
 import { placeClients, rolesOf } from './place-clients.ts';
 import { atRandomPhase, missedTimerMs } from './running-timers.ts';
@@ -222,15 +223,14 @@ function excessesOf(
   runs: readonly Requests[],
   centreOf = meanMsOf,
 ): readonly (readonly number[])[] {
-  const keyOf = ({ region, type }: TimedRequest): string => `${region} ${type}`;
   const answered = runs.flat().filter(({ ms }) => ms < Infinity);
   const centres = new Map(
-    [...new Set(answered.map(keyOf))].map((key) => [
+    [...new Set(answered.map(stratumOf))].map((key) => [
       key,
-      centreOf(answered.filter((one) => keyOf(one) === key)),
+      centreOf(answered.filter((one) => stratumOf(one) === key)),
     ]),
   );
-  return runs.map((run) => run.map((one) => one.ms - (centres.get(keyOf(one)) ?? 0)));
+  return runs.map((run) => run.map((one) => one.ms - (centres.get(stratumOf(one)) ?? 0)));
 }
 
 const waitsForClients = (requests: Requests): boolean =>

@@ -5,7 +5,7 @@ import type { RunOptions } from '../../simulator/options.ts';
 import { declaredGroups, type Sites } from '../protocols/placement.ts';
 import { RequestLog } from '../protocols/sample-requests.ts';
 import { watch } from '../protocols/watch.ts';
-import { runTrial, type Trial } from './fault-trial.ts';
+import type { Trial } from './fault-trial.ts';
 import type { Shown } from './figure.ts';
 import { watchJudged } from './judge.ts';
 import { momentsOf, sparingCaller } from './measure-outages.ts';
@@ -21,6 +21,7 @@ import {
   traced,
 } from './testbed.ts';
 import { timeRequests } from './time-requests.ts';
+import { runTrial } from './trial-pace.ts';
 
 export function survivedCrashes(testbed: Testbed): Shown {
   const domains = declaredGroups(testbed.instance, 'faultDomains') ?? testbed.sites;
@@ -48,6 +49,7 @@ export function survivedCrashes(testbed: Testbed): Shown {
   return { ...figure, run: traced(testbed, last, last.horizonMs ?? 0) };
 }
 
+/** The rounds of each caller within one wait for a response, which covers the usual thresholds of circuit breakers. */
 const roundsPerCaller = 20;
 
 const timesOf = (fromMs: number, untilMs: number, gapMs: number): readonly number[] =>
