@@ -1,18 +1,10 @@
 /** The figures of a crash are those of the protocol, and not of the moment, the pace or the length of the trials. */
 import { expect, test } from 'vitest';
-import { type AnyEventObject, assign, createMachine, emit, raise, setup } from 'xstate';
-import {
-  defineProcess,
-  defineSystem,
-  mark,
-  needsAllNodes,
-  replicate,
-  send,
-  write,
-} from '../../src/index.ts';
+import { type AnyEventObject, assign, createMachine, emit, enqueueActions, setup } from 'xstate';
+import { defineProcess, defineSystem, mark, replicate, send, write } from '../../src/index.ts';
 import { hasValue } from '../../src/studies/benchmark/figure.ts';
-import { measureFaults } from '../../src/studies/own/user-systems.ts';
 import { numberOf, rowOf, said, west } from './comparisons.ts';
+import { stateless } from './stateless.ts';
 
 const replica = createMachine({
   types: {} as { events: AnyEventObject },
@@ -25,113 +17,6 @@ const replica = createMachine({
     },
   },
 });
-
-interface Client {
-  readonly servers?: number;
-  /** The responses that it needs from all servers. Without it, it asks one at a time. */
-  readonly quorum?: number;
-  readonly timeoutMs?: number;
-  /** At its timeout, it reports an error and keeps the next server for the next request. */
-  readonly failsFast?: boolean;
-  /** The timeouts after which it turns to the next server. */
-  readonly strikes?: number;
-  /** How long it sleeps after an error. */
-  readonly sleepMs?: number;
-  /** Whether it meanwhile refuses requests, as a circuit breaker does. */
-  readonly refuses?: boolean;
-  /** It takes no request after so many. */
-  readonly maxRequests?: number;
-  readonly isOnce?: boolean;
-  /** The period of a server's timer that does nothing. */
-  readonly idleTimerMs?: number;
-}
-
-function stateless(options: Client) {
-  const {
-    servers = 3,
-    quorum,
-    timeoutMs,
-    failsFast,
-    strikes = 1,
-    sleepMs,
-    refuses,
-    maxRequests = Infinity,
-    isOnce,
-    idleTimerMs,
-  } = options;
-  const server = createMachine({
-    types: {} as { events: AnyEventObject },
-    initial: 'up',
-    states: {
-      up: { after: idleTimerMs ? { [idleTimerMs]: { target: 'up', reenter: true } } : {} },
-    },
-    on: {
-      STORE: {
-        actions: [
-          emit(write('x', 'forced')),
-          emit(({ event }) => send('c', { type: 'ACK', id: event.id })),
-        ],
-      },
-    },
-  });
-  const all = replicate('s', servers, () => defineProcess({ machine: server }));
-  const client = setup({
-    types: {} as { context: { id: number; at: number; acks: number }; events: AnyEventObject },
-    actions: {
-      begin: assign(({ context }) => ({ id: context.id + 1, acks: 0 })),
-      ask: emit(({ context: { id, at } }) =>
-        send(quorum ? Object.keys(all) : `s${(Math.floor(at / strikes) % servers) + 1}`, {
-          type: 'STORE',
-          id,
-        }),
-      ),
-      count: assign(({ context, event }) => ({
-        acks: context.acks + Number(event.id === context.id),
-      })),
-      turn: assign(({ context }) => ({ at: context.at + 1 })),
-      accept: emit(mark('returned')),
-      refuse: emit(mark('failed')),
-    },
-  }).createMachine({
-    context: { id: 0, at: 0, acks: 0 },
-    initial: 'idle',
-    states: {
-      idle: {
-        on: { PUT: { guard: ({ context }) => context.id < maxRequests, target: 'waiting' } },
-      },
-      waiting: {
-        entry: ['begin', 'ask'],
-        on: { ACK: { actions: 'count' } },
-        always: {
-          guard: ({ context }) => context.acks >= (quorum ?? 1),
-          target: isOnce ? 'done' : 'idle',
-          actions: 'accept',
-        },
-        after: timeoutMs
-          ? {
-              [timeoutMs]: failsFast
-                ? {
-                    target: isOnce ? 'done' : sleepMs ? 'asleep' : 'idle',
-                    actions: ['turn', 'refuse'],
-                  }
-                : { target: 'waiting', reenter: true, actions: 'turn' },
-            }
-          : {},
-      },
-      asleep: {
-        after: { [sleepMs ?? 1]: 'idle' },
-        on: refuses ? { PUT: { actions: 'refuse' } } : {},
-      },
-      done: {},
-    },
-  });
-  return defineSystem({
-    name: 'stateless',
-    nodes: () => ({ ...all, c: defineProcess({ machine: client, operations: [{ type: 'PUT' }] }) }),
-    settled: ({ all }) => all.every((one) => !one.in('waiting')),
-    blocked: needsAllNodes,
-  });
-}
 
 test.each([1, 2, 3, 4, 5])(
   'a single write to %d of five servers survives the crash of the others',
@@ -201,37 +86,6 @@ test.each([10, 30, 100])('a server stops for good when its lease of %d ticks end
   const { crashOutageMs, survivedCrashes } = rowOf('a', system).figures;
   expect(crashOutageMs).toMatchObject({ reason: expect.stringContaining('no service') });
   expect(numberOf(survivedCrashes)).toBe(0);
-});
-
-test.each([1000, 10_000, 30_000, 3_600_000])(
-  'a retry after %d ms is no hang, with or without settled',
-  (timeoutMs) => {
-    const system = stateless({ quorum: 3, timeoutMs, isOnce: true });
-    const { settled: _, blocked: __, ...bare } = system;
-    const hangsIn = (preset: string) =>
-      [system, bare].map(
-        (system) =>
-          measureFaults({ typed: 'a', system }, preset, 20, ['loss', 'crash', 'partition']).hangs ??
-          0,
-      );
-    expect([...hangsIn('loss'), ...hangsIn('partition')]).toEqual([0, 0, 0, 0]);
-    const [declared, undeclared] = hangsIn('crash-for-ever');
-    expect(declared).toBeGreaterThan(0);
-    expect(undeclared).toBe(declared);
-  },
-);
-
-test.each([
-  {},
-  { scenarios: { load: { description: 'Steady load.', workload: [{ loop: 'closed' as const }] } } },
-])('without a retry and with %j, the same runs hang with and without settled', (scenarios) => {
-  const system = { ...stateless({ quorum: 3 }), ...scenarios };
-  const { settled: _, blocked: __, ...bare } = system;
-  const [declared, undeclared] = [system, bare].map(
-    (system) => measureFaults({ typed: 'a', system }, 'crash', 20, ['crash']).hangs,
-  );
-  expect(declared).toBeGreaterThan(0);
-  expect(undeclared).toBe(declared);
 });
 
 test.each([1, 2, 3, 4])('with the seed %d, jitter and an unused retry decide no outage', (seed) => {
@@ -395,46 +249,53 @@ test('a wide interval neither wins nor ties two outages that differ', () => {
   expect(said('Outage', ...rows)).toMatch(/not ranked.*too uncertain/);
 });
 
-test('a concurrent client that turns at its timeout has that outage, also on a slow network', () => {
-  const machine = createMachine({
-    types: {} as { context: { at: number; open: string[] }; events: AnyEventObject },
-    context: { at: 0, open: [] },
+/** A concurrent client that turns to the next server after so many timeouts of 500 ms, and then fails the call or sends it again. */
+function gateway(strikes: number, retries: boolean) {
+  const machine = setup({
+    types: {} as { context: { late: number; open: string[] }; events: AnyEventObject },
+    actions: {
+      ask: enqueueActions(({ context, event, enqueue }) => {
+        const [id, at] = [event.call ?? event.id, Math.floor(context.late / strikes)];
+        enqueue.emit(send(`s${(at % 3) + 1}`, { type: 'STORE', id }));
+        enqueue.raise({ type: 'LATE', id, at }, { delay: 500 });
+      }),
+      open: assign(({ context, event }) => ({ open: [...context.open, event.call] })),
+      close: assign(({ context, event }) => ({
+        open: context.open.filter((id) => id !== event.id),
+      })),
+      count: assign(({ context: { late }, event }) => ({
+        late: late + Number(event.at === Math.floor(late / strikes)),
+      })),
+      accept: emit(({ event }) => mark('returned', { call: event.id })),
+      refuse: emit(({ event }) => mark('failed', { call: event.id })),
+    },
+    guards: { isOpen: ({ context, event }) => context.open.includes(event.id) },
+  }).createMachine({
+    context: { late: 0, open: [] },
     on: {
-      PUT: {
-        actions: [
-          assign(({ context, event }) => ({ open: [...context.open, event.call] })),
-          emit(({ context, event }) =>
-            send(`s${(context.at % 3) + 1}`, { type: 'STORE', id: event.call }),
-          ),
-          raise(({ context, event }) => ({ type: 'LATE', id: event.call, at: context.at }), {
-            delay: 500,
-          }),
-        ],
-      },
-      ACK: {
-        actions: [
-          assign(({ context, event }) => ({ open: context.open.filter((id) => id !== event.id) })),
-          emit(({ event }) => mark('returned', { call: event.id })),
-        ],
-      },
-      LATE: {
-        guard: ({ context, event }) => context.open.includes(event.id),
-        actions: [
-          assign(({ context, event }) => ({ at: Math.max(context.at, event.at + 1) })),
-          emit(({ event }) => mark('failed', { call: event.id })),
-        ],
-      },
+      PUT: { actions: ['open', 'ask'] },
+      ACK: { guard: 'isOpen', actions: ['close', 'accept'] },
+      LATE: { guard: 'isOpen', actions: retries ? ['count', 'ask'] : ['count', 'close', 'refuse'] },
     },
   });
   const nodes = () => ({
     ...replicate('s', 3, () => defineProcess({ machine: replica })),
     c: defineProcess({ machine, operations: [{ type: 'PUT', call: 'a' }] }),
   });
-  const { crashOutageMs } = rowOf('a', defineSystem({ name: 'gateway', nodes }), {
-    p50Ms: 5,
-    p99Ms: 25,
-  }).figures;
-  expect(hasValue(crashOutageMs) && crashOutageMs.low).toBeGreaterThan(450);
+  return defineSystem({ name: 'gateway', nodes });
+}
+
+test.each(
+  [1, 5].flatMap((strikes) =>
+    [false, true].flatMap((retries) => [
+      { strikes, retries, set: { p50Ms: 5, p99Ms: 25 } },
+      { strikes, retries, set: { regions: west } },
+    ]),
+  ),
+)('the outage of a concurrent client is near its timeout, with %j', ({ strikes, retries, set }) => {
+  const { crashOutageMs: outage } = rowOf('a', gateway(strikes, retries), set).figures;
+  expect(hasValue(outage) && outage.low).toBeGreaterThan(450);
+  expect(numberOf(outage)).toBeLessThan(750);
 });
 
 test('a model that takes only 36 requests keeps its outage and its crashes survived', () => {

@@ -182,15 +182,12 @@ export function trialAt(
     services.find(({ isBack }) => !isBack) ??
     services.reduce((a, b) => (b.outageMs > a.outageMs ? b : a));
   const waitMs = isOnce ? recovery.settledMs : worst.outageMs;
-  // How many gaps the wait of a concurrent caller has shows only at another pace.
-  const idleMs = testbed.spacingMs === undefined ? worst.idleMs : Infinity;
+  const { stalls, needsNewRequest, idleMs } = worst;
+  // The other requests of a concurrent caller can shorten any stall, since their timeouts count too.
+  const isConcurrent = testbed.spacingMs !== undefined;
+  const isPaced = needsNewRequest || (isConcurrent && stalls.length > 0);
   if (isServed)
-    return {
-      ...result,
-      waitMs,
-      stalls: worst.stalls,
-      unaskedMs: worst.needsNewRequest ? idleMs : 0,
-    };
+    return { ...result, waitMs, stalls, unaskedMs: isPaced ? (isConcurrent ? waitMs : idleMs) : 0 };
   const cause = isOnce
     ? system.blocked?.(end)
     : survivor
@@ -199,7 +196,7 @@ export function trialAt(
   return {
     ...result,
     waitMs: Infinity,
-    stalls: [...worst.stalls, [worst.sinceMs ?? 0, null]],
+    stalls: [...stalls, [worst.sinceMs ?? 0, null]],
     cause,
   };
 }

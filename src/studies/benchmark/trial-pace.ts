@@ -7,37 +7,33 @@ import { gapMsOf, patienceMsOf, roundAt, type Testbed } from './testbed.ts';
 const maxRounds = 5000;
 
 /**
- * Service can be back before anybody asks again, and a client can count its failures. So if a later request ends the outage,
- * the requests come closer together until their gaps are a negligible part of it, or until they can come no closer.
+ * Service can be back before anybody asks again, and a client can count its failures. So if the gaps between the requests may
+ * matter, the trial is repeated with the least gap, and the line through two paces says what no gap at all would save.
  */
 export function runTrial(testbed: Testbed, fault: SingleFault, moment: Moment, extraMs = 0): Trial {
-  const { spacingMs, cycle, queues, detectionMs } = testbed;
   const apartMs = (roundAt(testbed, testbed.callers[0] ?? '', 0).at(-1) ?? 0) + gapMsOf(testbed);
-  const isConcurrent = spacingMs !== undefined;
-  // Each closer request of a concurrent caller is one more that is open during the outage.
-  const leastMs =
-    isConcurrent && !cycle
-      ? Math.min(apartMs, Math.max(moment.latencyMs, testbed.deployment.timeoutMs / 40))
-      : cycle && !queues
-        ? apartMs
-        : patienceMsOf(testbed) / maxRounds;
-  let gapMs = Math.max(apartMs, detectionMs / 5);
-  let trial = trialAt(testbed, fault, moment, gapMs, extraMs);
-  // Only another pace shows more than that the request which the fault has hit, and the next one, can both be lost.
-  let unaskedMs = Math.min(trial.unaskedMs, 2 * gapMs);
-  let doubtMs = trial.unaskedMs;
-  if (isConcurrent && doubtMs > 0 && leastMs >= 0.8 * gapMs) {
-    const wider = trialAt(testbed, fault, moment, 2 * gapMs, extraMs);
-    unaskedMs = Math.max(gapMs, wider.waitMs - trial.waitMs);
-  }
-  while (doubtMs > trial.waitMs / 20 && leastMs < 0.8 * gapMs) {
-    const closerMs = isConcurrent ? leastMs : Math.max(leastMs, gapMs / 4);
-    const closer = trialAt(testbed, fault, moment, closerMs, extraMs);
-    // A longer wait comes from the load, as at a rate limiter.
-    if (closer.waitMs > clearLead * trial.waitMs) break;
-    const extrapolatedMs = ((trial.waitMs - closer.waitMs) * closerMs) / (gapMs - closerMs);
-    doubtMs = unaskedMs = Math.min(closer.unaskedMs, Math.max(closerMs, extrapolatedMs));
-    [trial, gapMs] = [closer, closerMs];
-  }
-  return { ...trial, unaskedMs: unaskedMs > trial.waitMs / 20 ? unaskedMs : 0 };
+  const usualMs = Math.max(apartMs, testbed.detectionMs / 5);
+  const usual = trialAt(testbed, fault, moment, usualMs, extraMs);
+  if (isNegligible(usual.unaskedMs, usual)) return { ...usual, unaskedMs: 0 };
+  const withGap = (gapMs: number): Trial =>
+    gapMs === usualMs ? usual : trialAt(testbed, fault, moment, gapMs, extraMs);
+  const closeMs = Math.min(apartMs, leastGapMsOf(testbed, moment));
+  const wideMs = Math.max(usualMs, 2 * closeMs);
+  const [close, wide] = [withGap(closeMs), withGap(wideMs)];
+  // A longer wait comes from the load, as at a rate limiter.
+  const [trial, savedMs] =
+    close.waitMs > clearLead * usual.waitMs
+      ? [usual, 2 * usualMs]
+      : [close, closeMs * Math.max(1, (wide.waitMs - close.waitMs) / (wideMs - closeMs))];
+  const unaskedMs = Math.min(trial.unaskedMs, savedMs);
+  return { ...trial, unaskedMs: isNegligible(unaskedMs, trial) ? 0 : unaskedMs };
+}
+
+const isNegligible = (ms: number, { waitMs }: Trial): boolean => ms <= waitMs / 20;
+
+/** Requests that wait for their caller cost nothing. Those of a concurrent caller are all open during the outage, and a cycle must not overlap. */
+function leastGapMsOf(testbed: Testbed, { latencyMs }: Moment): number {
+  const { spacingMs, cycle, queues, deployment } = testbed;
+  if (cycle ? queues : spacingMs === undefined) return patienceMsOf(testbed) / maxRounds;
+  return cycle ? Infinity : Math.max(latencyMs, deployment.timeoutMs / 40);
 }
