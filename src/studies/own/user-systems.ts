@@ -4,8 +4,10 @@
  */
 
 import { type CheckResult, check, type Progress } from '../../checker/index.ts';
+import { isUserError } from '../../model/data/errors.ts';
 import type { RunFile } from '../../model/relation/trace.ts';
 import { type Caveats, mergeCaveats, queueOrderClause } from '../../model/system/caveats.ts';
+import { hasDeadline } from '../../model/system/deadlines.ts';
 import { type Instance, instantiate } from '../../model/system/instance.ts';
 import {
   type LateWrites,
@@ -30,7 +32,7 @@ import { type Replay, replay } from '../../simulator/replay/replay.ts';
 import { run } from '../../simulator/run.ts';
 import { isWaiting } from '../../simulator/verdicts/outcome.ts';
 import { optionsOfRun, seedOf } from '../../statistics/slices.ts';
-import { type Verification, verify } from '../../verify/index.ts';
+import { type Verification, type VerifyOptions, verify } from '../../verify/index.ts';
 import { type FaultKinds, hangsByUndeclared } from './undeclared-faults.ts';
 
 /** A system, with the command-line argument that names it. */
@@ -226,9 +228,14 @@ export function checkUserSystem(
       properties: [],
     };
   const onProgress = ({ distinct }: Progress): void => report(distinct);
-  const verification = verify(system, { stages: true, parameters, maxStates, onProgress });
-  const { verdict, chosenParameters = {}, stage, stages } = verification;
-  const { complete, distinct, scope, properties } = withOtherViolations(system, verification);
+  const options = { stages: true, parameters, maxStates, onProgress };
+  const { verification, deadline } = verifyWhatIsProvable(system, options);
+  const { chosenParameters = {}, stage, stages } = verification;
+  const verdict =
+    deadline && verification.verdict !== 'violated' ? 'unknown' : verification.verdict;
+  const { complete, distinct, scope, properties } = deadline
+    ? verification.result
+    : withOtherViolations(system, verification);
   const bounds = [
     ...(stage === undefined ? [] : [stages?.[stage]?.description]),
     ...Object.entries(chosenParameters).map(([name, value]) => `${name}=${value}`),
@@ -240,7 +247,11 @@ export function checkUserSystem(
   return {
     system: typed,
     verdict,
-    ...(verdict === 'unknown' && { explanation: describeVerdict(verification) }),
+    ...(verdict === 'unknown' && {
+      explanation: deadline
+        ? `unknown: "${deadline}" has a deadline, which this check cannot prove`
+        : describeVerdict(verification),
+    }),
     complete,
     distinct,
     scope: scope === undefined ? '' : describeScope(scope),
@@ -250,6 +261,21 @@ export function checkUserSystem(
       ? { counterexample: { file, replayed: replay(system, file), of: violation.name } }
       : {}),
   };
+}
+
+/** A check rejects a deadline unless the system is a design with declared durations. The other properties are still checked. */
+function verifyWhatIsProvable(
+  system: AnySystem,
+  options: VerifyOptions,
+): { readonly verification: Verification; readonly deadline?: string } {
+  try {
+    return { verification: verify(system, options) };
+  } catch (error) {
+    const timed = system.properties.find(hasDeadline);
+    if (!isUserError(error) || error.code !== 'invalid-property' || !timed) throw error;
+    const properties = system.properties.filter((one) => !hasDeadline(one)).map(({ name }) => name);
+    return { verification: verify(system, { ...options, properties }), deadline: timed.name };
+  }
 }
 
 /** Continues past an early violation, so that the page has a verdict for more of the properties. */

@@ -1,0 +1,50 @@
+/** The hangs and the verdict of a compared system do not depend on what else it declares. */
+import { expect, test } from 'vitest';
+import { invariant, leadsTo, type View } from '../../src/index.ts';
+import { checkUserSystem, measureFaults } from '../../src/studies/own/user-systems.ts';
+import { stateless } from './stateless.ts';
+
+test.each([1000, 10_000, 30_000, 3_600_000])(
+  'a retry after %d ms is no hang, with or without settled',
+  (timeoutMs) => {
+    const system = stateless({ quorum: 3, timeoutMs, isOnce: true });
+    const { settled: _, blocked: __, ...bare } = system;
+    const hangsIn = (preset: string) =>
+      [system, bare].map(
+        (system) =>
+          measureFaults({ typed: 'a', system }, preset, 20, ['loss', 'crash', 'partition']).hangs ??
+          0,
+      );
+    expect([...hangsIn('loss'), ...hangsIn('partition')]).toEqual([0, 0, 0, 0]);
+    const [declared, undeclared] = hangsIn('crash-for-ever');
+    expect(declared).toBeGreaterThan(0);
+    expect(undeclared).toBe(declared);
+  },
+);
+
+test.each([
+  {},
+  { scenarios: { load: { description: 'Steady load.', workload: [{ loop: 'closed' as const }] } } },
+])('without a retry and with %j, the same runs hang with and without settled', (scenarios) => {
+  const system = { ...stateless({ quorum: 3 }), ...scenarios };
+  const { settled: _, blocked: __, ...bare } = system;
+  const [declared, undeclared] = [system, bare].map(
+    (system) => measureFaults({ typed: 'a', system }, 'crash', 20, ['crash']).hangs,
+  );
+  expect(declared).toBeGreaterThan(0);
+  expect(undeclared).toBe(declared);
+});
+
+test('a deadline makes the check unknown, and hides no other violation', () => {
+  const isWaiting = ({ all }: View) => all.some((one) => one.in('waiting'));
+  const isDone = (view: View) => !isWaiting(view);
+  const checked = (...others: ReturnType<typeof invariant<View>>[]) => {
+    const properties = [leadsTo('in time', isWaiting, isDone, { withinMs: 5000 }), ...others];
+    const system = { ...stateless({ quorum: 2, isOnce: true }), properties };
+    return checkUserSystem({ typed: 'a', system }, 20_000, () => {});
+  };
+  const undecided = { verdict: 'unknown', explanation: expect.stringContaining('"in time"') };
+  expect(checked()).toMatchObject(undecided);
+  expect(checked(invariant('true', () => true))).toMatchObject(undecided);
+  expect(checked(invariant('never waits', isDone)).counterexample?.of).toBe('never waits');
+});
