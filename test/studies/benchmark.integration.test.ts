@@ -283,7 +283,7 @@ test('the fastest system wins, unless it is violated', () => {
   expect(advice(slow, fast)[0]).toContain('latency: fast,');
   expect(advice(slow, { ...fast, verdict: 'violated' })).toEqual([
     'fast is violated, and not ranked: a bug.',
-    'slow after the worst crash or partition: no service within 12,000\u00a0ms.',
+    'slow is left waiting after the worst crash or partition: no service within 12,000\u00a0ms.',
   ]);
 });
 
@@ -377,7 +377,7 @@ describe('primary copy', () => {
 
   test('is named for not surviving a crash', () => {
     expect(advice(synchronous(), measure(peers('n'), fixed)).join()).toContain(
-      'sync after the worst crash or partition: no service',
+      'sync is left waiting after the worst crash or partition: no service',
     );
   });
 

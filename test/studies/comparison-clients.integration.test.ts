@@ -1,6 +1,7 @@
 /** The number of clients, which the harness chooses, decides no figure and no winner unless the output says so. */
 import { expect, test } from 'vitest';
 import { type AnyEventObject, createMachine, emit, setup } from 'xstate';
+import { system as groupCommit } from '../../docs/examples/group-commit.ts';
 import {
   defineProcess,
   defineSystem,
@@ -19,12 +20,14 @@ interface Store {
   readonly maxClients?: number;
   /** How long a client answers a GET from its last response. */
   readonly cacheMs?: number;
+  /** Whether a GET takes an fsync too. */
+  readonly readsDisk?: boolean;
   /** Without it, the key of a request names its server. */
   readonly server?: string | null;
 }
 
 /** Clients ask one server, and again after a second. */
-function store({ maxClients = 100, cacheMs = 0, server = 's2' }: Store) {
+function store({ maxClients = 100, cacheMs = 0, readsDisk = true, server = 's2' }: Store) {
   const serving = createMachine({
     types: {} as { events: AnyEventObject },
     on: {
@@ -34,6 +37,7 @@ function store({ maxClients = 100, cacheMs = 0, server = 's2' }: Store) {
           emit(({ event }) => send(event.from, { type: 'OK' })),
         ],
       },
+      LOOK: { actions: emit(({ event }) => send(event.from, { type: 'OK' })) },
     },
   });
   const machine = setup({ actions: { answer: emit(mark('returned')) } }).createMachine({
@@ -42,7 +46,9 @@ function store({ maxClients = 100, cacheMs = 0, server = 's2' }: Store) {
       idle: { on: { GET: 'waiting', PUT: 'waiting' } },
       waiting: {
         entry: emit(({ event }: { event: AnyEventObject }) =>
-          send(server ?? event.key ?? 's1', { type: 'ASK' }),
+          send(server ?? event.key ?? 's1', {
+            type: readsDisk || event.type === 'PUT' ? 'ASK' : 'LOOK',
+          }),
         ),
         after: { 1000: { target: 'waiting', reenter: true } },
         on: { OK: { target: cacheMs ? 'cached' : 'idle', actions: 'answer' } },
@@ -156,4 +162,30 @@ test('clients are added if waits for them raise a median, even if their caches g
   const set = { perSecond: 100, lossPercent: 5 };
   const row = rowOf('a', store({ cacheMs: 500 }), set, { mix: reading(30) });
   expect(row.latencyRuns.clients).toBe(100);
+});
+
+test.each([1, 2, 3, 4])(
+  'with the seed %d, the served rate of rare writes covers the capacity',
+  (seed) => {
+    // One request in twenty takes the disk for 2 ms, so the server can serve 10,000 a second.
+    const set = { perSecond: 30_000, p50Ms: 0.05, p99Ms: 0.05 };
+    const { p50Ms } = rowOf('a', store({ readsDisk: false }), set, {
+      mix: reading(95),
+      seed,
+    }).figures;
+    const [low = 0, high = low] = (
+      JSON.stringify(p50Ms)
+        .split('serves')[1]
+        ?.match(/\d[\d,]+/g) ?? []
+    ).map((text) => Number(text.replace(',', '')));
+    expect(low).toBeLessThan(10_500);
+    expect(high).toBeGreaterThan(9500);
+  },
+);
+
+test('a lead in shared fsyncs says if the rival has fewer clients', () => {
+  const [many, one] = [20, 1].map((clients) =>
+    rowOf(`c${clients}`, groupCommit, { perSecond: 250 }, { parameters: { clients } }),
+  ) as [MeasuredRow, MeasuredRow];
+  expect(said('Fsyncs', many, one)).toMatch(/^Only c20 .* fewer clients for c1/);
 });

@@ -80,15 +80,20 @@ export function adviceOf({ rows }: BenchmarkData): readonly Advice[] {
 /** Names the systems that share fsyncs, if it is known that the others do not, although some of them write. */
 function sharedFsyncsOf(rows: readonly MeasuredRow[]): readonly string[] {
   const sharing = rows.filter(({ underLoad }) => underLoad?.sharesFsyncs);
-  const others = rows.filter((row) => !sharing.includes(row)).map(({ underLoad }) => underLoad);
+  const rivals = rows.filter((row) => !sharing.includes(row));
+  const others = rivals.map(({ underLoad }) => underLoad);
   if (sharing.length === 0 || others.some((usage) => usage?.sharesFsyncs !== false)) return [];
   if (!others.some((usage) => usage?.singleFsyncs)) return [];
   const texts = sharing.map(({ underLoad }) => {
     const { fsyncs, singleFsyncs = 0 } = underLoad as Usage;
     return `${figureCell(fsyncs, 'fsyncs').value} per request, against ${Number(singleFsyncs.toFixed(2))} for a lone request`;
   });
+  // Only requests that are open together can share an fsync.
+  const most = Math.max(...sharing.map(({ latencyRuns }) => latencyRuns.clients));
+  const limited = rivals.filter(({ latencyRuns }) => latencyRuns.clients < most);
+  const doubt = limited.length > 0 ? ` There are fewer clients for ${namesOf(limited)}.` : '';
   return [
-    `Only ${namesOf(sharing)} ${sharing.length > 1 ? 'share or skip' : 'shares or skips'} fsyncs under load: ${texts.join('; ')}.`,
+    `Only ${namesOf(sharing)} ${sharing.length > 1 ? 'share or skip' : 'shares or skips'} fsyncs under load: ${texts.join('; ')}.${doubt}`,
   ];
 }
 
@@ -122,7 +127,7 @@ function stoppageOf({ isOnce, figures }: MeasuredRow): readonly string[] {
   });
   const reasons = crash === partition ? { 'crash or partition': crash } : { crash, partition };
   return Object.entries(reasons).flatMap(([fault, reason]) =>
-    reason === undefined ? [] : `after the worst ${fault}: ${reason}.`,
+    reason === undefined ? [] : `is left waiting after the worst ${fault}: ${reason}.`,
   );
 }
 

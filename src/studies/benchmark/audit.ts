@@ -19,7 +19,7 @@ export function auditSample(asked: Testbed, sample: LoadSample): string | undefi
   const draws = [...new Map(requests.map((one) => [one.draw, one])).values()];
   const types = draws.map(({ type }) => type);
   // An overload ends a measurement before the clients have been at every site.
-  const hasRegions = asked.deployment.regions.length > 1 && sample.servedPerSecond === undefined;
+  const hasRegions = asked.deployment.regions.length > 1 && !sample.served;
   return [
     overlapOf(requests),
     sample.pause?.isMixed

@@ -88,6 +88,13 @@ export function throughputOf(run: readonly TimedRequest[]): number {
   return (500 * run.length) / (quantile(endsMs, 0.75) - quantile(endsMs, 0.25));
 }
 
+/** The rate of overloaded runs with its 95 % interval, from their mean time per response. */
+export function servedRateOf(runs: readonly (readonly TimedRequest[])[], perSecond: number) {
+  const { mean = 0, low, high } = estimate(runs.map((run) => 1 / throughputOf(run))) ?? {};
+  const rateOf = (seconds: number): number => 1 / Math.max(seconds, 1 / perSecond);
+  return { value: rateOf(mean), low: rateOf(high ?? mean), high: rateOf(low ?? mean) };
+}
+
 /** The least change of a throughput that counts. */
 const clearSpeedUp = 1.15;
 

@@ -3,6 +3,7 @@
 import { formatCount } from '../../reports/page/cells.ts';
 import { pluralize } from '../../reports/verdict/phrases.ts';
 import { estimate, proportionEstimate } from '../../statistics/estimate.ts';
+import type { QuantileEstimate } from '../../statistics/order-statistics.ts';
 import { formatMs } from '../protocols/protocol-cells.ts';
 import { windDownMs } from '../protocols/sample-requests.ts';
 import { auditFaults, auditSample, originsOf } from './audit.ts';
@@ -22,7 +23,8 @@ export type Latency = ReturnType<typeof figuresOf>;
 /** A sample that is not what the testbed asks for gives no figure. */
 export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFaults = []) {
   const { deployment } = testbed;
-  const { replications, servedPerSecond, clients, isQueued = false } = sample;
+  const { replications, served, clients, isQueued = false } = sample;
+  const servedPerSecond = served?.value;
   const requests = replications.flat();
   // A few waits behind a retry raise the mean and the tail, but leave the median that is ranked.
   const lacksClients =
@@ -71,9 +73,9 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
     if (answered.length === 0) return { reason: silence };
     if (mismatch !== undefined) return { reason: mismatch };
     if (aborted.length === answered.length) return { reason: 'every request aborts or fails' };
-    if (servedPerSecond !== undefined)
+    if (served)
       return {
-        reason: `${lacksClients ? servedLimit : 'overloaded'}: serves about ${formatCount(Number(servedPerSecond.toPrecision(2)))}/s`,
+        reason: `${lacksClients ? servedLimit : 'overloaded'}: serves ${formatRate(served)}`,
         ...(sample.isDisturbed && { note: `with the added faults that last, ${length}` }),
       };
     if (sample.isUnsteady)
@@ -197,6 +199,14 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
     sortedMs: requests.map(({ ms }) => ms).sort(ascending),
     unanswered,
   };
+}
+
+/** A rate that is known within a tenth is one number. */
+function formatRate({ value, low, high }: QuantileEstimate): string {
+  const rounded = (rate: number): string => formatCount(Number(rate.toPrecision(2)));
+  return high - low <= 0.2 * value
+    ? `about ${rounded(value)}/s`
+    : `${rounded(low)} to ${rounded(high)}/s`;
 }
 
 /** No figure shows what a system does only after more requests or more time than these runs have. */

@@ -1,9 +1,9 @@
 /** Chooses the length of the runs and the number of clients for a load, and finds out whether the system keeps up. */
 import { nodeOfAddress } from '../../model/machine/effects.ts';
-import { quantile } from '../../statistics/order-statistics.ts';
+import { type QuantileEstimate, quantile } from '../../statistics/order-statistics.ts';
 import { loadClients } from '../protocols/measure-commit-latency.ts';
 import { type Budget, longRunRequests } from './budget.ts';
-import { speedUpOf, throughputOf } from './drift.ts';
+import { servedRateOf, speedUpOf, throughputOf } from './drift.ts';
 import { lastingSchedules } from './lasting-faults.ts';
 import { stratumOf } from './paired-requests.ts';
 import type { Pause } from './pause-after-loss.ts';
@@ -42,7 +42,7 @@ export interface LoadSample {
   readonly missedTimerMs?: number;
   readonly lacksClients?: boolean;
   /** The throughput, if the backlog keeps growing. */
-  readonly servedPerSecond?: number | undefined;
+  readonly served?: QuantileEstimate | undefined;
   /** The added faults with which it does so. */
   readonly overload?: AddedFaults;
   /** The testbeds of the runs under load, or only the overloaded one. */
@@ -50,6 +50,9 @@ export interface LoadSample {
 }
 
 export const maxClients = 100;
+
+/** The runs that give the throughput of an overloaded system. If few requests are costly, two can agree by chance. */
+const overloadRuns = 5;
 
 export function sampleLoad(testbed: Testbed, budget: Budget, faults: AddedFaults): LoadSample {
   const { deployment, isOnce } = testbed;
@@ -62,7 +65,7 @@ export function sampleLoad(testbed: Testbed, budget: Budget, faults: AddedFaults
       typeof faults === 'string'
         ? !hasFaults(faults)
         : faults.every((fault) => lasting.includes(fault));
-    if (isAsGiven || steady.servedPerSecond !== undefined) return steady;
+    if (isAsGiven || steady.served) return steady;
   }
   return withEnoughClients(testbed, (placed) =>
     underLoad(placed, budget, faults, { keepsUp: true }),
@@ -75,7 +78,7 @@ function withEnoughClients(
 ): LoadSample {
   const sample = sampleOf(placeClients(testbed, loadClients(testbed.deployment)));
   // A client that waits for a retry holds up its next requests, which the mean hardly shows.
-  const isUsual = sample.servedPerSecond === undefined && !sample.isDisturbed;
+  const isUsual = !sample.served && !sample.isDisturbed;
   if (!sample.lacksClients && !(isUsual && isHeldUp(sample, 0.99))) return sample;
   const more = placeClients(testbed, maxClients);
   if ((more[0]?.callers.length ?? 0) <= sample.clients) return sample;
@@ -177,6 +180,7 @@ function underLoad(
         ...(replications[index] ?? []),
         ...(isDisturbed ? run : afterTransient(run)),
       ];
+      if (runs.length < Math.min(overloadRuns, budget.runs)) continue;
       if (!isQueued || keepsUp || !isOverloaded(excessesOf(runs), deployment.perSecond)) continue;
       // A server whose cache is filling may yet catch up.
       const speedUp = !isDisturbed && perRun >= longRunRequests && speedUpOf(runs);
@@ -187,7 +191,7 @@ function underLoad(
         replications,
         placements: [placed],
         overload: faults,
-        servedPerSecond: meanOf(runs.map(throughputOf)),
+        served: servedRateOf(runs, deployment.perSecond),
         lacksClients: lacksClients(placed, runs, faults, servesLess),
       };
     }

@@ -86,7 +86,7 @@ function growthsOf(run: readonly number[], perSecond: number): readonly [number,
   return [backlogAt(0.5) - backlogAt(0.1), backlogAt(0.9) - backlogAt(0.5)];
 }
 
-/** Whether the backlog keeps growing. Growth beyond doubt needs only two runs. */
+/** Whether the backlog keeps growing: beyond doubt in each run, or on average. */
 export function isOverloaded(runs: Replications, perSecond: number): boolean {
   const growths = runs.map((run) => growthsOf(run, perSecond));
   if (runs.length < 2 || !growths.flat().every(Number.isFinite)) return false;
