@@ -709,8 +709,9 @@ describe('equal terms', () => {
         ms: percent <= 100 * share ? 1 : successMs,
       })),
     });
-    expect(advice(row, refusing(0.6, 40))[0]).toContain('not ranked');
-    expect(advice(row, refusing(0.6, 10))[0]).toContain('Lowest median');
+    expect(advice(row, refusing(0.4, 40))[0]).toContain('not ranked');
+    expect(advice(row, refusing(0.4, 10))[0]).toContain('Lowest median');
+    expect(advice(row, refusing(0.6, 10))[0]).toContain('not ranked');
     const unsteady = { ...row, figures: { ...row.figures, p50Ms: { reason: 'no steady state' } } };
     expect(advice(row, unsteady).join()).not.toContain('Lowest median');
   });

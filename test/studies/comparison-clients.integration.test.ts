@@ -14,12 +14,15 @@ import {
 import type { MeasuredRow } from '../../src/studies/benchmark/columns.ts';
 import { hasValue } from '../../src/studies/benchmark/figure.ts';
 import { summaryOf } from '../../src/studies/benchmark/summary.ts';
-import { numberOf, reading, rowOf, said, west, winnerOf } from './comparisons.ts';
+import { majority, numberOf, reading, rowOf, said, west, winnerOf } from './comparisons.ts';
+import { quorums } from './quorums.ts';
 
 interface Store {
   readonly maxClients?: number;
   /** How long a client answers a GET from its last response. */
   readonly cacheMs?: number;
+  /** After so long, a client gives up instead of asking again. */
+  readonly giveUpMs?: number;
   /** Whether a GET takes an fsync too. */
   readonly readsDisk?: boolean;
   /** Without it, the key of a request names its server. */
@@ -27,7 +30,13 @@ interface Store {
 }
 
 /** Clients ask one server, and again after a second. */
-function store({ maxClients = 100, cacheMs = 0, readsDisk = true, server = 's2' }: Store) {
+function store({
+  maxClients = 100,
+  cacheMs = 0,
+  giveUpMs,
+  readsDisk = true,
+  server = 's2',
+}: Store) {
   const serving = createMachine({
     types: {} as { events: AnyEventObject },
     on: {
@@ -40,7 +49,9 @@ function store({ maxClients = 100, cacheMs = 0, readsDisk = true, server = 's2' 
       LOOK: { actions: emit(({ event }) => send(event.from, { type: 'OK' })) },
     },
   });
-  const machine = setup({ actions: { answer: emit(mark('returned')) } }).createMachine({
+  const machine = setup({
+    actions: { answer: emit(mark('returned')), fail: emit(mark('failed')) },
+  }).createMachine({
     initial: 'idle',
     states: {
       idle: { on: { GET: 'waiting', PUT: 'waiting' } },
@@ -50,7 +61,9 @@ function store({ maxClients = 100, cacheMs = 0, readsDisk = true, server = 's2' 
             type: readsDisk || event.type === 'PUT' ? 'ASK' : 'LOOK',
           }),
         ),
-        after: { 1000: { target: 'waiting', reenter: true } },
+        after: giveUpMs
+          ? { [giveUpMs]: { target: 'idle', actions: 'fail' } }
+          : { 1000: { target: 'waiting', reenter: true } },
         on: { OK: { target: cacheMs ? 'cached' : 'idle', actions: 'answer' } },
       },
       cached: {
@@ -188,4 +201,39 @@ test('a lead in shared fsyncs says if the rival has fewer clients', () => {
     rowOf(`c${clients}`, groupCommit, { perSecond: 250 }, { parameters: { clients } }),
   ) as [MeasuredRow, MeasuredRow];
   expect(said('Fsyncs', many, one)).toMatch(/^Only c20 .* fewer clients for c1/);
+});
+
+test('under overload, the clients hide no timeout', () => {
+  // A queue of 20 requests takes 40 ms, and one of 100 takes 200 ms.
+  const [near, far] = [100, 500].map(
+    (giveUpMs) => rowOf('a', store({ giveUpMs }), { perSecond: 700 }).figures.abortRate,
+  );
+  expect(numberOf(near)).toBeGreaterThan(0);
+  expect(far).toEqual({ reason: expect.stringContaining('free client') });
+});
+
+test('the cell names the role that has too few clients', () => {
+  const clients = [['PUT'] as const, ...Array.from({ length: 19 }, () => ['GET'] as const)];
+  const row = rowOf(
+    'a',
+    quorums({ ...majority, clients }),
+    { perSecond: 100, p50Ms: 10, p99Ms: 10 },
+    { mix: reading(65) },
+  );
+  expect(JSON.stringify(row.figures.p50Ms)).toContain('too few clients (1 for PUT)');
+});
+
+test('a system whose requests mostly time out wins no latency', () => {
+  const set = { p50Ms: 20, p99Ms: 100 };
+  const [hasty, patient] = [30, 500].map((giveUpMs) =>
+    rowOf(`t${giveUpMs}`, store({ giveUpMs }), set),
+  ) as [MeasuredRow, MeasuredRow];
+  expect(said('Latency', hasty, patient)).toMatch(/not ranked.*t30.*abort/);
+});
+
+test.each([1, 2, 4])('with the seed %d, long links hide no queue at a busy disk', (seed) => {
+  const set = { regions: west, perSecond: 450 };
+  const { figures, underLoad } = rowOf('a', store({}), set, { seed });
+  expect(figures.p99Ms).toEqual({ reason: expect.stringMatching(/^needs more/) });
+  expect(numberOf(underLoad?.diskUtilisation)).toBeCloseTo(0.9, 2);
 });

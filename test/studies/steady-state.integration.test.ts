@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { benchmarkSizes } from '../../src/studies/benchmark/budget.ts';
 import {
   afterTransient,
+  autocorrelation,
   canBound,
   isOverloaded,
   isSteady,
@@ -30,7 +31,7 @@ test.each([
     const printed = experiments(perSecond)
       .filter((all) => !isEverOverloaded(all, perSecond))
       .map((all) => all.map(afterTransient))
-      .filter((all) => isSteady(all) && canBound(all, level))
+      .filter((all) => isSteady(all) && canBound(all.flat().length, autocorrelation(all, 1), level))
       .flatMap((all) => replicatedQuantile(all, level, true) ?? []);
     const missed = printed.filter(({ low, high }) => truth < low || high < truth);
     expect(printed.length).toBeGreaterThanOrEqual(required);

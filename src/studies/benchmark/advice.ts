@@ -290,12 +290,13 @@ function stalls(row: MeasuredRow, waitMs: number): boolean {
   return !hasValue(p50Ms) || waitMs > maskedLatencies * p50Ms.value;
 }
 
-/** Whether the median of the successes would reach `rivalMs` if the aborts were the fastest responses. */
+/** Whether most requests abort, or the median of the successes would reach `rivalMs` if the aborts were the fastest responses. */
 function mayWinByAborts(
   { figures: { abortRate }, distribution }: MeasuredRow,
   rivalMs: number,
 ): boolean {
   if (!hasValue(abortRate) || abortRate.value === 0) return false;
+  if (abortRate.value >= 0.5) return true;
   return (distribution[Math.ceil(50 + 50 * abortRate.value)]?.ms ?? Infinity) >= rivalMs;
 }
 

@@ -1,9 +1,9 @@
 /** The points of the chart of latency against load: the requested rate, a light load, and three towards saturation. */
 import { slowRoundMs } from '../protocols/deployment.ts';
+import { maxClients } from './enough-clients.ts';
 import type { Figure } from './figure.ts';
 import type { Latency } from './measure-requests.ts';
 import { placeClients, rolesOf } from './place-clients.ts';
-import { maxClients } from './sample-load.ts';
 import { meanOf } from './steady-state.ts';
 import type { Testbed } from './testbed.ts';
 

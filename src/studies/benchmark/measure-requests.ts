@@ -9,8 +9,9 @@ import { windDownMs } from '../protocols/sample-requests.ts';
 import { auditFaults, auditSample, originsOf } from './audit.ts';
 import { type Budget, longRunRequests } from './budget.ts';
 import { driftsFrom, trendOf } from './drift.ts';
+import { includesClientWait, isMedianHeldUp } from './enough-clients.ts';
 import { type Figure, hasValue, type Shown } from './figure.ts';
-import { includesClientWait, isHeldUp, type LoadSample, sampleLoad } from './sample-load.ts';
+import { correlationOf, type LoadSample, sampleLoad } from './sample-load.ts';
 import { ascending, canBound, meanOf, replicatedQuantile } from './steady-state.ts';
 import { areCallersServers, type Testbed } from './testbed.ts';
 import { type AddedFaults, hasFaults, type TimedRequest } from './time-requests.ts';
@@ -23,13 +24,11 @@ export type Latency = ReturnType<typeof figuresOf>;
 /** A sample that is not what the testbed asks for gives no figure. */
 export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFaults = []) {
   const { deployment } = testbed;
-  const { replications, served, clients, isQueued = false } = sample;
+  const { replications, served, clients, scarce = [], isQueued = false } = sample;
   const servedPerSecond = served?.value;
   const requests = replications.flat();
   // A few waits behind a retry raise the mean and the tail, but leave the median that is ranked.
-  const lacksClients =
-    sample.lacksClients === true &&
-    (servedPerSecond !== undefined || hasFaults(faults) || isHeldUp(sample, 0.5));
+  const lacksClients = scarce.length > 0 && isMedianHeldUp(sample);
   const answered = requests.filter(({ ms }) => ms < Infinity).sort((a, b) => a.endMs - b.endMs);
   const aborted = answered.filter(({ isAborted }) => isAborted);
   // The responses to overlapping requests cannot be paired with them, but are not missing.
@@ -44,9 +43,14 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
   // Without load, a client makes no request after one that gets no response, which skews the sample.
   const mismatch = audited && unanswered > 0 && deployment.perSecond === 0 ? silence : audited;
   const length = `in runs of ${formatCount(sample.perRun)} requests`;
+  const scarceTypes = [
+    ...new Set(requests.filter(({ process }) => scarce.includes(process)).map(({ type }) => type)),
+  ]
+    .sort()
+    .join(', ');
   const clientLimit = areCallersServers(testbed)
     ? `one request at a time at ${pluralize(clients, 'server')}`
-    : `too few clients (${clients})`;
+    : `too few clients (${scarce.length}${scarce.length < clients ? ` for ${scarceTypes}` : ''})`;
   // Fewer clients serve less, but no run shows whether more would serve the load.
   const servedLimit = areCallersServers(testbed) ? clientLimit : `${clientLimit} or overloaded`;
   const { missedTimerMs = 0, perRun } = sample;
@@ -80,9 +84,13 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
       };
     if (sample.isUnsteady)
       return { reason: unanswered > 0 ? silence : `no steady state ${length}` };
-    const runs = replications.map((run) => run.filter(isIncluded).map(({ ms }) => ms));
+    const included = replications.map((run) => run.filter(isIncluded));
+    const runs = included.map((run) => run.map(({ ms }) => ms));
     // The burst of an added fault is in every run, so no sample misses it.
-    const isBounded = !isQueued || hasFaults(faults) || canBound(runs, level);
+    const isBounded =
+      !isQueued ||
+      hasFaults(faults) ||
+      canBound(runs.flat().length, correlationOf(included), level);
     const figure = isBounded ? replicatedQuantile(runs, level, isQueued) : undefined;
     if (figure === undefined && unanswered === 0)
       return { reason: `needs more than ${formatCount(runs.flat().length)} requests` };
@@ -131,6 +139,9 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
   const abortRate = (): Figure => {
     if (answered.length === 0) return { reason: silence };
     if (mismatch !== undefined) return { reason: mismatch };
+    // The servers see only as many requests as there are clients, so the backlog reaches no timeout and no bound of a queue.
+    if (served && aborted.length === 0 && isMedianHeldUp(sample))
+      return { reason: 'none, but the backlog waits for a free client' };
     const { share, low, high } = proportionEstimate(aborted.length, requests.length);
     const between = estimate(
       replications

@@ -62,9 +62,8 @@ export function autocorrelation(runs: Replications, lag: number): number {
  * Whether the runs of a queue can bound a quantile, at the effective sample size of an AR(1) process. The spread between
  * the runs cannot tell, since it is smallest in a sample that has missed the long bursts.
  */
-export function canBound(runs: Replications, level: number): boolean {
-  const correlation = Math.max(0, autocorrelation(runs, 1));
-  const size = Math.ceil((runs.flat().length * (1 - correlation)) / (1 + correlation));
+export function canBound(count: number, correlation: number, level: number): boolean {
+  const size = Math.min(count, Math.ceil((count * (1 - correlation)) / (1 + correlation)));
   return size > 0 && binomialRange(size, level, 0.95).high < size;
 }
 

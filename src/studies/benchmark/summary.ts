@@ -44,14 +44,15 @@ export function summaryOf(rows: readonly FigureRow[]): readonly (readonly string
         if (part === undefined || !hasValue(figures.p50Ms)) return undefined;
         const { p50Ms, p99Ms } = part;
         const isNoted = p50Ms.note !== figures.p50Ms.note;
+        const isShared = mix.every(
+          (one) => !hasValue(one.p99Ms) || one.p99Ms.note === figures.p99Ms.note,
+        );
         const origins = part.byRegion.map(({ region }) => region);
         return plainCell({
           value: values('p50Ms', p50Ms, p99Ms),
           notes: [
             isNoted && p50Ms.note,
-            ![p50Ms.note, figures.p99Ms.note].includes(p99Ms.note) &&
-              p99Ms.note &&
-              `p99 ${p99Ms.note}`,
+            !isShared && p99Ms.note !== p50Ms.note && p99Ms.note && `p99 ${p99Ms.note}`,
             origins.length < byRegion.length && `only from ${origins.join(', ')}`,
           ],
         });

@@ -1,6 +1,7 @@
 /** What requests use under load, by the batch means of one long run (Law, Simulation Modeling and Analysis, chapter 9). */
 import { formatCount } from '../../reports/page/cells.ts';
 import { estimate, proportionEstimate } from '../../statistics/estimate.ts';
+import { arrivalsOf } from '../protocols/sample-requests.ts';
 import { overlapOf } from './audit.ts';
 import { longRunRequests } from './budget.ts';
 import { type Figure, hasValue } from './figure.ts';
@@ -59,7 +60,9 @@ export function measureUsage(latency: Latency, faults: AddedFaults, least = 0): 
       : faults.filter((fault) => (fault.atMs ?? 0) < runMs || isRepair(fault));
   // The cost of a transient fault would be spread over however many requests the run has.
   const lasting = overload ?? lastingSchedules(first, begun, runMs)[0] ?? [];
-  const runs = placements.map((placed) => meteredRun(placed, count, lasting));
+  const runs = placements.map((placed) =>
+    meteredRun(placed, count, lasting, exactArrivalsOf(placed, count)),
+  );
   const requests = runs.flatMap((run) => run.requests);
   const isMoved = hasFaults(lasting) && !keepsTimes(lasting, faults);
   const hasAllFaults = !hasFaults(faults) || (!isMoved && lasting.length === faults.length);
@@ -99,6 +102,16 @@ export function measureUsage(latency: Latency, faults: AddedFaults, least = 0): 
     ...(hasAllFaults && { p50Ms: medianOf(runs.map((run) => run.requests)) }),
   };
   return { usage, count, requests };
+}
+
+/** Poisson arrivals, stretched so that the window has exactly the requested rate. Otherwise chance moves every figure per second. */
+function exactArrivalsOf(testbed: Testbed, count: number): readonly number[] {
+  const { deployment, seeds } = testbed;
+  const arrivalsMs = arrivalsOf(deployment, count, seeds[0] ?? 1, 0);
+  const first = Math.floor(count / 3);
+  const windowMs = (arrivalsMs.at(-1) ?? 0) - (arrivalsMs[first] ?? 0);
+  const factor = (1000 * (count - 1 - first)) / deployment.perSecond / windowMs;
+  return arrivalsMs.map((ms) => readyMsOf(testbed) + factor * ms);
 }
 
 /** The batches of the last two thirds stand for replications. */
