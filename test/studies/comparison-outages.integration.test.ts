@@ -133,6 +133,7 @@ test('the interval of an outage that only the next request ends reaches down to 
 test.each([
   [{ strikes: 10 }, 1003],
   [{ strikes: 20 }, 2003],
+  [{ strikes: 100 }, 10_003],
   [{ sleepMs: 2000 }, 2103],
   [{ sleepMs: 2000, refuses: true }, 2103],
 ])('a client with %j is served after %d ms, and survives two crashes', (options, ms) => {
@@ -296,6 +297,26 @@ test.each(
   const { crashOutageMs: outage } = rowOf('a', gateway(strikes, retries), set).figures;
   expect(hasValue(outage) && outage.low).toBeGreaterThan(450);
   expect(numberOf(outage)).toBeLessThan(750);
+});
+
+test('a concurrent client that counts twenty timeouts is served across regions', () => {
+  const { figures } = rowOf('a', gateway(20, false), { regions: west });
+  expect(numberOf(figures.crashOutageMs)).toBeLessThan(1500);
+  expect(numberOf(figures.survivedCrashes)).toBe(2);
+});
+
+test('a breaker that only close requests trip counts in the outage, and a rate limiter does not', () => {
+  const outageOf = (options: Parameters<typeof stateless>[0]) =>
+    rowOf('a', {
+      ...stateless({ timeoutMs: 20, failsFast: true, ...options }),
+      benchmark: { timeoutMs: 1000 },
+    }).figures.crashOutageMs;
+  const tripped = outageOf({ strikes: 3, burst: { of: 'errors', count: 3, sleepMs: 5000 } });
+  expect(Math.abs(numberOf(tripped) - 5063)).toBeLessThan(20);
+  expect(tripped.note).toMatch(/with a request every 200\sms/);
+  expect(numberOf(outageOf({ burst: { of: 'requests', count: 10, sleepMs: 5000 } }))).toBeLessThan(
+    250,
+  );
 });
 
 test('a model that takes only 36 requests keeps its outage and its crashes survived', () => {

@@ -23,6 +23,12 @@ interface Client {
   readonly sleepMs?: number;
   /** Whether it meanwhile refuses requests, as a circuit breaker does. */
   readonly refuses?: boolean;
+  /** After so many errors or requests, each within 100 ms of the last, it sleeps. */
+  readonly burst?: {
+    readonly of: 'errors' | 'requests';
+    readonly count: number;
+    readonly sleepMs: number;
+  };
   /** It takes no request after so many. */
   readonly maxRequests?: number;
   readonly isOnce?: boolean;
@@ -39,6 +45,7 @@ export function stateless(options: Client) {
     strikes = 1,
     sleepMs,
     refuses,
+    burst,
     maxRequests = Infinity,
     isOnce,
     idleTimerMs,
@@ -60,9 +67,16 @@ export function stateless(options: Client) {
   });
   const all = replicate('s', servers, () => defineProcess({ machine: server }));
   const client = setup({
-    types: {} as { context: { id: number; at: number; acks: number }; events: AnyEventObject },
+    types: {} as {
+      context: { id: number; at: number; acks: number; recent: number };
+      events: AnyEventObject;
+    },
     actions: {
-      begin: assign(({ context }) => ({ id: context.id + 1, acks: 0 })),
+      begin: assign(({ context }) => ({
+        id: context.id + 1,
+        acks: 0,
+        recent: context.recent + Number(burst?.of === 'requests'),
+      })),
       ask: emit(({ context: { id, at } }) =>
         send(quorum ? Object.keys(all) : `s${(Math.floor(at / strikes) % servers) + 1}`, {
           type: 'STORE',
@@ -72,15 +86,27 @@ export function stateless(options: Client) {
       count: assign(({ context, event }) => ({
         acks: context.acks + Number(event.id === context.id),
       })),
-      turn: assign(({ context }) => ({ at: context.at + 1 })),
+      turn: assign(({ context }) => ({
+        at: context.at + 1,
+        recent: context.recent + Number(burst?.of === 'errors'),
+      })),
+      forget: assign({ recent: 0 }),
       accept: emit(mark('returned')),
       refuse: emit(mark('failed')),
     },
   }).createMachine({
-    context: { id: 0, at: 0, acks: 0 },
+    context: { id: 0, at: 0, acks: 0, recent: 0 },
     initial: 'idle',
     states: {
       idle: {
+        ...(burst && {
+          after: { 100: { actions: 'forget' } },
+          always: {
+            guard: ({ context }) => context.recent >= burst.count,
+            target: 'asleep',
+            actions: 'forget',
+          },
+        }),
         on: { PUT: { guard: ({ context }) => context.id < maxRequests, target: 'waiting' } },
       },
       waiting: {
@@ -103,7 +129,7 @@ export function stateless(options: Client) {
           : {},
       },
       asleep: {
-        after: { [sleepMs ?? 1]: 'idle' },
+        after: { [sleepMs ?? burst?.sleepMs ?? 1]: 'idle' },
         on: refuses ? { PUT: { actions: 'refuse' } } : {},
       },
       done: {},

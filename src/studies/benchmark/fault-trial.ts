@@ -43,6 +43,8 @@ export interface Trial {
   readonly stalls: readonly (readonly [fromMs: number, untilMs: number | null])[];
   /** The part of that wait which may come from the gaps between the requests, unless it is negligible. */
   readonly unaskedMs: number;
+  /** The wait with fewer requests, if it is clearly shorter, as when they do not trip a circuit breaker. */
+  readonly sparse?: { readonly waitMs: number; readonly gapMs: number };
   readonly hasAbort: boolean;
   /** Undefined if the fault hit no leader. */
   readonly failoverMs: number | undefined;
@@ -186,8 +188,8 @@ export function trialAt(
   // The other requests of a concurrent caller can shorten any stall, since their timeouts count too.
   const isConcurrent = testbed.spacingMs !== undefined;
   const isPaced = needsNewRequest || (isConcurrent && stalls.length > 0);
-  if (isServed)
-    return { ...result, waitMs, stalls, unaskedMs: isPaced ? (isConcurrent ? waitMs : idleMs) : 0 };
+  const unaskedMs = isConcurrent ? Infinity : idleMs;
+  if (isServed) return { ...result, waitMs, stalls, unaskedMs: isPaced ? unaskedMs : 0 };
   const cause = isOnce
     ? system.blocked?.(end)
     : survivor
@@ -196,6 +198,7 @@ export function trialAt(
   return {
     ...result,
     waitMs: Infinity,
+    unaskedMs: isOnce || !survivor ? 0 : isConcurrent ? Infinity : worst.openIdleMs,
     stalls: [...stalls, [worst.sinceMs ?? 0, null]],
     cause,
   };
@@ -211,7 +214,8 @@ class Service {
   needsNewRequest = false;
   /** The time in that wait between aborts and the next requests. */
   idleMs = 0;
-  #idleMs = 0;
+  /** That time since the last success. */
+  openIdleMs = 0;
   readonly #outages = new OutageTracker();
   readonly #faultMs: number;
   readonly #ordinaryMs: number;
@@ -226,7 +230,7 @@ class Service {
   }
 
   asked(atMs: number, idleSinceMs = atMs): void {
-    if (this.sinceMs !== undefined) this.#idleMs += atMs - idleSinceMs;
+    if (this.sinceMs !== undefined) this.openIdleMs += atMs - idleSinceMs;
     this.#outages.arrived(toMicroseconds(atMs));
     this.sinceMs ??= Math.max(0, atMs - this.#faultMs);
   }
@@ -236,9 +240,9 @@ class Service {
     this.#outages.succeeded({ arrivedAt: toMicroseconds(askedMs) }, toMicroseconds(atMs));
     if (this.outageMs > outageMs) {
       this.needsNewRequest = Math.abs(this.outageMs - (atMs - askedMs)) > 0.002;
-      this.idleMs = this.#idleMs;
+      this.idleMs = this.openIdleMs;
     }
-    this.#idleMs = 0;
+    this.openIdleMs = 0;
     const untilMs = atMs - this.#faultMs;
     const fromMs = this.sinceMs ?? untilMs;
     this.wasLastSlow = Math.max(untilMs - fromMs, atMs - askedMs) > this.#ordinaryMs;

@@ -102,11 +102,17 @@ function settlesAtOnePhase(testbed: Testbed, { fault, moment, waitMs }: Trial): 
   return !isDeadline && dependsOnTime(waitMsAfter);
 }
 
-/** Adds what the longest wait of the median run does not show: that it is an ordinary one, one of several, or longer only because nobody asked. */
+/** Adds what the longest wait of the median run does not show: that it is an ordinary one, one of several, or depends on the pace of the requests. */
 function withStalls(given: Shown, trials: readonly Trial[]): Shown {
   if (!hasValue(given)) return given;
-  const { stalls, unaskedMs } = trials.find(({ waitMs }) => waitMs === given.value) as Trial;
+  const { stalls, unaskedMs, sparse } = trials.find(
+    ({ waitMs }) => waitMs === given.value,
+  ) as Trial;
   const outage = { ...given, low: Math.max(0, given.low - unaskedMs) };
+  if (sparse && 1.5 * sparse.waitMs < given.value) {
+    const remark = `${formatMs(sparse.waitMs)} with a request every ${formatMs(sparse.gapMs)}`;
+    return { ...outage, note: `${outage.note}; ${remark}` };
+  }
   if (stalls.length === 1 || unaskedMs > 0) return outage;
   const totalMs = stalls.reduce((sum, [from, until]) => sum + (until ?? from) - from, 0);
   const remark =

@@ -49,7 +49,7 @@ export function survivedCrashes(testbed: Testbed): Shown {
   return { ...figure, run: traced(testbed, last, last.horizonMs ?? 0) };
 }
 
-/** The rounds of each caller within one wait for a response, which covers the usual thresholds of circuit breakers. */
+/** The rounds of each caller within one wait for a response. Five times as many cover the usual thresholds of circuit breakers. */
 const roundsPerCaller = 20;
 
 const timesOf = (fromMs: number, untilMs: number, gapMs: number): readonly number[] =>
@@ -72,86 +72,103 @@ function isBounded({ judge: _, ...testbed }: Testbed, crashes: number): boolean 
 
 /** Each run repeats the one before it, and adds a crash. */
 function servedRuns(testbed: Testbed, domains: Sites): readonly RunOptions[] {
-  const { system, callers, detectionMs, seeds } = testbed;
-  const keepsAsking = !isBounded(testbed, domains.length);
+  const paces = isBounded(testbed, domains.length) ? [0] : [roundsPerCaller, 5 * roundsPerCaller];
   const runs: RunOptions[] = [];
   const down: NodeId[] = [];
   let leader = testbed.leader;
-  let last = { ...optionsOf(testbed, seeds[0] ?? 1, []), horizonMs: readyMsOf(testbed) };
+  let last = { ...optionsOf(testbed, testbed.seeds[0] ?? 1, []), horizonMs: readyMsOf(testbed) };
   while (runs.length < domains.length - 1) {
     const alive = domains.filter((nodes) => !nodes.some((node) => down.includes(node)));
     const victims = alive.find((nodes) => nodes.some((node) => node === leader)) ?? alive[0] ?? [];
     down.push(...victims);
-    const crashMs = last.horizonMs + detectionMs;
-    // Service can go on for a while, until a lease ends, a window is full or the crash is noticed.
-    const fromMs = crashMs + patienceMsOf(testbed);
-    const operations = [...(last.operations ?? [])];
-    const roundMs = (testbed.cycle?.length ?? 1) * gapMsOf(testbed);
-    const gapMs = Math.max(roundMs, detectionMs / callers.length);
-    const cycleMs = testbed.cycle ? callers.length * gapMs : 0;
-    // An earlier request can keep its client busy for the first half of this wait.
-    const horizonMs = fromMs + 2 * patienceMsOf(testbed) + cycleMs;
-    // A client can need many failures before it turns to another server.
-    const earlyGapMs = Math.max(
-      roundMs,
-      patienceMsOf(testbed) / (roundsPerCaller * callers.length),
-    );
-    const roundsMs = [
-      ...(keepsAsking ? timesOf(crashMs + earlyGapMs, fromMs - earlyGapMs, earlyGapMs) : []),
-      ...timesOf(fromMs, horizonMs, keepsAsking ? Math.min(gapMs, earlyGapMs) : gapMs),
-    ];
-    for (const [index, startMs] of roundsMs.entries()) {
-      const process = callers[index % callers.length] ?? '';
-      if (down.includes(nodeOfAddress(process))) continue;
-      for (const atMs of roundAt(testbed, process, startMs)) {
-        const turn = operations.filter((planned) => planned.process === process).length;
-        const operation = testbed.operation(process, operations.length, turn);
-        operations.push({ process, operation, atMs });
-      }
-    }
-    const crashes = victims.map((node): Fault => ({ fault: 'crash', node, atMs: crashMs }));
-    const options = {
-      ...last,
-      operations,
-      horizonMs,
-      faults: [...(last.faults ?? []), ...crashes],
-    };
-    const log = new RequestLog(crashMs);
-    const { parts, partOf } = serviceParts(testbed);
-    const unserved = new Set(parts);
-    const started = new Map<string, number>();
-    let servedMs = Infinity;
-    const end = watch(
-      testbed,
-      options,
-      (effect, atMs) => {
-        const part = partOf(effect);
-        const before = log.started;
-        const response = log.add(effect, atMs);
-        if (effect.type === 'mark' && log.started > before)
-          started.set(effect.process, (started.get(effect.process) ?? 0) + 1);
-        if (response?.isAborted !== false || atMs - response.ms < fromMs - 0.001) return;
-        unserved.delete(part);
-        if (unserved.size === 0) servedMs = atMs + 0.001;
-      },
-      () => servedMs < Infinity,
-    );
-    if (servedMs === Infinity) break;
-    leader = system.primaries?.(end).find((node) => !down.includes(node));
-    // Requests that still wait for their client would use up the wait after the next crash.
-    const waiting = callers.flatMap((caller) =>
-      operations
-        .filter(({ process, atMs = 0 }) => process === caller && atMs >= crashMs)
-        .slice(started.get(caller) ?? 0),
-    );
-    last = {
-      ...options,
-      operations: operations.filter((one) => (one.atMs ?? 0) <= servedMs && !waiting.includes(one)),
-      horizonMs: servedMs,
-    };
+    let served: ReturnType<typeof servedAfter>;
+    for (const rounds of paces) served ??= servedAfter(testbed, last, { victims, down, rounds });
+    if (served === undefined) break;
+    leader = testbed.system.primaries?.(served.end).find((node) => !down.includes(node));
+    last = served.options;
     runs.push(last);
   }
   return runs;
+}
+
+/** Continues a run with a crash until a late request succeeds. With 0 `rounds`, no request comes before that one. */
+function servedAfter(
+  testbed: Testbed,
+  last: RunOptions & { readonly horizonMs: number },
+  {
+    victims,
+    down,
+    rounds,
+  }: Readonly<Record<'victims' | 'down', readonly NodeId[]> & { rounds: number }>,
+) {
+  const { callers, detectionMs } = testbed;
+  const crashMs = last.horizonMs + detectionMs;
+  // Service can go on for a while, until a lease ends, a window is full or the crash is noticed.
+  const fromMs = crashMs + patienceMsOf(testbed);
+  const operations = [...(last.operations ?? [])];
+  const turns = new Map(
+    callers.map((caller) => [
+      caller,
+      operations.filter(({ process }) => process === caller).length,
+    ]),
+  );
+  const roundMs = (testbed.cycle?.length ?? 1) * gapMsOf(testbed);
+  const gapMs = Math.max(roundMs, detectionMs / callers.length);
+  const cycleMs = testbed.cycle ? callers.length * gapMs : 0;
+  // An earlier request can keep its client busy for the first half of this wait.
+  const horizonMs = fromMs + 2 * patienceMsOf(testbed) + cycleMs;
+  // A client can need many failures before it turns to another server.
+  const earlyGapMs = Math.max(roundMs, patienceMsOf(testbed) / (rounds * callers.length));
+  const roundsMs = [
+    ...(rounds > 0 ? timesOf(crashMs + earlyGapMs, fromMs - earlyGapMs, earlyGapMs) : []),
+    ...timesOf(fromMs, horizonMs, rounds > 0 ? Math.min(gapMs, earlyGapMs) : gapMs),
+  ];
+  for (const [index, startMs] of roundsMs.entries()) {
+    const process = callers[index % callers.length] ?? '';
+    if (down.includes(nodeOfAddress(process))) continue;
+    for (const atMs of roundAt(testbed, process, startMs)) {
+      const turn = turns.get(process) ?? 0;
+      turns.set(process, turn + 1);
+      const operation = testbed.operation(process, operations.length, turn);
+      operations.push({ process, operation, atMs });
+    }
+  }
+  const crashes = victims.map((node): Fault => ({ fault: 'crash', node, atMs: crashMs }));
+  const options = {
+    ...last,
+    operations,
+    horizonMs,
+    faults: [...(last.faults ?? []), ...crashes],
+  };
+  const log = new RequestLog(crashMs);
+  const { parts, partOf } = serviceParts(testbed);
+  const unserved = new Set(parts);
+  const started = new Map<string, number>();
+  let servedMs = Infinity;
+  const end = watch(
+    testbed,
+    options,
+    (effect, atMs) => {
+      const part = partOf(effect);
+      const before = log.started;
+      const response = log.add(effect, atMs);
+      if (effect.type === 'mark' && log.started > before)
+        started.set(effect.process, (started.get(effect.process) ?? 0) + 1);
+      if (response?.isAborted !== false || atMs - response.ms < fromMs - 0.001) return;
+      unserved.delete(part);
+      if (unserved.size === 0) servedMs = atMs + 0.001;
+    },
+    () => servedMs < Infinity,
+  );
+  if (servedMs === Infinity) return undefined;
+  // Requests that still wait for their client would use up the wait after the next crash.
+  const waiting = callers.flatMap((caller) =>
+    operations
+      .filter(({ process, atMs = 0 }) => process === caller && atMs >= crashMs)
+      .slice(started.get(caller) ?? 0),
+  );
+  const made = operations.filter((one) => (one.atMs ?? 0) <= servedMs && !waiting.includes(one));
+  return { options: { ...options, operations: made, horizonMs: servedMs }, end };
 }
 
 /** With one request, the sites crash together, and the others must settle whatever the moment, with its caller up or down. */

@@ -8,28 +8,34 @@ const maxRounds = 5000;
 
 /**
  * Service can be back before anybody asks again, and a client can count its failures. So if the gaps between the requests may
- * matter, the trial is repeated with the least gap, and the line through two paces says what no gap at all would save.
+ * matter, the trial with the least gap counts, and the line through two paces says what no gap at all would save.
  */
 export function runTrial(testbed: Testbed, fault: SingleFault, moment: Moment, extraMs = 0): Trial {
   const apartMs = (roundAt(testbed, testbed.callers[0] ?? '', 0).at(-1) ?? 0) + gapMsOf(testbed);
   const usualMs = Math.max(apartMs, testbed.detectionMs / 5);
   const usual = trialAt(testbed, fault, moment, usualMs, extraMs);
-  if (isNegligible(usual.unaskedMs, usual)) return { ...usual, unaskedMs: 0 };
   const withGap = (gapMs: number): Trial =>
     gapMs === usualMs ? usual : trialAt(testbed, fault, moment, gapMs, extraMs);
+  if (usual.unaskedMs <= Math.min(usual.waitMs, patienceMsOf(testbed)) / 20)
+    return withUnasked(usual, 0);
   const closeMs = Math.min(apartMs, leastGapMsOf(testbed, moment));
-  const wideMs = Math.max(usualMs, 2 * closeMs);
-  const [close, wide] = [withGap(closeMs), withGap(wideMs)];
-  // A longer wait comes from the load, as at a rate limiter.
-  const [trial, savedMs] =
-    close.waitMs > clearLead * usual.waitMs
-      ? [usual, 2 * usualMs]
-      : [close, closeMs * Math.max(1, (wide.waitMs - close.waitMs) / (wideMs - closeMs))];
-  const unaskedMs = Math.min(trial.unaskedMs, savedMs);
-  return { ...trial, unaskedMs: isNegligible(unaskedMs, trial) ? 0 : unaskedMs };
+  const close = withGap(closeMs);
+  if (close.waitMs > clearLead * usual.waitMs) {
+    // A rate limiter, or a model that takes only so many requests, stops so close a load without any fault too.
+    const control = trialAt(testbed, { kind: 'crashed', nodes: [] }, moment, closeMs, extraMs);
+    if (control.stalls.length > 0) return withUnasked(usual, 2 * usualMs);
+    return { ...withUnasked(close, closeMs), sparse: { waitMs: usual.waitMs, gapMs: usualMs } };
+  }
+  if (close.waitMs === Infinity) return withUnasked(usual, 0);
+  const wideMs = usual.waitMs < Infinity ? Math.max(usualMs, 2 * closeMs) : 2 * closeMs;
+  const gaps = (withGap(wideMs).waitMs - close.waitMs) / (wideMs - closeMs);
+  return withUnasked(close, closeMs * Math.max(1, gaps));
 }
 
-const isNegligible = (ms: number, { waitMs }: Trial): boolean => ms <= waitMs / 20;
+function withUnasked(trial: Trial, mostMs: number): Trial {
+  const unaskedMs = Math.min(trial.unaskedMs, trial.waitMs, mostMs);
+  return { ...trial, unaskedMs: unaskedMs > trial.waitMs / 20 ? unaskedMs : 0 };
+}
 
 /** Requests that wait for their caller cost nothing. Those of a concurrent caller are all open during the outage, and a cycle must not overlap. */
 function leastGapMsOf(testbed: Testbed, { latencyMs }: Moment): number {
