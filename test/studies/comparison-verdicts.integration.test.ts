@@ -1,7 +1,8 @@
 /** The hangs and the verdict of a compared system do not depend on what else it declares. */
 import { expect, test } from 'vitest';
 import { invariant, leadsTo, type View } from '../../src/index.ts';
-import { checkUserSystem, measureFaults } from '../../src/studies/own/user-systems.ts';
+import { cellSummary, checkUserSystem, measureFaults } from '../../src/studies/own/user-systems.ts';
+import { rowOf } from './comparisons.ts';
 import { stateless } from './stateless.ts';
 
 test.each([1000, 10_000, 30_000, 3_600_000])(
@@ -35,9 +36,14 @@ test.each([
   expect(undeclared).toBe(declared);
 });
 
+const isWaiting = ({ all }: View) => all.some((one) => one.in('waiting'));
+const isDone = (view: View) => !isWaiting(view);
+const within = (withinMs: number) => ({
+  ...stateless({ quorum: 2, timeoutMs: 300 }),
+  properties: [leadsTo('in time', isWaiting, isDone, { withinMs })],
+});
+
 test('a deadline makes the check unknown, and hides no other violation', () => {
-  const isWaiting = ({ all }: View) => all.some((one) => one.in('waiting'));
-  const isDone = (view: View) => !isWaiting(view);
   const checked = (...others: ReturnType<typeof invariant<View>>[]) => {
     const properties = [leadsTo('in time', isWaiting, isDone, { withinMs: 5000 }), ...others];
     const system = { ...stateless({ quorum: 2, isOnce: true }), properties };
@@ -47,4 +53,15 @@ test('a deadline makes the check unknown, and hides no other violation', () => {
   expect(checked()).toMatchObject(undecided);
   expect(checked(invariant('true', () => true))).toMatchObject(undecided);
   expect(checked(invariant('never waits', isDone)).counterexample?.of).toBe('never waits');
+});
+
+test('a late response under an undeclared fault is not just called a hang', () => {
+  const cell = measureFaults({ typed: 'a', system: within(250) }, 'loss', 20, ['loss']);
+  expect(cellSummary(cell)).toMatch(/^holds, \d+ of 20 hang or are late/);
+});
+
+test('a deadline counts in the runs for latency, but not under overload or in a fault trial', () => {
+  const set = { p50Ms: 50, p99Ms: 50 };
+  expect(rowOf('a', within(100), set).violation).toMatchObject({ property: 'in time' });
+  expect(rowOf('a', within(110), set).violation).toBeUndefined();
 });

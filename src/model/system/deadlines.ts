@@ -10,6 +10,9 @@ export type DeadlineProperty<V> = (Eventually<V> | LeadsTo<V>) & {
 export const hasDeadline = <V>(property: Property<V>): property is DeadlineProperty<V> =>
   'withinMs' in property && property.withinMs !== undefined;
 
+export const deadlineNamesOf = <V>(owner: { readonly properties: readonly Property<V>[] }) =>
+  owner.properties.filter(hasDeadline).map(({ name }) => name);
+
 /** The names of the obligations that are open in a state, given those before it. Each must end within the deadline. */
 export function openObligations<V>(
   property: DeadlineProperty<V>,

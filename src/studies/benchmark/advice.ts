@@ -91,7 +91,10 @@ function sharedFsyncsOf(rows: readonly MeasuredRow[]): readonly string[] {
 
 function hangsOf({ hangs = [] }: BenchmarkRow): readonly string[] {
   const counts = hangs.map(({ preset, hangs, runs }) => `${preset}\u00a0${hangs}/${runs}`);
-  return counts.length === 0 ? [] : [`hangs in runs with undeclared faults: ${counts.join(', ')}.`];
+  const verb = hangs.some(({ missesDeadline }) => missesDeadline) ? 'hangs or is late' : 'hangs';
+  return counts.length === 0
+    ? []
+    : [`${verb} in runs with undeclared faults: ${counts.join(', ')}.`];
 }
 
 function whyUnranked(row: BenchmarkRow): string | undefined {

@@ -106,7 +106,7 @@ function measure(
   const verdicts = new RunVerdicts<CellName>();
   const mixed = settings.mix ? withTimers(withMix(testbed, settings.mix)) : testbed;
   const { latency, underLoad, least } = measureLatency(
-    { ...verdicts.judging(mixed, 'p50Ms'), fired, deployment },
+    { ...verdicts.judging({ ...mixed, owesDeadlines: true }, 'p50Ms'), fired, deployment },
     sizes.table,
     { faults, least: settings.requests ?? 0, attempt },
   );
@@ -177,7 +177,12 @@ function measure(
     return attempt(() => {
       const cost = measureWork(verdicts.judging(other, `${operation} messages`), 1);
       const run = cost.work.run();
-      const timed = requestsAt(other, `${operation} p50Ms`, 0, sizes.point);
+      const timed = requestsAt(
+        { ...other, owesDeadlines: true },
+        `${operation} p50Ms`,
+        0,
+        sizes.point,
+      );
       const cell = (name: FigureName, shown: Shown) => record(`${operation} ${name}`, shown, other);
       return {
         operation,

@@ -22,6 +22,7 @@ export type BenchmarkRow = FigureRow & {
     readonly preset: string;
     readonly hangs: number;
     readonly runs: number;
+    readonly missesDeadline?: true;
   }[];
 };
 

@@ -5,6 +5,7 @@ import { withPathToState } from '../../model/data/state-error.ts';
 import { nodeOfAddress } from '../../model/machine/effects.ts';
 import { withoutClockOrRandom } from '../../model/machine/purity.ts';
 import { viewOf } from '../../model/relation/state-view.ts';
+import { deadlineNamesOf } from '../../model/system/deadlines.ts';
 import type { PropertyVerdict } from '../../model/system/property.ts';
 import type { View } from '../../model/system/view.ts';
 import { Timeline } from '../../simulator/kernel/timeline.ts';
@@ -22,7 +23,7 @@ export function watchJudged(
   isDone: (atMs: number, view: () => View) => boolean,
   timeline = new Timeline(),
 ): View {
-  const { system, judge, fired } = testbed;
+  const { system, judge, fired, owesDeadlines } = testbed;
   const timerEvents = new Set<string>();
   const observeTimers: Observer<void> = (effect, atMs) => {
     if (effect.type === 'arm') timerEvents.add(effect.timer.event.type);
@@ -33,7 +34,8 @@ export function watchJudged(
   return withoutClockOrRandom(() => {
     const simulation = simulationOf(system, options, timeline, observeTimers);
     const view = (): View => viewOf(simulation.instance, simulation.state);
-    const evaluator = judge && createPropertyEvaluator(simulation.instance);
+    const clock = owesDeadlines ? simulation : undefined;
+    const evaluator = judge && createPropertyEvaluator(simulation.instance, clock);
     try {
       let isSafe = evaluator?.evaluateState(simulation.state);
       simulation.run(options.horizonMs ?? 0, (state) => {
@@ -61,10 +63,11 @@ export class RunVerdicts<TName> {
   /** The testbed whose runs are recorded here. */
   judging(testbed: Testbed, figure: TName): Testbed {
     const isCertain = testbed.isOnce || testbed.areRequestsDistinct === true;
+    const deadlines = testbed.owesDeadlines ? deadlineNamesOf(testbed.instance) : [];
     const judge = (verdicts: readonly PropertyVerdict[], rerun: () => Run): void => {
       for (const { name: property, kind, verdict } of verdicts) {
         if (verdict === 'unknown' && kind === 'linearizable') this.undecided ??= property;
-        if (verdict !== 'violated' || !isSafety(kind)) continue;
+        if (verdict !== 'violated' || !(isSafety(kind) || deadlines.includes(property))) continue;
         if (this.violation !== undefined && (this.violation.isCertain || !isCertain)) continue;
         this.violation = { property, figure, isCertain };
         this.rerun = rerun;

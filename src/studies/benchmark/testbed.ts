@@ -59,6 +59,8 @@ export interface Testbed extends Placement {
   readonly areRequestsDistinct?: boolean;
   /** Takes the verdicts of each run. Trial runs have none. */
   readonly judge?: (verdicts: readonly PropertyVerdict[], rerun: () => Run) => void;
+  /** Whether a missed deadline is a violation, as it is at the requested load and with the declared faults. */
+  readonly owesDeadlines?: boolean;
   /** Collects the nodes at which a timer fires. */
   readonly fired?: Set<NodeId>;
   /** Whether a run has only one request, and so no warm-up request. */

@@ -4,6 +4,7 @@ import { batchRunner } from '../../fuzzing/batch-runner.ts';
 import { Campaign } from '../../fuzzing/campaign.ts';
 import { isUserError } from '../../model/data/errors.ts';
 import type { RunFile } from '../../model/relation/trace.ts';
+import { deadlineNamesOf } from '../../model/system/deadlines.ts';
 import { type Instance, instantiate } from '../../model/system/instance.ts';
 import type { Verdict } from '../../model/system/property.ts';
 import type { AnySystem } from '../../model/system/system.ts';
@@ -115,8 +116,8 @@ export function conclude(
     ([name, file]) =>
       file ? [[name, explorerAddress(withSystemName(file, report.check.system))]] : [],
   );
-  const hangs = report.cells.flatMap(({ preset, hangs, runs }) =>
-    hangs ? { preset, hangs, runs } : [],
+  const hangs = report.cells.flatMap(({ preset, hangs, runs, missesDeadline }) =>
+    hangs ? { preset, hangs, runs, ...(missesDeadline && { missesDeadline }) } : [],
   );
   return { verdict, evidence, hangs, links: Object.fromEntries(links) };
 }
@@ -242,6 +243,7 @@ function fuzzFinding(
         text: `fuzz${set && ` with${set}`} finds a violation of "${violation.property}"`,
         run: violation.runFile,
       };
+    const hangs = deadlineNamesOf(system).length > 0 ? 'hangs or is late' : 'hangs';
     return undecidedRuns > 0
       ? {
           verdict: 'unknown',
@@ -249,7 +251,7 @@ function fuzzFinding(
         }
       : {
           verdict: 'holds',
-          text: `fuzz: no violation in ${formatCount(runs)} runs${hasHung ? ', but hangs under undeclared faults' : ''}`,
+          text: `fuzz: no violation in ${formatCount(runs)} runs${hasHung ? `, but ${hangs} under undeclared faults` : ''}`,
         };
   } catch (error) {
     if (!isUserError(error) || isDefect(error)) throw error;

@@ -7,7 +7,7 @@ import { type CheckResult, check, type Progress } from '../../checker/index.ts';
 import { isUserError } from '../../model/data/errors.ts';
 import type { RunFile } from '../../model/relation/trace.ts';
 import { type Caveats, mergeCaveats, queueOrderClause } from '../../model/system/caveats.ts';
-import { hasDeadline } from '../../model/system/deadlines.ts';
+import { deadlineNamesOf, hasDeadline } from '../../model/system/deadlines.ts';
 import { type Instance, instantiate } from '../../model/system/instance.ts';
 import {
   type LateWrites,
@@ -63,6 +63,8 @@ export interface FaultCell extends LateWrites, Caveats {
   readonly unfinished: number;
   /** Those of them that hang only because of an undeclared fault. They do not count as violated. */
   readonly hangs?: number;
+  /** Whether some of them end at a missed deadline, and so may only be late. */
+  readonly missesDeadline?: true;
   /** Absent in the data of earlier versions. */
   readonly inertRuns?: InertRuns;
   /** Why some run cannot be trusted or has exhausted a budget, or why no run of real services has tested anything. */
@@ -172,6 +174,11 @@ export function measureFaults(
     violated: violated.length,
     unfinished: unfinished.length,
     ...(hung.length > 0 && { hangs: hung.length }),
+    ...(hung.some(({ properties }) =>
+      properties.some(
+        ({ name, verdict }) => verdict === 'violated' && deadlineNamesOf(instance).includes(name),
+      ),
+    ) && { missesDeadline: true }),
     inertRuns: countInertRuns(results.map((result) => inertnessOf(result, preset))),
     ...mergeLateWrites([audit?.activity]),
     ...mergeCaveats(results),
@@ -271,10 +278,10 @@ function verifyWhatIsProvable(
   try {
     return { verification: verify(system, options) };
   } catch (error) {
-    const timed = system.properties.find(hasDeadline);
-    if (!isUserError(error) || error.code !== 'invalid-property' || !timed) throw error;
+    const [deadline] = deadlineNamesOf(system);
+    if (!isUserError(error) || error.code !== 'invalid-property' || !deadline) throw error;
     const properties = system.properties.filter((one) => !hasDeadline(one)).map(({ name }) => name);
-    return { verification: verify(system, { ...options, properties }), deadline: timed.name };
+    return { verification: verify(system, { ...options, properties }), deadline };
   }
 }
 
@@ -311,7 +318,8 @@ export function cellSummary(cell: FaultCell): string {
   if (unknown !== undefined) return `unknown: ${unknown.split(':')[0]}`;
   const verdict = unjudged === undefined ? 'holds' : `unknown: ${unjudged}`;
   const open = unfinished > 0 ? `, ${unfinished} of ${runs} do not finish` : '';
-  const waits = cell.hangs ? `, ${cell.hangs} of ${runs} hang (undeclared fault)` : open;
+  const hang = cell.missesDeadline ? 'hang or are late' : 'hang';
+  const waits = cell.hangs ? `, ${cell.hangs} of ${runs} ${hang} (undeclared fault)` : open;
   const cut = cell.cut ? `; a run ended before ${cell.cut.before}` : '';
   return (
     verdict +
