@@ -1,6 +1,13 @@
 /** The number of clients, which the harness chooses, decides no figure and no winner unless the output says so. */
 import { expect, test } from 'vitest';
-import { type AnyEventObject, createMachine, emit, setup } from 'xstate';
+import {
+  type AnyEventObject,
+  type AnyStateMachine,
+  createMachine,
+  emit,
+  enqueueActions,
+  setup,
+} from 'xstate';
 import { system as groupCommit } from '../../docs/examples/group-commit.ts';
 import {
   defineProcess,
@@ -21,6 +28,7 @@ interface Store {
   readonly maxClients?: number;
   /** How long a client answers a GET from its last response. */
   readonly cacheMs?: number;
+  readonly serving?: AnyStateMachine;
   /** After so long, a client gives up instead of asking again. */
   readonly giveUpMs?: number;
   /** Whether a GET takes an fsync too. */
@@ -29,26 +37,25 @@ interface Store {
   readonly server?: string | null;
 }
 
+const plain = createMachine({
+  types: {} as { events: AnyEventObject },
+  on: {
+    ASK: {
+      actions: [emit(write('x', 'forced')), emit(({ event }) => send(event.from, { type: 'OK' }))],
+    },
+    LOOK: { actions: emit(({ event }) => send(event.from, { type: 'OK' })) },
+  },
+});
+
 /** Clients ask one server, and again after a second. */
 function store({
   maxClients = 100,
   cacheMs = 0,
   giveUpMs,
+  serving = plain,
   readsDisk = true,
   server = 's2',
 }: Store) {
-  const serving = createMachine({
-    types: {} as { events: AnyEventObject },
-    on: {
-      ASK: {
-        actions: [
-          emit(write('x', 'forced')),
-          emit(({ event }) => send(event.from, { type: 'OK' })),
-        ],
-      },
-      LOOK: { actions: emit(({ event }) => send(event.from, { type: 'OK' })) },
-    },
-  });
   const machine = setup({
     actions: { answer: emit(mark('returned')), fail: emit(mark('failed')) },
   }).createMachine({
@@ -64,7 +71,10 @@ function store({
         after: giveUpMs
           ? { [giveUpMs]: { target: 'idle', actions: 'fail' } }
           : { 1000: { target: 'waiting', reenter: true } },
-        on: { OK: { target: cacheMs ? 'cached' : 'idle', actions: 'answer' } },
+        on: {
+          OK: { target: cacheMs ? 'cached' : 'idle', actions: 'answer' },
+          BUSY: { target: 'idle', actions: 'fail' },
+        },
       },
       cached: {
         after: { [cacheMs || 1]: 'idle' },
@@ -209,7 +219,51 @@ test('under overload, the clients hide no timeout', () => {
     (giveUpMs) => rowOf('a', store({ giveUpMs }), { perSecond: 700 }).figures.abortRate,
   );
   expect(numberOf(near)).toBeGreaterThan(0);
-  expect(far).toEqual({ reason: expect.stringContaining('free client') });
+  expect(far).toMatchObject({ value: 0, note: 'with at most 100 open requests' });
+});
+
+/** One fsync for each request, unless so many are waiting. */
+const shedding = (limit: number) =>
+  createMachine({
+    types: {} as { context: { queue: string[] }; events: AnyEventObject },
+    context: { queue: [] },
+    on: {
+      ASK: {
+        actions: enqueueActions(({ context: { queue }, event, enqueue }) => {
+          if (queue.length >= limit) return enqueue.emit(send(event.from, { type: 'BUSY' }));
+          if (queue.length === 0) enqueue.emit(write('x', 'forced', 'SYNCED'));
+          enqueue.assign({ queue: [...queue, event.from] });
+        }),
+      },
+      SYNCED: {
+        actions: enqueueActions(
+          ({
+            context: {
+              queue: [first = '', ...queue],
+            },
+            enqueue,
+          }) => {
+            enqueue.emit(send(first, { type: 'OK' }));
+            if (queue.length > 0) enqueue.emit(write('x', 'forced', 'SYNCED'));
+            enqueue.assign({ queue });
+          },
+        ),
+      },
+    },
+  });
+
+test('a bounded queue sheds the requests of a pause that do not fit', () => {
+  const faults = [{ fault: 'pause', node: 's2', atMs: 2000, forMs: 900 }] as const;
+  const system = store({ serving: shedding(32), giveUpMs: 5000 });
+  const { abortRate } = rowOf('a', system, { perSecond: 100 }, { faults }).figures;
+  expect(numberOf(abortRate)).toBeCloseTo((90 - 32) / 1000, 1.7);
+});
+
+test('refusals are not served', () => {
+  const { p50Ms } = rowOf('a', store({ serving: shedding(95) }), { perSecond: 1000 }).figures;
+  expect(p50Ms).toEqual({
+    reason: expect.stringMatching(/^overloaded: serves (about 500|4\d0 to 5\d0)/),
+  });
 });
 
 test('the cell names the role that has too few clients', () => {

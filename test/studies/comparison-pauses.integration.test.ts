@@ -117,11 +117,15 @@ test.each(
   'the tail and the aborts name the slow timer of a %s server at %d a second',
   (kind, perSecond) => {
     const system = pausing(3500, 40, { timeoutMs: 1000 }, kind);
-    const { p50Ms, p99Ms, abortRate } = rowOf('a', system, { perSecond }, { quick: false }).figures;
+    const { figures, latencyRuns } = rowOf('a', system, { perSecond }, { quick: false });
+    const { p50Ms, p99Ms, abortRate } = figures;
     expect(numberOf(p50Ms)).toBe(0);
     expect(p50Ms.note).not.toMatch(/timer/);
-    for (const figure of [abortRate, ...[p99Ms].filter(hasValue)])
-      expect(figure.note).toMatch(/3,[45]\d\d.ms timer/);
+    // A long run that meets the pause lengthens the others.
+    if (latencyRuns.ms > 3500 && perSecond > 0) expect(covers(p99Ms, 40 - 35)).toBe(true);
+    else
+      for (const figure of [abortRate, ...[p99Ms].filter(hasValue)])
+        expect(figure.note).toMatch(/3,[45]\d\d.ms timer/);
   },
 );
 

@@ -2,7 +2,7 @@
 import { nodeOfAddress } from '../../model/machine/effects.ts';
 import { quantile } from '../../statistics/order-statistics.ts';
 import { loadClients } from '../protocols/measure-commit-latency.ts';
-import { throughputOf } from './drift.ts';
+import { goodputOf } from './drift.ts';
 import { placeClients, rolesOf } from './place-clients.ts';
 import { atRandomPhase } from './running-timers.ts';
 import { ascending, clearLead, meanOf, replicatedQuantile } from './steady-state.ts';
@@ -25,7 +25,7 @@ export function withEnoughClients<TSample extends Sample>(
   sampleOf: (placements: readonly Testbed[]) => TSample,
 ): TSample {
   const sample = sampleOf(placeClients(testbed, loadClients(testbed.deployment)));
-  if (!isMedianHeldUp(sample) && !isHeldUp(sample, 0.99)) return sample;
+  if (!isHeldUp(sample)) return sample;
   const more = placeClients(testbed, maxClients);
   if ((more[0]?.callers.length ?? 0) <= sample.clients) return sample;
   const larger = sampleOf(more);
@@ -51,25 +51,25 @@ function partsOf({ replications }: Sample): readonly ((request: TimedRequest) =>
   return [() => true, ...[...types].map((type) => (one: TimedRequest) => one.type === type)];
 }
 
-function isHeldUp(sample: Sample, level: number): boolean {
+const percentiles = Array.from({ length: 50 }, (_, at) => (50 + at) / 100);
+
+/** Whether waits for a free client raise some percentile, over all or of some operation. After a stall, that need not be the p99. */
+export function isHeldUp(sample: Sample, levels: readonly number[] = percentiles): boolean {
   const requests = sample.replications.flat();
   return partsOf(sample).some((isIncluded) =>
-    includesClientWait(requests.filter(isIncluded), level),
+    includesClientWait(requests.filter(isIncluded), ...levels),
   );
 }
 
-/** Whether waits for a free client raise a median, over all or of some operation. A backlog that keeps growing will do so in the end. */
+/** A backlog that keeps growing will reach the median in the end. */
 export const isMedianHeldUp = (sample: Sample): boolean =>
-  isHeldUp(sample, sample.served ? 0.99 : 0.5);
+  isHeldUp(sample, sample.served ? percentiles : [0.5]);
 
 /** Whether a percentile would be clearly lower without the waits for a free client. */
-export function includesClientWait(requests: Requests, level: number): boolean {
-  const percentile = (msOf: (one: TimedRequest) => number) =>
-    quantile(requests.map(msOf).sort(ascending), level);
-  return (
-    percentile(({ ms }) => ms) >
-    clearLead * percentile(({ ms, clientWaitMs }) => ms - clientWaitMs) + 0.001
-  );
+export function includesClientWait(requests: Requests, ...levels: readonly number[]): boolean {
+  const whole = requests.map(({ ms }) => ms).sort(ascending);
+  const own = requests.map(({ ms, clientWaitMs }) => ms - clientWaitMs).sort(ascending);
+  return levels.some((level) => quantile(whole, level) > clearLead * quantile(own, level) + 0.001);
 }
 
 const meanMsOf = (requests: Requests): number => meanOf(requests.map(({ ms }) => ms));
@@ -82,12 +82,12 @@ export const takesLonger = (half: Requests, all: Requests): boolean =>
 
 /** Near the capacity, half of the clients serve only a little less. Those of the farthest region can also be the limit alone. */
 export function servesLess(half: Requests, all: Requests): boolean {
-  if (throughputOf(all) > clearLead * throughputOf(half)) return true;
+  if (goodputOf(all) > clearLead * goodputOf(half)) return true;
   return [...new Set(half.map(({ region }) => region))].some((name) => {
     const [fewer = [], more = []] = [half, all].map((run) =>
       run.filter(({ region }) => region === name),
     );
-    return more.length > 0 && throughputOf(more) > clearLoss * throughputOf(fewer);
+    return more.length > 0 && goodputOf(more) > clearLoss * goodputOf(fewer);
   });
 }
 

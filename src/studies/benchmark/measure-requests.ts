@@ -9,7 +9,7 @@ import { windDownMs } from '../protocols/sample-requests.ts';
 import { auditFaults, auditSample, originsOf } from './audit.ts';
 import { type Budget, longRunRequests } from './budget.ts';
 import { driftsFrom, trendOf } from './drift.ts';
-import { includesClientWait, isMedianHeldUp } from './enough-clients.ts';
+import { includesClientWait, isHeldUp, isMedianHeldUp } from './enough-clients.ts';
 import { type Figure, hasValue, type Shown } from './figure.ts';
 import { correlationOf, type LoadSample, sampleLoad } from './sample-load.ts';
 import { ascending, canBound, meanOf, replicatedQuantile } from './steady-state.ts';
@@ -139,9 +139,6 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
   const abortRate = (): Figure => {
     if (answered.length === 0) return { reason: silence };
     if (mismatch !== undefined) return { reason: mismatch };
-    // The servers see only as many requests as there are clients, so the backlog reaches no timeout and no bound of a queue.
-    if (served && aborted.length === 0 && isMedianHeldUp(sample))
-      return { reason: 'none, but the backlog waits for a free client' };
     const { share, low, high } = proportionEstimate(aborted.length, requests.length);
     const between = estimate(
       replications
@@ -152,6 +149,8 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
       value: share,
       low: Math.max(0, Math.min(low, between?.low ?? low)),
       high: Math.min(1, Math.max(high, between?.high ?? high)),
+      // A request that waits for a client reaches no timeout, and no bound of a queue.
+      ...(isHeldUp(sample) && { note: `with at most ${pluralize(clients, 'open request')}` }),
       ...(unanswered > 0 && { note: silence }),
     };
   };

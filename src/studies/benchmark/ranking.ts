@@ -124,6 +124,10 @@ function otherCauseOfLatencyLead({ entries, winners }: Standings): string | unde
   const rivalMs = entries[winners.length]?.low ?? Infinity;
   const refusing = winners.filter((row) => mayWinByAborts(row, rivalMs));
   if (refusing.length > 0) return `${namesOf(refusing)} may lead only by requests that abort early`;
+  const failing = winners.filter(
+    ({ figures: { abortRate } }) => hasValue(abortRate) && abortRate.value >= 0.5,
+  );
+  if (failing.length > 0) return `most requests of ${namesOf(failing)} abort`;
   const unproven = winners.filter((row) => row.missedTimerMs !== undefined);
   return unproven.length > 0
     ? `the runs of ${namesOf(unproven)} may miss the backlog after a slow timer; raise --requests`
@@ -207,13 +211,12 @@ function stalls(row: MeasuredRow, waitMs: number): boolean {
   return !hasValue(p50Ms) || waitMs > maskedLatencies * p50Ms.value;
 }
 
-/** Whether most requests abort, or the median of the successes would reach `rivalMs` if the aborts were the fastest responses. */
+/** Whether the median of the successes would reach `rivalMs` if the aborts were the fastest responses. */
 function mayWinByAborts(
   { figures: { abortRate }, distribution }: MeasuredRow,
   rivalMs: number,
 ): boolean {
   if (!hasValue(abortRate) || abortRate.value === 0) return false;
-  if (abortRate.value >= 0.5) return true;
   return (distribution[Math.ceil(50 + 50 * abortRate.value)]?.ms ?? Infinity) >= rivalMs;
 }
 
