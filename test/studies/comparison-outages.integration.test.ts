@@ -305,19 +305,35 @@ test('a concurrent client that counts twenty timeouts is served across regions',
   expect(numberOf(figures.survivedCrashes)).toBe(2);
 });
 
-test('a breaker that only close requests trip counts in the outage, and a rate limiter does not', () => {
-  const outageOf = (options: Parameters<typeof stateless>[0]) =>
-    rowOf('a', {
-      ...stateless({ timeoutMs: 20, failsFast: true, ...options }),
-      benchmark: { timeoutMs: 1000 },
-    }).figures.crashOutageMs;
-  const tripped = outageOf({ strikes: 3, burst: { of: 'errors', count: 3, sleepMs: 5000 } });
-  expect(Math.abs(numberOf(tripped) - 5063)).toBeLessThan(20);
-  expect(tripped.note).toMatch(/with a request every 200\sms/);
-  expect(numberOf(outageOf({ burst: { of: 'requests', count: 10, sleepMs: 5000 } }))).toBeLessThan(
-    250,
+const hasty = (name: string, options: Parameters<typeof stateless>[0]) =>
+  rowOf(name, {
+    ...stateless({ timeoutMs: 20, failsFast: true, ...options }),
+    benchmark: { timeoutMs: 1000 },
+  });
+
+test('a breaker that only close requests trip has both outages, and neither wins nor loses between them', () => {
+  const row = hasty('breaker', { strikes: 3, burst: { of: 'errors', count: 3, sleepMs: 5000 } });
+  expect(Math.abs(numberOf(row.figures.crashOutageMs) - 5063)).toBeLessThan(20);
+  expect(Math.abs((row.sparseOutageMs ?? 0) - 603)).toBeLessThan(5);
+  expect(said('Outage', row, hasty('slow', { strikes: 50 }))).toMatch(
+    /not ranked.*rate of requests/,
   );
+  expect(said('Outage', row, hasty('quick', {}))).not.toMatch(/rate of requests/);
 });
+
+test.each([500, 5000])(
+  'a rate limiter that sleeps for %d ms is in no outage and no idle cost',
+  (sleepMs) => {
+    const { figures } = hasty('a', {
+      strikes: 5,
+      refuses: true,
+      burst: { of: 'requests', count: 10, sleepMs },
+    });
+    const { crashOutageMs: outage } = figures;
+    expect(hasValue(outage) && outage.low).toBeLessThan(110);
+    expect(numberOf(figures.fsyncs)).toBe(1);
+  },
+);
 
 test('a model that takes only 36 requests keeps its outage and its crashes survived', () => {
   const { figures } = rowOf('a', stateless({ servers: 5, quorum: 3, maxRequests: 36 }), {

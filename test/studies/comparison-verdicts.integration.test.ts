@@ -65,3 +65,8 @@ test('a deadline counts in the runs for latency, but not under overload or in a 
   expect(rowOf('a', within(100), set).violation).toMatchObject({ property: 'in time' });
   expect(rowOf('a', within(110), set).violation).toBeUndefined();
 });
+
+test('a retry that the deployment has stretched misses no deadline', () => {
+  const system = { ...within(950), benchmark: { timeoutMs: 300 } };
+  expect(rowOf('a', system, { lossPercent: 5 }).violation).toBeUndefined();
+});

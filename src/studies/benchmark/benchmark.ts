@@ -104,9 +104,11 @@ function measure(
     }
   };
   const verdicts = new RunVerdicts<CellName>();
+  // A deadline is made for the system's own timers, and is not scaled with them.
+  const owesDeadlines = testbed.clockRate === 1;
   const mixed = settings.mix ? withTimers(withMix(testbed, settings.mix)) : testbed;
   const { latency, underLoad, least } = measureLatency(
-    { ...verdicts.judging({ ...mixed, owesDeadlines: true }, 'p50Ms'), fired, deployment },
+    { ...verdicts.judging({ ...mixed, owesDeadlines }, 'p50Ms'), fired, deployment },
     sizes.table,
     { faults, least: settings.requests ?? 0, attempt },
   );
@@ -177,12 +179,7 @@ function measure(
     return attempt(() => {
       const cost = measureWork(verdicts.judging(other, `${operation} messages`), 1);
       const run = cost.work.run();
-      const timed = requestsAt(
-        { ...other, owesDeadlines: true },
-        `${operation} p50Ms`,
-        0,
-        sizes.point,
-      );
+      const timed = requestsAt({ ...other, owesDeadlines }, `${operation} p50Ms`, 0, sizes.point);
       const cell = (name: FigureName, shown: Shown) => record(`${operation} ${name}`, shown, other);
       return {
         operation,
@@ -248,6 +245,7 @@ function measure(
       client: testbed.clients.some((client) => firedInCrash.has(client)),
     },
     patienceMs: patienceMsOf(testbed),
+    ...(crash.sparseMs !== undefined && { sparseOutageMs: crash.sparseMs }),
     claims: testbed.instance.properties
       .filter(({ kind }) => kind !== 'reachable')
       .map(({ name }) => name),

@@ -192,9 +192,11 @@ function obstacleOf(first: Work, testbed: Testbed, seed: Seed): string | undefin
   const leastShare = testbed.cycle ? 1 - 0.5 / testbed.cycle.length : 0.2;
   if ((testbed.cycle || first.successShare > 0) && repeated.successShare < leastShare)
     return 'fails';
+  // A request that a rate limiter refuses skips nothing.
+  const perSuccess = (testbed.cycle?.length ?? 1) / (repeated.successShare || 1);
   const isSkipped = (name: 'messages' | 'serverFsyncs'): boolean => {
     const skips = (once: Work['prompt'], again: Work['prompt']): boolean =>
-      once[name] >= 1 && again[name] * (testbed.cycle?.length ?? 1) < Math.max(0.9, once[name] / 8);
+      once[name] >= 1 && again[name] * perSuccess < Math.max(0.9, once[name] / 8);
     // Requests in a row share the work that a timer defers, so only requests far apart show whether it is skipped.
     return (
       skips(first.prompt, repeated.prompt) ||

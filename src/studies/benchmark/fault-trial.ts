@@ -44,7 +44,7 @@ export interface Trial {
   /** The part of that wait which may come from the gaps between the requests, unless it is negligible. */
   readonly unaskedMs: number;
   /** The wait with fewer requests, if it is clearly shorter, as when they do not trip a circuit breaker. */
-  readonly sparse?: { readonly waitMs: number; readonly gapMs: number };
+  readonly sparseMs?: number;
   readonly hasAbort: boolean;
   /** Undefined if the fault hit no leader. */
   readonly failoverMs: number | undefined;

@@ -49,8 +49,11 @@ function loneWorks(testbed: Testbed, seeds: readonly Seed[]): readonly Work[] {
   );
   return seeds.map((seed) => {
     const inRow = countWork(testbed, inCycles(requestCounts.inRow), seed);
-    const apart = raised.length > 0 ? countWork(testbed, inCycles(count), seed, gapMs) : far;
-    return greater(inRow, apart, raised);
+    const hasAborts = inRow.successShare < 1;
+    const apart =
+      raised.length > 0 || hasAborts ? countWork(testbed, inCycles(count), seed, gapMs) : far;
+    // A rate limiter refuses only requests in a row.
+    return greater(inRow, apart, hasAborts && apart.successShare === 1 ? costs : raised);
   });
 }
 

@@ -20,9 +20,13 @@ export interface Outages {
   readonly settled: Shown;
   /** Whether that time comes from one phase of a periodic timer. */
   readonly isOnePhase?: boolean;
+  /** The median outage with fewer requests, if it is clearly shorter. */
+  readonly sparseMs?: number;
   /** The stalls of each run. */
   readonly waits: readonly Trial['stalls'][];
 }
+
+export const sparseText = (ms: number): string => `${formatMs(ms)} with fewer requests`;
 
 export function noOutages(reason: string): Outages {
   return { failover: { reason }, outage: { reason }, settled: { reason }, waits: [] };
@@ -72,13 +76,19 @@ export function measureOutages(given: Testbed, kind: 'crash' | 'partition'): Out
     ({ waitMs }) => waitMs,
     isOnce ? blocks : `no service ${within}`,
   );
-  if (!isOnce)
+  if (!isOnce) {
+    const outage = withStalls(wait, worst);
+    const sparseMs = quantile(worst.map((one) => one.sparseMs ?? one.waitMs).sort(ascending), 0.5);
+    const isPaced =
+      1.5 * sparseMs < quantile(worst.map(({ waitMs }) => waitMs).sort(ascending), 0.5);
     return {
       failover: failover(),
-      outage: withStalls(wait, worst),
+      outage: isPaced ? { ...outage, note: `${outage.note}; ${sparseText(sparseMs)}` } : outage,
+      ...(isPaced && { sparseMs }),
       settled: { reason: 'see the outage' },
       waits: worst.map(({ stalls }) => stalls),
     };
+  }
   // Nodes that disagree are settled too.
   const unsafe = [...new Set([...worst, ...atLeader])]
     .map((trial) => runOf(testbed, trial))
@@ -102,17 +112,11 @@ function settlesAtOnePhase(testbed: Testbed, { fault, moment, waitMs }: Trial): 
   return !isDeadline && dependsOnTime(waitMsAfter);
 }
 
-/** Adds what the longest wait of the median run does not show: that it is an ordinary one, one of several, or depends on the pace of the requests. */
+/** Adds what the longest wait of the median run does not show: that it is an ordinary one, one of several, or longer only because nobody asked. */
 function withStalls(given: Shown, trials: readonly Trial[]): Shown {
   if (!hasValue(given)) return given;
-  const { stalls, unaskedMs, sparse } = trials.find(
-    ({ waitMs }) => waitMs === given.value,
-  ) as Trial;
+  const { stalls, unaskedMs } = trials.find(({ waitMs }) => waitMs === given.value) as Trial;
   const outage = { ...given, low: Math.max(0, given.low - unaskedMs) };
-  if (sparse && 1.5 * sparse.waitMs < given.value) {
-    const remark = `${formatMs(sparse.waitMs)} with a request every ${formatMs(sparse.gapMs)}`;
-    return { ...outage, note: `${outage.note}; ${remark}` };
-  }
   if (stalls.length === 1 || unaskedMs > 0) return outage;
   const totalMs = stalls.reduce((sum, [from, until]) => sum + (until ?? from) - from, 0);
   const remark =

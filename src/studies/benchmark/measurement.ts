@@ -70,6 +70,8 @@ export interface Measurement {
   readonly crashTimers: { readonly any: boolean; readonly client: boolean };
   /** How long the end of an outage is awaited. */
   readonly patienceMs: number;
+  /** The outage after a crash with five requests per timeout, if it is clearly shorter. */
+  readonly sparseOutageMs?: number;
   /** The names of the properties that the system claims. */
   readonly claims: readonly string[];
   readonly clientTimersMs: readonly (number | null)[];

@@ -94,6 +94,13 @@ function whyFiguresMislead({ name, rows, entries, best, tied }: Standings): stri
   const cutOff = endless.filter(({ patienceMs }) => name !== 'p50Ms' && patienceMs < best.value);
   if (cutOff.length > 0)
     return `the runs of ${namesOf(cutOff)} end before ${formatMs(best.value)}; raise timeoutMs`;
+  const paced = rows.filter(
+    (row) =>
+      name === 'crashOutageMs' &&
+      row !== best.row &&
+      (row.sparseOutageMs ?? Infinity) <= clearLead * best.high,
+  );
+  if (paced.length > 0) return `that of ${namesOf(paced)} depends on the rate of requests`;
   const vague = tied.filter((entry, at) => entry !== entries[at]);
   return vague.length > 0 ? `the figure of ${namesOf(rowsOf(vague))} is too uncertain` : undefined;
 }

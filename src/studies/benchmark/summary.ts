@@ -3,6 +3,7 @@ import { formatCount } from '../../reports/page/cells.ts';
 import { noteOf, type TableCell } from '../protocols/protocol-cells.ts';
 import { type FigureRow, figureCell, isMeasured } from './columns.ts';
 import { type Figure, hasValue } from './figure.ts';
+import { sparseText } from './measure-outages.ts';
 import type { FigureName, Measurement } from './measurement.ts';
 
 /** Each line is a label, and a cell for each system. A line that no system has is left out. */
@@ -75,7 +76,11 @@ export function summaryOf(rows: readonly FigureRow[]): readonly (readonly string
         plainCell({ ...figureCell(underLoad.diskUtilisation, 'diskUtilisation'), notes: [] }),
     ),
     line('window under load', ({ underLoad }) => underLoad?.messages.note),
-    line('crash outage', ({ isOnce, figures }) => !isOnce && wait(figures.crashOutageMs)),
+    line(
+      'crash outage',
+      ({ isOnce, figures, sparseOutageMs }) =>
+        !isOnce && wait(figures.crashOutageMs, sparseOutageMs),
+    ),
     line('crash settled', ({ isOnce, figures }) => isOnce && wait(figures.crashSettledMs)),
     line('crashes survived', whole('survivedCrashes')),
   ].flat();
@@ -101,8 +106,11 @@ export const plainCell = (cell: TableCell): string =>
     .filter(Boolean)
     .join(', ');
 
-const wait = (figure: Figure): string =>
-  plainCell({ ...figureCell(figure, 'crashOutageMs'), notes: [] });
+const wait = (figure: Figure, sparseMs?: number): string =>
+  plainCell({
+    ...figureCell(figure, 'crashOutageMs'),
+    notes: [sparseMs !== undefined && sparseText(sparseMs)],
+  });
 
 /** Figures without their intervals, as in `60 / 122 ms`. A reason that they share stands once. */
 const values = (name: Parameters<typeof figureCell>[1], ...figures: readonly Figure[]): string =>

@@ -1,6 +1,6 @@
 /** How closely the requests of a fault trial follow each other. */
-import { type Moment, type SingleFault, type Trial, trialAt } from './fault-trial.ts';
-import { clearLead } from './steady-state.ts';
+import { memoize } from '../../model/data/memoize.ts';
+import { type Moment, momentOf, type SingleFault, type Trial, trialAt } from './fault-trial.ts';
 import { gapMsOf, patienceMsOf, roundAt, type Testbed } from './testbed.ts';
 
 /** The most rounds that a trial plans within the wait for a response. */
@@ -11,35 +11,44 @@ const maxRounds = 5000;
  * matter, the trial with the least gap counts, and the line through two paces says what no gap at all would save.
  */
 export function runTrial(testbed: Testbed, fault: SingleFault, moment: Moment, extraMs = 0): Trial {
-  const apartMs = (roundAt(testbed, testbed.callers[0] ?? '', 0).at(-1) ?? 0) + gapMsOf(testbed);
-  const usualMs = Math.max(apartMs, testbed.detectionMs / 5);
+  const usualMs = usualGapMsOf(testbed);
   const usual = trialAt(testbed, fault, moment, usualMs, extraMs);
+  if (usual.unaskedMs <= Math.min(usual.waitMs, patienceMsOf(testbed)) / 20)
+    return { ...usual, unaskedMs: 0 };
   const withGap = (gapMs: number): Trial =>
     gapMs === usualMs ? usual : trialAt(testbed, fault, moment, gapMs, extraMs);
-  if (usual.unaskedMs <= Math.min(usual.waitMs, patienceMsOf(testbed)) / 20)
-    return withUnasked(usual, 0);
-  const closeMs = Math.min(apartMs, leastGapMsOf(testbed, moment));
+  const closeMs = leastGapMsOf(testbed);
   const close = withGap(closeMs);
-  if (close.waitMs > clearLead * usual.waitMs) {
-    // A rate limiter, or a model that takes only so many requests, stops so close a load without any fault too.
-    const control = trialAt(testbed, { kind: 'crashed', nodes: [] }, moment, closeMs, extraMs);
-    if (control.stalls.length > 0) return withUnasked(usual, 2 * usualMs);
-    return { ...withUnasked(close, closeMs), sparse: { waitMs: usual.waitMs, gapMs: usualMs } };
-  }
-  if (close.waitMs === Infinity) return withUnasked(usual, 0);
+  const sparse = 1.5 * usual.waitMs < close.waitMs && { sparseMs: usual.waitMs };
+  if (close.waitMs === Infinity) return { ...close, ...sparse, unaskedMs: 0 };
   const wideMs = usual.waitMs < Infinity ? Math.max(usualMs, 2 * closeMs) : 2 * closeMs;
   const gaps = (withGap(wideMs).waitMs - close.waitMs) / (wideMs - closeMs);
-  return withUnasked(close, closeMs * Math.max(1, gaps));
+  const unaskedMs = Math.min(close.unaskedMs, close.waitMs, closeMs * Math.max(1, gaps));
+  return { ...close, ...sparse, unaskedMs: unaskedMs > close.waitMs / 20 ? unaskedMs : 0 };
 }
 
-function withUnasked(trial: Trial, mostMs: number): Trial {
-  const unaskedMs = Math.min(trial.unaskedMs, trial.waitMs, mostMs);
-  return { ...trial, unaskedMs: unaskedMs > trial.waitMs / 20 ? unaskedMs : 0 };
-}
+/** The gap that keeps two rounds from overlapping. */
+const apartMsOf = (testbed: Testbed): number =>
+  (roundAt(testbed, testbed.callers[0] ?? '', 0).at(-1) ?? 0) + gapMsOf(testbed);
 
-/** Requests that wait for their caller cost nothing. Those of a concurrent caller are all open during the outage, and a cycle must not overlap. */
-function leastGapMsOf(testbed: Testbed, { latencyMs }: Moment): number {
-  const { spacingMs, cycle, queues, deployment } = testbed;
-  if (cycle ? queues : spacingMs === undefined) return patienceMsOf(testbed) / maxRounds;
-  return cycle ? Infinity : Math.max(latencyMs, deployment.timeoutMs / 40);
-}
+const usualGapMsOf = (testbed: Testbed): number =>
+  Math.max(apartMsOf(testbed), testbed.detectionMs / 5);
+
+/** The least gap at which a long run without any fault is served as usual, which a rate limiter or a bounded model can prevent. */
+const leastGapMsOf = memoize(({ judge: _, fired: __, ...testbed }: Testbed): number => {
+  const { spacingMs, cycle, queues, deployment, seeds } = testbed;
+  const [usualMs, graceMs] = [usualGapMsOf(testbed), patienceMsOf(testbed)];
+  const moment = momentOf(testbed, seeds[0] ?? 1, 0, 0);
+  if (moment === undefined) return usualMs;
+  const waitMsAt = (gapMs: number): number =>
+    trialAt({ ...testbed, graceMs }, { kind: 'crashed', nodes: [] }, moment, gapMs, 0).waitMs;
+  const mostMs = 2 * Math.max(waitMsAt(usualMs), gapMsOf(testbed));
+  // Requests that wait for their caller cost nothing, but those of a concurrent one are all open during the outage.
+  const canWait = cycle ? queues : spacingMs === undefined;
+  const openMs = cycle
+    ? Infinity
+    : Math.max(spacingMs ?? 0, moment.latencyMs, deployment.timeoutMs / 40);
+  let gapMs = Math.min(apartMsOf(testbed), canWait ? graceMs / maxRounds : openMs);
+  while (gapMs < usualMs && !(waitMsAt(gapMs) < mostMs)) gapMs *= 2;
+  return Math.min(gapMs, usualMs);
+});
