@@ -219,7 +219,7 @@ test('under overload, the clients hide no timeout', () => {
     (giveUpMs) => rowOf('a', store({ giveUpMs }), { perSecond: 700 }).figures.abortRate,
   );
   expect(numberOf(near)).toBeGreaterThan(0);
-  expect(far).toMatchObject({ value: 0, note: 'with at most 100 open requests' });
+  expect(far).toMatchObject({ value: 0, note: expect.stringContaining('at most 100 open') });
 });
 
 /** One fsync for each request, unless so many are waiting. */
@@ -259,11 +259,29 @@ test('a bounded queue sheds the requests of a pause that do not fit', () => {
   expect(numberOf(abortRate)).toBeCloseTo((90 - 32) / 1000, 1.7);
 });
 
-test('refusals are not served', () => {
-  const { p50Ms } = rowOf('a', store({ serving: shedding(95) }), { perSecond: 1000 }).figures;
-  expect(p50Ms).toEqual({
-    reason: expect.stringMatching(/^overloaded: serves (about 500|4\d0 to 5\d0)/),
+test('refusals are not called served', () => {
+  const { figures } = rowOf('a', store({ serving: shedding(95) }), { perSecond: 1000 });
+  expect(figures.p50Ms).toEqual({ reason: expect.stringMatching(/answers .*, aborts included$/) });
+});
+
+test('a server with concurrent requests has no clients to wait for', () => {
+  const machine = createMachine({
+    types: {} as { events: AnyEventObject },
+    on: {
+      PUT: {
+        actions: [
+          emit(write('x', 'forced')),
+          emit(({ event }) => mark('returned', { call: event.call })),
+        ],
+      },
+    },
   });
+  const nodes = () => ({ s: defineProcess({ machine, operations: [{ type: 'PUT', call: 'a' }] }) });
+  const { figures } = rowOf('a', defineSystem({ name: 'disk', nodes }), {
+    perSecond: 350,
+  });
+  expect(numberOf(figures.p50Ms)).toBeGreaterThan(2.5);
+  expect([figures.p50Ms.note, figures.abortRate.note]).toEqual([undefined, undefined]);
 });
 
 test('the cell names the role that has too few clients', () => {

@@ -83,28 +83,15 @@ function ranking(requests: readonly TimedRequest[]): (request: TimedRequest) => 
 }
 
 /** The rate of responses in the middle half of a run. */
-function throughputOf(run: readonly TimedRequest[]): number {
+export function throughputOf(run: readonly TimedRequest[]): number {
   const endsMs = run.map(({ endMs }) => endMs).sort(ascending);
   return (500 * run.length) / (quantile(endsMs, 0.75) - quantile(endsMs, 0.25));
 }
 
-/** The share of those responses that are successes. */
-function successShareOf(run: readonly TimedRequest[]): number {
-  const middle = run
-    .toSorted((a, b) => ascending(a.endMs, b.endMs))
-    .slice(run.length / 4, Math.ceil(0.75 * run.length));
-  return meanOf(middle.map(({ isAborted }) => Number(!isAborted)));
-}
-
-/** The rate of successes in the middle half of a run. */
-export const goodputOf = (run: readonly TimedRequest[]): number =>
-  throughputOf(run) * successShareOf(run);
-
-/** The goodput of overloaded runs with its 95 % interval, from their mean time per response. */
+/** The rate of overloaded runs with its 95 % interval, from their mean time per response. */
 export function servedRateOf(runs: readonly (readonly TimedRequest[])[], perSecond: number) {
   const { mean = 0, low, high } = estimate(runs.map((run) => 1 / throughputOf(run))) ?? {};
-  const share = meanOf(runs.map(successShareOf));
-  const rateOf = (seconds: number): number => share / Math.max(seconds, 1 / perSecond);
+  const rateOf = (seconds: number): number => 1 / Math.max(seconds, 1 / perSecond);
   return { value: rateOf(mean), low: rateOf(high ?? mean), high: rateOf(low ?? mean) };
 }
 
@@ -131,4 +118,5 @@ export const outpaces = (
   servedPerSecond: number,
   perSecond: number,
 ): boolean =>
-  run.length > 0 && goodputOf(halfOf(run, 1)) > Math.min(clearSpeedUp * servedPerSecond, perSecond);
+  run.length > 0 &&
+  throughputOf(halfOf(run, 1)) > Math.min(clearSpeedUp * servedPerSecond, perSecond);

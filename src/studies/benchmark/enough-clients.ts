@@ -2,11 +2,11 @@
 import { nodeOfAddress } from '../../model/machine/effects.ts';
 import { quantile } from '../../statistics/order-statistics.ts';
 import { loadClients } from '../protocols/measure-commit-latency.ts';
-import { goodputOf } from './drift.ts';
+import { throughputOf } from './drift.ts';
 import { placeClients, rolesOf } from './place-clients.ts';
 import { atRandomPhase } from './running-timers.ts';
 import { ascending, clearLead, meanOf, replicatedQuantile } from './steady-state.ts';
-import { areCallersServers, type Testbed } from './testbed.ts';
+import type { Testbed } from './testbed.ts';
 import { type AddedFaults, type TimedRequest, timeRequests } from './time-requests.ts';
 
 type Requests = readonly TimedRequest[];
@@ -82,12 +82,12 @@ export const takesLonger = (half: Requests, all: Requests): boolean =>
 
 /** Near the capacity, half of the clients serve only a little less. Those of the farthest region can also be the limit alone. */
 export function servesLess(half: Requests, all: Requests): boolean {
-  if (goodputOf(all) > clearLead * goodputOf(half)) return true;
+  if (throughputOf(all) > clearLead * throughputOf(half)) return true;
   return [...new Set(half.map(({ region }) => region))].some((name) => {
     const [fewer = [], more = []] = [half, all].map((run) =>
       run.filter(({ region }) => region === name),
     );
-    return more.length > 0 && goodputOf(more) > clearLoss * goodputOf(fewer);
+    return more.length > 0 && throughputOf(more) > clearLoss * throughputOf(fewer);
   });
 }
 
@@ -105,9 +105,7 @@ export function scarceCallers(
   const all = runs.flat();
   const waitMsAt = (role: readonly string[]): number =>
     meanOf(all.map(({ process, clientWaitMs }) => (role.includes(process) ? clientWaitMs : 0)));
-  // A server that takes concurrent requests keeps them waiting only while it is busy.
-  const isConcurrent = testbed.spacingMs !== undefined && areCallersServers(testbed);
-  if (isConcurrent || !(waitMsAt(callers) > 0.05 * meanMsOf(all))) return undefined;
+  if (!(waitMsAt(callers) > 0.05 * meanMsOf(all))) return undefined;
   const busiest = rolesOf(testbed).reduce((a, b) => (waitMsAt(b) > waitMsAt(a) ? b : a));
   const sites = new Set(busiest.map((caller) => clientSites?.get(nodeOfAddress(caller)))).size;
   const half = busiest.slice(0, sites * Math.floor(busiest.length / sites / 2));

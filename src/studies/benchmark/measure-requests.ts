@@ -77,11 +77,14 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
     if (answered.length === 0) return { reason: silence };
     if (mismatch !== undefined) return { reason: mismatch };
     if (aborted.length === answered.length) return { reason: 'every request aborts or fails' };
-    if (served)
+    if (served) {
+      const rate = formatRate(served);
+      const outcome = aborted.length > 0 ? `answers ${rate}, aborts included` : `serves ${rate}`;
       return {
-        reason: `${lacksClients ? servedLimit : 'overloaded'}: serves ${formatRate(served)}`,
+        reason: `${lacksClients ? servedLimit : 'overloaded'}: ${outcome}`,
         ...(sample.isDisturbed && { note: `with the added faults that last, ${length}` }),
       };
+    }
     if (sample.isUnsteady)
       return { reason: unanswered > 0 ? silence : `no steady state ${length}` };
     const included = replications.map((run) => run.filter(isIncluded));
@@ -139,6 +142,13 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
   const abortRate = (): Figure => {
     if (answered.length === 0) return { reason: silence };
     if (mismatch !== undefined) return { reason: mismatch };
+    // A request that waits for a client reaches no timeout, and no bound of a queue. An overload gets worse as it lasts.
+    const limits = [
+      served && length,
+      testbed.spacingMs === undefined &&
+        isHeldUp(sample) &&
+        `with at most ${pluralize(clients, 'open request')}`,
+    ].filter(Boolean);
     const { share, low, high } = proportionEstimate(aborted.length, requests.length);
     const between = estimate(
       replications
@@ -149,8 +159,7 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
       value: share,
       low: Math.max(0, Math.min(low, between?.low ?? low)),
       high: Math.min(1, Math.max(high, between?.high ?? high)),
-      // A request that waits for a client reaches no timeout, and no bound of a queue.
-      ...(isHeldUp(sample) && { note: `with at most ${pluralize(clients, 'open request')}` }),
+      ...(limits.length > 0 && { note: limits.join(' ') }),
       ...(unanswered > 0 && { note: silence }),
     };
   };

@@ -39,7 +39,7 @@ export interface LoadSample {
   readonly missedTimerMs?: number;
   /** The callers of a role, such as the writers, if half of them would do clearly worse. */
   readonly scarce?: readonly string[] | undefined;
-  /** The rate of successes, if the backlog keeps growing. */
+  /** The rate of responses, if the backlog keeps growing. */
   readonly served?: QuantileEstimate | undefined;
   /** The added faults with which it does so. */
   readonly overload?: AddedFaults;

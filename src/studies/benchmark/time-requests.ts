@@ -22,6 +22,7 @@ import { watchJudged } from './judge.ts';
 import { endMsOf } from './lasting-faults.ts';
 import { oneAtATime } from './one-at-a-time.ts';
 import {
+  areCallersServers,
   gapMsOf,
   hostsOf,
   optionsOf,
@@ -177,7 +178,9 @@ export function timeRequests(
   const made = requests.filter(({ isWarmUp, isMade }) => !isWarmUp && (isLoaded || isMade));
   if (!isLoaded) return made;
   const diskMs = Math.max(0, ...meter.read().diskMs.values()) / made.length;
-  return made.map((request) => ({ ...request, diskMs }));
+  // A server that takes concurrent requests keeps them waiting only while it is busy.
+  const hasNoClient = testbed.spacingMs !== undefined && areCallersServers(testbed);
+  return made.map((request) => ({ ...request, diskMs, ...(hasNoClient && { clientWaitMs: 0 }) }));
 }
 
 function timeSeparately(
