@@ -38,8 +38,11 @@ export async function benchmarkCharts(rows: readonly MeasuredRow[]): Promise<rea
     return missing.length === 0 ? [] : ` ${system} has no point at ${missing.join(', ')}.`;
   });
   const notes = rows.flatMap(({ system, load }) => {
-    const first = load.find(({ p50Ms }) => p50Ms.note !== undefined);
-    return first ? ` ${system} from ${first.perSecond}/s: ${first.p50Ms.note}.` : [];
+    const texts = [...new Set(load.flatMap(({ p50Ms }) => p50Ms.note ?? []))].map((note) => {
+      const rates = load.filter(({ p50Ms }) => p50Ms.note === note).map((one) => one.perSecond);
+      return `at ${rates.join(', ')}/s: ${note}`;
+    });
+    return texts.length === 0 ? [] : ` ${system} ${texts.join('; ')}.`;
   });
   const service = (fault: 'crash' | 'partition') => {
     const timesMs = rows.flatMap(({ waits }) => waits[fault].flat(2).map((ms) => ms ?? 0));
@@ -83,7 +86,7 @@ export async function benchmarkCharts(rows: readonly MeasuredRow[]): Promise<rea
         const rise = last && limit > last.x ? [last.y, topMs].map((y) => ({ x: limit, y })) : [];
         return { marks, line: [...marks.map(({ x, y }) => ({ x, y })), ...rise] };
       },
-      `Poisson arrivals, timed from the arrival. Past its last mark, a line is a lower bound, which turns vertical at the rate that the overloaded system serves. Nodes have no CPU limit, unless a fault adds one.${[...notes, ...omitted].join('')}`,
+      `Poisson arrivals, timed from the arrival. Past its last mark, a line is a lower bound, which turns vertical at the rate of the overloaded system’s responses. Nodes have no CPU limit, unless a fault adds one.${[...notes, ...omitted].join('')}`,
     ),
     service('crash'),
     service('partition'),

@@ -88,11 +88,25 @@ export function throughputOf(run: readonly TimedRequest[]): number {
   return (500 * run.length) / (quantile(endsMs, 0.75) - quantile(endsMs, 0.25));
 }
 
-/** The rate of overloaded runs with its 95 % interval, from their mean time per response. */
+/**
+ * The rate of overloaded runs with its 95 % interval, from their mean time per response. Concurrent reads can overtake the
+ * backlog of the writes, so an operation that is clearly slower gives the rate for the whole mix.
+ */
 export function servedRateOf(runs: readonly (readonly TimedRequest[])[], perSecond: number) {
-  const { mean = 0, low, high } = estimate(runs.map((run) => 1 / throughputOf(run))) ?? {};
-  const rateOf = (seconds: number): number => 1 / Math.max(seconds, 1 / perSecond);
-  return { value: rateOf(mean), low: rateOf(high ?? mean), high: rateOf(low ?? mean) };
+  const rateOf = (isIncluded: (request: TimedRequest) => boolean) => {
+    const parts = runs.map((run) => run.filter(isIncluded));
+    const share = parts.flat().length / runs.flat().length;
+    const { mean = 0, low, high } = estimate(parts.map((part) => share / throughputOf(part))) ?? {};
+    const invert = (seconds: number): number => 1 / Math.max(seconds, 1 / perSecond);
+    return { value: invert(mean), low: invert(high ?? mean), high: invert(low ?? mean) };
+  };
+  return [...new Set(runs.flat().map(({ type }) => type))]
+    .filter((name) => runs.every((run) => run.filter(({ type }) => type === name).length >= 10))
+    .map((name) => rateOf(({ type }) => type === name))
+    .reduce(
+      (least, rate) => (rate.high < least.low ? rate : least),
+      rateOf(() => true),
+    );
 }
 
 /** The least change of a throughput that counts. */

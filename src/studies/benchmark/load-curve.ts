@@ -1,7 +1,7 @@
 /** The points of the chart of latency against load: the requested rate, a light load, and three towards saturation. */
 import { slowRoundMs } from '../protocols/deployment.ts';
 import { maxClients } from './enough-clients.ts';
-import type { Figure } from './figure.ts';
+import { type Figure, hasValue } from './figure.ts';
 import type { Latency } from './measure-requests.ts';
 import { placeClients, rolesOf } from './place-clients.ts';
 import { meanOf } from './steady-state.ts';
@@ -38,7 +38,9 @@ export function loadCurve(
     const known = [...points]
       .flatMap(([rate, point]) => (typeof point === 'string' ? [] : { rate, ...point }))
       .sort((a, b) => b.rate - a.rate);
-    const served = known.find(({ servedPerSecond }) => servedPerSecond)?.servedPerSecond;
+    const served =
+      known.findLast((point) => abortShareOf(point) >= 0.5)?.rate ??
+      known.find(({ servedPerSecond }) => servedPerSecond)?.servedPerSecond;
     // By the utilisation law, at the highest rate so far: group commit moves the limit as the load grows.
     const diskLimit = 1000 / (known[0]?.diskMs ?? 0);
     const rate =
@@ -54,11 +56,26 @@ export function loadCurve(
     .map(
       ([perSecond, point]): LoadPoint => ({
         perSecond,
-        p50Ms: typeof point === 'string' ? { reason: point } : point.percentile(0.5),
+        p50Ms: typeof point === 'string' ? { reason: point } : medianOf(point),
         ...(typeof point !== 'string' &&
           point.isOverloaded && { servedPerSecond: point.servedPerSecond }),
       }),
     );
+}
+
+function abortShareOf({ abortRate }: Latency): number {
+  const figure = abortRate();
+  return hasValue(figure) ? figure.value : 0;
+}
+
+/** Refusals and timeouts would look like a system that carries the load. */
+function medianOf(point: Latency): Figure {
+  const [median, share] = [point.percentile(0.5), abortShareOf(point)];
+  if (!hasValue(median) || share < 0.05) return median;
+  const aborts = `${Math.round(100 * share)}\u00a0% abort`;
+  return share >= 0.5
+    ? { reason: aborts }
+    : { ...median, note: [median.note, aborts].filter(Boolean).join(', ') };
 }
 
 /** The rate that keeps all callers of some role busy, by Little's law. Callers with concurrent requests have none. */
