@@ -1,6 +1,6 @@
 /** The hangs and the verdict of a compared system do not depend on what else it declares. */
 import { expect, test } from 'vitest';
-import { invariant, leadsTo, type View } from '../../src/index.ts';
+import { eventually, invariant, leadsTo, type View } from '../../src/index.ts';
 import { cellSummary, checkUserSystem, measureFaults } from '../../src/studies/own/user-systems.ts';
 import { rowOf } from './comparisons.ts';
 import { stateless } from './stateless.ts';
@@ -69,4 +69,9 @@ test('a deadline counts in the runs for latency, but not under overload or in a 
 test('a retry that the deployment has stretched misses no deadline', () => {
   const system = { ...within(950), benchmark: { timeoutMs: 300 } };
   expect(rowOf('a', system, { lossPercent: 5 }).violation).toBeUndefined();
+});
+
+test('the wait for the first request misses no deadline', () => {
+  const isBusy = eventually('begins in time', isWaiting, { withinMs: 500 });
+  expect(rowOf('a', { ...within(1), properties: [isBusy] }).violation).toBeUndefined();
 });

@@ -49,11 +49,11 @@ function loneWorks(testbed: Testbed, seeds: readonly Seed[]): readonly Work[] {
   );
   return seeds.map((seed) => {
     const inRow = countWork(testbed, inCycles(requestCounts.inRow), seed);
-    const hasAborts = inRow.successShare < 1;
+    // A rate limiter refuses or delays only requests in a row.
+    const isLimited = (alone: Work): boolean => alone.isUnhindered && !inRow.isUnhindered;
     const apart =
-      raised.length > 0 || hasAborts ? countWork(testbed, inCycles(count), seed, gapMs) : far;
-    // A rate limiter refuses only requests in a row.
-    return greater(inRow, apart, hasAborts && apart.successShare === 1 ? costs : raised);
+      raised.length > 0 || isLimited(far) ? countWork(testbed, inCycles(count), seed, gapMs) : far;
+    return isLimited(apart) ? apart : greater(inRow, apart, raised);
   });
 }
 

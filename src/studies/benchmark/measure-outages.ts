@@ -77,6 +77,13 @@ export function measureOutages(given: Testbed, kind: 'crash' | 'partition'): Out
     isOnce ? blocks : `no service ${within}`,
   );
   if (!isOnce) {
+    if (
+      stallsAnyway(
+        testbed,
+        worst.find(({ waitMs }) => hasValue(wait) && waitMs === wait.value),
+      )
+    )
+      return { ...noOutages('stalls without any fault too'), failover: failover() };
     const outage = withStalls(wait, worst);
     const sparseMs = quantile(worst.map((one) => one.sparseMs ?? one.waitMs).sort(ascending), 0.5);
     const isPaced =
@@ -97,6 +104,16 @@ export function measureOutages(given: Testbed, kind: 'crash' | 'partition'): Out
   const median = worst.find(({ waitMs }) => hasValue(wait) && waitMs === wait.value);
   const isOnePhase = median !== undefined && settlesAtOnePhase(testbed, median);
   return { ...noOutages('one request per run'), settled, isOnePhase };
+}
+
+/** Whether half of a wait comes without the fault too, as from a quota that even the usual pace of a trial exceeds. */
+function stallsAnyway(
+  { judge: _, fired: __, ...testbed }: Testbed,
+  trial: Trial | undefined,
+): boolean {
+  if (trial === undefined || trial.stalls.length === 0) return false;
+  const { waitMs } = runTrial(testbed, { kind: 'crashed', nodes: [] }, trial.moment);
+  return waitMs > Math.max(trial.waitMs / 2, 2 * trial.moment.latencyMs, gapMsOf(testbed));
 }
 
 /** A request one period later waits one period less for a deadline, but equally long for a periodic timer. */
