@@ -36,7 +36,7 @@ import { deploy } from '../../src/studies/benchmark/deploy.ts';
 import { deployedParameters } from '../../src/studies/benchmark/deployed-parameters.ts';
 import type { Figure } from '../../src/studies/benchmark/figure.ts';
 import { measureRequests } from '../../src/studies/benchmark/measure-requests.ts';
-import { reachesSteadyState } from '../../src/studies/benchmark/sample-load.ts';
+import { reachesSteadyState } from '../../src/studies/benchmark/queueing.ts';
 import { type TimedRequest, timeRequests } from '../../src/studies/benchmark/time-requests.ts';
 import { checkedParameters, reportOn } from '../../src/studies/own/user-systems-report.ts';
 import { type Candidate, candidates } from '../../src/studies/protocols/candidates.ts';

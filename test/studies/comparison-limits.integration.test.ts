@@ -5,14 +5,17 @@ import { defineProcess, defineSystem, mark, replicate, send, write } from '../..
 import { hasValue } from '../../src/studies/benchmark/figure.ts';
 import { numberOf, reading, rowOf } from './comparisons.ts';
 
-/** Each of three servers takes so many writes a second. After a refusal by one, the client fails, or asks all again after 100 ms. */
-function limited(quota: number, retries: boolean) {
+/**
+ * Each of three servers takes so many writes a period. The client lingers before it asks them. After a refusal by one, it
+ * fails, or asks all again after 100 ms. It answers a read itself.
+ */
+function limited(quota: number, retries: boolean, { periodMs = 1000, lingerMs = 0 } = {}) {
   const server = createMachine({
     types: {} as { context: { used: number }; events: AnyEventObject },
     context: { used: 0 },
     initial: 'up',
     states: {
-      up: { after: { 1000: { target: 'up', reenter: true, actions: assign({ used: 0 }) } } },
+      up: { after: { [periodMs]: { target: 'up', reenter: true, actions: assign({ used: 0 }) } } },
     },
     on: {
       STORE: {
@@ -29,7 +32,10 @@ function limited(quota: number, retries: boolean) {
     context: { id: 0 },
     initial: 'idle',
     states: {
-      idle: { on: { PUT: 'waiting' } },
+      idle: {
+        on: { PUT: lingerMs ? 'lingering' : 'waiting', GET: { actions: emit(mark('returned')) } },
+      },
+      lingering: { after: { [lingerMs]: 'waiting' } },
       waiting: {
         entry: [
           assign(({ context }) => ({ id: context.id + 1 })),
@@ -56,7 +62,7 @@ function limited(quota: number, retries: boolean) {
     benchmark: { once: false },
     nodes: () => ({
       ...replicate('s', 3, () => defineProcess({ machine: server })),
-      c: defineProcess({ machine: client, operations: [{ type: 'PUT' }] }),
+      c: defineProcess({ machine: client, operations: [{ type: 'PUT' }, { type: 'GET' }] }),
     }),
   });
 }
@@ -71,6 +77,76 @@ test.each([2, 4, 10, 100].flatMap((quota) => [false, true].map((retries) => ({ q
   },
 );
 
+test.each([false, true])(
+  'a client that lingers has the same idle cost (retries: %s)',
+  (retries) => {
+    const { messages, fsyncs } = rowOf('a', limited(10, retries, { lingerMs: 5 })).figures;
+    expect([messages, fsyncs].map(numberOf)).toEqual([4, 3]);
+  },
+);
+
+test.each([10, 20])('a quota of %d a minute is no lasting outage', (quota) => {
+  const { crashOutageMs } = rowOf('a', limited(quota, false, { periodMs: 60_000 })).figures;
+  if (hasValue(crashOutageMs)) expect(crashOutageMs.value).toBeLessThan(20);
+  else expect(crashOutageMs).toEqual({ reason: 'stalls without any fault too' });
+});
+
+/** The leader sends a write at once, but at most one in 20 ms. Each postpones the heartbeat, which is the same message. */
+function paced(timeoutMs: number) {
+  const append = send(['s2', 's3'], { type: 'APPEND' });
+  const leader = createMachine({
+    types: {} as { context: { isDue: boolean }; events: AnyEventObject },
+    context: { isDue: false },
+    initial: 'ready',
+    on: { STORE: { actions: assign({ isDue: true }) } },
+    states: {
+      ready: {
+        always: { guard: ({ context }) => context.isDue, target: 'pausing' },
+        after: { 100: { target: 'ready', reenter: true, actions: emit(append) } },
+      },
+      pausing: {
+        entry: [assign({ isDue: false }), emit(append), emit(send('c', { type: 'ACK' }))],
+        after: { 20: 'ready' },
+      },
+    },
+  });
+  const follower = createMachine({ on: { APPEND: { actions: emit(send('s1', { type: 'OK' })) } } });
+  const client = createMachine({
+    initial: 'idle',
+    states: {
+      idle: { on: { PUT: { target: 'waiting', actions: emit(send('s1', { type: 'STORE' })) } } },
+      waiting: { on: { ACK: { target: 'idle', actions: emit(mark('returned')) } } },
+    },
+  });
+  return defineSystem({
+    name: 'paced',
+    benchmark: { once: false, timeoutMs },
+    nodes: () => ({
+      s1: defineProcess({ machine: leader }),
+      s2: defineProcess({ machine: follower }),
+      s3: defineProcess({ machine: follower }),
+      c: defineProcess({ machine: client, operations: [{ type: 'PUT' }] }),
+    }),
+  });
+}
+
+test('a write that replaces a heartbeat keeps its cost if writes in a row must wait', () => {
+  expect(numberOf(rowOf('a', paced(1000)).figures.messages)).toBe(4);
+});
+
+test.each([
+  [1000, 'timerWait'],
+  [250, 'scaledWait'],
+])('with a timeout of %d ms, the wait of writes in a row is named', (timeoutMs, kind) => {
+  expect(rowOf('a', paced(timeoutMs)).caveats.map((one) => one.kind)).toContain(kind);
+});
+
+test('refused writes are named as such, although the reads go on', () => {
+  const { mix, load } = rowOf('a', limited(10, false), { perSecond: 200 }, { mix: reading(80) });
+  expect(mix.map(({ p50Ms }) => p50Ms.note === 'mostly aborts')).toEqual([false, true]);
+  expect(load.find(({ perSecond }) => perSecond === 200)?.p50Ms.note).toMatch(/7\d.% of PUT abort/);
+});
+
 test('the chart has no point at which most requests are refused', () => {
   const { load } = rowOf('a', limited(10, false), { perSecond: 5 });
   const marked = load.filter(({ p50Ms }) => hasValue(p50Ms));
@@ -78,45 +154,3 @@ test('the chart has no point at which most requests are refused', () => {
   expect(load.length).toBeGreaterThan(marked.length);
   for (const { perSecond } of marked) expect(perSecond).toBeLessThan(25);
 });
-
-test.each([50, 95])(
-  'with %d percent of reads that overtake the writes, the served rate is the capacity for the mix',
-  (reads) => {
-    const answer = ({ call }: AnyEventObject) => mark('returned', { call });
-    const machine = createMachine({
-      types: {} as { events: AnyEventObject },
-      on: {
-        GET: { actions: emit(({ event }) => answer(event)) },
-        PUT: { actions: emit(({ event }) => send('s1', { type: 'STORE', id: event.call })) },
-        ACK: { actions: emit(({ event }) => mark('returned', { call: event.id })) },
-      },
-    });
-    const disk = createMachine({
-      types: {} as { events: AnyEventObject },
-      on: {
-        STORE: {
-          actions: [
-            emit(write('x', 'forced')),
-            emit(({ event }) => send('c', { type: 'ACK', id: event.id })),
-          ],
-        },
-      },
-    });
-    const nodes = () => ({
-      ...replicate('s', 3, () => defineProcess({ machine: disk })),
-      c: defineProcess({
-        machine,
-        operations: ['PUT', 'GET'].map((type) => ({ type, call: type })),
-      }),
-    });
-    const capacity = 50_000 / (100 - reads);
-    const mix = { ...reading(reads), fields: { call: { kind: 'serial' } as const } };
-    const { load } = rowOf(
-      'a',
-      defineSystem({ name: 'gateway', nodes }),
-      { perSecond: 4 * capacity },
-      { mix },
-    );
-    expect((load.at(-1)?.servedPerSecond ?? 0) / capacity).toBeCloseTo(1, 0.7);
-  },
-);

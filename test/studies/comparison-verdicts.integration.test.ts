@@ -74,4 +74,6 @@ test('a retry that the deployment has stretched misses no deadline', () => {
 test('the wait for the first request misses no deadline', () => {
   const isBusy = eventually('begins in time', isWaiting, { withinMs: 500 });
   expect(rowOf('a', { ...within(1), properties: [isBusy] }).violation).toBeUndefined();
+  const both = { ...within(1), properties: [isBusy, ...(within(1).properties as [])] };
+  expect(rowOf('a', both).violation).toMatchObject({ property: 'in time' });
 });

@@ -86,7 +86,7 @@ export async function benchmarkCharts(rows: readonly MeasuredRow[]): Promise<rea
         const rise = last && limit > last.x ? [last.y, topMs].map((y) => ({ x: limit, y })) : [];
         return { marks, line: [...marks.map(({ x, y }) => ({ x, y })), ...rise] };
       },
-      `Poisson arrivals, timed from the arrival. Past its last mark, a line is a lower bound, which turns vertical at the rate of the overloaded system’s responses. Nodes have no CPU limit, unless a fault adds one.${[...notes, ...omitted].join('')}`,
+      `Poisson arrivals, timed from the arrival. Past its last mark, a line is a lower bound, which turns vertical at the rate that the overloaded system serves. Nodes have no CPU limit, unless a fault adds one.${[...notes, ...omitted].join('')}`,
     ),
     service('crash'),
     service('partition'),

@@ -5,7 +5,6 @@ import { memoize } from '../../model/data/memoize.ts';
 import { nodeOfAddress } from '../../model/machine/effects.ts';
 import type { RunFile } from '../../model/relation/trace.ts';
 import type { Schedule } from '../../model/situation/faults.ts';
-import { hasDeadline } from '../../model/system/deadlines.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import { ZeroDelayLoop } from '../../simulator/events/simulation.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
@@ -105,10 +104,8 @@ function measure(
     }
   };
   const verdicts = new RunVerdicts<CellName>();
-  // A deadline is not scaled with the timers, and that of `eventually` would count the wait for the first request.
-  const owesDeadlines =
-    testbed.clockRate === 1 &&
-    testbed.instance.properties.filter(hasDeadline).every(({ kind }) => kind === 'leadsTo');
+  // A deadline is made for the system's own timers, and is not scaled with them.
+  const owesDeadlines = testbed.clockRate === 1;
   const mixed = settings.mix ? withTimers(withMix(testbed, settings.mix)) : testbed;
   const { latency, underLoad, least } = measureLatency(
     { ...verdicts.judging({ ...mixed, owesDeadlines }, 'p50Ms'), fired, deployment },

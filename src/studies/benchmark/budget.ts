@@ -34,6 +34,15 @@ const requestsForP99 = 500;
 /** Under load, the budget always covers an operation with this share, that of the writes in YCSB's workload B. */
 const rareShare = 0.05;
 
+/** The requests that a pilot and a run need of an operation that queues, and the most requests that they get for it in all. */
+export const rareRequests = {
+  perPilot: 30,
+  maxPilot: 3000,
+  perRun: 200,
+  leastPerRun: 50,
+  maxRun: 10_000,
+} as const;
+
 /** The shortest run that is tested for a drift, or gives the work under load. */
 export const longRunRequests = 1000;
 

@@ -86,7 +86,7 @@ function textsOf(
   const ownWaitMs =
     testbed.clockRate === 1
       ? waitMs
-      : countWork(unscaled(testbed), isOnce ? 1 : 5, testbed.seeds[0] ?? 1).timerWaitMs;
+      : countWork(unscaled(testbed), work.requests, testbed.seeds[0] ?? 1).timerWaitMs;
   const waitsForTimer = waitMs > 1 + 10 * clientMs;
   const isWaitScaled = Math.abs(waitMs - ownWaitMs) > 1 + 10 * clientMs;
   return {

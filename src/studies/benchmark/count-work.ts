@@ -152,10 +152,12 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
     hasFsyncs: busy.fsyncs.length > 0,
     isAnswered: responses.length === requests,
     successShare: responses.filter(({ isAborted }) => !isAborted).length / requests,
-    /** Whether every request succeeds without waiting for a timer. */
-    isUnhindered:
-      responses.length === requests &&
-      responses.every(({ ms, isAborted }) => !isAborted && ms <= promptMs),
+    requests,
+    /** The longest wait for a success. An abort counts as an endless one. */
+    slowestMs: Math.max(
+      responses.length === requests ? promptMs : Infinity,
+      ...responses.map(({ ms, isAborted }) => (isAborted ? Infinity : ms)),
+    ),
     /** On this network, the latency is the wait for timers. */
     timerWaitMs: responses.reduce((sum, { ms }) => sum + ms, 0) / requests,
     run: () => traced(testbed, options, responses[3]?.endMs ?? endMs),

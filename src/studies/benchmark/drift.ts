@@ -4,6 +4,7 @@ import { quantile } from '../../statistics/order-statistics.ts';
 import { type Figure, hasValue } from './figure.ts';
 import { stratumOf } from './paired-requests.ts';
 import { ascending, clearLead, meanOf, replicatedQuantile } from './steady-state.ts';
+import type { Testbed } from './testbed.ts';
 import type { TimedRequest } from './time-requests.ts';
 
 const batches = 20;
@@ -89,24 +90,31 @@ export function throughputOf(run: readonly TimedRequest[]): number {
 }
 
 /**
- * The rate of overloaded runs with its 95 % interval, from their mean time per response. Concurrent reads can overtake the
- * backlog of the writes, so an operation that is clearly slower gives the rate for the whole mix.
+ * The rate of overloaded runs with its 95 % interval, from their mean time per response. Concurrent requests can overtake
+ * the backlog of the writes or of one shard. So an operation or a disk that is clearly slower gives the rate for all.
  */
-export function servedRateOf(runs: readonly (readonly TimedRequest[])[], perSecond: number) {
-  const rateOf = (isIncluded: (request: TimedRequest) => boolean) => {
-    const parts = runs.map((run) => run.filter(isIncluded));
-    const share = parts.flat().length / runs.flat().length;
-    const { mean = 0, low, high } = estimate(parts.map((part) => share / throughputOf(part))) ?? {};
+export function servedRateOf(
+  runs: readonly (readonly TimedRequest[])[],
+  { deployment: { perSecond }, spacingMs }: Testbed,
+) {
+  const fromSeconds = (secondsPerRequest: readonly number[]) => {
+    const { mean = 0, low, high } = estimate(secondsPerRequest) ?? {};
     const invert = (seconds: number): number => 1 / Math.max(seconds, 1 / perSecond);
     return { value: invert(mean), low: invert(high ?? mean), high: invert(low ?? mean) };
   };
-  return [...new Set(runs.flat().map(({ type }) => type))]
+  const rateOf = (isIncluded: (request: TimedRequest) => boolean) => {
+    const parts = runs.map((run) => run.filter(isIncluded));
+    const share = parts.flat().length / runs.flat().length;
+    return fromSeconds(parts.map((part) => share / throughputOf(part)));
+  };
+  const ofOperations = [...new Set(runs.flat().map(({ type }) => type))]
     .filter((name) => runs.every((run) => run.filter(({ type }) => type === name).length >= 10))
-    .map((name) => rateOf(({ type }) => type === name))
-    .reduce(
-      (least, rate) => (rate.high < least.low ? rate : least),
-      rateOf(() => true),
-    );
+    .map((name) => rateOf(({ type }) => type === name));
+  const ofDisk = fromSeconds(runs.map(([first]) => (first?.diskMs ?? 0) / 1000));
+  return [...ofOperations, ...(spacingMs === undefined ? [] : [ofDisk])].reduce(
+    (least, rate) => (rate.high < least.low ? rate : least),
+    rateOf(() => true),
+  );
 }
 
 /** The least change of a throughput that counts. */

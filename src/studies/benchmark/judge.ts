@@ -1,11 +1,13 @@
 /** Evaluates the safety properties in the runs of a benchmark, so that each of them counts towards the verdict. */
 import { isSafety } from '../../checker/config.ts';
 import type { UserError } from '../../model/data/errors.ts';
+import { memoize } from '../../model/data/memoize.ts';
 import { withPathToState } from '../../model/data/state-error.ts';
 import { nodeOfAddress } from '../../model/machine/effects.ts';
 import { withoutClockOrRandom } from '../../model/machine/purity.ts';
 import { viewOf } from '../../model/relation/state-view.ts';
-import { deadlineNamesOf } from '../../model/system/deadlines.ts';
+import { deadlineNamesOf, hasDeadline } from '../../model/system/deadlines.ts';
+import type { Instance } from '../../model/system/instance.ts';
 import type { PropertyVerdict } from '../../model/system/property.ts';
 import type { View } from '../../model/system/view.ts';
 import { Timeline } from '../../simulator/kernel/timeline.ts';
@@ -14,6 +16,14 @@ import { createPropertyEvaluator } from '../../simulator/verdicts/property-evalu
 import { simulationOf } from '../protocols/shared-disks.ts';
 import type { Observer } from '../run-until.ts';
 import { type Testbed, traced } from './testbed.ts';
+
+/** The deadline of an `eventually` would count the wait for the first request. */
+const judgedPartOf = memoize(
+  (instance: Instance): Instance => ({
+    ...instance,
+    properties: instance.properties.filter((one) => one.kind === 'leadsTo' || !hasDeadline(one)),
+  }),
+);
 
 /** Like `watch`, and gives the verdicts to the testbed's judge. A violation does not end the run. */
 export function watchJudged(
@@ -35,7 +45,7 @@ export function watchJudged(
     const simulation = simulationOf(system, options, timeline, observeTimers);
     const view = (): View => viewOf(simulation.instance, simulation.state);
     const clock = owesDeadlines ? simulation : undefined;
-    const evaluator = judge && createPropertyEvaluator(simulation.instance, clock);
+    const evaluator = judge && createPropertyEvaluator(judgedPartOf(simulation.instance), clock);
     try {
       let isSafe = evaluator?.evaluateState(simulation.state);
       simulation.run(options.horizonMs ?? 0, (state) => {
@@ -63,7 +73,7 @@ export class RunVerdicts<TName> {
   /** The testbed whose runs are recorded here. */
   judging(testbed: Testbed, figure: TName): Testbed {
     const isCertain = testbed.isOnce || testbed.areRequestsDistinct === true;
-    const deadlines = testbed.owesDeadlines ? deadlineNamesOf(testbed.instance) : [];
+    const deadlines = testbed.owesDeadlines ? deadlineNamesOf(judgedPartOf(testbed.instance)) : [];
     const judge = (verdicts: readonly PropertyVerdict[], rerun: () => Run): void => {
       for (const { name: property, kind, verdict } of verdicts) {
         if (verdict === 'unknown' && kind === 'linearizable') this.undecided ??= property;

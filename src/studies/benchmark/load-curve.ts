@@ -2,7 +2,7 @@
 import { slowRoundMs } from '../protocols/deployment.ts';
 import { maxClients } from './enough-clients.ts';
 import { type Figure, hasValue } from './figure.ts';
-import type { Latency } from './measure-requests.ts';
+import { abortShareOf, type Latency } from './measure-requests.ts';
 import { placeClients, rolesOf } from './place-clients.ts';
 import { meanOf } from './steady-state.ts';
 import type { Testbed } from './testbed.ts';
@@ -39,7 +39,7 @@ export function loadCurve(
       .flatMap(([rate, point]) => (typeof point === 'string' ? [] : { rate, ...point }))
       .sort((a, b) => b.rate - a.rate);
     const served =
-      known.findLast((point) => abortShareOf(point) >= 0.5)?.rate ??
+      known.findLast(isRefused)?.rate ??
       known.find(({ servedPerSecond }) => servedPerSecond)?.servedPerSecond;
     // By the utilisation law, at the highest rate so far: group commit moves the limit as the load grows.
     const diskLimit = 1000 / (known[0]?.diskMs ?? 0);
@@ -63,19 +63,22 @@ export function loadCurve(
     );
 }
 
-function abortShareOf({ abortRate }: Latency): number {
-  const figure = abortRate();
-  return hasValue(figure) ? figure.value : 0;
-}
+const isRefused = ({ answered }: Latency): boolean => abortShareOf(answered) >= 0.5;
 
-/** Refusals and timeouts would look like a system that carries the load. */
+/** Refusals and timeouts would look like a system that carries the load. In a mix, they can hit only the writes. */
 function medianOf(point: Latency): Figure {
-  const [median, share] = [point.percentile(0.5), abortShareOf(point)];
-  if (!hasValue(median) || share < 0.05) return median;
-  const aborts = `${Math.round(100 * share)}\u00a0% abort`;
-  return share >= 0.5
-    ? { reason: aborts }
-    : { ...median, note: [median.note, aborts].filter(Boolean).join(', ') };
+  const { answered } = point;
+  const median = point.percentile(0.5);
+  const types = [...new Set(answered.map(({ type }) => type))].sort();
+  const aborts = types.flatMap((name) => {
+    const share = abortShareOf(answered.filter(({ type }) => type === name));
+    const whose = types.length > 1 ? ` of ${name}` : '';
+    return share < 0.05 ? [] : `${Math.round(100 * share)}\u00a0%${whose} abort`;
+  });
+  if (!hasValue(median) || aborts.length === 0) return median;
+  return isRefused(point)
+    ? { reason: aborts.join(', ') }
+    : { ...median, note: [median.note, ...aborts].filter(Boolean).join(', ') };
 }
 
 /** The rate that keeps all callers of some role busy, by Little's law. Callers with concurrent requests have none. */

@@ -49,11 +49,15 @@ function loneWorks(testbed: Testbed, seeds: readonly Seed[]): readonly Work[] {
   );
   return seeds.map((seed) => {
     const inRow = countWork(testbed, inCycles(requestCounts.inRow), seed);
-    // A rate limiter refuses or delays only requests in a row.
-    const isLimited = (alone: Work): boolean => alone.isUnhindered && !inRow.isUnhindered;
+    const isLimited = (alone: Work): boolean => inRow.slowestMs > 2 * alone.slowestMs;
     const apart =
       raised.length > 0 || isLimited(far) ? countWork(testbed, inCycles(count), seed, gapMs) : far;
-    return isLimited(apart) ? apart : greater(inRow, apart, raised);
+    if (!isLimited(apart)) return greater(inRow, apart, raised);
+    // A rate limiter refuses or delays only requests in a row, whose retries are no cost of a lone one. Until its response,
+    // a single request replaces no heartbeat.
+    const single = apart.idlePerSecond > 0 && countWork(testbed, cycleLength, seed, gapMs).prompt;
+    const { requests, timerWaitMs } = inRow;
+    return greater({ ...apart, ...single, requests, timerWaitMs }, apart, costs);
   });
 }
 

@@ -76,13 +76,9 @@ export function measureOutages(given: Testbed, kind: 'crash' | 'partition'): Out
     ({ waitMs }) => waitMs,
     isOnce ? blocks : `no service ${within}`,
   );
+  const median = worst.find(({ waitMs }) => waitMs === (hasValue(wait) ? wait.value : Infinity));
   if (!isOnce) {
-    if (
-      stallsAnyway(
-        testbed,
-        worst.find(({ waitMs }) => hasValue(wait) && waitMs === wait.value),
-      )
-    )
+    if (stallsAnyway(testbed, median))
       return { ...noOutages('stalls without any fault too'), failover: failover() };
     const outage = withStalls(wait, worst);
     const sparseMs = quantile(worst.map((one) => one.sparseMs ?? one.waitMs).sort(ascending), 0.5);
@@ -101,8 +97,7 @@ export function measureOutages(given: Testbed, kind: 'crash' | 'partition'): Out
     .map((trial) => runOf(testbed, trial))
     .find(violatedIn);
   const settled = unsafe ? { ...wait, run: unsafe } : wait;
-  const median = worst.find(({ waitMs }) => hasValue(wait) && waitMs === wait.value);
-  const isOnePhase = median !== undefined && settlesAtOnePhase(testbed, median);
+  const isOnePhase = hasValue(wait) && median !== undefined && settlesAtOnePhase(testbed, median);
   return { ...noOutages('one request per run'), settled, isOnePhase };
 }
 
@@ -111,9 +106,14 @@ function stallsAnyway(
   { judge: _, fired: __, ...testbed }: Testbed,
   trial: Trial | undefined,
 ): boolean {
-  if (trial === undefined || trial.stalls.length === 0) return false;
-  const { waitMs } = runTrial(testbed, { kind: 'crashed', nodes: [] }, trial.moment);
-  return waitMs > Math.max(trial.waitMs / 2, 2 * trial.moment.latencyMs, gapMsOf(testbed));
+  const lastMs = trial?.stalls.at(-1)?.[0];
+  if (trial === undefined || lastMs === undefined) return false;
+  const graceMs = Math.max(
+    testbed.graceMs ?? 2.5 * testbed.detectionMs,
+    lastMs + testbed.detectionMs,
+  );
+  const control = runTrial({ ...testbed, graceMs }, { kind: 'crashed', nodes: [] }, trial.moment);
+  return control.stalls.length > 0 && control.waitMs >= trial.waitMs / 2;
 }
 
 /** A request one period later waits one period less for a deadline, but equally long for a periodic timer. */

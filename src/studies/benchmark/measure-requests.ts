@@ -11,7 +11,8 @@ import { type Budget, longRunRequests } from './budget.ts';
 import { driftsFrom, trendOf } from './drift.ts';
 import { includesClientWait, isHeldUp, isMedianHeldUp } from './enough-clients.ts';
 import { type Figure, hasValue, type Shown } from './figure.ts';
-import { correlationOf, type LoadSample, sampleLoad } from './sample-load.ts';
+import { correlationOf } from './queueing.ts';
+import { type LoadSample, sampleLoad } from './sample-load.ts';
 import { ascending, canBound, meanOf, replicatedQuantile } from './steady-state.ts';
 import { areCallersServers, type Testbed } from './testbed.ts';
 import { type AddedFaults, hasFaults, type TimedRequest } from './time-requests.ts';
@@ -98,6 +99,7 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
     if (figure === undefined && unanswered === 0)
       return { reason: `needs more than ${formatCount(runs.flat().length)} requests` };
     if (figure === undefined || figure.high === Infinity) return { reason: silence };
+    if (abortShareOf(included.flat()) >= 0.5) return { ...figure, note: 'mostly aborts' };
     if (figure.value === 0) return { ...figure, note: 'answered locally' };
     if (lacksClients) return { ...figure, note: clientLimit };
     if (!hasFaults(faults) && includesClientWait(requests.filter(isIncluded), level))
@@ -150,11 +152,7 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
         `with at most ${pluralize(clients, 'open request')}`,
     ].filter(Boolean);
     const { share, low, high } = proportionEstimate(aborted.length, requests.length);
-    const between = estimate(
-      replications
-        .filter((run) => run.length > 0)
-        .map((run) => meanOf(run.map(({ isAborted }) => Number(isAborted)))),
-    );
+    const between = estimate(replications.filter((run) => run.length > 0).map(abortShareOf));
     return {
       value: share,
       low: Math.max(0, Math.min(low, between?.low ?? low)),
@@ -219,6 +217,9 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
     unanswered,
   };
 }
+
+export const abortShareOf = (requests: readonly TimedRequest[]): number =>
+  meanOf(requests.map(({ isAborted }) => Number(isAborted))) || 0;
 
 /** A rate that is known within a tenth is one number. */
 function formatRate({ value, low, high }: QuantileEstimate): string {

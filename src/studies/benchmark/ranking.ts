@@ -105,8 +105,12 @@ function whyFiguresMislead({ name, rows, entries, best, tied }: Standings): stri
   return vague.length > 0 ? `the figure of ${namesOf(rowsOf(vague))} is too uncertain` : undefined;
 }
 
-/** Why longer runs or equal clients might give another order, or break a tie. */
+/** Why aborts, longer runs or equal clients might give another order, or break a tie. */
 function whyMediansMislead({ rows, entries, tied, winners }: Standings): string | undefined {
+  const failing = winners.filter(
+    ({ figures: { abortRate } }) => hasValue(abortRate) && abortRate.value >= 0.5,
+  );
+  if (failing.length > 0) return `most requests of ${namesOf(failing)} abort`;
   const [overtaken] = winners.flatMap((row) => overtakingOf(row, rows));
   if (overtaken) return overtaken;
   const moving = rowsOf(entries).find((row) =>
@@ -131,10 +135,6 @@ function otherCauseOfLatencyLead({ entries, winners }: Standings): string | unde
   const rivalMs = entries[winners.length]?.low ?? Infinity;
   const refusing = winners.filter((row) => mayWinByAborts(row, rivalMs));
   if (refusing.length > 0) return `${namesOf(refusing)} may lead only by requests that abort early`;
-  const failing = winners.filter(
-    ({ figures: { abortRate } }) => hasValue(abortRate) && abortRate.value >= 0.5,
-  );
-  if (failing.length > 0) return `most requests of ${namesOf(failing)} abort`;
   const unproven = winners.filter((row) => row.missedTimerMs !== undefined);
   return unproven.length > 0
     ? `the runs of ${namesOf(unproven)} may miss the backlog after a slow timer; raise --requests`

@@ -1,22 +1,15 @@
 /** Chooses the length of the runs for a load, and finds out whether the system keeps up. */
-import { type QuantileEstimate, quantile } from '../../statistics/order-statistics.ts';
-import { type Budget, longRunRequests } from './budget.ts';
+import type { QuantileEstimate } from '../../statistics/order-statistics.ts';
+import { type Budget, longRunRequests, rareRequests } from './budget.ts';
 import { servedRateOf, speedUpOf } from './drift.ts';
 import { scarceCallers, servesLess, takesLonger, withEnoughClients } from './enough-clients.ts';
 import { lastingSchedules } from './lasting-faults.ts';
-import { stratumOf } from './paired-requests.ts';
 import type { Pause } from './pause-after-loss.ts';
 import { placeClients } from './place-clients.ts';
+import { hasGrowingBacklog, queuedShareOf, reachesSteadyState } from './queueing.ts';
 import { atRandomPhase, missedTimerMs } from './running-timers.ts';
 import { sampleIdle } from './sample-idle.ts';
-import {
-  afterTransient,
-  ascending,
-  autocorrelation,
-  isOverloaded,
-  isSteady,
-  meanOf,
-} from './steady-state.ts';
+import { afterTransient } from './steady-state.ts';
 import type { Testbed } from './testbed.ts';
 import { type AddedFaults, hasFaults, type TimedRequest, timeRequests } from './time-requests.ts';
 
@@ -96,15 +89,13 @@ function underLoad(
   const { seeds, deployment, callers } = placements[0] as Testbed;
   const isDisturbed = hasFaults(faults);
   // The pilot run is not measured, since choosing by it would favour calm samples.
-  const isQueued =
-    isDisturbed ||
-    placements.some((placed) => {
-      const pilot = timeRequests(placed, budget.short, seeds.at(-1) ?? 1, faults);
-      // The jitter of long links can hide the correlation that a busy disk causes.
-      const isBusy = ((pilot[0]?.diskMs ?? 0) * deployment.perSecond) / 1000 > 0.7;
-      return isBusy || correlationOf([pilot]) > 0.3 || canHideQueue(pilot, deployment.perSecond);
-    });
-  const perRun = isQueued ? budget.long : budget.short;
+  const share = isDisturbed
+    ? 1
+    : Math.min(...placements.map((placed) => queuedShareOf(placed, budget)));
+  const isQueued = share <= 1;
+  const perRun = isQueued
+    ? Math.max(budget.long, Math.min(Math.ceil(rareRequests.perRun / share), rareRequests.maxRun))
+    : budget.short;
   const spanMs = (1000 * perRun) / deployment.perSecond;
   const sample = {
     perRun,
@@ -113,7 +104,7 @@ function underLoad(
     clients: callers.length,
     isDisturbed,
     isQueued,
-    isUnsteady: false,
+    isUnsteady: perRun * share < rareRequests.leastPerRun,
   };
   let scarce: LoadSample['scarce'];
   const replications: Requests[] = [];
@@ -127,7 +118,7 @@ function underLoad(
         ...(isDisturbed ? run : afterTransient(run)),
       ];
       if (runs.length < Math.min(overloadRuns, budget.runs)) continue;
-      if (!isQueued || keepsUp || !isOverloaded(excessesOf(runs), deployment.perSecond)) continue;
+      if (!isQueued || keepsUp || !hasGrowingBacklog(runs, deployment.perSecond)) continue;
       // A server whose cache is filling may yet catch up.
       const speedUp = !isDisturbed && perRun >= longRunRequests && speedUpOf(runs);
       if (speedUp && runs.length < budget.runs) continue;
@@ -137,7 +128,7 @@ function underLoad(
         replications,
         placements: [placed],
         overload: faults,
-        served: servedRateOf(runs, deployment.perSecond),
+        served: servedRateOf(runs, placed),
         scarce: scarceCallers(placed, runs, faults, servesLess),
       };
     }
@@ -145,44 +136,4 @@ function underLoad(
     sample.isUnsteady ||= isQueued && !isDisturbed && !reachesSteadyState(runs);
   }
   return { ...sample, replications, scarce };
-}
-
-const meanMsOf = (requests: Requests): number => meanOf(requests.map(({ ms }) => ms));
-
-/** The correlation of successive latencies. Requests of other regions or operations can come between those that meet in a queue. */
-export function correlationOf(runs: readonly Requests[]): number {
-  const strata = [...new Set(runs.flat().map(stratumOf))];
-  const parted = runs.flatMap((run) =>
-    strata.map((key) => run.filter((one) => stratumOf(one) === key)),
-  );
-  return Math.max(...[runs, parted].map((series) => autocorrelation(excessesOf(series), 1)));
-}
-
-/** A short run builds a backlog of only a few requests, which latencies that scatter over as many arrivals would hide. */
-function canHideQueue(run: Requests, perSecond: number): boolean {
-  const meanMs = meanMsOf(run);
-  const deviationMs = Math.sqrt(meanOf(run.map(({ ms }) => (ms - meanMs) ** 2)));
-  return (deviationMs * perSecond) / 1000 > 2;
-}
-
-const medianMsOf = (requests: Requests): number =>
-  quantile(requests.map(({ ms }) => ms).sort(ascending), 0.5);
-
-/** Regions take turns, so unequal shares of slow requests would look like memory. Around the medians, the shares are equal. */
-export const reachesSteadyState = (runs: readonly Requests[]): boolean =>
-  isSteady(excessesOf(runs.map(afterTransient), medianMsOf));
-
-/** The latencies less the centre of their region and operation, whose differences would hide a queue. */
-function excessesOf(
-  runs: readonly Requests[],
-  centreOf = meanMsOf,
-): readonly (readonly number[])[] {
-  const answered = runs.flat().filter(({ ms }) => ms < Infinity);
-  const centres = new Map(
-    [...new Set(answered.map(stratumOf))].map((key) => [
-      key,
-      centreOf(answered.filter((one) => stratumOf(one) === key)),
-    ]),
-  );
-  return runs.map((run) => run.map((one) => one.ms - (centres.get(stratumOf(one)) ?? 0)));
 }

@@ -1,0 +1,96 @@
+/** Whether the requests of runs under load form a queue, and whether it keeps growing or settles. */
+import { quantile } from '../../statistics/order-statistics.ts';
+import { type Budget, rareRequests } from './budget.ts';
+import { stratumOf } from './paired-requests.ts';
+import {
+  afterTransient,
+  ascending,
+  autocorrelation,
+  isOverloaded,
+  isSteady,
+  meanOf,
+} from './steady-state.ts';
+import type { Testbed } from './testbed.ts';
+import { type TimedRequest, timeRequests } from './time-requests.ts';
+
+type Requests = readonly TimedRequest[];
+
+/** The least share of the requests that form a queue in a pilot run, as the writes of a mix can. Without a queue, it is infinite. */
+export function queuedShareOf(placed: Testbed, budget: Budget): number {
+  const { mix, seeds, deployment } = placed;
+  const shares = [...(mix?.shares ?? [])];
+  const rarest = Math.min(1, ...shares.map(([, share]) => share));
+  const length = Math.max(
+    budget.short,
+    Math.min(Math.ceil(rareRequests.perPilot / rarest), rareRequests.maxPilot),
+  );
+  const pilot = timeRequests(placed, length, seeds.at(-1) ?? 1, []);
+  const diskMs = pilot[0]?.diskMs ?? 0;
+  // The jitter of long links can hide the correlation that a busy disk causes.
+  const isBusy = (diskMs * deployment.perSecond) / 1000 > 0.7;
+  const isCorrelated = (requests: Requests): boolean => correlationOf([requests]) > 0.3;
+  return Math.min(
+    isCorrelated(pilot) || canHideQueue(pilot, deployment.perSecond) ? 1 : Infinity,
+    isBusy ? Math.min(1, Math.max(rarest, diskMs / deployment.fsyncMs)) : Infinity,
+    ...shares.flatMap(([name, share]) => {
+      const own = pilot.filter(({ type }) => type === name);
+      return own.length >= rareRequests.perPilot / 2 && isCorrelated(own) ? share : [];
+    }),
+  );
+}
+
+/** The runs, and those of each operation if there are several. */
+function partsOf(runs: readonly Requests[]): readonly (readonly Requests[])[] {
+  const types = [...new Set(runs.flat().map(({ type }) => type))];
+  const parts = types.map((name) => runs.map((run) => run.filter(({ type }) => type === name)));
+  const large = parts.filter(
+    (part) => part.flat().length >= 0.8 * rareRequests.leastPerRun * runs.length,
+  );
+  return types.length > 1 ? [runs, ...large] : [runs];
+}
+
+/** The backlog of a rare operation adds little to the mean latency of all. */
+export const hasGrowingBacklog = (runs: readonly Requests[], perSecond: number): boolean =>
+  partsOf(runs).some((part) =>
+    isOverloaded(excessesOf(part), (perSecond * part.flat().length) / runs.flat().length),
+  );
+
+const meanMsOf = (requests: Requests): number => meanOf(requests.map(({ ms }) => ms));
+
+/** The correlation of successive latencies. Requests of other regions or operations can come between those that meet in a queue. */
+export function correlationOf(runs: readonly Requests[]): number {
+  const strata = [...new Set(runs.flat().map(stratumOf))];
+  const parted = runs.flatMap((run) =>
+    strata.map((key) => run.filter((one) => stratumOf(one) === key)),
+  );
+  return Math.max(...[runs, parted].map((series) => autocorrelation(excessesOf(series), 1)));
+}
+
+/** A short run builds a backlog of only a few requests, which latencies that scatter over as many arrivals would hide. */
+function canHideQueue(run: Requests, perSecond: number): boolean {
+  const meanMs = meanMsOf(run);
+  const deviationMs = Math.sqrt(meanOf(run.map(({ ms }) => (ms - meanMs) ** 2)));
+  return (deviationMs * perSecond) / 1000 > 2;
+}
+
+const medianMsOf = (requests: Requests): number =>
+  quantile(requests.map(({ ms }) => ms).sort(ascending), 0.5);
+
+/** Regions take turns, so unequal shares of slow requests would look like memory. Around the medians, the shares are equal. */
+export const reachesSteadyState = (runs: readonly Requests[]): boolean =>
+  partsOf(runs).every((part) => isSteady(excessesOf(part.map(afterTransient), medianMsOf)));
+
+/** The latencies less the centre of their region and operation, whose differences would hide a queue. */
+function excessesOf(
+  runs: readonly Requests[],
+  centreOf = meanMsOf,
+): readonly (readonly number[])[] {
+  const answered = runs.flat().filter(({ ms }) => ms < Infinity);
+  const centres = new Map(
+    [...new Set(answered.map(stratumOf))].map((key) => [
+      key,
+      centreOf(answered.filter((one) => stratumOf(one) === key)),
+    ]),
+  );
+  return runs.map((run) => run.map((one) => one.ms - (centres.get(stratumOf(one)) ?? 0)));
+}
