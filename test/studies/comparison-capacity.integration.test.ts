@@ -26,6 +26,17 @@ const server = createMachine({
 });
 const servers = replicate('s', 3, () => defineProcess({ machine: server }));
 
+const store = (
+  { context: { count }, event }: { context: { count: number }; event: AnyEventObject },
+  shards: readonly string[],
+) => {
+  const shard = shards[count % shards.length] ?? '';
+  return send(shard === 'memory' ? 's2' : shard, {
+    type: shard === 'memory' ? 'READ' : 'STORE',
+    id: event.call ?? null,
+  });
+};
+
 /** One caller with concurrent requests. It answers the reads itself, and sends the writes to these shards in turn. */
 function gateway(shards: readonly string[]) {
   const machine = createMachine({
@@ -36,9 +47,7 @@ function gateway(shards: readonly string[]) {
       PUT: {
         actions: [
           assign(({ context }) => ({ count: context.count + 1 })),
-          emit(({ context: { count }, event }) =>
-            send(shards[count % shards.length] ?? '', { type: 'STORE', id: event.call }),
-          ),
+          emit((step) => store(step, shards)),
         ],
       },
       ACK: { actions: emit(({ event }) => mark('returned', { call: event.id })) },
@@ -51,37 +60,53 @@ function gateway(shards: readonly string[]) {
   });
 }
 
-const client = createMachine({
-  initial: 'idle',
-  states: {
-    idle: {
-      on: {
-        PUT: { target: 'waiting', actions: emit(send('s1', { type: 'STORE' })) },
-        GET: { target: 'waiting', actions: emit(send('s2', { type: 'READ' })) },
+/** The same with clients that wait for each response, and read at a server. */
+function clients(shards: readonly string[]) {
+  const clientFrom = (count: number) =>
+    createMachine({
+      types,
+      context: { count },
+      initial: 'idle',
+      states: {
+        idle: {
+          on: {
+            PUT: {
+              target: 'waiting',
+              actions: [
+                assign(({ context }) => ({ count: context.count + 1 })),
+                emit((step) => store(step, shards)),
+              ],
+            },
+            GET: { target: 'waiting', actions: emit(send('s2', { type: 'READ' })) },
+          },
+        },
+        waiting: { on: { ACK: { target: 'idle', actions: emit(mark('returned')) } } },
       },
-    },
-    waiting: { on: { ACK: { target: 'idle', actions: emit(mark('returned')) } } },
-  },
-});
-const withReplica = defineSystem({
-  name: 'replica',
-  parameters: { clients: integer(1, { min: 1, max: 100 }) },
-  nodes: ({ clients }) => ({
-    ...servers,
-    ...replicate('c', clients, () =>
-      defineProcess({ machine: client, operations: [{ type: 'PUT' }, { type: 'GET' }] }),
-    ),
-  }),
-});
+    });
+  const operations = [{ type: 'PUT' }, { type: 'GET' }];
+  return defineSystem({
+    name: 'clients',
+    parameters: { clients: integer(1, { min: 1, max: 100 }) },
+    nodes: ({ clients }) => ({
+      ...servers,
+      ...Object.fromEntries(
+        Array.from({ length: clients }, (_, at) => [
+          `c${at}`,
+          defineProcess({ machine: clientFrom(7 * at), operations }),
+        ]),
+      ),
+    }),
+  });
+}
 
-const systems = { gateway: gateway(['s1']), clients: withReplica };
+const systems = { gateway, clients };
 const fields = { call: { kind: 'serial' } as const };
 
 function measured(name: keyof typeof systems, reads: number, utilisation: number) {
   const capacity = 10_000 / (100 - reads);
   const mix = { ...reading(reads), ...(name === 'gateway' && { fields }) };
   const set = { perSecond: utilisation * capacity, fsyncMs: 10 };
-  return { capacity, ...rowOf('a', systems[name], set, { mix }) };
+  return { capacity, ...rowOf('a', systems[name](['s1']), set, { mix }) };
 }
 
 const cases = (['gateway', 'clients'] as const).flatMap((name) =>
@@ -114,4 +139,48 @@ test.each(cases)(
 test('a hot shard limits the rate that is served, although the others keep up', () => {
   const { load } = rowOf('a', gateway(['s1', 's1', 's1', 's2', 's3']), { perSecond: 1600 });
   expect((load.at(-1)?.servedPerSecond ?? 0) / (500 / 0.6)).toBeCloseTo(1, 1);
+});
+
+test.each(
+  (['gateway', 'clients'] as const).flatMap((name) =>
+    [10, 50].map((every) => [name, every] as const),
+  ),
+)(
+  'with %s, the capacity is the same if one in %d requests of one name is durable',
+  (name, every) => {
+    const shards = Array.from({ length: every }, (_, at) => (at === 0 ? 's1' : 'memory'));
+    const system = { ...systems[name](shards), benchmark: { once: false } };
+    const { figures } = rowOf('a', system, { perSecond: 130 * every, fsyncMs: 10 });
+    const rate = `serves about ${(100 * every).toLocaleString('en-US')}/s`;
+    expect(figures.p50Ms).toEqual({ reason: expect.stringContaining(`overloaded: ${rate}`) });
+  },
+);
+
+test('a backup that nobody waits for limits no rate', () => {
+  const primary = createMachine({
+    types,
+    context: { count: 0 },
+    on: {
+      STORE: {
+        actions: [
+          emit(send('s2', { type: 'COPY' })),
+          emit(write('x', 'forced')),
+          emit(acknowledge),
+        ],
+      },
+    },
+  });
+  const backup = createMachine({
+    on: { COPY: { actions: [emit(write('x', 'forced')), emit(write('y', 'forced'))] } },
+  });
+  const base = gateway(['s1']);
+  const nodes = () => ({
+    ...base.nodes({}),
+    s1: defineProcess({ machine: primary }),
+    s2: defineProcess({ machine: backup }),
+  });
+  const set = { perSecond: 7500, fsyncMs: 0.2, p50Ms: 50, p99Ms: 50 };
+  expect(rowOf('a', defineSystem({ name: 'backup', nodes }), set).figures.p50Ms).toEqual({
+    reason: 'overloaded: serves about 5,000/s',
+  });
 });

@@ -141,6 +141,82 @@ test.each([
   expect(rowOf('a', paced(timeoutMs)).caveats.map((one) => one.kind)).toContain(kind);
 });
 
+/** Of so many requests, the first asks a store, which takes `workMs` and an fsync. The server also has heartbeats and a quota. */
+function blocks(size: number, workMs: number, quota: number) {
+  const server = createMachine({
+    types: {} as { context: { count: number; used: number }; events: AnyEventObject },
+    context: { count: 0, used: 0 },
+    initial: 'up',
+    states: {
+      up: {
+        after: {
+          1000: {
+            target: 'up',
+            reenter: true,
+            actions: [assign({ used: 0 }), emit(send('s3', { type: 'BEAT' }))],
+          },
+        },
+      },
+    },
+    on: {
+      NEXT: {
+        actions: enqueueActions(({ context: { count, used }, enqueue }) => {
+          if (used >= quota) return enqueue.emit(send('c', { type: 'BUSY' }));
+          enqueue.assign({ count: count + 1, used: used + 1 });
+          enqueue.emit(
+            count % size === 1 ? send('s2', { type: 'RESERVE' }) : send('c', { type: 'ACK' }),
+          );
+        }),
+      },
+      OK: { actions: emit(send('c', { type: 'ACK' })) },
+    },
+  });
+  const store = createMachine({
+    initial: 'idle',
+    states: {
+      idle: { on: { RESERVE: 'working', BEAT: {} } },
+      working: {
+        after: {
+          [workMs]: {
+            target: 'idle',
+            actions: [emit(write('x', 'forced')), emit(send('s1', { type: 'OK' }))],
+          },
+        },
+      },
+    },
+  });
+  const client = createMachine({
+    initial: 'idle',
+    states: {
+      idle: { on: { ID: { target: 'waiting', actions: emit(send('s1', { type: 'NEXT' })) } } },
+      waiting: {
+        on: {
+          ACK: { target: 'idle', actions: emit(mark('returned')) },
+          BUSY: { target: 'idle', actions: emit(mark('failed')) },
+        },
+      },
+    },
+  });
+  return defineSystem({
+    name: 'blocks',
+    benchmark: { once: false },
+    nodes: () => ({
+      s1: defineProcess({ machine: server }),
+      s2: defineProcess({ machine: store }),
+      s3: defineProcess({ machine: store }),
+      c: defineProcess({ machine: client, operations: [{ type: 'ID' }] }),
+    }),
+  });
+}
+
+test.each([2, 20].flatMap((size) => [10, 1000].map((quota) => ({ size, quota }))))(
+  'with %j, requests of unequal cost have their mean',
+  ({ size, quota }) => {
+    const { messages, fsyncs } = rowOf('a', blocks(size, 5, quota)).figures;
+    expect([messages, fsyncs].map(numberOf)).toEqual([2 / size, 1 / size]);
+  },
+);
+
 test('refused writes are named as such, although the reads go on', () => {
   const { mix, load } = rowOf('a', limited(10, false), { perSecond: 200 }, { mix: reading(80) });
   expect(mix.map(({ p50Ms }) => p50Ms.note === 'mostly aborts')).toEqual([false, true]);

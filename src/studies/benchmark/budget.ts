@@ -34,7 +34,7 @@ const requestsForP99 = 500;
 /** Under load, the budget always covers an operation with this share, that of the writes in YCSB's workload B. */
 const rareShare = 0.05;
 
-/** The requests that a pilot and a run need of an operation that queues, and the most requests that they get for it in all. */
+/** The requests that a pilot and a run need in a queue, such as the writes among many reads, and the most requests that they get in all. */
 export const rareRequests = {
   perPilot: 30,
   maxPilot: 3000,

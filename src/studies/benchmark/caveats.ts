@@ -86,7 +86,7 @@ function textsOf(
   const ownWaitMs =
     testbed.clockRate === 1
       ? waitMs
-      : countWork(unscaled(testbed), work.requests, testbed.seeds[0] ?? 1).timerWaitMs;
+      : countWork(unscaled(testbed), work.waitsMs.length, testbed.seeds[0] ?? 1).timerWaitMs;
   const waitsForTimer = waitMs > 1 + 10 * clientMs;
   const isWaitScaled = Math.abs(waitMs - ownWaitMs) > 1 + 10 * clientMs;
   return {
@@ -135,11 +135,11 @@ function textsOf(
           'keeps its own timers, which decide its recovery from loss and faults. Declare benchmark.timeoutMs to scale them.'),
     scaledWait:
       isWaitScaled &&
-      `waits about ${formatMs(waitMs)} in each request for a scaled timer, and ${formatMs(ownWaitMs)} with its own. Give the system and the deployment the same timeoutMs.`,
+      `waits about ${formatMs(waitMs)} per request${isOnce ? '' : ' in a row'} for a scaled timer, and ${formatMs(ownWaitMs)} with its own. Give the system and the deployment the same timeoutMs.`,
     timerWait:
       !isWaitScaled &&
       waitsForTimer &&
-      `waits about ${formatMs(waitMs)} for timers or processing in ${isOnce ? 'a sampled request' : 'each of several requests in a row'}.`,
+      `waits about ${formatMs(waitMs)} for timers or processing ${isOnce ? 'in a sampled request' : 'per request in a row'}.`,
     onePhase:
       meetsOnePhase(testbed) &&
       'gets its request at the same time in every run, and its latency depends on that time, as with a periodic timer.',

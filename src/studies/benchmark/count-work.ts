@@ -152,11 +152,9 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
     hasFsyncs: busy.fsyncs.length > 0,
     isAnswered: responses.length === requests,
     successShare: responses.filter(({ isAborted }) => !isAborted).length / requests,
-    requests,
-    /** The longest wait for a success. An abort counts as an endless one. */
-    slowestMs: Math.max(
-      responses.length === requests ? promptMs : Infinity,
-      ...responses.map(({ ms, isAborted }) => (isAborted ? Infinity : ms)),
+    /** The wait of each request for its success, if that is longer than a prompt one. That of an abort has no end. */
+    waitsMs: Array.from({ length: requests }, (_, at) =>
+      responses[at]?.isAborted === false ? Math.max(promptMs, responses[at].ms) : Infinity,
     ),
     /** On this network, the latency is the wait for timers. */
     timerWaitMs: responses.reduce((sum, { ms }) => sum + ms, 0) / requests,

@@ -4,7 +4,6 @@ import { quantile } from '../../statistics/order-statistics.ts';
 import { type Figure, hasValue } from './figure.ts';
 import { stratumOf } from './paired-requests.ts';
 import { ascending, clearLead, meanOf, replicatedQuantile } from './steady-state.ts';
-import type { Testbed } from './testbed.ts';
 import type { TimedRequest } from './time-requests.ts';
 
 const batches = 20;
@@ -89,14 +88,17 @@ export function throughputOf(run: readonly TimedRequest[]): number {
   return (500 * run.length) / (quantile(endsMs, 0.75) - quantile(endsMs, 0.25));
 }
 
+/** The time per request of the busiest disk. One that nobody waits for can go on writing after the responses. */
+function diskMsOf(run: readonly TimedRequest[]): number {
+  const endsMs = run.map(({ endMs }) => endMs).sort(ascending);
+  return Math.min(run[0]?.diskMs ?? 0, (quantile(endsMs, 1) - quantile(endsMs, 0)) / run.length);
+}
+
 /**
- * The rate of overloaded runs with its 95 % interval, from their mean time per response. Concurrent requests can overtake
+ * The rate of overloaded runs with its 95 % interval, from their mean time per response. Cheap requests can overtake
  * the backlog of the writes or of one shard. So an operation or a disk that is clearly slower gives the rate for all.
  */
-export function servedRateOf(
-  runs: readonly (readonly TimedRequest[])[],
-  { deployment: { perSecond }, spacingMs }: Testbed,
-) {
+export function servedRateOf(runs: readonly (readonly TimedRequest[])[], perSecond: number) {
   const fromSeconds = (secondsPerRequest: readonly number[]) => {
     const { mean = 0, low, high } = estimate(secondsPerRequest) ?? {};
     const invert = (seconds: number): number => 1 / Math.max(seconds, 1 / perSecond);
@@ -110,8 +112,8 @@ export function servedRateOf(
   const ofOperations = [...new Set(runs.flat().map(({ type }) => type))]
     .filter((name) => runs.every((run) => run.filter(({ type }) => type === name).length >= 10))
     .map((name) => rateOf(({ type }) => type === name));
-  const ofDisk = fromSeconds(runs.map(([first]) => (first?.diskMs ?? 0) / 1000));
-  return [...ofOperations, ...(spacingMs === undefined ? [] : [ofDisk])].reduce(
+  const ofDisk = fromSeconds(runs.map((run) => diskMsOf(run) / 1000));
+  return [...ofOperations, ofDisk].reduce(
     (least, rate) => (rate.high < least.low ? rate : least),
     rateOf(() => true),
   );

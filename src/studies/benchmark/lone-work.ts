@@ -49,15 +49,24 @@ function loneWorks(testbed: Testbed, seeds: readonly Seed[]): readonly Work[] {
   );
   return seeds.map((seed) => {
     const inRow = countWork(testbed, inCycles(requestCounts.inRow), seed);
-    const isLimited = (alone: Work): boolean => inRow.slowestMs > 2 * alone.slowestMs;
-    const apart =
-      raised.length > 0 || isLimited(far) ? countWork(testbed, inCycles(count), seed, gapMs) : far;
-    if (!isLimited(apart)) return greater(inRow, apart, raised);
-    // A rate limiter refuses or delays only requests in a row, whose retries are no cost of a lone one. Until its response,
-    // a single request replaces no heartbeat.
-    const single = apart.idlePerSecond > 0 && countWork(testbed, cycleLength, seed, gapMs).prompt;
-    const { requests, timerWaitMs } = inRow;
-    return greater({ ...apart, ...single, requests, timerWaitMs }, apart, costs);
+    const apartOf = (requests: number): Work => countWork(testbed, inCycles(requests), seed, gapMs);
+    /** A rate limiter refuses or delays only requests in a row, and their retries are no cost of a lone one. */
+    const firstLimited = ({ waitsMs }: Work): number =>
+      inRow.waitsMs.findIndex((ms) => ms > 2 * Math.max(...waitsMs));
+    const few = raised.length > 0 || firstLimited(far) >= 0 ? apartOf(count) : far;
+    if (firstLimited(few) < 0) return greater(inRow, few, raised);
+    const apart = apartOf((count * requestCounts.inRow) / requestCounts.apart);
+    if (firstLimited(apart) < 0) return greater(inRow, apart, raised);
+    const { waitsMs, timerWaitMs } = inRow;
+    const unlimited = cycleLength * Math.floor(firstLimited(apart) / cycleLength);
+    if (unlimited === 0) return { ...apart, waitsMs, timerWaitMs };
+    // The requests before the limit show how many heartbeats each replaces.
+    const [close, spaced] = [countWork(testbed, unlimited, seed).prompt, apartOf(unlimited)];
+    const whole = costs.map((name) => [
+      name,
+      apart[name] + Math.max(0, close[name] - spaced[name]),
+    ]);
+    return { ...apart, ...Object.fromEntries(whole), waitsMs, timerWaitMs };
   });
 }
 

@@ -18,20 +18,21 @@ type Requests = readonly TimedRequest[];
 /** The least share of the requests that form a queue in a pilot run, as the writes of a mix can. Without a queue, it is infinite. */
 export function queuedShareOf(placed: Testbed, budget: Budget): number {
   const { mix, seeds, deployment } = placed;
+  const { perSecond, fsyncMs } = deployment;
   const shares = [...(mix?.shares ?? [])];
-  const rarest = Math.min(1, ...shares.map(([, share]) => share));
-  const length = Math.max(
-    budget.short,
-    Math.min(Math.ceil(rareRequests.perPilot / rarest), rareRequests.maxPilot),
-  );
+  // This many requests can have one fsync before a disk is saturated.
+  const perFsync = (fsyncMs * perSecond) / 1000;
+  const needed =
+    rareRequests.perPilot * Math.max(perFsync, ...shares.map(([, share]) => 1 / share));
+  const length = Math.max(budget.short, Math.min(Math.ceil(needed), rareRequests.maxPilot));
   const pilot = timeRequests(placed, length, seeds.at(-1) ?? 1, []);
   const diskMs = pilot[0]?.diskMs ?? 0;
   // The jitter of long links can hide the correlation that a busy disk causes.
-  const isBusy = (diskMs * deployment.perSecond) / 1000 > 0.7;
+  const isBusy = (diskMs * perSecond) / 1000 > 0.7;
   const isCorrelated = (requests: Requests): boolean => correlationOf([requests]) > 0.3;
   return Math.min(
-    isCorrelated(pilot) || canHideQueue(pilot, deployment.perSecond) ? 1 : Infinity,
-    isBusy ? Math.min(1, Math.max(rarest, diskMs / deployment.fsyncMs)) : Infinity,
+    isCorrelated(pilot) || canHideQueue(pilot, perSecond) ? 1 : Infinity,
+    isBusy ? Math.min(1, diskMs / fsyncMs) : Infinity,
     ...shares.flatMap(([name, share]) => {
       const own = pilot.filter(({ type }) => type === name);
       return own.length >= rareRequests.perPilot / 2 && isCorrelated(own) ? share : [];
@@ -39,21 +40,28 @@ export function queuedShareOf(placed: Testbed, budget: Budget): number {
   );
 }
 
+const isLarge = (runs: readonly Requests[]): boolean =>
+  runs.flat().length >= 0.8 * rareRequests.leastPerRun * runs.length;
+
 /** The runs, and those of each operation if there are several. */
 function partsOf(runs: readonly Requests[]): readonly (readonly Requests[])[] {
   const types = [...new Set(runs.flat().map(({ type }) => type))];
   const parts = types.map((name) => runs.map((run) => run.filter(({ type }) => type === name)));
-  const large = parts.filter(
-    (part) => part.flat().length >= 0.8 * rareRequests.leastPerRun * runs.length,
-  );
-  return types.length > 1 ? [runs, ...large] : [runs];
+  return types.length > 1 ? [runs, ...parts.filter(isLarge)] : [runs];
 }
 
-/** The backlog of a rare operation adds little to the mean latency of all. */
-export const hasGrowingBacklog = (runs: readonly Requests[], perSecond: number): boolean =>
-  partsOf(runs).some((part) =>
+function slowestOf(run: Requests, share: number): Requests {
+  const limitMs = quantile(run.map(({ ms }) => ms).sort(ascending), 1 - share);
+  return run.filter(({ ms }) => ms > limitMs);
+}
+
+/** The backlog of a few requests adds little to the mean latency of all. They can be one operation, or just the slowest. */
+export function hasGrowingBacklog(runs: readonly Requests[], perSecond: number): boolean {
+  const slowest = [0.1, 0.02].map((share) => runs.map((run) => slowestOf(run, share)));
+  return [...partsOf(runs), ...slowest.filter(isLarge)].some((part) =>
     isOverloaded(excessesOf(part), (perSecond * part.flat().length) / runs.flat().length),
   );
+}
 
 const meanMsOf = (requests: Requests): number => meanOf(requests.map(({ ms }) => ms));
 

@@ -128,7 +128,7 @@ function underLoad(
         replications,
         placements: [placed],
         overload: faults,
-        served: servedRateOf(runs, placed),
+        served: servedRateOf(runs, deployment.perSecond),
         scarce: scarceCallers(placed, runs, faults, servesLess),
       };
     }
