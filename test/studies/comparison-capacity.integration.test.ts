@@ -1,16 +1,21 @@
-/** The capacity for a mix is that of its busiest disk, by the utilisation law, however few of the requests reach that disk. */
+/** The capacity for a mix is that of its bottleneck, by the utilisation law, however few of the requests reach it. */
+
+import seedrandom from 'seedrandom';
 import { expect, test } from 'vitest';
-import { type AnyEventObject, assign, createMachine, emit } from 'xstate';
+import { type AnyEventObject, assign, createMachine, emit, enqueueActions } from 'xstate';
 import {
   defineProcess,
   defineSystem,
   integer,
   mark,
+  type Process,
   replicate,
   send,
   write,
 } from '../../src/index.ts';
 import { hasValue } from '../../src/studies/benchmark/figure.ts';
+import { hasGrowingBacklog } from '../../src/studies/benchmark/queueing.ts';
+import type { TimedRequest } from '../../src/studies/benchmark/time-requests.ts';
 import { numberOf, reading, rowOf } from './comparisons.ts';
 
 const types = {} as { context: { count: number }; events: AnyEventObject };
@@ -24,7 +29,36 @@ const server = createMachine({
     READ: { actions: emit(acknowledge) },
   },
 });
+/** A server that takes 10 ms for all that wait at the start, or for one of them. It has a disk only if it batches. */
+const worker = (batches: boolean) =>
+  createMachine({
+    types: {} as { context: { waiting: AnyEventObject[]; taken: number }; events: AnyEventObject },
+    context: { waiting: [], taken: 0 },
+    initial: 'idle',
+    on: {
+      STORE: {
+        actions: assign(({ context, event }) => ({ waiting: [...context.waiting, event] })),
+      },
+    },
+    states: {
+      idle: { always: { guard: ({ context }) => context.waiting.length > 0, target: 'busy' } },
+      busy: {
+        entry: enqueueActions(({ context, enqueue }) => {
+          enqueue.assign({ taken: batches ? context.waiting.length : 1 });
+          if (batches) enqueue.emit(write('x', 'forced', 'SYNCED'));
+        }),
+        exit: enqueueActions(({ context: { waiting, taken }, enqueue }) => {
+          for (const event of waiting.slice(0, taken)) enqueue.emit(acknowledge({ event }));
+          enqueue.assign({ waiting: waiting.slice(taken) });
+        }),
+        after: batches ? {} : { 10: 'idle' },
+        on: { SYNCED: 'idle' },
+      },
+    },
+  });
 const servers = replicate('s', 3, () => defineProcess({ machine: server }));
+
+const disk: Process = defineProcess({ machine: server });
 
 const store = (
   { context: { count }, event }: { context: { count: number }; event: AnyEventObject },
@@ -38,7 +72,7 @@ const store = (
 };
 
 /** One caller with concurrent requests. It answers the reads itself, and sends the writes to these shards in turn. */
-function gateway(shards: readonly string[]) {
+function gateway(shards: readonly string[], s1 = disk) {
   const machine = createMachine({
     types,
     context: { count: 0 },
@@ -56,12 +90,12 @@ function gateway(shards: readonly string[]) {
   const operations = ['PUT', 'GET'].map((type) => ({ type, call: type }));
   return defineSystem({
     name: 'gateway',
-    nodes: () => ({ ...servers, c: defineProcess({ machine, operations }) }),
+    nodes: () => ({ ...servers, s1, c: defineProcess({ machine, operations }) }),
   });
 }
 
 /** The same with clients that wait for each response, and read at a server. */
-function clients(shards: readonly string[]) {
+function clients(shards: readonly string[], s1 = disk) {
   const clientFrom = (count: number) =>
     createMachine({
       types,
@@ -89,6 +123,7 @@ function clients(shards: readonly string[]) {
     parameters: { clients: integer(1, { min: 1, max: 100 }) },
     nodes: ({ clients }) => ({
       ...servers,
+      s1,
       ...Object.fromEntries(
         Array.from({ length: clients }, (_, at) => [
           `c${at}`,
@@ -183,4 +218,69 @@ test('a backup that nobody waits for limits no rate', () => {
   expect(rowOf('a', defineSystem({ name: 'backup', nodes }), set).figures.p50Ms).toEqual({
     reason: 'overloaded: serves about 5,000/s',
   });
+});
+
+test.each(['gateway', 'clients'] as const)(
+  'with %s, a queue without a disk has its capacity too',
+  (name) => {
+    const shards = ['s1', ...Array.from({ length: 9 }, () => 'memory')];
+    const system = {
+      ...systems[name](shards, defineProcess({ machine: worker(false) })),
+      benchmark: { once: false },
+    };
+    expect(rowOf('a', system, { perSecond: 1500 }).figures.p50Ms).toEqual({
+      reason: expect.stringMatching(/overloaded: serves about (9[5-9]0|1,000)\/s/),
+    });
+  },
+);
+
+test('group commit with large batches takes one and a half fsyncs', () => {
+  const system = gateway(['s1'], defineProcess({ machine: worker(true) }));
+  const { p50Ms } = rowOf('a', system, {
+    perSecond: 25_000,
+    fsyncMs: 10,
+    p50Ms: 0.1,
+    p99Ms: 0.1,
+  }).figures;
+  expect(numberOf(p50Ms) / 15.2).toBeCloseTo(1, 1);
+});
+
+test.each([1000, 2000, 3000])(
+  'at %d a second, clients that lose 2 % of their requests for a second are not overloaded',
+  (perSecond) => {
+    const machine = createMachine({
+      initial: 'idle',
+      states: {
+        idle: { on: { PUT: 'waiting' } },
+        waiting: {
+          entry: emit(send('s2', { type: 'READ' })),
+          after: { 1000: { target: 'waiting', reenter: true } },
+          on: { ACK: { target: 'idle', actions: emit(mark('returned')) } },
+        },
+      },
+    });
+    const system = defineSystem({
+      name: 'retrying',
+      parameters: { clients: integer(1, { min: 1, max: 100 }) },
+      nodes: ({ clients }) => ({
+        ...servers,
+        ...replicate('c', clients, () => defineProcess({ machine, operations: [{ type: 'PUT' }] })),
+      }),
+    });
+    // A hundred clients serve 100 / 0.0215 s.
+    const { figures, load } = rowOf('a', system, { perSecond, lossPercent: 1 });
+    expect(JSON.stringify([figures, load.filter((one) => one.perSecond < 3500)])).not.toContain(
+      'serves',
+    );
+  },
+);
+
+test('independent retries are no backlog', () => {
+  const random = seedrandom('retries');
+  const latencyMs = (): number => (random() < 0.02 ? 1000 + latencyMs() : 1 + random());
+  const sample = () =>
+    Array.from({ length: 5 }, () =>
+      Array.from({ length: 2000 }, () => ({ ms: latencyMs(), type: 'GET' }) as TimedRequest),
+    );
+  expect(Array.from({ length: 200 }, () => hasGrowingBacklog(sample(), 3000))).not.toContain(true);
 });

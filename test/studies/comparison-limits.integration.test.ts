@@ -173,6 +173,7 @@ function blocks(size: number, workMs: number, quota: number) {
   });
   const store = createMachine({
     initial: 'idle',
+    after: { 30000: {} },
     states: {
       idle: { on: { RESERVE: 'working', BEAT: {} } },
       working: {

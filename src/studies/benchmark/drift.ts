@@ -88,37 +88,6 @@ export function throughputOf(run: readonly TimedRequest[]): number {
   return (500 * run.length) / (quantile(endsMs, 0.75) - quantile(endsMs, 0.25));
 }
 
-/** The time per request of the busiest disk. One that nobody waits for can go on writing after the responses. */
-function diskMsOf(run: readonly TimedRequest[]): number {
-  const endsMs = run.map(({ endMs }) => endMs).sort(ascending);
-  return Math.min(run[0]?.diskMs ?? 0, (quantile(endsMs, 1) - quantile(endsMs, 0)) / run.length);
-}
-
-/**
- * The rate of overloaded runs with its 95 % interval, from their mean time per response. Cheap requests can overtake
- * the backlog of the writes or of one shard. So an operation or a disk that is clearly slower gives the rate for all.
- */
-export function servedRateOf(runs: readonly (readonly TimedRequest[])[], perSecond: number) {
-  const fromSeconds = (secondsPerRequest: readonly number[]) => {
-    const { mean = 0, low, high } = estimate(secondsPerRequest) ?? {};
-    const invert = (seconds: number): number => 1 / Math.max(seconds, 1 / perSecond);
-    return { value: invert(mean), low: invert(high ?? mean), high: invert(low ?? mean) };
-  };
-  const rateOf = (isIncluded: (request: TimedRequest) => boolean) => {
-    const parts = runs.map((run) => run.filter(isIncluded));
-    const share = parts.flat().length / runs.flat().length;
-    return fromSeconds(parts.map((part) => share / throughputOf(part)));
-  };
-  const ofOperations = [...new Set(runs.flat().map(({ type }) => type))]
-    .filter((name) => runs.every((run) => run.filter(({ type }) => type === name).length >= 10))
-    .map((name) => rateOf(({ type }) => type === name));
-  const ofDisk = fromSeconds(runs.map((run) => diskMsOf(run) / 1000));
-  return [...ofOperations, ofDisk].reduce(
-    (least, rate) => (rate.high < least.low ? rate : least),
-    rateOf(() => true),
-  );
-}
-
 /** The least change of a throughput that counts. */
 const clearSpeedUp = 1.15;
 

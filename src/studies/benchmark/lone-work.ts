@@ -55,7 +55,7 @@ function loneWorks(testbed: Testbed, seeds: readonly Seed[]): readonly Work[] {
       inRow.waitsMs.findIndex((ms) => ms > 2 * Math.max(...waitsMs));
     const few = raised.length > 0 || firstLimited(far) >= 0 ? apartOf(count) : far;
     if (firstLimited(few) < 0) return greater(inRow, few, raised);
-    const apart = apartOf((count * requestCounts.inRow) / requestCounts.apart);
+    const apart = apartOf(requestCounts.inRow);
     if (firstLimited(apart) < 0) return greater(inRow, apart, raised);
     const { waitsMs, timerWaitMs } = inRow;
     const unlimited = cycleLength * Math.floor(firstLimited(apart) / cycleLength);

@@ -1,8 +1,11 @@
 /** Whether the requests of runs under load form a queue, and whether it keeps growing or settles. */
+import { estimate } from '../../statistics/estimate.ts';
 import { quantile } from '../../statistics/order-statistics.ts';
 import { type Budget, rareRequests } from './budget.ts';
 import { stratumOf } from './paired-requests.ts';
+import { rolesOf } from './place-clients.ts';
 import {
+  aboveMedian,
   afterTransient,
   ascending,
   autocorrelation,
@@ -43,23 +46,53 @@ export function queuedShareOf(placed: Testbed, budget: Budget): number {
 const isLarge = (runs: readonly Requests[]): boolean =>
   runs.flat().length >= 0.8 * rareRequests.leastPerRun * runs.length;
 
-/** The runs, and those of each operation if there are several. */
-function partsOf(runs: readonly Requests[]): readonly (readonly Requests[])[] {
+/** The runs of each operation, if there are several. */
+function operationsOf(runs: readonly Requests[]): readonly (readonly Requests[])[] {
   const types = [...new Set(runs.flat().map(({ type }) => type))];
   const parts = types.map((name) => runs.map((run) => run.filter(({ type }) => type === name)));
-  return types.length > 1 ? [runs, ...parts.filter(isLarge)] : [runs];
+  return types.length > 1 ? parts.filter(isLarge) : [];
 }
+
+const slowShares = [0.2, 0.1, 0.05, 0.02, 0.01];
 
 function slowestOf(run: Requests, share: number): Requests {
   const limitMs = quantile(run.map(({ ms }) => ms).sort(ascending), 1 - share);
   return run.filter(({ ms }) => ms > limitMs);
 }
 
-/** The backlog of a few requests adds little to the mean latency of all. They can be one operation, or just the slowest. */
+/**
+ * The backlog of a few requests adds little to the mean latency of all. They can be one operation, or just the slowest.
+ * Among so few, independent retries can look like growth, but only a queue makes successive latencies alike.
+ */
 export function hasGrowingBacklog(runs: readonly Requests[], perSecond: number): boolean {
-  const slowest = [0.1, 0.02].map((share) => runs.map((run) => slowestOf(run, share)));
-  return [...partsOf(runs), ...slowest.filter(isLarge)].some((part) =>
-    isOverloaded(excessesOf(part), (perSecond * part.flat().length) / runs.flat().length),
+  const grows = (part: readonly Requests[]): boolean =>
+    isOverloaded(excessesOf(part), (perSecond * part.flat().length) / runs.flat().length);
+  if (grows(runs)) return true;
+  const slowest = slowShares.map((share) => runs.map((run) => slowestOf(run, share)));
+  return [...operationsOf(runs), ...slowest.filter(isLarge)].some(
+    (part) => grows(part) && autocorrelation(aboveMedian(excessesOf(part)), 1) > 0.3,
+  );
+}
+
+/**
+ * Requests also pile up behind a client that waits for a retry, and a short run ends before that settles. It does settle
+ * if all clients have time to spare, and the servers get no slower.
+ */
+export function doClientsCatchUp(placed: Testbed, runs: readonly Requests[]): boolean {
+  const ownMsOf = (requests: Requests): number =>
+    meanOf(requests.map(({ ms, clientWaitMs }) => ms - clientWaitMs));
+  const rise = estimate(
+    runs.map((run) => ownMsOf(run.slice(run.length / 2)) - ownMsOf(run.slice(0, run.length / 5))),
+  );
+  if (placed.spacingMs !== undefined || (rise?.low ?? 0) > 0) return false;
+  const all = runs.flat();
+  const spanMs = (1000 * all.length) / placed.deployment.perSecond;
+  return rolesOf(placed).every((role) =>
+    [...new Set(all.map(({ region }) => region))].every((name) => {
+      const own = all.filter(({ process, region }) => region === name && role.includes(process));
+      const clients = new Set(own.map(({ process }) => process)).size;
+      return clients === 0 || own.length * ownMsOf(own) < 0.9 * clients * spanMs;
+    }),
   );
 }
 
@@ -86,7 +119,9 @@ const medianMsOf = (requests: Requests): number =>
 
 /** Regions take turns, so unequal shares of slow requests would look like memory. Around the medians, the shares are equal. */
 export const reachesSteadyState = (runs: readonly Requests[]): boolean =>
-  partsOf(runs).every((part) => isSteady(excessesOf(part.map(afterTransient), medianMsOf)));
+  [runs, ...operationsOf(runs)].every((part) =>
+    isSteady(excessesOf(part.map(afterTransient), medianMsOf)),
+  );
 
 /** The latencies less the centre of their region and operation, whose differences would hide a queue. */
 function excessesOf(

@@ -1,14 +1,20 @@
 /** Chooses the length of the runs for a load, and finds out whether the system keeps up. */
 import type { QuantileEstimate } from '../../statistics/order-statistics.ts';
 import { type Budget, longRunRequests, rareRequests } from './budget.ts';
-import { servedRateOf, speedUpOf } from './drift.ts';
+import { speedUpOf } from './drift.ts';
 import { scarceCallers, servesLess, takesLonger, withEnoughClients } from './enough-clients.ts';
 import { lastingSchedules } from './lasting-faults.ts';
 import type { Pause } from './pause-after-loss.ts';
 import { placeClients } from './place-clients.ts';
-import { hasGrowingBacklog, queuedShareOf, reachesSteadyState } from './queueing.ts';
+import {
+  doClientsCatchUp,
+  hasGrowingBacklog,
+  queuedShareOf,
+  reachesSteadyState,
+} from './queueing.ts';
 import { atRandomPhase, missedTimerMs } from './running-timers.ts';
 import { sampleIdle } from './sample-idle.ts';
+import { servedRateOf } from './served-rate.ts';
 import { afterTransient } from './steady-state.ts';
 import type { Testbed } from './testbed.ts';
 import { type AddedFaults, hasFaults, type TimedRequest, timeRequests } from './time-requests.ts';
@@ -32,7 +38,7 @@ export interface LoadSample {
   readonly missedTimerMs?: number;
   /** The callers of a role, such as the writers, if half of them would do clearly worse. */
   readonly scarce?: readonly string[] | undefined;
-  /** The rate of responses, if the backlog keeps growing. */
+  /** The rate that is served, if the backlog keeps growing. */
   readonly served?: QuantileEstimate | undefined;
   /** The added faults with which it does so. */
   readonly overload?: AddedFaults;
@@ -86,7 +92,7 @@ function underLoad(
   faults: AddedFaults,
   { keepsUp = false } = {},
 ): LoadSample {
-  const { seeds, deployment, callers } = placements[0] as Testbed;
+  const { seeds, deployment, callers, mix } = placements[0] as Testbed;
   const isDisturbed = hasFaults(faults);
   // The pilot run is not measured, since choosing by it would favour calm samples.
   const share = isDisturbed
@@ -104,7 +110,10 @@ function underLoad(
     clients: callers.length,
     isDisturbed,
     isQueued,
-    isUnsteady: perRun * share < rareRequests.leastPerRun,
+    // Few fsyncs can also come from group commit, so only a rare operation leaves a queue untested.
+    isUnsteady:
+      perRun * Math.max(share, Math.min(1, ...(mix?.shares.values() ?? []))) <
+      rareRequests.leastPerRun,
   };
   let scarce: LoadSample['scarce'];
   const replications: Requests[] = [];
@@ -119,6 +128,10 @@ function underLoad(
       ];
       if (runs.length < Math.min(overloadRuns, budget.runs)) continue;
       if (!isQueued || keepsUp || !hasGrowingBacklog(runs, deployment.perSecond)) continue;
+      if (doClientsCatchUp(placed, runs)) {
+        sample.isUnsteady ||= !isDisturbed;
+        continue;
+      }
       // A server whose cache is filling may yet catch up.
       const speedUp = !isDisturbed && perRun >= longRunRequests && speedUpOf(runs);
       if (speedUp && runs.length < budget.runs) continue;
@@ -128,7 +141,7 @@ function underLoad(
         replications,
         placements: [placed],
         overload: faults,
-        served: servedRateOf(runs, deployment.perSecond),
+        served: servedRateOf(runs, deployment.perSecond, isDisturbed || deployment.lossPercent > 0),
         scarce: scarceCallers(placed, runs, faults, servesLess),
       };
     }

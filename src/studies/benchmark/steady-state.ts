@@ -67,12 +67,15 @@ export function canBound(count: number, correlation: number, level: number): boo
   return size > 0 && binomialRange(size, level, 0.95).high < size;
 }
 
-/** Whether the runs are several times as long as the memory of their queues. */
-export function isSteady(runs: Replications): boolean {
+/** 1 for each value above the median of all, and else 0. Outliers cannot hide the correlation of these. */
+export function aboveMedian(runs: Replications): Replications {
   const median = quantile(runs.flat().sort(ascending), 0.5);
-  const slow = runs.map((run) => run.map((ms) => Number(ms > median)));
-  return autocorrelation(slow, Math.ceil((runs[0]?.length ?? 0) / 5)) < 0.25;
+  return runs.map((run) => run.map((ms) => Number(ms > median)));
 }
+
+/** Whether the runs are several times as long as the memory of their queues. */
+export const isSteady = (runs: Replications): boolean =>
+  autocorrelation(aboveMedian(runs), Math.ceil((runs[0]?.length ?? 0) / 5)) < 0.25;
 
 /**
  * The growth of the backlog in the two halves of a run after its start, by Little's law. The unit is the root of the
