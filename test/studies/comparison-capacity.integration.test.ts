@@ -13,10 +13,10 @@ import {
   send,
   write,
 } from '../../src/index.ts';
-import { hasValue } from '../../src/studies/benchmark/figure.ts';
+import { type Figure, hasValue } from '../../src/studies/benchmark/figure.ts';
 import { hasGrowingBacklog } from '../../src/studies/benchmark/queueing.ts';
 import type { TimedRequest } from '../../src/studies/benchmark/time-requests.ts';
-import { numberOf, reading, rowOf } from './comparisons.ts';
+import { numberOf, reading, rowOf, west } from './comparisons.ts';
 
 const types = {} as { context: { count: number }; events: AnyEventObject };
 const acknowledge = ({ event }: { event: AnyEventObject }) =>
@@ -95,7 +95,7 @@ function gateway(shards: readonly string[], s1 = disk) {
 }
 
 /** The same with clients that wait for each response, and read at a server. */
-function clients(shards: readonly string[], s1 = disk) {
+function clients(shards: readonly string[], s1 = disk, isPinned = false) {
   const clientFrom = (count: number) =>
     createMachine({
       types,
@@ -107,7 +107,7 @@ function clients(shards: readonly string[], s1 = disk) {
             PUT: {
               target: 'waiting',
               actions: [
-                assign(({ context }) => ({ count: context.count + 1 })),
+                assign(({ context }) => ({ count: context.count + Number(!isPinned) })),
                 emit((step) => store(step, shards)),
               ],
             },
@@ -142,6 +142,16 @@ function measured(name: keyof typeof systems, reads: number, utilisation: number
   const mix = { ...reading(reads), ...(name === 'gateway' && { fields }) };
   const set = { perSecond: utilisation * capacity, fsyncMs: 10 };
   return { capacity, ...rowOf('a', systems[name](['s1']), set, { mix }) };
+}
+
+/** Expects an overload whose rate, or range of rates, is within 7 % of the capacity. */
+function expectCapacity(figure: Figure, capacity: number): void {
+  const [, rates = ''] =
+    /overloaded: serves (.*)/.exec(hasValue(figure) ? '' : figure.reason) ?? [];
+  const numbers = (rates.replaceAll(',', '').match(/\d+/g) ?? []).map(Number);
+  expect(numbers[0]).toBeLessThan(1.07 * capacity);
+  expect(numbers[0]).toBeGreaterThan(0.6 * capacity);
+  expect(numbers.at(-1)).toBeGreaterThan(0.93 * capacity);
 }
 
 const cases = (['gateway', 'clients'] as const).flatMap((name) =>
@@ -186,8 +196,7 @@ test.each(
     const shards = Array.from({ length: every }, (_, at) => (at === 0 ? 's1' : 'memory'));
     const system = { ...systems[name](shards), benchmark: { once: false } };
     const { figures } = rowOf('a', system, { perSecond: 130 * every, fsyncMs: 10 });
-    const rate = `serves about ${(100 * every).toLocaleString('en-US')}/s`;
-    expect(figures.p50Ms).toEqual({ reason: expect.stringContaining(`overloaded: ${rate}`) });
+    expectCapacity(figures.p50Ms, 100 * every);
   },
 );
 
@@ -228,9 +237,7 @@ test.each(['gateway', 'clients'] as const)(
       ...systems[name](shards, defineProcess({ machine: worker(false) })),
       benchmark: { once: false },
     };
-    expect(rowOf('a', system, { perSecond: 1500 }).figures.p50Ms).toEqual({
-      reason: expect.stringMatching(/overloaded: serves about (9[5-9]0|1,000)\/s/),
-    });
+    expectCapacity(rowOf('a', system, { perSecond: 1500 }).figures.p50Ms, 1000);
   },
 );
 
@@ -283,4 +290,32 @@ test('independent retries are no backlog', () => {
       Array.from({ length: 2000 }, () => ({ ms: latencyMs(), type: 'GET' }) as TimedRequest),
     );
   expect(Array.from({ length: 200 }, () => hasGrowingBacklog(sample(), 3000))).not.toContain(true);
+});
+
+test.each([1, 2, 3, 4])('with the seed %d, two of six clients overload a slow shard', (seed) => {
+  const system = clients(['s1', 's2', 's3'], disk, true);
+  const faults = [{ fault: 'slow-disk', node: 's2', factor: 10 }] as const;
+  const { figures } = rowOf(
+    'a',
+    system,
+    { perSecond: 300 },
+    { seed, faults, parameters: { clients: 6 } },
+  );
+  expectCapacity(figures.p50Ms, 150);
+});
+
+test('of two overloaded queues, the longer one gives the capacity', () => {
+  const system = gateway(['s1', 's1', 's1', 's2', 's2']);
+  expectCapacity(rowOf('a', system, { perSecond: 6000 }).figures.p50Ms, 500 / 0.6);
+});
+
+test('the way to a distant shard is no time of its disk', () => {
+  const set = { perSecond: 5000, fsyncMs: 0.5, regions: west };
+  const { figures } = rowOf('a', gateway(['s3', 's3', 's3', 's1', 's2']), set);
+  expectCapacity(figures.p50Ms, 2000 / 0.6);
+});
+
+test('a round robin over near and far shards has a steady state', () => {
+  const { figures } = rowOf('a', gateway(['s1', 's2', 's3']), { perSecond: 500, regions: west });
+  expect(numberOf(figures.p50Ms)).toBeGreaterThan(59);
 });

@@ -101,6 +101,7 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
     if (figure === undefined || figure.high === Infinity) return { reason: silence };
     if (abortShareOf(included.flat()) >= 0.5) return { ...figure, note: 'mostly aborts' };
     if (figure.value === 0) return { ...figure, note: 'answered locally' };
+    if (testbed.isOnce && deployment.perSecond > 0) return { ...figure, note: 'with group commit' };
     if (lacksClients) return { ...figure, note: clientLimit };
     if (!hasFaults(faults) && includesClientWait(requests.filter(isIncluded), level))
       return { ...figure, note: 'with waits for a free client' };
@@ -224,7 +225,7 @@ export const abortShareOf = (requests: readonly TimedRequest[]): number =>
 /** A rate that is known within a tenth is one number. */
 function formatRate({ value, low, high }: QuantileEstimate): string {
   const rounded = (rate: number): string => formatCount(Number(rate.toPrecision(2)));
-  return high - low <= 0.2 * value
+  return Math.max(high - value, value - low) <= 0.1 * value
     ? `about ${rounded(value)}/s`
     : `${rounded(low)} to ${rounded(high)}/s`;
 }

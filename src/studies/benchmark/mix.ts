@@ -8,7 +8,7 @@ import { declaredOperations } from '../../model/situation/workload.ts';
 import { createStreams, type Seed } from '../../simulator/kernel/random.ts';
 import { drawOperation } from '../../simulator/workload/operation-mix.ts';
 import { callersOf } from './deploy.ts';
-import { gapMsOf, isLocal, type Testbed } from './testbed.ts';
+import { gapMsOf, isLocal, type Testbed, turnsOf } from './testbed.ts';
 
 export type Mix = Pick<ClosedLoop, 'mix' | 'fields'>;
 
@@ -90,6 +90,7 @@ function drawRequests(
     })),
   );
   const turns = new Map<string, number>();
+  const callersAt = pools.map((pool) => turnsOf(testbed, pool, seed));
   const measured = arrivalsMs.map((atMs, draw) => {
     const { type } = drawOperation(mix, '', 'load', streamsOf(draw))(0);
     const pool = pools[types.indexOf(type)] as readonly Address[];
@@ -97,7 +98,7 @@ function drawRequests(
     // A rare operation would mostly come from the first site if each run began there.
     const turn = turns.get(key) ?? Math.floor(pool.length * streamsOf(draw).draw('turn', 'load'));
     turns.set(key, turn + 1);
-    return { process: pool[turn % pool.length] as Address, entries: mix, draw, atMs };
+    return { process: callersAt[types.indexOf(type)]?.(turn) as Address, entries: mix, draw, atMs };
   });
   const serials = new Map<Address, number>();
   return [...warmUps.sort((a, b) => a.atMs - b.atMs), ...measured].map(

@@ -85,14 +85,24 @@ export function doClientsCatchUp(placed: Testbed, runs: readonly Requests[]): bo
     runs.map((run) => ownMsOf(run.slice(run.length / 2)) - ownMsOf(run.slice(0, run.length / 5))),
   );
   if (placed.spacingMs !== undefined || (rise?.low ?? 0) > 0) return false;
-  const all = runs.flat();
+  const all = runs.flat().map((one) => ({ ...one, ms: one.ms - one.clientWaitMs }));
   const spanMs = (1000 * all.length) / placed.deployment.perSecond;
-  return rolesOf(placed).every((role) =>
-    [...new Set(all.map(({ region }) => region))].every((name) => {
-      const own = all.filter(({ process, region }) => region === name && role.includes(process));
-      const clients = new Set(own.map(({ process }) => process)).size;
-      return clients === 0 || own.length * ownMsOf(own) < 0.9 * clients * spanMs;
-    }),
+  const areBusy = (own: Requests, typicalMsOf: typeof meanMsOf): boolean =>
+    own.length * typicalMsOf(own) >= 0.9 * new Set(own.map(({ process }) => process)).size * spanMs;
+  const groups = rolesOf(placed).flatMap((role) =>
+    [...new Set(all.map(({ region }) => region))].map((name) =>
+      all.filter(({ process, region }) => region === name && role.includes(process)),
+    ),
+  );
+  // A few retries can fill the time of one client, but only a slow server raises its median.
+  return !(
+    groups.some((own) => areBusy(own, meanMsOf)) ||
+    placed.callers.some((caller) =>
+      areBusy(
+        all.filter(({ process }) => process === caller),
+        medianMsOf,
+      ),
+    )
   );
 }
 

@@ -129,20 +129,22 @@ function underLoad(
       if (runs.length < Math.min(overloadRuns, budget.runs)) continue;
       if (!isQueued || keepsUp || !hasGrowingBacklog(runs, deployment.perSecond)) continue;
       if (doClientsCatchUp(placed, runs)) {
-        sample.isUnsteady ||= !isDisturbed;
+        sample.isUnsteady = true;
         continue;
       }
       // A server whose cache is filling may yet catch up.
       const speedUp = !isDisturbed && perRun >= longRunRequests && speedUpOf(runs);
       if (speedUp && runs.length < budget.runs) continue;
       if (speedUp === 'clear') return { ...sample, replications, isUnsteady: true };
+      const limiting = scarceCallers(placed, runs, faults, servesLess);
+      const hasStragglers = isDisturbed || deployment.lossPercent > 0 || limiting !== undefined;
       return {
         ...sample,
         replications,
         placements: [placed],
         overload: faults,
-        served: servedRateOf(runs, deployment.perSecond, isDisturbed || deployment.lossPercent > 0),
-        scarce: scarceCallers(placed, runs, faults, servesLess),
+        served: servedRateOf(runs, deployment.perSecond, hasStragglers),
+        scarce: limiting,
       };
     }
     scarce ??= scarceCallers(placed, runs, faults, takesLonger);

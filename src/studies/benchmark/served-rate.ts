@@ -9,14 +9,14 @@ import type { TimedRequest } from './time-requests.ts';
 type Requests = readonly TimedRequest[];
 
 /**
- * If all requests wait in the backlog, this is the rate of the responses. If some overtake it, as reads or other shards can,
- * it is the rate of the whole run, through which the bottleneck is busy. A retry can delay the end of that run, so with
- * `mayRetry` the interval reaches up to the rate of the responses.
+ * The rate of the responses is too high if some overtake the backlog, as reads or other shards can. That of a whole run is
+ * too low if the bottleneck is far away, or if a retry or an unlucky client ends late. So the interval spans both. Without
+ * such stragglers, the bottleneck is busy for all of the run but the way of one request.
  */
 export function servedRateOf(
   runs: readonly Requests[],
   perSecond: number,
-  mayRetry: boolean,
+  hasStragglers: boolean,
 ): QuantileEstimate {
   const rateOf = (throughput: (run: Requests) => number) => {
     const { mean = 0, low, high } = estimate(runs.map((run) => 1 / throughput(run))) ?? {};
@@ -24,26 +24,27 @@ export function servedRateOf(
     return { value: invert(mean), low: invert(high ?? mean), high: invert(low ?? mean) };
   };
   const responses = rateOf(throughputOf);
-  if (runs.every(doAllWait)) return responses;
-  const whole = rateOf(wholeThroughputOf);
-  return mayRetry ? { ...whole, high: Math.max(whole.high, responses.high) } : whole;
+  const least = rateOf((run) => wholeThroughputOf(run, 0));
+  const most = rateOf((run) =>
+    wholeThroughputOf(run, Math.max(...run.slice(0, run.length / 50).map(({ ms }) => ms))),
+  );
+  const upper = hasStragglers && responses.value > most.value ? responses : most;
+  return {
+    value: Math.max(least.value, Math.min(responses.value, upper.value)),
+    low: least.low,
+    high: upper.high,
+  };
 }
 
-/** Whether even the fastest tenth of the requests is clearly slower at the end of a run than at its start. */
-function doAllWait(run: Requests): boolean {
-  const fastMsOf = (part: Requests): number =>
-    quantile(part.map(({ ms }) => ms).sort(ascending), 0.1);
-  return fastMsOf(run.slice(0.8 * run.length)) > 1.5 * fastMsOf(run.slice(0, run.length / 10));
-}
-
-/** The way of a request is no time of the bottleneck, so each counts without the least latency of its region and operation. */
-function wholeThroughputOf(run: Requests): number {
+/** The rate from the first arrival to the last response, less its way: `wayMs`, or the least latency of its region and operation. */
+function wholeThroughputOf(run: Requests, wayMs: number): number {
+  const answered = run.filter(({ ms }) => ms < Infinity);
   const leastMs = new Map<string, number>();
-  for (const one of run)
+  for (const one of answered)
     leastMs.set(stratumOf(one), Math.min(one.ms, leastMs.get(stratumOf(one)) ?? Infinity));
-  const endsMs = run
-    .map((one) => one.endMs - (leastMs.get(stratumOf(one)) ?? 0))
-    .filter(Number.isFinite)
+  const endsMs = answered
+    .map((one) => one.endMs - Math.max(wayMs, leastMs.get(stratumOf(one)) ?? 0))
     .sort(ascending);
-  return (1000 * endsMs.length) / (quantile(endsMs, 1) - quantile(endsMs, 0));
+  const { endMs = 0, ms = 0 } = answered[0] ?? {};
+  return (1000 * answered.length) / Math.max(0, quantile(endsMs, 1) - (endMs - ms));
 }

@@ -74,8 +74,11 @@ export function aboveMedian(runs: Replications): Replications {
 }
 
 /** Whether the runs are several times as long as the memory of their queues. */
-export const isSteady = (runs: Replications): boolean =>
-  autocorrelation(aboveMedian(runs), Math.ceil((runs[0]?.length ?? 0) / 5)) < 0.25;
+export function isSteady(runs: Replications): boolean {
+  const [slow, lag] = [aboveMedian(runs), Math.max(7, Math.ceil((runs[0]?.length ?? 0) / 5))];
+  // At a single lag, a round robin over near and far servers can look like memory.
+  return meanOf(Array.from({ length: 12 }, (_, at) => autocorrelation(slow, lag - 6 + at))) < 0.25;
+}
 
 /**
  * The growth of the backlog in the two halves of a run after its start, by Little's law. The unit is the root of the

@@ -1,5 +1,6 @@
 /** A system in a deployment, as the options of its runs. Its clients never fail. */
 
+import { Digest } from '../../model/data/digest.ts';
 import { constant } from '../../model/data/distribution.ts';
 import { type Address, type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Fault } from '../../model/situation/faults.ts';
@@ -9,7 +10,7 @@ import { declaredOperations } from '../../model/situation/workload.ts';
 import type { Instance } from '../../model/system/instance.ts';
 import type { PropertyVerdict } from '../../model/system/property.ts';
 import type { AnySystem } from '../../model/system/system.ts';
-import type { Seed } from '../../simulator/kernel/random.ts';
+import { createStreams, type Seed } from '../../simulator/kernel/random.ts';
 import type { Run, RunOptions } from '../../simulator/options.ts';
 import { simulate } from '../../simulator/run.ts';
 import { type Deployment, latencyOf, slowRoundMs } from '../protocols/deployment.ts';
@@ -158,7 +159,7 @@ export function optionsOf(
     horizonMs: (arrivalsMs.at(-1) ?? readyMsOf(testbed)) + patienceMsOf(testbed),
     faults: [...(rate === 1 ? [] : clocks), ...faults],
     operations:
-      testbed.mix?.operations(testbed, seed, arrivalsMs) ?? requestsOf(testbed, arrivalsMs),
+      testbed.mix?.operations(testbed, seed, arrivalsMs) ?? requestsOf(testbed, seed, arrivalsMs),
   };
 }
 
@@ -166,8 +167,24 @@ export function optionsOf(
 export const turnSizeOf = (testbed: Testbed, caller: Address): number =>
   testbed.deployment.perSecond > 0 ? 1 : roundAt(testbed, caller, 0).length;
 
+/**
+ * The caller whose turn it is. A strict order would pair each site with one server of a round robin, so each lap of the
+ * sites begins one site later.
+ */
+export function turnsOf(testbed: Testbed, callers: readonly Address[], seed: Seed) {
+  const nodes = new Set(callers.map(nodeOfAddress));
+  const sites = hostsOf(testbed).filter((host) => host.some((node) => nodes.has(node))).length || 1;
+  const first = Math.floor(
+    sites * createStreams(`${seed}/laps`, new Digest()).draw('turn', 'load'),
+  );
+  return (turn: number): Address => {
+    const lap = Math.floor(turn / sites);
+    return callers[(lap * sites + ((turn + lap + first) % sites)) % callers.length] as Address;
+  };
+}
+
 /** The warm-up, and a request for each arrival. */
-function requestsOf(testbed: Testbed, arrivalsMs: readonly number[]): Workload {
+function requestsOf(testbed: Testbed, seed: Seed, arrivalsMs: readonly number[]): Workload {
   const { callers, startUpMs } = testbed;
   const requests: Workload[number][] = [];
   const turns = new Map<Address, number>();
@@ -179,8 +196,9 @@ function requestsOf(testbed: Testbed, arrivalsMs: readonly number[]): Workload {
   for (const caller of testbed.isOnce ? [] : callers)
     for (const atMs of roundAt(testbed, caller, startUpMs + requests.length * gapMsOf(testbed)))
       add(caller, atMs);
+  const callerAt = turnsOf(testbed, callers, seed);
   for (let [at, round] = [0, 0]; at < arrivalsMs.length; round++) {
-    const caller = callers[round % callers.length] as Address;
+    const caller = callerAt(round);
     const size = turnSizeOf(testbed, caller);
     for (const atMs of arrivalsMs.slice(at, at + size)) add(caller, atMs);
     at += size;
