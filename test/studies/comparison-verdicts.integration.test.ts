@@ -1,7 +1,12 @@
 /** The hangs and the verdict of a compared system do not depend on what else it declares. */
 import { expect, test } from 'vitest';
-import { eventually, invariant, leadsTo, type View } from '../../src/index.ts';
-import { cellSummary, checkUserSystem, measureFaults } from '../../src/studies/own/user-systems.ts';
+import { type AnySystem, eventually, invariant, leadsTo, type View } from '../../src/index.ts';
+import {
+  cellSummary,
+  checkUserSystem,
+  hangBoundNotes,
+  measureFaults,
+} from '../../src/studies/own/user-systems.ts';
 import { rowOf } from './comparisons.ts';
 import { stateless } from './stateless.ts';
 
@@ -34,6 +39,24 @@ test.each([
   );
   expect(declared).toBeGreaterThan(0);
   expect(undeclared).toBe(declared);
+});
+
+test('the bound of a hang is named, and a longer horizon raises it', () => {
+  // The client turns to another server after 200 s.
+  const {
+    settled: _,
+    blocked: __,
+    ...bare
+  } = stateless({ timeoutMs: 1000, strikes: 200, isOnce: true });
+  const cellOf = (system: AnySystem) =>
+    measureFaults({ typed: 'a', system }, 'crash-for-ever', 20, ['crash']);
+  const cell = cellOf(bare);
+  expect(cell.hangs).toBeGreaterThan(0);
+  expect(cell.hangBoundMs).toBeLessThan(200_000);
+  expect(hangBoundNotes([cell])).toEqual([expect.stringMatching(/of a .* after 50,\d{3}\sms/)]);
+  const scenarios = { long: { description: 'A long run.', horizonMs: 100_000 } };
+  const longer = cellOf({ ...bare, scenarios });
+  expect([longer.hangs, hangBoundNotes([longer])]).toEqual([undefined, []]);
 });
 
 const isWaiting = ({ all }: View) => all.some((one) => one.in('waiting'));

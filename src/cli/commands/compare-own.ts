@@ -18,6 +18,7 @@ import {
   comparisonSizes,
   countedVerdict,
   type FaultCell,
+  hangBoundNotes,
   measureFaults,
   presetDescription,
   type UserSystem,
@@ -101,7 +102,9 @@ export async function compareOwn(
   if (json) io.out(jsonDocument({ page, markdown, data, quick, ...results }));
   else {
     const files = `${page}${markdown ? `, also as ${markdown}` : ''}${out === flags.out ? '' : `. ${otherReportNote(flags.out)}`}`;
-    const faults = comparisonText(results, io) + scenarioNotes(userSystems, io);
+    const notes = [...scenarioNotes(userSystems), ...hangBoundNotes(results.cells)];
+    const faults =
+      comparisonText(results, io) + notes.map((note) => wrapText(note, io.width)).join('');
     // Without any figure, the table of faults is the comparison.
     const isVerbose = flags.verbose === true || !benchmark?.rows.some(isMeasured);
     io.out(
@@ -256,14 +259,13 @@ async function reviewDesign(design: NamedSystem, context: Context, io: Io): Prom
 }
 
 /** Notes which systems have faults in their default scenario, since those apply even in the row "no faults". */
-function scenarioNotes(systems: readonly UserSystem[], io: Io): string {
-  const notes = systems.flatMap(({ typed, system }) => {
+function scenarioNotes(systems: readonly UserSystem[]): readonly string[] {
+  return systems.flatMap(({ typed, system }) => {
     const [name, scenario] = Object.entries(system.scenarios ?? {})[0] ?? [];
     return scenario?.faults?.length
       ? `In this table, all runs of ${typed} also include the faults of its scenario ${name}.`
       : [];
   });
-  return notes.map((note) => wrapText(note, io.width)).join('');
 }
 
 function comparisonText(

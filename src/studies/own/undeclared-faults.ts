@@ -44,19 +44,23 @@ export function undeclaredFaults(
   );
 }
 
-/** Whether the run hangs, and does better without its undeclared faults. */
-export function hangsByUndeclared(
+/** Without `settled`, a hang has the time for which a request must be open to count. */
+type Hang = 'stuck' | { readonly boundMs: number };
+
+/** The hang of a run that does better without its undeclared faults. */
+export function hangByUndeclared(
   instance: Instance,
   options: RunOptions,
   undeclared: FaultKinds,
-): boolean {
+): Hang | undefined {
   const { faults: all = [] } = options;
   const faults = withoutKinds(all, undeclared);
-  if (faults.length === all.length) return false;
+  if (faults.length === all.length) return undefined;
   const ending = endingOf(instance, options);
-  if (ending === 'fails' || ending === 'finishes') return false;
+  if (ending === 'fails' || ending === 'finishes') return undefined;
   const without = endingOf(instance, { ...options, faults });
-  return without === 'finishes' || (without === 'waits' && ending === 'stuck');
+  const isBetter = without === 'finishes' || (typeof without === 'object' && ending === 'stuck');
+  return isBetter ? ending : undefined;
 }
 
 /** A run is not prolonged beyond about this many effects. */
@@ -67,7 +71,7 @@ function endingOf(
   instance: Instance,
   options: RunOptions,
   mayProlong = true,
-): 'fails' | 'stuck' | 'waits' | 'finishes' {
+): 'fails' | 'finishes' | Hang {
   const open = new Map<string, { readonly caller: string; readonly atMs: number }>();
   let effects = 0;
   const listener: RunOptions['listener'] = {
@@ -98,9 +102,8 @@ function endingOf(
   if (mayProlong && horizonMs > virtualMs)
     return endingOf(instance, { ...options, horizonMs }, false);
   // A loop without an end always has a request open, but only a recent one.
-  return [...open.values()].some(({ atMs }) => atMs < (options.horizonMs ?? virtualMs) / 2)
-    ? 'waits'
-    : 'finishes';
+  const boundMs = (options.horizonMs ?? virtualMs) / 2;
+  return [...open.values()].some(({ atMs }) => atMs < boundMs) ? { boundMs } : 'finishes';
 }
 
 /** A hang that the fuzzer has found is repeated without its undeclared faults. Returns the failure that remains. */

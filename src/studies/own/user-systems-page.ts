@@ -28,6 +28,7 @@ import {
   cellVerdict,
   type FaultCell,
   type FaultCellWithRun,
+  hangBoundNotes,
   presetDescription,
   type UserSystem,
 } from './user-systems.ts';
@@ -96,6 +97,7 @@ export function userSystemsPage({ systems, sections, benchmark, command }: PageD
         ],
         { isWide: systems.length > 2 },
       ),
+      ...hangBoundNotes(cells).map((note) => paragraph(note)),
       heading('The checker'),
       paragraph(
         'A run shows what can happen. Only the checker shows that something cannot happen.',

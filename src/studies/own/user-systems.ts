@@ -33,7 +33,8 @@ import { run } from '../../simulator/run.ts';
 import { isWaiting } from '../../simulator/verdicts/outcome.ts';
 import { optionsOfRun, seedOf } from '../../statistics/slices.ts';
 import { type Verification, type VerifyOptions, verify } from '../../verify/index.ts';
-import { type FaultKinds, hangsByUndeclared } from './undeclared-faults.ts';
+import { formatMs } from '../protocols/protocol-cells.ts';
+import { type FaultKinds, hangByUndeclared } from './undeclared-faults.ts';
 
 /** A system, with the command-line argument that names it. */
 export interface UserSystem {
@@ -63,6 +64,8 @@ export interface FaultCell extends LateWrites, Caveats {
   readonly unfinished: number;
   /** Those of them that hang only because of an undeclared fault. They do not count as violated. */
   readonly hangs?: number;
+  /** The least time for which a request had to be open to count as a hang. Absent if `settled` has decided them all. */
+  readonly hangBoundMs?: number;
   /** Whether some of them end at a missed deadline, and so may only be late. */
   readonly missesDeadline?: true;
   /** Absent in the data of earlier versions. */
@@ -130,12 +133,14 @@ export function measureFaults(
     return run(system, optionsOfRun(system, options, seed));
   });
   const instance = instantiate(system, results[0]?.parameters);
-  const hung = results.filter(
-    (result) =>
-      undeclared.length > 0 &&
-      (result.verdict === 'violated' || isUnfinished(instance, result) || hasOpenRequest(result)) &&
-      hangsByUndeclared(instance, optionsOfRun(system, options, String(result.seed)), undeclared),
+  const hangs = results.map((result) =>
+    undeclared.length > 0 &&
+    (result.verdict === 'violated' || isUnfinished(instance, result) || hasOpenRequest(result))
+      ? hangByUndeclared(instance, optionsOfRun(system, options, String(result.seed)), undeclared)
+      : undefined,
   );
+  const hung = results.filter((_, index) => hangs[index] !== undefined);
+  const boundsMs = hangs.flatMap((hang) => (typeof hang === 'object' ? hang.boundMs : []));
   const counted = results.filter((result) => !hung.includes(result));
   const violated = counted.filter(({ verdict }) => verdict === 'violated');
   const unfinished = [...hung, ...counted.filter((result) => isUnfinished(instance, result))];
@@ -174,6 +179,7 @@ export function measureFaults(
     violated: violated.length,
     unfinished: unfinished.length,
     ...(hung.length > 0 && { hangs: hung.length }),
+    ...(boundsMs.length > 0 && { hangBoundMs: Math.min(...boundsMs) }),
     ...(hung.some(({ properties }) =>
       properties.some(
         ({ name, verdict }) => verdict === 'violated' && deadlineNamesOf(instance).includes(name),
@@ -329,6 +335,18 @@ export function cellSummary(cell: FaultCell): string {
     lateWritesClause(cell) +
     noEffectInRunsClause(inertRuns, runs)
   );
+}
+
+/** No finite run tells a hang from a slow response, so each system gets the bound that was used. */
+export function hangBoundNotes(cells: readonly FaultCell[]): readonly string[] {
+  return [...new Set(cells.map(({ system }) => system))].flatMap((system) => {
+    const boundMs = Math.min(
+      ...cells.flatMap((cell) => (cell.system === system && cell.hangBoundMs) || []),
+    );
+    return boundMs < Infinity
+      ? `A request of ${system} counts as hanging after ${formatMs(boundMs)} or more. A scenario's horizonMs can raise this bound.`
+      : [];
+  });
 }
 
 export function presetDescription(preset: string): string {
