@@ -16,6 +16,7 @@ import type { Values } from '../protocols/placement.ts';
 import { seedsOf } from '../run-until.ts';
 import { hasPoint } from './audit.ts';
 import { type Budget, benchmarkSizes, withLeast } from './budget.ts';
+import { callerPeriodOf } from './caller-period.ts';
 import { caveatsOf, clientTimersOf } from './caveats.ts';
 import { deploy, type Requests } from './deploy.ts';
 import { deployedParameters } from './deployed-parameters.ts';
@@ -106,7 +107,17 @@ function measure(
   const verdicts = new RunVerdicts<CellName>();
   // A deadline is made for the system's own timers, and is not scaled with them.
   const owesDeadlines = testbed.clockRate === 1;
-  const mixed = settings.mix ? withTimers(withMix(testbed, settings.mix)) : testbed;
+  const repeated = [main, ...(settings.mix ? others : [])].filter((one) => !one.testbed.isOnce);
+  const periods = repeated.map((one) =>
+    attempt(
+      () => callerPeriodOf(one.testbed),
+      () => 1,
+    ),
+  );
+  const mixed = {
+    ...(settings.mix ? withTimers(withMix(testbed, settings.mix)) : testbed),
+    callerPeriod: testbed.isOnce ? 1 : Math.max(...periods),
+  };
   const { latency, underLoad, least } = measureLatency(
     { ...verdicts.judging({ ...mixed, owesDeadlines }, 'p50Ms'), fired, deployment },
     sizes.table,

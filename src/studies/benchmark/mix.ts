@@ -1,16 +1,21 @@
 /** The mix of operations that `--workload` gives to the runs that measure latency. */
 import { Digest } from '../../model/data/digest.ts';
 import { UserError } from '../../model/data/errors.ts';
+import { memoize } from '../../model/data/memoize.ts';
 import type { Address } from '../../model/machine/effects.ts';
 import { type ClientLoop, clientLoops } from '../../model/situation/loop-rules.ts';
 import { type ClosedLoop, callOf } from '../../model/situation/loops.ts';
 import { declaredOperations } from '../../model/situation/workload.ts';
+import type { Instance } from '../../model/system/instance.ts';
 import { createStreams, type Seed } from '../../simulator/kernel/random.ts';
 import { drawOperation } from '../../simulator/workload/operation-mix.ts';
 import { callersOf } from './deploy.ts';
-import { gapMsOf, isLocal, type Testbed, turnsOf } from './testbed.ts';
+import { extraRoundsOf, gapMsOf, isLocal, siteIn, type Testbed } from './testbed.ts';
+import { randomOf, turnsOf } from './turns.ts';
 
 export type Mix = Pick<ClosedLoop, 'mix' | 'fields'>;
+
+type Entries = ClientLoop['mix'];
 
 /** A system takes the operations that any of its clients declares, so that one file can name the reads and writes of several. */
 export function withMix(testbed: Testbed, given: Mix): Testbed {
@@ -27,6 +32,24 @@ export function withMix(testbed: Testbed, given: Mix): Testbed {
       `the workload has none of its operations; add ${[...declared].join(' or ')} to the mix`,
       'invalid-workload',
     );
+  // Without a mix in the file, each client draws from its own declared operations, which can have its own keys.
+  const entriesIn = memoize((placed: Instance) => {
+    const byType = types.map((type) => {
+      const loop = {
+        ...given,
+        ...(named && { mix: ofType(named, type) }),
+        loop: 'closed' as const,
+      };
+      const loops = clientLoops(placed, [{ ...loop, processes: callersOf(placed, type) }]);
+      return [
+        type,
+        new Map(loops.map(({ process, mix }) => [process, ofType(mix, type)])),
+      ] as const;
+    });
+    return new Map(byType);
+  });
+  const entriesAt = (placed: Instance, process: Address, type: string): Entries =>
+    entriesIn(placed).get(type)?.get(process) ?? [];
   const loops = types.map((type) => {
     const able = callersOf(instance, type);
     const process = [
@@ -34,15 +57,7 @@ export function withMix(testbed: Testbed, given: Mix): Testbed {
       ...able.filter((one) => isLocal(testbed, one)),
       ...able,
     ].find((one) => able.includes(one)) as Address;
-    const [{ mix }] = clientLoops(instance, [
-      {
-        ...given,
-        ...(named && { mix: ofType(named, type) }),
-        loop: 'closed',
-        processes: [process],
-      },
-    ]) as [ClientLoop];
-    return { process, mix: ofType(mix, type) };
+    return { process, mix: entriesAt(instance, process, type) };
   });
   const mix = loops.flatMap((loop) => loop.mix);
   return {
@@ -53,7 +68,8 @@ export function withMix(testbed: Testbed, given: Mix): Testbed {
     ),
     mix: {
       shares: new Map(types.map((type) => [type, weightOf(ofType(mix, type)) / weightOf(mix)])),
-      operations: (placed, seed, arrivalsMs) => drawRequests(mix, placed, seed, arrivalsMs),
+      operations: (placed, seed, arrivalsMs) =>
+        drawRequests(mix, entriesAt, placed, seed, arrivalsMs),
     },
   };
 }
@@ -66,9 +82,10 @@ export const ofType = <T extends { readonly operation: { readonly type: string }
   type: string,
 ): T[] => entries.filter(({ operation }) => operation.type === type);
 
-/** Each caller warms up each of its operations. Then the callers that declare an operation get it in turn. */
+/** Each caller warms up each of its operations. Then the callers that declare an operation share its requests. */
 function drawRequests(
-  mix: ClientLoop['mix'],
+  mix: Entries,
+  entriesAt: (instance: Instance, process: Address, type: string) => Entries,
   testbed: Testbed,
   seed: Seed,
   arrivalsMs: readonly number[],
@@ -76,36 +93,48 @@ function drawRequests(
   const { instance, callers, startUpMs, isOnce } = testbed;
   const streamsOf = (name: string | number) => createStreams(`${seed}/${name}`, new Digest());
   const types = [...new Set(mix.map(({ operation }) => operation.type))];
-  const pools = types.map((type) => {
-    const able = callersOf(instance, type);
-    return callers.filter((caller) => able.includes(caller));
-  });
+  const pools = new Map(
+    types.map((type) => {
+      const able = callersOf(instance, type);
+      return [type, callers.filter((caller) => able.includes(caller))];
+    }),
+  );
+  const poolOf = (type: string): readonly Address[] => pools.get(type) ?? [];
+  const typeOf = (entries: Entries, draw: string | number): string =>
+    drawOperation(entries, '', 'load', streamsOf(draw))(0).type;
   const gapMs = gapMsOf(testbed);
   const warmUps = (isOnce ? [] : types).flatMap((type, at) =>
-    (pools[at] ?? []).map((process) => ({
+    poolOf(type).map((process) => ({
       process,
-      entries: ofType(mix, type),
+      type,
       draw: `${process} ${type}`,
       atMs: startUpMs + (callers.indexOf(process) + at) * gapMs,
     })),
   );
-  const turns = new Map<string, number>();
-  const callersAt = pools.map((pool) => turnsOf(testbed, pool, seed));
-  const measured = arrivalsMs.map((atMs, draw) => {
-    const { type } = drawOperation(mix, '', 'load', streamsOf(draw))(0);
-    const pool = pools[types.indexOf(type)] as readonly Address[];
-    const key = pool.join();
-    // A rare operation would mostly come from the first site if each run began there.
-    const turn = turns.get(key) ?? Math.floor(pool.length * streamsOf(draw).draw('turn', 'load'));
-    turns.set(key, turn + 1);
-    return { process: callersAt[types.indexOf(type)]?.(turn) as Address, entries: mix, draw, atMs };
+  const extras = extraRoundsOf(testbed, seed).map(({ caller, atMs }, at) => {
+    const own = mix.filter(({ operation }) => poolOf(operation.type).includes(caller));
+    return { process: caller, type: typeOf(own, `extra ${at}`), draw: `extra ${at}`, atMs };
   });
+  const measured = arrivalsMs.map((atMs, draw) => ({
+    process: '',
+    type: typeOf(mix, draw),
+    draw,
+    atMs,
+  }));
+  const random = randomOf(seed, 'turns');
+  const keys = new Map(types.map((type) => [type, poolOf(type).join()]));
+  for (const key of new Set(keys.values())) {
+    const shared = measured.filter(({ type }) => keys.get(type) === key);
+    const order = turnsOf(poolOf(shared[0]?.type ?? ''), siteIn(testbed), shared.length, random);
+    for (const [at, request] of shared.entries()) request.process = order[at] as Address;
+  }
   const serials = new Map<Address, number>();
-  return [...warmUps.sort((a, b) => a.atMs - b.atMs), ...measured].map(
-    ({ process, entries, draw, atMs }, nth) => {
+  return [...warmUps.sort((a, b) => a.atMs - b.atMs), ...extras, ...measured].map(
+    ({ process, type, draw, atMs }, nth) => {
       const serial = (serials.get(process) ?? 0) + 1;
       serials.set(process, serial);
-      const drawn = drawOperation(entries, process, 'load', streamsOf(draw))(serial);
+      const entries = entriesAt(instance, process, type);
+      const drawn = drawOperation(entries, process, 'load', streamsOf(`${draw}/fields`))(serial);
       const operation =
         callOf(drawn) === undefined ? drawn : { ...drawn, call: `${process}#${nth}` };
       return { process, operation, atMs };

@@ -6,7 +6,7 @@ import { endMsOf, lastingSchedules } from './lasting-faults.ts';
 import { type Pause, pauseAfterLoss } from './pause-after-loss.ts';
 import { placeClients } from './place-clients.ts';
 import { atRandomPhase, missedTimerMs } from './running-timers.ts';
-import { gapMsOf, type Testbed, turnSizeOf } from './testbed.ts';
+import { gapMsOf, lapOf, type Testbed } from './testbed.ts';
 import { type AddedFaults, hasFaults, type TimedRequest, timeRequests } from './time-requests.ts';
 
 type Requests = readonly TimedRequest[];
@@ -30,7 +30,7 @@ export function sampleIdle(
   );
   const [first = testbed] = placements;
   // Every client gets as many turns, so that no region weighs more.
-  const lap = first.callers.reduce((sum, caller) => sum + turnSizeOf(first, caller), 0);
+  const lap = lapOf(first);
   // Added faults must meet runs of the same length in all systems.
   const turns = hasFaults(faults) ? 1 : placements.length;
   // Each placement draws the same operations, so a mix needs all its draws in each.

@@ -1,6 +1,5 @@
 /** A system in a deployment, as the options of its runs. Its clients never fail. */
 
-import { Digest } from '../../model/data/digest.ts';
 import { constant } from '../../model/data/distribution.ts';
 import { type Address, type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Fault } from '../../model/situation/faults.ts';
@@ -10,7 +9,7 @@ import { declaredOperations } from '../../model/situation/workload.ts';
 import type { Instance } from '../../model/system/instance.ts';
 import type { PropertyVerdict } from '../../model/system/property.ts';
 import type { AnySystem } from '../../model/system/system.ts';
-import { createStreams, type Seed } from '../../simulator/kernel/random.ts';
+import type { Seed } from '../../simulator/kernel/random.ts';
 import type { Run, RunOptions } from '../../simulator/options.ts';
 import { simulate } from '../../simulator/run.ts';
 import { type Deployment, latencyOf, slowRoundMs } from '../protocols/deployment.ts';
@@ -19,6 +18,7 @@ import type { Placement, Sites, Values } from '../protocols/placement.ts';
 import { RequestLog, type Response } from '../protocols/sample-requests.ts';
 import { watch } from '../protocols/watch.ts';
 import { runUntil } from '../run-until.ts';
+import { randomOf, turnsOf } from './turns.ts';
 
 export interface Testbed extends Placement {
   /** The system without its scenarios. */
@@ -41,8 +41,10 @@ export interface Testbed extends Placement {
   readonly coordinator?: NodeId;
   /** The latency between a client and its site. */
   readonly clientMs: number;
-  /** The processes that get the requests in turn. */
+  /** The processes that share the requests. */
   readonly callers: readonly Address[];
+  /** The rounds after which a caller repeats itself. Default: 1. */
+  readonly callerPeriod?: number;
   /** The request with the number `nth` in the run, and the number `turn` at its caller. */
   readonly operation: (caller: Address, nth: number, turn: number) => Operation;
   /** Selects the declared operations that `operation` repeats, unless the system makes its own. */
@@ -96,11 +98,21 @@ export function roundAt(testbed: Testbed, caller: Address, atMs: number): readon
   return (declaredOperations(instance).get(caller) ?? []).map((_, at) => atMs + at * gapMs);
 }
 
-/** The end of the warm-up, in which each caller makes one round, or one request of each type of a mix. */
+/** The requests in one round of each caller. */
+export const lapOf = (testbed: Testbed): number =>
+  testbed.callers.reduce((sum, caller) => sum + turnSizeOf(testbed, caller), 0);
+
+const firstRoundGapsOf = (testbed: Testbed): number =>
+  lapOf(testbed) + (testbed.mix?.shares.size ?? 1) - 1;
+
+/** Only the requests of several callers under load can meet. */
+const staggeredPeriodOf = ({ deployment, callers, callerPeriod = 1 }: Testbed): number =>
+  deployment.perSecond > 0 && callers.length > 1 ? callerPeriod : 1;
+
+/** The end of the warm-up, in which each caller makes a round, or one request of each type of a mix, and then its extra rounds. */
 export function readyMsOf(testbed: Testbed): number {
-  const { isOnce, startUpMs, callers, detectionMs, mix } = testbed;
-  const requests = callers.flatMap((caller) => roundAt(testbed, caller, 0)).length;
-  const gaps = requests + (mix?.shares.size ?? 1) - 1;
+  const { isOnce, startUpMs, detectionMs } = testbed;
+  const gaps = firstRoundGapsOf(testbed) + (staggeredPeriodOf(testbed) - 1) * lapOf(testbed);
   return isOnce ? startUpMs : Math.ceil(startUpMs + gaps * gapMsOf(testbed) + detectionMs);
 }
 
@@ -125,10 +137,14 @@ export const hostsOf = ({ sites, clients, clientSites }: Testbed): Sites =>
     ...clients.filter((client) => (clientSites?.get(client) ?? 0) === at),
   ]);
 
+export function siteIn(testbed: Testbed): (address: Address) => number {
+  const hosts = hostsOf(testbed);
+  return (address) => hosts.findIndex((host) => host.includes(nodeOfAddress(address)));
+}
+
 export function regionOf(testbed: Testbed, address: Address): string | undefined {
   const { regions } = testbed.deployment;
-  const site = hostsOf(testbed).findIndex((host) => host.includes(nodeOfAddress(address)));
-  return regions[(testbed.positions[site] ?? 0) % regions.length];
+  return regions[(testbed.positions[siteIn(testbed)(address)] ?? 0) % regions.length];
 }
 
 export const isLocal = (testbed: Testbed, caller: Address): boolean =>
@@ -163,24 +179,22 @@ export function optionsOf(
   };
 }
 
-/** The requests that a caller gets when it is its turn: a round, or under load one. */
+/** The requests that a caller gets when it is its turn. Each has its own arrival. */
 export const turnSizeOf = (testbed: Testbed, caller: Address): number =>
-  testbed.deployment.perSecond > 0 ? 1 : roundAt(testbed, caller, 0).length;
+  roundAt(testbed, caller, 0).length;
 
-/**
- * The caller whose turn it is. A strict order would pair each site with one server of a round robin, so each lap of the
- * sites begins one site later.
- */
-export function turnsOf(testbed: Testbed, callers: readonly Address[], seed: Seed) {
-  const nodes = new Set(callers.map(nodeOfAddress));
-  const sites = hostsOf(testbed).filter((host) => host.some((node) => nodes.has(node))).length || 1;
-  const first = Math.floor(
-    sites * createStreams(`${seed}/laps`, new Digest()).draw('turn', 'load'),
+/** Callers that begin together would go through their period in step, so the warm-up gives each a random phase by further rounds. */
+export function extraRoundsOf(testbed: Testbed, seed: Seed) {
+  const random = randomOf(seed, 'phases');
+  const [period, gapMs] = [staggeredPeriodOf(testbed), gapMsOf(testbed)];
+  let atMs = testbed.startUpMs + firstRoundGapsOf(testbed) * gapMs;
+  return testbed.callers.flatMap((caller) =>
+    Array.from({ length: Math.floor(period * random()) }, () => {
+      const round = { caller, atMs };
+      atMs += turnSizeOf(testbed, caller) * gapMs;
+      return round;
+    }),
   );
-  return (turn: number): Address => {
-    const lap = Math.floor(turn / sites);
-    return callers[(lap * sites + ((turn + lap + first) % sites)) % callers.length] as Address;
-  };
 }
 
 /** The warm-up, and a request for each arrival. */
@@ -196,9 +210,12 @@ function requestsOf(testbed: Testbed, seed: Seed, arrivalsMs: readonly number[])
   for (const caller of testbed.isOnce ? [] : callers)
     for (const atMs of roundAt(testbed, caller, startUpMs + requests.length * gapMsOf(testbed)))
       add(caller, atMs);
-  const callerAt = turnsOf(testbed, callers, seed);
+  for (const round of extraRoundsOf(testbed, seed))
+    for (const atMs of roundAt(testbed, round.caller, round.atMs)) add(round.caller, atMs);
+  const rounds = Math.ceil((arrivalsMs.length * callers.length) / lapOf(testbed));
+  const order = turnsOf(callers, siteIn(testbed), rounds, randomOf(seed, 'turns'));
   for (let [at, round] = [0, 0]; at < arrivalsMs.length; round++) {
-    const caller = callerAt(round);
+    const caller = order[round % rounds] as Address;
     const size = turnSizeOf(testbed, caller);
     for (const atMs of arrivalsMs.slice(at, at + size)) add(caller, atMs);
     at += size;

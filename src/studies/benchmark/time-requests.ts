@@ -31,6 +31,7 @@ import {
   regionOf,
   type Testbed,
   traced,
+  turnSizeOf,
 } from './testbed.ts';
 import { type Reading, UsageMeter } from './usage-meter.ts';
 
@@ -73,7 +74,7 @@ const unanswered = { ms: Infinity, endMs: Infinity, isAborted: false, clientWait
 /** The requests in their order of arrival. Under load, latency counts from the arrival, which avoids coordinated omission. */
 export function timeRequests(
   testbed: Testbed,
-  count: number,
+  wanted: number,
   seed: Seed,
   faults: AddedFaults,
   given: {
@@ -83,9 +84,11 @@ export function timeRequests(
     readonly arrivalsMs?: readonly number[] | undefined;
   } = {},
 ): readonly TimedRequest[] {
-  if (testbed.isOnce) return timeSeparately(testbed, count, seed, faults);
+  if (testbed.isOnce) return timeSeparately(testbed, wanted, seed, faults);
   const { deployment, callers } = testbed;
   const isLoaded = deployment.perSecond > 0;
+  // A round that is left open can hold a lock for which earlier requests still wait.
+  const count = isLoaded ? wanted - (wanted % turnSizeOf(testbed, callers[0] ?? '')) : wanted;
   const readyMs = readyMsOf(testbed);
   const {
     gapMs = gapMsOf(testbed),
@@ -93,7 +96,7 @@ export function timeRequests(
     meter = new UsageMeter(testbed),
     arrivalsMs = arrivalsOf(deployment, count, seed, gapMs, gapMs).map((ms) => readyMs + ms),
   } = given;
-  const base = optionsWith(testbed, seed, arrivalsMs, faults);
+  const base = optionsWith(testbed, seed, arrivalsMs.slice(0, count), faults);
   // An overloaded system needs time to drain its queue.
   const planned = { ...base, horizonMs: (base.horizonMs ?? 0) + count * deployment.timeoutMs };
   const { options, lossesMs, endMs } = isLoaded
@@ -127,6 +130,7 @@ export function timeRequests(
   const displaced = new Map<string, (typeof requests)[number]>();
   const freeMs = new Map<string, number>();
   const log = new RequestLog(0);
+  const waitOf = clientWaits(testbed);
   let answered = 0;
   let isPaced = true;
   let doneMs = Infinity;
@@ -155,7 +159,7 @@ export function timeRequests(
         isPaced &&=
           lossesMs.length === 0 || (freeMs.get(effect.process) ?? 0) <= next.arrivalUs / 1000;
         next.isMade = isPaced;
-        if (isLoaded) next.clientWaitMs = atMs - next.arrivalUs / 1000;
+        if (isLoaded) next.clientWaitMs = waitOf(effect.process, atMs - next.arrivalUs / 1000);
       }
       const request = open.get(key);
       const overlapped = request ? undefined : displaced.get(key);
@@ -181,6 +185,22 @@ export function timeRequests(
   // A server that takes concurrent requests keeps them waiting only while it is busy.
   const hasNoClient = testbed.spacingMs !== undefined && areCallersServers(testbed);
   return made.map((request) => ({ ...request, diskMs, ...(hasNoClient && { clientWaitMs: 0 }) }));
+}
+
+/**
+ * Takes the time from the arrival of a caller's next request to its start, and gives its wait for a free client. An operation of
+ * a cycle could not begin before the last has ended, so it waits no longer than the first of its round.
+ */
+function clientWaits(testbed: Testbed): (caller: string, delayMs: number) => number {
+  if (testbed.cycle === undefined) return (_, delayMs) => delayMs;
+  const rounds = new Map<string, { left: number; readonly waitMs: number }>();
+  return (caller, delayMs) => {
+    const open = rounds.get(caller);
+    const round = open?.left ? open : { left: turnSizeOf(testbed, caller), waitMs: delayMs };
+    rounds.set(caller, round);
+    round.left--;
+    return Math.min(delayMs, round.waitMs);
+  };
 }
 
 function timeSeparately(
