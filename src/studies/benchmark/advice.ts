@@ -90,11 +90,18 @@ function sharedFsyncsOf(rows: readonly MeasuredRow[]): readonly string[] {
 }
 
 function hangsOf({ hangs = [] }: BenchmarkRow): readonly string[] {
-  const counts = hangs.map(({ preset, hangs, runs }) => `${preset}\u00a0${hangs}/${runs}`);
-  const verb = hangs.some(({ missesDeadline }) => missesDeadline) ? 'hangs or is late' : 'hangs';
-  return counts.length === 0
-    ? []
-    : [`${verb} in runs with undeclared faults: ${counts.join(', ')}.`];
+  return [undefined, true].flatMap((isDeclared) => {
+    const own = hangs.filter((one) => one.isDeclared === isDeclared);
+    if (own.length === 0) return [];
+    const counts = own.map(({ preset, hangs, runs }) => `${preset}\u00a0${hangs}/${runs}`);
+    if (isDeclared)
+      return `hangs in runs with declared faults: ${counts.join(', ')}. Declare settled to judge them.`;
+    const missed = [...new Set(own.flatMap(({ misses = [] }) => misses))].map(
+      (name) => `"${name}"`,
+    );
+    const verb = missed.length > 0 ? `hangs or misses ${missed.join(', ')}` : 'hangs';
+    return `${verb} in runs with undeclared faults: ${counts.join(', ')}.`;
+  });
 }
 
 function whyUnranked(row: BenchmarkRow): string | undefined {

@@ -153,7 +153,9 @@ function measure(
     },
     fsyncs: { ...fsyncs, run: costRun },
     abortRate: latency.aborts(),
-    survivedCrashes: orReason(() => survivedCrashes(verdicts.judging(testbed, 'survivedCrashes'))),
+    survivedCrashes: orReason(() =>
+      survivedCrashes(verdicts.judging(testbed, 'survivedCrashes'), crash.fatal),
+    ),
     crashFailoverMs: crash.failover,
     crashOutageMs: crash.outage,
     crashSettledMs: crash.settled,

@@ -78,7 +78,13 @@ function textsOf(
     .map(([name, value]) => `${name}=${instance.parameters[name]} in place of its own ${value}`);
   const regions = latency.byRegion().map(({ region }) => region);
   const size = Math.max(...positions) + 1;
-  const extra = sites.filter((_, at) => positions.indexOf(positions[at] ?? 0) < at);
+  const extra = sites.filter(
+    (_, at) => positions.filter((one) => one === positions[at]).length > 1,
+  );
+  const machines = `has ${sites.length} machines for ${size} nodes, since ${new Intl.ListFormat('en-GB').format(extra.map((site) => site.join(' + ')))} each have their own.`;
+  // A primary is one of the nodes and a coordinator is not, but both have the same structure.
+  const isSizeGuessed =
+    work.activeSites > size && !system.benchmark?.parameters && !system.benchmark?.sites;
   const hasLoss = deployment.lossPercent > 0;
   const { loss, reliable } = instance.network;
   const abortRate = latency.abortRate();
@@ -106,9 +112,11 @@ function textsOf(
     endless:
       work.endless.length > 0 &&
       `starts work with its request that still goes on after ${deferral.leastWait} timeouts. It is taken for heartbeats, and is not in its messages and fsyncs.`,
-    extraSites:
+    extraSites: extra.length > 0 && !isSizeGuessed && machines,
+    guessedSize:
       extra.length > 0 &&
-      `has ${sites.length} machines, since ${extra.flat().join(', ')} ${extra.length === 1 ? 'has its' : 'have their'} own.`,
+      isSizeGuessed &&
+      `${machines} Declare benchmark.parameters to count each as a node, or benchmark.sites to join them.`,
     once:
       isOnce &&
       (obstacle === undefined

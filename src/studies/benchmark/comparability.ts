@@ -57,10 +57,19 @@ function whyTimesDiffer(
   return undefined;
 }
 
+/** With regions, a further machine shares one, so a primary can have a backup beside it. */
+function whySizesDiffer(rows: readonly MeasuredRow[]): string | undefined {
+  const guessed = rows.filter((row) => has(row, 'guessedSize'));
+  const hasRegions = rows.some(({ byRegion }) => byRegion.length > 1);
+  return guessed.length > 0 && (hasRegions || differ(rows, ({ sites }) => [sites.length]))
+    ? `the requests of ${namesOf(guessed)} use more machines than there are nodes`
+    : undefined;
+}
+
 export const whyOutageIsUnranked = (rows: readonly MeasuredRow[]): string | undefined =>
   differInOperation(rows)
     ? `${differentOperations} benchmark.operation`
-    : whyTimesDiffer(rows, 'settlesAtOnePhase');
+    : (whySizesDiffer(rows) ?? whyTimesDiffer(rows, 'settlesAtOnePhase'));
 
 export function whyLatencyIsUnranked(rows: readonly MeasuredRow[]): string | undefined {
   const withheld = rows.find(({ mismatch }) => mismatch !== undefined);
@@ -72,8 +81,8 @@ export function whyLatencyIsUnranked(rows: readonly MeasuredRow[]): string | und
     return `${differentOperations} --workload or benchmark.operation`;
   const missing = rows.filter(({ figures }) => !hasValue(figures.p50Ms));
   if (rows.length - missing.length < 2) return `there is no figure for ${namesOf(missing)}`;
-  const mistimed = whyTimesDiffer(rows, 'onePhase');
-  if (mistimed) return mistimed;
+  const unequal = whySizesDiffer(rows) ?? whyTimesDiffer(rows, 'onePhase');
+  if (unequal) return unequal;
   const runsMs = rows.map(({ latencyRuns }) => latencyRuns.ms);
   if (
     rows.some((row) => row.hasTimedFault) &&

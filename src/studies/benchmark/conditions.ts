@@ -34,9 +34,10 @@ const mixText = ({ mix }: Measurement): string =>
 export const namesOf = (rows: readonly FigureRow[]): string =>
   new Intl.ListFormat('en-GB').format(rows.map(({ system }) => system));
 
-/** The caveats which say that a setting of the user has not had its effect, or that a figure holds for one time only. */
+/** The caveats which say that a setting of the user may not have had its effect, or that a figure holds for one time only. */
 const urgentKinds: readonly Caveat['kind'][] = [
   'resized',
+  'guessedSize',
   'inertFaults',
   'reliable',
   'onePhase',

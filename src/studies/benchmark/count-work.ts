@@ -144,6 +144,12 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
       within(caused('fsyncs'), lastMs, endMs),
       within(unrelated('fsyncs'), lastMs, endMs),
     ),
+    /** The number of sites that send or receive the messages of the requests. */
+    activeSites: hostsOf(testbed).filter((host) => {
+      const own = (events: readonly Event[] = []) =>
+        events.filter(({ from = '', to = '' }) => host.includes(from) || host.includes(to));
+      return excessOf(own(caused('messages')), own(unrelated('messages'))) > requests / 10;
+    }).length,
     idlePerSecond: isAtStart
       ? 0
       : (1000 * within(idle?.messages, quietMs, endMs).length) / (endMs - quietMs),

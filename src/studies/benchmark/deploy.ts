@@ -10,7 +10,9 @@ import { prepareSystem } from '../../simulator/prepared.ts';
 import { highQuantileMs } from '../../simulator/topology/declared-timers.ts';
 import { topologyOf } from '../../simulator/topology/topology.ts';
 import { slowRoundMs } from '../protocols/deployment.ts';
-import { declaredTimeoutMs, placementOf, type Values } from '../protocols/placement.ts';
+import { declaredTimeoutMs, placementOf, type Sites, type Values } from '../protocols/placement.ts';
+import { RequestLog } from '../protocols/sample-requests.ts';
+import { runUntil } from '../run-until.ts';
 import { countWork, type Work } from './count-work.ts';
 import { firstWork, quietGapMs } from './lone-work.ts';
 import { withTimers } from './running-timers.ts';
@@ -19,9 +21,11 @@ import {
   isLocal,
   lateWindow,
   leaderWith,
+  optionsOf,
   readyMsOf,
   responsesTo,
   roundAt,
+  siteIn,
   type Testbed,
 } from './testbed.ts';
 
@@ -77,7 +81,7 @@ export function deploy(
   const atStart = { ...asking, detectionMs };
   const isLate = !once || types.every((_, index) => takesLateRequest(kindOf(atStart, index)));
   const startUpMs = isLate ? lateWindow.from * detectionMs : 0;
-  const base = withLeaderFirst({ ...atStart, startUpMs });
+  const base = withEntryFirst(withLeaderFirst({ ...atStart, startUpMs }));
   const tried = types.map((type, index) => tryOut(type, kindOf(base, index)));
   // A write does more than a read, whichever is declared first.
   if (operation === undefined)
@@ -234,11 +238,36 @@ function withLeaderFirst(testbed: Testbed): Testbed {
       // The first site is preferred while it has a fair chance, so that the declared order stays.
       const hasFirstWon = sites[0]?.some((node) => won.has(node));
       if (hasFirstWon && round < 2 * sites.length) continue;
-      const swapped = sites.with(0, sites[at] ?? []).with(at, sites[0] ?? []);
-      return { ...testbed, sites: swapped, leader, seeds: selected.slice(0, seeds.length) };
+      return {
+        ...testbed,
+        sites: swapped(sites, at),
+        leader,
+        seeds: selected.slice(0, seeds.length),
+      };
     }
   return testbed;
 }
+
+/** Two sites can have the first position, such as a coordinator and a participant. Without a leader, the one that takes all messages of a request is first. */
+function withEntryFirst(testbed: Testbed): Testbed {
+  const { sites, positions, leader, callers, seeds, startUpMs } = testbed;
+  if (leader !== undefined || positions.lastIndexOf(0) <= 0) return testbed;
+  const asked = new Set<number>();
+  const options = optionsOf({ ...testbed, isOnce: true }, seeds[0] ?? 1, [startUpMs]);
+  const log = new RequestLog(startUpMs);
+  runUntil(testbed.system, options, (effect, atMs) => {
+    if (log.started > 0 && effect.type === 'send' && effect.envelope.from === callers[0])
+      asked.add(siteIn(testbed)(effect.envelope.to));
+    return log.add(effect, atMs);
+  });
+  const [at = 0] = asked;
+  return asked.size === 1 && positions[at] === 0
+    ? { ...testbed, sites: swapped(sites, at) }
+    : testbed;
+}
+
+const swapped = (sites: Sites, at: number): Sites =>
+  sites.with(0, sites[at] ?? []).with(at, sites[0] ?? []);
 
 /** A caller that leads, or that runs the only transaction, is a coordinator. It fails with the first site. */
 function withCallerPlaced(testbed: Testbed): Testbed {

@@ -22,6 +22,8 @@ export interface Outages {
   readonly isOnePhase?: boolean;
   /** The median outage with fewer requests, if it is clearly shorter. */
   readonly sparseMs?: number;
+  /** The nodes of a fault after which some run has no end. */
+  readonly fatal?: readonly string[] | undefined;
   /** The stalls of each run. */
   readonly waits: readonly Trial['stalls'][];
 }
@@ -77,6 +79,7 @@ export function measureOutages(given: Testbed, kind: 'crash' | 'partition'): Out
     isOnce ? blocks : `no service ${within}`,
   );
   const median = worst.find(({ waitMs }) => waitMs === (hasValue(wait) ? wait.value : Infinity));
+  const fatal = worst.find(({ waitMs }) => waitMs === Infinity)?.fault.nodes;
   if (!isOnce) {
     if (stallsAnyway(testbed, median))
       return { ...noOutages('stalls without any fault too'), failover: failover() };
@@ -89,6 +92,7 @@ export function measureOutages(given: Testbed, kind: 'crash' | 'partition'): Out
       outage: isPaced ? { ...outage, note: `${outage.note}; ${sparseText(sparseMs)}` } : outage,
       ...(isPaced && { sparseMs }),
       settled: { reason: 'see the outage' },
+      fatal,
       waits: worst.map(({ stalls }) => stalls),
     };
   }
@@ -98,7 +102,7 @@ export function measureOutages(given: Testbed, kind: 'crash' | 'partition'): Out
     .find(violatedIn);
   const settled = unsafe ? { ...wait, run: unsafe } : wait;
   const isOnePhase = hasValue(wait) && median !== undefined && settlesAtOnePhase(testbed, median);
-  return { ...noOutages('one request per run'), settled, isOnePhase };
+  return { ...noOutages('one request per run'), settled, isOnePhase, fatal };
 }
 
 /** Whether half of a wait comes without the fault too, as from a quota that even the usual pace of a trial exceeds. */

@@ -23,20 +23,23 @@ import {
 import { timeRequests } from './time-requests.ts';
 import { runTrial } from './trial-pace.ts';
 
-export function survivedCrashes(testbed: Testbed): Shown {
+/** `fatal` has the nodes whose crash has left a request waiting for good. They crash first. */
+export function survivedCrashes(testbed: Testbed, fatal?: readonly NodeId[]): Shown {
   const domains = declaredGroups(testbed.instance, 'faultDomains') ?? testbed.sites;
   if (testbed.isOnce && testbed.system.settled === undefined)
     return { reason: 'one request per run, and it declares no function settled' };
+  if (testbed.isOnce && fatal) return { value: 0, low: 0, high: 0 };
   // A client may know only one server, so there is one for each.
   const { runs, hasAbort } = testbed.isOnce
     ? settledRuns(testbed, domains)
-    : { runs: servedRuns(withClients(testbed, domains.length), domains), hasAbort: false };
+    : { runs: servedRuns(withClients(testbed, domains.length), domains, fatal), hasAbort: false };
   const [value, last] = [runs.length, runs.at(-1)];
   const figure = {
     value,
     low: value,
     high: value,
     ...(hasAbort && { note: 'the request may abort' }),
+    ...(fatal && value > 0 && { note: 'only for some requests' }),
   };
   if (last === undefined) return figure;
   // Only this run is judged, since the next has more crashes than the system is made for.
@@ -71,11 +74,15 @@ function isBounded({ judge: _, ...testbed }: Testbed, crashes: number): boolean 
 }
 
 /** Each run repeats the one before it, and adds a crash. */
-function servedRuns(testbed: Testbed, domains: Sites): readonly RunOptions[] {
+function servedRuns(
+  testbed: Testbed,
+  domains: Sites,
+  fatal?: readonly NodeId[],
+): readonly RunOptions[] {
   const paces = isBounded(testbed, domains.length) ? [0] : [roundsPerCaller, 5 * roundsPerCaller];
   const runs: RunOptions[] = [];
   const down: NodeId[] = [];
-  let leader = testbed.leader;
+  let leader = fatal?.[0] ?? testbed.leader;
   let last = { ...optionsOf(testbed, testbed.seeds[0] ?? 1, []), horizonMs: readyMsOf(testbed) };
   while (runs.length < domains.length - 1) {
     const alive = domains.filter((nodes) => !nodes.some((node) => down.includes(node)));

@@ -18,10 +18,13 @@ import { seedsOf } from '../run-until.ts';
 
 export type FaultKinds = readonly Fault['fault'][];
 
+/** Delays and pauses need no declaration. */
+export const declarableFaults = ['loss', 'duplication', 'crash', 'partition'] as const;
+
 /** A preset such as `chaos` has only some of its kinds in each schedule. */
 const presetDraws = 50;
 
-/** The kinds that neither the system nor the command declares. Delays and pauses need no declaration. */
+/** The kinds that neither the system nor the command declares. */
 export function undeclaredFaults(
   instance: Instance,
   { faults = [], deployment }: Pick<BenchmarkSettings, 'faults' | 'deployment'>,
@@ -39,7 +42,7 @@ export function undeclaredFaults(
     crash: limits.some((one) => one?.crashes),
     partition: limits.some((one) => one?.partitions),
   };
-  return (Object.keys(isDeclared) as (keyof typeof isDeclared)[]).filter(
+  return declarableFaults.filter(
     (kind) => !isDeclared[kind] && !added.some(({ fault }) => fault === kind),
   );
 }
@@ -47,14 +50,14 @@ export function undeclaredFaults(
 /** Without `settled`, a hang has the time for which a request must be open to count. */
 type Hang = 'stuck' | { readonly boundMs: number };
 
-/** The hang of a run that does better without its undeclared faults. */
-export function hangByUndeclared(
+/** The hang of a run that does better without these kinds of faults. */
+export function hangOf(
   instance: Instance,
   options: RunOptions,
-  undeclared: FaultKinds,
+  kinds: FaultKinds,
 ): Hang | undefined {
   const { faults: all = [] } = options;
-  const faults = withoutKinds(all, undeclared);
+  const faults = withoutKinds(all, kinds);
   if (faults.length === all.length) return undefined;
   const ending = endingOf(instance, options);
   if (ending === 'fails' || ending === 'finishes') return undefined;

@@ -4,9 +4,9 @@ import { batchRunner } from '../../fuzzing/batch-runner.ts';
 import { Campaign } from '../../fuzzing/campaign.ts';
 import { isUserError } from '../../model/data/errors.ts';
 import type { RunFile } from '../../model/relation/trace.ts';
-import { deadlineNamesOf } from '../../model/system/deadlines.ts';
 import { type Instance, instantiate } from '../../model/system/instance.ts';
 import type { Verdict } from '../../model/system/property.ts';
+import { isTemporalKind } from '../../model/system/property.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import { formatCount } from '../../reports/page/cells.ts';
 import { explorerAddress } from '../../reports/page/explorer-link.ts';
@@ -65,16 +65,15 @@ export function verifiedParameters(
 ): Pick<ReportRequest, 'checked' | 'fuzzed' | 'undeclared'> {
   const checked = checkedParameters(system, settings);
   const deployed = 'reason' in measurement ? {} : changedParameters(system, measurement.parameters);
-  const undeclared = settings.obstacle
-    ? []
-    : undeclaredFaults(instantiate(system, checked), settings);
-  return { checked, fuzzed: { ...deployed, ...checked }, undeclared };
+  const fuzzed = { ...deployed, ...checked };
+  if (settings.obstacle) return { checked, fuzzed };
+  return { checked, fuzzed, undeclared: undeclaredFaults(instantiate(system, checked), settings) };
 }
 
 /** `onProgress` gets the share of the phases that is done: faults, checker and fuzzer. */
 export function reportOn(
   system: AnySystem,
-  { typed, quick, hasExplorer, checked: parameters, fuzzed, undeclared = [] }: ReportRequest,
+  { typed, quick, hasExplorer, checked: parameters, fuzzed, undeclared }: ReportRequest,
   onProgress: (task: string, share: number, isNew: boolean) => void = () => {},
 ): SystemReport {
   const phases = fuzzed === undefined ? 2 : 3;
@@ -98,7 +97,7 @@ export function reportOn(
   ];
   if (check.verdict !== 'violated' && system.execution === undefined) {
     show('the fuzzer', 2);
-    findings.push(fuzzFinding(system, fuzzed, sizes.fuzzShare, undeclared));
+    findings.push(fuzzFinding(system, fuzzed, sizes.fuzzShare, undeclared ?? []));
   }
   return { ...report, findings: [...findings, ...cells.flatMap(cellFindings)] };
 }
@@ -116,9 +115,10 @@ export function conclude(
     ([name, file]) =>
       file ? [[name, explorerAddress(withSystemName(file, report.check.system))]] : [],
   );
-  const hangs = report.cells.flatMap(({ preset, hangs, runs, missesDeadline }) =>
-    hangs ? { preset, hangs, runs, ...(missesDeadline && { missesDeadline }) } : [],
-  );
+  const hangs = report.cells.flatMap(({ preset, hangs, runs, misses, declaredHangs }) => [
+    ...(hangs ? [{ preset, hangs, runs, ...(misses && { misses }) }] : []),
+    ...(declaredHangs ? [{ preset, hangs: declaredHangs, runs, isDeclared: true as const }] : []),
+  ]);
   return { verdict, evidence, hangs, links: Object.fromEntries(links) };
 }
 
@@ -243,7 +243,8 @@ function fuzzFinding(
         text: `fuzz${set && ` with${set}`} finds a violation of "${violation.property}"`,
         run: violation.runFile,
       };
-    const hangs = deadlineNamesOf(system).length > 0 ? 'hangs or is late' : 'hangs';
+    const hasLiveness = system.properties.some(({ kind }) => isTemporalKind(kind));
+    const hangs = hasLiveness ? 'hangs or misses a property' : 'hangs';
     return undecidedRuns > 0
       ? {
           verdict: 'unknown',

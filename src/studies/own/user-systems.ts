@@ -4,6 +4,7 @@
  */
 
 import { type CheckResult, check, type Progress } from '../../checker/index.ts';
+import { violationsOf } from '../../fuzzing/attempt.ts';
 import { isUserError } from '../../model/data/errors.ts';
 import type { RunFile } from '../../model/relation/trace.ts';
 import { type Caveats, mergeCaveats, queueOrderClause } from '../../model/system/caveats.ts';
@@ -34,7 +35,7 @@ import { isWaiting } from '../../simulator/verdicts/outcome.ts';
 import { optionsOfRun, seedOf } from '../../statistics/slices.ts';
 import { type Verification, type VerifyOptions, verify } from '../../verify/index.ts';
 import { formatMs } from '../protocols/protocol-cells.ts';
-import { type FaultKinds, hangByUndeclared } from './undeclared-faults.ts';
+import { declarableFaults, type FaultKinds, hangOf } from './undeclared-faults.ts';
 
 /** A system, with the command-line argument that names it. */
 export interface UserSystem {
@@ -66,8 +67,10 @@ export interface FaultCell extends LateWrites, Caveats {
   readonly hangs?: number;
   /** The least time for which a request had to be open to count as a hang. Absent if `settled` has decided them all. */
   readonly hangBoundMs?: number;
-  /** Whether some of them end at a missed deadline, and so may only be late. */
-  readonly missesDeadline?: true;
+  /** The liveness properties that some of them violate, in which case no request need be waiting. */
+  readonly misses?: readonly string[];
+  /** The other runs that hang because of a fault. Only `settled` would make them violations. */
+  readonly declaredHangs?: number;
   /** Absent in the data of earlier versions. */
   readonly inertRuns?: InertRuns;
   /** Why some run cannot be trusted or has exhausted a budget, or why no run of real services has tested anything. */
@@ -119,12 +122,12 @@ export const comparedPresets = [
   'chaos',
 ] as const;
 
-/** Runs the system `runs` times under the preset; the seeds are those of `run --runs`. */
+/** Runs the system `runs` times under the preset; the seeds are those of `run --runs`. Hangs are counted if `undeclared` is given. */
 export function measureFaults(
   userSystem: UserSystem,
   preset: string,
   runs: number,
-  undeclared: FaultKinds = [],
+  undeclared?: FaultKinds,
 ): FaultCellWithRun {
   const { system, parameters = {} } = userSystem;
   const options = { seed: 1, runs, preset, parameters };
@@ -133,15 +136,24 @@ export function measureFaults(
     return run(system, optionsOfRun(system, options, seed));
   });
   const instance = instantiate(system, results[0]?.parameters);
-  const hangs = results.map((result) =>
-    undeclared.length > 0 &&
+  const hangBy = (result: Run, kinds: FaultKinds = []) =>
+    kinds.length > 0 &&
     (result.verdict === 'violated' || isUnfinished(instance, result) || hasOpenRequest(result))
-      ? hangByUndeclared(instance, optionsOfRun(system, options, String(result.seed)), undeclared)
-      : undefined,
-  );
+      ? hangOf(instance, optionsOfRun(system, options, String(result.seed)), kinds)
+      : undefined;
+  const hangs = results.map((result) => hangBy(result, undeclared));
   const hung = results.filter((_, index) => hangs[index] !== undefined);
-  const boundsMs = hangs.flatMap((hang) => (typeof hang === 'object' ? hang.boundMs : []));
   const counted = results.filter((result) => !hung.includes(result));
+  // Declaring a fault must not hide the hangs that it causes.
+  const waiting = (undeclared && system.settled === undefined ? counted : []).flatMap(
+    (result) => (result.verdict !== 'violated' && hangBy(result, declarableFaults)) || [],
+  );
+  const boundsMs = [...hangs, ...waiting].flatMap((hang) =>
+    typeof hang === 'object' ? hang.boundMs : [],
+  );
+  const misses = instance.properties
+    .map(({ name }) => name)
+    .filter((name) => hung.some((result) => violationsOf(result).includes(name)));
   const violated = counted.filter(({ verdict }) => verdict === 'violated');
   const unfinished = [...hung, ...counted.filter((result) => isUnfinished(instance, result))];
   // Another run of real services can test what one has missed, so their merged audit decides.
@@ -180,11 +192,8 @@ export function measureFaults(
     unfinished: unfinished.length,
     ...(hung.length > 0 && { hangs: hung.length }),
     ...(boundsMs.length > 0 && { hangBoundMs: Math.min(...boundsMs) }),
-    ...(hung.some(({ properties }) =>
-      properties.some(
-        ({ name, verdict }) => verdict === 'violated' && deadlineNamesOf(instance).includes(name),
-      ),
-    ) && { missesDeadline: true }),
+    ...(misses.length > 0 && { misses }),
+    ...(waiting.length > 0 && { declaredHangs: waiting.length }),
     inertRuns: countInertRuns(results.map((result) => inertnessOf(result, preset))),
     ...mergeLateWrites([audit?.activity]),
     ...mergeCaveats(results),
@@ -324,7 +333,9 @@ export function cellSummary(cell: FaultCell): string {
   if (unknown !== undefined) return `unknown: ${unknown.split(':')[0]}`;
   const verdict = unjudged === undefined ? 'holds' : `unknown: ${unjudged}`;
   const open = unfinished > 0 ? `, ${unfinished} of ${runs} do not finish` : '';
-  const hang = cell.missesDeadline ? 'hang or are late' : 'hang';
+  const hang = cell.misses
+    ? `hang or miss ${cell.misses.map((name) => `"${name}"`).join(', ')}`
+    : 'hang';
   const waits = cell.hangs ? `, ${cell.hangs} of ${runs} ${hang} (undeclared fault)` : open;
   const cut = cell.cut ? `; a run ended before ${cell.cut.before}` : '';
   return (

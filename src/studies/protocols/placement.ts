@@ -70,9 +70,13 @@ export function declaredTimeoutMs({ system, parameters }: Instance): number | un
 /** The parameters for a number of nodes. Without a declaration, exactly one parameter must add servers. */
 export function scalingOf(system: AnySystem): (nodes: number) => Values {
   if (system.benchmark?.parameters) return system.benchmark.parameters;
-  const [only, ...others] = growthsOf(instantiate(system)).filter(({ isClient }) => !isClient);
+  const instance = instantiate(system);
+  const [only, ...others] = growthsOf(instance).filter(({ isClient }) => !isClient);
   if (only === undefined || others.length > 0) return () => ({});
-  const { name, value, count, step } = only;
+  const { name, value, step } = only;
+  // A value above the size of its role counts other servers too, such as the head and the tail of a chain.
+  const servers = instance.nodes.filter((node) => !isCaller(instance, node)).length;
+  const count = step === 1 && value <= servers ? Math.max(value, only.count) : only.count;
   // A larger step is that of F in 2F + 1.
   return (nodes) => ({ [name]: value + Math.floor((nodes - count) / step) });
 }
