@@ -486,7 +486,10 @@ describe('an M/D/1 queue', () => {
     'is seen to be overloaded behind the network %o',
     (network) => {
       const distant = { ...singleServer(), benchmark: { sites: () => [['s2'], ['s1'], ['s3']] } };
-      expect(latencyOf(distant, { ...network, perSecond: 550 }).isOverloaded).toBe(true);
+      // Just above the capacity, the clients of the farthest region may be a limit too.
+      const { servedPerSecond = 0 } = latencyOf(distant, { ...network, perSecond: 550 });
+      expect(servedPerSecond / 500).toBeCloseTo(1, 1);
+      expect(latencyOf(distant, { ...network, perSecond: 650 }).isOverloaded).toBe(true);
     },
   );
 

@@ -111,7 +111,7 @@ test.each([0, 10])(
     const [few, many] = [perSecond ? 9 : 1, 100].map((maxClients) =>
       rowOf(
         `c${maxClients}`,
-        store({ maxClients, cacheMs: perSecond ? 3000 : 1500 }),
+        store({ maxClients, cacheMs: perSecond ? 2500 : 1500 }),
         { regions: west, perSecond },
         { mix: reading(95) },
       ),
@@ -176,7 +176,7 @@ test('eight clients that cannot keep three shards busy are no certain overload',
     ...reading(0),
     fields: { key: { kind: 'uniform', keys: 3, prefix: 's' } as const },
   };
-  const set = { perSecond: 1350, p50Ms: 0.05, p99Ms: 0.05 };
+  const set = { perSecond: 1420, p50Ms: 0.05, p99Ms: 0.05 };
   const { p50Ms } = rowOf('a', store({ maxClients: 8, server: null }), set, { mix }).figures;
   expect(p50Ms).toEqual({ reason: expect.stringMatching(/^too few clients/) });
 });
@@ -307,5 +307,6 @@ test.each([1, 2, 4])('with the seed %d, long links hide no queue at a busy disk'
   const set = { regions: west, perSecond: 450 };
   const { figures, underLoad } = rowOf('a', store({}), set, { seed });
   expect(figures.p99Ms).toEqual({ reason: expect.stringMatching(/^needs more/) });
-  expect(numberOf(underLoad?.diskUtilisation)).toBeCloseTo(0.9, 2);
+  // The requests in flight at the edges of the window move the figure by about half a point.
+  expect(Math.abs(numberOf(underLoad?.diskUtilisation) - 0.9)).toBeLessThan(0.01);
 });

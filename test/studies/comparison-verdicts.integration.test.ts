@@ -80,7 +80,7 @@ test('a deadline makes the check unknown, and hides no other violation', () => {
 
 test('a late response under an undeclared fault is not just called a hang', () => {
   const cell = measureFaults({ typed: 'a', system: within(250) }, 'loss', 20, ['loss']);
-  expect(cellSummary(cell)).toMatch(/^holds, \d+ of 20 hang or are late/);
+  expect(cellSummary(cell)).toMatch(/^holds, \d+ of 20 hang or miss "in time"/);
 });
 
 test('a deadline counts in the runs for latency, but not under overload or in a fault trial', () => {

@@ -21,6 +21,7 @@ import { seedsOf } from '../run-until.ts';
 import { watchJudged } from './judge.ts';
 import { endMsOf } from './lasting-faults.ts';
 import { oneAtATime } from './one-at-a-time.ts';
+import { stormGuard } from './retry-storm.ts';
 import {
   areCallersServers,
   gapMsOf,
@@ -131,6 +132,9 @@ export function timeRequests(
   const freeMs = new Map<string, number>();
   const log = new RequestLog(0);
   const waitOf = clientWaits(testbed);
+  // An added fault causes retries without any backlog.
+  const mayStorm = isLoaded && !hasFaults(faults);
+  const countMessage = stormGuard(warmUps, count);
   let answered = 0;
   let isPaced = true;
   let doneMs = Infinity;
@@ -144,6 +148,8 @@ export function timeRequests(
     options,
     (effect, atMs) => {
       meter.observe(effect);
+      const sender = mayStorm && effect.type === 'send' && open.get(effect.envelope.from);
+      if (sender) countMessage(sender.isWarmUp);
       if (effect.type !== 'mark') return;
       const { started } = log;
       const response = log.add(effect, atMs);
