@@ -41,6 +41,15 @@ test.each([
   expect(undeclared).toBe(declared);
 });
 
+test('without settled, declaring a fault hides no hang', () => {
+  const { settled: _, blocked: __, ...system } = stateless({ quorum: 3 });
+  const [undeclared, declared] = [['loss'] as const, []].map((kinds) =>
+    measureFaults({ typed: 'a', system }, 'loss', 20, kinds),
+  );
+  expect(undeclared?.hangs).toBeGreaterThan(0);
+  expect(declared?.declaredHangs).toBe(undeclared?.hangs);
+});
+
 test('the bound of a hang is named, and a longer horizon raises it', () => {
   // The client turns to another server after 200 s.
   const {
