@@ -10,6 +10,7 @@ import {
   send,
   write,
 } from '../../src/index.ts';
+import type { MeasuredRow } from '../../src/studies/benchmark/columns.ts';
 import { inequalitiesOf } from '../../src/studies/benchmark/conditions.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
 import { numberOf, rowOf, said, west } from './comparisons.ts';
@@ -81,7 +82,7 @@ test.each([{}, { regions: west }])(
   (set) => {
     const rival = rowOf('rival', uniform, set);
     const guessed = rowOf('a', withBackups, set);
-    expect(said('Latency', guessed, rival)).toMatch(/not ranked.*more machines/);
+    expect(said('Latency', guessed, rival)).toMatch(/not ranked.*more servers/);
     const data = { deployment: deploymentFrom(set), faults: null, rows: [guessed, rival] };
     expect(inequalitiesOf(data, true)).toEqual([expect.stringContaining('benchmark.parameters')]);
     const benchmark = { parameters: (nodes: number) => ({ size: nodes - 1 }) };
@@ -106,4 +107,60 @@ test('a system survives no crash if any one server is fatal', () => {
   const nodes = () => ({ s1: link('link', 'c'), s2: link('link', 'c'), s3: link('link', 'c') });
   const system = defineSystem({ name: 'last', nodes: () => ({ ...nodes(), c: clientOf('s3') }) });
   expect(numberOf(rowOf('a', system).figures.survivedCrashes)).toBe(0);
+});
+
+test('a spare that takes no part hides no backup beside the primary', () => {
+  const spare = (at: number) => [`s${at + 3}`, link('backup', 'c')];
+  const system = defineSystem({
+    name: 'spare',
+    nodes: () => ({ ...chain(['primary', 'backup']), ...Object.fromEntries([0, 1].map(spare)) }),
+  });
+  const rows = [system, uniform].map((one, at) => rowOf(`a${at}`, one, { regions: west }));
+  expect(said('Latency', ...rows)).toMatch(/not ranked.*more servers than nodes in a0/);
+});
+
+test('a primary that takes the requests itself shares no machine with a backup', () => {
+  const system = defineSystem({
+    name: 'direct',
+    parameters: { replicas: integer(3, { min: 2, max: 9 }) },
+    primaries: () => ['c'],
+    nodes: ({ replicas }) => chain(times(replicas - 1, 'backup')),
+  });
+  expect(said('Latency', rowOf('a', system), rowOf('rival', uniform))).toMatch(/more servers/);
+  const benchmark = { parameters: (replicas: number) => ({ replicas }) };
+  const { sites, figures } = rowOf('a', { ...system, benchmark }, constant);
+  expect(sites.map(({ nodes }) => nodes)).toEqual([['c'], ['s1'], ['s2']]);
+  expect(numberOf(figures.p50Ms)).toBe(3 * 1 + 2 * 2);
+});
+
+test.each(['s1', 's2', 's3'])('if %s leads, each region keeps a server of each role', (leader) => {
+  const nodes = () => chain([...times(3, 'proposer'), ...times(3, 'acceptor')]);
+  const system = defineSystem({ name: 'roles', primaries: () => [leader], nodes });
+  const { sites } = rowOf('a', system, { regions: west });
+  const regionsOf = (ids: readonly string[]) =>
+    ids.map((id) => sites.find(({ nodes }) => nodes.includes(id))?.region).sort();
+  expect(regionsOf([leader])).toEqual([west[0]]);
+  expect([regionsOf(['s1', 's2', 's3']), regionsOf(['s4', 's5', 's6'])]).toEqual([
+    west.toSorted(),
+    west.toSorted(),
+  ]);
+});
+
+test('the servers that benchmark.sites omits take the other regions', () => {
+  const system = { ...withBackups, benchmark: { sites: () => [['s1', 's2']] } };
+  expect(rowOf('a', system, { regions: west }).sites.map(({ region }) => region)).toEqual(west);
+});
+
+test('a sharded store keeps its replicas', () => {
+  const sharded = sized(2, (replicas) => times(3 * replicas, 'link'));
+  expect(rowOf('a', sharded).parameters).toMatchObject({ size: 2 });
+});
+
+test('the order of the nodes alone gives no winner', () => {
+  const [first, last] = ['s1', 's3'].map((entry) => {
+    const servers = ['s1', 's2', 's3'].map((id) => [id, link('link', 'c')]);
+    const nodes = () => ({ ...Object.fromEntries(servers), c: clientOf(entry) });
+    return rowOf(entry, defineSystem({ name: 'one', nodes }));
+  }) as [MeasuredRow, MeasuredRow];
+  expect(said('Latency', first, last)).toMatch(/not ranked.*clients of s3 are away/);
 });

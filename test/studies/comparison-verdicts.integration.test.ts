@@ -47,7 +47,13 @@ test('without settled, declaring a fault hides no hang', () => {
     measureFaults({ typed: 'a', system }, 'loss', 20, kinds),
   );
   expect(undeclared?.hangs).toBeGreaterThan(0);
-  expect(declared?.declaredHangs).toBe(undeclared?.hangs);
+  expect(declared?.unjudgedHangs).toBe(undeclared?.hangs);
+});
+
+test('without settled, a hang that needs no fault is listed under every preset', () => {
+  const { settled: _, blocked: __, ...system } = stateless({ quorum: 4 });
+  for (const preset of ['none', 'loss'])
+    expect(measureFaults({ typed: 'a', system }, preset, 5, ['loss']).unjudgedHangs).toBe(5);
 });
 
 test('the bound of a hang is named, and a longer horizon raises it', () => {

@@ -90,12 +90,12 @@ function sharedFsyncsOf(rows: readonly MeasuredRow[]): readonly string[] {
 }
 
 function hangsOf({ hangs = [] }: BenchmarkRow): readonly string[] {
-  return [undefined, true].flatMap((isDeclared) => {
-    const own = hangs.filter((one) => one.isDeclared === isDeclared);
+  return [undefined, true].flatMap((isUnjudged) => {
+    const own = hangs.filter((one) => one.isUnjudged === isUnjudged);
     if (own.length === 0) return [];
     const counts = own.map(({ preset, hangs, runs }) => `${preset}\u00a0${hangs}/${runs}`);
-    if (isDeclared)
-      return `hangs in runs with declared faults: ${counts.join(', ')}. Declare settled to judge them.`;
+    if (isUnjudged)
+      return `hangs even without undeclared faults: ${counts.join(', ')}. Declare settled to judge that.`;
     const missed = [...new Set(own.flatMap(({ misses = [] }) => misses))].map(
       (name) => `"${name}"`,
     );

@@ -57,6 +57,23 @@ function unscaled(testbed: Testbed): Testbed {
   };
 }
 
+/**
+ * The servers that share a position by a guess, and all work for a request. A primary is one of the nodes and a coordinator is
+ * not, but both have the same structure. Only the caller of a single request is known to be a coordinator.
+ */
+function doubledServersOf({ system, sites, positions, isOnce, callers }: Testbed, work: Work) {
+  if (system.benchmark?.parameters || system.benchmark?.sites) return [];
+  const active = work.activeServers.filter(
+    (node) => !isOnce || node !== nodeOfAddress(callers[0] ?? ''),
+  );
+  const groups = positions.map((position) =>
+    sites
+      .flatMap((site, at) => (positions[at] === position ? site : []))
+      .filter((node) => active.includes(node)),
+  );
+  return groups.find(({ length }) => length > 1) ?? [];
+}
+
 function textsOf(
   { name, testbed, obstacle }: Requests,
   work: Work,
@@ -78,13 +95,8 @@ function textsOf(
     .map(([name, value]) => `${name}=${instance.parameters[name]} in place of its own ${value}`);
   const regions = latency.byRegion().map(({ region }) => region);
   const size = Math.max(...positions) + 1;
-  const extra = sites.filter(
-    (_, at) => positions.filter((one) => one === positions[at]).length > 1,
-  );
-  const machines = `has ${sites.length} machines for ${size} nodes, since ${new Intl.ListFormat('en-GB').format(extra.map((site) => site.join(' + ')))} each have their own.`;
-  // A primary is one of the nodes and a coordinator is not, but both have the same structure.
-  const isSizeGuessed =
-    work.activeSites > size && !system.benchmark?.parameters && !system.benchmark?.sites;
+  const extra = sites.filter((_, at) => positions.indexOf(positions[at] ?? 0) < at);
+  const doubled = doubledServersOf(testbed, work);
   const hasLoss = deployment.lossPercent > 0;
   const { loss, reliable } = instance.network;
   const abortRate = latency.abortRate();
@@ -112,11 +124,19 @@ function textsOf(
     endless:
       work.endless.length > 0 &&
       `starts work with its request that still goes on after ${deferral.leastWait} timeouts. It is taken for heartbeats, and is not in its messages and fsyncs.`,
-    extraSites: extra.length > 0 && !isSizeGuessed && machines,
-    guessedSize:
+    extraSites:
       extra.length > 0 &&
-      isSizeGuessed &&
-      `${machines} Declare benchmark.parameters to count each as a node, or benchmark.sites to join them.`,
+      `has ${sites.length} machines, since ${extra.flat().join(', ')} ${extra.length === 1 ? 'has its' : 'have their'} own.`,
+    guessedSize:
+      doubled.length > 0 &&
+      `has ${sites.flat().length} servers for ${deployment.nodes} nodes, with ${doubled.join(' and ')} in one place. Declare how it scales in benchmark.parameters, or its benchmark.sites.`,
+    remoteEntry:
+      isClient &&
+      testbed.leader === undefined &&
+      deployment.regions.length < 2 &&
+      system.benchmark?.sites === undefined &&
+      (work.entrySite ?? 0) > 0 &&
+      `asks only ${sites[work.entrySite ?? 0]?.[0]}, but its clients are beside ${sites[0]?.[0]}. Declare primaries or benchmark.sites.`,
     once:
       isOnce &&
       (obstacle === undefined

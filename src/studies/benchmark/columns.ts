@@ -17,13 +17,13 @@ export type BenchmarkRow = FigureRow & {
   readonly verdict: Verdict;
   /** What the verdict rests on. */
   readonly evidence: string;
-  /** The presets under which runs hang because of an undeclared fault or, without `settled`, of any. */
+  /** The presets under which runs hang because of an undeclared fault or, without `settled`, at all. */
   readonly hangs?: readonly {
     readonly preset: string;
     readonly hangs: number;
     readonly runs: number;
     readonly misses?: readonly string[];
-    readonly isDeclared?: true;
+    readonly isUnjudged?: true;
   }[];
 };
 

@@ -57,19 +57,23 @@ function whyTimesDiffer(
   return undefined;
 }
 
-/** With regions, a further machine shares one, so a primary can have a backup beside it. */
-function whySizesDiffer(rows: readonly MeasuredRow[]): string | undefined {
+/** A guess can put a backup beside its primary. That is fair only without regions, and if it does so in all systems. */
+function whyPlacesDiffer(rows: readonly MeasuredRow[]): string | undefined {
   const guessed = rows.filter((row) => has(row, 'guessedSize'));
-  const hasRegions = rows.some(({ byRegion }) => byRegion.length > 1);
-  return guessed.length > 0 && (hasRegions || differ(rows, ({ sites }) => [sites.length]))
-    ? `the requests of ${namesOf(guessed)} use more machines than there are nodes`
+  const hasRegions = rows.some(({ sites }) => new Set(sites.map(({ region }) => region)).size > 1);
+  const layoutOf = ({ sites }: MeasuredRow) => sites.map(({ nodes }) => nodes.length);
+  if (guessed.length > 0 && (hasRegions || differ(rows, layoutOf)))
+    return `there are more servers than nodes in ${namesOf(guessed)}`;
+  const remote = rows.filter((row) => has(row, 'remoteEntry'));
+  return remote.length > 0 && remote.length < rows.length
+    ? `only the clients of ${namesOf(remote)} are away from their server`
     : undefined;
 }
 
 export const whyOutageIsUnranked = (rows: readonly MeasuredRow[]): string | undefined =>
   differInOperation(rows)
     ? `${differentOperations} benchmark.operation`
-    : (whySizesDiffer(rows) ?? whyTimesDiffer(rows, 'settlesAtOnePhase'));
+    : (whyPlacesDiffer(rows) ?? whyTimesDiffer(rows, 'settlesAtOnePhase'));
 
 export function whyLatencyIsUnranked(rows: readonly MeasuredRow[]): string | undefined {
   const withheld = rows.find(({ mismatch }) => mismatch !== undefined);
@@ -81,7 +85,7 @@ export function whyLatencyIsUnranked(rows: readonly MeasuredRow[]): string | und
     return `${differentOperations} --workload or benchmark.operation`;
   const missing = rows.filter(({ figures }) => !hasValue(figures.p50Ms));
   if (rows.length - missing.length < 2) return `there is no figure for ${namesOf(missing)}`;
-  const unequal = whySizesDiffer(rows) ?? whyTimesDiffer(rows, 'onePhase');
+  const unequal = whyPlacesDiffer(rows) ?? whyTimesDiffer(rows, 'onePhase');
   if (unequal) return unequal;
   const runsMs = rows.map(({ latencyRuns }) => latencyRuns.ms);
   if (

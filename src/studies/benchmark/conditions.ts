@@ -36,8 +36,10 @@ export const namesOf = (rows: readonly FigureRow[]): string =>
 
 /** The caveats which say that a setting of the user may not have had its effect, or that a figure holds for one time only. */
 const urgentKinds: readonly Caveat['kind'][] = [
+  'size',
   'resized',
   'guessedSize',
+  'remoteEntry',
   'inertFaults',
   'reliable',
   'onePhase',

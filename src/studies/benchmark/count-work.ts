@@ -45,6 +45,7 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
     testbed.isOnce ? 0 : 1 + Math.floor(index / (testbed.cycle?.length ?? 1));
   const quietMs = readyMs + (testbed.isOnce ? 0 : gapMs);
   let clientPair: string | undefined;
+  const askedSites = new Set<number | undefined>();
   const count = (length: number, knownEndMs?: number) => {
     const arrivalsMs = Array.from(
       { length },
@@ -74,6 +75,7 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
             nodeOfAddress(effect.envelope.from),
             nodeOfAddress(effect.envelope.to),
           ];
+          if (effect.envelope.from === testbed.callers[0]) askedSites.add(hosts.get(to));
           if (hosts.get(from) !== hosts.get(to))
             events.messages.push({
               atMs,
@@ -144,12 +146,16 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
       within(caused('fsyncs'), lastMs, endMs),
       within(unrelated('fsyncs'), lastMs, endMs),
     ),
-    /** The number of sites that send or receive the messages of the requests. */
-    activeSites: hostsOf(testbed).filter((host) => {
-      const own = (events: readonly Event[] = []) =>
-        events.filter(({ from = '', to = '' }) => host.includes(from) || host.includes(to));
-      return excessOf(own(caused('messages')), own(unrelated('messages'))) > requests / 10;
-    }).length,
+    /** The servers that send, receive or write for the requests. */
+    activeServers: testbed.sites.flat().filter((node) =>
+      (['messages', 'fsyncs'] as const).some((name) => {
+        const own = (events: readonly Event[] = []) =>
+          events.filter(({ type, from = nodeOfAddress(type), to }) => from === node || to === node);
+        return excessOf(own(caused(name)), own(unrelated(name))) > requests / 10;
+      }),
+    ),
+    /** The site to which the caller sends all its messages, if there is one. */
+    entrySite: askedSites.size === 1 ? [...askedSites][0] : undefined,
     idlePerSecond: isAtStart
       ? 0
       : (1000 * within(idle?.messages, quietMs, endMs).length) / (endMs - quietMs),

@@ -10,9 +10,7 @@ import { prepareSystem } from '../../simulator/prepared.ts';
 import { highQuantileMs } from '../../simulator/topology/declared-timers.ts';
 import { topologyOf } from '../../simulator/topology/topology.ts';
 import { slowRoundMs } from '../protocols/deployment.ts';
-import { declaredTimeoutMs, placementOf, type Sites, type Values } from '../protocols/placement.ts';
-import { RequestLog } from '../protocols/sample-requests.ts';
-import { runUntil } from '../run-until.ts';
+import { declaredTimeoutMs, placementOf, type Values } from '../protocols/placement.ts';
 import { countWork, type Work } from './count-work.ts';
 import { firstWork, quietGapMs } from './lone-work.ts';
 import { withTimers } from './running-timers.ts';
@@ -21,11 +19,9 @@ import {
   isLocal,
   lateWindow,
   leaderWith,
-  optionsOf,
   readyMsOf,
   responsesTo,
   roundAt,
-  siteIn,
   type Testbed,
 } from './testbed.ts';
 
@@ -239,8 +235,7 @@ function withLeaderFirst(testbed: Testbed): Testbed {
       const hasFirstWon = sites[0]?.some((node) => won.has(node));
       if (hasFirstWon && round < 2 * sites.length) continue;
       return {
-        ...testbed,
-        sites: swapped(sites, at),
+        ...withFirst(testbed, at),
         leader,
         seeds: selected.slice(0, seeds.length),
       };
@@ -250,24 +245,20 @@ function withLeaderFirst(testbed: Testbed): Testbed {
 
 /** Two sites can have the first position, such as a coordinator and a participant. Without a leader, the one that takes all messages of a request is first. */
 function withEntryFirst(testbed: Testbed): Testbed {
-  const { sites, positions, leader, callers, seeds, startUpMs } = testbed;
+  const { positions, leader, seeds } = testbed;
   if (leader !== undefined || positions.lastIndexOf(0) <= 0) return testbed;
-  const asked = new Set<number>();
-  const options = optionsOf({ ...testbed, isOnce: true }, seeds[0] ?? 1, [startUpMs]);
-  const log = new RequestLog(startUpMs);
-  runUntil(testbed.system, options, (effect, atMs) => {
-    if (log.started > 0 && effect.type === 'send' && effect.envelope.from === callers[0])
-      asked.add(siteIn(testbed)(effect.envelope.to));
-    return log.add(effect, atMs);
-  });
-  const [at = 0] = asked;
-  return asked.size === 1 && positions[at] === 0
-    ? { ...testbed, sites: swapped(sites, at) }
-    : testbed;
+  const { entrySite = 0 } = countWork({ ...testbed, isOnce: true }, 1, seeds[0] ?? 1);
+  return positions[entrySite] === 0 ? withFirst(testbed, entrySite) : testbed;
 }
 
-const swapped = (sites: Sites, at: number): Sites =>
-  sites.with(0, sites[at] ?? []).with(at, sites[0] ?? []);
+/** The sites that share a position with this one move to the first region with it. */
+function withFirst(testbed: Testbed, site: number): Testbed {
+  const swapped = <T>(list: readonly T[]): readonly T[] =>
+    list.with(0, list[site] as T).with(site, list[0] as T);
+  const own = testbed.positions[site] ?? 0;
+  const positions = testbed.positions.map((one) => (one === own ? 0 : one === 0 ? own : one));
+  return { ...testbed, sites: swapped(testbed.sites), positions: swapped(positions) };
+}
 
 /** A caller that leads, or that runs the only transaction, is a coordinator. It fails with the first site. */
 function withCallerPlaced(testbed: Testbed): Testbed {
@@ -277,10 +268,17 @@ function withCallerPlaced(testbed: Testbed): Testbed {
   const isCoordinator =
     leader === undefined ? isOnce && (isTransaction || clients.length === 1) : leader === node;
   if (!isCoordinator || !clients.includes(node)) return testbed;
+  const placed = { ...testbed, clients: clients.filter((client) => client !== node) };
+  // A primary that takes the requests itself is the node that its backups lack.
+  if (!isOnce && sites.length < testbed.deployment.nodes)
+    return {
+      ...placed,
+      sites: [[node], ...sites],
+      positions: [0, ...testbed.positions.map((one) => one + 1)],
+    };
   return {
-    ...testbed,
+    ...placed,
     ...(leader === undefined && { coordinator: node }),
     sites: sites.with(0, [node, ...(sites[0] ?? [])]),
-    clients: clients.filter((client) => client !== node),
   };
 }

@@ -18,13 +18,10 @@ import { seedsOf } from '../run-until.ts';
 
 export type FaultKinds = readonly Fault['fault'][];
 
-/** Delays and pauses need no declaration. */
-export const declarableFaults = ['loss', 'duplication', 'crash', 'partition'] as const;
-
 /** A preset such as `chaos` has only some of its kinds in each schedule. */
 const presetDraws = 50;
 
-/** The kinds that neither the system nor the command declares. */
+/** The kinds that neither the system nor the command declares. Delays and pauses need no declaration. */
 export function undeclaredFaults(
   instance: Instance,
   { faults = [], deployment }: Pick<BenchmarkSettings, 'faults' | 'deployment'>,
@@ -42,7 +39,7 @@ export function undeclaredFaults(
     crash: limits.some((one) => one?.crashes),
     partition: limits.some((one) => one?.partitions),
   };
-  return declarableFaults.filter(
+  return (Object.keys(isDeclared) as (keyof typeof isDeclared)[]).filter(
     (kind) => !isDeclared[kind] && !added.some(({ fault }) => fault === kind),
   );
 }
@@ -50,17 +47,22 @@ export function undeclaredFaults(
 /** Without `settled`, a hang has the time for which a request must be open to count. */
 type Hang = 'stuck' | { readonly boundMs: number };
 
-/** The hang of a run that does better without these kinds of faults. */
-export function hangOf(
+export function hangOf(instance: Instance, options: RunOptions): Hang | undefined {
+  const ending = endingOf(instance, options);
+  return ending === 'fails' || ending === 'finishes' ? undefined : ending;
+}
+
+/** The hang of a run that does better without its undeclared faults. */
+export function hangByUndeclared(
   instance: Instance,
   options: RunOptions,
-  kinds: FaultKinds,
+  undeclared: FaultKinds,
 ): Hang | undefined {
   const { faults: all = [] } = options;
-  const faults = withoutKinds(all, kinds);
+  const faults = withoutKinds(all, undeclared);
   if (faults.length === all.length) return undefined;
-  const ending = endingOf(instance, options);
-  if (ending === 'fails' || ending === 'finishes') return undefined;
+  const ending = hangOf(instance, options);
+  if (ending === undefined) return undefined;
   const without = endingOf(instance, { ...options, faults });
   const isBetter = without === 'finishes' || (typeof without === 'object' && ending === 'stuck');
   return isBetter ? ending : undefined;

@@ -115,9 +115,9 @@ export function conclude(
     ([name, file]) =>
       file ? [[name, explorerAddress(withSystemName(file, report.check.system))]] : [],
   );
-  const hangs = report.cells.flatMap(({ preset, hangs, runs, misses, declaredHangs }) => [
+  const hangs = report.cells.flatMap(({ preset, hangs, runs, misses, unjudgedHangs }) => [
     ...(hangs ? [{ preset, hangs, runs, ...(misses && { misses }) }] : []),
-    ...(declaredHangs ? [{ preset, hangs: declaredHangs, runs, isDeclared: true as const }] : []),
+    ...(unjudgedHangs ? [{ preset, hangs: unjudgedHangs, runs, isUnjudged: true as const }] : []),
   ]);
   return { verdict, evidence, hangs, links: Object.fromEntries(links) };
 }

@@ -35,7 +35,7 @@ import { isWaiting } from '../../simulator/verdicts/outcome.ts';
 import { optionsOfRun, seedOf } from '../../statistics/slices.ts';
 import { type Verification, type VerifyOptions, verify } from '../../verify/index.ts';
 import { formatMs } from '../protocols/protocol-cells.ts';
-import { declarableFaults, type FaultKinds, hangOf } from './undeclared-faults.ts';
+import { type FaultKinds, hangByUndeclared, hangOf } from './undeclared-faults.ts';
 
 /** A system, with the command-line argument that names it. */
 export interface UserSystem {
@@ -69,8 +69,8 @@ export interface FaultCell extends LateWrites, Caveats {
   readonly hangBoundMs?: number;
   /** The liveness properties that some of them violate, in which case no request need be waiting. */
   readonly misses?: readonly string[];
-  /** The other runs that hang because of a fault. Only `settled` would make them violations. */
-  readonly declaredHangs?: number;
+  /** The other runs that hang. Only `settled` would make them violations. */
+  readonly unjudgedHangs?: number;
   /** Absent in the data of earlier versions. */
   readonly inertRuns?: InertRuns;
   /** Why some run cannot be trusted or has exhausted a budget, or why no run of real services has tested anything. */
@@ -136,18 +136,19 @@ export function measureFaults(
     return run(system, optionsOfRun(system, options, seed));
   });
   const instance = instantiate(system, results[0]?.parameters);
-  const hangBy = (result: Run, kinds: FaultKinds = []) =>
-    kinds.length > 0 &&
+  const optionsOf = (result: Run) => optionsOfRun(system, options, String(result.seed));
+  const hangs = results.map((result) =>
+    undeclared?.length &&
     (result.verdict === 'violated' || isUnfinished(instance, result) || hasOpenRequest(result))
-      ? hangOf(instance, optionsOfRun(system, options, String(result.seed)), kinds)
-      : undefined;
-  const hangs = results.map((result) => hangBy(result, undeclared));
+      ? hangByUndeclared(instance, optionsOf(result), undeclared)
+      : undefined,
+  );
   const hung = results.filter((_, index) => hangs[index] !== undefined);
   const counted = results.filter((result) => !hung.includes(result));
-  // Declaring a fault must not hide the hangs that it causes.
-  const waiting = (undeclared && system.settled === undefined ? counted : []).flatMap(
-    (result) => (result.verdict !== 'violated' && hangBy(result, declarableFaults)) || [],
-  );
+  // Without `settled` the other hangs are no violation, but a system must not look better for them.
+  const waiting = (undeclared && system.settled === undefined ? counted : [])
+    .filter((result) => result.verdict !== 'violated' && hasOpenRequest(result))
+    .flatMap((result) => hangOf(instance, optionsOf(result)) ?? []);
   const boundsMs = [...hangs, ...waiting].flatMap((hang) =>
     typeof hang === 'object' ? hang.boundMs : [],
   );
@@ -193,7 +194,7 @@ export function measureFaults(
     ...(hung.length > 0 && { hangs: hung.length }),
     ...(boundsMs.length > 0 && { hangBoundMs: Math.min(...boundsMs) }),
     ...(misses.length > 0 && { misses }),
-    ...(waiting.length > 0 && { declaredHangs: waiting.length }),
+    ...(waiting.length > 0 && { unjudgedHangs: waiting.length }),
     inertRuns: countInertRuns(results.map((result) => inertnessOf(result, preset))),
     ...mergeLateWrites([audit?.activity]),
     ...mergeCaveats(results),

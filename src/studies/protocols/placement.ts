@@ -20,7 +20,7 @@ export interface Placement {
 }
 
 /**
- * The declared sites, and one for each other server. If there are more servers than `nodes`, each role starts again in
+ * The declared sites, and one for each other server. If there are more sites than `nodes`, each role starts again in
  * the first region, so that a separate master does not shift the replicas.
  */
 export function placementOf(instance: Instance, nodes: number): Placement {
@@ -29,11 +29,12 @@ export function placementOf(instance: Instance, nodes: number): Placement {
   const clients = unplaced.filter((node) => isCaller(instance, node));
   const servers = unplaced.filter((node) => !clients.includes(node));
   const roles = byRole(servers);
-  const isOneRound = declared.length === 0 && (servers.length <= nodes || roles[0]?.length === 1);
-  const rounds = [
-    declared,
-    ...(isOneRound ? [servers] : roles).map((role) => role.map(({ id }) => [id])),
-  ];
+  const sitesOf = (role: Readonly<typeof servers>) => role.map(({ id }) => [id]);
+  const isOneRound =
+    declared.length + servers.length <= nodes || (declared.length === 0 && roles[0]?.length === 1);
+  const rounds = isOneRound
+    ? [[...declared, ...sitesOf(servers)]]
+    : [declared, ...roles.map(sitesOf)];
   return {
     sites: rounds.flat(),
     positions: rounds.flatMap((round) => [...round.keys()]),
@@ -74,6 +75,8 @@ export function scalingOf(system: AnySystem): (nodes: number) => Values {
   const [only, ...others] = growthsOf(instance).filter(({ isClient }) => !isClient);
   if (only === undefined || others.length > 0) return () => ({});
   const { name, value, step } = only;
+  // In a product, such as shards times replicas, either factor may be the size.
+  if (step > 1 && only.count === value * step) return () => ({});
   // A value above the size of its role counts other servers too, such as the head and the tail of a chain.
   const servers = instance.nodes.filter((node) => !isCaller(instance, node)).length;
   const count = step === 1 && value <= servers ? Math.max(value, only.count) : only.count;
