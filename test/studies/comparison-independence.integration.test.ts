@@ -17,7 +17,10 @@ import {
   send,
   write,
 } from '../../src/index.ts';
-import { numberOf, rowOf, said } from './comparisons.ts';
+import { callerPeriodOf } from '../../src/studies/benchmark/caller-period.ts';
+import { deploy } from '../../src/studies/benchmark/deploy.ts';
+import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
+import { numberOf, reading, rowOf, said, west } from './comparisons.ts';
 import { roundTripMs } from './quorums.ts';
 
 const types = {} as { events: AnyEventObject };
@@ -37,6 +40,8 @@ interface Cluster {
   /** The number of the server for a client's request. */
   readonly route?: (request: { key: number; count: number; client: number }) => number;
   readonly retryMs?: number;
+  /** The key in the message for a client's nth request. Default: that of the operation. */
+  readonly keyOf?: (count: number) => number;
 }
 
 function cluster(options: Cluster) {
@@ -60,6 +65,7 @@ function cluster(options: Cluster) {
           send(`s${1 + route({ key: request.key, count, client })}`, {
             type: request.type === 'PUT' ? 'ASK' : request.type,
             count,
+            key: options.keyOf?.(count) ?? request.key ?? 0,
           }),
         ),
         after: retryMs ? { [retryMs]: { target: 'waiting', reenter: true } } : {},
@@ -233,4 +239,72 @@ test('a retry storm ends with its name in place of a figure', () => {
   const { load } = rowOf('a', cluster({ server, retryMs: 20 }));
   expect(load.at(-1)?.p50Ms).toEqual({ reason: expect.stringMatching(/^retry storm/) });
   expect(numberOf(load[0]?.p50Ms)).toBe(2);
+});
+
+test('clients with a home shard have the same latency however they are numbered', () => {
+  for (const route of [
+    (client: number) => client % 3,
+    (client: number) => Math.floor(client / 33),
+  ]) {
+    const system = cluster({ route: ({ client }) => route(client) });
+    const row = rowOf('a', system, shardLoad, { parameters: { clients: 99 } });
+    expectThreeQueues(numberOf(row.figures.p50Ms));
+  }
+});
+
+test("a key that follows a client's counter is staggered too", () => {
+  const [{ testbed }] = deploy(
+    cluster({ keyOf: (count) => count % 10 }),
+    {},
+    { deployment: deploymentFrom({}), seeds: [1], clientMs: 0, given: {} },
+  );
+  expect(callerPeriodOf(testbed)).toBe(10);
+});
+
+test('a workload with only keys leaves a lock in turn', () => {
+  const mix = { fields: { key: { kind: 'uniform', keys: 5 } as const } };
+  const system = cluster({ server: lock, operations: inTurn });
+  const row = rowOf('a', system, { perSecond: 10 }, { mix });
+  expect([row.unanswered, numberOf(row.figures.p50Ms)]).toEqual([0, 2]);
+});
+
+test.each(['s1', 's2', 's3'])('if %s leads, each client stays beside its home', (leader) => {
+  const system = { ...cluster({ route: ({ client }) => client % 3 }), primaries: () => [leader] };
+  const { byRegion } = rowOf('a', system, { regions: west });
+  expect(byRegion.map(({ p50Ms }) => numberOf(p50Ms))).toEqual([2, 2, 2]);
+});
+
+test('with a leader, the replicas that take the reads share them', () => {
+  const answer = [emit(write('x', 'forced')), emit(mark('returned'))];
+  const machine = createMachine({ on: { PUT: { actions: answer }, GET: { actions: answer } } });
+  const system = defineSystem({
+    name: 'replicas',
+    primaries: () => ['p'],
+    nodes: () => ({
+      p: defineProcess({ machine, operations: [{ type: 'PUT' }] }),
+      ...replicate('r', 2, () => defineProcess({ machine, operations: [{ type: 'GET' }] })),
+    }),
+  });
+  const { underLoad } = rowOf('a', system, { perSecond: 200 }, { mix: reading(90) });
+  expect(numberOf(underLoad?.diskUtilisation)).toBeCloseTo((0.9 * 200 * 0.002) / 2, 1);
+});
+
+test('a retry storm that only the long run reaches costs the rank', () => {
+  // The 400th write stalls the disk for two seconds, and the retries of 20 clients then exceed its capacity.
+  const server = createMachine({
+    types: {} as { context: { writes: number }; events: AnyEventObject },
+    context: { writes: 0 },
+    on: {
+      ASK: {
+        actions: enqueueActions(({ context: { writes }, event: { from, count }, enqueue }) => {
+          for (let at = 0; at < (writes === 400 ? 300 : 1); at++)
+            enqueue.emit(write('x', 'forced'));
+          enqueue.emit(send(from, { type: 'OK', count }));
+          enqueue.assign({ writes: writes + 1 });
+        }),
+      },
+    },
+  });
+  const row = rowOf('a', cluster({ server, retryMs: 25 }), { perSecond: 15, fsyncMs: 6 });
+  expect(said('Ranking', row)).toMatch(/not ranked.*retry storm/);
 });

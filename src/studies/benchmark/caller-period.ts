@@ -1,5 +1,6 @@
 /** After how many rounds a caller repeats itself, as when it has a list of keys or a round robin. */
 import { nodeOfAddress } from '../../model/machine/effects.ts';
+import type { Envelope } from '../../model/node/node.ts';
 import { RequestLog } from '../protocols/sample-requests.ts';
 import { watch } from '../protocols/watch.ts';
 import { gapMsOf, optionsOf, readyMsOf, type Testbed, turnSizeOf } from './testbed.ts';
@@ -9,7 +10,7 @@ const longestPeriod = 20;
 /** The rounds in which a caller may still look for its server. */
 const firstRounds = 4;
 
-/** The longest period of the operation, of the node that the caller asks first, and of the first disk. Without any, it is 1. */
+/** The longest period of the operation, of the receiver and each field of the caller's first message, and of the first disk. Without any, it is 1. */
 export function callerPeriodOf(testbed: Testbed): number {
   const [caller = ''] = testbed.callers;
   const [size, readyMs] = [turnSizeOf(testbed, caller), readyMsOf(testbed)];
@@ -17,7 +18,8 @@ export function callerPeriodOf(testbed: Testbed): number {
   const arrivalsMs = Array.from({ length }, (_, at) => readyMs + at * gapMsOf(testbed));
   const options = optionsOf(testbed, testbed.seeds[0] ?? 1, arrivalsMs);
   const log = new RequestLog(readyMs);
-  const [asked, disks]: [string[], string[]] = [[], []];
+  const sent: Envelope[] = [];
+  const disks: string[] = [];
   let answered = 0;
   watch(
     testbed,
@@ -26,7 +28,7 @@ export function callerPeriodOf(testbed: Testbed): number {
       if (log.add(effect, atMs)) answered++;
       if (log.started === 0) return;
       if (effect.type === 'send' && effect.envelope.from === caller)
-        asked[log.started - 1] ??= effect.envelope.to;
+        sent[log.started - 1] ??= effect.envelope;
       if (effect.type === 'durable') disks[log.started - 1] ??= nodeOfAddress(effect.process);
     },
     () => answered === length,
@@ -34,9 +36,15 @@ export function callerPeriodOf(testbed: Testbed): number {
   const operations = (options.operations ?? [])
     .slice(-length)
     .map(({ operation }) => JSON.stringify({ ...operation, call: undefined }));
+  const names = new Set(sent.flatMap(({ message }) => Object.keys(message)));
+  const fields = [...names].map((name) =>
+    sent.map(({ message }) => JSON.stringify(Reflect.get(message, name))),
+  );
   const rounds = Array.from({ length: 3 * longestPeriod }, (_, at) => size * (firstRounds + at));
   return Math.max(
-    ...[operations, asked, disks].map((values) => periodOf(rounds.map((at) => values[at]))),
+    ...[operations, sent.map(({ to }) => to), ...fields, disks].map((values) =>
+      periodOf(rounds.map((at) => values[at])),
+    ),
   );
 }
 

@@ -251,13 +251,21 @@ function withEntryFirst(testbed: Testbed): Testbed {
   return positions[entrySite] === 0 ? withFirst(testbed, entrySite) : testbed;
 }
 
+export const swapFirst = (position: number, other: number): number =>
+  position === other ? 0 : position === 0 ? other : position;
+
 /** The sites that share a position with this one move to the first region with it. */
 function withFirst(testbed: Testbed, site: number): Testbed {
   const swapped = <T>(list: readonly T[]): readonly T[] =>
     list.with(0, list[site] as T).with(site, list[0] as T);
   const own = testbed.positions[site] ?? 0;
-  const positions = testbed.positions.map((one) => (one === own ? 0 : one === 0 ? own : one));
-  return { ...testbed, sites: swapped(testbed.sites), positions: swapped(positions) };
+  const positions = testbed.positions.map((one) => swapFirst(one, own));
+  return {
+    ...testbed,
+    sites: swapped(testbed.sites),
+    positions: swapped(positions),
+    leaderPosition: own,
+  };
 }
 
 /** A caller that leads, or that runs the only transaction, is a coordinator. It fails with the first site. */

@@ -19,6 +19,7 @@ type Entries = ClientLoop['mix'];
 
 /** A system takes the operations that any of its clients declares, so that one file can name the reads and writes of several. */
 export function withMix(testbed: Testbed, given: Mix): Testbed {
+  if (testbed.cycle && given.mix === undefined) return withRoundFields(testbed, given);
   const { instance } = testbed;
   const declared = new Set(
     [...declaredOperations(instance).values()].flat().map(({ type }) => type),
@@ -70,6 +71,24 @@ export function withMix(testbed: Testbed, given: Mix): Testbed {
       shares: new Map(types.map((type) => [type, weightOf(ofType(mix, type)) / weightOf(mix)])),
       operations: (placed, seed, arrivalsMs) =>
         drawRequests(mix, entriesAt, placed, seed, arrivalsMs),
+    },
+  };
+}
+
+/** Operations that only work in turn stay so, and a release has the key of its acquire. */
+function withRoundFields(testbed: Testbed, { fields = {} }: Mix): Testbed {
+  const { instance, callers } = testbed;
+  const [{ mix }] = clientLoops(instance, [{ loop: 'closed', fields, processes: callers }]) as [
+    ClientLoop,
+  ];
+  const { operation, weight } = mix[0] as Entries[number];
+  const entry = { operation: { type: operation.type }, weight, fields };
+  return {
+    ...testbed,
+    roundFields(seed, caller, round) {
+      const streams = createStreams(`${seed}/${caller}/${round}`, new Digest());
+      const { type: _, ...drawn } = drawOperation([entry], caller, 'load', streams)(round + 1);
+      return drawn;
     },
   };
 }

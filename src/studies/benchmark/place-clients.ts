@@ -2,7 +2,8 @@
 import { type Address, nodeOfAddress } from '../../model/machine/effects.ts';
 import { prepareSystem } from '../../simulator/prepared.ts';
 import { moreClients, placementOf } from '../protocols/placement.ts';
-import { callersOf, repeating } from './deploy.ts';
+import { callersOf, repeating, swapFirst } from './deploy.ts';
+import { ascending } from './steady-state.ts';
 import { areCallersServers, isLocal, type Testbed } from './testbed.ts';
 
 /**
@@ -16,9 +17,13 @@ export function placeClients(base: Testbed, count: number): readonly Testbed[] {
     const testbed = withClients(base, count);
     if (base.leader === undefined && areCallersServers(testbed)) return [testbed];
     const local = testbed.callers.filter((caller) => isLocal(testbed, caller));
-    return [{ ...testbed, callers: completed(testbed, local, base.callers) }];
+    return [{ ...testbed, callers: completed(testbed, local, testbed.callers) }];
   }
-  const sites = [...new Set(base.positions)].map((position) => base.positions.indexOf(position));
+  // The nth client can have the nth server as its home, so they keep together if the leader's site has moved to the front.
+  const { positions, leaderPosition = 0 } = base;
+  const sites = [...new Set(positions)]
+    .sort(ascending)
+    .map((position) => positions.indexOf(swapFirst(position, leaderPosition)));
   const testbed = withClients(base, sites.length * Math.ceil(count / sites.length));
   const movable = testbed.callers.filter((caller) =>
     testbed.clients.includes(nodeOfAddress(caller)),

@@ -51,6 +51,8 @@ export interface Testbed extends Placement {
   readonly repeated?: ((operation: Operation) => boolean) | undefined;
   /** The types of the operations that only work in turn, such as an acquire and its release. No long gap parts them. */
   readonly cycle?: readonly string[];
+  /** The fields that a workload gives to all operations in a round of a cycle. */
+  readonly roundFields?: (seed: Seed, caller: Address, round: number) => object;
   /** Whether the caller of a cycle leaves an operation waiting until the one before has ended. */
   readonly queues?: boolean;
   /** Replaces `operation`: the share of each type that was asked for, and the requests of a run with its warm-up. */
@@ -80,6 +82,8 @@ export interface Testbed extends Placement {
   readonly otherTimerMs?: number;
   /** The node that leads after the warm-up, with each of the `seeds`. */
   readonly leader?: NodeId;
+  /** The position that its site had before it moved to the front. */
+  readonly leaderPosition?: number;
   readonly seeds: readonly Seed[];
 }
 
@@ -205,7 +209,13 @@ function requestsOf(testbed: Testbed, seed: Seed, arrivalsMs: readonly number[])
   const add = (process: Address, atMs: number): void => {
     const turn = turns.get(process) ?? 0;
     turns.set(process, turn + 1);
-    requests.push({ process, operation: testbed.operation(process, requests.length, turn), atMs });
+    const declared = testbed.operation(process, requests.length, turn);
+    const fields = testbed.roundFields?.(
+      seed,
+      process,
+      Math.floor(turn / turnSizeOf(testbed, process)),
+    );
+    requests.push({ process, operation: fields ? { ...declared, ...fields } : declared, atMs });
   };
   for (const caller of testbed.isOnce ? [] : callers)
     for (const atMs of roundAt(testbed, caller, startUpMs + requests.length * gapMsOf(testbed)))

@@ -11,7 +11,7 @@ export function randomOf(seed: Seed, purpose: string): Random {
 
 /**
  * The callers of `count` turns, of which each gets an equal share. A caller that is drawn at random can be busy while others
- * are free, so only its site is, and the callers of a site take turns. A single site counts as two.
+ * are free, so only its site is, and the callers of a site take turns in a random order. A single site counts as two.
  */
 export function turnsOf(
   callers: readonly Address[],
@@ -20,8 +20,11 @@ export function turnsOf(
   random: Random,
 ): readonly Address[] {
   const sites = callers.map(siteOf);
-  const keys = new Set(sites).size > 1 ? sites : callers.map((_, at) => at % 2);
-  const groups = new Map(keys.map((key) => [key, callers.filter((_, at) => keys[at] === key)]));
+  const hasSites = new Set(sites).size > 1;
+  const keys = hasSites ? sites : callers.map((_, at) => at % 2);
+  const groups = new Map<number, Address[]>(keys.map((key) => [key, []]));
+  for (const [at, caller] of shuffled(callers, random).entries())
+    groups.get(hasSites ? siteOf(caller) : at % 2)?.push(caller);
   // A rare operation would mostly come from the first site if each run began there.
   const first = Math.floor(callers.length * random());
   const inOrder = Array.from({ length: count }, (_, turn) => keys[(first + turn) % keys.length]);

@@ -7,6 +7,7 @@ import { longRunRequests } from './budget.ts';
 import { type Figure, hasValue } from './figure.ts';
 import { isRepair, lastingSchedules, repairs } from './lasting-faults.ts';
 import type { Latency } from './measure-requests.ts';
+import { RetryStorm } from './retry-storm.ts';
 import { meteredRun, type Sharing, sharingOf } from './shared-fsyncs.ts';
 import { meanOf, replicatedQuantile } from './steady-state.ts';
 import { readyMsOf, type Testbed } from './testbed.ts';
@@ -60,9 +61,16 @@ export function measureUsage(latency: Latency, faults: AddedFaults, least = 0): 
       : faults.filter((fault) => (fault.atMs ?? 0) < runMs || isRepair(fault));
   // The cost of a transient fault would be spread over however many requests the run has.
   const lasting = overload ?? lastingSchedules(first, begun, runMs)[0] ?? [];
-  const runs = placements.map((placed) =>
-    meteredRun(placed, count, lasting, exactArrivalsOf(placed, count)),
-  );
+  let runs: readonly ReturnType<typeof meteredRun>[];
+  try {
+    runs = placements.map((placed) =>
+      meteredRun(placed, count, lasting, exactArrivalsOf(placed, count)),
+    );
+  } catch (error) {
+    if (!(error instanceof RetryStorm)) throw error;
+    const failure = `a run of ${formatCount(count)} requests ends in a retry storm`;
+    return { usage: { ...noUsage(failure), failure } };
+  }
   const requests = runs.flatMap((run) => run.requests);
   const isMoved = hasFaults(lasting) && !keepsTimes(lasting, faults);
   const hasAllFaults = !hasFaults(faults) || (!isMoved && lasting.length === faults.length);
