@@ -1,98 +1,13 @@
 /** The clients of a comparison behave like independent ones, whatever periods the system has. */
 import { expect, test } from 'vitest';
-import {
-  type AnyEventObject,
-  type AnyStateMachine,
-  assign,
-  createMachine,
-  emit,
-  enqueueActions,
-} from 'xstate';
-import {
-  defineProcess,
-  defineSystem,
-  integer,
-  mark,
-  replicate,
-  send,
-  write,
-} from '../../src/index.ts';
+import { type AnyEventObject, createMachine, emit, enqueueActions } from 'xstate';
+import { defineProcess, defineSystem, mark, replicate, send, write } from '../../src/index.ts';
 import { callerPeriodOf } from '../../src/studies/benchmark/caller-period.ts';
 import { deploy } from '../../src/studies/benchmark/deploy.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
-import { numberOf, reading, rowOf, said, west } from './comparisons.ts';
+import { type Cluster, cluster } from './cluster.ts';
+import { numberOf, reading, rowOf, west } from './comparisons.ts';
 import { roundTripMs } from './quorums.ts';
-
-const types = {} as { events: AnyEventObject };
-
-const disk = createMachine({
-  types,
-  on: {
-    ASK: {
-      actions: [emit(write('x', 'forced')), emit(({ event }) => send(event.from, { type: 'OK' }))],
-    },
-  },
-});
-
-interface Cluster {
-  readonly server?: AnyStateMachine;
-  readonly operations?: (client: number) => AnyEventObject[];
-  /** The number of the server for a client's request. */
-  readonly route?: (request: { key: number; count: number; client: number }) => number;
-  readonly retryMs?: number;
-  /** The key in the message for a client's nth request. Default: that of the operation. */
-  readonly keyOf?: (count: number) => number;
-}
-
-function cluster(options: Cluster) {
-  const { server = disk, operations = () => [{ type: 'PUT' }], route = () => 0, retryMs } = options;
-  const start = {
-    target: 'waiting',
-    actions: assign(({ context, event }) => ({ count: context.count + 1, request: event })),
-  };
-  const machine = createMachine({
-    types: {} as {
-      context: { client: number; count: number; request: AnyEventObject };
-      input: { client: number };
-      events: AnyEventObject;
-    },
-    context: ({ input }) => ({ ...input, count: 0, request: { type: '' } }),
-    initial: 'idle',
-    states: {
-      idle: { on: { PUT: start, ACQUIRE: start, RELEASE: start } as object },
-      waiting: {
-        entry: emit(({ context: { client, count, request } }) =>
-          send(`s${1 + route({ key: request.key, count, client })}`, {
-            type: request.type === 'PUT' ? 'ASK' : request.type,
-            count,
-            key: options.keyOf?.(count) ?? request.key ?? 0,
-          }),
-        ),
-        after: retryMs ? { [retryMs]: { target: 'waiting', reenter: true } } : {},
-        on: {
-          OK: {
-            guard: ({ context, event }) => (event.count ?? context.count) === context.count,
-            target: 'idle',
-            actions: emit(mark('returned')),
-          },
-        },
-      },
-    },
-  });
-  return defineSystem({
-    name: 'cluster',
-    parameters: { servers: 3, clients: integer(1, { min: 1, max: 100 }) },
-    nodes: ({ servers, clients }) => ({
-      ...replicate('s', servers, (self) => defineProcess({ machine: server, input: { self } })),
-      ...Object.fromEntries(
-        Array.from({ length: clients }, (_, client) => [
-          `c${client}`,
-          defineProcess({ machine, input: { client }, operations: operations(client) }),
-        ]),
-      ),
-    }),
-  });
-}
 
 const withKeys = (...keys: number[]) => keys.map((key) => ({ type: 'PUT', key }));
 const byKey: Cluster['route'] = ({ key }) => key;
@@ -194,53 +109,6 @@ test.each([
   }
 });
 
-const lock = createMachine({
-  types: {} as { context: { queue: string[] }; events: AnyEventObject },
-  context: { queue: [] },
-  on: {
-    ACQUIRE: {
-      actions: enqueueActions(({ context: { queue }, event: { from }, enqueue }) => {
-        enqueue.assign({ queue: [...queue, from] });
-        enqueue.emit(write('x', 'forced'));
-        if (queue.length === 0) enqueue.emit(send(from, { type: 'OK' }));
-      }),
-    },
-    RELEASE: {
-      actions: enqueueActions(({ context: { queue }, event: { from }, enqueue }) => {
-        enqueue.assign({ queue: queue.slice(1) });
-        enqueue.emit(write('x', 'forced'));
-        enqueue.emit(send([from, ...queue.slice(1, 2)], { type: 'OK' }));
-      }),
-    },
-  },
-});
-
-const inTurn = () => [{ type: 'ACQUIRE' }, { type: 'RELEASE' }];
-
-test.each([2, 20])('under a light load, a lock with %d clients takes one fsync', (clients) => {
-  const system = cluster({ server: lock, operations: inTurn });
-  const row = rowOf('a', system, { perSecond: 10 }, { parameters: { clients }, requests: 151 });
-  expect([row.operation, said('Ranking', row)]).toEqual(['ACQUIRE, RELEASE in turn', '']);
-  expect(numberOf(row.figures.p99Ms)).toBeLessThan(5);
-});
-
-test('a retry storm ends with its name in place of a figure', () => {
-  const server = createMachine({
-    types,
-    on: {
-      ASK: {
-        actions: [
-          emit(write('x', 'forced')),
-          emit(({ event: { from, count } }) => send(from, { type: 'OK', count })),
-        ],
-      },
-    },
-  });
-  const { load } = rowOf('a', cluster({ server, retryMs: 20 }));
-  expect(load.at(-1)?.p50Ms).toEqual({ reason: expect.stringMatching(/^retry storm/) });
-  expect(numberOf(load[0]?.p50Ms)).toBe(2);
-});
-
 test('clients with a home shard have the same latency however they are numbered', () => {
   for (const route of [
     (client: number) => client % 3,
@@ -259,13 +127,6 @@ test("a key that follows a client's counter is staggered too", () => {
     { deployment: deploymentFrom({}), seeds: [1], clientMs: 0, given: {} },
   );
   expect(callerPeriodOf(testbed)).toBe(10);
-});
-
-test('a workload with only keys leaves a lock in turn', () => {
-  const mix = { fields: { key: { kind: 'uniform', keys: 5 } as const } };
-  const system = cluster({ server: lock, operations: inTurn });
-  const row = rowOf('a', system, { perSecond: 10 }, { mix });
-  expect([row.unanswered, numberOf(row.figures.p50Ms)]).toEqual([0, 2]);
 });
 
 test.each(['s1', 's2', 's3'])('if %s leads, each client stays beside its home', (leader) => {
@@ -289,22 +150,16 @@ test('with a leader, the replicas that take the reads share them', () => {
   expect(numberOf(underLoad?.diskUtilisation)).toBeCloseTo((0.9 * 200 * 0.002) / 2, 1);
 });
 
-test('a retry storm that only the long run reaches costs the rank', () => {
-  // The 400th write stalls the disk for two seconds, and the retries of 20 clients then exceed its capacity.
-  const server = createMachine({
-    types: {} as { context: { writes: number }; events: AnyEventObject },
-    context: { writes: 0 },
-    on: {
-      ASK: {
-        actions: enqueueActions(({ context: { writes }, event: { from, count }, enqueue }) => {
-          for (let at = 0; at < (writes === 400 ? 300 : 1); at++)
-            enqueue.emit(write('x', 'forced'));
-          enqueue.emit(send(from, { type: 'OK', count }));
-          enqueue.assign({ writes: writes + 1 });
-        }),
-      },
-    },
-  });
-  const row = rowOf('a', cluster({ server, retryMs: 25 }), { perSecond: 15, fsyncMs: 6 });
-  expect(said('Ranking', row)).toMatch(/not ranked.*retry storm/);
+test.each([0, 1, 2])('with an offset of %d, each client is beside its home', (offset) => {
+  const route: Cluster['route'] = ({ client }) => (client + offset) % 3;
+  const operations = (client: number) => [{ type: client === 0 ? 'ASK' : 'PUT' }];
+  for (const system of [cluster({ route }), cluster({ route, operations, clients: 2 })]) {
+    const { byRegion } = rowOf(
+      'a',
+      system,
+      { regions: west },
+      { mix: { mix: [{ operation: { type: 'PUT' } }] } },
+    );
+    expect(byRegion.map(({ p50Ms }) => numberOf(p50Ms))).toEqual([2, 2, 2]);
+  }
 });

@@ -126,15 +126,13 @@ test('a primary that takes the requests itself shares no machine with a backup',
     primaries: () => ['c'],
     nodes: ({ replicas }) => chain(times(replicas - 1, 'backup')),
   });
-  expect(said('Latency', rowOf('a', system), rowOf('rival', uniform))).toMatch(/more servers/);
-  const benchmark = { parameters: (replicas: number) => ({ replicas }) };
-  const { sites, figures } = rowOf('a', { ...system, benchmark }, constant);
+  const { sites, figures } = rowOf('a', system, constant);
   expect(sites.map(({ nodes }) => nodes)).toEqual([['c'], ['s1'], ['s2']]);
   expect(numberOf(figures.p50Ms)).toBe(3 * 1 + 2 * 2);
 });
 
-test.each(['s1', 's2', 's3'])('if %s leads, each region keeps a server of each role', (leader) => {
-  const nodes = () => chain([...times(3, 'proposer'), ...times(3, 'acceptor')]);
+test.each(['s4', 's5', 's6'])('if %s leads, each region keeps a server of each role', (leader) => {
+  const nodes = () => chain([...times(3, 'acceptor'), ...times(3, 'proposer')]);
   const system = defineSystem({ name: 'roles', primaries: () => [leader], nodes });
   const { sites } = rowOf('a', system, { regions: west });
   const regionsOf = (ids: readonly string[]) =>
@@ -156,11 +154,40 @@ test('a sharded store keeps its replicas', () => {
   expect(rowOf('a', sharded).parameters).toMatchObject({ size: 2 });
 });
 
-test('the order of the nodes alone gives no winner', () => {
+test.each([false, true])('the order of the nodes gives no winner, with once: %s', (once) => {
   const [first, last] = ['s1', 's3'].map((entry) => {
     const servers = ['s1', 's2', 's3'].map((id) => [id, link('link', 'c')]);
     const nodes = () => ({ ...Object.fromEntries(servers), c: clientOf(entry) });
-    return rowOf(entry, defineSystem({ name: 'one', nodes }));
+    return rowOf(entry, defineSystem({ name: 'one', benchmark: { once }, nodes }));
   }) as [MeasuredRow, MeasuredRow];
   expect(said('Latency', first, last)).toMatch(/not ranked.*clients of s3 are away/);
+});
+
+test.each(['s2', 's3', 's4'])('if %s leads, a gateway stays in the first region', (leader) => {
+  const nodes = () => chain(['gateway', ...times(3, 'replica')]);
+  const system = defineSystem({ name: 'gateway', primaries: () => [leader], nodes });
+  const { sites } = rowOf('a', system, { regions: west });
+  expect(sites[0]).toEqual({ nodes: ['s1'], region: west[0] });
+  expect(sites.find(({ nodes }) => nodes.includes(leader))?.region).toBe(west[0]);
+});
+
+test('a primary with 2F backups scales', () => {
+  const system = sized(2, (f) => ['primary', ...times(2 * f, 'backup')]);
+  expect(rowOf('a', system, { nodes: 7 }).sites).toHaveLength(7);
+});
+
+test('a declared size does not excuse idle servers that push a backup beside its primary', () => {
+  const sentinel = defineProcess({ machine: createMachine({ id: 'sentinel' }) });
+  const system = defineSystem({
+    name: 'watched',
+    benchmark: { parameters: () => ({}) },
+    nodes: () => ({
+      ...chain(['primary', 'backup', 'backup']),
+      m1: sentinel,
+      m2: sentinel,
+      m3: sentinel,
+    }),
+  });
+  const rows = [system, uniform].map((one, at) => rowOf(`a${at}`, one, { regions: west }));
+  expect(said('Latency', ...rows)).toMatch(/not ranked.*more servers/);
 });

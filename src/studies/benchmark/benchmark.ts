@@ -219,6 +219,14 @@ function measure(
     () => medianWithFewerClients(mixed, latency),
     () => undefined,
   );
+  const percentilesOf = (operation: string) => ({
+    p50Ms: latency.percentile(0.5, ({ type }) => type === operation),
+    p99Ms: latency.percentile(0.99, ({ type }) => type === operation),
+  });
+  const inTurn = [...new Set(mixed.mix ? [] : testbed.cycle)].map((operation) => ({
+    operation,
+    ...percentilesOf(operation),
+  }));
   const { violation, undecided, rerun } = verdicts;
   if (rerun) runs.verdict = fileOf(rerun());
   const measurement: Measurement = {
@@ -248,10 +256,10 @@ function measure(
       operation,
       percent: Number((100 * share).toPrecision(3)),
       ...(settings.mix?.mix && { weight: weightOf(ofType(settings.mix.mix, operation)) }),
-      p50Ms: latency.percentile(0.5, ({ type }) => type === operation),
-      p99Ms: latency.percentile(0.99, ({ type }) => type === operation),
+      ...percentilesOf(operation),
       byRegion: latency.byRegion(operation),
     })),
+    ...(inTurn.length > 0 && { inTurn }),
     ...(underLoad && { underLoad }),
     crashTimers: {
       any: firedInCrash.size > 0,

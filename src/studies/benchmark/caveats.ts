@@ -3,6 +3,7 @@
 import { nodeOfAddress } from '../../model/machine/effects.ts';
 import { highQuantileMs } from '../../simulator/topology/declared-timers.ts';
 import { topologyOf } from '../../simulator/topology/topology.ts';
+import { declaredGroups } from '../protocols/placement.ts';
 import { formatMs } from '../protocols/protocol-cells.ts';
 import { countWork, type Work } from './count-work.ts';
 import { callersOf, hasWorkDelays, type Requests } from './deploy.ts';
@@ -62,7 +63,7 @@ function unscaled(testbed: Testbed): Testbed {
  * not, but both have the same structure. Only the caller of a single request is known to be a coordinator.
  */
 function doubledServersOf({ system, sites, positions, isOnce, callers }: Testbed, work: Work) {
-  if (system.benchmark?.parameters || system.benchmark?.sites) return [];
+  if (system.benchmark?.sites) return [];
   const active = work.activeServers.filter(
     (node) => !isOnce || node !== nodeOfAddress(callers[0] ?? ''),
   );
@@ -71,6 +72,8 @@ function doubledServersOf({ system, sites, positions, isOnce, callers }: Testbed
       .flatMap((site, at) => (positions[at] === position ? site : []))
       .filter((node) => active.includes(node)),
   );
+  // A declared size settles the question, unless idle servers have taken the other positions.
+  if (system.benchmark?.parameters && groups.every(({ length }) => length > 0)) return [];
   return groups.find(({ length }) => length > 1) ?? [];
 }
 
@@ -97,6 +100,9 @@ function textsOf(
   const size = Math.max(...positions) + 1;
   const extra = sites.filter((_, at) => positions.indexOf(positions[at] ?? 0) < at);
   const doubled = doubledServersOf(testbed, work);
+  const sizeAdvice = system.benchmark?.parameters
+    ? 'Declare its benchmark.sites, or correct benchmark.parameters.'
+    : 'Declare how it scales in benchmark.parameters, or its benchmark.sites.';
   const hasLoss = deployment.lossPercent > 0;
   const { loss, reliable } = instance.network;
   const abortRate = latency.abortRate();
@@ -110,7 +116,7 @@ function textsOf(
   return {
     size:
       size !== deployment.nodes &&
-      `has ${size} ${size === 1 ? 'site' : 'sites'}, not ${deployment.nodes}. Declare how it scales in benchmark.parameters, or its benchmark.sites.`,
+      `has ${size} ${size === 1 ? 'site' : 'sites'}, not ${deployment.nodes}. ${sizeAdvice}`,
     resized:
       replaced.length > 0 && `is measured with ${replaced.join(', ')}. Set nodes for another size.`,
     regions:
@@ -129,14 +135,13 @@ function textsOf(
       `has ${sites.length} machines, since ${extra.flat().join(', ')} ${extra.length === 1 ? 'has its' : 'have their'} own.`,
     guessedSize:
       doubled.length > 0 &&
-      `has ${sites.flat().length} servers for ${deployment.nodes} nodes, with ${doubled.join(' and ')} in one place. Declare how it scales in benchmark.parameters, or its benchmark.sites.`,
+      `has ${sites.flat().length - Number(testbed.coordinator !== undefined)} servers for ${deployment.nodes} nodes, with ${doubled.join(' and ')} in one place. ${sizeAdvice}`,
     remoteEntry:
-      isClient &&
+      // With regions, every site has clients, unless there is only one request.
+      (testbed.coordinator !== undefined || (isClient && deployment.regions.length < 2)) &&
       testbed.leader === undefined &&
-      deployment.regions.length < 2 &&
-      system.benchmark?.sites === undefined &&
-      (work.entrySite ?? 0) > 0 &&
-      `asks only ${sites[work.entrySite ?? 0]?.[0]}, but its clients are beside ${sites[0]?.[0]}. Declare primaries or benchmark.sites.`,
+      (work.entrySite ?? 0) >= (declaredGroups(instance, 'sites')?.length ?? 1) &&
+      `asks only ${sites[work.entrySite ?? 0]?.[0]}, but its clients are beside ${sites[0]?.at(-1)}. Declare primaries or benchmark.sites.`,
     once:
       isOnce &&
       (obstacle === undefined

@@ -100,7 +100,15 @@ export function deploy(
       `${main.name} gets no response without faults; its process must emit mark('returned')`,
     );
   const isTied = operation === undefined && others.some(({ weight }) => weight === main.weight);
-  return [{ ...main, isTied, testbed: withTimers(withCallerPlaced(main.testbed)) }, ...others];
+  const testbed = withTimers(withCallerPlaced(main.testbed));
+  const { sites, positions, clients } = testbed;
+  return [
+    { ...main, isTied, testbed },
+    ...others.map((other) => ({
+      ...other,
+      testbed: { ...other.testbed, sites, positions, clients },
+    })),
+  ];
 }
 
 type Tried = Requests & Record<'weight' | 'successShare', number>;
@@ -243,29 +251,23 @@ function withLeaderFirst(testbed: Testbed): Testbed {
   return testbed;
 }
 
-/** Two sites can have the first position, such as a coordinator and a participant. Without a leader, the one that takes all messages of a request is first. */
+/** Two sites can have the first position, such as a coordinator and a participant. The one that takes all messages of a request is first. */
 function withEntryFirst(testbed: Testbed): Testbed {
-  const { positions, leader, seeds } = testbed;
-  if (leader !== undefined || positions.lastIndexOf(0) <= 0) return testbed;
+  const { positions, seeds } = testbed;
+  if (positions.lastIndexOf(0) <= 0) return testbed;
   const { entrySite = 0 } = countWork({ ...testbed, isOnce: true }, 1, seeds[0] ?? 1);
   return positions[entrySite] === 0 ? withFirst(testbed, entrySite) : testbed;
 }
 
-export const swapFirst = (position: number, other: number): number =>
-  position === other ? 0 : position === 0 ? other : position;
-
-/** The sites that share a position with this one move to the first region with it. */
+/** Each role that has a site at this one's position swaps that with its first, so that the first region keeps all roles. */
 function withFirst(testbed: Testbed, site: number): Testbed {
   const swapped = <T>(list: readonly T[]): readonly T[] =>
     list.with(0, list[site] as T).with(site, list[0] as T);
   const own = testbed.positions[site] ?? 0;
-  const positions = testbed.positions.map((one) => swapFirst(one, own));
-  return {
-    ...testbed,
-    sites: swapped(testbed.sites),
-    positions: swapped(positions),
-    leaderPosition: own,
-  };
+  const positions = testbed.positions.map((one, at, all) =>
+    one === own ? 0 : one === 0 && all[at + own] === own ? own : one,
+  );
+  return { ...testbed, sites: swapped(testbed.sites), positions: swapped(positions) };
 }
 
 /** A caller that leads, or that runs the only transaction, is a coordinator. It fails with the first site. */
@@ -278,7 +280,7 @@ function withCallerPlaced(testbed: Testbed): Testbed {
   if (!isCoordinator || !clients.includes(node)) return testbed;
   const placed = { ...testbed, clients: clients.filter((client) => client !== node) };
   // A primary that takes the requests itself is the node that its backups lack.
-  if (!isOnce && sites.length < testbed.deployment.nodes)
+  if (leader === node && sites.length < testbed.deployment.nodes)
     return {
       ...placed,
       sites: [[node], ...sites],

@@ -64,6 +64,8 @@ export interface Measurement {
     readonly p99Ms: Figure;
     readonly byRegion: ByRegion;
   }[];
+  /** The operations of a cycle, unless a mix replaces it. */
+  readonly inTurn?: readonly ({ readonly operation: string } & Record<'p50Ms' | 'p99Ms', Figure>)[];
   /** At the requested load. */
   readonly underLoad?: Usage;
   /** Whether any timer, and whether one of a client, has fired in the runs with a crash. */

@@ -1,8 +1,9 @@
 /** Gives a testbed the clients for a load, and places them in its regions. */
-import { type Address, nodeOfAddress } from '../../model/machine/effects.ts';
+import { type Address, type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import { prepareSystem } from '../../simulator/prepared.ts';
 import { moreClients, placementOf } from '../protocols/placement.ts';
-import { callersOf, repeating, swapFirst } from './deploy.ts';
+import { callersOf, repeating } from './deploy.ts';
+import { homesOf } from './home-sites.ts';
 import { ascending } from './steady-state.ts';
 import { areCallersServers, isLocal, type Testbed } from './testbed.ts';
 
@@ -19,25 +20,34 @@ export function placeClients(base: Testbed, count: number): readonly Testbed[] {
     const local = testbed.callers.filter((caller) => isLocal(testbed, caller));
     return [{ ...testbed, callers: completed(testbed, local, testbed.callers) }];
   }
-  // The nth client can have the nth server as its home, so they keep together if the leader's site has moved to the front.
-  const { positions, leaderPosition = 0 } = base;
-  const sites = [...new Set(positions)]
-    .sort(ascending)
-    .map((position) => positions.indexOf(swapFirst(position, leaderPosition)));
+  const positions = [...new Set(base.positions)].sort(ascending);
+  const sites = positions.map((position) => base.positions.indexOf(position));
   const testbed = withClients(base, sites.length * Math.ceil(count / sites.length));
   const movable = testbed.callers.filter((caller) =>
     testbed.clients.includes(nodeOfAddress(caller)),
   );
   if (movable.length === 0) return [testbed];
+  const roles = rolesOf({ ...testbed, callers: movable }).map((role) => [
+    ...new Set(role.map(nodeOfAddress)),
+  ]);
+  const homes = movable.length > 1 ? homesOf(testbed) : new Map<NodeId, number>();
+  // A parameter can count a writer too, and so leave a site without its own reader.
+  const lacksOne = (role: readonly NodeId[]) =>
+    role.length < sites.length && role.some((node) => homes.has(node));
+  if (count <= sites.length && roles.some((role) => role.length > 1 && lacksOne(role)))
+    return placeClients(base, 2 * sites.length);
   const spread = new Map(
-    rolesOf({ ...testbed, callers: movable }).flatMap((role) => {
-      const nodes = [...new Set(role.map(nodeOfAddress))];
-      const even = nodes.slice(0, nodes.length - (nodes.length % sites.length));
-      return even.map((node, index) => [node, sites[index % sites.length] as number] as const);
-    }),
+    roles.flatMap((role) =>
+      inLaps(role, positions, homes).map(
+        (node, at) => [node, sites[at % sites.length] as number] as const,
+      ),
+    ),
   );
   const isSpread = (caller: Address): boolean => spread.has(nodeOfAddress(caller));
-  const clients = completed(testbed, movable.filter(isSpread), movable);
+  const chosen = [...spread.keys()].flatMap((node) =>
+    movable.filter((one) => nodeOfAddress(one) === node),
+  );
+  const clients = completed(testbed, chosen, movable);
   return (clients.every(isSpread) ? [0] : sites).map((site) => ({
     ...testbed,
     callers: completed(testbed, clients, testbed.callers),
@@ -45,6 +55,19 @@ export function placeClients(base: Testbed, count: number): readonly Testbed[] {
       clients.map(nodeOfAddress).map((node) => [node, spread.get(node) ?? site]),
     ),
   }));
+}
+
+/** Orders clients in whole laps of the positions. Each gets that of its home if one is left, however they are numbered. */
+function inLaps(
+  nodes: readonly NodeId[],
+  positions: readonly number[],
+  homes: ReadonlyMap<NodeId, number>,
+): readonly NodeId[] {
+  const left = [...nodes];
+  const take = (at: number): NodeId | undefined => (at < 0 ? undefined : left.splice(at, 1)[0]);
+  return Array.from({ length: nodes.length - (nodes.length % positions.length) }, (_, slot) =>
+    take(left.findIndex((node) => homes.get(node) === positions[slot % positions.length])),
+  ).map((node) => node ?? (take(0) as NodeId));
 }
 
 /** For each measured operation, the processes that declare it. */

@@ -111,7 +111,10 @@ function whyMediansMislead({ rows, entries, tied, winners }: Standings): string 
     ({ figures: { abortRate } }) => hasValue(abortRate) && abortRate.value >= 0.5,
   );
   if (failing.length > 0) return `most requests of ${namesOf(failing)} abort`;
-  const [overtaken] = winners.flatMap((row) => overtakingOf(row, rows));
+  const [overtaken] = winners.flatMap((row) => [
+    ...overtakingOf(row, rows),
+    ...slowerPartsOf(row, rows),
+  ]);
   if (overtaken) return overtaken;
   const moving = rowsOf(entries).find((row) =>
     row.trend === 'rises' ? winners.includes(row) : row.trend && winners.some((one) => one !== row),
@@ -197,6 +200,18 @@ function overtakingOf(row: MeasuredRow, rivals: readonly MeasuredRow[]): readonl
       ? `${row.system} is slower than ${system} in a longer run, with ${formatMs(own.value)} against ${formatMs(other.value)}`
       : [];
   });
+}
+
+/** Half of a lock's requests can be releases that take no time, and hide the acquires from the median. */
+function slowerPartsOf(row: MeasuredRow, rivals: readonly MeasuredRow[]): readonly string[] {
+  return (row.inTurn ?? []).flatMap(({ operation, p50Ms: own }) =>
+    rivals.flatMap(({ system, inTurn }) => {
+      const other = inTurn?.find((one) => one.operation === operation)?.p50Ms;
+      return hasValue(own) && hasValue(other) && own.low > clearLead * other.high
+        ? `${row.system} is slower than ${system} in ${operation}`
+        : [];
+    }),
+  );
 }
 
 /** A system that masks a crash waits for no timer, even if some fire. */

@@ -6,17 +6,21 @@ const maxFactor = 20;
 export class RetryStorm extends UserError {
   constructor() {
     super(
-      `retry storm: its callers send over ${maxFactor} times as many messages as without load`,
+      `retry storm: its callers send their requests over ${maxFactor} times as often as without load`,
       'unsupported',
     );
   }
 }
 
-/** Counts the messages of callers that have a request open, against those of `count` requests like the ones in the warm-up. */
-export function stormGuard(warmUps: number, count: number): (isWarmUp: boolean) => void {
+/** Counts the first message of each open request and its repeats, against those of `count` requests like the ones in the warm-up. */
+export function stormGuard(warmUps: number, count: number) {
+  const firstTypes = new Map<object, string>();
   let [early, measured] = [0, 0];
-  return (isWarmUp) => {
-    if (isWarmUp) early++;
+  return (request: { readonly isWarmUp: boolean } | undefined, type: string): void => {
+    if (request === undefined) return;
+    if (!firstTypes.has(request)) firstTypes.set(request, type);
+    if (firstTypes.get(request) !== type) return;
+    if (request.isWarmUp) early++;
     else if (++measured > maxFactor * count * Math.max(1, early / warmUps)) throw new RetryStorm();
   };
 }

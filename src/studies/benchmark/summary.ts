@@ -15,7 +15,11 @@ export function summaryOf(rows: readonly FigureRow[]): readonly (readonly string
   };
   const whole = (name: FigureName) => (row: Measurement) =>
     plainCell(figureCell(row.figures[name], name));
-  const operations = new Set(measured.flatMap(({ mix }) => mix.map(({ operation }) => operation)));
+  const partsOf = ({ mix, inTurn, byRegion }: Measurement) =>
+    inTurn?.map((part) => ({ ...part, byRegion })) ?? mix;
+  const operations = new Set(
+    measured.flatMap((row) => partsOf(row).map(({ operation }) => operation)),
+  );
   const hasAborts = measured.some(
     ({ figures: { abortRate } }) => hasValue(abortRate) && abortRate.value > 0,
   );
@@ -40,12 +44,14 @@ export function summaryOf(rows: readonly FigureRow[]): readonly (readonly string
       return plainCell({ value, notes: [...new Set(notes)] });
     }),
     ...[...operations].map((name) =>
-      line(`${name} p50 / p99`, ({ mix, figures, byRegion }) => {
-        const part = mix.find(({ operation }) => operation === name);
+      line(`${name} p50 / p99`, (row) => {
+        const { figures, byRegion } = row;
+        const parts = partsOf(row);
+        const part = parts.find(({ operation }) => operation === name);
         if (part === undefined || !hasValue(figures.p50Ms)) return undefined;
         const { p50Ms, p99Ms } = part;
         const isNoted = p50Ms.note !== figures.p50Ms.note;
-        const isShared = mix.every(
+        const isShared = parts.every(
           (one) => !hasValue(one.p99Ms) || one.p99Ms.note === figures.p99Ms.note,
         );
         const origins = part.byRegion.map(({ region }) => region);

@@ -82,8 +82,6 @@ export interface Testbed extends Placement {
   readonly otherTimerMs?: number;
   /** The node that leads after the warm-up, with each of the `seeds`. */
   readonly leader?: NodeId;
-  /** The position that its site had before it moved to the front. */
-  readonly leaderPosition?: number;
   readonly seeds: readonly Seed[];
 }
 

@@ -148,8 +148,8 @@ export function timeRequests(
     options,
     (effect, atMs) => {
       meter.observe(effect);
-      const sender = mayStorm && effect.type === 'send' && open.get(effect.envelope.from);
-      if (sender) countMessage(sender.isWarmUp);
+      if (mayStorm && effect.type === 'send')
+        countMessage(open.get(effect.envelope.from), effect.envelope.message.type);
       if (effect.type !== 'mark') return;
       const { started } = log;
       const response = log.add(effect, atMs);

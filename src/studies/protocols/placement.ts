@@ -75,11 +75,12 @@ export function scalingOf(system: AnySystem): (nodes: number) => Values {
   const [only, ...others] = growthsOf(instance).filter(({ isClient }) => !isClient);
   if (only === undefined || others.length > 0) return () => ({});
   const { name, value, step } = only;
-  // In a product, such as shards times replicas, either factor may be the size.
-  if (step > 1 && only.count === value * step) return () => ({});
-  // A value above the size of its role counts other servers too, such as the head and the tail of a chain.
   const servers = instance.nodes.filter((node) => !isCaller(instance, node)).length;
-  const count = step === 1 && value <= servers ? Math.max(value, only.count) : only.count;
+  // In a product, such as shards times replicas, either factor may be the size.
+  if (step > 1 && servers === value * step) return () => ({});
+  // A value above the size of its role counts other servers too: the ends of a chain, or a leader that takes requests.
+  const most = servers + Number(system.primaries !== undefined);
+  const count = step === 1 && value <= most ? Math.max(value, only.count) : only.count;
   // A larger step is that of F in 2F + 1.
   return (nodes) => ({ [name]: value + Math.floor((nodes - count) / step) });
 }

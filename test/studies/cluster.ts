@@ -1,0 +1,82 @@
+import { type AnyEventObject, type AnyStateMachine, assign, createMachine, emit } from 'xstate';
+import {
+  defineProcess,
+  defineSystem,
+  integer,
+  mark,
+  replicate,
+  send,
+  write,
+} from '../../src/index.ts';
+
+const types = {} as { events: AnyEventObject };
+
+const disk = createMachine({
+  types,
+  on: {
+    ASK: {
+      actions: [emit(write('x', 'forced')), emit(({ event }) => send(event.from, { type: 'OK' }))],
+    },
+  },
+});
+
+export interface Cluster {
+  readonly server?: AnyStateMachine;
+  readonly operations?: (client: number) => AnyEventObject[];
+  /** The number of the server for a client's request. */
+  readonly route?: (request: { key: number; count: number; client: number }) => number;
+  readonly retryMs?: number;
+  readonly clients?: number;
+  /** The key in the message for a client's nth request. Default: that of the operation. */
+  readonly keyOf?: (count: number) => number;
+}
+
+export function cluster(options: Cluster) {
+  const { server = disk, operations = () => [{ type: 'PUT' }], route = () => 0, retryMs } = options;
+  const start = {
+    target: 'waiting',
+    actions: assign(({ context, event }) => ({ count: context.count + 1, request: event })),
+  };
+  const machine = createMachine({
+    types: {} as {
+      context: { client: number; count: number; request: AnyEventObject };
+      input: { client: number };
+      events: AnyEventObject;
+    },
+    context: ({ input }) => ({ ...input, count: 0, request: { type: '' } }),
+    initial: 'idle',
+    states: {
+      idle: { on: { PUT: start, ASK: start, ACQUIRE: start, RELEASE: start } as object },
+      waiting: {
+        entry: emit(({ context: { client, count, request } }) =>
+          send(`s${1 + route({ key: request.key, count, client })}`, {
+            type: request.type === 'PUT' ? 'ASK' : request.type,
+            count,
+            key: options.keyOf?.(count) ?? request.key ?? 0,
+          }),
+        ),
+        after: retryMs ? { [retryMs]: { target: 'waiting', reenter: true } } : {},
+        on: {
+          OK: {
+            guard: ({ context, event }) => (event.count ?? context.count) === context.count,
+            target: 'idle',
+            actions: emit(mark('returned')),
+          },
+        },
+      },
+    },
+  });
+  return defineSystem({
+    name: 'cluster',
+    parameters: { servers: 3, clients: integer(options.clients ?? 1, { min: 1, max: 100 }) },
+    nodes: ({ servers, clients }) => ({
+      ...replicate('s', servers, (self) => defineProcess({ machine: server, input: { self } })),
+      ...Object.fromEntries(
+        Array.from({ length: clients }, (_, client) => [
+          `c${client}`,
+          defineProcess({ machine, input: { client }, operations: operations(client) }),
+        ]),
+      ),
+    }),
+  });
+}

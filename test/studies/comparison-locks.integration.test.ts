@@ -1,0 +1,54 @@
+/** A lock is acquired and released in turn, whatever the load, the clients and the workload. */
+import { expect, test } from 'vitest';
+import { type AnyEventObject, createMachine, enqueueActions } from 'xstate';
+import { send, write } from '../../src/index.ts';
+import type { MeasuredRow } from '../../src/studies/benchmark/columns.ts';
+import { cluster } from './cluster.ts';
+import { numberOf, rowOf, said } from './comparisons.ts';
+
+/** A FIFO lock, which needs so many fsyncs for an acquire, and one for a release. */
+const lockWith = (fsyncs: number) =>
+  createMachine({
+    types: {} as { context: { queue: string[] }; events: AnyEventObject },
+    context: { queue: [] },
+    on: {
+      ACQUIRE: {
+        actions: enqueueActions(({ context: { queue }, event: { from }, enqueue }) => {
+          enqueue.assign({ queue: [...queue, from] });
+          for (let at = 0; at < fsyncs; at++) enqueue.emit(write('x', 'forced'));
+          if (queue.length === 0) enqueue.emit(send(from, { type: 'OK' }));
+        }),
+      },
+      RELEASE: {
+        actions: enqueueActions(({ context: { queue }, event: { from }, enqueue }) => {
+          enqueue.assign({ queue: queue.slice(1) });
+          enqueue.emit(write('x', 'forced'));
+          enqueue.emit(send([from, ...queue.slice(1, 2)], { type: 'OK' }));
+        }),
+      },
+    },
+  });
+
+const inTurn = () => [{ type: 'ACQUIRE' }, { type: 'RELEASE' }];
+
+test.each([2, 20])('under a light load, a lock with %d clients takes one fsync', (clients) => {
+  const system = cluster({ server: lockWith(1), operations: inTurn });
+  const row = rowOf('a', system, { perSecond: 10 }, { parameters: { clients }, requests: 151 });
+  expect([row.operation, said('Ranking', row)]).toEqual(['ACQUIRE, RELEASE in turn', '']);
+  expect(numberOf(row.figures.p99Ms)).toBeLessThan(5);
+});
+
+test('a workload with only keys leaves a lock in turn', () => {
+  const mix = { fields: { key: { kind: 'uniform', keys: 5 } as const } };
+  const system = cluster({ server: lockWith(1), operations: inTurn });
+  const row = rowOf('a', system, { perSecond: 10 }, { mix });
+  expect([row.unanswered, numberOf(row.figures.p50Ms)]).toEqual([0, 2]);
+});
+
+test('fast releases hide no slower acquire', () => {
+  const [fast, slow] = [2, 5].map((fsyncs) =>
+    rowOf(`f${fsyncs}`, cluster({ server: lockWith(fsyncs), operations: inTurn })),
+  ) as [MeasuredRow, MeasuredRow];
+  expect(slow.inTurn?.map(({ p50Ms }) => numberOf(p50Ms))).toEqual([10, 2]);
+  expect(said('Latency', fast, slow)).toMatch(/f5 is slower than f2 in ACQUIRE/);
+});
