@@ -16,6 +16,7 @@ import { firstWork, quietGapMs } from './lone-work.ts';
 import { withTimers } from './running-timers.ts';
 import { takesLateRequest, withRequestTime } from './single-request.ts';
 import {
+  areCallersServers,
   isLocal,
   lateWindow,
   leaderWith,
@@ -251,10 +252,10 @@ function withLeaderFirst(testbed: Testbed): Testbed {
   return testbed;
 }
 
-/** Two sites can have the first position, such as a coordinator and a participant. The one that takes all messages of a request is first. */
+/** Two sites can have the first position, such as a coordinator and a participant. The one that takes all messages of a client is first. */
 function withEntryFirst(testbed: Testbed): Testbed {
   const { positions, seeds } = testbed;
-  if (positions.lastIndexOf(0) <= 0) return testbed;
+  if (positions.lastIndexOf(0) <= 0 || areCallersServers(testbed)) return testbed;
   const { entrySite = 0 } = countWork({ ...testbed, isOnce: true }, 1, seeds[0] ?? 1);
   return positions[entrySite] === 0 ? withFirst(testbed, entrySite) : testbed;
 }
