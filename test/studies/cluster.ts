@@ -1,4 +1,10 @@
-import { type AnyEventObject, type AnyStateMachine, assign, createMachine, emit } from 'xstate';
+import {
+  type AnyEventObject,
+  type AnyStateMachine,
+  createMachine,
+  emit,
+  enqueueActions,
+} from 'xstate';
 import {
   defineProcess,
   defineSystem,
@@ -25,6 +31,8 @@ export interface Cluster {
   readonly operations?: (client: number) => AnyEventObject[];
   /** The number of the server for a client's request. */
   readonly route?: (request: { key: number; count: number; client: number }) => number;
+  /** A server to which the first request of each client also sends a message. */
+  readonly greets?: string;
   readonly retryMs?: number;
   readonly clients?: number;
   /** The key in the message for a client's nth request. Default: that of the operation. */
@@ -35,7 +43,11 @@ export function cluster(options: Cluster) {
   const { server = disk, operations = () => [{ type: 'PUT' }], route = () => 0, retryMs } = options;
   const start = {
     target: 'waiting',
-    actions: assign(({ context, event }) => ({ count: context.count + 1, request: event })),
+    actions: enqueueActions(({ context, event, enqueue }) => {
+      if (options.greets && context.count === 0)
+        enqueue.emit(send(options.greets, { type: 'HELLO' }));
+      enqueue.assign({ count: context.count + 1, request: event });
+    }),
   };
   const machine = createMachine({
     types: {} as {

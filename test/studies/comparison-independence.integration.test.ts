@@ -6,7 +6,7 @@ import { callerPeriodOf } from '../../src/studies/benchmark/caller-period.ts';
 import { deploy } from '../../src/studies/benchmark/deploy.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
 import { type Cluster, cluster } from './cluster.ts';
-import { numberOf, reading, rowOf, west } from './comparisons.ts';
+import { numberOf, reading, rowOf } from './comparisons.ts';
 import { roundTripMs } from './quorums.ts';
 
 const withKeys = (...keys: number[]) => keys.map((key) => ({ type: 'PUT', key }));
@@ -129,12 +129,6 @@ test("a key that follows a client's counter is staggered too", () => {
   expect(callerPeriodOf(testbed)).toBe(10);
 });
 
-test.each(['s1', 's2', 's3'])('if %s leads, each client stays beside its home', (leader) => {
-  const system = { ...cluster({ route: ({ client }) => client % 3 }), primaries: () => [leader] };
-  const { byRegion } = rowOf('a', system, { regions: west });
-  expect(byRegion.map(({ p50Ms }) => numberOf(p50Ms))).toEqual([2, 2, 2]);
-});
-
 test('with a leader, the replicas that take the reads share them', () => {
   const answer = [emit(write('x', 'forced')), emit(mark('returned'))];
   const machine = createMachine({ on: { PUT: { actions: answer }, GET: { actions: answer } } });
@@ -150,16 +144,8 @@ test('with a leader, the replicas that take the reads share them', () => {
   expect(numberOf(underLoad?.diskUtilisation)).toBeCloseTo((0.9 * 200 * 0.002) / 2, 1);
 });
 
-test.each([0, 1, 2])('with an offset of %d, each client is beside its home', (offset) => {
-  const route: Cluster['route'] = ({ client }) => (client + offset) % 3;
-  const operations = (client: number) => [{ type: client === 0 ? 'ASK' : 'PUT' }];
-  for (const system of [cluster({ route }), cluster({ route, operations, clients: 2 })]) {
-    const { byRegion } = rowOf(
-      'a',
-      system,
-      { regions: west },
-      { mix: { mix: [{ operation: { type: 'PUT' } }] } },
-    );
-    expect(byRegion.map(({ p50Ms }) => numberOf(p50Ms))).toEqual([2, 2, 2]);
-  }
+test('fewer clients do not speed up a single queue', () => {
+  const load = { perSecond: 400, p50Ms: 0.5, p99Ms: 2 };
+  for (const seed of [1, 2, 3])
+    expect(rowOf('a', cluster({}), load, { seed }).fewerClientsP50Ms).toBeUndefined();
 });

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { type AnyEventObject, createMachine, enqueueActions } from 'xstate';
 import { send, write } from '../../src/index.ts';
-import type { MeasuredRow } from '../../src/studies/benchmark/columns.ts';
+import { type MeasuredRow, partsOf } from '../../src/studies/benchmark/columns.ts';
 import { cluster } from './cluster.ts';
 import { numberOf, rowOf, said } from './comparisons.ts';
 
@@ -50,5 +50,6 @@ test('fast releases hide no slower acquire', () => {
     rowOf(`f${fsyncs}`, cluster({ server: lockWith(fsyncs), operations: inTurn })),
   ) as [MeasuredRow, MeasuredRow];
   expect(slow.inTurn?.map(({ p50Ms }) => numberOf(p50Ms))).toEqual([10, 2]);
+  expect(partsOf([slow]).map(({ label }) => label)).toContain('ACQUIRE p99 in turn');
   expect(said('Latency', fast, slow)).toMatch(/f5 is slower than f2 in ACQUIRE/);
 });

@@ -154,13 +154,17 @@ test('a sharded store keeps its replicas', () => {
   expect(rowOf('a', sharded).parameters).toMatchObject({ size: 2 });
 });
 
-test.each([false, true])('the order of the nodes gives no winner, with once: %s', (once) => {
+test.each([
+  [false, {}],
+  [true, {}],
+  [false, { regions: west }],
+])('the order of the nodes gives no winner, with once: %s in %j', (once, set) => {
   const [first, last] = ['s1', 's3'].map((entry) => {
     const servers = ['s1', 's2', 's3'].map((id) => [id, link('link', 'c')]);
     const nodes = () => ({ ...Object.fromEntries(servers), c: clientOf(entry) });
-    return rowOf(entry, defineSystem({ name: 'one', benchmark: { once }, nodes }));
+    return rowOf(entry, defineSystem({ name: 'one', benchmark: { once }, nodes }), set);
   }) as [MeasuredRow, MeasuredRow];
-  expect(said('Latency', first, last)).toMatch(/not ranked.*clients of s3 are away/);
+  expect(said('Latency', first, last)).toMatch(/^No clear difference/);
 });
 
 test.each(['s2', 's3', 's4'])('if %s leads, a gateway stays in the first region', (leader) => {
@@ -190,4 +194,11 @@ test('a declared size does not excuse idle servers that push a backup beside its
   });
   const rows = [system, uniform].map((one, at) => rowOf(`a${at}`, one, { regions: west }));
   expect(said('Latency', ...rows)).toMatch(/not ranked.*more servers/);
+});
+
+test('a primary, two backups and a monitor fill all regions', () => {
+  const monitor = defineProcess({ machine: createMachine({ id: 'monitor' }) });
+  const nodes = () => ({ ...chain(['primary', 'backup', 'backup']), monitor });
+  const { sites } = rowOf('a', defineSystem({ name: 'monitored', nodes }), { regions: west });
+  expect(sites.slice(0, 3).map(({ region }) => region)).toEqual(west);
 });

@@ -1,12 +1,9 @@
 /** The hangs and the verdict of a compared system do not depend on what else it declares. */
+
 import { expect, test } from 'vitest';
 import { type AnySystem, eventually, invariant, leadsTo, type View } from '../../src/index.ts';
-import {
-  cellSummary,
-  checkUserSystem,
-  hangBoundNotes,
-  measureFaults,
-} from '../../src/studies/own/user-systems.ts';
+import { hangBoundNotes } from '../../src/studies/own/count-hangs.ts';
+import { cellSummary, checkUserSystem, measureFaults } from '../../src/studies/own/user-systems.ts';
 import { rowOf } from './comparisons.ts';
 import { stateless } from './stateless.ts';
 

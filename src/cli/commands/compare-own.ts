@@ -10,6 +10,7 @@ import type { BenchmarkResult } from '../../studies/benchmark/benchmark.ts';
 import { benchmarkBlocks } from '../../studies/benchmark/benchmark-blocks.ts';
 import { benchmarkFiles } from '../../studies/benchmark/benchmark-files.ts';
 import { type BenchmarkData, isMeasured } from '../../studies/benchmark/columns.ts';
+import { hangBoundNotes } from '../../studies/own/count-hangs.ts';
 import {
   type CheckedSystem,
   cellSummary,
@@ -18,7 +19,6 @@ import {
   comparisonSizes,
   countedVerdict,
   type FaultCell,
-  hangBoundNotes,
   measureFaults,
   presetDescription,
   type UserSystem,

@@ -4,11 +4,12 @@ import { nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Fault } from '../../model/situation/faults.ts';
 import { normalQuantile } from '../../statistics/estimate.ts';
 import { binomialRange } from '../../statistics/order-statistics.ts';
-import { callersOf } from './deploy.ts';
+import type { AddedFaults } from './added-faults.ts';
+import { callersOf } from './callers.ts';
 import type { LoadSample } from './sample-load.ts';
 import { meanOf } from './steady-state.ts';
 import { regionOf, type Testbed } from './testbed.ts';
-import type { AddedFaults, TimedRequest } from './time-requests.ts';
+import type { TimedRequest } from './time-requests.ts';
 
 const confidence = 1 - 1e-6;
 

@@ -30,6 +30,7 @@ import { measureOutages, noOutages, type Outages } from './measure-outages.ts';
 import { type Latency, measureRequests } from './measure-requests.ts';
 import type { CellName, FigureName, Measurement } from './measurement.ts';
 import { type Mix, ofType, weightOf, withMix } from './mix.ts';
+import { withCallersAtHome } from './place-clients.ts';
 import { withTimers } from './running-timers.ts';
 import { survivedCrashes } from './survived-crashes.ts';
 import { patienceMsOf, regionOf, type Testbed } from './testbed.ts';
@@ -129,15 +130,16 @@ function measure(
       withLeast(budget, least),
       faults,
     );
+  const local = withCallersAtHome(testbed);
   const outages = (kind: 'crash' | 'partition'): Outages => {
     const name = `${kind}${testbed.isOnce ? 'Settled' : 'Outage'}Ms` as const;
-    const watched = { ...testbed, fired: kind === 'crash' ? firedInCrash : fired };
+    const watched = { ...local, fired: kind === 'crash' ? firedInCrash : fired };
     return attempt(() => measureOutages(verdicts.judging(watched, name), kind), noOutages);
   };
   const orReason = (experiment: () => Shown): Shown =>
     attempt(experiment, (reason) => ({ reason }));
   const { messages, fsyncs, work } = measureWork(
-    verdicts.judging(testbed, 'messages'),
+    verdicts.judging(local, 'messages'),
     sizes.costRuns,
   );
   const [crash, partition] = [outages('crash'), outages('partition')];
@@ -190,7 +192,10 @@ function measure(
     });
     if (obstacle) return none(`a repeated one ${obstacle}`);
     return attempt(() => {
-      const cost = measureWork(verdicts.judging(other, `${operation} messages`), 1);
+      const cost = measureWork(
+        verdicts.judging(withCallersAtHome(other), `${operation} messages`),
+        1,
+      );
       const run = cost.work.run();
       const timed = requestsAt({ ...other, owesDeadlines }, `${operation} p50Ms`, 0, sizes.point);
       const cell = (name: FigureName, shown: Shown) => record(`${operation} ${name}`, shown, other);
@@ -263,7 +268,7 @@ function measure(
     ...(underLoad && { underLoad }),
     crashTimers: {
       any: firedInCrash.size > 0,
-      client: testbed.clients.some((client) => firedInCrash.has(client)),
+      client: local.clients.some((client) => firedInCrash.has(client)),
     },
     patienceMs: patienceMsOf(testbed),
     ...(crash.sparseMs !== undefined && { sparseOutageMs: crash.sparseMs }),

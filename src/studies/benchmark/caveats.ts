@@ -3,17 +3,19 @@
 import { nodeOfAddress } from '../../model/machine/effects.ts';
 import { highQuantileMs } from '../../simulator/topology/declared-timers.ts';
 import { topologyOf } from '../../simulator/topology/topology.ts';
-import { declaredGroups } from '../protocols/placement.ts';
 import { formatMs } from '../protocols/protocol-cells.ts';
+import { callersOf } from './callers.ts';
 import { countWork, type Work } from './count-work.ts';
-import { callersOf, hasWorkDelays, type Requests } from './deploy.ts';
+import { hasWorkDelays, type Requests } from './deploy.ts';
 import { variantParameters } from './deployed-parameters.ts';
 import { hasValue } from './figure.ts';
+import { homesOf } from './home-sites.ts';
 import { deferral } from './lone-work.ts';
 import type { Outages } from './measure-outages.ts';
 import type { Latency } from './measure-requests.ts';
+import { withClientPerSite } from './place-clients.ts';
 import { isStartSpecial, meetsOnePhase } from './single-request.ts';
-import { isLocal, type Testbed } from './testbed.ts';
+import { areCallersServers, isLocal, type Testbed } from './testbed.ts';
 
 export interface Caveat {
   readonly kind: keyof ReturnType<typeof textsOf>;
@@ -103,6 +105,9 @@ function textsOf(
   const sizeAdvice = system.benchmark?.parameters
     ? 'Declare its benchmark.sites, or correct benchmark.parameters.'
     : 'Declare how it scales in benchmark.parameters, or its benchmark.sites.';
+  const [placed = testbed] = latency.placements;
+  const homes = areCallersServers(placed) ? undefined : homesOf(withClientPerSite(placed));
+  const hasRegions = new Set(deployment.regions).size > 1;
   const hasLoss = deployment.lossPercent > 0;
   const { loss, reliable } = instance.network;
   const abortRate = latency.abortRate();
@@ -136,12 +141,14 @@ function textsOf(
     guessedSize:
       doubled.length > 0 &&
       `has ${sites.flat().length - Number(testbed.coordinator !== undefined)} servers for ${deployment.nodes} nodes, with ${doubled.join(' and ')} in one place. ${sizeAdvice}`,
-    remoteEntry:
-      // With regions, every site has clients, unless there is only one request.
-      (testbed.coordinator !== undefined || (isClient && deployment.regions.length < 2)) &&
-      testbed.leader === undefined &&
-      (work.entrySite ?? 0) >= (declaredGroups(instance, 'sites')?.length ?? 1) &&
-      `asks only ${sites[work.entrySite ?? 0]?.[0]}, but its clients are beside ${sites[0]?.at(-1)}. Declare primaries or benchmark.sites.`,
+    homes:
+      Boolean(homes?.size) &&
+      hasRegions &&
+      'has clients that each ask a server of their own, and places them beside it.',
+    remoteHomes:
+      !hasRegions &&
+      placed.callers.some((one) => homes?.get(nodeOfAddress(one))) &&
+      'has clients that each ask a server of their own, but all are beside the first. Set regions to place them apart.',
     once:
       isOnce &&
       (obstacle === undefined

@@ -92,6 +92,10 @@ export function partsOf(rows: readonly FigureRow[]) {
                 [`${operation} p99 in the mix`, p99Ms] as const,
                 ...regional(`${operation} p50`, byRegion),
               ]),
+              ...(row.inTurn ?? []).flatMap(({ operation, p50Ms, p99Ms }) => [
+                [`${operation} p50 in turn`, p50Ms] as const,
+                [`${operation} p99 in turn`, p99Ms] as const,
+              ]),
               ...(row.mix.length > 0 ? [] : row.otherOperations).flatMap(
                 ({ operation, p50Ms, byRegion }) => [
                   [`${operation} p50 without load`, p50Ms] as const,

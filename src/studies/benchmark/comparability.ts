@@ -62,11 +62,8 @@ function whyPlacesDiffer(rows: readonly MeasuredRow[]): string | undefined {
   const guessed = rows.filter((row) => has(row, 'guessedSize'));
   const hasRegions = rows.some(({ sites }) => new Set(sites.map(({ region }) => region)).size > 1);
   const layoutOf = ({ sites }: MeasuredRow) => sites.map(({ nodes }) => nodes.length);
-  if (guessed.length > 0 && (hasRegions || differ(rows, layoutOf)))
-    return `there are more servers than nodes in ${namesOf(guessed)}`;
-  const remote = rows.filter((row) => has(row, 'remoteEntry'));
-  return remote.length > 0 && remote.length < rows.length
-    ? `only the clients of ${namesOf(remote)} are away from their server`
+  return guessed.length > 0 && (hasRegions || differ(rows, layoutOf))
+    ? `there are more servers than nodes in ${namesOf(guessed)}`
     : undefined;
 }
 

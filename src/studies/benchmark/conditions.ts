@@ -39,7 +39,6 @@ const urgentKinds: readonly Caveat['kind'][] = [
   'size',
   'resized',
   'guessedSize',
-  'remoteEntry',
   'inertFaults',
   'reliable',
   'onePhase',

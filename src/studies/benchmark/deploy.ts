@@ -1,6 +1,5 @@
 /** Makes the testbed of a system. Trial runs find what it does not declare: its time scale, its leader and its request. */
 import { UserError } from '../../model/data/errors.ts';
-import { type Address, type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import { callOf, type Operation } from '../../model/situation/loops.ts';
 import { declaredOperations } from '../../model/situation/workload.ts';
 import type { Instance } from '../../model/system/instance.ts';
@@ -11,20 +10,13 @@ import { highQuantileMs } from '../../simulator/topology/declared-timers.ts';
 import { topologyOf } from '../../simulator/topology/topology.ts';
 import { slowRoundMs } from '../protocols/deployment.ts';
 import { declaredTimeoutMs, placementOf, type Values } from '../protocols/placement.ts';
+import { callersOf, repeating } from './callers.ts';
 import { countWork, type Work } from './count-work.ts';
+import { withCallerPlaced, withEntryFirst, withLeaderFirst } from './first-site.ts';
 import { firstWork, quietGapMs } from './lone-work.ts';
 import { withTimers } from './running-timers.ts';
 import { takesLateRequest, withRequestTime } from './single-request.ts';
-import {
-  areCallersServers,
-  isLocal,
-  lateWindow,
-  leaderWith,
-  readyMsOf,
-  responsesTo,
-  roundAt,
-  type Testbed,
-} from './testbed.ts';
+import { isLocal, lateWindow, readyMsOf, responsesTo, roundAt, type Testbed } from './testbed.ts';
 
 /** A kind of request, and the testbed that makes it. */
 export interface Requests {
@@ -78,7 +70,7 @@ export function deploy(
   const atStart = { ...asking, detectionMs };
   const isLate = !once || types.every((_, index) => takesLateRequest(kindOf(atStart, index)));
   const startUpMs = isLate ? lateWindow.from * detectionMs : 0;
-  const base = withEntryFirst(withLeaderFirst({ ...atStart, startUpMs }));
+  const base = withLeaderFirst({ ...atStart, startUpMs });
   const tried = types.map((type, index) => tryOut(type, kindOf(base, index)));
   // A write does more than a read, whichever is declared first.
   if (operation === undefined)
@@ -94,14 +86,14 @@ export function deploy(
     const inTurn = repeating({ ...base, callers, cycle }, () => true);
     const whole = names.length > 1 && tryOut(`${names.join(', ')} in turn`, withQueueing(inTurn));
     if (whole && whole.obstacle === undefined)
-      return [{ ...whole, testbed: withTimers(whole.testbed) }];
+      return [{ ...whole, testbed: withTimers(withEntryFirst(whole.testbed)) }];
   }
   if (main.weight < 0)
     throw unmeasurable(
       `${main.name} gets no response without faults; its process must emit mark('returned')`,
     );
   const isTied = operation === undefined && others.some(({ weight }) => weight === main.weight);
-  const testbed = withTimers(withCallerPlaced(main.testbed));
+  const testbed = withTimers(withCallerPlaced(withEntryFirst(main.testbed)));
   const { sites, positions, clients } = testbed;
   return [
     { ...main, isTied, testbed },
@@ -122,11 +114,6 @@ export const hasWorkDelays = ({ nodes }: Instance): boolean =>
     [...processes, ...families.values()].some(({ process }) => process.work?.length),
   );
 
-export const callersOf = (instance: Instance, type: string): readonly Address[] =>
-  [...declaredOperations(instance)]
-    .filter(([, operations]) => operations.some((operation) => operation.type === type))
-    .map(([caller]) => caller);
-
 function withType(testbed: Testbed, type: string): Testbed {
   const callers = callersOf(testbed.instance, type);
   const caller = callers.find((address) => isLocal(testbed, address)) ?? callers[0];
@@ -135,19 +122,6 @@ function withType(testbed: Testbed, type: string): Testbed {
       `benchmark.operation gives ${type}, which is in the \`operations\` of no process`,
     );
   return repeating({ ...testbed, callers: [caller] }, (declared) => declared.type === type);
-}
-
-/** Each caller repeats those of its declared operations that are selected, or else those of another. */
-export function repeating(testbed: Testbed, repeated: (operation: Operation) => boolean): Testbed {
-  const declared = declaredOperations(testbed.instance);
-  const fallback = [...declared.values()].find((list) => list.some(repeated)) ?? [];
-  const operation: Testbed['operation'] = (caller, nth, turn) => {
-    const own = declared.get(caller);
-    const list = (own?.some(repeated) ? own : fallback).filter(repeated);
-    const next = list[turn % list.length] as Operation;
-    return callOf(next) === undefined ? next : { ...next, call: `${caller}#${nth}` };
-  };
-  return { ...testbed, operation, repeated };
 }
 
 /** A caller without a busy state takes operations that arrive together at once, so they do not each get a response. */
@@ -221,75 +195,4 @@ function timeScaleMs({ instance, deployment }: Testbed): number {
     .timers.map(({ length }) => highQuantileMs(length))
     .filter((ms) => ms <= 10 * deployment.timeoutMs);
   return Math.ceil(Math.max(5 * slowRoundMs(deployment), ...lengthsMs));
-}
-
-/**
- * Puts the leader in the first site, as in the protocol table: it selects the seeds with which one node wins the
- * election, and moves that node's site to the front.
- */
-function withLeaderFirst(testbed: Testbed): Testbed {
-  const { system, sites, seeds } = testbed;
-  if (system.primaries === undefined) return testbed;
-  const won = new Map<NodeId, Seed[]>();
-  for (let round = 0; round < 3 * sites.length && (round === 0 || won.size > 0); round++)
-    for (const seed of seeds.map((seed) => (round === 0 ? seed : `${seed}/${round}`))) {
-      const leader = leaderWith(testbed, seed);
-      if (leader === undefined) continue;
-      const selected = [...(won.get(leader) ?? []), seed];
-      won.set(leader, selected);
-      if (selected.length < seeds.length) continue;
-      const at = sites.findIndex((site) => site.includes(leader));
-      if (at <= 0) return { ...testbed, leader, seeds: selected };
-      // The first site is preferred while it has a fair chance, so that the declared order stays.
-      const hasFirstWon = sites[0]?.some((node) => won.has(node));
-      if (hasFirstWon && round < 2 * sites.length) continue;
-      return {
-        ...withFirst(testbed, at),
-        leader,
-        seeds: selected.slice(0, seeds.length),
-      };
-    }
-  return testbed;
-}
-
-/** Two sites can have the first position, such as a coordinator and a participant. The one that takes all messages of a client is first. */
-function withEntryFirst(testbed: Testbed): Testbed {
-  const { positions, seeds } = testbed;
-  if (positions.lastIndexOf(0) <= 0 || areCallersServers(testbed)) return testbed;
-  const { entrySite = 0 } = countWork({ ...testbed, isOnce: true }, 1, seeds[0] ?? 1);
-  return positions[entrySite] === 0 ? withFirst(testbed, entrySite) : testbed;
-}
-
-/** Each role that has a site at this one's position swaps that with its first, so that the first region keeps all roles. */
-function withFirst(testbed: Testbed, site: number): Testbed {
-  const swapped = <T>(list: readonly T[]): readonly T[] =>
-    list.with(0, list[site] as T).with(site, list[0] as T);
-  const own = testbed.positions[site] ?? 0;
-  const positions = testbed.positions.map((one, at, all) =>
-    one === own ? 0 : one === 0 && all[at + own] === own ? own : one,
-  );
-  return { ...testbed, sites: swapped(testbed.sites), positions: swapped(positions) };
-}
-
-/** A caller that leads, or that runs the only transaction, is a coordinator. It fails with the first site. */
-function withCallerPlaced(testbed: Testbed): Testbed {
-  const { system, sites, clients, callers, leader, isOnce, startUpMs } = testbed;
-  const isTransaction = system.benchmark?.once === true || startUpMs === 0;
-  const node = nodeOfAddress(callers[0] ?? '');
-  const isCoordinator =
-    leader === undefined ? isOnce && (isTransaction || clients.length === 1) : leader === node;
-  if (!isCoordinator || !clients.includes(node)) return testbed;
-  const placed = { ...testbed, clients: clients.filter((client) => client !== node) };
-  // A primary that takes the requests itself is the node that its backups lack.
-  if (leader === node && sites.length < testbed.deployment.nodes)
-    return {
-      ...placed,
-      sites: [[node], ...sites],
-      positions: [0, ...testbed.positions.map((one) => one + 1)],
-    };
-  return {
-    ...placed,
-    ...(leader === undefined && { coordinator: node }),
-    sites: sites.with(0, [node, ...(sites[0] ?? [])]),
-  };
 }

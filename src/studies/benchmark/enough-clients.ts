@@ -2,12 +2,13 @@
 import { nodeOfAddress } from '../../model/machine/effects.ts';
 import { quantile } from '../../statistics/order-statistics.ts';
 import { loadClients } from '../protocols/measure-commit-latency.ts';
+import type { AddedFaults } from './added-faults.ts';
 import { throughputOf } from './drift.ts';
 import { placeClients, rolesOf } from './place-clients.ts';
 import { atRandomPhase } from './running-timers.ts';
 import { ascending, clearLead, meanOf, replicatedQuantile } from './steady-state.ts';
 import type { Testbed } from './testbed.ts';
-import { type AddedFaults, type TimedRequest, timeRequests } from './time-requests.ts';
+import { type TimedRequest, timeRequests } from './time-requests.ts';
 
 type Requests = readonly TimedRequest[];
 

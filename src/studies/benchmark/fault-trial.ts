@@ -15,7 +15,7 @@ import {
   type Response,
   windDownMs,
 } from '../protocols/sample-requests.ts';
-import { callersOf } from './deploy.ts';
+import { callersOf } from './callers.ts';
 import { watchJudged } from './judge.ts';
 import { serviceParts } from './service-parts.ts';
 import {

@@ -5,7 +5,7 @@ import { hasValue } from './figure.ts';
 import type { Latency } from './measure-requests.ts';
 import { placeClients, rolesOf } from './place-clients.ts';
 import { idleSpacingMs } from './sample-idle.ts';
-import { ascending, clearLead } from './steady-state.ts';
+import { ascending, clearLead, meanOf } from './steady-state.ts';
 import { areCallersServers, regionOf, type Testbed } from './testbed.ts';
 import { timeRequests } from './time-requests.ts';
 
@@ -45,31 +45,44 @@ export function medianWithFewerClients(
       ({ ms }) => ms,
     );
   };
-  const medianOf = (valuesMs: readonly number[]) => quantile(valuesMs.toSorted(ascending), 0.5);
-  const medianWith = (perRegion: number): number =>
-    medianOf(
+  const runWith = (perRegion: number): Summary =>
+    summaryOf(
       placeClients(testbed, perRegion * regions).flatMap((placed) =>
         latenciesMs(placed, perRegion),
       ),
     );
   const most = Math.ceil(latency.clients / regions);
-  const mediansMs: number[] = [];
+  const runs: Summary[] = [];
   // Once the clients are too few for the load, fewer are slower still.
-  const keepsUp = (): boolean => (mediansMs.at(-1) ?? 0) <= 4 * measured.high;
+  const keepsUp = (): boolean => (runs.at(-1)?.medianMs ?? 0) <= 4 * measured.high;
   for (let perRegion = most; perRegion > 1 && keepsUp(); ) {
     perRegion = Math.ceil(perRegion / 2);
-    mediansMs.push(medianWith(perRegion));
+    runs.push(runWith(perRegion));
   }
   if (regions > 1 && keepsUp()) {
     const given = { ...moreClients(testbed.instance, 1), ...testbed.given };
     const alone = placeClients({ ...testbed, given }, 1).flatMap((placed) =>
       regionsOf(placed).flatMap((region) => latenciesMs(placed, 1, [region])),
     );
-    mediansMs.push(medianOf(alone));
+    runs.push(summaryOf(alone));
   }
-  const leastMs = Math.min(...mediansMs);
+  const faster = runs.filter(({ medianMs }) => clearLead * medianMs < measured.low);
+  if (faster.length === 0) return undefined;
   // A short run without faults can be faster with any number of clients.
-  return clearLead * leastMs < measured.low && clearLead * leastMs < medianWith(most)
-    ? leastMs
-    : undefined;
+  const all = runWith(most);
+  // Requests that wait for their client reach a queue in another order. That can lower the median, but not the mean.
+  const mediansMs = faster
+    .filter(
+      ({ medianMs, meanMs }) =>
+        clearLead * medianMs < all.medianMs && clearLead * meanMs < all.meanMs,
+    )
+    .map(({ medianMs }) => medianMs);
+  return mediansMs.length > 0 ? Math.min(...mediansMs) : undefined;
 }
+
+type Summary = ReturnType<typeof summaryOf>;
+
+const summaryOf = (valuesMs: readonly number[]) => ({
+  medianMs: quantile(valuesMs.toSorted(ascending), 0.5),
+  meanMs: meanOf(valuesMs),
+});

@@ -1,42 +1,57 @@
 /** The server that each client turns to, such as the replica from which it reads. */
 import { type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
-import { RequestLog } from '../protocols/sample-requests.ts';
-import { watch } from '../protocols/watch.ts';
-import { optionsOf, readyMsOf, siteIn, type Testbed } from './testbed.ts';
+import { type FollowedRequest, followRequests } from './follow-requests.ts';
+import { lapOf, siteIn, type Testbed } from './testbed.ts';
 
-/** The position of the only site that a client asks in the warm-up, for the operation in which the clients differ most. Empty if all ask the same. */
-export function homesOf(given: Testbed): ReadonlyMap<NodeId, number> {
+type Homes = ReadonlyMap<NodeId, number>;
+
+/** The laps of the clients that tell a home from a server which a key or chance has chosen. */
+const confirmingLaps = 4;
+
+/**
+ * The position of the site that a client asks in all its requests, and others do not. That is for the most frequent operation in
+ * which the clients differ. Empty if there is none.
+ */
+export function homesOf({ judge: _, fired: __, ...given }: Testbed): Homes {
+  if (given.callers.length < 2) return new Map();
   const testbed = { ...given, callerPeriod: 1 };
-  const options = {
-    ...optionsOf(testbed, testbed.seeds[0] ?? 1, []),
-    horizonMs: readyMsOf(testbed),
-  };
-  const requests = (options.operations ?? []).map(({ process, operation: { type } }) => ({
-    process,
-    type,
-    isMade: false,
-    asked: new Set<number | undefined>(),
-  }));
-  const open = new Map<string, (typeof requests)[number]>();
-  const [log, siteOf] = [new RequestLog(0), siteIn(testbed)];
-  watch(testbed, options, (effect, atMs) => {
-    if (effect.type === 'send')
-      open.get(effect.envelope.from)?.asked.add(testbed.positions[siteOf(effect.envelope.to)]);
-    if (effect.type !== 'mark') return;
-    const { started } = log;
-    if (log.add(effect, atMs)) open.delete(effect.process);
-    const next = requests.find(({ process, isMade }) => process === effect.process && !isMade);
-    if (log.started > started && next)
-      open.set(next.process, Object.assign(next, { isMade: true }));
-  });
-  const byType = [...new Set(requests.map(({ type }) => type))].map(
-    (name) =>
-      new Map(
-        requests
-          .filter(({ type, asked }) => type === name && asked.size === 1)
-          .map(({ process, asked: [position = 0] }) => [nodeOfAddress(process), position]),
-      ),
-  );
-  const variety = (homes: ReadonlyMap<NodeId, number>): number => new Set(homes.values()).size;
-  return byType.reduce((a, b) => (variety(b) > Math.max(1, variety(a)) ? b : a), new Map());
+  const [seed = 1, otherSeed = 2] = testbed.seeds;
+  const warmUp = followRequests(testbed, seed, 0);
+  if (homesIn(testbed, warmUp).size === 0) return new Map();
+  const later = followRequests(testbed, otherSeed, confirmingLaps * lapOf(testbed));
+  return homesIn(testbed, [...warmUp, ...later]);
+}
+
+function homesIn(testbed: Testbed, requests: readonly FollowedRequest[]): Homes {
+  const siteOf = siteIn(testbed);
+  const types = [...new Set(requests.map(({ operation }) => operation.type))].sort();
+  const shareOf = (type: string): number => testbed.mix?.shares.get(type) ?? 0;
+  const byType = types
+    .sort((a, b) => shareOf(b) - shareOf(a))
+    .map((type): Homes => {
+      const always = new Map<NodeId, readonly number[]>();
+      for (const { process, operation, sent, awaited } of requests) {
+        const asked = sent.slice(0, awaited).map(({ to }) => siteOf(to));
+        if (operation.type !== type || asked.length === 0) continue;
+        const earlier = always.get(nodeOfAddress(process)) ?? asked;
+        always.set(
+          nodeOfAddress(process),
+          earlier.filter((site) => asked.includes(site)),
+        );
+      }
+      const lists = [...always.values()];
+      // Among many clients that draw their keys, a few stay on one shard by chance.
+      if (2 * lists.filter(({ length }) => length > 0).length <= lists.length) return new Map();
+      const isOwn = (site: number): boolean => lists.some((sites) => !sites.includes(site));
+      if (!lists.flat().some(isOwn)) return new Map();
+      return new Map(
+        [...always]
+          .filter(([, { length }]) => length > 0)
+          .map(([node, sites]) => [
+            node,
+            testbed.positions[sites.find(isOwn) ?? sites[0] ?? 0] ?? 0,
+          ]),
+      );
+    });
+  return byType.find((homes) => new Set(homes.values()).size > 1) ?? new Map();
 }

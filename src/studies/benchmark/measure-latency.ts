@@ -1,10 +1,12 @@
 /** The latency at the requested load, from runs that are lengthened if a long run shows another. */
+
+import { type AddedFaults, hasFaults } from './added-faults.ts';
 import { type Budget, budgetFor, longRunRequests, withLeast } from './budget.ts';
 import { outpaces, trendOf } from './drift.ts';
 import { type Latency, measureRequests } from './measure-requests.ts';
 import { sampleIdle } from './sample-idle.ts';
 import type { Testbed } from './testbed.ts';
-import { type AddedFaults, hasFaults, type TimedRequest } from './time-requests.ts';
+import type { TimedRequest } from './time-requests.ts';
 import { failureOf, type LongRun, measureUsage, noUsage } from './usage.ts';
 
 /** Gives `failed` the reason if the experiment does not fit the system. */
@@ -18,7 +20,7 @@ export function measureLatency(
 ): { readonly latency: Latency; readonly underLoad: LongRun['usage']; readonly least: number } {
   const { faults, least, attempt } = settings;
   const latency = measureRequests(testbed, withLeast(budgetFor(testbed, budget), least), faults);
-  const isLoaded = latency.placements.length > 0;
+  const isLoaded = testbed.deployment.perSecond > 0 && !testbed.isOnce;
   // The weight of an added fault depends on the length of a run, which must be the same for all systems.
   const mayLengthen = !testbed.isOnce && !hasFaults(faults);
   const long = attempt<LongRun>(

@@ -6,6 +6,7 @@ import { estimate, proportionEstimate } from '../../statistics/estimate.ts';
 import type { QuantileEstimate } from '../../statistics/order-statistics.ts';
 import { formatMs } from '../protocols/protocol-cells.ts';
 import { windDownMs } from '../protocols/sample-requests.ts';
+import { type AddedFaults, hasFaults } from './added-faults.ts';
 import { auditFaults, auditSample, originsOf } from './audit.ts';
 import { type Budget, longRunRequests } from './budget.ts';
 import { driftsFrom, trendOf } from './drift.ts';
@@ -15,7 +16,7 @@ import { correlationOf } from './queueing.ts';
 import { type LoadSample, sampleLoad } from './sample-load.ts';
 import { ascending, canBound, meanOf, replicatedQuantile } from './steady-state.ts';
 import { areCallersServers, type Testbed } from './testbed.ts';
-import { type AddedFaults, hasFaults, type TimedRequest } from './time-requests.ts';
+import type { TimedRequest } from './time-requests.ts';
 
 export const measureRequests = (testbed: Testbed, budget: Budget, faults: AddedFaults = []) =>
   figuresOf(testbed, sampleLoad(testbed, budget, faults), faults);

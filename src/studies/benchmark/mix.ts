@@ -9,7 +9,7 @@ import { declaredOperations } from '../../model/situation/workload.ts';
 import type { Instance } from '../../model/system/instance.ts';
 import { createStreams, type Seed } from '../../simulator/kernel/random.ts';
 import { drawOperation } from '../../simulator/workload/operation-mix.ts';
-import { callersOf } from './deploy.ts';
+import { callersOf } from './callers.ts';
 import { extraRoundsOf, gapMsOf, isLocal, siteIn, type Testbed } from './testbed.ts';
 import { randomOf, turnsOf } from './turns.ts';
 

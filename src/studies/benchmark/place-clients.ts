@@ -2,7 +2,7 @@
 import { type Address, type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import { prepareSystem } from '../../simulator/prepared.ts';
 import { moreClients, placementOf } from '../protocols/placement.ts';
-import { callersOf, repeating } from './deploy.ts';
+import { callersOf, repeating } from './callers.ts';
 import { homesOf } from './home-sites.ts';
 import { ascending } from './steady-state.ts';
 import { areCallersServers, isLocal, type Testbed } from './testbed.ts';
@@ -14,7 +14,7 @@ import { areCallersServers, isLocal, type Testbed } from './testbed.ts';
  */
 export function placeClients(base: Testbed, count: number): readonly Testbed[] {
   if (new Set(base.deployment.regions).size < 2) {
-    if (count === 1) return [base];
+    if (count === 1) return [withCallersAtHome(base)];
     const testbed = withClients(base, count);
     if (base.leader === undefined && areCallersServers(testbed)) return [testbed];
     const local = testbed.callers.filter((caller) => isLocal(testbed, caller));
@@ -30,7 +30,7 @@ export function placeClients(base: Testbed, count: number): readonly Testbed[] {
   const roles = rolesOf({ ...testbed, callers: movable }).map((role) => [
     ...new Set(role.map(nodeOfAddress)),
   ]);
-  const homes = movable.length > 1 ? homesOf(testbed) : new Map<NodeId, number>();
+  const homes = homesOf(testbed);
   // A parameter can count a writer too, and so leave a site without its own reader.
   const lacksOne = (role: readonly NodeId[]) =>
     role.length < sites.length && role.some((node) => homes.has(node));
@@ -55,6 +55,22 @@ export function placeClients(base: Testbed, count: number): readonly Testbed[] {
       clients.map(nodeOfAddress).map((node) => [node, spread.get(node) ?? site]),
     ),
   }));
+}
+
+export const withClientPerSite = (testbed: Testbed): Testbed =>
+  withClients(testbed, testbed.sites.length);
+
+/** A client in the first site whose home is another gives way to one of its role that belongs there. */
+export function withCallersAtHome(base: Testbed): Testbed {
+  if (areCallersServers(base)) return base;
+  const testbed = withClientPerSite(base);
+  const homes = homesOf(testbed);
+  const homeOf = (caller: Address) => homes.get(nodeOfAddress(caller));
+  const callers = base.callers.map((caller) => {
+    const role = rolesOf(testbed).find((one) => one.includes(caller));
+    return (homeOf(caller) && role?.find((one) => homeOf(one) === 0)) || caller;
+  });
+  return callers.every((caller) => base.callers.includes(caller)) ? base : { ...testbed, callers };
 }
 
 /** Orders clients in whole laps of the positions. Each gets that of its home if one is left, however they are numbered. */

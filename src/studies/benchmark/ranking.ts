@@ -121,6 +121,11 @@ function whyMediansMislead({ rows, entries, tied, winners }: Standings): string 
   );
   if (moving)
     return `the latency of ${moving.system} ${moving.trend} during its runs; raise --requests`;
+  const remote = rowsOf(entries).filter(
+    (row) => has(row, 'remoteHomes') && winners.some((one) => !has(one, 'remoteHomes')),
+  );
+  if (remote.length > 0)
+    return `the clients of ${namesOf(remote)} are away from their own servers; set regions`;
   // The short runs with fewer clients have cold caches, so a large gain counts even if it does not close the gap.
   const crowded = entries.filter(({ row, value }) =>
     tied.some(
@@ -169,6 +174,7 @@ function reservationsOf({ name, rows, entries, best, winners }: Standings): read
   const aborting = winners.filter(
     ({ figures: { abortRate } }) => hasValue(abortRate) && abortRate.value > 0,
   );
+  const homed = winners.filter((row) => has(row, 'homes'));
   const missing = rows.filter((row) => !hasValue(row.figures[name]));
   const own =
     name === 'p50Ms'
@@ -177,6 +183,7 @@ function reservationsOf({ name, rows, entries, best, winners }: Standings): read
             entries.map(({ row }) => mixNamesOf(row).join(', ')).join(' against '),
           volatile.length > 0 && `no durable write in ${namesOf(volatile)}`,
           aborting.length > 0 && `aborts in ${namesOf(aborting)}`,
+          homed.length > 0 && `each client of ${namesOf(homed)} is beside its own server`,
         ]
       : [
           waitsForTimer(best) &&

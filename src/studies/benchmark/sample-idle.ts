@@ -1,5 +1,6 @@
 /** The runs for latency without load, in which one request is made at a time. */
 import type { Schedule } from '../../model/situation/faults.ts';
+import { type AddedFaults, hasFaults } from './added-faults.ts';
 import type { Budget } from './budget.ts';
 import { countWork } from './count-work.ts';
 import { endMsOf, lastingSchedules } from './lasting-faults.ts';
@@ -7,7 +8,7 @@ import { type Pause, pauseAfterLoss } from './pause-after-loss.ts';
 import { placeClients } from './place-clients.ts';
 import { atRandomPhase, missedTimerMs } from './running-timers.ts';
 import { gapMsOf, lapOf, type Testbed } from './testbed.ts';
-import { type AddedFaults, hasFaults, type TimedRequest, timeRequests } from './time-requests.ts';
+import { type TimedRequest, timeRequests } from './time-requests.ts';
 
 type Requests = readonly TimedRequest[];
 
@@ -74,6 +75,7 @@ export function sampleIdle(
     replications,
     perRun,
     clients: first.callers.length,
+    placements,
     missedTimerMs: missedTimerMs(testbed, runs, spanMs),
     pause,
     hasTimedFault: hasFaults(faults) && areTimed,

@@ -1,5 +1,6 @@
 /** Chooses the length of the runs for a load, and finds out whether the system keeps up. */
 import type { QuantileEstimate } from '../../statistics/order-statistics.ts';
+import { type AddedFaults, hasFaults } from './added-faults.ts';
 import { type Budget, longRunRequests, rareRequests } from './budget.ts';
 import { speedUpOf } from './drift.ts';
 import { scarceCallers, servesLess, takesLonger, withEnoughClients } from './enough-clients.ts';
@@ -17,7 +18,7 @@ import { sampleIdle } from './sample-idle.ts';
 import { servedRateOf } from './served-rate.ts';
 import { afterTransient } from './steady-state.ts';
 import type { Testbed } from './testbed.ts';
-import { type AddedFaults, hasFaults, type TimedRequest, timeRequests } from './time-requests.ts';
+import { type TimedRequest, timeRequests } from './time-requests.ts';
 
 type Requests = readonly TimedRequest[];
 

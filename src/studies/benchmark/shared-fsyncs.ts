@@ -1,7 +1,9 @@
 /** Whether requests need fewer fsyncs under load than far apart, with the same operations, loss and faults. */
+
+import type { AddedFaults } from './added-faults.ts';
 import { clearLead, meanOf } from './steady-state.ts';
 import { deferralMsOf, gapMsOf, readyMsOf, type Testbed } from './testbed.ts';
-import { type AddedFaults, type TimedRequest, timeRequests } from './time-requests.ts';
+import { type TimedRequest, timeRequests } from './time-requests.ts';
 import { UsageMeter } from './usage-meter.ts';
 
 export interface Sharing {

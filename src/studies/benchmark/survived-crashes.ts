@@ -39,7 +39,7 @@ export function survivedCrashes(testbed: Testbed, fatal?: readonly NodeId[]): Sh
     low: value,
     high: value,
     ...(hasAbort && { note: 'the request may abort' }),
-    ...(fatal && value > 0 && { note: 'some requests succeed' }),
+    ...(fatal && value > 0 && { note: 'at least some requests succeed' }),
   };
   if (last === undefined) return figure;
   // Only this run is judged, since the next has more crashes than the system is made for.

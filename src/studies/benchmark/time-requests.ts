@@ -1,23 +1,20 @@
 /** Runs requests in a testbed under its loss, load and added faults, and times each of them. */
 
-import { UserError } from '../../model/data/errors.ts';
-import type { Fault, Schedule } from '../../model/situation/faults.ts';
 import { callOf } from '../../model/situation/loops.ts';
 import type { Workload } from '../../model/situation/scenario.ts';
-import { resolvePreset } from '../../simulator/aiming/resolve-preset.ts';
-import { validateSchedule } from '../../simulator/faults/schedule.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import { toMicroseconds } from '../../simulator/kernel/sampling.ts';
-import type { Run, RunOptions } from '../../simulator/options.ts';
+import type { Run } from '../../simulator/options.ts';
 import {
   arrivalsOf,
-  lossOf,
   RequestLog,
   type Response,
   runSeparately,
   windDownMs,
 } from '../protocols/sample-requests.ts';
 import { seedsOf } from '../run-until.ts';
+import { type AddedFaults, hasFaults, optionsWith, ownFaultsOf } from './added-faults.ts';
+import { clientWaits } from './client-waits.ts';
 import { watchJudged } from './judge.ts';
 import { endMsOf } from './lasting-faults.ts';
 import { oneAtATime } from './one-at-a-time.ts';
@@ -25,8 +22,6 @@ import { stormGuard } from './retry-storm.ts';
 import {
   areCallersServers,
   gapMsOf,
-  hostsOf,
-  optionsOf,
   patienceMsOf,
   readyMsOf,
   regionOf,
@@ -35,11 +30,6 @@ import {
   turnSizeOf,
 } from './testbed.ts';
 import { type Reading, UsageMeter } from './usage-meter.ts';
-
-/** A preset, or a schedule whose times count from the end of the warm-up. */
-export type AddedFaults = string | Schedule;
-
-export const hasFaults = (faults: AddedFaults): boolean => faults.length > 0 && faults !== 'none';
 
 /** Without a response, its times are infinite. */
 export interface TimedRequest extends Response {
@@ -193,22 +183,6 @@ export function timeRequests(
   return made.map((request) => ({ ...request, diskMs, ...(hasNoClient && { clientWaitMs: 0 }) }));
 }
 
-/**
- * Takes the time from the arrival of a caller's next request to its start, and gives its wait for a free client. An operation of
- * a cycle could not begin before the last has ended, so it waits no longer than the first of its round.
- */
-function clientWaits(testbed: Testbed): (caller: string, delayMs: number) => number {
-  if (testbed.cycle === undefined) return (_, delayMs) => delayMs;
-  const rounds = new Map<string, { left: number; readonly waitMs: number }>();
-  return (caller, delayMs) => {
-    const open = rounds.get(caller);
-    const round = open?.left ? open : { left: turnSizeOf(testbed, caller), waitMs: delayMs };
-    rounds.set(caller, round);
-    round.left--;
-    return Math.min(delayMs, round.waitMs);
-  };
-}
-
 function timeSeparately(
   testbed: Testbed,
   count: number,
@@ -248,58 +222,4 @@ function timeSeparately(
       rerun,
     };
   });
-}
-
-const ownFaultsOf = (testbed: Testbed): number =>
-  optionsWith(testbed, 1, [], []).faults?.length ?? 0;
-
-function optionsWith(
-  testbed: Testbed,
-  seed: Seed,
-  arrivalsMs: readonly number[],
-  faults: AddedFaults,
-): RunOptions {
-  const readyMs = readyMsOf(testbed);
-  const loss = lossOf(testbed.deployment, hostsOf(testbed), readyMs);
-  const added =
-    typeof faults === 'string'
-      ? presetFaults(testbed, faults, optionsOf(testbed, seed, arrivalsMs, loss))
-      : validateSchedule(testbed.instance, delayed(faults, readyMs));
-  if (added.some(({ fault }) => fault === 'heal') && (loss.length > 0 || testbed.clockRate !== 1))
-    throw new UserError(
-      'the fault heal would also end the loss and the scaled timers of the deployment; end each fault with forMs or restart instead',
-      'invalid-option',
-    );
-  return optionsOf(testbed, seed, arrivalsMs, [...loss, ...added]);
-}
-
-const isTimed = (fault: Fault): boolean => !('point' in fault || 'mark' in fault);
-
-const delayed = (faults: Schedule, byMs: number): Schedule =>
-  faults.map((fault) => (isTimed(fault) ? { ...fault, atMs: byMs + (fault.atMs ?? 0) } : fault));
-
-/** A preset aims at the first requests of a run. If those are of the warm-up, its faults wait for the measured ones. */
-function presetFaults(testbed: Testbed, name: string, options: RunOptions): Schedule {
-  const faults = faultsOfServers(testbed, name, options);
-  const startMs = Math.min(...faults.filter(isTimed).map(({ atMs = 0 }) => atMs));
-  const firstMs = readyMsOf(testbed);
-  return testbed.isOnce || startMs >= firstMs ? faults : delayed(faults, firstMs - startMs);
-}
-
-/** Ends the search in a system whose servers may not fail. */
-const maxDraws = 50;
-
-/** Clients never fail, so a preset that strikes no other node is drawn again. */
-function faultsOfServers(
-  { system, clients }: Testbed,
-  name: string,
-  options: RunOptions,
-): Schedule {
-  for (let draw = 0; ; draw++) {
-    const seed = draw === 0 ? options.seed : `${options.seed}/${draw}`;
-    const { faults } = resolvePreset(system, name, { ...options, seed });
-    const kept = faults.filter((fault) => !('node' in fault && clients.includes(fault.node)));
-    const strikesServer = kept.some((fault) => 'node' in fault);
-    if (strikesServer || kept.length === faults.length || draw === maxDraws) return kept;
-  }
 }

@@ -2,6 +2,7 @@
 import { formatCount } from '../../reports/page/cells.ts';
 import { estimate, proportionEstimate } from '../../statistics/estimate.ts';
 import { arrivalsOf } from '../protocols/sample-requests.ts';
+import { type AddedFaults, hasFaults } from './added-faults.ts';
 import { overlapOf } from './audit.ts';
 import { longRunRequests } from './budget.ts';
 import { type Figure, hasValue } from './figure.ts';
@@ -11,7 +12,7 @@ import { RetryStorm } from './retry-storm.ts';
 import { meteredRun, type Sharing, sharingOf } from './shared-fsyncs.ts';
 import { meanOf, replicatedQuantile } from './steady-state.ts';
 import { readyMsOf, type Testbed } from './testbed.ts';
-import { type AddedFaults, hasFaults, type TimedRequest } from './time-requests.ts';
+import type { TimedRequest } from './time-requests.ts';
 import type { Reading } from './usage-meter.ts';
 
 /** Per request, with heartbeats and retransmissions. The note of a figure has the window in which it was measured. */

@@ -1,4 +1,5 @@
 /** The page that compares the user's systems: faults by system, the checker's verdicts, and example runs. */
+
 import type { RunFile } from '../../model/relation/trace.ts';
 import { spaceTimeSvg } from '../../reports/diagrams/space-time.ts';
 import { formatCount } from '../../reports/page/cells.ts';
@@ -22,13 +23,13 @@ import { shellCommand } from '../../reports/page/shell-command.ts';
 import { commandLine } from '../../reports/page/study-page.ts';
 import type { Told } from '../../reports/story/story.ts';
 import { runFileOf } from '../../simulator/replay/run-file.ts';
+import { hangBoundNotes } from './count-hangs.ts';
 import {
   type CheckWithCounterexample,
   cellSummary,
   cellVerdict,
   type FaultCell,
   type FaultCellWithRun,
-  hangBoundNotes,
   presetDescription,
   type UserSystem,
 } from './user-systems.ts';

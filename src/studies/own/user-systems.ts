@@ -4,12 +4,11 @@
  */
 
 import { type CheckResult, check, type Progress } from '../../checker/index.ts';
-import { violationsOf } from '../../fuzzing/attempt.ts';
 import { isUserError } from '../../model/data/errors.ts';
 import type { RunFile } from '../../model/relation/trace.ts';
 import { type Caveats, mergeCaveats, queueOrderClause } from '../../model/system/caveats.ts';
 import { deadlineNamesOf, hasDeadline } from '../../model/system/deadlines.ts';
-import { type Instance, instantiate } from '../../model/system/instance.ts';
+import { instantiate } from '../../model/system/instance.ts';
 import {
   type LateWrites,
   lateWritesClause,
@@ -31,11 +30,10 @@ import { presets } from '../../simulator/faults/presets.ts';
 import type { Run } from '../../simulator/options.ts';
 import { type Replay, replay } from '../../simulator/replay/replay.ts';
 import { run } from '../../simulator/run.ts';
-import { isWaiting } from '../../simulator/verdicts/outcome.ts';
 import { optionsOfRun, seedOf } from '../../statistics/slices.ts';
 import { type Verification, type VerifyOptions, verify } from '../../verify/index.ts';
-import { formatMs } from '../protocols/protocol-cells.ts';
-import { type FaultKinds, hangByUndeclared, hangOf } from './undeclared-faults.ts';
+import { countHangs, type HangCounts, isUnfinished } from './count-hangs.ts';
+import type { FaultKinds } from './undeclared-faults.ts';
 
 /** A system, with the command-line argument that names it. */
 export interface UserSystem {
@@ -56,21 +54,13 @@ export const worstFirst = (a: { verdict: Verdict }, b: { verdict: Verdict }): nu
   severities.indexOf(a.verdict) - severities.indexOf(b.verdict);
 
 /** The runs of one system under one preset of faults. */
-export interface FaultCell extends LateWrites, Caveats {
+export interface FaultCell extends LateWrites, Caveats, HangCounts {
   readonly system: string;
   readonly preset: string;
   readonly runs: number;
   readonly violated: number;
   /** Runs that ended with unfinished work. */
   readonly unfinished: number;
-  /** Those of them that hang only because of an undeclared fault. They do not count as violated. */
-  readonly hangs?: number;
-  /** The least time for which a request had to be open to count as a hang. Absent if `settled` has decided them all. */
-  readonly hangBoundMs?: number;
-  /** The liveness properties that some of them violate, in which case no request need be waiting. */
-  readonly misses?: readonly string[];
-  /** The other runs that hang. Only `settled` would make them violations. */
-  readonly unjudgedHangs?: number;
   /** Absent in the data of earlier versions. */
   readonly inertRuns?: InertRuns;
   /** Why some run cannot be trusted or has exhausted a budget, or why no run of real services has tested anything. */
@@ -137,24 +127,7 @@ export function measureFaults(
   });
   const instance = instantiate(system, results[0]?.parameters);
   const optionsOf = (result: Run) => optionsOfRun(system, options, String(result.seed));
-  const hangs = results.map((result) =>
-    undeclared?.length &&
-    (result.verdict === 'violated' || isUnfinished(instance, result) || hasOpenRequest(result))
-      ? hangByUndeclared(instance, optionsOf(result), undeclared)
-      : undefined,
-  );
-  const hung = results.filter((_, index) => hangs[index] !== undefined);
-  const counted = results.filter((result) => !hung.includes(result));
-  // Without `settled` the other hangs are no violation, but a system must not look better for them.
-  const waiting = (undeclared && system.settled === undefined ? counted : [])
-    .filter((result) => result.verdict !== 'violated' && hasOpenRequest(result))
-    .flatMap((result) => hangOf(instance, optionsOf(result)) ?? []);
-  const boundsMs = [...hangs, ...waiting].flatMap((hang) =>
-    typeof hang === 'object' ? hang.boundMs : [],
-  );
-  const misses = instance.properties
-    .map(({ name }) => name)
-    .filter((name) => hung.some((result) => violationsOf(result).includes(name)));
+  const { hung, counted, counts } = countHangs(instance, results, optionsOf, undeclared);
   const violated = counted.filter(({ verdict }) => verdict === 'violated');
   const unfinished = [...hung, ...counted.filter((result) => isUnfinished(instance, result))];
   // Another run of real services can test what one has missed, so their merged audit decides.
@@ -191,10 +164,7 @@ export function measureFaults(
     runs,
     violated: violated.length,
     unfinished: unfinished.length,
-    ...(hung.length > 0 && { hangs: hung.length }),
-    ...(boundsMs.length > 0 && { hangBoundMs: Math.min(...boundsMs) }),
-    ...(misses.length > 0 && { misses }),
-    ...(waiting.length > 0 && { unjudgedHangs: waiting.length }),
+    ...counts,
     inertRuns: countInertRuns(results.map((result) => inertnessOf(result, preset))),
     ...mergeLateWrites([audit?.activity]),
     ...mergeCaveats(results),
@@ -203,16 +173,6 @@ export function measureFaults(
     shown: run(system, { ...optionsOfRun(system, options, seed), trace: true }),
   };
 }
-
-/** An `unknown` outcome can also mean that the system does not say when it has finished. */
-function isUnfinished(instance: Instance, result: Run): boolean {
-  const { verdict, outcome, end } = result;
-  if (verdict === 'violated' || outcome === 'recovered') return false;
-  return outcome !== 'unknown' || hasOpenRequest(result) || isWaiting(instance, end);
-}
-
-const hasOpenRequest = ({ metrics: { operations } }: Run): boolean =>
-  operations.returned + operations.errors < operations.arrived;
 
 const hasExhaustedBudget = ({ continuation, properties }: Run): boolean =>
   continuation?.end === 'budget' ||
@@ -347,18 +307,6 @@ export function cellSummary(cell: FaultCell): string {
     lateWritesClause(cell) +
     noEffectInRunsClause(inertRuns, runs)
   );
-}
-
-/** No finite run tells a hang from a slow response, so each system gets the bound that was used. */
-export function hangBoundNotes(cells: readonly FaultCell[]): readonly string[] {
-  return [...new Set(cells.map(({ system }) => system))].flatMap((system) => {
-    const boundMs = Math.min(
-      ...cells.flatMap((cell) => (cell.system === system && cell.hangBoundMs) || []),
-    );
-    return boundMs < Infinity
-      ? `A request of ${system} counts as hanging after ${formatMs(boundMs)} or more. A scenario's horizonMs can raise this bound.`
-      : [];
-  });
 }
 
 export function presetDescription(preset: string): string {

@@ -20,8 +20,8 @@ export interface Placement {
 }
 
 /**
- * The declared sites, and one for each other server. If there are more sites than `nodes`, each role starts again in
- * the first region, so that a separate master does not shift the replicas.
+ * The declared sites, and one for each other server. If there are more sites than `nodes` and one role has that many,
+ * each role starts again in the first region, so that a separate master does not shift the replicas.
  */
 export function placementOf(instance: Instance, nodes: number): Placement {
   const declared = declaredGroups(instance, 'sites') ?? [];
@@ -31,7 +31,9 @@ export function placementOf(instance: Instance, nodes: number): Placement {
   const roles = byRole(servers);
   const sitesOf = (role: Readonly<typeof servers>) => role.map(({ id }) => [id]);
   const isOneRound =
-    declared.length + servers.length <= nodes || (declared.length === 0 && roles[0]?.length === 1);
+    declared.length + servers.length <= nodes ||
+    Math.max(declared.length, roles[0]?.length ?? 0) < nodes ||
+    (declared.length === 0 && roles[0]?.length === 1);
   const rounds = isOneRound
     ? [[...declared, ...sitesOf(servers)]]
     : [declared, ...roles.map(sitesOf)];

@@ -1,0 +1,68 @@
+/** The options of a run with the loss of its deployment and the faults of `--faults`. */
+import { UserError } from '../../model/data/errors.ts';
+import type { Fault, Schedule } from '../../model/situation/faults.ts';
+import { resolvePreset } from '../../simulator/aiming/resolve-preset.ts';
+import { validateSchedule } from '../../simulator/faults/schedule.ts';
+import type { Seed } from '../../simulator/kernel/random.ts';
+import type { RunOptions } from '../../simulator/options.ts';
+import { lossOf } from '../protocols/sample-requests.ts';
+import { hostsOf, optionsOf, readyMsOf, type Testbed } from './testbed.ts';
+
+/** A preset, or a schedule whose times count from the end of the warm-up. */
+export type AddedFaults = string | Schedule;
+
+export const hasFaults = (faults: AddedFaults): boolean => faults.length > 0 && faults !== 'none';
+
+export const ownFaultsOf = (testbed: Testbed): number =>
+  optionsWith(testbed, 1, [], []).faults?.length ?? 0;
+
+export function optionsWith(
+  testbed: Testbed,
+  seed: Seed,
+  arrivalsMs: readonly number[],
+  faults: AddedFaults,
+): RunOptions {
+  const readyMs = readyMsOf(testbed);
+  const loss = lossOf(testbed.deployment, hostsOf(testbed), readyMs);
+  const added =
+    typeof faults === 'string'
+      ? presetFaults(testbed, faults, optionsOf(testbed, seed, arrivalsMs, loss))
+      : validateSchedule(testbed.instance, delayed(faults, readyMs));
+  if (added.some(({ fault }) => fault === 'heal') && (loss.length > 0 || testbed.clockRate !== 1))
+    throw new UserError(
+      'the fault heal would also end the loss and the scaled timers of the deployment; end each fault with forMs or restart instead',
+      'invalid-option',
+    );
+  return optionsOf(testbed, seed, arrivalsMs, [...loss, ...added]);
+}
+
+const isTimed = (fault: Fault): boolean => !('point' in fault || 'mark' in fault);
+
+const delayed = (faults: Schedule, byMs: number): Schedule =>
+  faults.map((fault) => (isTimed(fault) ? { ...fault, atMs: byMs + (fault.atMs ?? 0) } : fault));
+
+/** A preset aims at the first requests of a run. If those are of the warm-up, its faults wait for the measured ones. */
+function presetFaults(testbed: Testbed, name: string, options: RunOptions): Schedule {
+  const faults = faultsOfServers(testbed, name, options);
+  const startMs = Math.min(...faults.filter(isTimed).map(({ atMs = 0 }) => atMs));
+  const firstMs = readyMsOf(testbed);
+  return testbed.isOnce || startMs >= firstMs ? faults : delayed(faults, firstMs - startMs);
+}
+
+/** Ends the search in a system whose servers may not fail. */
+const maxDraws = 50;
+
+/** Clients never fail, so a preset that strikes no other node is drawn again. */
+function faultsOfServers(
+  { system, clients }: Testbed,
+  name: string,
+  options: RunOptions,
+): Schedule {
+  for (let draw = 0; ; draw++) {
+    const seed = draw === 0 ? options.seed : `${options.seed}/${draw}`;
+    const { faults } = resolvePreset(system, name, { ...options, seed });
+    const kept = faults.filter((fault) => !('node' in fault && clients.includes(fault.node)));
+    const strikesServer = kept.some((fault) => 'node' in fault);
+    if (strikesServer || kept.length === faults.length || draw === maxDraws) return kept;
+  }
+}

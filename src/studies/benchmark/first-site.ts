@@ -1,0 +1,88 @@
+/** Chooses the first site, which is in the first region and has the client whose costs and outages are measured. */
+import { type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
+import type { Seed } from '../../simulator/kernel/random.ts';
+import { countWork } from './count-work.ts';
+import { homesOf } from './home-sites.ts';
+import { withCallersAtHome, withClientPerSite } from './place-clients.ts';
+import { areCallersServers, leaderWith, type Testbed } from './testbed.ts';
+
+/**
+ * Puts the leader in the first site, as in the protocol table: it selects the seeds with which one node wins the
+ * election, and moves that node's site to the front.
+ */
+export function withLeaderFirst(testbed: Testbed): Testbed {
+  const { system, sites, seeds } = testbed;
+  if (system.primaries === undefined) return testbed;
+  const won = new Map<NodeId, Seed[]>();
+  for (let round = 0; round < 3 * sites.length && (round === 0 || won.size > 0); round++)
+    for (const seed of seeds.map((seed) => (round === 0 ? seed : `${seed}/${round}`))) {
+      const leader = leaderWith(testbed, seed);
+      if (leader === undefined) continue;
+      const selected = [...(won.get(leader) ?? []), seed];
+      won.set(leader, selected);
+      if (selected.length < seeds.length) continue;
+      const at = sites.findIndex((site) => site.includes(leader));
+      if (at <= 0) return { ...testbed, leader, seeds: selected };
+      // The first site is preferred while it has a fair chance, so that the declared order stays.
+      const hasFirstWon = sites[0]?.some((node) => won.has(node));
+      if (hasFirstWon && round < 2 * sites.length) continue;
+      return {
+        ...withFirst(testbed, at),
+        leader,
+        seeds: selected.slice(0, seeds.length),
+      };
+    }
+  return testbed;
+}
+
+/**
+ * A server that takes all messages of all clients is first, in place of a leader that nobody has declared. Beside a leader or
+ * declared sites it must not change the regions, as when a gateway shares the first position with the leader.
+ */
+export function withEntryFirst(testbed: Testbed): Testbed {
+  const { system, positions, seeds, isOnce, leader, deployment } = testbed;
+  if (areCallersServers(testbed)) return testbed;
+  const { entrySite = 0 } = countWork(withCallersAtHome(testbed), isOnce ? 1 : 5, seeds[0] ?? 1);
+  if (entrySite === 0) return testbed;
+  const declared = system.benchmark?.sites?.(testbed.instance.parameters).length ?? 0;
+  const isFree =
+    leader === undefined &&
+    (declared === 0 || (entrySite >= declared && new Set(deployment.regions).size < 2));
+  return positions[entrySite] === 0 || (isFree && homesOf(withClientPerSite(testbed)).size === 0)
+    ? withFirst(testbed, entrySite)
+    : testbed;
+}
+
+/** Each role that has a site at this one's position swaps that with its first, so that the first region keeps all roles. */
+function withFirst(testbed: Testbed, site: number): Testbed {
+  const swapped = <T>(list: readonly T[]): readonly T[] =>
+    list.with(0, list[site] as T).with(site, list[0] as T);
+  const own = testbed.positions[site] ?? 0;
+  const positions = testbed.positions.map((one, at, all) =>
+    one === own ? 0 : one === 0 && all[at + own] === own ? own : one,
+  );
+  return { ...testbed, sites: swapped(testbed.sites), positions: swapped(positions) };
+}
+
+/** A caller that leads, or that runs the only transaction, is a coordinator. It fails with the first site. */
+export function withCallerPlaced(testbed: Testbed): Testbed {
+  const { system, sites, clients, callers, leader, isOnce, startUpMs } = testbed;
+  const isTransaction = system.benchmark?.once === true || startUpMs === 0;
+  const node = nodeOfAddress(callers[0] ?? '');
+  const isCoordinator =
+    leader === undefined ? isOnce && (isTransaction || clients.length === 1) : leader === node;
+  if (!isCoordinator || !clients.includes(node)) return testbed;
+  const placed = { ...testbed, clients: clients.filter((client) => client !== node) };
+  // A primary that takes the requests itself is the node that its backups lack.
+  if (leader === node && sites.length < testbed.deployment.nodes)
+    return {
+      ...placed,
+      sites: [[node], ...sites],
+      positions: [0, ...testbed.positions.map((one) => one + 1)],
+    };
+  return {
+    ...placed,
+    ...(leader === undefined && { coordinator: node }),
+    sites: sites.with(0, [node, ...(sites[0] ?? [])]),
+  };
+}

@@ -1,0 +1,58 @@
+/** Where the requests of a run without load or faults go. */
+import { type Address, type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
+import type { Envelope } from '../../model/node/node.ts';
+import type { Operation } from '../../model/situation/loops.ts';
+import type { Seed } from '../../simulator/kernel/random.ts';
+import { RequestLog } from '../protocols/sample-requests.ts';
+import { watch } from '../protocols/watch.ts';
+import { gapMsOf, optionsOf, readyMsOf, type Testbed } from './testbed.ts';
+
+export interface FollowedRequest {
+  readonly process: Address;
+  readonly operation: Operation;
+  /** What its caller sends until its next request. */
+  readonly sent: Envelope[];
+  /** How many of these messages precede the response. */
+  awaited?: number;
+  /** The first node to finish an fsync after its start. */
+  disk?: NodeId;
+}
+
+/** The requests of the warm-up, and `count` more. */
+export function followRequests(
+  testbed: Testbed,
+  seed: Seed,
+  count: number,
+): readonly FollowedRequest[] {
+  const readyMs = readyMsOf(testbed);
+  const arrivalsMs = Array.from({ length: count }, (_, at) => readyMs + at * gapMsOf(testbed));
+  const options = optionsOf(testbed, seed, arrivalsMs);
+  const requests = (options.operations ?? []).map(
+    ({ process, operation }): FollowedRequest => ({ process, operation, sent: [] }),
+  );
+  const waiting = [...requests];
+  const latest = new Map<Address, FollowedRequest | undefined>();
+  const log = new RequestLog(0);
+  let last: FollowedRequest | undefined;
+  let answered = 0;
+  watch(
+    testbed,
+    options,
+    (effect, atMs) => {
+      if (effect.type === 'send') latest.get(effect.envelope.from)?.sent.push(effect.envelope);
+      if (effect.type === 'durable' && last) last.disk ??= nodeOfAddress(effect.process);
+      if (effect.type !== 'mark') return;
+      const [{ started }, own] = [log, latest.get(effect.process)];
+      if (log.add(effect, atMs) && own) {
+        own.awaited ??= own.sent.length;
+        answered++;
+      }
+      if (log.started === started) return;
+      const at = waiting.findIndex(({ process }) => process === effect.process);
+      [last] = at < 0 ? [] : waiting.splice(at, 1);
+      latest.set(effect.process, last);
+    },
+    () => answered === requests.length,
+  );
+  return requests;
+}

@@ -1,0 +1,84 @@
+/** A client that has a server of its own gets the same figures, however clients and servers are numbered. */
+import { expect, test } from 'vitest';
+import type { MeasuredRow } from '../../src/studies/benchmark/columns.ts';
+import { type Cluster, cluster } from './cluster.ts';
+import { numberOf, rowOf, said, west } from './comparisons.ts';
+
+test.each(['s1', 's2', 's3'])('if %s leads, each client stays beside its home', (leader) => {
+  const system = { ...cluster({ route: ({ client }) => client % 3 }), primaries: () => [leader] };
+  const { byRegion } = rowOf('a', system, { regions: west });
+  expect(byRegion.map(({ p50Ms }) => numberOf(p50Ms))).toEqual([2, 2, 2]);
+});
+
+test.each([0, 1, 2])('with an offset of %d, each client is beside its home', (offset) => {
+  const route: Cluster['route'] = ({ client }) => (client + offset) % 3;
+  const operations = (client: number) => [{ type: client === 0 ? 'ASK' : 'PUT' }];
+  for (const system of [cluster({ route }), cluster({ route, operations, clients: 2 })]) {
+    const { byRegion } = rowOf(
+      'a',
+      system,
+      { regions: west },
+      { mix: { mix: [{ operation: { type: 'PUT' } }] } },
+    );
+    expect(byRegion.map(({ p50Ms }) => numberOf(p50Ms))).toEqual([2, 2, 2]);
+  }
+});
+
+const homed = cluster({ route: ({ client }) => client % 3 });
+
+test('without regions, a lead over clients that are away from their homes is not ranked', () => {
+  const [central, remote] = [cluster({}), homed].map((one, at) =>
+    rowOf(`a${at}`, one, { perSecond: 20 }),
+  ) as [MeasuredRow, MeasuredRow];
+  expect(numberOf(remote.figures.p50Ms)).toBeGreaterThan(1.2 * numberOf(central.figures.p50Ms));
+  expect(said('Latency', central, remote)).toMatch(/not ranked.*clients of a1 are away/);
+});
+
+test('a winner says if its clients are beside their homes', () => {
+  const rows = [homed, cluster({})].map((one, at) => rowOf(`a${at}`, one, { regions: west }));
+  expect(said('Latency', ...rows)).toMatch(/^Lowest.*a0.*each client of a0 is beside its own/);
+});
+
+test('clients that go round the shards from different starts have no home', () => {
+  const system = cluster({ route: ({ client, count }) => (client + count) % 3 });
+  const rows = [cluster({}), system].map((one, at) => rowOf(`a${at}`, one, { perSecond: 20 }));
+  expect(said('Latency', ...rows)).toMatch(/^Lowest median latency: a0/);
+});
+
+test.each([0, 1, 2])(
+  'with an offset of %d, the idle figures are those of a client at home',
+  (offset) => {
+    const system = cluster({ route: ({ client }) => (client + offset) % 3 });
+    const { figures } = rowOf('a', { ...system, primaries: () => ['s3'] });
+    expect([numberOf(figures.p50Ms), figures.messages]).toMatchObject([
+      2,
+      { reason: 'no more than when idle' },
+    ]);
+  },
+);
+
+test('a client that opens a session elsewhere is beside its home', () => {
+  const system = cluster({ route: ({ client }) => (client + 1) % 3, greets: 's3' });
+  const { byRegion } = rowOf('a', system, { regions: west });
+  expect(byRegion.map(({ p50Ms }) => numberOf(p50Ms))).toEqual([2, 2, 2]);
+});
+
+test.each([
+  ['PUT', 'ASK'],
+  ['ASK', 'PUT'],
+])('in a mix of %s and %s, a drawn key gives no home', (...types) => {
+  const system = cluster({
+    operations: () => [
+      { type: 'PUT', key: 0 },
+      { type: 'ASK', key: -1 },
+    ],
+    route: ({ client, key }) => (key < 0 ? client + 1 : Number(String(key).replace(/\D/g, ''))) % 3,
+  });
+  const fields = { key: { kind: 'uniform', keys: 1000 } as const };
+  const mix = types.map((type) =>
+    type === 'PUT' ? { operation: { type }, fields } : { operation: { type, key: -1 } },
+  );
+  const row = rowOf('a', system, { regions: west, perSecond: 20 }, { mix: { mix } });
+  const { byRegion = [] } = row.mix.find(({ operation }) => operation === 'ASK') ?? {};
+  expect(byRegion.map(({ p50Ms }) => numberOf(p50Ms))).toEqual([2, 2, 2]);
+});
