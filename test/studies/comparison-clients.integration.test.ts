@@ -85,7 +85,7 @@ function store({
   return defineSystem({
     name: 'store',
     network: { loss: true },
-    benchmark: { once: false },
+    benchmark: { once: false, sites: () => [['s1'], ['s2'], ['s3']] },
     parameters: { clients: integer(1, { min: 1, max: maxClients }) },
     nodes: ({ clients }) => ({
       ...replicate('s', 3, () => defineProcess({ machine: serving })),

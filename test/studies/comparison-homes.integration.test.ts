@@ -36,7 +36,7 @@ test('without regions, a lead over clients that are away from their homes is not
 
 test('a winner says if its clients are beside their homes', () => {
   const rows = [homed, cluster({})].map((one, at) => rowOf(`a${at}`, one, { regions: west }));
-  expect(said('Latency', ...rows)).toMatch(/^Lowest.*a0.*each client of a0 is beside its own/);
+  expect(said('Latency', ...rows)).toMatch(/^Lowest.*a0.*a0 can have clients beside their own/);
 });
 
 test('clients that go round the shards from different starts have no home', () => {
@@ -81,4 +81,20 @@ test.each([
   const row = rowOf('a', system, { regions: west, perSecond: 20 }, { mix: { mix } });
   const { byRegion = [] } = row.mix.find(({ operation }) => operation === 'ASK') ?? {};
   expect(byRegion.map(({ p50Ms }) => numberOf(p50Ms))).toEqual([2, 2, 2]);
+});
+
+test.each<[string, Cluster, object, object]>([
+  ['has two clients', { route: ({ client }) => client % 3 }, { regions: west }, { clients: 2 }],
+  ['spares a server', { route: ({ client }) => 1 + (client % 2) }, { regions: west }, {}],
+  [
+    'spares a server without regions',
+    { route: ({ client }) => 1 + (client % 2) },
+    { perSecond: 20 },
+    {},
+  ],
+])('a system that %s does not lose by its distant homes', (_, options, set, parameters) => {
+  const row = rowOf('a', cluster(options), set, { parameters: { ...parameters } });
+  expect(said('Latency', row, rowOf('b', homed, set))).toMatch(
+    /not ranked.*clients of .*a.* are away/,
+  );
 });

@@ -15,7 +15,7 @@ import type { Outages } from './measure-outages.ts';
 import type { Latency } from './measure-requests.ts';
 import { withClientPerSite } from './place-clients.ts';
 import { isStartSpecial, meetsOnePhase } from './single-request.ts';
-import { areCallersServers, isLocal, type Testbed } from './testbed.ts';
+import { areCallersServers, isLocal, siteIn, type Testbed } from './testbed.ts';
 
 export interface Caveat {
   readonly kind: keyof ReturnType<typeof textsOf>;
@@ -107,7 +107,12 @@ function textsOf(
     : 'Declare how it scales in benchmark.parameters, or its benchmark.sites.';
   const [placed = testbed] = latency.placements;
   const homes = areCallersServers(placed) ? undefined : homesOf(withClientPerSite(placed));
-  const hasRegions = new Set(deployment.regions).size > 1;
+  const isAway = latency.placements.some((one) =>
+    one.callers.some((client) => {
+      const home = homes?.get(nodeOfAddress(client));
+      return home !== undefined && home !== siteIn(one)(client);
+    }),
+  );
   const hasLoss = deployment.lossPercent > 0;
   const { loss, reliable } = instance.network;
   const abortRate = latency.abortRate();
@@ -143,12 +148,9 @@ function textsOf(
       `has ${sites.flat().length - Number(testbed.coordinator !== undefined)} servers for ${deployment.nodes} nodes, with ${doubled.join(' and ')} in one place. ${sizeAdvice}`,
     homes:
       Boolean(homes?.size) &&
-      hasRegions &&
-      'has clients that each ask a server of their own, and places them beside it.',
-    remoteHomes:
-      !hasRegions &&
-      placed.callers.some((one) => homes?.get(nodeOfAddress(one))) &&
-      'has clients that each ask a server of their own, but all are beside the first. Set regions to place them apart.',
+      new Set(deployment.regions).size > 1 &&
+      'has clients that each ask a server of their own, and are placed beside it where possible.',
+    remoteHomes: isAway && 'has clients that are away from the server which they always ask.',
     once:
       isOnce &&
       (obstacle === undefined

@@ -9,7 +9,7 @@ type Homes = ReadonlyMap<NodeId, number>;
 const confirmingLaps = 4;
 
 /**
- * The position of the site that a client asks in all its requests, and others do not. That is for the most frequent operation in
+ * The site that a client asks in all its requests, and others do not. That is for the most frequent operation in
  * which the clients differ. Empty if there is none.
  */
 export function homesOf({ judge: _, fired: __, ...given }: Testbed): Homes {
@@ -47,10 +47,7 @@ function homesIn(testbed: Testbed, requests: readonly FollowedRequest[]): Homes 
       return new Map(
         [...always]
           .filter(([, { length }]) => length > 0)
-          .map(([node, sites]) => [
-            node,
-            testbed.positions[sites.find(isOwn) ?? sites[0] ?? 0] ?? 0,
-          ]),
+          .map(([node, sites]) => [node, sites.find(isOwn) ?? (sites[0] as number)]),
       );
     });
   return byType.find((homes) => new Set(homes.values()).size > 1) ?? new Map();

@@ -36,13 +36,7 @@ export function placeClients(base: Testbed, count: number): readonly Testbed[] {
     role.length < sites.length && role.some((node) => homes.has(node));
   if (count <= sites.length && roles.some((role) => role.length > 1 && lacksOne(role)))
     return placeClients(base, 2 * sites.length);
-  const spread = new Map(
-    roles.flatMap((role) =>
-      inLaps(role, positions, homes).map(
-        (node, at) => [node, sites[at % sites.length] as number] as const,
-      ),
-    ),
-  );
+  const spread = new Map(roles.flatMap((role) => inLaps(role, sites, base.positions, homes)));
   const isSpread = (caller: Address): boolean => spread.has(nodeOfAddress(caller));
   const chosen = [...spread.keys()].flatMap((node) =>
     movable.filter((one) => nodeOfAddress(one) === node),
@@ -65,7 +59,7 @@ export function withCallersAtHome(base: Testbed): Testbed {
   if (areCallersServers(base)) return base;
   const testbed = withClientPerSite(base);
   const homes = homesOf(testbed);
-  const homeOf = (caller: Address) => homes.get(nodeOfAddress(caller));
+  const homeOf = (caller: Address) => base.positions[homes.get(nodeOfAddress(caller)) ?? -1];
   const callers = base.callers.map((caller) => {
     const role = rolesOf(testbed).find((one) => one.includes(caller));
     return (homeOf(caller) && role?.find((one) => homeOf(one) === 0)) || caller;
@@ -73,17 +67,27 @@ export function withCallersAtHome(base: Testbed): Testbed {
   return callers.every((caller) => base.callers.includes(caller)) ? base : { ...testbed, callers };
 }
 
-/** Orders clients in whole laps of the positions. Each gets that of its home if one is left, however they are numbered. */
+/** Gives clients their sites, in whole laps of `sites`. Each gets its home if a place in that position is left, however they are numbered. */
 function inLaps(
   nodes: readonly NodeId[],
+  sites: readonly number[],
   positions: readonly number[],
   homes: ReadonlyMap<NodeId, number>,
-): readonly NodeId[] {
+): readonly (readonly [NodeId, number])[] {
   const left = [...nodes];
   const take = (at: number): NodeId | undefined => (at < 0 ? undefined : left.splice(at, 1)[0]);
-  return Array.from({ length: nodes.length - (nodes.length % positions.length) }, (_, slot) =>
-    take(left.findIndex((node) => homes.get(node) === positions[slot % positions.length])),
-  ).map((node) => node ?? (take(0) as NodeId));
+  const slots = nodes
+    .slice(nodes.length % sites.length)
+    .map((_, at) => sites[at % sites.length] as number);
+  return slots
+    .map((site) =>
+      take(left.findIndex((node) => positions[homes.get(node) ?? -1] === positions[site])),
+    )
+    .map((node, at) =>
+      node === undefined
+        ? [take(0) as NodeId, slots[at] as number]
+        : [node, homes.get(node) as number],
+    );
 }
 
 /** For each measured operation, the processes that declare it. */

@@ -122,10 +122,10 @@ function whyMediansMislead({ rows, entries, tied, winners }: Standings): string 
   if (moving)
     return `the latency of ${moving.system} ${moving.trend} during its runs; raise --requests`;
   const remote = rowsOf(entries).filter(
-    (row) => has(row, 'remoteHomes') && winners.some((one) => !has(one, 'remoteHomes')),
+    (row) => has(row, 'remoteHomes') && winners.some((one) => one !== row),
   );
   if (remote.length > 0)
-    return `the clients of ${namesOf(remote)} are away from their own servers; set regions`;
+    return `some clients of ${namesOf(remote)} are away from the server that they always ask; with regions, each site needs a client of its own`;
   // The short runs with fewer clients have cold caches, so a large gain counts even if it does not close the gap.
   const crowded = entries.filter(({ row, value }) =>
     tied.some(
@@ -183,7 +183,7 @@ function reservationsOf({ name, rows, entries, best, winners }: Standings): read
             entries.map(({ row }) => mixNamesOf(row).join(', ')).join(' against '),
           volatile.length > 0 && `no durable write in ${namesOf(volatile)}`,
           aborting.length > 0 && `aborts in ${namesOf(aborting)}`,
-          homed.length > 0 && `each client of ${namesOf(homed)} is beside its own server`,
+          homed.length > 0 && `${namesOf(homed)} can have clients beside their own servers`,
         ]
       : [
           waitsForTimer(best) &&
