@@ -131,7 +131,7 @@ function service({ expiryMs, whenHeld = 'fails', cacheMs, retryMs }: Service) {
       loss: true,
       reliable: [...(retryMs ? [] : ['LOCK']), 'YES', 'NO', 'FETCH', 'VALUE'],
     },
-    benchmark: { once: false },
+    benchmark: { once: false, sites: () => [['s1'], ['s2'], ['s3']] },
     nodes: () => ({
       ...replicate('s', 3, (id) =>
         defineProcess({ machine: id === 's2' ? server : createMachine({}) }),

@@ -197,6 +197,7 @@ test('a system is not settled while a message in flight will give it new work', 
   });
   const system = defineSystem({
     name: 'holding',
+    benchmark: { sites: () => [['s1'], ['s2'], ['s3']] },
     nodes: () => ({
       ...replicate('s', 3, () => defineProcess({ machine: holder })),
       c: defineProcess({ machine, operations: [{ type: 'PUT' }] }),

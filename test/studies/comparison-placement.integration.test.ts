@@ -165,6 +165,10 @@ test.each([
     return rowOf(entry, defineSystem({ name: 'one', benchmark: { once }, nodes }), set);
   }) as [MeasuredRow, MeasuredRow];
   expect(said('Latency', first, last)).toMatch(/^No clear difference/);
+  const data = { deployment: deploymentFrom(set), faults: null, rows: [first, last] };
+  expect(inequalitiesOf(data, true)).toEqual([
+    expect.stringMatching(/^s3 has s3 in the first site/),
+  ]);
 });
 
 test.each(['s2', 's3', 's4'])('if %s leads, a gateway stays in the first region', (leader) => {

@@ -146,6 +146,9 @@ function textsOf(
     guessedSize:
       doubled.length > 0 &&
       `has ${sites.flat().length - Number(testbed.coordinator !== undefined)} servers for ${deployment.nodes} nodes, with ${doubled.join(' and ')} in one place. ${sizeAdvice}`,
+    movedEntry:
+      testbed.isEntryMoved === true &&
+      `has ${sites[0]?.at(-1)} in the first site, since its clients ask only that. Declare benchmark.sites to keep it elsewhere.`,
     homes:
       Boolean(homes?.size) &&
       new Set(deployment.regions).size > 1 &&

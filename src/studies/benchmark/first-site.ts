@@ -44,12 +44,13 @@ export function withEntryFirst(testbed: Testbed): Testbed {
   if (areCallersServers(testbed)) return testbed;
   const { entrySite = 0 } = countWork(withCallersAtHome(testbed), isOnce ? 1 : 5, seeds[0] ?? 1);
   if (entrySite === 0) return testbed;
+  if (positions[entrySite] === 0) return withFirst(testbed, entrySite);
   const declared = system.benchmark?.sites?.(testbed.instance.parameters).length ?? 0;
   const isFree =
     leader === undefined &&
     (declared === 0 || (entrySite >= declared && new Set(deployment.regions).size < 2));
-  return positions[entrySite] === 0 || (isFree && homesOf(withClientPerSite(testbed)).size === 0)
-    ? withFirst(testbed, entrySite)
+  return isFree && homesOf(withClientPerSite(testbed)).size === 0
+    ? { ...withFirst(testbed, entrySite), isEntryMoved: true }
     : testbed;
 }
 
