@@ -33,9 +33,14 @@ export function measureLatency(
     (reason) => (isLoaded ? { usage: noUsage(reason) } : {}),
   );
   const { count = 0, requests = [] } = long;
-  return mayLengthen && count > latency.runs.requests && refutes(requests, latency, testbed)
-    ? measureLatency(testbed, budget, { ...settings, least: count })
-    : { latency, underLoad: long.usage, least };
+  const short = { latency, underLoad: long.usage, least };
+  if (count <= latency.runs.requests) return short;
+  const lengthened = () => measureLatency(testbed, budget, { ...settings, least: count });
+  if (mayLengthen) return refutes(requests, latency, testbed) ? lengthened() : short;
+  // An overload has no latency that the length could bias, so longer runs still count if they find one.
+  const longer =
+    latency.servedPerSecond === undefined && trendOf(requests, 2.5) === 'rises' && lengthened();
+  return longer && longer.latency.servedPerSecond !== undefined ? { ...longer, least } : short;
 }
 
 /** Longer runs cost only time, so weaker evidence suffices than for the trend that is reported. */

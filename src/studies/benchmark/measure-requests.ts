@@ -226,7 +226,7 @@ export const abortShareOf = (requests: readonly TimedRequest[]): number =>
 /** A rate that is known within a tenth is one number. */
 function formatRate({ value, low, high }: QuantileEstimate): string {
   const rounded = (rate: number): string => formatCount(Number(rate.toPrecision(2)));
-  return Math.max(high - value, value - low) <= 0.1 * value
+  return [low, high].every((rate) => Math.abs(Number(value.toPrecision(2)) - rate) <= 0.1 * rate)
     ? `about ${rounded(value)}/s`
     : `${rounded(low)} to ${rounded(high)}/s`;
 }

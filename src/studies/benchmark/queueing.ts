@@ -61,13 +61,24 @@ function slowestOf(run: Requests, share: number): Requests {
 }
 
 /**
+ * Requests that overtake each other blur the growth of a backlog. The utilisation law shows it, if a disk needs clearly more time
+ * than the arrivals leave it. That disk can also belong to a backup that nobody awaits, so the latencies must rise too.
+ */
+function exceedsDisk(run: Requests, perSecond: number): boolean {
+  const spanMs = (1000 * run.length) / perSecond;
+  const riseMs = meanMsOf(run.slice(run.length / 5)) - meanMsOf(run.slice(0, run.length / 5));
+  const diskMs = run.length * (run[0]?.diskMs ?? 0);
+  return diskMs > 1.1 * spanMs && riseMs > 0.05 * spanMs && riseMs < Infinity;
+}
+
+/**
  * The backlog of a few requests adds little to the mean latency of all. They can be one operation, or just the slowest.
  * Among so few, independent retries can look like growth, but only a queue makes successive latencies alike.
  */
 export function hasGrowingBacklog(runs: readonly Requests[], perSecond: number): boolean {
   const grows = (part: readonly Requests[]): boolean =>
     isOverloaded(excessesOf(part), (perSecond * part.flat().length) / runs.flat().length);
-  if (grows(runs)) return true;
+  if (grows(runs) || runs.every((run) => exceedsDisk(run, perSecond))) return true;
   const slowest = slowShares.map((share) => runs.map((run) => slowestOf(run, share)));
   return [...operationsOf(runs), ...slowest.filter(isLarge)].some(
     (part) => grows(part) && autocorrelation(aboveMedian(excessesOf(part)), 1) > 0.3,
@@ -79,6 +90,7 @@ export function hasGrowingBacklog(runs: readonly Requests[], perSecond: number):
  * if all clients have time to spare, and the servers get no slower.
  */
 export function doClientsCatchUp(placed: Testbed, runs: readonly Requests[]): boolean {
+  if (runs.every((run) => exceedsDisk(run, placed.deployment.perSecond))) return false;
   const ownMsOf = (requests: Requests): number =>
     meanOf(requests.map(({ ms, clientWaitMs }) => ms - clientWaitMs));
   const rise = estimate(
