@@ -3,7 +3,7 @@ import { estimate } from '../../statistics/estimate.ts';
 import { type QuantileEstimate, quantile } from '../../statistics/order-statistics.ts';
 import { throughputOf } from './drift.ts';
 import { stratumOf } from './paired-requests.ts';
-import { ascending, clearLead, meanOf } from './steady-state.ts';
+import { ascending } from './steady-state.ts';
 import type { TimedRequest } from './time-requests.ts';
 
 type Requests = readonly TimedRequest[];
@@ -29,16 +29,13 @@ export function servedRateOf(
     wholeThroughputOf(run, Math.max(...run.slice(0, run.length / 50).map(({ ms }) => ms))),
   );
   const upper = hasStragglers && responses.value > most.value ? responses : most;
-  // At a busy disk, the last request of each client can leave fsyncs for after the run, such as those of a commit.
+  // The last request of each client can leave fsyncs for after the run, such as those of a commit.
   const [first = []] = runs;
   const openShare = new Set(first.map(({ process }) => process)).size / first.length;
-  const diskLimit = 1000 / meanOf(runs.map(([one]) => one?.diskMs ?? 0));
+  const leavesWork = hasStragglers && runs.some(([one]) => one?.leavesFsyncs);
   return {
     value: Math.max(least.value, Math.min(responses.value, upper.value)),
-    low:
-      hasStragglers && diskLimit < clearLead * least.value
-        ? (1 - openShare) * least.low
-        : least.low,
+    low: leavesWork ? (1 - openShare) * least.low : least.low,
     high: upper.high,
   };
 }

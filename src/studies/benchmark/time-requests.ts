@@ -52,6 +52,8 @@ export interface TimedRequest extends Response {
   readonly reading?: Reading;
   /** The time per request of the busiest disk in its whole run, if that has many requests under load. */
   readonly diskMs?: number;
+  /** Under load: whether some disk still writes well after the last response of its run. */
+  readonly leavesFsyncs?: boolean;
   /** The number of the faults of its run that belong to the deployment. They precede the added ones. */
   readonly ownFaults: number;
   /** The end of the warm-up of its run. */
@@ -178,9 +180,15 @@ export function timeRequests(
   const made = requests.filter(({ isWarmUp, isMade }) => !isWarmUp && (isLoaded || isMade));
   if (!isLoaded) return made;
   const diskMs = Math.max(0, ...meter.read().diskMs.values()) / made.length;
+  const leavesFsyncs = !meter.isDrained(doneMs - meter.drainMs);
   // A server that takes concurrent requests keeps them waiting only while it is busy.
   const hasNoClient = testbed.spacingMs !== undefined && areCallersServers(testbed);
-  return made.map((request) => ({ ...request, diskMs, ...(hasNoClient && { clientWaitMs: 0 }) }));
+  return made.map((request) => ({
+    ...request,
+    diskMs,
+    leavesFsyncs,
+    ...(hasNoClient && { clientWaitMs: 0 }),
+  }));
 }
 
 function timeSeparately(
