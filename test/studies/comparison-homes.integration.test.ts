@@ -1,5 +1,7 @@
 /** A client that has a server of its own gets the same figures, however clients and servers are numbered. */
 import { expect, test } from 'vitest';
+import { type AnyEventObject, createMachine, enqueueActions } from 'xstate';
+import { send, write } from '../../src/index.ts';
 import type { MeasuredRow } from '../../src/studies/benchmark/columns.ts';
 import { type Cluster, cluster } from './cluster.ts';
 import { numberOf, rowOf, said, west } from './comparisons.ts';
@@ -97,4 +99,27 @@ test.each<[string, Cluster, object, object]>([
   expect(said('Latency', row, rowOf('b', homed, set))).toMatch(
     /not ranked.*clients of .*a.* are away/,
   );
+});
+
+/** Each server passes a request to the primary, which writes and responds. */
+const forwarding = (primary: string) =>
+  createMachine({
+    types: {} as { context: { self: string }; input: { self: string }; events: AnyEventObject },
+    context: ({ input }) => input,
+    on: {
+      ASK: {
+        actions: enqueueActions(({ context, event: { from, client = from }, enqueue }) => {
+          if (context.self !== primary) return enqueue.emit(send(primary, { type: 'ASK', client }));
+          enqueue.emit(write('x', 'forced'));
+          enqueue.emit(send(client, { type: 'OK' }));
+        }),
+      },
+    },
+  });
+
+test.each(['s1', 's2', 's3'])('if the homes forward to %s, that server is first', (primary) => {
+  const system = cluster({ server: forwarding(primary), route: ({ client }) => client % 3 });
+  const { sites, figures } = rowOf('a', system);
+  expect(sites[0]?.nodes).toEqual([primary]);
+  expect([figures.p50Ms, figures.survivedCrashes].map(numberOf)).toEqual([2, 0]);
 });

@@ -206,3 +206,16 @@ test('a primary, two backups and a monitor fill all regions', () => {
   const { sites } = rowOf('a', defineSystem({ name: 'monitored', nodes }), { regions: west });
   expect(sites.slice(0, 3).map(({ region }) => region)).toEqual(west);
 });
+
+test.each([true, false])(
+  'a monitor that is listed first (%s) wins nothing by taking a region',
+  (isFirst) => {
+    const monitor = defineProcess({ machine: createMachine({ id: 'monitor' }) });
+    const servers = chain(['primary', 'backup', 'backup']);
+    const nodes = () => (isFirst ? { monitor, ...servers } : { ...servers, monitor });
+    const row = rowOf('a', defineSystem({ name: 'monitored', nodes }), { regions: west, nodes: 4 });
+    expect(said('Latency', row, { ...row, system: 'b' })).toMatch(
+      isFirst ? /not ranked.*without work/ : /^No clear/,
+    );
+  },
+);

@@ -2,6 +2,7 @@
 
 import { nodeOfAddress } from '../../model/machine/effects.ts';
 import { highQuantileMs } from '../../simulator/topology/declared-timers.ts';
+import { roleOf } from '../../simulator/topology/roles.ts';
 import { topologyOf } from '../../simulator/topology/topology.ts';
 import { formatMs } from '../protocols/protocol-cells.ts';
 import { callersOf } from './callers.ts';
@@ -15,7 +16,7 @@ import type { Outages } from './measure-outages.ts';
 import type { Latency } from './measure-requests.ts';
 import { withClientPerSite } from './place-clients.ts';
 import { isStartSpecial, meetsOnePhase } from './single-request.ts';
-import { areCallersServers, isLocal, siteIn, type Testbed } from './testbed.ts';
+import { areCallersServers, isLocal, regionOf, siteIn, type Testbed } from './testbed.ts';
 
 export interface Caveat {
   readonly kind: keyof ReturnType<typeof textsOf>;
@@ -79,6 +80,20 @@ function doubledServersOf({ system, sites, positions, isOnce, callers }: Testbed
   return groups.find(({ length }) => length > 1) ?? [];
 }
 
+/** A region that the order of the nodes has given to an idle role, such as a monitor, so that working servers share another. */
+function idleRegionOf(testbed: Testbed, { activeServers }: Work): string | undefined {
+  const { system, instance, sites } = testbed;
+  const regionsOf = (nodes: readonly string[]) =>
+    new Set(nodes.map((node) => regionOf(testbed, node)));
+  if (system.benchmark?.sites || regionsOf(activeServers).size === activeServers.length)
+    return undefined;
+  const roles = activeServers.map((node) => roleOf(instance.node(node)));
+  const used = regionsOf(
+    sites.flat().filter((node) => roles.includes(roleOf(instance.node(node)))),
+  );
+  return [...regionsOf(sites.flat())].find((region) => !used.has(region));
+}
+
 function textsOf(
   { name, testbed, obstacle }: Requests,
   work: Work,
@@ -102,6 +117,7 @@ function textsOf(
   const size = Math.max(...positions) + 1;
   const extra = sites.filter((_, at) => positions.indexOf(positions[at] ?? 0) < at);
   const doubled = doubledServersOf(testbed, work);
+  const idleRegion = idleRegionOf(testbed, work);
   const sizeAdvice = system.benchmark?.parameters
     ? 'Declare its benchmark.sites, or correct benchmark.parameters.'
     : 'Declare how it scales in benchmark.parameters, or its benchmark.sites.';
@@ -146,9 +162,12 @@ function textsOf(
     guessedSize:
       doubled.length > 0 &&
       `has ${sites.flat().length - Number(testbed.coordinator !== undefined)} servers for ${deployment.nodes} nodes, with ${doubled.join(' and ')} in one place. ${sizeAdvice}`,
+    idleRegion:
+      idleRegion !== undefined &&
+      `has only servers without work in ${idleRegion}, and several with work in another region. Declare its benchmark.sites.`,
     movedEntry:
       testbed.isEntryMoved === true &&
-      `has ${sites[0]?.at(-1)} in the first site, since its clients ask only that. Declare benchmark.sites to keep it elsewhere.`,
+      `has ${sites[0]?.at(-1)} in the first site, since ${name} goes there. Declare benchmark.sites to keep it elsewhere.`,
     homes:
       Boolean(homes?.size) &&
       new Set(deployment.regions).size > 1 &&

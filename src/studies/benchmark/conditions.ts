@@ -39,6 +39,7 @@ const urgentKinds: readonly Caveat['kind'][] = [
   'size',
   'resized',
   'guessedSize',
+  'idleRegion',
   'movedEntry',
   'inertFaults',
   'reliable',

@@ -36,22 +36,33 @@ export function withLeaderFirst(testbed: Testbed): Testbed {
 }
 
 /**
- * A server that takes all messages of all clients is first, in place of a leader that nobody has declared. Beside a leader or
- * declared sites it must not change the regions, as when a gateway shares the first position with the leader.
+ * In place of a leader that nobody has declared, the server to which all requests go is first. Beside a leader or declared
+ * sites it must not change the regions, as when a gateway shares the first position with the leader.
  */
 export function withEntryFirst(testbed: Testbed): Testbed {
   const { system, positions, seeds, isOnce, leader, deployment } = testbed;
   if (areCallersServers(testbed)) return testbed;
   const { entrySite = 0 } = countWork(withCallersAtHome(testbed), isOnce ? 1 : 5, seeds[0] ?? 1);
-  if (entrySite === 0) return testbed;
-  if (positions[entrySite] === 0) return withFirst(testbed, entrySite);
+  if (entrySite > 0 && positions[entrySite] === 0) return withFirst(testbed, entrySite);
+  if (leader !== undefined) return testbed;
+  const site = hubOf(withClientPerSite(testbed)) ?? entrySite;
   const declared = system.benchmark?.sites?.(testbed.instance.parameters).length ?? 0;
-  const isFree =
-    leader === undefined &&
-    (declared === 0 || (entrySite >= declared && new Set(deployment.regions).size < 2));
-  return isFree && homesOf(withClientPerSite(testbed)).size === 0
-    ? { ...withFirst(testbed, entrySite), isEntryMoved: true }
-    : testbed;
+  const isFree = declared === 0 || (site >= declared && new Set(deployment.regions).size < 2);
+  return site > 0 && isFree ? { ...withFirst(testbed, site), isEntryMoved: true } : testbed;
+}
+
+/** If clients have homes: the one whose requests need the fewest messages, since the others forward to it, or else the first site. */
+function hubOf(testbed: Testbed): number | undefined {
+  const homes = homesOf(testbed);
+  if (homes.size === 0) return undefined;
+  const clients = new Map([...homes].map(([client, site]) => [site, client]));
+  const costs = [...clients].map(([site, client]) => {
+    const callers = testbed.callers.filter((one) => nodeOfAddress(one) === client).slice(0, 1);
+    const alone = { ...testbed, callers, clientSites: homes };
+    return { site, messages: countWork(alone, 5, testbed.seeds[0] ?? 1).messages };
+  });
+  const [best, next] = costs.sort((a, b) => a.messages - b.messages);
+  return best && next && best.messages + 1 <= next.messages ? best.site : 0;
 }
 
 /** Each role that has a site at this one's position swaps that with its first, so that the first region keeps all roles. */

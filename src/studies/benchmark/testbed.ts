@@ -39,7 +39,7 @@ export interface Testbed extends Placement {
   readonly graceMs?: number;
   /** The caller of a single request, if it is a machine of the first site only because it may be a coordinator. */
   readonly coordinator?: NodeId;
-  /** Whether a server has become the first site only because the clients ask no other. */
+  /** Whether a server has become the first site only because the requests go to it. */
   readonly isEntryMoved?: boolean;
   /** The latency between a client and its site. */
   readonly clientMs: number;
