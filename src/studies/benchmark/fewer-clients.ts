@@ -68,7 +68,7 @@ export function medianWithFewerClients(
   }
   const faster = runs.filter(({ medianMs }) => clearLead * medianMs < measured.low);
   if (faster.length === 0) return undefined;
-  // A short run without faults can be faster with any number of clients.
+  // A short run without faults can be faster with any number of clients, so only its share of the gain counts.
   const all = runWith(most);
   // Requests that wait for their client reach a queue in another order. That can lower the median, but not the mean.
   const mediansMs = faster
@@ -76,7 +76,7 @@ export function medianWithFewerClients(
       ({ medianMs, meanMs }) =>
         clearLead * medianMs < all.medianMs && clearLead * meanMs < all.meanMs,
     )
-    .map(({ medianMs }) => medianMs);
+    .map(({ medianMs }) => medianMs * Math.max(1, measured.value / all.medianMs));
   return mediansMs.length > 0 ? Math.min(...mediansMs) : undefined;
 }
 
