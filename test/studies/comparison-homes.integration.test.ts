@@ -123,3 +123,8 @@ test.each(['s1', 's2', 's3'])('if the homes forward to %s, that server is first'
   expect(sites[0]?.nodes).toEqual([primary]);
   expect([figures.p50Ms, figures.survivedCrashes].map(numberOf)).toEqual([2, 0]);
 });
+
+test('a primary that is the home of no client is still fatal', () => {
+  const system = cluster({ server: forwarding('s3'), route: ({ client }) => client % 2 });
+  expect(numberOf(rowOf('a', system).figures.survivedCrashes)).toBe(0);
+});

@@ -207,15 +207,27 @@ test('a primary, two backups and a monitor fill all regions', () => {
   expect(sites.slice(0, 3).map(({ region }) => region)).toEqual(west);
 });
 
-test.each([true, false])(
-  'a monitor that is listed first (%s) wins nothing by taking a region',
-  (isFirst) => {
-    const monitor = defineProcess({ machine: createMachine({ id: 'monitor' }) });
-    const servers = chain(['primary', 'backup', 'backup']);
-    const nodes = () => (isFirst ? { monitor, ...servers } : { ...servers, monitor });
-    const row = rowOf('a', defineSystem({ name: 'monitored', nodes }), { regions: west, nodes: 4 });
-    expect(said('Latency', row, { ...row, system: 'b' })).toMatch(
-      isFirst ? /not ranked.*without work/ : /^No clear/,
-    );
-  },
-);
+test.each([
+  [3, ['primary', 'backup']],
+  [4, ['primary', 'backup', 'backup']],
+])('among %d nodes, the place of a monitor in the list moves no server', (count, roles) => {
+  const monitor = defineProcess({ machine: createMachine({ id: 'monitor' }) });
+  const [first, last] = [
+    { monitor, ...chain(roles) },
+    { ...chain(roles), monitor },
+  ].map((nodes) =>
+    rowOf('a', defineSystem({ name: 'monitored', nodes: () => nodes }), {
+      regions: west,
+      nodes: count,
+    }),
+  );
+  expect(first?.sites).toEqual(last?.sites);
+});
+
+test('the output gives the regions that the order of several roles has decided', () => {
+  const rows = [withEnds, uniform].map((one, at) => rowOf(`a${at}`, one, { regions: west }));
+  const data = { deployment: deploymentFrom({ regions: west }), faults: null, rows };
+  expect(inequalitiesOf(data, true)).toEqual([
+    expect.stringContaining(`a0 has s1 in ${west[0]}, s2 in ${west[1]}, s3 in ${west[2]}`),
+  ]);
+});

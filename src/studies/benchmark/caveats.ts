@@ -2,7 +2,6 @@
 
 import { nodeOfAddress } from '../../model/machine/effects.ts';
 import { highQuantileMs } from '../../simulator/topology/declared-timers.ts';
-import { roleOf } from '../../simulator/topology/roles.ts';
 import { topologyOf } from '../../simulator/topology/topology.ts';
 import { formatMs } from '../protocols/protocol-cells.ts';
 import { callersOf } from './callers.ts';
@@ -14,6 +13,7 @@ import { homesOf } from './home-sites.ts';
 import { deferral } from './lone-work.ts';
 import type { Outages } from './measure-outages.ts';
 import type { Latency } from './measure-requests.ts';
+import { doesOrderMatter } from './order-sites.ts';
 import { withClientPerSite } from './place-clients.ts';
 import { isStartSpecial, meetsOnePhase } from './single-request.ts';
 import { areCallersServers, isLocal, regionOf, siteIn, type Testbed } from './testbed.ts';
@@ -80,19 +80,8 @@ function doubledServersOf({ system, sites, positions, isOnce, callers }: Testbed
   return groups.find(({ length }) => length > 1) ?? [];
 }
 
-/** A region that the order of the nodes has given to an idle role, such as a monitor, so that working servers share another. */
-function idleRegionOf(testbed: Testbed, { activeServers }: Work): string | undefined {
-  const { system, instance, sites } = testbed;
-  const regionsOf = (nodes: readonly string[]) =>
-    new Set(nodes.map((node) => regionOf(testbed, node)));
-  if (system.benchmark?.sites || regionsOf(activeServers).size === activeServers.length)
-    return undefined;
-  const roles = activeServers.map((node) => roleOf(instance.node(node)));
-  const used = regionsOf(
-    sites.flat().filter((node) => roles.includes(roleOf(instance.node(node)))),
-  );
-  return [...regionsOf(sites.flat())].find((region) => !used.has(region));
-}
+const layoutOf = (testbed: Testbed): string =>
+  testbed.sites.map((site) => `${site.at(-1)} in ${regionOf(testbed, site[0] ?? '')}`).join(', ');
 
 function textsOf(
   { name, testbed, obstacle }: Requests,
@@ -117,7 +106,6 @@ function textsOf(
   const size = Math.max(...positions) + 1;
   const extra = sites.filter((_, at) => positions.indexOf(positions[at] ?? 0) < at);
   const doubled = doubledServersOf(testbed, work);
-  const idleRegion = idleRegionOf(testbed, work);
   const sizeAdvice = system.benchmark?.parameters
     ? 'Declare its benchmark.sites, or correct benchmark.parameters.'
     : 'Declare how it scales in benchmark.parameters, or its benchmark.sites.';
@@ -162,12 +150,10 @@ function textsOf(
     guessedSize:
       doubled.length > 0 &&
       `has ${sites.flat().length - Number(testbed.coordinator !== undefined)} servers for ${deployment.nodes} nodes, with ${doubled.join(' and ')} in one place. ${sizeAdvice}`,
-    idleRegion:
-      idleRegion !== undefined &&
-      `has only servers without work in ${idleRegion}, and several with work in another region. Declare its benchmark.sites.`,
-    movedEntry:
-      testbed.isEntryMoved === true &&
-      `has ${sites[0]?.at(-1)} in the first site, since ${name} goes there. Declare benchmark.sites to keep it elsewhere.`,
+    layout: doesOrderMatter(testbed)
+      ? `has ${layoutOf(testbed)}. Declare benchmark.sites to choose their regions.`
+      : testbed.isEntryMoved === true &&
+        `has ${sites[0]?.at(-1)} in the first site, since ${name} goes there. Declare benchmark.sites to keep it elsewhere.`,
     homes:
       Boolean(homes?.size) &&
       new Set(deployment.regions).size > 1 &&

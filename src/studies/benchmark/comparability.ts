@@ -62,10 +62,9 @@ function whyPlacesDiffer(rows: readonly MeasuredRow[]): string | undefined {
   const guessed = rows.filter((row) => has(row, 'guessedSize'));
   const hasRegions = rows.some(({ sites }) => new Set(sites.map(({ region }) => region)).size > 1);
   const layoutOf = ({ sites }: MeasuredRow) => sites.map(({ nodes }) => nodes.length);
-  if (guessed.length > 0 && (hasRegions || differ(rows, layoutOf)))
-    return `there are more servers than nodes in ${namesOf(guessed)}`;
-  const idle = rows.filter((row) => has(row, 'idleRegion'));
-  return idle.length > 0 ? `a region of ${namesOf(idle)} has only servers without work` : undefined;
+  return guessed.length > 0 && (hasRegions || differ(rows, layoutOf))
+    ? `there are more servers than nodes in ${namesOf(guessed)}`
+    : undefined;
 }
 
 export const whyOutageIsUnranked = (rows: readonly MeasuredRow[]): string | undefined =>

@@ -12,8 +12,8 @@ import { slowRoundMs } from '../protocols/deployment.ts';
 import { declaredTimeoutMs, placementOf, type Values } from '../protocols/placement.ts';
 import { callersOf, repeating } from './callers.ts';
 import { countWork, type Work } from './count-work.ts';
-import { withCallerPlaced, withEntryFirst, withLeaderFirst } from './first-site.ts';
 import { firstWork, quietGapMs } from './lone-work.ts';
+import { orderedByWork, withCallerPlaced, withLeaderFirst } from './order-sites.ts';
 import { withTimers } from './running-timers.ts';
 import { takesLateRequest, withRequestTime } from './single-request.ts';
 import { isLocal, lateWindow, readyMsOf, responsesTo, roundAt, type Testbed } from './testbed.ts';
@@ -86,14 +86,14 @@ export function deploy(
     const inTurn = repeating({ ...base, callers, cycle }, () => true);
     const whole = names.length > 1 && tryOut(`${names.join(', ')} in turn`, withQueueing(inTurn));
     if (whole && whole.obstacle === undefined)
-      return [{ ...whole, testbed: withTimers(withEntryFirst(whole.testbed)) }];
+      return [{ ...whole, testbed: withTimers(orderedByWork(whole.testbed)) }];
   }
   if (main.weight < 0)
     throw unmeasurable(
       `${main.name} gets no response without faults; its process must emit mark('returned')`,
     );
   const isTied = operation === undefined && others.some(({ weight }) => weight === main.weight);
-  const testbed = withTimers(withCallerPlaced(withEntryFirst(main.testbed)));
+  const testbed = withTimers(withCallerPlaced(orderedByWork(main.testbed)));
   const { sites, positions, clients } = testbed;
   return [
     { ...main, isTied, testbed },

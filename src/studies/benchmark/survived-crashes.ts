@@ -32,7 +32,7 @@ export function survivedCrashes(testbed: Testbed, fatal?: readonly NodeId[]): Sh
   // A client may know only one server, so there is one for each.
   const { runs, hasAbort } = testbed.isOnce
     ? settledRuns(testbed, domains)
-    : { runs: servedRuns(withClients(testbed, domains.length), domains, fatal), hasAbort: false };
+    : { runs: fewestServed(withClients(testbed, domains.length), domains, fatal), hasAbort: false };
   const [value, last] = [runs.length, runs.at(-1)];
   const figure = {
     value,
@@ -73,16 +73,32 @@ function isBounded({ judge: _, ...testbed }: Testbed, crashes: number): boolean 
   );
 }
 
-/** Each run repeats the one before it, and adds a crash. */
-function servedRuns(
+/** A crash can stop one client for good and spare the others, as that of its home does. Another may then stop them all. */
+function fewestServed(
   testbed: Testbed,
   domains: Sites,
   fatal?: readonly NodeId[],
 ): readonly RunOptions[] {
+  const others = fatal ? domains.filter((nodes) => !nodes.includes(fatal[0] as NodeId)) : [];
+  return others.reduce(
+    (fewest, first) => {
+      const runs = fewest.length > 0 ? servedRuns(testbed, domains, first) : fewest;
+      return runs.length < fewest.length ? runs : fewest;
+    },
+    servedRuns(testbed, domains, fatal),
+  );
+}
+
+/** Each run repeats the one before it, and adds a crash. */
+function servedRuns(
+  testbed: Testbed,
+  domains: Sites,
+  first?: readonly NodeId[],
+): readonly RunOptions[] {
   const paces = isBounded(testbed, domains.length) ? [0] : [roundsPerCaller, 5 * roundsPerCaller];
   const runs: RunOptions[] = [];
   const down: NodeId[] = [];
-  let leader = fatal?.[0] ?? testbed.leader;
+  let leader = first?.[0] ?? testbed.leader;
   let last = { ...optionsOf(testbed, testbed.seeds[0] ?? 1, []), horizonMs: readyMsOf(testbed) };
   while (runs.length < domains.length - 1) {
     const alive = domains.filter((nodes) => !nodes.some((node) => down.includes(node)));

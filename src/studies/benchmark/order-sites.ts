@@ -1,6 +1,7 @@
-/** Chooses the first site, which is in the first region and has the client whose costs and outages are measured. */
+/** Orders the sites. The first is in the first region and has the client whose costs and outages are measured. */
 import { type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
+import { roleOf } from '../../simulator/topology/roles.ts';
 import { countWork } from './count-work.ts';
 import { homesOf } from './home-sites.ts';
 import { withCallersAtHome, withClientPerSite } from './place-clients.ts';
@@ -35,11 +36,14 @@ export function withLeaderFirst(testbed: Testbed): Testbed {
   return testbed;
 }
 
+export const orderedByWork = (testbed: Testbed): Testbed =>
+  withIdleRolesLast(withEntryFirst(testbed));
+
 /**
  * In place of a leader that nobody has declared, the server to which all requests go is first. Beside a leader or declared
  * sites it must not change the regions, as when a gateway shares the first position with the leader.
  */
-export function withEntryFirst(testbed: Testbed): Testbed {
+function withEntryFirst(testbed: Testbed): Testbed {
   const { system, positions, seeds, isOnce, leader, deployment } = testbed;
   if (areCallersServers(testbed)) return testbed;
   const { entrySite = 0 } = countWork(withCallersAtHome(testbed), isOnce ? 1 : 5, seeds[0] ?? 1);
@@ -63,6 +67,31 @@ function hubOf(testbed: Testbed): number | undefined {
   });
   const [best, next] = costs.sort((a, b) => a.messages - b.messages);
   return best && next && best.messages + 1 <= next.messages ? best.site : 0;
+}
+
+/** A role that takes no part in a request, such as a monitor, comes last. Its place in the list must not move the others to farther regions. */
+function withIdleRolesLast(testbed: Testbed): Testbed {
+  if (!doesOrderMatter(testbed)) return testbed;
+  const { instance, sites, seeds, isOnce } = testbed;
+  const { activeServers } = countWork(testbed, isOnce ? 1 : 5, seeds[0] ?? 1);
+  const working = activeServers.map((node) => roleOf(instance.node(node)));
+  const isIdle = (site: readonly NodeId[]): boolean => !working.includes(roleAt(testbed, site));
+  const others = sites.slice(1).sort((a, b) => Number(isIdle(a)) - Number(isIdle(b)));
+  return { ...testbed, sites: [...sites.slice(0, 1), ...others] };
+}
+
+const roleAt = ({ instance }: Testbed, site: readonly NodeId[]): string =>
+  roleOf(instance.node(site[0] as NodeId));
+
+/** Whether the order of the nodes decides which role is in which region. */
+export function doesOrderMatter(testbed: Testbed): boolean {
+  const { system, sites, positions, deployment } = testbed;
+  return (
+    system.benchmark?.sites === undefined &&
+    new Set(deployment.regions).size > 1 &&
+    positions.every((position, at) => position === at) &&
+    new Set(sites.slice(1).map((site) => roleAt(testbed, site))).size > 1
+  );
 }
 
 /** Each role that has a site at this one's position swaps that with its first, so that the first region keeps all roles. */
