@@ -17,7 +17,7 @@ import { numberOf, rowOf, said, west } from './comparisons.ts';
 
 const types = {} as { events: AnyEventObject };
 
-const clientOf = (entry: string) =>
+const clientOf = (entry: string | string[]) =>
   defineProcess({
     operations: [{ type: 'PUT' }],
     machine: createMachine({
@@ -167,7 +167,7 @@ test.each([
   expect(said('Latency', first, last)).toMatch(/^No clear difference/);
   const data = { deployment: deploymentFrom(set), faults: null, rows: [first, last] };
   expect(inequalitiesOf(data, true)).toEqual([
-    expect.stringMatching(/^s3 has s3 in the first site/),
+    expect.stringMatching(/^s3 has s3 in (the first site|us-west-1)/),
   ]);
 });
 
@@ -231,3 +231,30 @@ test('the output gives the regions that the order of several roles has decided',
     expect.stringContaining(`a0 has s1 in ${west[0]}, s2 in ${west[1]}, s3 in ${west[2]}`),
   ]);
 });
+
+test('a primary that is listed last leaves its backups their order', () => {
+  const { s1, ...others } = chain(['primary', 'backup', 'backup']);
+  const system = defineSystem({
+    name: 'last',
+    primaries: () => ['s1'],
+    nodes: () => ({ ...others, s1 }),
+  });
+  const row = rowOf('a', system, { regions: west });
+  expect(row.sites.flatMap(({ nodes }) => nodes)).toEqual(['s1', 's2', 's3']);
+  expect(row.caveats.map(({ kind }) => kind)).toContain('layout');
+});
+
+test.each([{}, { regions: west }])(
+  'in %j, a monitor is not first if the client asks several servers',
+  (set) => {
+    const monitor = defineProcess({ machine: createMachine({ id: 'monitor' }) });
+    const nodes = () => ({
+      monitor,
+      s1: link('link', 'c'),
+      s2: link('link', 'c'),
+      c: clientOf(['s1', 's2']),
+    });
+    const { sites } = rowOf('a', defineSystem({ name: 'mirrors', nodes }), set);
+    expect(sites.flatMap(({ nodes }) => nodes)).toEqual(['s1', 's2', 'monitor']);
+  },
+);

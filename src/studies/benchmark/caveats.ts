@@ -13,7 +13,7 @@ import { homesOf } from './home-sites.ts';
 import { deferral } from './lone-work.ts';
 import type { Outages } from './measure-outages.ts';
 import type { Latency } from './measure-requests.ts';
-import { doesOrderMatter } from './order-sites.ts';
+import { needsLayout } from './order-sites.ts';
 import { withClientPerSite } from './place-clients.ts';
 import { isStartSpecial, meetsOnePhase } from './single-request.ts';
 import { areCallersServers, isLocal, regionOf, siteIn, type Testbed } from './testbed.ts';
@@ -150,7 +150,7 @@ function textsOf(
     guessedSize:
       doubled.length > 0 &&
       `has ${sites.flat().length - Number(testbed.coordinator !== undefined)} servers for ${deployment.nodes} nodes, with ${doubled.join(' and ')} in one place. ${sizeAdvice}`,
-    layout: doesOrderMatter(testbed)
+    layout: needsLayout(testbed)
       ? `has ${layoutOf(testbed)}. Declare benchmark.sites to choose their regions.`
       : testbed.isEntryMoved === true &&
         `has ${sites[0]?.at(-1)} in the first site, since ${name} goes there. Declare benchmark.sites to keep it elsewhere.`,

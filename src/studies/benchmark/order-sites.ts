@@ -2,6 +2,7 @@
 import { type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import { roleOf } from '../../simulator/topology/roles.ts';
+import type { Sites } from '../protocols/placement.ts';
 import { countWork } from './count-work.ts';
 import { homesOf } from './home-sites.ts';
 import { withCallersAtHome, withClientPerSite } from './place-clients.ts';
@@ -71,38 +72,48 @@ function hubOf(testbed: Testbed): number | undefined {
 
 /** A role that takes no part in a request, such as a monitor, comes last. Its place in the list must not move the others to farther regions. */
 function withIdleRolesLast(testbed: Testbed): Testbed {
-  if (!doesOrderMatter(testbed)) return testbed;
-  const { instance, sites, seeds, isOnce } = testbed;
+  const { instance, sites, seeds, isOnce, leader = '' } = testbed;
+  if (!isFreeRound(testbed) || !hasSeveralRoles(testbed, sites)) return testbed;
   const { activeServers } = countWork(testbed, isOnce ? 1 : 5, seeds[0] ?? 1);
   const working = activeServers.map((node) => roleOf(instance.node(node)));
-  const isIdle = (site: readonly NodeId[]): boolean => !working.includes(roleAt(testbed, site));
-  const others = sites.slice(1).sort((a, b) => Number(isIdle(a)) - Number(isIdle(b)));
-  return { ...testbed, sites: [...sites.slice(0, 1), ...others] };
+  const isIdle = (site: readonly NodeId[]): boolean =>
+    !site.includes(leader) && !working.includes(roleAt(testbed, site));
+  return { ...testbed, sites: sites.toSorted((a, b) => Number(isIdle(a)) - Number(isIdle(b))) };
 }
 
 const roleAt = ({ instance }: Testbed, site: readonly NodeId[]): string =>
-  roleOf(instance.node(site[0] as NodeId));
+  roleOf(instance.node(site.at(-1) as NodeId));
 
-/** Whether the order of the nodes decides which role is in which region. */
-export function doesOrderMatter(testbed: Testbed): boolean {
-  const { system, sites, positions, deployment } = testbed;
+const hasSeveralRoles = (testbed: Testbed, sites: Sites): boolean =>
+  new Set(sites.map((site) => roleAt(testbed, site))).size > 1;
+
+/** Whether the sites are undeclared, and take the regions one after another. */
+const isFreeRound = ({ system, positions }: Testbed): boolean =>
+  system.benchmark?.sites === undefined && positions.every((position, at) => position === at);
+
+/** Whether a server has left its place in the list of nodes, or that list has decided which role is in which region. */
+export function needsLayout(testbed: Testbed): boolean {
+  const { instance, sites, deployment } = testbed;
+  const places = sites.map((site) => instance.node(site.at(-1) as NodeId).index);
   return (
-    system.benchmark?.sites === undefined &&
     new Set(deployment.regions).size > 1 &&
-    positions.every((position, at) => position === at) &&
-    new Set(sites.slice(1).map((site) => roleAt(testbed, site))).size > 1
+    isFreeRound(testbed) &&
+    (places.some((place, at) => place < (places[at - 1] ?? 0)) ||
+      hasSeveralRoles(testbed, sites.slice(1)))
   );
 }
 
-/** Each role that has a site at this one's position swaps that with its first, so that the first region keeps all roles. */
+/** Each role that has a site at this one's position moves that to its front, so that the first region keeps all roles. */
 function withFirst(testbed: Testbed, site: number): Testbed {
-  const swapped = <T>(list: readonly T[]): readonly T[] =>
-    list.with(0, list[site] as T).with(site, list[0] as T);
+  const moved = <T>(list: readonly T[]): readonly T[] => [
+    list[site] as T,
+    ...list.toSpliced(site, 1),
+  ];
   const own = testbed.positions[site] ?? 0;
   const positions = testbed.positions.map((one, at, all) =>
-    one === own ? 0 : one === 0 && all[at + own] === own ? own : one,
+    one === own ? 0 : one < own && all[at + own - one] === own ? one + 1 : one,
   );
-  return { ...testbed, sites: swapped(testbed.sites), positions: swapped(positions) };
+  return { ...testbed, sites: moved(testbed.sites), positions: moved(positions) };
 }
 
 /** A caller that leads, or that runs the only transaction, is a coordinator. It fails with the first site. */
