@@ -258,3 +258,10 @@ test.each([{}, { regions: west }])(
     expect(sites.flatMap(({ nodes }) => nodes)).toEqual(['s1', 's2', 'monitor']);
   },
 );
+
+test('a first server that only the client asks, and that writes nothing, stays first', () => {
+  const sequencer = defineProcess({ machine: createMachine({ id: 'sequencer' }) });
+  const stores = { s1: link('link', 'c'), s2: link('link', 'c') };
+  const nodes = () => ({ sequencer, ...stores, c: clientOf(['sequencer', 's1', 's2']) });
+  expect(rowOf('a', defineSystem({ name: 'log', nodes })).sites[0]?.nodes).toEqual(['sequencer']);
+});

@@ -154,6 +154,8 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
         return excessOf(own(caused(name)), own(unrelated(name))) > requests / 10;
       }),
     ),
+    /** The sites to which the caller sends. */
+    askedSites,
     /** The site to which the caller sends all its messages, if there is one. */
     entrySite: askedSites.size === 1 ? [...askedSites][0] : undefined,
     idlePerSecond: isAtStart

@@ -74,11 +74,14 @@ function hubOf(testbed: Testbed): number | undefined {
 function withIdleRolesLast(testbed: Testbed): Testbed {
   const { instance, sites, seeds, isOnce, leader = '' } = testbed;
   if (!isFreeRound(testbed) || !hasSeveralRoles(testbed, sites)) return testbed;
-  const { activeServers } = countWork(testbed, isOnce ? 1 : 5, seeds[0] ?? 1);
-  const working = activeServers.map((node) => roleOf(instance.node(node)));
+  const { activeServers, askedSites } = countWork(testbed, isOnce ? 1 : 5, seeds[0] ?? 1);
+  // Messages within the client's own site are not counted as work.
+  const asked = sites.filter((_, at) => askedSites.has(at)).flat();
+  const working = [...activeServers, ...asked].map((node) => roleOf(instance.node(node)));
   const isIdle = (site: readonly NodeId[]): boolean =>
     !site.includes(leader) && !working.includes(roleAt(testbed, site));
-  return { ...testbed, sites: sites.toSorted((a, b) => Number(isIdle(a)) - Number(isIdle(b))) };
+  const sorted = sites.toSorted((a, b) => Number(isIdle(a)) - Number(isIdle(b)));
+  return { ...testbed, sites: sorted, ...(sorted[0] !== sites[0] && { isEntryMoved: true }) };
 }
 
 const roleAt = ({ instance }: Testbed, site: readonly NodeId[]): string =>
