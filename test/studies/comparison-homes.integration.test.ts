@@ -1,7 +1,7 @@
 /** A client that has a server of its own gets the same figures, however clients and servers are numbered. */
 import { expect, test } from 'vitest';
 import { type AnyEventObject, createMachine, enqueueActions } from 'xstate';
-import { send, write } from '../../src/index.ts';
+import { type AnySystem, send, write } from '../../src/index.ts';
 import type { MeasuredRow } from '../../src/studies/benchmark/columns.ts';
 import { type Cluster, cluster } from './cluster.ts';
 import { numberOf, rowOf, said, west } from './comparisons.ts';
@@ -127,4 +127,41 @@ test.each(['s1', 's2', 's3'])('if the homes forward to %s, that server is first'
 test('a primary that is the home of no client is still fatal', () => {
   const system = cluster({ server: forwarding('s3'), route: ({ client }) => client % 2 });
   expect(numberOf(rowOf('a', system).figures.survivedCrashes)).toBe(0);
+});
+
+/** Each client has one key, which FNV-1a hashes to a server. */
+const hashed = (prefix: string) =>
+  cluster({
+    route: ({ client }) =>
+      [...`${prefix}${client + 1}`].reduce(
+        (hash, char) => Math.imul(hash ^ char.charCodeAt(0), 16777619) >>> 0,
+        2166136261,
+      ) % 3,
+  });
+
+/** The first three clients share a server. */
+const clumped = cluster({ route: ({ client }) => (client < 3 ? 1 : client % 3) });
+
+test.each<[string, AnySystem]>([
+  ['user', hashed('user')],
+  ['k', hashed('k')],
+  ['that begin on one server', clumped],
+])('keys %s give the figures of clients that are numbered by their homes', (_, system) => {
+  for (const set of [{}, { regions: west }, { regions: west, perSecond: 20 }]) {
+    const [own, expected] = [system, homed].map((one) => {
+      const { figures, byRegion, caveats, sites, latencyRuns } = rowOf('a', one, set);
+      const { p50Ms, messages, survivedCrashes } = figures;
+      const mediansMs = [p50Ms, ...byRegion.map((one) => one.p50Ms)].map(numberOf);
+      const kinds = caveats.map(({ kind }) => kind);
+      return { mediansMs, messages, survivedCrashes, kinds, sites, clients: latencyRuns.clients };
+    });
+    expect(own).toEqual(expected);
+  }
+});
+
+// Four in five requests go to one disk, which serves 500 a second.
+test.each([{}, { regions: west }])('a hot home is overloaded with %o', (set) => {
+  const hot = cluster({ route: ({ client }) => (client % 10 < 8 ? 0 : (client % 10) - 7) });
+  const rows = [hot, homed].map((one) => rowOf('a', one, { ...set, perSecond: 900 }));
+  expect(rows.map(({ isOverloaded }) => isOverloaded)).toEqual([true, false]);
 });

@@ -9,14 +9,13 @@ import { countWork, type Work } from './count-work.ts';
 import { hasWorkDelays, type Requests } from './deploy.ts';
 import { variantParameters } from './deployed-parameters.ts';
 import { hasValue } from './figure.ts';
-import { homesOf } from './home-sites.ts';
+import { confirmingLaps } from './home-sites.ts';
 import { deferral } from './lone-work.ts';
 import type { Outages } from './measure-outages.ts';
 import type { Latency } from './measure-requests.ts';
 import { needsLayout } from './order-sites.ts';
-import { withClientPerSite } from './place-clients.ts';
 import { isStartSpecial, meetsOnePhase } from './single-request.ts';
-import { areCallersServers, isLocal, regionOf, siteIn, type Testbed } from './testbed.ts';
+import { isLocal, regionOf, siteIn, type Testbed } from './testbed.ts';
 
 export interface Caveat {
   readonly kind: keyof ReturnType<typeof textsOf>;
@@ -109,11 +108,9 @@ function textsOf(
   const sizeAdvice = system.benchmark?.parameters
     ? 'Declare its benchmark.sites, or correct benchmark.parameters.'
     : 'Declare how it scales in benchmark.parameters, or its benchmark.sites.';
-  const [placed = testbed] = latency.placements;
-  const homes = areCallersServers(placed) ? undefined : homesOf(withClientPerSite(placed));
   const isAway = latency.placements.some((one) =>
     one.callers.some((client) => {
-      const home = homes?.get(nodeOfAddress(client));
+      const home = one.homes?.get(nodeOfAddress(client));
       return home !== undefined && home !== siteIn(one)(client);
     }),
   );
@@ -155,9 +152,9 @@ function textsOf(
       : testbed.isEntryMoved === true &&
         `has ${sites[0]?.at(-1)} in the first site, since ${name} goes there. Declare benchmark.sites to keep it elsewhere.`,
     homes:
-      Boolean(homes?.size) &&
+      latency.placements.some(({ homes }) => homes) &&
       new Set(deployment.regions).size > 1 &&
-      'has clients that each ask a server of their own, and are placed beside it where possible.',
+      `has clients that each ask a server of their own in all ${confirmingLaps + 1} trial rounds, and are placed beside it where possible.`,
     remoteHomes: isAway && 'has clients that are away from the server which they always ask.',
     once:
       isOnce &&

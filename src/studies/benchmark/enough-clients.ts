@@ -3,8 +3,9 @@ import { nodeOfAddress } from '../../model/machine/effects.ts';
 import { quantile } from '../../statistics/order-statistics.ts';
 import { loadClients } from '../protocols/measure-commit-latency.ts';
 import type { AddedFaults } from './added-faults.ts';
+import { maxClients, rolesOf } from './callers.ts';
 import { throughputOf } from './drift.ts';
-import { placeClients, rolesOf } from './place-clients.ts';
+import { placeClients } from './place-clients.ts';
 import { atRandomPhase } from './running-timers.ts';
 import { ascending, clearLead, meanOf, replicatedQuantile } from './steady-state.ts';
 import type { Testbed } from './testbed.ts';
@@ -17,8 +18,6 @@ interface Sample {
   readonly clients: number;
   readonly served?: unknown;
 }
-
-export const maxClients = 100;
 
 /** Waits for a free client belong to no protocol, and hide a queue from its servers. So if they raise a percentile, the load gets the most clients. */
 export function withEnoughClients<TSample extends Sample>(

@@ -1,9 +1,10 @@
 /** Whether the number of clients decides the median, as when each has a cache that the others invalidate or that expires. */
 import { quantile } from '../../statistics/order-statistics.ts';
 import { moreClients } from '../protocols/placement.ts';
+import { rolesOf } from './callers.ts';
 import { hasValue } from './figure.ts';
 import type { Latency } from './measure-requests.ts';
-import { placeClients, rolesOf } from './place-clients.ts';
+import { placeClients } from './place-clients.ts';
 import { idleSpacingMs } from './sample-idle.ts';
 import { ascending, clearLead, meanOf } from './steady-state.ts';
 import { areCallersServers, regionOf, type Testbed } from './testbed.ts';

@@ -1,18 +1,32 @@
 /** The server that each client turns to, such as the replica from which it reads. */
+import { memoize } from '../../model/data/memoize.ts';
 import { type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
+import type { AnySystem } from '../../model/system/system.ts';
 import { type FollowedRequest, followRequests } from './follow-requests.ts';
 import { lapOf, siteIn, type Testbed } from './testbed.ts';
 
 type Homes = ReadonlyMap<NodeId, number>;
 
 /** The laps of the clients that tell a home from a server which a key or chance has chosen. */
-const confirmingLaps = 4;
+export const confirmingLaps = 4;
+
+const knownHomes = memoize((_: AnySystem) => new Map<string, Homes>());
 
 /**
  * The site that a client asks in all its requests, and others do not. That is for the most frequent operation in
  * which the clients differ. Empty if there is none.
  */
-export function homesOf({ judge: _, fired: __, ...given }: Testbed): Homes {
+export function homesOf(testbed: Testbed): Homes {
+  const { system, sites, callers, mix, cycle, roundFields, operation } = testbed;
+  // `deploy` copies the system, so its testbeds differ only in these.
+  const requests = mix ? [...mix.shares] : (cycle ?? operation(callers[0] ?? '', 0, 0).type);
+  const key = JSON.stringify([sites, callers, requests, roundFields !== undefined]);
+  const known = knownHomes(system);
+  if (!known.has(key)) known.set(key, findHomes(testbed));
+  return known.get(key) as Homes;
+}
+
+function findHomes({ judge: _, fired: __, ...given }: Testbed): Homes {
   if (given.callers.length < 2) return new Map();
   const testbed = { ...given, callerPeriod: 1 };
   const [seed = 1, otherSeed = 2] = testbed.seeds;

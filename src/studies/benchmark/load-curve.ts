@@ -1,9 +1,9 @@
 /** The points of the chart of latency against load: the requested rate, a light load, and three towards saturation. */
 import { slowRoundMs } from '../protocols/deployment.ts';
-import { maxClients } from './enough-clients.ts';
+import { maxClients, rolesOf } from './callers.ts';
 import { type Figure, hasValue } from './figure.ts';
 import { abortShareOf, type Latency } from './measure-requests.ts';
-import { placeClients, rolesOf } from './place-clients.ts';
+import { placeClients } from './place-clients.ts';
 import { meanOf } from './steady-state.ts';
 import type { Testbed } from './testbed.ts';
 

@@ -1,10 +1,10 @@
 /** Orders the sites. The first is in the first region and has the client whose costs and outages are measured. */
+import { groupBy } from '../../model/data/group-by.ts';
 import { type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import { roleOf } from '../../simulator/topology/roles.ts';
 import type { Sites } from '../protocols/placement.ts';
 import { countWork } from './count-work.ts';
-import { homesOf } from './home-sites.ts';
 import { withCallersAtHome, withClientPerSite } from './place-clients.ts';
 import { areCallersServers, leaderWith, type Testbed } from './testbed.ts';
 
@@ -58,12 +58,12 @@ function withEntryFirst(testbed: Testbed): Testbed {
 
 /** If clients have homes: the one whose requests need the fewest messages, since the others forward to it, or else the first site. */
 function hubOf(testbed: Testbed): number | undefined {
-  const homes = homesOf(testbed);
-  if (homes.size === 0) return undefined;
-  const clients = new Map([...homes].map(([client, site]) => [site, client]));
-  const costs = [...clients].map(([site, client]) => {
-    const callers = testbed.callers.filter((one) => nodeOfAddress(one) === client).slice(0, 1);
-    const alone = { ...testbed, callers, clientSites: homes };
+  const { homes } = testbed;
+  if (homes === undefined) return undefined;
+  const byHome = groupBy(testbed.callers, (caller) => homes.get(nodeOfAddress(caller)));
+  const costs = [...byHome].flatMap(([site, callers]) => {
+    if (site === undefined) return [];
+    const alone = { ...testbed, callers: callers.slice(0, 1), clientSites: homes };
     return { site, messages: countWork(alone, 5, testbed.seeds[0] ?? 1).messages };
   });
   const [best, next] = costs.sort((a, b) => a.messages - b.messages);

@@ -1,9 +1,7 @@
 /** Gives a testbed the clients for a load, and places them in its regions. */
 import { type Address, type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
-import { prepareSystem } from '../../simulator/prepared.ts';
-import { moreClients, placementOf } from '../protocols/placement.ts';
-import { callersOf, repeating } from './callers.ts';
-import { homesOf } from './home-sites.ts';
+import { poolsOf, rolesOf } from './callers.ts';
+import { sampleClients } from './sample-clients.ts';
 import { ascending } from './steady-state.ts';
 import { areCallersServers, isLocal, type Testbed } from './testbed.ts';
 
@@ -15,14 +13,14 @@ import { areCallersServers, isLocal, type Testbed } from './testbed.ts';
 export function placeClients(base: Testbed, count: number): readonly Testbed[] {
   if (new Set(base.deployment.regions).size < 2) {
     if (count === 1) return [withCallersAtHome(base)];
-    const testbed = withClients(base, count);
+    const testbed = sampleClients(base, count);
     if (base.leader === undefined && areCallersServers(testbed)) return [testbed];
     const local = testbed.callers.filter((caller) => isLocal(testbed, caller));
     return [{ ...testbed, callers: completed(testbed, local, testbed.callers) }];
   }
   const positions = [...new Set(base.positions)].sort(ascending);
   const sites = positions.map((position) => base.positions.indexOf(position));
-  const testbed = withClients(base, sites.length * Math.ceil(count / sites.length));
+  const testbed = sampleClients(base, sites.length * Math.ceil(count / sites.length));
   const movable = testbed.callers.filter((caller) =>
     testbed.clients.includes(nodeOfAddress(caller)),
   );
@@ -30,12 +28,7 @@ export function placeClients(base: Testbed, count: number): readonly Testbed[] {
   const roles = rolesOf({ ...testbed, callers: movable }).map((role) => [
     ...new Set(role.map(nodeOfAddress)),
   ]);
-  const homes = homesOf(testbed);
-  // A parameter can count a writer too, and so leave a site without its own reader.
-  const lacksOne = (role: readonly NodeId[]) =>
-    role.length < sites.length && role.some((node) => homes.has(node));
-  if (count <= sites.length && roles.some((role) => role.length > 1 && lacksOne(role)))
-    return placeClients(base, 2 * sites.length);
+  const { homes = new Map() } = testbed;
   const spread = new Map(roles.flatMap((role) => inLaps(role, sites, base.positions, homes)));
   const isSpread = (caller: Address): boolean => spread.has(nodeOfAddress(caller));
   const chosen = [...spread.keys()].flatMap((node) =>
@@ -52,19 +45,21 @@ export function placeClients(base: Testbed, count: number): readonly Testbed[] {
 }
 
 export const withClientPerSite = (testbed: Testbed): Testbed =>
-  withClients(testbed, testbed.sites.length);
+  sampleClients(testbed, testbed.sites.length);
 
 /** A client in the first site whose home is another gives way to one of its role that belongs there. */
 export function withCallersAtHome(base: Testbed): Testbed {
   if (areCallersServers(base)) return base;
   const testbed = withClientPerSite(base);
-  const homes = homesOf(testbed);
+  const { homes } = testbed;
+  if (homes === undefined) return base;
   const homeOf = (caller: Address) => base.positions[homes.get(nodeOfAddress(caller)) ?? -1];
   const callers = base.callers.map((caller) => {
     const role = rolesOf(testbed).find((one) => one.includes(caller));
     return (homeOf(caller) && role?.find((one) => homeOf(one) === 0)) || caller;
   });
-  return callers.every((caller) => base.callers.includes(caller)) ? base : { ...testbed, callers };
+  const isSame = callers.every((caller) => base.callers.includes(caller));
+  return isSame ? { ...base, homes } : { ...testbed, callers };
 }
 
 /** Gives clients their sites, in whole laps of `sites`. Each gets its home if a place in that position is left, however they are numbered. */
@@ -90,52 +85,10 @@ function inLaps(
     );
 }
 
-/** For each measured operation, the processes that declare it. */
-function poolsOf({
-  instance,
-  mix,
-  cycle,
-  operation,
-  callers,
-}: Testbed): readonly (readonly Address[])[] {
-  if (cycle && !mix)
-    return [
-      cycle
-        .map((type) => callersOf(instance, type))
-        .reduce((a, b) => a.filter((one) => b.includes(one))),
-    ];
-  const types = mix?.shares.keys() ?? [operation(callers[0] as Address, 0, 0).type];
-  return [...types].map((type) => callersOf(instance, type));
-}
-
-/** The callers, grouped by the measured operations that they declare, such as readers and writers. */
-export function rolesOf(testbed: Testbed): readonly (readonly Address[])[] {
-  const pools = poolsOf(testbed);
-  const keys = testbed.callers.map((caller) => pools.map((pool) => pool.includes(caller)).join());
-  return [...new Set(keys)].map((key) => testbed.callers.filter((_, at) => keys[at] === key));
-}
-
 /** Adds those of `others` that declare an operation which none of the `chosen` does. */
 function completed(testbed: Testbed, chosen: readonly Address[], others: readonly Address[]) {
   const needed = poolsOf(testbed)
     .filter((pool) => !pool.some((one) => chosen.includes(one)))
     .flat();
   return [...chosen, ...others.filter((one) => needed.includes(one))];
-}
-
-/** Adds clients unless the user has set their number. Every process that takes the requests becomes a caller. */
-export function withClients(testbed: Testbed, count: number): Testbed {
-  if (testbed.isOnce) return testbed;
-  const { instance } = prepareSystem(testbed.system, {
-    ...testbed.instance.parameters,
-    ...moreClients(testbed.instance, count),
-    ...testbed.given,
-  });
-  const clients = placementOf(instance, testbed.deployment.nodes).clients.filter(
-    (client) => !testbed.sites.flat().includes(client),
-  );
-  const callers = [...new Set(poolsOf({ ...testbed, instance }).flat())];
-  const enlarged = { ...testbed, instance, clients, callers };
-  // An added client can declare its own keys.
-  return testbed.repeated ? repeating(enlarged, testbed.repeated) : enlarged;
 }

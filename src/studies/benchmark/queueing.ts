@@ -2,8 +2,8 @@
 import { estimate } from '../../statistics/estimate.ts';
 import { quantile } from '../../statistics/order-statistics.ts';
 import { type Budget, rareRequests } from './budget.ts';
+import { rolesOf } from './callers.ts';
 import { stratumOf } from './paired-requests.ts';
-import { rolesOf } from './place-clients.ts';
 import {
   aboveMedian,
   afterTransient,

@@ -9,7 +9,7 @@ import type { Trial } from './fault-trial.ts';
 import type { Shown } from './figure.ts';
 import { watchJudged } from './judge.ts';
 import { momentsOf, sparingCaller } from './measure-outages.ts';
-import { withClients } from './place-clients.ts';
+import { sampleClients } from './sample-clients.ts';
 import { serviceParts } from './service-parts.ts';
 import {
   gapMsOf,
@@ -32,7 +32,10 @@ export function survivedCrashes(testbed: Testbed, fatal?: readonly NodeId[]): Sh
   // A client may know only one server, so there is one for each.
   const { runs, hasAbort } = testbed.isOnce
     ? settledRuns(testbed, domains)
-    : { runs: fewestServed(withClients(testbed, domains.length), domains, fatal), hasAbort: false };
+    : {
+        runs: fewestServed(sampleClients(testbed, domains.length), domains, fatal),
+        hasAbort: false,
+      };
   const [value, last] = [runs.length, runs.at(-1)];
   const figure = {
     value,

@@ -31,6 +31,8 @@ export interface Testbed extends Placement {
   readonly countsEvents?: boolean;
   /** The site beside which each client is. Default: the first. */
   readonly clientSites?: ReadonlyMap<NodeId, number>;
+  /** The site that each client asks in all its requests, if clients differ in that. */
+  readonly homes?: ReadonlyMap<NodeId, number>;
   /** The speed of all clocks. It scales every timer and lease alike, wherever they are defined. */
   readonly clockRate: number;
   /** The order of the time in which the system notices a failure. */
