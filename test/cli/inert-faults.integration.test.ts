@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';
 import { twoPhaseCommit } from '../../src/protocols/index.ts';
 import { optionsOfRun } from '../../src/statistics/index.ts';
-import { cellSummary, measureFaults } from '../../src/studies/own/user-systems.ts';
+import { cellSummary, measureFaults } from '../../src/studies/own/fault-table.ts';
 import { counterpoint, folderWith, splitArguments } from './terminal.ts';
 
 const late = { fault: 'partition', groups: [['p1']], atMs: 2000, forMs: 100 };

@@ -3,7 +3,8 @@
 import { expect, test } from 'vitest';
 import { type AnySystem, eventually, invariant, leadsTo, type View } from '../../src/index.ts';
 import { hangBoundNotes } from '../../src/studies/own/count-hangs.ts';
-import { cellSummary, checkUserSystem, measureFaults } from '../../src/studies/own/user-systems.ts';
+import { cellSummary, measureFaults } from '../../src/studies/own/fault-table.ts';
+import { checkUserSystem } from '../../src/studies/own/user-systems.ts';
 import { rowOf } from './comparisons.ts';
 import { stateless } from './stateless.ts';
 

@@ -11,7 +11,7 @@ import {
   send,
   variant,
 } from '../../src/index.ts';
-import { cellSummary, cellVerdict, measureFaults } from '../../src/studies/own/user-systems.ts';
+import { cellSummary, cellVerdict, measureFaults } from '../../src/studies/own/fault-table.ts';
 import { conclude, reportOn } from '../../src/studies/own/user-systems-report.ts';
 import { singleServer } from './single-server.ts';
 

@@ -12,15 +12,17 @@ import { benchmarkFiles } from '../../studies/benchmark/benchmark-files.ts';
 import { type BenchmarkData, isMeasured } from '../../studies/benchmark/columns.ts';
 import { hangBoundNotes } from '../../studies/own/count-hangs.ts';
 import {
-  type CheckedSystem,
   cellSummary,
   cellVerdict,
   comparedPresets,
-  comparisonSizes,
   countedVerdict,
   type FaultCell,
   measureFaults,
   presetDescription,
+} from '../../studies/own/fault-table.ts';
+import {
+  type CheckedSystem,
+  comparisonSizes,
   type UserSystem,
   worstFirst,
 } from '../../studies/own/user-systems.ts';

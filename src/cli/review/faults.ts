@@ -14,7 +14,7 @@ import {
   cellVerdict,
   type FaultCellWithRun,
   presetDescription,
-} from '../../studies/own/user-systems.ts';
+} from '../../studies/own/fault-table.ts';
 import { shellCommand } from '../arguments/arguments.ts';
 import type { Io } from '../io.ts';
 import { diagramBlocks, maxSteps, traceOf } from './executions.ts';

@@ -25,14 +25,13 @@ import type { Told } from '../../reports/story/story.ts';
 import { runFileOf } from '../../simulator/replay/run-file.ts';
 import { hangBoundNotes } from './count-hangs.ts';
 import {
-  type CheckWithCounterexample,
   cellSummary,
   cellVerdict,
   type FaultCell,
   type FaultCellWithRun,
   presetDescription,
-  type UserSystem,
-} from './user-systems.ts';
+} from './fault-table.ts';
+import type { CheckWithCounterexample, UserSystem } from './user-systems.ts';
 
 /** The parts of the page that belong to one system. */
 export interface SystemSections {

@@ -17,16 +17,18 @@ import type { BenchmarkRow } from '../benchmark/columns.ts';
 import { deployedParameters } from '../benchmark/deployed-parameters.ts';
 import { isDefect } from '../benchmark/judge.ts';
 import type { Values } from '../protocols/placement.ts';
-import { countedFailure, type FaultKinds, undeclaredFaults } from './undeclared-faults.ts';
 import {
-  type CheckedSystem,
-  checkUserSystem,
   comparedPresets,
-  comparisonSizes,
   countedVerdict,
   type FaultCellWithRun,
   measureFaults,
   presetDescription,
+} from './fault-table.ts';
+import { countedFailure, type FaultKinds, undeclaredFaults } from './undeclared-faults.ts';
+import {
+  type CheckedSystem,
+  checkUserSystem,
+  comparisonSizes,
   worstFirst,
 } from './user-systems.ts';
 import { type SystemSections, sectionsOf, withSystemName } from './user-systems-page.ts';
