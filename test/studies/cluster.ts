@@ -92,3 +92,13 @@ export function cluster(options: Cluster) {
     }),
   });
 }
+
+/** FNV-1a, with the last step of MurmurHash3 so that a counter leaves no pattern in the low bits. */
+export function hashOf(key: string): number {
+  const fnv = [...key].reduce(
+    (hash, char) => Math.imul(hash ^ char.charCodeAt(0), 16777619),
+    2166136261,
+  );
+  const mixed = Math.imul(fnv ^ (fnv >>> 15), 0x85ebca6b);
+  return (mixed ^ (mixed >>> 13)) >>> 0;
+}

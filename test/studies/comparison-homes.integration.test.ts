@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { type AnyEventObject, createMachine, enqueueActions } from 'xstate';
 import { type AnySystem, send, write } from '../../src/index.ts';
 import type { MeasuredRow } from '../../src/studies/benchmark/columns.ts';
-import { type Cluster, cluster } from './cluster.ts';
+import { type Cluster, cluster, hashOf } from './cluster.ts';
 import { numberOf, rowOf, said, west } from './comparisons.ts';
 
 test.each(['s1', 's2', 's3'])('if %s leads, each client stays beside its home', (leader) => {
@@ -129,15 +129,8 @@ test('a primary that is the home of no client is still fatal', () => {
   expect(numberOf(rowOf('a', system).figures.survivedCrashes)).toBe(0);
 });
 
-/** Each client has one key, which FNV-1a hashes to a server. */
-const hashed = (prefix: string) =>
-  cluster({
-    route: ({ client }) =>
-      [...`${prefix}${client + 1}`].reduce(
-        (hash, char) => Math.imul(hash ^ char.charCodeAt(0), 16777619) >>> 0,
-        2166136261,
-      ) % 3,
-  });
+/** Each client has one key. */
+const hashed = (prefix: string) => cluster({ route: ({ client }) => hashOf(prefix + client) % 3 });
 
 /** The first three clients share a server. */
 const clumped = cluster({ route: ({ client }) => (client < 3 ? 1 : client % 3) });

@@ -5,7 +5,7 @@ import { defineProcess, defineSystem, mark, replicate, send, write } from '../..
 import { callerPeriodOf } from '../../src/studies/benchmark/caller-period.ts';
 import { deploy } from '../../src/studies/benchmark/deploy.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
-import { type Cluster, cluster } from './cluster.ts';
+import { type Cluster, cluster, hashOf } from './cluster.ts';
 import { numberOf, reading, rowOf } from './comparisons.ts';
 import { roundTripMs } from './quorums.ts';
 
@@ -23,6 +23,31 @@ test.each<[string, Cluster]>([
   for (const clients of [20, 100]) {
     const row = rowOf('a', cluster(options), shardLoad, { parameters: { clients } });
     expectThreeQueues(numberOf(row.figures.p50Ms));
+  }
+});
+
+test('clients that hash the same counter spread over the shards, and the output gives the bound', () => {
+  const [own, shared] = [1, 0].map((weight) => {
+    const route: Cluster['route'] = ({ client, count }) =>
+      hashOf(`${weight * client}k${count}`) % 3;
+    const { figures, caveats } = rowOf('a', cluster({ route }), shardLoad);
+    return { ms: numberOf(figures.p50Ms), isNamed: caveats.some(({ kind }) => kind === 'inStep') };
+  });
+  expect([own?.isNamed, shared?.isNamed]).toEqual([false, true]);
+  expectThreeQueues(Number(own?.ms));
+  expect(Number(shared?.ms) / Number(own?.ms)).toBeLessThan(1.5);
+});
+
+test('whatever the hashed keys of its requests, a store of two shards is a service that keeps its order', () => {
+  const settings = { deployment: deploymentFrom({}), seeds: [1], clientMs: 0, given: {} };
+  for (let prefix = 0; prefix < 60; prefix++) {
+    const system = cluster({ route: ({ count }) => hashOf(`${prefix}-${count}`) % 2 });
+    const [{ testbed }] = deploy(system, {}, settings);
+    expect([prefix, testbed.isOnce, testbed.sites]).toEqual([
+      prefix,
+      false,
+      [['s1'], ['s2'], ['s3']],
+    ]);
   }
 });
 

@@ -15,7 +15,7 @@ import type { Outages } from './measure-outages.ts';
 import type { Latency } from './measure-requests.ts';
 import { needsLayout } from './order-sites.ts';
 import { isStartSpecial, meetsOnePhase } from './single-request.ts';
-import { isLocal, regionOf, siteIn, type Testbed } from './testbed.ts';
+import { isLocal, longestPeriod, regionOf, siteIn, type Testbed } from './testbed.ts';
 
 export interface Caveat {
   readonly kind: keyof ReturnType<typeof textsOf>;
@@ -156,6 +156,11 @@ function textsOf(
       new Set(deployment.regions).size > 1 &&
       `has clients that each ask a server of their own in all ${confirmingLaps + 1} trial rounds, and are placed beside it where possible.`,
     remoteHomes: isAway && 'has clients that are away from the server which they always ask.',
+    inStep:
+      deployment.perSecond > 0 &&
+      latency.clients > 1 &&
+      latency.placements.some(({ callerPeriod }) => callerPeriod === Infinity) &&
+      `has clients that go through the same sequence of servers, and begin within ${longestPeriod} requests of each other. Give each its own keys to spread their load.`,
     once:
       isOnce &&
       (obstacle === undefined

@@ -40,6 +40,7 @@ const urgentKinds: readonly Caveat['kind'][] = [
   'resized',
   'guessedSize',
   'layout',
+  'inStep',
   'inertFaults',
   'reliable',
   'onePhase',

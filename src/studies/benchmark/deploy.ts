@@ -178,12 +178,18 @@ function obstacleOf(first: Work, testbed: Testbed, seed: Seed): string | undefin
   // A request that a rate limiter refuses skips nothing.
   const perSuccess = (testbed.cycle?.length ?? 1) / (repeated.successShare || 1);
   const isSkipped = (name: 'messages' | 'serverFsyncs'): boolean => {
-    const skips = (once: Work['prompt'], again: Work['prompt']): boolean =>
-      once[name] >= 1 && again[name] * perSuccess < Math.max(0.9, once[name] / 8);
+    const skips = (once: Work['prompt'], again: Work['prompt'], floor = 0.9): boolean =>
+      once[name] >= 1 && again[name] * perSuccess < Math.max(floor, once[name] / 8);
     // Requests in a row share the work that a timer defers, so only requests far apart show whether it is skipped.
+    const isPrompt = skips(first.prompt, repeated.prompt);
+    const isDeferred = (): boolean =>
+      skips(first, repeated) && skips(first, countWork(testbed, 2, seed, quietGapMs(testbed)));
+    if (!isPrompt && !isDeferred()) return false;
+    // The keys of a few requests can hash to the client's own site, but duplicates stay without work.
+    const later = countWork(testbed, 200, seed);
     return (
-      skips(first.prompt, repeated.prompt) ||
-      (skips(first, repeated) && skips(first, countWork(testbed, 2, seed, quietGapMs(testbed))))
+      !later.isAnswered ||
+      (isPrompt ? skips(first.prompt, later.prompt, 0) : skips(first, later, 0))
     );
   };
   return isSkipped('messages') || isSkipped('serverFsyncs') ? noWork : undefined;

@@ -37,6 +37,9 @@ export function withLeaderFirst(testbed: Testbed): Testbed {
   return testbed;
 }
 
+/** The hashed keys of fewer requests can all belong to one server. */
+const trialRequests = 20;
+
 export const orderedByWork = (testbed: Testbed): Testbed =>
   withIdleRolesLast(withEntryFirst(testbed));
 
@@ -47,7 +50,11 @@ export const orderedByWork = (testbed: Testbed): Testbed =>
 function withEntryFirst(testbed: Testbed): Testbed {
   const { system, positions, seeds, isOnce, leader, deployment } = testbed;
   if (areCallersServers(testbed)) return testbed;
-  const { entrySite = 0 } = countWork(withCallersAtHome(testbed), isOnce ? 1 : 5, seeds[0] ?? 1);
+  const { entrySite = 0 } = countWork(
+    withCallersAtHome(testbed),
+    isOnce ? 1 : trialRequests,
+    seeds[0] ?? 1,
+  );
   if (entrySite > 0 && positions[entrySite] === 0) return withFirst(testbed, entrySite);
   if (leader !== undefined) return testbed;
   const site = hubOf(withClientPerSite(testbed)) ?? entrySite;
@@ -64,7 +71,7 @@ function hubOf(testbed: Testbed): number | undefined {
   const costs = [...byHome].flatMap(([site, callers]) => {
     if (site === undefined) return [];
     const alone = { ...testbed, callers: callers.slice(0, 1), clientSites: homes };
-    return { site, messages: countWork(alone, 5, testbed.seeds[0] ?? 1).messages };
+    return { site, messages: countWork(alone, trialRequests, testbed.seeds[0] ?? 1).messages };
   });
   const [best, next] = costs.sort((a, b) => a.messages - b.messages);
   return best && next && best.messages + 1 <= next.messages ? best.site : 0;
@@ -74,7 +81,11 @@ function hubOf(testbed: Testbed): number | undefined {
 function withIdleRolesLast(testbed: Testbed): Testbed {
   const { instance, sites, seeds, isOnce, leader = '' } = testbed;
   if (!isFreeRound(testbed) || !hasSeveralRoles(testbed, sites)) return testbed;
-  const { activeServers, askedSites } = countWork(testbed, isOnce ? 1 : 5, seeds[0] ?? 1);
+  const { activeServers, askedSites } = countWork(
+    testbed,
+    isOnce ? 1 : trialRequests,
+    seeds[0] ?? 1,
+  );
   // Messages within the client's own site are not counted as work.
   const asked = sites.filter((_, at) => askedSites.has(at)).flat();
   const working = [...activeServers, ...asked].map((node) => roleOf(instance.node(node)));

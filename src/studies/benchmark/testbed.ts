@@ -111,9 +111,12 @@ export const lapOf = (testbed: Testbed): number =>
 const firstRoundGapsOf = (testbed: Testbed): number =>
   lapOf(testbed) + (testbed.mix?.shares.size ?? 1) - 1;
 
+/** The most rounds by which the warm-up puts one caller ahead of another. */
+export const longestPeriod = 20;
+
 /** Only the requests of several callers under load can meet. */
 const staggeredPeriodOf = ({ deployment, callers, callerPeriod = 1 }: Testbed): number =>
-  deployment.perSecond > 0 && callers.length > 1 ? callerPeriod : 1;
+  deployment.perSecond > 0 && callers.length > 1 ? Math.min(callerPeriod, longestPeriod) : 1;
 
 /** The end of the warm-up, in which each caller makes a round, or one request of each type of a mix, and then its extra rounds. */
 export function readyMsOf(testbed: Testbed): number {
