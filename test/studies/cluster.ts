@@ -23,6 +23,7 @@ const disk = createMachine({
     ASK: {
       actions: [emit(write('x', 'forced')), emit(({ event }) => send(event.from, { type: 'OK' }))],
     },
+    GET: { actions: emit(({ event }) => send(event.from, { type: 'OK' })) },
   },
 });
 
@@ -58,7 +59,9 @@ export function cluster(options: Cluster) {
     context: ({ input }) => ({ ...input, count: 0, request: { type: '' } }),
     initial: 'idle',
     states: {
-      idle: { on: { PUT: start, ASK: start, ACQUIRE: start, RELEASE: start } as object },
+      idle: {
+        on: { PUT: start, GET: start, ASK: start, ACQUIRE: start, RELEASE: start } as object,
+      },
       waiting: {
         entry: emit(({ context: { client, count, request } }) =>
           send(`s${1 + route({ key: request.key, count, client })}`, {

@@ -3,8 +3,12 @@ import { expect, test } from 'vitest';
 import { type AnyEventObject, createMachine, enqueueActions } from 'xstate';
 import { type AnySystem, send, write } from '../../src/index.ts';
 import type { MeasuredRow } from '../../src/studies/benchmark/columns.ts';
+import { deploy } from '../../src/studies/benchmark/deploy.ts';
+import { placeClients } from '../../src/studies/benchmark/place-clients.ts';
+import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
 import { type Cluster, cluster, hashOf } from './cluster.ts';
 import { numberOf, rowOf, said, west } from './comparisons.ts';
+import { roundTripMs } from './quorums.ts';
 
 test.each(['s1', 's2', 's3'])('if %s leads, each client stays beside its home', (leader) => {
   const system = { ...cluster({ route: ({ client }) => client % 3 }), primaries: () => [leader] };
@@ -142,11 +146,11 @@ test.each<[string, AnySystem]>([
 ])('keys %s give the figures of clients that are numbered by their homes', (_, system) => {
   for (const set of [{}, { regions: west }, { regions: west, perSecond: 20 }]) {
     const [own, expected] = [system, homed].map((one) => {
-      const { figures, byRegion, caveats, sites, latencyRuns } = rowOf('a', one, set);
+      const { figures, byRegion, caveats, sites } = rowOf('a', one, set);
       const { p50Ms, messages, survivedCrashes } = figures;
       const mediansMs = [p50Ms, ...byRegion.map((one) => one.p50Ms)].map(numberOf);
-      const kinds = caveats.map(({ kind }) => kind);
-      return { mediansMs, messages, survivedCrashes, kinds, sites, clients: latencyRuns.clients };
+      const kinds = caveats.map(({ kind }) => kind).filter((kind) => kind !== 'unevenHomes');
+      return { mediansMs, messages, survivedCrashes, kinds, sites };
     });
     expect(own).toEqual(expected);
   }
@@ -156,5 +160,41 @@ test.each<[string, AnySystem]>([
 test.each([{}, { regions: west }])('a hot home is overloaded with %o', (set) => {
   const hot = cluster({ route: ({ client }) => (client % 10 < 8 ? 0 : (client % 10) - 7) });
   const rows = [hot, homed].map((one) => rowOf('a', one, { ...set, perSecond: 900 }));
-  expect(rows.map(({ isOverloaded }) => isOverloaded)).toEqual([true, false]);
+  expect(rows.map((row) => /overloaded/.test(said('Ranking', row)))).toEqual([true, false]);
+});
+
+const skewed = (pattern: readonly number[]) =>
+  cluster({ route: ({ client }) => pattern[client % pattern.length] ?? 0 });
+
+test.each([{}, { clients: 12 }])('with %o, a hot home keeps clients away', (parameters) => {
+  const { distribution } = rowOf('a', skewed([0, 0, 0, 1, 2]), { regions: west }, { parameters });
+  expect(distribution[95]?.ms).toBeGreaterThan(roundTripMs('us-west-1', 'eu-west-1'));
+});
+
+test('a slightly hot home that gets an equal load is named', () => {
+  const system = skewed([0, 0, 0, 0, 1, 1, 1, 2, 2, 2]);
+  const { caveats } = rowOf('a', system, { regions: west, perSecond: 20 });
+  expect(caveats.find(({ kind }) => kind === 'unevenHomes')?.text).toMatch(/^has 9, 6, 6 clients/);
+});
+
+// The hot disk gets 400 requests a second and can serve 500, but a distant client makes only 7.
+test('clients that are away from their homes are too few before the servers are overloaded', () => {
+  const row = rowOf('a', skewed([0, 1, 0, 2]), { regions: west, perSecond: 800 });
+  expect(said('Ranking', row)).toMatch(/too few clients/);
+});
+
+test('under load, every client of the system makes requests, whatever its key', () => {
+  const settings = {
+    deployment: deploymentFrom({ regions: west }),
+    seeds: [1],
+    clientMs: 0,
+    given: {},
+  };
+  for (const prefix of ['user', 'key', 'k', 'c', 'tenant']) {
+    const placed = placeClients(deploy(hashed(prefix), {}, settings)[0].testbed, 20);
+    expect(placed.map(({ clients, callers }) => [clients.length, callers.length])).toEqual([
+      [21, 21],
+    ]);
+    expect(placed[0]?.clientSites).toEqual(placed[0]?.homes);
+  }
 });

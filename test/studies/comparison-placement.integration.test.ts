@@ -13,7 +13,8 @@ import {
 import type { MeasuredRow } from '../../src/studies/benchmark/columns.ts';
 import { inequalitiesOf } from '../../src/studies/benchmark/conditions.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
-import { numberOf, rowOf, said, west } from './comparisons.ts';
+import { cluster } from './cluster.ts';
+import { numberOf, reading, rowOf, said, west } from './comparisons.ts';
 
 const types = {} as { events: AnyEventObject };
 
@@ -265,3 +266,28 @@ test('a first server that only the client asks, and that writes nothing, stays f
   const nodes = () => ({ sequencer, ...stores, c: clientOf(['sequencer', 's1', 's2']) });
   expect(rowOf('a', defineSystem({ name: 'log', nodes })).sites[0]?.nodes).toEqual(['sequencer']);
 });
+
+test.each([
+  [95, 0, 4],
+  [20, 2, 2],
+])(
+  'with %d %% of reads at the last server, the clients are beside the busier one',
+  (percent, ...expectedMs) => {
+    const system = cluster({
+      operations: () => [
+        { type: 'PUT', key: 0 },
+        { type: 'GET', key: 2 },
+      ],
+      route: ({ key }) => key,
+    });
+    const mix = reading(percent).mix.map((one) => ({
+      ...one,
+      operation: { ...one.operation, key: one.operation.type === 'GET' ? 2 : 0 },
+    }));
+    for (const one of [system, { ...system, primaries: () => ['s1'] }]) {
+      const row = rowOf('a', one, constant, { mix: { mix } });
+      expect(row.mix.map(({ p50Ms }) => numberOf(p50Ms))).toEqual(expectedMs);
+      expect(row.caveats.some(({ kind }) => kind === 'mixEntry')).toBe(percent > 50);
+    }
+  },
+);

@@ -30,6 +30,7 @@ import { measureOutages, noOutages, type Outages } from './measure-outages.ts';
 import { type Latency, measureRequests } from './measure-requests.ts';
 import type { CellName, FigureName, Measurement } from './measurement.ts';
 import { type Mix, ofType, weightOf, withMix } from './mix.ts';
+import { withMixEntryFirst } from './order-sites.ts';
 import { withCallersAtHome } from './place-clients.ts';
 import { withTimers } from './running-timers.ts';
 import { survivedCrashes } from './survived-crashes.ts';
@@ -116,7 +117,9 @@ function measure(
     ),
   );
   const mixed = {
-    ...(settings.mix ? withTimers(withMix(testbed, settings.mix)) : testbed),
+    ...(settings.mix
+      ? withTimers(withMixEntryFirst(withMix(testbed, settings.mix), testbed))
+      : testbed),
     callerPeriod: testbed.isOnce ? 1 : Math.max(...periods),
   };
   const { latency, underLoad, least } = measureLatency(

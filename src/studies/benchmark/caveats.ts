@@ -1,10 +1,11 @@
 /** What the benchmark could not make equal for a system. */
 
+import { groupBy } from '../../model/data/group-by.ts';
 import { nodeOfAddress } from '../../model/machine/effects.ts';
 import { highQuantileMs } from '../../simulator/topology/declared-timers.ts';
 import { topologyOf } from '../../simulator/topology/topology.ts';
 import { formatMs } from '../protocols/protocol-cells.ts';
-import { callersOf } from './callers.ts';
+import { callersOf, rolesOf } from './callers.ts';
 import { countWork, type Work } from './count-work.ts';
 import { hasWorkDelays, type Requests } from './deploy.ts';
 import { variantParameters } from './deployed-parameters.ts';
@@ -114,6 +115,12 @@ function textsOf(
       return home !== undefined && home !== siteIn(one)(client);
     }),
   );
+  const [entry] = latency.placements[0]?.sites ?? sites;
+  const homeSizes = latency.placements
+    .filter(({ homes }) => homes && deployment.perSecond > 0)
+    .flatMap((one) => rolesOf(one).map((role) => [...groupBy(role, siteIn(one)).values()]))
+    .map((groups) => groups.map(({ length }) => length))
+    .find((sizes) => Math.max(...sizes) > Math.min(...sizes) + 1);
   const hasLoss = deployment.lossPercent > 0;
   const { loss, reliable } = instance.network;
   const abortRate = latency.abortRate();
@@ -151,10 +158,16 @@ function textsOf(
       ? `has ${layoutOf(testbed)}. Declare benchmark.sites to choose their regions.`
       : testbed.isEntryMoved === true &&
         `has ${sites[0]?.at(-1)} in the first site, since ${name} goes there. Declare benchmark.sites to keep it elsewhere.`,
+    mixEntry:
+      entry !== sites[0] &&
+      `has its clients beside ${entry?.at(-1)} for the mix, since most requests go there.`,
     homes:
       latency.placements.some(({ homes }) => homes) &&
       new Set(deployment.regions).size > 1 &&
       `has clients that each ask a server of their own in all ${confirmingLaps + 1} trial rounds, and are placed beside it where possible.`,
+    unevenHomes:
+      homeSizes !== undefined &&
+      `has ${homeSizes.join(', ')} clients beside the servers that they always ask, but each of these gets the same load.`,
     remoteHomes: isAway && 'has clients that are away from the server which they always ask.',
     inStep:
       deployment.perSecond > 0 &&

@@ -1,4 +1,5 @@
 /** How many clients a load gets, and whether they are too few. */
+import { groupBy } from '../../model/data/group-by.ts';
 import { nodeOfAddress } from '../../model/machine/effects.ts';
 import { quantile } from '../../statistics/order-statistics.ts';
 import { loadClients } from '../protocols/measure-commit-latency.ts';
@@ -91,6 +92,18 @@ export function servesLess(half: Requests, all: Requests): boolean {
   });
 }
 
+/** Whether some client would be busy all the time even if each request were as fast as its fastest, as when its home is far away. */
+function hasSaturatedClient({ deployment }: Testbed, all: Requests): boolean {
+  const spanMs = (1000 * all.length) / deployment.perSecond;
+  const leastMsOf = (own: Requests): number =>
+    own.reduce((least, { ms, clientWaitMs }) => Math.min(least, ms - clientWaitMs), Infinity);
+  const answered = all.filter(({ ms }) => ms < Infinity);
+  return [...groupBy(answered, ({ process }) => process).values()].some((own) => {
+    const types = [...groupBy(own, ({ type }) => type).values()];
+    return types.reduce((sum, one) => sum + one.length * leastMsOf(one), 0) >= spanMs;
+  });
+}
+
 /**
  * The callers of the role that has too few, if any. Requests also wait for a client if the servers are the bottleneck, but
  * then half of the clients do as well.
@@ -107,9 +120,9 @@ export function scarceCallers(
     meanOf(all.map(({ process, clientWaitMs }) => (role.includes(process) ? clientWaitMs : 0)));
   if (!(waitMsAt(callers) > 0.05 * meanMsOf(all))) return undefined;
   const busiest = rolesOf(testbed).reduce((a, b) => (waitMsAt(b) > waitMsAt(a) ? b : a));
-  const sites = new Set(busiest.map((caller) => clientSites?.get(nodeOfAddress(caller)))).size;
-  const half = busiest.slice(0, sites * Math.floor(busiest.length / sites / 2));
-  if (half.length === 0 || clients.length === 0) return busiest;
+  const bySite = groupBy(busiest, (caller) => clientSites?.get(nodeOfAddress(caller)));
+  const half = [...bySite.values()].flatMap((own) => own.slice(0, own.length / 2));
+  if (half.length === 0 || clients.length === 0 || hasSaturatedClient(testbed, all)) return busiest;
   const [first = []] = runs;
   const kept = callers.filter((caller) => half.includes(caller) || !busiest.includes(caller));
   const [seed = 1] = seeds;

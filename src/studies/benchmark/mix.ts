@@ -10,8 +10,8 @@ import type { Instance } from '../../model/system/instance.ts';
 import { createStreams, type Seed } from '../../simulator/kernel/random.ts';
 import { drawOperation } from '../../simulator/workload/operation-mix.ts';
 import { callersOf } from './callers.ts';
-import { extraRoundsOf, gapMsOf, isLocal, siteIn, type Testbed } from './testbed.ts';
-import { randomOf, turnsOf } from './turns.ts';
+import { extraRoundsOf, gapMsOf, isLocal, type Testbed, turnsIn } from './testbed.ts';
+import { randomOf } from './turns.ts';
 
 export type Mix = Pick<ClosedLoop, 'mix' | 'fields'>;
 
@@ -144,7 +144,7 @@ function drawRequests(
   const keys = new Map(types.map((type) => [type, poolOf(type).join()]));
   for (const key of new Set(keys.values())) {
     const shared = measured.filter(({ type }) => keys.get(type) === key);
-    const order = turnsOf(poolOf(shared[0]?.type ?? ''), siteIn(testbed), shared.length, random);
+    const order = turnsIn(testbed, poolOf(shared[0]?.type ?? ''), shared.length, random);
     for (const [at, request] of shared.entries()) request.process = order[at] as Address;
   }
   const serials = new Map<Address, number>();

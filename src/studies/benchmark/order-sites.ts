@@ -5,8 +5,10 @@ import type { Seed } from '../../simulator/kernel/random.ts';
 import { roleOf } from '../../simulator/topology/roles.ts';
 import type { Sites } from '../protocols/placement.ts';
 import { countWork } from './count-work.ts';
-import { withCallersAtHome, withClientPerSite } from './place-clients.ts';
-import { areCallersServers, leaderWith, type Testbed } from './testbed.ts';
+import { followRequests } from './follow-requests.ts';
+import { withClientPerSite } from './homed-clients.ts';
+import { withCallersAtHome } from './place-clients.ts';
+import { areCallersServers, leaderWith, siteIn, type Testbed } from './testbed.ts';
 
 /**
  * Puts the leader in the first site, as in the protocol table: it selects the seeds with which one node wins the
@@ -61,6 +63,29 @@ function withEntryFirst(testbed: Testbed): Testbed {
   const declared = system.benchmark?.sites?.(testbed.instance.parameters).length ?? 0;
   const isFree = declared === 0 || (site >= declared && new Set(deployment.regions).size < 2);
   return site > 0 && isFree ? { ...withFirst(testbed, site), isEntryMoved: true } : testbed;
+}
+
+/**
+ * Without regions, the way to the first site takes no time. That is the site of the costliest operation, but most requests
+ * of a mix can go to another, as reads go to the tail of a chain. The clients are then beside that one.
+ */
+export function withMixEntryFirst(mixed: Testbed, main: Testbed): Testbed {
+  const { mix, deployment, callers, clients, seeds } = mixed;
+  const areClients = callers.every((caller) => clients.includes(nodeOfAddress(caller)));
+  if (!mix || mixed.isOnce || !areClients || new Set(deployment.regions).size > 1) return mixed;
+  const [seed = 1] = seeds;
+  const siteOf = siteIn(mixed);
+  const requests = followRequests(mixed, seed, 3 * trialRequests).slice(-3 * trialRequests);
+  const shares = mixed.sites.map(() => 0);
+  for (const [type, own] of groupBy(requests, ({ operation }) => operation.type)) {
+    const sent = own.flatMap(({ sent, awaited }) => sent.slice(0, awaited));
+    const [site = -1, ...others] = new Set(sent.map(({ to }) => siteOf(to)));
+    if (site > 0 && others.length === 0)
+      shares[site] = (shares[site] ?? 0) + (mix.shares.get(type) ?? 0);
+  }
+  const site = shares.findIndex((share) => share > 0.5);
+  if (site < 0 || withClientPerSite(mixed).homes) return mixed;
+  return countWork(main, trialRequests, seed).entrySite === site ? mixed : withFirst(mixed, site);
 }
 
 /** If clients have homes: the one whose requests need the fewest messages, since the others forward to it, or else the first site. */

@@ -1,26 +1,26 @@
 /** Gives a testbed the clients for a load, and places them in its regions. */
 import { type Address, type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import { poolsOf, rolesOf } from './callers.ts';
-import { sampleClients } from './sample-clients.ts';
+import { withClientPerSite, withHomedClients } from './homed-clients.ts';
 import { ascending } from './steady-state.ts';
 import { areCallersServers, isLocal, type Testbed } from './testbed.ts';
 
 /**
- * With regions, each site gets as many clients of each role. If there are too few for that, the result has a testbed for
+ * With regions, each site gets as many clients of each role, or those whose home it is. If there are too few for that, the result has a testbed for
  * each site in turn. Servers that take requests themselves stay where they are. Without regions they share
  * a load unless one of them leads, since the clients of other systems are beside the leader too.
  */
 export function placeClients(base: Testbed, count: number): readonly Testbed[] {
   if (new Set(base.deployment.regions).size < 2) {
     if (count === 1) return [withCallersAtHome(base)];
-    const testbed = sampleClients(base, count);
+    const testbed = withHomedClients(base, count);
     if (base.leader === undefined && areCallersServers(testbed)) return [testbed];
     const local = testbed.callers.filter((caller) => isLocal(testbed, caller));
     return [{ ...testbed, callers: completed(testbed, local, testbed.callers) }];
   }
   const positions = [...new Set(base.positions)].sort(ascending);
   const sites = positions.map((position) => base.positions.indexOf(position));
-  const testbed = sampleClients(base, sites.length * Math.ceil(count / sites.length));
+  const testbed = withHomedClients(base, sites.length * Math.ceil(count / sites.length));
   const movable = testbed.callers.filter((caller) =>
     testbed.clients.includes(nodeOfAddress(caller)),
   );
@@ -28,8 +28,14 @@ export function placeClients(base: Testbed, count: number): readonly Testbed[] {
   const roles = rolesOf({ ...testbed, callers: movable }).map((role) => [
     ...new Set(role.map(nodeOfAddress)),
   ]);
-  const { homes = new Map() } = testbed;
-  const spread = new Map(roles.flatMap((role) => inLaps(role, sites, base.positions, homes)));
+  const { homes = new Map(), clientSites: atHome } = testbed;
+  const spread = new Map(
+    roles.flatMap((role) =>
+      role.every((node) => atHome?.has(node))
+        ? role.map((node) => [node, homes.get(node) as number] as const)
+        : inLaps(role, sites, base.positions, homes),
+    ),
+  );
   const isSpread = (caller: Address): boolean => spread.has(nodeOfAddress(caller));
   const chosen = [...spread.keys()].flatMap((node) =>
     movable.filter((one) => nodeOfAddress(one) === node),
@@ -43,9 +49,6 @@ export function placeClients(base: Testbed, count: number): readonly Testbed[] {
     ),
   }));
 }
-
-export const withClientPerSite = (testbed: Testbed): Testbed =>
-  sampleClients(testbed, testbed.sites.length);
 
 /** A client in the first site whose home is another gives way to one of its role that belongs there. */
 export function withCallersAtHome(base: Testbed): Testbed {

@@ -7,9 +7,9 @@ import { RequestLog } from '../protocols/sample-requests.ts';
 import { watch } from '../protocols/watch.ts';
 import type { Trial } from './fault-trial.ts';
 import type { Shown } from './figure.ts';
+import { withClientPerSite } from './homed-clients.ts';
 import { watchJudged } from './judge.ts';
 import { momentsOf, sparingCaller } from './measure-outages.ts';
-import { sampleClients } from './sample-clients.ts';
 import { serviceParts } from './service-parts.ts';
 import {
   gapMsOf,
@@ -33,7 +33,7 @@ export function survivedCrashes(testbed: Testbed, fatal?: readonly NodeId[]): Sh
   const { runs, hasAbort } = testbed.isOnce
     ? settledRuns(testbed, domains)
     : {
-        runs: fewestServed(sampleClients(testbed, domains.length), domains, fatal),
+        runs: fewestServed(withClientPerSite(testbed, domains.length), domains, fatal),
         hasAbort: false,
       };
   const [value, last] = [runs.length, runs.at(-1)];

@@ -1,6 +1,7 @@
 /** A system in a deployment, as the options of its runs. Its clients never fail. */
 
 import { constant } from '../../model/data/distribution.ts';
+import type { Random } from '../../model/data/random-choice.ts';
 import { type Address, type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Fault } from '../../model/situation/faults.ts';
 import type { Operation } from '../../model/situation/loops.ts';
@@ -206,6 +207,14 @@ export function extraRoundsOf(testbed: Testbed, seed: Seed) {
   );
 }
 
+/** A site can be the home of more clients than another, but sends no more requests. */
+export const turnsIn = (
+  testbed: Testbed,
+  callers: readonly Address[],
+  count: number,
+  random: Random,
+) => turnsOf(callers, siteIn(testbed), count, random, testbed.homes !== undefined);
+
 /** The warm-up, and a request for each arrival. */
 function requestsOf(testbed: Testbed, seed: Seed, arrivalsMs: readonly number[]): Workload {
   const { callers, startUpMs } = testbed;
@@ -228,7 +237,7 @@ function requestsOf(testbed: Testbed, seed: Seed, arrivalsMs: readonly number[])
   for (const round of extraRoundsOf(testbed, seed))
     for (const atMs of roundAt(testbed, round.caller, round.atMs)) add(round.caller, atMs);
   const rounds = Math.ceil((arrivalsMs.length * callers.length) / lapOf(testbed));
-  const order = turnsOf(callers, siteIn(testbed), rounds, randomOf(seed, 'turns'));
+  const order = turnsIn(testbed, callers, rounds, randomOf(seed, 'turns'));
   for (let [at, round] = [0, 0]; at < arrivalsMs.length; round++) {
     const caller = order[round % rounds] as Address;
     const size = turnSizeOf(testbed, caller);

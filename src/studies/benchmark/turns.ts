@@ -10,7 +10,7 @@ export function randomOf(seed: Seed, purpose: string): Random {
 }
 
 /**
- * The callers of `count` turns, of which each gets an equal share. A caller that is drawn at random can be busy while others
+ * The callers of `count` turns, of which each caller or else each site gets an equal share. A caller that is drawn at random can be busy while others
  * are free, so only its site is, and the callers of a site take turns in a random order. A single site counts as two.
  */
 export function turnsOf(
@@ -18,10 +18,15 @@ export function turnsOf(
   siteOf: (caller: Address) => number,
   count: number,
   random: Random,
+  areSitesEqual = false,
 ): readonly Address[] {
   const sites = callers.map(siteOf);
   const hasSites = new Set(sites).size > 1;
-  const keys = hasSites ? sites : callers.map((_, at) => at % 2);
+  const keys = hasSites
+    ? areSitesEqual
+      ? [...new Set(sites)]
+      : sites
+    : callers.map((_, at) => at % 2);
   const groups = new Map<number, Address[]>(keys.map((key) => [key, []]));
   for (const [at, caller] of shuffled(callers, random).entries())
     groups.get(hasSites ? siteOf(caller) : at % 2)?.push(caller);
