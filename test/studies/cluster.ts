@@ -35,13 +35,16 @@ export interface Cluster {
   /** A server to which the first request of each client also sends a message. */
   readonly greets?: string;
   readonly retryMs?: number;
+  /** The time after which a request fails. */
+  readonly failMs?: number;
   readonly clients?: number;
   /** The key in the message for a client's nth request. Default: that of the operation. */
   readonly keyOf?: (count: number) => number;
 }
 
 export function cluster(options: Cluster) {
-  const { server = disk, operations = () => [{ type: 'PUT' }], route = () => 0, retryMs } = options;
+  const { server = disk, operations = () => [{ type: 'PUT' }], route = () => 0 } = options;
+  const { retryMs, failMs } = options;
   const start = {
     target: 'waiting',
     actions: enqueueActions(({ context, event, enqueue }) => {
@@ -70,7 +73,10 @@ export function cluster(options: Cluster) {
             key: options.keyOf?.(count) ?? request.key ?? 0,
           }),
         ),
-        after: retryMs ? { [retryMs]: { target: 'waiting', reenter: true } } : {},
+        after: {
+          ...(retryMs && { [retryMs]: { target: 'waiting', reenter: true } }),
+          ...(failMs && { [failMs]: { target: 'idle', actions: emit(mark('failed')) } }),
+        } as object,
         on: {
           OK: {
             guard: ({ context, event }) => (event.count ?? context.count) === context.count,

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { type AnyEventObject, createMachine, emit, enqueueActions } from 'xstate';
 import { defineProcess, defineSystem, mark, replicate, send, write } from '../../src/index.ts';
-import { callerPeriodOf } from '../../src/studies/benchmark/caller-period.ts';
+import { callerPatternOf } from '../../src/studies/benchmark/caller-period.ts';
 import { deploy } from '../../src/studies/benchmark/deploy.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
 import { type Cluster, cluster, hashOf } from './cluster.ts';
@@ -151,7 +151,7 @@ test("a key that follows a client's counter is staggered too", () => {
     {},
     { deployment: deploymentFrom({}), seeds: [1], clientMs: 0, given: {} },
   );
-  expect(callerPeriodOf(testbed)).toBe(10);
+  expect(callerPatternOf(testbed).period).toBe(10);
 });
 
 test('with a leader, the replicas that take the reads share them', () => {

@@ -15,8 +15,8 @@ import type { Deployment } from '../protocols/deployment.ts';
 import type { Values } from '../protocols/placement.ts';
 import { seedsOf } from '../run-until.ts';
 import { hasPoint } from './audit.ts';
-import { type Budget, benchmarkSizes, withLeast } from './budget.ts';
-import { callerPeriodOf } from './caller-period.ts';
+import { type Budget, benchmarkSizes, longRunRequests, withLeast } from './budget.ts';
+import { callerPatternOf } from './caller-period.ts';
 import { caveatsOf, clientTimersOf } from './caveats.ts';
 import { deploy, type Requests } from './deploy.ts';
 import { deployedParameters } from './deployed-parameters.ts';
@@ -110,22 +110,23 @@ function measure(
   // A deadline is made for the system's own timers, and is not scaled with them.
   const owesDeadlines = testbed.clockRate === 1;
   const repeated = [main, ...(settings.mix ? others : [])].filter((one) => !one.testbed.isOnce);
-  const periods = repeated.map((one) =>
+  const patterns = repeated.map((one) =>
     attempt(
-      () => callerPeriodOf(one.testbed),
-      () => 1,
+      () => callerPatternOf(one.testbed),
+      () => ({ period: 1, isHashed: false }),
     ),
   );
   const mixed = {
     ...(settings.mix
       ? withTimers(withMixEntryFirst(withMix(testbed, settings.mix), testbed))
       : testbed),
-    callerPeriod: testbed.isOnce ? 1 : Math.max(...periods),
+    callerPeriod: testbed.isOnce ? 1 : Math.max(...patterns.map(({ period }) => period)),
   };
+  const isHashed = patterns.some((one) => one.isHashed);
   const { latency, underLoad, least } = measureLatency(
     { ...verdicts.judging({ ...mixed, owesDeadlines }, 'p50Ms'), fired, deployment },
     sizes.table,
-    { faults, least: settings.requests ?? 0, attempt },
+    { faults, least: Math.max(settings.requests ?? 0, isHashed ? longRunRequests : 0), attempt },
   );
   const requestsAt = (base: Testbed, name: CellName, perSecond: number, budget: Budget) =>
     measureRequests(
@@ -142,7 +143,7 @@ function measure(
   const orReason = (experiment: () => Shown): Shown =>
     attempt(experiment, (reason) => ({ reason }));
   const { messages, fsyncs, work } = measureWork(
-    verdicts.judging(local, 'messages'),
+    verdicts.judging({ ...local, isHashed }, 'messages'),
     sizes.costRuns,
   );
   const [crash, partition] = [outages('crash'), outages('partition')];
@@ -196,7 +197,7 @@ function measure(
     if (obstacle) return none(`a repeated one ${obstacle}`);
     return attempt(() => {
       const cost = measureWork(
-        verdicts.judging(withCallersAtHome(other), `${operation} messages`),
+        verdicts.judging({ ...withCallersAtHome(other), isHashed }, `${operation} messages`),
         1,
       );
       const run = cost.work.run();

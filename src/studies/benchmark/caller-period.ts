@@ -7,34 +7,43 @@ import { longestPeriod, type Testbed, turnSizeOf } from './testbed.ts';
 /** The rounds in which a caller may still look for its server. */
 const firstRounds = 4;
 
-/**
- * The longest period of the operation, of the receiver and each field of the caller's first message, and of the first disk. Without any, it is 1.
- * It is infinite if callers go through the same servers without a period, as by hashing a counter.
- */
-export function callerPeriodOf(testbed: Testbed): number {
+const serverNames = ['receiver', 'relay', 'disk'] as const;
+
+interface Pattern {
+  /** The longest period of the operation, of each field of the caller's first message, and of the servers. Without any, it is 1. */
+  readonly period: number;
+  /** Whether the servers have no period but are the same in every run, as when a counter is hashed. */
+  readonly isHashed: boolean;
+}
+
+/** The period is infinite if other callers go through the same hashed servers. */
+export function callerPatternOf(testbed: Testbed): Pattern {
   const [seed = 1, otherSeed = 2] = testbed.seeds;
   const rounds = roundsOf(testbed, seed);
-  const isShared = (serverOf: (round: FollowedRequest) => unknown): boolean => {
-    if (periodOf(rounds.map(serverOf)) !== undefined) return false;
-    const pair = withClients(testbed, 2);
-    const callers = pair.callers.filter((one) => one !== testbed.callers[0]).slice(0, 1);
-    const others = callers.length > 0 ? roundsOf({ ...pair, callers }, otherSeed) : [];
-    return others.map(serverOf).join() === rounds.map(serverOf).join();
+  // A request that a cache answers, or that a bounded model does not take, has no server.
+  const aperiodic = serverNames.filter(
+    (name) => periodOf(rounds.flatMap((round) => round[name] ?? [])) === undefined,
+  );
+  const isRepeatedBy = (other: Testbed): boolean => {
+    const again = other.callers.length > 0 ? roundsOf(other, otherSeed) : [];
+    return aperiodic.some((name) => rounds.every((round, at) => round[name] === again[at]?.[name]));
   };
-  if ([receiverOf, diskOf].some(isShared)) return Infinity;
+  const isHashed = aperiodic.length > 0 && isRepeatedBy(testbed);
+  if (isHashed && isRepeatedBy(withOtherCaller(testbed))) return { period: Infinity, isHashed };
   const messages = rounds.map(({ sent }) => sent[0]?.message ?? {});
   const names = [...new Set(messages.flatMap(Object.keys))];
   const sequences = [
     rounds.map(({ operation }) => JSON.stringify({ ...operation, call: undefined })),
-    rounds.map(receiverOf),
-    rounds.map(diskOf),
+    ...serverNames.map((name) => rounds.map((round) => round[name])),
     ...names.map((name) => messages.map((one) => JSON.stringify(Reflect.get(one, name)))),
   ];
-  return Math.max(...sequences.map((values) => periodOf(values) ?? 1));
+  return { period: Math.max(...sequences.map((values) => periodOf(values) ?? 1)), isHashed };
 }
 
-const receiverOf = ({ sent }: FollowedRequest) => sent[0]?.to;
-const diskOf = ({ disk }: FollowedRequest) => disk;
+function withOtherCaller(testbed: Testbed): Testbed {
+  const pair = withClients(testbed, 2);
+  return { ...pair, callers: pair.callers.filter((one) => one !== testbed.callers[0]).slice(0, 1) };
+}
 
 function roundsOf(testbed: Testbed, seed: Seed): readonly FollowedRequest[] {
   const size = turnSizeOf(testbed, testbed.callers[0] ?? '');

@@ -24,7 +24,7 @@ export interface Caveat {
   readonly text: string;
 }
 
-/** `fired` has the nodes at which a timer has fired in the runs of a latency or an outage. */
+/** `outages` are those of a crash and a partition. `fired` has the nodes at which a timer has fired in the runs of a latency or an outage. */
 export function caveatsOf(
   requests: Requests,
   work: Work,
@@ -115,11 +115,13 @@ function textsOf(
       return home !== undefined && home !== siteIn(one)(client);
     }),
   );
-  const [entry] = latency.placements[0]?.sites ?? sites;
-  const homeSizes = latency.placements
-    .filter(({ homes }) => homes && deployment.perSecond > 0)
-    .flatMap((one) => rolesOf(one).map((role) => [...groupBy(role, siteIn(one)).values()]))
-    .map((groups) => groups.map(({ length }) => length))
+  const [placed = testbed] = latency.placements;
+  const hasRegions = new Set(deployment.regions).size > 1;
+  const homeSizes = (placed.homes && deployment.perSecond > 0 ? rolesOf(placed) : [])
+    .map((role) =>
+      groupBy(role, hasRegions ? siteIn(placed) : (one) => placed.homes?.get(nodeOfAddress(one))),
+    )
+    .map((groups) => [...groups.values()].map(({ length }) => length))
     .find((sizes) => Math.max(...sizes) > Math.min(...sizes) + 1);
   const hasLoss = deployment.lossPercent > 0;
   const { loss, reliable } = instance.network;
@@ -159,15 +161,15 @@ function textsOf(
       : testbed.isEntryMoved === true &&
         `has ${sites[0]?.at(-1)} in the first site, since ${name} goes there. Declare benchmark.sites to keep it elsewhere.`,
     mixEntry:
-      entry !== sites[0] &&
-      `has its clients beside ${entry?.at(-1)} for the mix, since most requests go there.`,
+      placed.sites.join() !== sites.join() &&
+      `has ${hasRegions ? layoutOf(placed) : `its clients beside ${placed.sites[0]?.at(-1)}`} in the runs of the mix, since the server that it asks most is first.`,
     homes:
       latency.placements.some(({ homes }) => homes) &&
-      new Set(deployment.regions).size > 1 &&
-      `has clients that each ask a server of their own in all ${confirmingLaps + 1} trial rounds, and are placed beside it where possible.`,
+      hasRegions &&
+      `has clients that each ask a server of their own in some ${confirmingLaps + 1} trial requests, and are placed beside it where possible.`,
     unevenHomes:
       homeSizes !== undefined &&
-      `has ${homeSizes.join(', ')} clients beside the servers that they always ask, but each of these gets the same load.`,
+      `has ${homeSizes.join(', ')} clients for the servers that they always ask${hasRegions ? ', but each region sends the same load' : ''}.`,
     remoteHomes: isAway && 'has clients that are away from the server which they always ask.',
     inStep:
       deployment.perSecond > 0 &&
@@ -211,6 +213,9 @@ function textsOf(
     settlesAtOnePhase:
       outages.some(({ isOnePhase }) => isOnePhase) &&
       'gets its request at the same time in every run, and its time to settle may come from one phase of a periodic timer.',
+    partialService:
+      outages[0]?.isPartial === true &&
+      'keeps failing some requests after a crash, so its outage is only that of the others.',
     startUp:
       testbed.startUpMs === 0 &&
       isStartSpecial(testbed) &&

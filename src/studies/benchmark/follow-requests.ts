@@ -14,11 +14,14 @@ export interface FollowedRequest {
   readonly sent: Envelope[];
   /** How many of these messages precede the response. */
   awaited?: number;
+  /** The receiver of the first of these messages, and the first node to which that sends before the response. */
+  receiver?: Address;
+  relay?: Address;
   /** The first node to finish an fsync after its start. */
   disk?: NodeId;
 }
 
-/** The requests of the warm-up, and `count` more. */
+/** The requests of the warm-up, and `count` more. The operations of a mix are equally frequent among them. */
 export function followRequests(
   testbed: Testbed,
   seed: Seed,
@@ -26,7 +29,8 @@ export function followRequests(
 ): readonly FollowedRequest[] {
   const readyMs = readyMsOf(testbed);
   const arrivalsMs = Array.from({ length: count }, (_, at) => readyMs + at * gapMsOf(testbed));
-  const options = optionsOf(testbed, seed, arrivalsMs);
+  const mix = testbed.mix && { mix: { ...testbed.mix, operations: testbed.mix.trialOperations } };
+  const options = optionsOf({ ...testbed, ...mix }, seed, arrivalsMs);
   const requests = (options.operations ?? []).map(
     ({ process, operation }): FollowedRequest => ({ process, operation, sent: [] }),
   );
@@ -39,7 +43,13 @@ export function followRequests(
     testbed,
     options,
     (effect, atMs) => {
-      if (effect.type === 'send') latest.get(effect.envelope.from)?.sent.push(effect.envelope);
+      if (effect.type === 'send') {
+        const { from, to } = effect.envelope;
+        const own = latest.get(from);
+        own?.sent.push(effect.envelope);
+        if (own) own.receiver ??= to;
+        if (last?.receiver === from && last.awaited === undefined) last.relay ??= to;
+      }
       if (effect.type === 'durable' && last) last.disk ??= nodeOfAddress(effect.process);
       if (effect.type !== 'mark') return;
       const [{ started }, own] = [log, latest.get(effect.process)];

@@ -32,7 +32,8 @@ function findHomes({ judge: _, fired: __, ...given }: Testbed): Homes {
   const [seed = 1, otherSeed = 2] = testbed.seeds;
   const warmUp = followRequests(testbed, seed, 0);
   if (homesIn(testbed, warmUp).size === 0) return new Map();
-  const later = followRequests(testbed, otherSeed, confirmingLaps * lapOf(testbed));
+  const laps = confirmingLaps * (testbed.mix?.shares.size ?? 1);
+  const later = followRequests(testbed, otherSeed, laps * lapOf(testbed));
   return homesIn(testbed, [...warmUp, ...later]);
 }
 

@@ -3,6 +3,7 @@ import type { Seed } from '../../simulator/kernel/random.ts';
 import { declaredDelaysMs, highQuantileMs } from '../../simulator/topology/declared-timers.ts';
 import { topologyOf } from '../../simulator/topology/topology.ts';
 import { estimate } from '../../statistics/estimate.ts';
+import { longRunRequests } from './budget.ts';
 import { type Cost, costs, countWork, type Work } from './count-work.ts';
 import type { Figure } from './figure.ts';
 import type { Testbed } from './testbed.ts';
@@ -47,8 +48,9 @@ function loneWorks(testbed: Testbed, seeds: readonly Seed[]): readonly Work[] {
     requestCounts.probe,
     Math.floor((requestCounts.apart * leastGapMs) / gapMs),
   );
+  const rowLength = testbed.isHashed ? longRunRequests : requestCounts.inRow;
   return seeds.map((seed) => {
-    const inRow = countWork(testbed, inCycles(requestCounts.inRow), seed);
+    const inRow = countWork(testbed, inCycles(rowLength), seed);
     const apartOf = (requests: number): Work => countWork(testbed, inCycles(requests), seed, gapMs);
     /** A rate limiter refuses or delays only requests in a row, and their retries are no cost of a lone one. */
     const firstLimited = ({ waitsMs }: Work): number =>

@@ -22,8 +22,10 @@ export interface Outages {
   readonly isOnePhase?: boolean;
   /** The median outage with fewer requests, if it is clearly shorter. */
   readonly sparseMs?: number;
-  /** The nodes of a fault after which some run has no end. */
+  /** The nodes of a fault after which some run, or the wait of some requests, has no end. */
   readonly fatal?: readonly string[] | undefined;
+  /** Whether the outage ends only for some requests. */
+  readonly isPartial?: boolean;
   /** The stalls of each run. */
   readonly waits: readonly Trial['stalls'][];
 }
@@ -39,7 +41,7 @@ export function measureOutages(given: Testbed, kind: 'crash' | 'partition'): Out
   if (isOnce && system.settled === undefined)
     return noOutages('one request per run, and it declares no function settled');
   const faults = faultsOf(given, kind);
-  const testbed = withGrace(given, faults);
+  const { testbed, partial } = probeLongTrials(given, faults);
   const { worst, atLeader } = runAtAllPhases(testbed, faults);
   if (worst.length < Math.min(minTrials, testbed.seeds.length))
     return noOutages('requests get no response even without the fault');
@@ -92,7 +94,8 @@ export function measureOutages(given: Testbed, kind: 'crash' | 'partition'): Out
       outage: isPaced ? { ...outage, note: `${outage.note}; ${sparseText(sparseMs)}` } : outage,
       ...(isPaced && { sparseMs }),
       settled: { reason: 'see the outage' },
-      fatal,
+      fatal: fatal ?? partial?.fault.nodes,
+      ...(partial && hasValue(wait) && { isPartial: true }),
       waits: worst.map(({ stalls }) => stalls),
     };
   }
@@ -165,19 +168,30 @@ export function sparingCaller({ callers, coordinator }: Testbed, domains: Sites)
     .filter((nodes) => nodes.length > 0 && !nodes.includes(caller));
 }
 
-/** A lease that counts ticks outlasts every timer. If one long trial of some fault shows a later and longer wait, all trials are long. */
-function withGrace(testbed: Testbed, faults: readonly SingleFault[]): Testbed {
+/**
+ * One long trial of each fault. A lease that counts ticks outlasts every timer, so if one shows a later and longer wait, all
+ * trials are long. `partial` is one in which the service is back only for some requests, as for the keys of other shards.
+ */
+function probeLongTrials(
+  testbed: Testbed,
+  faults: readonly SingleFault[],
+): { readonly testbed: Testbed; readonly partial?: Trial | undefined } {
   const moment = testbed.isOnce ? undefined : momentOf(testbed, testbed.seeds[0] ?? 1, 0, 0);
-  if (moment === undefined) return testbed;
+  if (moment === undefined) return { testbed };
   const { judge: _, fired: __, ...probe } = testbed;
   const graceMs = patienceMsOf(testbed);
-  const longWaitMs = (fault: SingleFault) => runTrial({ ...probe, graceMs }, fault, moment).waitMs;
+  const longTrial = (fault: SingleFault) => runTrial({ ...probe, graceMs }, fault, moment);
   // A bounded model also stops without any fault, and more requests meet more jitter.
-  const usualMs = Math.max(longWaitMs({ kind: 'crashed', nodes: [] }), gapMsOf(testbed));
-  const stopsLate = faults.some(
-    (fault) => longWaitMs(fault) > 2 * Math.max(usualMs, runTrial(probe, fault, moment).waitMs),
+  const control = longTrial({ kind: 'crashed', nodes: [] });
+  const usualMs = Math.max(control.waitMs, gapMsOf(testbed));
+  const trials = faults.map(longTrial);
+  const stopsLate = trials.some(
+    ({ fault, waitMs }) => waitMs > 2 * Math.max(usualMs, runTrial(probe, fault, moment).waitMs),
   );
-  return stopsLate ? { ...testbed, graceMs } : testbed;
+  return {
+    testbed: stopsLate ? { ...testbed, graceMs } : testbed,
+    partial: control.hasAbort ? undefined : trials.find(({ isPartial }) => isPartial),
+  };
 }
 
 /** The fewest runs whose range is a 95 % interval of the median. */

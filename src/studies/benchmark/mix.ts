@@ -61,6 +61,9 @@ export function withMix(testbed: Testbed, given: Mix): Testbed {
     return { process, mix: entriesAt(instance, process, type) };
   });
   const mix = loops.flatMap((loop) => loop.mix);
+  const even = loops.flatMap((loop) =>
+    loop.mix.map((entry) => ({ ...entry, weight: entry.weight / weightOf(loop.mix) })),
+  );
   return {
     ...testbed,
     callers: [...new Set(loops.map(({ process }) => process))],
@@ -71,6 +74,8 @@ export function withMix(testbed: Testbed, given: Mix): Testbed {
       shares: new Map(types.map((type) => [type, weightOf(ofType(mix, type)) / weightOf(mix)])),
       operations: (placed, seed, arrivalsMs) =>
         drawRequests(mix, entriesAt, placed, seed, arrivalsMs),
+      trialOperations: (placed, seed, arrivalsMs) =>
+        drawRequests(even, entriesAt, placed, seed, arrivalsMs),
     },
   };
 }

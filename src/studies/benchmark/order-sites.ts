@@ -3,7 +3,7 @@ import { groupBy } from '../../model/data/group-by.ts';
 import { type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import { roleOf } from '../../simulator/topology/roles.ts';
-import type { Sites } from '../protocols/placement.ts';
+import { placementOf, type Sites } from '../protocols/placement.ts';
 import { countWork } from './count-work.ts';
 import { followRequests } from './follow-requests.ts';
 import { withClientPerSite } from './homed-clients.ts';
@@ -66,26 +66,45 @@ function withEntryFirst(testbed: Testbed): Testbed {
 }
 
 /**
- * Without regions, the way to the first site takes no time. That is the site of the costliest operation, but most requests
- * of a mix can go to another, as reads go to the tail of a chain. The clients are then beside that one.
+ * The sites are ordered for the costliest operation and its declared key. A mix can mostly ask another server, as reads ask
+ * the tail of a chain, and that one is then first in its runs. With regions, a leader and declared sites keep their place.
  */
 export function withMixEntryFirst(mixed: Testbed, main: Testbed): Testbed {
-  const { mix, deployment, callers, clients, seeds } = mixed;
+  const { mix, system, instance, deployment, callers, clients, leader, seeds } = mixed;
   const areClients = callers.every((caller) => clients.includes(nodeOfAddress(caller)));
-  if (!mix || mixed.isOnce || !areClients || new Set(deployment.regions).size > 1) return mixed;
-  const [seed = 1] = seeds;
+  const isFixed =
+    new Set(deployment.regions).size > 1 && (leader !== undefined || system.benchmark?.sites);
+  if (!mix || mixed.isOnce || !areClients || isFixed || withClientPerSite(mixed).homes)
+    return mixed;
+  const entry = main.sites[countWork(main, trialRequests, seeds[0] ?? 1).entrySite ?? -1];
+  const shares = askedShares(mixed);
+  const isUnused = main.isEntryMoved && entry === main.sites[0] && shares.get(entry) === 0;
+  const { sites, positions } = placementOf(instance, deployment.nodes);
+  const base = isUnused ? withIdleRolesLast({ ...mixed, sites, positions }) : mixed;
+  const ordered = [...(isUnused ? askedShares(base) : shares)];
+  const most = Math.max(...ordered.map(([, share]) => share));
+  const site = ordered.findIndex(([, share]) => share === most);
+  return site > 0 && base.sites[site] !== entry ? withFirst(base, site) : base;
+}
+
+/** For each site, the share of the operations of a mix whose requests all ask it. */
+function askedShares(mixed: Testbed): ReadonlyMap<readonly NodeId[] | undefined, number> {
+  const shares = [...(mixed.mix?.shares ?? [])];
   const siteOf = siteIn(mixed);
-  const requests = followRequests(mixed, seed, 3 * trialRequests).slice(-3 * trialRequests);
-  const shares = mixed.sites.map(() => 0);
-  for (const [type, own] of groupBy(requests, ({ operation }) => operation.type)) {
-    const sent = own.flatMap(({ sent, awaited }) => sent.slice(0, awaited));
-    const [site = -1, ...others] = new Set(sent.map(({ to }) => siteOf(to)));
-    if (site > 0 && others.length === 0)
-      shares[site] = (shares[site] ?? 0) + (mix.shares.get(type) ?? 0);
-  }
-  const site = shares.findIndex((share) => share > 0.5);
-  if (site < 0 || withClientPerSite(mixed).homes) return mixed;
-  return countWork(main, trialRequests, seed).entrySite === site ? mixed : withFirst(mixed, site);
+  const requests = followRequests(mixed, mixed.seeds[0] ?? 1, trialRequests * shares.length);
+  const isAskedBy = (type: string, site: number): boolean => {
+    const own = requests
+      .filter(({ operation }) => operation.type === type)
+      .map(({ sent, awaited }) => sent.slice(0, awaited).map(({ to }) => siteOf(to)))
+      .filter(({ length }) => length > 0);
+    return own.length > 0 && own.every((asked) => asked.includes(site));
+  };
+  return new Map(
+    mixed.sites.map((nodes, site) => [
+      nodes,
+      shares.reduce((sum, [type, share]) => sum + (isAskedBy(type, site) ? share : 0), 0),
+    ]),
+  );
 }
 
 /** If clients have homes: the one whose requests need the fewest messages, since the others forward to it, or else the first site. */

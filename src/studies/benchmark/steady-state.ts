@@ -31,10 +31,17 @@ export function replicatedQuantile(
   const sorted = runs.flat().sort(ascending);
   if (sorted.length === 0) return undefined;
   const { value, low, high } = quantileEstimate(sorted, level, 0.95);
-  const share = estimate(
-    runs.filter((run) => run.length > 0).map((run) => meanOf(run.map((ms) => Number(ms <= value)))),
+  const marginOf = (isBelow: (ms: number) => boolean): number => {
+    const share = estimate(
+      runs.filter((run) => run.length > 0).map((run) => run.filter(isBelow).length / run.length),
+    );
+    return share === undefined || share.high === null ? 0 : share.high - share.mean;
+  };
+  // Many requests can take exactly as long as the quantile, such as a timeout. The runs then differ only in the share that is faster.
+  const margin = Math.max(
+    marginOf((ms) => ms <= value),
+    marginOf((ms) => ms < value),
   );
-  const margin = share === undefined || share.high === null ? 0 : share.high - share.mean;
   const effective = Math.ceil(level * (1 - level) * (normalQuantile(0.95) / margin) ** 2);
   const size = isQueued ? Math.min(sorted.length, effective) : sorted.length;
   const ranks = binomialRange(size, level, 0.95);

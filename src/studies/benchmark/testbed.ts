@@ -21,6 +21,8 @@ import { watch } from '../protocols/watch.ts';
 import { runUntil } from '../run-until.ts';
 import { randomOf, turnsOf } from './turns.ts';
 
+type DrawRequests = (placed: Testbed, seed: Seed, arrivalsMs: readonly number[]) => Workload;
+
 export interface Testbed extends Placement {
   /** The system without its scenarios. */
   readonly system: AnySystem;
@@ -50,6 +52,8 @@ export interface Testbed extends Placement {
   readonly callers: readonly Address[];
   /** The rounds after which a caller repeats itself. Default: 1. */
   readonly callerPeriod?: number;
+  /** Whether every run replays the same hashed keys, so that only a longer run samples more of them. */
+  readonly isHashed?: boolean;
   /** The request with the number `nth` in the run, and the number `turn` at its caller. */
   readonly operation: (caller: Address, nth: number, turn: number) => Operation;
   /** Selects the declared operations that `operation` repeats, unless the system makes its own. */
@@ -63,7 +67,9 @@ export interface Testbed extends Placement {
   /** Replaces `operation`: the share of each type that was asked for, and the requests of a run with its warm-up. */
   readonly mix?: {
     readonly shares: ReadonlyMap<string, number>;
-    readonly operations: (placed: Testbed, seed: Seed, arrivalsMs: readonly number[]) => Workload;
+    readonly operations: DrawRequests;
+    /** The same with equal shares, since a trial run must see the rare operations too. */
+    readonly trialOperations: DrawRequests;
   };
   /** Whether the user has said how requests differ, so that their repetition explains no violation. */
   readonly areRequestsDistinct?: boolean;
