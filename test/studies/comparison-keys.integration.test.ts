@@ -1,5 +1,6 @@
 /** A store that hashes the key of each request has the figures of its formula, however the keys are spelled. */
 import { expect, test } from 'vitest';
+import type { AnySystem } from '../../src/index.ts';
 import { replicatedQuantile } from '../../src/studies/benchmark/steady-state.ts';
 import { type Cluster, cluster, hashOf } from './cluster.ts';
 import { numberOf, reading, rowOf, said, west } from './comparisons.ts';
@@ -20,11 +21,36 @@ test.each(['user', 'cart', 'order'])(
   },
 );
 
-test('the keys of a lost shard get no service, although other requests succeed', () => {
-  const row = rowOf('a', hashing('user', { failMs: 500 }));
-  const rival = rowOf('b', cluster({ failMs: 500 }));
-  expect(said('Outage', row, rival)).toMatch(/not ranked.*some requests of a keep failing/);
-  expect(row.figures.survivedCrashes.note).toBe('at least some requests succeed');
+test.each([
+  ['user', 500],
+  ['user', 3000],
+  ['cart', 3000],
+])(
+  'keys %s of a lost shard, which fail after %d ms, cost the rank of an outage',
+  (prefix, failMs) => {
+    const timed = (system: AnySystem) => ({ ...system, benchmark: { timeoutMs: 1000 } });
+    const row = rowOf('a', timed(hashing(prefix, { failMs })));
+    const rival = rowOf('b', timed(cluster({ failMs })));
+    expect(said('Outage', row, rival)).not.toMatch(/^Lowest/);
+    expect(row.caveats.map(({ kind }) => kind)).toContain('partialService');
+    expect(row.figures.survivedCrashes.note).toBe('at least some requests succeed');
+  },
+);
+
+const byKey = (prefix: string) => cluster({ route: ({ key }) => hashOf(prefix + key) % 3 });
+
+test('the serial keys of a workload get long runs too', () => {
+  const mix = { fields: { key: { kind: 'serial' } as const } };
+  const { latencyRuns } = rowOf('a', byKey('user'), { regions: west }, { mix });
+  expect(latencyRuns.requests).toBeGreaterThanOrEqual(1000);
+});
+
+test('clients that share the numbers of benchmark.operation repeat no keys', () => {
+  const benchmark = { operation: (nth: number) => ({ type: 'PUT', key: nth }) };
+  const rows = [cluster({}), { ...byKey('user'), benchmark }].map((one, at) =>
+    rowOf(`a${at}`, one, { perSecond: 450 }),
+  );
+  expect(said('Latency', ...rows)).toMatch(/^Lowest median latency: a1/);
 });
 
 test('a rare operation gives no home to clients that go round the shards', () => {

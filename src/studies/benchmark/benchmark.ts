@@ -109,17 +109,23 @@ function measure(
   const verdicts = new RunVerdicts<CellName>();
   // A deadline is made for the system's own timers, and is not scaled with them.
   const owesDeadlines = testbed.clockRate === 1;
-  const repeated = [main, ...(settings.mix ? others : [])].filter((one) => !one.testbed.isOnce);
-  const patterns = repeated.map((one) =>
-    attempt(
-      () => callerPatternOf(one.testbed),
-      () => ({ period: 1, isHashed: false }),
-    ),
-  );
+  const { mix } = settings;
+  const asked = mix ? withTimers(withMixEntryFirst(withMix(testbed, mix), testbed)) : testbed;
+  // The serial fields of a workload count like a client's own counter.
+  const drawn = mix ? [...(asked.mix?.shares.keys() ?? [undefined])] : [];
+  const patterns = [
+    ...[main, ...(mix ? others : [])].map((one) => one.testbed),
+    ...drawn.map((type) => withMix(testbed, mix ?? {}, type)),
+  ]
+    .filter(({ isOnce }) => !isOnce)
+    .map((one) =>
+      attempt(
+        () => callerPatternOf(one),
+        () => ({ period: 1, isHashed: false }),
+      ),
+    );
   const mixed = {
-    ...(settings.mix
-      ? withTimers(withMixEntryFirst(withMix(testbed, settings.mix), testbed))
-      : testbed),
+    ...asked,
     callerPeriod: testbed.isOnce ? 1 : Math.max(...patterns.map(({ period }) => period)),
   };
   const isHashed = patterns.some((one) => one.isHashed);

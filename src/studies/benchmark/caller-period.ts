@@ -25,11 +25,12 @@ export function callerPatternOf(testbed: Testbed): Pattern {
     (name) => periodOf(rounds.flatMap((round) => round[name] ?? [])) === undefined,
   );
   const isRepeatedBy = (other: Testbed): boolean => {
-    const again = other.callers.length > 0 ? roundsOf(other, otherSeed) : [];
+    const again = roundsOf(other, otherSeed);
     return aperiodic.some((name) => rounds.every((round, at) => round[name] === again[at]?.[name]));
   };
   const isHashed = aperiodic.length > 0 && isRepeatedBy(testbed);
-  if (isHashed && isRepeatedBy(withOtherCaller(testbed))) return { period: Infinity, isHashed };
+  const pair = isHashed ? withSecondCaller(testbed) : undefined;
+  if (pair?.callers.length === 2 && isRepeatedBy(pair)) return { period: Infinity, isHashed };
   const messages = rounds.map(({ sent }) => sent[0]?.message ?? {});
   const names = [...new Set(messages.flatMap(Object.keys))];
   const sequences = [
@@ -40,15 +41,19 @@ export function callerPatternOf(testbed: Testbed): Pattern {
   return { period: Math.max(...sequences.map((values) => periodOf(values) ?? 1)), isHashed };
 }
 
-function withOtherCaller(testbed: Testbed): Testbed {
+/** Both callers run together, since `benchmark.operation` numbers the requests of all. */
+function withSecondCaller(testbed: Testbed): Testbed {
   const pair = withClients(testbed, 2);
-  return { ...pair, callers: pair.callers.filter((one) => one !== testbed.callers[0]).slice(0, 1) };
+  return { ...pair, callers: [...new Set([...testbed.callers, ...pair.callers])].slice(0, 2) };
 }
 
+/** The first request of each round of the last caller. */
 function roundsOf(testbed: Testbed, seed: Seed): readonly FollowedRequest[] {
-  const size = turnSizeOf(testbed, testbed.callers[0] ?? '');
+  const { callers } = testbed;
+  const size = turnSizeOf(testbed, callers.at(-1) ?? '');
   const count = size * (firstRounds + 3 * longestPeriod);
-  return followRequests(testbed, seed, count)
+  return followRequests(testbed, seed, count * callers.length)
+    .filter(({ process }) => process === callers.at(-1))
     .slice(size * firstRounds - count)
     .filter((_, at) => at % size === 0);
 }

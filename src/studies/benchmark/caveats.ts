@@ -162,7 +162,7 @@ function textsOf(
         `has ${sites[0]?.at(-1)} in the first site, since ${name} goes there. Declare benchmark.sites to keep it elsewhere.`,
     mixEntry:
       placed.sites.join() !== sites.join() &&
-      `has ${hasRegions ? layoutOf(placed) : `its clients beside ${placed.sites[0]?.at(-1)}`} in the runs of the mix, since the server that it asks most is first.`,
+      `has ${hasRegions ? layoutOf(placed) : `its clients beside ${placed.sites[0]?.at(-1)}`} in the runs of the mix, whose requests go to other servers.`,
     homes:
       latency.placements.some(({ homes }) => homes) &&
       hasRegions &&

@@ -42,6 +42,7 @@ const urgentKinds: readonly Caveat['kind'][] = [
   'layout',
   'mixEntry',
   'inStep',
+  'partialService',
   'unevenHomes',
   'inertFaults',
   'reliable',

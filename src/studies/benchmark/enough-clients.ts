@@ -92,16 +92,19 @@ export function servesLess(half: Requests, all: Requests): boolean {
   });
 }
 
-/** Whether some client would be busy all the time even if each request were as fast as its fastest, as when its home is far away. */
-function hasSaturatedClient({ deployment }: Testbed, all: Requests): boolean {
+/** Whether some client would be busy all the time even without any queue at the servers, as when its home is far away. */
+function hasSaturatedClient({ deployment, homes }: Testbed, all: Requests): boolean {
   const spanMs = (1000 * all.length) / deployment.perSecond;
-  const leastMsOf = (own: Requests): number =>
-    own.reduce((least, { ms, clientWaitMs }) => Math.min(least, ms - clientWaitMs), Infinity);
-  const answered = all.filter(({ ms }) => ms < Infinity);
-  return [...groupBy(answered, ({ process }) => process).values()].some((own) => {
-    const types = [...groupBy(own, ({ type }) => type).values()];
-    return types.reduce((sum, one) => sum + one.length * leastMsOf(one), 0) >= spanMs;
-  });
+  const routes = groupBy(
+    all.filter(({ ms }) => ms < Infinity),
+    ({ region, type, process }) => `${region} ${type} ${homes?.get(nodeOfAddress(process))}`,
+  );
+  const busyMs = new Map<string, number>();
+  for (const own of routes.values()) {
+    const leastMs = own.reduce((ms, one) => Math.min(ms, one.ms - one.clientWaitMs), Infinity);
+    for (const { process } of own) busyMs.set(process, (busyMs.get(process) ?? 0) + leastMs);
+  }
+  return Math.max(...busyMs.values()) >= spanMs;
 }
 
 /**

@@ -46,8 +46,6 @@ export interface Trial {
   /** The wait with fewer requests, if it is clearly shorter, as when they do not trip a circuit breaker. */
   readonly sparseMs?: number;
   readonly hasAbort: boolean;
-  /** In a long trial: whether some requests succeed and others do not, in both its second and its third quarter. */
-  readonly isPartial: boolean;
   /** Undefined if the fault hit no leader. */
   readonly failoverMs: number | undefined;
   /** Why the wait has no end, if that is known. */
@@ -139,14 +137,6 @@ export function trialAt(
   const recovery = new Recovery(system, { ...fault, ...moment, hitsLeader, isOnce });
   let [isServed, endMs] = [false, faultMs];
   let abortMs: number | undefined;
-  const [starts, successes] = [
-    [0, 0, 0, 0],
-    [0, 0, 0, 0],
-  ];
-  const tally = (counts: number[], startMs: number): void => {
-    const quarter = Math.floor((4 * (toMicroseconds(startMs) / 1000 - faultMs)) / graceMs);
-    if (counts[quarter] !== undefined) counts[quarter]++;
-  };
   const end = watchJudged(
     testbed,
     options,
@@ -155,8 +145,6 @@ export function trialAt(
       const response = log.add(effect, atMs);
       if (response?.isAborted) abortMs = atMs;
       if (isOnce) return;
-      if (log.started > started) tally(starts, atMs);
-      if (response?.isAborted === false) tally(successes, atMs - response.ms);
       const service = services[parts.indexOf(partOf(effect))];
       // A request that does not start at its arrival has waited for its client, which was thus not idle.
       const isPrompt = atMs < (arrivalsMs[started] ?? Infinity) + 0.001;
@@ -189,7 +177,6 @@ export function trialAt(
     options,
     endMs,
     hasAbort: abortMs !== undefined,
-    isPartial: [1, 2].every((at) => successes[at] && successes[at] < Number(starts[at])),
     unaskedMs: 0,
     cause: undefined,
   };

@@ -12,7 +12,7 @@ import type { Testbed } from './testbed.ts';
 export const deferral = { leastWait: 10, longestTimer: 100 };
 
 /** A run with long gaps has many heartbeats, so two requests show first whether the gaps matter. */
-const requestCounts = { inRow: 40, probe: 2, apart: 10 };
+const requestCounts = { inRow: 40, probe: 2, apart: 10, hashedApart: 300 };
 
 export function measureWork(testbed: Testbed, runs: number) {
   const works = loneWorks(testbed, testbed.seeds.slice(0, runs));
@@ -46,7 +46,7 @@ function loneWorks(testbed: Testbed, seeds: readonly Seed[]): readonly Work[] {
   const leastGapMs = deferral.leastWait * testbed.deployment.timeoutMs;
   const count = Math.max(
     requestCounts.probe,
-    Math.floor((requestCounts.apart * leastGapMs) / gapMs),
+    Math.floor((requestCounts[testbed.isHashed ? 'hashedApart' : 'apart'] * leastGapMs) / gapMs),
   );
   const rowLength = testbed.isHashed ? longRunRequests : requestCounts.inRow;
   return seeds.map((seed) => {

@@ -8,6 +8,7 @@ import { formatMs } from '../protocols/protocol-cells.ts';
 import { watch } from '../protocols/watch.ts';
 import { type Moment, momentOf, type SingleFault, type Trial } from './fault-trial.ts';
 import { hasValue, type Shown, violatedIn } from './figure.ts';
+import { servesOnlySome } from './partial-service.ts';
 import { dependsOnTime } from './single-request.ts';
 import { ascending, clearLead } from './steady-state.ts';
 import { gapMsOf, patienceMsOf, type Testbed, traced } from './testbed.ts';
@@ -41,7 +42,7 @@ export function measureOutages(given: Testbed, kind: 'crash' | 'partition'): Out
   if (isOnce && system.settled === undefined)
     return noOutages('one request per run, and it declares no function settled');
   const faults = faultsOf(given, kind);
-  const { testbed, partial } = probeLongTrials(given, faults);
+  const { testbed, suspects } = probeLongTrials(given, faults);
   const { worst, atLeader } = runAtAllPhases(testbed, faults);
   if (worst.length < Math.min(minTrials, testbed.seeds.length))
     return noOutages('requests get no response even without the fault');
@@ -86,6 +87,12 @@ export function measureOutages(given: Testbed, kind: 'crash' | 'partition'): Out
     if (stallsAnyway(testbed, median))
       return { ...noOutages('stalls without any fault too'), failover: failover() };
     const outage = withStalls(wait, worst);
+    const partial =
+      kind === 'crash' && hasValue(wait)
+        ? suspects.find(
+            ({ nodes }) => servesOnlySome(testbed, nodes) && !servesOnlySome(testbed, []),
+          )
+        : undefined;
     const sparseMs = quantile(worst.map((one) => one.sparseMs ?? one.waitMs).sort(ascending), 0.5);
     const isPaced =
       1.5 * sparseMs < quantile(worst.map(({ waitMs }) => waitMs).sort(ascending), 0.5);
@@ -94,8 +101,8 @@ export function measureOutages(given: Testbed, kind: 'crash' | 'partition'): Out
       outage: isPaced ? { ...outage, note: `${outage.note}; ${sparseText(sparseMs)}` } : outage,
       ...(isPaced && { sparseMs }),
       settled: { reason: 'see the outage' },
-      fatal: fatal ?? partial?.fault.nodes,
-      ...(partial && hasValue(wait) && { isPartial: true }),
+      fatal: fatal ?? partial?.nodes,
+      ...(partial && { isPartial: true }),
       waits: worst.map(({ stalls }) => stalls),
     };
   }
@@ -170,14 +177,14 @@ export function sparingCaller({ callers, coordinator }: Testbed, domains: Sites)
 
 /**
  * One long trial of each fault. A lease that counts ticks outlasts every timer, so if one shows a later and longer wait, all
- * trials are long. `partial` is one in which the service is back only for some requests, as for the keys of other shards.
+ * trials are long. `suspects` are the faults after which requests may keep failing.
  */
 function probeLongTrials(
   testbed: Testbed,
   faults: readonly SingleFault[],
-): { readonly testbed: Testbed; readonly partial?: Trial | undefined } {
+): { readonly testbed: Testbed; readonly suspects: readonly SingleFault[] } {
   const moment = testbed.isOnce ? undefined : momentOf(testbed, testbed.seeds[0] ?? 1, 0, 0);
-  if (moment === undefined) return { testbed };
+  if (moment === undefined) return { testbed, suspects: [] };
   const { judge: _, fired: __, ...probe } = testbed;
   const graceMs = patienceMsOf(testbed);
   const longTrial = (fault: SingleFault) => runTrial({ ...probe, graceMs }, fault, moment);
@@ -190,7 +197,10 @@ function probeLongTrials(
   );
   return {
     testbed: stopsLate ? { ...testbed, graceMs } : testbed,
-    partial: control.hasAbort ? undefined : trials.find(({ isPartial }) => isPartial),
+    // The lost requests of a concurrent caller stay open, and stop no other.
+    suspects: trials
+      .filter(({ hasAbort }) => !control.hasAbort && (hasAbort || testbed.spacingMs !== undefined))
+      .map(({ fault }) => fault),
   };
 }
 

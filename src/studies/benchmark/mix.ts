@@ -17,8 +17,8 @@ export type Mix = Pick<ClosedLoop, 'mix' | 'fields'>;
 
 type Entries = ClientLoop['mix'];
 
-/** A system takes the operations that any of its clients declares, so that one file can name the reads and writes of several. */
-export function withMix(testbed: Testbed, given: Mix): Testbed {
+/** A system takes the operations that any of its clients declares, so that one file can name the reads and writes of several. `only` selects one. */
+export function withMix(testbed: Testbed, given: Mix, only?: string): Testbed {
   if (testbed.cycle && given.mix === undefined) return withRoundFields(testbed, given);
   const { instance } = testbed;
   const declared = new Set(
@@ -26,7 +26,7 @@ export function withMix(testbed: Testbed, given: Mix): Testbed {
   );
   const named = given.mix?.filter(({ weight }) => weight !== 0);
   const types = [...new Set(named?.map(({ operation }) => operation.type) ?? declared)].filter(
-    (type) => declared.has(type),
+    (type) => declared.has(type) && type === (only ?? type),
   );
   if (types.length === 0)
     throw new UserError(

@@ -1,0 +1,25 @@
+/** After a crash, the service can come back for some requests only, as for the keys of the other shards. */
+import type { NodeId } from '../../model/machine/effects.ts';
+import type { Fault } from '../../model/situation/faults.ts';
+import { patienceMsOf, readyMsOf, type Testbed } from './testbed.ts';
+import { type TimedRequest, timeRequests } from './time-requests.ts';
+
+/** One of nine shards gets a request among so many with a probability of 99.9 %. */
+const lateRequests = 60;
+
+/** Whether requests still fail between successes when the usual wait for a response has passed twice. */
+export function servesOnlySome(
+  { judge: _, fired: __, ...given }: Testbed,
+  crashed: readonly NodeId[],
+): boolean {
+  const gapMs = patienceMsOf(given) / (lateRequests / 2);
+  const deployment = { ...given.deployment, perSecond: 1000 / gapMs, lossPercent: 0 };
+  const testbed = { ...given, deployment };
+  const count = 2 * lateRequests;
+  const arrivalsMs = Array.from({ length: count }, (_, at) => readyMsOf(testbed) + at * gapMs);
+  const crashes = crashed.map((node): Fault => ({ fault: 'crash', node, atMs: 0 }));
+  const requests = timeRequests(testbed, count, testbed.seeds[0] ?? 1, crashes, { arrivalsMs });
+  const isServed = ({ ms, isAborted }: TimedRequest): boolean => ms < Infinity && !isAborted;
+  const late = requests.slice(lateRequests);
+  return !late.slice(late.findIndex(isServed), late.findLastIndex(isServed)).every(isServed);
+}
