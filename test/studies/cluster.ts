@@ -32,6 +32,8 @@ export interface Cluster {
   readonly operations?: (client: number) => AnyEventObject[];
   /** The number of the server for a client's request. */
   readonly route?: (request: { key: number; count: number; client: number }) => number;
+  /** A server to which every request also sends a message. */
+  readonly informs?: string;
   /** A server to which the first request of each client also sends a message. */
   readonly greets?: string;
   readonly retryMs?: number;
@@ -50,6 +52,7 @@ export function cluster(options: Cluster) {
     actions: enqueueActions(({ context, event, enqueue }) => {
       if (options.greets && context.count === 0)
         enqueue.emit(send(options.greets, { type: 'HELLO' }));
+      if (options.informs) enqueue.emit(send(options.informs, { type: 'HELLO' }));
       enqueue.assign({ count: context.count + 1, request: event });
     }),
   };
@@ -78,6 +81,7 @@ export function cluster(options: Cluster) {
           ...(failMs && { [failMs]: { target: 'idle', actions: emit(mark('failed')) } }),
         } as object,
         on: {
+          REFUSED: { target: 'idle', actions: emit(mark('failed')) },
           OK: {
             guard: ({ context, event }) => (event.count ?? context.count) === context.count,
             target: 'idle',

@@ -1,7 +1,13 @@
 /** A store that hashes the key of each request has the figures of its formula, however the keys are spelled. */
 import { expect, test } from 'vitest';
-import type { AnySystem } from '../../src/index.ts';
+import { type AnyEventObject, createMachine, emit } from 'xstate';
+import { type AnySystem, send } from '../../src/index.ts';
+import { has } from '../../src/studies/benchmark/comparability.ts';
+import { deploy } from '../../src/studies/benchmark/deploy.ts';
+import { hasValue } from '../../src/studies/benchmark/figure.ts';
+import { withClientPerSite } from '../../src/studies/benchmark/homed-clients.ts';
 import { replicatedQuantile } from '../../src/studies/benchmark/steady-state.ts';
+import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
 import { type Cluster, cluster, hashOf } from './cluster.ts';
 import { numberOf, reading, rowOf, said, west } from './comparisons.ts';
 import { roundTripMs } from './quorums.ts';
@@ -32,10 +38,57 @@ test.each([
     const row = rowOf('a', timed(hashing(prefix, { failMs })));
     const rival = rowOf('b', timed(cluster({ failMs })));
     expect(said('Outage', row, rival)).not.toMatch(/^Lowest/);
-    expect(row.caveats.map(({ kind }) => kind)).toContain('partialService');
+    // Enough failures in a row outlast the wait, and the outage then has no end.
+    expect(has(row, 'partialService')).toBe(hasValue(row.figures.crashOutageMs));
     expect(row.figures.survivedCrashes.note).toBe('at least some requests succeed');
   },
 );
+
+test('requests that are refused without a fault hide no lost shard', () => {
+  const server = createMachine({
+    types: {} as { events: AnyEventObject },
+    on: {
+      ASK: {
+        actions: emit(({ event: { from, count } }) =>
+          send(from, { type: count % 10 === 5 ? 'REFUSED' : 'OK', count }),
+        ),
+      },
+    },
+  });
+  const { caveats } = rowOf('a', hashing('user', { server, failMs: 500 }));
+  expect(caveats.map(({ kind }) => kind)).toContain('partialService');
+});
+
+test('a directory that all clients ask gives no home to those that stay on a shard by chance', () => {
+  const settings = { deployment: deploymentFrom({}), seeds: [1, 2], clientMs: 0, given: {} };
+  for (const prefix of ['user', 'item', 'cart', 'order']) {
+    const [{ testbed }] = deploy(hashing(prefix, { informs: 's3' }), {}, settings);
+    expect(withClientPerSite(testbed).homes).toBeUndefined();
+  }
+});
+
+test('hashed keys get long runs in the second message of a lesser operation too', () => {
+  const system = cluster({
+    informs: 's1',
+    operations: () => [
+      { type: 'PUT', key: 0 },
+      { type: 'GET', key: 1 },
+    ],
+    route: ({ key, count }) => key * (hashOf(`item${count}`) % 3),
+  });
+  const [read] = rowOf('a', system).otherOperations;
+  expect(Math.abs(numberOf(read?.messages) - 4 / 3)).toBeLessThan(0.06);
+});
+
+test('declared keys that a workload replaces keep no clients in step', () => {
+  const system = cluster({
+    operations: () => Array.from({ length: 50 }, (_, key) => ({ type: 'PUT', key })),
+    route: ({ key }) => hashOf(String(key)) % 3,
+  });
+  const mix = { fields: { key: { kind: 'uniform', keys: 100_000 } as const } };
+  const { caveats } = rowOf('a', system, { perSecond: 20 }, { mix });
+  expect(caveats.map(({ kind }) => kind)).not.toContain('inStep');
+});
 
 const byKey = (prefix: string) => cluster({ route: ({ key }) => hashOf(prefix + key) % 3 });
 

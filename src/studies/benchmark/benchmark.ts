@@ -15,8 +15,8 @@ import type { Deployment } from '../protocols/deployment.ts';
 import type { Values } from '../protocols/placement.ts';
 import { seedsOf } from '../run-until.ts';
 import { hasPoint } from './audit.ts';
-import { type Budget, benchmarkSizes, longRunRequests, withLeast } from './budget.ts';
-import { callerPatternOf } from './caller-period.ts';
+import { type Budget, benchmarkSizes, withLeast } from './budget.ts';
+import { callerPatternOf, leastOf, noPattern } from './caller-period.ts';
 import { caveatsOf, clientTimersOf } from './caveats.ts';
 import { deploy, type Requests } from './deploy.ts';
 import { deployedParameters } from './deployed-parameters.ts';
@@ -111,28 +111,23 @@ function measure(
   const owesDeadlines = testbed.clockRate === 1;
   const { mix } = settings;
   const asked = mix ? withTimers(withMixEntryFirst(withMix(testbed, mix), testbed)) : testbed;
-  // The serial fields of a workload count like a client's own counter.
-  const drawn = mix ? [...(asked.mix?.shares.keys() ?? [undefined])] : [];
-  const patterns = [
-    ...[main, ...(mix ? others : [])].map((one) => one.testbed),
-    ...drawn.map((type) => withMix(testbed, mix ?? {}, type)),
-  ]
-    .filter(({ isOnce }) => !isOnce)
-    .map((one) =>
-      attempt(
-        () => callerPatternOf(one),
-        () => ({ period: 1, isHashed: false }),
-      ),
+  const patternOf = (one: Testbed) =>
+    attempt(
+      () => callerPatternOf(one),
+      () => noPattern,
     );
-  const mixed = {
-    ...asked,
-    callerPeriod: testbed.isOnce ? 1 : Math.max(...patterns.map(({ period }) => period)),
-  };
-  const isHashed = patterns.some((one) => one.isHashed);
+  const declared = patternOf(testbed);
+  // A workload can replace the declared keys, and its serial fields count like a client's own counter.
+  const patterns = mix
+    ? [...(asked.mix?.shares.keys() ?? [undefined])].map((type) =>
+        patternOf(withMix(testbed, mix, type)),
+      )
+    : [declared];
+  const mixed = { ...asked, callerPeriod: Math.max(...patterns.map(({ period }) => period)) };
   const { latency, underLoad, least } = measureLatency(
     { ...verdicts.judging({ ...mixed, owesDeadlines }, 'p50Ms'), fired, deployment },
     sizes.table,
-    { faults, least: Math.max(settings.requests ?? 0, isHashed ? longRunRequests : 0), attempt },
+    { faults, least: Math.max(settings.requests ?? 0, ...patterns.map(leastOf)), attempt },
   );
   const requestsAt = (base: Testbed, name: CellName, perSecond: number, budget: Budget) =>
     measureRequests(
@@ -149,7 +144,7 @@ function measure(
   const orReason = (experiment: () => Shown): Shown =>
     attempt(experiment, (reason) => ({ reason }));
   const { messages, fsyncs, work } = measureWork(
-    verdicts.judging({ ...local, isHashed }, 'messages'),
+    verdicts.judging({ ...local, isHashed: declared.isHashed }, 'messages'),
     sizes.costRuns,
   );
   const [crash, partition] = [outages('crash'), outages('partition')];
@@ -202,12 +197,21 @@ function measure(
     });
     if (obstacle) return none(`a repeated one ${obstacle}`);
     return attempt(() => {
+      const pattern = patternOf(other);
       const cost = measureWork(
-        verdicts.judging({ ...withCallersAtHome(other), isHashed }, `${operation} messages`),
+        verdicts.judging(
+          { ...withCallersAtHome(other), isHashed: pattern.isHashed },
+          `${operation} messages`,
+        ),
         1,
       );
       const run = cost.work.run();
-      const timed = requestsAt({ ...other, owesDeadlines }, `${operation} p50Ms`, 0, sizes.point);
+      const timed = requestsAt(
+        { ...other, owesDeadlines },
+        `${operation} p50Ms`,
+        0,
+        withLeast(sizes.point, leastOf(pattern)),
+      );
       const cell = (name: FigureName, shown: Shown) => record(`${operation} ${name}`, shown, other);
       return {
         operation,

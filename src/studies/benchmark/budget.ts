@@ -50,7 +50,7 @@ export const withLeast = (budget: Budget, least: number): Budget => ({
   ...budget,
   short: Math.max(budget.short, least),
   long: Math.max(budget.long, least),
-  least,
+  least: Math.max(budget.least ?? 0, least),
 });
 
 /** Where the long budget suffices, gives a p99 to each operation of a mix, and lets the runs under load span the timers. */

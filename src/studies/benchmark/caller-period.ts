@@ -1,5 +1,6 @@
 /** After how many rounds a caller repeats itself, as when it has a list of keys or a round robin. */
 import type { Seed } from '../../simulator/kernel/random.ts';
+import { longRunRequests } from './budget.ts';
 import { withClients } from './callers.ts';
 import { type FollowedRequest, followRequests } from './follow-requests.ts';
 import { longestPeriod, type Testbed, turnSizeOf } from './testbed.ts';
@@ -7,7 +8,7 @@ import { longestPeriod, type Testbed, turnSizeOf } from './testbed.ts';
 /** The rounds in which a caller may still look for its server. */
 const firstRounds = 4;
 
-const serverNames = ['receiver', 'relay', 'disk'] as const;
+const serverNames = ['receiver', 'relay', 'lastReceiver', 'disk'] as const;
 
 interface Pattern {
   /** The longest period of the operation, of each field of the caller's first message, and of the servers. Without any, it is 1. */
@@ -16,8 +17,14 @@ interface Pattern {
   readonly isHashed: boolean;
 }
 
+export const noPattern: Pattern = { period: 1, isHashed: false };
+
+/** The least length of a run for latency. Only a longer run samples more of the hashed keys. */
+export const leastOf = ({ isHashed }: Pattern): number => (isHashed ? longRunRequests : 0);
+
 /** The period is infinite if other callers go through the same hashed servers. */
 export function callerPatternOf(testbed: Testbed): Pattern {
+  if (testbed.isOnce) return noPattern;
   const [seed = 1, otherSeed = 2] = testbed.seeds;
   const rounds = roundsOf(testbed, seed);
   // A request that a cache answers, or that a bounded model does not take, has no server.

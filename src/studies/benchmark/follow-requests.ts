@@ -17,6 +17,8 @@ export interface FollowedRequest {
   /** The receiver of the first of these messages, and the first node to which that sends before the response. */
   receiver?: Address;
   relay?: Address;
+  /** The receiver of the caller's last message before the response, such as the shard that a directory has named. */
+  lastReceiver?: Address;
   /** The first node to finish an fsync after its start. */
   disk?: NodeId;
 }
@@ -48,6 +50,7 @@ export function followRequests(
         const own = latest.get(from);
         own?.sent.push(effect.envelope);
         if (own) own.receiver ??= to;
+        if (own && own.awaited === undefined) own.lastReceiver = to;
         if (last?.receiver === from && last.awaited === undefined) last.relay ??= to;
       }
       if (effect.type === 'durable' && last) last.disk ??= nodeOfAddress(effect.process);

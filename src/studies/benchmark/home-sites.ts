@@ -55,10 +55,9 @@ function homesIn(testbed: Testbed, requests: readonly FollowedRequest[]): Homes 
         );
       }
       const lists = [...always.values()];
-      // Among many clients that draw their keys, a few stay on one shard by chance.
-      if (2 * lists.filter(({ length }) => length > 0).length <= lists.length) return new Map();
       const isOwn = (site: number): boolean => lists.some((sites) => !sites.includes(site));
-      if (!lists.flat().some(isOwn)) return new Map();
+      // Among many clients that draw their keys, a few stay on one shard by chance.
+      if (2 * lists.filter((sites) => sites.some(isOwn)).length < lists.length) return new Map();
       return new Map(
         [...always]
           .filter(([, { length }]) => length > 0)

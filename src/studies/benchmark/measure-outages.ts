@@ -89,9 +89,7 @@ export function measureOutages(given: Testbed, kind: 'crash' | 'partition'): Out
     const outage = withStalls(wait, worst);
     const partial =
       kind === 'crash' && hasValue(wait)
-        ? suspects.find(
-            ({ nodes }) => servesOnlySome(testbed, nodes) && !servesOnlySome(testbed, []),
-          )
+        ? suspects.find(({ nodes }) => servesOnlySome(testbed, nodes))
         : undefined;
     const sparseMs = quantile(worst.map((one) => one.sparseMs ?? one.waitMs).sort(ascending), 0.5);
     const isPaced =
@@ -189,8 +187,7 @@ function probeLongTrials(
   const graceMs = patienceMsOf(testbed);
   const longTrial = (fault: SingleFault) => runTrial({ ...probe, graceMs }, fault, moment);
   // A bounded model also stops without any fault, and more requests meet more jitter.
-  const control = longTrial({ kind: 'crashed', nodes: [] });
-  const usualMs = Math.max(control.waitMs, gapMsOf(testbed));
+  const usualMs = Math.max(longTrial({ kind: 'crashed', nodes: [] }).waitMs, gapMsOf(testbed));
   const trials = faults.map(longTrial);
   const stopsLate = trials.some(
     ({ fault, waitMs }) => waitMs > 2 * Math.max(usualMs, runTrial(probe, fault, moment).waitMs),
@@ -199,7 +196,7 @@ function probeLongTrials(
     testbed: stopsLate ? { ...testbed, graceMs } : testbed,
     // The lost requests of a concurrent caller stay open, and stop no other.
     suspects: trials
-      .filter(({ hasAbort }) => !control.hasAbort && (hasAbort || testbed.spacingMs !== undefined))
+      .filter(({ hasAbort }) => hasAbort || testbed.spacingMs !== undefined)
       .map(({ fault }) => fault),
   };
 }

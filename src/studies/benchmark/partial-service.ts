@@ -7,11 +7,19 @@ import { type TimedRequest, timeRequests } from './time-requests.ts';
 /** One of nine shards gets a request among so many with a probability of 99.9 %. */
 const lateRequests = 60;
 
-/** Whether requests still fail between successes when the usual wait for a response has passed twice. */
-export function servesOnlySome(
+/** A service can refuse requests without any fault, so the crash must add more than three standard deviations to these. */
+export function servesOnlySome(testbed: Testbed, crashed: readonly NodeId[]): boolean {
+  const failures = lateFailuresOf(testbed, crashed);
+  if (failures === 0) return false;
+  const usual = lateFailuresOf(testbed, []);
+  return failures > usual + 3 * Math.sqrt(usual * (1 - usual / lateRequests));
+}
+
+/** The requests that fail between successes, after the usual wait for a response has passed twice. */
+function lateFailuresOf(
   { judge: _, fired: __, ...given }: Testbed,
   crashed: readonly NodeId[],
-): boolean {
+): number {
   const gapMs = patienceMsOf(given) / (lateRequests / 2);
   const deployment = { ...given.deployment, perSecond: 1000 / gapMs, lossPercent: 0 };
   const testbed = { ...given, deployment };
@@ -21,5 +29,6 @@ export function servesOnlySome(
   const requests = timeRequests(testbed, count, testbed.seeds[0] ?? 1, crashes, { arrivalsMs });
   const isServed = ({ ms, isAborted }: TimedRequest): boolean => ms < Infinity && !isAborted;
   const late = requests.slice(lateRequests);
-  return !late.slice(late.findIndex(isServed), late.findLastIndex(isServed)).every(isServed);
+  const between = late.slice(late.findIndex(isServed), late.findLastIndex(isServed));
+  return between.filter((one) => !isServed(one)).length;
 }
