@@ -6,11 +6,14 @@ import { has } from '../../src/studies/benchmark/comparability.ts';
 import { deploy } from '../../src/studies/benchmark/deploy.ts';
 import { hasValue } from '../../src/studies/benchmark/figure.ts';
 import { withClientPerSite } from '../../src/studies/benchmark/homed-clients.ts';
+import { servesOnlySome } from '../../src/studies/benchmark/partial-service.ts';
 import { replicatedQuantile } from '../../src/studies/benchmark/steady-state.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
 import { type Cluster, cluster, hashOf } from './cluster.ts';
 import { numberOf, reading, rowOf, said, west } from './comparisons.ts';
 import { roundTripMs } from './quorums.ts';
+
+const settings = { deployment: deploymentFrom({}), seeds: [1, 2], clientMs: 0, given: {} };
 
 const hashing = (prefix: string, options: Cluster = {}) =>
   cluster({ route: ({ client, count }) => hashOf(`${prefix}${client}:${count}`) % 3, ...options });
@@ -44,23 +47,38 @@ test.each([
   },
 );
 
-test('requests that are refused without a fault hide no lost shard', () => {
-  const server = createMachine({
+/** Refuses one request in `period`. */
+const refusing = (period: number) =>
+  createMachine({
     types: {} as { events: AnyEventObject },
     on: {
       ASK: {
         actions: emit(({ event: { from, count } }) =>
-          send(from, { type: count % 10 === 5 ? 'REFUSED' : 'OK', count }),
+          send(from, { type: count % period === 5 ? 'REFUSED' : 'OK', count }),
         ),
       },
     },
   });
-  const { caveats } = rowOf('a', hashing('user', { server, failMs: 500 }));
-  expect(caveats.map(({ kind }) => kind)).toContain('partialService');
+
+test('requests that are refused without a fault neither hide a lost shard nor pass for one', () => {
+  const options = { server: refusing(10), failMs: 500 };
+  const [sharded] = deploy(hashing('user', options), {}, settings);
+  expect(servesOnlySome(sharded.testbed, ['s2'])).toBe(true);
+  for (const period of [10, 50]) {
+    const [single] = deploy(cluster({ ...options, server: refusing(period) }), {}, settings);
+    expect(servesOnlySome(single.testbed, ['s2'])).toBe(false);
+  }
+});
+
+test('runs that replay the same keys have the interval of one run', () => {
+  const run = Array.from({ length: 1000 }, (_, at) => (at < 520 ? 2 : 72));
+  const highsMs = [false, true].map(
+    (isReplayed) => replicatedQuantile(Array(10).fill(run), 0.5, false, isReplayed)?.high,
+  );
+  expect(highsMs).toEqual([2, 72]);
 });
 
 test('a directory that all clients ask gives no home to those that stay on a shard by chance', () => {
-  const settings = { deployment: deploymentFrom({}), seeds: [1, 2], clientMs: 0, given: {} };
   for (const prefix of ['user', 'item', 'cart', 'order']) {
     const [{ testbed }] = deploy(hashing(prefix, { informs: 's3' }), {}, settings);
     expect(withClientPerSite(testbed).homes).toBeUndefined();

@@ -15,8 +15,8 @@ import type { Deployment } from '../protocols/deployment.ts';
 import type { Values } from '../protocols/placement.ts';
 import { seedsOf } from '../run-until.ts';
 import { hasPoint } from './audit.ts';
-import { type Budget, benchmarkSizes, withLeast } from './budget.ts';
-import { callerPatternOf, leastOf, noPattern } from './caller-period.ts';
+import { type Budget, benchmarkSizes, leastOf, withLeast } from './budget.ts';
+import { callerPatternOf, noPattern } from './caller-period.ts';
 import { caveatsOf, clientTimersOf } from './caveats.ts';
 import { deploy, type Requests } from './deploy.ts';
 import { deployedParameters } from './deployed-parameters.ts';
@@ -123,16 +123,20 @@ function measure(
         patternOf(withMix(testbed, mix, type)),
       )
     : [declared];
-  const mixed = { ...asked, callerPeriod: Math.max(...patterns.map(({ period }) => period)) };
+  const mixed = {
+    ...asked,
+    callerPeriod: Math.max(...patterns.map(({ period }) => period)),
+    isHashed: patterns.some(({ isHashed }) => isHashed),
+  };
   const { latency, underLoad, least } = measureLatency(
     { ...verdicts.judging({ ...mixed, owesDeadlines }, 'p50Ms'), fired, deployment },
     sizes.table,
-    { faults, least: Math.max(settings.requests ?? 0, ...patterns.map(leastOf)), attempt },
+    { faults, least: Math.max(settings.requests ?? 0, leastOf(mixed)), attempt },
   );
   const requestsAt = (base: Testbed, name: CellName, perSecond: number, budget: Budget) =>
     measureRequests(
       { ...verdicts.judging(base, name), deployment: { ...deployment, perSecond } },
-      withLeast(budget, least),
+      withLeast(budget, Math.max(least, leastOf(base))),
       faults,
     );
   const local = withCallersAtHome(testbed);
@@ -197,20 +201,17 @@ function measure(
     });
     if (obstacle) return none(`a repeated one ${obstacle}`);
     return attempt(() => {
-      const pattern = patternOf(other);
+      const { isHashed } = patternOf(other);
       const cost = measureWork(
-        verdicts.judging(
-          { ...withCallersAtHome(other), isHashed: pattern.isHashed },
-          `${operation} messages`,
-        ),
+        verdicts.judging({ ...withCallersAtHome(other), isHashed }, `${operation} messages`),
         1,
       );
       const run = cost.work.run();
       const timed = requestsAt(
-        { ...other, owesDeadlines },
+        { ...other, owesDeadlines, isHashed },
         `${operation} p50Ms`,
         0,
-        withLeast(sizes.point, leastOf(pattern)),
+        sizes.point,
       );
       const cell = (name: FigureName, shown: Shown) => record(`${operation} ${name}`, shown, other);
       return {

@@ -50,8 +50,11 @@ export const withLeast = (budget: Budget, least: number): Budget => ({
   ...budget,
   short: Math.max(budget.short, least),
   long: Math.max(budget.long, least),
-  least: Math.max(budget.least ?? 0, least),
+  least,
 });
+
+/** The least length of a run for latency. */
+export const leastOf = ({ isHashed }: Testbed): number => (isHashed ? longRunRequests : 0);
 
 /** Where the long budget suffices, gives a p99 to each operation of a mix, and lets the runs under load span the timers. */
 export function budgetFor(testbed: Testbed, budget: Budget): Budget {

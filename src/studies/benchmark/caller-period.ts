@@ -1,6 +1,5 @@
 /** After how many rounds a caller repeats itself, as when it has a list of keys or a round robin. */
 import type { Seed } from '../../simulator/kernel/random.ts';
-import { longRunRequests } from './budget.ts';
 import { withClients } from './callers.ts';
 import { type FollowedRequest, followRequests } from './follow-requests.ts';
 import { longestPeriod, type Testbed, turnSizeOf } from './testbed.ts';
@@ -18,9 +17,6 @@ interface Pattern {
 }
 
 export const noPattern: Pattern = { period: 1, isHashed: false };
-
-/** The least length of a run for latency. Only a longer run samples more of the hashed keys. */
-export const leastOf = ({ isHashed }: Pattern): number => (isHashed ? longRunRequests : 0);
 
 /** The period is infinite if other callers go through the same hashed servers. */
 export function callerPatternOf(testbed: Testbed): Pattern {

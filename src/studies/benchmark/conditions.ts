@@ -25,7 +25,11 @@ export function situationOf({
       .some(
         ({ sites, caller }) => !sites.some(({ nodes }) => nodes.includes(nodeOfAddress(caller))),
       );
-  return `${describeDeployment(deployment)}${added.length === 0 ? '' : `; latency with ${added.join(' and ')}`}.${isBeside ? ' Clients share the machine of the leader or first node.' : ''}`;
+  const isMoved = rows
+    .filter(isMeasured)
+    .some(({ caveats }) => caveats.some(({ kind }) => kind === 'mixEntry'));
+  const host = isMoved ? 'the server that they ask most' : 'the leader or first node';
+  return `${describeDeployment(deployment)}${added.length === 0 ? '' : `; latency with ${added.join(' and ')}`}.${isBeside ? ` Clients share the machine of ${host}.` : ''}`;
 }
 
 const mixText = ({ mix }: Measurement): string =>

@@ -96,7 +96,9 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
       !isQueued ||
       hasFaults(faults) ||
       canBound(runs.flat().length, correlationOf(included), level);
-    const figure = isBounded ? replicatedQuantile(runs, level, isQueued) : undefined;
+    const figure = isBounded
+      ? replicatedQuantile(runs, level, isQueued, testbed.isHashed)
+      : undefined;
     if (figure === undefined && unanswered === 0)
       return { reason: `needs more than ${formatCount(runs.flat().length)} requests` };
     if (figure === undefined || figure.high === Infinity) return { reason: silence };

@@ -22,11 +22,13 @@ export const afterTransient = <T>(run: readonly T[]): readonly T[] => run.slice(
  * A quantile with its 95 % interval, or undefined if the sample cannot bound it. The requests of a run are correlated, so
  * the interval is widened to Woodruff's (1952), from the spread between the runs of the share below the quantile. Slow
  * requests of a queue come in bursts, so there the bounds must also exist at the effective sample size (Korn and Graubard 1998).
+ * Runs that replay the same keys count as one.
  */
 export function replicatedQuantile(
   runs: Replications,
   level: number,
   isQueued: boolean,
+  isReplayed = false,
 ): QuantileEstimate | undefined {
   const sorted = runs.flat().sort(ascending);
   if (sorted.length === 0) return undefined;
@@ -43,7 +45,8 @@ export function replicatedQuantile(
     marginOf((ms) => ms < value),
   );
   const effective = Math.ceil(level * (1 - level) * (normalQuantile(0.95) / margin) ** 2);
-  const size = isQueued ? Math.min(sorted.length, effective) : sorted.length;
+  const distinct = Math.ceil(sorted.length / (isReplayed ? runs.length : 1));
+  const size = isQueued ? Math.min(distinct, effective) : distinct;
   const ranks = binomialRange(size, level, 0.95);
   if (ranks.high >= size) return undefined;
   return {
