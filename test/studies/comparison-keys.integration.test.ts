@@ -155,3 +155,13 @@ test('a median at a timeout that only three of five runs meet has a wide interva
   const runs = [200, 200, 200, 14, 14].map((ms) => Array<number>(1000).fill(ms));
   expect(replicatedQuantile(runs, 0.5, false)).toEqual({ value: 200, low: 14, high: 200 });
 });
+
+test('a few keys of each client give no winner until the number of clients is fixed', () => {
+  const twoKeys = cluster({ route: ({ client, count }) => hashOf(`${client}:${count % 2}`) % 3 });
+  const roundRobin = cluster({ route: ({ client, count }) => (client + count) % 3 });
+  const rival = rowOf('b', roundRobin);
+  expect(said('Latency', rowOf('a', twoKeys), rival)).toMatch(
+    /not ranked.*that of a depends on the keys/,
+  );
+  expect(has(rowOf('a', twoKeys, {}, { parameters: { clients: 9 } }), 'fewKeys')).toBe(false);
+});

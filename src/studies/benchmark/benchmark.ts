@@ -31,6 +31,7 @@ import { type Latency, measureRequests } from './measure-requests.ts';
 import type { CellName, FigureName, Measurement } from './measurement.ts';
 import { type Mix, ofType, weightOf, withMix } from './mix.ts';
 import { withMixEntryFirst } from './order-sites.ts';
+import { hasOwnKeys } from './own-keys.ts';
 import { withCallersAtHome } from './place-clients.ts';
 import { withTimers } from './running-timers.ts';
 import { survivedCrashes } from './survived-crashes.ts';
@@ -118,15 +119,18 @@ function measure(
     );
   const declared = patternOf(testbed);
   // A workload can replace the declared keys, and its serial fields count like a client's own counter.
-  const patterns = mix
-    ? [...(asked.mix?.shares.keys() ?? [undefined])].map((type) =>
-        patternOf(withMix(testbed, mix, type)),
-      )
-    : [declared];
+  const drawn =
+    mix &&
+    [...(asked.mix?.shares.keys() ?? [undefined])].map((type) => withMix(testbed, mix, type));
+  const patterns = drawn?.map(patternOf) ?? [declared];
   const mixed = {
     ...asked,
     callerPeriod: Math.max(...patterns.map(({ period }) => period)),
     isHashed: patterns.some(({ isHashed }) => isHashed),
+    hasOwnKeys: attempt(
+      () => (drawn ?? [testbed]).some(hasOwnKeys),
+      () => false,
+    ),
   };
   const { latency, underLoad, least } = measureLatency(
     { ...verdicts.judging({ ...mixed, owesDeadlines }, 'p50Ms'), fired, deployment },

@@ -1,8 +1,10 @@
 /** After how many rounds a caller repeats itself, as when it has a list of keys or a round robin. */
+import { groupBy } from '../../model/data/group-by.ts';
+import type { Address } from '../../model/machine/effects.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import { withClients } from './callers.ts';
 import { type FollowedRequest, followRequests } from './follow-requests.ts';
-import { longestPeriod, type Testbed, turnSizeOf } from './testbed.ts';
+import { lapOf, longestPeriod, type Testbed, turnSizeOf } from './testbed.ts';
 
 /** The rounds in which a caller may still look for its server. */
 const firstRounds = 4;
@@ -50,18 +52,28 @@ function withSecondCaller(testbed: Testbed): Testbed {
   return { ...pair, callers: [...new Set([...testbed.callers, ...pair.callers])].slice(0, 2) };
 }
 
-/** The first request of each round of the last caller. */
-function roundsOf(testbed: Testbed, seed: Seed): readonly FollowedRequest[] {
-  const { callers } = testbed;
-  const size = turnSizeOf(testbed, callers.at(-1) ?? '');
-  const count = size * (firstRounds + 3 * longestPeriod);
-  return followRequests(testbed, seed, count * callers.length)
-    .filter(({ process }) => process === callers.at(-1))
-    .slice(size * firstRounds - count)
-    .filter((_, at) => at % size === 0);
+const roundsOf = (testbed: Testbed, seed: Seed): readonly FollowedRequest[] =>
+  roundsByCaller(testbed, seed).get(testbed.callers.at(-1) ?? '') ?? [];
+
+/** For each caller, the first request of each round after its first rounds. */
+export function roundsByCaller(
+  testbed: Testbed,
+  seed: Seed,
+): ReadonlyMap<Address, readonly FollowedRequest[]> {
+  const requests = followRequests(
+    testbed,
+    seed,
+    lapOf(testbed) * (firstRounds + 3 * longestPeriod),
+  );
+  return new Map(
+    [...groupBy(requests, ({ process }) => process)].map(([caller, own]) => {
+      const size = turnSizeOf(testbed, caller);
+      return [caller, own.filter((_, at) => at % size === 0).slice(-3 * longestPeriod)];
+    }),
+  );
 }
 
-function periodOf(values: readonly unknown[]): number | undefined {
+export function periodOf(values: readonly unknown[]): number | undefined {
   for (let period = 1; period <= longestPeriod; period++)
     if (values.slice(period).every((value, at) => value === values[at])) return period;
   return undefined;

@@ -2,6 +2,7 @@
 
 import { groupBy } from '../../model/data/group-by.ts';
 import { nodeOfAddress } from '../../model/machine/effects.ts';
+import { pluralize } from '../../reports/verdict/phrases.ts';
 import { highQuantileMs } from '../../simulator/topology/declared-timers.ts';
 import { topologyOf } from '../../simulator/topology/topology.ts';
 import { formatMs } from '../protocols/protocol-cells.ts';
@@ -171,6 +172,9 @@ function textsOf(
       homeSizes !== undefined &&
       `has ${homeSizes.join(', ')} clients for the servers that they always ask${hasRegions ? ', but each region sends the same load' : ''}.`,
     remoteHomes: isAway && 'has clients that are away from the server which they always ask.',
+    fewKeys:
+      placed.hasOwnKeys === true &&
+      `has clients whose own keys choose their servers, so its figures are those of the keys of ${pluralize(latency.clients, 'client')}. Fix their number with --set, or draw the keys with --workload.`,
     inStep:
       deployment.perSecond > 0 &&
       latency.clients > 1 &&

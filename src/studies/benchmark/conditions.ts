@@ -46,6 +46,7 @@ const urgentKinds: readonly Caveat['kind'][] = [
   'layout',
   'mixEntry',
   'inStep',
+  'fewKeys',
   'partialService',
   'unevenHomes',
   'inertFaults',
