@@ -1,6 +1,7 @@
 import {
   type AnyEventObject,
   type AnyStateMachine,
+  assign,
   createMachine,
   emit,
   enqueueActions,
@@ -17,6 +18,8 @@ import {
 
 const types = {} as { events: AnyEventObject };
 
+const countRetry = assign({ retries: ({ context }) => context.retries + 1 });
+
 const disk = createMachine({
   types,
   on: {
@@ -31,7 +34,7 @@ export interface Cluster {
   readonly server?: AnyStateMachine;
   readonly operations?: (client: number) => AnyEventObject[];
   /** The number of the server for a client's request. */
-  readonly route?: (request: { key: number; count: number; client: number }) => number;
+  readonly route?: (request: Record<'key' | 'count' | 'client' | 'retries', number>) => number;
   /** A server to which every request also sends a message. */
   readonly informs?: string;
   /** A server to which the first request of each client also sends a message. */
@@ -53,31 +56,31 @@ export function cluster(options: Cluster) {
       if (options.greets && context.count === 0)
         enqueue.emit(send(options.greets, { type: 'HELLO' }));
       if (options.informs) enqueue.emit(send(options.informs, { type: 'HELLO' }));
-      enqueue.assign({ count: context.count + 1, request: event });
+      enqueue.assign({ count: context.count + 1, retries: 0, request: event });
     }),
   };
   const machine = createMachine({
     types: {} as {
-      context: { client: number; count: number; request: AnyEventObject };
+      context: { client: number; count: number; retries: number; request: AnyEventObject };
       input: { client: number };
       events: AnyEventObject;
     },
-    context: ({ input }) => ({ ...input, count: 0, request: { type: '' } }),
+    context: ({ input }) => ({ ...input, count: 0, retries: 0, request: { type: '' } }),
     initial: 'idle',
     states: {
       idle: {
         on: { PUT: start, GET: start, ASK: start, ACQUIRE: start, RELEASE: start } as object,
       },
       waiting: {
-        entry: emit(({ context: { client, count, request } }) =>
-          send(`s${1 + route({ key: request.key, count, client })}`, {
+        entry: emit(({ context: { client, count, retries, request } }) =>
+          send(`s${1 + route({ key: request.key, count, client, retries })}`, {
             type: request.type === 'PUT' ? 'ASK' : request.type,
             count,
             key: options.keyOf?.(count) ?? request.key ?? 0,
           }),
         ),
         after: {
-          ...(retryMs && { [retryMs]: { target: 'waiting', reenter: true } }),
+          ...(retryMs && { [retryMs]: { target: 'waiting', reenter: true, actions: countRetry } }),
           ...(failMs && { [failMs]: { target: 'idle', actions: emit(mark('failed')) } }),
         } as object,
         on: {

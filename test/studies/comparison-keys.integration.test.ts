@@ -2,9 +2,7 @@
 import { expect, test } from 'vitest';
 import { type AnyEventObject, createMachine, emit } from 'xstate';
 import { type AnySystem, send } from '../../src/index.ts';
-import { has } from '../../src/studies/benchmark/comparability.ts';
 import { deploy } from '../../src/studies/benchmark/deploy.ts';
-import { hasValue } from '../../src/studies/benchmark/figure.ts';
 import { withClientPerSite } from '../../src/studies/benchmark/homed-clients.ts';
 import { servesOnlySome } from '../../src/studies/benchmark/partial-service.ts';
 import { replicatedQuantile } from '../../src/studies/benchmark/steady-state.ts';
@@ -35,14 +33,15 @@ test.each([
   ['user', 3000],
   ['cart', 3000],
 ])(
-  'keys %s of a lost shard, which fail after %d ms, cost the rank of an outage',
+  'keys %s of a lost shard, which fail after %d ms, leave an outage without an end',
   (prefix, failMs) => {
     const timed = (system: AnySystem) => ({ ...system, benchmark: { timeoutMs: 1000 } });
     const row = rowOf('a', timed(hashing(prefix, { failMs })));
     const rival = rowOf('b', timed(cluster({ failMs })));
-    expect(said('Outage', row, rival)).not.toMatch(/^Lowest/);
-    // Enough failures in a row outlast the wait, and the outage then has no end.
-    expect(has(row, 'partialService')).toBe(hasValue(row.figures.crashOutageMs));
+    expect(said('Outage', row, rival)).not.toMatch(/^Lowest[^:]*: a/);
+    // Enough failures in a row outlast the wait, so the reason has two forms.
+    for (const outage of [row.figures.crashOutageMs, row.figures.partitionOutageMs])
+      expect(outage).toMatchObject({ reason: expect.stringMatching(/keep failing|no service/) });
     expect(row.figures.survivedCrashes.note).toBe('at least some requests succeed');
   },
 );
@@ -61,12 +60,13 @@ const refusing = (period: number) =>
   });
 
 test('requests that are refused without a fault neither hide a lost shard nor pass for one', () => {
+  const crash = { kind: 'crashed', nodes: ['s2'] } as const;
   const options = { server: refusing(10), failMs: 500 };
   const [sharded] = deploy(hashing('user', options), {}, settings);
-  expect(servesOnlySome(sharded.testbed, ['s2'])).toBe(true);
+  expect(servesOnlySome(sharded.testbed, crash)).toBe(true);
   for (const period of [10, 50]) {
     const [single] = deploy(cluster({ ...options, server: refusing(period) }), {}, settings);
-    expect(servesOnlySome(single.testbed, ['s2'])).toBe(false);
+    expect(servesOnlySome(single.testbed, crash)).toBe(false);
   }
 });
 
@@ -154,14 +154,4 @@ test('a declared key that the workload replaces moves no server', () => {
 test('a median at a timeout that only three of five runs meet has a wide interval', () => {
   const runs = [200, 200, 200, 14, 14].map((ms) => Array<number>(1000).fill(ms));
   expect(replicatedQuantile(runs, 0.5, false)).toEqual({ value: 200, low: 14, high: 200 });
-});
-
-test('a few keys of each client give no winner until the number of clients is fixed', () => {
-  const twoKeys = cluster({ route: ({ client, count }) => hashOf(`${client}:${count % 2}`) % 3 });
-  const roundRobin = cluster({ route: ({ client, count }) => (client + count) % 3 });
-  const rival = rowOf('b', roundRobin);
-  expect(said('Latency', rowOf('a', twoKeys), rival)).toMatch(
-    /not ranked.*that of a depends on the keys/,
-  );
-  expect(has(rowOf('a', twoKeys, {}, { parameters: { clients: 9 } }), 'fewKeys')).toBe(false);
 });

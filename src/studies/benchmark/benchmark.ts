@@ -16,7 +16,6 @@ import type { Values } from '../protocols/placement.ts';
 import { seedsOf } from '../run-until.ts';
 import { hasPoint } from './audit.ts';
 import { type Budget, benchmarkSizes, leastOf, withLeast } from './budget.ts';
-import { callerPatternOf, noPattern } from './caller-period.ts';
 import { caveatsOf, clientTimersOf } from './caveats.ts';
 import { deploy, type Requests } from './deploy.ts';
 import { deployedParameters } from './deployed-parameters.ts';
@@ -29,13 +28,11 @@ import { measureLatency } from './measure-latency.ts';
 import { measureOutages, noOutages, type Outages } from './measure-outages.ts';
 import { type Latency, measureRequests } from './measure-requests.ts';
 import type { CellName, FigureName, Measurement } from './measurement.ts';
-import { type Mix, ofType, weightOf, withMix } from './mix.ts';
-import { withMixEntryFirst } from './order-sites.ts';
-import { hasOwnKeys } from './own-keys.ts';
+import { type Mix, ofType, weightOf } from './mix.ts';
 import { withCallersAtHome } from './place-clients.ts';
-import { withTimers } from './running-timers.ts';
 import { survivedCrashes } from './survived-crashes.ts';
 import { patienceMsOf, regionOf, type Testbed } from './testbed.ts';
+import { keysOf, withWorkload } from './with-keys.ts';
 
 export interface BenchmarkSettings {
   readonly deployment: Deployment;
@@ -110,28 +107,10 @@ function measure(
   const verdicts = new RunVerdicts<CellName>();
   // A deadline is made for the system's own timers, and is not scaled with them.
   const owesDeadlines = testbed.clockRate === 1;
-  const { mix } = settings;
-  const asked = mix ? withTimers(withMixEntryFirst(withMix(testbed, mix), testbed)) : testbed;
-  const patternOf = (one: Testbed) =>
-    attempt(
-      () => callerPatternOf(one),
-      () => noPattern,
-    );
-  const declared = patternOf(testbed);
-  // A workload can replace the declared keys, and its serial fields count like a client's own counter.
-  const drawn =
-    mix &&
-    [...(asked.mix?.shares.keys() ?? [undefined])].map((type) => withMix(testbed, mix, type));
-  const patterns = drawn?.map(patternOf) ?? [declared];
-  const mixed = {
-    ...asked,
-    callerPeriod: Math.max(...patterns.map(({ period }) => period)),
-    isHashed: patterns.some(({ isHashed }) => isHashed),
-    hasOwnKeys: attempt(
-      () => (drawn ?? [testbed]).some(hasOwnKeys),
-      () => false,
-    ),
-  };
+  const declared = { ...testbed, ...keysOf(testbed, attempt) };
+  const mixed = settings.mix ? withWorkload(testbed, settings.mix, attempt) : declared;
+  // The runs for costs and faults have no load, and their callers need no phases.
+  const unloaded = { ...declared, callerPeriod: 1 };
   const { latency, underLoad, least } = measureLatency(
     { ...verdicts.judging({ ...mixed, owesDeadlines }, 'p50Ms'), fired, deployment },
     sizes.table,
@@ -143,7 +122,7 @@ function measure(
       withLeast(budget, Math.max(least, leastOf(base))),
       faults,
     );
-  const local = withCallersAtHome(testbed);
+  const local = withCallersAtHome(unloaded);
   const outages = (kind: 'crash' | 'partition'): Outages => {
     const name = `${kind}${testbed.isOnce ? 'Settled' : 'Outage'}Ms` as const;
     const watched = { ...local, fired: kind === 'crash' ? firedInCrash : fired };
@@ -152,7 +131,7 @@ function measure(
   const orReason = (experiment: () => Shown): Shown =>
     attempt(experiment, (reason) => ({ reason }));
   const { messages, fsyncs, work } = measureWork(
-    verdicts.judging({ ...local, isHashed: declared.isHashed }, 'messages'),
+    verdicts.judging(local, 'messages'),
     sizes.costRuns,
   );
   const [crash, partition] = [outages('crash'), outages('partition')];
@@ -169,7 +148,7 @@ function measure(
     fsyncs: { ...fsyncs, run: costRun },
     abortRate: latency.aborts(),
     survivedCrashes: orReason(() =>
-      survivedCrashes(verdicts.judging(testbed, 'survivedCrashes'), crash.fatal),
+      survivedCrashes(verdicts.judging(unloaded, 'survivedCrashes'), crash.fatal),
     ),
     crashFailoverMs: crash.failover,
     crashOutageMs: crash.outage,
@@ -205,18 +184,13 @@ function measure(
     });
     if (obstacle) return none(`a repeated one ${obstacle}`);
     return attempt(() => {
-      const { isHashed } = patternOf(other);
+      const keyed = { ...other, ...keysOf(other, attempt), callerPeriod: 1 };
       const cost = measureWork(
-        verdicts.judging({ ...withCallersAtHome(other), isHashed }, `${operation} messages`),
+        verdicts.judging(withCallersAtHome(keyed), `${operation} messages`),
         1,
       );
       const run = cost.work.run();
-      const timed = requestsAt(
-        { ...other, owesDeadlines, isHashed },
-        `${operation} p50Ms`,
-        0,
-        sizes.point,
-      );
+      const timed = requestsAt({ ...keyed, owesDeadlines }, `${operation} p50Ms`, 0, sizes.point);
       const cell = (name: FigureName, shown: Shown) => record(`${operation} ${name}`, shown, other);
       return {
         operation,

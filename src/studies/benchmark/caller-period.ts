@@ -1,15 +1,11 @@
 /** After how many rounds a caller repeats itself, as when it has a list of keys or a round robin. */
-import { groupBy } from '../../model/data/group-by.ts';
-import type { Address } from '../../model/machine/effects.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import { withClients } from './callers.ts';
-import { type FollowedRequest, followRequests } from './follow-requests.ts';
+import { type FollowedRequest, followRequests, hops } from './follow-requests.ts';
 import { lapOf, longestPeriod, type Testbed, turnSizeOf } from './testbed.ts';
 
 /** The rounds in which a caller may still look for its server. */
 const firstRounds = 4;
-
-const serverNames = ['receiver', 'relay', 'lastReceiver', 'disk'] as const;
 
 interface Pattern {
   /** The longest period of the operation, of each field of the caller's first message, and of the servers. Without any, it is 1. */
@@ -26,7 +22,7 @@ export function callerPatternOf(testbed: Testbed): Pattern {
   const [seed = 1, otherSeed = 2] = testbed.seeds;
   const rounds = roundsOf(testbed, seed);
   // A request that a cache answers, or that a bounded model does not take, has no server.
-  const aperiodic = serverNames.filter(
+  const aperiodic = hops.filter(
     (name) => periodOf(rounds.flatMap((round) => round[name] ?? [])) === undefined,
   );
   const isRepeatedBy = (other: Testbed): boolean => {
@@ -40,7 +36,7 @@ export function callerPatternOf(testbed: Testbed): Pattern {
   const names = [...new Set(messages.flatMap(Object.keys))];
   const sequences = [
     rounds.map(({ operation }) => JSON.stringify({ ...operation, call: undefined })),
-    ...serverNames.map((name) => rounds.map((round) => round[name])),
+    ...hops.map((name) => rounds.map((round) => round[name])),
     ...names.map((name) => messages.map((one) => JSON.stringify(Reflect.get(one, name)))),
   ];
   return { period: Math.max(...sequences.map((values) => periodOf(values) ?? 1)), isHashed };
@@ -52,28 +48,16 @@ function withSecondCaller(testbed: Testbed): Testbed {
   return { ...pair, callers: [...new Set([...testbed.callers, ...pair.callers])].slice(0, 2) };
 }
 
-const roundsOf = (testbed: Testbed, seed: Seed): readonly FollowedRequest[] =>
-  roundsByCaller(testbed, seed).get(testbed.callers.at(-1) ?? '') ?? [];
-
-/** For each caller, the first request of each round after its first rounds. */
-export function roundsByCaller(
-  testbed: Testbed,
-  seed: Seed,
-): ReadonlyMap<Address, readonly FollowedRequest[]> {
-  const requests = followRequests(
-    testbed,
-    seed,
-    lapOf(testbed) * (firstRounds + 3 * longestPeriod),
-  );
-  return new Map(
-    [...groupBy(requests, ({ process }) => process)].map(([caller, own]) => {
-      const size = turnSizeOf(testbed, caller);
-      return [caller, own.filter((_, at) => at % size === 0).slice(-3 * longestPeriod)];
-    }),
-  );
+/** The first request in each round of the last caller, after its first rounds. */
+function roundsOf(testbed: Testbed, seed: Seed): readonly FollowedRequest[] {
+  const caller = testbed.callers.at(-1) ?? '';
+  return followRequests(testbed, seed, lapOf(testbed) * (firstRounds + 3 * longestPeriod))
+    .filter(({ process }) => process === caller)
+    .filter((_, at) => at % turnSizeOf(testbed, caller) === 0)
+    .slice(-3 * longestPeriod);
 }
 
-export function periodOf(values: readonly unknown[]): number | undefined {
+function periodOf(values: readonly unknown[]): number | undefined {
   for (let period = 1; period <= longestPeriod; period++)
     if (values.slice(period).every((value, at) => value === values[at])) return period;
   return undefined;

@@ -2,7 +2,6 @@
 
 import { groupBy } from '../../model/data/group-by.ts';
 import { nodeOfAddress } from '../../model/machine/effects.ts';
-import { pluralize } from '../../reports/verdict/phrases.ts';
 import { highQuantileMs } from '../../simulator/topology/declared-timers.ts';
 import { topologyOf } from '../../simulator/topology/topology.ts';
 import { formatMs } from '../protocols/protocol-cells.ts';
@@ -172,9 +171,9 @@ function textsOf(
       homeSizes !== undefined &&
       `has ${homeSizes.join(', ')} clients for the servers that they always ask${hasRegions ? ', but each region sends the same load' : ''}.`,
     remoteHomes: isAway && 'has clients that are away from the server which they always ask.',
-    fewKeys:
-      placed.hasOwnKeys === true &&
-      `has clients whose own keys choose their servers, so its figures are those of the keys of ${pluralize(latency.clients, 'client')}. Fix their number with --set, or draw the keys with --workload.`,
+    ownKeys:
+      placed.extremeCallers !== undefined &&
+      `has clients that differ in the servers which their requests reach, so its figures are those of all ${latency.clients}. Their intervals allow for other keys.`,
     inStep:
       deployment.perSecond > 0 &&
       latency.clients > 1 &&
@@ -217,9 +216,6 @@ function textsOf(
     settlesAtOnePhase:
       outages.some(({ isOnePhase }) => isOnePhase) &&
       'gets its request at the same time in every run, and its time to settle may come from one phase of a periodic timer.',
-    partialService:
-      outages[0]?.isPartial === true &&
-      'keeps failing some requests after a crash, so its outage is only that of the others.',
     startUp:
       testbed.startUpMs === 0 &&
       isStartSpecial(testbed) &&

@@ -78,8 +78,6 @@ export function whyLatencyIsUnranked(rows: readonly MeasuredRow[]): string | und
   const distorted = rows.filter((row) => has(row, 'scaledWait'));
   if (distorted.length > 0)
     return `the requests of ${namesOf(distorted)} wait for a timer that is scaled with the timeout`;
-  const keyed = rows.filter((row) => has(row, 'fewKeys'));
-  if (keyed.length > 0) return `that of ${namesOf(keyed)} depends on the keys of a few clients`;
   const inStep = rows.filter((row) => has(row, 'inStep'));
   if (inStep.length > 0) return `the clients of ${namesOf(inStep)} repeat each other's few keys`;
   if (rows.every(({ mix }) => mix.length === 0) && differInOperation(rows))

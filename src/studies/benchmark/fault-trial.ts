@@ -254,7 +254,7 @@ class Service {
 }
 
 /** Where servers take the requests themselves, those of a server outside the fault are measured. */
-function withSurvivingCaller(testbed: Testbed, { nodes }: SingleFault): Testbed | undefined {
+export function withSurvivingCaller(testbed: Testbed, { nodes }: SingleFault): Testbed | undefined {
   const { instance, callers, operation } = testbed;
   const caller = [...callers, ...callersOf(instance, operation(callers[0] ?? '', 0, 0).type)].find(
     (address) => !nodes.includes(nodeOfAddress(address)),
@@ -262,7 +262,11 @@ function withSurvivingCaller(testbed: Testbed, { nodes }: SingleFault): Testbed 
   return caller === undefined ? undefined : { ...testbed, callers: [caller] };
 }
 
-function scheduleOf({ sites }: Testbed, { kind, nodes }: SingleFault, atMs: number): Fault[] {
+export function scheduleOf(
+  { sites }: Testbed,
+  { kind, nodes }: SingleFault,
+  atMs: number,
+): Fault[] {
   if (kind === 'crashed') return nodes.map((node) => ({ fault: 'crash', node, atMs }));
   if (kind === 'isolated') return [{ fault: 'partition', groups: [nodes], atMs }];
   const others = sites.flat().filter((node) => !nodes.includes(node));

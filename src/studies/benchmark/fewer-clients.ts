@@ -1,4 +1,5 @@
 /** Whether the number of clients decides the median, as when each has a cache that the others invalidate or that expires. */
+import { estimate } from '../../statistics/estimate.ts';
 import { quantile } from '../../statistics/order-statistics.ts';
 import { moreClients } from '../protocols/placement.ts';
 import { rolesOf } from './callers.ts';
@@ -8,7 +9,10 @@ import { placeClients } from './place-clients.ts';
 import { idleSpacingMs } from './sample-idle.ts';
 import { ascending, clearLead, meanOf } from './steady-state.ts';
 import { areCallersServers, regionOf, type Testbed } from './testbed.ts';
-import { timeRequests } from './time-requests.ts';
+import { type TimedRequest, timeRequests } from './time-requests.ts';
+
+type Requests = readonly TimedRequest[];
+type Summary = Readonly<Record<'medianMs' | 'meanMs', number>>;
 
 const requestsPerRun = 200;
 
@@ -29,11 +33,7 @@ export function medianWithFewerClients(
   });
   const regions = regionsOf(placeClients(testbed, 1)[0] ?? testbed).length;
   /** A system may not have fewer clients, so each role also keeps only so many callers in each of these regions, or else its first. */
-  const latenciesMs = (
-    placed: Testbed,
-    perRegion: number,
-    kept = regionsOf(placed),
-  ): readonly number[] => {
+  const requestsOf = (placed: Testbed, perRegion: number, kept = regionsOf(placed)): Requests => {
     const chosen = rolesOf(placed).flatMap((role) => {
       const own = kept.flatMap((region) =>
         role.filter((one) => regionOf(placed, one) === region).slice(0, perRegion),
@@ -42,15 +42,30 @@ export function medianWithFewerClients(
     });
     const callers = placed.callers.filter((one) => chosen.includes(one));
     const count = Math.ceil((requestsPerRun * kept.length) / regions);
-    return timeRequests({ ...placed, callers }, count, placed.seeds[0] ?? 1, [], { gapMs }).map(
-      ({ ms }) => ms,
+    return timeRequests({ ...placed, callers }, count, placed.seeds[0] ?? 1, [], { gapMs });
+  };
+  /** Clients with keys of their own can be faster in any company, so they count only with what they clearly gain. */
+  const summaryOf = (requests: Requests): Summary => {
+    const valuesMs = requests.map(({ ms }) => ms);
+    const [medianMs, meanMs] = [quantile(valuesMs.toSorted(ascending), 0.5), meanOf(valuesMs)];
+    if (!testbed.extremeCallers) return { medianMs, meanMs };
+    const callers = new Set(requests.map(({ process }) => process));
+    const own = latency.answered.filter(({ process }) => callers.has(process));
+    const [now, before] = [requests, own].map((run) =>
+      estimate(
+        run.map(({ ms }) => ms),
+        0.999,
+      ),
     );
+    const gain = (now?.high ?? Infinity) < (before?.low ?? 0) ? meanMs / (before?.mean ?? 1) : 1;
+    return {
+      medianMs: gain * measured.value,
+      meanMs: gain * meanOf(latency.answered.map(({ ms }) => ms)),
+    };
   };
   const runWith = (perRegion: number): Summary =>
     summaryOf(
-      placeClients(testbed, perRegion * regions).flatMap((placed) =>
-        latenciesMs(placed, perRegion),
-      ),
+      placeClients(testbed, perRegion * regions).flatMap((placed) => requestsOf(placed, perRegion)),
     );
   const most = Math.ceil(latency.clients / regions);
   const runs: Summary[] = [];
@@ -61,9 +76,10 @@ export function medianWithFewerClients(
     runs.push(runWith(perRegion));
   }
   if (regions > 1 && keepsUp()) {
-    const given = { ...moreClients(testbed.instance, 1), ...testbed.given };
+    const one = !testbed.extremeCallers && moreClients(testbed.instance, 1);
+    const given = { ...one, ...testbed.given };
     const alone = placeClients({ ...testbed, given }, 1).flatMap((placed) =>
-      regionsOf(placed).flatMap((region) => latenciesMs(placed, 1, [region])),
+      regionsOf(placed).flatMap((region) => requestsOf(placed, 1, [region])),
     );
     runs.push(summaryOf(alone));
   }
@@ -80,10 +96,3 @@ export function medianWithFewerClients(
     .map(({ medianMs }) => medianMs * Math.max(1, measured.value / all.medianMs));
   return mediansMs.length > 0 ? Math.min(...mediansMs) : undefined;
 }
-
-type Summary = ReturnType<typeof summaryOf>;
-
-const summaryOf = (valuesMs: readonly number[]) => ({
-  medianMs: quantile(valuesMs.toSorted(ascending), 0.5),
-  meanMs: meanOf(valuesMs),
-});

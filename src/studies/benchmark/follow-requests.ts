@@ -23,6 +23,9 @@ export interface FollowedRequest {
   disk?: NodeId;
 }
 
+/** The places on the way of a request that its key can choose. */
+export const hops = ['receiver', 'relay', 'lastReceiver', 'disk'] as const;
+
 /** The requests of the warm-up, and `count` more. The operations of a mix are equally frequent among them. */
 export function followRequests(
   testbed: Testbed,

@@ -44,20 +44,33 @@ function homesIn(testbed: Testbed, requests: readonly FollowedRequest[]): Homes 
   const byType = types
     .sort((a, b) => shareOf(b) - shareOf(a))
     .map((type): Homes => {
+      const own = requests
+        .filter(({ operation }) => operation.type === type)
+        .map(({ process, sent, awaited }) => ({
+          node: nodeOfAddress(process),
+          asked: sent.slice(0, awaited).map(({ to }) => siteOf(to)),
+        }))
+        .filter(({ asked }) => asked.length > 0);
       const always = new Map<NodeId, readonly number[]>();
-      for (const { process, operation, sent, awaited } of requests) {
-        const asked = sent.slice(0, awaited).map(({ to }) => siteOf(to));
-        if (operation.type !== type || asked.length === 0) continue;
-        const earlier = always.get(nodeOfAddress(process)) ?? asked;
+      for (const { node, asked } of own)
         always.set(
-          nodeOfAddress(process),
-          earlier.filter((site) => asked.includes(site)),
+          node,
+          (always.get(node) ?? asked).filter((site) => asked.includes(site)),
         );
-      }
       const lists = [...always.values()];
-      const isOwn = (site: number): boolean => lists.some((sites) => !sites.includes(site));
-      // Among many clients that draw their keys, a few stay on one shard by chance.
-      if (2 * lists.filter((sites) => sites.some(isOwn)).length < lists.length) return new Map();
+      const ownSites = testbed.sites
+        .map((_, site) => site)
+        .filter((site) => lists.some((sites) => !sites.includes(site)));
+      const isOwn = (site: number): boolean => ownSites.includes(site);
+      // Among many clients with several keys, some stay on one shard by chance. With two shards, that can be half of them.
+      const roaming = own.filter(
+        ({ node, asked }) => asked.some(isOwn) && !always.get(node)?.some(isOwn),
+      );
+      if (
+        2 * lists.filter((sites) => sites.some(isOwn)).length < lists.length ||
+        10 * new Set(roaming.map(({ node }) => node)).size > lists.length
+      )
+        return new Map();
       return new Map(
         [...always]
           .filter(([, { length }]) => length > 0)

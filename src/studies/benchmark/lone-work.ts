@@ -3,9 +3,10 @@ import type { Seed } from '../../simulator/kernel/random.ts';
 import { declaredDelaysMs, highQuantileMs } from '../../simulator/topology/declared-timers.ts';
 import { topologyOf } from '../../simulator/topology/topology.ts';
 import { estimate } from '../../statistics/estimate.ts';
-import { longRunRequests } from './budget.ts';
+import { leastOf } from './budget.ts';
 import { type Cost, costs, countWork, type Work } from './count-work.ts';
 import type { Figure } from './figure.ts';
+import { callerGroupsOf } from './own-keys.ts';
 import type { Testbed } from './testbed.ts';
 
 /** In timeouts: how long deferred work is awaited at least, and the longest timer that extends this wait. */
@@ -15,7 +16,14 @@ export const deferral = { leastWait: 10, longestTimer: 100 };
 const requestCounts = { inRow: 40, probe: 2, apart: 10, hashedApart: 300 };
 
 export function measureWork(testbed: Testbed, runs: number) {
-  const works = loneWorks(testbed, testbed.seeds.slice(0, runs));
+  const { seeds, extremeCallers } = testbed;
+  const groups = extremeCallers ? callerGroupsOf(testbed) : [];
+  const works =
+    groups.length > 1
+      ? groups.flatMap((callers, at) =>
+          loneWorks({ ...testbed, callers }, [seeds[at % seeds.length] ?? 1], groups.length),
+        )
+      : loneWorks(testbed, seeds.slice(0, runs));
   const work = works[0] as (typeof works)[number];
   const figure = (name: 'messages' | 'fsyncs'): Figure => {
     const result = estimate(works.map((one) => one[name]));
@@ -32,9 +40,9 @@ export function measureWork(testbed: Testbed, runs: number) {
 
 /**
  * Requests in a row share the work that a timer defers, and requests far apart can each replace a heartbeat. Either count
- * can be too low, so a cost that the gaps raise is the greater of the two.
+ * can be too low, so a cost that the gaps raise is the greater of the two. The requests that keys need are shared among `groups` of callers.
  */
-function loneWorks(testbed: Testbed, seeds: readonly Seed[]): readonly Work[] {
+function loneWorks(testbed: Testbed, seeds: readonly Seed[], groups = 1): readonly Work[] {
   if (testbed.isOnce) return seeds.map((seed) => firstWork(testbed, seed));
   const [gapMs, [first = 1]] = [quietGapMs(testbed), seeds];
   const cycleLength = testbed.cycle?.length ?? 1;
@@ -42,13 +50,12 @@ function loneWorks(testbed: Testbed, seeds: readonly Seed[]): readonly Work[] {
   const near = countWork(testbed, inCycles(requestCounts.probe), first);
   const far = countWork(testbed, inCycles(requestCounts.probe), first, gapMs);
   const raised = costs.filter((name) => far[name] > near.prompt[name]);
+  const [rowLength, apartLength] = leastOf(testbed)
+    ? [leastOf(testbed) / groups, requestCounts.hashedApart / groups]
+    : [requestCounts.inRow, requestCounts.apart];
   // Longer gaps get fewer requests, so that the run has no more heartbeats.
   const leastGapMs = deferral.leastWait * testbed.deployment.timeoutMs;
-  const count = Math.max(
-    requestCounts.probe,
-    Math.floor((requestCounts[testbed.isHashed ? 'hashedApart' : 'apart'] * leastGapMs) / gapMs),
-  );
-  const rowLength = testbed.isHashed ? longRunRequests : requestCounts.inRow;
+  const count = Math.max(requestCounts.probe, Math.floor((apartLength * leastGapMs) / gapMs));
   return seeds.map((seed) => {
     const inRow = countWork(testbed, inCycles(rowLength), seed);
     const apartOf = (requests: number): Work => countWork(testbed, inCycles(requests), seed, gapMs);

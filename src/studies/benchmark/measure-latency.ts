@@ -10,7 +10,7 @@ import type { TimedRequest } from './time-requests.ts';
 import { failureOf, type LongRun, measureUsage, noUsage } from './usage.ts';
 
 /** Gives `failed` the reason if the experiment does not fit the system. */
-type Attempt = <T>(experiment: () => T, failed: (reason: string) => T) => T;
+export type Attempt = <T>(experiment: () => T, failed: (reason: string) => T) => T;
 
 /** `least` is the least length of a run. The result has the one that the system has needed. */
 export function measureLatency(

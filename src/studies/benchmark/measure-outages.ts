@@ -1,6 +1,6 @@
 /** The worst single crash or partition of a testbed: the failover, and the outage that a client sees. */
 
-import { nodeOfAddress } from '../../model/machine/effects.ts';
+import { type Address, nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Fault } from '../../model/situation/faults.ts';
 import { quantile, quantileEstimate } from '../../statistics/order-statistics.ts';
 import { declaredGroups, type Sites } from '../protocols/placement.ts';
@@ -25,8 +25,6 @@ export interface Outages {
   readonly sparseMs?: number;
   /** The nodes of a fault after which some run, or the wait of some requests, has no end. */
   readonly fatal?: readonly string[] | undefined;
-  /** Whether the outage ends only for some requests. */
-  readonly isPartial?: boolean;
   /** The stalls of each run. */
   readonly waits: readonly Trial['stalls'][];
 }
@@ -37,7 +35,22 @@ export function noOutages(reason: string): Outages {
   return { failover: { reason }, outage: { reason }, settled: { reason }, waits: [] };
 }
 
-export function measureOutages(given: Testbed, kind: 'crash' | 'partition'): Outages {
+/** If clients have keys of their own, the outage is that of the one which waits longest. */
+export function measureOutages(testbed: Testbed, kind: 'crash' | 'partition'): Outages {
+  const extremes = testbed.callers.filter((one) => testbed.extremeCallers?.includes(one));
+  if (extremes.length === 0) return outagesOf(testbed, kind);
+  const waitMsOf = ({ outage }: Outages): number => (hasValue(outage) ? outage.value : Infinity);
+  const ofCaller = (caller: Address) => outagesOf({ ...testbed, callers: [caller] }, kind);
+  return extremes.slice(1).reduce(
+    (worst, caller) => {
+      const own = waitMsOf(worst) < Infinity ? ofCaller(caller) : worst;
+      return waitMsOf(own) > waitMsOf(worst) ? own : worst;
+    },
+    ofCaller(extremes[0] as Address),
+  );
+}
+
+function outagesOf(given: Testbed, kind: 'crash' | 'partition'): Outages {
   const { system, isOnce, leader } = given;
   if (isOnce && system.settled === undefined)
     return noOutages('one request per run, and it declares no function settled');
@@ -86,11 +99,20 @@ export function measureOutages(given: Testbed, kind: 'crash' | 'partition'): Out
   if (!isOnce) {
     if (stallsAnyway(testbed, median))
       return { ...noOutages('stalls without any fault too'), failover: failover() };
+    const partial = hasValue(wait) && suspects.find(({ fault }) => servesOnlySome(testbed, fault));
+    if (partial)
+      return {
+        ...noOutages('see the outage'),
+        failover: failover(),
+        outage: {
+          reason: 'some requests keep failing',
+          note: faultText(partial),
+          run: runOf(testbed, partial),
+        },
+        fatal: partial.fault.nodes,
+        waits: worst.map(({ stalls }) => stalls),
+      };
     const outage = withStalls(wait, worst);
-    const partial =
-      kind === 'crash' && hasValue(wait)
-        ? suspects.find(({ nodes }) => servesOnlySome(testbed, nodes))
-        : undefined;
     const sparseMs = quantile(worst.map((one) => one.sparseMs ?? one.waitMs).sort(ascending), 0.5);
     const isPaced =
       1.5 * sparseMs < quantile(worst.map(({ waitMs }) => waitMs).sort(ascending), 0.5);
@@ -99,8 +121,7 @@ export function measureOutages(given: Testbed, kind: 'crash' | 'partition'): Out
       outage: isPaced ? { ...outage, note: `${outage.note}; ${sparseText(sparseMs)}` } : outage,
       ...(isPaced && { sparseMs }),
       settled: { reason: 'see the outage' },
-      fatal: fatal ?? partial?.nodes,
-      ...(partial && { isPartial: true }),
+      fatal,
       waits: worst.map(({ stalls }) => stalls),
     };
   }
@@ -175,12 +196,12 @@ export function sparingCaller({ callers, coordinator }: Testbed, domains: Sites)
 
 /**
  * One long trial of each fault. A lease that counts ticks outlasts every timer, so if one shows a later and longer wait, all
- * trials are long. `suspects` are the faults after which requests may keep failing.
+ * trials are long. `suspects` are the trials after which requests may keep failing.
  */
 function probeLongTrials(
   testbed: Testbed,
   faults: readonly SingleFault[],
-): { readonly testbed: Testbed; readonly suspects: readonly SingleFault[] } {
+): { readonly testbed: Testbed; readonly suspects: readonly Trial[] } {
   const moment = testbed.isOnce ? undefined : momentOf(testbed, testbed.seeds[0] ?? 1, 0, 0);
   if (moment === undefined) return { testbed, suspects: [] };
   const { judge: _, fired: __, ...probe } = testbed;
@@ -195,9 +216,7 @@ function probeLongTrials(
   return {
     testbed: stopsLate ? { ...testbed, graceMs } : testbed,
     // The lost requests of a concurrent caller stay open, and stop no other.
-    suspects: trials
-      .filter(({ hasAbort }) => hasAbort || testbed.spacingMs !== undefined)
-      .map(({ fault }) => fault),
+    suspects: trials.filter(({ hasAbort }) => hasAbort || testbed.spacingMs !== undefined),
   };
 }
 
@@ -276,6 +295,8 @@ function doOthersSettle(testbed: Testbed, { fault, options, waitMs }: Trial): bo
   return testbed.system.settled?.(watch(testbed, longer, () => {})) === true;
 }
 
+const faultText = ({ fault }: Trial): string => `${fault.nodes.join(' + ')} ${fault.kind}`;
+
 const runOf = (testbed: Testbed, { options, endMs }: Trial) => traced(testbed, options, endMs + 1);
 
 /** A median would hide the runs without an end, so one of them replaces it. */
@@ -288,7 +309,7 @@ function medianOf(
   const median = quantileEstimate(trials.map(msOf).sort(ascending), 0.5, 0.95);
   const endless = trials.filter((trial) => msOf(trial) === Infinity);
   const trial = endless[0] ?? (trials.find((one) => msOf(one) === median.value) as Trial);
-  const note = `${trial.fault.nodes.join(' + ')} ${trial.fault.kind}`;
+  const note = faultText(trial);
   const run = runOf(testbed, trial);
   if (endless.length === 0) return { ...median, note, run };
   const cause = trial.cause === undefined ? '' : `: ${trial.cause}`;

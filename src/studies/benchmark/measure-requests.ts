@@ -12,6 +12,7 @@ import { type Budget, longRunRequests } from './budget.ts';
 import { driftsFrom, trendOf } from './drift.ts';
 import { includesClientWait, isHeldUp, isMedianHeldUp } from './enough-clients.ts';
 import { type Figure, hasValue, type Shown } from './figure.ts';
+import { callerGroupsOf } from './own-keys.ts';
 import { correlationOf } from './queueing.ts';
 import { type LoadSample, sampleLoad } from './sample-load.ts';
 import { ascending, canBound, meanOf, replicatedQuantile } from './steady-state.ts';
@@ -75,6 +76,10 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
       return { reason: `no steady state ${length}` };
     return level > 0.5 || isMedianInDoubt ? withMissedTimer(figure) : figure;
   };
+  const [placed] = sample.placements ?? [];
+  const groups = (placed?.extremeCallers ? callerGroupsOf(placed) : []).map((callers) =>
+    requests.filter(({ process }) => callers.includes(process)),
+  );
   const quantileOf = (level: number, isIncluded: (request: TimedRequest) => boolean): Figure => {
     if (answered.length === 0) return { reason: silence };
     if (mismatch !== undefined) return { reason: mismatch };
@@ -96,9 +101,11 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
       !isQueued ||
       hasFaults(faults) ||
       canBound(runs.flat().length, correlationOf(included), level);
-    const figure = isBounded
+    const ofRuns = isBounded
       ? replicatedQuantile(runs, level, isQueued, testbed.isHashed)
       : undefined;
+    const ofKeys = groups.map((group) => group.filter(isIncluded).map(({ ms }) => ms));
+    const figure = ofRuns && widened(ofRuns, replicatedQuantile(ofKeys, level, false));
     if (figure === undefined && unanswered === 0)
       return { reason: `needs more than ${formatCount(runs.flat().length)} requests` };
     if (figure === undefined || figure.high === Infinity) return { reason: silence };
@@ -221,6 +228,12 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
     unanswered,
   };
 }
+
+const widened = (figure: QuantileEstimate, { low, high } = figure): QuantileEstimate => ({
+  value: figure.value,
+  low: Math.min(figure.low, low),
+  high: Math.max(figure.high, high),
+});
 
 export const abortShareOf = (requests: readonly TimedRequest[]): number =>
   meanOf(requests.map(({ isAborted }) => Number(isAborted))) || 0;

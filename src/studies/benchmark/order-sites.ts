@@ -4,6 +4,7 @@ import { type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import { roleOf } from '../../simulator/topology/roles.ts';
 import { placementOf, type Sites } from '../protocols/placement.ts';
+import { maxClients, withClients } from './callers.ts';
 import { countWork } from './count-work.ts';
 import { followRequests } from './follow-requests.ts';
 import { withClientPerSite } from './homed-clients.ts';
@@ -50,13 +51,9 @@ export const orderedByWork = (testbed: Testbed): Testbed =>
  * sites it must not change the regions, as when a gateway shares the first position with the leader.
  */
 function withEntryFirst(testbed: Testbed): Testbed {
-  const { system, positions, seeds, isOnce, leader, deployment } = testbed;
+  const { system, positions, leader, deployment } = testbed;
   if (areCallersServers(testbed)) return testbed;
-  const { entrySite = 0 } = countWork(
-    withCallersAtHome(testbed),
-    isOnce ? 1 : trialRequests,
-    seeds[0] ?? 1,
-  );
+  const entrySite = entrySiteOf(testbed) ?? 0;
   if (entrySite > 0 && positions[entrySite] === 0) return withFirst(testbed, entrySite);
   if (leader !== undefined) return testbed;
   const site = hubOf(withClientPerSite(testbed)) ?? entrySite;
@@ -65,18 +62,29 @@ function withEntryFirst(testbed: Testbed): Testbed {
   return site > 0 && isFree ? { ...withFirst(testbed, site), isEntryMoved: true } : testbed;
 }
 
+/** The site to which a client sends all its messages, unless that is only because its own keys are there. */
+function entrySiteOf(testbed: Testbed): number | undefined {
+  const {
+    isOnce,
+    seeds: [seed = 1],
+  } = testbed;
+  const { entrySite } = countWork(withCallersAtHome(testbed), isOnce ? 1 : trialRequests, seed);
+  if (!entrySite || isOnce || withClientPerSite(testbed).homes) return entrySite;
+  return alwaysAskedIn(testbed, 0)(entrySite) ? entrySite : undefined;
+}
+
 /**
  * The sites are ordered for the costliest operation and its declared key. A mix can mostly ask another server, as reads ask
  * the tail of a chain, and that one is then first in its runs. With regions, a leader and declared sites keep their place.
  */
 export function withMixEntryFirst(mixed: Testbed, main: Testbed): Testbed {
-  const { mix, system, instance, deployment, callers, clients, leader, seeds } = mixed;
+  const { mix, system, instance, deployment, callers, clients, leader } = mixed;
   const areClients = callers.every((caller) => clients.includes(nodeOfAddress(caller)));
   const isFixed =
     new Set(deployment.regions).size > 1 && (leader !== undefined || system.benchmark?.sites);
   if (!mix || mixed.isOnce || !areClients || isFixed || withClientPerSite(mixed).homes)
     return mixed;
-  const entry = main.sites[countWork(main, trialRequests, seeds[0] ?? 1).entrySite ?? -1];
+  const entry = main.sites[entrySiteOf(main) ?? -1];
   const shares = askedShares(mixed);
   const isUnused = main.isEntryMoved && entry === main.sites[0] && shares.get(entry) === 0;
   const { sites, positions } = placementOf(instance, deployment.nodes);
@@ -90,21 +98,27 @@ export function withMixEntryFirst(mixed: Testbed, main: Testbed): Testbed {
 /** For each site, the share of the operations of a mix whose requests all ask it. */
 function askedShares(mixed: Testbed): ReadonlyMap<readonly NodeId[] | undefined, number> {
   const shares = [...(mixed.mix?.shares ?? [])];
-  const siteOf = siteIn(mixed);
-  const requests = followRequests(mixed, mixed.seeds[0] ?? 1, trialRequests * shares.length);
-  const isAskedBy = (type: string, site: number): boolean => {
+  const isAsked = alwaysAskedIn(mixed, trialRequests * shares.length);
+  return new Map(
+    mixed.sites.map((nodes, site) => [
+      nodes,
+      shares.reduce((sum, [type, share]) => sum + (isAsked(site, type) ? share : 0), 0),
+    ]),
+  );
+}
+
+/** Whether all requests, or all of one operation, ask a site. They are the warm-up of the most clients, and `count` more. */
+function alwaysAskedIn(given: Testbed, count: number): (site: number, type?: string) => boolean {
+  const testbed = withClients(given, maxClients);
+  const siteOf = siteIn(testbed);
+  const requests = followRequests(testbed, testbed.seeds[0] ?? 1, count);
+  return (site, type) => {
     const own = requests
-      .filter(({ operation }) => operation.type === type)
+      .filter(({ operation }) => operation.type === (type ?? operation.type))
       .map(({ sent, awaited }) => sent.slice(0, awaited).map(({ to }) => siteOf(to)))
       .filter(({ length }) => length > 0);
     return own.length > 0 && own.every((asked) => asked.includes(site));
   };
-  return new Map(
-    mixed.sites.map((nodes, site) => [
-      nodes,
-      shares.reduce((sum, [type, share]) => sum + (isAskedBy(type, site) ? share : 0), 0),
-    ]),
-  );
 }
 
 /** If clients have homes: the one whose requests need the fewest messages, since the others forward to it, or else the first site. */

@@ -1,51 +1,94 @@
-/** Whether each client has a few keys of its own that choose its servers. A run then samples only as many keys as it has clients. */
+/** Whether each client has keys of its own that choose its servers. No single client then stands for the others. */
 import { groupBy } from '../../model/data/group-by.ts';
 import { type Address, nodeOfAddress } from '../../model/machine/effects.ts';
-import { periodOf, roundsByCaller } from './caller-period.ts';
-import { maxClients, withClients } from './callers.ts';
-import { type FollowedRequest, followRequests } from './follow-requests.ts';
+import type { Seed } from '../../simulator/kernel/random.ts';
+import { estimate } from '../../statistics/estimate.ts';
+import { maxClients, rolesOf, withClients } from './callers.ts';
+import { followRequests, hops } from './follow-requests.ts';
 import { homesOf } from './home-sites.ts';
-import { areCallersServers, type Testbed, turnSizeOf } from './testbed.ts';
+import { areCallersServers, lapOf, siteIn, type Testbed } from './testbed.ts';
 
 /** So many keys hardly ever all belong to one server. */
-const trialClients = 12;
+const trial = { clients: 24, rounds: 12 };
 
-/** The difference between two clients in the share of a route that the end of a trial run cannot explain. */
-const clearShare = 0.1;
+/** A random choice of servers passes for keys about once in a thousand tests, which costs only time. */
+const confidence = 0.998;
 
-/** Clients with the same home, or with none, repeat different routes. Clients whose number is fixed are no sample. */
-export function hasOwnKeys(given: Testbed): boolean {
-  const testbed = withClients(given, trialClients);
-  if (areCallersServers(testbed) || testbed.callers.length <= withClients(given, 1).callers.length)
-    return false;
-  const homes = homesOf(withClients(given, maxClients)).size > 0 ? homesOf(testbed) : undefined;
-  const peers = [...groupBy(testbed.callers, (one) => homes?.get(nodeOfAddress(one))).values()];
-  const servers = testbed.sites.flat();
-  const routeOf = ({ receiver, relay, lastReceiver }: FollowedRequest): string =>
-    [receiver, relay, lastReceiver]
-      .filter((one) => servers.includes(nodeOfAddress(one ?? '')))
-      .join();
-  const differ = (routesOf: (caller: Address) => readonly string[]): boolean =>
-    peers.some((callers) =>
-      differInShares(callers.map(routesOf).filter(({ length }) => length > 0)),
+const maxGroups = 10;
+
+type Hop = (typeof hops)[number];
+
+/** The requests that each server gets from a caller. */
+type Counts = ReadonlyMap<Address, number>;
+
+/**
+ * For each home and each server, the caller that uses this server most. The result is undefined unless callers with the
+ * same home, or with none, differ more from each other than from themselves in another run.
+ */
+export function extremeCallersOf(given: Testbed): readonly Address[] | undefined {
+  const few = withClients(given, trial.clients);
+  if (few.callers.length < 2 || areCallersServers(few)) return undefined;
+  const most = withClients(given, maxClients);
+  const peersIn = (testbed: Testbed) => {
+    const homes = homesOf(most).size > 0 ? homesOf(testbed) : undefined;
+    return [...groupBy(testbed.callers, (one) => homes?.get(nodeOfAddress(one))).values()];
+  };
+  const pairs = peersIn(few).flatMap((peers) =>
+    peers.map((own, at) => [own, peers.at(at - 1) as Address] as const),
+  );
+  const [seed = 1, otherSeed = 2] = given.seeds;
+  const first = countsIn(few, seed);
+  const unequal = hops.filter((hop) =>
+    pairs.some(([own, peer]) => distance(first(own, hop), first(peer, hop), 1) > 0),
+  );
+  if (unequal.length === 0) return undefined;
+  const second = countsIn(few, otherSeed);
+  const keyed = unequal.filter((hop) => {
+    const between = (a: Address, b: Address) => distance(first(a, hop), second(b, hop));
+    const excess = pairs.map(([own, peer]) => between(own, peer) - between(own, own));
+    return (
+      pairs.every(([own]) => between(own, own) === 0) ||
+      (estimate(excess, confidence)?.low ?? 0) > 0
     );
-  const [seed = 1] = testbed.seeds;
-  const warmUp = groupBy(followRequests(testbed, seed, 0), ({ process }) => process);
-  if (
-    !differ(
-      (caller) => warmUp.get(caller)?.slice(0, turnSizeOf(testbed, caller)).map(routeOf) ?? [],
-    )
-  )
-    return false;
-  const rounds = roundsByCaller(testbed, seed);
-  return differ((caller) => {
-    const routes = (rounds.get(caller) ?? []).map(routeOf).filter(Boolean);
-    return periodOf(routes) === undefined ? [] : routes;
   });
+  if (keyed.length === 0) return undefined;
+  const all = countsIn(most, seed);
+  const extremes = peersIn(most).flatMap((peers) =>
+    keyed.flatMap((hop) =>
+      [...new Set(peers.flatMap((one) => [...all(one, hop).keys()]))].map((server) => {
+        const usesOf = (caller: Address): number => all(caller, hop).get(server) ?? 0;
+        return peers.reduce((a, b) => (usesOf(b) > usesOf(a) ? b : a));
+      }),
+    ),
+  );
+  return [...new Set(extremes)];
 }
 
-const differInShares = (lists: readonly (readonly string[])[]): boolean =>
-  [...new Set(lists.flat())].some((route) => {
-    const shares = lists.map((list) => list.filter((one) => one === route).length / list.length);
-    return Math.max(...shares) - Math.min(...shares) > clearShare;
-  });
+/** Leaves out the warm-up, in which a caller may still look for its server. */
+function countsIn(testbed: Testbed, seed: Seed): (caller: Address, hop: Hop) => Counts {
+  const count = trial.rounds * lapOf(testbed);
+  const byCaller = groupBy(
+    followRequests(testbed, seed, count).slice(-count),
+    (one) => one.process,
+  );
+  const servers = testbed.sites.flat();
+  return (caller, hop) => {
+    const used = (byCaller.get(caller) ?? [])
+      .map((request) => nodeOfAddress(request[hop] ?? ''))
+      .filter((node) => servers.includes(node));
+    return new Map([...groupBy(used, String)].map(([server, { length }]) => [server, length]));
+  };
+}
+
+/** Callers that go round the servers differ by one request where a run ends, so such a `tolerance` makes them equal. */
+const distance = (a: Counts, b: Counts, tolerance = 0): number =>
+  [...new Set([...a.keys(), ...b.keys()])]
+    .map((server) => Math.abs((a.get(server) ?? 0) - (b.get(server) ?? 0)))
+    .reduce((sum, gap) => sum + Math.max(0, gap - tolerance), 0);
+
+/** Groups of callers with like shares of each role and site. Their spread shows how much other keys would change a figure. */
+export function callerGroupsOf(testbed: Testbed): readonly (readonly Address[])[] {
+  const siteOf = siteIn(testbed);
+  const sorted = rolesOf(testbed).flatMap((role) => [...groupBy(role, siteOf).values()].flat());
+  return [...groupBy(sorted, (one) => sorted.indexOf(one) % maxGroups).values()];
+}

@@ -94,10 +94,6 @@ function whyFiguresMislead({ name, rows, entries, best, tied }: Standings): stri
   const cutOff = endless.filter(({ patienceMs }) => name !== 'p50Ms' && patienceMs < best.value);
   if (cutOff.length > 0)
     return `the runs of ${namesOf(cutOff)} end before ${formatMs(best.value)}; raise timeoutMs`;
-  const partial = rowsOf(tied).filter(
-    (row) => name === 'crashOutageMs' && has(row, 'partialService'),
-  );
-  if (partial.length > 0) return `some requests of ${namesOf(partial)} keep failing`;
   const paced = rows.filter(
     (row) =>
       name === 'crashOutageMs' &&

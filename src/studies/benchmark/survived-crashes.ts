@@ -5,6 +5,7 @@ import type { RunOptions } from '../../simulator/options.ts';
 import { declaredGroups, type Sites } from '../protocols/placement.ts';
 import { RequestLog } from '../protocols/sample-requests.ts';
 import { watch } from '../protocols/watch.ts';
+import { maxClients, withClients } from './callers.ts';
 import type { Trial } from './fault-trial.ts';
 import type { Shown } from './figure.ts';
 import { withClientPerSite } from './homed-clients.ts';
@@ -29,11 +30,10 @@ export function survivedCrashes(testbed: Testbed, fatal?: readonly NodeId[]): Sh
   if (testbed.isOnce && testbed.system.settled === undefined)
     return { reason: 'one request per run, and it declares no function settled' };
   if (testbed.isOnce && fatal) return { value: 0, low: 0, high: 0 };
-  // A client may know only one server, so there is one for each.
   const { runs, hasAbort } = testbed.isOnce
     ? settledRuns(testbed, domains)
     : {
-        runs: fewestServed(withClientPerSite(testbed, domains.length), domains, fatal),
+        runs: fewestServed(withCallerPerServer(testbed, domains.length), domains, fatal),
         hasAbort: false,
       };
   const [value, last] = [runs.length, runs.at(-1)];
@@ -54,6 +54,12 @@ export function survivedCrashes(testbed: Testbed, fatal?: readonly NodeId[]): Sh
   );
   return { ...figure, run: traced(testbed, last, last.horizonMs ?? 0) };
 }
+
+/** A client may know or use only one server, so there is one for each. */
+const withCallerPerServer = (testbed: Testbed, count: number): Testbed =>
+  testbed.extremeCallers
+    ? { ...withClients(testbed, maxClients), callers: testbed.extremeCallers }
+    : withClientPerSite(testbed, count);
 
 /** The rounds of each caller within one wait for a response. Five times as many cover the usual thresholds of circuit breakers. */
 const roundsPerCaller = 20;

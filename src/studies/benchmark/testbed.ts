@@ -54,8 +54,8 @@ export interface Testbed extends Placement {
   readonly callerPeriod?: number;
   /** Whether every run replays the same hashed keys, so that only a longer run samples more of them. */
   readonly isHashed?: boolean;
-  /** Whether each client has a few keys of its own that choose its servers. */
-  readonly hasOwnKeys?: boolean;
+  /** If each client has keys of its own that choose its servers: for each server, the caller that uses it most. */
+  readonly extremeCallers?: readonly Address[] | undefined;
   /** The request with the number `nth` in the run, and the number `turn` at its caller. */
   readonly operation: (caller: Address, nth: number, turn: number) => Operation;
   /** Selects the declared operations that `operation` repeats, unless the system makes its own. */

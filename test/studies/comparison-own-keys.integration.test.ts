@@ -1,0 +1,117 @@
+/** If each client has a few keys of its own, no figure is that of the keys which the first clients happen to have. */
+import { describe, expect, test } from 'vitest';
+import { type AnyEventObject, createMachine, enqueueActions } from 'xstate';
+import { send, write } from '../../src/index.ts';
+import { has } from '../../src/studies/benchmark/comparability.ts';
+import { deploy } from '../../src/studies/benchmark/deploy.ts';
+import { type Figure, hasValue } from '../../src/studies/benchmark/figure.ts';
+import { withClientPerSite } from '../../src/studies/benchmark/homed-clients.ts';
+import { extremeCallersOf } from '../../src/studies/benchmark/own-keys.ts';
+import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
+import { type Cluster, cluster, hashOf } from './cluster.ts';
+import { numberOf, rowOf, said, west } from './comparisons.ts';
+
+const prefixes = ['user', 'cart', 'order', 'item'];
+const settings = { deployment: deploymentFrom({}), seeds: [1, 2], clientMs: 0, given: {} };
+const testbedOf = (options: Cluster) => deploy(cluster(options), {}, settings)[0].testbed;
+
+const keyed =
+  (prefix: string, keys: number, shards = 3): NonNullable<Cluster['route']> =>
+  ({ client, count }) =>
+    hashOf(`${prefix}${client}:${count % keys}`) % shards;
+
+const covers = (figure: Figure, value: number): boolean =>
+  hasValue(figure) && figure.low <= value && value <= figure.high;
+
+/** Forwards a request to the owner of its key, which answers the client. */
+const gateway = (prefix: string) =>
+  createMachine({
+    types: {} as { context: { self: string }; input: { self: string }; events: AnyEventObject },
+    context: ({ input }) => input,
+    on: {
+      ASK: {
+        actions: enqueueActions(({ context, event, enqueue }) => {
+          const owner = `s${1 + (hashOf(`${prefix}${event.key}`) % 3)}`;
+          const request = { client: event.client ?? event.from, key: event.key };
+          if (owner !== context.self) return enqueue.emit(send(owner, { type: 'ASK', ...request }));
+          enqueue.emit(write('x', 'forced'));
+          enqueue.emit(send(request.client, { type: 'OK' }));
+        }),
+      },
+    },
+  });
+
+const stores = {
+  'two keys': (prefix: string) => cluster({ route: keyed(prefix, 2), failMs: 500 }),
+  'one key behind a gateway': (prefix: string) =>
+    cluster({ server: gateway(prefix), operations: (key) => [{ type: 'PUT', key }], failMs: 500 }),
+};
+
+describe.each(Object.entries(stores))('with %s', (_, storeOf) => {
+  test('the figures are those of the formula, and the ranking is the same for every prefix', () => {
+    const near = rowOf('near', cluster({ failMs: 500 }));
+    const rows = prefixes.map((prefix) => rowOf('a', storeOf(prefix)));
+    for (const row of rows) {
+      // Two thirds of the keys are in another site, and cost a message in each direction.
+      expect(Math.abs(numberOf(row.figures.messages) - 4 / 3)).toBeLessThan(0.25);
+      expect(covers(row.figures.messages, 4 / 3)).toBe(true);
+      expect(row.caveats.map(({ kind }) => kind)).not.toContain('layout');
+      expect(has(row, 'ownKeys')).toBe(true);
+      expect(said('Latency', row, near)).toMatch(/^Lowest median latency: near/);
+      expect(said('Latency', row, { ...(rows[0] ?? row), system: 'b' })).toMatch(/^No clear diff/);
+      expect(hasValue(row.figures.crashOutageMs)).toBe(false);
+      expect(row.figures.survivedCrashes).toEqual(rows[0]?.figures.survivedCrashes);
+    }
+  });
+
+  test.each([{ regions: west }, { perSecond: 600 }])('no prefix beats another in %j', (set) => {
+    const rows = prefixes.map((prefix) => rowOf(prefix, storeOf(prefix), set));
+    expect(said('Latency', ...rows)).toMatch(/^No clear difference/);
+  });
+});
+
+test('a median that other keys would move to the other mode has both in its interval', () => {
+  for (const prefix of prefixes) {
+    const row = rowOf('a', cluster({ route: keyed(prefix, 2, 2) }), { p50Ms: 5, p99Ms: 5 });
+    expect(row.figures.p50Ms).toMatchObject({ low: 2, high: 12 });
+    expect(row.fewerClientsP50Ms).toBeUndefined();
+  }
+});
+
+test('the outage is that of the client whose keys are on the shard that is slowest to give up', () => {
+  const outagesMs = prefixes.map((prefix) => {
+    const shardOf = keyed(prefix, 2);
+    const system = cluster({
+      retryMs: 100,
+      // A client tries s3 five times, and any other shard once, before it turns to the next.
+      route: (request) => {
+        const shard = shardOf(request);
+        return (shard + Number(request.retries >= (shard === 2 ? 5 : 1))) % 3;
+      },
+    });
+    return numberOf(rowOf('a', system).figures.crashOutageMs);
+  });
+  for (const ms of outagesMs) expect(ms / 500).toBeCloseTo(1, 1);
+});
+
+test.each([2, 5, 20, 50])(
+  '%d keys are found, however many clients the system begins with',
+  (keys) => {
+    for (const clients of [1, 30])
+      for (const prefix of prefixes)
+        expect(extremeCallersOf(testbedOf({ route: keyed(prefix, keys), clients }))).toBeDefined();
+  },
+);
+
+test('clients that go round the servers, or have a home, have no keys of their own', () => {
+  for (const period of [1, 2, 3, 5]) {
+    const route: Cluster['route'] = ({ client, count }) =>
+      period > 1 ? ((client + count) % period) % 3 : client % 3;
+    expect(extremeCallersOf(testbedOf({ route }))).toBeUndefined();
+  }
+});
+
+test('two keys that share one of two shards by chance are no home', () => {
+  for (const prefix of [...prefixes, 'a', 'b', 'c', 'd'])
+    expect(withClientPerSite(testbedOf({ route: keyed(prefix, 2, 2) })).homes).toBeUndefined();
+});
