@@ -19,6 +19,7 @@ import {
 const types = {} as { events: AnyEventObject };
 
 const countRetry = assign({ retries: ({ context }) => context.retries + 1 });
+const countFailure = assign({ failures: ({ context }) => context.failures + 1 });
 
 const disk = createMachine({
   types,
@@ -34,7 +35,9 @@ export interface Cluster {
   readonly server?: AnyStateMachine;
   readonly operations?: (client: number) => AnyEventObject[];
   /** The number of the server for a client's request. */
-  readonly route?: (request: Record<'key' | 'count' | 'client' | 'retries', number>) => number;
+  readonly route?: (
+    request: Record<'key' | 'count' | 'client' | 'retries' | 'failures', number>,
+  ) => number;
   /** A server to which every request also sends a message. */
   readonly informs?: string;
   /** A server to which the first request of each client also sends a message. */
@@ -61,19 +64,27 @@ export function cluster(options: Cluster) {
   };
   const machine = createMachine({
     types: {} as {
-      context: { client: number; count: number; retries: number; request: AnyEventObject };
+      context: Record<'client' | 'count' | 'retries' | 'failures', number> & {
+        request: AnyEventObject;
+      };
       input: { client: number };
       events: AnyEventObject;
     },
-    context: ({ input }) => ({ ...input, count: 0, retries: 0, request: { type: '' } }),
+    context: ({ input }) => ({
+      ...input,
+      count: 0,
+      retries: 0,
+      failures: 0,
+      request: { type: '' },
+    }),
     initial: 'idle',
     states: {
       idle: {
         on: { PUT: start, GET: start, ASK: start, ACQUIRE: start, RELEASE: start } as object,
       },
       waiting: {
-        entry: emit(({ context: { client, count, retries, request } }) =>
-          send(`s${1 + route({ key: request.key, count, client, retries })}`, {
+        entry: emit(({ context: { client, count, retries, failures, request } }) =>
+          send(`s${1 + route({ key: request.key, count, client, retries, failures })}`, {
             type: request.type === 'PUT' ? 'ASK' : request.type,
             count,
             key: options.keyOf?.(count) ?? request.key ?? 0,
@@ -81,7 +92,9 @@ export function cluster(options: Cluster) {
         ),
         after: {
           ...(retryMs && { [retryMs]: { target: 'waiting', reenter: true, actions: countRetry } }),
-          ...(failMs && { [failMs]: { target: 'idle', actions: emit(mark('failed')) } }),
+          ...(failMs && {
+            [failMs]: { target: 'idle', actions: [countFailure, emit(mark('failed'))] },
+          }),
         } as object,
         on: {
           REFUSED: { target: 'idle', actions: emit(mark('failed')) },

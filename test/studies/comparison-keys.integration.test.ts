@@ -41,7 +41,7 @@ test.each([
     expect(said('Outage', row, rival)).not.toMatch(/^Lowest[^:]*: a/);
     // Enough failures in a row outlast the wait, so the reason has two forms.
     for (const outage of [row.figures.crashOutageMs, row.figures.partitionOutageMs])
-      expect(outage).toMatchObject({ reason: expect.stringMatching(/keep failing|no service/) });
+      expect(outage).toMatchObject({ reason: expect.stringMatching(/still fail|no service/) });
     expect(row.figures.survivedCrashes.note).toBe('at least some requests succeed');
   },
 );

@@ -1,12 +1,20 @@
 /** If each client has a few keys of its own, no figure is that of the keys which the first clients happen to have. */
 import { describe, expect, test } from 'vitest';
-import { type AnyEventObject, createMachine, enqueueActions } from 'xstate';
-import { send, write } from '../../src/index.ts';
+import { type AnyEventObject, createMachine, emit, enqueueActions } from 'xstate';
+import {
+  defineProcess,
+  defineSystem,
+  integer,
+  mark,
+  replicate,
+  send,
+  write,
+} from '../../src/index.ts';
 import { has } from '../../src/studies/benchmark/comparability.ts';
 import { deploy } from '../../src/studies/benchmark/deploy.ts';
 import { type Figure, hasValue } from '../../src/studies/benchmark/figure.ts';
 import { withClientPerSite } from '../../src/studies/benchmark/homed-clients.ts';
-import { extremeCallersOf } from '../../src/studies/benchmark/own-keys.ts';
+import { ownKeysOf } from '../../src/studies/benchmark/own-keys.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
 import { type Cluster, cluster, hashOf } from './cluster.ts';
 import { numberOf, rowOf, said, west } from './comparisons.ts';
@@ -99,7 +107,9 @@ test.each([2, 5, 20, 50])(
   (keys) => {
     for (const clients of [1, 30])
       for (const prefix of prefixes)
-        expect(extremeCallersOf(testbedOf({ route: keyed(prefix, keys), clients }))).toBeDefined();
+        expect(ownKeysOf(testbedOf({ route: keyed(prefix, keys), clients }))?.rounds).toBe(
+          keys - 1,
+        );
   },
 );
 
@@ -107,11 +117,96 @@ test('clients that go round the servers, or have a home, have no keys of their o
   for (const period of [1, 2, 3, 5]) {
     const route: Cluster['route'] = ({ client, count }) =>
       period > 1 ? ((client + count) % period) % 3 : client % 3;
-    expect(extremeCallersOf(testbedOf({ route }))).toBeUndefined();
+    expect(ownKeysOf(testbedOf({ route }))).toBeUndefined();
   }
 });
 
 test('two keys that share one of two shards by chance are no home', () => {
   for (const prefix of [...prefixes, 'a', 'b', 'c', 'd'])
     expect(withClientPerSite(testbedOf({ route: keyed(prefix, 2, 2) })).homes).toBeUndefined();
+});
+
+test('the outage of a shard lasts until its failures end, in whatever order the keys come', () => {
+  const rows = ['order', 'item'].map((prefix) => {
+    // After ten failures, the client sends all keys to one server, and to the next if that fails too.
+    const route: Cluster['route'] = (request) =>
+      request.failures < 10 ? keyed(prefix, 20)(request) : request.failures % 3;
+    return rowOf(prefix, cluster({ failMs: 100, route }), { p50Ms: 5, p99Ms: 5 });
+  });
+  for (const { figures } of rows) expect(covers(figures.crashOutageMs, 1100)).toBe(true);
+  expect(said('Outage', ...rows)).toMatch(/^No clear difference/);
+});
+
+/** s1 asks s2 about every request, and then the owner of its key. A client that `caches` the owner asks it directly next time. */
+function withLookup(prefix: string, keys: number, caches: boolean) {
+  const types = {} as { events: AnyEventObject };
+  const forward = (type: string, to: (event: AnyEventObject) => string) => ({
+    actions: emit(({ event }: { event: AnyEventObject }) =>
+      send(to(event), { type, key: event.key, client: event.client }),
+    ),
+  });
+  const server = createMachine({
+    types,
+    on: {
+      ASK: forward('CHECK', () => 's2'),
+      CHECK: forward('CHECKED', () => 's1'),
+      CHECKED: forward('READ', ({ key }) => `s${1 + (hashOf(key) % 3)}`),
+      READ: forward('OK', ({ client }) => client),
+    } as object,
+  });
+  const machine = createMachine({
+    types: {} as {
+      context: { self: string; owners: Record<string, string> };
+      input: { self: string };
+      events: AnyEventObject;
+    },
+    context: ({ input }) => ({ ...input, owners: {} }),
+    initial: 'idle',
+    states: {
+      idle: {
+        on: {
+          GET: {
+            target: 'busy',
+            actions: emit(({ context: { self, owners }, event: { key } }) =>
+              send(owners[key] ?? 's1', { type: owners[key] ? 'READ' : 'ASK', key, client: self }),
+            ),
+          },
+        },
+      },
+      busy: {
+        on: {
+          OK: {
+            target: 'idle',
+            actions: enqueueActions(({ context, event, enqueue }) => {
+              if (caches)
+                enqueue.assign({ owners: { ...context.owners, [event.key]: event.from } });
+              enqueue.emit(mark('returned'));
+            }),
+          },
+        },
+      },
+    },
+  });
+  const operationsOf = (self: string) =>
+    Array.from({ length: keys }, (_, at) => ({ type: 'GET', key: `${prefix}${self}:${at}` }));
+  return defineSystem({
+    name: 'lookup',
+    parameters: { clients: integer(1, { min: 1, max: 100 }) },
+    nodes: ({ clients }) => ({
+      ...replicate('s', 3, () => defineProcess({ machine: server })),
+      ...replicate('c', clients, (self) =>
+        defineProcess({ machine, input: { self }, operations: operationsOf(self) }),
+      ),
+    }),
+  });
+}
+
+test.each([
+  { keys: 1, caches: false, messages: 2 + 4 / 3 },
+  { keys: 20, caches: true, messages: 4 / 3 },
+])('keys behind a lookup have the cost of their formula: %j', ({ keys, caches, messages }) => {
+  for (const prefix of ['user', 'cart']) {
+    const { figures } = rowOf('a', withLookup(prefix, keys, caches));
+    expect(Math.abs(numberOf(figures.messages) - messages)).toBeLessThan(0.25);
+  }
 });

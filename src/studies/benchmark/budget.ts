@@ -54,8 +54,8 @@ export const withLeast = (budget: Budget, least: number): Budget => ({
 });
 
 /** The least length of a run for latency. */
-export const leastOf = ({ isHashed, extremeCallers }: Testbed): number =>
-  isHashed || extremeCallers ? longRunRequests : 0;
+export const leastOf = ({ isHashed, ownKeys }: Testbed): number =>
+  isHashed || ownKeys ? longRunRequests : 0;
 
 /** Where the long budget suffices, gives a p99 to each operation of a mix, and lets the runs under load span the timers. */
 export function budgetFor(testbed: Testbed, budget: Budget): Budget {

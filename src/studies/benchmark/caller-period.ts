@@ -1,7 +1,13 @@
 /** After how many rounds a caller repeats itself, as when it has a list of keys or a round robin. */
 import type { Seed } from '../../simulator/kernel/random.ts';
 import { withClients } from './callers.ts';
-import { type FollowedRequest, followRequests, hops } from './follow-requests.ts';
+import {
+  type FollowedRequest,
+  followRequests,
+  hops,
+  routesAt,
+  serversAt,
+} from './follow-requests.ts';
 import { lapOf, longestPeriod, type Testbed, turnSizeOf } from './testbed.ts';
 
 /** The rounds in which a caller may still look for its server. */
@@ -21,13 +27,12 @@ export function callerPatternOf(testbed: Testbed): Pattern {
   if (testbed.isOnce) return noPattern;
   const [seed = 1, otherSeed = 2] = testbed.seeds;
   const rounds = roundsOf(testbed, seed);
-  // A request that a cache answers, or that a bounded model does not take, has no server.
-  const aperiodic = hops.filter(
-    (name) => periodOf(rounds.flatMap((round) => round[name] ?? [])) === undefined,
-  );
+  const aperiodic = hops.filter((hop) => periodOf(routesAt(testbed, rounds, hop)) === undefined);
   const isRepeatedBy = (other: Testbed): boolean => {
     const again = roundsOf(other, otherSeed);
-    return aperiodic.some((name) => rounds.every((round, at) => round[name] === again[at]?.[name]));
+    return aperiodic.some(
+      (hop) => routesAt(testbed, rounds, hop).join(' ') === routesAt(other, again, hop).join(' '),
+    );
   };
   const isHashed = aperiodic.length > 0 && isRepeatedBy(testbed);
   const pair = isHashed ? withSecondCaller(testbed) : undefined;
@@ -36,7 +41,7 @@ export function callerPatternOf(testbed: Testbed): Pattern {
   const names = [...new Set(messages.flatMap(Object.keys))];
   const sequences = [
     rounds.map(({ operation }) => JSON.stringify({ ...operation, call: undefined })),
-    ...hops.map((name) => rounds.map((round) => round[name])),
+    ...hops.map((hop) => rounds.map((round) => serversAt(testbed, round, hop).join())),
     ...names.map((name) => messages.map((one) => JSON.stringify(Reflect.get(one, name)))),
   ];
   return { period: Math.max(...sequences.map((values) => periodOf(values) ?? 1)), isHashed };
@@ -57,8 +62,8 @@ function roundsOf(testbed: Testbed, seed: Seed): readonly FollowedRequest[] {
     .slice(-3 * longestPeriod);
 }
 
-function periodOf(values: readonly unknown[]): number | undefined {
-  for (let period = 1; period <= longestPeriod; period++)
+export function periodOf(values: readonly unknown[], most = longestPeriod): number | undefined {
+  for (let period = 1; period <= most; period++)
     if (values.slice(period).every((value, at) => value === values[at])) return period;
   return undefined;
 }

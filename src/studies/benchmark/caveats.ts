@@ -172,8 +172,8 @@ function textsOf(
       `has ${homeSizes.join(', ')} clients for the servers that they always ask${hasRegions ? ', but each region sends the same load' : ''}.`,
     remoteHomes: isAway && 'has clients that are away from the server which they always ask.',
     ownKeys:
-      placed.extremeCallers !== undefined &&
-      `has clients that differ in the servers which their requests reach, so its figures are those of all ${latency.clients}. Their intervals allow for other keys.`,
+      placed.ownKeys !== undefined &&
+      `has clients that differ in the servers which their requests reach, so ${latency.clients} of them share the requests. The intervals of its latency allow for other keys.`,
     inStep:
       deployment.perSecond > 0 &&
       latency.clients > 1 &&

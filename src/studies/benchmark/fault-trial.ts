@@ -4,7 +4,6 @@ import { type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Fault } from '../../model/situation/faults.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import { toMicroseconds } from '../../simulator/kernel/sampling.ts';
-import { OutageTracker } from '../../simulator/metrics/outages.ts';
 import type { RunOptions } from '../../simulator/options.ts';
 import { slowRoundMs } from '../protocols/deployment.ts';
 import { Recovery } from '../protocols/recovery.ts';
@@ -17,6 +16,7 @@ import {
 } from '../protocols/sample-requests.ts';
 import { callersOf } from './callers.ts';
 import { watchJudged } from './judge.ts';
+import { Service } from './service.ts';
 import { serviceParts } from './service-parts.ts';
 import {
   gapMsOf,
@@ -43,6 +43,8 @@ export interface Trial {
   readonly stalls: readonly (readonly [fromMs: number, untilMs: number | null])[];
   /** The part of that wait which may come from the gaps between the requests, unless it is negligible. */
   readonly unaskedMs: number;
+  /** The part of that wait in which other requests succeed. Other keys would give it another length. */
+  readonly sparedMs: number;
   /** The wait with fewer requests, if it is clearly shorter, as when they do not trip a circuit breaker. */
   readonly sparseMs?: number;
   readonly hasAbort: boolean;
@@ -104,6 +106,9 @@ export function momentOf(
   return { seed, earlierMs, requestMs, latencyMs, faultMs: endMs - share * ms };
 }
 
+/** The successes in a row that end an outage which spans its failures. They reach one shard in ten. */
+const quietRounds = 40;
+
 export function trialAt(
   deployed: Testbed,
   fault: SingleFault,
@@ -111,14 +116,18 @@ export function trialAt(
   gapMs: number,
   extraMs: number,
 ): Trial {
-  const { system, isOnce, detectionMs, graceMs = 0 } = deployed;
+  const { system, isOnce, detectionMs, graceMs = 0, spansFailures = false } = deployed;
   const { seed, requestMs, faultMs } = moment;
   const survivor = isOnce ? deployed : withSurvivingCaller(deployed, fault);
   const testbed = survivor ?? deployed;
   const roundMs = roundAt(testbed, testbed.callers[0] ?? '', 0);
   // The fault can come at the end of a round, and each operation must have its turn after the wait.
   const spanMs = roundMs.at(-1) ?? 0;
-  const watchedMs = graceMs + patienceMsOf(testbed);
+  const quietMs = Math.max(
+    2.5 * detectionMs,
+    spansFailures ? quietRounds * Math.max(gapMs, moment.latencyMs) : 0,
+  );
+  const watchedMs = graceMs + patienceMsOf(testbed) + (spansFailures ? quietMs : 0);
   const length = isOnce ? 1 : Math.ceil((watchedMs + 2 * spanMs) / gapMs);
   const arrivalsMs = Array.from({ length }, (_, index) =>
     roundMs.map((ms) => requestMs + index * gapMs + ms),
@@ -132,7 +141,7 @@ export function trialAt(
   const log = new RequestLog(requestMs);
   const ordinaryMs = moment.latencyMs + 2 * slowRoundMs(testbed.deployment);
   const { parts, partOf } = serviceParts(testbed);
-  const services = parts.map(() => new Service(faultMs, ordinaryMs));
+  const services = parts.map(() => new Service(faultMs, ordinaryMs, spansFailures));
   const hitsLeader = fault.nodes.some((node) => node === testbed.leader);
   const recovery = new Recovery(system, { ...fault, ...moment, hitsLeader, isOnce });
   let [isServed, endMs] = [false, faultMs];
@@ -149,10 +158,15 @@ export function trialAt(
       // A request that does not start at its arrival has waited for its client, which was thus not idle.
       const isPrompt = atMs < (arrivalsMs[started] ?? Infinity) + 0.001;
       if (log.started > started) service?.asked(atMs, isPrompt ? abortMs : undefined);
-      if (service === undefined || response === undefined || response.isAborted) return;
-      service.succeeded(atMs - response.ms, atMs);
-      // Service can also stop later, when a lease ends or the fault is noticed.
-      service.isBack ||= atMs - response.ms > faultMs + (graceMs || 2.5 * detectionMs);
+      if (service === undefined || response === undefined) return;
+      const askedMs = atMs - response.ms;
+      if (response.isAborted) service.failed(askedMs, atMs);
+      else {
+        service.succeeded(askedMs, atMs);
+        // Service can also stop later, when a lease ends or the fault is noticed.
+        service.isBack ||=
+          askedMs > Math.max(faultMs + (graceMs || quietMs), service.failedMs + quietMs);
+      }
       isServed = services.every(({ isBack }) => isBack);
     },
     (atMs, view) => {
@@ -178,18 +192,19 @@ export function trialAt(
     endMs,
     hasAbort: abortMs !== undefined,
     unaskedMs: 0,
+    sparedMs: 0,
     cause: undefined,
   };
   const worst =
     services.find(({ isBack }) => !isBack) ??
     services.reduce((a, b) => (b.outageMs > a.outageMs ? b : a));
   const waitMs = isOnce ? recovery.settledMs : worst.outageMs;
-  const { stalls, needsNewRequest, idleMs } = worst;
+  const { stalls, needsNewRequest, idleMs, sparedMs } = worst;
   // The other requests of a concurrent caller can shorten any stall, since their timeouts count too.
   const isConcurrent = testbed.spacingMs !== undefined;
   const isPaced = needsNewRequest || (isConcurrent && stalls.length > 0);
   const unaskedMs = isConcurrent ? Infinity : idleMs;
-  if (isServed) return { ...result, waitMs, stalls, unaskedMs: isPaced ? unaskedMs : 0 };
+  if (isServed) return { ...result, waitMs, stalls, sparedMs, unaskedMs: isPaced ? unaskedMs : 0 };
   const cause = isOnce
     ? system.blocked?.(end)
     : survivor
@@ -198,59 +213,11 @@ export function trialAt(
   return {
     ...result,
     waitMs: Infinity,
-    unaskedMs: isOnce || !survivor ? 0 : isConcurrent ? Infinity : worst.openIdleMs,
+    unaskedMs:
+      isOnce || !survivor ? 0 : isConcurrent || worst.failedMs > 0 ? Infinity : worst.openIdleMs,
     stalls: [...stalls, [worst.sinceMs ?? 0, null]],
     cause,
   };
-}
-
-/** The outage of one part of the service, and its long waits after a fault. There can be several, as when a client returns to the crashed leader. */
-class Service {
-  readonly stalls: [number, number][] = [];
-  isBack = false;
-  sinceMs: number | undefined;
-  wasLastSlow = false;
-  /** Whether the longest wait was ended by a later request, and so is not the latency of one. */
-  needsNewRequest = false;
-  /** The time in that wait between aborts and the next requests. */
-  idleMs = 0;
-  /** That time since the last success. */
-  openIdleMs = 0;
-  readonly #outages = new OutageTracker();
-  readonly #faultMs: number;
-  readonly #ordinaryMs: number;
-
-  constructor(faultMs: number, ordinaryMs: number) {
-    this.#faultMs = faultMs;
-    this.#ordinaryMs = ordinaryMs;
-  }
-
-  get outageMs(): number {
-    return this.#outages.metrics().longestOutageMs ?? 0;
-  }
-
-  asked(atMs: number, idleSinceMs = atMs): void {
-    if (this.sinceMs !== undefined) this.openIdleMs += atMs - idleSinceMs;
-    this.#outages.arrived(toMicroseconds(atMs));
-    this.sinceMs ??= Math.max(0, atMs - this.#faultMs);
-  }
-
-  succeeded(askedMs: number, atMs: number): void {
-    const { outageMs } = this;
-    this.#outages.succeeded({ arrivedAt: toMicroseconds(askedMs) }, toMicroseconds(atMs));
-    if (this.outageMs > outageMs) {
-      this.needsNewRequest = Math.abs(this.outageMs - (atMs - askedMs)) > 0.002;
-      this.idleMs = this.openIdleMs;
-    }
-    this.openIdleMs = 0;
-    const untilMs = atMs - this.#faultMs;
-    const fromMs = this.sinceMs ?? untilMs;
-    this.wasLastSlow = Math.max(untilMs - fromMs, atMs - askedMs) > this.#ordinaryMs;
-    // Concurrent requests that waited together are one stall.
-    const isNew = this.stalls.length === 0 || untilMs - fromMs > this.#ordinaryMs;
-    if (this.wasLastSlow && isNew) this.stalls.push([fromMs, untilMs]);
-    this.sinceMs = undefined;
-  }
 }
 
 /** Where servers take the requests themselves, those of a server outside the fault are measured. */

@@ -48,7 +48,7 @@ export function medianWithFewerClients(
   const summaryOf = (requests: Requests): Summary => {
     const valuesMs = requests.map(({ ms }) => ms);
     const [medianMs, meanMs] = [quantile(valuesMs.toSorted(ascending), 0.5), meanOf(valuesMs)];
-    if (!testbed.extremeCallers) return { medianMs, meanMs };
+    if (!testbed.ownKeys) return { medianMs, meanMs };
     const callers = new Set(requests.map(({ process }) => process));
     const own = latency.answered.filter(({ process }) => callers.has(process));
     const [now, before] = [requests, own].map((run) =>
@@ -76,7 +76,7 @@ export function medianWithFewerClients(
     runs.push(runWith(perRegion));
   }
   if (regions > 1 && keepsUp()) {
-    const one = !testbed.extremeCallers && moreClients(testbed.instance, 1);
+    const one = !testbed.ownKeys && moreClients(testbed.instance, 1);
     const given = { ...one, ...testbed.given };
     const alone = placeClients({ ...testbed, given }, 1).flatMap((placed) =>
       regionsOf(placed).flatMap((region) => requestsOf(placed, 1, [region])),

@@ -21,10 +21,30 @@ export interface FollowedRequest {
   lastReceiver?: Address;
   /** The first node to finish an fsync after its start. */
   disk?: NodeId;
+  /** All nodes that are sent a message between its start and its response. */
+  readonly reached: Set<NodeId>;
 }
 
 /** The places on the way of a request that its key can choose. */
-export const hops = ['receiver', 'relay', 'lastReceiver', 'disk'] as const;
+export const hops = ['receiver', 'relay', 'lastReceiver', 'disk', 'reached'] as const;
+export type Hop = (typeof hops)[number];
+
+export function serversAt(
+  { sites }: Testbed,
+  request: FollowedRequest,
+  hop: Hop,
+): readonly NodeId[] {
+  const nodes = hop === 'reached' ? request.reached : new Set([nodeOfAddress(request[hop] ?? '')]);
+  return sites.flat().filter((node) => nodes.has(node));
+}
+
+/** A request that a cache answers, or that a bounded model does not take, has no server and is left out. */
+export const routesAt = (
+  testbed: Testbed,
+  requests: readonly FollowedRequest[],
+  hop: Hop,
+): readonly string[] =>
+  requests.map((request) => serversAt(testbed, request, hop).join()).filter(Boolean);
 
 /** The requests of the warm-up, and `count` more. The operations of a mix are equally frequent among them. */
 export function followRequests(
@@ -37,7 +57,12 @@ export function followRequests(
   const mix = testbed.mix && { mix: { ...testbed.mix, operations: testbed.mix.trialOperations } };
   const options = optionsOf({ ...testbed, ...mix }, seed, arrivalsMs);
   const requests = (options.operations ?? []).map(
-    ({ process, operation }): FollowedRequest => ({ process, operation, sent: [] }),
+    ({ process, operation }): FollowedRequest => ({
+      process,
+      operation,
+      sent: [],
+      reached: new Set(),
+    }),
   );
   const waiting = [...requests];
   const latest = new Map<Address, FollowedRequest | undefined>();
@@ -54,7 +79,10 @@ export function followRequests(
         own?.sent.push(effect.envelope);
         if (own) own.receiver ??= to;
         if (own && own.awaited === undefined) own.lastReceiver = to;
-        if (last?.receiver === from && last.awaited === undefined) last.relay ??= to;
+        if (last && last.awaited === undefined) {
+          if (last.receiver === from) last.relay ??= to;
+          last.reached.add(nodeOfAddress(to));
+        }
       }
       if (effect.type === 'durable' && last) last.disk ??= nodeOfAddress(effect.process);
       if (effect.type !== 'mark') return;

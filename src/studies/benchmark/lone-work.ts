@@ -16,8 +16,8 @@ export const deferral = { leastWait: 10, longestTimer: 100 };
 const requestCounts = { inRow: 40, probe: 2, apart: 10, hashedApart: 300 };
 
 export function measureWork(testbed: Testbed, runs: number) {
-  const { seeds, extremeCallers } = testbed;
-  const groups = extremeCallers ? callerGroupsOf(testbed) : [];
+  const { seeds, ownKeys } = testbed;
+  const groups = ownKeys ? callerGroupsOf(testbed) : [];
   const works =
     groups.length > 1
       ? groups.flatMap((callers, at) =>

@@ -8,7 +8,7 @@ import { formatMs } from '../protocols/protocol-cells.ts';
 import { watch } from '../protocols/watch.ts';
 import { type Moment, momentOf, type SingleFault, type Trial } from './fault-trial.ts';
 import { hasValue, type Shown, violatedIn } from './figure.ts';
-import { servesOnlySome } from './partial-service.ts';
+import { servesOnlySome, withFailureSpan } from './partial-service.ts';
 import { dependsOnTime } from './single-request.ts';
 import { ascending, clearLead } from './steady-state.ts';
 import { gapMsOf, patienceMsOf, type Testbed, traced } from './testbed.ts';
@@ -37,7 +37,7 @@ export function noOutages(reason: string): Outages {
 
 /** If clients have keys of their own, the outage is that of the one which waits longest. */
 export function measureOutages(testbed: Testbed, kind: 'crash' | 'partition'): Outages {
-  const extremes = testbed.callers.filter((one) => testbed.extremeCallers?.includes(one));
+  const extremes = testbed.callers.filter((one) => testbed.ownKeys?.extremes.includes(one));
   if (extremes.length === 0) return outagesOf(testbed, kind);
   const waitMsOf = ({ outage }: Outages): number => (hasValue(outage) ? outage.value : Infinity);
   const ofCaller = (caller: Address) => outagesOf({ ...testbed, callers: [caller] }, kind);
@@ -55,7 +55,7 @@ function outagesOf(given: Testbed, kind: 'crash' | 'partition'): Outages {
   if (isOnce && system.settled === undefined)
     return noOutages('one request per run, and it declares no function settled');
   const faults = faultsOf(given, kind);
-  const { testbed, suspects } = probeLongTrials(given, faults);
+  const { testbed, suspects } = probeLongTrials(withFailureSpan(given), faults);
   const { worst, atLeader } = runAtAllPhases(testbed, faults);
   if (worst.length < Math.min(minTrials, testbed.seeds.length))
     return noOutages('requests get no response even without the fault');
@@ -88,11 +88,14 @@ function outagesOf(given: Testbed, kind: 'crash' | 'partition'): Outages {
   const blocks = hasMajority
     ? 'majority decides, the isolated site blocks'
     : `blocks for ${formatMs(patienceMsOf(testbed))} or more`;
+  const stillFailing = `requests still fail after ${formatMs(patienceMsOf(testbed))}`;
+  const isFailing =
+    testbed.spansFailures && worst.some(({ waitMs, hasAbort }) => hasAbort && waitMs === Infinity);
   const wait = medianOf(
     testbed,
     worst,
     ({ waitMs }) => waitMs,
-    isOnce ? blocks : `no service ${within}`,
+    isOnce ? blocks : isFailing ? stillFailing : `no service ${within}`,
   );
   const median = worst.find(({ waitMs }) => waitMs === (hasValue(wait) ? wait.value : Infinity));
   const fatal = worst.find(({ waitMs }) => waitMs === Infinity)?.fault.nodes;
@@ -105,7 +108,7 @@ function outagesOf(given: Testbed, kind: 'crash' | 'partition'): Outages {
         ...noOutages('see the outage'),
         failover: failover(),
         outage: {
-          reason: 'some requests keep failing',
+          reason: stillFailing,
           note: faultText(partial),
           run: runOf(testbed, partial),
         },
@@ -165,8 +168,10 @@ function settlesAtOnePhase(testbed: Testbed, { fault, moment, waitMs }: Trial): 
 /** Adds what the longest wait of the median run does not show: that it is an ordinary one, one of several, or longer only because nobody asked. */
 function withStalls(given: Shown, trials: readonly Trial[]): Shown {
   if (!hasValue(given)) return given;
-  const { stalls, unaskedMs } = trials.find(({ waitMs }) => waitMs === given.value) as Trial;
-  const outage = { ...given, low: Math.max(0, given.low - unaskedMs) };
+  const { stalls, unaskedMs, sparedMs } = trials.find(
+    ({ waitMs }) => waitMs === given.value,
+  ) as Trial;
+  const outage = { ...given, low: Math.max(0, given.low - unaskedMs - sparedMs) };
   if (stalls.length === 1 || unaskedMs > 0) return outage;
   const totalMs = stalls.reduce((sum, [from, until]) => sum + (until ?? from) - from, 0);
   const remark =
@@ -216,7 +221,9 @@ function probeLongTrials(
   return {
     testbed: stopsLate ? { ...testbed, graceMs } : testbed,
     // The lost requests of a concurrent caller stay open, and stop no other.
-    suspects: trials.filter(({ hasAbort }) => hasAbort || testbed.spacingMs !== undefined),
+    suspects: trials.filter(({ hasAbort }) =>
+      hasAbort ? !testbed.spansFailures : testbed.spacingMs !== undefined,
+    ),
   };
 }
 

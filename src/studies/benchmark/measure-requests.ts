@@ -77,7 +77,7 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
     return level > 0.5 || isMedianInDoubt ? withMissedTimer(figure) : figure;
   };
   const [placed] = sample.placements ?? [];
-  const groups = (placed?.extremeCallers ? callerGroupsOf(placed) : []).map((callers) =>
+  const groups = (placed?.ownKeys ? callerGroupsOf(placed) : []).map((callers) =>
     requests.filter(({ process }) => callers.includes(process)),
   );
   const quantileOf = (level: number, isIncluded: (request: TimedRequest) => boolean): Figure => {

@@ -3,10 +3,19 @@ import { groupBy } from '../../model/data/group-by.ts';
 import { type Address, nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import { estimate } from '../../statistics/estimate.ts';
+import { periodOf } from './caller-period.ts';
 import { maxClients, rolesOf, withClients } from './callers.ts';
-import { followRequests, hops } from './follow-requests.ts';
+import { followRequests, type Hop, hops, routesAt, serversAt } from './follow-requests.ts';
 import { homesOf } from './home-sites.ts';
-import { areCallersServers, lapOf, siteIn, type Testbed } from './testbed.ts';
+import { withHomedClients } from './homed-clients.ts';
+import {
+  areCallersServers,
+  lapOf,
+  type OwnKeys,
+  siteIn,
+  type Testbed,
+  turnSizeOf,
+} from './testbed.ts';
 
 /** So many keys hardly ever all belong to one server. */
 const trial = { clients: 24, rounds: 12 };
@@ -16,16 +25,17 @@ const confidence = 0.998;
 
 const maxGroups = 10;
 
-type Hop = (typeof hops)[number];
+/** The keys that the clients have together, the most that a trial finds for one, and the warm-up for keys without a period. */
+const keyCounts = { inAll: 200, mostPerClient: 100, assumed: 10 };
 
 /** The requests that each server gets from a caller. */
 type Counts = ReadonlyMap<Address, number>;
 
 /**
- * For each home and each server, the caller that uses this server most. The result is undefined unless callers with the
- * same home, or with none, differ more from each other than from themselves in another run.
+ * The result is undefined unless callers with the same home, or with none, differ more from each other than from
+ * themselves in another run. So it is if each has so many hashed keys that a long run samples them well.
  */
-export function extremeCallersOf(given: Testbed): readonly Address[] | undefined {
+export function ownKeysOf(given: Testbed): OwnKeys | undefined {
   const few = withClients(given, trial.clients);
   if (few.callers.length < 2 || areCallersServers(few)) return undefined;
   const most = withClients(given, maxClients);
@@ -52,8 +62,19 @@ export function extremeCallersOf(given: Testbed): readonly Address[] | undefined
     );
   });
   if (keyed.length === 0) return undefined;
-  const all = countsIn(most, seed);
-  const extremes = peersIn(most).flatMap((peers) =>
+  const period = keyPeriodOf(few, keyed);
+  if (period === undefined && given.isHashed) return undefined;
+  const clients = Math.max(
+    maxGroups,
+    Math.min(maxClients, Math.ceil(keyCounts.inAll / (period ?? 1))),
+  );
+  const rounds = (period ?? keyCounts.assumed) - 1;
+  const sample = withHomedClients(
+    { ...given, ownKeys: { clients, rounds, extremes: [] } },
+    clients,
+  );
+  const all = countsIn(sample, seed);
+  const extremes = peersIn(sample).flatMap((peers) =>
     keyed.flatMap((hop) =>
       [...new Set(peers.flatMap((one) => [...all(one, hop).keys()]))].map((server) => {
         const usesOf = (caller: Address): number => all(caller, hop).get(server) ?? 0;
@@ -61,7 +82,21 @@ export function extremeCallersOf(given: Testbed): readonly Address[] | undefined
       }),
     ),
   );
-  return [...new Set(extremes)];
+  return { clients, rounds, extremes: [...new Set(extremes)] };
+}
+
+/** The keys of one caller can all belong to one server, which hides their number. So this is the longest period of several. */
+function keyPeriodOf(few: Testbed, keyed: readonly Hop[]): number | undefined {
+  const testbed = { ...few, callers: few.callers.slice(0, 6) };
+  const most = keyCounts.mostPerClient;
+  const requests = followRequests(testbed, testbed.seeds[0] ?? 1, 2.5 * most * lapOf(testbed));
+  const periods = [...groupBy(requests, ({ process }) => process)].map(([caller, own]) => {
+    // A caller that looks up the server of each key takes other routes in its first pass.
+    const rounds = own.filter((_, at) => at % turnSizeOf(testbed, caller) === 0).slice(most);
+    const found = keyed.flatMap((hop) => periodOf(routesAt(testbed, rounds, hop), most) ?? []);
+    return found.length > 0 ? Math.max(...found) : Infinity;
+  });
+  return periods.includes(Infinity) ? undefined : Math.max(...periods);
 }
 
 /** Leaves out the warm-up, in which a caller may still look for its server. */
@@ -71,11 +106,10 @@ function countsIn(testbed: Testbed, seed: Seed): (caller: Address, hop: Hop) => 
     followRequests(testbed, seed, count).slice(-count),
     (one) => one.process,
   );
-  const servers = testbed.sites.flat();
   return (caller, hop) => {
-    const used = (byCaller.get(caller) ?? [])
-      .map((request) => nodeOfAddress(request[hop] ?? ''))
-      .filter((node) => servers.includes(node));
+    const used = (byCaller.get(caller) ?? []).flatMap((request) =>
+      serversAt(testbed, request, hop),
+    );
     return new Map([...groupBy(used, String)].map(([server, { length }]) => [server, length]));
   };
 }

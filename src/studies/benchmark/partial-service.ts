@@ -1,8 +1,38 @@
 /** After a fault, the service can come back for some requests only, as for the keys of the other shards. */
+
+import { groupBy } from '../../model/data/group-by.ts';
 import type { Fault } from '../../model/situation/faults.ts';
-import { type SingleFault, scheduleOf, withSurvivingCaller } from './fault-trial.ts';
+import { momentOf, type SingleFault, scheduleOf, withSurvivingCaller } from './fault-trial.ts';
+import { followRequests, routesAt } from './follow-requests.ts';
 import { patienceMsOf, readyMsOf, type Testbed } from './testbed.ts';
 import { type TimedRequest, timeRequests } from './time-requests.ts';
+import { runTrial } from './trial-pace.ts';
+
+/** Enough requests to reach more than one server, if their keys or a round robin choose it. */
+const routeRequests = 20;
+
+/**
+ * If the requests of a caller go to several servers, its longest wait for any success depends on the order of its keys. Its
+ * outage then spans the failures, unless some come without a fault too.
+ */
+export function withFailureSpan(testbed: Testbed): Testbed {
+  const { judge: _, fired: __, ...probe } = testbed;
+  if (testbed.isOnce) return testbed;
+  const [seed = 1] = testbed.seeds;
+  const hasSeveralRoutes = (): boolean => {
+    const requests = followRequests(probe, seed, routeRequests).slice(-routeRequests);
+    return [...groupBy(requests, ({ operation }) => operation.type).values()].some((own) =>
+      (['receiver', 'relay', 'lastReceiver'] as const).some(
+        (hop) => new Set(routesAt(probe, own, hop)).size > 1,
+      ),
+    );
+  };
+  if (!testbed.isHashed && !testbed.ownKeys && !hasSeveralRoutes()) return testbed;
+  const moment = momentOf(probe, seed, 0, 0);
+  const long = { ...probe, graceMs: patienceMsOf(probe) };
+  const isFlawless = moment && !runTrial(long, { kind: 'crashed', nodes: [] }, moment).hasAbort;
+  return isFlawless ? { ...testbed, spansFailures: true } : testbed;
+}
 
 /** The late requests suffice to show the loss of one shard in nine. */
 const counts = { early: 60, late: 200 };

@@ -1,6 +1,6 @@
 /** Gives a testbed the clients for a load, and places them in its regions. */
 import { type Address, type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
-import { maxClients, poolsOf, rolesOf } from './callers.ts';
+import { poolsOf, rolesOf } from './callers.ts';
 import { withClientPerSite, withHomedClients } from './homed-clients.ts';
 import { ascending } from './steady-state.ts';
 import { areCallersServers, isLocal, type Testbed } from './testbed.ts';
@@ -9,10 +9,10 @@ import { areCallersServers, isLocal, type Testbed } from './testbed.ts';
  * With regions, each site gets as many clients of each role, or those whose home it is. If there are too few for that, the result has a testbed for
  * each site in turn. Servers that take requests themselves stay where they are. Without regions they share
  * a load unless one of them leads, since the clients of other systems are beside the leader too.
- * Clients with keys of their own are a sample, which is as large as possible.
+ * Clients with keys of their own are a sample, which needs its size even without load.
  */
 export function placeClients(base: Testbed, least: number): readonly Testbed[] {
-  const count = base.extremeCallers ? maxClients : least;
+  const count = Math.max(least, base.ownKeys?.clients ?? 0);
   if (new Set(base.deployment.regions).size < 2) {
     if (count === 1) return [withCallersAtHome(base)];
     const testbed = withHomedClients(base, count);
@@ -55,12 +55,12 @@ export function placeClients(base: Testbed, least: number): readonly Testbed[] {
 /** A client in the first site whose home is another gives way to one of its role that belongs there. If clients have keys of their own, all those call that belong there. */
 export function withCallersAtHome(base: Testbed): Testbed {
   if (areCallersServers(base)) return base;
-  const testbed = base.extremeCallers
-    ? withHomedClients(base, maxClients)
+  const testbed = base.ownKeys
+    ? withHomedClients(base, base.ownKeys.clients)
     : withClientPerSite(base);
   const { homes } = testbed;
   const homeOf = (caller: Address) => base.positions[homes?.get(nodeOfAddress(caller)) ?? -1];
-  if (base.extremeCallers) {
+  if (base.ownKeys) {
     const { clientSites: _, ...unplaced } = testbed;
     const local = testbed.callers.filter((caller) => !homeOf(caller));
     return local.length > 0 ? { ...unplaced, callers: local } : unplaced;

@@ -57,8 +57,8 @@ export function survivedCrashes(testbed: Testbed, fatal?: readonly NodeId[]): Sh
 
 /** A client may know or use only one server, so there is one for each. */
 const withCallerPerServer = (testbed: Testbed, count: number): Testbed =>
-  testbed.extremeCallers
-    ? { ...withClients(testbed, maxClients), callers: testbed.extremeCallers }
+  testbed.ownKeys
+    ? { ...withClients(testbed, maxClients), callers: testbed.ownKeys.extremes }
     : withClientPerSite(testbed, count);
 
 /** The rounds of each caller within one wait for a response. Five times as many cover the usual thresholds of circuit breakers. */

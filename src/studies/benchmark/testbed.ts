@@ -23,6 +23,15 @@ import { randomOf, turnsOf } from './turns.ts';
 
 type DrawRequests = (placed: Testbed, seed: Seed, arrivalsMs: readonly number[]) => Workload;
 
+export interface OwnKeys {
+  /** The least number of clients, whose keys are then a fair sample. */
+  readonly clients: number;
+  /** The further rounds of the warm-up, after which a client has used each of its keys. */
+  readonly rounds: number;
+  /** For each home and each server, the caller that uses this server most. */
+  readonly extremes: readonly Address[];
+}
+
 export interface Testbed extends Placement {
   /** The system without its scenarios. */
   readonly system: AnySystem;
@@ -54,8 +63,10 @@ export interface Testbed extends Placement {
   readonly callerPeriod?: number;
   /** Whether every run replays the same hashed keys, so that only a longer run samples more of them. */
   readonly isHashed?: boolean;
-  /** If each client has keys of its own that choose its servers: for each server, the caller that uses it most. */
-  readonly extremeCallers?: readonly Address[] | undefined;
+  /** Set if each client has a few keys of its own that choose its servers. */
+  readonly ownKeys?: OwnKeys | undefined;
+  /** Whether an outage lasts until the last failure, since a success may come from a server that the fault has spared. */
+  readonly spansFailures?: boolean;
   /** The request with the number `nth` in the run, and the number `turn` at its caller. */
   readonly operation: (caller: Address, nth: number, turn: number) => Operation;
   /** Selects the declared operations that `operation` repeats, unless the system makes its own. */
@@ -130,7 +141,8 @@ const staggeredPeriodOf = ({ deployment, callers, callerPeriod = 1 }: Testbed): 
 /** The end of the warm-up, in which each caller makes a round, or one request of each type of a mix, and then its extra rounds. */
 export function readyMsOf(testbed: Testbed): number {
   const { isOnce, startUpMs, detectionMs } = testbed;
-  const gaps = firstRoundGapsOf(testbed) + (staggeredPeriodOf(testbed) - 1) * lapOf(testbed);
+  const extraRounds = (testbed.ownKeys?.rounds ?? 0) + staggeredPeriodOf(testbed) - 1;
+  const gaps = firstRoundGapsOf(testbed) + extraRounds * lapOf(testbed);
   return isOnce ? startUpMs : Math.ceil(startUpMs + gaps * gapMsOf(testbed) + detectionMs);
 }
 
@@ -201,13 +213,13 @@ export function optionsOf(
 export const turnSizeOf = (testbed: Testbed, caller: Address): number =>
   roundAt(testbed, caller, 0).length;
 
-/** Callers that begin together would go through their period in step, so the warm-up gives each a random phase by further rounds. */
+/** Callers that begin together would go through their period in step, so the warm-up gives each a random phase by further rounds. They follow those for its own keys. */
 export function extraRoundsOf(testbed: Testbed, seed: Seed) {
   const random = randomOf(seed, 'phases');
   const [period, gapMs] = [staggeredPeriodOf(testbed), gapMsOf(testbed)];
   let atMs = testbed.startUpMs + firstRoundGapsOf(testbed) * gapMs;
   return testbed.callers.flatMap((caller) =>
-    Array.from({ length: Math.floor(period * random()) }, () => {
+    Array.from({ length: (testbed.ownKeys?.rounds ?? 0) + Math.floor(period * random()) }, () => {
       const round = { caller, atMs };
       atMs += turnSizeOf(testbed, caller) * gapMs;
       return round;
