@@ -1,10 +1,12 @@
 /** A store that hashes the key of each request has the figures of its formula, however the keys are spelled. */
 import { expect, test } from 'vitest';
 import { type AnyEventObject, createMachine, emit } from 'xstate';
-import { type AnySystem, send } from '../../src/index.ts';
+import { type AnySystem, send, write } from '../../src/index.ts';
+import { callerPatternOf } from '../../src/studies/benchmark/caller-period.ts';
+import { has } from '../../src/studies/benchmark/comparability.ts';
 import { deploy } from '../../src/studies/benchmark/deploy.ts';
+import { hasValue } from '../../src/studies/benchmark/figure.ts';
 import { withClientPerSite } from '../../src/studies/benchmark/homed-clients.ts';
-import { servesOnlySome } from '../../src/studies/benchmark/partial-service.ts';
 import { replicatedQuantile } from '../../src/studies/benchmark/steady-state.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
 import { type Cluster, cluster, hashOf } from './cluster.ts';
@@ -32,42 +34,15 @@ test.each([
   ['user', 500],
   ['user', 3000],
   ['cart', 3000],
-])(
-  'keys %s of a lost shard, which fail after %d ms, leave an outage without an end',
-  (prefix, failMs) => {
-    const timed = (system: AnySystem) => ({ ...system, benchmark: { timeoutMs: 1000 } });
-    const row = rowOf('a', timed(hashing(prefix, { failMs })));
-    const rival = rowOf('b', timed(cluster({ failMs })));
-    expect(said('Outage', row, rival)).not.toMatch(/^Lowest[^:]*: a/);
-    // Enough failures in a row outlast the wait, so the reason has two forms.
-    for (const outage of [row.figures.crashOutageMs, row.figures.partitionOutageMs])
-      expect(outage).toMatchObject({ reason: expect.stringMatching(/still fail|no service/) });
-    expect(row.figures.survivedCrashes.note).toBe('at least some requests succeed');
-  },
-);
-
-/** Refuses one request in `period`. */
-const refusing = (period: number) =>
-  createMachine({
-    types: {} as { events: AnyEventObject },
-    on: {
-      ASK: {
-        actions: emit(({ event: { from, count } }) =>
-          send(from, { type: count % period === 5 ? 'REFUSED' : 'OK', count }),
-        ),
-      },
-    },
-  });
-
-test('requests that are refused without a fault neither hide a lost shard nor pass for one', () => {
-  const crash = { kind: 'crashed', nodes: ['s2'] } as const;
-  const options = { server: refusing(10), failMs: 500 };
-  const [sharded] = deploy(hashing('user', options), {}, settings);
-  expect(servesOnlySome(sharded.testbed, crash)).toBe(true);
-  for (const period of [10, 50]) {
-    const [single] = deploy(cluster({ ...options, server: refusing(period) }), {}, settings);
-    expect(servesOnlySome(single.testbed, crash)).toBe(false);
-  }
+])('keys %s of a lost shard, which fail after %d ms, win no outage', (prefix, failMs) => {
+  const timed = (system: AnySystem) => ({ ...system, benchmark: { timeoutMs: 1000 } });
+  const row = rowOf('a', timed(hashing(prefix, { failMs })));
+  const rival = rowOf('b', timed(cluster({ failMs })));
+  expect(said('Outage', row, rival)).not.toMatch(/^Lowest[^:]*: a/);
+  // Enough failures in a row outlast the wait, and the outage then has no end.
+  expect(has(row, 'intermittentCrash')).toBe(hasValue(row.figures.crashOutageMs));
+  expect(has(row, 'intermittentPartition')).toBe(hasValue(row.figures.partitionOutageMs));
+  expect(row.figures.survivedCrashes.note).toBe('at least some requests succeed');
 });
 
 test('runs that replay the same keys have the interval of one run', () => {
@@ -154,4 +129,23 @@ test('a declared key that the workload replaces moves no server', () => {
 test('a median at a timeout that only three of five runs meet has a wide interval', () => {
   const runs = [200, 200, 200, 14, 14].map((ms) => Array<number>(1000).fill(ms));
   expect(replicatedQuantile(runs, 0.5, false)).toEqual({ value: 200, low: 14, high: 200 });
+});
+
+test.each([20, 50, 100])('heartbeats every %d ms do not pass for hashed keys', (beatMs) => {
+  const beats = ['s1', 's2', 's3'].map((peer) => emit(send(peer, { type: 'BEAT' })));
+  const server = createMachine({
+    types: {} as { events: AnyEventObject },
+    initial: 'up',
+    states: { up: { after: { [beatMs]: { target: 'up', reenter: true, actions: beats } } } },
+    on: {
+      ASK: {
+        actions: [
+          emit(write('x', 'forced')),
+          emit(({ event }) => send(event.from, { type: 'OK' })),
+        ],
+      },
+    },
+  });
+  const [{ testbed }] = deploy(cluster({ server }), {}, settings);
+  expect(callerPatternOf(testbed)).toEqual({ period: 1, isHashed: false });
 });

@@ -108,47 +108,28 @@ test('a single request that gives up, or retries slowly, has figures that say so
   });
 });
 
-/** Goes round the servers and never retries. With `skips`, it leaves out a server that owes it a response. */
-function balancer(skips: boolean) {
+test('the interval of an outage that only the next request ends reaches down to the latency', () => {
   const machine = createMachine({
-    types: {} as { context: { at: number; owing: string[] }; events: AnyEventObject },
-    context: { at: 0, owing: [] },
+    types: {} as { context: { at: number }; events: AnyEventObject },
+    context: { at: 0 },
     on: {
       PUT: {
         actions: [
-          assign(({ context: { at, owing } }) => {
-            const next = (at % 3) + 1;
-            const chosen = skips && owing.includes(`s${next}`) ? (next % 3) + 1 : next;
-            return { at: chosen, owing: [...new Set([...owing, `s${chosen}`])] };
-          }),
+          assign(({ context }) => ({ at: (context.at % 3) + 1 })),
           emit(({ context, event }) => send(`s${context.at}`, { type: 'STORE', id: event.call })),
         ],
       },
-      ACK: {
-        actions: [
-          assign(({ context, event }) => ({
-            owing: context.owing.filter((one) => one !== event.from),
-          })),
-          emit(({ event }) => mark('returned', { call: event.id })),
-        ],
-      },
+      ACK: { actions: emit(({ event }) => mark('returned', { call: event.id })) },
     },
   });
   const nodes = () => ({
     ...replicate('s', 3, () => defineProcess({ machine: replica })),
     c: defineProcess({ machine, operations: [{ type: 'PUT', call: 'a' }] }),
   });
-  return defineSystem({ name: 'balancer', nodes });
-}
-
-test('the interval of an outage that only the next request ends reaches down to the latency', () => {
-  const { crashOutageMs } = rowOf('a', balancer(true)).figures;
-  expect(hasValue(crashOutageMs) && crashOutageMs.low).toBeLessThan(5);
-});
-
-test('an outage has no end if a third of the requests are lost for good', () => {
-  const { crashOutageMs } = rowOf('a', balancer(false)).figures;
-  expect(crashOutageMs).toMatchObject({ reason: expect.stringMatching(/^requests still fail/) });
+  const { figures, caveats } = rowOf('a', defineSystem({ name: 'balancer', nodes }));
+  expect(hasValue(figures.crashOutageMs) && figures.crashOutageMs.low).toBeLessThan(5);
+  // A third of its requests are lost for good.
+  expect(caveats.map(({ kind }) => kind)).toContain('intermittentCrash');
 });
 
 test.each([

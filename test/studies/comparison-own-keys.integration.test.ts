@@ -10,6 +10,7 @@ import {
   send,
   write,
 } from '../../src/index.ts';
+import type { MeasuredRow } from '../../src/studies/benchmark/columns.ts';
 import { has } from '../../src/studies/benchmark/comparability.ts';
 import { deploy } from '../../src/studies/benchmark/deploy.ts';
 import { type Figure, hasValue } from '../../src/studies/benchmark/figure.ts';
@@ -67,7 +68,7 @@ describe.each(Object.entries(stores))('with %s', (_, storeOf) => {
       expect(has(row, 'ownKeys')).toBe(true);
       expect(said('Latency', row, near)).toMatch(/^Lowest median latency: near/);
       expect(said('Latency', row, { ...(rows[0] ?? row), system: 'b' })).toMatch(/^No clear diff/);
-      expect(hasValue(row.figures.crashOutageMs)).toBe(false);
+      expect(said('Outage', row, near)).not.toMatch(/^Lowest[^:]*: a/);
       expect(row.figures.survivedCrashes).toEqual(rows[0]?.figures.survivedCrashes);
     }
   });
@@ -126,15 +127,17 @@ test('two keys that share one of two shards by chance are no home', () => {
     expect(withClientPerSite(testbedOf({ route: keyed(prefix, 2, 2) })).homes).toBeUndefined();
 });
 
-test('the outage of a shard lasts until its failures end, in whatever order the keys come', () => {
-  const rows = ['order', 'item'].map((prefix) => {
-    // After ten failures, the client sends all keys to one server, and to the next if that fails too.
-    const route: Cluster['route'] = (request) =>
-      request.failures < 10 ? keyed(prefix, 20)(request) : request.failures % 3;
-    return rowOf(prefix, cluster({ failMs: 100, route }), { p50Ms: 5, p99Ms: 5 });
-  });
-  for (const { figures } of rows) expect(covers(figures.crashOutageMs, 1100)).toBe(true);
-  expect(said('Outage', ...rows)).toMatch(/^No clear difference/);
+test('an outage in which other shards succeed has no winner, unlike one that ends at once', () => {
+  const [slow, prompt] = [10, 1].map((strikes) =>
+    ['order', 'item'].map((prefix) => {
+      // After some failures, the client sends all keys to one server, and to the next if that fails too.
+      const route: Cluster['route'] = (request) =>
+        request.failures < strikes ? keyed(prefix, 20)(request) : request.failures % 3;
+      return rowOf(prefix, cluster({ failMs: 100, route }));
+    }),
+  ) as [MeasuredRow[], MeasuredRow[]];
+  expect(said('Outage', ...slow)).toMatch(/not ranked.*lower bound/);
+  expect(said('Outage', ...prompt)).toMatch(/^No clear difference/);
 });
 
 /** s1 asks s2 about every request, and then the owner of its key. A client that `caches` the owner asks it directly next time. */

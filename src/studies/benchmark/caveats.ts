@@ -83,6 +83,10 @@ function doubledServersOf({ system, sites, positions, isOnce, callers }: Testbed
 const layoutOf = (testbed: Testbed): string =>
   testbed.sites.map((site) => `${site.at(-1)} in ${regionOf(testbed, site[0] ?? '')}`).join(', ');
 
+const lowerBoundAfter = (fault: string, outages: Outages | undefined) =>
+  outages?.isIntermittent === true &&
+  `fails or holds up requests between successes after a ${fault}, so its longest wait is a lower bound of that outage.`;
+
 function textsOf(
   { name, testbed, obstacle }: Requests,
   work: Work,
@@ -216,6 +220,8 @@ function textsOf(
     settlesAtOnePhase:
       outages.some(({ isOnePhase }) => isOnePhase) &&
       'gets its request at the same time in every run, and its time to settle may come from one phase of a periodic timer.',
+    intermittentCrash: lowerBoundAfter('crash', outages[0]),
+    intermittentPartition: lowerBoundAfter('partition', outages[1]),
     startUp:
       testbed.startUpMs === 0 &&
       isStartSpecial(testbed) &&

@@ -47,6 +47,7 @@ const urgentKinds: readonly Caveat['kind'][] = [
   'mixEntry',
   'inStep',
   'ownKeys',
+  'intermittentCrash',
   'unevenHomes',
   'inertFaults',
   'reliable',

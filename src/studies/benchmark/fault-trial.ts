@@ -43,11 +43,11 @@ export interface Trial {
   readonly stalls: readonly (readonly [fromMs: number, untilMs: number | null])[];
   /** The part of that wait which may come from the gaps between the requests, unless it is negligible. */
   readonly unaskedMs: number;
-  /** The part of that wait in which other requests succeed. Other keys would give it another length. */
-  readonly sparedMs: number;
   /** The wait with fewer requests, if it is clearly shorter, as when they do not trip a circuit breaker. */
   readonly sparseMs?: number;
   readonly hasAbort: boolean;
+  /** Whether successes hide a part of the outage, as those of the other shards do. */
+  readonly isIntermittent: boolean;
   /** Undefined if the fault hit no leader. */
   readonly failoverMs: number | undefined;
   /** Why the wait has no end, if that is known. */
@@ -106,9 +106,6 @@ export function momentOf(
   return { seed, earlierMs, requestMs, latencyMs, faultMs: endMs - share * ms };
 }
 
-/** The successes in a row that end an outage which spans its failures. They reach one shard in ten. */
-const quietRounds = 40;
-
 export function trialAt(
   deployed: Testbed,
   fault: SingleFault,
@@ -116,18 +113,14 @@ export function trialAt(
   gapMs: number,
   extraMs: number,
 ): Trial {
-  const { system, isOnce, detectionMs, graceMs = 0, spansFailures = false } = deployed;
+  const { system, isOnce, detectionMs, graceMs = 0 } = deployed;
   const { seed, requestMs, faultMs } = moment;
   const survivor = isOnce ? deployed : withSurvivingCaller(deployed, fault);
   const testbed = survivor ?? deployed;
   const roundMs = roundAt(testbed, testbed.callers[0] ?? '', 0);
   // The fault can come at the end of a round, and each operation must have its turn after the wait.
   const spanMs = roundMs.at(-1) ?? 0;
-  const quietMs = Math.max(
-    2.5 * detectionMs,
-    spansFailures ? quietRounds * Math.max(gapMs, moment.latencyMs) : 0,
-  );
-  const watchedMs = graceMs + patienceMsOf(testbed) + (spansFailures ? quietMs : 0);
+  const watchedMs = graceMs + patienceMsOf(testbed);
   const length = isOnce ? 1 : Math.ceil((watchedMs + 2 * spanMs) / gapMs);
   const arrivalsMs = Array.from({ length }, (_, index) =>
     roundMs.map((ms) => requestMs + index * gapMs + ms),
@@ -141,7 +134,7 @@ export function trialAt(
   const log = new RequestLog(requestMs);
   const ordinaryMs = moment.latencyMs + 2 * slowRoundMs(testbed.deployment);
   const { parts, partOf } = serviceParts(testbed);
-  const services = parts.map(() => new Service(faultMs, ordinaryMs, spansFailures));
+  const services = parts.map(() => new Service(faultMs, ordinaryMs));
   const hitsLeader = fault.nodes.some((node) => node === testbed.leader);
   const recovery = new Recovery(system, { ...fault, ...moment, hitsLeader, isOnce });
   let [isServed, endMs] = [false, faultMs];
@@ -158,15 +151,10 @@ export function trialAt(
       // A request that does not start at its arrival has waited for its client, which was thus not idle.
       const isPrompt = atMs < (arrivalsMs[started] ?? Infinity) + 0.001;
       if (log.started > started) service?.asked(atMs, isPrompt ? abortMs : undefined);
-      if (service === undefined || response === undefined) return;
-      const askedMs = atMs - response.ms;
-      if (response.isAborted) service.failed(askedMs, atMs);
-      else {
-        service.succeeded(askedMs, atMs);
-        // Service can also stop later, when a lease ends or the fault is noticed.
-        service.isBack ||=
-          askedMs > Math.max(faultMs + (graceMs || quietMs), service.failedMs + quietMs);
-      }
+      if (service === undefined || response === undefined || response.isAborted) return;
+      service.succeeded(atMs - response.ms, atMs);
+      // Service can also stop later, when a lease ends or the fault is noticed.
+      service.isBack ||= atMs - response.ms > faultMs + (graceMs || 2.5 * detectionMs);
       isServed = services.every(({ isBack }) => isBack);
     },
     (atMs, view) => {
@@ -191,20 +179,20 @@ export function trialAt(
     options,
     endMs,
     hasAbort: abortMs !== undefined,
+    isIntermittent: services.some((one) => one.isIntermittentAt(endMs)),
     unaskedMs: 0,
-    sparedMs: 0,
     cause: undefined,
   };
   const worst =
     services.find(({ isBack }) => !isBack) ??
     services.reduce((a, b) => (b.outageMs > a.outageMs ? b : a));
   const waitMs = isOnce ? recovery.settledMs : worst.outageMs;
-  const { stalls, needsNewRequest, idleMs, sparedMs } = worst;
+  const { stalls, needsNewRequest, idleMs } = worst;
   // The other requests of a concurrent caller can shorten any stall, since their timeouts count too.
   const isConcurrent = testbed.spacingMs !== undefined;
   const isPaced = needsNewRequest || (isConcurrent && stalls.length > 0);
   const unaskedMs = isConcurrent ? Infinity : idleMs;
-  if (isServed) return { ...result, waitMs, stalls, sparedMs, unaskedMs: isPaced ? unaskedMs : 0 };
+  if (isServed) return { ...result, waitMs, stalls, unaskedMs: isPaced ? unaskedMs : 0 };
   const cause = isOnce
     ? system.blocked?.(end)
     : survivor
@@ -213,15 +201,14 @@ export function trialAt(
   return {
     ...result,
     waitMs: Infinity,
-    unaskedMs:
-      isOnce || !survivor ? 0 : isConcurrent || worst.failedMs > 0 ? Infinity : worst.openIdleMs,
+    unaskedMs: isOnce || !survivor ? 0 : isConcurrent ? Infinity : worst.openIdleMs,
     stalls: [...stalls, [worst.sinceMs ?? 0, null]],
     cause,
   };
 }
 
 /** Where servers take the requests themselves, those of a server outside the fault are measured. */
-export function withSurvivingCaller(testbed: Testbed, { nodes }: SingleFault): Testbed | undefined {
+function withSurvivingCaller(testbed: Testbed, { nodes }: SingleFault): Testbed | undefined {
   const { instance, callers, operation } = testbed;
   const caller = [...callers, ...callersOf(instance, operation(callers[0] ?? '', 0, 0).type)].find(
     (address) => !nodes.includes(nodeOfAddress(address)),
@@ -229,11 +216,7 @@ export function withSurvivingCaller(testbed: Testbed, { nodes }: SingleFault): T
   return caller === undefined ? undefined : { ...testbed, callers: [caller] };
 }
 
-export function scheduleOf(
-  { sites }: Testbed,
-  { kind, nodes }: SingleFault,
-  atMs: number,
-): Fault[] {
+function scheduleOf({ sites }: Testbed, { kind, nodes }: SingleFault, atMs: number): Fault[] {
   if (kind === 'crashed') return nodes.map((node) => ({ fault: 'crash', node, atMs }));
   if (kind === 'isolated') return [{ fault: 'partition', groups: [nodes], atMs }];
   const others = sites.flat().filter((node) => !nodes.includes(node));

@@ -21,7 +21,7 @@ export interface FollowedRequest {
   lastReceiver?: Address;
   /** The first node to finish an fsync after its start. */
   disk?: NodeId;
-  /** All nodes that are sent a message between its start and its response. */
+  /** The nodes that its messages, and those that follow from them, reach before its response. */
   readonly reached: Set<NodeId>;
 }
 
@@ -69,20 +69,30 @@ export function followRequests(
   const log = new RequestLog(0);
   let last: FollowedRequest | undefined;
   let answered = 0;
+  // Heartbeats cross a request, so only nodes that are reacting to its messages extend its reach.
+  const [caused, reacting] = [new Set<string>(), new Set<NodeId>()];
   watch(
     testbed,
     options,
     (effect, atMs) => {
       if (effect.type === 'send') {
-        const { from, to } = effect.envelope;
+        const { from, to, message } = effect.envelope;
         const own = latest.get(from);
         own?.sent.push(effect.envelope);
         if (own) own.receiver ??= to;
         if (own && own.awaited === undefined) own.lastReceiver = to;
         if (last && last.awaited === undefined) {
           if (last.receiver === from) last.relay ??= to;
-          last.reached.add(nodeOfAddress(to));
+          if (reacting.has(nodeOfAddress(from))) {
+            last.reached.add(nodeOfAddress(to));
+            caused.add(`${nodeOfAddress(to)} ${message.type}`);
+          }
         }
+      }
+      if (effect.type === 'step') {
+        const [node, { event }] = [nodeOfAddress(effect.process), effect];
+        if (caused.has(`${node} ${event.type}`)) reacting.add(node);
+        else if ('from' in event || event.type.startsWith('xstate.after')) reacting.delete(node);
       }
       if (effect.type === 'durable' && last) last.disk ??= nodeOfAddress(effect.process);
       if (effect.type !== 'mark') return;
@@ -95,6 +105,9 @@ export function followRequests(
       const at = waiting.findIndex(({ process }) => process === effect.process);
       [last] = at < 0 ? [] : waiting.splice(at, 1);
       latest.set(effect.process, last);
+      caused.clear();
+      reacting.clear();
+      reacting.add(nodeOfAddress(effect.process));
     },
     () => answered === requests.length,
   );

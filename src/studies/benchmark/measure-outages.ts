@@ -1,6 +1,6 @@
 /** The worst single crash or partition of a testbed: the failover, and the outage that a client sees. */
 
-import { type Address, nodeOfAddress } from '../../model/machine/effects.ts';
+import { nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Fault } from '../../model/situation/faults.ts';
 import { quantile, quantileEstimate } from '../../statistics/order-statistics.ts';
 import { declaredGroups, type Sites } from '../protocols/placement.ts';
@@ -8,7 +8,6 @@ import { formatMs } from '../protocols/protocol-cells.ts';
 import { watch } from '../protocols/watch.ts';
 import { type Moment, momentOf, type SingleFault, type Trial } from './fault-trial.ts';
 import { hasValue, type Shown, violatedIn } from './figure.ts';
-import { servesOnlySome, withFailureSpan } from './partial-service.ts';
 import { dependsOnTime } from './single-request.ts';
 import { ascending, clearLead } from './steady-state.ts';
 import { gapMsOf, patienceMsOf, type Testbed, traced } from './testbed.ts';
@@ -25,6 +24,8 @@ export interface Outages {
   readonly sparseMs?: number;
   /** The nodes of a fault after which some run, or the wait of some requests, has no end. */
   readonly fatal?: readonly string[] | undefined;
+  /** Whether requests fail between successes, so that the longest wait is only a part of the outage. */
+  readonly isIntermittent?: boolean;
   /** The stalls of each run. */
   readonly waits: readonly Trial['stalls'][];
 }
@@ -40,14 +41,12 @@ export function measureOutages(testbed: Testbed, kind: 'crash' | 'partition'): O
   const extremes = testbed.callers.filter((one) => testbed.ownKeys?.extremes.includes(one));
   if (extremes.length === 0) return outagesOf(testbed, kind);
   const waitMsOf = ({ outage }: Outages): number => (hasValue(outage) ? outage.value : Infinity);
-  const ofCaller = (caller: Address) => outagesOf({ ...testbed, callers: [caller] }, kind);
-  return extremes.slice(1).reduce(
-    (worst, caller) => {
-      const own = waitMsOf(worst) < Infinity ? ofCaller(caller) : worst;
-      return waitMsOf(own) > waitMsOf(worst) ? own : worst;
-    },
-    ofCaller(extremes[0] as Address),
-  );
+  const all = extremes.map((caller) => outagesOf({ ...testbed, callers: [caller] }, kind));
+  const worst = all.reduce((a, b) => (waitMsOf(b) > waitMsOf(a) ? b : a));
+  const intermittent = all.find(({ isIntermittent }) => isIntermittent);
+  return intermittent && hasValue(worst.outage)
+    ? { ...worst, isIntermittent: true, fatal: intermittent.fatal }
+    : worst;
 }
 
 function outagesOf(given: Testbed, kind: 'crash' | 'partition'): Outages {
@@ -55,7 +54,7 @@ function outagesOf(given: Testbed, kind: 'crash' | 'partition'): Outages {
   if (isOnce && system.settled === undefined)
     return noOutages('one request per run, and it declares no function settled');
   const faults = faultsOf(given, kind);
-  const { testbed, suspects } = probeLongTrials(withFailureSpan(given), faults);
+  const { testbed, suspects } = probeLongTrials(given, faults);
   const { worst, atLeader } = runAtAllPhases(testbed, faults);
   if (worst.length < Math.min(minTrials, testbed.seeds.length))
     return noOutages('requests get no response even without the fault');
@@ -88,33 +87,21 @@ function outagesOf(given: Testbed, kind: 'crash' | 'partition'): Outages {
   const blocks = hasMajority
     ? 'majority decides, the isolated site blocks'
     : `blocks for ${formatMs(patienceMsOf(testbed))} or more`;
-  const stillFailing = `requests still fail after ${formatMs(patienceMsOf(testbed))}`;
-  const isFailing =
-    testbed.spansFailures && worst.some(({ waitMs, hasAbort }) => hasAbort && waitMs === Infinity);
   const wait = medianOf(
     testbed,
     worst,
     ({ waitMs }) => waitMs,
-    isOnce ? blocks : isFailing ? stillFailing : `no service ${within}`,
+    isOnce ? blocks : `no service ${within}`,
   );
   const median = worst.find(({ waitMs }) => waitMs === (hasValue(wait) ? wait.value : Infinity));
   const fatal = worst.find(({ waitMs }) => waitMs === Infinity)?.fault.nodes;
   if (!isOnce) {
     if (stallsAnyway(testbed, median))
       return { ...noOutages('stalls without any fault too'), failover: failover() };
-    const partial = hasValue(wait) && suspects.find(({ fault }) => servesOnlySome(testbed, fault));
-    if (partial)
-      return {
-        ...noOutages('see the outage'),
-        failover: failover(),
-        outage: {
-          reason: stillFailing,
-          note: faultText(partial),
-          run: runOf(testbed, partial),
-        },
-        fatal: partial.fault.nodes,
-        waits: worst.map(({ stalls }) => stalls),
-      };
+    const recurring = worst.filter(({ isIntermittent }) => isIntermittent);
+    // One run can meet a stray timeout, but the long trials are the only ones that reach a small shard.
+    const intermittent =
+      suspects[0] ?? (2 * recurring.length >= worst.length ? recurring[0] : undefined);
     const outage = withStalls(wait, worst);
     const sparseMs = quantile(worst.map((one) => one.sparseMs ?? one.waitMs).sort(ascending), 0.5);
     const isPaced =
@@ -124,7 +111,8 @@ function outagesOf(given: Testbed, kind: 'crash' | 'partition'): Outages {
       outage: isPaced ? { ...outage, note: `${outage.note}; ${sparseText(sparseMs)}` } : outage,
       ...(isPaced && { sparseMs }),
       settled: { reason: 'see the outage' },
-      fatal,
+      fatal: fatal ?? intermittent?.fault.nodes,
+      ...(intermittent && hasValue(wait) && { isIntermittent: true }),
       waits: worst.map(({ stalls }) => stalls),
     };
   }
@@ -168,10 +156,8 @@ function settlesAtOnePhase(testbed: Testbed, { fault, moment, waitMs }: Trial): 
 /** Adds what the longest wait of the median run does not show: that it is an ordinary one, one of several, or longer only because nobody asked. */
 function withStalls(given: Shown, trials: readonly Trial[]): Shown {
   if (!hasValue(given)) return given;
-  const { stalls, unaskedMs, sparedMs } = trials.find(
-    ({ waitMs }) => waitMs === given.value,
-  ) as Trial;
-  const outage = { ...given, low: Math.max(0, given.low - unaskedMs - sparedMs) };
+  const { stalls, unaskedMs } = trials.find(({ waitMs }) => waitMs === given.value) as Trial;
+  const outage = { ...given, low: Math.max(0, given.low - unaskedMs) };
   if (stalls.length === 1 || unaskedMs > 0) return outage;
   const totalMs = stalls.reduce((sum, [from, until]) => sum + (until ?? from) - from, 0);
   const remark =
@@ -201,7 +187,7 @@ export function sparingCaller({ callers, coordinator }: Testbed, domains: Sites)
 
 /**
  * One long trial of each fault. A lease that counts ticks outlasts every timer, so if one shows a later and longer wait, all
- * trials are long. `suspects` are the trials after which requests may keep failing.
+ * trials are long. `suspects` are the trials in which requests fail between successes.
  */
 function probeLongTrials(
   testbed: Testbed,
@@ -220,10 +206,7 @@ function probeLongTrials(
   );
   return {
     testbed: stopsLate ? { ...testbed, graceMs } : testbed,
-    // The lost requests of a concurrent caller stay open, and stop no other.
-    suspects: trials.filter(({ hasAbort }) =>
-      hasAbort ? !testbed.spansFailures : testbed.spacingMs !== undefined,
-    ),
+    suspects: trials.filter(({ isIntermittent }) => isIntermittent),
   };
 }
 
@@ -302,8 +285,6 @@ function doOthersSettle(testbed: Testbed, { fault, options, waitMs }: Trial): bo
   return testbed.system.settled?.(watch(testbed, longer, () => {})) === true;
 }
 
-const faultText = ({ fault }: Trial): string => `${fault.nodes.join(' + ')} ${fault.kind}`;
-
 const runOf = (testbed: Testbed, { options, endMs }: Trial) => traced(testbed, options, endMs + 1);
 
 /** A median would hide the runs without an end, so one of them replaces it. */
@@ -316,7 +297,7 @@ function medianOf(
   const median = quantileEstimate(trials.map(msOf).sort(ascending), 0.5, 0.95);
   const endless = trials.filter((trial) => msOf(trial) === Infinity);
   const trial = endless[0] ?? (trials.find((one) => msOf(one) === median.value) as Trial);
-  const note = faultText(trial);
+  const note = `${trial.fault.nodes.join(' + ')} ${trial.fault.kind}`;
   const run = runOf(testbed, trial);
   if (endless.length === 0) return { ...median, note, run };
   const cause = trial.cause === undefined ? '' : `: ${trial.cause}`;

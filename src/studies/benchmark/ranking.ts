@@ -94,6 +94,10 @@ function whyFiguresMislead({ name, rows, entries, best, tied }: Standings): stri
   const cutOff = endless.filter(({ patienceMs }) => name !== 'p50Ms' && patienceMs < best.value);
   if (cutOff.length > 0)
     return `the runs of ${namesOf(cutOff)} end before ${formatMs(best.value)}; raise timeoutMs`;
+  const bounded = rowsOf(tied).filter(
+    (row) => name === 'crashOutageMs' && has(row, 'intermittentCrash'),
+  );
+  if (bounded.length > 0) return `that of ${namesOf(bounded)} is only a lower bound`;
   const paced = rows.filter(
     (row) =>
       name === 'crashOutageMs' &&

@@ -13,58 +13,52 @@ export class Service {
   idleMs = 0;
   /** That time since the last success. */
   openIdleMs = 0;
-  /** The end of the last failure, if the outage spans the failures. */
-  failedMs = -Infinity;
-  /** The time between the failures that other requests take. */
-  sparedMs = 0;
-  #succeededMs = 0;
-  #failingSinceMs: number | undefined;
-  #spanMs = 0;
-  readonly #spansFailures: boolean;
+  /** For each time at which requests have begun, in microseconds and in order: how many have not succeeded. */
+  readonly #unserved = new Map<number, number>();
+  #slowestMs = 0;
   readonly #outages = new OutageTracker();
   readonly #faultMs: number;
   readonly #ordinaryMs: number;
 
-  constructor(faultMs: number, ordinaryMs: number, spansFailures: boolean) {
-    this.#spansFailures = spansFailures;
+  constructor(faultMs: number, ordinaryMs: number) {
     this.#faultMs = faultMs;
     this.#ordinaryMs = ordinaryMs;
   }
 
   get outageMs(): number {
-    return Math.max(this.#spanMs, this.#outages.metrics().longestOutageMs ?? 0);
+    return this.#outages.metrics().longestOutageMs ?? 0;
+  }
+
+  /** Whether requests fail again after a success, or one waits far longer than the gaps between the successes. */
+  isIntermittentAt(endMs: number): boolean {
+    const lastUs = toMicroseconds(endMs - this.#ordinaryMs);
+    const outcomes = [...this.#unserved]
+      .filter(([atUs]) => toMicroseconds(this.#faultMs - this.#ordinaryMs) <= atUs && atUs < lastUs)
+      .map(([, count]) => count > 0);
+    const episodes = outcomes.filter((hasFailed, at) => hasFailed && !outcomes[at - 1]).length;
+    return episodes > 1 || this.#slowestMs > 2 * Math.max(this.outageMs, this.#ordinaryMs);
+  }
+
+  #count(askedMs: number, change: number): void {
+    const atUs = toMicroseconds(askedMs);
+    this.#unserved.set(atUs, (this.#unserved.get(atUs) ?? 0) + change);
   }
 
   asked(atMs: number, idleSinceMs = atMs): void {
+    this.#count(atMs, 1);
     if (this.sinceMs !== undefined) this.openIdleMs += atMs - idleSinceMs;
     this.#outages.arrived(toMicroseconds(atMs));
     this.sinceMs ??= Math.max(0, atMs - this.#faultMs);
   }
 
-  failed(askedMs: number, atMs: number): void {
-    if (!this.#spansFailures) return;
-    if (this.#succeededMs > this.failedMs && this.failedMs > 0)
-      this.sparedMs += this.#succeededMs - this.failedMs;
-    this.#failingSinceMs ??= askedMs;
-    [this.failedMs, this.isBack] = [atMs, false];
-  }
-
   succeeded(askedMs: number, atMs: number): void {
     const { outageMs } = this;
+    this.#count(askedMs, -1);
+    this.#slowestMs = Math.max(this.#slowestMs, atMs - askedMs);
     this.#outages.succeeded({ arrivedAt: toMicroseconds(askedMs) }, toMicroseconds(atMs));
     if (this.outageMs > outageMs) {
       this.needsNewRequest = Math.abs(this.outageMs - (atMs - askedMs)) > 0.002;
       this.idleMs = this.openIdleMs;
-    }
-    if (this.#spansFailures) {
-      const sinceMs =
-        this.failedMs >= this.#succeededMs
-          ? Math.min(askedMs, this.#failingSinceMs ?? askedMs)
-          : askedMs;
-      this.#spanMs = Math.max(this.#spanMs, atMs - sinceMs);
-      // Only a close pace shows when the failures begin and end.
-      if (this.failedMs > 0) [this.needsNewRequest, this.idleMs] = [true, Infinity];
-      this.#succeededMs = atMs;
     }
     this.openIdleMs = 0;
     const untilMs = atMs - this.#faultMs;

@@ -65,8 +65,6 @@ export interface Testbed extends Placement {
   readonly isHashed?: boolean;
   /** Set if each client has a few keys of its own that choose its servers. */
   readonly ownKeys?: OwnKeys | undefined;
-  /** Whether an outage lasts until the last failure, since a success may come from a server that the fault has spared. */
-  readonly spansFailures?: boolean;
   /** The request with the number `nth` in the run, and the number `turn` at its caller. */
   readonly operation: (caller: Address, nth: number, turn: number) => Operation;
   /** Selects the declared operations that `operation` repeats, unless the system makes its own. */
