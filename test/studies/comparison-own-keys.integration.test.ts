@@ -1,6 +1,6 @@
 /** If each client has a few keys of its own, no figure is that of the keys which the first clients happen to have. */
 import { describe, expect, test } from 'vitest';
-import { type AnyEventObject, createMachine, emit, enqueueActions } from 'xstate';
+import { type AnyEventObject, assign, createMachine, emit, enqueueActions } from 'xstate';
 import {
   defineProcess,
   defineSystem,
@@ -212,4 +212,61 @@ test.each([
     const { figures } = rowOf('a', withLookup(prefix, keys, caches));
     expect(Math.abs(numberOf(figures.messages) - messages)).toBeLessThan(0.25);
   }
+});
+
+test('a shard that is down for only three timeouts of its client has a lower bound', () => {
+  for (const prefix of prefixes) {
+    // The client turns to the next server after its third failure.
+    const route: Cluster['route'] = (request) =>
+      request.failures < 3 ? hashOf(`${prefix}${request.count}`) % 3 : request.failures % 3;
+    const system = { ...cluster({ failMs: 200, route }), benchmark: { timeoutMs: 1000 } };
+    const row = rowOf('a', system);
+    expect(has(row, 'intermittentCrash') || numberOf(row.figures.crashOutageMs) > 600).toBe(true);
+  }
+});
+
+test('a lone write shares no batch with those of other clients', () => {
+  const server = createMachine({
+    types: {} as { context: { batch: string[] }; events: AnyEventObject },
+    context: { batch: [] },
+    initial: 'empty',
+    states: {
+      empty: {
+        on: { ASK: { target: 'open', actions: assign(({ event }) => ({ batch: [event.from] })) } },
+      },
+      open: {
+        on: {
+          ASK: {
+            actions: assign(({ context, event }) => ({ batch: [...context.batch, event.from] })),
+          },
+        },
+        after: {
+          5: {
+            target: 'empty',
+            actions: enqueueActions(({ context, enqueue }) => {
+              enqueue.emit(write('x', 'forced'));
+              for (const client of context.batch) enqueue.emit(send(client, { type: 'OK' }));
+            }),
+          },
+        },
+      },
+    },
+  });
+  expect(numberOf(rowOf('a', cluster({ server, route: keyed('user', 2) })).figures.fsyncs)).toBe(1);
+});
+
+test('near the capacity, an even split of the keys does not beat an uneven one', () => {
+  const [even, uneven] = [3, 2.4].map((shards) => {
+    const route: Cluster['route'] = ({ client, count }) =>
+      Math.floor((shards * ((37 * (2 * client + (count % 2))) % 200)) / 200);
+    return rowOf(`s${10 * shards}`, cluster({ route }), { perSecond: 1100 });
+  }) as [MeasuredRow, MeasuredRow];
+  expect(said('Latency', even, uneven)).toMatch(/not ranked.*s24 may trail only by a queue/);
+});
+
+test('clients that wait for a lost key survive no crash, however many keys they have', () => {
+  for (const keys of [2, 5])
+    expect(
+      numberOf(rowOf('a', cluster({ route: keyed('cart', keys) })).figures.survivedCrashes),
+    ).toBe(0);
 });

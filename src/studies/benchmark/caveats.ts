@@ -177,7 +177,7 @@ function textsOf(
     remoteHomes: isAway && 'has clients that are away from the server which they always ask.',
     ownKeys:
       placed.ownKeys !== undefined &&
-      `has clients that differ in the servers which their requests reach, so ${latency.clients} of them share the requests. The intervals of its latency allow for other keys.`,
+      `has clients that differ in the servers which their requests reach, so its figures are those of the keys of ${latency.clients} clients.`,
     inStep:
       deployment.perSecond > 0 &&
       latency.clients > 1 &&

@@ -7,7 +7,7 @@ import { leastOf } from './budget.ts';
 import { type Cost, costs, countWork, type Work } from './count-work.ts';
 import type { Figure } from './figure.ts';
 import { callerGroupsOf } from './own-keys.ts';
-import type { Testbed } from './testbed.ts';
+import { lapOf, type Testbed } from './testbed.ts';
 
 /** In timeouts: how long deferred work is awaited at least, and the longest timer that extends this wait. */
 export const deferral = { leastWait: 10, longestTimer: 100 };
@@ -21,7 +21,11 @@ export function measureWork(testbed: Testbed, runs: number) {
   const works =
     groups.length > 1
       ? groups.flatMap((callers, at) =>
-          loneWorks({ ...testbed, callers }, [seeds[at % seeds.length] ?? 1], groups.length),
+          loneWorks(
+            withoutOverlap({ ...testbed, callers }),
+            [seeds[at % seeds.length] ?? 1],
+            groups.length,
+          ),
         )
       : loneWorks(testbed, seeds.slice(0, runs));
   const work = works[0] as (typeof works)[number];
@@ -36,6 +40,13 @@ export function measureWork(testbed: Testbed, runs: number) {
     return { reason: isSilent ? 'no durable write' : 'no more than when idle' };
   };
   return { messages: figure('messages'), fsyncs: figure('fsyncs'), work };
+}
+
+/** Only a single caller waits for each response by itself. Requests that overlap could share a batch. */
+function withoutOverlap(testbed: Testbed): Testbed {
+  if (testbed.callers.length < 2 || testbed.spacingMs !== undefined) return testbed;
+  const { waitsMs } = countWork(testbed, 2 * lapOf(testbed), testbed.seeds[0] ?? 1);
+  return { ...testbed, spacingMs: 2 * Math.max(0, ...waitsMs.filter(Number.isFinite)) };
 }
 
 /**

@@ -11,7 +11,7 @@ import { hasValue, type Shown, violatedIn } from './figure.ts';
 import { dependsOnTime } from './single-request.ts';
 import { ascending, clearLead } from './steady-state.ts';
 import { gapMsOf, patienceMsOf, type Testbed, traced } from './testbed.ts';
-import { runTrial } from './trial-pace.ts';
+import { runCloseTrial, runTrial } from './trial-pace.ts';
 
 export interface Outages {
   readonly failover: Shown;
@@ -24,6 +24,8 @@ export interface Outages {
   readonly sparseMs?: number;
   /** The nodes of a fault after which some run, or the wait of some requests, has no end. */
   readonly fatal?: readonly string[] | undefined;
+  /** Whether a client waits for good, without giving up its request. */
+  readonly blocks?: boolean;
   /** Whether requests fail between successes, so that the longest wait is only a part of the outage. */
   readonly isIntermittent?: boolean;
   /** The stalls of each run. */
@@ -54,7 +56,7 @@ function outagesOf(given: Testbed, kind: 'crash' | 'partition'): Outages {
   if (isOnce && system.settled === undefined)
     return noOutages('one request per run, and it declares no function settled');
   const faults = faultsOf(given, kind);
-  const { testbed, suspects } = probeLongTrials(given, faults);
+  const { testbed, suspect } = probeLongTrials(given, faults);
   const { worst, atLeader } = runAtAllPhases(testbed, faults);
   if (worst.length < Math.min(minTrials, testbed.seeds.length))
     return noOutages('requests get no response even without the fault');
@@ -101,7 +103,7 @@ function outagesOf(given: Testbed, kind: 'crash' | 'partition'): Outages {
     const recurring = worst.filter(({ isIntermittent }) => isIntermittent);
     // One run can meet a stray timeout, but the long trials are the only ones that reach a small shard.
     const intermittent =
-      suspects[0] ?? (2 * recurring.length >= worst.length ? recurring[0] : undefined);
+      suspect ?? (2 * recurring.length >= worst.length ? recurring[0] : undefined);
     const outage = withStalls(wait, worst);
     const sparseMs = quantile(worst.map((one) => one.sparseMs ?? one.waitMs).sort(ascending), 0.5);
     const isPaced =
@@ -112,6 +114,9 @@ function outagesOf(given: Testbed, kind: 'crash' | 'partition'): Outages {
       ...(isPaced && { sparseMs }),
       settled: { reason: 'see the outage' },
       fatal: fatal ?? intermittent?.fault.nodes,
+      ...(worst.some(({ waitMs, hasAbort }) => waitMs === Infinity && !hasAbort) && {
+        blocks: true,
+      }),
       ...(intermittent && hasValue(wait) && { isIntermittent: true }),
       waits: worst.map(({ stalls }) => stalls),
     };
@@ -187,14 +192,14 @@ export function sparingCaller({ callers, coordinator }: Testbed, domains: Sites)
 
 /**
  * One long trial of each fault. A lease that counts ticks outlasts every timer, so if one shows a later and longer wait, all
- * trials are long. `suspects` are the trials in which requests fail between successes.
+ * trials are long. `suspect` is a trial in which requests fail between successes.
  */
 function probeLongTrials(
   testbed: Testbed,
   faults: readonly SingleFault[],
-): { readonly testbed: Testbed; readonly suspects: readonly Trial[] } {
+): { readonly testbed: Testbed; readonly suspect?: Trial | undefined } {
   const moment = testbed.isOnce ? undefined : momentOf(testbed, testbed.seeds[0] ?? 1, 0, 0);
-  if (moment === undefined) return { testbed, suspects: [] };
+  if (moment === undefined) return { testbed };
   const { judge: _, fired: __, ...probe } = testbed;
   const graceMs = patienceMsOf(testbed);
   const longTrial = (fault: SingleFault) => runTrial({ ...probe, graceMs }, fault, moment);
@@ -204,9 +209,14 @@ function probeLongTrials(
   const stopsLate = trials.some(
     ({ fault, waitMs }) => waitMs > 2 * Math.max(usualMs, runTrial(probe, fault, moment).waitMs),
   );
+  const suspect =
+    trials.find(({ isIntermittent }) => isIntermittent) ??
+    (trials.some(({ hasAbort }) => hasAbort) ? faults : [])
+      .map((fault) => runCloseTrial(probe, fault, moment))
+      .find(({ isIntermittent }) => isIntermittent);
   return {
     testbed: stopsLate ? { ...testbed, graceMs } : testbed,
-    suspects: trials.filter(({ isIntermittent }) => isIntermittent),
+    suspect,
   };
 }
 

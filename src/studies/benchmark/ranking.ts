@@ -143,10 +143,22 @@ function whyMediansMislead({ rows, entries, tied, winners }: Standings): string 
     : undefined;
 }
 
-function otherCauseOfLatencyLead({ entries, winners }: Standings): string | undefined {
+function otherCauseOfLatencyLead({ entries, best, winners }: Standings): string | undefined {
   const rivalMs = entries[winners.length]?.low ?? Infinity;
   const refusing = winners.filter((row) => mayWinByAborts(row, rivalMs));
   if (refusing.length > 0) return `${namesOf(refusing)} may lead only by requests that abort early`;
+  // All clients meet the same queues, so no interval shows what another split of the keys does to the busiest server.
+  const queued = entries.slice(winners.length).filter(({ row, value }) => {
+    const lightMs = row.underLoad && row.load[0]?.p50Ms;
+    return (
+      has(row, 'ownKeys') &&
+      hasValue(lightMs) &&
+      lightMs.high < value &&
+      lightMs.value <= clearLead * best.high
+    );
+  });
+  if (queued.length > 0)
+    return `${namesOf(rowsOf(queued))} may trail only by a queue that other keys would shorten; draw the keys with --workload`;
   const unproven = winners.filter((row) => row.missedTimerMs !== undefined);
   return unproven.length > 0
     ? `the runs of ${namesOf(unproven)} may miss the backlog after a slow timer; raise --requests`

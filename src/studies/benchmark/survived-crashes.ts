@@ -10,7 +10,7 @@ import type { Trial } from './fault-trial.ts';
 import type { Shown } from './figure.ts';
 import { withClientPerSite } from './homed-clients.ts';
 import { watchJudged } from './judge.ts';
-import { momentsOf, sparingCaller } from './measure-outages.ts';
+import { momentsOf, type Outages, sparingCaller } from './measure-outages.ts';
 import { serviceParts } from './service-parts.ts';
 import {
   gapMsOf,
@@ -24,12 +24,15 @@ import {
 import { timeRequests } from './time-requests.ts';
 import { runTrial } from './trial-pace.ts';
 
-/** `fatal` has the nodes whose crash has left a request waiting for good. They crash first. */
-export function survivedCrashes(testbed: Testbed, fatal?: readonly NodeId[]): Shown {
+/** The nodes whose crash has left a request waiting for good crash first. */
+export function survivedCrashes(testbed: Testbed, { fatal, blocks }: Outages): Shown {
   const domains = declaredGroups(testbed.instance, 'faultDomains') ?? testbed.sites;
   if (testbed.isOnce && testbed.system.settled === undefined)
     return { reason: 'one request per run, and it declares no function settled' };
   if (testbed.isOnce && fatal) return { value: 0, low: 0, high: 0 };
+  // Each client stops at its first lost key, so only one that happens to have none would go on.
+  if (testbed.ownKeys && blocks)
+    return { value: 0, low: 0, high: 0, note: 'clients wait for good' };
   const { runs, hasAbort } = testbed.isOnce
     ? settledRuns(testbed, domains)
     : {

@@ -27,6 +27,10 @@ export function runTrial(testbed: Testbed, fault: SingleFault, moment: Moment, e
   return { ...close, ...sparse, unaskedMs: unaskedMs > close.waitMs / 20 ? unaskedMs : 0 };
 }
 
+/** A few requests per timeout can miss a shard for as long as it is down. */
+export const runCloseTrial = (testbed: Testbed, fault: SingleFault, moment: Moment): Trial =>
+  trialAt(testbed, fault, moment, leastGapMsOf(testbed), 0);
+
 /** The gap that keeps two rounds from overlapping. */
 const apartMsOf = (testbed: Testbed): number =>
   (roundAt(testbed, testbed.callers[0] ?? '', 0).at(-1) ?? 0) + gapMsOf(testbed);
