@@ -16,6 +16,7 @@ import { deploy } from '../../src/studies/benchmark/deploy.ts';
 import { type Figure, hasValue } from '../../src/studies/benchmark/figure.ts';
 import { withClientPerSite } from '../../src/studies/benchmark/homed-clients.ts';
 import { ownKeysOf } from '../../src/studies/benchmark/own-keys.ts';
+import { survivedCrashes } from '../../src/studies/benchmark/survived-crashes.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
 import { type Cluster, cluster, hashOf } from './cluster.ts';
 import { numberOf, rowOf, said, west } from './comparisons.ts';
@@ -264,9 +265,16 @@ test('near the capacity, an even split of the keys does not beat an uneven one',
   expect(said('Latency', even, uneven)).toMatch(/not ranked.*s24 may trail only by a queue/);
 });
 
-test('clients that wait for a lost key survive no crash, however many keys they have', () => {
-  for (const keys of [2, 5])
-    expect(
-      numberOf(rowOf('a', cluster({ route: keyed('cart', keys) })).figures.survivedCrashes),
-    ).toBe(0);
+test.each([1, 2, 3])('keys with %d copies survive one crash less, whoever has them', (copies) => {
+  for (const [prefix, keys] of [
+    ['user', 2],
+    ['cart', 5],
+    ['item', 8],
+  ] as const) {
+    const route: Cluster['route'] = (request) =>
+      (keyed(prefix, keys)(request) + (request.retries % copies)) % 3;
+    const testbed = testbedOf({ route, retryMs: 100 });
+    const figure = survivedCrashes({ ...testbed, ownKeys: ownKeysOf(testbed) });
+    expect(figure).toMatchObject({ value: copies - 1, note: 'for all keys' });
+  }
 });

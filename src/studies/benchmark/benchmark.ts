@@ -148,7 +148,7 @@ function measure(
     fsyncs: { ...fsyncs, run: costRun },
     abortRate: latency.aborts(),
     survivedCrashes: orReason(() =>
-      survivedCrashes(verdicts.judging(unloaded, 'survivedCrashes'), crash),
+      survivedCrashes(verdicts.judging(unloaded, 'survivedCrashes'), crash.fatal),
     ),
     crashFailoverMs: crash.failover,
     crashOutageMs: crash.outage,

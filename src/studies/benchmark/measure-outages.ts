@@ -24,8 +24,6 @@ export interface Outages {
   readonly sparseMs?: number;
   /** The nodes of a fault after which some run, or the wait of some requests, has no end. */
   readonly fatal?: readonly string[] | undefined;
-  /** Whether a client waits for good, without giving up its request. */
-  readonly blocks?: boolean;
   /** Whether requests fail between successes, so that the longest wait is only a part of the outage. */
   readonly isIntermittent?: boolean;
   /** The stalls of each run. */
@@ -114,9 +112,6 @@ function outagesOf(given: Testbed, kind: 'crash' | 'partition'): Outages {
       ...(isPaced && { sparseMs }),
       settled: { reason: 'see the outage' },
       fatal: fatal ?? intermittent?.fault.nodes,
-      ...(worst.some(({ waitMs, hasAbort }) => waitMs === Infinity && !hasAbort) && {
-        blocks: true,
-      }),
       ...(intermittent && hasValue(wait) && { isIntermittent: true }),
       waits: worst.map(({ stalls }) => stalls),
     };

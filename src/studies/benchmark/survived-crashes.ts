@@ -10,7 +10,7 @@ import type { Trial } from './fault-trial.ts';
 import type { Shown } from './figure.ts';
 import { withClientPerSite } from './homed-clients.ts';
 import { watchJudged } from './judge.ts';
-import { momentsOf, type Outages, sparingCaller } from './measure-outages.ts';
+import { momentsOf, sparingCaller } from './measure-outages.ts';
 import { serviceParts } from './service-parts.ts';
 import {
   gapMsOf,
@@ -24,21 +24,17 @@ import {
 import { timeRequests } from './time-requests.ts';
 import { runTrial } from './trial-pace.ts';
 
-/** The nodes whose crash has left a request waiting for good crash first. */
-export function survivedCrashes(testbed: Testbed, { fatal, blocks }: Outages): Shown {
+/** `fatal` has the nodes whose crash has left a request waiting for good. They crash first. */
+export function survivedCrashes(testbed: Testbed, fatal?: readonly NodeId[]): Shown {
   const domains = declaredGroups(testbed.instance, 'faultDomains') ?? testbed.sites;
   if (testbed.isOnce && testbed.system.settled === undefined)
     return { reason: 'one request per run, and it declares no function settled' };
   if (testbed.isOnce && fatal) return { value: 0, low: 0, high: 0 };
-  // Each client stops at its first lost key, so only one that happens to have none would go on.
-  if (testbed.ownKeys && blocks)
-    return { value: 0, low: 0, high: 0, note: 'clients wait for good' };
+  const served = withCallerPerServer(testbed, domains.length);
+  const streak = streakOf(served);
   const { runs, hasAbort } = testbed.isOnce
     ? settledRuns(testbed, domains)
-    : {
-        runs: fewestServed(withCallerPerServer(testbed, domains.length), domains, fatal),
-        hasAbort: false,
-      };
+    : { runs: fewestServed(served, domains, streak, fatal), hasAbort: false };
   const [value, last] = [runs.length, runs.at(-1)];
   const figure = {
     value,
@@ -46,6 +42,7 @@ export function survivedCrashes(testbed: Testbed, { fatal, blocks }: Outages): S
     high: value,
     ...(hasAbort && { note: 'the request may abort' }),
     ...(fatal && value > 0 && { note: 'at least some requests succeed' }),
+    ...(streak > 0 && { note: 'for all keys' }),
   };
   if (last === undefined) return figure;
   // Only this run is judged, since the next has more crashes than the system is made for.
@@ -66,6 +63,27 @@ const withCallerPerServer = (testbed: Testbed, count: number): Testbed =>
 
 /** The rounds of each caller within one wait for a response. Five times as many cover the usual thresholds of circuit breakers. */
 const roundsPerCaller = 20;
+
+/** The successes in a row that reach one shard in ten. */
+const longestStreak = 40;
+
+/**
+ * Whether any request succeeds depends on the keys that the clients happen to have. So if keys choose the servers, each
+ * caller needs this many successes in a row. The result is 0 otherwise, or if a run without a crash does not have them.
+ */
+function streakOf(testbed: Testbed): number {
+  const { isHashed, ownKeys } = testbed;
+  if (!isHashed && !ownKeys) return 0;
+  const streak =
+    Math.min(longestStreak, ownKeys ? ownKeys.rounds + 1 : Infinity) * (testbed.cycle?.length ?? 1);
+  const control = { victims: [], down: [], rounds: roundsPerCaller, streak };
+  return servedAfter(testbed, warmUpOf(testbed), control) ? streak : 0;
+}
+
+const warmUpOf = (testbed: Testbed) => ({
+  ...optionsOf(testbed, testbed.seeds[0] ?? 1, []),
+  horizonMs: readyMsOf(testbed),
+});
 
 const timesOf = (fromMs: number, untilMs: number, gapMs: number): readonly number[] =>
   Array.from({ length: Math.ceil((untilMs - fromMs) / gapMs) }, (_, at) => fromMs + at * gapMs);
@@ -89,15 +107,16 @@ function isBounded({ judge: _, ...testbed }: Testbed, crashes: number): boolean 
 function fewestServed(
   testbed: Testbed,
   domains: Sites,
+  streak: number,
   fatal?: readonly NodeId[],
 ): readonly RunOptions[] {
   const others = fatal ? domains.filter((nodes) => !nodes.includes(fatal[0] as NodeId)) : [];
   return others.reduce(
     (fewest, first) => {
-      const runs = fewest.length > 0 ? servedRuns(testbed, domains, first) : fewest;
+      const runs = fewest.length > 0 ? servedRuns(testbed, domains, streak, first) : fewest;
       return runs.length < fewest.length ? runs : fewest;
     },
-    servedRuns(testbed, domains, fatal),
+    servedRuns(testbed, domains, streak, fatal),
   );
 }
 
@@ -105,19 +124,21 @@ function fewestServed(
 function servedRuns(
   testbed: Testbed,
   domains: Sites,
+  streak: number,
   first?: readonly NodeId[],
 ): readonly RunOptions[] {
   const paces = isBounded(testbed, domains.length) ? [0] : [roundsPerCaller, 5 * roundsPerCaller];
   const runs: RunOptions[] = [];
   const down: NodeId[] = [];
   let leader = first?.[0] ?? testbed.leader;
-  let last = { ...optionsOf(testbed, testbed.seeds[0] ?? 1, []), horizonMs: readyMsOf(testbed) };
+  let last = warmUpOf(testbed);
   while (runs.length < domains.length - 1) {
     const alive = domains.filter((nodes) => !nodes.some((node) => down.includes(node)));
     const victims = alive.find((nodes) => nodes.some((node) => node === leader)) ?? alive[0] ?? [];
     down.push(...victims);
     let served: ReturnType<typeof servedAfter>;
-    for (const rounds of paces) served ??= servedAfter(testbed, last, { victims, down, rounds });
+    for (const rounds of paces)
+      served ??= servedAfter(testbed, last, { victims, down, rounds, streak });
     if (served === undefined) break;
     leader = testbed.system.primaries?.(served.end).find((node) => !down.includes(node));
     last = served.options;
@@ -126,7 +147,7 @@ function servedRuns(
   return runs;
 }
 
-/** Continues a run with a crash until a late request succeeds. With 0 `rounds`, no request comes before that one. */
+/** Continues a run with a crash until a late request succeeds, or a `streak` of each caller. With 0 `rounds`, no request comes before that one. */
 function servedAfter(
   testbed: Testbed,
   last: RunOptions & { readonly horizonMs: number },
@@ -134,7 +155,8 @@ function servedAfter(
     victims,
     down,
     rounds,
-  }: Readonly<Record<'victims' | 'down', readonly NodeId[]> & { rounds: number }>,
+    streak,
+  }: Readonly<Record<'victims' | 'down', readonly NodeId[]> & Record<'rounds' | 'streak', number>>,
 ) {
   const { callers, detectionMs } = testbed;
   const crashMs = last.horizonMs + detectionMs;
@@ -151,7 +173,8 @@ function servedAfter(
   const gapMs = Math.max(roundMs, detectionMs / callers.length);
   const cycleMs = testbed.cycle ? callers.length * gapMs : 0;
   // An earlier request can keep its client busy for the first half of this wait.
-  const horizonMs = fromMs + 2 * patienceMsOf(testbed) + cycleMs;
+  const horizonMs =
+    fromMs + (2 + streak / 2) * patienceMsOf(testbed) + cycleMs + streak * callers.length * gapMs;
   // A client can need many failures before it turns to another server.
   const earlyGapMs = Math.max(roundMs, patienceMsOf(testbed) / (rounds * callers.length));
   const roundsMs = [
@@ -179,6 +202,9 @@ function servedAfter(
   const { parts, partOf } = serviceParts(testbed);
   const unserved = new Set(parts);
   const started = new Map<string, number>();
+  const streaks = new Map(
+    callers.filter((one) => !down.includes(nodeOfAddress(one))).map((one) => [one, 0]),
+  );
   let servedMs = Infinity;
   const end = watch(
     testbed,
@@ -189,9 +215,11 @@ function servedAfter(
       const response = log.add(effect, atMs);
       if (effect.type === 'mark' && log.started > before)
         started.set(effect.process, (started.get(effect.process) ?? 0) + 1);
-      if (response?.isAborted !== false || atMs - response.ms < fromMs - 0.001) return;
+      if (effect.type !== 'mark' || !response || atMs - response.ms < fromMs - 0.001) return;
+      streaks.set(effect.process, response.isAborted ? 0 : (streaks.get(effect.process) ?? 0) + 1);
+      if (response.isAborted) return;
       unserved.delete(part);
-      if (unserved.size === 0) servedMs = atMs + 0.001;
+      if (unserved.size === 0 && Math.min(...streaks.values()) >= streak) servedMs = atMs + 0.001;
     },
     () => servedMs < Infinity,
   );
