@@ -47,7 +47,7 @@ export interface Cluster {
   readonly failMs?: number;
   readonly clients?: number;
   /** The key in the message for a client's nth request. Default: that of the operation. */
-  readonly keyOf?: (count: number) => number;
+  readonly keyOf?: (count: number, client: number) => number;
 }
 
 export function cluster(options: Cluster) {
@@ -87,7 +87,7 @@ export function cluster(options: Cluster) {
           send(`s${1 + route({ key: request.key, count, client, retries, failures })}`, {
             type: request.type === 'PUT' ? 'ASK' : request.type,
             count,
-            key: options.keyOf?.(count) ?? request.key ?? 0,
+            key: options.keyOf?.(count, client) ?? request.key ?? 0,
           }),
         ),
         after: {

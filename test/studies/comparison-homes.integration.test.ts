@@ -198,3 +198,10 @@ test('under load, every client of the system makes requests, whatever its key', 
     expect(placed[0]?.clientSites).toEqual(placed[0]?.homes);
   }
 });
+
+test('without regions too, a winner says that its client is beside its home', () => {
+  const roaming = cluster({ route: ({ count }) => count % 3 });
+  expect(said('Latency', rowOf('homed', homed), rowOf('roaming', roaming))).toMatch(
+    /homed can have clients beside their own servers/,
+  );
+});

@@ -42,7 +42,7 @@ test.each([
   // Enough failures in a row outlast the wait, and the outage then has no end.
   expect(has(row, 'intermittentCrash')).toBe(hasValue(row.figures.crashOutageMs));
   expect(has(row, 'intermittentPartition')).toBe(hasValue(row.figures.partitionOutageMs));
-  expect(row.figures.survivedCrashes).toMatchObject({ value: 0, note: 'for all keys' });
+  expect(row.figures.survivedCrashes).toEqual({ value: 0, low: 0, high: 0 });
 });
 
 test('runs that replay the same keys have the interval of one run', () => {

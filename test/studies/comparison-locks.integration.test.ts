@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { type AnyEventObject, createMachine, enqueueActions } from 'xstate';
 import { send, write } from '../../src/index.ts';
 import { type MeasuredRow, partsOf } from '../../src/studies/benchmark/columns.ts';
-import { cluster } from './cluster.ts';
+import { cluster, hashOf } from './cluster.ts';
 import { numberOf, rowOf, said } from './comparisons.ts';
 
 /** A FIFO lock, which needs so many fsyncs for an acquire, and one for a release. */
@@ -52,4 +52,44 @@ test('fast releases hide no slower acquire', () => {
   expect(slow.inTurn?.map(({ p50Ms }) => numberOf(p50Ms))).toEqual([10, 2]);
   expect(partsOf([slow]).map(({ label }) => label)).toContain('ACQUIRE p99 in turn');
   expect(said('Latency', fast, slow)).toMatch(/f5 is slower than f2 in ACQUIRE/);
+});
+
+/** Grants each lock to its holder again, as clients that retry need. */
+const reentrant = (isRefusing: boolean) =>
+  createMachine({
+    types: {} as { context: { holders: Record<number, string> }; events: AnyEventObject },
+    context: { holders: {} },
+    on: {
+      ACQUIRE: {
+        actions: enqueueActions(({ context: { holders }, event: { from, key }, enqueue }) => {
+          if ((holders[key] ?? from) !== from)
+            return isRefusing ? enqueue.emit(send(from, { type: 'REFUSED' })) : undefined;
+          enqueue.assign({ holders: { ...holders, [key]: from } });
+          enqueue.emit(write('x', 'forced'));
+          enqueue.emit(send(from, { type: 'OK' }));
+        }),
+      },
+      RELEASE: {
+        actions: enqueueActions(({ context: { holders }, event: { from }, enqueue }) => {
+          const kept = Object.entries(holders).filter(([, holder]) => holder !== from);
+          enqueue.assign({ holders: Object.fromEntries(kept) });
+          enqueue.emit(send(from, { type: 'OK' }));
+        }),
+      },
+    },
+  });
+
+test.each([
+  { locks: 1, isRefusing: true },
+  { locks: 1, isRefusing: false },
+  { locks: 300, isRefusing: true },
+])('a lock that its holder can acquire again is released: %j', ({ locks, isRefusing }) => {
+  const system = cluster({
+    server: reentrant(isRefusing),
+    operations: inTurn,
+    keyOf: (count, client) => hashOf(`${client}/${count}`) % locks,
+    clients: 2,
+  });
+  const { operation, figures } = rowOf('a', system);
+  expect([operation, numberOf(figures.abortRate)]).toEqual(['ACQUIRE, RELEASE in turn', 0]);
 });

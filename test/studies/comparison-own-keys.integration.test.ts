@@ -16,7 +16,6 @@ import { deploy } from '../../src/studies/benchmark/deploy.ts';
 import { type Figure, hasValue } from '../../src/studies/benchmark/figure.ts';
 import { withClientPerSite } from '../../src/studies/benchmark/homed-clients.ts';
 import { ownKeysOf } from '../../src/studies/benchmark/own-keys.ts';
-import { survivedCrashes } from '../../src/studies/benchmark/survived-crashes.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
 import { type Cluster, cluster, hashOf } from './cluster.ts';
 import { numberOf, rowOf, said, west } from './comparisons.ts';
@@ -265,16 +264,29 @@ test('near the capacity, an even split of the keys does not beat an uneven one',
   expect(said('Latency', even, uneven)).toMatch(/not ranked.*s24 may trail only by a queue/);
 });
 
-test.each([1, 2, 3])('keys with %d copies survive one crash less, whoever has them', (copies) => {
-  for (const [prefix, keys] of [
-    ['user', 2],
-    ['cart', 5],
-    ['item', 8],
-  ] as const) {
-    const route: Cluster['route'] = (request) =>
-      (keyed(prefix, keys)(request) + (request.retries % copies)) % 3;
-    const testbed = testbedOf({ route, retryMs: 100 });
-    const figure = survivedCrashes({ ...testbed, ownKeys: ownKeysOf(testbed) });
-    expect(figure).toMatchObject({ value: copies - 1, note: 'for all keys' });
-  }
+test.each([40, 50])('the cold misses of a shared cache of %d entries are no own keys', (size) => {
+  const cache = createMachine({
+    types: {} as { context: { keys: number[] }; events: AnyEventObject },
+    context: { keys: [] },
+    on: {
+      GET: {
+        actions: enqueueActions(({ context: { keys }, event: { key, from }, enqueue }) => {
+          enqueue.assign({ keys: [key, ...keys.filter((one) => one !== key)].slice(0, size) });
+          enqueue.emit(
+            keys.includes(key)
+              ? send(from, { type: 'OK' })
+              : send('s2', { type: 'LOAD', client: from }),
+          );
+        }),
+      },
+      LOAD: { actions: emit(({ event }) => send(event.client, { type: 'OK' })) },
+    },
+  });
+  const testbed = testbedOf({
+    server: cache,
+    operations: () => [{ type: 'GET' }],
+    keyOf: (count, client) => hashOf(`${client}/${count}`) % 50,
+  });
+  for (let seed = 1; seed <= 6; seed++)
+    expect(ownKeysOf({ ...testbed, isHashed: true, seeds: [seed, seed + 6] })).toBeUndefined();
 });

@@ -27,6 +27,7 @@ import {
   partsOf,
 } from './columns.ts';
 import { grouped, inequalitiesOf, situationOf } from './conditions.ts';
+import { lateRequests } from './full-service.ts';
 import { deferral } from './lone-work.ts';
 import type { CellName } from './measurement.ts';
 import { latencyRunsOf } from './summary.ts';
@@ -169,5 +170,5 @@ const method = [
   'Latency runs from the arrival of a request to its response, after a warm-up. A system is overloaded if its backlog keeps growing. It includes aborts, which are the requests that abort or fail. Loss, load and added faults apply to these columns.',
   `Messages between sites, and fsyncs, are those of a run with lone requests minus those of an idle run, on a fast network without loss. Deferred work is awaited for ${deferral.leastWait} timeouts, or for twice the longest timer of up to ${deferral.longestTimer} timeouts. Unlike in the protocol table, acknowledgements count. Heartbeats do not, nor do the deferred messages that replace heartbeats of their own type. Under load, they are all those of the named window in one run of at least 1,000 requests, heartbeats included. That run has only the faults that last. The busiest disk has the share of the time in which it writes.`,
   'One site crashes or is cut off during a request, and is never repaired. Failover is the time from a fault of the leader until another node leads. The outage is the client’s longest wait for a success, at the worst site of each run; a fault that is masked leaves the latency of one request. A system with one request has the time until it is settled instead. All three are medians.',
-  'For the crashes survived, one site after another crashes, the leader first, until no request succeeds within three times 2 × nodes + 6 timeouts. This is an observation of one order, and no proof.',
+  `For the crashes survived, one site after another crashes, the leader first, until one of at least ${lateRequests} requests fails that come 2 × nodes + 6 timeouts later. This is an observation of a few orders, and no proof.`,
 ];

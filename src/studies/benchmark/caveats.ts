@@ -169,7 +169,7 @@ function textsOf(
       `has ${hasRegions ? layoutOf(placed) : `its clients beside ${placed.sites[0]?.at(-1)}`} in the runs of the mix, whose requests go to other servers.`,
     homes:
       latency.placements.some(({ homes }) => homes) &&
-      hasRegions &&
+      (hasRegions || !isAway) &&
       `has clients that each ask a server of their own in some ${confirmingLaps + 1} trial requests, and are placed beside it where possible.`,
     unevenHomes:
       homeSizes !== undefined &&

@@ -13,6 +13,7 @@ import { declaredTimeoutMs, placementOf, type Values } from '../protocols/placem
 import { callersOf, repeating } from './callers.ts';
 import { countWork, type Work } from './count-work.ts';
 import { firstWork, quietGapMs } from './lone-work.ts';
+import { excludesOthers } from './needs-release.ts';
 import { orderedByWork, withCallerPlaced, withLeaderFirst } from './order-sites.ts';
 import { withTimers } from './running-timers.ts';
 import { takesLateRequest, withRequestTime } from './single-request.ts';
@@ -76,18 +77,8 @@ export function deploy(
   if (operation === undefined)
     tried.sort((a, b) => b.weight - a.weight || b.successShare - a.successShare);
   const [main, ...others] = tried as [Tried, ...Tried[]];
-  if (main.obstacle !== undefined && main.obstacle !== noWork && operation === undefined) {
-    // Operations such as acquire and release only work in their declared order.
-    const { callers } = main.testbed;
-    const cycle = (declaredOperations(instance).get(callers[0] ?? '') ?? []).map(
-      ({ type }) => type,
-    );
-    const names = [...new Set(cycle)];
-    const inTurn = repeating({ ...base, callers, cycle }, () => true);
-    const whole = names.length > 1 && tryOut(`${names.join(', ')} in turn`, withQueueing(inTurn));
-    if (whole && whole.obstacle === undefined)
-      return [{ ...whole, testbed: withTimers(orderedByWork(whole.testbed)) }];
-  }
+  const whole = operation === undefined ? triedInTurn(base, main) : undefined;
+  if (whole) return [{ ...whole, testbed: withTimers(orderedByWork(whole.testbed)) }];
   if (main.weight < 0)
     throw unmeasurable(
       `${main.name} gets no response without faults; its process must emit mark('returned')`,
@@ -105,6 +96,21 @@ export function deploy(
 }
 
 type Tried = Requests & Record<'weight' | 'successShare', number>;
+
+/** Operations such as acquire and release only work in their declared order. The result is undefined for others. */
+function triedInTurn(base: Testbed, { obstacle, testbed }: Tried): Tried | undefined {
+  const { callers } = testbed;
+  const cycle = (declaredOperations(base.instance).get(callers[0] ?? '') ?? []).map(
+    ({ type }) => type,
+  );
+  const names = [...new Set(cycle)];
+  if (names.length < 2 || obstacle === noWork) return undefined;
+  const isRepeatable = obstacle === undefined;
+  if (isRepeatable && (base.isOnce || !excludesOthers(testbed))) return undefined;
+  const inTurn = withQueueing(repeating({ ...base, callers, cycle }, () => true));
+  const whole = tryOut(`${names.join(', ')} in turn`, inTurn);
+  return whole.obstacle || (isRepeatable && excludesOthers(whole.testbed)) ? undefined : whole;
+}
 
 const unmeasurable = (reason: string) => new UserError(reason, 'invalid-system');
 

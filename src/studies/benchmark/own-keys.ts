@@ -18,7 +18,7 @@ import {
 } from './testbed.ts';
 
 /** So many keys hardly ever all belong to one server. */
-const trial = { clients: 24, rounds: 12 };
+const trial = { clients: 24, rounds: 12, laterClients: 6 };
 
 /** A random choice of servers passes for keys about once in a thousand tests, which costs only time. */
 const confidence = 0.998;
@@ -62,7 +62,16 @@ export function ownKeysOf(given: Testbed): OwnKeys | undefined {
     );
   });
   if (keyed.length === 0) return undefined;
-  const period = keyPeriodOf(few, keyed);
+  const gapOf = ([a, b]: readonly [Address, Address]): number =>
+    Math.max(...keyed.map((hop) => distance(first(a, hop), first(b, hop))));
+  const unlike = new Set(pairs.toSorted((a, b) => gapOf(b) - gapOf(a)).flat());
+  const routes = laterRoutesOf(
+    { ...few, callers: [...unlike].slice(0, trial.laterClients) },
+    keyed,
+  );
+  // Callers also differ in the misses of a cache that they share, but only while it is cold.
+  if (routes.length === 0) return undefined;
+  const period = keyPeriodOf(routes);
   if (period === undefined && given.isHashed) return undefined;
   const clients = Math.max(
     maxGroups,
@@ -85,15 +94,27 @@ export function ownKeysOf(given: Testbed): OwnKeys | undefined {
   return { clients, rounds, extremes: [...new Set(extremes)] };
 }
 
-/** The keys of one caller can all belong to one server, which hides their number. So this is the longest period of several. */
-function keyPeriodOf(few: Testbed, keyed: readonly Hop[]): number | undefined {
-  const testbed = { ...few, callers: few.callers.slice(0, 6) };
+/** For each hop that varies, the servers of each caller's rounds. */
+type Routes = readonly (readonly (readonly string[])[])[];
+
+/** A caller that looks up the server of each key takes other routes in its first pass, so that is left out. */
+function laterRoutesOf(testbed: Testbed, keyed: readonly Hop[]): Routes {
   const most = keyCounts.mostPerClient;
   const requests = followRequests(testbed, testbed.seeds[0] ?? 1, 2.5 * most * lapOf(testbed));
-  const periods = [...groupBy(requests, ({ process }) => process)].map(([caller, own]) => {
-    // A caller that looks up the server of each key takes other routes in its first pass.
-    const rounds = own.filter((_, at) => at % turnSizeOf(testbed, caller) === 0).slice(most);
-    const found = keyed.flatMap((hop) => periodOf(routesAt(testbed, rounds, hop), most) ?? []);
+  const rounds = [...groupBy(requests, ({ process }) => process)].map(([caller, own]) =>
+    own.filter((_, at) => at % turnSizeOf(testbed, caller) === 0).slice(most),
+  );
+  return keyed
+    .map((hop) => rounds.map((own) => routesAt(testbed, own, hop)))
+    .filter((byCaller) => new Set(byCaller.flat()).size > 1);
+}
+
+/** The keys of one caller can all belong to one server, which hides their number. So this is the longest period of several. */
+function keyPeriodOf(routes: Routes): number | undefined {
+  const periods = (routes[0] ?? []).map((_, caller) => {
+    const found = routes.flatMap(
+      (hop) => periodOf(hop[caller] ?? [], keyCounts.mostPerClient) ?? [],
+    );
     return found.length > 0 ? Math.max(...found) : Infinity;
   });
   return periods.includes(Infinity) ? undefined : Math.max(...periods);

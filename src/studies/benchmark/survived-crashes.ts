@@ -1,5 +1,5 @@
-/** How many sites can crash, one after another and the leader first, while requests still succeed. */
-import { type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
+/** How many sites can crash, one after another and the leader first, while all requests still succeed. */
+import { type Address, type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Fault } from '../../model/situation/faults.ts';
 import type { RunOptions } from '../../simulator/options.ts';
 import { declaredGroups, type Sites } from '../protocols/placement.ts';
@@ -8,8 +8,12 @@ import { watch } from '../protocols/watch.ts';
 import { maxClients, withClients } from './callers.ts';
 import type { Trial } from './fault-trial.ts';
 import type { Shown } from './figure.ts';
+import { followRequests, routesAt } from './follow-requests.ts';
+import { failsWithoutCrash, servesAll } from './full-service.ts';
+import { homesOf } from './home-sites.ts';
 import { withClientPerSite } from './homed-clients.ts';
 import { watchJudged } from './judge.ts';
+import { isSuccess, loneRequests } from './lone-requests.ts';
 import { momentsOf, sparingCaller } from './measure-outages.ts';
 import { serviceParts } from './service-parts.ts';
 import {
@@ -21,7 +25,6 @@ import {
   type Testbed,
   traced,
 } from './testbed.ts';
-import { timeRequests } from './time-requests.ts';
 import { runTrial } from './trial-pace.ts';
 
 /** `fatal` has the nodes whose crash has left a request waiting for good. They crash first. */
@@ -30,20 +33,11 @@ export function survivedCrashes(testbed: Testbed, fatal?: readonly NodeId[]): Sh
   if (testbed.isOnce && testbed.system.settled === undefined)
     return { reason: 'one request per run, and it declares no function settled' };
   if (testbed.isOnce && fatal) return { value: 0, low: 0, high: 0 };
-  const served = withCallerPerServer(testbed, domains.length);
-  const streak = streakOf(served);
-  const { runs, hasAbort } = testbed.isOnce
+  const { runs, note } = testbed.isOnce
     ? settledRuns(testbed, domains)
-    : { runs: fewestServed(served, domains, streak, fatal), hasAbort: false };
+    : fullyServedRuns(testbed, domains, fatal);
   const [value, last] = [runs.length, runs.at(-1)];
-  const figure = {
-    value,
-    low: value,
-    high: value,
-    ...(hasAbort && { note: 'the request may abort' }),
-    ...(fatal && value > 0 && { note: 'at least some requests succeed' }),
-    ...(streak > 0 && { note: 'for all keys' }),
-  };
+  const figure = { value, low: value, high: value, ...(value > 0 && note && { note }) };
   if (last === undefined) return figure;
   // Only this run is judged, since the next has more crashes than the system is made for.
   watchJudged(
@@ -55,99 +49,90 @@ export function survivedCrashes(testbed: Testbed, fatal?: readonly NodeId[]): Sh
   return { ...figure, run: traced(testbed, last, last.horizonMs ?? 0) };
 }
 
-/** A client may know or use only one server, so there is one for each. */
-const withCallerPerServer = (testbed: Testbed, count: number): Testbed =>
-  testbed.ownKeys
-    ? { ...withClients(testbed, maxClients), callers: testbed.ownKeys.extremes }
-    : withClientPerSite(testbed, count);
+interface Survived {
+  /** A run for each crash that is survived. */
+  readonly runs: readonly RunOptions[];
+  readonly note?: string | undefined;
+}
 
 /** The rounds of each caller within one wait for a response. Five times as many cover the usual thresholds of circuit breakers. */
 const roundsPerCaller = 20;
-
-/** The successes in a row that reach one shard in ten. */
-const longestStreak = 40;
-
-/**
- * Whether any request succeeds depends on the keys that the clients happen to have. So if keys choose the servers, each
- * caller needs this many successes in a row. The result is 0 otherwise, or if a run without a crash does not have them.
- */
-function streakOf(testbed: Testbed): number {
-  const { isHashed, ownKeys } = testbed;
-  if (!isHashed && !ownKeys) return 0;
-  const streak =
-    Math.min(longestStreak, ownKeys ? ownKeys.rounds + 1 : Infinity) * (testbed.cycle?.length ?? 1);
-  const control = { victims: [], down: [], rounds: roundsPerCaller, streak };
-  return servedAfter(testbed, warmUpOf(testbed), control) ? streak : 0;
-}
-
-const warmUpOf = (testbed: Testbed) => ({
-  ...optionsOf(testbed, testbed.seeds[0] ?? 1, []),
-  horizonMs: readyMsOf(testbed),
-});
 
 const timesOf = (fromMs: number, untilMs: number, gapMs: number): readonly number[] =>
   Array.from({ length: Math.ceil((untilMs - fromMs) / gapMs) }, (_, at) => fromMs + at * gapMs);
 
 /** Whether a model stops serving even without a fault, after about as many requests as these crashes get. */
-function isBounded({ judge: _, ...testbed }: Testbed, crashes: number): boolean {
+function isBounded(testbed: Testbed, crashes: number): boolean {
   const rounds = crashes * roundsPerCaller * testbed.callers.length;
-  const requests = timeRequests(
-    { ...testbed, deployment: { ...testbed.deployment, perSecond: 0, lossPercent: 0 } },
-    rounds,
-    testbed.seeds[0] ?? 1,
-    [],
-  );
-  return (
-    requests.length < rounds ||
-    requests.slice(-roundsPerCaller).every(({ ms, isAborted }) => isAborted || ms === Infinity)
-  );
+  const requests = loneRequests(testbed, rounds);
+  return requests.length < rounds || !requests.slice(-roundsPerCaller).some(isSuccess);
 }
 
-/** A crash can stop one client for good and spare the others, as that of its home does. Another may then stop them all. */
-function fewestServed(
-  testbed: Testbed,
-  domains: Sites,
-  streak: number,
-  fatal?: readonly NodeId[],
-): readonly RunOptions[] {
-  const others = fatal ? domains.filter((nodes) => !nodes.includes(fatal[0] as NodeId)) : [];
-  return others.reduce(
-    (fewest, first) => {
-      const runs = fewest.length > 0 ? servedRuns(testbed, domains, streak, first) : fewest;
-      return runs.length < fewest.length ? runs : fewest;
-    },
-    servedRuns(testbed, domains, streak, fatal),
-  );
+/** The requests that show whether all take the same servers. */
+const routeSample = 40;
+
+/** A client that knows only one server is lost with it, however well the others serve. So it does not count if that gives 0. */
+function fullyServedRuns(base: Testbed, domains: Sites, fatal?: readonly NodeId[]): Survived {
+  const few = withClientPerSite(base, domains.length);
+  const count = base.ownKeys?.clients ?? (few.homes ? maxClients : domains.length);
+  const all = withClients(base, count);
+  const requests = followRequests(all, all.seeds[0] ?? 1, routeSample).slice(-routeSample);
+  // A crash can stop some clients or keys and spare the others. Which site crashes then matters.
+  const triesEach = fatal !== undefined || new Set(routesAt(all, requests, 'reached')).size > 1;
+  let isHidden = false;
+  const runsWith = (callersAfter: (down: Sites) => Testbed['callers']) =>
+    servedRuns(few, domains, { first: fatal?.[0], triesEach }, (down) => {
+      if (isHidden || servesAll({ ...all, callers: callersAfter(down) }, down)) return true;
+      isHidden = failsWithoutCrash(all, down.length);
+      return isHidden;
+    });
+  const runs = runsWith(() => all.callers);
+  if (runs.length > 0 || few.homes === undefined)
+    return { runs, note: isHidden ? 'at least some requests succeed' : undefined };
+  const homes = homesOf(all);
+  const isHomeIn = (down: Sites, caller: Address): boolean =>
+    all.sites[homes.get(nodeOfAddress(caller)) ?? -1]?.some((node) => down.flat().includes(node)) ??
+    false;
+  return {
+    runs: runsWith((down) => all.callers.filter((caller) => !isHomeIn(down, caller))),
+    note: 'except for the clients of a crashed server',
+  };
 }
 
-/** Each run repeats the one before it, and adds a crash. */
+/** Each run repeats the one before it, and adds a crash. With `triesEach`, any other site must be able to take its place. */
 function servedRuns(
   testbed: Testbed,
   domains: Sites,
-  streak: number,
-  first?: readonly NodeId[],
+  { first, triesEach }: { readonly first: NodeId | undefined; readonly triesEach: boolean },
+  isFullyServed: (down: Sites) => boolean,
 ): readonly RunOptions[] {
   const paces = isBounded(testbed, domains.length) ? [0] : [roundsPerCaller, 5 * roundsPerCaller];
   const runs: RunOptions[] = [];
-  const down: NodeId[] = [];
-  let leader = first?.[0] ?? testbed.leader;
-  let last = warmUpOf(testbed);
+  const crashed: (readonly NodeId[])[] = [];
+  let leader = first ?? testbed.leader;
+  let last = { ...optionsOf(testbed, testbed.seeds[0] ?? 1, []), horizonMs: readyMsOf(testbed) };
+  const survive = (victims: readonly NodeId[]) => {
+    const down = [...crashed, victims].flat();
+    let served: ReturnType<typeof servedAfter>;
+    for (const rounds of paces) served ??= servedAfter(testbed, last, { victims, down, rounds });
+    return served && isFullyServed([...crashed, victims]) ? served : undefined;
+  };
   while (runs.length < domains.length - 1) {
+    const down = crashed.flat();
     const alive = domains.filter((nodes) => !nodes.some((node) => down.includes(node)));
     const victims = alive.find((nodes) => nodes.some((node) => node === leader)) ?? alive[0] ?? [];
-    down.push(...victims);
-    let served: ReturnType<typeof servedAfter>;
-    for (const rounds of paces)
-      served ??= servedAfter(testbed, last, { victims, down, rounds, streak });
-    if (served === undefined) break;
-    leader = testbed.system.primaries?.(served.end).find((node) => !down.includes(node));
+    const served = survive(victims);
+    const others = triesEach ? alive.filter((nodes) => nodes !== victims) : [];
+    if (served === undefined || !others.every(survive)) break;
+    crashed.push(victims);
+    leader = testbed.system.primaries?.(served.end).find((node) => !crashed.flat().includes(node));
     last = served.options;
     runs.push(last);
   }
   return runs;
 }
 
-/** Continues a run with a crash until a late request succeeds, or a `streak` of each caller. With 0 `rounds`, no request comes before that one. */
+/** Continues a run with a crash until a late request succeeds. With 0 `rounds`, no request comes before that one. */
 function servedAfter(
   testbed: Testbed,
   last: RunOptions & { readonly horizonMs: number },
@@ -155,8 +140,7 @@ function servedAfter(
     victims,
     down,
     rounds,
-    streak,
-  }: Readonly<Record<'victims' | 'down', readonly NodeId[]> & Record<'rounds' | 'streak', number>>,
+  }: Readonly<Record<'victims' | 'down', readonly NodeId[]> & { rounds: number }>,
 ) {
   const { callers, detectionMs } = testbed;
   const crashMs = last.horizonMs + detectionMs;
@@ -173,8 +157,7 @@ function servedAfter(
   const gapMs = Math.max(roundMs, detectionMs / callers.length);
   const cycleMs = testbed.cycle ? callers.length * gapMs : 0;
   // An earlier request can keep its client busy for the first half of this wait.
-  const horizonMs =
-    fromMs + (2 + streak / 2) * patienceMsOf(testbed) + cycleMs + streak * callers.length * gapMs;
+  const horizonMs = fromMs + 2 * patienceMsOf(testbed) + cycleMs;
   // A client can need many failures before it turns to another server.
   const earlyGapMs = Math.max(roundMs, patienceMsOf(testbed) / (rounds * callers.length));
   const roundsMs = [
@@ -202,9 +185,6 @@ function servedAfter(
   const { parts, partOf } = serviceParts(testbed);
   const unserved = new Set(parts);
   const started = new Map<string, number>();
-  const streaks = new Map(
-    callers.filter((one) => !down.includes(nodeOfAddress(one))).map((one) => [one, 0]),
-  );
   let servedMs = Infinity;
   const end = watch(
     testbed,
@@ -215,11 +195,9 @@ function servedAfter(
       const response = log.add(effect, atMs);
       if (effect.type === 'mark' && log.started > before)
         started.set(effect.process, (started.get(effect.process) ?? 0) + 1);
-      if (effect.type !== 'mark' || !response || atMs - response.ms < fromMs - 0.001) return;
-      streaks.set(effect.process, response.isAborted ? 0 : (streaks.get(effect.process) ?? 0) + 1);
-      if (response.isAborted) return;
+      if (response?.isAborted !== false || atMs - response.ms < fromMs - 0.001) return;
       unserved.delete(part);
-      if (unserved.size === 0 && Math.min(...streaks.values()) >= streak) servedMs = atMs + 0.001;
+      if (unserved.size === 0) servedMs = atMs + 0.001;
     },
     () => servedMs < Infinity,
   );
@@ -235,9 +213,9 @@ function servedAfter(
 }
 
 /** With one request, the sites crash together, and the others must settle whatever the moment, with its caller up or down. */
-function settledRuns({ judge: _, ...testbed }: Testbed, domains: Sites) {
+function settledRuns({ judge: _, ...testbed }: Testbed, domains: Sites): Survived {
   const moments = momentsOf(testbed);
-  const survived = { runs: [] as RunOptions[], hasAbort: false };
+  const survived = { runs: [] as RunOptions[], note: undefined as string | undefined };
   for (let count = 1; count < domains.length; count++) {
     const trials: Trial[] = [];
     for (const order of [sparingCaller(testbed, domains), domains])
@@ -256,7 +234,7 @@ function settledRuns({ judge: _, ...testbed }: Testbed, domains: Sites) {
     survived.runs.push(
       ...trials.slice(-1).map(({ options, endMs }) => ({ ...options, horizonMs: endMs + 1 })),
     );
-    survived.hasAbort ||= trials.some(({ hasAbort }) => hasAbort);
+    if (trials.some(({ hasAbort }) => hasAbort)) survived.note = 'the request may abort';
   }
   return survived;
 }

@@ -1,0 +1,76 @@
+/** A store with n copies of each key survives n − 1 crashes, whatever its keys and the names of its servers. */
+import { describe, expect, test } from 'vitest';
+import { type AnyEventObject, createMachine, enqueueActions } from 'xstate';
+import { send } from '../../src/index.ts';
+import { deploy } from '../../src/studies/benchmark/deploy.ts';
+import { survivedCrashes } from '../../src/studies/benchmark/survived-crashes.ts';
+import { keysOf } from '../../src/studies/benchmark/with-keys.ts';
+import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
+import { type Cluster, cluster, hashOf } from './cluster.ts';
+
+function survivedOf(options: Cluster, nodes = 3, given = {}) {
+  const settings = { deployment: deploymentFrom({ nodes }), seeds: [1, 2], clientMs: 0, given };
+  const [{ testbed }] = deploy(cluster(options), { servers: nodes, ...given }, settings);
+  const { run: _, ...figure } = survivedCrashes({
+    ...testbed,
+    ...keysOf(testbed, (trial) => trial()),
+    callerPeriod: 1,
+  });
+  return figure;
+}
+
+const exactly = (value: number, note?: string) => ({ value, low: value, high: value, note });
+
+type KeyOf = (request: Record<'client' | 'count', number>) => string;
+
+/** The client goes round the copies of a key, which are neighbours in the `ring`. With a single copy, it gives up. */
+const store = (keyOf: KeyOf, copies: number, ring: readonly number[]): Cluster => ({
+  route: (request) =>
+    ring[(hashOf(keyOf(request)) + (request.retries % copies)) % ring.length] as number,
+  ...(copies === 1 ? { failMs: 100 } : { retryMs: 100 }),
+});
+
+const fresh: KeyOf = ({ client, count }) => `${client}:${count}`;
+
+describe.each<[string, KeyOf]>([
+  ['a fresh key for each request', fresh],
+  ['20 shared keys', ({ count }) => `k${count % 20}`],
+  ['one key for each client', ({ client }) => `user${client}`],
+  ['two keys for each client', ({ client, count }) => `cart${client}:${count % 2}`],
+])('with %s', (_, keyOf) => {
+  test.each([
+    [2, [0, 1, 2]],
+    [3, [0, 1, 2]],
+    [2, [0, 2, 4, 1, 3]],
+    [3, [0, 2, 4, 1, 3]],
+  ])('%d copies in the ring %j survive one crash less', (copies, ring) => {
+    expect(survivedOf(store(keyOf, copies, ring), ring.length)).toEqual(exactly(copies - 1));
+  });
+});
+
+test.each([1, 2])('one client has no luck with %d copies on nine servers', (copies) => {
+  const ring = Array.from({ length: 9 }, (_, at) => at);
+  expect(survivedOf(store(fresh, copies, ring), 9, { clients: 1 })).toEqual(exactly(copies - 1));
+});
+
+test('clients that know one server are lost with it, and the others go on', () => {
+  expect(survivedOf({ route: ({ client }) => client % 3 })).toEqual(
+    exactly(2, 'except for the clients of a crashed server'),
+  );
+});
+
+test('if requests fail without a crash too, the figure claims only that some succeed', () => {
+  const server = createMachine({
+    types: {} as { events: AnyEventObject },
+    on: {
+      ASK: {
+        actions: enqueueActions(({ event: { from, count }, enqueue }) =>
+          enqueue.emit(send(from, { type: count % 10 === 0 ? 'REFUSED' : 'OK' })),
+        ),
+      },
+    },
+  });
+  expect(survivedOf({ ...store(fresh, 3, [0, 1, 2]), server })).toEqual(
+    exactly(2, 'at least some requests succeed'),
+  );
+});
