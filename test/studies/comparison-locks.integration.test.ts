@@ -1,8 +1,10 @@
 /** A lock is acquired and released in turn, whatever the load, the clients and the workload. */
 import { expect, test } from 'vitest';
-import { type AnyEventObject, createMachine, enqueueActions } from 'xstate';
+import { type AnyEventObject, assign, createMachine, emit, enqueueActions } from 'xstate';
 import { send, write } from '../../src/index.ts';
 import { type MeasuredRow, partsOf } from '../../src/studies/benchmark/columns.ts';
+import { inequalitiesOf } from '../../src/studies/benchmark/conditions.ts';
+import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
 import { cluster, hashOf } from './cluster.ts';
 import { numberOf, rowOf, said } from './comparisons.ts';
 
@@ -83,6 +85,7 @@ test.each([
   { locks: 1, isRefusing: true },
   { locks: 1, isRefusing: false },
   { locks: 300, isRefusing: true },
+  { locks: 5000, isRefusing: true },
 ])('a lock that its holder can acquire again is released: %j', ({ locks, isRefusing }) => {
   const system = cluster({
     server: reentrant(isRefusing),
@@ -93,3 +96,78 @@ test.each([
   const { operation, figures } = rowOf('a', system);
   expect([operation, numberOf(figures.abortRate)]).toEqual(['ACQUIRE, RELEASE in turn', 0]);
 });
+
+const hundredKeys = { fields: { key: { kind: 'uniform', keys: 100 } as const } };
+
+test('a lock is released if only the keys of a workload meet', () => {
+  const system = cluster({
+    server: reentrant(true),
+    operations: (key) => inTurn().map((operation) => ({ ...operation, key })),
+    clients: 2,
+  });
+  const { operation, figures } = rowOf('a', system, {}, { mix: hundredKeys });
+  expect([operation, numberOf(figures.abortRate)]).toEqual(['ACQUIRE, RELEASE in turn', 0]);
+});
+
+test('beside a mix, the setup names the operations that are made in turn', () => {
+  const rows = [cluster({ server: lockWith(1), operations: inTurn }), cluster({})].map(
+    (system, at) => rowOf(`s${at}`, system, {}, { mix: hundredKeys }),
+  );
+  expect(inequalitiesOf({ deployment: deploymentFrom({}), faults: null, rows })).toContain(
+    's0 takes ACQUIRE, RELEASE in turn.',
+  );
+});
+
+/** A FIFO lock that its holder loses after `leaseMs`. A grant takes one fsync, and a release none. */
+function leased(leaseMs: number, isReentrant: boolean) {
+  const next = {
+    target: 'next',
+    actions: assign({ queue: ({ context }) => context.queue.slice(1) }),
+  };
+  return createMachine({
+    types: {} as { context: { queue: string[] }; events: AnyEventObject },
+    context: { queue: [] },
+    initial: 'next',
+    on: {
+      ACQUIRE: {
+        actions: assign({ queue: ({ context, event }) => [...context.queue, event.from] }),
+      },
+      RELEASE: { actions: emit(({ event }) => send(event.from, { type: 'OK' })) },
+    },
+    states: {
+      next: { always: { guard: ({ context }) => context.queue.length > 0, target: 'held' } },
+      held: {
+        entry: [
+          emit(write('x', 'forced')),
+          emit(({ context }) => send(context.queue.slice(0, 1), { type: 'OK' })),
+        ],
+        after: { [leaseMs]: next } as object,
+        on: {
+          ACQUIRE: {
+            guard: ({ context, event }) => isReentrant && context.queue[0] === event.from,
+            target: 'held',
+            reenter: true,
+          },
+          RELEASE: {
+            guard: ({ context, event }) => context.queue[0] === event.from,
+            target: 'next',
+            actions: enqueueActions(({ context, event, enqueue }) => {
+              enqueue.assign({ queue: context.queue.slice(1) });
+              enqueue.emit(send(event.from, { type: 'OK' }));
+            }),
+          },
+        },
+      },
+    },
+  });
+}
+
+test.each([50, 500, 5000, 50_000].flatMap((ms) => [[ms, true] as const, [ms, false] as const]))(
+  'no acquire waits for a lease of %d ms to end (re-entrant: %s)',
+  (leaseMs, isReentrant) => {
+    const system = cluster({ server: leased(leaseMs, isReentrant), operations: inTurn });
+    const row = rowOf('a', system, { perSecond: 1 });
+    expect(row.inTurn?.map(({ p50Ms }) => numberOf(p50Ms))).toEqual([2, 0]);
+    expect(said('Latency', row, { ...row, system: 'b' })).toMatch(/0.00\sms to 2.0\sms/);
+  },
+);

@@ -1,11 +1,14 @@
 /** A store with n copies of each key survives n − 1 crashes, whatever its keys and the names of its servers. */
+import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type AnyEventObject, createMachine, enqueueActions } from 'xstate';
 import { send } from '../../src/index.ts';
+import { survivedSize } from '../../src/studies/benchmark/crash-sets.ts';
 import { deploy } from '../../src/studies/benchmark/deploy.ts';
 import { survivedCrashes } from '../../src/studies/benchmark/survived-crashes.ts';
 import { keysOf } from '../../src/studies/benchmark/with-keys.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
+import type { Sites } from '../../src/studies/protocols/placement.ts';
 import { type Cluster, cluster, hashOf } from './cluster.ts';
 
 function survivedOf(options: Cluster, nodes = 3, given = {}) {
@@ -34,6 +37,8 @@ const fresh: KeyOf = ({ client, count }) => `${client}:${count}`;
 
 describe.each<[string, KeyOf]>([
   ['a fresh key for each request', fresh],
+  ['the only key x', () => 'x'],
+  ['the only key k', () => 'k'],
   ['20 shared keys', ({ count }) => `k${count % 20}`],
   ['one key for each client', ({ client }) => `user${client}`],
   ['two keys for each client', ({ client, count }) => `cart${client}:${count % 2}`],
@@ -51,6 +56,42 @@ describe.each<[string, KeyOf]>([
 test.each([1, 2])('one client has no luck with %d copies on nine servers', (copies) => {
   const ring = Array.from({ length: 9 }, (_, at) => at);
   expect(survivedOf(store(fresh, copies, ring), 9, { clients: 1 })).toEqual(exactly(copies - 1));
+});
+
+test.each([
+  [0, 1, 2, 3, 4, 5],
+  [0, 2, 4, 1, 3, 5],
+])('two groups of three copies survive two crashes (servers %d, %d, %d in one)', (...servers) => {
+  const route: Cluster['route'] = (request) =>
+    servers[3 * (hashOf(fresh(request)) % 2) + (request.retries % 3)] as number;
+  expect(survivedOf({ route, retryMs: 100 }, 6)).toEqual(exactly(2));
+});
+
+test('with weighted votes, the heaviest sites decide, wherever they are listed', () => {
+  const votes = fc.array(fc.integer({ min: 1, max: 5 }), { minLength: 3, maxLength: 9 });
+  const sum = (list: readonly number[]) => list.reduce((a, b) => a + b, 0);
+  fc.assert(
+    fc.property(votes, (weights) => {
+      const isMinority = (lost: readonly number[]) => 2 * sum(lost) < sum(weights);
+      const heaviest = weights.toSorted((a, b) => b - a);
+      const size = heaviest.findIndex((_, at) => !isMinority(heaviest.slice(0, at + 1)));
+      const sites = weights.map((_, at) => [`${at}`]);
+      const survives = (down: Sites) => isMinority(down.map(([at]) => weights[Number(at)] ?? 0));
+      expect(survivedSize(sites, sites.length - 1, 1, survives)).toEqual({
+        size,
+        isSampled: false,
+      });
+    }),
+    { seed: 1 },
+  );
+});
+
+test('more sets than those of nine sites are sampled', () => {
+  const sites = Array.from({ length: 40 }, (_, at) => [`${at}`]);
+  expect(survivedSize(sites, 39, 1, (down) => down.length < 20)).toEqual({
+    size: 19,
+    isSampled: true,
+  });
 });
 
 test('clients that know one server are lost with it, and the others go on', () => {

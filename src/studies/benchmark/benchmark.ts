@@ -65,13 +65,13 @@ export function benchmark(
   try {
     const parameters = { ...deployedParameters(system, deployment.nodes), ...settings.parameters };
     const seeds = seedsOf(seed, benchmarkSizes[quick ? 'quick' : 'usual'].seeds);
-    const [main, ...others] = deploy(system, parameters, {
-      deployment,
-      seeds,
-      clientMs,
-      given: settings.parameters,
-      countsEvents: typeof settings.faults === 'object' && settings.faults.some(hasPoint),
-    });
+    const countsEvents = typeof settings.faults === 'object' && settings.faults.some(hasPoint);
+    const [main, ...others] = deploy(
+      system,
+      parameters,
+      { deployment, seeds, clientMs, given: settings.parameters, countsEvents },
+      settings.mix,
+    );
     return measure(main, others, settings);
   } catch (error) {
     if (!isUserError(error)) throw error;

@@ -67,7 +67,7 @@ export function inequalitiesOf(
   );
   const mixes = new Set(measured.map(mixText));
   const textsOf = (row: FigureRow): readonly string[] => [
-    ...(isMeasured(row) && mixes.size > 1 ? [`takes ${mixText(row)}.`] : []),
+    ...(isMeasured(row) && mixes.size > 1 ? [`takes ${mixText(row) || row.operation}.`] : []),
     ...row.lacks.map((name) => `has no parameter ${name}.`),
     ...(isMeasured(row)
       ? row.caveats

@@ -94,7 +94,7 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
       },
       (atMs) => atMs > endMs,
     );
-    return { ...events, responses, endMs, options };
+    return { ...events, responses, endMs, options, arrivalsMs };
   };
   const busy = count(requests);
   const { responses, options, endMs } = busy;
@@ -169,6 +169,10 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
     /** The wait of each request for its success, if that is longer than a prompt one. That of an abort has no end. */
     waitsMs: Array.from({ length: requests }, (_, at) =>
       responses[at]?.isAborted === false ? Math.max(promptMs, responses[at].ms) : Infinity,
+    ),
+    /** The time from the nth arrival to the nth response, which includes waits for a busy client. That of an abort has no end. */
+    lagsMs: busy.arrivalsMs.map((atMs, at) =>
+      responses[at]?.isAborted === false ? responses[at].endMs - atMs : Infinity,
     ),
     /** On this network, the latency is the wait for timers. */
     timerWaitMs: responses.reduce((sum, { ms }) => sum + ms, 0) / requests,

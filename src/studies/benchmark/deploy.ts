@@ -13,7 +13,8 @@ import { declaredTimeoutMs, placementOf, type Values } from '../protocols/placem
 import { callersOf, repeating } from './callers.ts';
 import { countWork, type Work } from './count-work.ts';
 import { firstWork, quietGapMs } from './lone-work.ts';
-import { excludesOthers } from './needs-release.ts';
+import { type Mix, withMix } from './mix.ts';
+import { needsTurn } from './needs-release.ts';
 import { orderedByWork, withCallerPlaced, withLeaderFirst } from './order-sites.ts';
 import { withTimers } from './running-timers.ts';
 import { takesLateRequest, withRequestTime } from './single-request.ts';
@@ -34,6 +35,7 @@ export function deploy(
   original: AnySystem,
   parameters: Values,
   settings: Pick<Testbed, 'deployment' | 'given' | 'seeds' | 'clientMs' | 'countsEvents'>,
+  mix?: Mix,
 ): readonly [Requests, ...Requests[]] {
   const { scenarios: _, ...system } = original;
   const { instance } = prepareSystem(system, parameters);
@@ -77,7 +79,7 @@ export function deploy(
   if (operation === undefined)
     tried.sort((a, b) => b.weight - a.weight || b.successShare - a.successShare);
   const [main, ...others] = tried as [Tried, ...Tried[]];
-  const whole = operation === undefined ? triedInTurn(base, main) : undefined;
+  const whole = operation === undefined ? triedInTurn(base, main, mix) : undefined;
   if (whole) return [{ ...whole, testbed: withTimers(orderedByWork(whole.testbed)) }];
   if (main.weight < 0)
     throw unmeasurable(
@@ -98,18 +100,23 @@ export function deploy(
 type Tried = Requests & Record<'weight' | 'successShare', number>;
 
 /** Operations such as acquire and release only work in their declared order. The result is undefined for others. */
-function triedInTurn(base: Testbed, { obstacle, testbed }: Tried): Tried | undefined {
+function triedInTurn(base: Testbed, { obstacle, testbed }: Tried, mix?: Mix): Tried | undefined {
   const { callers } = testbed;
   const cycle = (declaredOperations(base.instance).get(callers[0] ?? '') ?? []).map(
     ({ type }) => type,
   );
   const names = [...new Set(cycle)];
   if (names.length < 2 || obstacle === noWork) return undefined;
-  const isRepeatable = obstacle === undefined;
-  if (isRepeatable && (base.isOnce || !excludesOthers(testbed))) return undefined;
+  if (obstacle === undefined && base.isOnce) return undefined;
   const inTurn = withQueueing(repeating({ ...base, callers, cycle }, () => true));
   const whole = tryOut(`${names.join(', ')} in turn`, inTurn);
-  return whole.obstacle || (isRepeatable && excludesOthers(whole.testbed)) ? undefined : whole;
+  if (whole.obstacle) return undefined;
+  if (obstacle || needsTurn(testbed, whole.testbed)) return whole;
+  // The keys of a workload can meet where the declared ones do not.
+  const drawn = mix?.fields && !mix.mix && withMix(whole.testbed, mix);
+  return drawn && needsTurn({ ...testbed, roundFields: drawn.roundFields }, drawn)
+    ? whole
+    : undefined;
 }
 
 const unmeasurable = (reason: string) => new UserError(reason, 'invalid-system');

@@ -1,19 +1,29 @@
-/** The holder of a lock can often acquire it again. Only other clients then show that it needs a release. */
+/** An acquire can often be repeated: its holder gets the lock again, a lease ends, or its keys seldom meet. */
 import { maxClients, withClients } from './callers.ts';
 import { countWork } from './count-work.ts';
 import type { Testbed } from './testbed.ts';
 
-/** The share of failures that chance does not add to those of a single client. */
-const leastExcess = 0.05;
+/** The short trial finds a single lock quickly, and the long one is as long as a run for latency. */
+const trialRounds = [100, 1000];
 
-/** Whether a request fails far more often among the most clients, one at a time, than for a single one. */
-export function excludesOthers(alone: Testbed): boolean {
-  const many = withClients(alone, maxClients);
-  if (many.callers.length < 2) return false;
-  const [seed = 1] = alone.seeds;
-  const count = maxClients * (alone.cycle?.length ?? 1);
-  const own = countWork(alone, count, seed);
-  const spacingMs = alone.spacingMs ?? 2 * Math.max(0, ...own.waitsMs.filter(Number.isFinite));
-  const { successShare } = countWork({ ...many, spacingMs }, count, seed);
-  return 1 - successShare >= leastExcess + 2 * (1 - own.successShare);
+/** Chance hardly ever harms so many requests, beyond twice those of the other trial. */
+const leastExcess = 10;
+
+/**
+ * Whether the `repeated` operation does much worse than in its turn, among the most clients and at the same pace.
+ * A request is harmed if it fails, or waits twice as long as any of a single client in turn.
+ */
+export function needsTurn(repeated: Testbed, inTurn: Testbed): boolean {
+  const [[seed = 1], size] = [inTurn.seeds, inTurn.cycle?.length ?? 1];
+  const { waitsMs } = countWork(inTurn, 20 * size, seed);
+  const boundMs = 2 * Math.max(0, ...waitsMs.filter(Number.isFinite));
+  const harmedOf = (testbed: Testbed, requests: number, spacingMs: number): number =>
+    countWork({ ...withClients(testbed, maxClients), spacingMs }, requests, seed).lagsMs.filter(
+      (ms) => ms > boundMs,
+    ).length;
+  const spacingMs = Math.max(boundMs, inTurn.spacingMs ?? 0);
+  return trialRounds.some((rounds) => {
+    const excess = harmedOf(repeated, rounds, size * spacingMs) - leastExcess;
+    return excess >= 0 && excess >= 2 * harmedOf(inTurn, size * rounds, spacingMs);
+  });
 }

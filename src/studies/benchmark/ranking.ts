@@ -50,8 +50,13 @@ export function lowest(
     whyFiguresMislead(standings) ?? (isLatency ? whyMediansMislead(standings) : undefined);
   if (doubt) return unranked(doubt);
   const { entries, best, tied, winners } = standings;
-  const range = new Set([best, tied.at(-1) ?? best].map(({ value }) => formatMs(value)));
-  const value = [...range].join(' to ');
+  const last = tied.at(-1) ?? best;
+  // If half of the requests are fast, as the releases of a lock, chance decides which half has the median.
+  const isSplit = isLatency && [best, last].some(({ low, high }) => high > 2 * low);
+  const ends = isSplit
+    ? [Math.min(best.low, last.low), Math.max(best.high, last.high)]
+    : [best.value, last.value];
+  const value = [...new Set(ends.map((ms) => formatMs(ms)))].join(' to ');
   if (winners.length === rows.length)
     return [`No clear difference in ${label}: ${namesOf(winners)} take about ${value}.`];
   const cause = isLatency ? otherCauseOfLatencyLead(standings) : otherCauseOfOutageLead(standings);

@@ -1,4 +1,4 @@
-/** How many sites can crash, one after another and the leader first, while all requests still succeed. */
+/** How many sites can crash, whichever they are, while all requests still succeed. */
 import { type Address, type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Fault } from '../../model/situation/faults.ts';
 import type { RunOptions } from '../../simulator/options.ts';
@@ -6,9 +6,9 @@ import { declaredGroups, type Sites } from '../protocols/placement.ts';
 import { RequestLog } from '../protocols/sample-requests.ts';
 import { watch } from '../protocols/watch.ts';
 import { maxClients, withClients } from './callers.ts';
-import type { Trial } from './fault-trial.ts';
+import { mostSets, survivedSize } from './crash-sets.ts';
+import type { Moment, Trial } from './fault-trial.ts';
 import type { Shown } from './figure.ts';
-import { followRequests, routesAt } from './follow-requests.ts';
 import { failsWithoutCrash, servesAll } from './full-service.ts';
 import { homesOf } from './home-sites.ts';
 import { withClientPerSite } from './homed-clients.ts';
@@ -33,10 +33,11 @@ export function survivedCrashes(testbed: Testbed, fatal?: readonly NodeId[]): Sh
   if (testbed.isOnce && testbed.system.settled === undefined)
     return { reason: 'one request per run, and it declares no function settled' };
   if (testbed.isOnce && fatal) return { value: 0, low: 0, high: 0 };
-  const { runs, note } = testbed.isOnce
+  const { runs, notes } = testbed.isOnce
     ? settledRuns(testbed, domains)
     : fullyServedRuns(testbed, domains, fatal);
   const [value, last] = [runs.length, runs.at(-1)];
+  const note = notes.join('; ');
   const figure = { value, low: value, high: value, ...(value > 0 && note && { note }) };
   if (last === undefined) return figure;
   // Only this run is judged, since the next has more crashes than the system is made for.
@@ -52,8 +53,13 @@ export function survivedCrashes(testbed: Testbed, fatal?: readonly NodeId[]): Sh
 interface Survived {
   /** A run for each crash that is survived. */
   readonly runs: readonly RunOptions[];
-  readonly note?: string | undefined;
+  readonly notes: readonly string[];
 }
+
+const withNote = ({ runs, notes }: Survived, note: string | false): Survived => ({
+  runs,
+  notes: note ? [note, ...notes] : notes,
+});
 
 /** The rounds of each caller within one wait for a response. Five times as many cover the usual thresholds of circuit breakers. */
 const roundsPerCaller = 20;
@@ -68,66 +74,85 @@ function isBounded(testbed: Testbed, crashes: number): boolean {
   return requests.length < rounds || !requests.slice(-roundsPerCaller).some(isSuccess);
 }
 
-/** The requests that show whether all take the same servers. */
-const routeSample = 40;
-
 /** A client that knows only one server is lost with it, however well the others serve. So it does not count if that gives 0. */
 function fullyServedRuns(base: Testbed, domains: Sites, fatal?: readonly NodeId[]): Survived {
   const few = withClientPerSite(base, domains.length);
   const count = base.ownKeys?.clients ?? (few.homes ? maxClients : domains.length);
   const all = withClients(base, count);
-  const requests = followRequests(all, all.seeds[0] ?? 1, routeSample).slice(-routeSample);
-  // A crash can stop some clients or keys and spare the others. Which site crashes then matters.
-  const triesEach = fatal !== undefined || new Set(routesAt(all, requests, 'reached')).size > 1;
+  const servedOf = servedCrashes(few, domains.length);
   let isHidden = false;
-  const runsWith = (callersAfter: (down: Sites) => Testbed['callers']) =>
-    servedRuns(few, domains, { first: fatal?.[0], triesEach }, (down) => {
+  const survivedWith = (callersAfter: (down: Sites) => Testbed['callers']): Survived => {
+    const isFullyServed = (down: Sites): boolean => {
       if (isHidden || servesAll({ ...all, callers: callersAfter(down) }, down)) return true;
       isHidden = failsWithoutCrash(all, down.length);
       return isHidden;
-    });
-  const runs = runsWith(() => all.callers);
-  if (runs.length > 0 || few.homes === undefined)
-    return { runs, note: isHidden ? 'at least some requests succeed' : undefined };
+    };
+    const runs = leaderFirstRuns(few, domains, fatal?.[0], servedOf, isFullyServed);
+    const survives = (down: Sites): boolean =>
+      isFullyServed(down) && (!isHidden || servedOf(down) !== undefined);
+    return amongAllSets(few, domains, runs, survives);
+  };
+  const survived = survivedWith(() => all.callers);
+  if (survived.runs.length > 0 || few.homes === undefined)
+    return withNote(survived, isHidden && 'at least some requests succeed');
   const homes = homesOf(all);
   const isHomeIn = (down: Sites, caller: Address): boolean =>
     all.sites[homes.get(nodeOfAddress(caller)) ?? -1]?.some((node) => down.flat().includes(node)) ??
     false;
-  return {
-    runs: runsWith((down) => all.callers.filter((caller) => !isHomeIn(down, caller))),
-    note: 'except for the clients of a crashed server',
+  return withNote(
+    survivedWith((down) => all.callers.filter((caller) => !isHomeIn(down, caller))),
+    'except for the clients of a crashed server',
+  );
+}
+
+/** The `runs` have the crashes in one order. Other sites can hold the copies of a key, or more votes. */
+function amongAllSets(
+  { seeds }: Testbed,
+  domains: Sites,
+  runs: readonly RunOptions[],
+  survives: (down: Sites) => boolean,
+): Survived {
+  const { size, isSampled } = survivedSize(domains, runs.length, seeds[0] ?? 1, survives);
+  const note = isSampled && `in ${mostSets} random choices of the sites`;
+  return withNote({ runs: runs.slice(0, size), notes: [] }, note);
+}
+
+/** The run in which the sites crash in this order, and some request succeeds after each. It repeats the run without the last. */
+function servedCrashes(testbed: Testbed, sites: number) {
+  const paces = isBounded(testbed, sites) ? [0] : [roundsPerCaller, 5 * roundsPerCaller];
+  const start = { ...optionsOf(testbed, testbed.seeds[0] ?? 1, []), horizonMs: readyMsOf(testbed) };
+  const known = new Map<string, ReturnType<typeof servedAfter>>();
+  return function servedOf(crashed: Sites): ReturnType<typeof servedAfter> {
+    const [victims = [], down] = [crashed.at(-1), crashed.flat()];
+    if (known.has(down.join())) return known.get(down.join());
+    const last = crashed.length > 1 ? servedOf(crashed.slice(0, -1))?.options : start;
+    let served: ReturnType<typeof servedAfter>;
+    for (const rounds of paces)
+      served ??= last && servedAfter(testbed, last, { victims, down, rounds });
+    known.set(down.join(), served);
+    return served;
   };
 }
 
-/** Each run repeats the one before it, and adds a crash. With `triesEach`, any other site must be able to take its place. */
-function servedRuns(
+/** Each run adds the crash of the current leader, or else of the first site that is left. */
+function leaderFirstRuns(
   testbed: Testbed,
   domains: Sites,
-  { first, triesEach }: { readonly first: NodeId | undefined; readonly triesEach: boolean },
+  first: NodeId | undefined,
+  servedOf: ReturnType<typeof servedCrashes>,
   isFullyServed: (down: Sites) => boolean,
 ): readonly RunOptions[] {
-  const paces = isBounded(testbed, domains.length) ? [0] : [roundsPerCaller, 5 * roundsPerCaller];
   const runs: RunOptions[] = [];
   const crashed: (readonly NodeId[])[] = [];
   let leader = first ?? testbed.leader;
-  let last = { ...optionsOf(testbed, testbed.seeds[0] ?? 1, []), horizonMs: readyMsOf(testbed) };
-  const survive = (victims: readonly NodeId[]) => {
-    const down = [...crashed, victims].flat();
-    let served: ReturnType<typeof servedAfter>;
-    for (const rounds of paces) served ??= servedAfter(testbed, last, { victims, down, rounds });
-    return served && isFullyServed([...crashed, victims]) ? served : undefined;
-  };
   while (runs.length < domains.length - 1) {
     const down = crashed.flat();
     const alive = domains.filter((nodes) => !nodes.some((node) => down.includes(node)));
-    const victims = alive.find((nodes) => nodes.some((node) => node === leader)) ?? alive[0] ?? [];
-    const served = survive(victims);
-    const others = triesEach ? alive.filter((nodes) => nodes !== victims) : [];
-    if (served === undefined || !others.every(survive)) break;
-    crashed.push(victims);
+    crashed.push(alive.find((nodes) => nodes.some((node) => node === leader)) ?? alive[0] ?? []);
+    const served = servedOf(crashed);
+    if (served === undefined || !isFullyServed(crashed)) break;
     leader = testbed.system.primaries?.(served.end).find((node) => !crashed.flat().includes(node));
-    last = served.options;
-    runs.push(last);
+    runs.push(served.options);
   }
   return runs;
 }
@@ -215,26 +240,29 @@ function servedAfter(
 /** With one request, the sites crash together, and the others must settle whatever the moment, with its caller up or down. */
 function settledRuns({ judge: _, ...testbed }: Testbed, domains: Sites): Survived {
   const moments = momentsOf(testbed);
-  const survived = { runs: [] as RunOptions[], note: undefined as string | undefined };
-  for (let count = 1; count < domains.length; count++) {
-    const trials: Trial[] = [];
-    for (const order of [sparingCaller(testbed, domains), domains])
-      for (const moment of moments) {
-        const nodes = order.slice(0, count).flat();
-        trials.push(
-          runTrial(
-            testbed,
-            { kind: 'crashed', nodes },
-            moment,
-            (count - 1) * patienceMsOf(testbed),
-          ),
-        );
-        if (trials.at(-1)?.waitMs === Infinity) return survived;
-      }
-    survived.runs.push(
-      ...trials.slice(-1).map(({ options, endMs }) => ({ ...options, horizonMs: endMs + 1 })),
+  const abortSizes = new Set<number>();
+  const settled = (down: Sites, size: number, moment: Moment): Trial | undefined => {
+    const fault = { kind: 'crashed', nodes: down.flat() } as const;
+    const trial = runTrial(testbed, fault, moment, (size - 1) * patienceMsOf(testbed));
+    if (trial.waitMs === Infinity) return undefined;
+    if (trial.hasAbort) abortSizes.add(size);
+    return trial;
+  };
+  const runs: RunOptions[] = [];
+  for (let size = 1; size < domains.length; size++) {
+    let last: Trial | undefined;
+    const isSurvived = [sparingCaller(testbed, domains), domains].every((order) =>
+      moments.every((moment) => {
+        last = settled(order.slice(0, size), size, moment);
+        return last;
+      }),
     );
-    if (trials.some(({ hasAbort }) => hasAbort)) survived.note = 'the request may abort';
+    if (!isSurvived || last === undefined) break;
+    runs.push({ ...last.options, horizonMs: last.endMs + 1 });
   }
-  return survived;
+  const survived = amongAllSets(testbed, domains, runs, (down) =>
+    moments.slice(0, 1).every((moment) => settled(down, down.length, moment)),
+  );
+  const mayAbort = Math.min(...abortSizes) <= survived.runs.length;
+  return withNote(survived, mayAbort && 'the request may abort');
 }

@@ -72,7 +72,7 @@ export interface Testbed extends Placement {
   /** The types of the operations that only work in turn, such as an acquire and its release. No long gap parts them. */
   readonly cycle?: readonly string[];
   /** The fields that a workload gives to all operations in a round of a cycle. */
-  readonly roundFields?: (seed: Seed, caller: Address, round: number) => object;
+  readonly roundFields?: ((seed: Seed, caller: Address, round: number) => object) | undefined;
   /** Whether the caller of a cycle leaves an operation waiting until the one before has ended. */
   readonly queues?: boolean;
   /** Replaces `operation`: the share of each type that was asked for, and the requests of a run with its warm-up. */

@@ -1,0 +1,40 @@
+/** The sets of sites that can crash together. A system survives k crashes only if it survives each set of k. */
+import { shuffled } from '../../model/data/random-choice.ts';
+import type { Seed } from '../../simulator/kernel/random.ts';
+import type { Sites } from '../protocols/placement.ts';
+import { randomOf } from './turns.ts';
+
+/** Nine sites have at most so many sets of one size. */
+export const mostSets = 126;
+
+const binomial = (n: number, k: number): number => (k === 0 ? 1 : (n * binomial(n - 1, k - 1)) / k);
+
+const setsOf = (sites: Sites, size: number): readonly Sites[] =>
+  size === 0
+    ? [[]]
+    : sites
+        .slice(0, sites.length - size + 1)
+        .flatMap((site, at) =>
+          setsOf(sites.slice(at + 1), size - 1).map((rest) => [site, ...rest]),
+        );
+
+/** Lowers `most` until each set of so many sites is survived. Its subsets then count as survived too. */
+export function survivedSize(
+  sites: Sites,
+  most: number,
+  seed: Seed,
+  survives: (down: Sites) => boolean,
+): { readonly size: number; readonly isSampled: boolean } {
+  const random = randomOf(seed, 'crashes');
+  for (let size = most; size > 0; size--) {
+    const isSampled = binomial(sites.length, size) > mostSets;
+    const sets = isSampled
+      ? Array.from({ length: mostSets }, () => {
+          const chosen = shuffled(sites, random).slice(0, size);
+          return sites.filter((site) => chosen.includes(site));
+        })
+      : shuffled(setsOf(sites, size), random);
+    if (sets.every(survives)) return { size, isSampled };
+  }
+  return { size: 0, isSampled: false };
+}
