@@ -6,7 +6,7 @@ import { type MeasuredRow, partsOf } from '../../src/studies/benchmark/columns.t
 import { inequalitiesOf } from '../../src/studies/benchmark/conditions.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
 import { cluster, hashOf } from './cluster.ts';
-import { numberOf, rowOf, said } from './comparisons.ts';
+import { numberOf, rowOf, said, west } from './comparisons.ts';
 
 /** A FIFO lock, which needs so many fsyncs for an acquire, and one for a release. */
 const lockWith = (fsyncs: number) =>
@@ -118,6 +118,8 @@ test('beside a mix, the setup names the operations that are made in turn', () =>
   );
 });
 
+const okTo = ({ event }: { event: AnyEventObject }) => send(event.from, { type: 'OK' });
+
 /** A FIFO lock that its holder loses after `leaseMs`. A grant takes one fsync, and a release none. */
 function leased(leaseMs: number, isReentrant: boolean) {
   const next = {
@@ -132,7 +134,8 @@ function leased(leaseMs: number, isReentrant: boolean) {
       ACQUIRE: {
         actions: assign({ queue: ({ context, event }) => [...context.queue, event.from] }),
       },
-      RELEASE: { actions: emit(({ event }) => send(event.from, { type: 'OK' })) },
+      RELEASE: { actions: emit(okTo) },
+      ASK: { actions: [emit(write('x', 'forced')), emit(write('y', 'forced')), emit(okTo)] },
     },
     states: {
       next: { always: { guard: ({ context }) => context.queue.length > 0, target: 'held' } },
@@ -171,3 +174,15 @@ test.each([50, 500, 5000, 50_000].flatMap((ms) => [[ms, true] as const, [ms, fal
     expect(said('Latency', row, { ...row, system: 'b' })).toMatch(/0.00\sms to 2.0\sms/);
   },
 );
+
+test('an advisory lock around a costlier write gets no latency of waits for its lease', () => {
+  const operations = () => [{ type: 'ACQUIRE' }, { type: 'PUT' }, { type: 'RELEASE' }];
+  const row = rowOf('a', cluster({ server: leased(5000, true), operations }), { regions: west });
+  expect([row.operation, row.otherOperations[0]]).toMatchObject([
+    'PUT',
+    {
+      operation: 'ACQUIRE',
+      p50Ms: { reason: expect.stringMatching(/without the other operations/) },
+    },
+  ]);
+});

@@ -10,10 +10,16 @@ import { keysOf } from '../../src/studies/benchmark/with-keys.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
 import type { Sites } from '../../src/studies/protocols/placement.ts';
 import { type Cluster, cluster, hashOf } from './cluster.ts';
+import { numberOf, rowOf, said } from './comparisons.ts';
+import { quorums } from './quorums.ts';
 
-function survivedOf(options: Cluster, nodes = 3, given = {}) {
+function survivedOf(options: Cluster, nodes = 3, given = {}, benchmark = {}) {
   const settings = { deployment: deploymentFrom({ nodes }), seeds: [1, 2], clientMs: 0, given };
-  const [{ testbed }] = deploy(cluster(options), { servers: nodes, ...given }, settings);
+  const [{ testbed }] = deploy(
+    { ...cluster(options), benchmark },
+    { servers: nodes, ...given },
+    settings,
+  );
   const { run: _, ...figure } = survivedCrashes({
     ...testbed,
     ...keysOf(testbed, (trial) => trial()),
@@ -114,4 +120,21 @@ test('if requests fail without a crash too, the figure claims only that some suc
   expect(survivedOf({ ...store(fresh, 3, [0, 1, 2]), server })).toEqual(
     exactly(2, 'at least some requests succeed'),
   );
+});
+
+test.each(['s2', 's3', 's5'])(
+  'no request is served once s1 and %s, which take them all, are down',
+  (host) => {
+    const guests: Record<string, string[]> = { s1: ['c0'], [host]: ['c1'] };
+    const sites = () =>
+      ['s1', 's2', 's3', 's4', 's5'].map((node) => [node, ...(guests[node] ?? [])]);
+    const options = { ...store(fresh, 5, [0, 1, 2, 3, 4]), clients: 2 };
+    expect(survivedOf(options, 5, { clients: 2 }, { sites })).toEqual(exactly(1));
+  },
+);
+
+test('three copies survive as many crashes as the larger quorum can spare', () => {
+  const rows = [1, 2, 3].map((GET) => rowOf(`r${GET}`, quorums({ GET, PUT: 4 - GET })));
+  expect(rows.map(({ figures }) => numberOf(figures.survivedCrashes))).toEqual([0, 1, 0]);
+  expect(said('Outage', ...rows.slice(1))).toMatch(/not ranked.* r3 .* GET survives no crash/);
 });

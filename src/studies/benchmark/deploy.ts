@@ -79,8 +79,14 @@ export function deploy(
   if (operation === undefined)
     tried.sort((a, b) => b.weight - a.weight || b.successShare - a.successShare);
   const [main, ...others] = tried as [Tried, ...Tried[]];
-  const whole = operation === undefined ? triedInTurn(base, main, mix) : undefined;
-  if (whole) return [{ ...whole, testbed: withTimers(orderedByWork(whole.testbed)) }];
+  const whole = triedInTurn(base, main);
+  // The keys of a workload can meet where the declared ones do not.
+  const drawn = whole && mix?.fields && !mix.mix ? [withMix(whole.testbed, mix)] : [];
+  const isDependent = ({ name, testbed }: Tried): boolean =>
+    whole?.testbed.cycle?.includes(name) === true &&
+    [whole.testbed, ...drawn].some((inTurn) => needsTurn(testbed, inTurn));
+  if (whole && operation === undefined && (main.obstacle || isDependent(main)))
+    return [{ ...whole, testbed: withTimers(orderedByWork(whole.testbed)) }];
   if (main.weight < 0)
     throw unmeasurable(
       `${main.name} gets no response without faults; its process must emit mark('returned')`,
@@ -92,6 +98,8 @@ export function deploy(
     { ...main, isTied, testbed },
     ...others.map((other) => ({
       ...other,
+      ...(!other.obstacle &&
+        isDependent(other) && { obstacle: 'fails or waits without the other operations' }),
       testbed: { ...other.testbed, sites, positions, clients },
     })),
   ];
@@ -99,24 +107,17 @@ export function deploy(
 
 type Tried = Requests & Record<'weight' | 'successShare', number>;
 
-/** Operations such as acquire and release only work in their declared order. The result is undefined for others. */
-function triedInTurn(base: Testbed, { obstacle, testbed }: Tried, mix?: Mix): Tried | undefined {
+/** All operations of a caller in their declared order, such as acquire and release. The result is undefined unless they work so. */
+function triedInTurn(base: Testbed, { obstacle, testbed }: Tried): Tried | undefined {
   const { callers } = testbed;
   const cycle = (declaredOperations(base.instance).get(callers[0] ?? '') ?? []).map(
     ({ type }) => type,
   );
   const names = [...new Set(cycle)];
-  if (names.length < 2 || obstacle === noWork) return undefined;
-  if (obstacle === undefined && base.isOnce) return undefined;
+  if (names.length < 2 || obstacle === noWork || base.isOnce) return undefined;
   const inTurn = withQueueing(repeating({ ...base, callers, cycle }, () => true));
   const whole = tryOut(`${names.join(', ')} in turn`, inTurn);
-  if (whole.obstacle) return undefined;
-  if (obstacle || needsTurn(testbed, whole.testbed)) return whole;
-  // The keys of a workload can meet where the declared ones do not.
-  const drawn = mix?.fields && !mix.mix && withMix(whole.testbed, mix);
-  return drawn && needsTurn({ ...testbed, roundFields: drawn.roundFields }, drawn)
-    ? whole
-    : undefined;
+  return whole.obstacle ? undefined : whole;
 }
 
 const unmeasurable = (reason: string) => new UserError(reason, 'invalid-system');

@@ -33,7 +33,7 @@ export function failsWithoutCrash(testbed: Testbed, crashes: number): boolean {
 export function servesAll(given: Testbed, sites: Sites): boolean {
   const down: readonly NodeId[] = sites.flat();
   const callers = given.callers.filter((caller) => !down.includes(nodeOfAddress(caller)));
-  if (callers.length === 0) return true;
+  if (callers.length === 0) return false;
   const testbed = { ...given, callers };
   const [readyMs, gapMs, late] = [readyMsOf(testbed), gapMsOf(testbed), lateCountOf(testbed)];
   const serves = (early: number, stepMs: number, isBusy: boolean): boolean => {

@@ -10,7 +10,7 @@ const trialRounds = [100, 1000];
 const leastExcess = 10;
 
 /**
- * Whether the `repeated` operation does much worse than in its turn, among the most clients and at the same pace.
+ * Whether the `repeated` operation does much worse than in its turn, among the most clients, with the same keys and pace.
  * A request is harmed if it fails, or waits twice as long as any of a single client in turn.
  */
 export function needsTurn(repeated: Testbed, inTurn: Testbed): boolean {
@@ -23,7 +23,9 @@ export function needsTurn(repeated: Testbed, inTurn: Testbed): boolean {
     ).length;
   const spacingMs = Math.max(boundMs, inTurn.spacingMs ?? 0);
   return trialRounds.some((rounds) => {
-    const excess = harmedOf(repeated, rounds, size * spacingMs) - leastExcess;
+    const excess =
+      harmedOf({ ...repeated, roundFields: inTurn.roundFields }, rounds, size * spacingMs) -
+      leastExcess;
     return excess >= 0 && excess >= 2 * harmedOf(inTurn, size * rounds, spacingMs);
   });
 }

@@ -103,6 +103,9 @@ function whyFiguresMislead({ name, rows, entries, best, tied }: Standings): stri
     (row) => name === 'crashOutageMs' && has(row, 'intermittentCrash'),
   );
   if (bounded.length > 0) return `that of ${namesOf(bounded)} is only a lower bound`;
+  const stopped = rowsOf(tied).find((row) => name === 'crashOutageMs' && row.stoppedOperation);
+  if (stopped)
+    return `that of ${stopped.system} is for ${stopped.operation}, and its ${stopped.stoppedOperation} survives no crash`;
   const paced = rows.filter(
     (row) =>
       name === 'crashOutageMs' &&

@@ -7,8 +7,9 @@ import { RequestLog } from '../protocols/sample-requests.ts';
 import { watch } from '../protocols/watch.ts';
 import { maxClients, withClients } from './callers.ts';
 import { mostSets, survivedSize } from './crash-sets.ts';
+import type { Requests } from './deploy.ts';
 import type { Moment, Trial } from './fault-trial.ts';
-import type { Shown } from './figure.ts';
+import { hasValue, type Shown } from './figure.ts';
 import { failsWithoutCrash, servesAll } from './full-service.ts';
 import { homesOf } from './home-sites.ts';
 import { withClientPerSite } from './homed-clients.ts';
@@ -26,6 +27,28 @@ import {
   traced,
 } from './testbed.ts';
 import { runTrial } from './trial-pace.ts';
+
+/** Reads can need more servers than writes. So the count is the least of any operation, and names it unless that is the first. */
+export function leastSurvived(
+  [main, ...others]: readonly [Requests, ...Requests[]],
+  survivedIn: (testbed: Testbed) => Shown,
+): { readonly survived: Shown; readonly stoppedOperation?: string } {
+  const first = survivedIn(main.testbed);
+  if (!hasValue(first) || first.value === 0) return { survived: first };
+  const [least] = others
+    .flatMap(({ name, testbed }) => {
+      const shown = survivedIn(testbed);
+      return hasValue(shown) && shown.value < first.value ? [{ name, shown }] : [];
+    })
+    .sort((a, b) => a.shown.value - b.shown.value);
+  if (least === undefined) return { survived: first };
+  const { name, shown } = least;
+  const note = [`for ${name}, but ${first.value} for ${main.name}`, shown.note].filter(Boolean);
+  return {
+    survived: { ...shown, note: note.join('; ') },
+    ...(shown.value === 0 && { stoppedOperation: name }),
+  };
+}
 
 /** `fatal` has the nodes whose crash has left a request waiting for good. They crash first. */
 export function survivedCrashes(testbed: Testbed, fatal?: readonly NodeId[]): Shown {
