@@ -186,3 +186,18 @@ test('an advisory lock around a costlier write gets no latency of waits for its 
     },
   ]);
 });
+
+test('an operation that fails after the release keeps no lock from being released', () => {
+  const { config } = reentrant(true);
+  const GET = {
+    actions: emit(({ event }) => send((event as AnyEventObject).from, { type: 'REFUSED' })),
+  };
+  const server = createMachine({ ...config, on: { ...config.on, GET } } as object);
+  const operations = () => [...inTurn(), { type: 'GET' }];
+  const row = rowOf('a', cluster({ server, operations, clients: 2 }), { perSecond: 1 });
+  expect([row.operation, numberOf(row.figures.abortRate), row.otherOperations]).toMatchObject([
+    'ACQUIRE, RELEASE in turn',
+    expect.closeTo(0, 1),
+    [{ operation: 'GET' }],
+  ]);
+});

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type AnyEventObject, createMachine, enqueueActions } from 'xstate';
-import { send } from '../../src/index.ts';
+import { send, write } from '../../src/index.ts';
 import { survivedSize } from '../../src/studies/benchmark/crash-sets.ts';
 import { deploy } from '../../src/studies/benchmark/deploy.ts';
 import { survivedCrashes } from '../../src/studies/benchmark/survived-crashes.ts';
@@ -15,16 +15,20 @@ import { quorums } from './quorums.ts';
 
 function survivedOf(options: Cluster, nodes = 3, given = {}, benchmark = {}) {
   const settings = { deployment: deploymentFrom({ nodes }), seeds: [1, 2], clientMs: 0, given };
-  const [{ testbed }] = deploy(
+  const [{ testbed }, ...others] = deploy(
     { ...cluster(options), benchmark },
     { servers: nodes, ...given },
     settings,
   );
-  const { run: _, ...figure } = survivedCrashes({
-    ...testbed,
-    ...keysOf(testbed, (trial) => trial()),
-    callerPeriod: 1,
-  });
+  const { run: _, ...figure } = survivedCrashes(
+    {
+      ...testbed,
+      ...keysOf(testbed, (trial) => trial()),
+      callerPeriod: 1,
+    },
+    undefined,
+    others,
+  );
   return figure;
 }
 
@@ -136,5 +140,56 @@ test.each(['s2', 's3', 's5'])(
 test('three copies survive as many crashes as the larger quorum can spare', () => {
   const rows = [1, 2, 3].map((GET) => rowOf(`r${GET}`, quorums({ GET, PUT: 4 - GET })));
   expect(rows.map(({ figures }) => numberOf(figures.survivedCrashes))).toEqual([0, 1, 0]);
-  expect(said('Outage', ...rows.slice(1))).toMatch(/not ranked.* r3 .* GET survives no crash/);
+  expect(said('Outage', ...rows.slice(1))).toMatch(/not ranked.* some requests of r3 /);
+});
+
+/** A read fails before the first write, or always. */
+const register = (isFound: boolean) =>
+  createMachine({
+    types: {} as { context: { isSet: boolean }; events: AnyEventObject },
+    context: { isSet: false },
+    on: {
+      '*': {
+        actions: enqueueActions(({ context, event: { type, from, count }, enqueue }) => {
+          if (type === 'ASK') {
+            enqueue.assign({ isSet: isFound });
+            enqueue.emit(write('x', 'forced'));
+          }
+          const isRefused = type === 'GET' && !context.isSet;
+          if (from) enqueue.emit(send(from, { type: isRefused ? 'REFUSED' : 'OK', count }));
+        }),
+      },
+    },
+  });
+
+describe.each<[string, NonNullable<Cluster['operations']>]>([
+  ['one role', () => [{ type: 'PUT' }, { type: 'GET', key: 1 }]],
+  ['the read first', () => [{ type: 'GET', key: 1 }, { type: 'PUT' }]],
+  ['two roles', (client) => [client % 2 === 0 ? { type: 'PUT' } : { type: 'GET', key: 1 }]],
+])('with %s', (_, operations) => {
+  /** A write goes round all servers until one responds. */
+  const survivedWith = (options: Cluster, readAt: NonNullable<Cluster['route']>) =>
+    survivedOf({
+      ...options,
+      operations,
+      clients: 2,
+      retryMs: 100,
+      route: (request) => (request.key ? readAt(request) : request.retries % 3),
+    });
+
+  test('a read that needs a write counts', () => {
+    expect(survivedWith({ server: register(true) }, () => 0)).toEqual(exactly(0));
+  });
+
+  test('a read that always fails is named, and lowers no count', () => {
+    expect(survivedWith({ server: register(false) }, () => 0)).toEqual(
+      exactly(2, 'not tried with GET'),
+    );
+  });
+
+  test('a reader that knows one server is lost with it', () => {
+    expect(survivedWith({}, ({ client }) => client % 3)).toEqual(
+      exactly(2, 'except for the clients of a crashed server'),
+    );
+  });
 });

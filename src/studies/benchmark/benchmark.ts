@@ -30,7 +30,7 @@ import { type Latency, measureRequests } from './measure-requests.ts';
 import type { CellName, FigureName, Measurement } from './measurement.ts';
 import { type Mix, ofType, weightOf } from './mix.ts';
 import { withCallersAtHome } from './place-clients.ts';
-import { leastSurvived, survivedCrashes } from './survived-crashes.ts';
+import { survivedCrashes } from './survived-crashes.ts';
 import { patienceMsOf, regionOf, type Testbed } from './testbed.ts';
 import { keysOf, withWorkload } from './with-keys.ts';
 
@@ -135,22 +135,6 @@ function measure(
     sizes.costRuns,
   );
   const [crash, partition] = [outages('crash'), outages('partition')];
-  const repeatable = others
-    .filter(({ obstacle }) => obstacle === undefined)
-    .map((other) => ({
-      ...other,
-      testbed: { ...other.testbed, ...keysOf(other.testbed, attempt), callerPeriod: 1 },
-    }));
-  const { survived, stoppedOperation } = leastSurvived(
-    [{ ...main, testbed: unloaded }, ...(testbed.isOnce ? [] : repeatable)],
-    (one) =>
-      orReason(() =>
-        survivedCrashes(
-          verdicts.judging(one, 'survivedCrashes'),
-          one === unloaded ? crash.fatal : undefined,
-        ),
-      ),
-  );
   const costRun = work.run();
   const idle = Number(work.idlePerSecond.toPrecision(2));
   const shown: Record<FigureName, Shown> = {
@@ -163,7 +147,9 @@ function measure(
     },
     fsyncs: { ...fsyncs, run: costRun },
     abortRate: latency.aborts(),
-    survivedCrashes: survived,
+    survivedCrashes: orReason(() =>
+      survivedCrashes(verdicts.judging(unloaded, 'survivedCrashes'), crash.fatal, others),
+    ),
     crashFailoverMs: crash.failover,
     crashOutageMs: crash.outage,
     crashSettledMs: crash.settled,
@@ -196,9 +182,9 @@ function measure(
       messages: { reason },
       fsyncs: { reason },
     });
-    const keyed = repeatable.find(({ name }) => name === operation)?.testbed;
-    if (keyed === undefined) return none(`a repeated one ${obstacle}`);
+    if (obstacle) return none(`a repeated one ${obstacle}`);
     return attempt(() => {
+      const keyed = { ...other, ...keysOf(other, attempt), callerPeriod: 1 };
       const cost = measureWork(
         verdicts.judging(withCallersAtHome(keyed), `${operation} messages`),
         1,
@@ -279,7 +265,6 @@ function measure(
     },
     patienceMs: patienceMsOf(testbed),
     ...(crash.sparseMs !== undefined && { sparseOutageMs: crash.sparseMs }),
-    ...(stoppedOperation && { stoppedOperation }),
     claims: testbed.instance.properties
       .filter(({ kind }) => kind !== 'reachable')
       .map(({ name }) => name),

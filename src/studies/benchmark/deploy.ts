@@ -86,7 +86,12 @@ export function deploy(
     whole?.testbed.cycle?.includes(name) === true &&
     [whole.testbed, ...drawn].some((inTurn) => needsTurn(testbed, inTurn));
   if (whole && operation === undefined && (main.obstacle || isDependent(main)))
-    return [{ ...whole, testbed: withTimers(orderedByWork(whole.testbed)) }];
+    return [
+      { ...whole, testbed: withTimers(orderedByWork(whole.testbed)) },
+      ...others
+        .filter(({ name }) => !whole.testbed.cycle?.includes(name))
+        .map((other) => ({ ...other, obstacle: `is not tried beside ${whole.name}` })),
+    ];
   if (main.weight < 0)
     throw unmeasurable(
       `${main.name} gets no response without faults; its process must emit mark('returned')`,
@@ -107,17 +112,20 @@ export function deploy(
 
 type Tried = Requests & Record<'weight' | 'successShare', number>;
 
-/** All operations of a caller in their declared order, such as acquire and release. The result is undefined unless they work so. */
-function triedInTurn(base: Testbed, { obstacle, testbed }: Tried): Tried | undefined {
+/** The most of a caller's first operations that work in their declared order, as acquire and release do, but no renewal after them. */
+function triedInTurn(base: Testbed, { name, obstacle, testbed }: Tried): Tried | undefined {
+  if (obstacle === noWork || base.isOnce) return undefined;
   const { callers } = testbed;
-  const cycle = (declaredOperations(base.instance).get(callers[0] ?? '') ?? []).map(
+  const types = (declaredOperations(base.instance).get(callers[0] ?? '') ?? []).map(
     ({ type }) => type,
   );
-  const names = [...new Set(cycle)];
-  if (names.length < 2 || obstacle === noWork || base.isOnce) return undefined;
-  const inTurn = withQueueing(repeating({ ...base, callers, cycle }, () => true));
-  const whole = tryOut(`${names.join(', ')} in turn`, inTurn);
-  return whole.obstacle ? undefined : whole;
+  for (const names = [...new Set(types)]; names.length > 1 && names.includes(name); names.pop()) {
+    const cycle = types.filter((type) => names.includes(type));
+    const inTurn = repeating({ ...base, callers, cycle }, ({ type }) => cycle.includes(type));
+    const whole = tryOut(`${names.join(', ')} in turn`, withQueueing(inTurn));
+    if (whole.obstacle === undefined) return whole;
+  }
+  return undefined;
 }
 
 const unmeasurable = (reason: string) => new UserError(reason, 'invalid-system');

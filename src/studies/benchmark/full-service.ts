@@ -1,7 +1,11 @@
 /** Whether all requests succeed well after some crashes. That some do says little if their keys choose the servers. */
 import { type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Fault } from '../../model/situation/faults.ts';
+import type { Operation } from '../../model/situation/loops.ts';
+import { declaredOperations } from '../../model/situation/workload.ts';
 import type { Sites } from '../protocols/placement.ts';
+import { repeating } from './callers.ts';
+import type { Requests } from './deploy.ts';
 import { isSuccess, loneRequests } from './lone-requests.ts';
 import { gapMsOf, lapOf, patienceMsOf, readyMsOf, type Testbed } from './testbed.ts';
 
@@ -14,8 +18,10 @@ const learning = { lapsPerCrash: 150, requests: 3000 };
 const inLaps = (testbed: Testbed, requests: number): number =>
   lapOf(testbed) * Math.ceil(requests / lapOf(testbed));
 
-const lateCountOf = (testbed: Testbed): number =>
-  inLaps(testbed, Math.max(lateRequests, lapOf(testbed) * (1 + (testbed.ownKeys?.rounds ?? 0))));
+function lateCountOf(testbed: Testbed): number {
+  const laps = (testbed.callerPeriod ?? 1) * (1 + (testbed.ownKeys?.rounds ?? 0));
+  return inLaps(testbed, Math.max(lateRequests, laps * lapOf(testbed)));
+}
 
 const learningCountOf = (testbed: Testbed, crashes: number): number =>
   inLaps(testbed, Math.min(learning.requests, crashes * learning.lapsPerCrash * lapOf(testbed)));
@@ -61,4 +67,25 @@ export function servesAll(given: Testbed, sites: Sites): boolean {
     serves(lapOf(testbed), patienceMs, false) ||
     serves(learningCountOf(testbed, sites.length), 3 * patienceMs, true)
   );
+}
+
+/**
+ * Reads can need more servers than writes. So in a second testbed, each caller goes through its declared operations.
+ * Those that fail or block there even without a crash are omitted.
+ */
+export function withOtherOperations(alone: Testbed, others: readonly Requests[]) {
+  const main = alone.cycle ?? [alone.operation(alone.callers[0] ?? '', 0, 0).type];
+  const together = (names: readonly string[]): Testbed => {
+    const isTaken = ({ type }: Operation): boolean => [...main, ...names].includes(type);
+    const lists = [...declaredOperations(alone.instance)]
+      .map(([caller, own]) => [caller, own.filter(isTaken).length] as const)
+      .filter(([, length]) => length > 0);
+    const callers = lists.map(([caller]) => caller);
+    const callerPeriod = Math.max(...lists.map(([, length]) => length));
+    return repeating({ ...alone, callers, callerPeriod }, isTaken);
+  };
+  const [kept, omitted]: [string[], string[]] = [[], []];
+  for (const { name } of others)
+    (alone.cycle || failsWithoutCrash(together([...kept, name]), 0) ? omitted : kept).push(name);
+  return { testbeds: kept.length > 0 ? [alone, together(kept)] : [alone], omitted };
 }

@@ -74,8 +74,6 @@ export interface Measurement {
   readonly patienceMs: number;
   /** The outage after a crash with five requests per timeout, if it is clearly shorter. */
   readonly sparseOutageMs?: number;
-  /** An operation that survives no crash, although the one whose outage is measured does. */
-  readonly stoppedOperation?: string;
   /** The names of the properties that the system claims. */
   readonly claims: readonly string[];
   readonly clientTimersMs: readonly (number | null)[];

@@ -12,6 +12,7 @@ import { namesOf } from './conditions.ts';
 import { hasValue } from './figure.ts';
 import type { FigureName } from './measurement.ts';
 import { clearLead } from './steady-state.ts';
+import { losesRequests } from './survived-crashes.ts';
 
 type Entry = { readonly row: MeasuredRow } & Readonly<Record<'value' | 'low' | 'high', number>>;
 
@@ -52,7 +53,8 @@ export function lowest(
   const { entries, best, tied, winners } = standings;
   const last = tied.at(-1) ?? best;
   // If half of the requests are fast, as the releases of a lock, chance decides which half has the median.
-  const isSplit = isLatency && [best, last].some(({ low, high }) => high > 2 * low);
+  const isSplit =
+    isLatency && [best, last].some(({ row, low, high }) => row.inTurn && high > 2 * low);
   const ends = isSplit
     ? [Math.min(best.low, last.low), Math.max(best.high, last.high)]
     : [best.value, last.value];
@@ -103,9 +105,11 @@ function whyFiguresMislead({ name, rows, entries, best, tied }: Standings): stri
     (row) => name === 'crashOutageMs' && has(row, 'intermittentCrash'),
   );
   if (bounded.length > 0) return `that of ${namesOf(bounded)} is only a lower bound`;
-  const stopped = rowsOf(tied).find((row) => name === 'crashOutageMs' && row.stoppedOperation);
-  if (stopped)
-    return `that of ${stopped.system} is for ${stopped.operation}, and its ${stopped.stoppedOperation} survives no crash`;
+  const stopped = rowsOf(tied).filter(
+    ({ figures }) => name === 'crashOutageMs' && losesRequests(figures.survivedCrashes),
+  );
+  if (stopped.length > 0)
+    return `a crash stops some requests of ${namesOf(stopped)} for good`;
   const paced = rows.filter(
     (row) =>
       name === 'crashOutageMs' &&

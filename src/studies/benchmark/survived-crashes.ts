@@ -9,8 +9,8 @@ import { maxClients, withClients } from './callers.ts';
 import { mostSets, survivedSize } from './crash-sets.ts';
 import type { Requests } from './deploy.ts';
 import type { Moment, Trial } from './fault-trial.ts';
-import { hasValue, type Shown } from './figure.ts';
-import { failsWithoutCrash, servesAll } from './full-service.ts';
+import { type Figure, hasValue, type Shown } from './figure.ts';
+import { failsWithoutCrash, servesAll, withOtherOperations } from './full-service.ts';
 import { homesOf } from './home-sites.ts';
 import { withClientPerSite } from './homed-clients.ts';
 import { watchJudged } from './judge.ts';
@@ -28,37 +28,25 @@ import {
 } from './testbed.ts';
 import { runTrial } from './trial-pace.ts';
 
-/** Reads can need more servers than writes. So the count is the least of any operation, and names it unless that is the first. */
-export function leastSurvived(
-  [main, ...others]: readonly [Requests, ...Requests[]],
-  survivedIn: (testbed: Testbed) => Shown,
-): { readonly survived: Shown; readonly stoppedOperation?: string } {
-  const first = survivedIn(main.testbed);
-  if (!hasValue(first) || first.value === 0) return { survived: first };
-  const [least] = others
-    .flatMap(({ name, testbed }) => {
-      const shown = survivedIn(testbed);
-      return hasValue(shown) && shown.value < first.value ? [{ name, shown }] : [];
-    })
-    .sort((a, b) => a.shown.value - b.shown.value);
-  if (least === undefined) return { survived: first };
-  const { name, shown } = least;
-  const note = [`for ${name}, but ${first.value} for ${main.name}`, shown.note].filter(Boolean);
-  return {
-    survived: { ...shown, note: note.join('; ') },
-    ...(shown.value === 0 && { stoppedOperation: name }),
-  };
-}
+const exceptHomes = 'except for the clients of a crashed server';
+
+/** Whether a single crash can stop some requests for good. */
+export const losesRequests = (survived: Figure): boolean =>
+  hasValue(survived) && (survived.value === 0 || survived.note?.includes(exceptHomes) === true);
 
 /** `fatal` has the nodes whose crash has left a request waiting for good. They crash first. */
-export function survivedCrashes(testbed: Testbed, fatal?: readonly NodeId[]): Shown {
+export function survivedCrashes(
+  testbed: Testbed,
+  fatal?: readonly NodeId[],
+  others: readonly Requests[] = [],
+): Shown {
   const domains = declaredGroups(testbed.instance, 'faultDomains') ?? testbed.sites;
   if (testbed.isOnce && testbed.system.settled === undefined)
     return { reason: 'one request per run, and it declares no function settled' };
   if (testbed.isOnce && fatal) return { value: 0, low: 0, high: 0 };
   const { runs, notes } = testbed.isOnce
     ? settledRuns(testbed, domains)
-    : fullyServedRuns(testbed, domains, fatal);
+    : fullyServedRuns(testbed, domains, fatal, others);
   const [value, last] = [runs.length, runs.at(-1)];
   const note = notes.join('; ');
   const figure = { value, low: value, high: value, ...(value > 0 && note && { note }) };
@@ -98,34 +86,44 @@ function isBounded(testbed: Testbed, crashes: number): boolean {
 }
 
 /** A client that knows only one server is lost with it, however well the others serve. So it does not count if that gives 0. */
-function fullyServedRuns(base: Testbed, domains: Sites, fatal?: readonly NodeId[]): Survived {
+function fullyServedRuns(
+  base: Testbed,
+  domains: Sites,
+  fatal: readonly NodeId[] | undefined,
+  others: readonly Requests[],
+): Survived {
   const few = withClientPerSite(base, domains.length);
-  const count = base.ownKeys?.clients ?? (few.homes ? maxClients : domains.length);
-  const all = withClients(base, count);
+  const homed = [base, ...others.map(({ testbed }) => testbed)].filter(
+    (one) => withClientPerSite(one, domains.length).homes,
+  );
+  const count = base.ownKeys?.clients ?? (homed.length > 0 ? maxClients : domains.length);
+  const { testbeds, omitted } = withOtherOperations(withClients(base, count), others);
   const servedOf = servedCrashes(few, domains.length);
   let isHidden = false;
-  const survivedWith = (callersAfter: (down: Sites) => Testbed['callers']): Survived => {
-    const isFullyServed = (down: Sites): boolean => {
-      if (isHidden || servesAll({ ...all, callers: callersAfter(down) }, down)) return true;
-      isHidden = failsWithoutCrash(all, down.length);
-      return isHidden;
-    };
+  const survivedWith = (isLost: (down: Sites, caller: Address) => boolean): Survived => {
+    const isFullyServed = (down: Sites): boolean =>
+      testbeds.every((all) => {
+        const callers = all.callers.filter((caller) => !isLost(down, caller));
+        if (isHidden || servesAll({ ...all, callers }, down)) return true;
+        isHidden = failsWithoutCrash(all, down.length);
+        return isHidden;
+      });
     const runs = leaderFirstRuns(few, domains, fatal?.[0], servedOf, isFullyServed);
     const survives = (down: Sites): boolean =>
       isFullyServed(down) && (!isHidden || servedOf(down) !== undefined);
-    return amongAllSets(few, domains, runs, survives);
+    const survived = amongAllSets(few, domains, runs, survives);
+    return isHidden
+      ? withNote(survived, 'at least some requests succeed')
+      : withNote(survived, omitted.length > 0 && `not tried with ${omitted.join(', ')}`);
   };
-  const survived = survivedWith(() => all.callers);
-  if (survived.runs.length > 0 || few.homes === undefined)
-    return withNote(survived, isHidden && 'at least some requests succeed');
-  const homes = homesOf(all);
+  const survived = survivedWith(() => false);
+  if (survived.runs.length > 0 || homed.length === 0) return survived;
+  const homes = homed.map((one) => homesOf(withClients(one, count)));
   const isHomeIn = (down: Sites, caller: Address): boolean =>
-    all.sites[homes.get(nodeOfAddress(caller)) ?? -1]?.some((node) => down.flat().includes(node)) ??
-    false;
-  return withNote(
-    survivedWith((down) => all.callers.filter((caller) => !isHomeIn(down, caller))),
-    'except for the clients of a crashed server',
-  );
+    homes
+      .flatMap((sites) => base.sites[sites.get(nodeOfAddress(caller)) ?? -1] ?? [])
+      .some((node) => down.flat().includes(node));
+  return withNote(survivedWith(isHomeIn), exceptHomes);
 }
 
 /** The `runs` have the crashes in one order. Other sites can hold the copies of a key, or more votes. */

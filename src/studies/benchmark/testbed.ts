@@ -119,7 +119,9 @@ export function roundAt(testbed: Testbed, caller: Address, atMs: number): readon
   const { cycle, mix, instance, queues } = testbed;
   if (cycle === undefined || mix) return [atMs];
   const gapMs = queues ? 0 : gapMsOf(testbed);
-  return (declaredOperations(instance).get(caller) ?? []).map((_, at) => atMs + at * gapMs);
+  return (declaredOperations(instance).get(caller) ?? [])
+    .filter(({ type }) => cycle.includes(type))
+    .map((_, at) => atMs + at * gapMs);
 }
 
 /** The requests in one round of each caller. */
