@@ -131,3 +131,8 @@ describe('a hang', () => {
     expect(cells.find(({ preset }) => preset === 'partition')?.violated).toBeGreaterThan(0);
   });
 });
+
+test('a tie of a mix whose median can be in either half gives both', () => {
+  const row = rowOf('a', quorums({ GET: 1, PUT: 3 }), { regions: west }, { mix: reading(50) });
+  expect(said('Latency', row, { ...row, system: 'b' })).toMatch(/about 0.00\sms to \d{2,}/);
+});

@@ -1,7 +1,7 @@
 /** A store with n copies of each key survives n − 1 crashes, whatever its keys and the names of its servers. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { type AnyEventObject, createMachine, enqueueActions } from 'xstate';
+import { type AnyEventObject, createMachine, emit, enqueueActions } from 'xstate';
 import { send, write } from '../../src/index.ts';
 import { survivedSize } from '../../src/studies/benchmark/crash-sets.ts';
 import { deploy } from '../../src/studies/benchmark/deploy.ts';
@@ -140,7 +140,7 @@ test.each(['s2', 's3', 's5'])(
 test('three copies survive as many crashes as the larger quorum can spare', () => {
   const rows = [1, 2, 3].map((GET) => rowOf(`r${GET}`, quorums({ GET, PUT: 4 - GET })));
   expect(rows.map(({ figures }) => numberOf(figures.survivedCrashes))).toEqual([0, 1, 0]);
-  expect(said('Outage', ...rows.slice(1))).toMatch(/not ranked.* some requests of r3 /);
+  expect(said('Outage', ...rows.slice(1))).toMatch(/not ranked.* some requests of r3\./);
 });
 
 /** A read fails before the first write, or always. */
@@ -192,4 +192,28 @@ describe.each<[string, NonNullable<Cluster['operations']>]>([
       exactly(2, 'except for the clients of a crashed server'),
     );
   });
+});
+
+test('a read counts beside the distinct writes of benchmark.operation', () => {
+  const server = createMachine({
+    types: {} as { context: { keys: number[] }; events: AnyEventObject },
+    context: { keys: [] },
+    on: {
+      GET: { actions: emit(({ event: { from, count } }) => send(from, { type: 'OK', count })) },
+      ASK: {
+        actions: enqueueActions(({ context: { keys }, event: { from, count, key }, enqueue }) => {
+          enqueue.assign({ keys: [key, ...keys.slice(0, 9)] });
+          enqueue.emit(send(from, { type: keys.includes(key) ? 'REFUSED' : 'OK', count }));
+        }),
+      },
+    },
+  });
+  const options: Cluster = {
+    server,
+    operations: () => [{ type: 'PUT' }, { type: 'GET', key: -1 }],
+    retryMs: 100,
+    route: ({ key, retries }) => (key === -1 ? 0 : retries % 3),
+  };
+  const operation = (key: number) => ({ type: 'PUT', key });
+  expect(survivedOf(options, 3, {}, { operation })).toEqual(exactly(0));
 });

@@ -90,7 +90,7 @@ export function deploy(
       { ...whole, testbed: withTimers(orderedByWork(whole.testbed)) },
       ...others
         .filter(({ name }) => !whole.testbed.cycle?.includes(name))
-        .map((other) => ({ ...other, obstacle: `is not tried beside ${whole.name}` })),
+        .map((other) => ({ ...other, obstacle: 'is not tried, since others are made in turn' })),
     ];
   if (main.weight < 0)
     throw unmeasurable(

@@ -1,10 +1,8 @@
 /** Whether all requests succeed well after some crashes. That some do says little if their keys choose the servers. */
 import { type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Fault } from '../../model/situation/faults.ts';
-import type { Operation } from '../../model/situation/loops.ts';
-import { declaredOperations } from '../../model/situation/workload.ts';
 import type { Sites } from '../protocols/placement.ts';
-import { repeating } from './callers.ts';
+import { callersOf, repeating } from './callers.ts';
 import type { Requests } from './deploy.ts';
 import { isSuccess, loneRequests } from './lone-requests.ts';
 import { gapMsOf, lapOf, patienceMsOf, readyMsOf, type Testbed } from './testbed.ts';
@@ -12,19 +10,18 @@ import { gapMsOf, lapOf, patienceMsOf, readyMsOf, type Testbed } from './testbed
 /** The requests that must succeed in a row. They find a loss of one key in 50 with a probability of 98 %. */
 export const lateRequests = 200;
 
-/** The requests in which clients may learn to avoid a server, as circuit breakers do. */
-const learning = { lapsPerCrash: 150, requests: 3000 };
+/** The rounds in which clients may learn to avoid a server, as circuit breakers do. */
+const learning = { lapsPerCrash: 150, rounds: 3000 };
 
 const inLaps = (testbed: Testbed, requests: number): number =>
   lapOf(testbed) * Math.ceil(requests / lapOf(testbed));
 
-function lateCountOf(testbed: Testbed): number {
-  const laps = (testbed.callerPeriod ?? 1) * (1 + (testbed.ownKeys?.rounds ?? 0));
-  return inLaps(testbed, Math.max(lateRequests, laps * lapOf(testbed)));
-}
+const lateCountOf = (testbed: Testbed): number =>
+  inLaps(testbed, Math.max(lateRequests, lapOf(testbed) * (1 + (testbed.ownKeys?.rounds ?? 0))));
 
 const learningCountOf = (testbed: Testbed, crashes: number): number =>
-  inLaps(testbed, Math.min(learning.requests, crashes * learning.lapsPerCrash * lapOf(testbed)));
+  lapOf(testbed) *
+  Math.min(Math.ceil(learning.rounds / testbed.callers.length), crashes * learning.lapsPerCrash);
 
 /** A bounded model, a rate limit or a random abort hides what a crash costs. */
 export function failsWithoutCrash(testbed: Testbed, crashes: number): boolean {
@@ -69,23 +66,34 @@ export function servesAll(given: Testbed, sites: Sites): boolean {
   );
 }
 
+/** Each caller makes those of its declared operations in turn that are in the `cycle`. The measured one may come from the system itself. */
+function inTurn(alone: Testbed, measured: string, cycle: readonly string[]): Testbed {
+  const callers = [...new Set(cycle.flatMap((type) => callersOf(alone.instance, type)))];
+  const testbed = repeating({ ...alone, callers, cycle }, ({ type }) => cycle.includes(type));
+  if (alone.repeated) return testbed;
+  return {
+    ...testbed,
+    operation(...request) {
+      const declared = testbed.operation(...request);
+      return declared.type === measured ? alone.operation(...request) : declared;
+    },
+  };
+}
+
 /**
- * Reads can need more servers than writes. So in a second testbed, each caller goes through its declared operations.
+ * Reads can need more servers than writes. So in a second testbed, each caller makes all its operations in turn.
  * Those that fail or block there even without a crash are omitted.
  */
 export function withOtherOperations(alone: Testbed, others: readonly Requests[]) {
-  const main = alone.cycle ?? [alone.operation(alone.callers[0] ?? '', 0, 0).type];
-  const together = (names: readonly string[]): Testbed => {
-    const isTaken = ({ type }: Operation): boolean => [...main, ...names].includes(type);
-    const lists = [...declaredOperations(alone.instance)]
-      .map(([caller, own]) => [caller, own.filter(isTaken).length] as const)
-      .filter(([, length]) => length > 0);
-    const callers = lists.map(([caller]) => caller);
-    const callerPeriod = Math.max(...lists.map(([, length]) => length));
-    return repeating({ ...alone, callers, callerPeriod }, isTaken);
+  const names = others.map(({ name }) => name);
+  if (names.length === 0 || alone.cycle) return { testbeds: [alone], omitted: names };
+  const { type } = alone.operation(alone.callers[0] ?? '', 0, 0);
+  const adding = (added: readonly string[]) => inTurn(alone, type, [type, ...added]);
+  const works = (added: readonly string[]) => !failsWithoutCrash(adding(added), 0);
+  const kept = works(names) ? names : [];
+  if (kept.length === 0) for (const name of names) if (works([...kept, name])) kept.push(name);
+  return {
+    testbeds: kept.length > 0 ? [alone, adding(kept)] : [alone],
+    omitted: names.filter((name) => !kept.includes(name)),
   };
-  const [kept, omitted]: [string[], string[]] = [[], []];
-  for (const { name } of others)
-    (alone.cycle || failsWithoutCrash(together([...kept, name]), 0) ? omitted : kept).push(name);
-  return { testbeds: kept.length > 0 ? [alone, together(kept)] : [alone], omitted };
 }

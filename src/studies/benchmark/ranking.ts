@@ -52,9 +52,10 @@ export function lowest(
   if (doubt) return unranked(doubt);
   const { entries, best, tied, winners } = standings;
   const last = tied.at(-1) ?? best;
-  // If half of the requests are fast, as the releases of a lock, chance decides which half has the median.
+  // If half of the requests are fast, as local reads or the releases of a lock, chance decides which half has the median.
   const isSplit =
-    isLatency && [best, last].some(({ row, low, high }) => row.inTurn && high > 2 * low);
+    isLatency &&
+    [best, last].some(({ row, low, high }) => (row.inTurn ?? row.mix).length > 1 && high > 2 * low);
   const ends = isSplit
     ? [Math.min(best.low, last.low), Math.max(best.high, last.high)]
     : [best.value, last.value];
@@ -108,8 +109,7 @@ function whyFiguresMislead({ name, rows, entries, best, tied }: Standings): stri
   const stopped = rowsOf(tied).filter(
     ({ figures }) => name === 'crashOutageMs' && losesRequests(figures.survivedCrashes),
   );
-  if (stopped.length > 0)
-    return `a crash stops some requests of ${namesOf(stopped)} for good`;
+  if (stopped.length > 0) return `a crash stops some requests of ${namesOf(stopped)}`;
   const paced = rows.filter(
     (row) =>
       name === 'crashOutageMs' &&

@@ -30,7 +30,7 @@ import { runTrial } from './trial-pace.ts';
 
 const exceptHomes = 'except for the clients of a crashed server';
 
-/** Whether a single crash can stop some requests for good. */
+/** Whether a single crash stops some requests for as long as they are tried. */
 export const losesRequests = (survived: Figure): boolean =>
   hasValue(survived) && (survived.value === 0 || survived.note?.includes(exceptHomes) === true);
 
