@@ -51,19 +51,14 @@ function kindOf(file: string): 'shared' | 'isolated' | 'mocking' {
 const aboveMocks = new RegExp(`${libraryFile.source}(cli/|real-services/|studies/index)`);
 
 /** V8's compiler and garbage collector work in background threads, but the workers already occupy every core. */
-function engineFlags(size: string): string[] {
-  const flags = [
-    // Simulations allocate quickly, and a larger young generation is collected less often.
-    '--min-semi-space-size=64',
-    '--max-semi-space-size=64',
-    '--single-threaded-gc',
-    '--max-inlined-bytecode-size-cumulative=300',
-    '--no-flush-bytecode',
-  ];
-  // Short tests end before optimising their code pays off. Later versions of V8 lack this flag.
-  const optimisesLate = !(size in timeoutsMs) && process.versions.node.startsWith('20.');
-  return optimisesLate ? [...flags, '--interrupt-budget=400000'] : flags;
-}
+const engineFlags = [
+  // Simulations allocate quickly, and a larger young generation is collected less often.
+  '--min-semi-space-size=64',
+  '--max-semi-space-size=64',
+  '--single-threaded-gc',
+  '--max-inlined-bytecode-size-cumulative=300',
+  '--no-flush-bytecode',
+];
 
 export default defineConfig(({ mode }) => ({
   test: {
@@ -89,7 +84,7 @@ export default defineConfig(({ mode }) => ({
           server: {
             deps: { inline: kind === 'mocking' ? [aboveMocks] : [], external: [libraryFile] },
           },
-          execArgv: engineFlags(sizeOf(tier)),
+          execArgv: engineFlags,
           pool: 'forks' as const,
           env: {
             COUNTERPOINT_CACHE: 'off',

@@ -12,12 +12,12 @@ const isCheckout = existsSync(new URL('../tsconfig.json', import.meta.url));
 const otherRuntime = ['Deno', 'Bun'].find((name) => name.toLowerCase() in process.versions);
 if (otherRuntime !== undefined)
   console.error(
-    `warning: this is ${otherRuntime}, but the guards against mistakes in your code need Node, so a verdict or an error may be wrong; run the command with Node 20.19 or later`,
+    `warning: this is ${otherRuntime}, but the guards against mistakes in your code need Node, so a verdict or an error may be wrong; run the command with Node 26 or later`,
   );
 
 const problem = (isCheckout ? await compileProblem() : installationProblem()) ?? xstateProblem();
 if (problem === undefined) {
-  // From Node 22.8 on, the compiled code is kept: the next start takes half the time.
+  // The compiled code is kept, so the next start takes half the time. Other runtimes can lack this function.
   module.enableCompileCache?.();
   await (await import(main.href)).start();
 } else {

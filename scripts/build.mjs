@@ -27,11 +27,9 @@ node(
 
 /** Uses the native compiler, which infers the types of the built-in machines four times as fast. */
 function writeDeclarations() {
-  const manifestPath = fileURLToPath(
-    import.meta.resolve('@typescript/native-preview/package.json'),
-  );
+  const manifestPath = fileURLToPath(import.meta.resolve('typescript-7/package.json'));
   const { bin } = JSON.parse(readFileSync(manifestPath, 'utf8'));
-  node(join(dirname(manifestPath), bin.tsgo), '-p', 'tsconfig.build.json', '--singleThreaded');
+  node(join(dirname(manifestPath), bin.tsc), '-p', 'tsconfig.build.json', '--singleThreaded');
   // The compiler leaves './x.ts' in the declarations, and dist/ has no such file. Doc comments keep their examples.
   const codeLine = /^(?! *\/?\*).*$/gm;
   const toJavaScript = (line) =>

@@ -29,7 +29,7 @@ export async function bundle() {
     splitting: true,
     format: 'esm',
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     packages: 'external',
     // Every imported module is evaluated, as in a checkout.
     treeShaking: false,

@@ -10,7 +10,7 @@ const commands = [
 ];
 
 try {
-  const nodes = [process.execPath, process.execPath, ...['22', '24'].map(installNode)];
+  const nodes = [process.execPath, process.execPath, installNode('26.0.0')];
   for (const command of commands) {
     step(command);
     const results = nodes.map((node) => resultOf(node, command));

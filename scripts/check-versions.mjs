@@ -22,7 +22,7 @@ const { values: flags } = parseArgs({
   options: { tarball: { type: 'string' }, latest: { type: 'boolean' } },
 });
 const recorded = {
-  node: '24.24.0',
+  node: '26.0.0',
   xstate: '5.33.4',
   'fast-check': '5.0.1',
   vitest: '5.1.2',
@@ -63,7 +63,7 @@ try {
     runTests(versions);
   }
   const tarball = resolve(flags.tarball ?? packInto(folder));
-  followInstallationGuide(tarball, flags.latest ? { node: '24' } : recorded);
+  followInstallationGuide(tarball, flags.latest ? { node: '26' } : recorded);
   console.log('check:versions: the supported versions work, and the others are rejected');
 } catch (error) {
   console.error(`check:versions: ${error.message}`);

@@ -75,7 +75,7 @@ async function transpile(names, sources, dist) {
     outbase: sources,
     format: 'esm',
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     sourcemap: true,
     sourcesContent: false,
     // Each file stays separate. Bundling is enabled only so that its imports can be renamed.

@@ -6,7 +6,7 @@ on:
   pull_request:
   # The soak and the release list are too long for each commit, and a new release of XState can break the package without any.
   schedule:
-    - cron: '17 5 * * 1'
+    - cron: "17 5 * * 1"
   workflow_dispatch:
 
 permissions:
@@ -20,15 +20,11 @@ concurrency:
 # CONTRIBUTING.md lists. The jobs that run tests use Debian, because the tools are its packages.
 jobs:
   test:
-    name: Node ${{ matrix.node }}
+    name: Test
     if: github.event_name != 'schedule'
     runs-on: ubuntu-latest
     timeout-minutes: 30
-    strategy:
-      fail-fast: false
-      matrix:
-        node: ['20.19', '22', '24', '26']
-    container: node:${{ matrix.node }}-bookworm
+    container: node:26-bookworm
     steps:
       - uses: actions/checkout@v4
       - uses: mamba-org/setup-micromamba@v2
@@ -52,12 +48,12 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          node-version: '22'
+          node-version: "26"
       - run: npm ci
       # As on a user's computer: the tests that need a tool which is not installed are skipped.
       - run: npm test
         env:
-          CI: 'false'
+          CI: "false"
       - run: npm start
 
   integration:
@@ -69,7 +65,7 @@ jobs:
       fail-fast: false
       matrix:
         shard: [1, 2, 3, 4]
-    container: node:22-bookworm
+    container: node:26-bookworm
     steps:
       - uses: actions/checkout@v4
       - uses: mamba-org/setup-micromamba@v2
@@ -85,8 +81,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        script: ['test:types', 'lint', 'check:versions', 'check:package', 'check:determinism']
-    container: node:22-bookworm
+        script: ["test:types", "lint", "check:versions", "check:package", "check:determinism"]
+    container: node:26-bookworm
     steps:
       - uses: actions/checkout@v4
       - uses: mamba-org/setup-micromamba@v2
@@ -100,7 +96,7 @@ jobs:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
     timeout-minutes: 90
-    container: node:22-bookworm
+    container: node:26-bookworm
     steps:
       - uses: actions/checkout@v4
       - uses: mamba-org/setup-micromamba@v2
@@ -117,7 +113,7 @@ jobs:
       fail-fast: false
       matrix:
         shard: [1, 2, 3, 4, 5, 6]
-    container: node:22-bookworm
+    container: node:26-bookworm
     steps:
       - uses: actions/checkout@v4
       - uses: mamba-org/setup-micromamba@v2
@@ -133,7 +129,7 @@ jobs:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
     timeout-minutes: 45
-    container: node:24-bookworm
+    container: node:26-bookworm
     steps:
       - uses: actions/checkout@v4
       - uses: mamba-org/setup-micromamba@v2

@@ -8,10 +8,8 @@ import { root } from './course.ts';
 
 /** Calls `use` with a temporary folder that has the declarations. */
 export async function withDeclarations<T>(use: (folder: string) => Promise<T>): Promise<T> {
-  const manifest = createRequire(import.meta.url).resolve(
-    '@typescript/native-preview/package.json',
-  );
-  const compiler = join(manifest, '..', JSON.parse(readFileSync(manifest, 'utf8')).bin.tsgo);
+  const manifest = createRequire(import.meta.url).resolve('typescript-7/package.json');
+  const compiler = join(manifest, '..', JSON.parse(readFileSync(manifest, 'utf8')).bin.tsc);
   const folder = mkdtempSync(join(tmpdir(), 'counterpoint-declarations-'));
   try {
     const options = ['-p', 'tsconfig.build.json', '--singleThreaded', '--outDir', folder];

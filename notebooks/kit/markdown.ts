@@ -24,7 +24,7 @@ export function listing(code: string, language = '', title?: string): string {
 const wrappingLine = (line: string, indent: string): string =>
   `<span class="line" style="--hang:${indent.length + 4}ch">${line}</span>`;
 
-function renderer(html: boolean, indentedLanguage: string): MarkdownIt {
+function renderer(html: boolean, indentedLanguage: string) {
   const markdown = new MarkdownIt({ html, typographer: true }).disable('replacements');
   const { rules } = markdown.renderer;
   rules.fence = (tokens, index) => {

@@ -21,6 +21,7 @@ export const redirects: Readonly<Record<string, string>> = {
   'source/src/real-services/journal/key-origins.ts.html': 'identity.ts.html',
   'source/src/real-services/judge/purges.ts.html': 'breaches.ts.html',
   'source/src/simulator/look-ahead/purges.ts.html': '../../real-services/judge/breaches.ts.html',
+  'source/src/statistics/jstat.d.ts.html': 'estimate.ts.html',
   'source/src/studies/dashboard/backlogs.ts.html':
     '../../simulator/metrics/backlog-incidents.ts.html',
   ...Object.fromEntries(

@@ -77,7 +77,7 @@ function mayCycle(moves: Moves): boolean {
     }
     return edges;
   });
-  for (let count = -1; count !== edgesByNode.flat().length; ) {
+  for (let count = -1; count !== edgesByNode.flat().length;) {
     count = edgesByNode.flat().length;
     edgesByNode = edgesByNode.map(edgesOnCycles);
     const sent = new Set(edgesByNode.flat().flatMap(({ sends }) => sends));

@@ -1,6 +1,5 @@
 /** Explains why a search has reached a bound: finds the counter that keeps changing on the path to a state. */
 import { types } from 'node:util';
-import { groupBy } from '../model/data/group-by.ts';
 import type { ProgramStep } from './program.ts';
 import type { GraphNode } from './state-graph.ts';
 
@@ -24,9 +23,9 @@ export function describeGrowth(last: GraphNode): string | undefined {
     }
     [after, origin] = [before, from.origin];
   }
-  const commonest = largest(groupBy(changes, ({ trend }) => trend));
+  const commonest = largest(Map.groupBy(changes, ({ trend }) => trend));
   if (commonest.length < minChanges) return undefined;
-  const [cause] = largest(groupBy(commonest, ({ step }) => step.eventType ?? step.text));
+  const [cause] = largest(Map.groupBy(commonest, ({ step }) => step.eventType ?? step.text));
   if (cause === undefined) return undefined;
   const { eventType, text } = cause.step;
   return `${cause.trend} ${eventType === undefined ? `when ${text}` : `with the event ${eventType}`}`;

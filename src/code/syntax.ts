@@ -16,7 +16,7 @@ export function descendantsOf(
   enters: (node: AnyNode) => boolean = () => true,
 ): readonly AnyNode[] {
   const nodes: AnyNode[] = [];
-  for (const stack = [root]; stack.length > 0; ) {
+  for (const stack = [root]; stack.length > 0;) {
     const node = stack.pop() as AnyNode;
     nodes.push(node);
     if (node === root || enters(node))

@@ -25,8 +25,7 @@ export type SearchQuery = Pick<
 
 /** The result, or the progress so far if the search ended without one. */
 export type SearchOutcome =
-  | Omit<Verification, 'stop'>
-  | { readonly at: Progress; readonly because: 'stopped' | 'memory' };
+  Omit<Verification, 'stop'> | { readonly at: Progress; readonly because: 'stopped' | 'memory' };
 
 export interface Search {
   readonly found: Promise<SearchOutcome>;

@@ -14,7 +14,6 @@ const threadEntries = {
   explorer: 'cli/threads/explorer-worker.js',
   fuzz: 'cli/threads/fuzz-worker.js',
   grade: 'cli/threads/grade-worker.js',
-  instrument: 'analysis/load/instrument-worker.js',
   report: 'cli/threads/report-worker.js',
   run: 'cli/threads/run-worker.js',
   search: 'cli/threads/search-worker.js',

@@ -1,5 +1,4 @@
 /** Matches findings with those that a baseline has recorded, independently of lines and wording. */
-import { groupBy } from '../model/data/group-by.ts';
 import { type Severity, type SourceFinding, severities } from './finding.ts';
 
 export interface BaselineEntry {
@@ -36,7 +35,7 @@ export function matchBaseline<F extends Recordable>(
 ) {
   const unmatched = new Set(entries);
   const accepted = new Set<F>();
-  const byState = groupBy(
+  const byState = Map.groupBy(
     entries.flatMap((entry) =>
       entry.states.concat(entry.states.length === 0 ? [''] : []).map((state) => ({ entry, state })),
     ),

@@ -80,7 +80,7 @@ export function minimize<T>(
 ): T {
   let smallest = failing;
   let tries = 0;
-  for (let isSmaller = true; isSmaller; ) {
+  for (let isSmaller = true; isSmaller;) {
     isSmaller = false;
     for (const candidate of shrinker(smallest)) {
       if (++tries > maxTries) return smallest;

@@ -39,7 +39,7 @@ export function runUntilStorm(
   const hasDuplicates =
     Array.isArray(faults) && faults.some(({ fault }) => fault === 'duplication');
   const lookAhead = looksAhead && lookAheadOf(system, options, looksAhead);
-  for (let threshold = minMessages; ; ) {
+  for (let threshold = minMessages; ;) {
     const watch = watchForStorm(threshold, hasDuplicates);
     try {
       const watched = { ...options, listener: watch.listener };

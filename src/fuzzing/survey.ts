@@ -70,7 +70,7 @@ function makeSurvey(system: AnySystem, execution: OpaqueExecution, options: Surv
   let last = runOf(1);
   let { activity } = last.audit as AuditResult;
   const parts = divided(last.trace, activity);
-  for (let seed = 1; ; ) {
+  for (let seed = 1; ;) {
     if (last.verdict === 'violated')
       return { ...parts, activity, vacuity: undefined, failing: optionsOf(seed) };
     const vacuity = execution.vacuityOf(activity);

@@ -153,7 +153,7 @@ function takeWalk(
     instance.system.settled?.(viewOf(instance, currentState)) === true;
   const extend = (): void => {
     if (!evaluateState(state)) return;
-    for (let settledCount = 0; steps.length < maxSteps && settledCount < settledSteps; ) {
+    for (let settledCount = 0; steps.length < maxSteps && settledCount < settledSteps;) {
       const step = walk.step();
       if (step === undefined || !isWithinBoundary(instance, step.state)) return;
       const holds = evaluateState(step.state);

@@ -68,7 +68,7 @@ export function runThroughScenario(
     isSafe = onState(state);
     return isSafe && ++events < limit;
   };
-  for (let [fromMs, horizonMs] = [0, firstMs]; ; ) {
+  for (let [fromMs, horizonMs] = [0, firstMs]; ;) {
     const earlierEvents = events;
     simulation.run(horizonMs, listener);
     if (!isSafe || simulation.isDrained) return { horizonMs, isAtLimit: false };

@@ -24,7 +24,7 @@ export function runToHorizons(
   onState: StateListener,
 ): number {
   let isCutShort = false;
-  for (let horizonMs = firstMs; ; ) {
+  for (let horizonMs = firstMs; ;) {
     simulation.run(horizonMs, (state) => {
       isCutShort = !onState(state);
       return !isCutShort;

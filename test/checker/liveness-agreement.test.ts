@@ -82,7 +82,7 @@ function fairStates({ edges, fairness }: Recipe, region: ReadonlySet<number>): S
             (fairness[label] === 'weak' || isNeverEnabled(state, inside, label))
           )
             discharging.add(state);
-        for (let hasGrown = true; hasGrown; ) {
+        for (let hasGrown = true; hasGrown;) {
           hasGrown = false;
           for (const { from, to } of steps)
             if (discharging.has(to) && fixpoint.has(from) && !discharging.has(from)) {
@@ -99,7 +99,7 @@ function fairStates({ edges, fairness }: Recipe, region: ReadonlySet<number>): S
     // since a guessed class may be enabled on a finite prefix.
     for (const state of fixpoint) fair.add(state);
   }
-  for (let hasGrown = true; hasGrown; ) {
+  for (let hasGrown = true; hasGrown;) {
     hasGrown = false;
     for (const { from, to } of edges)
       if (region.has(from) && fair.has(to) && !fair.has(from)) {

@@ -262,7 +262,7 @@ export function naiveTimed(
     const reachesGoal = states.map(
       ({ state, cut }) => cut || property.goal(viewOf(instance, state)),
     );
-    for (let changed = true; changed; ) {
+    for (let changed = true; changed;) {
       changed = false;
       for (const [index, { to }] of states.entries())
         if (!reachesGoal[index] && to.some((target) => reachesGoal[target])) {

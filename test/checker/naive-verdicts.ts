@@ -102,7 +102,7 @@ function backwardReachable(
   region: ReadonlySet<number>,
 ): Set<number> {
   const reached = new Set(goals);
-  for (let hasGrown = true; hasGrown; ) {
+  for (let hasGrown = true; hasGrown;) {
     hasGrown = false;
     for (const { from, to } of edges)
       if (region.has(from) && reached.has(to) && !reached.has(from)) {

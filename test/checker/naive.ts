@@ -142,7 +142,7 @@ export function naiveCheck(
     const reachesGoal = states.map(
       ({ state, cut }) => cut || property.goal(viewOf(instance, state)),
     );
-    for (let changed = true; changed; ) {
+    for (let changed = true; changed;) {
       changed = false;
       for (const [index, { steps }] of states.entries()) {
         const hasStepToGoal = steps.some(

@@ -200,7 +200,7 @@ export function runNode(
   let todo = [...effects];
   const waiting = [...events];
   const doneEffects: Any[] = [];
-  for (let events = 0; events < 300; ) {
+  for (let events = 0; events < 300;) {
     if (isBlocked(node))
       return {
         node: { ...node, agenda: { effects: todo, events: waiting } },

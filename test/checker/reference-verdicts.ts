@@ -55,7 +55,7 @@ export function referenceVerdict(
   const targets = (state: number): number[] => (states[state] as Visited).steps.map(({ to }) => to);
   const canReach = (goals: readonly boolean[]): readonly boolean[] => {
     const reachesGoal = [...goals];
-    for (let hasGrown = true; hasGrown; ) {
+    for (let hasGrown = true; hasGrown;) {
       hasGrown = false;
       for (const state of allStates) {
         const { steps } = states[state] as Visited;

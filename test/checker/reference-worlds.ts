@@ -50,12 +50,7 @@ export interface TimeBounds {
 }
 
 export type Fault =
-  | 'crashes'
-  | 'restarts'
-  | 'partitions'
-  | 'diskLosses'
-  | 'lostForces'
-  | 'failedWrites';
+  'crashes' | 'restarts' | 'partitions' | 'diskLosses' | 'lostForces' | 'failedWrites';
 
 export interface Envelope {
   readonly from: string;

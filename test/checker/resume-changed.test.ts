@@ -9,14 +9,7 @@ import { sampled } from '../sizes.ts';
 import { MemoryFile } from './memory-file.ts';
 
 type Part =
-  | 'invariant'
-  | 'transition'
-  | 'messages'
-  | 'goal'
-  | 'constraint'
-  | 'widened'
-  | 'without'
-  | 'guard';
+  'invariant' | 'transition' | 'messages' | 'goal' | 'constraint' | 'widened' | 'without' | 'guard';
 
 const countsOf = ({ all }: View): string =>
   all.map((item) => (item.up ? (item.context as { count: number }).count : -1)).join();

@@ -13,11 +13,7 @@ import {
 } from '../../src/protocols/logs/raft/core/state.ts';
 
 export type Guarantee =
-  | 'log agreement'
-  | 'log prefix'
-  | 'log validity'
-  | 'log integrity'
-  | 'catching up';
+  'log agreement' | 'log prefix' | 'log validity' | 'log integrity' | 'catching up';
 
 export interface PlantedBug {
   readonly promised: Guarantee;

@@ -55,7 +55,7 @@ test('a task sees what it would see on an event loop, or is rejected', () => {
       handler: undefined,
     };
     try {
-      for (let state = startHost(host); ; ) {
+      for (let state = startHost(host); ;) {
         const waiting = state.tasks.filter(({ outcome }) => outcome === undefined);
         const task = waiting[draw(Math.max(waiting.length, 1))];
         if (task === undefined) break;

@@ -26,8 +26,7 @@ const progressOf = (body: () => Steps<unknown>, history: readonly HistoryEvent[]
   replay({ name: 'main', process: job(body), input: 'main' }, history);
 
 type Tree =
-  | { kind: 'call' }
-  | { kind: 'sequence' | 'all' | 'race' | 'catch'; parts: readonly Tree[] };
+  { kind: 'call' } | { kind: 'sequence' | 'all' | 'race' | 'catch'; parts: readonly Tree[] };
 
 const { tree } = fc.letrec<{ tree: Tree }>((tie) => ({
   tree: fc.oneof(
@@ -196,7 +195,7 @@ test('a history that the body does not reproduce is a mistake', () => {
 
 test('a long history gives the same steps whether it is continued, continued again or replayed afresh', () => {
   const process = job(function* () {
-    for (let total = 0; ; ) total += (yield* echo.say(total)) as number;
+    for (let total = 0; ;) total += (yield* echo.say(total)) as number;
   });
   const program = { name: 'sum', process, input: 'sum' };
   let history: readonly HistoryEvent[] = [];

@@ -15,8 +15,7 @@ import {
 
 type Message = { type: 'ASK'; call: string } | { type: 'ANSWER'; call: string; fails: boolean };
 type Operation =
-  | { type: 'READ'; key?: string; call?: string }
-  | { type: 'WRITE'; key?: string; call?: string };
+  { type: 'READ'; key?: string; call?: string } | { type: 'WRITE'; key?: string; call?: string };
 const types = {
   events: {} as Received<Message> | Operation | { type: 'DONE' },
   emitted: {} as Effect<Message>,

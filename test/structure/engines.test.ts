@@ -4,20 +4,18 @@ import { createRequire } from 'node:module';
 import { expect, test } from 'vitest';
 
 const require = createRequire(import.meta.url);
-const { satisfies } = require('semver');
+const { minVersion, satisfies } = require('semver');
 const packages: Record<string, { optional?: boolean; engines?: { node?: string } }> = JSON.parse(
   readFileSync(new URL('../../package-lock.json', import.meta.url), 'utf8'),
 ).packages;
 
-test.each(['20.19.0', '22.20.0', '24.11.0', '26.0.0'])(
-  'each required package accepts Node %s',
-  (version) => {
-    const rejecting = Object.entries(packages).filter(
-      ([, { optional, engines }]) => !optional && !satisfies(version, engines?.node ?? '*'),
-    );
-    expect(rejecting.map(([name]) => name)).toEqual([]);
-  },
-);
+test('each required package accepts the oldest Node that we support', () => {
+  const { version } = minVersion(require('../../package.json').engines.node);
+  const rejecting = Object.entries(packages).filter(
+    ([, { optional, engines }]) => !optional && !satisfies(version, engines?.node ?? '*'),
+  );
+  expect(rejecting.map(([name]) => name)).toEqual([]);
+});
 
 // pnpm would bind such a peer to our aliased copy, whatever version the user has installed.
 test('no peer is also a dependency under an alias', () => {

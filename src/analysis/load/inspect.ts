@@ -54,7 +54,7 @@ export function compileOptions(path: string) {
     write: false,
     format: 'esm',
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     conditions: [],
     mainFields: ['main', 'module'],
     loader: { '.js': 'jsx' },

@@ -26,7 +26,7 @@ export function dropsOnlyResends(config: CheckConfig, columns: Columns): boolean
     return bounds.latency.max === Infinity || instance.network.idle !== 'consume';
   const { moves } = columns;
   // Messages that only circulate, such as credits, do not pile up. So the supply must begin with a timer, a choice or duplicates.
-  for (let endless = new Set(scope.duplication ? moves.envelopes.keys() : []); ; ) {
+  for (let endless = new Set(scope.duplication ? moves.envelopes.keys() : []); ;) {
     const sent = sentOnCycles(moves, endless);
     if (scope.duplication || sent.size === endless.size)
       return reliableDrops(config, columns).every((id) => sent.has(id));

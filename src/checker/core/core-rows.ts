@@ -171,7 +171,7 @@ export class CoreRows implements Rows {
     const { words } = this.#layout;
     const rows = Math.floor(wordsPerRead / words);
     const buffer = new Int32Array(Math.min(rows, end - begin) * words);
-    for (let next = begin; next < end; ) {
+    for (let next = begin; next < end;) {
       const exists = next < this.size;
       const at = exists ? this.#rowAddress(next) : this.#core.rowWriteAddress();
       const leftInChunk = rowsPerChunk - (next & chunkMask);

@@ -68,7 +68,7 @@ export class Nodes {
 
   childOf(node: number, value: number): number {
     const first = this.first(node);
-    for (let low = 0, high = (this.end(node) - first) >> 1; low < high; ) {
+    for (let low = 0, high = (this.end(node) - first) >> 1; low < high;) {
       const middle = (low + high) >> 1;
       const found = this.value(first + 2 * middle);
       if (found === value) return this.child(first + 2 * middle);

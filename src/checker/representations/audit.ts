@@ -102,7 +102,7 @@ export class Audit {
    * breadth-first order would spend the whole budget on the first steps.
    */
   #walkUntil(budgetLeft: number): void {
-    for (let isPending = true; isPending && this.#budget > budgetLeft; ) {
+    for (let isPending = true; isPending && this.#budget > budgetLeft;) {
       isPending = false;
       for (const start of this.#values)
         while (start.pending.length > 0 && this.#budget > budgetLeft) {
@@ -113,7 +113,7 @@ export class Audit {
   }
 
   #walkFrom(start: Alternatives, budgetLeft: number): void {
-    for (let next = [start]; next.length > 0 && this.#budget > budgetLeft; ) {
+    for (let next = [start]; next.length > 0 && this.#budget > budgetLeft;) {
       const [value] = next.splice(Math.floor(this.random() * next.length), 1);
       const touched: Alternatives[] = [];
       this.#touched = touched;

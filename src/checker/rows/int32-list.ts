@@ -22,7 +22,7 @@ export class Int32List {
   }
 
   append(values: Int32Array): void {
-    for (let at = 0; at < values.length; ) {
+    for (let at = 0; at < values.length;) {
       const slot = this.length & chunkMask;
       let chunk = this.#chunks[this.length >>> chunkBits];
       if (chunk === undefined || slot === chunk.length) chunk = this.#growChunk(chunk);

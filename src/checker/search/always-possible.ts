@@ -78,7 +78,7 @@ function canReachGoal(
       if (reaches[steps.target(step)] !== 0 && !steps.isForbidden(step, propertyIndex)) return true;
     return false;
   };
-  for (let changed = true; changed; ) {
+  for (let changed = true; changed;) {
     changed = false;
     for (let state = size - 1; state >= 0; state--) {
       pollBudget();

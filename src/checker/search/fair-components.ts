@@ -18,7 +18,7 @@ export function* fairComponents<L>(
   inRegion: Uint8Array,
   classes: FairnessClasses<L>,
 ): Generator<readonly number[]> {
-  for (let region: Uint8Array | undefined = inRegion; region !== undefined; ) {
+  for (let region: Uint8Array | undefined = inRegion; region !== undefined;) {
     // No cycle joins two components, so what is left of all of them is searched in one round.
     let left: Uint8Array | undefined;
     for (const component of stronglyConnectedComponents(steps, region)) {

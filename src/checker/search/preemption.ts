@@ -57,7 +57,7 @@ export function fairGraph<L>(
   }
 
   function refined(start: FairGraph, limit: number): FairGraph {
-    for (let graph = start; ; ) {
+    for (let graph = start; ;) {
       const unfair = unfairSteps(graph, limit);
       if (unfair.length === 0) return graph;
       graph = componentsOf(graph.steps.withoutTargets(unfair), regionOf(graph.components, steps));

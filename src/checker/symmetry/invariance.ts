@@ -177,7 +177,7 @@ class ComparedPredicate {
     const originals = states.map((state) =>
       Int32Array.from({ length: width }, (_, column) => state.read(column)),
     );
-    for (let retries = 0; ; ) {
+    for (let retries = 0; ;) {
       const orbit = this.#orbitOf(originals);
       const hasReadWholeState = this.#compare(orbit, result);
       if (this.#isUncached) return result;

@@ -80,8 +80,7 @@ export async function runCheck(
 
 /** A search that has left only its progress has filled the heap between two polls. */
 type Outcome =
-  | CheckResponse
-  | { readonly progress: Progress; readonly polls: number; readonly seconds: number };
+  CheckResponse | { readonly progress: Progress; readonly polls: number; readonly seconds: number };
 
 const recordIntervalMs = 200;
 

@@ -49,7 +49,7 @@ export function openSearchFile(path: string, displayName: string): SearchFile | 
     );
   };
   const read = (bytes: Uint8Array, from: number): void => {
-    for (let offset = 0; offset < bytes.length; ) {
+    for (let offset = 0; offset < bytes.length;) {
       const count = readSync(file, bytes, offset, bytes.length - offset, from + offset);
       if (count === 0) reject('is truncated');
       offset += count;
@@ -131,7 +131,7 @@ export class SearchFileWriter {
     heartbeat();
     this.#hash.update(bytes);
     this.#orThrowUserError(() => {
-      for (let offset = 0; offset < bytes.length; )
+      for (let offset = 0; offset < bytes.length;)
         offset += writeSync(this.#file, bytes, offset, bytes.length - offset);
     });
   }

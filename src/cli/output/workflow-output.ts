@@ -12,7 +12,6 @@ import {
 } from '../../analysis/summary.ts';
 import { sentenceOf, severities } from '../../findings/finding.ts';
 import { type FailOn, fails } from '../../findings/policy.ts';
-import { groupBy } from '../../model/data/group-by.ts';
 import { asSentence, paint, table, wrapText } from '../../reports/text/layout.ts';
 import { commandsText, sections, summaryText } from '../../reports/text/summary.ts';
 import type { ExecutionResult, Finding, longestTime } from '../../workflows/index.ts';
@@ -117,7 +116,7 @@ function causesText(reports: readonly WorkflowReport[], failOn: FailOn, io: Io):
     .sort(
       (a, b) => severities.indexOf(a.finding.severity) - severities.indexOf(b.finding.severity),
     );
-  const causes = groupBy(shown, ({ finding: { severity, rule, what, fix } }) =>
+  const causes = Map.groupBy(shown, ({ finding: { severity, rule, what, fix } }) =>
     [severity, rule, what, fix].join('\n'),
   );
   return [...causes.values()]

@@ -2,7 +2,6 @@
 import { type CallEdges, CallGraph, notesOf } from '../../designs/calls/call-graph.ts';
 import type { Parts } from '../../designs/design.ts';
 import type { CallTrace } from '../../model/calls/call-trace.ts';
-import { groupBy } from '../../model/data/group-by.ts';
 import type { Settings } from './value-lists.ts';
 
 export interface VariantCalls {
@@ -32,8 +31,8 @@ export function arrowsOf(variants: readonly VariantCalls[], traces: readonly Cal
     ({ variant, callee, operation }) => variant.parts.services[callee]?.continuesWith !== operation,
   );
   const graph = new CallGraph();
-  for (const calls of groupBy(written, keyOf).values())
-    for (const alike of groupBy(calls, ({ notes }) => notes.join()).values()) {
+  for (const calls of Map.groupBy(written, keyOf).values())
+    for (const alike of Map.groupBy(calls, ({ notes }) => notes.join()).values()) {
       const condition = conditionOf(
         alike.map(({ variant }) => variant.settings),
         calls.map(({ variant }) => variant.settings),
@@ -44,10 +43,12 @@ export function arrowsOf(variants: readonly VariantCalls[], traces: readonly Cal
   return graph.edges().map(({ caller, callee, calls = [] }) => ({
     caller,
     callee,
-    lines: [...groupBy(calls, ({ notes }) => notes.join()).values()].flatMap((alike, _, all) => [
-      ...alike.flatMap(({ operation }) => operation || (all.length > 1 ? 'a call' : [])),
-      ...(alike[0]?.notes ?? []).map((note) => `· ${note}`),
-    ]),
+    lines: [...Map.groupBy(calls, ({ notes }) => notes.join()).values()].flatMap(
+      (alike, _, all) => [
+        ...alike.flatMap(({ operation }) => operation || (all.length > 1 ? 'a call' : [])),
+        ...(alike[0]?.notes ?? []).map((note) => `· ${note}`),
+      ],
+    ),
   }));
 }
 

@@ -4,7 +4,6 @@ import type { DesignOrigin } from '../../designs/origin.ts';
 import type { Service } from '../../designs/service.ts';
 import { type AnySystem, instantiate } from '../../index.ts';
 import type { CallTrace } from '../../model/calls/call-trace.ts';
-import { groupBy } from '../../model/data/group-by.ts';
 import { escapeMermaid } from '../../reports/diagrams/mermaid-text.ts';
 import { statechart } from '../../reports/diagrams/statechart.ts';
 import { type Block, figure, picture } from '../../reports/page/document.ts';
@@ -32,7 +31,7 @@ export async function callGraphFigure(
   ]);
   const kinds = new Map(
     Array.from(
-      groupBy(boxes, ({ name }) => name),
+      Map.groupBy(boxes, ({ name }) => name),
       ([name, own]) => [name, [...new Set(own.map(({ kind }) => kind))].join(' or ')],
     ),
   );

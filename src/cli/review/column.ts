@@ -37,7 +37,7 @@ export async function checkColumn(
 ): Promise<Column> {
   const guarantees = new Map<string, Guarantee>();
   const searches: Search[] = [];
-  for (let flags = given; ; ) {
+  for (let flags = given; ;) {
     const search = { flags, response: await check(flags) };
     const { result, chosenParameters } = search.response;
     searches.push(search);

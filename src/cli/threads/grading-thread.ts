@@ -43,7 +43,7 @@ export async function gradeInThread(
       }, timeoutMs / 10);
       worker.once('message', resolve);
       // An error after the submission has started is attributed to it: it ran out of memory, or a timer callback threw.
-      worker.on('error', (error) =>
+      worker.on('error', (error: Error) =>
         calls.some((value) => value !== 0) ? fail(error.message) : reject(error),
       );
       worker.once('exit', () => fail('it terminates the grader; remove process.exit()'));

@@ -9,8 +9,7 @@ import { namedSystem, requireMachines } from '../arguments/system-argument.ts';
 import { serializeError } from './serialized-error.ts';
 
 export type ReportTask =
-  | { readonly settings: SystemSettings }
-  | { readonly request: ReportRequest };
+  { readonly settings: SystemSettings } | { readonly request: ReportRequest };
 
 export async function executeReport({
   typed,

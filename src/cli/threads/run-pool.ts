@@ -102,7 +102,7 @@ async function slicesInMainThread(
   for (const range of parts) {
     const { from, count } = range;
     const { system, options } = range.second ?? first;
-    for (let completed = 0; completed < count && !interrupt.aborted; ) {
+    for (let completed = 0; completed < count && !interrupt.aborted;) {
       const sliceSize = Math.min(size, count - completed);
       const startedAt = performance.now();
       await progress(runSlice(system, options, from + completed, sliceSize), range);

@@ -1,6 +1,5 @@
 /** Runs studies on all cores. The results do not depend on the number of threads. */
 import { availableParallelism } from 'node:os';
-import { setFlagsFromString } from 'node:v8';
 import { Worker } from 'node:worker_threads';
 import { threadEntry } from '../../files/installation.ts';
 import type { Comparison, PlainOptions } from '../../studies/index.ts';
@@ -33,7 +32,6 @@ export function studyThreads(): StudyThreads {
     start(studies) {
       queue = createStudyQueue(studies);
       const count = Math.min(studies.length, threads - 1);
-      if (count < studies.length) compileLess();
       while (workers.length < count) {
         const worker = new Worker(threadEntry('study'), { workerData: queue });
         worker.on('message', settle);
@@ -60,13 +58,4 @@ export function studyThreads(): StudyThreads {
       await Promise.all(workers.map((worker) => worker.terminate()));
     },
   };
-}
-
-/**
- * If studies occupy every core, V8's optimising compiler competes with them, and a third of its default inlining is
- * faster overall. Later versions of Node are left alone, since a changed flag invalidates their compile cache.
- */
-function compileLess(): void {
-  if (process.versions.node.startsWith('20.'))
-    setFlagsFromString('--max-inlined-bytecode-size-cumulative=300');
 }

@@ -1,7 +1,6 @@
 /** The worker that supervised-check.ts starts. It runs the whole command. */
 import { accessSync, constants } from 'node:fs';
 import module from 'node:module';
-import { setFlagsFromString } from 'node:v8';
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
 import { trackInputs } from '../../files/inputs.ts';
 import { heartbeat, shareHeartbeat } from '../../model/data/heartbeat.ts';
@@ -76,27 +75,18 @@ process.umask = (mask?: string | number) => {
   return before;
 };
 
-// From Node 22.8 on, compiled code is kept. A thread does not inherit that setting.
-Reflect.get(module, 'enableCompileCache')?.();
+// The main thread keeps compiled code, but a thread does not inherit that setting.
+module.enableCompileCache();
 
 trackInputs(async () => {
   const execute = await loadCommand(command);
   // This also registers the files that no output may overwrite.
   await validateFileArguments([command.specifier], { ...command.flags }, io.cwd);
-  if (command.name === 'check') optimiseLater();
   return execute(io);
 }).then(
   (code) => post({ kind: 'done', code }),
   (error: unknown) => post(serializeError(error)),
 );
-
-/**
- * A check has many short phases, and V8 spends a quarter of its CPU time on optimising code that is then
- * done. The flag is set after the imports, since it invalidates Node's code cache. Later versions lack it.
- */
-function optimiseLater(): void {
-  if (process.versions.node.startsWith('20.')) setFlagsFromString('--interrupt-budget=400000');
-}
 
 /** Node holds back the output of a busy worker, so a `console.log` would come after the verdict. */
 function forward(stream: NodeJS.WriteStream, write: (text: string) => void): void {

@@ -55,7 +55,7 @@ export async function supervise(command: SupervisedCommand, io: Io): Promise<Exi
   const startedAt = performance.now();
   let wasHeapFull = false;
   // A new worker repeats no search. It prints the result, or goes on with the next cell of a table.
-  for (let known = -1; known < outcomes.size; ) {
+  for (let known = -1; known < outcomes.size;) {
     known = outcomes.size;
     const spentMs = performance.now() - startedAt;
     try {

@@ -4,13 +4,7 @@ import { isMachine } from '../../model/machine/process-rules.ts';
 
 /** The kinds of actor logic. A `reducer` has no `start`; it is pure, and runs unmodified. */
 export type ActorKind =
-  | 'machine'
-  | 'reducer'
-  | 'promise'
-  | 'callback'
-  | 'observable'
-  | 'event observable'
-  | 'custom';
+  'machine' | 'reducer' | 'promise' | 'callback' | 'observable' | 'event observable' | 'custom';
 
 const kindCache = new WeakMap<object, ActorKind>();
 

@@ -21,7 +21,7 @@ export function checkMessages(system: AnySystem, given: CheckOptions): CheckResu
 
 /** Sleeps and timers are known only once they start, so the search starts again if the default tick does not fit one. */
 function search(system: AnySystem, given: CheckOptions, ends: () => boolean): CheckResult {
-  for (let options = given; ; ) {
+  for (let options = given; ;) {
     try {
       const result = check(admittingViolations(system, options), options);
       return withStuckMessages(system, options, result, ends);

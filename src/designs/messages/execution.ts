@@ -121,7 +121,7 @@ export class Execution implements StoreContext {
 
   /** Runs the calls that have not run on this store, oldest first. `before` is the store that they have seen. */
   #runParked(before = this.store): void {
-    for (let seen = before; ; ) {
+    for (let seen = before; ;) {
       const { store } = this;
       this.#runUntilChange(store !== seen);
       if (this.store === store) return;

@@ -57,7 +57,7 @@ const recentSteps = 100;
 function leavesLoop(program: Program, past: readonly HistoryEvent[]): boolean {
   const results = new Map<string, HistoryEvent>();
   try {
-    for (let history = past.slice(0, -recentSteps); history.length <= maxHistory; ) {
+    for (let history = past.slice(0, -recentSteps); history.length <= maxHistory;) {
       const { pending } = replay(program, history);
       let event = past[history.length];
       for (const step of pending) {

@@ -227,7 +227,7 @@ function hasDeadlock(parts: Parts, view: View): boolean {
       );
     });
   };
-  for (let handlers = parts.hosts; handlers.length > 0; ) {
+  for (let handlers = parts.hosts; handlers.length > 0;) {
     const waiting = handlers.filter(waitsFor(handlers));
     if (waiting.length === handlers.length) return true;
     handlers = waiting;

@@ -63,7 +63,7 @@ function foldsOf(drafts: readonly Draft[], singles: ReadonlySet<Draft>): Folds {
 }
 
 function fold(run: readonly Draft[], folds: Folds): void {
-  for (let end = run.length; end > 0; ) {
+  for (let end = run.length; end > 0;) {
     const { period, length } = repetitionBefore(run, end);
     for (let back = period; back < length; back++)
       folds.set(run[end - 1 - back] as Draft, run[end - 1 - (back % period)] as Draft);

@@ -67,7 +67,7 @@ function listChanges(
   const [oldItems, nextItems] = [new Set(old), new Set(next)];
   const changes: Change[] = [];
   let edits = 0;
-  for (let from = 0, to = 0; from < old.length || to < next.length; ) {
+  for (let from = 0, to = 0; from < old.length || to < next.length;) {
     const [item, nextItem] = [old[from], next[to]];
     const isKept = item !== undefined && nextItems.has(item);
     const isKnown = nextItem !== undefined && oldItems.has(nextItem);

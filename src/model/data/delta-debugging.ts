@@ -10,9 +10,9 @@ export function deltaDebug<Case>(
   without: (current: Case, from: number, count: number) => Case | undefined,
 ): Case {
   let shortest = failing;
-  for (let chunkSize = Math.ceil(lengthOf(shortest) / 2); chunkSize >= 1; ) {
+  for (let chunkSize = Math.ceil(lengthOf(shortest) / 2); chunkSize >= 1;) {
     let isShorter = false;
-    for (let from = 0; from < lengthOf(shortest); ) {
+    for (let from = 0; from < lengthOf(shortest);) {
       const candidate = without(shortest, from, chunkSize);
       if (candidate !== undefined && lengthOf(candidate) < lengthOf(shortest)) {
         shortest = candidate;

@@ -22,7 +22,7 @@ export function editsBetween<T>(before: readonly T[], after: readonly T[]): Edit
   old.length = oldEnd;
   fresh.length = freshEnd;
   const edits: Edit<T>[] = [];
-  for (let from = 0, to = 0; from < oldEnd || to < freshEnd; ) {
+  for (let from = 0, to = 0; from < oldEnd || to < freshEnd;) {
     if (from < oldEnd && to < freshEnd && old[from] === fresh[to]) {
       from++;
       to++;

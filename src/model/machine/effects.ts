@@ -99,12 +99,7 @@ export interface Stop {
 
 /** All effects of a machine with messages `M` and log records `R`: the type of `emitted`. */
 export type Effect<M extends Message = Message, R = unknown> =
-  | Send<M>
-  | Write<R>
-  | Replace<R>
-  | Mark
-  | Start
-  | Stop;
+  Send<M> | Write<R> | Replace<R> | Mark | Start | Stop;
 
 /** The event that a process receives when an instance that it started reaches its final state. */
 export interface Finished {

@@ -9,7 +9,7 @@ export function changedProcesses(
   also: Iterable<Address>,
 ): RunningProcess[] {
   const places: number[] = [];
-  for (let from = 0, to = 0; to < after.length; ) {
+  for (let from = 0, to = 0; to < after.length;) {
     const old = from < before.length ? before[from] : undefined;
     const process = after[to] as RunningProcess;
     if (old === process) {

@@ -180,7 +180,7 @@ function runToCompletion(
 ): 'idle' | 'blocked' | 'crashed' {
   // After a write completes, a later forced write may still block the node. The completion event then stays queued.
   if (isBlockedByWrite(draft)) return 'blocked';
-  for (let handledCount = 0; ; ) {
+  for (let handledCount = 0; ;) {
     const next = draft.effects.shift();
     if (next !== undefined) {
       const { process, effect } = next;

@@ -150,10 +150,7 @@ export interface Linearizable<V> extends PropertyBase<V> {
 
 /** The liveness properties, which are evaluated on infinite executions under fairness assumptions. */
 export type TemporalProperty<V = View> =
-  | Eventually<V>
-  | LeadsTo<V>
-  | InfinitelyOften<V>
-  | EventuallyAlways<V>;
+  Eventually<V> | LeadsTo<V> | InfinitelyOften<V> | EventuallyAlways<V>;
 
 export type Property<V = View> =
   | Invariant<V>
@@ -341,8 +338,7 @@ export interface PropertyKinds<V> {
  * because it has not inferred `nodes` at that point.)
  */
 export type Properties<V> =
-  | readonly Property<V>[]
-  | ((kinds: PropertyKinds<V>) => readonly Property<V>[]);
+  readonly Property<V>[] | ((kinds: PropertyKinds<V>) => readonly Property<V>[]);
 
 /** The properties as an array. Throws a {@link UserError} for a duplicate name. */
 export function resolveProperties<V>(

@@ -6,9 +6,7 @@ import { isRecord } from '../data/schemas.ts';
 
 /** A bound that a setting must meet, or the direction in which a value is best. */
 export type Objective =
-  | 'lowest'
-  | 'highest'
-  | { readonly atLeast?: number; readonly atMost?: number };
+  'lowest' | 'highest' | { readonly atLeast?: number; readonly atMost?: number };
 
 /**
  * Values of parameters, of which `compare` runs every combination.

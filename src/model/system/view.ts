@@ -30,8 +30,7 @@ export interface DownProcess {
 }
 
 export type ProcessView<TMachine extends AnyStateMachine = AnyStateMachine> =
-  | LiveProcess<TMachine>
-  | DownProcess;
+  LiveProcess<TMachine> | DownProcess;
 
 /** The records of a process: those that survive any crash, and the tail that a crash may lose. */
 export interface RecordsView<TRecord = unknown> {

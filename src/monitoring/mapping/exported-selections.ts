@@ -1,7 +1,6 @@
 /** Chooses the selected metrics that the simulation can export, and what each of them measures. */
 
 import { suggestion, UserError } from '../../model/data/errors.ts';
-import { groupBy } from '../../model/data/group-by.ts';
 import { matcherOf } from '../promql/regex.ts';
 import type { Rule } from '../rules/rule-file.ts';
 import { metricName, type SeriesStore } from '../series.ts';
@@ -59,7 +58,7 @@ export function selectionsToExport({
         `--status ${label}: no rule uses this label${suggestion(label, selections.flatMap(labelsIn))}`,
         'invalid-monitoring',
       );
-  const byMetric = groupBy(selections, ({ metric }) => metric);
+  const byMetric = Map.groupBy(selections, ({ metric }) => metric);
   const nativeNames = own.names();
   const isNative = (metric: string): boolean =>
     isSimulatorMetric(metric) || nativeNames.includes(metric);

@@ -1,7 +1,6 @@
 /** Infers the exported metric names, labels and buckets from the rules' selectors. */
 
 import { suggestion, UserError } from '../../model/data/errors.ts';
-import { groupBy } from '../../model/data/group-by.ts';
 import { withDependencies } from '../history/lookback.ts';
 import { metricOf, selectorsOf } from '../promql/describe.ts';
 import { pickLabels } from '../promql/value.ts';
@@ -69,7 +68,7 @@ export function mapMetrics(input: MappingInput): readonly MappedMetric[] {
   };
   const selections = selectionsToExport(input).filter((selection) => nodesOf(selection).length > 0);
   const requests = selections.filter(({ role }) => role !== 'up');
-  const families = groupBy(requests, ({ metric }) => familyOf(metric));
+  const families = Map.groupBy(requests, ({ metric }) => familyOf(metric));
   const statuses = new Map(
     [...families].map(([name, family]) => [name, statusesOf(family, overrides)]),
   );
@@ -85,7 +84,7 @@ export function mapMetrics(input: MappingInput): readonly MappedMetric[] {
   const relatedFamilies = familiesReadTogether(input.rules);
   const up = upMetrics(selections, sets, nodesOf);
   const metrics = [
-    ...groupBy(requests, (selection) => `${selection.metric} ${nodesOf(selection)}`).values(),
+    ...Map.groupBy(requests, (selection) => `${selection.metric} ${nodesOf(selection)}`).values(),
   ].map((group) => {
     const first = group[0] as ExportedSelection;
     const { metric: name, role, override } = first;
@@ -171,7 +170,7 @@ function upMetrics(
       );
       return { one, set };
     });
-  return [...groupBy(upSelections, ({ one }) => `${one.metric} ${nodesOf(one)}`).values()].map(
+  return [...Map.groupBy(upSelections, ({ one }) => `${one.metric} ${nodesOf(one)}`).values()].map(
     (group) => {
       const { one: first } = group[0] as (typeof group)[number];
       const usedLabels = ['job', 'instance', ...group.flatMap(({ one }) => labelsIn(one))];

@@ -103,7 +103,7 @@ function flushGroup(
   const alerts = new Map<string, AlertPeriod>();
   let log = { atMs: 0, firing: new Set<string>(), resolved: new Set<string>() };
   let nextIndex = 0;
-  for (let atMs = 0; alerts.size > 0 || nextIndex < periods.length; ) {
+  for (let atMs = 0; alerts.size > 0 || nextIndex < periods.length;) {
     atMs =
       alerts.size > 0
         ? atMs + route.groupIntervalMs

@@ -1,5 +1,4 @@
 /** Latency histograms of responses, and the metrics that Prometheus reads from them. */
-import { groupBy } from '../../model/data/group-by.ts';
 import type { RequestResult } from '../../simulator/metrics/requests.ts';
 import type { Labels } from '../series.ts';
 
@@ -56,7 +55,7 @@ export class ResponseTable {
 
   #countsBy(label: keyof RequestResult, name: string, labels: Labels): readonly MetricValue[] {
     return Array.from(
-      groupBy(this.all(), ({ result }) => result[label]),
+      Map.groupBy(this.all(), ({ result }) => result[label]),
       ([value, group]) => [name, sum(group, ({ count }) => count), { ...labels, [label]: value }],
     );
   }

@@ -30,9 +30,7 @@ export interface ScrapeResponse {
 
 /** The nondeterministically chosen result of one rule evaluation. */
 export type Evaluation =
-  | { readonly type: 'TRUE' }
-  | { readonly type: 'FALSE' }
-  | { readonly type: 'NO_DATA' };
+  { readonly type: 'TRUE' } | { readonly type: 'FALSE' } | { readonly type: 'NO_DATA' };
 
 export interface ActingMonitorOptions {
   /** The rule's `for` and `keep_firing_for` durations, as numbers of evaluations. */

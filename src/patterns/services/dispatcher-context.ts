@@ -31,9 +31,7 @@ export interface DispatcherInput {
 }
 
 export type DispatcherEvent =
-  | Received<ServiceMessage>
-  | Received<{ type: 'BROKE' } | { type: 'REPAIRED' }>
-  | Finished;
+  Received<ServiceMessage> | Received<{ type: 'BROKE' } | { type: 'REPAIRED' }> | Finished;
 export type DispatcherEffect = Effect<ServiceMessage, EffectRecord>;
 
 /** Finds the call whose worker or timer has finished. The event's key is the call's slot. */

@@ -143,10 +143,7 @@ export class Executor {
 
   #moveTo(target: string): void {
     const path: (readonly [history: string, step: Step])[] = [];
-    for (
-      let history = target;
-      history !== emptyHistory && history !== this.#state().liveHistory;
-    ) {
+    for (let history = target; history !== emptyHistory && history !== this.#state().liveHistory;) {
       const step = this.#state().steps.get(history);
       if (step === undefined)
         throw new Error(

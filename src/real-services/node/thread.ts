@@ -35,8 +35,7 @@ export interface SupervisorRequest {
 }
 
 export type Response =
-  | { readonly value: string }
-  | { readonly error: string; readonly isUser: boolean };
+  { readonly value: string } | { readonly error: string; readonly isUser: boolean };
 
 /** The longest real time of one step, of the start, which can include migrations, and before Ctrl-C ends either. */
 const limitsMs = { step: 60_000, start: 300_000, stuck: 2000 };
@@ -117,7 +116,7 @@ export async function serve<TDefinition, TSettings>(
   };
   try {
     const engine = await create(definition as TDefinition);
-    for (let value = ''; ; ) {
+    for (let value = ''; ;) {
       respond({ value });
       awaitSignal(flags, 0, Infinity);
       const input = inputs.take();

@@ -12,7 +12,7 @@ const maxTickMs = 1000;
 
 /** The sampled times after a commit. A change that is undone between two of them is not seen. */
 const samplesMs: number[] = [];
-for (let ms = firstSampleMs; ms < 2 * yearMs; ) {
+for (let ms = firstSampleMs; ms < 2 * yearMs;) {
   samplesMs.push(ms);
   ms += ms < 25 * hourMs ? Math.min(Math.ceil(ms / 5), hourMs) : ms;
 }

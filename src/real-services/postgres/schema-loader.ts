@@ -185,7 +185,7 @@ export class SchemaLoader {
 
 function stepsOf(sql: string): Step[] {
   const steps: Step[] = [];
-  for (let offset = 0; ; ) {
+  for (let offset = 0; ;) {
     const next = nextStatement(sql, offset, true);
     if (next === undefined) return steps;
     const step = { statement: statementOf(next.tokens), offset: next.start };

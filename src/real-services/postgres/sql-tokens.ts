@@ -17,7 +17,7 @@ const tokenPatterns: readonly (readonly [Token['kind'], RegExp])[] = [
 /** The tokens of PostgreSQL's lexical structure. Their texts add up to the input, even if it is invalid. */
 export function tokenize(sql: string): Token[] {
   const tokens: Token[] = [];
-  for (let start = 0; start < sql.length; ) {
+  for (let start = 0; start < sql.length;) {
     const token = tokenAt(sql, start);
     tokens.push(token);
     start += token.text.length;
@@ -29,7 +29,7 @@ function tokenAt(sql: string, start: number): Token {
   if (sql.startsWith('/*', start)) {
     const delimiters = /\/\*|\*\/|$/g;
     delimiters.lastIndex = start + 2;
-    for (let depth = 1; depth > 0; ) {
+    for (let depth = 1; depth > 0;) {
       const found = delimiters.exec(sql)?.[0];
       depth = found === '/*' ? depth + 1 : found === '*/' ? depth - 1 : 0;
     }

@@ -20,7 +20,7 @@ export type Socket = net.Socket & {
   connecting: boolean;
   timeout?: number;
   _undestroy?(): void;
-  server?: net.Server;
+  server?: net.Server | null;
   parser?: { close(): void } | null;
 };
 type Chunk = { readonly chunk: string | Uint8Array; readonly encoding: BufferEncoding };

@@ -1,5 +1,4 @@
 /** The processes that take an operation, and the operations that each of them repeats. */
-import { groupBy } from '../../model/data/group-by.ts';
 import type { Address } from '../../model/machine/effects.ts';
 import { callOf, type Operation } from '../../model/situation/loops.ts';
 import { declaredOperations } from '../../model/situation/workload.ts';
@@ -47,7 +46,9 @@ export function poolsOf({
 /** The callers, grouped by the measured operations that they declare, such as readers and writers. */
 export function callersByRole(testbed: Testbed): ReadonlyMap<string, readonly Address[]> {
   const pools = poolsOf(testbed);
-  return groupBy(testbed.callers, (caller) => pools.map((pool) => pool.includes(caller)).join());
+  return Map.groupBy(testbed.callers, (caller) =>
+    pools.map((pool) => pool.includes(caller)).join(),
+  );
 }
 
 export const rolesOf = (testbed: Testbed): readonly (readonly Address[])[] => [

@@ -1,6 +1,5 @@
 /** What the benchmark could not make equal for a system. */
 
-import { groupBy } from '../../model/data/group-by.ts';
 import { nodeOfAddress } from '../../model/machine/effects.ts';
 import { highQuantileMs } from '../../simulator/topology/declared-timers.ts';
 import { topologyOf } from '../../simulator/topology/topology.ts';
@@ -123,7 +122,10 @@ function textsOf(
   const hasRegions = new Set(deployment.regions).size > 1;
   const homeSizes = (placed.homes && deployment.perSecond > 0 ? rolesOf(placed) : [])
     .map((role) =>
-      groupBy(role, hasRegions ? siteIn(placed) : (one) => placed.homes?.get(nodeOfAddress(one))),
+      Map.groupBy(
+        role,
+        hasRegions ? siteIn(placed) : (one) => placed.homes?.get(nodeOfAddress(one)),
+      ),
     )
     .map((groups) => [...groups.values()].map(({ length }) => length))
     .find((sizes) => Math.max(...sizes) > Math.min(...sizes) + 1);

@@ -1,5 +1,4 @@
 /** How many clients a load gets, and whether they are too few. */
-import { groupBy } from '../../model/data/group-by.ts';
 import { nodeOfAddress } from '../../model/machine/effects.ts';
 import { quantile } from '../../statistics/order-statistics.ts';
 import { loadClients } from '../protocols/measure-commit-latency.ts';
@@ -95,7 +94,7 @@ export function servesLess(half: Requests, all: Requests): boolean {
 /** Whether some client would be busy all the time even without any queue at the servers, as when its home is far away. */
 function hasSaturatedClient({ deployment, homes }: Testbed, all: Requests): boolean {
   const spanMs = (1000 * all.length) / deployment.perSecond;
-  const routes = groupBy(
+  const routes = Map.groupBy(
     all.filter(({ ms }) => ms < Infinity),
     ({ region, type, process }) => `${region} ${type} ${homes?.get(nodeOfAddress(process))}`,
   );
@@ -123,7 +122,7 @@ export function scarceCallers(
     meanOf(all.map(({ process, clientWaitMs }) => (role.includes(process) ? clientWaitMs : 0)));
   if (!(waitMsAt(callers) > 0.05 * meanMsOf(all))) return undefined;
   const busiest = rolesOf(testbed).reduce((a, b) => (waitMsAt(b) > waitMsAt(a) ? b : a));
-  const bySite = groupBy(busiest, (caller) => clientSites?.get(nodeOfAddress(caller)));
+  const bySite = Map.groupBy(busiest, (caller) => clientSites?.get(nodeOfAddress(caller)));
   const half = [...bySite.values()].flatMap((own) => own.slice(0, own.length / 2));
   if (half.length === 0 || clients.length === 0 || hasSaturatedClient(testbed, all)) return busiest;
   const [first = []] = runs;

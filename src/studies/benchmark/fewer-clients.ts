@@ -71,7 +71,7 @@ export function medianWithFewerClients(
   const runs: Summary[] = [];
   // Once the clients are too few for the load, fewer are slower still.
   const keepsUp = (): boolean => (runs.at(-1)?.medianMs ?? 0) <= 4 * measured.high;
-  for (let perRegion = most; perRegion > 1 && keepsUp(); ) {
+  for (let perRegion = most; perRegion > 1 && keepsUp();) {
     perRegion = Math.ceil(perRegion / 2);
     runs.push(runWith(perRegion));
   }

@@ -1,5 +1,4 @@
 /** Adds clients until their homes no longer depend on the names or keys that the first few happen to have. */
-import { groupBy } from '../../model/data/group-by.ts';
 import { type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import { binomialRange } from '../../statistics/order-statistics.ts';
 import { callersByRole, maxClients, withClients } from './callers.ts';
@@ -59,7 +58,7 @@ function groupsOf(testbed: Testbed): ReadonlyMap<string, Groups> {
   return new Map(
     [...callersByRole(testbed)].map(([role, callers]) => [
       role,
-      groupBy(new Set(callers.map(nodeOfAddress)), (node) => homes.get(node) ?? -1),
+      Map.groupBy(new Set(callers.map(nodeOfAddress)), (node) => homes.get(node) ?? -1),
     ]),
   );
 }

@@ -1,5 +1,4 @@
 /** Orders the sites. The first is in the first region and has the client whose costs and outages are measured. */
-import { groupBy } from '../../model/data/group-by.ts';
 import { type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import { roleOf } from '../../simulator/topology/roles.ts';
@@ -125,7 +124,7 @@ function alwaysAskedIn(given: Testbed, count: number): (site: number, type?: str
 function hubOf(testbed: Testbed): number | undefined {
   const { homes } = testbed;
   if (homes === undefined) return undefined;
-  const byHome = groupBy(testbed.callers, (caller) => homes.get(nodeOfAddress(caller)));
+  const byHome = Map.groupBy(testbed.callers, (caller) => homes.get(nodeOfAddress(caller)));
   const costs = [...byHome].flatMap(([site, callers]) => {
     if (site === undefined) return [];
     const alone = { ...testbed, callers: callers.slice(0, 1), clientSites: homes };

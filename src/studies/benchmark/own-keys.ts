@@ -1,5 +1,4 @@
 /** Whether each client has keys of its own that choose its servers. No single client then stands for the others. */
-import { groupBy } from '../../model/data/group-by.ts';
 import { type Address, nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import { estimate } from '../../statistics/estimate.ts';
@@ -41,7 +40,7 @@ export function ownKeysOf(given: Testbed): OwnKeys | undefined {
   const most = withClients(given, maxClients);
   const peersIn = (testbed: Testbed) => {
     const homes = homesOf(most).size > 0 ? homesOf(testbed) : undefined;
-    return [...groupBy(testbed.callers, (one) => homes?.get(nodeOfAddress(one))).values()];
+    return [...Map.groupBy(testbed.callers, (one) => homes?.get(nodeOfAddress(one))).values()];
   };
   const pairs = peersIn(few).flatMap((peers) =>
     peers.map((own, at) => [own, peers.at(at - 1) as Address] as const),
@@ -101,7 +100,7 @@ type Routes = readonly (readonly (readonly string[])[])[];
 function laterRoutesOf(testbed: Testbed, keyed: readonly Hop[]): Routes {
   const most = keyCounts.mostPerClient;
   const requests = followRequests(testbed, testbed.seeds[0] ?? 1, 2.5 * most * lapOf(testbed));
-  const rounds = [...groupBy(requests, ({ process }) => process)].map(([caller, own]) =>
+  const rounds = [...Map.groupBy(requests, ({ process }) => process)].map(([caller, own]) =>
     own.filter((_, at) => at % turnSizeOf(testbed, caller) === 0).slice(most),
   );
   return keyed
@@ -123,7 +122,7 @@ function keyPeriodOf(routes: Routes): number | undefined {
 /** Leaves out the warm-up, in which a caller may still look for its server. */
 function countsIn(testbed: Testbed, seed: Seed): (caller: Address, hop: Hop) => Counts {
   const count = trial.rounds * lapOf(testbed);
-  const byCaller = groupBy(
+  const byCaller = Map.groupBy(
     followRequests(testbed, seed, count).slice(-count),
     (one) => one.process,
   );
@@ -131,7 +130,7 @@ function countsIn(testbed: Testbed, seed: Seed): (caller: Address, hop: Hop) => 
     const used = (byCaller.get(caller) ?? []).flatMap((request) =>
       serversAt(testbed, request, hop),
     );
-    return new Map([...groupBy(used, String)].map(([server, { length }]) => [server, length]));
+    return new Map([...Map.groupBy(used, String)].map(([server, { length }]) => [server, length]));
   };
 }
 
@@ -144,6 +143,6 @@ const distance = (a: Counts, b: Counts, tolerance = 0): number =>
 /** Groups of callers with like shares of each role and site. Their spread shows how much other keys would change a figure. */
 export function callerGroupsOf(testbed: Testbed): readonly (readonly Address[])[] {
   const siteOf = siteIn(testbed);
-  const sorted = rolesOf(testbed).flatMap((role) => [...groupBy(role, siteOf).values()].flat());
-  return [...groupBy(sorted, (one) => sorted.indexOf(one) % maxGroups).values()];
+  const sorted = rolesOf(testbed).flatMap((role) => [...Map.groupBy(role, siteOf).values()].flat());
+  return [...Map.groupBy(sorted, (one) => sorted.indexOf(one) % maxGroups).values()];
 }

@@ -134,13 +134,13 @@ export function doubtChart(rows: readonly DoubtRow[]): TopLevelSpec {
     field: 'case',
     type: 'nominal',
     legend: null,
-    scale: { domain, range: [colour('red'), colour('amber')] },
+    scale: { domain, range: [colour('red'), colour('amber')] as string[] },
   } as const;
   const shape = {
     field: 'case',
     type: 'nominal',
     legend: null,
-    scale: { domain, range: ['triangle-up', 'circle'] },
+    scale: { domain, range: ['triangle-up', 'circle'] as string[] },
   } as const;
   // Both cases end at the same value, so each label stands above its own part of the blocking window.
   const labels = domain.map((name) => ({

@@ -61,7 +61,7 @@ export function seriesOf(
   return intervals.map(({ fromMs, toMs }, index) => {
     let [queued, busy] = [0, 0];
     const messages = new BacklogRecorder();
-    for (let atMs = fromMs; atMs < toMs; ) {
+    for (let atMs = fromMs; atMs < toMs;) {
       while ((loads[next]?.atUs ?? Infinity) / 1000 <= atMs) next++;
       const untilMs = Math.min(toMs, (loads[next]?.atUs ?? Infinity) / 1000);
       const weight = (untilMs - atMs) / (toMs - fromMs);

@@ -56,7 +56,7 @@ export function referenceDuel({ proposers, backOff }: Duel, seed: Seed): DuelRes
     return { atMs, by: proposer, what: '1a', ballot: proposer + 1 };
   });
   let promised = 0;
-  for (let ballots = 0; ; ) {
+  for (let ballots = 0; ;) {
     arrivals.sort((a, b) => a.atMs - b.atMs);
     const { atMs, by, what, ballot } = arrivals.shift() as Arrival;
     // The first learner receives the votes one message delay later.

@@ -59,7 +59,7 @@ export function timelyResponsesUs(
   const responseTimes: number[] = [];
   const retries: { readonly sentUs: number; readonly resent: number }[] = [];
   let serverFreeUs = 0;
-  for (let nextArrival = 0, nextRetry = 0; ; ) {
+  for (let nextArrival = 0, nextRetry = 0; ;) {
     const [arrival, retry] = [arrivalsUs[nextArrival], retries[nextRetry]];
     if (arrival === undefined && retry === undefined) return responseTimes;
     const isNew = retry === undefined || (arrival !== undefined && arrival <= retry.sentUs);
@@ -78,7 +78,7 @@ export function arrivalsUs(overload: Overload, seed: Seed): readonly number[] {
   const streams = createStreams(seed, new Digest());
   const gapDistribution = exponential(1000 / overload.arrivalRate);
   const times: number[] = [];
-  for (let atUs = 0; ; ) {
+  for (let atUs = 0; ;) {
     atUs += streams.duration('arrivals', 'model', gapDistribution);
     if (atUs > 1e6 * overload.horizonSeconds) return times;
     times.push(atUs);

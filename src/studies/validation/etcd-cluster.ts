@@ -132,7 +132,7 @@ export class EtcdCluster {
   }
 
   async #waitFor(isAwaited: (leader: Leader) => boolean, signal?: AbortSignal): Promise<Leader> {
-    for (const deadline = Date.now() + waitLimitMs; Date.now() < deadline; ) {
+    for (const deadline = Date.now() + waitLimitMs; Date.now() < deadline;) {
       if (this.#failure !== undefined) throw new UserError(this.#failure, 'invalid-option');
       if (this.#leader !== undefined && isAwaited(this.#leader)) return this.#leader;
       await sleep(50, undefined, { signal });

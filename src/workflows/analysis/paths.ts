@@ -137,7 +137,7 @@ export function solve(
   const values = vertices.map(initial);
   const order = isForward ? postorder.toReversed() : postorder;
   const isStale = vertices.map(() => true);
-  for (let hasChanged = true; hasChanged; ) {
+  for (let hasChanged = true; hasChanged;) {
     hasChanged = false;
     for (const vertex of order) {
       if (!isStale[vertex.id]) continue;

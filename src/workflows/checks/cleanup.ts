@@ -1,6 +1,5 @@
 /** Finds a cleanup that runs after success but not after an error. */
 
-import { groupBy } from '../../model/data/group-by.ts';
 import { findingOf } from '../rules/finding.ts';
 import { reachableFrom } from '../semantics/cycles.ts';
 import { handlerFor, otherError } from '../semantics/errors.ts';
@@ -28,7 +27,7 @@ export function skippedCleanups(context: RuleContext): readonly Candidate[] {
   return machinesOf(graph).flatMap(({ nodes }) => {
     const cleanup = nodes.findLast((node) => normal.has(node) && isFinalizer(node));
     if (cleanup === undefined) return [];
-    const predecessors = groupBy(
+    const predecessors = Map.groupBy(
       nodes.flatMap((node) => successors(node).map((next) => ({ node, next }))),
       ({ next }) => next,
     );

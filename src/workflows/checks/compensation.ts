@@ -4,7 +4,6 @@
  * results of the same data-flow analyses.
  */
 
-import { groupBy } from '../../model/data/group-by.ts';
 import { type Edge, isFaultFree, solve, takesEffect, type Vertex } from '../analysis/paths.ts';
 import type { ExecutionResult } from '../execution/execution.ts';
 import { type Finding, findingOf } from '../rules/finding.ts';
@@ -97,7 +96,7 @@ export class CompensationRule {
       outcome === 'failure' &&
       edge.kind !== 'deadline' &&
       this.#effects.compensatedBy(site) === 0n;
-    const causes = groupBy(paired, (leak) =>
+    const causes = Map.groupBy(paired, (leak) =>
       lacksFinally(leak) ? '' : `${leak.edge.kind === 'deadline'} ${leak.site.name}`,
     );
     return [

@@ -2,7 +2,6 @@
  * Finds retries that repeat a task which has taken effect: after a timeout, or because a Parallel or Map is retried.
  */
 
-import { groupBy } from '../../model/data/group-by.ts';
 import { type Edge, simplestPath, solve, takesEffect } from '../analysis/paths.ts';
 import { findingOf } from '../rules/finding.ts';
 import { handlerFor, isAmbiguous } from '../semantics/errors.ts';
@@ -37,7 +36,7 @@ export function duplicateEffects(context: RuleContext): readonly Candidate[] {
     tasks.within(edge.node);
   const retries = edges.filter((edge) => edge.isRetry === true && repeatedBy(edge) !== 0n);
 
-  const groups = groupBy(retries, ({ node }) => node);
+  const groups = Map.groupBy(retries, ({ node }) => node);
   const retryFindings = [...groups].map(([node, group]): Candidate => {
     const affectedTasks = tasks.members(group.reduce((bits, edge) => bits | repeatedBy(edge), 0n));
     const harmful = affectedTasks.filter(harmsIfRepeated);

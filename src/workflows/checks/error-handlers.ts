@@ -1,6 +1,5 @@
 /** Infers a workflow's error-handling convention, against which steps without a Catch are compared. */
 
-import { groupBy } from '../../model/data/group-by.ts';
 import { type Failure, handlerFor, otherError } from '../semantics/errors.ts';
 import { type Graph, type Node, nodeOf, nodesWithin, successorsOf } from '../semantics/graph.ts';
 import type { RuleContext } from './context.ts';
@@ -49,7 +48,7 @@ export function conventionOf(
     return [...new Set(tasks)].map((task) => ({ step, task }));
   });
   const handled = [...new Set(uses.map(({ step }) => step))];
-  const [common] = [...groupBy(uses, ({ task }) => task)].sort(
+  const [common] = [...Map.groupBy(uses, ({ task }) => task)].sort(
     ([, a], [, b]) => b.length - a.length,
   );
   if (common === undefined || catchSameNamedErrors(handled, failure)) return undefined;

@@ -1,6 +1,5 @@
 /** Timeouts and Catchers that are missing, or that cannot work. */
 
-import { groupBy } from '../../model/data/group-by.ts';
 import { type Edge, simplestPath } from '../analysis/paths.ts';
 import { findingOf } from '../rules/finding.ts';
 import { reachableFrom } from '../semantics/cycles.ts';
@@ -34,7 +33,9 @@ export const firstEdges = (
   { edges }: RuleContext,
   matches: (edge: Edge) => boolean,
 ): readonly Edge[] =>
-  [...groupBy(edges.filter(matches), ({ node }) => node).values()].map(([first]) => first as Edge);
+  [...Map.groupBy(edges.filter(matches), ({ node }) => node).values()].map(
+    ([first]) => first as Edge,
+  );
 
 export const isCaught = (node: Node, failure: Failure): boolean =>
   handlerLevels(node).some(({ catchers }) => handlerFor(catchers, failure) >= 0);

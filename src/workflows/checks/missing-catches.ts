@@ -1,6 +1,5 @@
 /** Finds steps whose failure bypasses the error handling that the other steps have. */
 import type { Severity } from '../../findings/finding.ts';
-import { groupBy } from '../../model/data/group-by.ts';
 import type { Edge } from '../analysis/paths.ts';
 import { findingOf } from '../rules/finding.ts';
 import type { Failure } from '../semantics/errors.ts';
@@ -47,7 +46,7 @@ export function missingCatches(context: RuleContext): readonly Candidate[] {
   // Include fallbacks: they do regular work, although only an error leads to them.
   const steps = new Set([...normal, ...[...beforeWork].filter(doesWork)]);
   const candidates = [
-    ...groupBy(steps, ({ parent, branch }) => parent?.machines[branch]).values(),
+    ...Map.groupBy(steps, ({ parent, branch }) => parent?.machines[branch]).values(),
   ].flatMap((nodes) => {
     const waits = nodes.flatMap((node) => (node.waitsForWorker && timingOut.get(node)) || []);
     const edges = nodes.flatMap((node) => failing.get(node) ?? []);
@@ -56,7 +55,7 @@ export function missingCatches(context: RuleContext): readonly Candidate[] {
       ...unhandledSteps(context, waits, waits[0]?.failure ?? anyError, beforeWork),
     ];
   });
-  return [...groupBy(candidates, ({ finding }) => finding.states[0]).values()].map(
+  return [...Map.groupBy(candidates, ({ finding }) => finding.states[0]).values()].map(
     (group) => group.find(({ finding }) => finding.severity === 'error') ?? (group[0] as Candidate),
   );
 }

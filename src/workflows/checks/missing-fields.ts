@@ -1,6 +1,5 @@
 /** Finds JSONPath and JSONata paths that cannot match, most often because a Catch replaced the input with the error. */
 
-import { groupBy } from '../../model/data/group-by.ts';
 import type { Edge } from '../analysis/paths.ts';
 import { describeShape, isUnparsed, type Shape } from '../analysis/shapes.ts';
 import { findingOf } from '../rules/finding.ts';
@@ -18,7 +17,7 @@ export function missingFields(
   const failing = context.edges.filter(
     ({ missing, isRetry }) => missing !== undefined && isRetry !== true,
   );
-  return [...groupBy(failing, ({ node }) => node)].map(([node, edges]) => {
+  return [...Map.groupBy(failing, ({ node }) => node)].map(([node, edges]) => {
     const origins = edges.map((edge) => ({ edge, ...originOf(edge) }));
     const { edge, catches, isCertain } =
       origins.find((origin) => origin.isCertain) ?? (origins[0] as (typeof origins)[number]);

@@ -1,6 +1,5 @@
 /** Collects the responses and input fields that a path needs, and writes the files for `--mocks` and `--input`. */
 
-import { groupBy } from '../../model/data/group-by.ts';
 import type { Probe } from '../analysis/data-flow.ts';
 import type { Origin } from '../analysis/shapes.ts';
 import type { Json, JsonObject } from '../data/json.ts';
@@ -54,7 +53,7 @@ export class MockWriter implements Probe {
   }
 
   toJson(): { readonly mocks: Json; readonly input: Json } {
-    const scripts = [...groupBy(this.#responses, ({ task }) => task)].map(([task, calls]) => {
+    const scripts = [...Map.groupBy(this.#responses, ({ task }) => task)].map(([task, calls]) => {
       // The path does not constrain the last result, so reuse an earlier result of the task, which later states can
       // read.
       const lastId = this.#responses.at(-1)?.id;

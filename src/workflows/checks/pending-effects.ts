@@ -2,7 +2,6 @@
  * Data-flow analysis of side effects: which can be uncompensated at each vertex, and which can stay so until the
  * workflow ends.
  */
-import { groupBy } from '../../model/data/group-by.ts';
 import {
   type Edge,
   isFaultFree,
@@ -43,7 +42,7 @@ export class PendingEffects {
           compensation,
           this.compensatedBy(compensation) | this.tasks.bit(task),
         );
-    this.#joins = groupBy(
+    this.#joins = Map.groupBy(
       context.edges.filter(({ kind, from }) => kind === 'join' && from.failure === undefined),
       ({ from }) => from.parent,
     );

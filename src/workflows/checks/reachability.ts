@@ -1,6 +1,5 @@
 /** Which states can follow which, by the structure of the definition alone. */
 
-import { groupBy } from '../../model/data/group-by.ts';
 import { reachableFrom } from '../semantics/cycles.ts';
 import {
   type Graph,
@@ -67,7 +66,7 @@ export function statesBefore(
 ): ReadonlySet<Node> {
   if (goals.length === 0) return new Set();
   const nodes = [...graph.all.values()];
-  const incoming = groupBy(
+  const incoming = Map.groupBy(
     nodes.flatMap((node) => nextStates(graph, node, targets).map((next) => ({ node, next }))),
     ({ next }) => next,
   );

@@ -1,6 +1,5 @@
 /** Errors that a wildcard catches, after which the workflow succeeds and its output does not show them. */
 
-import { groupBy } from '../../model/data/group-by.ts';
 import { type Edge, isFaultFree, simplestPath } from '../analysis/paths.ts';
 import { findingOf } from '../rules/finding.ts';
 import { reachableFrom } from '../semantics/cycles.ts';
@@ -15,7 +14,7 @@ export function swallowedErrors(context: RuleContext): readonly Candidate[] {
   const { graph, edges, normal } = context;
   if (!graph.hasData) return [];
   const passive = [...graph.all.values()].filter((node) => !doesWork(node) && node.type !== 'Fail');
-  const predecessors = groupBy(
+  const predecessors = Map.groupBy(
     passive.flatMap((node) => successorsOf(node).map((next) => ({ node, next }))),
     ({ next }) => next,
   );
@@ -69,39 +68,41 @@ export function swallowedErrors(context: RuleContext): readonly Candidate[] {
     doesWork(node) &&
     node.catchers[catcher]?.errors.includes(failure?.error ?? '') === false &&
     failure?.isHeartbeat !== true;
-  return [...groupBy(edges.filter(isUnexpected), ({ node }) => node)].flatMap(([node, [edge]]) => {
-    if (edge === undefined) return [];
-    const { end, reporter } =
-      silentEnd(node, node.catchers[edge.catcher as number] as Catcher) ?? {};
-    if (end === undefined) return [];
-    const after = simplestPath(
-      edge.to,
-      ({ phase }, hasPassedCatch) => hasPassedCatch && phase === 'ended',
-      (step) => (isFaultFree(step) ? step.node === end : undefined),
-    );
-    if (after === undefined) return [];
-    const finding = findingOf('swallowed-error', {
-      states: [node.name],
-      what:
-        node.parent === undefined
-          ? `if ${node.name} fails, the execution still succeeds, and its output does not show the error${reporter === undefined ? '' : `; only ${reporter.name} reports it`}`
-          : `if ${node.name} fails, ${node.parent.name} continues as if it had succeeded, and nothing reports the error`,
-      fix: `end the error path with a Fail state after ${end.name}, or keep the error in the output`,
-      ...(reporter !== undefined && { severity: 'note' }),
-    });
-    const witness = (): readonly Edge[] | undefined => {
-      const before = pathThrough(context, edge)();
-      return before && [...before, ...after];
-    };
-    return [
-      {
-        finding,
-        witness,
-        isReproducedBy: (execution) =>
-          execution.status === 'SUCCEEDED' && countOf(execution, end, 'Exited') > 0,
-      },
-    ];
-  });
+  return [...Map.groupBy(edges.filter(isUnexpected), ({ node }) => node)].flatMap(
+    ([node, [edge]]) => {
+      if (edge === undefined) return [];
+      const { end, reporter } =
+        silentEnd(node, node.catchers[edge.catcher as number] as Catcher) ?? {};
+      if (end === undefined) return [];
+      const after = simplestPath(
+        edge.to,
+        ({ phase }, hasPassedCatch) => hasPassedCatch && phase === 'ended',
+        (step) => (isFaultFree(step) ? step.node === end : undefined),
+      );
+      if (after === undefined) return [];
+      const finding = findingOf('swallowed-error', {
+        states: [node.name],
+        what:
+          node.parent === undefined
+            ? `if ${node.name} fails, the execution still succeeds, and its output does not show the error${reporter === undefined ? '' : `; only ${reporter.name} reports it`}`
+            : `if ${node.name} fails, ${node.parent.name} continues as if it had succeeded, and nothing reports the error`,
+        fix: `end the error path with a Fail state after ${end.name}, or keep the error in the output`,
+        ...(reporter !== undefined && { severity: 'note' }),
+      });
+      const witness = (): readonly Edge[] | undefined => {
+        const before = pathThrough(context, edge)();
+        return before && [...before, ...after];
+      };
+      return [
+        {
+          finding,
+          witness,
+          isReproducedBy: (execution) =>
+            execution.status === 'SUCCEEDED' && countOf(execution, end, 'Exited') > 0,
+        },
+      ];
+    },
+  );
 }
 
 const isLast = ({ type, next }: Node): boolean => next === undefined && type !== 'Choice';

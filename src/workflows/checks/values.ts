@@ -2,7 +2,6 @@
  * Finds expressions that fail on the data that they get. The executor's own evaluators run on the known part of the
  * data, and a failure counts only if they have read nothing that is unknown.
  */
-import { groupBy } from '../../model/data/group-by.ts';
 import {
   type Bindings,
   type DataFlow,
@@ -37,12 +36,12 @@ export function invalidValues(context: RuleContext, variables: Variables): reado
   const edges = context.edges.filter(
     ({ missing, kind }) => missing === undefined && kind !== 'fork',
   );
-  return [...groupBy(edges, ({ node }) => node)].flatMap(([node, steps]) => {
+  return [...Map.groupBy(edges, ({ node }) => node)].flatMap(([node, steps]) => {
     const sites = [...expressionSites(node), ...implicitSites(node)].filter(
       ({ text }) => !text.includes('${'),
     );
     const candidates = sites.flatMap((site) => {
-      const byData = groupBy(
+      const byData = Map.groupBy(
         steps.filter((step) => evaluates(step, site)),
         inputOf,
       );

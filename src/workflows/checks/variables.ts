@@ -1,6 +1,5 @@
 /** The scopes of workflow variables, and a definite-assignment analysis on the graph of all paths. */
 import { closestName } from '../../model/data/errors.ts';
-import { groupBy } from '../../model/data/group-by.ts';
 import { type Edge, simplestPath, solve } from '../analysis/paths.ts';
 import type { JsonObject } from '../data/json.ts';
 import { functionNames, type Read } from '../data/query-reads.ts';
@@ -24,7 +23,7 @@ export class Variables {
     const assignments = [...graph.all.values()].flatMap((node) =>
       [...new Set(assignersOf(node).flatMap(assignedBy))].map((name) => ({ name, node })),
     );
-    this.#assigners = groupBy(assignments, ({ name }) => name);
+    this.#assigners = Map.groupBy(assignments, ({ name }) => name);
     this.names = [...this.#assigners.keys()];
   }
 
@@ -102,7 +101,7 @@ export function unassignedVariables(
       : (before | neverAssigned(edge)) & ~settles(edge),
   );
 
-  return [...groupBy(edges, ({ node }) => node)].flatMap(([node, steps]) => {
+  return [...Map.groupBy(edges, ({ node }) => node)].flatMap(([node, steps]) => {
     const candidates = new Map<string, Candidate>();
     for (const site of expressionSites(node))
       for (const read of site.reads.filter((candidate) => isVariable(candidate, variables))) {

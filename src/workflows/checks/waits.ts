@@ -1,5 +1,4 @@
 /** The findings for waits without a timeout: one for each wait, and one for all that share a fix. */
-import { groupBy } from '../../model/data/group-by.ts';
 import type { MachineDefinition } from '../definition/types.ts';
 import { engineTimeoutOf } from '../open/engine-timeouts.ts';
 import { type Finding, findingOf } from '../rules/finding.ts';
@@ -32,7 +31,7 @@ export function mergeWaits(
   findings: readonly Finding[],
   definition: MachineDefinition,
 ): readonly Finding[] {
-  const groups = groupBy(findings, (finding) =>
+  const groups = Map.groupBy(findings, (finding) =>
     finding.sharedFix === undefined ? finding : `${finding.sharedFix} ${finding.severity}`,
   );
   return [...groups.values()].map((occurrences) => {

@@ -4,14 +4,7 @@ import type { Finding } from '../rules/finding.ts';
 import { otherLanguage } from './languages.ts';
 
 export type StateType =
-  | 'Pass'
-  | 'Task'
-  | 'Choice'
-  | 'Wait'
-  | 'Succeed'
-  | 'Fail'
-  | 'Parallel'
-  | 'Map';
+  'Pass' | 'Task' | 'Choice' | 'Wait' | 'Succeed' | 'Fail' | 'Parallel' | 'Map';
 
 /** A state with its fields, whose names are those of Amazon States Language. */
 export interface StateDefinition extends JsonObject {

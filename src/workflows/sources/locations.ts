@@ -3,7 +3,6 @@ import { visit as visitJson } from 'jsonc-parser';
 import { type Document, isMap, isPair, isScalar, isSeq, visit } from 'yaml';
 import type { SourceLocation } from '../../findings/finding.ts';
 import { createLocator } from '../../findings/locator.ts';
-import { groupBy } from '../../model/data/group-by.ts';
 import { inlineDefinitions } from './hcl.ts';
 import { isTerraformSource } from './terraform.ts';
 import { parseYaml } from './yaml.ts';
@@ -37,7 +36,7 @@ export function stateLocator(source: string, file: string) {
         ({ path }) => machine === undefined || path.includes(machine),
       );
       if (repeated === undefined) return matchingKeys;
-      const lists = groupBy(matchingKeys, ({ path }) =>
+      const lists = Map.groupBy(matchingKeys, ({ path }) =>
         path.filter((part) => !/^\d+$/.test(part)).join(),
       );
       return [...lists.values()].flatMap((list) => list[Number(number) - 1] ?? []);

@@ -183,7 +183,7 @@ for (const { name, system, options } of clusters)
     const reader = await readerOf(system, options);
     const { player, frame } = reader;
     const story = new Map<number, string>();
-    for (let surplus = 0; surplus < 4; ) {
+    for (let surplus = 0; surplus < 4;) {
       if (surplus > 0 || player.isAtEnd) surplus++;
       const { step } = player;
       await player.stepForward();

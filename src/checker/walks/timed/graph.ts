@@ -67,7 +67,7 @@ export class TimedGraph {
   #follow(start: number, steps: Step[], strategy: Strategy): TimedPath {
     const atStart = this.#violatedAt(start);
     if (atStart !== undefined) return { start, steps: [], violated: atStart };
-    for (let sinceTick = 0; sinceTick < maxStepsPerTick; ) {
+    for (let sinceTick = 0; sinceTick < maxStepsPerTick;) {
       const state = steps.at(-1)?.target ?? start;
       const enabled: Step[] = [];
       this.space.again?.(state, (target, _, label) => {

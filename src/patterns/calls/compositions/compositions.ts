@@ -120,7 +120,7 @@ function decideCompositions(system: AnySystem, given: ValidatedOptions): CheckRe
   const check = { model, faults, options, config, copies: copiesOf(system, options) };
   let reason =
     'it decides only invariants, transition properties and reachable properties of such a system';
-  for (let properties = applicable(config, model); properties.length > 0; ) {
+  for (let properties = applicable(config, model); properties.length > 0;) {
     try {
       const goal = { ...check, properties };
       return published(verdictOf(goal, runSearches(goal)), config, false, orchestratorAssumption);

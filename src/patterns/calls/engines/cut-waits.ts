@@ -141,7 +141,7 @@ export class Walker {
     const path: (readonly [from: Row, move: Move])[] = [];
     const [effects, positions] = [new Set<string>(), new Set()];
     const isOwn = ({ edge }: Move) => !!edge && actorOf(edge.caller, edge.step.key) === actor;
-    for (let [row, ownSteps] = [start, 0]; ; ) {
+    for (let [row, ownSteps] = [start, 0]; ;) {
       const wait = this.#waitsIn(row[column] as number).get(actor);
       const known = wait ? ending.match(row[column] as number, row) : columnsOf([column]);
       if (known !== undefined) return this.#note(ending, path, known);

@@ -42,11 +42,7 @@ export interface CallEvent {
 }
 
 export type Admission =
-  | 'admitted'
-  | 'queued'
-  | 'refused'
-  | 'perhaps refused'
-  | { readonly target: string };
+  'admitted' | 'queued' | 'refused' | 'perhaps refused' | { readonly target: string };
 
 export type Outcomes<State> = readonly (readonly [State, Admission?])[];
 

@@ -139,7 +139,7 @@ export function messageMoves(
 
   /** Takes internal decisions until none is left. A choice of a service gives one move for each alternative. */
   function settle(start: Move, leavesWrite = false): readonly Move[] {
-    for (let move = start; move.decisions.length < maxInternalDecisions; ) {
+    for (let move = start; move.decisions.length < maxInternalDecisions;) {
       const state = lastState(move);
       const internal = enabledDecisions(instance, state, limits).filter(
         (decision) =>

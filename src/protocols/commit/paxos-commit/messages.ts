@@ -45,9 +45,7 @@ export type Message =
  * acceptors store it.
  */
 export type ParticipantRecord =
-  | { readonly record: 'prepared' }
-  | { readonly record: 'commit' }
-  | { readonly record: 'abort' };
+  { readonly record: 'prepared' } | { readonly record: 'commit' } | { readonly record: 'abort' };
 
 /** An acceptor's log record, forced before each 1b and 2b. It holds the acceptor's whole state. */
 export type AcceptorRecord = {

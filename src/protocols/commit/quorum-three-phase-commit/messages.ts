@@ -36,9 +36,7 @@ export type Message =
 
 /** Records of the first coordinator. Without `pre-commit` no site can have committed; `commit` is its commit point. */
 export type CoordinatorRecord =
-  | { readonly record: 'pre-commit' }
-  | { readonly record: 'commit' }
-  | { readonly record: 'abort' };
+  { readonly record: 'pre-commit' } | { readonly record: 'commit' } | { readonly record: 'abort' };
 
 /** Records of a participant. */
 export type ParticipantRecord =

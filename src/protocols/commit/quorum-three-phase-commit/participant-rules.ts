@@ -35,8 +35,7 @@ export interface InDoubtState {
 
 /** The state recovered from the log after a crash. */
 export type Recovered =
-  | { readonly found: Decision | 'nothing' }
-  | ({ readonly found: 'doubt' } & InDoubtState);
+  { readonly found: Decision | 'nothing' } | ({ readonly found: 'doubt' } & InDoubtState);
 
 export interface ParticipantInput extends Sites, Quorums {
   readonly self: Address;
@@ -58,9 +57,7 @@ export interface ParticipantContext extends Sites, Quorums, InDoubtState {
 
 /** CAN_COMMIT and CANNOT_COMMIT are a nondeterministic choice: the result of the participant's local work. */
 type Event =
-  | Received<Message>
-  | { readonly type: 'CAN_COMMIT' }
-  | { readonly type: 'CANNOT_COMMIT' };
+  Received<Message> | { readonly type: 'CAN_COMMIT' } | { readonly type: 'CANNOT_COMMIT' };
 
 const peers = ({ self, participants }: ParticipantContext): readonly Address[] =>
   participants.filter((participant) => participant !== self);

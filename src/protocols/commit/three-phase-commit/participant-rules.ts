@@ -54,9 +54,7 @@ export interface ParticipantContext extends Sites, Membership {
 
 /** CAN_COMMIT and CANNOT_COMMIT are a nondeterministic choice: the result of the participant's local work. */
 type Event =
-  | Received<Message>
-  | { readonly type: 'CAN_COMMIT' }
-  | { readonly type: 'CANNOT_COMMIT' };
+  Received<Message> | { readonly type: 'CAN_COMMIT' } | { readonly type: 'CANNOT_COMMIT' };
 
 const otherParticipants = ({ self, participants }: ParticipantContext): readonly Address[] =>
   participants.filter((participant) => participant !== self);

@@ -11,9 +11,7 @@ import { invariant } from '../../../model/system/property.ts';
 import { defineSystem } from '../../../model/system/system.ts';
 
 type Message =
-  | { readonly type: 'PREPARED' }
-  | { readonly type: 'COMMIT' }
-  | { readonly type: 'ABORT' };
+  { readonly type: 'PREPARED' } | { readonly type: 'COMMIT' } | { readonly type: 'ABORT' };
 
 /** PREPARE and CHOOSE_TO_ABORT are spontaneous: a resource manager needs no request. */
 export const resourceManager = setup({

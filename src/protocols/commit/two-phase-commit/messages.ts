@@ -29,6 +29,4 @@ export type CoordinatorRecord =
 
 /** Records of a participant. */
 export type ParticipantRecord =
-  | { readonly record: 'prepared' }
-  | { readonly record: 'commit' }
-  | { readonly record: 'abort' };
+  { readonly record: 'prepared' } | { readonly record: 'commit' } | { readonly record: 'abort' };

@@ -33,9 +33,7 @@ export interface ParticipantContext {
 
 /** CAN_COMMIT and CANNOT_COMMIT are a nondeterministic choice: the result of the participant's local work. */
 type Event =
-  | Received<Message>
-  | { readonly type: 'CAN_COMMIT' }
-  | { readonly type: 'CANNOT_COMMIT' };
+  Received<Message> | { readonly type: 'CAN_COMMIT' } | { readonly type: 'CANNOT_COMMIT' };
 
 export const participant = setup({
   types: {

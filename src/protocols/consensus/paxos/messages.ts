@@ -30,8 +30,7 @@ export type Message =
 
 /** An acceptor's records. Each is forced before the 1b or 2b that depends on it is sent. */
 export type AcceptorRecord =
-  | { readonly record: 'promise'; readonly ballot: Ballot }
-  | ({ readonly record: 'vote' } & Vote);
+  { readonly record: 'promise'; readonly ballot: Ballot } | ({ readonly record: 'vote' } & Vote);
 
 /** A proposer's record of a used round, which it must not reuse after a restart. */
 export interface ProposerRecord {

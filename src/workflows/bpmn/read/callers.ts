@@ -1,5 +1,4 @@
 /** Finds the processes whose waits are bounded by the timers of the call activities that start them. */
-import { groupBy } from '../../../model/data/group-by.ts';
 import { startsOf } from '../semantics/move.ts';
 import { hasTimeout } from '../semantics/net.ts';
 import { type BpmnGraph, type BpmnNode, processOf } from './graph.ts';
@@ -10,16 +9,16 @@ import { type BpmnGraph, type BpmnNode, processOf } from './graph.ts';
  * So are those that an event can start without a caller.
  */
 export function connectCallers(graphs: readonly BpmnGraph[]): void {
-  const callsById = groupBy(
+  const callsById = Map.groupBy(
     graphs.flatMap(({ nodes }) => [...nodes.values()].filter(({ calls }) => calls !== undefined)),
     ({ calls }) => calls,
   );
   const processes = graphs.flatMap((graph) => graph.processes);
-  const processesById = groupBy(processes, ({ id }) => id);
+  const processesById = Map.groupBy(processes, ({ id }) => id);
   for (const process of processes) process.timedCaller = undefined;
   const isTimed = (call: BpmnNode): boolean =>
     hasTimeout(call) || processOf(call).timedCaller !== undefined;
-  const callsByProcess = groupBy([...callsById.values()].flat(), processOf);
+  const callsByProcess = Map.groupBy([...callsById.values()].flat(), processOf);
   const pendingIds = [...callsById.keys()];
   for (const id of pendingIds) {
     const [process, namesake] = processesById.get(id as string) ?? [];

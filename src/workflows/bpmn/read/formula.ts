@@ -10,8 +10,7 @@ export interface Comparison {
 }
 
 export type Formula =
-  | Comparison
-  | { readonly operator: 'and' | 'or' | 'not'; readonly operands: readonly Formula[] };
+  Comparison | { readonly operator: 'and' | 'or' | 'not'; readonly operands: readonly Formula[] };
 
 /** Longer conditions are not parsed, which bounds the recursion and its quadratic time. */
 const maxLength = 1000;

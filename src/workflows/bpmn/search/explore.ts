@@ -95,7 +95,7 @@ export function explore(
     });
   };
   stateOf(net.initial, undefined);
-  for (let position = 0; ; ) {
+  for (let position = 0; ;) {
     for (; position < states.length; position++) {
       const isOverBudget = position >= maxStates || entries > maxEntries || work > maxWork;
       const isReportDue = position % 4096 === 4095 || work - reportedWork > 1_000_000;

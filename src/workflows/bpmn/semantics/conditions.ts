@@ -2,7 +2,6 @@
  * Which outgoing flows a node can take together. Data are unknown, so any condition can hold, except that
  * comparisons of the same variable are related: `approved` and `!approved` never both hold.
  */
-import { groupBy } from '../../../model/data/group-by.ts';
 import {
   comparisonsIn,
   evaluate,
@@ -155,14 +154,14 @@ function relatedGroups(formulas: readonly Formula[]): readonly (readonly number[
     return first;
   });
   return [
-    ...groupBy(formulas.keys(), (index) => rootOf(representatives[index] as string)).values(),
+    ...Map.groupBy(formulas.keys(), (index) => rootOf(representatives[index] as string)).values(),
   ];
 }
 
 /** Values of the variables that give every possible outcome of their comparisons; undefined if there are too many. */
 function assignmentsOf(formulas: readonly Formula[]) {
   let assignments: readonly ReadonlyMap<string, Value>[] = [new Map()];
-  for (const [variable, comparisons] of groupBy(
+  for (const [variable, comparisons] of Map.groupBy(
     formulas.flatMap(comparisonsIn),
     ({ subject }) => subject,
   )) {

@@ -1,5 +1,5 @@
 /**
- * Compares cockatiel 3.2.1 with our policies on the same calls under fake timers. They must agree where they claim the
+ * Compares cockatiel 4.0.0 with our policies on the same calls under fake timers. They must agree where they claim the
  * same behaviour. Each known difference, whether a defect or a choice, has its own test.
  */
 import {
@@ -108,7 +108,7 @@ async function expectSameBehaviour<T>(
   );
 }
 
-const handled = handleWhen((error) => error.message !== 'mistake');
+const handled = handleWhen((error) => (error as Error).message !== 'mistake');
 const openMs = 75;
 
 const breakerOver = (breaker: () => ConsecutiveBreaker | CountBreaker | SamplingBreaker) => () =>

@@ -1,5 +1,5 @@
 /**
- * Compares opossum 9.0.0, the newest for Node 20, with our policies on the same calls under fake timers. They must
+ * Compares opossum 10.0.0 with our policies on the same calls under fake timers. They must
  * agree where they claim the same behaviour. Each known difference, whether a defect or a choice, has its own test.
  */
 import fc from 'fast-check';

@@ -183,7 +183,7 @@ export class HullSearch {
     const initial = this.#automaton.initial();
     if (initial === undefined) return 'too coarse';
     let sizeAtCycleSearch = 0;
-    for (let faults = fixpoint.nextLevel(this.#bounds); faults !== undefined; ) {
+    for (let faults = fixpoint.nextLevel(this.#bounds); faults !== undefined;) {
       for (const _ of fixpoint.computeLevel(faults, initial)) {
         const ending = seen.suspects.length > 0 ? this.#examineSuspects() : undefined;
         if (ending !== undefined) return ending;

@@ -44,7 +44,7 @@ export function fairHull(
   const classesAt = dense(() => dense(() => new Set<number>()));
   let hull = region;
   let mayMove: Move = () => true;
-  for (let before = empty; hull !== before && layout.count(hull) > fewStates; ) {
+  for (let before = empty; hull !== before && layout.count(hull) > fewStates;) {
     before = hull;
     const { work } = sets;
     // A cycle of states is a cycle in each column. So a class that no cycle of the columns takes is starved everywhere.

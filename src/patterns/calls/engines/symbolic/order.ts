@@ -86,7 +86,7 @@ export function improvedOrder(
           if (to >= 0 && to < best.length)
             yield best.toSpliced(from, 1).toSpliced(to, 0, best[from] as readonly number[]);
   }
-  for (let before: Groups = []; before !== best; ) {
+  for (let before: Groups = []; before !== best;) {
     before = best;
     for (const groups of neighbours()) {
       if (left < lowest) return best;

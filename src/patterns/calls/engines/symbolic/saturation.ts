@@ -34,7 +34,7 @@ export class Saturation {
           sets.push(moves.afterRestart(column)(from), child),
         ),
       );
-    for (let set = this.closure(start, within); ; ) {
+    for (let set = this.closure(start, within); ;) {
       if (restarts.length === 0) return set;
       const paid = layout.restarts.reduce(
         (all, cost) => sets.union(all, layout.pay(cost, set)),
@@ -103,7 +103,7 @@ export class Saturation {
     };
     for (current of queue) {
       sets.tick();
-      for (let before = empty; before !== children[current]; ) {
+      for (let before = empty; before !== children[current];) {
         before = children[current] as number;
         deferredCount = 0;
         steps(current, before, addOrDefer);

@@ -16,6 +16,4 @@ export type Message =
 
 /** Records of a site. `commit` at the last site of the chain is the commit point. */
 export type SiteRecord =
-  | { readonly record: 'prepared' }
-  | { readonly record: 'commit' }
-  | { readonly record: 'abort' };
+  { readonly record: 'prepared' } | { readonly record: 'commit' } | { readonly record: 'abort' };

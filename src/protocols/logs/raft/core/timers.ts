@@ -5,11 +5,7 @@
 import { type ServerEvent, serverSetup } from './state.ts';
 
 type Delay =
-  | 'electionTimeout'
-  | 'shortestTimeout'
-  | 'quorumTimeout'
-  | 'catchUpTimeout'
-  | 'transferTimeout';
+  'electionTimeout' | 'shortestTimeout' | 'quorumTimeout' | 'catchUpTimeout' | 'transferTimeout';
 
 type Timeout = Extract<ServerEvent, { readonly type: `${string}_TIMEOUT` | 'LEADER_SILENT' }>;
 
