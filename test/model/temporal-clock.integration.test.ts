@@ -1,14 +1,15 @@
-/** Each guard treats `Temporal.Now` as it treats `Date.now`. Before Node 26, only a process with a flag has that API. */
+/** Each guard treats `Temporal.Now` as it treats `Date.now`. A build of Node can lack that API. */
 import { spawnSync } from 'node:child_process';
 import { afterAll, expect, test } from 'vitest';
+import { Sandbox } from '../../src/code/sandbox/sandbox.ts';
+import { temporalOf } from '../../src/model/machine/temporal-clock.ts';
 import { createUserFolder, root } from '../examples/pages.ts';
 
 const folder = createUserFolder();
 afterAll(() => folder.remove());
 
-const flags = 'Temporal' in globalThis ? [] : ['--harmony-temporal'];
 const node = (...args: string[]) =>
-  spawnSync(process.execPath, [...flags, ...args], { cwd: root, encoding: 'utf8' });
+  spawnSync(process.execPath, args, { cwd: root, encoding: 'utf8' });
 const hasTemporal = node('--eval', 'Temporal.Now.instant()').status === 0;
 
 const now = 'Temporal.Now.instant().epochMilliseconds';
@@ -46,4 +47,10 @@ test.runIf(hasTemporal).each([
   );
   expect(stdout + stderr).toContain('Temporal.Now');
   expect(status).toBe(code);
+});
+
+test.runIf(hasTemporal)('a sandbox forbids its own clock, and leaves that of the host', () => {
+  const { global } = new Sandbox({} as never);
+  expect(() => temporalOf(global)?.Now.zonedDateTimeISO()).toThrow('calls Temporal.Now');
+  expect(() => temporalOf(globalThis)?.Now.zonedDateTimeISO()).not.toThrow();
 });

@@ -122,7 +122,10 @@ export class Sandbox {
     });
     this.global.Error.stackTraceLimit = 6;
     // A workflow SDK that knows `Temporal.Now` replaces these with its own clock. An older one would leave the real one.
-    const clock = temporalOf(this.global)?.Now;
+    // V8 installs the `Temporal` of the context that reads it first, so a read from here would give the host's.
+    const clock = temporalOf(
+      vm.runInContext('({ Temporal: globalThis.Temporal })', this.global),
+    )?.Now;
     if (clock !== undefined)
       for (const name of temporalClockNames)
         clock[name] = () => this.forbid(`calls Temporal.Now.${name}()`);
