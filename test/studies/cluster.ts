@@ -36,7 +36,9 @@ export interface Cluster {
   readonly operations?: (client: number) => AnyEventObject[];
   /** The number of the server for a client's request. */
   readonly route?: (
-    request: Record<'key' | 'count' | 'client' | 'retries' | 'failures', number>,
+    request: Record<'key' | 'count' | 'client' | 'retries' | 'failures', number> & {
+      previous: string;
+    },
   ) => number;
   /** A server to which every request also sends a message. */
   readonly informs?: string;
@@ -47,7 +49,7 @@ export interface Cluster {
   readonly failMs?: number;
   readonly clients?: number;
   /** The key in the message for a client's nth request. Default: that of the operation. */
-  readonly keyOf?: (count: number, client: number) => number;
+  readonly keyOf?: (count: number, client: number, key: number) => number;
 }
 
 export function cluster(options: Cluster) {
@@ -59,13 +61,19 @@ export function cluster(options: Cluster) {
       if (options.greets && context.count === 0)
         enqueue.emit(send(options.greets, { type: 'HELLO' }));
       if (options.informs) enqueue.emit(send(options.informs, { type: 'HELLO' }));
-      enqueue.assign({ count: context.count + 1, retries: 0, request: event });
+      enqueue.assign({
+        count: context.count + 1,
+        retries: 0,
+        request: event,
+        previous: context.request.type,
+      });
     }),
   };
   const machine = createMachine({
     types: {} as {
       context: Record<'client' | 'count' | 'retries' | 'failures', number> & {
         request: AnyEventObject;
+        previous: string;
       };
       input: { client: number };
       events: AnyEventObject;
@@ -76,6 +84,7 @@ export function cluster(options: Cluster) {
       retries: 0,
       failures: 0,
       request: { type: '' },
+      previous: '',
     }),
     initial: 'idle',
     states: {
@@ -83,11 +92,11 @@ export function cluster(options: Cluster) {
         on: { PUT: start, GET: start, ASK: start, ACQUIRE: start, RELEASE: start } as object,
       },
       waiting: {
-        entry: emit(({ context: { client, count, retries, failures, request } }) =>
-          send(`s${1 + route({ key: request.key, count, client, retries, failures })}`, {
+        entry: emit(({ context: { client, count, retries, failures, request, previous } }) =>
+          send(`s${1 + route({ key: request.key, count, client, retries, failures, previous })}`, {
             type: request.type === 'PUT' ? 'ASK' : request.type,
             count,
-            key: options.keyOf?.(count, client) ?? request.key ?? 0,
+            key: options.keyOf?.(count, client, request.key) ?? request.key ?? 0,
           }),
         ),
         after: {

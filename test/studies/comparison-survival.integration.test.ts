@@ -217,3 +217,56 @@ test('a read counts beside the distinct writes of benchmark.operation', () => {
   const operation = (key: number) => ({ type: 'PUT', key });
   expect(survivedOf(options, 3, {}, { operation })).toEqual(exactly(0));
 });
+
+/** A store whose RELEASE deletes a key, and whose read of a missing key fails. */
+const deleting = createMachine({
+  types: {} as { context: { keys: number[] }; events: AnyEventObject },
+  context: { keys: [] },
+  on: {
+    '*': {
+      actions: enqueueActions(
+        ({ context: { keys }, event: { type, from, count, key }, enqueue }) => {
+          const rest = keys.filter((one) => one !== key);
+          if (type === 'ASK') enqueue.emit(write('x', 'forced'));
+          if (type !== 'GET') enqueue.assign({ keys: type === 'ASK' ? [...rest, key] : rest });
+          const isRefused = type === 'GET' && !keys.includes(key);
+          if (from) enqueue.emit(send(from, { type: isRefused ? 'REFUSED' : 'OK', count }));
+        },
+      ),
+    },
+  },
+});
+
+test.each<[string, object]>([
+  ['PUT GET RELEASE', {}],
+  ['GET PUT RELEASE', {}],
+  ['PUT RELEASE GET', {}],
+  ['PUT GET', { operation: (nth: number) => ({ type: 'PUT', key: 1 + (nth % 50) }) }],
+])('a read of one server counts among %s, with %j', (types, benchmark) => {
+  const options: Cluster = {
+    server: deleting,
+    operations: () => types.split(' ').map((type) => ({ type, key: type === 'GET' ? -1 : 0 })),
+    keyOf: (_count, _client, key) => Math.max(0, key),
+    retryMs: 100,
+    route: ({ key, retries }) => (key === -1 ? 0 : retries % 3),
+  };
+  expect(survivedOf(options, 3, {}, benchmark)).toEqual(exactly(0));
+});
+
+test('a read counts even if it can ask any server right after a write', () => {
+  const options: Cluster = {
+    operations: () => [{ type: 'PUT' }, { type: 'GET', key: 1 }],
+    retryMs: 100,
+    route: ({ key, retries, previous }) => (key && previous !== 'PUT' ? 0 : retries % 3),
+  };
+  expect(survivedOf(options)).toEqual(exactly(0));
+});
+
+test('with one request per run, three copies survive what the larger quorum can spare', () => {
+  const rows = [1, 2, 3].map((GET) => {
+    const system = quorums({ GET, PUT: 4 - GET, clients: [['PUT'], ['GET']], hasSettled: true });
+    return rowOf(`r${GET}`, { ...system, benchmark: { once: true } });
+  });
+  expect(rows.map(({ figures }) => numberOf(figures.survivedCrashes))).toEqual([0, 1, 0]);
+  expect(said('Outage', ...rows.slice(1))).toMatch(/not ranked.* some requests of r3\./);
+});

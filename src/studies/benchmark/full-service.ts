@@ -66,34 +66,39 @@ export function servesAll(given: Testbed, sites: Sites): boolean {
   );
 }
 
-/** Each caller makes those of its declared operations in turn that are in the `cycle`. The measured one may come from the system itself. */
-function inTurn(alone: Testbed, measured: string, cycle: readonly string[]): Testbed {
+/** Each caller makes those of its declared operations in turn that are in the `cycle`. */
+function inTurn(alone: Testbed, cycle: readonly string[]): Testbed {
   const callers = [...new Set(cycle.flatMap((type) => callersOf(alone.instance, type)))];
-  const testbed = repeating({ ...alone, callers, cycle }, ({ type }) => cycle.includes(type));
-  if (alone.repeated) return testbed;
-  return {
-    ...testbed,
-    operation(...request) {
-      const declared = testbed.operation(...request);
-      return declared.type === measured ? alone.operation(...request) : declared;
-    },
-  };
+  return repeating({ ...alone, callers, cycle }, ({ type }) => cycle.includes(type));
 }
 
+/** The writes of `benchmark.operation` replace the declared ones, which can be duplicates. */
+const withOwnOperation = (testbed: Testbed, alone: Testbed, measured: string): Testbed => ({
+  ...testbed,
+  operation(...request) {
+    const declared = testbed.operation(...request);
+    return declared.type === measured ? alone.operation(...request) : declared;
+  },
+});
+
 /**
- * Reads can need more servers than writes. So in a second testbed, each caller makes all its operations in turn.
- * Those that fail or block there even without a crash are omitted.
+ * Reads can need more servers than writes. So each operation is tried alone, or else after the measured one, and all are
+ * tried in turn. A testbed counts only if it works without a crash, and an operation that is in none is omitted.
  */
 export function withOtherOperations(alone: Testbed, others: readonly Requests[]) {
   const names = others.map(({ name }) => name);
   if (names.length === 0 || alone.cycle) return { testbeds: [alone], omitted: names };
   const { type } = alone.operation(alone.callers[0] ?? '', 0, 0);
-  const adding = (added: readonly string[]) => inTurn(alone, type, [type, ...added]);
-  const works = (added: readonly string[]) => !failsWithoutCrash(adding(added), 0);
-  const kept = works(names) ? names : [];
-  if (kept.length === 0) for (const name of names) if (works([...kept, name])) kept.push(name);
+  const working = (...cycle: readonly string[]): Testbed | undefined => {
+    const declared = inTurn(alone, cycle);
+    const own =
+      alone.repeated || !cycle.includes(type) ? [] : [withOwnOperation(declared, alone, type)];
+    return [...own, declared].find((one) => !failsWithoutCrash(one, 0));
+  };
+  const all = working(type, ...names);
+  const each = names.map((name) => working(name) ?? (all ? undefined : working(type, name)));
   return {
-    testbeds: kept.length > 0 ? [alone, adding(kept)] : [alone],
-    omitted: names.filter((name) => !kept.includes(name)),
+    testbeds: [alone, ...each, all].filter((one) => one !== undefined),
+    omitted: all ? [] : names.filter((_, at) => each[at] === undefined),
   };
 }

@@ -107,7 +107,7 @@ function whyFiguresMislead({ name, rows, entries, best, tied }: Standings): stri
   );
   if (bounded.length > 0) return `that of ${namesOf(bounded)} is only a lower bound`;
   const stopped = rowsOf(tied).filter(
-    ({ figures }) => name === 'crashOutageMs' && losesRequests(figures.survivedCrashes),
+    ({ figures }) => name !== 'p50Ms' && losesRequests(figures.survivedCrashes),
   );
   if (stopped.length > 0) return `a crash stops some requests of ${namesOf(stopped)}`;
   const paced = rows.filter(

@@ -45,7 +45,7 @@ export function survivedCrashes(
     return { reason: 'one request per run, and it declares no function settled' };
   if (testbed.isOnce && fatal) return { value: 0, low: 0, high: 0 };
   const { runs, notes } = testbed.isOnce
-    ? settledRuns(testbed, domains)
+    ? settledRuns(testbed, domains, others)
     : fullyServedRuns(testbed, domains, fatal, others);
   const [value, last] = [runs.length, runs.at(-1)];
   const note = notes.join('; ');
@@ -71,6 +71,9 @@ const withNote = ({ runs, notes }: Survived, note: string | false): Survived => 
   runs,
   notes: note ? [note, ...notes] : notes,
 });
+
+const omissionOf = (names: readonly string[]) =>
+  names.length > 0 && `not tried with ${names.join(', ')}`;
 
 /** The rounds of each caller within one wait for a response. Five times as many cover the usual thresholds of circuit breakers. */
 const roundsPerCaller = 20;
@@ -114,7 +117,7 @@ function fullyServedRuns(
     const survived = amongAllSets(few, domains, runs, survives);
     return isHidden
       ? withNote(survived, 'at least some requests succeed')
-      : withNote(survived, omitted.length > 0 && `not tried with ${omitted.join(', ')}`);
+      : withNote(survived, omissionOf(omitted));
   };
   const survived = survivedWith(() => false);
   if (survived.runs.length > 0 || homed.length === 0) return survived;
@@ -258,15 +261,28 @@ function servedAfter(
   return { options: { ...options, operations: made, horizonMs: servedMs }, end };
 }
 
+/** A crash just after the request has begun leaves no time for a reply. */
+const earliestOf = (moments: readonly Moment[]): readonly Moment[] =>
+  moments.slice(0, 1).map((moment) => ({ ...moment, faultMs: moment.requestMs + 0.001 }));
+
 /** With one request, the sites crash together, and the others must settle whatever the moment, with its caller up or down. */
-function settledRuns({ judge: _, ...testbed }: Testbed, domains: Sites): Survived {
+function settledRuns(
+  { judge: _, ...testbed }: Testbed,
+  domains: Sites,
+  others: readonly Requests[],
+): Survived {
   const moments = momentsOf(testbed);
   const abortSizes = new Set<number>();
-  const settled = (down: Sites, size: number, moment: Moment): Trial | undefined => {
+  const settled = (
+    down: Sites,
+    size: number,
+    moment: Moment,
+    asking = testbed,
+  ): Trial | undefined => {
     const fault = { kind: 'crashed', nodes: down.flat() } as const;
-    const trial = runTrial(testbed, fault, moment, (size - 1) * patienceMsOf(testbed));
+    const trial = runTrial(asking, fault, moment, (size - 1) * patienceMsOf(testbed));
     if (trial.waitMs === Infinity) return undefined;
-    if (trial.hasAbort) abortSizes.add(size);
+    if (trial.hasAbort && asking === testbed) abortSizes.add(size);
     return trial;
   };
   const runs: RunOptions[] = [];
@@ -281,9 +297,18 @@ function settledRuns({ judge: _, ...testbed }: Testbed, domains: Sites): Survive
     if (!isSurvived || last === undefined) break;
     runs.push({ ...last.options, horizonMs: last.endMs + 1 });
   }
+  // A system may settle only after the measured operation, so another counts only if it settles without a crash.
+  const kinds = others.map(({ name, testbed: { callers, operation, repeated } }) => {
+    const asking = { ...testbed, callers, operation, repeated };
+    const first = earliestOf(momentsOf(asking));
+    return { name, asking, first: first.filter((moment) => settled([], 1, moment, asking)) };
+  });
   const survived = amongAllSets(testbed, domains, runs, (down) =>
-    moments.slice(0, 1).every((moment) => settled(down, down.length, moment)),
+    [{ asking: testbed, first: earliestOf(moments) }, ...kinds].every(({ asking, first }) =>
+      first.every((moment) => settled(down, down.length, moment, asking)),
+    ),
   );
   const mayAbort = Math.min(...abortSizes) <= survived.runs.length;
-  return withNote(survived, mayAbort && 'the request may abort');
+  const omitted = kinds.filter(({ first }) => first.length === 0).map(({ name }) => name);
+  return withNote(withNote(survived, omissionOf(omitted)), mayAbort && 'the request may abort');
 }
