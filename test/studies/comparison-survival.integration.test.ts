@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type AnyEventObject, createMachine, emit, enqueueActions } from 'xstate';
-import { send, write } from '../../src/index.ts';
+import { type AnySystem, send, write } from '../../src/index.ts';
 import { survivedSize } from '../../src/studies/benchmark/crash-sets.ts';
 import { deploy } from '../../src/studies/benchmark/deploy.ts';
 import { survivedCrashes } from '../../src/studies/benchmark/survived-crashes.ts';
@@ -269,4 +269,44 @@ test('with one request per run, three copies survive what the larger quorum can 
   });
   expect(rows.map(({ figures }) => numberOf(figures.survivedCrashes))).toEqual([0, 1, 0]);
   expect(said('Outage', ...rows.slice(1))).toMatch(/not ranked.* some requests of r3\./);
+});
+
+test.each([100, 500, 1000, 100_000])('an opening balance of %d changes no count', (balance) => {
+  const server = createMachine({
+    types: {} as { context: { balance: number }; events: AnyEventObject },
+    context: { balance },
+    on: {
+      '*': {
+        actions: enqueueActions(({ context, event: { type, from, count }, enqueue }) => {
+          const next = context.balance + (type === 'ASK' ? 1 : -1);
+          if (type === 'ASK') enqueue.emit(write('x', 'forced'));
+          if (next >= 0) enqueue.assign({ balance: next });
+          if (from) enqueue.emit(send(from, { type: next < 0 ? 'REFUSED' : 'OK', count }));
+        }),
+      },
+    },
+  });
+  const options: Cluster = {
+    server,
+    operations: () => [{ type: 'PUT' }, { type: 'GET', key: 1 }],
+    retryMs: 100,
+    route: ({ key, retries }) => (key ? 0 : retries % 3),
+  };
+  expect(survivedOf(options)).toEqual(exactly(0));
+});
+
+describe('with one request per run', () => {
+  const survivedWith = (options: Cluster) => {
+    const system: AnySystem = {
+      ...cluster({ operations: () => [{ type: 'PUT' }, { type: 'GET', key: 1 }], ...options }),
+      settled: ({ all }) => all.every((one) => !one.in('waiting')),
+      benchmark: { once: true },
+    };
+    return rowOf('a', system).figures.survivedCrashes;
+  };
+
+  test.each([0, 1, 2])('a read of server %d survives no crash', (server) => {
+    const route: Cluster['route'] = ({ key, retries }) => (key ? server : retries % 3);
+    expect(survivedWith({ route, retryMs: 100 })).toEqual(exactly(0));
+  });
 });

@@ -1,11 +1,13 @@
 /** The sets of sites that can crash together. A system survives k crashes only if it survives each set of k. */
 import { shuffled } from '../../model/data/random-choice.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
+import type { RunOptions } from '../../simulator/options.ts';
 import type { Sites } from '../protocols/placement.ts';
+import type { Testbed } from './testbed.ts';
 import { randomOf } from './turns.ts';
 
 /** Nine sites have at most so many sets of one size. */
-export const mostSets = 126;
+const mostSets = 126;
 
 const binomial = (n: number, k: number): number => (k === 0 ? 1 : (n * binomial(n - 1, k - 1)) / k);
 
@@ -37,4 +39,30 @@ export function survivedSize(
     if (sets.every(survives)) return { size, isSampled };
   }
   return { size: 0, isSampled: false };
+}
+
+export interface Survived {
+  /** A run for each crash that is survived. */
+  readonly runs: readonly RunOptions[];
+  readonly notes: readonly string[];
+}
+
+export const withNote = ({ runs, notes }: Survived, note: string | false): Survived => ({
+  runs,
+  notes: note ? [note, ...notes] : notes,
+});
+
+export const omissionOf = (omitted: readonly { readonly name: string }[]) =>
+  omitted.length > 0 && `not tried with ${omitted.map(({ name }) => name).join(', ')}`;
+
+/** The `runs` have the crashes in one order. Other sites can hold the copies of a key, or more votes. */
+export function amongAllSets(
+  { seeds }: Testbed,
+  domains: Sites,
+  runs: readonly RunOptions[],
+  survives: (down: Sites) => boolean,
+): Survived {
+  const { size, isSampled } = survivedSize(domains, runs.length, seeds[0] ?? 1, survives);
+  const note = isSampled && `in ${mostSets} random choices of the sites`;
+  return withNote({ runs: runs.slice(0, size), notes: [] }, note);
 }

@@ -83,11 +83,14 @@ const withOwnOperation = (testbed: Testbed, alone: Testbed, measured: string): T
 
 /**
  * Reads can need more servers than writes. So each operation is tried alone, or else after the measured one, and all are
- * tried in turn. A testbed counts only if it works without a crash, and an operation that is in none is omitted.
+ * tried in turn. These are the testbeds that work without a crash.
  */
-export function withOtherOperations(alone: Testbed, others: readonly Requests[]) {
+export function withOtherOperations(
+  alone: Testbed,
+  others: readonly Requests[],
+): readonly Testbed[] {
   const names = others.map(({ name }) => name);
-  if (names.length === 0 || alone.cycle) return { testbeds: [alone], omitted: names };
+  if (names.length === 0 || alone.cycle) return [];
   const { type } = alone.operation(alone.callers[0] ?? '', 0, 0);
   const working = (...cycle: readonly string[]): Testbed | undefined => {
     const declared = inTurn(alone, cycle);
@@ -97,8 +100,5 @@ export function withOtherOperations(alone: Testbed, others: readonly Requests[])
   };
   const all = working(type, ...names);
   const each = names.map((name) => working(name) ?? (all ? undefined : working(type, name)));
-  return {
-    testbeds: [alone, ...each, all].filter((one) => one !== undefined),
-    omitted: all ? [] : names.filter((_, at) => each[at] === undefined),
-  };
+  return [...each, all].filter((one) => one !== undefined);
 }

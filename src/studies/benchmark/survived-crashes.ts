@@ -6,17 +6,16 @@ import { declaredGroups, type Sites } from '../protocols/placement.ts';
 import { RequestLog } from '../protocols/sample-requests.ts';
 import { watch } from '../protocols/watch.ts';
 import { maxClients, withClients } from './callers.ts';
-import { mostSets, survivedSize } from './crash-sets.ts';
+import { amongAllSets, omissionOf, type Survived, withNote } from './crash-sets.ts';
 import type { Requests } from './deploy.ts';
-import type { Moment, Trial } from './fault-trial.ts';
 import { type Figure, hasValue, type Shown } from './figure.ts';
 import { failsWithoutCrash, servesAll, withOtherOperations } from './full-service.ts';
 import { homesOf } from './home-sites.ts';
 import { withClientPerSite } from './homed-clients.ts';
 import { watchJudged } from './judge.ts';
 import { isSuccess, loneRequests } from './lone-requests.ts';
-import { momentsOf, sparingCaller } from './measure-outages.ts';
 import { serviceParts } from './service-parts.ts';
+import { settledRuns } from './settled-crashes.ts';
 import {
   gapMsOf,
   optionsOf,
@@ -26,7 +25,6 @@ import {
   type Testbed,
   traced,
 } from './testbed.ts';
-import { runTrial } from './trial-pace.ts';
 
 const exceptHomes = 'except for the clients of a crashed server';
 
@@ -61,20 +59,6 @@ export function survivedCrashes(
   return { ...figure, run: traced(testbed, last, last.horizonMs ?? 0) };
 }
 
-interface Survived {
-  /** A run for each crash that is survived. */
-  readonly runs: readonly RunOptions[];
-  readonly notes: readonly string[];
-}
-
-const withNote = ({ runs, notes }: Survived, note: string | false): Survived => ({
-  runs,
-  notes: note ? [note, ...notes] : notes,
-});
-
-const omissionOf = (names: readonly string[]) =>
-  names.length > 0 && `not tried with ${names.join(', ')}`;
-
 /** The rounds of each caller within one wait for a response. Five times as many cover the usual thresholds of circuit breakers. */
 const roundsPerCaller = 20;
 
@@ -100,21 +84,27 @@ function fullyServedRuns(
     (one) => withClientPerSite(one, domains.length).homes,
   );
   const count = base.ownKeys?.clients ?? (homed.length > 0 ? maxClients : domains.length);
-  const { testbeds, omitted } = withOtherOperations(withClients(base, count), others);
+  const alone = withClients(base, count);
+  const added = new Set(withOtherOperations(alone, others));
   const servedOf = servedCrashes(few, domains.length);
   let isHidden = false;
   const survivedWith = (isLost: (down: Sites, caller: Address) => boolean): Survived => {
     const isFullyServed = (down: Sites): boolean =>
-      testbeds.every((all) => {
+      [alone, ...added].every((all) => {
         const callers = all.callers.filter((caller) => !isLost(down, caller));
         if (isHidden || servesAll({ ...all, callers }, down)) return true;
-        isHidden = failsWithoutCrash(all, down.length);
-        return isHidden;
+        if (!failsWithoutCrash(all, down.length)) return false;
+        // Withdrawals alone can empty an account in a long run. That says nothing about the other testbeds.
+        if (!added.delete(all)) isHidden = true;
+        return true;
       });
     const runs = leaderFirstRuns(few, domains, fatal?.[0], servedOf, isFullyServed);
     const survives = (down: Sites): boolean =>
       isFullyServed(down) && (!isHidden || servedOf(down) !== undefined);
     const survived = amongAllSets(few, domains, runs, survives);
+    const omitted = others.filter(
+      ({ name }) => ![...added].some(({ cycle }) => cycle?.includes(name)),
+    );
     return isHidden
       ? withNote(survived, 'at least some requests succeed')
       : withNote(survived, omissionOf(omitted));
@@ -127,18 +117,6 @@ function fullyServedRuns(
       .flatMap((sites) => base.sites[sites.get(nodeOfAddress(caller)) ?? -1] ?? [])
       .some((node) => down.flat().includes(node));
   return withNote(survivedWith(isHomeIn), exceptHomes);
-}
-
-/** The `runs` have the crashes in one order. Other sites can hold the copies of a key, or more votes. */
-function amongAllSets(
-  { seeds }: Testbed,
-  domains: Sites,
-  runs: readonly RunOptions[],
-  survives: (down: Sites) => boolean,
-): Survived {
-  const { size, isSampled } = survivedSize(domains, runs.length, seeds[0] ?? 1, survives);
-  const note = isSampled && `in ${mostSets} random choices of the sites`;
-  return withNote({ runs: runs.slice(0, size), notes: [] }, note);
 }
 
 /** The run in which the sites crash in this order, and some request succeeds after each. It repeats the run without the last. */
@@ -259,56 +237,4 @@ function servedAfter(
   );
   const made = operations.filter((one) => (one.atMs ?? 0) <= servedMs && !waiting.includes(one));
   return { options: { ...options, operations: made, horizonMs: servedMs }, end };
-}
-
-/** A crash just after the request has begun leaves no time for a reply. */
-const earliestOf = (moments: readonly Moment[]): readonly Moment[] =>
-  moments.slice(0, 1).map((moment) => ({ ...moment, faultMs: moment.requestMs + 0.001 }));
-
-/** With one request, the sites crash together, and the others must settle whatever the moment, with its caller up or down. */
-function settledRuns(
-  { judge: _, ...testbed }: Testbed,
-  domains: Sites,
-  others: readonly Requests[],
-): Survived {
-  const moments = momentsOf(testbed);
-  const abortSizes = new Set<number>();
-  const settled = (
-    down: Sites,
-    size: number,
-    moment: Moment,
-    asking = testbed,
-  ): Trial | undefined => {
-    const fault = { kind: 'crashed', nodes: down.flat() } as const;
-    const trial = runTrial(asking, fault, moment, (size - 1) * patienceMsOf(testbed));
-    if (trial.waitMs === Infinity) return undefined;
-    if (trial.hasAbort && asking === testbed) abortSizes.add(size);
-    return trial;
-  };
-  const runs: RunOptions[] = [];
-  for (let size = 1; size < domains.length; size++) {
-    let last: Trial | undefined;
-    const isSurvived = [sparingCaller(testbed, domains), domains].every((order) =>
-      moments.every((moment) => {
-        last = settled(order.slice(0, size), size, moment);
-        return last;
-      }),
-    );
-    if (!isSurvived || last === undefined) break;
-    runs.push({ ...last.options, horizonMs: last.endMs + 1 });
-  }
-  // A system may settle only after the measured operation, so another counts only if it settles without a crash.
-  const kinds = others.map(({ name, testbed: { callers, operation, repeated } }) => {
-    const asking = { ...testbed, callers, operation, repeated };
-    const first = earliestOf(momentsOf(asking));
-    return { name, asking, first: first.filter((moment) => settled([], 1, moment, asking)) };
-  });
-  const survived = amongAllSets(testbed, domains, runs, (down) =>
-    [{ asking: testbed, first: earliestOf(moments) }, ...kinds].every(({ asking, first }) =>
-      first.every((moment) => settled(down, down.length, moment, asking)),
-    ),
-  );
-  const mayAbort = Math.min(...abortSizes) <= survived.runs.length;
-  const omitted = kinds.filter(({ first }) => first.length === 0).map(({ name }) => name);
-  return withNote(withNote(survived, omissionOf(omitted)), mayAbort && 'the request may abort');
 }

@@ -32,7 +32,7 @@ export class Recovery {
   /** Takes the state after each step. */
   add(atMs: number, view: () => View): void {
     const { nodes, requestMs, faultMs, isOnce } = this.#fault;
-    if (atMs < requestMs) return;
+    if (toMicroseconds(atMs) < toMicroseconds(requestMs)) return;
     const isAfterFault = toMicroseconds(atMs) >= toMicroseconds(faultMs);
     const sinceFaultMs = Math.max(0, atMs - faultMs);
     const isOther = (node: NodeId): boolean => !nodes.includes(node);
