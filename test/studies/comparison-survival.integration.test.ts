@@ -2,7 +2,15 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type AnyEventObject, createMachine, emit, enqueueActions } from 'xstate';
-import { type AnySystem, send, write } from '../../src/index.ts';
+import {
+  type AnySystem,
+  defineProcess,
+  defineSystem,
+  mark,
+  replicate,
+  send,
+  write,
+} from '../../src/index.ts';
 import { survivedSize } from '../../src/studies/benchmark/crash-sets.ts';
 import { deploy } from '../../src/studies/benchmark/deploy.ts';
 import { survivedCrashes } from '../../src/studies/benchmark/survived-crashes.ts';
@@ -310,3 +318,58 @@ describe('with one request per run', () => {
     expect(survivedWith({ route, retryMs: 100 })).toEqual(exactly(0));
   });
 });
+
+test.each([100, 500, 100_000])('a read counts beside a write that %d seats limit', (seats) => {
+  const server = createMachine({
+    types: {} as { context: { seats: number }; events: AnyEventObject },
+    context: { seats },
+    on: {
+      GET: { actions: emit(({ event: { from, count } }) => send(from, { type: 'OK', count })) },
+      ASK: {
+        actions: enqueueActions(({ context, event: { from, count }, enqueue }) => {
+          enqueue.assign({ seats: context.seats - 1 });
+          enqueue.emit(write('x', 'forced'));
+          enqueue.emit(send(from, { type: context.seats > 0 ? 'OK' : 'REFUSED', count }));
+        }),
+      },
+    },
+  });
+  const options: Cluster = {
+    server,
+    operations: () => [{ type: 'PUT' }, { type: 'GET', key: 1 }],
+    retryMs: 100,
+    route: ({ key, retries }) => (key ? 0 : retries % 3),
+  };
+  expect(survivedOf(options)).toEqual(exactly(0));
+});
+
+test.each(['s1', 's3'])(
+  'peers that each take one request are lost with their primary %s',
+  (primary) => {
+    const machine = createMachine({
+      types: {} as { events: AnyEventObject },
+      initial: 'idle',
+      on: {
+        ASK: {
+          actions: [
+            emit(write('x', 'forced')),
+            emit(({ event }) => send(event.from, { type: 'OK' })),
+          ],
+        },
+      },
+      states: {
+        idle: { on: { PUT: { target: 'waiting', actions: emit(send(primary, { type: 'ASK' })) } } },
+        waiting: { on: { OK: { target: 'done', actions: emit(mark('returned')) } } },
+        done: {},
+      },
+    });
+    const system = defineSystem({
+      name: 'peers',
+      nodes: () =>
+        replicate('s', 3, () => defineProcess({ machine, operations: [{ type: 'PUT' }] })),
+      settled: ({ all }) => all.every((one) => !one.in('waiting')),
+      benchmark: { once: true, sites: () => [['s1'], ['s2'], ['s3']] },
+    });
+    expect(rowOf('a', system).figures.survivedCrashes).toEqual(exactly(0));
+  },
+);

@@ -83,22 +83,21 @@ const withOwnOperation = (testbed: Testbed, alone: Testbed, measured: string): T
 
 /**
  * Reads can need more servers than writes. So each operation is tried alone, or else after the measured one, and all are
- * tried in turn. These are the testbeds that work without a crash.
+ * tried in turn. Each list has the testbeds for one of these that work without a crash, the preferred one first.
  */
-export function withOtherOperations(
-  alone: Testbed,
-  others: readonly Requests[],
-): readonly Testbed[] {
+export function withOtherOperations(alone: Testbed, others: readonly Requests[]): Testbed[][] {
   const names = others.map(({ name }) => name);
   if (names.length === 0 || alone.cycle) return [];
   const { type } = alone.operation(alone.callers[0] ?? '', 0, 0);
-  const working = (...cycle: readonly string[]): Testbed | undefined => {
+  const working = (...cycle: readonly string[]): Testbed[] => {
     const declared = inTurn(alone, cycle);
-    const own =
-      alone.repeated || !cycle.includes(type) ? [] : [withOwnOperation(declared, alone, type)];
-    return [...own, declared].find((one) => !failsWithoutCrash(one, 0));
+    const isReplaced = !alone.repeated && cycle.includes(type);
+    return [...(isReplaced ? [withOwnOperation(declared, alone, type)] : []), declared].filter(
+      (one) => !failsWithoutCrash(one, 0),
+    );
   };
-  const all = working(type, ...names);
-  const each = names.map((name) => working(name) ?? (all ? undefined : working(type, name)));
-  return [...each, all].filter((one) => one !== undefined);
+  return [
+    ...names.map((name) => [...working(name), ...(names.length > 1 ? working(type, name) : [])]),
+    working(type, ...names),
+  ];
 }

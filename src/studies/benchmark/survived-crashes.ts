@@ -85,29 +85,32 @@ function fullyServedRuns(
   );
   const count = base.ownKeys?.clients ?? (homed.length > 0 ? maxClients : domains.length);
   const alone = withClients(base, count);
-  const added = new Set(withOtherOperations(alone, others));
+  const measured = [alone];
+  const added = withOtherOperations(alone, others);
   const servedOf = servedCrashes(few, domains.length);
-  let isHidden = false;
+  const isHidden = (): boolean => measured.length === 0;
   const survivedWith = (isLost: (down: Sites, caller: Address) => boolean): Survived => {
+    // Withdrawals can empty an account in a long run. A testbed that fails without a crash gives way to the next.
+    const serves = (testbeds: Testbed[], down: Sites): boolean => {
+      const [all] = testbeds;
+      if (all === undefined) return true;
+      const callers = all.callers.filter((caller) => !isLost(down, caller));
+      if (servesAll({ ...all, callers }, down)) return true;
+      if (!failsWithoutCrash(all, down.length)) return false;
+      testbeds.shift();
+      return serves(testbeds, down);
+    };
     const isFullyServed = (down: Sites): boolean =>
-      [alone, ...added].every((all) => {
-        const callers = all.callers.filter((caller) => !isLost(down, caller));
-        if (isHidden || servesAll({ ...all, callers }, down)) return true;
-        if (!failsWithoutCrash(all, down.length)) return false;
-        // Withdrawals alone can empty an account in a long run. That says nothing about the other testbeds.
-        if (!added.delete(all)) isHidden = true;
-        return true;
-      });
+      [measured, ...added].every((testbeds) => serves(testbeds, down));
     const runs = leaderFirstRuns(few, domains, fatal?.[0], servedOf, isFullyServed);
     const survives = (down: Sites): boolean =>
-      isFullyServed(down) && (!isHidden || servedOf(down) !== undefined);
+      isFullyServed(down) && (!isHidden() || servedOf(down) !== undefined);
     const survived = amongAllSets(few, domains, runs, survives);
-    const omitted = others.filter(
-      ({ name }) => ![...added].some(({ cycle }) => cycle?.includes(name)),
+    const omitted = others.filter(({ name }) => !added.some(([one]) => one?.cycle?.includes(name)));
+    return withNote(
+      withNote(survived, omissionOf(omitted)),
+      isHidden() && 'at least some requests succeed',
     );
-    return isHidden
-      ? withNote(survived, 'at least some requests succeed')
-      : withNote(survived, omissionOf(omitted));
   };
   const survived = survivedWith(() => false);
   if (survived.runs.length > 0 || homed.length === 0) return survived;
