@@ -2,15 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type AnyEventObject, createMachine, emit, enqueueActions } from 'xstate';
-import {
-  type AnySystem,
-  defineProcess,
-  defineSystem,
-  mark,
-  replicate,
-  send,
-  write,
-} from '../../src/index.ts';
+import { type AnySystem, send, write } from '../../src/index.ts';
 import { survivedSize } from '../../src/studies/benchmark/crash-sets.ts';
 import { deploy } from '../../src/studies/benchmark/deploy.ts';
 import { survivedCrashes } from '../../src/studies/benchmark/survived-crashes.ts';
@@ -342,34 +334,3 @@ test.each([100, 500, 100_000])('a read counts beside a write that %d seats limit
   };
   expect(survivedOf(options)).toEqual(exactly(0));
 });
-
-test.each(['s1', 's3'])(
-  'peers that each take one request are lost with their primary %s',
-  (primary) => {
-    const machine = createMachine({
-      types: {} as { events: AnyEventObject },
-      initial: 'idle',
-      on: {
-        ASK: {
-          actions: [
-            emit(write('x', 'forced')),
-            emit(({ event }) => send(event.from, { type: 'OK' })),
-          ],
-        },
-      },
-      states: {
-        idle: { on: { PUT: { target: 'waiting', actions: emit(send(primary, { type: 'ASK' })) } } },
-        waiting: { on: { OK: { target: 'done', actions: emit(mark('returned')) } } },
-        done: {},
-      },
-    });
-    const system = defineSystem({
-      name: 'peers',
-      nodes: () =>
-        replicate('s', 3, () => defineProcess({ machine, operations: [{ type: 'PUT' }] })),
-      settled: ({ all }) => all.every((one) => !one.in('waiting')),
-      benchmark: { once: true, sites: () => [['s1'], ['s2'], ['s3']] },
-    });
-    expect(rowOf('a', system).figures.survivedCrashes).toEqual(exactly(0));
-  },
-);

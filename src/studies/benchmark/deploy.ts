@@ -18,7 +18,15 @@ import { needsTurn } from './needs-release.ts';
 import { orderedByWork, withCallerPlaced, withLeaderFirst } from './order-sites.ts';
 import { withTimers } from './running-timers.ts';
 import { takesLateRequest, withRequestTime } from './single-request.ts';
-import { isLocal, lateWindow, readyMsOf, responsesTo, roundAt, type Testbed } from './testbed.ts';
+import {
+  areCallersServers,
+  isLocal,
+  lateWindow,
+  readyMsOf,
+  responsesTo,
+  roundAt,
+  type Testbed,
+} from './testbed.ts';
 
 /** A kind of request, and the testbed that makes it. */
 export interface Requests {
@@ -105,9 +113,15 @@ export function deploy(
       ...other,
       ...(!other.obstacle &&
         isDependent(other) && { obstacle: 'fails or waits without the other operations' }),
-      testbed: { ...other.testbed, sites, positions, clients },
+      testbed: withLocalServer({ ...other.testbed, sites, positions, clients }, other.name),
     })),
   ];
+}
+
+/** If servers take the requests, the one that was in the first site may have left it. */
+function withLocalServer(testbed: Testbed, type: string): Testbed {
+  const local = callersOf(testbed.instance, type).find((caller) => isLocal(testbed, caller));
+  return local && areCallersServers(testbed) ? { ...testbed, callers: [local] } : testbed;
 }
 
 type Tried = Requests & Record<'weight' | 'successShare', number>;

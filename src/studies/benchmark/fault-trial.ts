@@ -208,7 +208,7 @@ export function trialAt(
 }
 
 /** Where servers take the requests themselves, those of a server outside the fault are measured. */
-function withSurvivingCaller(testbed: Testbed, { nodes }: SingleFault): Testbed | undefined {
+export function withSurvivingCaller(testbed: Testbed, { nodes }: SingleFault): Testbed | undefined {
   const { instance, callers, operation } = testbed;
   const caller = [...callers, ...callersOf(instance, operation(callers[0] ?? '', 0, 0).type)].find(
     (address) => !nodes.includes(nodeOfAddress(address)),

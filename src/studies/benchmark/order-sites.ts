@@ -3,7 +3,7 @@ import { type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import { roleOf } from '../../simulator/topology/roles.ts';
 import { placementOf, type Sites } from '../protocols/placement.ts';
-import { maxClients, withClients } from './callers.ts';
+import { maxClients, poolsOf, withClients } from './callers.ts';
 import { countWork } from './count-work.ts';
 import { followRequests } from './follow-requests.ts';
 import { withClientPerSite } from './homed-clients.ts';
@@ -51,7 +51,7 @@ export const orderedByWork = (testbed: Testbed): Testbed =>
  */
 function withEntryFirst(testbed: Testbed): Testbed {
   const { system, positions, leader, deployment } = testbed;
-  if (areCallersServers(testbed)) return testbed;
+  if (areCallersServers(testbed)) return withCheapestCallerFirst(testbed);
   const entrySite = entrySiteOf(testbed) ?? 0;
   if (entrySite > 0 && positions[entrySite] === 0) return withFirst(testbed, entrySite);
   if (leader !== undefined) return testbed;
@@ -59,6 +59,27 @@ function withEntryFirst(testbed: Testbed): Testbed {
   const declared = system.benchmark?.sites?.(testbed.instance.parameters).length ?? 0;
   const isFree = declared === 0 || (site >= declared && new Set(deployment.regions).size < 2);
   return site > 0 && isFree ? { ...withFirst(testbed, site), isEntryMoved: true } : testbed;
+}
+
+/** If servers take the requests, those that forward them need more messages. With regions, requests come from all sites anyway. */
+function withCheapestCallerFirst(testbed: Testbed): Testbed {
+  if (testbed.leader !== undefined || new Set(testbed.deployment.regions).size > 1) return testbed;
+  const servers = (poolsOf(testbed)[0] ?? [])
+    .map((caller) => ({ ...testbed, callers: [caller] }))
+    .filter(areCallersServers);
+  const cheapest = cheapestOf(servers);
+  const site = cheapest ? siteIn(testbed)(cheapest.callers[0] ?? '') : 0;
+  return cheapest && site > 0 ? withFirst(cheapest, site) : testbed;
+}
+
+/** The testbed whose requests need a message less than those of any other. */
+function cheapestOf(testbeds: readonly Testbed[]): Testbed | undefined {
+  if (testbeds.length < 2) return undefined;
+  const [best, next] = testbeds
+    .map((one) => ({ one, ...countWork(one, one.isOnce ? 1 : trialRequests, one.seeds[0] ?? 1) }))
+    .filter(({ successShare }) => successShare > 0)
+    .sort((a, b) => a.messages - b.messages);
+  return best && next && best.messages + 1 <= next.messages ? best.one : undefined;
 }
 
 /** The site to which a client sends all its messages, unless that is only because its own keys are there. */
@@ -125,13 +146,10 @@ function hubOf(testbed: Testbed): number | undefined {
   const { homes } = testbed;
   if (homes === undefined) return undefined;
   const byHome = Map.groupBy(testbed.callers, (caller) => homes.get(nodeOfAddress(caller)));
-  const costs = [...byHome].flatMap(([site, callers]) => {
-    if (site === undefined) return [];
-    const alone = { ...testbed, callers: callers.slice(0, 1), clientSites: homes };
-    return { site, messages: countWork(alone, trialRequests, testbed.seeds[0] ?? 1).messages };
-  });
-  const [best, next] = costs.sort((a, b) => a.messages - b.messages);
-  return best && next && best.messages + 1 <= next.messages ? best.site : 0;
+  const homed = [...byHome].flatMap(([site, callers]) =>
+    site === undefined ? [] : { ...testbed, callers: callers.slice(0, 1), clientSites: homes },
+  );
+  return homes.get(nodeOfAddress(cheapestOf(homed)?.callers[0] ?? '')) ?? 0;
 }
 
 /** A role that takes no part in a request, such as a monitor, comes last. Its place in the list must not move the others to farther regions. */

@@ -2,7 +2,6 @@
 import { nodeOfAddress } from '../../model/machine/effects.ts';
 import type { RunOptions } from '../../simulator/options.ts';
 import type { Sites } from '../protocols/placement.ts';
-import { callersOf } from './callers.ts';
 import { amongAllSets, omissionOf, type Survived, withNote } from './crash-sets.ts';
 import type { Requests } from './deploy.ts';
 import type { Moment, Trial } from './fault-trial.ts';
@@ -23,19 +22,6 @@ function earliestTrial(testbed: Testbed, down: Sites, moment: Moment): Trial {
   const isCallerDown = down.flat().includes(nodeOfAddress(testbed.callers[0] ?? ''));
   const faultMs = moment.requestMs + (isCallerDown ? 0.001 : 0);
   return crashTrial(testbed, down, { ...moment, faultMs });
-}
-
-/** A request ends with the server that took it. So every other server that can take it does so too. */
-function askersOf(testbed: Testbed, { callers, operation, repeated }: Testbed): readonly Testbed[] {
-  const servers = callersOf(testbed.instance, operation(callers[0] ?? '', 0, 0).type).filter(
-    (caller) => !testbed.clients.includes(nodeOfAddress(caller)),
-  );
-  return [...new Set([...callers, ...servers])].map((caller) => ({
-    ...testbed,
-    callers: [caller],
-    operation,
-    repeated,
-  }));
 }
 
 /** The first sites crash at every moment of the request, with its caller up or down. Then all sets do at the start of each operation. */
@@ -63,15 +49,15 @@ export function settledRuns(
     runs.push({ ...last.options, horizonMs: last.endMs + 1 });
   }
   // A system may settle only after the measured operation, so another counts only if it settles without a crash.
-  const kinds = [{ name: '', testbed }, ...others].flatMap(({ name, testbed: own }) =>
-    askersOf(testbed, own).flatMap((asking) => {
-      const [moment] = momentsOf(asking);
-      const control = moment && earliestTrial(asking, [], moment);
-      return moment && control && control.waitMs < Infinity
-        ? [{ name, asking, moment, control }]
-        : [];
-    }),
-  );
+  const kinds = [{ name: '', testbed }, ...others].flatMap(({ name, testbed: own }) => {
+    const { callers, operation, repeated } = own;
+    const asking = { ...testbed, callers, operation, repeated };
+    const [moment] = own === testbed ? moments : momentsOf(asking);
+    const control = moment && earliestTrial(asking, [], moment);
+    return moment && control && control.waitMs < Infinity
+      ? [{ name, asking, moment, control }]
+      : [];
+  });
   const survived = amongAllSets(testbed, domains, runs, (down) =>
     kinds.every(({ asking, moment, control }) =>
       [down, sparingCaller(asking, down)].every((sites) =>

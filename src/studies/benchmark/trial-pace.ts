@@ -1,16 +1,33 @@
 /** How closely the requests of a fault trial follow each other. */
 import { memoize } from '../../model/data/memoize.ts';
-import { type Moment, momentOf, type SingleFault, type Trial, trialAt } from './fault-trial.ts';
-import { gapMsOf, patienceMsOf, roundAt, type Testbed } from './testbed.ts';
+import {
+  type Moment,
+  momentOf,
+  type SingleFault,
+  type Trial,
+  trialAt,
+  withSurvivingCaller,
+} from './fault-trial.ts';
+import { areCallersServers, gapMsOf, patienceMsOf, roundAt, type Testbed } from './testbed.ts';
 
 /** The most rounds that a trial plans within the wait for a response. */
 const maxRounds = 5000;
+
+/** A single request ends with the server that took it. So if the fault hits that server, another takes it too, and the longer wait counts. */
+export function runTrial(testbed: Testbed, fault: SingleFault, moment: Moment, extraMs = 0): Trial {
+  const own = pacedTrial(testbed, fault, moment, extraMs);
+  const survivor = testbed.isOnce && withSurvivingCaller(testbed, fault);
+  if (!survivor || survivor.callers[0] === testbed.callers[0] || !areCallersServers(survivor))
+    return own;
+  const other = pacedTrial(survivor, fault, moment, extraMs);
+  return { ...(other.waitMs > own.waitMs ? other : own), hasAbort: own.hasAbort || other.hasAbort };
+}
 
 /**
  * Service can be back before anybody asks again, and a client can count its failures. So if the gaps between the requests may
  * matter, the trial with the least gap counts, and the line through two paces says what no gap at all would save.
  */
-export function runTrial(testbed: Testbed, fault: SingleFault, moment: Moment, extraMs = 0): Trial {
+function pacedTrial(testbed: Testbed, fault: SingleFault, moment: Moment, extraMs: number): Trial {
   const usualMs = usualGapMsOf(testbed);
   const usual = trialAt(testbed, fault, moment, usualMs, extraMs);
   if (usual.unaskedMs <= Math.min(usual.waitMs, patienceMsOf(testbed)) / 20)
