@@ -85,14 +85,17 @@ export function estimateOf(
   return { n, mean, low: mean - halfWidth, high: mean + halfWidth, min, max };
 }
 
+/** The last bits of `Math.exp` and `Math.log` depend on the engine. A quantile drops them, so that browsers give the intervals of Node. */
+const portable = (quantile: number): number => Number(quantile.toPrecision(12));
+
 /** The half-width of a two-sided interval in standard errors, if these are estimated. */
 export function studentQuantile(confidence: number, degreesOfFreedom: number): number {
-  return studentt.inv(1 - (1 - confidence) / 2, degreesOfFreedom);
+  return portable(studentt.inv(1 - (1 - confidence) / 2, degreesOfFreedom));
 }
 
 /** The half-width of a two-sided interval in standard errors, if these are known. */
 export function normalQuantile(confidence: number): number {
-  return normal.inv(1 - (1 - confidence) / 2, 0, 1);
+  return portable(normal.inv(1 - (1 - confidence) / 2, 0, 1));
 }
 
 /** A proportion with the Wilson score interval (1927), which stays correct near 0 and 1. */
