@@ -1,43 +1,57 @@
 /** If servers take the requests and forward them, no figure depends on the name of their primary. */
 import { describe, expect, test } from 'vitest';
 import { type AnyEventObject, assign, createMachine, emit } from 'xstate';
-import { defineProcess, defineSystem, mark, replicate, send, write } from '../../src/index.ts';
+import { defineProcess, defineSystem, mark, send, write } from '../../src/index.ts';
 import { numberOf, rowOf } from './comparisons.ts';
 
-/** A server asks the first of the `primaries`, and the next after each timeout. */
-function peers(primaries: readonly string[], once: boolean) {
-  const machine = createMachine({
-    types: {} as { context: { at: number }; events: AnyEventObject },
-    context: { at: 0 },
-    initial: 'idle',
-    on: {
-      ASK: {
-        actions: [
-          emit(write('x', 'forced')),
-          emit(({ event }) => send(event.from, { type: 'OK' })),
-        ],
-      },
-    },
-    states: {
-      idle: { on: { PUT: 'waiting' } },
-      waiting: {
-        entry: emit(({ context }) =>
-          send(primaries.slice(context.at, context.at + 1), { type: 'ASK' }),
-        ),
-        after: {
-          1000: {
-            target: 'waiting',
-            reenter: true,
-            actions: assign({ at: ({ context }) => (context.at + 1) % primaries.length }),
-          },
+/** A server asks the first of the primaries that it knows, and the next after each timeout. */
+function peers(
+  known: readonly string[],
+  once: boolean,
+  exceptions: Record<string, readonly string[]> = {},
+) {
+  const machineOf = (primaries: readonly string[]) =>
+    createMachine({
+      types: {} as { context: { at: number }; events: AnyEventObject },
+      context: { at: 0 },
+      initial: 'idle',
+      on: {
+        ASK: {
+          actions: [
+            emit(write('x', 'forced')),
+            emit(({ event }) => send(event.from, { type: 'OK' })),
+          ],
         },
-        on: { OK: { target: 'idle', actions: emit(mark('returned')) } },
       },
-    },
-  });
+      states: {
+        idle: { on: { PUT: 'waiting' } },
+        waiting: {
+          entry: emit(({ context }) =>
+            send(primaries.slice(context.at, context.at + 1), { type: 'ASK' }),
+          ),
+          after: {
+            1000: {
+              target: 'waiting',
+              reenter: true,
+              actions: assign({ at: ({ context }) => (context.at + 1) % primaries.length }),
+            },
+          },
+          on: { OK: { target: 'idle', actions: emit(mark('returned')) } },
+        },
+      },
+    });
   return defineSystem({
     name: 'peers',
-    nodes: () => replicate('s', 3, () => defineProcess({ machine, operations: [{ type: 'PUT' }] })),
+    nodes: () =>
+      Object.fromEntries(
+        ['s1', 's2', 's3'].map((id) => [
+          id,
+          defineProcess({
+            machine: machineOf(exceptions[id] ?? known),
+            operations: [{ type: 'PUT' }],
+          }),
+        ]),
+      ),
     settled: ({ all }) => all.every((one) => !one.in('waiting')),
     benchmark: { once, timeoutMs: 1000, sites: () => [['s1'], ['s2'], ['s3']] },
   });
@@ -56,5 +70,27 @@ describe.each(['s1', 's2', 's3'])('with the primary %s', (primary) => {
     const successor = primary === 's2' ? 's3' : 's2';
     const { crashSettledMs } = rowOf('a', peers([primary, successor], true)).figures;
     expect(numberOf(crashSettledMs) / 1000).toBeCloseTo(1, 1);
+  });
+});
+
+describe.each([
+  ['s2', 's3'],
+  ['s3', 's2'],
+])('with %s beside s1, and %s as the third', (second, third) => {
+  test.each([true, false])('a peer that knows no successor blocks (once: %s)', (once) => {
+    const { figures } = rowOf('a', peers(['s1', second], once, { [third]: ['s1'] }));
+    expect(figures[once ? 'crashSettledMs' : 'crashOutageMs']).not.toHaveProperty('value');
+    expect(numberOf(figures.survivedCrashes)).toBe(0);
+  });
+
+  test('either of two replicas is first, if s1 forwards', () => {
+    const system = peers([second], false, { [third]: [third] });
+    expect(numberOf(rowOf('a', system).figures.p50Ms)).toBe(2);
+  });
+
+  test('no majority decides without its primary', () => {
+    expect(rowOf('a', peers([second], true)).figures.partitionSettledMs).toMatchObject({
+      reason: expect.stringMatching(/^blocks/),
+    });
   });
 });

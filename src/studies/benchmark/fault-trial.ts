@@ -115,7 +115,7 @@ export function trialAt(
 ): Trial {
   const { system, isOnce, detectionMs, graceMs = 0 } = deployed;
   const { seed, requestMs, faultMs } = moment;
-  const survivor = isOnce ? deployed : withSurvivingCaller(deployed, fault);
+  const survivor = isOnce ? deployed : survivorsOf(deployed, fault)[0];
   const testbed = survivor ?? deployed;
   const roundMs = roundAt(testbed, testbed.callers[0] ?? '', 0);
   // The fault can come at the end of a round, and each operation must have its turn after the wait.
@@ -207,13 +207,12 @@ export function trialAt(
   };
 }
 
-/** Where servers take the requests themselves, those of a server outside the fault are measured. */
-export function withSurvivingCaller(testbed: Testbed, { nodes }: SingleFault): Testbed | undefined {
+/** Where servers take the requests themselves, those of the servers outside the fault are measured. The present caller is first. */
+export function survivorsOf(testbed: Testbed, { nodes }: SingleFault): readonly Testbed[] {
   const { instance, callers, operation } = testbed;
-  const caller = [...callers, ...callersOf(instance, operation(callers[0] ?? '', 0, 0).type)].find(
-    (address) => !nodes.includes(nodeOfAddress(address)),
-  );
-  return caller === undefined ? undefined : { ...testbed, callers: [caller] };
+  return [...new Set([...callers, ...callersOf(instance, operation(callers[0] ?? '', 0, 0).type)])]
+    .filter((address) => !nodes.includes(nodeOfAddress(address)))
+    .map((caller) => ({ ...testbed, callers: [caller] }));
 }
 
 function scheduleOf({ sites }: Testbed, { kind, nodes }: SingleFault, atMs: number): Fault[] {

@@ -4,7 +4,7 @@ import type { Seed } from '../../simulator/kernel/random.ts';
 import { roleOf } from '../../simulator/topology/roles.ts';
 import { placementOf, type Sites } from '../protocols/placement.ts';
 import { maxClients, poolsOf, withClients } from './callers.ts';
-import { countWork } from './count-work.ts';
+import { countWork, type Work } from './count-work.ts';
 import { followRequests } from './follow-requests.ts';
 import { withClientPerSite } from './homed-clients.ts';
 import { withCallersAtHome } from './place-clients.ts';
@@ -61,26 +61,32 @@ function withEntryFirst(testbed: Testbed): Testbed {
   return site > 0 && isFree ? { ...withFirst(testbed, site), isEntryMoved: true } : testbed;
 }
 
-/** If servers take the requests, those that forward them need more messages. With regions, requests come from all sites anyway. */
+/** If servers take the requests, those that forward them need more messages, and others refuse them. With regions, the sites keep their places. */
 function withCheapestCallerFirst(testbed: Testbed): Testbed {
   if (testbed.leader !== undefined || new Set(testbed.deployment.regions).size > 1) return testbed;
   const servers = (poolsOf(testbed)[0] ?? [])
     .map((caller) => ({ ...testbed, callers: [caller] }))
     .filter(areCallersServers);
-  const cheapest = cheapestOf(servers);
-  const site = cheapest ? siteIn(testbed)(cheapest.callers[0] ?? '') : 0;
-  return cheapest && site > 0 ? withFirst(cheapest, site) : testbed;
+  if (servers.length < 2) return testbed;
+  const costs = costsOf(servers);
+  const [best] = costs;
+  const own = costs.find(({ caller }) => caller === testbed.callers[0]);
+  if (best === undefined || (own && !saves(best, own))) return testbed;
+  return withFirst({ ...testbed, callers: [best.caller] }, siteIn(testbed)(best.caller));
 }
 
-/** The testbed whose requests need a message less than those of any other. */
-function cheapestOf(testbeds: readonly Testbed[]): Testbed | undefined {
-  if (testbeds.length < 2) return undefined;
-  const [best, next] = testbeds
-    .map((one) => ({ one, ...countWork(one, one.isOnce ? 1 : trialRequests, one.seeds[0] ?? 1) }))
+/** The callers whose requests succeed, those with the fewest messages first. */
+const costsOf = (testbeds: readonly Testbed[]) =>
+  testbeds
+    .map((one) => ({
+      caller: one.callers[0] ?? '',
+      ...countWork(one, one.isOnce ? 1 : trialRequests, one.seeds[0] ?? 1),
+    }))
     .filter(({ successShare }) => successShare > 0)
     .sort((a, b) => a.messages - b.messages);
-  return best && next && best.messages + 1 <= next.messages ? best.one : undefined;
-}
+
+const saves = (a: Pick<Work, 'messages'>, b: Pick<Work, 'messages'>): boolean =>
+  a.messages + 1 <= b.messages;
 
 /** The site to which a client sends all its messages, unless that is only because its own keys are there. */
 function entrySiteOf(testbed: Testbed): number | undefined {
@@ -149,7 +155,8 @@ function hubOf(testbed: Testbed): number | undefined {
   const homed = [...byHome].flatMap(([site, callers]) =>
     site === undefined ? [] : { ...testbed, callers: callers.slice(0, 1), clientSites: homes },
   );
-  return homes.get(nodeOfAddress(cheapestOf(homed)?.callers[0] ?? '')) ?? 0;
+  const [best, next] = costsOf(homed);
+  return best && next && saves(best, next) ? homes.get(nodeOfAddress(best.caller)) : 0;
 }
 
 /** A role that takes no part in a request, such as a monitor, comes last. Its place in the list must not move the others to farther regions. */

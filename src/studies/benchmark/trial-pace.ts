@@ -1,26 +1,29 @@
 /** How closely the requests of a fault trial follow each other. */
+
 import { memoize } from '../../model/data/memoize.ts';
+import { nodeOfAddress } from '../../model/machine/effects.ts';
 import {
   type Moment,
   momentOf,
   type SingleFault,
+  survivorsOf,
   type Trial,
   trialAt,
-  withSurvivingCaller,
 } from './fault-trial.ts';
 import { areCallersServers, gapMsOf, patienceMsOf, roundAt, type Testbed } from './testbed.ts';
 
 /** The most rounds that a trial plans within the wait for a response. */
 const maxRounds = 5000;
 
-/** A single request ends with the server that took it. So if the fault hits that server, another takes it too, and the longer wait counts. */
+/** If the fault hits the server that takes the requests, each other server takes them in turn, and the longest wait counts. */
 export function runTrial(testbed: Testbed, fault: SingleFault, moment: Moment, extraMs = 0): Trial {
-  const own = pacedTrial(testbed, fault, moment, extraMs);
-  const survivor = testbed.isOnce && withSurvivingCaller(testbed, fault);
-  if (!survivor || survivor.callers[0] === testbed.callers[0] || !areCallersServers(survivor))
-    return own;
-  const other = pacedTrial(survivor, fault, moment, extraMs);
-  return { ...(other.waitMs > own.waitMs ? other : own), hasAbort: own.hasAbort || other.hasAbort };
+  const isHit = fault.nodes.includes(nodeOfAddress(testbed.callers[0] ?? ''));
+  const survivors = isHit ? survivorsOf(testbed, fault).filter(areCallersServers) : [];
+  // The others may have to finish the single request of a server that has failed.
+  const askers = testbed.isOnce || survivors.length === 0 ? [...survivors, testbed] : survivors;
+  const trials = askers.map((asker) => pacedTrial(asker, fault, moment, extraMs));
+  const worst = trials.reduce((a, b) => (b.waitMs > a.waitMs ? b : a));
+  return { ...worst, hasAbort: trials.some(({ hasAbort }) => hasAbort) };
 }
 
 /**
