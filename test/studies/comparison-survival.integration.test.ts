@@ -334,3 +334,10 @@ test.each([100, 500, 100_000])('a read counts beside a write that %d seats limit
   };
   expect(survivedOf(options)).toEqual(exactly(0));
 });
+
+test.each([1, 2, 3])('three copies survive up to two of %d declared fault domains', (length) => {
+  const faultDomains = () => [['s1'], ['s2'], ['s3']].slice(0, length);
+  expect(survivedOf(store(fresh, 3, [0, 1, 2]), 3, {}, { faultDomains })).toEqual(
+    exactly(Math.min(2, length)),
+  );
+});

@@ -20,6 +20,11 @@ const setsOf = (sites: Sites, size: number): readonly Sites[] =>
           setsOf(sites.slice(at + 1), size - 1).map((rest) => [site, ...rest]),
         );
 
+/** Some site must be left. Declared fault domains can all crash if they leave one out. */
+export const mostCrashesOf = ({ sites }: Testbed, domains: Sites): number =>
+  domains.length -
+  Number(sites.every((site) => site.some((node) => domains.flat().includes(node))));
+
 /** Lowers `most` until each set of so many sites is survived. Its subsets then count as survived too. */
 export function survivedSize(
   sites: Sites,

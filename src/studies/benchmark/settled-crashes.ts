@@ -2,7 +2,7 @@
 import { nodeOfAddress } from '../../model/machine/effects.ts';
 import type { RunOptions } from '../../simulator/options.ts';
 import type { Sites } from '../protocols/placement.ts';
-import { amongAllSets, omissionOf, type Survived, withNote } from './crash-sets.ts';
+import { amongAllSets, mostCrashesOf, omissionOf, type Survived, withNote } from './crash-sets.ts';
 import type { Requests } from './deploy.ts';
 import type { Moment, Trial } from './fault-trial.ts';
 import { momentsOf, sparingCaller } from './measure-outages.ts';
@@ -37,7 +37,7 @@ export function settledRuns(
     return waitMs < Infinity;
   };
   const runs: RunOptions[] = [];
-  for (let size = 1; size < domains.length; size++) {
+  for (let size = 1; size <= mostCrashesOf(testbed, domains); size++) {
     let last: Trial | undefined;
     const isSurvived = [sparingCaller(testbed, domains), domains].every((order) =>
       moments.every((moment) => {

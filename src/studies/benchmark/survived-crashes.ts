@@ -6,7 +6,7 @@ import { declaredGroups, type Sites } from '../protocols/placement.ts';
 import { RequestLog } from '../protocols/sample-requests.ts';
 import { watch } from '../protocols/watch.ts';
 import { maxClients, withClients } from './callers.ts';
-import { amongAllSets, omissionOf, type Survived, withNote } from './crash-sets.ts';
+import { amongAllSets, mostCrashesOf, omissionOf, type Survived, withNote } from './crash-sets.ts';
 import type { Requests } from './deploy.ts';
 import { type Figure, hasValue, type Shown } from './figure.ts';
 import { failsWithoutCrash, servesAll, withOtherOperations } from './full-service.ts';
@@ -150,7 +150,7 @@ function leaderFirstRuns(
   const runs: RunOptions[] = [];
   const crashed: (readonly NodeId[])[] = [];
   let leader = first ?? testbed.leader;
-  while (runs.length < domains.length - 1) {
+  while (runs.length < mostCrashesOf(testbed, domains)) {
     const down = crashed.flat();
     const alive = domains.filter((nodes) => !nodes.some((node) => down.includes(node)));
     crashed.push(alive.find((nodes) => nodes.some((node) => node === leader)) ?? alive[0] ?? []);
