@@ -2,7 +2,8 @@
 import { describe, expect, test } from 'vitest';
 import { type AnyEventObject, assign, createMachine, emit } from 'xstate';
 import { defineProcess, defineSystem, mark, send, write } from '../../src/index.ts';
-import { numberOf, rowOf } from './comparisons.ts';
+import { cluster } from './cluster.ts';
+import { numberOf, rowOf, said, west } from './comparisons.ts';
 
 /** A server asks the first of the primaries that it knows, and the next after each timeout. */
 function peers(
@@ -93,4 +94,54 @@ describe.each([
       reason: expect.stringMatching(/^blocks/),
     });
   });
+});
+
+test('an outage ends when one of the backups that refuse requests takes over', () => {
+  const machineOf = (rank: number) =>
+    createMachine({
+      initial: rank === 0 ? 'primary' : 'backup',
+      states: {
+        backup: {
+          after: { [rank * 1000]: 'primary' } as object,
+          on: { BEAT: { target: 'backup', reenter: true }, PUT: { actions: emit(mark('failed')) } },
+        },
+        primary: {
+          entry: emit(send(['s2', 's3'], { type: 'BEAT' })),
+          after: { 100: { target: 'primary', reenter: true } },
+          on: { PUT: { actions: [emit(write('x', 'forced')), emit(mark('returned'))] } },
+        },
+      },
+    });
+  const ids = ['s1', 's2', 's3'];
+  const system = defineSystem({
+    name: 'standbys',
+    nodes: () =>
+      Object.fromEntries(
+        ids.map((id, rank) => [
+          id,
+          defineProcess({ machine: machineOf(rank), operations: [{ type: 'PUT' }] }),
+        ]),
+      ),
+    benchmark: { timeoutMs: 1000, sites: () => ids.map((id) => [id]) },
+  });
+  expect(numberOf(rowOf('a', system).figures.crashOutageMs) / 1000).toBeCloseTo(1, 0);
+});
+
+test('the latency of another region loses no outage', () => {
+  const row = rowOf('client', cluster({ route: ({ retries }) => retries % 3, retryMs: 100 }), {
+    regions: west,
+  });
+  const masked = {
+    ...row,
+    waits: { crash: [[]], partition: [[]] },
+    crashTimers: { any: false, client: false },
+  };
+  const withOutage = (ms: number) => ({
+    ...row.figures,
+    crashOutageMs: { value: ms, low: ms, high: ms },
+  });
+  const peer = { ...masked, system: 'peer', caller: 's1', figures: withOutage(141) };
+  expect(said('Outage', { ...masked, figures: withOutage(62) }, peer)).toMatch(
+    /not ranked.* another region/,
+  );
 });

@@ -183,6 +183,14 @@ const retryingOf = (entries: readonly Entry[]) =>
   rowsOf(entries).filter((row) => row.crashTimers.client);
 
 function otherCauseOfOutageLead({ name, entries, best, winners }: Standings): string | undefined {
+  // Servers that take the requests are asked in other regions once the first is down, but a client stays where it is.
+  const isPeer = ({ sites, caller }: MeasuredRow) =>
+    sites.some(({ nodes }) => nodes.includes(caller));
+  const moved = entries
+    .slice(winners.length)
+    .filter((entry) => isPeer(entry.row) && entry.row.byRegion.length > 1 && !waitsForTimer(entry));
+  if (name === 'crashOutageMs' && moved.length > 0 && !winners.every(isPeer))
+    return `that of ${namesOf(rowsOf(moved))} can be the ordinary latency of another region`;
   if (!waitsForTimer(best)) return undefined;
   const unscaled = rowsOf(entries).filter((row) => row.crashTimers.any && has(row, 'timers'));
   if (entries.length > 1 && unscaled.length > 0)

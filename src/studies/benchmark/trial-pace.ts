@@ -10,7 +10,16 @@ import {
   type Trial,
   trialAt,
 } from './fault-trial.ts';
-import { areCallersServers, gapMsOf, patienceMsOf, roundAt, type Testbed } from './testbed.ts';
+import { ascending } from './steady-state.ts';
+import {
+  areCallersServers,
+  gapMsOf,
+  patienceMsOf,
+  readyMsOf,
+  responsesTo,
+  roundAt,
+  type Testbed,
+} from './testbed.ts';
 
 /** The most rounds that a trial plans within the wait for a response. */
 const maxRounds = 5000;
@@ -19,12 +28,26 @@ const maxRounds = 5000;
 export function runTrial(testbed: Testbed, fault: SingleFault, moment: Moment, extraMs = 0): Trial {
   const isHit = fault.nodes.includes(nodeOfAddress(testbed.callers[0] ?? ''));
   const survivors = isHit ? survivorsOf(testbed, fault).filter(areCallersServers) : [];
+  const trialOf = (asker: Testbed): Trial => pacedTrial(asker, fault, moment, extraMs);
+  // A backup that refuses requests without the fault serves only if it takes over, and one such backup is enough.
+  const serving = survivors.filter((one) => isServing(one, moment));
+  const trials =
+    serving.length > 0
+      ? serving.map(trialOf)
+      : survivors
+          .map(trialOf)
+          .sort((a, b) => ascending(a.waitMs, b.waitMs))
+          .slice(0, 1);
   // The others may have to finish the single request of a server that has failed.
-  const askers = testbed.isOnce || survivors.length === 0 ? [...survivors, testbed] : survivors;
-  const trials = askers.map((asker) => pacedTrial(asker, fault, moment, extraMs));
+  if (testbed.isOnce || trials.length === 0) trials.push(trialOf(testbed));
   const worst = trials.reduce((a, b) => (b.waitMs > a.waitMs ? b : a));
   return { ...worst, hasAbort: trials.some(({ hasAbort }) => hasAbort) };
 }
+
+const isServing = (testbed: Testbed, { seed }: Moment): boolean =>
+  responsesTo(testbed, seed, roundAt(testbed, testbed.callers[0] ?? '', readyMsOf(testbed)))?.some(
+    ({ isAborted }) => !isAborted,
+  ) === true;
 
 /**
  * Service can be back before anybody asks again, and a client can count its failures. So if the gaps between the requests may
