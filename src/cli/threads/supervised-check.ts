@@ -80,6 +80,8 @@ function runWorker(workerData: SupervisedCheckData, io: Io): Promise<ExitCode> {
     // In a copy of the environment, a module that sets TZ would not change the time zone.
     env: SHARE_ENV,
     argv: process.argv.slice(2),
+    // Node adds 16 MB to a full heap to end the worker. If the survivors of the young generation exceed that, the process aborts.
+    resourceLimits: { maxYoungGenerationSizeMb: 24 },
   });
   const interrupt = (): void => {
     Atomics.store(workerData.interrupt, 0, 1);
