@@ -15,7 +15,10 @@ if (otherRuntime !== undefined)
     `warning: this is ${otherRuntime}, but the guards against mistakes in your code need Node, so a verdict or an error may be wrong; run the command with Node 26 or later`,
   );
 
-const problem = (isCheckout ? await compileProblem() : installationProblem()) ?? xstateProblem();
+const problem =
+  nodeProblem() ??
+  (isCheckout ? await compileProblem() : installationProblem()) ??
+  xstateProblem();
 if (problem === undefined) {
   // The compiled code is kept, so the next start takes half the time. Other runtimes can lack this function.
   module.enableCompileCache?.();
@@ -23,6 +26,14 @@ if (problem === undefined) {
 } else {
   console.error(`${fileURLToPath(new URL('..', import.meta.url))} ${problem}`);
   process.exitCode = 2;
+}
+
+/** npm only warns about `engines`, and an earlier Node would fail later with a missing function. */
+function nodeProblem() {
+  const { node } = process.versions;
+  return otherRuntime === undefined && Number.parseInt(node, 10) < 26
+    ? `needs Node 26 or later, but this is ${node}; upgrade Node`
+    : undefined;
 }
 
 async function compileProblem() {
