@@ -16,9 +16,7 @@ if (otherRuntime !== undefined)
   );
 
 const problem =
-  nodeProblem() ??
-  (isCheckout ? await compileProblem() : installationProblem()) ??
-  xstateProblem();
+  nodeProblem() ?? (isCheckout ? await compileProblem() : installationProblem()) ?? xstateProblem();
 if (problem === undefined) {
   // The compiled code is kept, so the next start takes half the time. Other runtimes can lack this function.
   module.enableCompileCache?.();
