@@ -12,21 +12,14 @@ import { slowRoundMs } from '../protocols/deployment.ts';
 import { declaredTimeoutMs, placementOf, type Values } from '../protocols/placement.ts';
 import { callersOf, repeating } from './callers.ts';
 import { countWork, type Work } from './count-work.ts';
+import { withAcceptingCaller, withDirectCaller } from './detours.ts';
 import { firstWork, quietGapMs } from './lone-work.ts';
 import { type Mix, withMix } from './mix.ts';
 import { needsTurn } from './needs-release.ts';
 import { orderedByWork, withCallerPlaced, withLeaderFirst } from './order-sites.ts';
 import { withTimers } from './running-timers.ts';
 import { takesLateRequest, withRequestTime } from './single-request.ts';
-import {
-  areCallersServers,
-  isLocal,
-  lateWindow,
-  readyMsOf,
-  responsesTo,
-  roundAt,
-  type Testbed,
-} from './testbed.ts';
+import { isLocal, lateWindow, readyMsOf, responsesTo, roundAt, type Testbed } from './testbed.ts';
 
 /** A kind of request, and the testbed that makes it. */
 export interface Requests {
@@ -69,15 +62,16 @@ export function deploy(
   };
   const asking = withType(placed, types[0] as string);
   const detectionMs = ownTimeoutMs === undefined ? timeScaleMs(asking) : deployment.timeoutMs;
-  const kindOf = (testbed: Testbed, index: number): Testbed => ({
-    ...withType(testbed, types[index] as string),
-    ...(index === 0 &&
-      operation && {
-        operation: (_caller, nth) => operation(nth),
-        repeated: undefined,
-        areRequestsDistinct: true,
-      }),
-  });
+  const kindOf = (testbed: Testbed, index: number): Testbed =>
+    withAcceptingCaller({
+      ...withType(testbed, types[index] as string),
+      ...(index === 0 &&
+        operation && {
+          operation: (_caller, nth) => operation(nth),
+          repeated: undefined,
+          areRequestsDistinct: true,
+        }),
+    });
   const atStart = { ...asking, detectionMs };
   const isLate = !once || types.every((_, index) => takesLateRequest(kindOf(atStart, index)));
   const startUpMs = isLate ? lateWindow.from * detectionMs : 0;
@@ -113,15 +107,9 @@ export function deploy(
       ...other,
       ...(!other.obstacle &&
         isDependent(other) && { obstacle: 'fails or waits without the other operations' }),
-      testbed: withLocalServer({ ...other.testbed, sites, positions, clients }, other.name),
+      testbed: withDirectCaller({ ...other.testbed, sites, positions, clients }),
     })),
   ];
-}
-
-/** If servers take the requests, the one that was in the first site may have left it. */
-function withLocalServer(testbed: Testbed, type: string): Testbed {
-  const local = callersOf(testbed.instance, type).find((caller) => isLocal(testbed, caller));
-  return local && areCallersServers(testbed) ? { ...testbed, callers: [local] } : testbed;
 }
 
 type Tried = Requests & Record<'weight' | 'successShare', number>;

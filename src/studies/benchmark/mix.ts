@@ -10,6 +10,7 @@ import type { Instance } from '../../model/system/instance.ts';
 import { createStreams, type Seed } from '../../simulator/kernel/random.ts';
 import { drawOperation } from '../../simulator/workload/operation-mix.ts';
 import { callersOf } from './callers.ts';
+import { detoursOf } from './detours.ts';
 import { extraRoundsOf, gapMsOf, isLocal, type Testbed, turnsIn } from './testbed.ts';
 import { randomOf } from './turns.ts';
 
@@ -51,8 +52,15 @@ export function withMix(testbed: Testbed, given: Mix, only?: string): Testbed {
   });
   const entriesAt = (placed: Instance, process: Address, type: string): Entries =>
     entriesIn(placed).get(type)?.get(process) ?? [];
+  // With regions, every server that declares an operation sends its share.
+  const isDirect = only === undefined && new Set(testbed.deployment.regions).size < 2;
+  const detours = new Map(
+    types.map((type) => [type, isDirect ? detoursOf(withMix(testbed, given, type)) : []]),
+  );
+  const takersOf = (placed: Instance, type: string): readonly Address[] =>
+    callersOf(placed, type).filter((caller) => !detours.get(type)?.includes(caller));
   const loops = types.map((type) => {
-    const able = callersOf(instance, type);
+    const able = takersOf(instance, type);
     const process = [
       ...testbed.callers,
       ...able.filter((one) => isLocal(testbed, one)),
@@ -67,15 +75,18 @@ export function withMix(testbed: Testbed, given: Mix, only?: string): Testbed {
   return {
     ...testbed,
     callers: [...new Set(loops.map(({ process }) => process))],
+    detours: [...detours.values()]
+      .flat()
+      .filter((server) => types.every((type) => !takersOf(instance, type).includes(server))),
     areRequestsDistinct: mix.some(({ fields }) =>
       Object.values(fields).some(({ kind }) => kind === 'serial'),
     ),
     mix: {
       shares: new Map(types.map((type) => [type, weightOf(ofType(mix, type)) / weightOf(mix)])),
       operations: (placed, seed, arrivalsMs) =>
-        drawRequests(mix, entriesAt, placed, seed, arrivalsMs),
+        drawRequests(mix, { entriesAt, takersOf }, placed, seed, arrivalsMs),
       trialOperations: (placed, seed, arrivalsMs) =>
-        drawRequests(even, entriesAt, placed, seed, arrivalsMs),
+        drawRequests(even, { entriesAt, takersOf }, placed, seed, arrivalsMs),
     },
   };
 }
@@ -106,10 +117,15 @@ export const ofType = <T extends { readonly operation: { readonly type: string }
   type: string,
 ): T[] => entries.filter(({ operation }) => operation.type === type);
 
-/** Each caller warms up each of its operations. Then the callers that declare an operation share its requests. */
+interface Routes {
+  readonly takersOf: (instance: Instance, type: string) => readonly Address[];
+  readonly entriesAt: (instance: Instance, process: Address, type: string) => Entries;
+}
+
+/** Each caller warms up each of its operations. Then the callers that take an operation share its requests. */
 function drawRequests(
   mix: Entries,
-  entriesAt: (instance: Instance, process: Address, type: string) => Entries,
+  { entriesAt, takersOf }: Routes,
   testbed: Testbed,
   seed: Seed,
   arrivalsMs: readonly number[],
@@ -119,7 +135,7 @@ function drawRequests(
   const types = [...new Set(mix.map(({ operation }) => operation.type))];
   const pools = new Map(
     types.map((type) => {
-      const able = callersOf(instance, type);
+      const able = takersOf(instance, type);
       return [type, callers.filter((caller) => able.includes(caller))];
     }),
   );

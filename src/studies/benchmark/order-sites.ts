@@ -3,8 +3,9 @@ import { type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import { roleOf } from '../../simulator/topology/roles.ts';
 import { placementOf, type Sites } from '../protocols/placement.ts';
-import { maxClients, poolsOf, withClients } from './callers.ts';
-import { countWork, type Work } from './count-work.ts';
+import { maxClients, withClients } from './callers.ts';
+import { countWork } from './count-work.ts';
+import { costsOf, saves, serversOf, trialRequests, withDirectCaller } from './detours.ts';
 import { followRequests } from './follow-requests.ts';
 import { withClientPerSite } from './homed-clients.ts';
 import { withCallersAtHome } from './place-clients.ts';
@@ -39,9 +40,6 @@ export function withLeaderFirst(testbed: Testbed): Testbed {
   return testbed;
 }
 
-/** The hashed keys of fewer requests can all belong to one server. */
-const trialRequests = 20;
-
 export const orderedByWork = (testbed: Testbed): Testbed =>
   withIdleRolesLast(withEntryFirst(testbed));
 
@@ -51,7 +49,7 @@ export const orderedByWork = (testbed: Testbed): Testbed =>
  */
 function withEntryFirst(testbed: Testbed): Testbed {
   const { system, positions, leader, deployment } = testbed;
-  if (areCallersServers(testbed)) return withCheapestCallerFirst(testbed);
+  if (areCallersServers(testbed)) return withDirectServerFirst(testbed);
   const entrySite = entrySiteOf(testbed) ?? 0;
   if (entrySite > 0 && positions[entrySite] === 0) return withFirst(testbed, entrySite);
   if (leader !== undefined) return testbed;
@@ -61,32 +59,15 @@ function withEntryFirst(testbed: Testbed): Testbed {
   return site > 0 && isFree ? { ...withFirst(testbed, site), isEntryMoved: true } : testbed;
 }
 
-/** If servers take the requests, those that forward them need more messages, and others refuse them. With regions, the sites keep their places. */
-function withCheapestCallerFirst(testbed: Testbed): Testbed {
-  if (testbed.leader !== undefined || new Set(testbed.deployment.regions).size > 1) return testbed;
-  const servers = (poolsOf(testbed)[0] ?? [])
-    .map((caller) => ({ ...testbed, callers: [caller] }))
-    .filter(areCallersServers);
-  if (servers.length < 2) return testbed;
-  const costs = costsOf(servers);
-  const [best] = costs;
-  const own = costs.find(({ caller }) => caller === testbed.callers[0]);
-  if (best === undefined || (own && !saves(best, own))) return testbed;
-  return withFirst({ ...testbed, callers: [best.caller] }, siteIn(testbed)(best.caller));
+/** A server that takes the requests which all others forward or refuse is first, as a leader is. If several do, one moves only without regions. */
+function withDirectServerFirst(given: Testbed): Testbed {
+  const testbed = withDirectCaller(given);
+  const { callers, detours = [], leader, deployment } = testbed;
+  const site = siteIn(testbed)(callers[0] ?? '');
+  const isOnly = detours.length === serversOf(testbed).length - 1;
+  const isFree = leader === undefined && (isOnly || new Set(deployment.regions).size < 2);
+  return site > 0 && detours.length > 0 && isFree ? withFirst(testbed, site) : testbed;
 }
-
-/** The callers whose requests succeed, those with the fewest messages first. */
-const costsOf = (testbeds: readonly Testbed[]) =>
-  testbeds
-    .map((one) => ({
-      caller: one.callers[0] ?? '',
-      ...countWork(one, one.isOnce ? 1 : trialRequests, one.seeds[0] ?? 1),
-    }))
-    .filter(({ successShare }) => successShare > 0)
-    .sort((a, b) => a.messages - b.messages);
-
-const saves = (a: Pick<Work, 'messages'>, b: Pick<Work, 'messages'>): boolean =>
-  a.messages + 1 <= b.messages;
 
 /** The site to which a client sends all its messages, unless that is only because its own keys are there. */
 function entrySiteOf(testbed: Testbed): number | undefined {

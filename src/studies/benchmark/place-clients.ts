@@ -7,8 +7,8 @@ import { areCallersServers, isLocal, type Testbed } from './testbed.ts';
 
 /**
  * With regions, each site gets as many clients of each role, or those whose home it is. If there are too few for that, the result has a testbed for
- * each site in turn. Servers that take requests themselves stay where they are. Without regions they share
- * a load unless one of them leads, since the clients of other systems are beside the leader too.
+ * each site in turn. Servers that take requests themselves stay where they are. Without regions, those
+ * that would forward or refuse a request get none, since the clients of other systems are beside the leader too.
  * Clients with keys of their own are a sample, which needs its size even without load.
  */
 export function placeClients(base: Testbed, least: number): readonly Testbed[] {
@@ -16,9 +16,10 @@ export function placeClients(base: Testbed, least: number): readonly Testbed[] {
   if (new Set(base.deployment.regions).size < 2) {
     if (count === 1) return [withCallersAtHome(base)];
     const testbed = withHomedClients(base, count);
-    if (base.leader === undefined && areCallersServers(testbed)) return [testbed];
-    const local = testbed.callers.filter((caller) => isLocal(testbed, caller));
-    return [{ ...testbed, callers: completed(testbed, local, testbed.callers) }];
+    const chosen = testbed.callers.filter((caller) =>
+      areCallersServers(testbed) ? !base.detours?.includes(caller) : isLocal(testbed, caller),
+    );
+    return [{ ...testbed, callers: completed(testbed, chosen, testbed.callers) }];
   }
   const positions = [...new Set(base.positions)].sort(ascending);
   const sites = positions.map((position) => base.positions.indexOf(position));
