@@ -194,6 +194,22 @@ describe.each<[string, NonNullable<Cluster['operations']>]>([
   });
 });
 
+test('a system wins no outage if a crash may stop a read that was not tried', () => {
+  const rowWith = (name: string, retryMs: number, isFound: boolean) =>
+    rowOf(
+      name,
+      cluster({
+        server: register(isFound),
+        operations: () => [{ type: 'PUT' }, { type: 'GET', key: 1 }],
+        retryMs,
+        route: ({ retries }) => retries % 3,
+      }),
+    );
+  expect(said('Outage', rowWith('a', 100, false), rowWith('b', 900, true))).toMatch(
+    /not ranked.* some operations of a were not tried/,
+  );
+});
+
 test('a read counts beside the distinct writes of benchmark.operation', () => {
   const server = createMachine({
     types: {} as { context: { keys: number[] }; events: AnyEventObject },

@@ -3,6 +3,7 @@ import { shuffled } from '../../model/data/random-choice.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import type { RunOptions } from '../../simulator/options.ts';
 import type { Sites } from '../protocols/placement.ts';
+import type { Figure } from './figure.ts';
 import type { Testbed } from './testbed.ts';
 import { randomOf } from './turns.ts';
 
@@ -57,8 +58,12 @@ export const withNote = ({ runs, notes }: Survived, note: string | false): Survi
   notes: note ? [note, ...notes] : notes,
 });
 
+const untried = 'not tried with';
+
 export const omissionOf = (omitted: readonly { readonly name: string }[]) =>
-  omitted.length > 0 && `not tried with ${omitted.map(({ name }) => name).join(', ')}`;
+  omitted.length > 0 && `${untried} ${omitted.map(({ name }) => name).join(', ')}`;
+
+export const omitsOperation = ({ note }: Figure): boolean => note?.includes(untried) === true;
 
 /** The `runs` have the crashes in one order. Other sites can hold the copies of a key, or more votes. */
 export function amongAllSets(

@@ -9,6 +9,7 @@ import {
   whyOutageIsUnranked,
 } from './comparability.ts';
 import { namesOf } from './conditions.ts';
+import { omitsOperation } from './crash-sets.ts';
 import { hasValue } from './figure.ts';
 import type { FigureName } from './measurement.ts';
 import { clearLead } from './steady-state.ts';
@@ -110,6 +111,10 @@ function whyFiguresMislead({ name, rows, entries, best, tied }: Standings): stri
     ({ figures }) => name !== 'p50Ms' && losesRequests(figures.survivedCrashes),
   );
   if (stopped.length > 0) return `a crash stops some requests of ${namesOf(stopped)}`;
+  const untried = rowsOf(tied).filter(
+    ({ figures }) => name !== 'p50Ms' && omitsOperation(figures.survivedCrashes),
+  );
+  if (untried.length > 0) return `some operations of ${namesOf(untried)} were not tried in a crash`;
   const paced = rows.filter(
     (row) =>
       name === 'crashOutageMs' &&
