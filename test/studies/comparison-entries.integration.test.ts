@@ -8,6 +8,9 @@ const ids = ['s1', 's2', 's3'];
 const types = {} as { events: AnyEventObject };
 const fixed = { p50Ms: 10, p99Ms: 10 };
 
+const okTo = ({ event }: { event: AnyEventObject }) => send(event.from, { type: 'OK' });
+const reply = emit(okTo);
+
 type Owners = Readonly<Record<'PUT' | 'GET', string | undefined>>;
 
 /** Each operation has its server, or is served by all. The others forward it, refuse it or ignore it. A write takes one fsync. */
@@ -22,7 +25,7 @@ function owned(owners: Owners, others: 'forward' | 'refuse' | 'ignore'): AnySyst
       return { target: 'waiting', actions: others === 'forward' ? [ask] : [] };
     };
     const serve = (type: string) => ({
-      actions: [...work(type), emit(({ event }) => send(event.from, { type: 'OK' }))],
+      actions: [...work(type), reply],
     });
     return createMachine({
       types,
@@ -45,11 +48,10 @@ function owned(owners: Owners, others: 'forward' | 'refuse' | 'ignore'): AnySyst
   });
 }
 
-const spellingsOf = (others: Parameters<typeof owned>[1]): readonly AnySystem[] =>
-  ['s1', 's3'].flatMap((PUT) => {
-    const system = owned({ PUT, GET: undefined }, others);
-    return [system, { ...system, primaries: () => [PUT] }];
-  });
+function spellingsOf(others: Parameters<typeof owned>[1]): readonly AnySystem[] {
+  const system = owned({ PUT: 's3', GET: undefined }, others);
+  return [system, { ...system, primaries: () => ['s3'] }];
+}
 
 describe.each(['forward', 'refuse', 'ignore'] as const)('if the backups %s writes', (others) => {
   test.each([0, 20])('a write takes one fsync at %d requests per second', (perSecond) => {
@@ -77,12 +79,9 @@ describe.each(['forward', 'refuse', 'ignore'] as const)('if the backups %s write
   });
 
   test('the primary is in the first region', () => {
-    for (const [at, system] of spellingsOf(others).entries()) {
+    for (const system of spellingsOf(others)) {
       const { operation, sites } = rowOf('a', system, { regions: west });
-      expect([operation, sites[0]]).toEqual([
-        'PUT',
-        { nodes: [at < 2 ? 's1' : 's3'], region: west[0] },
-      ]);
+      expect([operation, sites[0]]).toEqual(['PUT', { nodes: ['s3'], region: west[0] }]);
     }
   });
 });
@@ -98,4 +97,98 @@ test('equal peers share a load, even if one is declared to lead', () => {
   const led = rowOf('led', { ...system, primaries: () => ['s1'] }, { perSecond: 400 });
   expect(numberOf(led.underLoad?.diskUtilisation)).toBeCloseTo((400 * 0.002) / 3, 1);
   expect(said('Latency', bare, led)).toMatch(/^No clear difference/);
+});
+
+const peersOf = (configOf: (self: string) => object, operations: readonly string[]): AnySystem =>
+  defineSystem({
+    name: 'peers',
+    nodes: () =>
+      Object.fromEntries(
+        ids.map((id) => [
+          id,
+          defineProcess({
+            machine: createMachine({ types, initial: 'idle', ...configOf(id) }),
+            operations: operations.map((type) => ({ type })),
+          }),
+        ]),
+      ),
+    benchmark: { sites: () => ids.map((id) => [id]) },
+  });
+
+const othersOf = (self: string) => ids.filter((id) => id !== self);
+const returned = emit(mark('returned'));
+
+/** The sender broadcasts the data, and the sequencer its order. That takes four messages from any server, but no hop from the sequencer. */
+const sequenced = (sequencer: string) =>
+  peersOf(
+    (self) => {
+      const data = emit(send(othersOf(self), { type: 'DATA' }));
+      const order = (to: string) => send(othersOf(self), { type: 'ORDER', to });
+      const ordered = { guard: ({ event }: { event: AnyEventObject }) => event.to === self };
+      return self === sequencer
+        ? {
+            states: { idle: {} },
+            on: {
+              PUT: { actions: [data, emit(order(self)), emit(write('x', 'forced')), returned] },
+              DATA: { actions: emit(({ event }: { event: AnyEventObject }) => order(event.from)) },
+            },
+          }
+        : {
+            states: {
+              idle: { on: { PUT: { target: 'waiting', actions: data } } },
+              waiting: { on: { ORDER: { ...ordered, target: 'idle', actions: returned } } },
+            },
+          };
+    },
+    ['PUT'],
+  );
+
+test.each([0, 20])('a detour can cost a hop but no message, at %d per second', (perSecond) => {
+  const rows = ['s1', 's3'].map((id) => rowOf(id, sequenced(id), { ...fixed, perSecond }));
+  expect(rows.map(({ figures }) => numberOf(figures.p50Ms))).toEqual([2, 2]);
+});
+
+/** `s1` takes the writes. A read at a backup that a write has invalidated asks `s1`; without a cache, each does. */
+const cached = (hasCache: boolean, { failsFirst = false } = {}) =>
+  peersOf(
+    (self) => {
+      const PUT = { target: 'written', actions: [emit(write('x', 'forced')), returned] };
+      const invalidate = emit(send(othersOf(self), { type: 'INVALIDATE' }));
+      const ask = { target: 'waiting', actions: emit(send('s1', { type: 'ASK' })) };
+      const [refuse, local] = [{ actions: emit(mark('failed')) }, { actions: returned }];
+      const no = emit(({ event }: { event: AnyEventObject }) => send(event.from, { type: 'NO' }));
+      return self === 's1'
+        ? {
+            states: {
+              idle: { on: failsFirst ? { PUT, GET: refuse, ASK: { actions: no } } : { PUT } },
+              written: { entry: invalidate, on: { PUT: { ...PUT, reenter: true } } },
+            },
+            on: { GET: local, ASK: { actions: reply } },
+          }
+        : {
+            states: {
+              idle: { on: { PUT: refuse, GET: hasCache ? local : ask, INVALIDATE: 'stale' } },
+              stale: { on: { PUT: refuse, GET: ask } },
+              waiting: {
+                on: { OK: { target: 'idle', ...local }, NO: { target: 'idle', ...refuse } },
+              },
+            },
+          };
+    },
+    ['PUT', 'GET'],
+  );
+
+test.each([0, 20])('a cache at the backups costs no rank at %d per second', (perSecond) => {
+  const rows = [false, true].map((hasCache) =>
+    rowOf(`${hasCache}`, cached(hasCache), { ...fixed, perSecond }, { mix: reading(60) }),
+  );
+  expect(said('Latency', ...rows)).toMatch(
+    /not ranked, because true would be faster at one server/,
+  );
+});
+
+test('a read that fails before the first write goes to the declared leader', () => {
+  const system = { ...cached(false, { failsFirst: true }), primaries: () => ['s1'] };
+  const { mix } = rowOf('a', system, { ...fixed, perSecond: 20 }, { mix: reading(95) });
+  expect(numberOf(mix[0]?.p50Ms)).toBe(0);
 });

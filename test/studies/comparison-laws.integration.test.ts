@@ -9,7 +9,7 @@ import { undeclaredFaults } from '../../src/studies/own/undeclared-faults.ts';
 import { conclude, reportOn } from '../../src/studies/own/user-systems-report.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
 import { majority, numberOf, reading, roles, rowOf, said, west, winnerOf } from './comparisons.ts';
-import { medianMs, type Quorums, quorums } from './quorums.ts';
+import { medianMs, type Quorums, quorums, roundTripMs } from './quorums.ts';
 
 test('the winner is that of the formula in every spelling, and no protocol beats its copy', () => {
   const cases = fc.record({
@@ -56,6 +56,14 @@ test('a protocol does not beat its copy by taking writes only at its best server
     expect.not.stringContaining('only'),
     expect.stringContaining('only from us-east-1'),
   ]);
+});
+
+test.each([1, 2, 3, 4])('far from the capacity, a write in twenty gets a p99 (seed %d)', (seed) => {
+  const system = quorums({ GET: 1, PUT: 3, clients: Array(60).fill(['PUT', 'GET']) });
+  const set = { regions: west.join(), perSecond: 100 };
+  const { mix } = rowOf('a', system, set, { mix: reading(95), seed });
+  const slowestMs = roundTripMs('us-west-1', 'eu-west-1') + 2;
+  expect(numberOf(mix[1]?.p99Ms) / slowestMs).toBeCloseTo(1, 1);
 });
 
 test('the setup says where the clients are, unless every region has some', () => {

@@ -247,6 +247,9 @@ function textsOf(
       latency.clients === 1 &&
       callersOf(instance, name).length > 1 &&
       `gets the whole load at ${caller}, although other servers take requests too.`,
+    unevenServers:
+      latency.hasFasterServer &&
+      'shares its requests among servers at which they take different times.',
     clientLink:
       clientMs > 0 &&
       `has a client that asks again without a pause, so it is ${clientMs} ms away from the first site.`,

@@ -49,6 +49,7 @@ const urgentKinds: readonly Caveat['kind'][] = [
   'ownKeys',
   'intermittentCrash',
   'unevenHomes',
+  'unevenServers',
   'inertFaults',
   'reliable',
   'onePhase',

@@ -166,6 +166,7 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
     hasFsyncs: busy.fsyncs.length > 0,
     isAnswered: responses.length === requests,
     successShare: responses.filter(({ isAborted }) => !isAborted).length / requests,
+    latenciesMs: responses.map(({ ms }) => ms),
     /** The wait of each request for its success, if that is longer than a prompt one. That of an abort has no end. */
     waitsMs: Array.from({ length: requests }, (_, at) =>
       responses[at]?.isAborted === false ? Math.max(promptMs, responses[at].ms) : Infinity,

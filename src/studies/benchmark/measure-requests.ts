@@ -9,6 +9,7 @@ import { windDownMs } from '../protocols/sample-requests.ts';
 import { type AddedFaults, hasFaults } from './added-faults.ts';
 import { auditFaults, auditSample, originsOf } from './audit.ts';
 import { type Budget, longRunRequests } from './budget.ts';
+import { hasFasterCaller } from './detours.ts';
 import { driftsFrom, trendOf } from './drift.ts';
 import { includesClientWait, isHeldUp, isMedianHeldUp } from './enough-clients.ts';
 import { type Figure, hasValue, type Shown } from './figure.ts';
@@ -27,7 +28,14 @@ export type Latency = ReturnType<typeof figuresOf>;
 /** A sample that is not what the testbed asks for gives no figure. */
 export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFaults = []) {
   const { deployment } = testbed;
-  const { replications, served, clients, scarce = [], isQueued = false } = sample;
+  const {
+    replications,
+    served,
+    clients,
+    scarce = [],
+    isQueued = false,
+    hasBursts = false,
+  } = sample;
   const servedPerSecond = served?.value;
   const requests = replications.flat();
   // A few waits behind a retry raise the mean and the tail, but leave the median that is ranked.
@@ -102,7 +110,7 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
       hasFaults(faults) ||
       canBound(runs.flat().length, correlationOf(included), level);
     const ofRuns = isBounded
-      ? replicatedQuantile(runs, level, isQueued, testbed.isHashed)
+      ? replicatedQuantile(runs, level, hasBursts, testbed.isHashed)
       : undefined;
     const ofKeys = groups.map((group) => group.filter(isIncluded).map(({ ms }) => ms));
     const figure = ofRuns && widened(ofRuns, replicatedQuantile(ofKeys, level, false));
@@ -208,6 +216,8 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
     lacksClients,
     isOverloaded: servedPerSecond !== undefined && !lacksClients && mismatch === undefined,
     areFaultsInert,
+    hasFasterServer:
+      regions.length < 2 && areCallersServers(testbed) && hasFasterCaller(replications),
     driftsIn,
     trend:
       showsDrift && hasValue(quantileOf(0.5, () => true))

@@ -14,10 +14,15 @@ import { areCallersServers, isLocal, type Testbed } from './testbed.ts';
 export function placeClients(base: Testbed, least: number): readonly Testbed[] {
   const count = Math.max(least, base.ownKeys?.clients ?? 0);
   if (new Set(base.deployment.regions).size < 2) {
-    if (count === 1) return [withCallersAtHome(base)];
+    // Without load, one server stands for the others only in the operation and with the key that have chosen it.
+    if (count === 1 && !(base.mix && areCallersServers(base))) return [withCallersAtHome(base)];
     const testbed = withHomedClients(base, count);
+    const isNeeded = (caller: Address): boolean =>
+      base.callers.includes(caller) && areCallersServers({ ...base, callers: [caller] });
     const chosen = testbed.callers.filter((caller) =>
-      areCallersServers(testbed) ? !base.detours?.includes(caller) : isLocal(testbed, caller),
+      areCallersServers(testbed)
+        ? !base.detours?.includes(caller)
+        : isLocal(testbed, caller) || isNeeded(caller),
     );
     return [{ ...testbed, callers: completed(testbed, chosen, testbed.callers) }];
   }

@@ -18,27 +18,38 @@ import { type TimedRequest, timeRequests } from './time-requests.ts';
 
 type Requests = readonly TimedRequest[];
 
-/** The least share of the requests that form a queue in a pilot run, as the writes of a mix can. Without a queue, it is infinite. */
-export function queuedShareOf(placed: Testbed, budget: Budget): number {
+/**
+ * The least share of the requests that may form a queue in a pilot run, as the writes of a mix can. Without a queue, it is
+ * infinite. A queue that is not seen is only one that so short a run could hide.
+ */
+export function pilotQueueOf(placed: Testbed, budget: Budget) {
   const { mix, seeds, deployment } = placed;
   const { perSecond, fsyncMs } = deployment;
-  const shares = [...(mix?.shares ?? [])];
   // This many requests can have one fsync before a disk is saturated.
   const perFsync = (fsyncMs * perSecond) / 1000;
   const needed =
-    rareRequests.perPilot * Math.max(perFsync, ...shares.map(([, share]) => 1 / share));
+    rareRequests.perPilot *
+    Math.max(perFsync, ...[...(mix?.shares.values() ?? [])].map((share) => 1 / share));
   const length = Math.max(budget.short, Math.min(Math.ceil(needed), rareRequests.maxPilot));
   const pilot = timeRequests(placed, length, seeds.at(-1) ?? 1, []);
-  const diskMs = pilot[0]?.diskMs ?? 0;
+  const seen = queuedShareOf(placed, [pilot]);
+  return {
+    share: Math.min(seen, canHideQueue(pilot, perSecond) ? 1 : Infinity),
+    isSeen: seen <= 1,
+  };
+}
+
+export function queuedShareOf({ mix, deployment }: Testbed, runs: readonly Requests[]): number {
+  const diskMs = Math.max(...runs.map((run) => run[0]?.diskMs ?? 0));
   // The jitter of long links can hide the correlation that a busy disk causes.
-  const isBusy = (diskMs * perSecond) / 1000 > 0.7;
-  const isCorrelated = (requests: Requests): boolean => correlationOf([requests]) > 0.3;
+  const isBusy = (diskMs * deployment.perSecond) / 1000 > 0.7;
+  const isCorrelated = (some: readonly Requests[]): boolean => correlationOf(some) > 0.3;
   return Math.min(
-    isCorrelated(pilot) || canHideQueue(pilot, perSecond) ? 1 : Infinity,
-    isBusy ? Math.min(1, diskMs / fsyncMs) : Infinity,
-    ...shares.flatMap(([name, share]) => {
-      const own = pilot.filter(({ type }) => type === name);
-      return own.length >= rareRequests.perPilot / 2 && isCorrelated(own) ? share : [];
+    isCorrelated(runs) ? 1 : Infinity,
+    isBusy ? Math.min(1, diskMs / deployment.fsyncMs) : Infinity,
+    ...[...(mix?.shares ?? [])].flatMap(([name, share]) => {
+      const own = runs.map((run) => run.filter(({ type }) => type === name));
+      return own.flat().length >= rareRequests.perPilot / 2 && isCorrelated(own) ? share : [];
     }),
   );
 }

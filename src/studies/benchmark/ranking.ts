@@ -142,9 +142,11 @@ function whyMediansMislead({ rows, entries, tied, winners }: Standings): string 
   );
   if (moving)
     return `the latency of ${moving.system} ${moving.trend} during its runs; raise --requests`;
-  const remote = rowsOf(entries).filter(
-    (row) => has(row, 'remoteHomes') && winners.some((one) => one !== row),
-  );
+  const rivalled = rowsOf(entries).filter((row) => winners.some((one) => one !== row));
+  const uneven = rivalled.filter((row) => has(row, 'unevenServers'));
+  if (uneven.length > 0)
+    return `${namesOf(uneven)} would be faster at one server; set regions to ask all systems at every site`;
+  const remote = rivalled.filter((row) => has(row, 'remoteHomes'));
   if (remote.length > 0)
     return `some clients of ${namesOf(remote)} are away from the server that they always ask; with regions, each site needs a client of its own`;
   // The short runs with fewer clients have cold caches, so a large gain counts even if it does not close the gap.
@@ -216,6 +218,7 @@ function reservationsOf({ name, rows, entries, best, winners }: Standings): read
     ({ figures: { abortRate } }) => hasValue(abortRate) && abortRate.value > 0,
   );
   const homed = winners.filter((row) => has(row, 'homes'));
+  const unled = rows.filter((row) => has(row, 'leader') && !winners.includes(row));
   const missing = rows.filter((row) => !hasValue(row.figures[name]));
   const own =
     name === 'p50Ms'
@@ -225,6 +228,7 @@ function reservationsOf({ name, rows, entries, best, winners }: Standings): read
           volatile.length > 0 && `no durable write in ${namesOf(volatile)}`,
           aborting.length > 0 && `aborts in ${namesOf(aborting)}`,
           homed.length > 0 && `${namesOf(homed)} can have clients beside their own servers`,
+          unled.length > 0 && `no leader is declared for ${namesOf(unled)}, so one can be far away`,
         ]
       : [
           waitsForTimer(best) &&

@@ -10,6 +10,7 @@ import { placeClients } from './place-clients.ts';
 import {
   doClientsCatchUp,
   hasGrowingBacklog,
+  pilotQueueOf,
   queuedShareOf,
   reachesSteadyState,
 } from './queueing.ts';
@@ -34,6 +35,8 @@ export interface LoadSample {
   /** Without load: the pause after a request that has lost a message. */
   readonly pause?: Pause;
   readonly isQueued?: boolean;
+  /** Whether a queue was seen, whose slow requests come in bursts, and not only suspected. */
+  readonly hasBursts?: boolean;
   readonly isUnsteady?: boolean;
   /** The slowest timer whose work the runs may have missed, or 0. */
   readonly missedTimerMs?: number;
@@ -96,9 +99,10 @@ function underLoad(
   const { seeds, deployment, callers, mix } = placements[0] as Testbed;
   const isDisturbed = hasFaults(faults);
   // The pilot run is not measured, since choosing by it would favour calm samples.
-  const share = isDisturbed
-    ? 1
-    : Math.min(...placements.map((placed) => queuedShareOf(placed, budget)));
+  const pilots = placements.map((placed) =>
+    isDisturbed ? { share: 1, isSeen: true } : pilotQueueOf(placed, budget),
+  );
+  const share = Math.min(...pilots.map((pilot) => pilot.share));
   const isQueued = share <= 1;
   const perRun = isQueued
     ? Math.max(budget.long, Math.min(Math.ceil(rareRequests.perRun / share), rareRequests.maxRun))
@@ -117,6 +121,7 @@ function underLoad(
       rareRequests.leastPerRun,
   };
   let scarce: LoadSample['scarce'];
+  let hasBursts = pilots.some(({ isSeen }) => isSeen);
   const replications: Requests[] = [];
   for (const placed of placements) {
     const runs: Requests[] = [];
@@ -148,8 +153,9 @@ function underLoad(
         scarce: limiting,
       };
     }
+    hasBursts ||= isQueued && queuedShareOf(placed, runs) <= 1;
     scarce ??= scarceCallers(placed, runs, faults, takesLonger);
     sample.isUnsteady ||= isQueued && !isDisturbed && !reachesSteadyState(runs);
   }
-  return { ...sample, replications, scarce };
+  return { ...sample, replications, scarce, hasBursts };
 }
