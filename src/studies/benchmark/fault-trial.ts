@@ -1,7 +1,7 @@
 /** One run in which a group of nodes crashes or is cut off during a request, and is never repaired. */
 
 import { type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
-import type { Fault } from '../../model/situation/faults.ts';
+import type { CrashPoint, Fault } from '../../model/situation/faults.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import { toMicroseconds } from '../../simulator/kernel/sampling.ts';
 import type { RunOptions } from '../../simulator/options.ts';
@@ -64,6 +64,8 @@ export interface Moment {
   readonly faultMs: number;
   /** How long a request can take without the fault. */
   readonly latencyMs: number;
+  /** A node that crashes within its step at `faultMs`. */
+  readonly crash?: { readonly node: NodeId; readonly point: CrashPoint };
 }
 
 /**
@@ -128,7 +130,7 @@ export function trialAt(
   const horizonMs = faultMs + watchedMs + spanMs + extraMs;
   const allMs = [...moment.earlierMs, ...arrivalsMs];
   const options = {
-    ...optionsOf(testbed, seed, allMs, scheduleOf(testbed, fault, faultMs)),
+    ...optionsOf(testbed, seed, allMs, scheduleOf(testbed, fault, moment)),
     horizonMs,
   };
   const log = new RequestLog(requestMs);
@@ -215,8 +217,15 @@ export function survivorsOf(testbed: Testbed, { nodes }: SingleFault): readonly 
     .map((caller) => ({ ...testbed, callers: [caller] }));
 }
 
-function scheduleOf({ sites }: Testbed, { kind, nodes }: SingleFault, atMs: number): Fault[] {
-  if (kind === 'crashed') return nodes.map((node) => ({ fault: 'crash', node, atMs }));
+function scheduleOf({ sites }: Testbed, { kind, nodes }: SingleFault, moment: Moment): Fault[] {
+  const { crash } = moment;
+  // A fault precedes the steps at its time, so the other nodes of a site wait for the one that crashes within a step.
+  const atMs = moment.faultMs + (crash ? 0.001 : 0);
+  if (kind === 'crashed')
+    return nodes.map((node) => ({
+      fault: 'crash',
+      ...(node === crash?.node ? crash : { node, atMs }),
+    }));
   if (kind === 'isolated') return [{ fault: 'partition', groups: [nodes], atMs }];
   const others = sites.flat().filter((node) => !nodes.includes(node));
   return [{ fault: 'partition', links: linksBetween([nodes, others]), atMs }];

@@ -6,8 +6,10 @@ import { quantile, quantileEstimate } from '../../statistics/order-statistics.ts
 import { declaredGroups, type Sites } from '../protocols/placement.ts';
 import { formatMs } from '../protocols/protocol-cells.ts';
 import { watch } from '../protocols/watch.ts';
+import { runUntil } from '../run-until.ts';
 import { type Moment, momentOf, type SingleFault, type Trial } from './fault-trial.ts';
 import { hasValue, type Shown, violatedIn } from './figure.ts';
+import { partialBroadcastsOf } from './partial-broadcasts.ts';
 import { dependsOnTime } from './single-request.ts';
 import { ascending, clearLead } from './steady-state.ts';
 import { gapMsOf, patienceMsOf, type Testbed, traced } from './testbed.ts';
@@ -58,6 +60,7 @@ function outagesOf(given: Testbed, kind: 'crash' | 'partition'): Outages {
   const { worst, atLeader } = runAtAllPhases(testbed, faults);
   if (worst.length < Math.min(minTrials, testbed.seeds.length))
     return noOutages('requests get no response even without the fault');
+  if (isOnce && kind === 'crash') worst.push(...blockingBroadcastOf(testbed, faults, worst));
   const within = `within ${formatMs(patienceMsOf(testbed))}`;
   const failover = (): Shown => {
     if (system.primaries === undefined) return { reason: 'declares no leader' };
@@ -78,6 +81,7 @@ function outagesOf(given: Testbed, kind: 'crash' | 'partition'): Outages {
     kind === 'partition' &&
     testbed.sites.length > 2 &&
     worst.every((trial) => doOthersSettle(testbed, trial)) &&
+    worst.some((trial) => doOthersAct(testbed, trial)) &&
     // Stateless servers are settled without their caller, so the worst fault alone says nothing about a majority.
     worst
       .slice(0, minTrials)
@@ -290,6 +294,35 @@ function doOthersSettle(testbed: Testbed, { fault, options, waitMs }: Trial): bo
   return testbed.system.settled?.(watch(testbed, longer, () => {})) === true;
 }
 
+/** Servers that never hear of a request are settled too, but have decided nothing. */
+function doOthersAct(testbed: Testbed, { fault, options, moment }: Trial): boolean {
+  const others = testbed.sites.flat().filter((node) => !fault.nodes.includes(node));
+  const hasActed = runUntil(testbed.system, options, (effect, atMs) =>
+    effect.type === 'send' &&
+    atMs >= moment.faultMs &&
+    others.includes(nodeOfAddress(effect.envelope.from))
+      ? true
+      : undefined,
+  );
+  return hasActed === true;
+}
+
+/** A crash within a broadcast after which the system never settles, unless another crash has shown that already. */
+function blockingBroadcastOf(
+  testbed: Testbed,
+  faults: readonly SingleFault[],
+  worst: readonly Trial[],
+): readonly Trial[] {
+  const [first] = worst;
+  if (first === undefined || worst.some(({ waitMs }) => waitMs === Infinity)) return [];
+  for (const moment of partialBroadcastsOf(testbed, first.moment))
+    for (const fault of faults.filter(({ nodes }) => nodes.includes(moment.crash?.node ?? ''))) {
+      const trial = runTrial(testbed, fault, moment);
+      if (trial.waitMs === Infinity) return [trial];
+    }
+  return [];
+}
+
 const runOf = (testbed: Testbed, { options, endMs }: Trial) => traced(testbed, options, endMs + 1);
 
 /** A median would hide the runs without an end, so one of them replaces it. */
@@ -302,7 +335,7 @@ function medianOf(
   const median = quantileEstimate(trials.map(msOf).sort(ascending), 0.5, 0.95);
   const endless = trials.filter((trial) => msOf(trial) === Infinity);
   const trial = endless[0] ?? (trials.find((one) => msOf(one) === median.value) as Trial);
-  const note = `${trial.fault.nodes.join(' + ')} ${trial.fault.kind}`;
+  const note = `${trial.fault.nodes.join(' + ')} ${trial.fault.kind}${trial.moment.crash ? ' within a broadcast' : ''}`;
   const run = runOf(testbed, trial);
   if (endless.length === 0) return { ...median, note, run };
   const cause = trial.cause === undefined ? '' : `: ${trial.cause}`;

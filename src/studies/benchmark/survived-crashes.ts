@@ -2,7 +2,10 @@
 import { type Address, type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Fault } from '../../model/situation/faults.ts';
 import type { RunOptions } from '../../simulator/options.ts';
+import { highQuantileMs } from '../../simulator/topology/declared-timers.ts';
+import { topologyOf } from '../../simulator/topology/topology.ts';
 import { declaredGroups, type Sites } from '../protocols/placement.ts';
+import { formatMs } from '../protocols/protocol-cells.ts';
 import { RequestLog } from '../protocols/sample-requests.ts';
 import { watch } from '../protocols/watch.ts';
 import { maxClients, withClients } from './callers.ts';
@@ -48,7 +51,7 @@ export function survivedCrashes(
   const [value, last] = [runs.length, runs.at(-1)];
   const note = notes.join('; ');
   const figure = { value, low: value, high: value, ...(value > 0 && note && { note }) };
-  if (last === undefined) return figure;
+  if (last === undefined) return { ...figure, ...slowTimerOf(testbed) };
   // Only this run is judged, since the next has more crashes than the system is made for.
   watchJudged(
     testbed,
@@ -57,6 +60,15 @@ export function survivedCrashes(
     () => false,
   );
   return { ...figure, run: traced(testbed, last, last.horizonMs ?? 0) };
+}
+
+/** A failure detector can be slower than the wait for a response, which ignores such timers. */
+function slowTimerOf(testbed: Testbed): Pick<Figure, 'note'> {
+  const lengthsMs = topologyOf(testbed.instance).timers.map(({ length }) => highQuantileMs(length));
+  const longestMs = Math.max(0, ...lengthsMs.filter(Number.isFinite)) / testbed.clockRate;
+  return 2 * longestMs > patienceMsOf(testbed)
+    ? { note: `unless a ${formatMs(longestMs)} timer helps; raise timeoutMs` }
+    : {};
 }
 
 /** The rounds of each caller within one wait for a response. Five times as many cover the usual thresholds of circuit breakers. */
@@ -103,8 +115,11 @@ function fullyServedRuns(
     const isFullyServed = (down: Sites): boolean =>
       [measured, ...added].every((testbeds) => serves(testbeds, down));
     const runs = leaderFirstRuns(few, domains, fatal?.[0], servedOf, isFullyServed);
+    // A master that repairs each crash is missed only if it crashes before a server does.
     const survives = (down: Sites): boolean =>
-      isFullyServed(down) && (!isHidden() || servedOf(down) !== undefined);
+      (down.length > 1 ? [down, down.toReversed()] : [down]).every(
+        (order) => isFullyServed(order) && (!isHidden() || servedOf(order) !== undefined),
+      );
     const survived = amongAllSets(few, domains, runs, survives);
     const omitted = others.filter(({ name }) => !added.some(([one]) => one?.cycle?.includes(name)));
     return withNote(

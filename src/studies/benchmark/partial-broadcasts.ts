@@ -1,0 +1,28 @@
+/** A node can crash between two messages of one step, and no choice of a time hits that point. */
+import { nodeOfAddress } from '../../model/machine/effects.ts';
+import { watch } from '../protocols/watch.ts';
+import type { Moment } from './fault-trial.ts';
+import { optionsOf, type Testbed } from './testbed.ts';
+
+/** For a single request: a moment after each message but the last, in each node's first broadcast of each type. */
+export function partialBroadcastsOf(testbed: Testbed, moment: Moment): readonly Moment[] {
+  const counts = new Map<string, number>();
+  const steps: Required<Moment>[][] = [[]];
+  const options = optionsOf(testbed, moment.seed, [moment.requestMs]);
+  watch(testbed, options, (effect, atMs) => {
+    if (effect.type === 'step' || effect.type === 'durable') steps.push([]);
+    if (effect.type !== 'send') return;
+    const node = nodeOfAddress(effect.envelope.from);
+    const message = effect.envelope.message.type;
+    const nth = (counts.get(`${node} ${message}`) ?? 0) + 1;
+    counts.set(`${node} ${message}`, nth);
+    const point = { moment: 'after', message, nth } as const;
+    if (atMs >= moment.requestMs - 0.001)
+      steps.at(-1)?.push({ ...moment, faultMs: atMs, crash: { node, point } });
+  });
+  const broadcasts = Map.groupBy(
+    steps.filter(({ length }) => length > 1),
+    ([first]) => `${first?.crash.node} ${first?.crash.point.message}`,
+  );
+  return [...broadcasts.values()].flatMap(([first = []]) => first.slice(0, -1));
+}
