@@ -60,9 +60,12 @@ export function servesAll(given: Testbed, sites: Sites): boolean {
     );
   };
   const patienceMs = patienceMsOf(testbed);
+  const learningCount = learningCountOf(testbed, sites.length);
+  // A client notices no crash of a spare until it turns there, so it can need all its rounds after the last crash.
   return (
     serves(lapOf(testbed), patienceMs, false) ||
-    serves(learningCountOf(testbed, sites.length), 3 * patienceMs, true)
+    serves(learningCount, 3 * patienceMs, true) ||
+    (sites.length > 1 && serves(learningCount, patienceMs, false))
   );
 }
 
