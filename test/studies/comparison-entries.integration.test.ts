@@ -1,4 +1,4 @@
-/** If servers take the requests, their latency follows from the machines, and not from a name or from `primaries`. */
+/** If servers take the requests, neither a name nor `primaries` picks the winner. */
 import { describe, expect, test } from 'vitest';
 import { type AnyEventObject, createMachine, emit } from 'xstate';
 import { type AnySystem, defineProcess, defineSystem, mark, send, write } from '../../src/index.ts';
@@ -53,8 +53,17 @@ function spellingsOf(others: Parameters<typeof owned>[1]): readonly AnySystem[] 
   return [system, { ...system, primaries: () => ['s3'] }];
 }
 
+/** The medians of reads and writes, and the share of aborts. */
+function mixedOf(system: AnySystem, perSecond: number): readonly number[] {
+  const { mix, figures } = rowOf('a', system, { ...fixed, perSecond }, { mix: reading(80) });
+  return [...mix.map(({ p50Ms }) => p50Ms), figures.abortRate].map(numberOf);
+}
+
 describe.each(['forward', 'refuse', 'ignore'] as const)('if the backups %s writes', (others) => {
-  test.each([0, 20])('a write takes one fsync at %d requests per second', (perSecond) => {
+  // Backups that forward share a load, unless their primary is declared.
+  const loads = others === 'forward' ? [0] : [0, 20];
+
+  test.each(loads)('a write takes one fsync at %d requests per second', (perSecond) => {
     for (const system of spellingsOf(others)) {
       const { operation, figures } = rowOf('a', system, { ...fixed, perSecond });
       const values = [figures.p50Ms, figures.fsyncs, figures.abortRate].map(numberOf);
@@ -62,20 +71,8 @@ describe.each(['forward', 'refuse', 'ignore'] as const)('if the backups %s write
     }
   });
 
-  test.each([0, 20])('so it does in a mix at %d per second, and a read takes none', (perSecond) => {
-    for (const system of spellingsOf(others)) {
-      const { mix, figures } = rowOf('a', system, { ...fixed, perSecond }, { mix: reading(80) });
-      expect([...mix.map(({ p50Ms }) => p50Ms), figures.abortRate].map(numberOf)).toEqual([
-        0, 2, 0,
-      ]);
-    }
-  });
-
-  test.each([0, 20])('each operation goes to its own server at %d per second', (perSecond) => {
-    const system = owned({ PUT: 's2', GET: 's3' }, others);
-    const { mix, figures } = rowOf('a', system, { ...fixed, perSecond }, { mix: reading(80) });
-    expect([...mix.map(({ p50Ms }) => p50Ms), figures.abortRate].map(numberOf)).toEqual([0, 2, 0]);
-    expect(numberOf(rowOf('a', system, fixed).otherOperations[0]?.p50Ms)).toBe(0);
+  test.each(loads)('so it does in a mix at %d per second, and a read takes none', (perSecond) => {
+    for (const system of spellingsOf(others)) expect(mixedOf(system, perSecond)).toEqual([0, 2, 0]);
   });
 
   test('the primary is in the first region', () => {
@@ -86,17 +83,29 @@ describe.each(['forward', 'refuse', 'ignore'] as const)('if the backups %s write
   });
 });
 
-test('a load that goes only to the primary is named', () => {
-  const { caveats } = rowOf('a', owned({ PUT: 's2', GET: undefined }, 'forward'), { perSecond: 5 });
-  expect(caveats.map(({ kind }) => kind)).toContain('oneServer');
+test.each([0, 20])('each operation goes to the server that takes it, at %d per second', (rate) => {
+  const system = owned({ PUT: 's2', GET: 's3' }, 'ignore');
+  for (const one of [system, { ...system, primaries: () => ['s2'] }])
+    expect(mixedOf(one, rate)).toEqual([0, 2, 0]);
+  expect(numberOf(rowOf('a', system, fixed).otherOperations[0]?.p50Ms)).toBe(0);
 });
 
-test('equal peers share a load, even if one is declared to lead', () => {
-  const system = owned({ PUT: undefined, GET: undefined }, 'forward');
-  const bare = rowOf('bare', system, { perSecond: 400 });
-  const led = rowOf('led', { ...system, primaries: () => ['s1'] }, { perSecond: 400 });
-  expect(numberOf(led.underLoad?.diskUtilisation)).toBeCloseTo((400 * 0.002) / 3, 1);
-  expect(said('Latency', bare, led)).toMatch(/^No clear difference/);
+test.each([
+  { GET: 's2', perSecond: 20, reason: /not ranked.*bare would be faster at one server/ },
+  { GET: 's3', perSecond: 0, reason: /not ranked.*of led must all go to a leader/ },
+])('primaries picks no winner with reads at $GET', ({ GET, perSecond, reason }) => {
+  const system = owned({ PUT: 's2', GET }, 'forward');
+  const rows = Object.entries({ bare: system, led: { ...system, primaries: () => ['s2'] } }).map(
+    ([name, one]) => rowOf(name, one, { ...fixed, perSecond }, { mix: reading(80) }),
+  );
+  expect(said('Latency', ...rows)).toMatch(reason);
+  expect(rows[1]?.caveats.map(({ kind }) => kind)).toContain('oneServer');
+});
+
+test('equal peers share a load, and tie with their copy', () => {
+  const row = rowOf('a', owned({ PUT: undefined, GET: undefined }, 'forward'), { perSecond: 400 });
+  expect(numberOf(row.underLoad?.diskUtilisation)).toBeCloseTo((400 * 0.002) / 3, 1);
+  expect(said('Latency', row, { ...row, system: 'b' })).toMatch(/^No clear difference/);
 });
 
 const peersOf = (configOf: (self: string) => object, operations: readonly string[]): AnySystem =>
@@ -143,8 +152,8 @@ const sequenced = (sequencer: string) =>
     ['PUT'],
   );
 
-test.each([0, 20])('a detour can cost a hop but no message, at %d per second', (perSecond) => {
-  const rows = ['s1', 's3'].map((id) => rowOf(id, sequenced(id), { ...fixed, perSecond }));
+test('without load, the server that saves a hop is asked, even if it saves no message', () => {
+  const rows = ['s1', 's3'].map((id) => rowOf(id, sequenced(id), fixed));
   expect(rows.map(({ figures }) => numberOf(figures.p50Ms))).toEqual([2, 2]);
 });
 
@@ -178,13 +187,30 @@ const cached = (hasCache: boolean, { failsFirst = false } = {}) =>
     ['PUT', 'GET'],
   );
 
-test.each([0, 20])('a cache at the backups costs no rank at %d per second', (perSecond) => {
+test.each([0, 20])('a cache at the backups loses no rank at %d per second', (perSecond) => {
   const rows = [false, true].map((hasCache) =>
     rowOf(`${hasCache}`, cached(hasCache), { ...fixed, perSecond }, { mix: reading(60) }),
   );
-  expect(said('Latency', ...rows)).toMatch(
-    /not ranked, because true would be faster at one server/,
+  expect(said('Latency', ...rows)).toMatch(perSecond > 0 ? /not ranked/ : /^No clear difference/);
+});
+
+test('servers that ask a sequencer, and then write themselves, share the load of their disks', () => {
+  const work = [emit(write('x', 'forced')), returned];
+  const system = peersOf(
+    (self) => ({
+      on: { ASK: { actions: reply } },
+      states: {
+        idle: { on: { PUT: self === 's1' ? { actions: work } : 'waiting' } },
+        waiting: {
+          entry: emit(send('s1', { type: 'ASK' })),
+          on: { OK: { target: 'idle', actions: work } },
+        },
+      },
+    }),
+    ['PUT'],
   );
+  const { underLoad } = rowOf('a', system, { perSecond: 600 });
+  expect(numberOf(underLoad?.diskUtilisation)).toBeCloseTo((600 * 0.002) / 3, 1);
 });
 
 test('a read that fails before the first write goes to the declared leader', () => {

@@ -73,6 +73,8 @@ test('a count of 0 names a failure detector that outlasts the runs', () => {
     value: 0,
     note: expect.stringMatching(/30,000\sms timer.*timeoutMs/),
   });
+  const scaled = { ...system, benchmark: { timeoutMs: 1000 } };
+  expect(rowOf('a', scaled).figures.survivedCrashes).toEqual({ value: 0, low: 0, high: 0 });
   expect(rowOf('a', system, { timeoutMs: 30_000 }).figures.survivedCrashes).toMatchObject({
     value: 1,
   });

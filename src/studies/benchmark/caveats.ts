@@ -4,7 +4,7 @@ import { nodeOfAddress } from '../../model/machine/effects.ts';
 import { highQuantileMs } from '../../simulator/topology/declared-timers.ts';
 import { topologyOf } from '../../simulator/topology/topology.ts';
 import { formatMs } from '../protocols/protocol-cells.ts';
-import { callersOf, rolesOf } from './callers.ts';
+import { rolesOf } from './callers.ts';
 import { countWork, type Work } from './count-work.ts';
 import { hasWorkDelays, type Requests } from './deploy.ts';
 import { variantParameters } from './deployed-parameters.ts';
@@ -14,6 +14,7 @@ import { deferral } from './lone-work.ts';
 import type { Outages } from './measure-outages.ts';
 import type { Latency } from './measure-requests.ts';
 import { needsLayout } from './order-sites.ts';
+import { serversOf } from './server-callers.ts';
 import { isStartSpecial, meetsOnePhase } from './single-request.ts';
 import { isLocal, longestPeriod, regionOf, siteIn, type Testbed } from './testbed.ts';
 
@@ -241,12 +242,14 @@ function textsOf(
       'names no single leader in its field primaries. If it elects one, that can be far from the client.',
     caller: !isLocal(testbed, caller) && `takes its requests at ${caller}, outside the first site.`,
     oneServer:
-      deployment.perSecond > 0 &&
+      (deployment.perSecond > 0 || placed.mix !== undefined) &&
+      testbed.leader !== undefined &&
+      !hasRegions &&
       !isOnce &&
-      !isClient &&
-      latency.clients === 1 &&
-      callersOf(instance, name).length > 1 &&
-      `gets the whole load at ${caller}, although other servers take requests too.`,
+      serversOf(placed).some(
+        (one) => !placed.callers.includes(one) && !placed.refusers?.includes(one),
+      ) &&
+      `gets the whole load at ${placed.callers.join(' and ')}, although other servers take requests too.`,
     unevenServers:
       latency.hasFasterServer &&
       'shares its requests among servers at which they take different times.',

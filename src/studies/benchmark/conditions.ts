@@ -49,7 +49,7 @@ const urgentKinds: readonly Caveat['kind'][] = [
   'ownKeys',
   'intermittentCrash',
   'unevenHomes',
-  'unevenServers',
+  'oneServer',
   'inertFaults',
   'reliable',
   'onePhase',

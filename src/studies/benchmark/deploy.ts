@@ -12,12 +12,12 @@ import { slowRoundMs } from '../protocols/deployment.ts';
 import { declaredTimeoutMs, placementOf, type Values } from '../protocols/placement.ts';
 import { callersOf, repeating } from './callers.ts';
 import { countWork, type Work } from './count-work.ts';
-import { withAcceptingCaller, withDirectCaller } from './detours.ts';
 import { firstWork, quietGapMs } from './lone-work.ts';
 import { type Mix, withMix } from './mix.ts';
 import { needsTurn } from './needs-release.ts';
 import { orderedByWork, withCallerPlaced, withLeaderFirst } from './order-sites.ts';
 import { withTimers } from './running-timers.ts';
+import { withAcceptingCaller, withDirectCaller } from './server-callers.ts';
 import { takesLateRequest, withRequestTime } from './single-request.ts';
 import { isLocal, lateWindow, readyMsOf, responsesTo, roundAt, type Testbed } from './testbed.ts';
 

@@ -10,7 +10,7 @@ import type { Instance } from '../../model/system/instance.ts';
 import { createStreams, type Seed } from '../../simulator/kernel/random.ts';
 import { drawOperation } from '../../simulator/workload/operation-mix.ts';
 import { callersOf } from './callers.ts';
-import { detoursOf } from './detours.ts';
+import { refusersOf } from './server-callers.ts';
 import { extraRoundsOf, gapMsOf, isLocal, type Testbed, turnsIn } from './testbed.ts';
 import { randomOf } from './turns.ts';
 
@@ -53,12 +53,12 @@ export function withMix(testbed: Testbed, given: Mix, only?: string): Testbed {
   const entriesAt = (placed: Instance, process: Address, type: string): Entries =>
     entriesIn(placed).get(type)?.get(process) ?? [];
   // With regions, every server that declares an operation sends its share.
-  const isDirect = only === undefined && new Set(testbed.deployment.regions).size < 2;
-  const detours = new Map(
-    types.map((type) => [type, isDirect ? detoursOf(withMix(testbed, given, type)) : []]),
+  const maySkip = only === undefined && new Set(testbed.deployment.regions).size < 2;
+  const refusers = new Map(
+    types.map((type) => [type, maySkip ? refusersOf(withMix(testbed, given, type)) : []]),
   );
   const takersOf = (placed: Instance, type: string): readonly Address[] =>
-    callersOf(placed, type).filter((caller) => !detours.get(type)?.includes(caller));
+    callersOf(placed, type).filter((caller) => !refusers.get(type)?.includes(caller));
   const loops = types.map((type) => {
     const able = takersOf(instance, type);
     const process = [
@@ -75,7 +75,7 @@ export function withMix(testbed: Testbed, given: Mix, only?: string): Testbed {
   return {
     ...testbed,
     callers: [...new Set(loops.map(({ process }) => process))],
-    detours: [...detours.values()]
+    refusers: [...refusers.values()]
       .flat()
       .filter((server) => types.every((type) => !takersOf(instance, type).includes(server))),
     areRequestsDistinct: mix.some(({ fields }) =>

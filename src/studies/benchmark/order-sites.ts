@@ -5,10 +5,17 @@ import { roleOf } from '../../simulator/topology/roles.ts';
 import { placementOf, type Sites } from '../protocols/placement.ts';
 import { maxClients, withClients } from './callers.ts';
 import { countWork } from './count-work.ts';
-import { costsOf, saves, serversOf, trialRequests, withDirectCaller } from './detours.ts';
 import { followRequests } from './follow-requests.ts';
 import { withClientPerSite } from './homed-clients.ts';
 import { withCallersAtHome } from './place-clients.ts';
+import {
+  costsOf,
+  directServersOf,
+  refusersOf,
+  saves,
+  trialRequests,
+  withDirectCaller,
+} from './server-callers.ts';
 import { areCallersServers, leaderWith, siteIn, type Testbed } from './testbed.ts';
 
 /**
@@ -61,12 +68,12 @@ function withEntryFirst(testbed: Testbed): Testbed {
 
 /** A server that takes the requests which all others forward or refuse is first, as a leader is. If several do, one moves only without regions. */
 function withDirectServerFirst(given: Testbed): Testbed {
-  const testbed = withDirectCaller(given);
-  const { callers, detours = [], leader, deployment } = testbed;
-  const site = siteIn(testbed)(callers[0] ?? '');
-  const isOnly = detours.length === serversOf(testbed).length - 1;
-  const isFree = leader === undefined && (isOnly || new Set(deployment.regions).size < 2);
-  return site > 0 && detours.length > 0 && isFree ? withFirst(testbed, site) : testbed;
+  const direct = directServersOf(given);
+  const testbed = { ...withDirectCaller(given, direct), refusers: refusersOf(given) };
+  const site = siteIn(testbed)(testbed.callers[0] ?? '');
+  const isFree =
+    direct.length === 1 || (direct.length > 1 && new Set(given.deployment.regions).size < 2);
+  return site > 0 && isFree && given.leader === undefined ? withFirst(testbed, site) : testbed;
 }
 
 /** The site to which a client sends all its messages, unless that is only because its own keys are there. */

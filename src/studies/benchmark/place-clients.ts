@@ -8,21 +8,22 @@ import { areCallersServers, isLocal, type Testbed } from './testbed.ts';
 /**
  * With regions, each site gets as many clients of each role, or those whose home it is. If there are too few for that, the result has a testbed for
  * each site in turn. Servers that take requests themselves stay where they are. Without regions, those
- * that would forward or refuse a request get none, since the clients of other systems are beside the leader too.
+ * that accept them share a load unless one leads, since the clients of other systems are beside the leader too.
  * Clients with keys of their own are a sample, which needs its size even without load.
  */
 export function placeClients(base: Testbed, least: number): readonly Testbed[] {
   const count = Math.max(least, base.ownKeys?.clients ?? 0);
   if (new Set(base.deployment.regions).size < 2) {
-    // Without load, one server stands for the others only in the operation and with the key that have chosen it.
-    if (count === 1 && !(base.mix && areCallersServers(base))) return [withCallersAtHome(base)];
+    if (count === 1) return [withCallersAtHome(base)];
     const testbed = withHomedClients(base, count);
+    const isShared = base.leader === undefined && areCallersServers(testbed);
+    // The leader can refuse an operation of a mix, as the head of a chain refuses reads.
     const isNeeded = (caller: Address): boolean =>
       base.callers.includes(caller) && areCallersServers({ ...base, callers: [caller] });
-    const chosen = testbed.callers.filter((caller) =>
-      areCallersServers(testbed)
-        ? !base.detours?.includes(caller)
-        : isLocal(testbed, caller) || isNeeded(caller),
+    const chosen = testbed.callers.filter(
+      (caller) =>
+        !base.refusers?.includes(caller) &&
+        (isShared || isLocal(testbed, caller) || isNeeded(caller)),
     );
     return [{ ...testbed, callers: completed(testbed, chosen, testbed.callers) }];
   }

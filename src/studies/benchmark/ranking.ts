@@ -145,7 +145,7 @@ function whyMediansMislead({ rows, entries, tied, winners }: Standings): string 
   const rivalled = rowsOf(entries).filter((row) => winners.some((one) => one !== row));
   const uneven = rivalled.filter((row) => has(row, 'unevenServers'));
   if (uneven.length > 0)
-    return `${namesOf(uneven)} would be faster at one server; set regions to ask all systems at every site`;
+    return `${namesOf(uneven)} would be faster at one server; declare primaries if it leads, or set regions`;
   const remote = rivalled.filter((row) => has(row, 'remoteHomes'));
   if (remote.length > 0)
     return `some clients of ${namesOf(remote)} are away from the server that they always ask; with regions, each site needs a client of its own`;
@@ -178,11 +178,19 @@ function otherCauseOfLatencyLead({ entries, best, winners }: Standings): string 
   });
   if (queued.length > 0)
     return `${namesOf(rowsOf(queued))} may trail only by a queue that other keys would shorten; draw the keys with --workload`;
+  const led = rowsOf(entries).filter((row) => has(row, 'oneServer') && !winners.includes(row));
+  const isFree = (row: MeasuredRow): boolean =>
+    isPeer(row) && !has(row, 'oneServer') && (row.latencyRuns.clients > 1 || row.mix.length > 1);
+  if (led.length > 0 && winners.some(isFree))
+    return `only the requests of ${namesOf(led)} must all go to a leader; set regions`;
   const unproven = winners.filter((row) => row.missedTimerMs !== undefined);
   return unproven.length > 0
     ? `the runs of ${namesOf(unproven)} may miss the backlog after a slow timer; raise --requests`
     : undefined;
 }
+
+const isPeer = ({ sites, caller }: MeasuredRow): boolean =>
+  sites.some(({ nodes }) => nodes.includes(caller));
 
 const waitsForTimer = ({ row, value }: Entry): boolean => row.crashTimers.any && stalls(row, value);
 
@@ -191,8 +199,6 @@ const retryingOf = (entries: readonly Entry[]) =>
 
 function otherCauseOfOutageLead({ name, entries, best, winners }: Standings): string | undefined {
   // Servers that take the requests are asked in other regions once the first is down, but a client stays where it is.
-  const isPeer = ({ sites, caller }: MeasuredRow) =>
-    sites.some(({ nodes }) => nodes.includes(caller));
   const moved = entries
     .slice(winners.length)
     .filter((entry) => isPeer(entry.row) && entry.row.byRegion.length > 1 && !waitsForTimer(entry));
@@ -218,7 +224,14 @@ function reservationsOf({ name, rows, entries, best, winners }: Standings): read
     ({ figures: { abortRate } }) => hasValue(abortRate) && abortRate.value > 0,
   );
   const homed = winners.filter((row) => has(row, 'homes'));
-  const unled = rows.filter((row) => has(row, 'leader') && !winners.includes(row));
+  // A stall that ends after a crash is the sign of a failover.
+  const unled = rows.filter(
+    (row) =>
+      has(row, 'leader') &&
+      !winners.includes(row) &&
+      hasValue(row.figures.crashOutageMs) &&
+      row.waits.crash.some((run) => run.length > 0),
+  );
   const missing = rows.filter((row) => !hasValue(row.figures[name]));
   const own =
     name === 'p50Ms'
@@ -228,7 +241,8 @@ function reservationsOf({ name, rows, entries, best, winners }: Standings): read
           volatile.length > 0 && `no durable write in ${namesOf(volatile)}`,
           aborting.length > 0 && `aborts in ${namesOf(aborting)}`,
           homed.length > 0 && `${namesOf(homed)} can have clients beside their own servers`,
-          unled.length > 0 && `no leader is declared for ${namesOf(unled)}, so one can be far away`,
+          unled.length > 0 &&
+            `${namesOf(unled)} may elect a distant leader that primaries does not name`,
         ]
       : [
           waitsForTimer(best) &&

@@ -62,10 +62,11 @@ export function survivedCrashes(
   return { ...figure, run: traced(testbed, last, last.horizonMs ?? 0) };
 }
 
-/** A failure detector can be slower than the wait for a response, which ignores such timers. */
+/** A failure detector can be slower than the wait for a response, unless it is scaled with the timeout. */
 function slowTimerOf(testbed: Testbed): Pick<Figure, 'note'> {
+  if (testbed.system.benchmark?.timeoutMs !== undefined) return {};
   const lengthsMs = topologyOf(testbed.instance).timers.map(({ length }) => highQuantileMs(length));
-  const longestMs = Math.max(0, ...lengthsMs.filter(Number.isFinite)) / testbed.clockRate;
+  const longestMs = Math.max(0, ...lengthsMs.filter(Number.isFinite));
   return 2 * longestMs > patienceMsOf(testbed)
     ? { note: `unless a ${formatMs(longestMs)} timer helps; raise timeoutMs` }
     : {};

@@ -59,8 +59,8 @@ export interface Testbed extends Placement {
   readonly clientMs: number;
   /** The processes that share the requests. */
   readonly callers: readonly Address[];
-  /** The servers that declare the requests, but forward or refuse them. */
-  readonly detours?: readonly Address[];
+  /** The servers that declare the requests, but refuse them. */
+  readonly refusers?: readonly Address[];
   /** The rounds after which a caller repeats itself. Default: 1. */
   readonly callerPeriod?: number;
   /** Whether every run replays the same hashed keys, so that only a longer run samples more of them. */
