@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { type AnyEventObject, createMachine, emit } from 'xstate';
 import { type AnySystem, defineProcess, defineSystem, mark, send, write } from '../../src/index.ts';
 import { numberOf, reading, rowOf, said, west } from './comparisons.ts';
+import { quorums } from './quorums.ts';
 
 const ids = ['s1', 's2', 's3'];
 const types = {} as { events: AnyEventObject };
@@ -92,7 +93,7 @@ test.each([0, 20])('each operation goes to the server that takes it, at %d per s
 
 test.each([
   { GET: 's2', perSecond: 20, reason: /not ranked.*bare would be faster at one server/ },
-  { GET: 's3', perSecond: 0, reason: /not ranked.*of led must all go to a leader/ },
+  { GET: 's3', perSecond: 0, reason: /not ranked.*of led go to a leader/ },
 ])('primaries picks no winner with reads at $GET', ({ GET, perSecond, reason }) => {
   const system = owned({ PUT: 's2', GET }, 'forward');
   const rows = Object.entries({ bare: system, led: { ...system, primaries: () => ['s2'] } }).map(
@@ -100,6 +101,14 @@ test.each([
   );
   expect(said('Latency', ...rows)).toMatch(reason);
   expect(rows[1]?.caveats.map(({ kind }) => kind)).toContain('oneServer');
+});
+
+test('reads that are sent to a leader lose to no system with clients', () => {
+  const led = { ...owned({ PUT: 's1', GET: 's3' }, 'forward'), primaries: () => ['s1'] };
+  const rows = [led, quorums({ GET: 1, PUT: 3 })].map((one, at) =>
+    rowOf(`a${at}`, one, fixed, { mix: reading(95) }),
+  );
+  expect(said('Latency', ...rows)).toMatch(/not ranked.*of a0 go to a leader/);
 });
 
 test('equal peers share a load, and tie with their copy', () => {
@@ -217,4 +226,21 @@ test('a read that fails before the first write goes to the declared leader', () 
   const system = { ...cached(false, { failsFirst: true }), primaries: () => ['s1'] };
   const { mix } = rowOf('a', system, { ...fixed, perSecond: 20 }, { mix: reading(95) });
   expect(numberOf(mix[0]?.p50Ms)).toBe(0);
+});
+
+test('a single request under load has group commit only if it writes', () => {
+  const notes = [[], [emit(write('x', 'forced'))]].map((work) => {
+    const system = peersOf(
+      () => ({
+        states: {
+          idle: { on: { PUT: 'busy' } },
+          busy: { after: { 5: { target: 'idle', actions: [...work, returned] } } },
+        },
+      }),
+      ['PUT'],
+    );
+    const once = { ...system, benchmark: { ...system.benchmark, once: true } };
+    return rowOf('a', once, { perSecond: 20 }).figures.p50Ms.note;
+  });
+  expect(notes).toEqual([undefined, 'with group commit']);
 });

@@ -84,6 +84,10 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
       return { reason: `no steady state ${length}` };
     return level > 0.5 || isMedianInDoubt ? withMissedTimer(figure) : figure;
   };
+  const hasGroupCommit =
+    testbed.isOnce &&
+    deployment.perSecond > 0 &&
+    answered.slice(0, 1).some(({ rerun, endMs }) => rerun(endMs).metrics.writes.forced > 0);
   const [placed] = sample.placements ?? [];
   const groups = (placed?.ownKeys ? callerGroupsOf(placed) : []).map((callers) =>
     requests.filter(({ process }) => callers.includes(process)),
@@ -119,7 +123,7 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
     if (figure === undefined || figure.high === Infinity) return { reason: silence };
     if (abortShareOf(included.flat()) >= 0.5) return { ...figure, note: 'mostly aborts' };
     if (figure.value === 0) return { ...figure, note: 'answered locally' };
-    if (testbed.isOnce && deployment.perSecond > 0) return { ...figure, note: 'with group commit' };
+    if (hasGroupCommit) return { ...figure, note: 'with group commit' };
     if (lacksClients) return { ...figure, note: clientLimit };
     if (!hasFaults(faults) && includesClientWait(requests.filter(isIncluded), level))
       return { ...figure, note: 'with waits for a free client' };

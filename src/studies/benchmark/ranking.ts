@@ -178,11 +178,13 @@ function otherCauseOfLatencyLead({ entries, best, winners }: Standings): string 
   });
   if (queued.length > 0)
     return `${namesOf(rowsOf(queued))} may trail only by a queue that other keys would shorten; draw the keys with --workload`;
-  const led = rowsOf(entries).filter((row) => has(row, 'oneServer') && !winners.includes(row));
-  const isFree = (row: MeasuredRow): boolean =>
-    isPeer(row) && !has(row, 'oneServer') && (row.latencyRuns.clients > 1 || row.mix.length > 1);
-  if (led.length > 0 && winners.some(isFree))
-    return `only the requests of ${namesOf(led)} must all go to a leader; set regions`;
+  // Another server can be better for the reads of a mix, as the tail of a chain is, and several can share a load.
+  const isShared = winners.some((row) => isPeer(row) && row.latencyRuns.clients > 1);
+  const led = rowsOf(entries.slice(winners.length)).filter(
+    (row) => has(row, 'oneServer') && (isShared || row.mix.length > 1),
+  );
+  if (led.length > 0)
+    return `all requests of ${namesOf(led)} go to a leader, and another server may be faster; set regions`;
   const unproven = winners.filter((row) => row.missedTimerMs !== undefined);
   return unproven.length > 0
     ? `the runs of ${namesOf(unproven)} may miss the backlog after a slow timer; raise --requests`
