@@ -33,7 +33,7 @@ export function runTrial(testbed: Testbed, fault: SingleFault, moment: Moment, e
   const serving = survivors.filter((one) => isServing(one, moment));
   const trials =
     serving.length > 0
-      ? serving.map(trialOf)
+      ? untilEndless(serving, trialOf)
       : survivors
           .map(trialOf)
           .sort((a, b) => ascending(a.waitMs, b.waitMs))
@@ -42,6 +42,13 @@ export function runTrial(testbed: Testbed, fault: SingleFault, moment: Moment, e
   if (testbed.isOnce || trials.length === 0) trials.push(trialOf(testbed));
   const worst = trials.reduce((a, b) => (b.waitMs > a.waitMs ? b : a));
   return { ...worst, hasAbort: trials.some(({ hasAbort }) => hasAbort) };
+}
+
+/** No wait is longer than one without an end, and such trials cost the most. */
+function untilEndless(askers: readonly Testbed[], trialOf: (asker: Testbed) => Trial): Trial[] {
+  const trials: Trial[] = [];
+  for (const asker of askers) if (trials.at(-1)?.waitMs !== Infinity) trials.push(trialOf(asker));
+  return trials;
 }
 
 const isServing = (testbed: Testbed, { seed }: Moment): boolean =>
