@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { type AnyEventObject, assign, createMachine, emit } from 'xstate';
 import { type AnySystem, defineProcess, defineSystem, mark, send } from '../../src/index.ts';
-import { rowOf } from './comparisons.ts';
+import { rowOf, said } from './comparisons.ts';
 
 const servers = ['s1', 's2', 's3'];
 
@@ -78,4 +78,13 @@ test('a count of 0 names a failure detector that outlasts the runs', () => {
   expect(rowOf('a', system, { timeoutMs: 30_000 }).figures.survivedCrashes).toMatchObject({
     value: 1,
   });
+});
+
+test('a lead over a system that fails over without primaries says where its leader may be', () => {
+  const slow = rowOf('slow', mastered(1000, servers), { p50Ms: 5, p99Ms: 5 });
+  const withMedian = (ms: number) => ({ ...slow.figures, p50Ms: { value: ms, low: ms, high: ms } });
+  const fast = { ...slow, system: 'fast', figures: withMedian(2) };
+  expect(said('Latency', fast, { ...slow, figures: withMedian(12) })).toMatch(
+    /^Lowest.*fast.*slow may elect a distant leader/,
+  );
 });
