@@ -83,6 +83,7 @@ export function withMix(testbed: Testbed, given: Mix, only?: string): Testbed {
     ),
     mix: {
       shares: new Map(types.map((type) => [type, weightOf(ofType(mix, type)) / weightOf(mix)])),
+      takersIn: (placed) => types.map((type) => takersOf(placed, type)),
       operations: (placed, seed, arrivalsMs) =>
         drawRequests(mix, { entriesAt, takersOf }, placed, seed, arrivalsMs),
       trialOperations: (placed, seed, arrivalsMs) =>

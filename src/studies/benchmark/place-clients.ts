@@ -17,15 +17,9 @@ export function placeClients(base: Testbed, least: number): readonly Testbed[] {
     if (count === 1) return [withCallersAtHome(base)];
     const testbed = withHomedClients(base, count);
     const isShared = base.leader === undefined && areCallersServers(testbed);
-    // The leader can refuse an operation of a mix, as the head of a chain refuses reads.
-    const isNeeded = (caller: Address): boolean =>
-      base.callers.includes(caller) && areCallersServers({ ...base, callers: [caller] });
-    const chosen = testbed.callers.filter(
-      (caller) =>
-        !base.refusers?.includes(caller) &&
-        (isShared || isLocal(testbed, caller) || isNeeded(caller)),
-    );
-    return [{ ...testbed, callers: completed(testbed, chosen, testbed.callers) }];
+    const accepting = testbed.callers.filter((caller) => !base.refusers?.includes(caller));
+    const chosen = accepting.filter((caller) => isShared || isLocal(testbed, caller));
+    return [{ ...testbed, callers: completed(testbed, chosen, accepting) }];
   }
   const positions = [...new Set(base.positions)].sort(ascending);
   const sites = positions.map((position) => base.positions.indexOf(position));
@@ -104,9 +98,9 @@ function inLaps(
     );
 }
 
-/** Adds those of `others` that declare an operation which none of the `chosen` does. */
+/** Adds those of `others` that take an operation which none of the `chosen` does. */
 function completed(testbed: Testbed, chosen: readonly Address[], others: readonly Address[]) {
-  const needed = poolsOf(testbed)
+  const needed = (testbed.mix?.takersIn(testbed.instance) ?? poolsOf(testbed))
     .filter((pool) => !pool.some((one) => chosen.includes(one)))
     .flat();
   return [...chosen, ...others.filter((one) => needed.includes(one))];

@@ -80,6 +80,8 @@ export interface Testbed extends Placement {
   /** Replaces `operation`: the share of each type that was asked for, and the requests of a run with its warm-up. */
   readonly mix?: {
     readonly shares: ReadonlyMap<string, number>;
+    /** For each type, the processes that declare it and do not refuse it. */
+    readonly takersIn: (instance: Instance) => readonly (readonly Address[])[];
     readonly operations: DrawRequests;
     /** The same with equal shares, since a trial run must see the rare operations too. */
     readonly trialOperations: DrawRequests;
