@@ -222,6 +222,20 @@ test('servers that ask a sequencer, and then write themselves, share the load of
   expect(numberOf(underLoad?.diskUtilisation)).toBeCloseTo((600 * 0.002) / 3, 1);
 });
 
+test('without load, a mix goes to the server with the lowest median, even if its mean is higher', () => {
+  const waitsMs: Record<string, readonly number[]> = { s1: [10, 10], s2: [1, 100], s3: [10, 10] };
+  const system = peersOf(
+    (self) => {
+      const [readMs = 0, writeMs = 0] = waitsMs[self] ?? [];
+      const busy = (ms: number) => ({ after: { [ms]: { target: 'idle', actions: returned } } });
+      const idle = { on: { GET: 'reading', PUT: 'writing' } };
+      return { states: { idle, reading: busy(readMs), writing: busy(writeMs) } };
+    },
+    ['PUT', 'GET'],
+  );
+  expect(numberOf(rowOf('a', system, fixed, { mix: reading(80) }).figures.p50Ms)).toBe(1);
+});
+
 test('a read that fails before the first write goes to the declared leader', () => {
   const system = { ...cached(false, { failsFirst: true }), primaries: () => ['s1'] };
   const { mix } = rowOf('a', system, { ...fixed, perSecond: 20 }, { mix: reading(95) });
