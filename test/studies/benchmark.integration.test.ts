@@ -696,6 +696,11 @@ describe('equal terms', () => {
     });
   });
 
+  test('a load that goes only to the leader is named', () => {
+    const led = { ...peers('n'), primaries: () => ['n1'] };
+    expect(measure(led, { perSecond: 5 }).kinds).toContain('oneServer');
+  });
+
   test('latency has no winner by quick refusals, or against a system without a figure', () => {
     const row = measure(peers('n'), fixed);
     const exactly = (value: number) => ({ value, low: value, high: value });

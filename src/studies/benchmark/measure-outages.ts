@@ -1,15 +1,13 @@
 /** The worst single crash or partition of a testbed: the failover, and the outage that a client sees. */
 
 import { nodeOfAddress } from '../../model/machine/effects.ts';
-import type { Fault } from '../../model/situation/faults.ts';
 import { quantile, quantileEstimate } from '../../statistics/order-statistics.ts';
 import { declaredGroups, type Sites } from '../protocols/placement.ts';
 import { formatMs } from '../protocols/protocol-cells.ts';
-import { watch } from '../protocols/watch.ts';
-import { runUntil } from '../run-until.ts';
 import { type Moment, momentOf, type SingleFault, type Trial } from './fault-trial.ts';
 import { hasValue, type Shown, violatedIn } from './figure.ts';
-import { partialBroadcastsOf } from './partial-broadcasts.ts';
+import { doesMajorityDecide } from './majority.ts';
+import { blockingBroadcastOf } from './partial-broadcasts.ts';
 import { dependsOnTime } from './single-request.ts';
 import { ascending, clearLead } from './steady-state.ts';
 import { gapMsOf, patienceMsOf, type Testbed, traced } from './testbed.ts';
@@ -77,17 +75,7 @@ function outagesOf(given: Testbed, kind: 'crash' | 'partition'): Outages {
     );
   };
   const hasMajority =
-    isOnce &&
-    kind === 'partition' &&
-    testbed.sites.length > 2 &&
-    worst.every((trial) => doOthersSettle(testbed, trial)) &&
-    worst.some((trial) => doOthersAct(testbed, trial)) &&
-    // Stateless servers are settled without their caller, so the worst fault alone says nothing about a majority.
-    worst
-      .slice(0, minTrials)
-      .every(({ moment }) =>
-        faults.every((fault) => doOthersSettle(testbed, runTrial(testbed, fault, moment))),
-      );
+    isOnce && kind === 'partition' && doesMajorityDecide(testbed, faults, worst, minTrials);
   const blocks = hasMajority
     ? 'majority decides, the isolated site blocks'
     : `blocks for ${formatMs(patienceMsOf(testbed))} or more`;
@@ -283,44 +271,6 @@ export function momentsOf(testbed: Testbed, spreadMs = firstSpreadMs(testbed)): 
     { length: isOnce ? singleRequestMoments : seeds.length },
     (_, index) => momentOf(testbed, seeds[index] ?? `${seeds[0]}/${index}`, index, spreadMs) ?? [],
   ).flat();
-}
-
-/** Whether only the isolated nodes wait at the end of a trial: the system is settled as soon as they crash. */
-function doOthersSettle(testbed: Testbed, { fault, options, waitMs }: Trial): boolean {
-  if (waitMs < Infinity) return true;
-  const { horizonMs: atMs = 0, faults = [] } = options;
-  const crashes = fault.nodes.map((node): Fault => ({ fault: 'crash', node, atMs }));
-  const longer = { ...options, faults: [...faults, ...crashes], horizonMs: atMs + 0.001 };
-  return testbed.system.settled?.(watch(testbed, longer, () => {})) === true;
-}
-
-/** Servers that never hear of a request are settled too, but have decided nothing. */
-function doOthersAct(testbed: Testbed, { fault, options, moment }: Trial): boolean {
-  const others = testbed.sites.flat().filter((node) => !fault.nodes.includes(node));
-  const hasActed = runUntil(testbed.system, options, (effect, atMs) =>
-    effect.type === 'send' &&
-    atMs >= moment.faultMs &&
-    others.includes(nodeOfAddress(effect.envelope.from))
-      ? true
-      : undefined,
-  );
-  return hasActed === true;
-}
-
-/** A crash within a broadcast after which the system never settles, unless another crash has shown that already. */
-function blockingBroadcastOf(
-  testbed: Testbed,
-  faults: readonly SingleFault[],
-  worst: readonly Trial[],
-): readonly Trial[] {
-  const [first] = worst;
-  if (first === undefined || worst.some(({ waitMs }) => waitMs === Infinity)) return [];
-  for (const moment of partialBroadcastsOf(testbed, first.moment))
-    for (const fault of faults.filter(({ nodes }) => nodes.includes(moment.crash?.node ?? ''))) {
-      const trial = runTrial(testbed, fault, moment);
-      if (trial.waitMs === Infinity) return [trial];
-    }
-  return [];
 }
 
 const runOf = (testbed: Testbed, { options, endMs }: Trial) => traced(testbed, options, endMs + 1);

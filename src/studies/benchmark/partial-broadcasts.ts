@@ -1,11 +1,28 @@
 /** A node can crash between two messages of one step, and no choice of a time hits that point. */
 import { nodeOfAddress } from '../../model/machine/effects.ts';
 import { watch } from '../protocols/watch.ts';
-import type { Moment } from './fault-trial.ts';
+import type { Moment, SingleFault, Trial } from './fault-trial.ts';
 import { optionsOf, type Testbed } from './testbed.ts';
+import { runTrial } from './trial-pace.ts';
+
+/** A crash within a broadcast after which the system never settles, unless another crash has shown that already. */
+export function blockingBroadcastOf(
+  testbed: Testbed,
+  faults: readonly SingleFault[],
+  worst: readonly Trial[],
+): readonly Trial[] {
+  const [first] = worst;
+  if (first === undefined || worst.some(({ waitMs }) => waitMs === Infinity)) return [];
+  for (const moment of partialBroadcastsOf(testbed, first.moment))
+    for (const fault of faults.filter(({ nodes }) => nodes.includes(moment.crash?.node ?? ''))) {
+      const trial = runTrial(testbed, fault, moment);
+      if (trial.waitMs === Infinity) return [trial];
+    }
+  return [];
+}
 
 /** For a single request: a moment after each message but the last, in each node's first broadcast of each type. */
-export function partialBroadcastsOf(testbed: Testbed, moment: Moment): readonly Moment[] {
+function partialBroadcastsOf(testbed: Testbed, moment: Moment): readonly Moment[] {
   const counts = new Map<string, number>();
   const steps: Required<Moment>[][] = [[]];
   const options = optionsOf(testbed, moment.seed, [moment.requestMs]);

@@ -116,7 +116,7 @@ function fullyServedRuns(
     const isFullyServed = (down: Sites): boolean =>
       [measured, ...added].every((testbeds) => serves(testbeds, down));
     const runs = leaderFirstRuns(few, domains, fatal?.[0], servedOf, isFullyServed);
-    // A master that repairs each crash is missed only if it crashes before a server does.
+    // A single master repairs each crash before its own, so the order matters.
     const survives = (down: Sites): boolean =>
       (down.length > 1 ? [down, down.toReversed()] : [down]).every(
         (order) => isFullyServed(order) && (!isHidden() || servedOf(order) !== undefined),
