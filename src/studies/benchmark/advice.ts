@@ -90,17 +90,21 @@ function sharedFsyncsOf(rows: readonly MeasuredRow[]): readonly string[] {
 }
 
 function hangsOf({ hangs = [] }: BenchmarkRow): readonly string[] {
-  return [undefined, true].flatMap((isUnjudged) => {
-    const own = hangs.filter((one) => one.isUnjudged === isUnjudged);
+  return [undefined, 'stuck', 'unjudged'].flatMap((kind) => {
+    const own = hangs.filter((one) => one.kind === kind);
     if (own.length === 0) return [];
-    const counts = own.map(({ preset, hangs, runs }) => `${preset}\u00a0${hangs}/${runs}`);
-    if (isUnjudged)
-      return `hangs even without undeclared faults: ${counts.join(', ')}. Declare settled to judge that.`;
+    const counts = own
+      .map(({ preset, hangs, runs }) => `${preset}\u00a0${hangs}/${runs}`)
+      .join(', ');
+    if (kind === 'stuck')
+      return `is stuck with no request open under undeclared faults: ${counts}.`;
+    if (kind === 'unjudged')
+      return `hangs even without undeclared faults: ${counts}. Declare settled to judge that.`;
     const missed = [...new Set(own.flatMap(({ misses = [] }) => misses))].map(
       (name) => `"${name}"`,
     );
-    const verb = missed.length > 0 ? `hangs or misses ${missed.join(', ')}` : 'hangs';
-    return `${verb} in runs with undeclared faults: ${counts.join(', ')}.`;
+    const misses = missed.length > 0 ? ` or misses ${missed.join(', ')}` : '';
+    return `leaves requests open${misses} under undeclared faults: ${counts}.`;
   });
 }
 

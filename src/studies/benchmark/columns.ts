@@ -17,13 +17,14 @@ export type BenchmarkRow = FigureRow & {
   readonly verdict: Verdict;
   /** What the verdict rests on. */
   readonly evidence: string;
-  /** The presets under which runs hang because of an undeclared fault or, without `settled`, at all. */
+  /** The presets under which runs hang because of an undeclared fault. */
   readonly hangs?: readonly {
     readonly preset: string;
     readonly hangs: number;
     readonly runs: number;
     readonly misses?: readonly string[];
-    readonly isUnjudged?: true;
+    /** Further runs: those that only `settled` shows as stuck or, without it, those that hang for another reason. */
+    readonly kind?: 'stuck' | 'unjudged';
   }[];
 };
 

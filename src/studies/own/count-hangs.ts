@@ -1,58 +1,77 @@
 /** Counts the hangs among the runs of one system under one preset of faults. */
-import { violationsOf } from '../../fuzzing/attempt.ts';
-import type { Instance } from '../../model/system/instance.ts';
+import { type Instance, instantiate } from '../../model/system/instance.ts';
 import type { Run, RunOptions } from '../../simulator/options.ts';
 import { isWaiting } from '../../simulator/verdicts/outcome.ts';
 import { formatMs } from '../protocols/protocol-cells.ts';
-import { type FaultKinds, hangByUndeclared, hangOf } from './undeclared-faults.ts';
+import { type FaultKinds, hangByUndeclared, hangOf, isStuck } from './undeclared-faults.ts';
 
 export interface HangCounts {
-  /** The runs that hang only because of an undeclared fault. They do not count as violated. */
+  /** The runs in which a request stays open, or a liveness property is missed, only because of an undeclared fault. */
   readonly hangs?: number;
-  /** The least time for which a request had to be open to count as a hang. Absent if `settled` has decided them all. */
+  /** The other runs that are stuck only because of an undeclared fault, which only `settled` can show. */
+  readonly stuck?: number;
+  /** The least time for which a request had to be open to count as a hang. */
   readonly hangBoundMs?: number;
-  /** The liveness properties that some of them violate, in which case no request need be waiting. */
+  /** The liveness properties that some hanging runs violate, in which case no request need be waiting. */
   readonly misses?: readonly string[];
   /** The other runs that hang. Only `settled` would make them violations. */
   readonly unjudgedHangs?: number;
 }
 
-/** `hung` has the runs that hang only because of an undeclared fault, and `counted` the others. */
+/** `counted` has the runs that count for the verdict: all but those that hang or are stuck only because of an undeclared fault. */
 export function countHangs(
   instance: Instance,
   results: readonly Run[],
   optionsOf: (result: Run) => RunOptions,
   undeclared?: FaultKinds,
 ) {
-  const hangs = results.map((result) =>
-    undeclared?.length &&
-    (result.verdict === 'violated' || isUnfinished(instance, result) || hasOpenRequest(result))
-      ? hangByUndeclared(instance, optionsOf(result), undeclared)
-      : undefined,
-  );
-  const hung = results.filter((_, index) => hangs[index] !== undefined);
-  const counted = results.filter((result) => !hung.includes(result));
+  const isSuspect = (result: Run) =>
+    result.verdict === 'violated' || isUnfinished(instance, result) || hasOpenRequest(result);
+  const hangsIn = (one: Instance, runs: readonly Run[]) =>
+    new Map(
+      runs.flatMap((result) => {
+        const hang = undeclared && hangByUndeclared(one, optionsOf(result), undeclared);
+        return hang ? [[result, hang]] : [];
+      }),
+    );
+  const suspects = results.filter(isSuspect);
+  const excused = hangsIn(instance, suspects);
+  // `settled` can show more than an open request, and can hide a missed goal. So hangs are always counted without it.
+  const { settled, ...bare } = instance.system;
+  const hasGoal = instance.properties.some(({ kind }) => kind === 'alwaysPossible');
+  const hangs =
+    settled && undeclared
+      ? hangsIn(instantiate(bare, instance.parameters), hasGoal ? results : suspects)
+      : excused;
+  const stuck = [...excused].filter(([result, hang]) => isStuck(hang) && !hangs.has(result));
+  const counted = results.filter((result) => !excused.has(result));
   // Without `settled` the other hangs are no violation, but a system must not look better for them.
-  const waiting = (undeclared && instance.system.settled === undefined ? counted : [])
+  const waiting = (undeclared && !settled ? counted : [])
     .filter((result) => result.verdict !== 'violated' && hasOpenRequest(result))
     .flatMap((result) => hangOf(instance, optionsOf(result)) ?? []);
-  const boundsMs = [...hangs, ...waiting].flatMap((hang) =>
-    typeof hang === 'object' ? hang.boundMs : [],
+  const boundsMs = [...hangs.values(), ...waiting].flatMap((hang) =>
+    isStuck(hang) ? [] : hang.boundMs,
   );
-  const misses = instance.properties
-    .map(({ name }) => name)
-    .filter((name) => hung.some((result) => violationsOf(result).includes(name)));
+  const missed = [...hangs.values()].flatMap((hang) => (isStuck(hang) ? hang.broken : []));
+  const misses = instance.properties.map(({ name }) => name).filter((one) => missed.includes(one));
   const counts: HangCounts = {
-    ...(hung.length > 0 && { hangs: hung.length }),
+    ...(hangs.size > 0 && { hangs: hangs.size }),
+    ...(stuck.length > 0 && { stuck: stuck.length }),
     ...(boundsMs.length > 0 && { hangBoundMs: Math.min(...boundsMs) }),
     ...(misses.length > 0 && { misses }),
     ...(waiting.length > 0 && { unjudgedHangs: waiting.length }),
   };
-  return { hung, counted, counts };
+  const unfinished = results.filter(
+    (result) =>
+      excused.has(result) ||
+      (hangs.has(result) && result.verdict !== 'violated') ||
+      isUnfinished(instance, result),
+  );
+  return { counted, unfinished, counts };
 }
 
 /** An `unknown` outcome can also mean that the system does not say when it has finished. */
-export function isUnfinished(instance: Instance, result: Run): boolean {
+function isUnfinished(instance: Instance, result: Run): boolean {
   const { verdict, outcome, end } = result;
   if (verdict === 'violated' || outcome === 'recovered') return false;
   return outcome !== 'unknown' || hasOpenRequest(result) || isWaiting(instance, end);

@@ -20,7 +20,7 @@ import { presets } from '../../simulator/faults/presets.ts';
 import type { Run } from '../../simulator/options.ts';
 import { run } from '../../simulator/run.ts';
 import { optionsOfRun, seedOf } from '../../statistics/slices.ts';
-import { countHangs, type HangCounts, isUnfinished } from './count-hangs.ts';
+import { countHangs, type HangCounts } from './count-hangs.ts';
 import type { FaultKinds } from './undeclared-faults.ts';
 
 import type { UserSystem } from './user-systems.ts';
@@ -76,9 +76,8 @@ export function measureFaults(
   });
   const instance = instantiate(system, results[0]?.parameters);
   const optionsOf = (result: Run) => optionsOfRun(system, options, String(result.seed));
-  const { hung, counted, counts } = countHangs(instance, results, optionsOf, undeclared);
+  const { counted, unfinished, counts } = countHangs(instance, results, optionsOf, undeclared);
   const violated = counted.filter(({ verdict }) => verdict === 'violated');
-  const unfinished = [...hung, ...counted.filter((result) => isUnfinished(instance, result))];
   // Another run of real services can test what one has missed, so their merged audit decides.
   const undecided = results.filter(
     (result) =>
@@ -155,7 +154,9 @@ export function cellSummary(cell: FaultCell): string {
   const hang = cell.misses
     ? `hang or miss ${cell.misses.map((name) => `"${name}"`).join(', ')}`
     : 'hang';
-  const waits = cell.hangs ? `, ${cell.hangs} of ${runs} ${hang} (undeclared fault)` : open;
+  const { hangs = 0 } = cell;
+  const others = unfinished > hangs ? `, ${unfinished - hangs} more do not finish` : '';
+  const waits = hangs > 0 ? `, ${hangs} of ${runs} ${hang} (undeclared fault)${others}` : open;
   const cut = cell.cut ? `; a run ended before ${cell.cut.before}` : '';
   return (
     verdict +

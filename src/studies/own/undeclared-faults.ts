@@ -44,8 +44,10 @@ export function undeclaredFaults(
   );
 }
 
-/** Without `settled`, a hang has the time for which a request must be open to count. */
-type Hang = 'stuck' | { readonly boundMs: number };
+/** A stuck run has its violations, and any other hang the time for which a request must be open to count. */
+type Hang = { readonly broken: readonly string[] } | { readonly boundMs: number };
+
+export const isStuck = (hang: Hang) => 'broken' in hang;
 
 export function hangOf(instance: Instance, options: RunOptions): Hang | undefined {
   const ending = endingOf(instance, options);
@@ -64,7 +66,8 @@ export function hangByUndeclared(
   const ending = hangOf(instance, options);
   if (ending === undefined) return undefined;
   const without = endingOf(instance, { ...options, faults });
-  const isBetter = without === 'finishes' || (typeof without === 'object' && ending === 'stuck');
+  const isBetter =
+    without === 'finishes' || (without !== 'fails' && isStuck(ending) && !isStuck(without));
   return isBetter ? ending : undefined;
 }
 
@@ -95,7 +98,7 @@ function endingOf(
   const result = run(instance.system, { ...options, listener });
   const broken = violationsOf(result);
   if (!areHangs(instance, broken)) return 'fails';
-  if (broken.length > 0) return 'stuck';
+  if (broken.length > 0) return { broken };
   if (open.size === 0) return 'finishes';
   // A slow retry can still be pending at the horizon.
   const virtualMs = Math.max(result.virtualMs, defaultSettings.horizonMs);

@@ -117,9 +117,10 @@ export function conclude(
     ([name, file]) =>
       file ? [[name, explorerAddress(withSystemName(file, report.check.system))]] : [],
   );
-  const hangs = report.cells.flatMap(({ preset, hangs, runs, misses, unjudgedHangs }) => [
+  const hangs = report.cells.flatMap(({ preset, hangs, runs, misses, stuck, unjudgedHangs }) => [
     ...(hangs ? [{ preset, hangs, runs, ...(misses && { misses }) }] : []),
-    ...(unjudgedHangs ? [{ preset, hangs: unjudgedHangs, runs, isUnjudged: true as const }] : []),
+    ...(stuck ? [{ preset, hangs: stuck, runs, kind: 'stuck' as const }] : []),
+    ...(unjudgedHangs ? [{ preset, hangs: unjudgedHangs, runs, kind: 'unjudged' as const }] : []),
   ]);
   return { verdict, evidence, hangs, links: Object.fromEntries(links) };
 }
