@@ -119,6 +119,12 @@ describe('a hang', () => {
     });
   });
 
+  test('that needs more faults than the scope allows says so, as in fuzz', () => {
+    const system = { ...settled, scope: { crashes: 1 } };
+    const [excess] = fuzz(system).violations[0]?.beyondScope ?? [];
+    expect(verdictOf(system).evidence).toContain(`crashes = ${excess?.used} (declared: at most 1)`);
+  });
+
   test('under an undeclared fault does not end the fuzzing', () => {
     const fragile = quorums({ GET: 3, PUT: 3, hasSettled: true });
     const [first] = fuzz(fragile, { runs: 500 }).violations;
@@ -135,7 +141,9 @@ describe('a hang', () => {
   test('hides no violation of safety under an undeclared fault', () => {
     const properties = [invariant('connected', ({ isConnected }) => isConnected('s1', 's2'))];
     const { cells, findings } = reportOf({ ...settled, properties });
-    expect(findings[1]?.text).toBe('fuzz finds a violation of "connected"');
+    expect(findings[1]?.text).toBe(
+      'fuzz finds a violation of "connected", which needs crashes = 1 (declared: at most 0)',
+    );
     expect(cells.find(({ preset }) => preset === 'partition')?.violated).toBeGreaterThan(0);
   });
 });

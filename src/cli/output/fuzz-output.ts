@@ -2,11 +2,10 @@
 
 import type { FuzzResult, Reached, Violation } from '../../fuzzing/index.ts';
 import type { AnySystem } from '../../index.ts';
-import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import { canCopyStates } from '../../model/system/opaque-execution.ts';
 import type { ExplainedReplay } from '../../reports/story/causes.ts';
 import { faultClause } from '../../reports/story/fault-text.ts';
-import { fuzzSummary } from '../../reports/text/fuzz-text.ts';
+import { excessText, fuzzSummary } from '../../reports/text/fuzz-text.ts';
 import { table, wrapText } from '../../reports/text/layout.ts';
 import { commandsText, sections } from '../../reports/text/summary.ts';
 import { failureText } from '../../reports/text/trace-text.ts';
@@ -137,12 +136,7 @@ function strategiesText({ strategies }: FuzzResult, io: Io): string {
 /** Says that a counterexample has more faults than the system declares; empty if it has not. */
 function describeExcess({ beyondScope }: Violation): string {
   if (beyondScope.length === 0) return '';
-  const needs = beyondScope.map(({ bound, used, allowed }) =>
-    bound !== 'loss' && bound !== 'duplication'
-      ? `${bound} = ${used} (declared: at most ${allowed})`
-      : bound,
-  );
-  return `This needs ${joinWithAnd(needs)}, beyond the system's \`scope\`, so \`check\` does not cover it. To stay within the scope, set \`limits\` or \`excludedFaults\` in the system's \`fuzz\`.`;
+  return `This needs ${excessText(beyondScope)}, beyond the system's \`scope\`, so \`check\` does not cover it. To stay within the scope, set \`limits\` or \`excludedFaults\` in the system's \`fuzz\`.`;
 }
 
 function violationText(

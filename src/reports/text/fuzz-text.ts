@@ -1,7 +1,8 @@
 /** The summary of a fuzzing campaign, as text. */
-import type { FuzzResult } from '../../fuzzing/index.ts';
+import type { FuzzResult, ScopeExcess } from '../../fuzzing/index.ts';
 import type { AnySystem } from '../../index.ts';
 import { formatDuration, formatRoughly } from '../../model/data/format-duration.ts';
+import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import { instantiate } from '../../model/system/instance.ts';
 import { topologyOf } from '../../simulator/topology/topology.ts';
 import {
@@ -16,6 +17,16 @@ import { summaryText } from './summary.ts';
 
 const leftToCheck =
   '; only check tries a slow holder of a long lease, work that counts polls or waits for a particular minute, and faults after thousands of polls';
+
+/** The faults of a counterexample that exceed the declared scope. */
+export const excessText = (beyondScope: readonly ScopeExcess[]): string =>
+  joinWithAnd(
+    beyondScope.map(({ bound, used, allowed }) =>
+      bound !== 'loss' && bound !== 'duplication'
+        ? `${bound} = ${used} (declared: at most ${allowed})`
+        : bound,
+    ),
+  );
 
 export function fuzzSummary(result: FuzzResult, system: AnySystem, io: Terminal): string {
   const { seed, runs, verdict, violations } = result;

@@ -10,6 +10,7 @@ import { isTemporalKind } from '../../model/system/property.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import { formatCount } from '../../reports/page/cells.ts';
 import { explorerAddress } from '../../reports/page/explorer-link.ts';
+import { excessText } from '../../reports/text/fuzz-text.ts';
 import { runFileOf } from '../../simulator/replay/run-file.ts';
 import { type BenchmarkResult, type BenchmarkSettings, benchmark } from '../benchmark/benchmark.ts';
 import type { CellLinks } from '../benchmark/benchmark-blocks.ts';
@@ -240,12 +241,15 @@ function fuzzFinding(
     const set = Object.entries(parameters)
       .map(([name, value]) => ` ${name}=${value}`)
       .join('');
-    if (violation !== undefined)
+    if (violation !== undefined) {
+      const { property, beyondScope } = violation;
+      const excess = beyondScope.length > 0 ? `, which needs ${excessText(beyondScope)}` : '';
       return {
         verdict: 'violated',
-        text: `fuzz${set && ` with${set}`} finds a violation of "${violation.property}"`,
+        text: `fuzz${set && ` with${set}`} finds a violation of "${property}"${excess}`,
         run: violation.runFile,
       };
+    }
     const hasLiveness = system.properties.some(({ kind }) => isTemporalKind(kind));
     const hangs = hasLiveness ? 'hangs or misses a property' : 'hangs';
     return undecidedRuns > 0
