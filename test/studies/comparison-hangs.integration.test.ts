@@ -1,6 +1,6 @@
 /** A coordinator that takes the request itself can respond or crash, and still leave its participants waiting. */
 import { describe, expect, test } from 'vitest';
-import { type AnyEventObject, createMachine, emit } from 'xstate';
+import { type AnyEventObject, createMachine, emit, enqueueActions } from 'xstate';
 import {
   type AnySystem,
   alwaysPossible,
@@ -119,4 +119,47 @@ test('a goal is missed in the same runs, even if settled does not ask for it', (
   const { hangs, misses } = cellOf(system, 'loss');
   expect(misses).toEqual(['all decide']);
   expect(cellOf(lenient, 'loss')).toMatchObject({ hangs, misses, unfinished: hangs });
+});
+
+test('a lock is not stuck because a generated run omits its release', () => {
+  const server = createMachine({
+    types: {} as { context: { queue: string[] }; events: AnyEventObject },
+    context: { queue: [] },
+    on: {
+      ACQUIRE: {
+        actions: enqueueActions(({ context: { queue }, event: { from }, enqueue }) => {
+          if (queue.includes(from)) return;
+          enqueue.assign({ queue: [...queue, from] });
+          if (queue.length === 0) enqueue.emit(send(from, { type: 'OK' }));
+        }),
+      },
+      RELEASE: {
+        actions: enqueueActions(({ context: { queue }, event: { from }, enqueue }) => {
+          if (queue[0] !== from) return;
+          enqueue.assign({ queue: queue.slice(1) });
+          enqueue.emit(send(queue.slice(1, 2), { type: 'OK' }));
+        }),
+      },
+    },
+  });
+  const ask = (type: string) => emit(send('s', { type }));
+  const machine = createMachine({
+    initial: 'idle',
+    states: {
+      idle: { on: { ACQUIRE: { target: 'waiting', actions: ask('ACQUIRE') } } },
+      waiting: { on: { OK: { target: 'held', actions: emit(mark('returned')) } } },
+      held: {
+        on: { RELEASE: { target: 'idle', actions: [ask('RELEASE'), emit(mark('returned'))] } },
+      },
+    },
+  } as object);
+  const client = defineProcess({ machine, operations: [{ type: 'ACQUIRE' }, { type: 'RELEASE' }] });
+  const lock = defineSystem({
+    name: 'lock',
+    nodes: () => ({ s: defineProcess({ machine: server }), c1: client, c2: client }),
+    settled: ({ all }) => all.every((one) => !one.in('waiting')),
+  });
+  const request = { typed: 'a', quick: true, hasExplorer: false, checked: {}, fuzzed: {} };
+  const [, fuzzed] = reportOn(lock, { ...request, undeclared }).findings;
+  expect(fuzzed).toMatchObject({ verdict: 'holds', text: expect.stringContaining('but hangs') });
 });

@@ -3,6 +3,7 @@ import { isSafety } from '../../checker/config.ts';
 import { attempt, errorFailure, stuckFailure, violationsOf } from '../../fuzzing/attempt.ts';
 import type { Failure } from '../../fuzzing/strategy.ts';
 import { followWalk, instanceOf } from '../../fuzzing/walks.ts';
+import { spuriousTest } from '../../fuzzing/withheld-operations.ts';
 import { nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Fault, Schedule } from '../../model/situation/faults.ts';
 import { callOf } from '../../model/situation/loops.ts';
@@ -13,7 +14,9 @@ import { defaultSettings, type RunOptions } from '../../simulator/options.ts';
 import { run } from '../../simulator/run.ts';
 import { highQuantileMs } from '../../simulator/topology/declared-timers.ts';
 import { topologyOf } from '../../simulator/topology/topology.ts';
+import { stuckStateOf } from '../../simulator/verdicts/progress.ts';
 import type { BenchmarkSettings } from '../benchmark/benchmark.ts';
+import type { Values } from '../protocols/placement.ts';
 import { seedsOf } from '../run-until.ts';
 
 export type FaultKinds = readonly Fault['fault'][];
@@ -117,6 +120,7 @@ function endingOf(
 /** A hang that the fuzzer has found is repeated without its undeclared faults. Returns the failure that remains. */
 export function countedFailure(
   system: AnySystem,
+  parameters: Values,
   failure: Failure,
   undeclared: FaultKinds,
 ): Failure | undefined {
@@ -125,11 +129,13 @@ export function countedFailure(
       ? instanceOf(system, failure.walk)
       : instantiate(system, failure.generated.parameters);
   if (undeclared.length === 0 || !areHangs(instance, failure.broken)) return failure;
+  // As in the fuzzer itself, a run is not stuck if an operation that it omits would free it.
+  const isSpurious = spuriousTest(system, { parameters });
   if ('generated' in failure) {
     const faults = withoutKinds(failure.generated.faults, undeclared);
     if (faults.length === failure.generated.faults.length) return failure;
-    const { broken, generated } = attempt(system, instance, { ...failure.generated, faults });
-    return broken.length > 0 ? { broken, generated } : undefined;
+    const { broken, generated, done } = attempt(system, instance, { ...failure.generated, faults });
+    return broken.length > 0 && !isSpurious(stuckStateOf(done)) ? { broken, generated } : undefined;
   }
   // A walk loses and duplicates only as the network declares. Repairs and drops that lose their cause are skipped.
   const [hasCrashes, hasCuts] = [!undeclared.includes('crash'), !undeclared.includes('partition')];
@@ -146,9 +152,11 @@ export function countedFailure(
   };
   if (walk.decisions.length === decisions.length && (hasCuts || cut === undefined)) return failure;
   try {
-    const { broken, skipped } = followWalk(instance, walk, []);
+    const { broken, skipped, progress } = followWalk(instance, walk, []);
     const taken = walk.decisions.filter((_, at) => !skipped.includes(at));
-    return broken.length > 0 ? { broken, walk: { ...walk, decisions: taken } } : undefined;
+    return broken.length > 0 && !isSpurious(stuckStateOf(progress))
+      ? { broken, walk: { ...walk, decisions: taken } }
+      : undefined;
   } catch {
     return { broken: [errorFailure], walk };
   }

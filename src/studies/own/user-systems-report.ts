@@ -226,7 +226,7 @@ function fuzzFinding(
         undeclared.length > 0 ? { ...batch, stepsIfFailed: Infinity } : batch,
       );
       const failures = result.failures.flatMap((failure) => {
-        const counted = countedFailure(system, failure, undeclared);
+        const counted = countedFailure(system, parameters, failure, undeclared);
         return counted ? { ...counted, index: failure.index } : [];
       });
       hasHung ||= failures.length < result.failures.length;
