@@ -2,53 +2,97 @@
 import { expect, test } from 'vitest';
 import { type AnyEventObject, createMachine, emit } from 'xstate';
 import { defineProcess, defineSystem, mark, send } from '../../src/index.ts';
-import { numberOf, rowOf } from './comparisons.ts';
+import { numberOf, rowOf, said, west } from './comparisons.ts';
 
 const ids = ['p1', 'p2', 'p3', 'p4'];
 
-function broadcast(isRelayed: boolean) {
+/** A lazy receiver relays the message only if the sender has not confirmed within a timeout that all have it. */
+function broadcast(kind: 'best-effort' | 'eager' | 'lazy', senders = ['p1']) {
   const processOf = (self: string) => {
     const others = ids.filter((id) => id !== self);
     const relay = emit(send(others, { type: 'DATA' }));
+    const confirm = kind === 'lazy' ? [emit(send(others, { type: 'STABLE' }))] : [];
     const machine = createMachine({
       types: {} as { events: AnyEventObject },
       initial: 'idle',
       states: {
         idle: {
           on: {
-            SEND: { target: 'delivered', actions: [relay, emit(mark('returned'))] },
-            DATA: { target: 'delivered', actions: isRelayed ? [relay] : [] },
+            SEND: { target: 'delivered', actions: [relay, ...confirm, emit(mark('returned'))] },
+            DATA: {
+              target: kind === 'lazy' ? 'watching' : 'delivered',
+              actions: kind === 'eager' ? [relay] : [],
+            },
           },
+        },
+        watching: {
+          on: { STABLE: 'delivered' },
+          after: { 1000: { target: 'delivered', actions: relay } },
         },
         delivered: {},
       },
     } as object);
-    return defineProcess({ machine, operations: self === 'p1' ? [{ type: 'SEND' }] : [] });
+    return defineProcess({ machine, operations: senders.includes(self) ? [{ type: 'SEND' }] : [] });
   };
   return defineSystem({
     name: 'broadcast',
     nodes: () => Object.fromEntries(ids.map((id) => [id, processOf(id)])),
-    settled: ({ all }) =>
-      new Set(all.filter(({ up }) => up).map((one) => one.in('delivered'))).size < 2,
-    benchmark: { sites: () => ids.map((id) => [id]) },
+    settled: ({ all }) => new Set(all.filter(({ up }) => up).map((one) => one.in('idle'))).size < 2,
+    benchmark: { sites: () => ids.map((id) => [id]), timeoutMs: 1000 },
   });
 }
 
-const figuresOf = (isRelayed: boolean) => rowOf('a', broadcast(isRelayed), { nodes: 4 }).figures;
+const figuresOf = (kind: 'best-effort' | 'eager') =>
+  rowOf('a', broadcast(kind), { nodes: 4 }).figures;
 
 test('best-effort broadcast survives no crash', () => {
-  expect(figuresOf(false)).toMatchObject({
+  expect(figuresOf('best-effort')).toMatchObject({
     survivedCrashes: { value: 0 },
     crashSettledMs: { note: expect.stringContaining('p1 crashed within a broadcast') },
   });
 });
 
 test('eager broadcast survives all crashes but the last', () => {
-  expect(numberOf(figuresOf(true).survivedCrashes)).toBe(3);
+  expect(numberOf(figuresOf('eager').survivedCrashes)).toBe(3);
 });
 
 test('no majority decides on a message that it never gets', () => {
-  expect(figuresOf(true).partitionSettledMs).toMatchObject({
+  expect(figuresOf('eager').partitionSettledMs).toMatchObject({
     reason: expect.stringMatching(/^blocks/),
   });
+});
+
+const regions = [...west, 'ap-northeast-1'];
+const fromRegions = (name: string, senders: string[]) =>
+  rowOf(name, broadcast('eager', senders), { nodes: 4, regions });
+
+test('the only sender is in the first site, whatever its name', () => {
+  const [first, third] = ['p1', 'p3'].map((sender) => {
+    const { benchmark: _, ...system } = broadcast('eager', [sender]);
+    return rowOf(sender, system, { nodes: 4, regions }).figures;
+  });
+  expect(numberOf(third?.crashSettledMs)).toBeCloseTo(numberOf(first?.crashSettledMs), -1);
+  expect(third?.partitionSettledMs).toMatchObject({ reason: expect.stringMatching(/^blocks/) });
+});
+
+test.each([
+  [['p1'], ids],
+  [
+    ['p1', 'p2'],
+    ['p3', 'p4'],
+  ],
+])('a protocol with the senders %j does not beat itself with %j', (some, others) => {
+  const [a, b] = [fromRegions('a', some), fromRegions('b', others)];
+  expect(numberOf(b.figures.crashSettledMs)).toBeGreaterThan(
+    1.2 * numberOf(a.figures.crashSettledMs),
+  );
+  expect(said('Outage', a, b)).toMatch(/is not ranked/);
+});
+
+test('lazy broadcast needs a timeout after a crash within its broadcast, and ties no eager one', () => {
+  const lazy = rowOf('lazy', broadcast('lazy'), { nodes: 4 });
+  const eager = rowOf('eager', broadcast('eager'), { nodes: 4 });
+  expect(lazy.longestSettledMs).toBeCloseTo(1000, -1);
+  expect(eager.longestSettledMs).toBeUndefined();
+  expect(said('Outage', lazy, eager)).toMatch(/not ranked, because lazy takes up to 1,00\d\sms/);
 });

@@ -265,6 +265,7 @@ function measure(
     },
     patienceMs: patienceMsOf(testbed),
     ...(crash.sparseMs !== undefined && { sparseOutageMs: crash.sparseMs }),
+    ...(crash.longestMs !== undefined && { longestSettledMs: crash.longestMs }),
     claims: testbed.instance.properties
       .filter(({ kind }) => kind !== 'reachable')
       .map(({ name }) => name),

@@ -241,6 +241,11 @@ function textsOf(
       fired.some((node) => sites.flat().includes(node)) &&
       'names no single leader in its field primaries. If it elects one, that can be far from the client.',
     caller: !isLocal(testbed, caller) && `takes its requests at ${caller}, outside the first site.`,
+    otherServers:
+      isOnce &&
+      !isClient &&
+      serversOf(testbed).length > 0 &&
+      `gets its request at each other server too if a fault hits ${caller}, and the longest time to settle counts.`,
     oneServer:
       (deployment.perSecond > 0 || placed.mix !== undefined) &&
       testbed.leader !== undefined &&

@@ -1,4 +1,5 @@
 /** Why the figures of several systems cannot be ranked against each other. */
+import { nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Caveat } from './caveats.ts';
 import type { MeasuredRow } from './columns.ts';
 import { namesOf } from './conditions.ts';
@@ -41,6 +42,7 @@ function differInOperation(rows: readonly MeasuredRow[]): boolean {
 export const mixNamesOf = ({ mix }: MeasuredRow) => mix.map(({ operation }) => operation);
 
 const differentOperations = 'the systems are measured on different operations; choose one with';
+const differentRegions = 'the systems take requests in different regions';
 
 /** Why the time of a run's only request may explain a lead. */
 function whyTimesDiffer(
@@ -67,10 +69,15 @@ function whyPlacesDiffer(rows: readonly MeasuredRow[]): string | undefined {
     : undefined;
 }
 
-export const whyOutageIsUnranked = (rows: readonly MeasuredRow[]): string | undefined =>
-  differInOperation(rows)
-    ? `${differentOperations} benchmark.operation`
-    : (whyPlacesDiffer(rows) ?? whyTimesDiffer(rows, 'settlesAtOnePhase'));
+/** Outages are measured in the first site, unless only servers elsewhere take the requests. */
+const callerRegionOf = ({ sites, caller }: MeasuredRow) =>
+  (sites.find(({ nodes }) => nodes.includes(nodeOfAddress(caller))) ?? sites[0])?.region;
+
+export function whyOutageIsUnranked(rows: readonly MeasuredRow[]): string | undefined {
+  if (differInOperation(rows)) return `${differentOperations} benchmark.operation`;
+  if (differ(rows, (row) => [callerRegionOf(row)])) return differentRegions;
+  return whyPlacesDiffer(rows) ?? whyTimesDiffer(rows, 'settlesAtOnePhase');
+}
 
 export function whyLatencyIsUnranked(rows: readonly MeasuredRow[]): string | undefined {
   const withheld = rows.find(({ mismatch }) => mismatch !== undefined);
@@ -92,8 +99,7 @@ export function whyLatencyIsUnranked(rows: readonly MeasuredRow[]): string | und
     Math.max(...runsMs) > clearLead * Math.min(...runsMs)
   )
     return 'the runs without load take different times, so the added faults meet different shares of their requests; set perSecond';
-  if (differ(rows, ({ byRegion }) => byRegion.map(({ region }) => region)))
-    return 'the systems take requests in different regions';
+  if (differ(rows, ({ byRegion }) => byRegion.map(({ region }) => region))) return differentRegions;
   const lacksCostliest = (row: MeasuredRow) =>
     !row.isTied && !mixNamesOf(row).some((type) => measured(row).includes(type));
   if (

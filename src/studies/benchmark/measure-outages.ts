@@ -2,12 +2,13 @@
 
 import { nodeOfAddress } from '../../model/machine/effects.ts';
 import { quantile, quantileEstimate } from '../../statistics/order-statistics.ts';
+import { slowRoundMs } from '../protocols/deployment.ts';
 import { declaredGroups, type Sites } from '../protocols/placement.ts';
 import { formatMs } from '../protocols/protocol-cells.ts';
 import { type Moment, momentOf, type SingleFault, type Trial } from './fault-trial.ts';
 import { hasValue, type Shown, violatedIn } from './figure.ts';
 import { doesMajorityDecide } from './majority.ts';
-import { blockingBroadcastOf } from './partial-broadcasts.ts';
+import { broadcastTrialsOf } from './partial-broadcasts.ts';
 import { dependsOnTime } from './single-request.ts';
 import { ascending, clearLead } from './steady-state.ts';
 import { gapMsOf, patienceMsOf, type Testbed, traced } from './testbed.ts';
@@ -18,6 +19,8 @@ export interface Outages {
   readonly outage: Shown;
   /** For a system with one request: the time until it is settled. */
   readonly settled: Shown;
+  /** The longest such time, if the median hides a stall. */
+  readonly longestMs?: number | undefined;
   /** Whether that time comes from one phase of a periodic timer. */
   readonly isOnePhase?: boolean;
   /** The median outage with fewer requests, if it is clearly shorter. */
@@ -31,6 +34,7 @@ export interface Outages {
 }
 
 export const sparseText = (ms: number): string => `${formatMs(ms)} with fewer requests`;
+export const longestText = (ms: number): string => `up to ${formatMs(ms)}`;
 
 export function noOutages(reason: string): Outages {
   return { failover: { reason }, outage: { reason }, settled: { reason }, waits: [] };
@@ -58,7 +62,8 @@ function outagesOf(given: Testbed, kind: 'crash' | 'partition'): Outages {
   const { worst, atLeader } = runAtAllPhases(testbed, faults);
   if (worst.length < Math.min(minTrials, testbed.seeds.length))
     return noOutages('requests get no response even without the fault');
-  if (isOnce && kind === 'crash') worst.push(...blockingBroadcastOf(testbed, faults, worst));
+  const partial = isOnce && kind === 'crash' ? broadcastTrialsOf(testbed, faults, worst) : [];
+  worst.push(...partial.filter(({ waitMs }) => waitMs === Infinity));
   const within = `within ${formatMs(patienceMsOf(testbed))}`;
   const failover = (): Shown => {
     if (system.primaries === undefined) return { reason: 'declares no leader' };
@@ -112,9 +117,25 @@ function outagesOf(given: Testbed, kind: 'crash' | 'partition'): Outages {
   const unsafe = [...new Set([...worst, ...atLeader])]
     .map((trial) => runOf(testbed, trial))
     .find(violatedIn);
-  const settled = unsafe ? { ...wait, run: unsafe } : wait;
+  const longestMs = hiddenStallMs(testbed, wait, [...worst, ...partial]);
+  const settled = {
+    ...wait,
+    ...(longestMs && { note: `${wait.note}; ${longestText(longestMs)}` }),
+    ...(unsafe && { run: unsafe }),
+  };
   const isOnePhase = hasValue(wait) && median !== undefined && settlesAtOnePhase(testbed, median);
-  return { ...noOutages('one request per run'), settled, isOnePhase, fatal };
+  return { ...noOutages('one request per run'), settled, longestMs, isOnePhase, fatal };
+}
+
+/** A periodic timer can double a median. A longer wait than that comes from a recovery which few moments need. */
+export const rareStall = 3;
+
+function hiddenStallMs(testbed: Testbed, median: Shown, trials: readonly Trial[]) {
+  if (!hasValue(median)) return undefined;
+  const longestMs = Math.max(...trials.map(({ waitMs }) => waitMs));
+  const latencyMs = Math.max(...trials.map(({ moment }) => moment.latencyMs));
+  const ordinaryMs = latencyMs + 2 * slowRoundMs(testbed.deployment);
+  return longestMs > Math.max(rareStall * median.value, ordinaryMs) ? longestMs : undefined;
 }
 
 /** Whether half of a wait comes without the fault too, as from a quota that even the usual pace of a trial exceeds. */

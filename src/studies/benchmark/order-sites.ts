@@ -13,6 +13,7 @@ import {
   directServersOf,
   refusersOf,
   saves,
+  serversOf,
   trialRequests,
   withDirectCaller,
 } from './server-callers.ts';
@@ -66,13 +67,18 @@ function withEntryFirst(testbed: Testbed): Testbed {
   return site > 0 && isFree ? { ...withFirst(testbed, site), isEntryMoved: true } : testbed;
 }
 
-/** A server that takes the requests which all others forward or refuse is first, as a leader is. If several do, one moves only without regions. */
+/**
+ * A server that takes the requests which all others forward or refuse is first, as a leader is. If several do, one moves only
+ * without regions. The only server that declares them keeps a declared region.
+ */
 function withDirectServerFirst(given: Testbed): Testbed {
   const direct = directServersOf(given);
   const testbed = { ...withDirectCaller(given, direct), refusers: refusersOf(given) };
   const site = siteIn(testbed)(testbed.callers[0] ?? '');
   const isFree =
-    direct.length === 1 || (direct.length > 1 && new Set(given.deployment.regions).size < 2);
+    direct.length === 1 ||
+    new Set(given.deployment.regions).size < 2 ||
+    (serversOf(given).length === 0 && given.system.benchmark?.sites === undefined);
   return site > 0 && isFree && given.leader === undefined ? withFirst(testbed, site) : testbed;
 }
 

@@ -17,6 +17,7 @@ export const retryingOf = (entries: readonly Entry[]) =>
 
 export function otherCauseOfOutageLead({
   name,
+  rows,
   entries,
   best,
   winners,
@@ -27,6 +28,17 @@ export function otherCauseOfOutageLead({
     .filter((entry) => isPeer(entry.row) && entry.row.byRegion.length > 1 && !waitsForTimer(entry));
   if (name === 'crashOutageMs' && moved.length > 0 && !winners.every(isPeer))
     return `that of ${namesOf(rowsOf(moved))} can be the ordinary latency of another region`;
+  // A client would wait for the same timer, but nobody waits for a server that alone takes the request.
+  const asked = rows.filter((row) => {
+    const entry = entries.find((one) => one.row === row);
+    const isOrdinary = entry !== undefined && !waitsForTimer(entry);
+    return (
+      has(row, 'otherServers') &&
+      !winners.includes(row) &&
+      winners.some((one) => !has(one, 'otherServers') && (isOrdinary || isPeer(one)))
+    );
+  });
+  if (asked.length > 0) return `that of ${namesOf(asked)} includes requests at other servers`;
   if (!waitsForTimer(best)) return undefined;
   const unscaled = rowsOf(entries).filter((row) => row.crashTimers.any && has(row, 'timers'));
   if (entries.length > 1 && unscaled.length > 0)

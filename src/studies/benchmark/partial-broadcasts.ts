@@ -5,20 +5,19 @@ import type { Moment, SingleFault, Trial } from './fault-trial.ts';
 import { optionsOf, type Testbed } from './testbed.ts';
 import { runTrial } from './trial-pace.ts';
 
-/** A crash within a broadcast after which the system never settles, unless another crash has shown that already. */
-export function blockingBroadcastOf(
+/** The crashes within a broadcast, up to one after which the system never settles. There are none if another crash has shown that. */
+export function broadcastTrialsOf(
   testbed: Testbed,
   faults: readonly SingleFault[],
   worst: readonly Trial[],
 ): readonly Trial[] {
   const [first] = worst;
   if (first === undefined || worst.some(({ waitMs }) => waitMs === Infinity)) return [];
+  const trials: Trial[] = [];
   for (const moment of partialBroadcastsOf(testbed, first.moment))
-    for (const fault of faults.filter(({ nodes }) => nodes.includes(moment.crash?.node ?? ''))) {
-      const trial = runTrial(testbed, fault, moment);
-      if (trial.waitMs === Infinity) return [trial];
-    }
-  return [];
+    for (const fault of faults.filter(({ nodes }) => nodes.includes(moment.crash?.node ?? '')))
+      if (trials.at(-1)?.waitMs !== Infinity) trials.push(runTrial(testbed, fault, moment));
+  return trials;
 }
 
 /** For a single request: a moment after each message but the last, in each node's first broadcast of each type. */

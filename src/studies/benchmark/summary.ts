@@ -3,7 +3,7 @@ import { formatCount } from '../../reports/page/cells.ts';
 import { noteOf, type TableCell } from '../protocols/protocol-cells.ts';
 import { type FigureRow, figureCell, isMeasured } from './columns.ts';
 import { type Figure, hasValue } from './figure.ts';
-import { sparseText } from './measure-outages.ts';
+import { longestText, sparseText } from './measure-outages.ts';
 import type { FigureName, Measurement } from './measurement.ts';
 
 /** Each line is a label, and a cell for each system. A line that no system has is left out. */
@@ -85,9 +85,13 @@ export function summaryOf(rows: readonly FigureRow[]): readonly (readonly string
     line(
       'crash outage',
       ({ isOnce, figures, sparseOutageMs }) =>
-        !isOnce && wait(figures.crashOutageMs, sparseOutageMs),
+        !isOnce && wait(figures.crashOutageMs, sparseOutageMs, sparseText),
     ),
-    line('crash settled', ({ isOnce, figures }) => isOnce && wait(figures.crashSettledMs)),
+    line(
+      'crash settled',
+      ({ isOnce, figures, longestSettledMs }) =>
+        isOnce && wait(figures.crashSettledMs, longestSettledMs, longestText),
+    ),
     line('crashes survived', whole('survivedCrashes')),
   ].flat();
 }
@@ -112,10 +116,14 @@ export const plainCell = (cell: TableCell): string =>
     .filter(Boolean)
     .join(', ');
 
-const wait = (figure: Figure, sparseMs?: number): string =>
+const wait = (
+  figure: Figure,
+  otherMs: number | undefined,
+  textOf: (ms: number) => string,
+): string =>
   plainCell({
     ...figureCell(figure, 'crashOutageMs'),
-    notes: [sparseMs !== undefined && sparseText(sparseMs)],
+    notes: [otherMs !== undefined && textOf(otherMs)],
   });
 
 /** Figures without their intervals, as in `60 / 122 ms`. A reason that they share stands once. */
