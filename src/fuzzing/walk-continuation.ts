@@ -67,7 +67,7 @@ export function drawContinuation(
   return { ...base, cut: drawPartialPartition(instance, node, random) };
 }
 
-function hasGoals(instance: Instance): boolean {
+export function hasGoals(instance: Instance): boolean {
   const isGoal = ({ kind }: Instance['properties'][number]): boolean =>
     !['invariant', 'transition', 'reachable', 'linearizable'].includes(kind);
   return (

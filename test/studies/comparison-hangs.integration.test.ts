@@ -1,11 +1,13 @@
-/** A coordinator that takes the request itself can respond or crash, and still leave its participants waiting. */
+/** Hangs under undeclared faults are counted alike with and without `settled`, and decide no verdict. */
 import { describe, expect, test } from 'vitest';
-import { type AnyEventObject, createMachine, emit, enqueueActions } from 'xstate';
+import { type AnyEventObject, assign, createMachine, emit, enqueueActions } from 'xstate';
+import { fuzz } from '../../src/fuzzing/index.ts';
 import {
   type AnySystem,
   alwaysPossible,
   defineProcess,
   defineSystem,
+  invariant,
   mark,
   needsAllNodes,
   send,
@@ -21,6 +23,7 @@ import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
 
 const types = {} as { events: AnyEventObject };
 const ids = ['p1', 'p2'];
+/** It takes the request itself, so it can respond or crash, and still leave its participants waiting. */
 const coordinator = createMachine({
   types,
   initial: 'idle',
@@ -66,6 +69,15 @@ const undeclared = ['loss', 'duplication', 'crash', 'partition'] as const;
 
 const cellOf = (system: AnySystem, preset: string) =>
   measureFaults({ typed: 'a', system }, preset, 20, undeclared);
+const reportOf = (system: AnySystem) =>
+  reportOn(system, {
+    typed: 'a',
+    quick: true,
+    hasExplorer: false,
+    checked: {},
+    fuzzed: {},
+    undeclared,
+  });
 const runsOf = (system: AnySystem, preset: string) =>
   Array.from({ length: 20 }, (_, at) =>
     run(system, optionsOfRun(system, { seed: 1, runs: 20, preset }, seedOf(1, at + 1))),
@@ -100,9 +112,8 @@ test('a cell accounts for every run that does not finish', () => {
 
 test('the terminal says that it counts open requests, and lists stuck runs apart', () => {
   const [without, withSettled] = [bare, settled].map((system) => {
-    const request = { typed: 'a', quick: true, hasExplorer: false, checked: {}, undeclared };
     const measurement = { reason: 'not deployed' };
-    const report = reportOn(system, { ...request, fuzzed: {} });
+    const report = reportOf(system);
     const row = { system: 'a', ...measurement, ...conclude(report, { measurement, runs: {} }) };
     return adviceOf({ deployment: deploymentFrom({}), faults: null, rows: [{ ...row, lacks: [] }] })
       .filter(({ topic }) => topic === 'Hangs')
@@ -159,7 +170,73 @@ test('a lock is not stuck because a generated run omits its release', () => {
     nodes: () => ({ s: defineProcess({ machine: server }), c1: client, c2: client }),
     settled: ({ all }) => all.every((one) => !one.in('waiting')),
   });
-  const request = { typed: 'a', quick: true, hasExplorer: false, checked: {}, fuzzed: {} };
-  const [, fuzzed] = reportOn(lock, { ...request, undeclared }).findings;
-  expect(fuzzed).toMatchObject({ verdict: 'holds', text: expect.stringContaining('but hangs') });
+  expect(fuzz(lock, { runs: 200 }).violations[0]?.property).toBe('stuck');
+  expect(reportOf(lock).findings[1]?.verdict).toBe('holds');
+});
+
+/** The server answers only once. The client opens a session first, or counts its retries without an end. */
+function askingOnce(kind: 'session' | 'retries') {
+  const server = createMachine({
+    types,
+    initial: 'new',
+    states: {
+      new: { on: { ASK: { target: 'used', actions: emit(send('c', { type: 'OK' })) } } },
+      used: {},
+    },
+  } as object);
+  const retry = {
+    target: 'waiting',
+    reenter: true,
+    actions: assign({ attempts: ({ context }) => context.attempts + 1 }),
+  };
+  const respond = emit(mark('returned'));
+  const client = createMachine({
+    context: { attempts: 0 },
+    initial: kind === 'session' ? 'waiting' : 'idle',
+    states: {
+      idle: { on: { PUT: kind === 'session' ? { actions: respond } : 'waiting' } },
+      waiting: {
+        entry: emit(send('s', { type: 'ASK' })),
+        on: { OK: kind === 'session' ? 'idle' : { target: 'done', actions: respond } },
+        ...(kind === 'retries' && { after: { 300: retry } }),
+      },
+      done: {},
+    },
+  } as object);
+  const bare = defineSystem({
+    name: kind,
+    nodes: () => ({
+      s: defineProcess({ machine: server }),
+      c: defineProcess({ machine: client, operations: [{ type: 'PUT' }] }),
+    }),
+    properties: [invariant('true', () => true)],
+    scope: { timeouts: 2 },
+  });
+  const settled = ({ all }: View) => all.every((one) => !one.in('waiting'));
+  return [bare, { ...bare, settled, blocked: needsAllNodes }] as AnySystem[];
+}
+
+test('endless retries under an undeclared fault leave no verdict open, and do not end the fuzzing', () => {
+  const [without, withSettled] = askingOnce('retries').map((system) => {
+    const { findings, cells } = reportOf(system);
+    expect(findings.map(({ verdict }) => verdict)).toEqual(['holds', 'holds']);
+    expect(cells.find(({ preset }) => preset === 'loss')?.hangs).toBeGreaterThan(0);
+    return Number(/in ([\d,]+) runs/.exec(findings[1]?.text ?? '')?.[1]?.replace(',', ''));
+  });
+  expect(withSettled).toBeGreaterThanOrEqual(without ?? Infinity);
+});
+
+test('a request that its client never takes is open too', () => {
+  const workload = [
+    { loop: 'open', arrivals: { kind: 'poisson', perSecond: 10 }, operations: 3 } as const,
+  ];
+  for (const system of askingOnce('session')) {
+    const loaded = { ...system, scenarios: { load: { description: 'Three requests.', workload } } };
+    const unanswered = runsOf(loaded, 'loss').filter(
+      ({ metrics }) => metrics.operations.unanswered,
+    );
+    const { hangs, stuck } = cellOf(loaded, 'loss');
+    expect(unanswered.length).toBeGreaterThan(0);
+    expect([hangs, stuck]).toEqual([unanswered.length, undefined]);
+  }
 });

@@ -128,9 +128,8 @@ describe('a hang', () => {
   test('under an undeclared fault does not end the fuzzing', () => {
     const fragile = quorums({ GET: 3, PUT: 3, hasSettled: true });
     const [first] = fuzz(fragile, { runs: 500 }).violations;
-    const [, runs] =
-      /fuzz: no violation in (\d+) runs, but hangs/.exec(verdictOf(fragile).evidence) ?? [];
-    expect(Number(runs)).toBeGreaterThan(Number(first?.foundInRun));
+    const [, runs] = /fuzz: no violation in ([\d,]+) runs/.exec(verdictOf(fragile).evidence) ?? [];
+    expect(Number(runs?.replace(',', ''))).toBeGreaterThan(Number(first?.foundInRun));
   });
 
   test('that needs no fault is a violation under undeclared ones too', () => {

@@ -3,7 +3,13 @@ import { type Instance, instantiate } from '../../model/system/instance.ts';
 import type { Run, RunOptions } from '../../simulator/options.ts';
 import { isWaiting } from '../../simulator/verdicts/outcome.ts';
 import { formatMs } from '../protocols/protocol-cells.ts';
-import { type FaultKinds, hangByUndeclared, hangOf, isStuck } from './undeclared-faults.ts';
+import {
+  type FaultKinds,
+  hangByUndeclared,
+  hangOf,
+  isDecidedWithout,
+  isStuck,
+} from './undeclared-faults.ts';
 
 export interface HangCounts {
   /** The runs in which a request stays open, or a liveness property is missed, only because of an undeclared fault. */
@@ -18,7 +24,7 @@ export interface HangCounts {
   readonly unjudgedHangs?: number;
 }
 
-/** `counted` has the runs that count for the verdict: all but those that hang or are stuck only because of an undeclared fault. */
+/** `counted` has the runs that count for the verdict: all but those that fail to finish only because of an undeclared fault. */
 export function countHangs(
   instance: Instance,
   results: readonly Run[],
@@ -44,7 +50,11 @@ export function countHangs(
       ? hangsIn(instantiate(bare, instance.parameters), hasGoal ? results : suspects)
       : excused;
   const stuck = [...excused].filter(([result, hang]) => isStuck(hang) && !hangs.has(result));
-  const counted = results.filter((result) => !excused.has(result));
+  const isEndless = (result: Run) =>
+    result.verdict === 'unknown' &&
+    result.continuation?.end === 'budget' &&
+    isDecidedWithout(instance, optionsOf(result), undeclared ?? []);
+  const counted = results.filter((result) => !excused.has(result) && !isEndless(result));
   // Without `settled` the other hangs are no violation, but a system must not look better for them.
   const waiting = (undeclared && !settled ? counted : [])
     .filter((result) => result.verdict !== 'violated' && hasOpenRequest(result))
@@ -63,7 +73,7 @@ export function countHangs(
   };
   const unfinished = results.filter(
     (result) =>
-      excused.has(result) ||
+      !counted.includes(result) ||
       (hangs.has(result) && result.verdict !== 'violated') ||
       isUnfinished(instance, result),
   );

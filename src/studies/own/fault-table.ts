@@ -83,7 +83,7 @@ export function measureFaults(
     (result) =>
       result.verdict === 'unknown' &&
       !result.audit?.vacuity &&
-      (counted.includes(result) || hasExhaustedBudget(result)),
+      (counted.includes(result) || hasUndecidedHistory(result)),
   );
   const exhausted = undecided.filter(hasExhaustedBudget);
   const exampleRun =
@@ -122,8 +122,10 @@ export function measureFaults(
   };
 }
 
-const hasExhaustedBudget = ({ continuation, properties }: Run): boolean =>
-  continuation?.end === 'budget' ||
+const hasExhaustedBudget = (result: Run): boolean =>
+  result.continuation?.end === 'budget' || hasUndecidedHistory(result);
+
+const hasUndecidedHistory = ({ properties }: Run): boolean =>
   properties.some(({ kind, verdict }) => kind === 'linearizable' && verdict === 'unknown');
 
 function whyUndecided(undecided: readonly Run[], runs: number): string | undefined {

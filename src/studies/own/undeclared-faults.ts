@@ -1,22 +1,15 @@
 /** Tells a hang under a fault that nobody has declared, which is a measured fact, from a violation. */
 import { isSafety } from '../../checker/config.ts';
-import { attempt, errorFailure, stuckFailure, violationsOf } from '../../fuzzing/attempt.ts';
-import type { Failure } from '../../fuzzing/strategy.ts';
-import { followWalk, instanceOf } from '../../fuzzing/walks.ts';
-import { spuriousTest } from '../../fuzzing/withheld-operations.ts';
-import { nodeOfAddress } from '../../model/machine/effects.ts';
+import { stuckFailure, violationsOf } from '../../fuzzing/attempt.ts';
 import type { Fault, Schedule } from '../../model/situation/faults.ts';
-import { callOf } from '../../model/situation/loops.ts';
-import { type Instance, instantiate } from '../../model/system/instance.ts';
-import type { AnySystem } from '../../model/system/system.ts';
+import type { Instance } from '../../model/system/instance.ts';
 import { presetSchedule } from '../../simulator/faults/presets.ts';
+import { noResponse, type RequestObservation } from '../../simulator/metrics/requests.ts';
 import { defaultSettings, type RunOptions } from '../../simulator/options.ts';
 import { run } from '../../simulator/run.ts';
 import { highQuantileMs } from '../../simulator/topology/declared-timers.ts';
 import { topologyOf } from '../../simulator/topology/topology.ts';
-import { stuckStateOf } from '../../simulator/verdicts/progress.ts';
 import type { BenchmarkSettings } from '../benchmark/benchmark.ts';
-import type { Values } from '../protocols/placement.ts';
 import { seedsOf } from '../run-until.ts';
 
 export type FaultKinds = readonly Fault['fault'][];
@@ -74,35 +67,48 @@ export function hangByUndeclared(
   return isBetter ? ending : undefined;
 }
 
+/** Whether a run whose continuation has exhausted its budget, as by retrying for ever, gets a verdict without its undeclared faults. */
+export function isDecidedWithout(
+  { system }: Instance,
+  options: RunOptions,
+  undeclared: FaultKinds,
+): boolean {
+  const { faults: all = [] } = options;
+  const faults = withoutKinds(all, undeclared);
+  if (faults.length === all.length) return false;
+  const { verdict, continuation } = run(system, { ...options, faults });
+  return verdict !== 'violated' && continuation?.end !== 'budget';
+}
+
 /** A run is not prolonged beyond about this many effects. */
 const maxEffects = 100_000;
 
-/** Without `settled`, a hang shows only as a request that is open at the end. A crash of its caller ends a request. */
+/** Without `settled`, a hang shows only as a request without a response. A crash of its caller ends a request. */
 function endingOf(
   instance: Instance,
   options: RunOptions,
   mayProlong = true,
 ): 'fails' | 'finishes' | Hang {
-  const open = new Map<string, { readonly caller: string; readonly atMs: number }>();
+  const unanswered: RequestObservation[] = [];
+  const crashedUs = new Map<string, number>();
   let effects = 0;
   const listener: RunOptions['listener'] = {
-    effect(effect, _node, atUs) {
-      effects++;
-      if (effect.type !== 'mark') return;
-      const key = callOf(effect.data) ?? effect.process;
-      if (effect.name === 'invoked')
-        open.set(key, { caller: nodeOfAddress(effect.process), atMs: atUs / 1000 });
-      if (effect.name === 'returned' || effect.name === 'failed') open.delete(key);
+    effect: () => effects++,
+    request(request) {
+      if (request.service === undefined && request.code === noResponse.code)
+        unanswered.push(request);
     },
-    crashed(node) {
-      for (const [key, { caller }] of open) if (caller === node) open.delete(key);
-    },
+    crashed: (node, atUs) => crashedUs.set(node, atUs),
   };
-  const result = run(instance.system, { ...options, listener });
+  // A request that is open at the end is reported only if it is overdue.
+  const result = run(instance.system, { ...options, listener, answerWithinMs: 0.001 });
+  const open = unanswered.filter(
+    ({ caller, startedUs }) => result.end.isUp(caller) && (crashedUs.get(caller) ?? -1) < startedUs,
+  );
   const broken = violationsOf(result);
   if (!areHangs(instance, broken)) return 'fails';
   if (broken.length > 0) return { broken };
-  if (open.size === 0) return 'finishes';
+  if (open.length === 0) return 'finishes';
   // A slow retry can still be pending at the horizon.
   const virtualMs = Math.max(result.virtualMs, defaultSettings.horizonMs);
   const timersMs = topologyOf(instance).timers.map(({ length }) => highQuantileMs(length));
@@ -114,52 +120,7 @@ function endingOf(
     return endingOf(instance, { ...options, horizonMs }, false);
   // A loop without an end always has a request open, but only a recent one.
   const boundMs = (options.horizonMs ?? virtualMs) / 2;
-  return [...open.values()].some(({ atMs }) => atMs < boundMs) ? { boundMs } : 'finishes';
-}
-
-/** A hang that the fuzzer has found is repeated without its undeclared faults. Returns the failure that remains. */
-export function countedFailure(
-  system: AnySystem,
-  parameters: Values,
-  failure: Failure,
-  undeclared: FaultKinds,
-): Failure | undefined {
-  const instance =
-    'walk' in failure
-      ? instanceOf(system, failure.walk)
-      : instantiate(system, failure.generated.parameters);
-  if (undeclared.length === 0 || !areHangs(instance, failure.broken)) return failure;
-  // As in the fuzzer itself, a run is not stuck if an operation that it omits would free it.
-  const isSpurious = spuriousTest(system, { parameters });
-  if ('generated' in failure) {
-    const faults = withoutKinds(failure.generated.faults, undeclared);
-    if (faults.length === failure.generated.faults.length) return failure;
-    const { broken, generated, done } = attempt(system, instance, { ...failure.generated, faults });
-    return broken.length > 0 && !isSpurious(stuckStateOf(done)) ? { broken, generated } : undefined;
-  }
-  // A walk loses and duplicates only as the network declares. Repairs and drops that lose their cause are skipped.
-  const [hasCrashes, hasCuts] = [!undeclared.includes('crash'), !undeclared.includes('partition')];
-  const { decisions, continuation } = failure.walk;
-  const { cut, ...uncut } = continuation ?? { seed: 0 };
-  const walk = {
-    ...failure.walk,
-    decisions: decisions.filter(
-      (one) =>
-        (hasCuts || one.type !== 'cut') &&
-        (hasCrashes || !(one.type === 'crash' || 'crashAfter' in one)),
-    ),
-    ...(continuation && !hasCuts && { continuation: uncut }),
-  };
-  if (walk.decisions.length === decisions.length && (hasCuts || cut === undefined)) return failure;
-  try {
-    const { broken, skipped, progress } = followWalk(instance, walk, []);
-    const taken = walk.decisions.filter((_, at) => !skipped.includes(at));
-    return broken.length > 0 && !isSpurious(stuckStateOf(progress))
-      ? { broken, walk: { ...walk, decisions: taken } }
-      : undefined;
-  } catch {
-    return { broken: [errorFailure], walk };
-  }
+  return open.some(({ startedUs }) => startedUs < 1000 * boundMs) ? { boundMs } : 'finishes';
 }
 
 const areHangs = ({ properties }: Instance, broken: readonly string[]): boolean =>

@@ -1,22 +1,14 @@
 /** All that a comparison finds about one system, as plain data, so that a worker thread can make it. */
 
-import { batchRunner } from '../../fuzzing/batch-runner.ts';
-import { Campaign } from '../../fuzzing/campaign.ts';
-import { isUserError } from '../../model/data/errors.ts';
-import type { RunFile } from '../../model/relation/trace.ts';
 import { type Instance, instantiate } from '../../model/system/instance.ts';
-import type { Verdict } from '../../model/system/property.ts';
-import { isTemporalKind } from '../../model/system/property.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import { formatCount } from '../../reports/page/cells.ts';
 import { explorerAddress } from '../../reports/page/explorer-link.ts';
-import { excessText } from '../../reports/text/fuzz-text.ts';
 import { runFileOf } from '../../simulator/replay/run-file.ts';
 import { type BenchmarkResult, type BenchmarkSettings, benchmark } from '../benchmark/benchmark.ts';
 import type { CellLinks } from '../benchmark/benchmark-blocks.ts';
 import type { BenchmarkRow } from '../benchmark/columns.ts';
 import { deployedParameters } from '../benchmark/deployed-parameters.ts';
-import { isDefect } from '../benchmark/judge.ts';
 import type { Values } from '../protocols/placement.ts';
 import {
   comparedPresets,
@@ -25,7 +17,8 @@ import {
   measureFaults,
   presetDescription,
 } from './fault-table.ts';
-import { countedFailure, type FaultKinds, undeclaredFaults } from './undeclared-faults.ts';
+import { type Finding, fuzzFinding } from './fuzz-finding.ts';
+import { type FaultKinds, undeclaredFaults } from './undeclared-faults.ts';
 import {
   type CheckedSystem,
   checkUserSystem,
@@ -140,12 +133,6 @@ export function checkedParameters(
   };
 }
 
-interface Finding {
-  readonly verdict: Verdict;
-  readonly text: string;
-  readonly run?: RunFile | undefined;
-}
-
 function checkFinding(
   { verdict, properties, explanation, bounds, scope }: CheckedSystem,
   instance: Instance,
@@ -207,62 +194,4 @@ function changedParameters(system: AnySystem, deployed: Values): Values {
       ([name, value]) => typeof value !== 'string' && value !== defaults[name],
     ),
   );
-}
-
-/** The start of the campaign of `fuzz`, up to a share of its budget. */
-function fuzzFinding(
-  system: AnySystem,
-  parameters: Values,
-  share: number,
-  undeclared: FaultKinds,
-): Finding {
-  try {
-    const campaign = new Campaign(system, { parameters });
-    const runBatch = batchRunner(system, { parameters });
-    let hasHung = false;
-    for (let batch = campaign.nextBatch(); batch !== undefined; batch = campaign.nextBatch()) {
-      // A failure may not count, so it must not end its batch.
-      const result = runBatch(
-        undeclared.length > 0 ? { ...batch, stepsIfFailed: Infinity } : batch,
-      );
-      const failures = result.failures.flatMap((failure) => {
-        const counted = countedFailure(system, parameters, failure, undeclared);
-        return counted ? { ...counted, index: failure.index } : [];
-      });
-      hasHung ||= failures.length < result.failures.length;
-      const progress = campaign.add(batch, { ...result, failures });
-      if (progress.violations > 0 || progress.runs >= share * progress.of) break;
-    }
-    const {
-      violations: [violation],
-      runs,
-      undecidedRuns,
-    } = campaign.result();
-    const set = Object.entries(parameters)
-      .map(([name, value]) => ` ${name}=${value}`)
-      .join('');
-    if (violation !== undefined) {
-      const { property, beyondScope } = violation;
-      const excess = beyondScope.length > 0 ? `, which needs ${excessText(beyondScope)}` : '';
-      return {
-        verdict: 'violated',
-        text: `fuzz${set && ` with${set}`} finds a violation of "${property}"${excess}`,
-        run: violation.runFile,
-      };
-    }
-    const hasLiveness = system.properties.some(({ kind }) => isTemporalKind(kind));
-    const hangs = hasLiveness ? 'hangs or misses a property' : 'hangs';
-    return undecidedRuns > 0
-      ? {
-          verdict: 'unknown',
-          text: `fuzz: ${undecidedRuns} of ${formatCount(runs)} runs undecided`,
-        }
-      : {
-          verdict: 'holds',
-          text: `fuzz: no violation in ${formatCount(runs)} runs${hasHung ? `, but ${hangs} under undeclared faults` : ''}`,
-        };
-  } catch (error) {
-    if (!isUserError(error) || isDefect(error)) throw error;
-    return { verdict: 'unknown', text: `fuzz: ${error.message}` };
-  }
 }
