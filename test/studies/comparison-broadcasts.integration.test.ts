@@ -77,6 +77,7 @@ test('the only sender is in the first site, whatever its name', () => {
 
 test.each([
   [['p1'], ids],
+  [['p1', 'p2'], ids],
   [
     ['p1', 'p2'],
     ['p3', 'p4'],

@@ -140,8 +140,14 @@ test('the latency of another region loses no outage', () => {
     ...row.figures,
     crashOutageMs: { value: ms, low: ms, high: ms },
   });
-  const peer = { ...masked, system: 'peer', caller: 's1', figures: withOutage(141) };
+  const peer = {
+    ...masked,
+    system: 'peer',
+    caller: 's1',
+    askedServers: ['s1', 's2', 's3'],
+    figures: withOutage(141),
+  };
   expect(said('Outage', { ...masked, figures: withOutage(62) }, peer)).toMatch(
-    /not ranked.* another region/,
+    /not ranked.* at other servers/,
   );
 });

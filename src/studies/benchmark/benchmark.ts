@@ -30,6 +30,7 @@ import { type Latency, measureRequests } from './measure-requests.ts';
 import type { CellName, FigureName, Measurement } from './measurement.ts';
 import { type Mix, ofType, weightOf } from './mix.ts';
 import { withCallersAtHome } from './place-clients.ts';
+import { serversOf } from './server-callers.ts';
 import { survivedCrashes } from './survived-crashes.ts';
 import { patienceMsOf, regionOf, type Testbed } from './testbed.ts';
 import { keysOf, withWorkload } from './with-keys.ts';
@@ -135,6 +136,7 @@ function measure(
     sizes.costRuns,
   );
   const [crash, partition] = [outages('crash'), outages('partition')];
+  const askedServers = serversOf(testbed).map(nodeOfAddress);
   const costRun = work.run();
   const idle = Number(work.idlePerSecond.toPrecision(2));
   const shown: Record<FigureName, Shown> = {
@@ -264,6 +266,7 @@ function measure(
       client: local.clients.some((client) => firedInCrash.has(client)),
     },
     patienceMs: patienceMsOf(testbed),
+    ...(askedServers.length > 0 && { askedServers }),
     ...(crash.sparseMs !== undefined && { sparseOutageMs: crash.sparseMs }),
     ...(crash.longestMs !== undefined && { longestSettledMs: crash.longestMs }),
     claims: testbed.instance.properties

@@ -30,6 +30,8 @@ export interface Measurement {
   readonly parameters: Values;
   readonly sites: readonly { readonly nodes: readonly string[]; readonly region: string | null }[];
   readonly caller: string;
+  /** The servers that take the requests themselves, if there are several. Each is asked if a fault hits the caller. */
+  readonly askedServers?: readonly string[];
   readonly isOnce: boolean;
   /** Whether the only request of a run comes at its start. */
   readonly isAtStart?: true;

@@ -15,29 +15,37 @@ export const waitsForTimer = ({ row, value }: Entry): boolean =>
 export const retryingOf = (entries: readonly Entry[]) =>
   rowsOf(entries).filter((row) => row.crashTimers.client);
 
-export function otherCauseOfOutageLead({
-  name,
-  rows,
-  entries,
-  best,
-  winners,
-}: Standings): string | undefined {
-  // Servers that take the requests are asked in other regions once the first is down, but a client stays where it is.
-  const moved = entries
-    .slice(winners.length)
-    .filter((entry) => isPeer(entry.row) && entry.row.byRegion.length > 1 && !waitsForTimer(entry));
-  if (name === 'crashOutageMs' && moved.length > 0 && !winners.every(isPeer))
-    return `that of ${namesOf(rowsOf(moved))} can be the ordinary latency of another region`;
-  // A client would wait for the same timer, but nobody waits for a server that alone takes the request.
-  const asked = rows.filter((row) => {
-    const entry = entries.find((one) => one.row === row);
-    const isOrdinary = entry !== undefined && !waitsForTimer(entry);
-    return (
-      has(row, 'otherServers') &&
-      !winners.includes(row) &&
-      winners.some((one) => !has(one, 'otherServers') && (isOrdinary || isPeer(one)))
-    );
-  });
+const originsOf = ({ askedServers = [], sites }: MeasuredRow) => [
+  ...new Set(
+    sites.flatMap(({ nodes, region }) =>
+      nodes.some((one) => askedServers.includes(one)) ? [region] : [],
+    ),
+  ),
+];
+
+/**
+ * Servers that take the requests are all asked once the first is down, but a client stays where it is. A loser may thus be
+ * asked where the winner is not. A winning client would wait for the same timers, so a lead beyond any latency still counts.
+ */
+function isAskedElsewhere(row: MeasuredRow, winner: Entry, entry: Entry | undefined): boolean {
+  const isWider =
+    originsOf(row).length > (row.isOnce ? 0 : 1) && differ([row, winner.row], originsOf);
+  if (!isWider || isPeer(winner.row)) return isWider;
+  if (entry === undefined) return false;
+  const farMs = Math.max(
+    0,
+    ...row.byRegion.map(({ p50Ms }) => (hasValue(p50Ms) ? p50Ms.value : 0)),
+  );
+  return !waitsForTimer(entry) || entry.value - farMs <= clearLead * winner.high;
+}
+
+export function otherCauseOfOutageLead(standings: Standings): string | undefined {
+  const { name, rows, entries, best, tied, winners } = standings;
+  const entryOf = (row: MeasuredRow) => entries.find((entry) => entry.row === row);
+  const asked = rows.filter(
+    (row) =>
+      !winners.includes(row) && tied.some((winner) => isAskedElsewhere(row, winner, entryOf(row))),
+  );
   if (asked.length > 0) return `that of ${namesOf(asked)} includes requests at other servers`;
   if (!waitsForTimer(best)) return undefined;
   const unscaled = rowsOf(entries).filter((row) => row.crashTimers.any && has(row, 'timers'));
