@@ -240,3 +240,15 @@ test('a request that its client never takes is open too', () => {
     expect([hangs, stuck]).toEqual([unanswered.length, undefined]);
   }
 });
+
+test('a scenario declares no fault', () => {
+  const faults = [{ fault: 'crash', node: 'p1', atMs: 0, forMs: 200 } as const];
+  const scenarios = { reboot: { description: 'A participant reboots.', faults } };
+  const [without, withSettled] = [bare, mayBlock].map((system) => {
+    const { findings, cells } = reportOf({ ...system, scenarios });
+    expect(findings.filter(({ verdict }) => verdict === 'violated')).toEqual([]);
+    return cells.map(({ hangs }) => hangs);
+  });
+  expect(without?.[0]).toBe(5);
+  expect(withSettled).toEqual(without);
+});

@@ -13,7 +13,7 @@ import { formatCount } from '../../reports/page/cells.ts';
 import { excessText } from '../../reports/text/fuzz-text.ts';
 import { isDefect } from '../benchmark/judge.ts';
 import type { Values } from '../protocols/placement.ts';
-import type { FaultKinds } from './undeclared-faults.ts';
+import { type FaultKinds, withoutFaults } from './undeclared-faults.ts';
 
 export interface Finding {
   readonly verdict: Verdict;
@@ -33,9 +33,7 @@ export function fuzzFinding(
       return findingOf(campaign(system, parameters, share), parameters);
     const safety = campaign(withoutGoals(system), parameters, share, stuckFailure);
     if (safety.violations.length > 0) return findingOf(safety, parameters);
-    const excludedFaults = [...(system.fuzz?.excludedFaults ?? []), ...undeclared];
-    const fuzz = { ...system.fuzz, excludedFaults };
-    const progress = campaign({ ...system, fuzz }, parameters, share);
+    const progress = campaign(withoutFaults(system, undeclared), parameters, share);
     return findingOf({ ...progress, runs: safety.runs + progress.runs }, parameters);
   } catch (error) {
     if (!isUserError(error) || isDefect(error)) throw error;

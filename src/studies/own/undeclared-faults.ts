@@ -2,11 +2,13 @@
 import { isSafety } from '../../checker/config.ts';
 import { stuckFailure, violationsOf } from '../../fuzzing/attempt.ts';
 import type { Fault, Schedule } from '../../model/situation/faults.ts';
-import type { Instance } from '../../model/system/instance.ts';
+import { type Instance, instantiate } from '../../model/system/instance.ts';
+import type { AnySystem } from '../../model/system/system.ts';
 import { presetSchedule } from '../../simulator/faults/presets.ts';
 import { noResponse, type RequestObservation } from '../../simulator/metrics/requests.ts';
 import { defaultSettings, type RunOptions } from '../../simulator/options.ts';
 import { run } from '../../simulator/run.ts';
+import { scenarioOf } from '../../simulator/run-settings.ts';
 import { highQuantileMs } from '../../simulator/topology/declared-timers.ts';
 import { topologyOf } from '../../simulator/topology/topology.ts';
 import type { BenchmarkSettings } from '../benchmark/benchmark.ts';
@@ -50,18 +52,43 @@ export function hangOf(instance: Instance, options: RunOptions): Hang | undefine
   return ending === 'fails' || ending === 'finishes' ? undefined : ending;
 }
 
+/** Neither the fuzzer nor a scenario of this system injects the faults. */
+export const withoutFaults = (system: AnySystem, kinds: FaultKinds): AnySystem => ({
+  ...system,
+  fuzz: { ...system.fuzz, excludedFaults: [...(system.fuzz?.excludedFaults ?? []), ...kinds] },
+  ...(system.scenarios && {
+    scenarios: Object.fromEntries(
+      Object.entries(system.scenarios).map(([name, one]) => [
+        name,
+        { ...one, faults: withoutKinds(one.faults ?? [], kinds) },
+      ]),
+    ),
+  }),
+});
+
+/** The same run without its undeclared faults, if it has any. */
+function controlOf(instance: Instance, options: RunOptions, undeclared: FaultKinds) {
+  const { system, parameters } = instance;
+  const hasAny = (faults: Schedule = []) => withoutKinds(faults, undeclared).length < faults.length;
+  const isInScenario = hasAny(scenarioOf(system, options.scenario)?.scenario.faults);
+  if (!isInScenario && !hasAny(options.faults)) return undefined;
+  return {
+    instance: isInScenario ? instantiate(withoutFaults(system, undeclared), parameters) : instance,
+    options: { ...options, faults: withoutKinds(options.faults ?? [], undeclared) },
+  };
+}
+
 /** The hang of a run that does better without its undeclared faults. */
 export function hangByUndeclared(
   instance: Instance,
   options: RunOptions,
   undeclared: FaultKinds,
 ): Hang | undefined {
-  const { faults: all = [] } = options;
-  const faults = withoutKinds(all, undeclared);
-  if (faults.length === all.length) return undefined;
+  const control = controlOf(instance, options, undeclared);
+  if (control === undefined) return undefined;
   const ending = hangOf(instance, options);
   if (ending === undefined) return undefined;
-  const without = endingOf(instance, { ...options, faults });
+  const without = endingOf(control.instance, control.options);
   const isBetter =
     without === 'finishes' || (without !== 'fails' && isStuck(ending) && !isStuck(without));
   return isBetter ? ending : undefined;
@@ -69,14 +96,13 @@ export function hangByUndeclared(
 
 /** Whether a run whose continuation has exhausted its budget, as by retrying for ever, gets a verdict without its undeclared faults. */
 export function isDecidedWithout(
-  { system }: Instance,
+  instance: Instance,
   options: RunOptions,
   undeclared: FaultKinds,
 ): boolean {
-  const { faults: all = [] } = options;
-  const faults = withoutKinds(all, undeclared);
-  if (faults.length === all.length) return false;
-  const { verdict, continuation } = run(system, { ...options, faults });
+  const control = controlOf(instance, options, undeclared);
+  if (control === undefined) return false;
+  const { verdict, continuation } = run(control.instance.system, control.options);
   return verdict !== 'violated' && continuation?.end !== 'budget';
 }
 
