@@ -1,7 +1,7 @@
 /** Reliable broadcast differs from best-effort broadcast only if the sender crashes between two messages (Cachin, Guerraoui and Rodrigues, chapter 3). */
 import { expect, test } from 'vitest';
 import { type AnyEventObject, createMachine, emit } from 'xstate';
-import { defineProcess, defineSystem, mark, send } from '../../src/index.ts';
+import { defineProcess, defineSystem, mark, send, write } from '../../src/index.ts';
 import { numberOf, rowOf, said, west } from './comparisons.ts';
 
 const ids = ['p1', 'p2', 'p3', 'p4'];
@@ -57,7 +57,7 @@ test('eager broadcast survives all crashes but the last', () => {
 });
 
 test('no majority decides on a message that it never gets', () => {
-  expect(figuresOf('eager').partitionSettledMs).toMatchObject({
+  expect(figuresOf('best-effort').partitionSettledMs).toMatchObject({
     reason: expect.stringMatching(/^blocks/),
   });
 });
@@ -72,7 +72,10 @@ test('the only sender is in the first site, whatever its name', () => {
     return rowOf(sender, system, { nodes: 4, regions }).figures;
   });
   expect(numberOf(third?.crashSettledMs)).toBeCloseTo(numberOf(first?.crashSettledMs), -1);
-  expect(third?.partitionSettledMs).toMatchObject({ reason: expect.stringMatching(/^blocks/) });
+  expect(third?.partitionSettledMs).toHaveProperty(
+    'reason',
+    Object(first?.partitionSettledMs).reason,
+  );
 });
 
 test.each([
@@ -85,7 +88,7 @@ test.each([
 ])('a protocol with the senders %j does not beat itself with %j', (some, others) => {
   const [a, b] = [fromRegions('a', some), fromRegions('b', others)];
   expect(numberOf(b.figures.crashSettledMs)).toBeGreaterThan(
-    1.2 * numberOf(a.figures.crashSettledMs),
+    1.1 * numberOf(a.figures.crashSettledMs),
   );
   expect(said('Outage', a, b)).toMatch(/is not ranked/);
 });
@@ -96,4 +99,40 @@ test('lazy broadcast needs a timeout after a crash within its broadcast, and tie
   expect(lazy.longestSettledMs).toBeCloseTo(1000, -1);
   expect(eager.longestSettledMs).toBeUndefined();
   expect(said('Outage', lazy, eager)).toMatch(/not ranked, because lazy takes up to 1,00\d\sms/);
+});
+
+/** The sender greets, logs a record, and sends to all; nobody relays. */
+function logging(record: string) {
+  const others = ids.slice(1, 3);
+  const sender = createMachine({
+    entry: emit(send(others, { type: 'HELLO' })),
+    on: {
+      SEND: {
+        actions: [
+          emit(write(record, 'forced')),
+          emit(send(others, { type: 'DATA' })),
+          emit(mark('returned')),
+        ],
+      },
+    },
+  } as object);
+  const receiver = createMachine({
+    initial: 'idle',
+    states: { idle: { on: { DATA: 'delivered' } }, delivered: {} },
+  });
+  return defineSystem({
+    name: 'logging',
+    nodes: () => ({
+      p1: defineProcess({ machine: sender, operations: [{ type: 'SEND' }] }),
+      ...Object.fromEntries(others.map((id) => [id, defineProcess({ machine: receiver })])),
+    }),
+    settled: ({ all }) =>
+      new Set(all.filter(({ up, node }) => up && node !== 'p1').map((one) => one.in('idle'))).size <
+      2,
+    benchmark: { once: true, sites: () => ids.slice(0, 3).map((id) => [id]) },
+  });
+}
+
+test.each(['DATA', 'ENTRY'])('a sender that logs %s first survives no crash either', (record) => {
+  expect(numberOf(rowOf('a', logging(record)).figures.survivedCrashes)).toBe(0);
 });

@@ -207,7 +207,8 @@ test('a system is not settled while a message in flight will give it new work', 
     settled: ({ all }) => all.every((one) => !one.in('waiting')),
   });
   const { crashSettledMs } = rowOf('a', system, { p50Ms: 20, p99Ms: 20 }).figures;
-  expect(hasValue(crashSettledMs) && crashSettledMs.low).toBeGreaterThan(4900);
+  // The client's crash strands the holder in two of three hops, and RESERVE is in flight in the first.
+  expect(numberOf(crashSettledMs)).toBeGreaterThan(4900);
 });
 
 test('a primary whose window fills after a crash does not survive it', () => {

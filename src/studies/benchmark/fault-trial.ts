@@ -88,6 +88,9 @@ function roundsBefore(testbed: Testbed, seed: Seed, requestMs: number): readonly
   return Array.from({ length }, (_, at) => roundMs.map((ms) => readyMs + at * gapMs + ms)).flat();
 }
 
+/** The share of a request that is left at the fault. */
+export const shareOf = (index: number): number => (0.5 + index * 0.618) % 1;
+
 /** The faults of the seeds cover a round evenly. The round begins at a random time, since a fixed stride can keep step with a timer. */
 export function momentOf(
   testbed: Testbed,
@@ -103,9 +106,8 @@ export function momentOf(
   );
   if (responses === undefined) return undefined;
   const { ms, endMs } = responses[index % responses.length] as Response;
-  const share = (0.5 + index * 0.618) % 1;
   const latencyMs = Math.max(...responses.map((response) => response.ms));
-  return { seed, earlierMs, requestMs, latencyMs, faultMs: endMs - share * ms };
+  return { seed, earlierMs, requestMs, latencyMs, faultMs: endMs - shareOf(index) * ms };
 }
 
 export function trialAt(

@@ -9,6 +9,7 @@ import { type Moment, momentOf, type SingleFault, type Trial } from './fault-tri
 import { hasValue, type Shown, violatedIn } from './figure.ts';
 import { doesMajorityDecide } from './majority.ts';
 import { broadcastTrialsOf } from './partial-broadcasts.ts';
+import { untilSettled } from './settling-moments.ts';
 import { dependsOnTime } from './single-request.ts';
 import { ascending, clearLead } from './steady-state.ts';
 import { gapMsOf, patienceMsOf, type Testbed, traced } from './testbed.ts';
@@ -53,17 +54,22 @@ export function measureOutages(testbed: Testbed, kind: 'crash' | 'partition'): O
     : worst;
 }
 
+const isEndless = ({ waitMs }: Trial): boolean => waitMs === Infinity;
+
 function outagesOf(given: Testbed, kind: 'crash' | 'partition'): Outages {
   const { system, isOnce, leader } = given;
   if (isOnce && system.settled === undefined)
     return noOutages('one request per run, and it declares no function settled');
   const faults = faultsOf(given, kind);
   const { testbed, suspect } = probeLongTrials(given, faults);
-  const { worst, atLeader } = runAtAllPhases(testbed, faults);
+  const { worst, atLeader, others } = runAtAllPhases(testbed, faults);
   if (worst.length < Math.min(minTrials, testbed.seeds.length))
     return noOutages('requests get no response even without the fault');
-  const partial = isOnce && kind === 'crash' ? broadcastTrialsOf(testbed, faults, worst) : [];
-  worst.push(...partial.filter(({ waitMs }) => waitMs === Infinity));
+  // The median has neither the other moments of a single request nor a point within a step, but a block there counts.
+  const rare = worst.some(isEndless) ? [] : [...runTrials(testbed, faults, others).worst];
+  if (isOnce && kind === 'crash')
+    rare.push(...broadcastTrialsOf(testbed, faults, [...worst, ...rare]));
+  worst.push(...rare.filter(isEndless).slice(0, 1));
   const within = `within ${formatMs(patienceMsOf(testbed))}`;
   const failover = (): Shown => {
     if (system.primaries === undefined) return { reason: 'declares no leader' };
@@ -114,10 +120,10 @@ function outagesOf(given: Testbed, kind: 'crash' | 'partition'): Outages {
     };
   }
   // Nodes that disagree are settled too.
-  const unsafe = [...new Set([...worst, ...atLeader])]
+  const unsafe = [...new Set([...worst, ...atLeader, ...rare])]
     .map((trial) => runOf(testbed, trial))
     .find(violatedIn);
-  const longestMs = hiddenStallMs(testbed, wait, [...worst, ...partial]);
+  const longestMs = hiddenStallMs(testbed, wait, [...worst, ...rare]);
   const settled = {
     ...wait,
     ...(longestMs && { note: `${wait.note}; ${longestText(longestMs)}` }),
@@ -128,7 +134,7 @@ function outagesOf(given: Testbed, kind: 'crash' | 'partition'): Outages {
 }
 
 /** A periodic timer can double a median. A longer wait than that comes from a recovery which few moments need. */
-export const rareStall = 3;
+const rareStall = 3;
 
 function hiddenStallMs(testbed: Testbed, median: Shown, trials: readonly Trial[]) {
   if (!hasValue(median)) return undefined;
@@ -246,8 +252,11 @@ function runAtAllPhases(
   testbed: Testbed,
   faults: readonly SingleFault[],
   spreadMs = firstSpreadMs(testbed),
-): ReturnType<typeof runTrials> {
-  const trials = runTrials(testbed, faults, momentsOf(testbed, spreadMs));
+): ReturnType<typeof runTrials> & { readonly others: readonly Moment[] } {
+  const inRequest = momentsOf(testbed, spreadMs);
+  const moments = testbed.isOnce ? untilSettled(testbed, inRequest) : inRequest;
+  const others = inRequest.filter((moment) => !moments.includes(moment));
+  const trials = { ...runTrials(testbed, faults, moments), others };
   const waitsMs = [
     ...trials.worst.map(({ waitMs }) => waitMs),
     ...trials.atLeader.map(({ failoverMs = 0 }) => failoverMs),

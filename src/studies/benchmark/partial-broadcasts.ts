@@ -20,25 +20,25 @@ export function broadcastTrialsOf(
   return trials;
 }
 
-/** For a single request: a moment after each message but the last, in each node's first broadcast of each type. */
+/** For a single request: a moment after each message of each node's first broadcast of each type. */
 function partialBroadcastsOf(testbed: Testbed, moment: Moment): readonly Moment[] {
   const counts = new Map<string, number>();
-  const steps: Required<Moment>[][] = [[]];
+  const steps: { readonly key: string; readonly moment: Moment }[][] = [];
   const options = optionsOf(testbed, moment.seed, [moment.requestMs]);
   watch(testbed, options, (effect, atMs) => {
     if (effect.type === 'step' || effect.type === 'durable') steps.push([]);
     if (effect.type !== 'send') return;
     const node = nodeOfAddress(effect.envelope.from);
-    const message = effect.envelope.message.type;
-    const nth = (counts.get(`${node} ${message}`) ?? 0) + 1;
-    counts.set(`${node} ${message}`, nth);
-    const point = { moment: 'after', message, nth } as const;
+    const nth = (counts.get(node) ?? 0) + 1;
+    counts.set(node, nth);
+    const crash = { node, point: { moment: 'after', any: 'send', nth } } as const;
+    const key = `${node} ${effect.envelope.message.type}`;
     if (atMs >= moment.requestMs - 0.001)
-      steps.at(-1)?.push({ ...moment, faultMs: atMs, crash: { node, point } });
+      steps.at(-1)?.push({ key, moment: { ...moment, faultMs: atMs, crash } });
   });
   const broadcasts = Map.groupBy(
     steps.filter(({ length }) => length > 1),
-    ([first]) => `${first?.crash.node} ${first?.crash.point.message}`,
+    ([first]) => first?.key,
   );
-  return [...broadcasts.values()].flatMap(([first = []]) => first.slice(0, -1));
+  return [...broadcasts.values()].flatMap(([first = []]) => first.map(({ moment }) => moment));
 }

@@ -12,10 +12,10 @@ import { namesOf } from './conditions.ts';
 import { omitsOperation } from './crash-sets.ts';
 import { hasValue } from './figure.ts';
 import { otherCauseOfLatencyLead, whyMediansMislead } from './latency-doubts.ts';
-import { longestText, rareStall } from './measure-outages.ts';
+import { longestText } from './measure-outages.ts';
 import type { FigureName } from './measurement.ts';
 import { otherCauseOfOutageLead, retryingOf, waitsForTimer } from './outage-doubts.ts';
-import { type Entry, rowsOf, type Standings, standingsOf } from './standings.ts';
+import { rowsOf, type Standings, standingsOf } from './standings.ts';
 import { clearLead } from './steady-state.ts';
 import { losesRequests } from './survived-crashes.ts';
 
@@ -85,12 +85,13 @@ function whyFiguresMislead({ name, rows, entries, best, tied }: Standings): stri
       (row.sparseOutageMs ?? Infinity) <= clearLead * best.high,
   );
   if (paced.length > 0) return `that of ${namesOf(paced)} depends on the rate of requests`;
-  const longestMs = ({ row, value }: Entry): number => row.longestSettledMs ?? value;
-  const leastMs = Math.min(...entries.map(longestMs));
-  const stalling = tied.find(
-    ({ row }) => name === 'crashSettledMs' && (row.longestSettledMs ?? 0) > rareStall * leastMs,
-  );
-  if (stalling) return `${stalling.row.system} takes ${longestText(longestMs(stalling))}`;
+  const [stalling] = tied.flatMap(({ row }) => {
+    const ms = name === 'crashSettledMs' ? row.longestSettledMs : undefined;
+    return ms && entries.some((rival) => rival.row !== row && clearLead * ms > rival.value)
+      ? `${row.system} takes ${longestText(ms)}`
+      : [];
+  });
+  if (stalling) return stalling;
   const vague = tied.filter((entry, at) => entry !== entries[at]);
   return vague.length > 0 ? `the figure of ${namesOf(rowsOf(vague))} is too uncertain` : undefined;
 }

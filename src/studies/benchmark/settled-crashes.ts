@@ -6,6 +6,7 @@ import { amongAllSets, mostCrashesOf, omissionOf, type Survived, withNote } from
 import type { Requests } from './deploy.ts';
 import type { Moment, Trial } from './fault-trial.ts';
 import { momentsOf, sparingCaller } from './measure-outages.ts';
+import { untilSettled } from './settling-moments.ts';
 import { patienceMsOf, type Testbed } from './testbed.ts';
 import { runTrial } from './trial-pace.ts';
 
@@ -30,7 +31,8 @@ export function settledRuns(
   domains: Sites,
   others: readonly Requests[],
 ): Survived {
-  const moments = momentsOf(testbed);
+  const inRequest = momentsOf(testbed);
+  const moments = [...new Set([...inRequest, ...untilSettled(testbed, inRequest)])];
   const abortSizes = new Set<number>();
   const settles = ({ waitMs, hasAbort }: Trial, size: number, abortsAnyway = false): boolean => {
     if (hasAbort && !abortsAnyway) abortSizes.add(size);

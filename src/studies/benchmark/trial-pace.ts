@@ -26,7 +26,8 @@ const maxRounds = 5000;
 
 /** If the fault hits the server that takes the requests, each other server takes them in turn, and the longest wait counts. */
 export function runTrial(testbed: Testbed, fault: SingleFault, moment: Moment, extraMs = 0): Trial {
-  const isHit = fault.nodes.includes(nodeOfAddress(testbed.callers[0] ?? ''));
+  // A crash point belongs to the run in which it was found.
+  const isHit = !moment.crash && fault.nodes.includes(nodeOfAddress(testbed.callers[0] ?? ''));
   const survivors = isHit ? survivorsOf(testbed, fault).filter(areCallersServers) : [];
   const trialOf = (asker: Testbed): Trial => pacedTrial(asker, fault, moment, extraMs);
   // A backup that refuses requests without the fault serves only if it takes over, and one such backup is enough.
