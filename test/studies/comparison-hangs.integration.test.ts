@@ -252,3 +252,23 @@ test('a scenario declares no fault', () => {
   expect(without?.[0]).toBe(5);
   expect(withSettled).toEqual(without);
 });
+
+test('work that a process reports as unfinished is no open request', () => {
+  const liveness = {
+    unfinished: ({ processes }: View, at: string) =>
+      processes[at]?.in('prepared') ? { what: 'in doubt' } : undefined,
+    progress: ['COMMIT'],
+    leads: () => false,
+  };
+  const reporting = defineSystem({
+    name: 'reporting',
+    nodes: () => ({
+      co: defineProcess({ machine: coordinator, operations: [{ type: 'TXN' }] }),
+      ...Object.fromEntries(
+        ids.map((id) => [id, defineProcess({ machine: participant, liveness })]),
+      ),
+    }),
+  });
+  const { hangs, stuck } = cellOf(settled, 'loss');
+  expect(cellOf(reporting, 'loss')).toMatchObject({ hangs, stuck, violated: 0 });
+});

@@ -8,13 +8,14 @@ import {
   hangByUndeclared,
   hangOf,
   isDecidedWithout,
+  isOnlyStuck,
   isStuck,
 } from './undeclared-faults.ts';
 
 export interface HangCounts {
   /** The runs in which a request stays open, or a liveness property is missed, only because of an undeclared fault. */
   readonly hangs?: number;
-  /** The other runs that are stuck only because of an undeclared fault, which only `settled` can show. */
+  /** The other runs that are stuck only because of an undeclared fault, which only `settled` or `liveness` can show. */
   readonly stuck?: number;
   /** The least time for which a request had to be open to count as a hang. */
   readonly hangBoundMs?: number;
@@ -45,11 +46,12 @@ export function countHangs(
   // `settled` can show more than an open request, and can hide a missed goal. So hangs are always counted without it.
   const { settled, ...bare } = instance.system;
   const hasGoal = instance.properties.some(({ kind }) => kind === 'alwaysPossible');
-  const hangs =
+  const bareHangs =
     settled && undeclared
       ? hangsIn(instantiate(bare, instance.parameters), hasGoal ? results : suspects)
       : excused;
-  const stuck = [...excused].filter(([result, hang]) => isStuck(hang) && !hangs.has(result));
+  const hangs = new Map([...bareHangs].filter(([, hang]) => !isOnlyStuck(hang)));
+  const stuck = [...excused].filter(([result, hang]) => isOnlyStuck(hang) && !hangs.has(result));
   const isEndless = (result: Run) =>
     result.verdict === 'unknown' &&
     result.continuation?.end === 'budget' &&

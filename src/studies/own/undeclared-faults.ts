@@ -43,9 +43,15 @@ export function undeclaredFaults(
 }
 
 /** A stuck run has its violations, and any other hang the time for which a request must be open to count. */
-type Hang = { readonly broken: readonly string[] } | { readonly boundMs: number };
+type Hang =
+  | { readonly broken: readonly string[]; readonly hasOpenRequest: boolean }
+  | { readonly boundMs: number };
 
 export const isStuck = (hang: Hang) => 'broken' in hang;
+
+/** Whether the run has neither an open request nor a missed property. */
+export const isOnlyStuck = (hang: Hang): boolean =>
+  isStuck(hang) && !hang.hasOpenRequest && hang.broken.includes(stuckFailure);
 
 export function hangOf(instance: Instance, options: RunOptions): Hang | undefined {
   const ending = endingOf(instance, options);
@@ -133,7 +139,7 @@ function endingOf(
   );
   const broken = violationsOf(result);
   if (!areHangs(instance, broken)) return 'fails';
-  if (broken.length > 0) return { broken };
+  if (broken.length > 0) return { broken, hasOpenRequest: open.length > 0 };
   if (open.length === 0) return 'finishes';
   // A slow retry can still be pending at the horizon.
   const virtualMs = Math.max(result.virtualMs, defaultSettings.horizonMs);
