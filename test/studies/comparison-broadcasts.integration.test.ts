@@ -53,7 +53,7 @@ test('best-effort broadcast survives no crash', () => {
 });
 
 test('eager broadcast survives all crashes but the last', () => {
-  expect(numberOf(figuresOf('eager').survivedCrashes)).toBe(3);
+  expect(figuresOf('eager').survivedCrashes).toMatchObject({ value: 3, note: 'if together' });
 });
 
 test('no majority decides on a message that it never gets', () => {

@@ -27,6 +27,7 @@ import {
   roundAt,
   type Testbed,
 } from './testbed.ts';
+import { usualSettlingMs } from './usual-settling.ts';
 
 export interface SingleFault {
   readonly nodes: readonly NodeId[];
@@ -64,6 +65,8 @@ export interface Moment {
   readonly faultMs: number;
   /** How long a request can take without the fault. */
   readonly latencyMs: number;
+  /** How long a single request takes to settle without the fault, or 0. */
+  readonly settlingMs: number;
   /** A node that crashes within its step at `faultMs`. */
   readonly crash?: { readonly node: NodeId; readonly point: CrashPoint };
 }
@@ -89,7 +92,7 @@ function roundsBefore(testbed: Testbed, seed: Seed, requestMs: number): readonly
 }
 
 /** The share of a request that is left at the fault. */
-export const shareOf = (index: number): number => (0.5 + index * 0.618) % 1;
+const shareOf = (index: number): number => (0.5 + index * 0.618) % 1;
 
 /** The faults of the seeds cover a round evenly. The round begins at a random time, since a fixed stride can keep step with a timer. */
 export function momentOf(
@@ -107,8 +110,24 @@ export function momentOf(
   if (responses === undefined) return undefined;
   const { ms, endMs } = responses[index % responses.length] as Response;
   const latencyMs = Math.max(...responses.map((response) => response.ms));
-  return { seed, earlierMs, requestMs, latencyMs, faultMs: endMs - shareOf(index) * ms };
+  const settlingMs = usualSettlingMs(testbed, seed, requestMs);
+  return {
+    seed,
+    earlierMs,
+    requestMs,
+    latencyMs,
+    settlingMs,
+    faultMs: endMs - shareOf(index) * ms,
+  };
 }
+
+/** The moments of a single request, spread over its time to settle. One that this does not move is kept. */
+export const untilSettled = (moments: readonly Moment[]): readonly Moment[] =>
+  moments.map((moment, index) => {
+    const faultMs = moment.requestMs + (1 - shareOf(index)) * moment.settlingMs;
+    const isMoved = moment.settlingMs > 0 && Math.abs(faultMs - moment.faultMs) > 0.001;
+    return isMoved ? { ...moment, faultMs } : moment;
+  });
 
 export function trialAt(
   deployed: Testbed,
@@ -143,6 +162,8 @@ export function trialAt(
   const recovery = new Recovery(system, { ...fault, ...moment, hitsLeader, isOnce });
   let [isServed, endMs] = [false, faultMs];
   let abortMs: number | undefined;
+  // The messages that are in flight at the fault must arrive, and the timers of the request must fire.
+  const quietMs = Math.max(faultMs, requestMs + moment.settlingMs) + windDownMs(testbed.deployment);
   const end = watchJudged(
     testbed,
     options,
@@ -162,9 +183,7 @@ export function trialAt(
       isServed = services.every(({ isBack }) => isBack);
     },
     (atMs, view) => {
-      // The messages that were in flight at the fault must arrive first.
-      if (recovery.settledMs < Infinity && atMs > faultMs + windDownMs(testbed.deployment))
-        return true;
+      if (recovery.settledMs < Infinity && atMs > quietMs) return true;
       recovery.add(atMs, view);
       if (toMicroseconds(atMs) < toMicroseconds(faultMs)) return false;
       endMs = atMs;

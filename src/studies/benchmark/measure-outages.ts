@@ -5,11 +5,16 @@ import { quantile, quantileEstimate } from '../../statistics/order-statistics.ts
 import { slowRoundMs } from '../protocols/deployment.ts';
 import { declaredGroups, type Sites } from '../protocols/placement.ts';
 import { formatMs } from '../protocols/protocol-cells.ts';
-import { type Moment, momentOf, type SingleFault, type Trial } from './fault-trial.ts';
+import {
+  type Moment,
+  momentOf,
+  type SingleFault,
+  type Trial,
+  untilSettled,
+} from './fault-trial.ts';
 import { hasValue, type Shown, violatedIn } from './figure.ts';
 import { doesMajorityDecide } from './majority.ts';
 import { broadcastTrialsOf } from './partial-broadcasts.ts';
-import { untilSettled } from './settling-moments.ts';
 import { dependsOnTime } from './single-request.ts';
 import { ascending, clearLead } from './steady-state.ts';
 import { gapMsOf, patienceMsOf, type Testbed, traced } from './testbed.ts';
@@ -254,7 +259,7 @@ function runAtAllPhases(
   spreadMs = firstSpreadMs(testbed),
 ): ReturnType<typeof runTrials> & { readonly others: readonly Moment[] } {
   const inRequest = momentsOf(testbed, spreadMs);
-  const moments = testbed.isOnce ? untilSettled(testbed, inRequest) : inRequest;
+  const moments = untilSettled(inRequest);
   const others = inRequest.filter((moment) => !moments.includes(moment));
   const trials = { ...runTrials(testbed, faults, moments), others };
   const waitsMs = [

@@ -4,11 +4,13 @@ import type { RunOptions } from '../../simulator/options.ts';
 import type { Sites } from '../protocols/placement.ts';
 import { amongAllSets, mostCrashesOf, omissionOf, type Survived, withNote } from './crash-sets.ts';
 import type { Requests } from './deploy.ts';
-import type { Moment, Trial } from './fault-trial.ts';
+import { type Moment, type Trial, untilSettled } from './fault-trial.ts';
 import { momentsOf, sparingCaller } from './measure-outages.ts';
-import { untilSettled } from './settling-moments.ts';
 import { patienceMsOf, type Testbed } from './testbed.ts';
 import { runTrial } from './trial-pace.ts';
+
+/** A coordinator and its backup may block the others only in mid-request. These moments leave no gap of more than a sixth of it. */
+const momentsPerSet = 8;
 
 const crashTrial = (testbed: Testbed, down: Sites, moment: Moment, size = down.length): Trial =>
   runTrial(
@@ -25,14 +27,15 @@ function earliestTrial(testbed: Testbed, down: Sites, moment: Moment): Trial {
   return crashTrial(testbed, down, { ...moment, faultMs });
 }
 
-/** The first sites crash at every moment of the request, with its caller up or down. Then all sets do at the start of each operation. */
+/** The first sites crash at every moment of the request, with its caller up or down. Then all sets do at some moments, and at the start of each operation. */
 export function settledRuns(
   { judge: _, ...testbed }: Testbed,
   domains: Sites,
   others: readonly Requests[],
 ): Survived {
   const inRequest = momentsOf(testbed);
-  const moments = [...new Set([...inRequest, ...untilSettled(testbed, inRequest)])];
+  const settling = untilSettled(inRequest);
+  const moments = [...new Set([...inRequest, ...settling])];
   const abortSizes = new Set<number>();
   const settles = ({ waitMs, hasAbort }: Trial, size: number, abortsAnyway = false): boolean => {
     if (hasAbort && !abortsAnyway) abortSizes.add(size);
@@ -60,14 +63,27 @@ export function settledRuns(
       ? [{ name, asking, moment, control }]
       : [];
   });
-  const survived = amongAllSets(testbed, domains, runs, (down) =>
-    kinds.every(({ asking, moment, control }) =>
-      [down, sparingCaller(asking, down)].every((sites) =>
-        settles(earliestTrial(asking, sites, moment), down.length, control.hasAbort),
+  const survived = amongAllSets(
+    testbed,
+    domains,
+    runs,
+    (down) =>
+      settling
+        .slice(0, momentsPerSet)
+        .every((moment) => settles(crashTrial(testbed, down, moment), down.length)) &&
+      kinds.every(({ asking, moment, control }) =>
+        [down, sparingCaller(asking, down)].every((sites) =>
+          settles(earliestTrial(asking, sites, moment), down.length, control.hasAbort),
+        ),
       ),
-    ),
   );
   const mayAbort = Math.min(...abortSizes) <= survived.runs.length;
   const omitted = others.filter(({ name }) => !kinds.some((kind) => kind.name === name));
-  return withNote(withNote(survived, omissionOf(omitted)), mayAbort && 'the request may abort');
+  // Crashes that follow each other, each within a broadcast, can do more harm.
+  const notes = [
+    omissionOf(omitted),
+    mayAbort && 'the request may abort',
+    survived.runs.length > 1 && 'if together',
+  ];
+  return notes.reduce(withNote, survived);
 }
