@@ -97,7 +97,7 @@ test('lazy broadcast needs a timeout after a crash within its broadcast, and tie
   const lazy = rowOf('lazy', broadcast('lazy'), { nodes: 4 });
   const eager = rowOf('eager', broadcast('eager'), { nodes: 4 });
   expect(lazy.longestSettledMs).toBeCloseTo(1000, -1);
-  expect(eager.longestSettledMs).toBeUndefined();
+  expect(eager.longestSettledMs).toBeLessThan(10);
   expect(said('Outage', lazy, eager)).toMatch(/not ranked, because lazy takes up to 1,00\d\sms/);
 });
 

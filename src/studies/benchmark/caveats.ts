@@ -16,6 +16,7 @@ import type { Latency } from './measure-requests.ts';
 import { needsLayout } from './order-sites.ts';
 import { serversOf } from './server-callers.ts';
 import { isStartSpecial, meetsOnePhase } from './single-request.ts';
+import { slowTimerMsOf } from './survived-crashes.ts';
 import { isLocal, longestPeriod, regionOf, siteIn, type Testbed } from './testbed.ts';
 
 export interface Caveat {
@@ -133,6 +134,7 @@ function textsOf(
   const hasLoss = deployment.lossPercent > 0;
   const { loss, reliable } = instance.network;
   const abortRate = latency.abortRate();
+  const slowTimerMs = slowTimerMsOf(testbed);
   const waitMs = work.timerWaitMs;
   const ownWaitMs =
     testbed.clockRate === 1
@@ -210,6 +212,10 @@ function textsOf(
         ? 'keeps its own timers, because scaling them would stretch its processing times too.'
         : system.benchmark?.timeoutMs === undefined &&
           'keeps its own timers, which decide its recovery from loss and faults. Declare benchmark.timeoutMs to scale them.'),
+    slowTimer:
+      slowTimerMs !== undefined &&
+      outages.some(({ fatal }) => fatal) &&
+      `has a timer of ${formatMs(slowTimerMs)}, which may end an outage after the runs. Declare benchmark.timeoutMs, or raise timeoutMs.`,
     scaledWait:
       isWaitScaled &&
       `waits about ${formatMs(waitMs)} per request${isOnce ? '' : ' in a row'} for a scaled timer, and ${formatMs(ownWaitMs)} with its own. Give the system and the deployment the same timeoutMs.`,

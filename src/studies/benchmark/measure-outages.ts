@@ -2,7 +2,6 @@
 
 import { nodeOfAddress } from '../../model/machine/effects.ts';
 import { quantile, quantileEstimate } from '../../statistics/order-statistics.ts';
-import { slowRoundMs } from '../protocols/deployment.ts';
 import { declaredGroups, type Sites } from '../protocols/placement.ts';
 import { formatMs } from '../protocols/protocol-cells.ts';
 import {
@@ -25,7 +24,7 @@ export interface Outages {
   readonly outage: Shown;
   /** For a system with one request: the time until it is settled. */
   readonly settled: Shown;
-  /** The longest such time, if the median hides a stall. */
+  /** The longest such time. */
   readonly longestMs?: number | undefined;
   /** Whether that time comes from one phase of a periodic timer. */
   readonly isOnePhase?: boolean;
@@ -61,10 +60,21 @@ export function measureOutages(testbed: Testbed, kind: 'crash' | 'partition'): O
 
 const isEndless = ({ waitMs }: Trial): boolean => waitMs === Infinity;
 
+/** Why the faults of a single request cannot be judged by `settled`. */
+export function whyNeverSettled({ judge: _, fired: __, ...testbed }: Testbed): string | undefined {
+  if (!testbed.isOnce) return undefined;
+  if (testbed.system.settled === undefined)
+    return 'one request per run, and it declares no function settled';
+  const moment = momentOf(testbed, testbed.seeds[0] ?? 1, 0, 0);
+  return moment && isEndless(runTrial(testbed, { kind: 'crashed', nodes: [] }, moment))
+    ? `not settled within ${formatMs(patienceMsOf(testbed))} even without a fault`
+    : undefined;
+}
+
 function outagesOf(given: Testbed, kind: 'crash' | 'partition'): Outages {
   const { system, isOnce, leader } = given;
-  if (isOnce && system.settled === undefined)
-    return noOutages('one request per run, and it declares no function settled');
+  const obstacle = whyNeverSettled(given);
+  if (obstacle) return noOutages(obstacle);
   const faults = faultsOf(given, kind);
   const { testbed, suspect } = probeLongTrials(given, faults);
   const { worst, atLeader, others } = runAtAllPhases(testbed, faults);
@@ -128,7 +138,9 @@ function outagesOf(given: Testbed, kind: 'crash' | 'partition'): Outages {
   const unsafe = [...new Set([...worst, ...atLeader, ...rare])]
     .map((trial) => runOf(testbed, trial))
     .find(violatedIn);
-  const longestMs = hiddenStallMs(testbed, wait, [...worst, ...rare]);
+  const longestMs = hasValue(wait)
+    ? Math.max(...[...worst, ...rare].map(({ waitMs }) => waitMs))
+    : undefined;
   const settled = {
     ...wait,
     ...(longestMs && { note: `${wait.note}; ${longestText(longestMs)}` }),
@@ -136,17 +148,6 @@ function outagesOf(given: Testbed, kind: 'crash' | 'partition'): Outages {
   };
   const isOnePhase = hasValue(wait) && median !== undefined && settlesAtOnePhase(testbed, median);
   return { ...noOutages('one request per run'), settled, longestMs, isOnePhase, fatal };
-}
-
-/** A periodic timer can double a median. A longer wait than that comes from a recovery which few moments need. */
-const rareStall = 3;
-
-function hiddenStallMs(testbed: Testbed, median: Shown, trials: readonly Trial[]) {
-  if (!hasValue(median)) return undefined;
-  const longestMs = Math.max(...trials.map(({ waitMs }) => waitMs));
-  const latencyMs = Math.max(...trials.map(({ moment }) => moment.latencyMs));
-  const ordinaryMs = latencyMs + 2 * slowRoundMs(testbed.deployment);
-  return longestMs > Math.max(rareStall * median.value, ordinaryMs) ? longestMs : undefined;
 }
 
 /** Whether half of a wait comes without the fault too, as from a quota that even the usual pace of a trial exceeds. */

@@ -76,7 +76,7 @@ export interface Measurement {
   readonly patienceMs: number;
   /** The outage after a crash with five requests per timeout, if it is clearly shorter. */
   readonly sparseOutageMs?: number;
-  /** The longest time to settle after a crash, if the median hides a stall. */
+  /** The longest time to settle after a crash. */
   readonly longestSettledMs?: number;
   /** The names of the properties that the system claims. */
   readonly claims: readonly string[];

@@ -15,7 +15,7 @@ import { otherCauseOfLatencyLead, whyMediansMislead } from './latency-doubts.ts'
 import { longestText } from './measure-outages.ts';
 import type { FigureName } from './measurement.ts';
 import { otherCauseOfOutageLead, retryingOf, waitsForTimer } from './outage-doubts.ts';
-import { rowsOf, type Standings, standingsOf } from './standings.ts';
+import { type Entry, rowsOf, type Standings, standingsOf } from './standings.ts';
 import { clearLead } from './steady-state.ts';
 import { losesRequests } from './survived-crashes.ts';
 
@@ -66,6 +66,8 @@ function whyFiguresMislead({ name, rows, entries, best, tied }: Standings): stri
   const cutOff = endless.filter(({ patienceMs }) => name !== 'p50Ms' && patienceMs < best.value);
   if (cutOff.length > 0)
     return `the runs of ${namesOf(cutOff)} end before ${formatMs(best.value)}; raise timeoutMs`;
+  const slow = endless.filter((row) => name !== 'p50Ms' && has(row, 'slowTimer'));
+  if (slow.length > 0) return `a timer of ${namesOf(slow)} may outlast the runs; raise timeoutMs`;
   const bounded = rowsOf(tied).filter(
     (row) => name === 'crashOutageMs' && has(row, 'intermittentCrash'),
   );
@@ -85,16 +87,25 @@ function whyFiguresMislead({ name, rows, entries, best, tied }: Standings): stri
       (row.sparseOutageMs ?? Infinity) <= clearLead * best.high,
   );
   if (paced.length > 0) return `that of ${namesOf(paced)} depends on the rate of requests`;
-  const [stalling] = tied.flatMap(({ row }) => {
-    const ms = name === 'crashSettledMs' ? row.longestSettledMs : undefined;
-    return ms && entries.some((rival) => rival.row !== row && clearLead * ms > rival.value)
-      ? `${row.system} takes ${longestText(ms)}`
-      : [];
-  });
-  if (stalling) return stalling;
+  const stalling = name === 'crashSettledMs' ? stallingOf(entries, tied) : undefined;
+  if (stalling) return `${stalling.row.system} takes ${longestText(longestMsOf(stalling))}`;
   const vague = tied.filter((entry, at) => entry !== entries[at]);
   return vague.length > 0 ? `the figure of ${namesOf(rowsOf(vague))} is too uncertain` : undefined;
 }
+
+const longestMsOf = ({ row, value }: Entry): number => row.longestSettledMs ?? value;
+
+/** The longest times of systems that tie differ by at most this factor. */
+const tiedSpread = 3;
+
+/** Each median time to settle covers the moments of its own system, and an idle tail lowers it. So the longest times must agree with the order. */
+const stallingOf = (entries: readonly Entry[], tied: readonly Entry[]): Entry | undefined =>
+  tied.find((one) =>
+    entries.some(
+      (rival) =>
+        longestMsOf(one) > longestMsOf(rival) * (tied.includes(rival) ? tiedSpread : 1 / clearLead),
+    ),
+  );
 
 function reservationsOf({ name, rows, entries, best, winners }: Standings): readonly string[] {
   const volatile = winners.filter((row) => has(row, 'durability'));

@@ -63,14 +63,13 @@ export function settledRuns(
       ? [{ name, asking, moment, control }]
       : [];
   });
+  const sample = new Set([inRequest, settling].flatMap((all) => all.slice(0, momentsPerSet)));
   const survived = amongAllSets(
     testbed,
     domains,
     runs,
     (down) =>
-      settling
-        .slice(0, momentsPerSet)
-        .every((moment) => settles(crashTrial(testbed, down, moment), down.length)) &&
+      [...sample].every((moment) => settles(crashTrial(testbed, down, moment), down.length)) &&
       kinds.every(({ asking, moment, control }) =>
         [down, sparingCaller(asking, down)].every((sites) =>
           settles(earliestTrial(asking, sites, moment), down.length, control.hasAbort),

@@ -17,6 +17,7 @@ import { homesOf } from './home-sites.ts';
 import { withClientPerSite } from './homed-clients.ts';
 import { watchJudged } from './judge.ts';
 import { isSuccess, loneRequests } from './lone-requests.ts';
+import { whyNeverSettled } from './measure-outages.ts';
 import { serviceParts } from './service-parts.ts';
 import { settledRuns } from './settled-crashes.ts';
 import {
@@ -42,9 +43,9 @@ export function survivedCrashes(
   others: readonly Requests[] = [],
 ): Shown {
   const domains = declaredGroups(testbed.instance, 'faultDomains') ?? testbed.sites;
-  if (testbed.isOnce && testbed.system.settled === undefined)
-    return { reason: 'one request per run, and it declares no function settled' };
-  if (testbed.isOnce && fatal) return { value: 0, low: 0, high: 0 };
+  const reason = whyNeverSettled(testbed);
+  if (reason) return { reason };
+  if (testbed.isOnce && fatal) return { value: 0, low: 0, high: 0, ...slowTimerOf(testbed) };
   const { runs, notes } = testbed.isOnce
     ? settledRuns(testbed, domains, others)
     : fullyServedRuns(testbed, domains, fatal, others);
@@ -63,13 +64,16 @@ export function survivedCrashes(
 }
 
 /** A failure detector can be slower than the wait for a response, unless it is scaled with the timeout. */
-function slowTimerOf(testbed: Testbed): Pick<Figure, 'note'> {
-  if (testbed.system.benchmark?.timeoutMs !== undefined) return {};
+export function slowTimerMsOf(testbed: Testbed): number | undefined {
+  if (testbed.system.benchmark?.timeoutMs !== undefined) return undefined;
   const lengthsMs = topologyOf(testbed.instance).timers.map(({ length }) => highQuantileMs(length));
   const longestMs = Math.max(0, ...lengthsMs.filter(Number.isFinite));
-  return 2 * longestMs > patienceMsOf(testbed)
-    ? { note: `unless a ${formatMs(longestMs)} timer helps; raise timeoutMs` }
-    : {};
+  return 2 * longestMs > patienceMsOf(testbed) ? longestMs : undefined;
+}
+
+function slowTimerOf(testbed: Testbed): Pick<Figure, 'note'> {
+  const ms = slowTimerMsOf(testbed);
+  return ms ? { note: `unless a ${formatMs(ms)} timer helps; raise timeoutMs` } : {};
 }
 
 /** The rounds of each caller within one wait for a response. Five times as many cover the usual thresholds of circuit breakers. */

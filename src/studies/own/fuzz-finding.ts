@@ -1,4 +1,4 @@
-/** The short fuzzing of a compared system. Safety is tested under all faults, and progress under the declared ones. */
+/** The short fuzzing of a compared system. Safety is tested under all faults of `fuzz`, and progress under the declared ones. */
 import { isSafety } from '../../checker/config.ts';
 import { stuckFailure } from '../../fuzzing/attempt.ts';
 import { batchRunner } from '../../fuzzing/batch-runner.ts';
