@@ -48,7 +48,7 @@ const figuresOf = (kind: 'best-effort' | 'eager') =>
 test('best-effort broadcast survives no crash', () => {
   expect(figuresOf('best-effort')).toMatchObject({
     survivedCrashes: { value: 0 },
-    crashSettledMs: { note: expect.stringContaining('p1 crashed within a broadcast') },
+    crashSettledMs: { note: expect.stringContaining('p1 crashed after a send') },
   });
 });
 

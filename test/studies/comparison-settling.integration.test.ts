@@ -1,7 +1,7 @@
 /** The time to settle does not depend on when the only request gets its response. */
 import { expect, test } from 'vitest';
 import { type AnyEventObject, createMachine, emit } from 'xstate';
-import { defineProcess, defineSystem, mark, send, write } from '../../src/index.ts';
+import { defineProcess, defineSystem, mark, send, type View, write } from '../../src/index.ts';
 import { numberOf, rowOf, said } from './comparisons.ts';
 
 const ids = ['p1', 'p2'];
@@ -117,20 +117,22 @@ test.each([5, 50, 2000])('a message that waits %d ms for its batch can still blo
 });
 
 test.each([
-  ['p1', 0],
-  ['p3', 0],
-  ['p3', 1000],
+  ['p1', 0, 0],
+  ['p3', 0, 0],
+  ['p3', 0, 1000],
+  ['p3', 200, 0],
 ])(
-  'a coordinator with the backup %s and a clean-up of %d ms survives one crash',
-  (backup, lazyMs) => {
+  'a coordinator with the backup %s, %d ms of work and a clean-up of %d ms survives one crash',
+  (backup, workMs, lazyMs) => {
     const participants = ['p1', 'p2', 'p3'];
     const toAll = (type: string) => emit(send(participants, { type }));
     const coordinator = createMachine({
       initial: 'idle',
       states: {
-        idle: {
-          on: {
-            TXN: { target: 'voting', actions: [emit(write('x', 'forced')), toAll('PREPARE')] },
+        idle: { on: { TXN: 'working' } },
+        working: {
+          after: {
+            [workMs]: { target: 'voting', actions: [emit(write('x', 'forced')), toAll('PREPARE')] },
           },
         },
         voting: {
@@ -173,5 +175,42 @@ test.each([
       },
     });
     expect(numberOf(rowOf('a', system, { nodes: 4 }).figures.survivedCrashes)).toBe(1);
+  },
+);
+
+test.each([0, 200, 500])(
+  'copies that are sent in turn after %d ms can disagree for good',
+  (batchMs) => {
+    const copyTo = (id: string) => emit(send(id, { type: 'COPY' }));
+    const primary = createMachine({
+      initial: 'idle',
+      states: {
+        idle: { on: { PUT: { target: 'batching', actions: emit(mark('returned')) } } },
+        batching: { after: { [batchMs]: 'first' } },
+        first: { entry: copyTo('p1'), on: { ACK: 'done' } },
+        done: { entry: copyTo('p2') },
+      },
+    } as object);
+    const backup = createMachine({
+      initial: 'empty',
+      states: {
+        empty: { on: { COPY: 'full' } },
+        full: { entry: emit(send('co', { type: 'ACK' })) },
+      },
+    });
+    const system = defineSystem({
+      name: 'shipping',
+      nodes: () => ({
+        co: defineProcess({ machine: primary, operations: [{ type: 'PUT' }] }),
+        ...Object.fromEntries(ids.map((id) => [id, defineProcess({ machine: backup })])),
+      }),
+      settled: ({ processes: { p1, p2 } }: View) =>
+        !p1?.up || !p2?.up || p1.in('full') === p2.in('full'),
+      benchmark: { once: true, timeoutMs: 1000, sites: () => [['co'], ['p1'], ['p2']] },
+    });
+    expect(rowOf('a', system).figures).toMatchObject({
+      crashSettledMs: { reason: expect.stringMatching(/^blocks/) },
+      survivedCrashes: { value: 0 },
+    });
   },
 );

@@ -54,7 +54,7 @@ export function adviceOf({ rows }: BenchmarkData): readonly Advice[] {
     ...about('Fsyncs', sharedFsyncsOf(rows.filter(isMeasured))),
     ...about('Outage', [
       ...lowest(serving, 'crashOutageMs', 'outage after a crash'),
-      ...lowest(single, 'crashSettledMs', 'time to settle after a crash'),
+      ...lowest(single, 'crashSettledMs', 'median time to settle after a crash'),
       ...grouped(ranked, stoppageOf),
     ]),
     ...about('Ranking', unranked),

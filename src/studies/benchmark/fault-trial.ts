@@ -91,10 +91,7 @@ function roundsBefore(testbed: Testbed, seed: Seed, requestMs: number): readonly
   return Array.from({ length }, (_, at) => roundMs.map((ms) => readyMs + at * gapMs + ms)).flat();
 }
 
-/** The share of a request that is left at the fault. */
-const shareOf = (index: number): number => (0.5 + index * 0.618) % 1;
-
-/** The faults of the seeds cover a round evenly. The round begins at a random time, since a fixed stride can keep step with a timer. */
+/** The faults of the seeds cover a round evenly, or the time in which a single request settles. The round begins at a random time, since a fixed stride can keep step with a timer. */
 export function momentOf(
   testbed: Testbed,
   seed: Seed,
@@ -111,23 +108,10 @@ export function momentOf(
   const { ms, endMs } = responses[index % responses.length] as Response;
   const latencyMs = Math.max(...responses.map((response) => response.ms));
   const settlingMs = usualSettlingMs(testbed, seed, requestMs);
-  return {
-    seed,
-    earlierMs,
-    requestMs,
-    latencyMs,
-    settlingMs,
-    faultMs: endMs - shareOf(index) * ms,
-  };
+  const share = (0.5 + index * 0.618) % 1;
+  const faultMs = settlingMs > 0 ? requestMs + (1 - share) * settlingMs : endMs - share * ms;
+  return { seed, earlierMs, requestMs, latencyMs, settlingMs, faultMs };
 }
-
-/** The moments of a single request, spread over its time to settle. One that this does not move is kept. */
-export const untilSettled = (moments: readonly Moment[]): readonly Moment[] =>
-  moments.map((moment, index) => {
-    const faultMs = moment.requestMs + (1 - shareOf(index)) * moment.settlingMs;
-    const isMoved = moment.settlingMs > 0 && Math.abs(faultMs - moment.faultMs) > 0.001;
-    return isMoved ? { ...moment, faultMs } : moment;
-  });
 
 export function trialAt(
   deployed: Testbed,

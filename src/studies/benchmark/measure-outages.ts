@@ -4,16 +4,10 @@ import { nodeOfAddress } from '../../model/machine/effects.ts';
 import { quantile, quantileEstimate } from '../../statistics/order-statistics.ts';
 import { declaredGroups, type Sites } from '../protocols/placement.ts';
 import { formatMs } from '../protocols/protocol-cells.ts';
-import {
-  type Moment,
-  momentOf,
-  type SingleFault,
-  type Trial,
-  untilSettled,
-} from './fault-trial.ts';
+import { type Moment, momentOf, type SingleFault, type Trial } from './fault-trial.ts';
 import { hasValue, type Shown, violatedIn } from './figure.ts';
 import { doesMajorityDecide } from './majority.ts';
-import { broadcastTrialsOf } from './partial-broadcasts.ts';
+import { trialsAfterSends } from './send-points.ts';
 import { dependsOnTime } from './single-request.ts';
 import { ascending, clearLead } from './steady-state.ts';
 import { gapMsOf, patienceMsOf, type Testbed, traced } from './testbed.ts';
@@ -77,14 +71,15 @@ function outagesOf(given: Testbed, kind: 'crash' | 'partition'): Outages {
   if (obstacle) return noOutages(obstacle);
   const faults = faultsOf(given, kind);
   const { testbed, suspect } = probeLongTrials(given, faults);
-  const { worst, atLeader, others } = runAtAllPhases(testbed, faults);
+  const { worst, atLeader } = runAtAllPhases(testbed, faults);
   if (worst.length < Math.min(minTrials, testbed.seeds.length))
     return noOutages('requests get no response even without the fault');
-  // The median has neither the other moments of a single request nor a point within a step, but a block there counts.
-  const rare = worst.some(isEndless) ? [] : [...runTrials(testbed, faults, others).worst];
-  if (isOnce && kind === 'crash')
-    rare.push(...broadcastTrialsOf(testbed, faults, [...worst, ...rare]));
-  worst.push(...rare.filter(isEndless).slice(0, 1));
+  // These trials are no sample of the time, so they replace the median only if one blocks.
+  const rare =
+    isOnce && !worst.some(isEndless)
+      ? trialsAfterSends(testbed, faults, (worst[0] as Trial).moment)
+      : [];
+  worst.push(...rare.filter(isEndless));
   const within = `within ${formatMs(patienceMsOf(testbed))}`;
   const failover = (): Shown => {
     if (system.primaries === undefined) return { reason: 'declares no leader' };
@@ -258,11 +253,8 @@ function runAtAllPhases(
   testbed: Testbed,
   faults: readonly SingleFault[],
   spreadMs = firstSpreadMs(testbed),
-): ReturnType<typeof runTrials> & { readonly others: readonly Moment[] } {
-  const inRequest = momentsOf(testbed, spreadMs);
-  const moments = untilSettled(inRequest);
-  const others = inRequest.filter((moment) => !moments.includes(moment));
-  const trials = { ...runTrials(testbed, faults, moments), others };
+): ReturnType<typeof runTrials> {
+  const trials = runTrials(testbed, faults, momentsOf(testbed, spreadMs));
   const waitsMs = [
     ...trials.worst.map(({ waitMs }) => waitMs),
     ...trials.atLeader.map(({ failoverMs = 0 }) => failoverMs),
@@ -321,7 +313,7 @@ function medianOf(
   const median = quantileEstimate(trials.map(msOf).sort(ascending), 0.5, 0.95);
   const endless = trials.filter((trial) => msOf(trial) === Infinity);
   const trial = endless[0] ?? (trials.find((one) => msOf(one) === median.value) as Trial);
-  const note = `${trial.fault.nodes.join(' + ')} ${trial.fault.kind}${trial.moment.crash ? ' within a broadcast' : ''}`;
+  const note = `${trial.fault.nodes.join(' + ')} ${trial.fault.kind}${trial.moment.crash ? ' after a send' : ''}`;
   const run = runOf(testbed, trial);
   if (endless.length === 0) return { ...median, note, run };
   const cause = trial.cause === undefined ? '' : `: ${trial.cause}`;

@@ -4,13 +4,11 @@ import type { RunOptions } from '../../simulator/options.ts';
 import type { Sites } from '../protocols/placement.ts';
 import { amongAllSets, mostCrashesOf, omissionOf, type Survived, withNote } from './crash-sets.ts';
 import type { Requests } from './deploy.ts';
-import { type Moment, type Trial, untilSettled } from './fault-trial.ts';
+import type { Moment, Trial } from './fault-trial.ts';
 import { momentsOf, sparingCaller } from './measure-outages.ts';
+import { afterSteps, sendPointsOf } from './send-points.ts';
 import { patienceMsOf, type Testbed } from './testbed.ts';
 import { runTrial } from './trial-pace.ts';
-
-/** A coordinator and its backup may block the others only in mid-request. These moments leave no gap of more than a sixth of it. */
-const momentsPerSet = 8;
 
 const crashTrial = (testbed: Testbed, down: Sites, moment: Moment, size = down.length): Trial =>
   runTrial(
@@ -27,15 +25,13 @@ function earliestTrial(testbed: Testbed, down: Sites, moment: Moment): Trial {
   return crashTrial(testbed, down, { ...moment, faultMs });
 }
 
-/** The first sites crash at every moment of the request, with its caller up or down. Then all sets do at some moments, and at the start of each operation. */
+/** The first sites crash at every moment of the request, with its caller up or down. Then all sets do after each of their sends, and at the start of each operation. */
 export function settledRuns(
   { judge: _, ...testbed }: Testbed,
   domains: Sites,
   others: readonly Requests[],
 ): Survived {
-  const inRequest = momentsOf(testbed);
-  const settling = untilSettled(inRequest);
-  const moments = [...new Set([...inRequest, ...settling])];
+  const moments = momentsOf(testbed);
   const abortSizes = new Set<number>();
   const settles = ({ waitMs, hasAbort }: Trial, size: number, abortsAnyway = false): boolean => {
     if (hasAbort && !abortsAnyway) abortSizes.add(size);
@@ -63,13 +59,15 @@ export function settledRuns(
       ? [{ name, asking, moment, control }]
       : [];
   });
-  const sample = new Set([inRequest, settling].flatMap((all) => all.slice(0, momentsPerSet)));
+  const points = moments[0] ? sendPointsOf(testbed, moments[0]) : [];
   const survived = amongAllSets(
     testbed,
     domains,
     runs,
     (down) =>
-      [...sample].every((moment) => settles(crashTrial(testbed, down, moment), down.length)) &&
+      afterSteps(points.filter(({ crash }) => down.flat().includes(crash.node))).every((moment) =>
+        settles(crashTrial(testbed, down, moment), down.length),
+      ) &&
       kinds.every(({ asking, moment, control }) =>
         [down, sparingCaller(asking, down)].every((sites) =>
           settles(earliestTrial(asking, sites, moment), down.length, control.hasAbort),
