@@ -1,7 +1,7 @@
 /** The time to settle does not depend on when the only request gets its response. */
 import { expect, test } from 'vitest';
 import { type AnyEventObject, createMachine, emit } from 'xstate';
-import { defineProcess, defineSystem, mark, send, type View, write } from '../../src/index.ts';
+import { defineProcess, defineSystem, mark, send, write } from '../../src/index.ts';
 import { numberOf, rowOf, said } from './comparisons.ts';
 
 const ids = ['p1', 'p2'];
@@ -187,7 +187,7 @@ test.each([0, 200, 500])(
       states: {
         idle: { on: { PUT: { target: 'batching', actions: emit(mark('returned')) } } },
         batching: { after: { [batchMs]: 'first' } },
-        first: { entry: copyTo('p1'), on: { ACK: 'done' } },
+        first: { entry: copyTo('p1'), on: { ACK: 'done' }, after: { 100: 'done' } },
         done: { entry: copyTo('p2') },
       },
     } as object);
@@ -204,11 +204,13 @@ test.each([0, 200, 500])(
         co: defineProcess({ machine: primary, operations: [{ type: 'PUT' }] }),
         ...Object.fromEntries(ids.map((id) => [id, defineProcess({ machine: backup })])),
       }),
-      settled: ({ processes: { p1, p2 } }: View) =>
-        !p1?.up || !p2?.up || p1.in('full') === p2.in('full'),
+      settled: ({ all }) =>
+        new Set(all.filter(({ up }) => up).map((one) => one.in('idle') || one.in('empty'))).size <
+        2,
       benchmark: { once: true, timeoutMs: 1000, sites: () => [['co'], ['p1'], ['p2']] },
     });
     expect(rowOf('a', system).figures).toMatchObject({
+      partitionSettledMs: { reason: expect.stringMatching(/^blocks/) },
       crashSettledMs: { reason: expect.stringMatching(/^blocks/) },
       survivedCrashes: { value: 0 },
     });

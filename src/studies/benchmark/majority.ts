@@ -4,6 +4,7 @@ import type { Fault } from '../../model/situation/faults.ts';
 import { watch } from '../protocols/watch.ts';
 import { runUntil } from '../run-until.ts';
 import type { SingleFault, Trial } from './fault-trial.ts';
+import { trialsAfterSends } from './send-points.ts';
 import type { Testbed } from './testbed.ts';
 import { runTrial } from './trial-pace.ts';
 
@@ -22,7 +23,10 @@ export const doesMajorityDecide = (
     .slice(0, moments)
     .every(({ moment }) =>
       faults.every((fault) => doOthersSettle(testbed, runTrial(testbed, fault, moment))),
-    );
+    ) &&
+  trialsAfterSends(testbed, faults, (worst[0] as Trial).moment).every((trial) =>
+    doOthersSettle(testbed, trial),
+  );
 
 /** Whether only the isolated nodes wait at the end of a trial: the system is settled as soon as they crash. */
 function doOthersSettle(testbed: Testbed, { fault, options, waitMs }: Trial): boolean {

@@ -75,10 +75,12 @@ function outagesOf(given: Testbed, kind: 'crash' | 'partition'): Outages {
   if (worst.length < Math.min(minTrials, testbed.seeds.length))
     return noOutages('requests get no response even without the fault');
   // These trials are no sample of the time, so they replace the median only if one blocks.
-  const rare =
-    isOnce && !worst.some(isEndless)
-      ? trialsAfterSends(testbed, faults, (worst[0] as Trial).moment)
-      : [];
+  const rare: Trial[] = [];
+  if (isOnce && !worst.some(isEndless))
+    for (const trial of trialsAfterSends(testbed, faults, (worst[0] as Trial).moment)) {
+      rare.push(trial);
+      if (isEndless(trial)) break;
+    }
   worst.push(...rare.filter(isEndless));
   const within = `within ${formatMs(patienceMsOf(testbed))}`;
   const failover = (): Shown => {
@@ -96,7 +98,10 @@ function outagesOf(given: Testbed, kind: 'crash' | 'partition'): Outages {
     );
   };
   const hasMajority =
-    isOnce && kind === 'partition' && doesMajorityDecide(testbed, faults, worst, minTrials);
+    isOnce &&
+    kind === 'partition' &&
+    worst.some(isEndless) &&
+    doesMajorityDecide(testbed, faults, worst, minTrials);
   const blocks = hasMajority
     ? 'majority decides, the isolated site blocks'
     : `blocks for ${formatMs(patienceMsOf(testbed))} or more`;

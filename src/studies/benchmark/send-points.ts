@@ -39,21 +39,19 @@ export const afterSteps = (points: readonly SendPoint[]): readonly Moment[] => [
   ).values(),
 ];
 
-/** Each fault follows the request and each message of its nodes, and a partition also those to them. The trials end with one that never settles. */
-export function trialsAfterSends(
+/** Each fault follows the request and each message of its nodes, and a partition also those to them. */
+export function* trialsAfterSends(
   testbed: Testbed,
   faults: readonly SingleFault[],
   moment: Moment,
-): readonly Trial[] {
+): Generator<Trial> {
   const points = sendPointsOf(testbed, moment);
   const start = { ...moment, faultMs: moment.requestMs + 0.001 };
-  const trials: Trial[] = [];
   for (const fault of faults) {
     const { kind, nodes } = fault;
     const sent = points.filter(({ crash }) => nodes.includes(crash.node));
     const received = points.filter(({ to }) => nodes.includes(to));
     for (const at of [start, ...(kind === 'crashed' ? sent : afterSteps([...sent, ...received]))])
-      if (trials.at(-1)?.waitMs !== Infinity) trials.push(runTrial(testbed, fault, at));
+      yield runTrial(testbed, fault, at);
   }
-  return trials;
 }
