@@ -194,7 +194,12 @@ test.each([0, 200, 500])(
     const backup = createMachine({
       initial: 'empty',
       states: {
-        empty: { on: { COPY: 'full' } },
+        empty: {
+          on: { COPY: 'full' },
+          after: {
+            900: { target: 'empty', reenter: true, actions: emit(send('co', { type: 'HELLO' })) },
+          },
+        },
         full: { entry: emit(send('co', { type: 'ACK' })) },
       },
     });
