@@ -14,7 +14,7 @@ import {
 } from '../../src/index.ts';
 import { deploy } from '../../src/studies/benchmark/deploy.ts';
 import { type Figure, hasValue } from '../../src/studies/benchmark/figure.ts';
-import { momentsOf } from '../../src/studies/benchmark/measure-outages.ts';
+import { momentsOf } from '../../src/studies/benchmark/worst-faults.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
 import { seedsOf } from '../../src/studies/run-until.ts';
 import { numberOf, rowOf, said } from './comparisons.ts';

@@ -1,5 +1,4 @@
 /** Why the figures of several systems cannot be ranked against each other. */
-import { nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Caveat } from './caveats.ts';
 import type { MeasuredRow } from './columns.ts';
 import { namesOf } from './conditions.ts';
@@ -71,7 +70,7 @@ function whyPlacesDiffer(rows: readonly MeasuredRow[]): string | undefined {
 
 /** Outages are measured in the first site, unless only servers elsewhere take the requests. */
 const callerRegionOf = ({ sites, caller }: MeasuredRow) =>
-  (sites.find(({ nodes }) => nodes.includes(nodeOfAddress(caller))) ?? sites[0])?.region;
+  (sites.find(({ nodes }) => nodes.includes(caller)) ?? sites[0])?.region;
 
 export function whyOutageIsUnranked(rows: readonly MeasuredRow[]): string | undefined {
   if (differInOperation(rows)) return `${differentOperations} benchmark.operation`;

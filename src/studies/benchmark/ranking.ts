@@ -12,12 +12,12 @@ import { namesOf } from './conditions.ts';
 import { omitsOperation } from './crash-sets.ts';
 import { hasValue } from './figure.ts';
 import { otherCauseOfLatencyLead, whyMediansMislead } from './latency-doubts.ts';
-import { longestText } from './measure-outages.ts';
 import type { FigureName } from './measurement.ts';
 import { otherCauseOfOutageLead, retryingOf, waitsForTimer } from './outage-doubts.ts';
 import { type Entry, rowsOf, type Standings, standingsOf } from './standings.ts';
 import { clearLead } from './steady-state.ts';
 import { losesRequests } from './survived-crashes.ts';
+import { longestText } from './time-to-settle.ts';
 
 export function lowest(
   rows: readonly MeasuredRow[],

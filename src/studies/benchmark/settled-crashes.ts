@@ -5,10 +5,10 @@ import type { Sites } from '../protocols/placement.ts';
 import { amongAllSets, mostCrashesOf, omissionOf, type Survived, withNote } from './crash-sets.ts';
 import type { Requests } from './deploy.ts';
 import type { Moment, Trial } from './fault-trial.ts';
-import { momentsOf, sparingCaller } from './measure-outages.ts';
 import { afterSteps, sendPointsOf } from './send-points.ts';
 import { patienceMsOf, type Testbed } from './testbed.ts';
 import { runTrial } from './trial-pace.ts';
+import { momentsOf, sparingCaller } from './worst-faults.ts';
 
 const crashTrial = (testbed: Testbed, down: Sites, moment: Moment, size = down.length): Trial =>
   runTrial(

@@ -3,8 +3,9 @@ import { formatCount } from '../../reports/page/cells.ts';
 import { noteOf, type TableCell } from '../protocols/protocol-cells.ts';
 import { type FigureRow, figureCell, isMeasured } from './columns.ts';
 import { type Figure, hasValue } from './figure.ts';
-import { longestText, sparseText } from './measure-outages.ts';
+import { sparseText } from './measure-outages.ts';
 import type { FigureName, Measurement } from './measurement.ts';
+import { longestText } from './time-to-settle.ts';
 
 /** Each line is a label, and a cell for each system. A line that no system has is left out. */
 export function summaryOf(rows: readonly FigureRow[]): readonly (readonly string[])[] {

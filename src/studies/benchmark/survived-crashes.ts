@@ -17,7 +17,6 @@ import { homesOf } from './home-sites.ts';
 import { withClientPerSite } from './homed-clients.ts';
 import { watchJudged } from './judge.ts';
 import { isSuccess, loneRequests } from './lone-requests.ts';
-import { whyNeverSettled } from './measure-outages.ts';
 import { serviceParts } from './service-parts.ts';
 import { settledRuns } from './settled-crashes.ts';
 import {
@@ -29,6 +28,7 @@ import {
   type Testbed,
   traced,
 } from './testbed.ts';
+import { whyNeverSettled } from './time-to-settle.ts';
 
 const exceptHomes = 'except for the clients of a crashed server';
 
