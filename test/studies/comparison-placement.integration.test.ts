@@ -291,3 +291,25 @@ test.each([
     }
   },
 );
+
+test.each([true, false])(
+  'if a client asks all servers, the only one that answers is first (once: %s)',
+  (once) => {
+    const servers = ['s1', 's2', 's3'];
+    for (const active of servers) {
+      const silent = defineProcess({ machine: createMachine({ id: 'server' }) });
+      const system = defineSystem({
+        name: 'standby',
+        nodes: () => ({
+          ...Object.fromEntries(
+            servers.map((id) => [id, id === active ? link('server', 'c') : silent]),
+          ),
+          c: clientOf(servers),
+        }),
+        benchmark: { once },
+      });
+      // Beside that server, a request takes one fsync and no hop.
+      expect(numberOf(rowOf('a', system).figures.p50Ms), active).toBe(2);
+    }
+  },
+);

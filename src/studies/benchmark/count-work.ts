@@ -46,6 +46,7 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
   const quietMs = readyMs + (testbed.isOnce ? 0 : gapMs);
   let clientPair: string | undefined;
   const askedSites = new Set<number | undefined>();
+  const answeringSites = new Set<number | undefined>();
   const count = (length: number, knownEndMs?: number) => {
     const arrivalsMs = Array.from(
       { length },
@@ -76,6 +77,8 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
             nodeOfAddress(effect.envelope.to),
           ];
           if (effect.envelope.from === testbed.callers[0]) askedSites.add(hosts.get(to));
+          if (effect.envelope.to === testbed.callers[0] && responses.length < length)
+            answeringSites.add(hosts.get(from));
           if (hosts.get(from) !== hosts.get(to))
             events.messages.push({
               atMs,
@@ -156,8 +159,8 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
     ),
     /** The sites to which the caller sends. */
     askedSites,
-    /** The site to which the caller sends all its messages, if there is one. */
-    entrySite: askedSites.size === 1 ? [...askedSites][0] : undefined,
+    /** The site to which the caller sends all its messages, or else the only one of those asked that answers. */
+    entrySite: onlyOf(askedSites) ?? onlyOf(answeringSites.intersection(askedSites)),
     idlePerSecond: isAtStart
       ? 0
       : (1000 * within(idle?.messages, quietMs, endMs).length) / (endMs - quietMs),
@@ -180,6 +183,9 @@ export function countWork(testbed: Testbed, requests: number, firstSeed: Seed, g
     run: () => traced(testbed, options, responses[3]?.endMs ?? endMs),
   };
 }
+
+const onlyOf = <T>(set: ReadonlySet<T>): T | undefined =>
+  set.size === 1 ? [...set][0] : undefined;
 
 const streamOf = ({ type, from }: Event): string => `${type} ${from}`;
 const linkOf = (event: Event): string => `${streamOf(event)} ${event.to}`;

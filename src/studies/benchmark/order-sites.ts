@@ -82,7 +82,7 @@ function withDirectServerFirst(given: Testbed): Testbed {
   return site > 0 && isFree && given.leader === undefined ? withFirst(testbed, site) : testbed;
 }
 
-/** The site to which a client sends all its messages, unless that is only because its own keys are there. */
+/** The site to which a client sends all its messages, or that alone answers them, unless that is only because its own keys are there. */
 function entrySiteOf(testbed: Testbed): number | undefined {
   const {
     isOnce,
