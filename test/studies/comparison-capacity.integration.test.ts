@@ -16,6 +16,7 @@ import {
 import { type Figure, hasValue } from '../../src/studies/benchmark/figure.ts';
 import { hasGrowingBacklog } from '../../src/studies/benchmark/queueing.ts';
 import type { TimedRequest } from '../../src/studies/benchmark/time-requests.ts';
+import { deepSampled } from '../sizes.ts';
 import { numberOf, reading, rowOf, west } from './comparisons.ts';
 
 const types = {} as { context: { count: number }; events: AnyEventObject };
@@ -158,7 +159,7 @@ const cases = (['gateway', 'clients'] as const).flatMap((name) =>
   [50, 95, 99].map((reads) => [name, reads] as const),
 );
 
-test.each(cases)(
+test.each(deepSampled(cases, 4))(
   'with %s and %d percent of reads, 1.5 times the capacity is too much',
   (name, reads) => {
     const { figures, load, capacity, isOverloaded } = measured(name, reads, 1.5);
@@ -171,7 +172,7 @@ test.each(cases)(
   },
 );
 
-test.each(cases)(
+test.each(deepSampled(cases, 4))(
   'with %s and %d percent of reads, half of the capacity gives figures',
   (name, reads) => {
     const { figures, load, capacity } = measured(name, reads, 0.5);
@@ -187,8 +188,11 @@ test('a hot shard limits the rate that is served, although the others keep up', 
 });
 
 test.each(
-  (['gateway', 'clients'] as const).flatMap((name) =>
-    [10, 50].map((every) => [name, every] as const),
+  deepSampled(
+    (['gateway', 'clients'] as const).flatMap((name) =>
+      [10, 50].map((every) => [name, every] as const),
+    ),
+    3,
   ),
 )(
   'with %s, the capacity is the same if one in %d requests of one name is durable',

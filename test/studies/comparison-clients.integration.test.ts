@@ -21,6 +21,7 @@ import {
 import type { MeasuredRow } from '../../src/studies/benchmark/columns.ts';
 import { hasValue } from '../../src/studies/benchmark/figure.ts';
 import { summaryOf } from '../../src/studies/benchmark/summary.ts';
+import { deepSampled } from '../sizes.ts';
 import { majority, numberOf, reading, rowOf, said, west, winnerOf } from './comparisons.ts';
 import { quorums } from './quorums.ts';
 
@@ -187,7 +188,7 @@ test('clients are added if waits for them raise a median, even if their caches g
   expect(row.latencyRuns.clients).toBe(100);
 });
 
-test.each([1, 2, 3, 4])(
+test.each(deepSampled([1, 2, 3, 4], 4))(
   'with the seed %d, the served rate of rare writes covers the capacity',
   (seed) => {
     // One request in twenty takes the disk for 2 ms, so the server can serve 10,000 a second.

@@ -11,6 +11,7 @@ import {
 } from 'xstate';
 import { defineProcess, defineSystem, mark, replicate, send, write } from '../../src/index.ts';
 import { type Figure, hasValue } from '../../src/studies/benchmark/figure.ts';
+import { deepSampled } from '../sizes.ts';
 import { numberOf, rowOf, said } from './comparisons.ts';
 
 const every = <TAction>(ms: number | undefined, actions: TAction) => ({
@@ -150,14 +151,19 @@ function figuresOf(machine: AnyStateMachine) {
   return rowOf('a', system, {}, { quick: false }).figures;
 }
 
-test.each([
-  [5000, 1, 0],
-  [7000, 1, 0],
-  [100, 25, 0],
-  [100, 90, 0],
-  [100, 1, 7000],
-  [1000, 1, 12_000],
-])(
+test.each(
+  deepSampled(
+    [
+      [5000, 1, 0],
+      [7000, 1, 0],
+      [100, 25, 0],
+      [100, 90, 0],
+      [100, 1, 7000],
+      [1000, 1, 12_000],
+    ],
+    2,
+  ),
+)(
   'a service that fails over on a tick of %d ms, every %d ticks, waits half of that (other timer: %d ms)',
   (ms, ticks, otherMs) => {
     const machine = clientSetup(ticks).createMachine({

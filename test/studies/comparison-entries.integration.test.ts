@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { type AnyEventObject, createMachine, emit } from 'xstate';
 import { type AnySystem, defineProcess, defineSystem, mark, send, write } from '../../src/index.ts';
+import { deepSampled } from '../sizes.ts';
 import { numberOf, reading, rowOf, said, west } from './comparisons.ts';
 import { quorums } from './quorums.ts';
 
@@ -196,12 +197,15 @@ const cached = (hasCache: boolean, { failsFirst = false } = {}) =>
     ['PUT', 'GET'],
   );
 
-test.each([0, 20])('a cache at the backups loses no rank at %d per second', (perSecond) => {
-  const rows = [false, true].map((hasCache) =>
-    rowOf(`${hasCache}`, cached(hasCache), { ...fixed, perSecond }, { mix: reading(60) }),
-  );
-  expect(said('Latency', ...rows)).toMatch(perSecond > 0 ? /not ranked/ : /^No clear difference/);
-});
+test.each(deepSampled([0, 20], 2))(
+  'a cache at the backups loses no rank at %d per second',
+  (perSecond) => {
+    const rows = [false, true].map((hasCache) =>
+      rowOf(`${hasCache}`, cached(hasCache), { ...fixed, perSecond }, { mix: reading(60) }),
+    );
+    expect(said('Latency', ...rows)).toMatch(perSecond > 0 ? /not ranked/ : /^No clear difference/);
+  },
+);
 
 test('servers that ask a sequencer, and then write themselves, share the load of their disks', () => {
   const work = [emit(write('x', 'forced')), returned];

@@ -6,6 +6,7 @@ import type { MeasuredRow } from '../../src/studies/benchmark/columns.ts';
 import { deploy } from '../../src/studies/benchmark/deploy.ts';
 import { placeClients } from '../../src/studies/benchmark/place-clients.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
+import { deepSampled } from '../sizes.ts';
 import { type Cluster, cluster, hashOf } from './cluster.ts';
 import { numberOf, rowOf, said, west } from './comparisons.ts';
 import { roundTripMs } from './quorums.ts';
@@ -139,11 +140,16 @@ const hashed = (prefix: string) => cluster({ route: ({ client }) => hashOf(prefi
 /** The first three clients share a server. */
 const clumped = cluster({ route: ({ client }) => (client < 3 ? 1 : client % 3) });
 
-test.each<[string, AnySystem]>([
-  ['user', hashed('user')],
-  ['k', hashed('k')],
-  ['that begin on one server', clumped],
-])('keys %s give the figures of clients that are numbered by their homes', (_, system) => {
+test.each<[string, AnySystem]>(
+  deepSampled(
+    [
+      ['user', hashed('user')],
+      ['k', hashed('k')],
+      ['that begin on one server', clumped],
+    ],
+    3,
+  ),
+)('keys %s give the figures of clients that are numbered by their homes', (_, system) => {
   for (const set of [{}, { regions: west }, { regions: west, perSecond: 20 }]) {
     const [own, expected] = [system, homed].map((one) => {
       const { figures, byRegion, caveats, sites } = rowOf('a', one, set);
@@ -157,7 +163,7 @@ test.each<[string, AnySystem]>([
 });
 
 // Four in five requests go to one disk, which serves 500 a second.
-test.each([{}, { regions: west }])('a hot home is overloaded with %o', (set) => {
+test.each(deepSampled([{}, { regions: west }], 2))('a hot home is overloaded with %o', (set) => {
   const hot = cluster({ route: ({ client }) => (client % 10 < 8 ? 0 : (client % 10) - 7) });
   const rows = [hot, homed].map((one) => rowOf('a', one, { ...set, perSecond: 900 }));
   expect(rows.map((row) => /overloaded/.test(said('Ranking', row)))).toEqual([true, false]);

@@ -12,6 +12,7 @@ import {
   write,
 } from '../../src/index.ts';
 import type { MeasuredRow } from '../../src/studies/benchmark/columns.ts';
+import { deepSampled } from '../sizes.ts';
 import { numberOf, rowOf, said, west, winnerOf } from './comparisons.ts';
 import { quorums } from './quorums.ts';
 import { replicated } from './replicated.ts';
@@ -21,13 +22,18 @@ import { type WriteBehind, writeBehind } from './write-behind.ts';
 const set = { p50Ms: 1, p99Ms: 1 };
 
 describe.each([{}, { timeoutMs: 100 }])('with the declaration %j', (declared) => {
-  test.each([
-    ['flush', 5],
-    ['flush', 50],
-    ['flush', 5000],
-    ['periodic flush', 50],
-    ['periodic flush', 5000],
-  ] as const)('a %s after %d ms belongs to each request', (kind, periodMs) => {
+  test.each(
+    deepSampled(
+      [
+        ['flush', 5],
+        ['flush', 50],
+        ['flush', 5000],
+        ['periodic flush', 50],
+        ['periodic flush', 5000],
+      ] as const,
+      3,
+    ),
+  )('a %s after %d ms belongs to each request', (kind, periodMs) => {
     const { figures, isOnce, caveats } = rowOf('a', withTimer(periodMs, kind, declared), set);
     expect([figures.messages, figures.fsyncs].map(numberOf)).toEqual([4, 1]);
     expect(isOnce).toBe(false);

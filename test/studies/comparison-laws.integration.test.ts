@@ -8,6 +8,7 @@ import { summaryOf } from '../../src/studies/benchmark/summary.ts';
 import { undeclaredFaults } from '../../src/studies/own/undeclared-faults.ts';
 import { conclude, reportOn } from '../../src/studies/own/user-systems-report.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
+import { deepSampled } from '../sizes.ts';
 import { majority, numberOf, reading, roles, rowOf, said, west, winnerOf } from './comparisons.ts';
 import { medianMs, type Quorums, quorums, roundTripMs } from './quorums.ts';
 
@@ -58,13 +59,16 @@ test('a protocol does not beat its copy by taking writes only at its best server
   ]);
 });
 
-test.each([1, 2, 3, 4])('far from the capacity, a write in twenty gets a p99 (seed %d)', (seed) => {
-  const system = quorums({ GET: 1, PUT: 3, clients: Array(60).fill(['PUT', 'GET']) });
-  const set = { regions: west.join(), perSecond: 100 };
-  const { mix } = rowOf('a', system, set, { mix: reading(95), seed });
-  const slowestMs = roundTripMs('us-west-1', 'eu-west-1') + 2;
-  expect(numberOf(mix[1]?.p99Ms) / slowestMs).toBeCloseTo(1, 1);
-});
+test.each(deepSampled([1, 2, 3, 4], 4))(
+  'far from the capacity, a write in twenty gets a p99 (seed %d)',
+  (seed) => {
+    const system = quorums({ GET: 1, PUT: 3, clients: Array(60).fill(['PUT', 'GET']) });
+    const set = { regions: west.join(), perSecond: 100 };
+    const { mix } = rowOf('a', system, set, { mix: reading(95), seed });
+    const slowestMs = roundTripMs('us-west-1', 'eu-west-1') + 2;
+    expect(numberOf(mix[1]?.p99Ms) / slowestMs).toBeCloseTo(1, 1);
+  },
+);
 
 test('the setup says where the clients are, unless every region has some', () => {
   const rows = [rowOf('a', quorums(majority))];

@@ -5,6 +5,7 @@ import { defineProcess, defineSystem, mark, replicate, write } from '../../src/i
 import type { MeasuredRow } from '../../src/studies/benchmark/columns.ts';
 import { hasValue } from '../../src/studies/benchmark/figure.ts';
 import { summaryOf } from '../../src/studies/benchmark/summary.ts';
+import { deepSampled } from '../sizes.ts';
 import { numberOf, reading, rowOf, said, west } from './comparisons.ts';
 import { store } from './key-store.ts';
 
@@ -117,12 +118,17 @@ test('the table has the runs, their requests and their time', () => {
   );
 });
 
-test.each([
-  ['no load', ['PUT'], {}, {}],
-  ['load', ['PUT'], { perSecond: 250 }, {}],
-  ['single requests', ['INSERT'], { perSecond: 100 }, {}],
-  ['a mix in regions', ['PUT', 'GET'], { regions: west, perSecond: 20 }, { mix: reading(80) }],
-])('with %s, ten times the requests give the same median', (_, types, set, more) => {
+test.each(
+  deepSampled(
+    [
+      ['no load', ['PUT'], {}, {}],
+      ['load', ['PUT'], { perSecond: 250 }, {}],
+      ['single requests', ['INSERT'], { perSecond: 100 }, {}],
+      ['a mix in regions', ['PUT', 'GET'], { regions: west, perSecond: 20 }, { mix: reading(80) }],
+    ],
+    2,
+  ),
+)('with %s, ten times the requests give the same median', (_, types, set, more) => {
   const system = store(types, { quorum: 2, disks: 3 });
   const brief = rowOf('a', system, set, more);
   const { count, requests } = brief.latencyRuns;

@@ -22,6 +22,7 @@ import {
 import { builtInSystem } from '../../src/protocols/registry.ts';
 import { hasValue } from '../../src/studies/benchmark/figure.ts';
 import { latencyRunsOf } from '../../src/studies/benchmark/summary.ts';
+import { deep, deepSampled, deepSized } from '../sizes.ts';
 import { numberOf, reading, rowOf, west } from './comparisons.ts';
 
 interface Service {
@@ -167,7 +168,7 @@ test('a loss changes no figure of the other requests, or the latency is withheld
         expect(1.05 * own.high).toBeGreaterThanOrEqual(other.low);
       }
   });
-  fc.assert(law, { seed: 1, numRuns: 15, endOnFailure: true });
+  fc.assert(law, { seed: 1, numRuns: deepSized(15, 5), endOnFailure: true });
 });
 
 test.each([
@@ -201,7 +202,7 @@ test('no pause is chosen for missing a fault that passes', () => {
   expect(numberOf(row.figures.p50Ms)).toBeGreaterThan(20 * 2);
 });
 
-test.each([
+deep.test.each([
   ['kv-raft', { regions: west, lossPercent: 10 }, { quick: false }],
   [
     'kv-raft/leases',
@@ -279,7 +280,7 @@ function redlock(servers: number) {
   return defineSystem({ name: 'redlock', network: { loss: true }, nodes: () => ({ ...all, c }) });
 }
 
-test.each([1, 2, 3])(
+test.each(deepSampled([1, 2, 3], 3))(
   'with the seed %d, the stale locks that a quorum masks add no aborts',
   (seed) => {
     const set = { nodes: 7, lossPercent: 10 };

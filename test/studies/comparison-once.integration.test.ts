@@ -12,6 +12,7 @@ import {
 } from '../../src/index.ts';
 import { inequalitiesOf } from '../../src/studies/benchmark/conditions.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
+import { deepSampled } from '../sizes.ts';
 import { numberOf, rowOf, said, west } from './comparisons.ts';
 import { type Options, store } from './key-store.ts';
 
@@ -25,17 +26,22 @@ const inserting = (options: Partial<Options>, timeoutMs?: number): AnySystem => 
   ...(timeoutMs && { benchmark: { timeoutMs } }),
 });
 
-test.each<[Partial<Options>, object, number?]>([
-  [{ tickMs: 50 }, {}],
-  [{ tickMs: 70, givesUp: true }, { perSecond: 200 }],
-  [{ tickMs: 30 }, { regions: west }],
-  [{ tickMs: 10, ticks: 50 }, {}],
-  [{ disks: 3, checkpointMs: 20 }, { fsyncMs: 15 }],
-  [{ tickMs: 70, sessionMs: 3500 }, {}, 1000],
-  [{ tickMs: 70, sessionMs: 30_000 }, {}, 1000],
-  [{ tickMs: 70, sessionMs: 500 }, {}, 1000],
-  [{ disks: 3 }, {}],
-])('%j in %j has the same figures with and without once', (options, set, timeoutMs = 0) => {
+test.each<[Partial<Options>, object, number?]>(
+  deepSampled(
+    [
+      [{ tickMs: 50 }, {}],
+      [{ tickMs: 70, givesUp: true }, { perSecond: 200 }],
+      [{ tickMs: 30 }, { regions: west }],
+      [{ tickMs: 10, ticks: 50 }, {}],
+      [{ disks: 3, checkpointMs: 20 }, { fsyncMs: 15 }],
+      [{ tickMs: 70, sessionMs: 3500 }, {}, 1000],
+      [{ tickMs: 70, sessionMs: 30_000 }, {}, 1000],
+      [{ tickMs: 70, sessionMs: 500 }, {}, 1000],
+      [{ disks: 3 }, {}],
+    ],
+    4,
+  ),
+)('%j in %j has the same figures with and without once', (options, set, timeoutMs = 0) => {
   const system = inserting(options, timeoutMs);
   const [found, told] = [rowOf('found', system, set), rowOf('told', declared(system), set)];
   expect(found.isOnce).toBe(true);
@@ -44,12 +50,17 @@ test.each<[Partial<Options>, object, number?]>([
   expect(said('Latency', found, told)).not.toMatch(/^Lowest/);
 });
 
-test.each([
-  [50, 1],
-  [10, 20],
-  [10, 50],
-  [7, 100],
-])('a flush on a tick of %d ms, every %d ticks, adds half of its period', (tickMs, ticks) => {
+test.each(
+  deepSampled(
+    [
+      [50, 1],
+      [10, 20],
+      [10, 50],
+      [7, 100],
+    ],
+    4,
+  ),
+)('a flush on a tick of %d ms, every %d ticks, adds half of its period', (tickMs, ticks) => {
   const { figures } = rowOf('a', declared(inserting({ tickMs, ticks })), {}, { quick: false });
   expect(Math.abs((numberOf(figures.p50Ms) - 3) / (tickMs * ticks) - 0.5)).toBeLessThan(0.07);
 });

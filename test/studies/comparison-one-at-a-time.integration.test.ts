@@ -11,6 +11,7 @@ import {
   send,
   write,
 } from '../../src/index.ts';
+import { deepSampled } from '../sizes.ts';
 import { numberOf, reading, rowOf, said, west } from './comparisons.ts';
 import { quorums } from './quorums.ts';
 
@@ -120,18 +121,20 @@ test.each(
   },
 );
 
-test.each([
-  [{ lossPercent: 10 }, []],
-  [{ lossPercent: 5, regions: west }, []],
-  [{}, [{ fault: 'slow-disk', node: 's2', factor: 50 }]],
-] as const)(
-  'with %j and %j, a lock that outlasts its response refuses no request',
-  (set, faults) => {
-    const { figures, requests } = rowOf('a', locking(1000, false, true), set, { faults });
-    expect(numberOf(figures.abortRate)).toBe(0);
-    expect(requests).toBeGreaterThanOrEqual(120);
-  },
-);
+test.each(
+  deepSampled(
+    [
+      [{ lossPercent: 10 }, []],
+      [{ lossPercent: 5, regions: west }, []],
+      [{}, [{ fault: 'slow-disk', node: 's2', factor: 50 }]],
+    ] as const,
+    2,
+  ),
+)('with %j and %j, a lock that outlasts its response refuses no request', (set, faults) => {
+  const { figures, requests } = rowOf('a', locking(1000, false, true), set, { faults });
+  expect(numberOf(figures.abortRate)).toBe(0);
+  expect(requests).toBeGreaterThanOrEqual(120);
+});
 
 test.each([1, 2, 3])('with the seed %d, the lock of a rare write refuses no read', (seed) => {
   const more = { mix: reading(99), seed, requests: 300 };

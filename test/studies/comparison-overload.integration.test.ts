@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { type AnyEventObject, createMachine, enqueueActions } from 'xstate';
 import { send, write } from '../../src/index.ts';
 import { hasValue } from '../../src/studies/benchmark/figure.ts';
+import { deepSampled } from '../sizes.ts';
 import { cluster } from './cluster.ts';
 import { rowOf } from './comparisons.ts';
 
@@ -24,7 +25,7 @@ const twoPhases = createMachine({
   },
 });
 
-test.each([{}, { p50Ms: 1, p99Ms: 1 }, { lossPercent: 5 }])(
+test.each(deepSampled([{}, { p50Ms: 1, p99Ms: 1 }, { lossPercent: 5 }], 2))(
   'in %j, the chart has no latency above the capacity, and the served rate covers it',
   (set) => {
     const system = cluster({ server: twoPhases, ...('lossPercent' in set && { retryMs: 500 }) });

@@ -17,6 +17,7 @@ import { type Figure, hasValue } from '../../src/studies/benchmark/figure.ts';
 import { withClientPerSite } from '../../src/studies/benchmark/homed-clients.ts';
 import { ownKeysOf } from '../../src/studies/benchmark/own-keys.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
+import { deep, deepSampled } from '../sizes.ts';
 import { type Cluster, cluster, hashOf } from './cluster.ts';
 import { numberOf, rowOf, said, west } from './comparisons.ts';
 
@@ -56,7 +57,7 @@ const stores = {
     cluster({ server: gateway(prefix), operations: (key) => [{ type: 'PUT', key }], failMs: 500 }),
 };
 
-describe.each(Object.entries(stores))('with %s', (_, storeOf) => {
+describe.each(deepSampled(Object.entries(stores), 2))('with %s', (_, storeOf) => {
   test('the figures are those of the formula, and the ranking is the same for every prefix', () => {
     const near = rowOf('near', cluster({ failMs: 500 }));
     const rows = prefixes.map((prefix) => rowOf('a', storeOf(prefix)));
@@ -73,10 +74,13 @@ describe.each(Object.entries(stores))('with %s', (_, storeOf) => {
     }
   });
 
-  test.each([{ regions: west }, { perSecond: 600 }])('no prefix beats another in %j', (set) => {
-    const rows = prefixes.map((prefix) => rowOf(prefix, storeOf(prefix), set));
-    expect(said('Latency', ...rows)).toMatch(/^No clear difference/);
-  });
+  test.each(deepSampled([{ regions: west }, { perSecond: 600 }], 2))(
+    'no prefix beats another in %j',
+    (set) => {
+      const rows = prefixes.map((prefix) => rowOf(prefix, storeOf(prefix), set));
+      expect(said('Latency', ...rows)).toMatch(/^No clear difference/);
+    },
+  );
 });
 
 test('a median that other keys would move to the other mode has both in its interval', () => {
@@ -87,21 +91,24 @@ test('a median that other keys would move to the other mode has both in its inte
   }
 });
 
-test('the outage is that of the client whose keys are on the shard that is slowest to give up', () => {
-  const outagesMs = prefixes.map((prefix) => {
-    const shardOf = keyed(prefix, 2);
-    const system = cluster({
-      retryMs: 100,
-      // A client tries s3 five times, and any other shard once, before it turns to the next.
-      route: (request) => {
-        const shard = shardOf(request);
-        return (shard + Number(request.retries >= (shard === 2 ? 5 : 1))) % 3;
-      },
+deep.test(
+  'the outage is that of the client whose keys are on the shard that is slowest to give up',
+  () => {
+    const outagesMs = prefixes.map((prefix) => {
+      const shardOf = keyed(prefix, 2);
+      const system = cluster({
+        retryMs: 100,
+        // A client tries s3 five times, and any other shard once, before it turns to the next.
+        route: (request) => {
+          const shard = shardOf(request);
+          return (shard + Number(request.retries >= (shard === 2 ? 5 : 1))) % 3;
+        },
+      });
+      return numberOf(rowOf('a', system).figures.crashOutageMs);
     });
-    return numberOf(rowOf('a', system).figures.crashOutageMs);
-  });
-  for (const ms of outagesMs) expect(ms / 500).toBeCloseTo(1, 1);
-});
+    for (const ms of outagesMs) expect(ms / 500).toBeCloseTo(1, 1);
+  },
+);
 
 test.each([2, 5, 20, 50])(
   '%d keys are found, however many clients the system begins with',
@@ -204,10 +211,15 @@ function withLookup(prefix: string, keys: number, caches: boolean) {
   });
 }
 
-test.each([
-  { keys: 1, caches: false, messages: 2 + 4 / 3 },
-  { keys: 20, caches: true, messages: 4 / 3 },
-])('keys behind a lookup have the cost of their formula: %j', ({ keys, caches, messages }) => {
+test.each(
+  deepSampled(
+    [
+      { keys: 1, caches: false, messages: 2 + 4 / 3 },
+      { keys: 20, caches: true, messages: 4 / 3 },
+    ],
+    2,
+  ),
+)('keys behind a lookup have the cost of their formula: %j', ({ keys, caches, messages }) => {
   for (const prefix of ['user', 'cart']) {
     const { figures } = rowOf('a', withLookup(prefix, keys, caches));
     expect(Math.abs(numberOf(figures.messages) - messages)).toBeLessThan(0.25);

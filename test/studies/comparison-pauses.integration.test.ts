@@ -17,6 +17,7 @@ import { type Figure, hasValue } from '../../src/studies/benchmark/figure.ts';
 import { momentsOf } from '../../src/studies/benchmark/worst-faults.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
 import { seedsOf } from '../../src/studies/run-until.ts';
+import { deepSampled } from '../sizes.ts';
 import { numberOf, rowOf, said } from './comparisons.ts';
 import { type Options, store } from './key-store.ts';
 
@@ -110,8 +111,11 @@ test.each([
 );
 
 test.each(
-  (['always', 'dirty', 'lazy', 'refusing'] as const).flatMap((kind) =>
-    [0, 1000].map((perSecond) => [kind, perSecond] as const),
+  deepSampled(
+    (['always', 'dirty', 'lazy', 'refusing'] as const).flatMap((kind) =>
+      [0, 1000].map((perSecond) => [kind, perSecond] as const),
+    ),
+    5,
   ),
 )(
   'the tail and the aborts name the slow timer of a %s server at %d a second',

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { type AnyEventObject, createMachine, emit, enqueueActions } from 'xstate';
 import { send, write } from '../../src/index.ts';
 import { stormGuard } from '../../src/studies/benchmark/retry-storm.ts';
+import { deep } from '../sizes.ts';
 import { cluster } from './cluster.ts';
 import { numberOf, rowOf, said } from './comparisons.ts';
 
@@ -23,7 +24,7 @@ test('a retry storm ends with its name in place of a figure', () => {
   expect(numberOf(load[0]?.p50Ms)).toBe(2);
 });
 
-test('a retry storm that only the long run reaches costs the rank', () => {
+deep.test('a retry storm that only the long run reaches costs the rank', () => {
   // The 400th write stalls the disk for two seconds, and the retries of 20 clients then exceed its capacity.
   const server = createMachine({
     types: {} as { context: { writes: number }; events: AnyEventObject },

@@ -9,6 +9,7 @@ import { survivedCrashes } from '../../src/studies/benchmark/survived-crashes.ts
 import { keysOf } from '../../src/studies/benchmark/with-keys.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
 import type { Sites } from '../../src/studies/protocols/placement.ts';
+import { deepSampled } from '../sizes.ts';
 import { type Cluster, cluster, hashOf } from './cluster.ts';
 import { numberOf, rowOf, said } from './comparisons.ts';
 import { quorums } from './quorums.ts';
@@ -45,14 +46,19 @@ const store = (keyOf: KeyOf, copies: number, ring: readonly number[]): Cluster =
 
 const fresh: KeyOf = ({ client, count }) => `${client}:${count}`;
 
-describe.each<[string, KeyOf]>([
-  ['a fresh key for each request', fresh],
-  ['the only key x', () => 'x'],
-  ['the only key k', () => 'k'],
-  ['20 shared keys', ({ count }) => `k${count % 20}`],
-  ['one key for each client', ({ client }) => `user${client}`],
-  ['two keys for each client', ({ client, count }) => `cart${client}:${count % 2}`],
-])('with %s', (_, keyOf) => {
+describe.each<[string, KeyOf]>(
+  deepSampled(
+    [
+      ['a fresh key for each request', fresh],
+      ['the only key x', () => 'x'],
+      ['the only key k', () => 'k'],
+      ['20 shared keys', ({ count }) => `k${count % 20}`],
+      ['one key for each client', ({ client }) => `user${client}`],
+      ['two keys for each client', ({ client, count }) => `cart${client}:${count % 2}`],
+    ],
+    3,
+  ),
+)('with %s', (_, keyOf) => {
   test.each([
     [2, [0, 1, 2]],
     [3, [0, 1, 2]],

@@ -15,6 +15,7 @@ import { figureCell } from '../../src/studies/benchmark/columns.ts';
 import { type Figure, hasValue } from '../../src/studies/benchmark/figure.ts';
 import { summaryOf } from '../../src/studies/benchmark/summary.ts';
 import type { Usage } from '../../src/studies/benchmark/usage.ts';
+import { deep, deepSampled } from '../sizes.ts';
 import { majority, numberOf, reading, rowOf, said, winnerOf } from './comparisons.ts';
 import { quorums } from './quorums.ts';
 import { replicated } from './replicated.ts';
@@ -66,15 +67,20 @@ function expectNear(figure: Figure | undefined, truth: number): void {
 
 const timed = { p50Ms: 20, p99Ms: 20, fsyncMs: 5, perSecond: 500 };
 
-test.each([
-  ['heartbeat', 10, []],
-  ['heartbeat', 200, []],
-  ['heartbeat', 1000, []],
-  ['flush', 50, []],
-  ['flush', 200, []],
-  ['flush', 1000, []],
-  ['heartbeat', 10, [{ fault: 'pause', node: 's2', forMs: 1500 }]],
-] as const)('a %s every %d ms has its long-run usage, with faults %j', (kind, periodMs, faults) => {
+test.each(
+  deepSampled(
+    [
+      ['heartbeat', 10, []],
+      ['heartbeat', 200, []],
+      ['heartbeat', 1000, []],
+      ['flush', 50, []],
+      ['flush', 200, []],
+      ['flush', 1000, []],
+      ['heartbeat', 10, [{ fault: 'pause', node: 's2', forMs: 1500 }]],
+    ] as const,
+    2,
+  ),
+)('a %s every %d ms has its long-run usage, with faults %j', (kind, periodMs, faults) => {
   const { underLoad } = rowOf('a', withTimer(periodMs, kind), timed, { faults });
   // The timer of a flush starts only after the fsync of the last one.
   const perSecond = 1000 / (periodMs + (kind === 'flush' ? timed.fsyncMs : 0));
@@ -132,22 +138,25 @@ test.each([
   },
 );
 
-test('a system that slows down after the runs for latency wins only while it stays ahead', () => {
-  const set = { p50Ms: 1, p99Ms: 1, fsyncMs: 1, perSecond: 250 };
-  // With an added fault, the runs are not lengthened.
-  const faults = [{ fault: 'slow-disk', node: 's3', factor: 1.01 } as const];
-  const ageing = rowOf('ageing', replicated({ whenFull: 'slow' }), set, { faults });
-  const steady = (fsyncMs: number) =>
-    rowOf('steady', replicated({}), { ...set, fsyncMs }, { faults });
-  expect(winnerOf(rowOf('ageing', replicated({ whenFull: 'slow' }), set), steady(1.4))).toBe(
-    'steady',
-  );
-  expect(said('Latency', ageing, steady(1.4))).toMatch(
-    /not ranked, because ageing is slower than steady in a longer run/,
-  );
-  expect(said('Latency', ageing, steady(1))).toMatch(/ageing is slower than steady/);
-  expect(winnerOf(ageing, steady(2.8))).toBe('ageing');
-});
+deep.test(
+  'a system that slows down after the runs for latency wins only while it stays ahead',
+  () => {
+    const set = { p50Ms: 1, p99Ms: 1, fsyncMs: 1, perSecond: 250 };
+    // With an added fault, the runs are not lengthened.
+    const faults = [{ fault: 'slow-disk', node: 's3', factor: 1.01 } as const];
+    const ageing = rowOf('ageing', replicated({ whenFull: 'slow' }), set, { faults });
+    const steady = (fsyncMs: number) =>
+      rowOf('steady', replicated({}), { ...set, fsyncMs }, { faults });
+    expect(winnerOf(rowOf('ageing', replicated({ whenFull: 'slow' }), set), steady(1.4))).toBe(
+      'steady',
+    );
+    expect(said('Latency', ageing, steady(1.4))).toMatch(
+      /not ranked, because ageing is slower than steady in a longer run/,
+    );
+    expect(said('Latency', ageing, steady(1))).toMatch(/ageing is slower than steady/);
+    expect(winnerOf(ageing, steady(2.8))).toBe('ageing');
+  },
+);
 
 test.each<[string, Schedule]>([
   ['begins after the run', [{ fault: 'crash', node: 's2', atMs: 60_000 }]],
