@@ -67,12 +67,19 @@ export const omitsOperation = ({ note }: Figure): boolean => note?.includes(untr
 
 /** The `runs` have the crashes in one order. Other sites can hold the copies of a key, or more votes. */
 export function amongAllSets(
-  { seeds }: Testbed,
+  { seeds, isOnce }: Testbed,
   domains: Sites,
   runs: readonly RunOptions[],
   survives: (down: Sites) => boolean,
 ): Survived {
-  const { size, isSampled } = survivedSize(domains, runs.length, seeds[0] ?? 1, survives);
+  const at = (most: number) => survivedSize(domains, most, seeds[0] ?? 1, survives);
+  // The last survivor of a single request agrees with itself, so fewer crashes can do more harm, and the sizes rise.
+  let { size, isSampled } = at(isOnce ? 0 : runs.length);
+  while (isOnce && size < runs.length) {
+    const next = at(size + 1);
+    if (next.size <= size) break;
+    [size, isSampled] = [next.size, isSampled || next.isSampled];
+  }
   const note = isSampled && `in ${mostSets} random choices of the sites`;
   return withNote({ runs: runs.slice(0, size), notes: [] }, note);
 }

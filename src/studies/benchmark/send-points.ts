@@ -3,6 +3,7 @@
  * miss the gap between two of them, and never fall between those of one step.
  */
 import { type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
+import { windDownMs } from '../protocols/sample-requests.ts';
 import { watch } from '../protocols/watch.ts';
 import type { Moment, SingleFault, Trial } from './fault-trial.ts';
 import { optionsOf, type Testbed } from './testbed.ts';
@@ -11,26 +12,30 @@ import { runTrial } from './trial-pace.ts';
 /** The moment at which the sender crashes right after a message. */
 type SendPoint = Required<Moment> & { readonly to: NodeId };
 
-/** The first message of each type on each link, from the request on. */
+/** Heartbeats would fill a request that waits for a timer, so only this many rounds of one message count. */
+const maxRounds = 10;
+
+/** The first message of each type on each link from the request on, and its later rounds until the request is over. */
 export function sendPointsOf(testbed: Testbed, moment: Moment): readonly SendPoint[] {
-  const counts = new Map<NodeId, number>();
-  const points = new Map<string, SendPoint>();
-  watch(testbed, optionsOf(testbed, moment.seed, [moment.requestMs]), (effect, atMs) => {
+  const { seed, requestMs, latencyMs, settlingMs } = moment;
+  const overMs = requestMs + Math.max(latencyMs, settlingMs) + windDownMs(testbed.deployment);
+  const counts = new Map<string, number>();
+  const next = (key: string): number => counts.set(key, (counts.get(key) ?? 0) + 1).get(key) ?? 0;
+  const points: SendPoint[] = [];
+  watch(testbed, optionsOf(testbed, seed, [requestMs]), (effect, atMs) => {
     if (effect.type !== 'send') return;
     const { envelope } = effect;
     const [node, to] = [nodeOfAddress(envelope.from), nodeOfAddress(envelope.to)];
-    const nth = (counts.get(node) ?? 0) + 1;
-    counts.set(node, nth);
-    const key = `${node} ${to} ${envelope.message.type}`;
-    const crash = { node, point: { moment: 'after', any: 'send', nth } } as const;
-    if (atMs >= moment.requestMs - 0.001 && !points.has(key))
-      points.set(key, { ...moment, faultMs: atMs, crash, to });
+    const crash = { node, point: { moment: 'after', any: 'send', nth: next(node) } } as const;
+    if (atMs < requestMs - 0.001) return;
+    if (next(`${node} ${to} ${envelope.message.type}`) <= (atMs < overMs ? maxRounds : 1))
+      points.push({ ...moment, faultMs: atMs, crash, to });
   });
-  return [...points.values()];
+  return points;
 }
 
 /** One moment after each step that has some of the points. */
-export const afterSteps = (points: readonly SendPoint[]): readonly Moment[] => [
+const afterSteps = (points: readonly SendPoint[]): readonly Moment[] => [
   ...new Map(
     points.map(({ crash: _, to: __, faultMs, ...moment }) => [
       faultMs,

@@ -5,7 +5,7 @@ import type { Sites } from '../protocols/placement.ts';
 import { amongAllSets, mostCrashesOf, omissionOf, type Survived, withNote } from './crash-sets.ts';
 import type { Requests } from './deploy.ts';
 import type { Moment, Trial } from './fault-trial.ts';
-import { afterSteps, sendPointsOf } from './send-points.ts';
+import { sendPointsOf } from './send-points.ts';
 import { patienceMsOf, type Testbed } from './testbed.ts';
 import { runTrial } from './trial-pace.ts';
 import { momentsOf, sparingCaller } from './worst-faults.ts';
@@ -60,20 +60,22 @@ export function settledRuns(
       : [];
   });
   const points = moments[0] ? sendPointsOf(testbed, moments[0]) : [];
-  const survived = amongAllSets(
-    testbed,
-    domains,
-    runs,
-    (down) =>
-      afterSteps(points.filter(({ crash }) => down.flat().includes(crash.node))).every((moment) =>
-        settles(crashTrial(testbed, down, moment), down.length),
-      ) &&
+  const survivesSends = (sites: Sites, size: number): boolean =>
+    points
+      .filter(({ crash }) => sites.flat().includes(crash.node))
+      .every((point) => settles(crashTrial(testbed, sites, point, size), size));
+  const survived = amongAllSets(testbed, domains, runs, (down) => {
+    const spared = sparingCaller(testbed, down);
+    return (
       kinds.every(({ asking, moment, control }) =>
         [down, sparingCaller(asking, down)].every((sites) =>
           settles(earliestTrial(asking, sites, moment), down.length, control.hasAbort),
         ),
-      ),
-  );
+      ) &&
+      survivesSends(down, down.length) &&
+      (spared.flat().length === down.flat().length || survivesSends(spared, down.length))
+    );
+  });
   const mayAbort = Math.min(...abortSizes) <= survived.runs.length;
   const omitted = others.filter(({ name }) => !kinds.some((kind) => kind.name === name));
   // Crashes that follow each other, each within a broadcast, can do more harm.
