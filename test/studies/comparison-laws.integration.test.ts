@@ -75,7 +75,7 @@ test('the setup says where the clients are, unless every region has some', () =>
   const textOf = (set = {}) => situationOf({ deployment: deploymentFrom(set), faults: null, rows });
   expect(textOf()).toContain('Clients share');
   expect(textOf({ regions: west.join() })).not.toContain('Clients share');
-  expect(textOf({ regions: west.join() })).toContain('node order');
+  expect(textOf({ regions: west.join() })).toContain('declared order');
 });
 
 describe('a hang', () => {

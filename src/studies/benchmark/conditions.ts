@@ -29,7 +29,8 @@ export function situationOf({
     .filter(isMeasured)
     .some(({ caveats }) => caveats.some(({ kind }) => kind === 'mixEntry'));
   // Servers of one role can differ, as by their votes, and no trial tells which region each should have.
-  const order = new Set(deployment.regions).size > 1 ? ' Regions follow node order.' : '';
+  const order =
+    new Set(deployment.regions).size > 1 ? ' Regions follow declared order, leader first.' : '';
   const host = isMoved ? 'the server that they ask most' : 'the leader or first node';
   return `${describeDeployment(deployment)}${added.length === 0 ? '' : `; latency with ${added.join(' and ')}`}.${isBeside ? ` Clients share the machine of ${host}.` : ''}${order}`;
 }
