@@ -1,11 +1,13 @@
 /** The options of a run with the loss of its deployment and the faults of `--faults`. */
 import { UserError } from '../../model/data/errors.ts';
+import type { NodeId } from '../../model/machine/effects.ts';
 import type { Fault, Schedule } from '../../model/situation/faults.ts';
 import { resolvePreset } from '../../simulator/aiming/resolve-preset.ts';
 import { validateSchedule } from '../../simulator/faults/schedule.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import type { RunOptions } from '../../simulator/options.ts';
 import { lossOf } from '../protocols/sample-requests.ts';
+import { betweenMachines } from './between-machines.ts';
 import { hostsOf, optionsOf, readyMsOf, type Testbed } from './testbed.ts';
 
 /** A preset, or a schedule whose times count from the end of the warm-up. */
@@ -33,7 +35,10 @@ export function optionsWith(
       'the fault heal would also end the loss and the scaled timers of the deployment; end each fault with forMs or restart instead',
       'invalid-option',
     );
-  return optionsOf(testbed, seed, arrivalsMs, [...loss, ...added]);
+  const placed = added.map((one) =>
+    betweenMachines(testbed, one, seed, typeof faults === 'string'),
+  );
+  return optionsOf(testbed, seed, arrivalsMs, [...loss, ...placed]);
 }
 
 const isTimed = (fault: Fault): boolean => !('point' in fault || 'mark' in fault);
@@ -52,7 +57,10 @@ function presetFaults(testbed: Testbed, name: string, options: RunOptions): Sche
 /** Ends the search in a system whose servers may not fail. */
 const maxDraws = 50;
 
-/** Clients never fail, so a preset that strikes no other node is drawn again. */
+const targetsOf = (fault: Fault): readonly NodeId[] | undefined =>
+  'node' in fault ? [fault.node] : 'groups' in fault ? fault.groups?.[0] : undefined;
+
+/** Clients never fail and are not cut off alone, so a preset that strikes no other node is drawn again. */
 function faultsOfServers(
   { system, clients }: Testbed,
   name: string,
@@ -61,8 +69,9 @@ function faultsOfServers(
   for (let draw = 0; ; draw++) {
     const seed = draw === 0 ? options.seed : `${options.seed}/${draw}`;
     const { faults } = resolvePreset(system, name, { ...options, seed });
-    const kept = faults.filter((fault) => !('node' in fault && clients.includes(fault.node)));
-    const strikesServer = kept.some((fault) => 'node' in fault);
+    const isClient = (node: NodeId): boolean => clients.includes(node);
+    const kept = faults.filter((fault) => !targetsOf(fault)?.every(isClient));
+    const strikesServer = kept.some((fault) => targetsOf(fault) !== undefined);
     if (strikesServer || kept.length === faults.length || draw === maxDraws) return kept;
   }
 }
