@@ -423,10 +423,11 @@ function latencyOf(
   system: AnySystem,
   set: Record<string, unknown>,
   { seed = 1, quick = true, faults }: Partial<BenchmarkSettings> = {},
+  clientMs = 0,
 ) {
   const deployment = deploymentFrom(set);
   const sizes = benchmarkSizes[quick ? 'quick' : 'usual'];
-  const settings = { deployment, given: {}, seeds: seedsOf(seed, sizes.seeds), clientMs: 0 };
+  const settings = { deployment, given: {}, seeds: seedsOf(seed, sizes.seeds), clientMs };
   const [{ testbed }] = deploy(system, deployedParameters(system, deployment.nodes), settings);
   return measureRequests(testbed, sizes.table, faults);
 }
@@ -598,9 +599,8 @@ describe('an M/D/1 queue', () => {
   );
 
   test('is not blamed for too few clients', () => {
-    const faults = [{ fault: 'delay', by: constant(20) }] as const;
     const at = (maxClients: number) =>
-      latencyOf(singleServer({ maxClients }), { perSecond: 600, fsyncMs: 0.1 }, { faults });
+      latencyOf(singleServer({ maxClients }), { perSecond: 600, fsyncMs: 0.1 }, {}, 20);
     expect(at(10)).toMatchObject({ lacksClients: true, isOverloaded: false });
     expect(numberOf(at(100).percentile(0.5))).toBeCloseTo(40.1);
   });

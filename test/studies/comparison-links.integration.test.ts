@@ -6,6 +6,7 @@ import { deploy } from '../../src/studies/benchmark/deploy.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
 import { majority, numberOf, rowOf } from './comparisons.ts';
 import { quorums } from './quorums.ts';
+import { singleServer } from './single-server.ts';
 
 const fixed = { p50Ms: 1, p99Ms: 1 };
 const many = Array.from({ length: 100 }, () => ['PUT' as const]);
@@ -16,6 +17,11 @@ const medianOf = (PUT: number, faults: Schedule) =>
 test('a delay counts only between machines', () => {
   expect(medianOf(1, [delay])).toBe(2);
   expect(medianOf(2, [delay])).toBe(2 * 11 + 2);
+});
+
+test('with a single server, a delay acts on the way to its client', () => {
+  const settings = { faults: [delay], parameters: { servers: 1 } };
+  expect(numberOf(rowOf('a', singleServer(), fixed, settings).figures.p50Ms)).toBe(2 * 10 + 2);
 });
 
 test('loss spares the way to the server beside the client', () => {
