@@ -1,6 +1,7 @@
 /** Added faults of the network act between machines, so a client beside its server is not affected on the way there. */
 import { expect, test } from 'vitest';
-import type { Schedule } from '../../src/model/situation/faults.ts';
+import type { AnySystem } from '../../src/index.ts';
+import type { PartitionFault, Schedule } from '../../src/model/situation/faults.ts';
 import { optionsWith } from '../../src/studies/benchmark/added-faults.ts';
 import { deploy } from '../../src/studies/benchmark/deploy.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
@@ -13,6 +14,16 @@ const many = Array.from({ length: 100 }, () => ['PUT' as const]);
 const delay = { fault: 'delay', by: { kind: 'constant', ms: 10 } } as const;
 const medianOf = (PUT: number, faults: Schedule) =>
   numberOf(rowOf('a', quorums({ GET: 3, PUT }), fixed, { faults }).figures.p50Ms);
+
+const testbedOf = (system: AnySystem) => {
+  const settings = {
+    deployment: deploymentFrom({}),
+    given: {},
+    seeds: [1, 2, 3, 4, 5, 6],
+    clientMs: 0,
+  };
+  return deploy(system, {}, settings)[0].testbed;
+};
 
 test('a delay counts only between machines', () => {
   expect(medianOf(1, [delay])).toBe(2);
@@ -41,8 +52,7 @@ test('a shape isolates a machine, however many clients there are', () => {
 });
 
 test.each(['halves', 'partition', 'hold'])('the preset %s separates servers', (preset) => {
-  const settings = { deployment: deploymentFrom({}), given: {}, seeds: [1], clientMs: 0 };
-  const [{ testbed }] = deploy(quorums({ ...majority, clients: many }), {}, settings as never);
+  const testbed = testbedOf(quorums({ ...majority, clients: many }));
   const isServer = (node: string) => !testbed.clients.includes(node);
   for (let seed = 1; seed <= 10; seed++) {
     const [fault] = optionsWith(testbed, seed, [10_000], preset).faults ?? [];
@@ -50,3 +60,46 @@ test.each(['halves', 'partition', 'hold'])('the preset %s separates servers', (p
     expect(links.some((link) => link.every(isServer)) || groups.flat().some(isServer)).toBe(true);
   }
 });
+
+const during = { atMs: 0, forMs: 600_000 };
+
+test.each([[[['s3']]], [[['s1', 's2'], ['s3']]]])(
+  'clients stay with their machine in the groups %j',
+  (groups) => {
+    expect(medianOf(2, [{ fault: 'hold', groups, ...during }])).toBe(4);
+  },
+);
+
+test('clients stay with an isolated primary', () => {
+  const system = { ...quorums({ GET: 3, PUT: 1 }), primaries: () => ['s1'] };
+  const faults: Schedule = [{ fault: 'hold', shape: 'primaries', ...during }];
+  expect(numberOf(rowOf('a', system, fixed, { faults }).figures.p50Ms)).toBe(2);
+});
+
+test('a shape isolates each machine in turn', () => {
+  const testbed = testbedOf(quorums(majority));
+  const isolated = testbed.seeds.map((seed) => {
+    const faults: Schedule = [{ fault: 'partition', shape: 'isolate-one' }];
+    const [{ links = [] } = {}] = optionsWith(testbed, seed, [10_000], faults)
+      .faults as PartitionFault[];
+    const isCut = (a: string, b: string) => links.some((link) => link.join() === `${a},${b}`);
+    const servers = ['s1', 's2', 's3'];
+    return servers.find((one) => servers.every((other) => one === other || isCut(one, other)));
+  });
+  expect(isolated).toEqual(['s1', 's2', 's3', 's1', 's2', 's3']);
+});
+
+test.each(['pause', 'crash', 'chaos'])(
+  'the preset %s is the same with and without primaries',
+  (preset) => {
+    const system = quorums(majority);
+    const [bare, led] = [system, { ...system, primaries: () => ['s1'] }].map((one) => {
+      const testbed = testbedOf(one);
+      return Array.from(
+        { length: 20 },
+        (_, seed) => optionsWith(testbed, seed, [10_000], preset).faults,
+      );
+    });
+    expect(led).toEqual(bare);
+  },
+);

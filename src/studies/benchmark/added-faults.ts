@@ -35,9 +35,7 @@ export function optionsWith(
       'the fault heal would also end the loss and the scaled timers of the deployment; end each fault with forMs or restart instead',
       'invalid-option',
     );
-  const placed = added.map((one) =>
-    betweenMachines(testbed, one, seed, typeof faults === 'string'),
-  );
+  const placed = betweenMachines(testbed, added, seed, typeof faults === 'string');
   return optionsOf(testbed, seed, arrivalsMs, [...loss, ...placed]);
 }
 
@@ -66,9 +64,12 @@ function faultsOfServers(
   name: string,
   options: RunOptions,
 ): Schedule {
+  // A preset prefers a declared leader, but all systems must meet the same faults.
+  const { primaries: _, ...leaderless } = system;
+  const aimed = name === 'primaries' ? system : leaderless;
   for (let draw = 0; ; draw++) {
     const seed = draw === 0 ? options.seed : `${options.seed}/${draw}`;
-    const { faults } = resolvePreset(system, name, { ...options, seed });
+    const { faults } = resolvePreset(aimed, name, { ...options, seed });
     const isClient = (node: NodeId): boolean => clients.includes(node);
     const kept = faults.filter((fault) => !targetsOf(fault)?.every(isClient));
     const strikesServer = kept.some((fault) => targetsOf(fault) !== undefined);
