@@ -1,9 +1,10 @@
 /** Added faults of the network act between machines, so a client beside its server is not affected on the way there. */
 import { expect, test } from 'vitest';
 import type { AnySystem } from '../../src/index.ts';
-import type { PartitionFault, Schedule } from '../../src/model/situation/faults.ts';
+import type { HoldFault, PartitionFault, Schedule } from '../../src/model/situation/faults.ts';
 import { optionsWith } from '../../src/studies/benchmark/added-faults.ts';
 import { deploy } from '../../src/studies/benchmark/deploy.ts';
+import { lastingSchedules } from '../../src/studies/benchmark/lasting-faults.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
 import { majority, numberOf, rowOf } from './comparisons.ts';
 import { quorums } from './quorums.ts';
@@ -103,3 +104,57 @@ test.each(['pause', 'crash', 'chaos'])(
     expect(led).toEqual(bare);
   },
 );
+
+test.each(['crash-for-ever', 'pause', 'partition'])(
+  'the preset %s strikes each machine in turn',
+  (preset) => {
+    const testbed = testbedOf(quorums(majority));
+    const struck = testbed.seeds.map((seed) => {
+      const [fault] = optionsWith(testbed, seed, [10_000], preset).faults ?? [];
+      const { node, groups } = fault as { node?: string; groups?: string[][] };
+      return node ?? groups?.[0]?.[0];
+    });
+    expect(struck).toEqual(['s1', 's2', 's3', 's1', 's2', 's3']);
+  },
+);
+
+test('each repetition of a shape isolates the next machine', () => {
+  const repeat = { everyMs: 500, times: 4 };
+  const faults: Schedule = [delay, { fault: 'hold', shape: 'isolate-one', forMs: 100, repeat }];
+  const holds = optionsWith(testbedOf(quorums(majority)), 1, [10_000], faults).faults?.slice(1);
+  const [first, ...others] = holds as HoldFault[];
+  const starts = (holds as HoldFault[]).flatMap(({ atMs = 0, repeat }) =>
+    Array.from(
+      { length: repeat?.times ?? 1 },
+      (_, at) => atMs - (first?.atMs ?? 0) + at * (repeat?.everyMs ?? 0),
+    ),
+  );
+  expect(starts.toSorted((a, b) => a - b)).toEqual([0, 500, 1000, 1500]);
+  expect(new Set([first, ...others].map((one) => String(one?.links))).size).toBe(3);
+});
+
+test('overload is judged with no two faults at once that never coincide', () => {
+  const startsOf = (faults: Schedule) =>
+    lastingSchedules(testbedOf(quorums(majority)), faults, 5000).map((all) =>
+      all.map(({ atMs = 0 }) => atMs),
+    );
+  const repeat = { everyMs: 1000, times: 1000 };
+  const alternating = [2000, 2500].map(
+    (atMs, at) => ({ fault: 'pause', node: `s${at + 2}`, atMs, forMs: 400, repeat }) as const,
+  );
+  expect(startsOf(alternating)).toEqual([[0, 500]]);
+  const staged: Schedule = [
+    { fault: 'pause', node: 's2', forMs: 60_000 },
+    { fault: 'pause', node: 's3', atMs: 60_000 },
+  ];
+  expect(startsOf(staged)).toEqual([[0], [0]]);
+});
+
+test('if primaries may cut clients off from their machine, the summary says so', () => {
+  const system = { ...quorums({ GET: 3, PUT: 1 }), primaries: () => ['s1'] };
+  const isolation = { fault: 'hold', shape: 'primaries', atMs: 10, forMs: 100 } as const;
+  const kindsWith = (faults: Schedule) =>
+    rowOf('a', system, fixed, { faults }).caveats.map(({ kind }) => kind);
+  expect(kindsWith([delay, isolation])).toContain('cutClients');
+  expect(kindsWith([{ ...delay, atMs: 20 }, isolation])).not.toContain('cutClients');
+});

@@ -3,6 +3,7 @@ import { UserError } from '../../model/data/errors.ts';
 import type { NodeId } from '../../model/machine/effects.ts';
 import type { Fault, Schedule } from '../../model/situation/faults.ts';
 import { resolvePreset } from '../../simulator/aiming/resolve-preset.ts';
+import { failingNodes } from '../../simulator/faults/failing-nodes.ts';
 import { validateSchedule } from '../../simulator/faults/schedule.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import type { RunOptions } from '../../simulator/options.ts';
@@ -46,7 +47,7 @@ const delayed = (faults: Schedule, byMs: number): Schedule =>
 
 /** A preset aims at the first requests of a run. If those are of the warm-up, its faults wait for the measured ones. */
 function presetFaults(testbed: Testbed, name: string, options: RunOptions): Schedule {
-  const faults = faultsOfServers(testbed, name, options);
+  const faults = inTurn(testbed, faultsOfServers(testbed, name, options), options.seed);
   const startMs = Math.min(...faults.filter(isTimed).map(({ atMs = 0 }) => atMs));
   const firstMs = readyMsOf(testbed);
   return testbed.isOnce || startMs >= firstMs ? faults : delayed(faults, firstMs - startMs);
@@ -57,6 +58,26 @@ const maxDraws = 50;
 
 const targetsOf = (fault: Fault): readonly NodeId[] | undefined =>
   'node' in fault ? [fault.node] : 'groups' in fault ? fault.groups?.[0] : undefined;
+
+/** A few runs that each draw their victim can all miss the leader. So the sites are rotated until the victim is the run's own. */
+function inTurn({ instance, sites, seeds }: Testbed, faults: Schedule, seed: Seed = ''): Schedule {
+  const siteOf = (node = '') => sites.findIndex((site) => site.includes(node));
+  const drawn = siteOf(faults.flatMap((fault) => targetsOf(fault) ?? [])[0]);
+  if (drawn < 0 || !seeds.includes(seed)) return faults;
+  const shift = (seeds.indexOf(seed) + sites.length - drawn) % sites.length;
+  const moved = (node: NodeId): NodeId => {
+    const next =
+      shift > 0 && siteOf(node) >= 0 && sites[(siteOf(node) + shift) % sites.length]?.at(-1);
+    return next && failingNodes(instance).includes(next) ? next : node;
+  };
+  return faults.map((fault) => {
+    if ('node' in fault) return { ...fault, node: moved(fault.node) };
+    const groups = 'groups' in fault ? fault.groups : undefined;
+    return groups
+      ? { ...fault, groups: groups.map((group) => [...new Set(group.map(moved))]) }
+      : fault;
+  });
+}
 
 /** Clients never fail and are not cut off alone, so a preset that strikes no other node is drawn again. */
 function faultsOfServers(

@@ -1,12 +1,36 @@
 /** A client shares the machine of a server, so an added fault of the network acts between machines, unless it names clients or links. */
 import { shuffled } from '../../model/data/random-choice.ts';
 import type { NodeId } from '../../model/machine/effects.ts';
-import type { Fault, HoldFault, PartitionFault, Schedule } from '../../model/situation/faults.ts';
+import type {
+  Fault,
+  HoldFault,
+  PartitionFault,
+  PartitionShape,
+  Schedule,
+} from '../../model/situation/faults.ts';
 import { linksOfShape } from '../../simulator/faults/partitions.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import { linksBetween } from '../protocols/sample-requests.ts';
 import { hostsOf, type Testbed } from './testbed.ts';
 import { randomOf } from './turns.ts';
+
+/** After another fault or a loss, only the run knows which node leads. */
+const isLeaderKnown = (
+  { leader, deployment }: Testbed,
+  faults: Schedule,
+  fault: PartitionFault | HoldFault,
+): boolean =>
+  leader !== undefined &&
+  !fault.repeat &&
+  deployment.lossPercent === 0 &&
+  faults.every((other) => other === fault || (other.atMs ?? 0) > (fault.atMs ?? 0));
+
+/** Whether the shape `primaries` is left to the simulator, which knows no machines. */
+export const cutsOwnClients = (testbed: Testbed, faults: Schedule): boolean =>
+  faults.some(
+    (fault) =>
+      'shape' in fault && fault.shape === 'primaries' && !isLeaderKnown(testbed, faults, fault),
+  );
 
 /** The `nodes` of a preset's shape are only an order, which aims it at a request. */
 export function betweenMachines(
@@ -18,7 +42,7 @@ export function betweenMachines(
   const hosts = hostsOf(testbed);
   // A single server is never ranked, and has no links but those to its clients.
   if (hosts.length < 2) return faults;
-  const { instance, clients, leader, seeds, deployment } = testbed;
+  const { instance, clients, leader, seeds } = testbed;
   const hostOf = (node: NodeId) => hosts.find((host) => host.includes(node)) ?? [node];
   const machines = hosts.flatMap((host) => host.slice(0, 1));
   /** A group with the other nodes on the machines of its servers, but for those that are `named`. */
@@ -29,27 +53,47 @@ export function betweenMachines(
       return server && group.includes(server) ? host.filter((node) => !named.includes(node)) : [];
     }),
   ];
-  const cut = (fault: PartitionFault | HoldFault, index: number): Fault => {
-    const { shape, nodes, groups, ...rest } = fault;
-    if (groups) return { ...rest, groups: groups.map((one) => withMachines(one, groups.flat())) };
-    if (shape === undefined || (nodes && !isPreset)) return fault;
-    // After another fault, only the run knows which node leads.
-    const isFirst = faults.length === 1 && !fault.repeat && deployment.lossPercent === 0;
-    if (shape === 'primaries')
-      return leader && isFirst ? { ...rest, groups: [hostOf(leader)] } : fault;
-    // A few runs that each draw a machine can all miss that of the clients, so they take turns.
-    const turn = (seeds.indexOf(seed) + index) % machines.length;
-    const order =
-      nodes?.filter((node) => machines.includes(node)) ??
-      (seeds.includes(seed)
-        ? [...machines.slice(turn), ...machines.slice(0, turn)]
-        : shuffled(machines, randomOf(seed, `shape ${index}`)));
-    const links = linksOfShape(instance, shape, order).flatMap(([from, to]) =>
+  const linksOf = (shape: PartitionShape, order: readonly NodeId[]) =>
+    linksOfShape(instance, shape, order).flatMap(([from, to]) =>
       hostOf(from).flatMap((one) => hostOf(to).map((other) => [one, other] as const)),
     );
-    return { ...rest, links };
+  let shapes = 0;
+  const cut = (fault: PartitionFault | HoldFault): Schedule => {
+    const { shape, nodes, groups, ...rest } = fault;
+    if (groups) return [{ ...rest, groups: groups.map((one) => withMachines(one, groups.flat())) }];
+    if (shape === undefined || (nodes && !isPreset)) return [fault];
+    if (shape === 'primaries')
+      return [
+        isLeaderKnown(testbed, faults, fault) ? { ...rest, groups: [hostOf(leader ?? '')] } : fault,
+      ];
+    if (nodes)
+      return [
+        {
+          ...rest,
+          links: linksOf(
+            shape,
+            nodes.filter((one) => machines.includes(one)),
+          ),
+        },
+      ];
+    // A few runs that each draw a machine can all miss that of the clients, so runs and repetitions take turns.
+    const order = seeds.includes(seed) ? machines : shuffled(machines, randomOf(seed, 'shape'));
+    const first = Math.max(0, seeds.indexOf(seed)) + shapes++;
+    const { length } = machines;
+    const { everyMs = 0, times = 1 } = fault.repeat ?? {};
+    return Array.from({ length: Math.min(length, times) }, (_, at) => {
+      const turn = (first + at) % length;
+      return {
+        ...rest,
+        links: linksOf(shape, [...order.slice(turn), ...order.slice(0, turn)]),
+        ...(fault.repeat && {
+          atMs: (fault.atMs ?? 0) + at * everyMs,
+          repeat: { everyMs: length * everyMs, times: Math.ceil((times - at) / length) },
+        }),
+      };
+    });
   };
-  return faults.map((fault, index) => {
+  return faults.flatMap((fault): Fault | Schedule => {
     switch (fault.fault) {
       case 'delay':
       case 'loss':
@@ -58,7 +102,7 @@ export function betweenMachines(
         return { ...fault, links: fault.links ?? linksBetween(hosts) };
       case 'partition':
       case 'hold':
-        return cut(fault, index);
+        return cut(fault);
       default:
         return fault;
     }

@@ -53,6 +53,7 @@ const urgentKinds: readonly Caveat['kind'][] = [
   'intermittentCrash',
   'unevenHomes',
   'oneServer',
+  'cutClients',
   'inertFaults',
   'reliable',
   'onePhase',

@@ -13,10 +13,7 @@ export function lastingSchedules(
   faults: string | Schedule,
   runMs: number,
 ): readonly Schedule[] {
-  if (typeof faults !== 'string')
-    return [
-      lastingFaults(faults, runMs).map((fault) => (fault.atMs ? { ...fault, atMs: 0 } : fault)),
-    ];
+  if (typeof faults !== 'string') return overlapping(faults, runMs).map((all) => all.map(atStart));
   const drawn = lastingFaults(presetSchedule(instance, faults, seeds[0] ?? 1), Infinity);
   if (!drawn.some(({ fault }) => fault === 'crash')) return [[]];
   // A preset draws its node anew in each run, and the loss of only one of them may overload the rest.
@@ -30,17 +27,40 @@ export const endMsOf = (fault: Fault): number =>
 
 export const isRepair = ({ fault }: Fault): boolean => fault === 'restart' || fault === 'heal';
 
+/** Repetitions keep their phase, so that faults which alternate do not coincide. */
+function atStart(fault: Fault): Fault {
+  const { atMs = 0 } = fault;
+  const everyMs = 'repeat' in fault ? fault.repeat?.everyMs : undefined;
+  const phaseMs = everyMs ? atMs % everyMs : 0;
+  return phaseMs === atMs ? fault : { ...fault, atMs: phaseMs };
+}
+
+/** The largest sets of lasting faults that are in force together. */
+function overlapping(faults: Schedule, runMs: number): readonly Schedule[] {
+  const lasting = lastingFaults(faults, runMs);
+  const sets = [...new Set(lasting.map(({ atMs = 0 }) => atMs))]
+    .sort((a, b) => a - b)
+    .map((ms) => lasting.filter((one) => (one.atMs ?? 0) <= ms && ms < lastMsOf(one, faults)));
+  const largest = sets.filter((set, at) => !set.every((one) => sets[at + 1]?.includes(one)));
+  return largest.length > 0 ? largest : [[]];
+}
+
+/** The end of a fault's last repetition, or its repair. */
+function lastMsOf(fault: Fault, faults: Schedule): number {
+  const { everyMs = 0, times = 1 } = ('repeat' in fault ? fault.repeat : undefined) ?? {};
+  const hasEnd = 'forMs' in fault && fault.forMs !== undefined;
+  return Math.min(
+    hasEnd ? endMsOf(fault) + everyMs * (times - 1) : Infinity,
+    ...faults.filter((other) => repairs(other, fault)).map(endMsOf),
+  );
+}
+
 /** The faults that have no end, or are as long as a run and begin within it. */
 function lastingFaults(faults: Schedule, runMs: number): Schedule {
   return faults.filter((fault) => {
     if (isRepair(fault)) return false;
     const { atMs = 0 } = fault;
-    const { everyMs = 0, times = 1 } = ('repeat' in fault ? fault.repeat : undefined) ?? {};
-    const hasEnd = 'forMs' in fault && fault.forMs !== undefined;
-    const endMs = Math.min(
-      hasEnd ? endMsOf(fault) + everyMs * (times - 1) : Infinity,
-      ...faults.filter((other) => repairs(other, fault)).map(endMsOf),
-    );
+    const endMs = lastMsOf(fault, faults);
     return endMs === Infinity || (atMs < runMs && endMs - atMs >= runMs);
   });
 }
