@@ -158,3 +158,14 @@ test('if primaries may cut clients off from their machine, the summary says so',
   expect(kindsWith([delay, isolation])).toContain('cutClients');
   expect(kindsWith([{ ...delay, atMs: 20 }, isolation])).not.toContain('cutClients');
 });
+
+test('the preset halves puts each machine into the minority in turn', () => {
+  const testbed = testbedOf(quorums(majority));
+  const servers = ['s1', 's2', 's3'];
+  const minorities = testbed.seeds.map((seed) => {
+    const [fault] = optionsWith(testbed, seed, [10_000], 'halves').faults as PartitionFault[];
+    const cuts = fault?.links?.filter((link) => link.every((node) => servers.includes(node)));
+    return servers.find((one) => cuts?.every((link) => link.includes(one)));
+  });
+  expect(minorities).toEqual([...servers, ...servers]);
+});

@@ -32,7 +32,7 @@ export const cutsOwnClients = (testbed: Testbed, faults: Schedule): boolean =>
       'shape' in fault && fault.shape === 'primaries' && !isLeaderKnown(testbed, faults, fault),
   );
 
-/** The `nodes` of a preset's shape are only an order, which aims it at a request. */
+/** The `nodes` of a preset's shape are only a random order, and are replaced too. */
 export function betweenMachines(
   testbed: Testbed,
   faults: Schedule,
@@ -65,16 +65,6 @@ export function betweenMachines(
     if (shape === 'primaries')
       return [
         isLeaderKnown(testbed, faults, fault) ? { ...rest, groups: [hostOf(leader ?? '')] } : fault,
-      ];
-    if (nodes)
-      return [
-        {
-          ...rest,
-          links: linksOf(
-            shape,
-            nodes.filter((one) => machines.includes(one)),
-          ),
-        },
       ];
     // A few runs that each draw a machine can all miss that of the clients, so runs and repetitions take turns.
     const order = seeds.includes(seed) ? machines : shuffled(machines, randomOf(seed, 'shape'));
