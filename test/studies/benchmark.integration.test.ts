@@ -45,7 +45,7 @@ import { experimentOf } from '../../src/studies/protocols/experiment.ts';
 import { measureLatency } from '../../src/studies/protocols/measure-commit-latency.ts';
 import { measureFailures } from '../../src/studies/protocols/measure-failures.ts';
 import { seedsOf } from '../../src/studies/run-until.ts';
-import { deepSized } from '../sizes.ts';
+import { deep, deepSized } from '../sizes.ts';
 import { primaryCopy } from './primary-copy.ts';
 import { roundTripMs } from './quorums.ts';
 import {
@@ -748,7 +748,7 @@ describe('the commands of the manual', () => {
       Object.fromEntries(set.split(' ').map((pair) => pair.split('='))),
     );
 
-  test('a leader serves less in a larger cluster (Hunt et al. 2010, 5.1)', () => {
+  deep.test('a leader serves less in a larger cluster (Hunt et al. 2010, 5.1)', () => {
     const faults = JSON.parse(read('examples/leader-cpu.json'));
     const commands = settingsOf(
       /compare deployment kv-raft --quick --faults leader-cpu.json --set (.+)/g,

@@ -16,7 +16,7 @@ import {
 import { type Figure, hasValue } from '../../src/studies/benchmark/figure.ts';
 import { hasGrowingBacklog } from '../../src/studies/benchmark/queueing.ts';
 import type { TimedRequest } from '../../src/studies/benchmark/time-requests.ts';
-import { deepSampled } from '../sizes.ts';
+import { deep, deepSampled } from '../sizes.ts';
 import { numberOf, reading, rowOf, west } from './comparisons.ts';
 
 const types = {} as { context: { count: number }; events: AnyEventObject };
@@ -187,12 +187,9 @@ test('a hot shard limits the rate that is served, although the others keep up', 
   expect((load.at(-1)?.servedPerSecond ?? 0) / (500 / 0.6)).toBeCloseTo(1, 1);
 });
 
-test.each(
-  deepSampled(
-    (['gateway', 'clients'] as const).flatMap((name) =>
-      [10, 50].map((every) => [name, every] as const),
-    ),
-    3,
+deep.test.each(
+  (['gateway', 'clients'] as const).flatMap((name) =>
+    [10, 50].map((every) => [name, every] as const),
   ),
 )(
   'with %s, the capacity is the same if one in %d requests of one name is durable',
@@ -204,7 +201,7 @@ test.each(
   },
 );
 
-test('a backup that nobody waits for limits no rate', () => {
+deep.test('a backup that nobody waits for limits no rate', () => {
   const primary = createMachine({
     types,
     context: { count: 0 },
@@ -233,7 +230,7 @@ test('a backup that nobody waits for limits no rate', () => {
   });
 });
 
-test.each(['gateway', 'clients'] as const)(
+deep.test.each(['gateway', 'clients'] as const)(
   'with %s, a queue without a disk has its capacity too',
   (name) => {
     const shards = ['s1', ...Array.from({ length: 9 }, () => 'memory')];
@@ -245,7 +242,7 @@ test.each(['gateway', 'clients'] as const)(
   },
 );
 
-test('group commit with large batches takes one and a half fsyncs', () => {
+deep.test('group commit with large batches takes one and a half fsyncs', () => {
   const system = gateway(['s1'], defineProcess({ machine: worker(true) }));
   const { p50Ms } = rowOf('a', system, {
     perSecond: 25_000,
@@ -296,17 +293,20 @@ test('independent retries are no backlog', () => {
   expect(Array.from({ length: 200 }, () => hasGrowingBacklog(sample(), 3000))).not.toContain(true);
 });
 
-test.each([1, 2, 3, 4])('with the seed %d, two of six clients overload a slow shard', (seed) => {
-  const system = clients(['s1', 's2', 's3'], disk, true);
-  const faults = [{ fault: 'slow-disk', node: 's2', factor: 10 }] as const;
-  const { figures } = rowOf(
-    'a',
-    system,
-    { perSecond: 300 },
-    { seed, faults, parameters: { clients: 6 } },
-  );
-  expectCapacity(figures.p50Ms, 150);
-});
+deep.test.each([1, 2, 3, 4])(
+  'with the seed %d, two of six clients overload a slow shard',
+  (seed) => {
+    const system = clients(['s1', 's2', 's3'], disk, true);
+    const faults = [{ fault: 'slow-disk', node: 's2', factor: 10 }] as const;
+    const { figures } = rowOf(
+      'a',
+      system,
+      { perSecond: 300 },
+      { seed, faults, parameters: { clients: 6 } },
+    );
+    expectCapacity(figures.p50Ms, 150);
+  },
+);
 
 test('of two overloaded queues, the longer one gives the capacity', () => {
   const system = gateway(['s1', 's1', 's1', 's2', 's2']);

@@ -21,7 +21,7 @@ import {
 import type { MeasuredRow } from '../../src/studies/benchmark/columns.ts';
 import { hasValue } from '../../src/studies/benchmark/figure.ts';
 import { summaryOf } from '../../src/studies/benchmark/summary.ts';
-import { deepSampled } from '../sizes.ts';
+import { deep } from '../sizes.ts';
 import { majority, numberOf, reading, rowOf, said, west, winnerOf } from './comparisons.ts';
 import { quorums } from './quorums.ts';
 
@@ -97,7 +97,7 @@ function store({
   });
 }
 
-test.each([1, 2, 3, 4, 5, 6])(
+deep.test.each([1, 2, 3, 4, 5, 6])(
   'with the seed %d, the p99 is not that of a queue behind a retry',
   (seed) => {
     // A retry holds up 0.4 % of the requests.
@@ -106,7 +106,7 @@ test.each([1, 2, 3, 4, 5, 6])(
   },
 );
 
-test.each([0, 10])(
+deep.test.each([0, 10])(
   'at %d requests a second, no cache beats its copy by having fewer clients',
   (perSecond) => {
     const [few, many] = [perSecond ? 9 : 1, 100].map((maxClients) =>
@@ -140,7 +140,7 @@ test('a region whose clients are too few is no certain overload', () => {
   expect(p50Ms).toEqual({ reason: expect.stringMatching(/^too few clients/) });
 });
 
-test('a little loss costs a cache neither its median nor its rank', () => {
+deep.test('a little loss costs a cache neither its median nor its rank', () => {
   const [cached, plain] = [1000, 0].map((cacheMs) =>
     rowOf(
       `c${cacheMs}`,
@@ -188,7 +188,7 @@ test('clients are added if waits for them raise a median, even if their caches g
   expect(row.latencyRuns.clients).toBe(100);
 });
 
-test.each(deepSampled([1, 2, 3, 4], 4))(
+deep.test.each([1, 2, 3, 4])(
   'with the seed %d, the served rate of rare writes covers the capacity',
   (seed) => {
     // One request in twenty takes the disk for 2 ms, so the server can serve 10,000 a second.
@@ -214,7 +214,7 @@ test('a lead in shared fsyncs says if the rival has fewer clients', () => {
   expect(said('Fsyncs', many, one)).toMatch(/^Only c20 .* fewer clients for c1/);
 });
 
-test('under overload, the clients hide no timeout', () => {
+deep.test('under overload, the clients hide no timeout', () => {
   // A queue of 20 requests takes 40 ms, and one of 100 takes 200 ms.
   const [near, far] = [100, 500].map(
     (giveUpMs) => rowOf('a', store({ giveUpMs }), { perSecond: 700 }).figures.abortRate,
@@ -260,7 +260,7 @@ test('a bounded queue sheds the requests of a pause that do not fit', () => {
   expect(numberOf(abortRate)).toBeCloseTo((90 - 32) / 1000, 1.7);
 });
 
-test('refusals are not called served', () => {
+deep.test('refusals are not called served', () => {
   const { figures } = rowOf('a', store({ serving: shedding(95) }), { perSecond: 1000 });
   expect(figures.p50Ms).toEqual({ reason: expect.stringMatching(/answers .*, aborts included$/) });
 });
@@ -296,7 +296,7 @@ test('the cell names the role that has too few clients', () => {
   expect(JSON.stringify(row.figures.p50Ms)).toContain('too few clients (1 for PUT)');
 });
 
-test('a system whose requests mostly time out wins no latency', () => {
+deep.test('a system whose requests mostly time out wins no latency', () => {
   const set = { p50Ms: 20, p99Ms: 100 };
   const [hasty, patient] = [30, 500].map((giveUpMs) =>
     rowOf(`t${giveUpMs}`, store({ giveUpMs }), set),
@@ -304,7 +304,7 @@ test('a system whose requests mostly time out wins no latency', () => {
   expect(said('Latency', hasty, patient)).toMatch(/not ranked.*t30.*abort/);
 });
 
-test.each([1, 2, 4])('with the seed %d, long links hide no queue at a busy disk', (seed) => {
+deep.test.each([1, 2, 4])('with the seed %d, long links hide no queue at a busy disk', (seed) => {
   const set = { regions: west, perSecond: 450 };
   const { figures, underLoad } = rowOf('a', store({}), set, { seed });
   expect(figures.p99Ms).toEqual({ reason: expect.stringMatching(/^needs more/) });

@@ -11,7 +11,7 @@ import {
 } from 'xstate';
 import { defineProcess, defineSystem, mark, replicate, send, write } from '../../src/index.ts';
 import { type Figure, hasValue } from '../../src/studies/benchmark/figure.ts';
-import { deepSampled } from '../sizes.ts';
+import { deep } from '../sizes.ts';
 import { numberOf, rowOf, said } from './comparisons.ts';
 
 const every = <TAction>(ms: number | undefined, actions: TAction) => ({
@@ -71,7 +71,7 @@ function saga(once: boolean, { deadlineMs, stepMs, sweepMs, beatMs, beginMs, log
   });
 }
 
-test.each<[Timers, number]>([
+deep.test.each<[Timers, number]>([
   [{ deadlineMs: 10_000 }, 10_000],
   [{ deadlineMs: 10_000, beatMs: 200 }, 10_000],
   [{ deadlineMs: 5000, beatMs: 200 }, 5000],
@@ -151,18 +151,15 @@ function figuresOf(machine: AnyStateMachine) {
   return rowOf('a', system, {}, { quick: false }).figures;
 }
 
-test.each(
-  deepSampled(
-    [
-      [5000, 1, 0],
-      [7000, 1, 0],
-      [100, 25, 0],
-      [100, 90, 0],
-      [100, 1, 7000],
-      [1000, 1, 12_000],
-    ],
-    2,
-  ),
+deep.test.each(
+  [
+    [5000, 1, 0],
+    [7000, 1, 0],
+    [100, 25, 0],
+    [100, 90, 0],
+    [100, 1, 7000],
+    [1000, 1, 12_000],
+  ],
 )(
   'a service that fails over on a tick of %d ms, every %d ticks, waits half of that (other timer: %d ms)',
   (ms, ticks, otherMs) => {

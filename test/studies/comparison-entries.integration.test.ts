@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { type AnyEventObject, createMachine, emit } from 'xstate';
 import { type AnySystem, defineProcess, defineSystem, mark, send, write } from '../../src/index.ts';
-import { deepSampled } from '../sizes.ts';
+import { deep } from '../sizes.ts';
 import { numberOf, reading, rowOf, said, west } from './comparisons.ts';
 import { quorums } from './quorums.ts';
 
@@ -65,7 +65,7 @@ describe.each(['forward', 'refuse', 'ignore'] as const)('if the backups %s write
   // Backups that forward share a load, unless their primary is declared.
   const loads = others === 'forward' ? [0] : [0, 20];
 
-  test.each(loads)('a write takes one fsync at %d requests per second', (perSecond) => {
+  deep.test.each(loads)('a write takes one fsync at %d requests per second', (perSecond) => {
     for (const system of spellingsOf(others)) {
       const { operation, figures } = rowOf('a', system, { ...fixed, perSecond });
       const values = [figures.p50Ms, figures.fsyncs, figures.abortRate].map(numberOf);
@@ -73,9 +73,13 @@ describe.each(['forward', 'refuse', 'ignore'] as const)('if the backups %s write
     }
   });
 
-  test.each(loads)('so it does in a mix at %d per second, and a read takes none', (perSecond) => {
-    for (const system of spellingsOf(others)) expect(mixedOf(system, perSecond)).toEqual([0, 2, 0]);
-  });
+  deep.test.each(loads)(
+    'so it does in a mix at %d per second, and a read takes none',
+    (perSecond) => {
+      for (const system of spellingsOf(others))
+        expect(mixedOf(system, perSecond)).toEqual([0, 2, 0]);
+    },
+  );
 
   test('the primary is in the first region', () => {
     for (const system of spellingsOf(others)) {
@@ -197,34 +201,34 @@ const cached = (hasCache: boolean, { failsFirst = false } = {}) =>
     ['PUT', 'GET'],
   );
 
-test.each(deepSampled([0, 20], 2))(
-  'a cache at the backups loses no rank at %d per second',
-  (perSecond) => {
-    const rows = [false, true].map((hasCache) =>
-      rowOf(`${hasCache}`, cached(hasCache), { ...fixed, perSecond }, { mix: reading(60) }),
+deep.test.each([0, 20])('a cache at the backups loses no rank at %d per second', (perSecond) => {
+  const rows = [false, true].map((hasCache) =>
+    rowOf(`${hasCache}`, cached(hasCache), { ...fixed, perSecond }, { mix: reading(60) }),
+  );
+  expect(said('Latency', ...rows)).toMatch(perSecond > 0 ? /not ranked/ : /^No clear difference/);
+});
+
+deep.test(
+  'servers that ask a sequencer, and then write themselves, share the load of their disks',
+  () => {
+    const work = [emit(write('x', 'forced')), returned];
+    const system = peersOf(
+      (self) => ({
+        on: { ASK: { actions: reply } },
+        states: {
+          idle: { on: { PUT: self === 's1' ? { actions: work } : 'waiting' } },
+          waiting: {
+            entry: emit(send('s1', { type: 'ASK' })),
+            on: { OK: { target: 'idle', actions: work } },
+          },
+        },
+      }),
+      ['PUT'],
     );
-    expect(said('Latency', ...rows)).toMatch(perSecond > 0 ? /not ranked/ : /^No clear difference/);
+    const { underLoad } = rowOf('a', system, { perSecond: 600 });
+    expect(numberOf(underLoad?.diskUtilisation)).toBeCloseTo((600 * 0.002) / 3, 1);
   },
 );
-
-test('servers that ask a sequencer, and then write themselves, share the load of their disks', () => {
-  const work = [emit(write('x', 'forced')), returned];
-  const system = peersOf(
-    (self) => ({
-      on: { ASK: { actions: reply } },
-      states: {
-        idle: { on: { PUT: self === 's1' ? { actions: work } : 'waiting' } },
-        waiting: {
-          entry: emit(send('s1', { type: 'ASK' })),
-          on: { OK: { target: 'idle', actions: work } },
-        },
-      },
-    }),
-    ['PUT'],
-  );
-  const { underLoad } = rowOf('a', system, { perSecond: 600 });
-  expect(numberOf(underLoad?.diskUtilisation)).toBeCloseTo((600 * 0.002) / 3, 1);
-});
 
 test('without load, a mix goes to the server with the lowest median, even if its mean is higher', () => {
   const waitsMs: Record<string, readonly number[]> = { s1: [10, 10], s2: [1, 100], s3: [10, 10] };
@@ -240,7 +244,7 @@ test('without load, a mix goes to the server with the lowest median, even if its
   expect(numberOf(rowOf('a', system, fixed, { mix: reading(80) }).figures.p50Ms)).toBe(1);
 });
 
-test('a read that fails before the first write goes to the declared leader', () => {
+deep.test('a read that fails before the first write goes to the declared leader', () => {
   const system = { ...cached(false, { failsFirst: true }), primaries: () => ['s1'] };
   const { mix } = rowOf('a', system, { ...fixed, perSecond: 20 }, { mix: reading(95) });
   expect(numberOf(mix[0]?.p50Ms)).toBe(0);

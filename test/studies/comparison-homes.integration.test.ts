@@ -6,18 +6,18 @@ import type { MeasuredRow } from '../../src/studies/benchmark/columns.ts';
 import { deploy } from '../../src/studies/benchmark/deploy.ts';
 import { placeClients } from '../../src/studies/benchmark/place-clients.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
-import { deepSampled } from '../sizes.ts';
+import { deep } from '../sizes.ts';
 import { type Cluster, cluster, hashOf } from './cluster.ts';
 import { numberOf, rowOf, said, west } from './comparisons.ts';
 import { roundTripMs } from './quorums.ts';
 
-test.each(['s1', 's2', 's3'])('if %s leads, each client stays beside its home', (leader) => {
+deep.test.each(['s1', 's2', 's3'])('if %s leads, each client stays beside its home', (leader) => {
   const system = { ...cluster({ route: ({ client }) => client % 3 }), primaries: () => [leader] };
   const { byRegion } = rowOf('a', system, { regions: west });
   expect(byRegion.map(({ p50Ms }) => numberOf(p50Ms))).toEqual([2, 2, 2]);
 });
 
-test.each([0, 1, 2])('with an offset of %d, each client is beside its home', (offset) => {
+deep.test.each([0, 1, 2])('with an offset of %d, each client is beside its home', (offset) => {
   const route: Cluster['route'] = ({ client }) => (client + offset) % 3;
   const operations = (client: number) => [{ type: client === 0 ? 'ASK' : 'PUT' }];
   for (const system of [cluster({ route }), cluster({ route, operations, clients: 2 })]) {
@@ -52,7 +52,7 @@ test('clients that go round the shards from different starts have no home', () =
   expect(said('Latency', ...rows)).toMatch(/^Lowest median latency: a0/);
 });
 
-test.each([0, 1, 2])(
+deep.test.each([0, 1, 2])(
   'with an offset of %d, the idle figures are those of a client at home',
   (offset) => {
     const system = cluster({ route: ({ client }) => (client + offset) % 3 });
@@ -70,7 +70,7 @@ test('a client that opens a session elsewhere is beside its home', () => {
   expect(byRegion.map(({ p50Ms }) => numberOf(p50Ms))).toEqual([2, 2, 2]);
 });
 
-test.each([
+deep.test.each([
   ['PUT', 'ASK'],
   ['ASK', 'PUT'],
 ])('in a mix of %s and %s, a drawn key gives no home', (...types) => {
@@ -90,7 +90,7 @@ test.each([
   expect(byRegion.map(({ p50Ms }) => numberOf(p50Ms))).toEqual([2, 2, 2]);
 });
 
-test.each<[string, Cluster, object, object]>([
+deep.test.each<[string, Cluster, object, object]>([
   ['has two clients', { route: ({ client }) => client % 3 }, { regions: west }, { clients: 2 }],
   ['spares a server', { route: ({ client }) => 1 + (client % 2) }, { regions: west }, {}],
   [
@@ -129,7 +129,7 @@ test.each(['s1', 's2', 's3'])('if the homes forward to %s, that server is first'
   expect([figures.p50Ms, figures.survivedCrashes].map(numberOf)).toEqual([2, 0]);
 });
 
-test('a primary that is the home of no client is still fatal', () => {
+deep.test('a primary that is the home of no client is still fatal', () => {
   const system = cluster({ server: forwarding('s3'), route: ({ client }) => client % 2 });
   expect(numberOf(rowOf('a', system).figures.survivedCrashes)).toBe(0);
 });
@@ -140,15 +140,12 @@ const hashed = (prefix: string) => cluster({ route: ({ client }) => hashOf(prefi
 /** The first three clients share a server. */
 const clumped = cluster({ route: ({ client }) => (client < 3 ? 1 : client % 3) });
 
-test.each<[string, AnySystem]>(
-  deepSampled(
-    [
-      ['user', hashed('user')],
-      ['k', hashed('k')],
-      ['that begin on one server', clumped],
-    ],
-    3,
-  ),
+deep.test.each<[string, AnySystem]>(
+  [
+    ['user', hashed('user')],
+    ['k', hashed('k')],
+    ['that begin on one server', clumped],
+  ],
 )('keys %s give the figures of clients that are numbered by their homes', (_, system) => {
   for (const set of [{}, { regions: west }, { regions: west, perSecond: 20 }]) {
     const [own, expected] = [system, homed].map((one) => {
@@ -163,7 +160,7 @@ test.each<[string, AnySystem]>(
 });
 
 // Four in five requests go to one disk, which serves 500 a second.
-test.each(deepSampled([{}, { regions: west }], 2))('a hot home is overloaded with %o', (set) => {
+deep.test.each([{}, { regions: west }])('a hot home is overloaded with %o', (set) => {
   const hot = cluster({ route: ({ client }) => (client % 10 < 8 ? 0 : (client % 10) - 7) });
   const rows = [hot, homed].map((one) => rowOf('a', one, { ...set, perSecond: 900 }));
   expect(rows.map((row) => /overloaded/.test(said('Ranking', row)))).toEqual([true, false]);
@@ -184,10 +181,13 @@ test('a slightly hot home that gets an equal load is named', () => {
 });
 
 // The hot disk gets 400 requests a second and can serve 500, but a distant client makes only 7.
-test('clients that are away from their homes are too few before the servers are overloaded', () => {
-  const row = rowOf('a', skewed([0, 1, 0, 2]), { regions: west, perSecond: 800 });
-  expect(said('Ranking', row)).toMatch(/too few clients/);
-});
+deep.test(
+  'clients that are away from their homes are too few before the servers are overloaded',
+  () => {
+    const row = rowOf('a', skewed([0, 1, 0, 2]), { regions: west, perSecond: 800 });
+    expect(said('Ranking', row)).toMatch(/too few clients/);
+  },
+);
 
 test('under load, every client of the system makes requests, whatever its key', () => {
   const settings = {

@@ -12,7 +12,7 @@ import {
   write,
 } from '../../src/index.ts';
 import type { MeasuredRow } from '../../src/studies/benchmark/columns.ts';
-import { deepSampled } from '../sizes.ts';
+import { deep, deepSampled } from '../sizes.ts';
 import { numberOf, rowOf, said, west, winnerOf } from './comparisons.ts';
 import { quorums } from './quorums.ts';
 import { replicated } from './replicated.ts';
@@ -146,7 +146,7 @@ describe('with two operations of equal cost', () => {
     quorums({ GET: 2, PUT: 3, isVolatile: true, clients: Array(12).fill(types) });
   const renamed = (row: MeasuredRow) => ({ ...row, operation: 'OTHER', otherOperations: [] });
 
-  test.each([
+  deep.test.each([
     [0, 1],
     [0, 2],
     [0, 4],

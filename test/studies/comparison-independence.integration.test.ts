@@ -5,6 +5,7 @@ import { defineProcess, defineSystem, mark, replicate, send, write } from '../..
 import { callerPatternOf } from '../../src/studies/benchmark/caller-period.ts';
 import { deploy } from '../../src/studies/benchmark/deploy.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
+import { deep } from '../sizes.ts';
 import { type Cluster, cluster, hashOf } from './cluster.ts';
 import { numberOf, reading, rowOf } from './comparisons.ts';
 import { roundTripMs } from './quorums.ts';
@@ -16,7 +17,7 @@ const shardLoad = { perSecond: 900, p50Ms: 0.01, p99Ms: 0.01 };
 /** Three M/D/1 queues at 60 % with 2 ms each have a median of 2.75 ms (Erlang's formula). Turns spread a little more evenly. */
 const expectThreeQueues = (ms: number) => expect(Math.abs(ms - 2.6)).toBeLessThan(0.4);
 
-test.each<[string, Cluster]>([
+deep.test.each<[string, Cluster]>([
   ['a list of keys', { operations: () => withKeys(0, 1, 2), route: byKey }],
   ['a round robin', { route: ({ count }) => count % 3 }],
 ])('clients with %s spread over the shards', (_, options) => {
@@ -26,17 +27,23 @@ test.each<[string, Cluster]>([
   }
 });
 
-test('clients that hash the same counter spread over the shards, and the output gives the bound', () => {
-  const [own, shared] = [1, 0].map((weight) => {
-    const route: Cluster['route'] = ({ client, count }) =>
-      hashOf(`${weight * client}k${count}`) % 3;
-    const { figures, caveats } = rowOf('a', cluster({ route }), shardLoad);
-    return { ms: numberOf(figures.p50Ms), isNamed: caveats.some(({ kind }) => kind === 'inStep') };
-  });
-  expect([own?.isNamed, shared?.isNamed]).toEqual([false, true]);
-  expectThreeQueues(Number(own?.ms));
-  expect(Number(shared?.ms) / Number(own?.ms)).toBeLessThan(1.5);
-});
+deep.test(
+  'clients that hash the same counter spread over the shards, and the output gives the bound',
+  () => {
+    const [own, shared] = [1, 0].map((weight) => {
+      const route: Cluster['route'] = ({ client, count }) =>
+        hashOf(`${weight * client}k${count}`) % 3;
+      const { figures, caveats } = rowOf('a', cluster({ route }), shardLoad);
+      return {
+        ms: numberOf(figures.p50Ms),
+        isNamed: caveats.some(({ kind }) => kind === 'inStep'),
+      };
+    });
+    expect([own?.isNamed, shared?.isNamed]).toEqual([false, true]);
+    expectThreeQueues(Number(own?.ms));
+    expect(Number(shared?.ms) / Number(own?.ms)).toBeLessThan(1.5);
+  },
+);
 
 test('whatever the hashed keys of its requests, a store of two shards is a service that keeps its order', () => {
   const settings = { deployment: deploymentFrom({}), seeds: [1], clientMs: 0, given: {} };
@@ -57,7 +64,7 @@ test('in a mix too, clients with a round robin spread over the shards', () => {
   expectThreeQueues(numberOf(row.figures.p50Ms));
 });
 
-test('a workload without a mix leaves each client its own key', () => {
+deep.test('a workload without a mix leaves each client its own key', () => {
   const system = cluster({ operations: (client) => withKeys(client % 3), route: byKey });
   const mix = { fields: { value: { kind: 'serial' } as const } };
   const [own, plain] = [{ mix }, {}].map(
@@ -119,7 +126,7 @@ const migrating = createMachine({
   },
 });
 
-test.each([
+deep.test.each([
   ['us-east-1', 'us-west-2', 'eu-west-1', 'us-west-1', 'eu-central-1'],
   ['us-east-1', 'us-west-2', 'us-west-1', 'eu-west-1', 'eu-central-1'],
 ])('in the order %s, %s, %s, %s, %s, any region can have had the last request', (...regions) => {
@@ -134,7 +141,7 @@ test.each([
   }
 });
 
-test('clients with a home shard have the same latency however they are numbered', () => {
+deep.test('clients with a home shard have the same latency however they are numbered', () => {
   for (const route of [
     (client: number) => client % 3,
     (client: number) => Math.floor(client / 33),

@@ -9,6 +9,7 @@ import { hasValue } from '../../src/studies/benchmark/figure.ts';
 import { withClientPerSite } from '../../src/studies/benchmark/homed-clients.ts';
 import { replicatedQuantile } from '../../src/studies/benchmark/steady-state.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
+import { deep } from '../sizes.ts';
 import { type Cluster, cluster, hashOf } from './cluster.ts';
 import { numberOf, reading, rowOf, said, west } from './comparisons.ts';
 import { roundTripMs } from './quorums.ts';
@@ -18,7 +19,7 @@ const settings = { deployment: deploymentFrom({}), seeds: [1, 2], clientMs: 0, g
 const hashing = (prefix: string, options: Cluster = {}) =>
   cluster({ route: ({ client, count }) => hashOf(`${prefix}${client}:${count}`) % 3, ...options });
 
-test.each(['user', 'cart', 'order'])(
+deep.test.each(['user', 'cart', 'order'])(
   'with keys %s, a third of the requests are local',
   (prefix) => {
     const { byRegion, figures } = rowOf('a', hashing(prefix), { regions: west });
@@ -30,7 +31,7 @@ test.each(['user', 'cart', 'order'])(
   },
 );
 
-test.each([
+deep.test.each([
   ['user', 500],
   ['user', 3000],
   ['cart', 3000],
@@ -99,14 +100,14 @@ test('clients that share the numbers of benchmark.operation repeat no keys', () 
   expect(said('Latency', ...rows)).toMatch(/^Lowest median latency: a1/);
 });
 
-test('a rare operation gives no home to clients that go round the shards', () => {
+deep.test('a rare operation gives no home to clients that go round the shards', () => {
   const operations = () => [{ type: 'PUT' }, { type: 'GET' }];
   const system = cluster({ operations, route: ({ client, count }) => (client + count) % 3 });
   const { caveats } = rowOf('a', system, { perSecond: 20 }, { mix: reading(95) });
   expect(caveats.map(({ kind }) => kind)).not.toContain('remoteHomes');
 });
 
-test('a declared key that the workload replaces moves no server', () => {
+deep.test('a declared key that the workload replaces moves no server', () => {
   for (const [fields, first] of [
     [{}, 's3'],
     [{ key: { kind: 'uniform', keys: 1000 } as const }, 's1'],

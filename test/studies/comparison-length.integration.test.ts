@@ -5,7 +5,7 @@ import { defineProcess, defineSystem, mark, replicate, write } from '../../src/i
 import type { MeasuredRow } from '../../src/studies/benchmark/columns.ts';
 import { hasValue } from '../../src/studies/benchmark/figure.ts';
 import { summaryOf } from '../../src/studies/benchmark/summary.ts';
-import { deepSampled } from '../sizes.ts';
+import { deep } from '../sizes.ts';
 import { numberOf, reading, rowOf, said, west } from './comparisons.ts';
 import { store } from './key-store.ts';
 
@@ -34,7 +34,7 @@ function ageing(requests: number) {
   return defineSystem({ name: 'ageing', nodes });
 }
 
-test.each([0, 30])(
+deep.test.each([0, 30])(
   'at %d a second, runs are lengthened to meet what follows a count of requests',
   (perSecond) => {
     const [steady, changing] = [Infinity, 100].map((count) =>
@@ -83,7 +83,7 @@ function caching(isCaching: boolean) {
   return defineSystem({ name: 'caching', nodes, benchmark: { once: false } });
 }
 
-test.each([
+deep.test.each([
   [40, /^Lowest.*: cached, 0.00.ms against 2/],
   [2000, /not ranked, because the latency of cached falls.*--requests/],
 ])('a cache of %d equally likely keys is not taken for no cache', (keys, text) => {
@@ -95,7 +95,7 @@ test.each([
   expect(plain?.trend).toBeUndefined();
 });
 
-test('a cache that is only overloaded while it is cold is not called so', () => {
+deep.test('a cache that is only overloaded while it is cold is not called so', () => {
   const mix = { ...reading(100), fields: { key: { kind: 'uniform', keys: 500 } } } as const;
   const rows = [true, false].map((is) => rowOf('a', caching(is), { perSecond: 4000 }, { mix }));
   expect(
@@ -118,16 +118,13 @@ test('the table has the runs, their requests and their time', () => {
   );
 });
 
-test.each(
-  deepSampled(
-    [
-      ['no load', ['PUT'], {}, {}],
-      ['load', ['PUT'], { perSecond: 250 }, {}],
-      ['single requests', ['INSERT'], { perSecond: 100 }, {}],
-      ['a mix in regions', ['PUT', 'GET'], { regions: west, perSecond: 20 }, { mix: reading(80) }],
-    ],
-    2,
-  ),
+deep.test.each(
+  [
+    ['no load', ['PUT'], {}, {}],
+    ['load', ['PUT'], { perSecond: 250 }, {}],
+    ['single requests', ['INSERT'], { perSecond: 100 }, {}],
+    ['a mix in regions', ['PUT', 'GET'], { regions: west, perSecond: 20 }, { mix: reading(80) }],
+  ],
 )('with %s, ten times the requests give the same median', (_, types, set, more) => {
   const system = store(types, { quorum: 2, disks: 3 });
   const brief = rowOf('a', system, set, more);

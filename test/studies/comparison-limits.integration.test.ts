@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { type AnyEventObject, assign, createMachine, emit, enqueueActions } from 'xstate';
 import { defineProcess, defineSystem, mark, replicate, send, write } from '../../src/index.ts';
 import { hasValue } from '../../src/studies/benchmark/figure.ts';
-import { deepSampled } from '../sizes.ts';
+import { deep } from '../sizes.ts';
 import { numberOf, reading, rowOf } from './comparisons.ts';
 
 /**
@@ -68,11 +68,8 @@ function limited(quota: number, retries: boolean, { periodMs = 1000, lingerMs = 
   });
 }
 
-test.each(
-  deepSampled(
-    [2, 4, 10, 100].flatMap((quota) => [false, true].map((retries) => ({ quota, retries }))),
-    5,
-  ),
+deep.test.each(
+  [2, 4, 10, 100].flatMap((quota) => [false, true].map((retries) => ({ quota, retries }))),
 )('with %j, the quota is in no outage and no idle cost', ({ quota, retries }) => {
   const { crashOutageMs, messages, fsyncs } = rowOf('a', limited(quota, retries)).figures;
   if (quota >= 10) expect(numberOf(crashOutageMs)).toBeLessThan(20);
@@ -88,7 +85,7 @@ test.each([false, true])(
   },
 );
 
-test.each(deepSampled([10, 20], 2))('a quota of %d a minute is no lasting outage', (quota) => {
+deep.test.each([10, 20])('a quota of %d a minute is no lasting outage', (quota) => {
   const { crashOutageMs } = rowOf('a', limited(quota, false, { periodMs: 60_000 })).figures;
   if (hasValue(crashOutageMs)) expect(crashOutageMs.value).toBeLessThan(20);
   else expect(crashOutageMs).toEqual({ reason: 'stalls without any fault too' });

@@ -5,6 +5,7 @@ import { send, write } from '../../src/index.ts';
 import { type MeasuredRow, partsOf } from '../../src/studies/benchmark/columns.ts';
 import { inequalitiesOf } from '../../src/studies/benchmark/conditions.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
+import { deep } from '../sizes.ts';
 import { cluster, hashOf } from './cluster.ts';
 import { numberOf, rowOf, said, west } from './comparisons.ts';
 
@@ -81,7 +82,7 @@ const reentrant = (isRefusing: boolean) =>
     },
   });
 
-test.each([
+deep.test.each([
   { locks: 1, isRefusing: true },
   { locks: 1, isRefusing: false },
   { locks: 300, isRefusing: true },
@@ -165,15 +166,14 @@ function leased(leaseMs: number, isReentrant: boolean) {
   });
 }
 
-test.each([50, 500, 5000, 50_000].flatMap((ms) => [[ms, true] as const, [ms, false] as const]))(
-  'no acquire waits for a lease of %d ms to end (re-entrant: %s)',
-  (leaseMs, isReentrant) => {
-    const system = cluster({ server: leased(leaseMs, isReentrant), operations: inTurn });
-    const row = rowOf('a', system, { perSecond: 1 });
-    expect(row.inTurn?.map(({ p50Ms }) => numberOf(p50Ms))).toEqual([2, 0]);
-    expect(said('Latency', row, { ...row, system: 'b' })).toMatch(/0.00\sms to 2.0\sms/);
-  },
-);
+deep.test.each(
+  [50, 500, 5000, 50_000].flatMap((ms) => [[ms, true] as const, [ms, false] as const]),
+)('no acquire waits for a lease of %d ms to end (re-entrant: %s)', (leaseMs, isReentrant) => {
+  const system = cluster({ server: leased(leaseMs, isReentrant), operations: inTurn });
+  const row = rowOf('a', system, { perSecond: 1 });
+  expect(row.inTurn?.map(({ p50Ms }) => numberOf(p50Ms))).toEqual([2, 0]);
+  expect(said('Latency', row, { ...row, system: 'b' })).toMatch(/0.00\sms to 2.0\sms/);
+});
 
 test('an advisory lock around a costlier write gets no latency of waits for its lease', () => {
   const operations = () => [{ type: 'ACQUIRE' }, { type: 'PUT' }, { type: 'RELEASE' }];

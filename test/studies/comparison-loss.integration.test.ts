@@ -22,7 +22,7 @@ import {
 import { builtInSystem } from '../../src/protocols/registry.ts';
 import { hasValue } from '../../src/studies/benchmark/figure.ts';
 import { latencyRunsOf } from '../../src/studies/benchmark/summary.ts';
-import { deep, deepSampled, deepSized } from '../sizes.ts';
+import { deep, deepSized } from '../sizes.ts';
 import { numberOf, reading, rowOf, west } from './comparisons.ts';
 
 interface Service {
@@ -142,34 +142,37 @@ function service({ expiryMs, whenHeld = 'fails', cacheMs, retryMs }: Service) {
   });
 }
 
-test('a loss changes no figure of the other requests, or the latency is withheld for a lock beside a cache', () => {
-  const cases = fc.record({
-    expiryMs: fc.constantFrom(undefined, 1000, 4000, 30_000, 120_000),
-    whenHeld: fc.constantFrom('fails', 'retries' as const),
-    cacheMs: fc.constantFrom(undefined, undefined, 5000, 20_000),
-    keys: fc.constantFrom(1, 5, 100),
-    percent: fc.constantFrom(50, 80, 95),
-    lossPercent: fc.constantFrom(0.5, 2, 10, 20),
-    set: fc.constantFrom({}, { regions: west }),
-    seed: fc.nat(1000),
-  });
-  const law = fc.property(cases, ({ keys, percent, lossPercent, set, seed, ...options }) => {
-    const mix = { ...reading(percent), fields: { key: { kind: 'uniform', keys } as const } };
-    const [plain, lossy] = [0, lossPercent].map((lossPercent) =>
-      rowOf('a', service(options), { ...set, lossPercent }, { mix, seed }),
-    );
-    if (options.expiryMs && options.cacheMs && lossy?.mismatch?.includes('lost message')) return;
-    expect([numberOf(lossy?.figures.abortRate), lossy?.unanswered]).toEqual([0, 0]);
-    for (const [at, part] of (lossy?.mix ?? []).entries())
-      for (const name of ['p50Ms', 'p99Ms'] as const) {
-        const [own, other] = [part[name], plain?.mix[at]?.[name]];
-        if (!hasValue(own) || !hasValue(other)) continue;
-        expect(own.low).toBeLessThanOrEqual(1.05 * other.high);
-        expect(1.05 * own.high).toBeGreaterThanOrEqual(other.low);
-      }
-  });
-  fc.assert(law, { seed: 1, numRuns: deepSized(15, 5), endOnFailure: true });
-});
+deep.test(
+  'a loss changes no figure of the other requests, or the latency is withheld for a lock beside a cache',
+  () => {
+    const cases = fc.record({
+      expiryMs: fc.constantFrom(undefined, 1000, 4000, 30_000, 120_000),
+      whenHeld: fc.constantFrom('fails', 'retries' as const),
+      cacheMs: fc.constantFrom(undefined, undefined, 5000, 20_000),
+      keys: fc.constantFrom(1, 5, 100),
+      percent: fc.constantFrom(50, 80, 95),
+      lossPercent: fc.constantFrom(0.5, 2, 10, 20),
+      set: fc.constantFrom({}, { regions: west }),
+      seed: fc.nat(1000),
+    });
+    const law = fc.property(cases, ({ keys, percent, lossPercent, set, seed, ...options }) => {
+      const mix = { ...reading(percent), fields: { key: { kind: 'uniform', keys } as const } };
+      const [plain, lossy] = [0, lossPercent].map((lossPercent) =>
+        rowOf('a', service(options), { ...set, lossPercent }, { mix, seed }),
+      );
+      if (options.expiryMs && options.cacheMs && lossy?.mismatch?.includes('lost message')) return;
+      expect([numberOf(lossy?.figures.abortRate), lossy?.unanswered]).toEqual([0, 0]);
+      for (const [at, part] of (lossy?.mix ?? []).entries())
+        for (const name of ['p50Ms', 'p99Ms'] as const) {
+          const [own, other] = [part[name], plain?.mix[at]?.[name]];
+          if (!hasValue(own) || !hasValue(other)) continue;
+          expect(own.low).toBeLessThanOrEqual(1.05 * other.high);
+          expect(1.05 * own.high).toBeGreaterThanOrEqual(other.low);
+        }
+    });
+    fc.assert(law, { seed: 1, numRuns: deepSized(15, 5), endOnFailure: true });
+  },
+);
 
 test.each([
   [undefined, /s$/],
@@ -280,7 +283,7 @@ function redlock(servers: number) {
   return defineSystem({ name: 'redlock', network: { loss: true }, nodes: () => ({ ...all, c }) });
 }
 
-test.each(deepSampled([1, 2, 3], 3))(
+deep.test.each([1, 2, 3])(
   'with the seed %d, the stale locks that a quorum masks add no aborts',
   (seed) => {
     const set = { nodes: 7, lossPercent: 10 };

@@ -12,7 +12,7 @@ import {
 } from '../../src/index.ts';
 import { inequalitiesOf } from '../../src/studies/benchmark/conditions.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
-import { deepSampled } from '../sizes.ts';
+import { deep, deepSampled } from '../sizes.ts';
 import { numberOf, rowOf, said, west } from './comparisons.ts';
 import { type Options, store } from './key-store.ts';
 
@@ -26,21 +26,18 @@ const inserting = (options: Partial<Options>, timeoutMs?: number): AnySystem => 
   ...(timeoutMs && { benchmark: { timeoutMs } }),
 });
 
-test.each<[Partial<Options>, object, number?]>(
-  deepSampled(
-    [
-      [{ tickMs: 50 }, {}],
-      [{ tickMs: 70, givesUp: true }, { perSecond: 200 }],
-      [{ tickMs: 30 }, { regions: west }],
-      [{ tickMs: 10, ticks: 50 }, {}],
-      [{ disks: 3, checkpointMs: 20 }, { fsyncMs: 15 }],
-      [{ tickMs: 70, sessionMs: 3500 }, {}, 1000],
-      [{ tickMs: 70, sessionMs: 30_000 }, {}, 1000],
-      [{ tickMs: 70, sessionMs: 500 }, {}, 1000],
-      [{ disks: 3 }, {}],
-    ],
-    4,
-  ),
+deep.test.each<[Partial<Options>, object, number?]>(
+  [
+    [{ tickMs: 50 }, {}],
+    [{ tickMs: 70, givesUp: true }, { perSecond: 200 }],
+    [{ tickMs: 30 }, { regions: west }],
+    [{ tickMs: 10, ticks: 50 }, {}],
+    [{ disks: 3, checkpointMs: 20 }, { fsyncMs: 15 }],
+    [{ tickMs: 70, sessionMs: 3500 }, {}, 1000],
+    [{ tickMs: 70, sessionMs: 30_000 }, {}, 1000],
+    [{ tickMs: 70, sessionMs: 500 }, {}, 1000],
+    [{ disks: 3 }, {}],
+  ],
 )('%j in %j has the same figures with and without once', (options, set, timeoutMs = 0) => {
   const system = inserting(options, timeoutMs);
   const [found, told] = [rowOf('found', system, set), rowOf('told', declared(system), set)];
@@ -65,7 +62,7 @@ test.each(
   expect(Math.abs((numberOf(figures.p50Ms) - 3) / (tickMs * ticks) - 0.5)).toBeLessThan(0.07);
 });
 
-test.each([true, false])('the shorter period wins, with once declared: %s', (once) => {
+deep.test.each([true, false])('the shorter period wins, with once declared: %s', (once) => {
   // Three timeouts of the client end 40 ms before a flush of the longer period, and 50 ms before one of the shorter.
   const rows = [50, 140].map((tickMs) => {
     const system = inserting({ tickMs, givesUp: true });
@@ -120,7 +117,7 @@ test('a checkpoint does not use up the crash point of a single request', () => {
   expect(numberOf(rowOf('a', system, {}, crashAtWrite(1)).figures.abortRate)).toBe(1);
 });
 
-test.each([
+deep.test.each([
   [1, 10, 0, true],
   [5, 10, 0, false],
   [5, 60_000, 0, false],

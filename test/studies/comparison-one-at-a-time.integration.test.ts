@@ -11,7 +11,7 @@ import {
   send,
   write,
 } from '../../src/index.ts';
-import { deepSampled } from '../sizes.ts';
+import { deep } from '../sizes.ts';
 import { numberOf, reading, rowOf, said, west } from './comparisons.ts';
 import { quorums } from './quorums.ts';
 
@@ -108,7 +108,7 @@ function locking(retryMs: number, hasCalls: boolean, isEarly = false) {
   });
 }
 
-test.each(
+deep.test.each(
   [{}, { regions: west }].flatMap((set) => [false, true].map((calls) => [set, calls] as const)),
 )(
   'under loss with %j and calls: %s, nothing aborts and the median is that without loss',
@@ -121,28 +121,25 @@ test.each(
   },
 );
 
-test.each(
-  deepSampled(
-    [
-      [{ lossPercent: 10 }, []],
-      [{ lossPercent: 5, regions: west }, []],
-      [{}, [{ fault: 'slow-disk', node: 's2', factor: 50 }]],
-    ] as const,
-    2,
-  ),
+deep.test.each(
+  [
+    [{ lossPercent: 10 }, []],
+    [{ lossPercent: 5, regions: west }, []],
+    [{}, [{ fault: 'slow-disk', node: 's2', factor: 50 }]],
+  ] as const,
 )('with %j and %j, a lock that outlasts its response refuses no request', (set, faults) => {
   const { figures, requests } = rowOf('a', locking(1000, false, true), set, { faults });
   expect(numberOf(figures.abortRate)).toBe(0);
   expect(requests).toBeGreaterThanOrEqual(120);
 });
 
-test.each([1, 2, 3])('with the seed %d, the lock of a rare write refuses no read', (seed) => {
+deep.test.each([1, 2, 3])('with the seed %d, the lock of a rare write refuses no read', (seed) => {
   const more = { mix: reading(99), seed, requests: 300 };
   const { abortRate } = rowOf('a', locking(1000, false, true), { lossPercent: 10 }, more).figures;
   expect(numberOf(abortRate)).toBe(0);
 });
 
-test('under loss, a lock and an expiring cache together leave no idle latency', () => {
+deep.test('under loss, a lock and an expiring cache together leave no idle latency', () => {
   const locks = locking(500, false, true);
   const machine = setup({
     actions: { answer: emit(({ event }) => mark(event.type === 'failed' ? 'failed' : 'returned')) },

@@ -1,13 +1,13 @@
 /** A read never stands in for a write, whatever the names and the order of the operations. */
 import { expect, test } from 'vitest';
-import { deepSampled } from '../sizes.ts';
+import { deep } from '../sizes.ts';
 import { numberOf, rowOf, said, west, winnerOf } from './comparisons.ts';
 import { type Options, store } from './key-store.ts';
 
 const set = { regions: west };
 const majority = store(['PUT'], { quorum: 2 });
 
-test.each([
+deep.test.each([
   [['GET', 'INSERT']],
   [['INSERT', 'GET']],
   [['INSERT', 'GET', 'DELETE']],
@@ -28,18 +28,15 @@ test.each([
 
 const inTurn = ['INSERT', 'GET', 'DELETE'];
 
-test.each<[Options, number]>(
-  deepSampled(
-    [
-      [{ quorum: 3 }, 0],
-      [{ quorum: 3, givesUp: true }, 0],
-      [{ quorum: 2 }, 1],
-      [{ quorum: 2, givesUp: true }, 1],
-      [{ quorum: 2, marks: true }, 1],
-      [{ quorum: 2, disks: 1 }, 1],
-    ],
-    2,
-  ),
+deep.test.each<[Options, number]>(
+  [
+    [{ quorum: 3 }, 0],
+    [{ quorum: 3, givesUp: true }, 0],
+    [{ quorum: 2 }, 1],
+    [{ quorum: 2, givesUp: true }, 1],
+    [{ quorum: 2, marks: true }, 1],
+    [{ quorum: 2, disks: 1 }, 1],
+  ],
 )('in turn with reads, writes with %j survive %d crashes', (options, crashes) => {
   const { cycle, figures } = rowOf('a', store(inTurn, { disks: 3, ...options }));
   expect(cycle).toEqual(inTurn);
@@ -47,7 +44,7 @@ test.each<[Options, number]>(
   expect(Number.isFinite(numberOf(figures.crashOutageMs))).toBe(crashes > 0);
 });
 
-test('a read does not end the outage of the writes', () => {
+deep.test('a read does not end the outage of the writes', () => {
   const { figures } = rowOf('a', store(inTurn, { quorum: 3, givesUp: true, patience: 6 }));
   expect(numberOf(figures.crashOutageMs)).toBeGreaterThan(5 * 500);
 });
@@ -59,15 +56,12 @@ test('the read of another client does not count for its failed write', () => {
   expect(numberOf(rowOf('a', system).figures.survivedCrashes)).toBe(0);
 });
 
-test.each(
-  deepSampled(
-    [
-      [1000, set],
-      [3000, set],
-      [10_000, {}],
-    ],
-    2,
-  ),
+deep.test.each(
+  [
+    [1000, set],
+    [3000, set],
+    [10_000, {}],
+  ],
 )('a lease of %d ms with %j outlasts a round, and changes no figure', (leaseMs, where) => {
   const figuresWith = (more: Partial<Options>) =>
     rowOf('a', store(writes, { quorum: 2, disks: 3, ...more }), where).figures;
@@ -85,7 +79,7 @@ test('the outage of a write that gives up is its timeout and one round', () => {
   expect(numberOf(crashOutageMs)).toBeLessThan(500 + inTurn.length * longestRequestMs);
 });
 
-test.each([
+deep.test.each([
   [100, true],
   [100_000, false],
 ])('under a light load, aborts by a lease of %d ms are explained: %s', (leaseMs, isExplained) => {
@@ -95,7 +89,7 @@ test.each([
 
 const reads = (count: number) => ['INSERT', ...Array<string>(count).fill('GET'), 'DELETE'];
 
-test.each<[Options['overlaps'] & string, string[], object, boolean]>([
+deep.test.each<[Options['overlaps'] & string, string[], object, boolean]>([
   ['without calls', writes, {}, true],
   ['without calls', writes, { perSecond: 10 }, true],
   ['with calls', reads(6), set, false],
@@ -111,17 +105,20 @@ test('with a long cycle, each region still has its share of the requests', () =>
   expect([row.mismatch, row.requests % (10 * west.length)]).toEqual([undefined, 0]);
 });
 
-test('a cycle that is declared twice is the same cycle', () => {
+deep.test('a cycle that is declared twice is the same cycle', () => {
   const twice = rowOf('all', store([...writes, ...writes], { quorum: 3, disks: 3 }), set);
   expect(winnerOf(twice, rowOf('most', store(writes, { quorum: 2, disks: 3 }), set))).toBe('most');
 });
 
-test.each([set, { perSecond: 200 }])('with %j, added clients keep to their own keys', (load) => {
-  const { figures } = rowOf('a', store(inTurn, { quorum: 3, disks: 3 }), load);
-  expect(numberOf(figures.abortRate)).toBe(0);
-});
+deep.test.each([set, { perSecond: 200 }])(
+  'with %j, added clients keep to their own keys',
+  (load) => {
+    const { figures } = rowOf('a', store(inTurn, { quorum: 3, disks: 3 }), load);
+    expect(numberOf(figures.abortRate)).toBe(0);
+  },
+);
 
-test.each([
+deep.test.each([
   [{ GET: 90, PUT: 10 }, 0, /not ranked/],
   [{ GET: 50, PUT: 50 }, 3, /not ranked/],
   [{ GET: 50, PUT: 50 }, 0, /^Lowest.*: all.*\(GET against PUT/],

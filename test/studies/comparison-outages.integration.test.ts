@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { type AnyEventObject, assign, createMachine, emit, enqueueActions, setup } from 'xstate';
 import { defineProcess, defineSystem, mark, replicate, send, write } from '../../src/index.ts';
 import { hasValue } from '../../src/studies/benchmark/figure.ts';
+import { deep } from '../sizes.ts';
 import { numberOf, rowOf, said, west } from './comparisons.ts';
 import { stateless } from './stateless.ts';
 
@@ -88,13 +89,21 @@ test.each([10, 30, 100])('a server stops for good when its lease of %d ticks end
   expect(numberOf(survivedCrashes)).toBe(0);
 });
 
-test.each([1, 2, 3, 4])('with the seed %d, jitter and an unused retry decide no outage', (seed) => {
-  const rows = [{}, { timeoutMs: 1000 }].map((retry) =>
-    rowOf('a', stateless({ quorum: 2, ...retry }), { p50Ms: 1, p99Ms: 10 }, { seed, quick: false }),
-  );
-  expect(said('Outage', ...rows)).toMatch(/^No clear difference/);
-  for (const { figures } of rows) expect(numberOf(figures.crashOutageMs)).toBeLessThan(25);
-});
+deep.test.each([1, 2, 3, 4])(
+  'with the seed %d, jitter and an unused retry decide no outage',
+  (seed) => {
+    const rows = [{}, { timeoutMs: 1000 }].map((retry) =>
+      rowOf(
+        'a',
+        stateless({ quorum: 2, ...retry }),
+        { p50Ms: 1, p99Ms: 10 },
+        { seed, quick: false },
+      ),
+    );
+    expect(said('Outage', ...rows)).toMatch(/^No clear difference/);
+    for (const { figures } of rows) expect(numberOf(figures.crashOutageMs)).toBeLessThan(25);
+  },
+);
 
 test('a single request that gives up, or retries slowly, has figures that say so', () => {
   const failing = rowOf(
@@ -132,7 +141,7 @@ test('the interval of an outage that only the next request ends reaches down to 
   expect(caveats.map(({ kind }) => kind)).toContain('intermittentCrash');
 });
 
-test.each([
+deep.test.each([
   [{ strikes: 10 }, 1003],
   [{ strikes: 20 }, 2003],
   [{ strikes: 100 }, 10_003],
@@ -290,7 +299,7 @@ function gateway(strikes: number, retries: boolean) {
   return defineSystem({ name: 'gateway', nodes });
 }
 
-test.each(
+deep.test.each(
   [1, 5].flatMap((strikes) =>
     [false, true].flatMap((retries) => [
       { strikes, retries, set: { p50Ms: 5, p99Ms: 25 } },
@@ -315,15 +324,18 @@ const hasty = (name: string, options: Parameters<typeof stateless>[0]) =>
     benchmark: { timeoutMs: 1000 },
   });
 
-test('a breaker that only close requests trip has both outages, and neither wins nor loses between them', () => {
-  const row = hasty('breaker', { strikes: 3, burst: { of: 'errors', count: 3, sleepMs: 5000 } });
-  expect(Math.abs(numberOf(row.figures.crashOutageMs) - 5063)).toBeLessThan(20);
-  expect(Math.abs((row.sparseOutageMs ?? 0) - 603)).toBeLessThan(5);
-  expect(said('Outage', row, hasty('slow', { strikes: 50 }))).toMatch(
-    /not ranked.*rate of requests/,
-  );
-  expect(said('Outage', row, hasty('quick', {}))).not.toMatch(/rate of requests/);
-});
+deep.test(
+  'a breaker that only close requests trip has both outages, and neither wins nor loses between them',
+  () => {
+    const row = hasty('breaker', { strikes: 3, burst: { of: 'errors', count: 3, sleepMs: 5000 } });
+    expect(Math.abs(numberOf(row.figures.crashOutageMs) - 5063)).toBeLessThan(20);
+    expect(Math.abs((row.sparseOutageMs ?? 0) - 603)).toBeLessThan(5);
+    expect(said('Outage', row, hasty('slow', { strikes: 50 }))).toMatch(
+      /not ranked.*rate of requests/,
+    );
+    expect(said('Outage', row, hasty('quick', {}))).not.toMatch(/rate of requests/);
+  },
+);
 
 test.each([500, 5000])(
   'a rate limiter that sleeps for %d ms is in no outage and no idle cost',

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { type AnyEventObject, createMachine, enqueueActions } from 'xstate';
 import { send, write } from '../../src/index.ts';
 import { hasValue } from '../../src/studies/benchmark/figure.ts';
-import { deepSampled } from '../sizes.ts';
+import { deep, deepSampled } from '../sizes.ts';
 import { cluster } from './cluster.ts';
 import { rowOf } from './comparisons.ts';
 
@@ -41,7 +41,7 @@ test.each(deepSampled([{}, { p50Ms: 1, p99Ms: 1 }, { lossPercent: 5 }], 2))(
   },
 );
 
-test.each([1, 2])('with the seed %d, an added fault hides no slight overload', (seed) => {
+deep.test.each([1, 2])('with the seed %d, an added fault hides no slight overload', (seed) => {
   const faults = [{ fault: 'slow', node: 's1', handlingMs: 0.1 }] as const;
   const system = cluster({ server: twoPhases, retryMs: 500 });
   const { figures } = rowOf('a', system, { lossPercent: 1, perSecond: 265 }, { faults, seed });

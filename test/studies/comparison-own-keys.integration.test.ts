@@ -1,5 +1,5 @@
 /** If each client has a few keys of its own, no figure is that of the keys which the first clients happen to have. */
-import { describe, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { type AnyEventObject, assign, createMachine, emit, enqueueActions } from 'xstate';
 import {
   defineProcess,
@@ -17,7 +17,7 @@ import { type Figure, hasValue } from '../../src/studies/benchmark/figure.ts';
 import { withClientPerSite } from '../../src/studies/benchmark/homed-clients.ts';
 import { ownKeysOf } from '../../src/studies/benchmark/own-keys.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
-import { deep, deepSampled } from '../sizes.ts';
+import { deep } from '../sizes.ts';
 import { type Cluster, cluster, hashOf } from './cluster.ts';
 import { numberOf, rowOf, said, west } from './comparisons.ts';
 
@@ -57,7 +57,7 @@ const stores = {
     cluster({ server: gateway(prefix), operations: (key) => [{ type: 'PUT', key }], failMs: 500 }),
 };
 
-describe.each(deepSampled(Object.entries(stores), 2))('with %s', (_, storeOf) => {
+deep.describe.each(Object.entries(stores))('with %s', (_, storeOf) => {
   test('the figures are those of the formula, and the ranking is the same for every prefix', () => {
     const near = rowOf('near', cluster({ failMs: 500 }));
     const rows = prefixes.map((prefix) => rowOf('a', storeOf(prefix)));
@@ -74,16 +74,13 @@ describe.each(deepSampled(Object.entries(stores), 2))('with %s', (_, storeOf) =>
     }
   });
 
-  test.each(deepSampled([{ regions: west }, { perSecond: 600 }], 2))(
-    'no prefix beats another in %j',
-    (set) => {
-      const rows = prefixes.map((prefix) => rowOf(prefix, storeOf(prefix), set));
-      expect(said('Latency', ...rows)).toMatch(/^No clear difference/);
-    },
-  );
+  test.each([{ regions: west }, { perSecond: 600 }])('no prefix beats another in %j', (set) => {
+    const rows = prefixes.map((prefix) => rowOf(prefix, storeOf(prefix), set));
+    expect(said('Latency', ...rows)).toMatch(/^No clear difference/);
+  });
 });
 
-test('a median that other keys would move to the other mode has both in its interval', () => {
+deep.test('a median that other keys would move to the other mode has both in its interval', () => {
   for (const prefix of prefixes) {
     const row = rowOf('a', cluster({ route: keyed(prefix, 2, 2) }), { p50Ms: 5, p99Ms: 5 });
     expect(row.figures.p50Ms).toMatchObject({ low: 2, high: 12 });
@@ -110,7 +107,7 @@ deep.test(
   },
 );
 
-test.each([2, 5, 20, 50])(
+deep.test.each([2, 5, 20, 50])(
   '%d keys are found, however many clients the system begins with',
   (keys) => {
     for (const clients of [1, 30])
@@ -134,18 +131,21 @@ test('two keys that share one of two shards by chance are no home', () => {
     expect(withClientPerSite(testbedOf({ route: keyed(prefix, 2, 2) })).homes).toBeUndefined();
 });
 
-test('an outage in which other shards succeed has no winner, unlike one that ends at once', () => {
-  const [slow, prompt] = [10, 1].map((strikes) =>
-    ['order', 'item'].map((prefix) => {
-      // After some failures, the client sends all keys to one server, and to the next if that fails too.
-      const route: Cluster['route'] = (request) =>
-        request.failures < strikes ? keyed(prefix, 20)(request) : request.failures % 3;
-      return rowOf(prefix, cluster({ failMs: 100, route }));
-    }),
-  ) as [MeasuredRow[], MeasuredRow[]];
-  expect(said('Outage', ...slow)).toMatch(/not ranked.*lower bound/);
-  expect(said('Outage', ...prompt)).toMatch(/^No clear difference/);
-});
+deep.test(
+  'an outage in which other shards succeed has no winner, unlike one that ends at once',
+  () => {
+    const [slow, prompt] = [10, 1].map((strikes) =>
+      ['order', 'item'].map((prefix) => {
+        // After some failures, the client sends all keys to one server, and to the next if that fails too.
+        const route: Cluster['route'] = (request) =>
+          request.failures < strikes ? keyed(prefix, 20)(request) : request.failures % 3;
+        return rowOf(prefix, cluster({ failMs: 100, route }));
+      }),
+    ) as [MeasuredRow[], MeasuredRow[]];
+    expect(said('Outage', ...slow)).toMatch(/not ranked.*lower bound/);
+    expect(said('Outage', ...prompt)).toMatch(/^No clear difference/);
+  },
+);
 
 /** s1 asks s2 about every request, and then the owner of its key. A client that `caches` the owner asks it directly next time. */
 function withLookup(prefix: string, keys: number, caches: boolean) {
@@ -211,14 +211,11 @@ function withLookup(prefix: string, keys: number, caches: boolean) {
   });
 }
 
-test.each(
-  deepSampled(
-    [
-      { keys: 1, caches: false, messages: 2 + 4 / 3 },
-      { keys: 20, caches: true, messages: 4 / 3 },
-    ],
-    2,
-  ),
+deep.test.each(
+  [
+    { keys: 1, caches: false, messages: 2 + 4 / 3 },
+    { keys: 20, caches: true, messages: 4 / 3 },
+  ],
 )('keys behind a lookup have the cost of their formula: %j', ({ keys, caches, messages }) => {
   for (const prefix of ['user', 'cart']) {
     const { figures } = rowOf('a', withLookup(prefix, keys, caches));
@@ -226,7 +223,7 @@ test.each(
   }
 });
 
-test('a shard that is down for only three timeouts of its client has a lower bound', () => {
+deep.test('a shard that is down for only three timeouts of its client has a lower bound', () => {
   for (const prefix of prefixes) {
     // The client turns to the next server after its third failure.
     const route: Cluster['route'] = (request) =>
@@ -267,7 +264,7 @@ test('a lone write shares no batch with those of other clients', () => {
   expect(numberOf(rowOf('a', cluster({ server, route: keyed('user', 2) })).figures.fsyncs)).toBe(1);
 });
 
-test('near the capacity, an even split of the keys does not beat an uneven one', () => {
+deep.test('near the capacity, an even split of the keys does not beat an uneven one', () => {
   const [even, uneven] = [3, 2.4].map((shards) => {
     const route: Cluster['route'] = ({ client, count }) =>
       Math.floor((shards * ((37 * (2 * client + (count % 2))) % 200)) / 200);

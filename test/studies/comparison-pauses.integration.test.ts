@@ -17,7 +17,7 @@ import { type Figure, hasValue } from '../../src/studies/benchmark/figure.ts';
 import { momentsOf } from '../../src/studies/benchmark/worst-faults.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
 import { seedsOf } from '../../src/studies/run-until.ts';
-import { deepSampled } from '../sizes.ts';
+import { deep, deepSampled } from '../sizes.ts';
 import { numberOf, rowOf, said } from './comparisons.ts';
 import { type Options, store } from './key-store.ts';
 
@@ -90,7 +90,7 @@ function pausing(periodMs: number, pauseMs: number, benchmark: object, kind: Kin
 const covers = (figure: Figure, expected: number) =>
   hasValue(figure) && figure.low < expected && expected < figure.high;
 
-test.each([
+deep.test.each([
   [1000, 100, {}, 0],
   [1000, 100, { timeoutMs: 1000 }, 0],
   [1000, 40, { timeoutMs: 1000 }, 0],
@@ -180,7 +180,7 @@ test('a fault that outlasts the runs is not timed, whatever their phase', () => 
   expect(hasTimedFault).toBeUndefined();
 });
 
-test('a queue whose runs end before its pause cannot win', () => {
+deep.test('a queue whose runs end before its pause cannot win', () => {
   const rowWith = (name: string, options: Partial<Options>) =>
     rowOf(
       name,

@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { type AnyEventObject, assign, createMachine, emit } from 'xstate';
 import { defineProcess, defineSystem, mark, send, write } from '../../src/index.ts';
+import { deep } from '../sizes.ts';
 import { cluster } from './cluster.ts';
 import { numberOf, rowOf, said, west } from './comparisons.ts';
 
@@ -96,7 +97,7 @@ describe.each([
   });
 });
 
-test('an outage ends when one of the backups that refuse requests takes over', () => {
+deep.test('an outage ends when one of the backups that refuse requests takes over', () => {
   const machineOf = (rank: number) =>
     createMachine({
       initial: rank === 0 ? 'primary' : 'backup',

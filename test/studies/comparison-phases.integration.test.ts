@@ -10,22 +10,19 @@ import {
   send,
   write,
 } from '../../src/index.ts';
-import { deepSampled } from '../sizes.ts';
+import { deep } from '../sizes.ts';
 import { numberOf, rowOf, said, west } from './comparisons.ts';
 import { type Options, store } from './key-store.ts';
 
 const set = { regions: west };
 const writes = ['INSERT', 'DELETE'];
 
-test.each<[number, Partial<Options>]>(
-  deepSampled(
-    [
-      [50, {}],
-      [75, {}],
-      [60, { overlaps: 'with calls' }],
-    ],
-    2,
-  ),
+deep.test.each<[number, Partial<Options>]>(
+  [
+    [50, {}],
+    [75, {}],
+    [60, { overlaps: 'with calls' }],
+  ],
 )(
   'with a flush every %d ms and %j, a write waits half of that and has its own fsyncs',
   (tickMs, more) => {
@@ -38,7 +35,7 @@ test.each<[number, Partial<Options>]>(
   },
 );
 
-test.each([
+deep.test.each([
   [['PUT'], 40, 0],
   [writes, 40, 0],
   [['INSERT'], 40, 0],
@@ -84,15 +81,12 @@ test('the periodic fsyncs of runs that still wait for their request load no disk
   expect(numberOf(latencyWith(true)) / numberOf(latencyWith(false))).toBeLessThan(1.05);
 });
 
-test.each(
-  deepSampled(
-    [
-      [{ forMs: 2000 }, /not ranked.*set perSecond/],
-      [{}, /^Lowest.*: tick10,/],
-      [{ forMs: 600_000 }, /^Lowest.*: tick10,/],
-    ],
-    2,
-  ),
+deep.test.each(
+  [
+    [{ forMs: 2000 }, /not ranked.*set perSecond/],
+    [{}, /^Lowest.*: tick10,/],
+    [{ forMs: 600_000 }, /^Lowest.*: tick10,/],
+  ],
 )('with the delay %j and different gaps, the latency is %s', (end, text) => {
   const faults = [{ fault: 'delay', by: constant(50), atMs: 0, ...end } as const];
   const rows = [10, 100].map((tickMs) =>

@@ -13,6 +13,7 @@ import {
 import type { MeasuredRow } from '../../src/studies/benchmark/columns.ts';
 import { inequalitiesOf } from '../../src/studies/benchmark/conditions.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
+import { deep } from '../sizes.ts';
 import { cluster } from './cluster.ts';
 import { numberOf, reading, rowOf, said, west } from './comparisons.ts';
 
@@ -267,7 +268,7 @@ test('a first server that only the client asks, and that writes nothing, stays f
   expect(rowOf('a', defineSystem({ name: 'log', nodes })).sites[0]?.nodes).toEqual(['sequencer']);
 });
 
-test.each([
+deep.test.each([
   [95, 0, 4],
   [20, 2, 2],
 ])(

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { system as groupCommit } from '../../docs/examples/group-commit.ts';
 import type { Operation, Schedule } from '../../src/index.ts';
-import { deepSampled } from '../sizes.ts';
+import { deep } from '../sizes.ts';
 import { numberOf, rowOf, said } from './comparisons.ts';
 import { type Replicated, replicated } from './replicated.ts';
 import { singleServer } from './single-server.ts';
@@ -16,19 +16,16 @@ describe('the system that shares fsyncs', () => {
       rowOf('plain', singleServer(), set),
     );
 
-  test.each<[string, Schedule]>(
-    deepSampled(
+  deep.test.each<[string, Schedule]>(
+    [
+      ['a crashed backup', [{ fault: 'crash', node: 's3' }]],
+      ['a backup that falls behind', [{ fault: 'slow-disk', node: 's3', factor: 10 }]],
       [
-        ['a crashed backup', [{ fault: 'crash', node: 's3' }]],
-        ['a backup that falls behind', [{ fault: 'slow-disk', node: 's3', factor: 10 }]],
-        [
-          'a backup that crashes late',
-          [{ fault: 'crash', node: 's3', point: { moment: 'before', nth: 200, any: 'write' } }],
-        ],
-        ['lost copies', [{ fault: 'loss', probability: 0.5, links: [['c', 's3']] }]],
+        'a backup that crashes late',
+        [{ fault: 'crash', node: 's3', point: { moment: 'before', nth: 200, any: 'write' } }],
       ],
-      2,
-    ),
+      ['lost copies', [{ fault: 'loss', probability: 0.5, links: [['c', 's3']] }]],
+    ],
   )('is not one with %s', (_, faults) => {
     expect(sentence({}, {}, faults)).toBe('');
   });
@@ -53,7 +50,7 @@ describe('the system that shares fsyncs', () => {
     });
   });
 
-  test('is not one whose later requests are cheaper at any load', () => {
+  deep.test('is not one whose later requests are cheaper at any load', () => {
     expect(sentence({ newFiles: 300 }, { fsyncMs: 1 })).toBe('');
   });
 

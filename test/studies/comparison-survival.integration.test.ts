@@ -9,7 +9,7 @@ import { survivedCrashes } from '../../src/studies/benchmark/survived-crashes.ts
 import { keysOf } from '../../src/studies/benchmark/with-keys.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
 import type { Sites } from '../../src/studies/protocols/placement.ts';
-import { deepSampled } from '../sizes.ts';
+import { deep, deepSampled } from '../sizes.ts';
 import { type Cluster, cluster, hashOf } from './cluster.ts';
 import { numberOf, rowOf, said } from './comparisons.ts';
 import { quorums } from './quorums.ts';
@@ -193,7 +193,7 @@ describe.each<[string, NonNullable<Cluster['operations']>]>([
     );
   });
 
-  test('a reader that knows one server is lost with it', () => {
+  deep.test('a reader that knows one server is lost with it', () => {
     expect(survivedWith({}, ({ client }) => client % 3)).toEqual(
       exactly(2, 'except for the clients of a crashed server'),
     );

@@ -15,7 +15,7 @@ import { figureCell } from '../../src/studies/benchmark/columns.ts';
 import { type Figure, hasValue } from '../../src/studies/benchmark/figure.ts';
 import { summaryOf } from '../../src/studies/benchmark/summary.ts';
 import type { Usage } from '../../src/studies/benchmark/usage.ts';
-import { deep, deepSampled } from '../sizes.ts';
+import { deep } from '../sizes.ts';
 import { majority, numberOf, reading, rowOf, said, winnerOf } from './comparisons.ts';
 import { quorums } from './quorums.ts';
 import { replicated } from './replicated.ts';
@@ -67,19 +67,16 @@ function expectNear(figure: Figure | undefined, truth: number): void {
 
 const timed = { p50Ms: 20, p99Ms: 20, fsyncMs: 5, perSecond: 500 };
 
-test.each(
-  deepSampled(
-    [
-      ['heartbeat', 10, []],
-      ['heartbeat', 200, []],
-      ['heartbeat', 1000, []],
-      ['flush', 50, []],
-      ['flush', 200, []],
-      ['flush', 1000, []],
-      ['heartbeat', 10, [{ fault: 'pause', node: 's2', forMs: 1500 }]],
-    ] as const,
-    2,
-  ),
+deep.test.each(
+  [
+    ['heartbeat', 10, []],
+    ['heartbeat', 200, []],
+    ['heartbeat', 1000, []],
+    ['flush', 50, []],
+    ['flush', 200, []],
+    ['flush', 1000, []],
+    ['heartbeat', 10, [{ fault: 'pause', node: 's2', forMs: 1500 }]],
+  ] as const,
 )('a %s every %d ms has its long-run usage, with faults %j', (kind, periodMs, faults) => {
   const { underLoad } = rowOf('a', withTimer(periodMs, kind), timed, { faults });
   // The timer of a flush starts only after the fsync of the last one.
@@ -116,7 +113,7 @@ test('requests that are still in flight count, however many they are', () => {
   expectNear(rowOf('a', replicated({}), set).underLoad?.messages, 3);
 });
 
-test.each([
+deep.test.each([
   ['silent', /^in a run of 5,000 requests, 5\d\s% get no response$/, []],
   ['failed', /^in a run of 5,000 requests, 5\d\s% abort$/, []],
   [

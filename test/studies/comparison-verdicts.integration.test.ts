@@ -5,6 +5,7 @@ import { type AnySystem, eventually, invariant, leadsTo, type View } from '../..
 import { hangBoundNotes } from '../../src/studies/own/count-hangs.ts';
 import { cellSummary, measureFaults } from '../../src/studies/own/fault-table.ts';
 import { checkUserSystem } from '../../src/studies/own/user-systems.ts';
+import { deep } from '../sizes.ts';
 import { rowOf } from './comparisons.ts';
 import { stateless } from './stateless.ts';
 
@@ -26,7 +27,7 @@ test.each([1000, 10_000, 30_000, 3_600_000])(
   },
 );
 
-test.each([
+deep.test.each([
   {},
   { scenarios: { load: { description: 'Steady load.', workload: [{ loop: 'closed' as const }] } } },
 ])('without a retry and with %j, the same runs hang with and without settled', (scenarios) => {
