@@ -151,16 +151,14 @@ function figuresOf(machine: AnyStateMachine) {
   return rowOf('a', system, {}, { quick: false }).figures;
 }
 
-deep.test.each(
-  [
-    [5000, 1, 0],
-    [7000, 1, 0],
-    [100, 25, 0],
-    [100, 90, 0],
-    [100, 1, 7000],
-    [1000, 1, 12_000],
-  ],
-)(
+deep.test.each([
+  [5000, 1, 0],
+  [7000, 1, 0],
+  [100, 25, 0],
+  [100, 90, 0],
+  [100, 1, 7000],
+  [1000, 1, 12_000],
+])(
   'a service that fails over on a tick of %d ms, every %d ticks, waits half of that (other timer: %d ms)',
   (ms, ticks, otherMs) => {
     const machine = clientSetup(ticks).createMachine({

@@ -140,13 +140,11 @@ const hashed = (prefix: string) => cluster({ route: ({ client }) => hashOf(prefi
 /** The first three clients share a server. */
 const clumped = cluster({ route: ({ client }) => (client < 3 ? 1 : client % 3) });
 
-deep.test.each<[string, AnySystem]>(
-  [
-    ['user', hashed('user')],
-    ['k', hashed('k')],
-    ['that begin on one server', clumped],
-  ],
-)('keys %s give the figures of clients that are numbered by their homes', (_, system) => {
+deep.test.each<[string, AnySystem]>([
+  ['user', hashed('user')],
+  ['k', hashed('k')],
+  ['that begin on one server', clumped],
+])('keys %s give the figures of clients that are numbered by their homes', (_, system) => {
   for (const set of [{}, { regions: west }, { regions: west, perSecond: 20 }]) {
     const [own, expected] = [system, homed].map((one) => {
       const { figures, byRegion, caveats, sites } = rowOf('a', one, set);

@@ -118,14 +118,12 @@ test('the table has the runs, their requests and their time', () => {
   );
 });
 
-deep.test.each(
-  [
-    ['no load', ['PUT'], {}, {}],
-    ['load', ['PUT'], { perSecond: 250 }, {}],
-    ['single requests', ['INSERT'], { perSecond: 100 }, {}],
-    ['a mix in regions', ['PUT', 'GET'], { regions: west, perSecond: 20 }, { mix: reading(80) }],
-  ],
-)('with %s, ten times the requests give the same median', (_, types, set, more) => {
+deep.test.each([
+  ['no load', ['PUT'], {}, {}],
+  ['load', ['PUT'], { perSecond: 250 }, {}],
+  ['single requests', ['INSERT'], { perSecond: 100 }, {}],
+  ['a mix in regions', ['PUT', 'GET'], { regions: west, perSecond: 20 }, { mix: reading(80) }],
+])('with %s, ten times the requests give the same median', (_, types, set, more) => {
   const system = store(types, { quorum: 2, disks: 3 });
   const brief = rowOf('a', system, set, more);
   const { count, requests } = brief.latencyRuns;

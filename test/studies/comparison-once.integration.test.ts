@@ -26,19 +26,17 @@ const inserting = (options: Partial<Options>, timeoutMs?: number): AnySystem => 
   ...(timeoutMs && { benchmark: { timeoutMs } }),
 });
 
-deep.test.each<[Partial<Options>, object, number?]>(
-  [
-    [{ tickMs: 50 }, {}],
-    [{ tickMs: 70, givesUp: true }, { perSecond: 200 }],
-    [{ tickMs: 30 }, { regions: west }],
-    [{ tickMs: 10, ticks: 50 }, {}],
-    [{ disks: 3, checkpointMs: 20 }, { fsyncMs: 15 }],
-    [{ tickMs: 70, sessionMs: 3500 }, {}, 1000],
-    [{ tickMs: 70, sessionMs: 30_000 }, {}, 1000],
-    [{ tickMs: 70, sessionMs: 500 }, {}, 1000],
-    [{ disks: 3 }, {}],
-  ],
-)('%j in %j has the same figures with and without once', (options, set, timeoutMs = 0) => {
+deep.test.each<[Partial<Options>, object, number?]>([
+  [{ tickMs: 50 }, {}],
+  [{ tickMs: 70, givesUp: true }, { perSecond: 200 }],
+  [{ tickMs: 30 }, { regions: west }],
+  [{ tickMs: 10, ticks: 50 }, {}],
+  [{ disks: 3, checkpointMs: 20 }, { fsyncMs: 15 }],
+  [{ tickMs: 70, sessionMs: 3500 }, {}, 1000],
+  [{ tickMs: 70, sessionMs: 30_000 }, {}, 1000],
+  [{ tickMs: 70, sessionMs: 500 }, {}, 1000],
+  [{ disks: 3 }, {}],
+])('%j in %j has the same figures with and without once', (options, set, timeoutMs = 0) => {
   const system = inserting(options, timeoutMs);
   const [found, told] = [rowOf('found', system, set), rowOf('told', declared(system), set)];
   expect(found.isOnce).toBe(true);

@@ -121,17 +121,18 @@ deep.test.each(
   },
 );
 
-deep.test.each(
-  [
-    [{ lossPercent: 10 }, []],
-    [{ lossPercent: 5, regions: west }, []],
-    [{}, [{ fault: 'slow-disk', node: 's2', factor: 50 }]],
-  ] as const,
-)('with %j and %j, a lock that outlasts its response refuses no request', (set, faults) => {
-  const { figures, requests } = rowOf('a', locking(1000, false, true), set, { faults });
-  expect(numberOf(figures.abortRate)).toBe(0);
-  expect(requests).toBeGreaterThanOrEqual(120);
-});
+deep.test.each([
+  [{ lossPercent: 10 }, []],
+  [{ lossPercent: 5, regions: west }, []],
+  [{}, [{ fault: 'slow-disk', node: 's2', factor: 50 }]],
+] as const)(
+  'with %j and %j, a lock that outlasts its response refuses no request',
+  (set, faults) => {
+    const { figures, requests } = rowOf('a', locking(1000, false, true), set, { faults });
+    expect(numberOf(figures.abortRate)).toBe(0);
+    expect(requests).toBeGreaterThanOrEqual(120);
+  },
+);
 
 deep.test.each([1, 2, 3])('with the seed %d, the lock of a rare write refuses no read', (seed) => {
   const more = { mix: reading(99), seed, requests: 300 };

@@ -28,16 +28,14 @@ test.each([
 
 const inTurn = ['INSERT', 'GET', 'DELETE'];
 
-deep.test.each<[Options, number]>(
-  [
-    [{ quorum: 3 }, 0],
-    [{ quorum: 3, givesUp: true }, 0],
-    [{ quorum: 2 }, 1],
-    [{ quorum: 2, givesUp: true }, 1],
-    [{ quorum: 2, marks: true }, 1],
-    [{ quorum: 2, disks: 1 }, 1],
-  ],
-)('in turn with reads, writes with %j survive %d crashes', (options, crashes) => {
+deep.test.each<[Options, number]>([
+  [{ quorum: 3 }, 0],
+  [{ quorum: 3, givesUp: true }, 0],
+  [{ quorum: 2 }, 1],
+  [{ quorum: 2, givesUp: true }, 1],
+  [{ quorum: 2, marks: true }, 1],
+  [{ quorum: 2, disks: 1 }, 1],
+])('in turn with reads, writes with %j survive %d crashes', (options, crashes) => {
   const { cycle, figures } = rowOf('a', store(inTurn, { disks: 3, ...options }));
   expect(cycle).toEqual(inTurn);
   expect(numberOf(figures.survivedCrashes)).toBe(crashes);
@@ -56,13 +54,11 @@ test('the read of another client does not count for its failed write', () => {
   expect(numberOf(rowOf('a', system).figures.survivedCrashes)).toBe(0);
 });
 
-deep.test.each(
-  [
-    [1000, set],
-    [3000, set],
-    [10_000, {}],
-  ],
-)('a lease of %d ms with %j outlasts a round, and changes no figure', (leaseMs, where) => {
+deep.test.each([
+  [1000, set],
+  [3000, set],
+  [10_000, {}],
+])('a lease of %d ms with %j outlasts a round, and changes no figure', (leaseMs, where) => {
   const figuresWith = (more: Partial<Options>) =>
     rowOf('a', store(writes, { quorum: 2, disks: 3, ...more }), where).figures;
   const [leased, plain] = [figuresWith({ leaseMs }), figuresWith({})];

@@ -211,12 +211,10 @@ function withLookup(prefix: string, keys: number, caches: boolean) {
   });
 }
 
-deep.test.each(
-  [
-    { keys: 1, caches: false, messages: 2 + 4 / 3 },
-    { keys: 20, caches: true, messages: 4 / 3 },
-  ],
-)('keys behind a lookup have the cost of their formula: %j', ({ keys, caches, messages }) => {
+deep.test.each([
+  { keys: 1, caches: false, messages: 2 + 4 / 3 },
+  { keys: 20, caches: true, messages: 4 / 3 },
+])('keys behind a lookup have the cost of their formula: %j', ({ keys, caches, messages }) => {
   for (const prefix of ['user', 'cart']) {
     const { figures } = rowOf('a', withLookup(prefix, keys, caches));
     expect(Math.abs(numberOf(figures.messages) - messages)).toBeLessThan(0.25);

@@ -17,13 +17,11 @@ import { type Options, store } from './key-store.ts';
 const set = { regions: west };
 const writes = ['INSERT', 'DELETE'];
 
-deep.test.each<[number, Partial<Options>]>(
-  [
-    [50, {}],
-    [75, {}],
-    [60, { overlaps: 'with calls' }],
-  ],
-)(
+deep.test.each<[number, Partial<Options>]>([
+  [50, {}],
+  [75, {}],
+  [60, { overlaps: 'with calls' }],
+])(
   'with a flush every %d ms and %j, a write waits half of that and has its own fsyncs',
   (tickMs, more) => {
     const figuresWith = (options: Partial<Options>) =>
@@ -81,13 +79,11 @@ test('the periodic fsyncs of runs that still wait for their request load no disk
   expect(numberOf(latencyWith(true)) / numberOf(latencyWith(false))).toBeLessThan(1.05);
 });
 
-deep.test.each(
-  [
-    [{ forMs: 2000 }, /not ranked.*set perSecond/],
-    [{}, /^Lowest.*: tick10,/],
-    [{ forMs: 600_000 }, /^Lowest.*: tick10,/],
-  ],
-)('with the delay %j and different gaps, the latency is %s', (end, text) => {
+deep.test.each([
+  [{ forMs: 2000 }, /not ranked.*set perSecond/],
+  [{}, /^Lowest.*: tick10,/],
+  [{ forMs: 600_000 }, /^Lowest.*: tick10,/],
+])('with the delay %j and different gaps, the latency is %s', (end, text) => {
   const faults = [{ fault: 'delay', by: constant(50), atMs: 0, ...end } as const];
   const rows = [10, 100].map((tickMs) =>
     rowOf(`tick${tickMs}`, store(['PUT'], { quorum: 2, tickMs }), {}, { faults }),

@@ -16,17 +16,15 @@ describe('the system that shares fsyncs', () => {
       rowOf('plain', singleServer(), set),
     );
 
-  deep.test.each<[string, Schedule]>(
+  deep.test.each<[string, Schedule]>([
+    ['a crashed backup', [{ fault: 'crash', node: 's3' }]],
+    ['a backup that falls behind', [{ fault: 'slow-disk', node: 's3', factor: 10 }]],
     [
-      ['a crashed backup', [{ fault: 'crash', node: 's3' }]],
-      ['a backup that falls behind', [{ fault: 'slow-disk', node: 's3', factor: 10 }]],
-      [
-        'a backup that crashes late',
-        [{ fault: 'crash', node: 's3', point: { moment: 'before', nth: 200, any: 'write' } }],
-      ],
-      ['lost copies', [{ fault: 'loss', probability: 0.5, links: [['c', 's3']] }]],
+      'a backup that crashes late',
+      [{ fault: 'crash', node: 's3', point: { moment: 'before', nth: 200, any: 'write' } }],
     ],
-  )('is not one with %s', (_, faults) => {
+    ['lost copies', [{ fault: 'loss', probability: 0.5, links: [['c', 's3']] }]],
+  ])('is not one with %s', (_, faults) => {
     expect(sentence({}, {}, faults)).toBe('');
   });
 

@@ -67,17 +67,15 @@ function expectNear(figure: Figure | undefined, truth: number): void {
 
 const timed = { p50Ms: 20, p99Ms: 20, fsyncMs: 5, perSecond: 500 };
 
-deep.test.each(
-  [
-    ['heartbeat', 10, []],
-    ['heartbeat', 200, []],
-    ['heartbeat', 1000, []],
-    ['flush', 50, []],
-    ['flush', 200, []],
-    ['flush', 1000, []],
-    ['heartbeat', 10, [{ fault: 'pause', node: 's2', forMs: 1500 }]],
-  ] as const,
-)('a %s every %d ms has its long-run usage, with faults %j', (kind, periodMs, faults) => {
+deep.test.each([
+  ['heartbeat', 10, []],
+  ['heartbeat', 200, []],
+  ['heartbeat', 1000, []],
+  ['flush', 50, []],
+  ['flush', 200, []],
+  ['flush', 1000, []],
+  ['heartbeat', 10, [{ fault: 'pause', node: 's2', forMs: 1500 }]],
+] as const)('a %s every %d ms has its long-run usage, with faults %j', (kind, periodMs, faults) => {
   const { underLoad } = rowOf('a', withTimer(periodMs, kind), timed, { faults });
   // The timer of a flush starts only after the fsync of the last one.
   const perSecond = 1000 / (periodMs + (kind === 'flush' ? timed.fsyncMs : 0));
