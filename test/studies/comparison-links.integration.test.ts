@@ -169,3 +169,12 @@ test('the preset halves puts each machine into the minority in turn', () => {
   });
   expect(minorities).toEqual([...servers, ...servers]);
 });
+
+test.each([0, 1])(
+  'with %d percent of loss, the preset primaries says if it cuts clients off',
+  (lossPercent) => {
+    const system = { ...quorums({ GET: 3, PUT: 1 }), primaries: () => ['s1'] };
+    const { caveats } = rowOf('a', system, { ...fixed, lossPercent }, { faults: 'primaries' });
+    expect(caveats.some(({ kind }) => kind === 'cutClients')).toBe(lossPercent > 0);
+  },
+);

@@ -9,6 +9,7 @@ import type {
   Schedule,
 } from '../../model/situation/faults.ts';
 import { linksOfShape } from '../../simulator/faults/partitions.ts';
+import { presetSchedule } from '../../simulator/faults/presets.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import { linksBetween } from '../protocols/sample-requests.ts';
 import { hostsOf, type Testbed } from './testbed.ts';
@@ -26,11 +27,15 @@ const isLeaderKnown = (
   faults.every((other) => other === fault || (other.atMs ?? 0) > (fault.atMs ?? 0));
 
 /** Whether the shape `primaries` is left to the simulator, which knows no machines. */
-export const cutsOwnClients = (testbed: Testbed, faults: Schedule): boolean =>
-  faults.some(
+export function cutsOwnClients(testbed: Testbed, added: string | Schedule): boolean {
+  const faults = added === 'primaries' ? presetSchedule(testbed.instance, added, 1) : added;
+  // Other presets are drawn without the system's primaries.
+  if (typeof faults === 'string') return false;
+  return faults.some(
     (fault) =>
       'shape' in fault && fault.shape === 'primaries' && !isLeaderKnown(testbed, faults, fault),
   );
+}
 
 /** The `nodes` of a preset's shape are only a random order, and are replaced too. */
 export function betweenMachines(

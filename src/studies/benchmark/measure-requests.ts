@@ -221,7 +221,7 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
     lacksClients,
     isOverloaded: servedPerSecond !== undefined && !lacksClients && mismatch === undefined,
     areFaultsInert,
-    cutsOwnClients: typeof faults !== 'string' && cutsOwnClients(testbed, faults),
+    cutsOwnClients: cutsOwnClients(testbed, faults),
     hasFasterServer:
       regions.length < 2 && areCallersServers(testbed) && hasFasterCaller(replications),
     driftsIn,
