@@ -55,7 +55,14 @@ export function faultArbitrary(
 }
 
 /** The fields that together select the links of a fault. */
-const linkFields: readonly string[] = ['groups', 'direction', 'links', 'shape', 'nodes'];
+const linkFields: readonly string[] = [
+  'groups',
+  'direction',
+  'links',
+  'shape',
+  'nodes',
+  'machines',
+];
 
 /** An arbitrary for one field of a fault. Undefined for times and crash points, which are generated elsewhere. */
 function fieldArbitrary(

@@ -332,6 +332,8 @@ const invalidFaults: readonly (readonly [object, RegExp])[] = [
   [{ fault: 'hold', groups: [['p1']], nodes: ['p1'] }, /nodes requires shape/],
   [{ fault: 'hold', shape: 'halves', nodes: ['p1', 'p1'] }, /nodes names p1 twice/],
   [{ fault: 'hold', shape: 'primaries', nodes: ['p1'] }, /primaries are determined at run time/],
+  [{ fault: 'hold', shape: 'halves', machines: [] }, /machines requires the shape primaries/],
+  [{ fault: 'hold', shape: 'primaries', machines: [['p1'], ['p1']] }, /p1 is in two groups/],
   [{ fault: 'delay', by: { kind: 'pareto', minMs: 1, shape: 0 } }, /the shape is 0/],
   [
     { fault: 'pause', node: 'p1', repeat: { everyMs: 5, times: 2 } },

@@ -110,6 +110,13 @@ describe('the shape', () => {
     expect(heardBy('n3')).toEqual(['n1', 'n3', 'n4']);
   });
 
+  test('primaries isolates the machine of a primary as a whole', () => {
+    const machines = [['n1', 'n2'], ['n3']];
+    const { heardBy } = shape(4, { shape: 'primaries', machines });
+    expect(heardBy('n2')).toEqual(['n1', 'n2']);
+    expect(heardBy('n3')).toEqual(['n3', 'n4']);
+  });
+
   test('over some nodes leaves the links of the others alone, and draws no order', () => {
     const { cut, drawn } = shape(5, { shape: 'isolate-one', nodes: ['n4', 'n1'] });
     expect([...cut].sort()).toEqual(['n1>n4', 'n4>n1']);

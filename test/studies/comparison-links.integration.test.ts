@@ -5,6 +5,7 @@ import type { HoldFault, PartitionFault, Schedule } from '../../src/model/situat
 import { optionsWith } from '../../src/studies/benchmark/added-faults.ts';
 import { deploy } from '../../src/studies/benchmark/deploy.ts';
 import { lastingSchedules } from '../../src/studies/benchmark/lasting-faults.ts';
+import { timeRequests } from '../../src/studies/benchmark/time-requests.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
 import { majority, numberOf, rowOf } from './comparisons.ts';
 import { quorums } from './quorums.ts';
@@ -16,9 +17,9 @@ const delay = { fault: 'delay', by: { kind: 'constant', ms: 10 } } as const;
 const medianOf = (PUT: number, faults: Schedule) =>
   numberOf(rowOf('a', quorums({ GET: 3, PUT }), fixed, { faults }).figures.p50Ms);
 
-const testbedOf = (system: AnySystem) => {
+const testbedOf = (system: AnySystem, set = {}) => {
   const settings = {
-    deployment: deploymentFrom({}),
+    deployment: deploymentFrom(set),
     given: {},
     seeds: [1, 2, 3, 4, 5, 6],
     clientMs: 0,
@@ -71,10 +72,19 @@ test.each([[[['s3']]], [[['s1', 's2'], ['s3']]]])(
   },
 );
 
-test('clients stay with an isolated primary', () => {
+const isolation = { fault: 'hold', shape: 'primaries', ...during } as const;
+
+test.each<[string, Schedule | string, number]>([
+  ['alone', [isolation], 0],
+  ['after a delay', [delay, { ...isolation, atMs: 1 }], 0],
+  ['repeatedly', [{ ...isolation, forMs: 900, repeat: { everyMs: 1000, times: 600 } }], 0],
+  ['under loss', [isolation], 1],
+  ['by the preset under loss', 'primaries', 1],
+])('clients stay with a primary that is isolated %s', (_, faults, lossPercent) => {
   const system = { ...quorums({ GET: 3, PUT: 1 }), primaries: () => ['s1'] };
-  const faults: Schedule = [{ fault: 'hold', shape: 'primaries', ...during }];
-  expect(numberOf(rowOf('a', system, fixed, { faults }).figures.p50Ms)).toBe(2);
+  const testbed = testbedOf(system, { ...fixed, lossPercent });
+  const requests = testbed.seeds.flatMap((seed) => timeRequests(testbed, 50, seed, faults));
+  expect(requests.map(({ ms }) => ms)).toEqual(Array(300).fill(2));
 });
 
 test('a shape isolates each machine in turn', () => {
@@ -150,15 +160,6 @@ test('overload is judged with no two faults at once that never coincide', () => 
   expect(startsOf(staged)).toEqual([[0], [0]]);
 });
 
-test('if primaries may cut clients off from their machine, the summary says so', () => {
-  const system = { ...quorums({ GET: 3, PUT: 1 }), primaries: () => ['s1'] };
-  const isolation = { fault: 'hold', shape: 'primaries', atMs: 10, forMs: 100 } as const;
-  const kindsWith = (faults: Schedule) =>
-    rowOf('a', system, fixed, { faults }).caveats.map(({ kind }) => kind);
-  expect(kindsWith([delay, isolation])).toContain('cutClients');
-  expect(kindsWith([{ ...delay, atMs: 20 }, isolation])).not.toContain('cutClients');
-});
-
 test('the preset halves puts each machine into the minority in turn', () => {
   const testbed = testbedOf(quorums(majority));
   const servers = ['s1', 's2', 's3'];
@@ -169,12 +170,3 @@ test('the preset halves puts each machine into the minority in turn', () => {
   });
   expect(minorities).toEqual([...servers, ...servers]);
 });
-
-test.each([0, 1])(
-  'with %d percent of loss, the preset primaries says if it cuts clients off',
-  (lossPercent) => {
-    const system = { ...quorums({ GET: 3, PUT: 1 }), primaries: () => ['s1'] };
-    const { caveats } = rowOf('a', system, { ...fixed, lossPercent }, { faults: 'primaries' });
-    expect(caveats.some(({ kind }) => kind === 'cutClients')).toBe(lossPercent > 0);
-  },
-);

@@ -49,6 +49,8 @@ export interface LinkChoice {
    * order.
    */
   readonly nodes?: readonly NodeId[];
+  /** With the shape `primaries`: the nodes of each machine, which are isolated together. Default: each node has its own. */
+  readonly machines?: readonly (readonly NodeId[])[];
 }
 
 /** Shapes of partitions, after Jepsen's nemeses. */

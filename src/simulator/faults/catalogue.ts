@@ -131,6 +131,7 @@ const linkChoiceFields = {
     meaning:
       'with `shape`: the nodes that it divides, in order; default: all, shuffled by the seed',
   },
+  machines: { kind: 'groups', meaning: 'with `primaries`: groups that are isolated together' },
 } as const;
 
 const arrivalField = {

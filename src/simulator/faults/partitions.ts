@@ -14,14 +14,16 @@ export interface SelectionContext {
 
 /** Validates a link selection, independently of any system. Returns the end of an error message, or undefined. */
 export function linkChoiceError(choice: LinkChoice): string | undefined {
-  const { groups, links, shape, direction, nodes } = choice;
+  const { groups, links, shape, direction, nodes, machines } = choice;
   const selectorCount = [groups, links, shape].filter((selector) => selector !== undefined).length;
   if (selectorCount !== 1) return 'give exactly one of groups, links and shape';
   if (direction !== undefined && groups === undefined) return 'direction requires groups';
   if (nodes !== undefined && shape === undefined) return 'nodes requires shape';
   if (shape === 'primaries' && nodes !== undefined)
     return 'primaries are determined at run time; remove nodes';
-  const duplicateInGroups = firstDuplicate(groups?.flat());
+  if (machines !== undefined && shape !== 'primaries')
+    return 'machines requires the shape primaries';
+  const duplicateInGroups = firstDuplicate((groups ?? machines)?.flat());
   if (duplicateInGroups !== undefined)
     return `node ${duplicateInGroups} is in two groups; groups must not overlap`;
   const duplicateInNodes = firstDuplicate(nodes);
@@ -46,7 +48,8 @@ export function chosenLinks(
   if (shape === 'primaries') {
     const primaries: readonly NodeId[] = instance.system.primaries?.(context.view()) ?? [];
     for (const id of primaries) instance.node(id);
-    return linksWhere(instance, (a, b) => primaries.includes(a) || primaries.includes(b));
+    const machineOf = (id: NodeId) => choice.machines?.find((one) => one.includes(id)) ?? [id];
+    return linksBetweenGroups(instance, primaries.map(machineOf), undefined);
   }
   const ids = instance.nodes.map(({ id }) => id);
   return linksOfShape(instance, shape, choice.nodes ?? shuffled(ids, context.draw));

@@ -104,7 +104,7 @@ function withNodes(fault: Fault, rename: (id: NodeId) => NodeId | undefined): Fa
     return node === undefined ? undefined : { ...fault, node };
   }
   const renameAll = (ids: readonly NodeId[]) => ids.flatMap((id) => rename(id) ?? []);
-  const { nodes, links, groups, direction } = fault as LinkChoice;
+  const { nodes, links, groups, direction, machines } = fault as LinkChoice;
   // The direction refers to the first group.
   if (direction !== undefined && groups?.[0] && renameAll(groups[0]).length === 0) return undefined;
   const lists = {
@@ -113,5 +113,6 @@ function withNodes(fault: Fault, rename: (id: NodeId) => NodeId | undefined): Fa
     ...(groups?.length && { groups: groups.map(renameAll).filter(({ length }) => length > 0) }),
   };
   const isVoid = Object.values(lists).some(({ length }) => length === 0);
-  return isVoid ? undefined : ({ ...fault, ...lists } as Fault);
+  if (isVoid) return undefined;
+  return { ...fault, ...lists, ...(machines && { machines: machines.map(renameAll) }) } as Fault;
 }

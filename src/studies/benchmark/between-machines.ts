@@ -9,33 +9,10 @@ import type {
   Schedule,
 } from '../../model/situation/faults.ts';
 import { linksOfShape } from '../../simulator/faults/partitions.ts';
-import { presetSchedule } from '../../simulator/faults/presets.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import { linksBetween } from '../protocols/sample-requests.ts';
 import { hostsOf, type Testbed } from './testbed.ts';
 import { randomOf } from './turns.ts';
-
-/** After another fault or a loss, only the run knows which node leads. */
-const isLeaderKnown = (
-  { leader, deployment }: Testbed,
-  faults: Schedule,
-  fault: PartitionFault | HoldFault,
-): boolean =>
-  leader !== undefined &&
-  !fault.repeat &&
-  deployment.lossPercent === 0 &&
-  faults.every((other) => other === fault || (other.atMs ?? 0) > (fault.atMs ?? 0));
-
-/** Whether the shape `primaries` is left to the simulator, which knows no machines. */
-export function cutsOwnClients(testbed: Testbed, added: string | Schedule): boolean {
-  const faults = added === 'primaries' ? presetSchedule(testbed.instance, added, 1) : added;
-  // Other presets are drawn without the system's primaries.
-  if (typeof faults === 'string') return false;
-  return faults.some(
-    (fault) =>
-      'shape' in fault && fault.shape === 'primaries' && !isLeaderKnown(testbed, faults, fault),
-  );
-}
 
 /** The `nodes` of a preset's shape are only a random order, and are replaced too. */
 export function betweenMachines(
@@ -47,7 +24,7 @@ export function betweenMachines(
   const hosts = hostsOf(testbed);
   // A single server is never ranked, and has no links but those to its clients.
   if (hosts.length < 2) return faults;
-  const { instance, clients, leader, seeds } = testbed;
+  const { instance, clients, seeds } = testbed;
   const hostOf = (node: NodeId) => hosts.find((host) => host.includes(node)) ?? [node];
   const machines = hosts.flatMap((host) => host.slice(0, 1));
   /** A group with the other nodes on the machines of its servers, but for those that are `named`. */
@@ -67,10 +44,7 @@ export function betweenMachines(
     const { shape, nodes, groups, ...rest } = fault;
     if (groups) return [{ ...rest, groups: groups.map((one) => withMachines(one, groups.flat())) }];
     if (shape === undefined || (nodes && !isPreset)) return [fault];
-    if (shape === 'primaries')
-      return [
-        isLeaderKnown(testbed, faults, fault) ? { ...rest, groups: [hostOf(leader ?? '')] } : fault,
-      ];
+    if (shape === 'primaries') return [{ machines: hosts, ...fault }];
     // A few runs that each draw a machine can all miss that of the clients, so runs and repetitions take turns.
     const order = seeds.includes(seed) ? machines : shuffled(machines, randomOf(seed, 'shape'));
     const first = Math.max(0, seeds.indexOf(seed)) + shapes++;

@@ -272,10 +272,6 @@ function textsOf(
       (isClient
         ? 'has too few clients for the load, so its requests wait for a free one.'
         : 'takes one request at a time at a server, so its requests wait there. Give it clients to measure concurrent requests.'),
-    cutClients:
-      isClient &&
-      latency.cutsOwnClients &&
-      'has its clients cut off from their own machine by the shape primaries. Name the nodes in groups to avoid that.',
     inertFaults: latency.areFaultsInert() && 'is not touched by the added faults.',
     loss: hasLoss && !loss && 'assumes a network without loss, but loses messages here.',
     reliable:

@@ -53,7 +53,6 @@ const urgentKinds: readonly Caveat['kind'][] = [
   'intermittentCrash',
   'unevenHomes',
   'oneServer',
-  'cutClients',
   'inertFaults',
   'reliable',
   'onePhase',

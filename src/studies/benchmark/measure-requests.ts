@@ -8,7 +8,6 @@ import { formatMs } from '../protocols/protocol-cells.ts';
 import { windDownMs } from '../protocols/sample-requests.ts';
 import { type AddedFaults, hasFaults } from './added-faults.ts';
 import { auditFaults, auditSample, originsOf } from './audit.ts';
-import { cutsOwnClients } from './between-machines.ts';
 import { type Budget, longRunRequests } from './budget.ts';
 import { driftsFrom, trendOf } from './drift.ts';
 import { includesClientWait, isHeldUp, isMedianHeldUp } from './enough-clients.ts';
@@ -221,7 +220,6 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
     lacksClients,
     isOverloaded: servedPerSecond !== undefined && !lacksClients && mismatch === undefined,
     areFaultsInert,
-    cutsOwnClients: cutsOwnClients(testbed, faults),
     hasFasterServer:
       regions.length < 2 && areCallersServers(testbed) && hasFasterCaller(replications),
     driftsIn,
