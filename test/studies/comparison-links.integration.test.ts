@@ -1,13 +1,10 @@
 /** Added faults of the network act between machines, so a client beside its server is not affected on the way there. */
 import { expect, test } from 'vitest';
-import type { AnySystem } from '../../src/index.ts';
-import type { HoldFault, PartitionFault, Schedule } from '../../src/model/situation/faults.ts';
+import type { Schedule } from '../../src/model/situation/faults.ts';
 import { optionsWith } from '../../src/studies/benchmark/added-faults.ts';
-import { deploy } from '../../src/studies/benchmark/deploy.ts';
 import { lastingSchedules } from '../../src/studies/benchmark/lasting-faults.ts';
 import { timeRequests } from '../../src/studies/benchmark/time-requests.ts';
-import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
-import { majority, numberOf, rowOf } from './comparisons.ts';
+import { majority, numberOf, rowOf, testbedOf } from './comparisons.ts';
 import { quorums } from './quorums.ts';
 import { singleServer } from './single-server.ts';
 
@@ -16,16 +13,6 @@ const many = Array.from({ length: 100 }, () => ['PUT' as const]);
 const delay = { fault: 'delay', by: { kind: 'constant', ms: 10 } } as const;
 const medianOf = (PUT: number, faults: Schedule) =>
   numberOf(rowOf('a', quorums({ GET: 3, PUT }), fixed, { faults }).figures.p50Ms);
-
-const testbedOf = (system: AnySystem, set = {}) => {
-  const settings = {
-    deployment: deploymentFrom(set),
-    given: {},
-    seeds: [1, 2, 3, 4, 5, 6],
-    clientMs: 0,
-  };
-  return deploy(system, {}, settings)[0].testbed;
-};
 
 test('a delay counts only between machines', () => {
   expect(medianOf(1, [delay])).toBe(2);
@@ -87,62 +74,6 @@ test.each<[string, Schedule | string, number]>([
   expect(requests.map(({ ms }) => ms)).toEqual(Array(300).fill(2));
 });
 
-test('a shape isolates each machine in turn', () => {
-  const testbed = testbedOf(quorums(majority));
-  const isolated = testbed.seeds.map((seed) => {
-    const faults: Schedule = [{ fault: 'partition', shape: 'isolate-one' }];
-    const [{ links = [] } = {}] = optionsWith(testbed, seed, [10_000], faults)
-      .faults as PartitionFault[];
-    const isCut = (a: string, b: string) => links.some((link) => link.join() === `${a},${b}`);
-    const servers = ['s1', 's2', 's3'];
-    return servers.find((one) => servers.every((other) => one === other || isCut(one, other)));
-  });
-  expect(isolated).toEqual(['s1', 's2', 's3', 's1', 's2', 's3']);
-});
-
-test.each(['pause', 'crash', 'chaos'])(
-  'the preset %s is the same with and without primaries',
-  (preset) => {
-    const system = quorums(majority);
-    const [bare, led] = [system, { ...system, primaries: () => ['s1'] }].map((one) => {
-      const testbed = testbedOf(one);
-      return Array.from(
-        { length: 20 },
-        (_, seed) => optionsWith(testbed, seed, [10_000], preset).faults,
-      );
-    });
-    expect(led).toEqual(bare);
-  },
-);
-
-test.each(['crash-for-ever', 'pause', 'partition'])(
-  'the preset %s strikes each machine in turn',
-  (preset) => {
-    const testbed = testbedOf(quorums(majority));
-    const struck = testbed.seeds.map((seed) => {
-      const [fault] = optionsWith(testbed, seed, [10_000], preset).faults ?? [];
-      const { node, groups } = fault as { node?: string; groups?: string[][] };
-      return node ?? groups?.[0]?.[0];
-    });
-    expect(struck).toEqual(['s1', 's2', 's3', 's1', 's2', 's3']);
-  },
-);
-
-test('each repetition of a shape isolates the next machine', () => {
-  const repeat = { everyMs: 500, times: 4 };
-  const faults: Schedule = [delay, { fault: 'hold', shape: 'isolate-one', forMs: 100, repeat }];
-  const holds = optionsWith(testbedOf(quorums(majority)), 1, [10_000], faults).faults?.slice(1);
-  const [first, ...others] = holds as HoldFault[];
-  const starts = (holds as HoldFault[]).flatMap(({ atMs = 0, repeat }) =>
-    Array.from(
-      { length: repeat?.times ?? 1 },
-      (_, at) => atMs - (first?.atMs ?? 0) + at * (repeat?.everyMs ?? 0),
-    ),
-  );
-  expect(starts.toSorted((a, b) => a - b)).toEqual([0, 500, 1000, 1500]);
-  expect(new Set([first, ...others].map((one) => String(one?.links))).size).toBe(3);
-});
-
 test('overload is judged with no two faults at once that never coincide', () => {
   const startsOf = (faults: Schedule) =>
     lastingSchedules(testbedOf(quorums(majority)), faults, 5000).map((all) =>
@@ -158,15 +89,4 @@ test('overload is judged with no two faults at once that never coincide', () => 
     { fault: 'pause', node: 's3', atMs: 60_000 },
   ];
   expect(startsOf(staged)).toEqual([[0], [0]]);
-});
-
-test('the preset halves puts each machine into the minority in turn', () => {
-  const testbed = testbedOf(quorums(majority));
-  const servers = ['s1', 's2', 's3'];
-  const minorities = testbed.seeds.map((seed) => {
-    const [fault] = optionsWith(testbed, seed, [10_000], 'halves').faults as PartitionFault[];
-    const cuts = fault?.links?.filter((link) => link.every((node) => servers.includes(node)));
-    return servers.find((one) => cuts?.every((link) => link.includes(one)));
-  });
-  expect(minorities).toEqual([...servers, ...servers]);
 });

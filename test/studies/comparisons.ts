@@ -2,6 +2,7 @@ import type { AnySystem } from '../../src/index.ts';
 import { adviceOf } from '../../src/studies/benchmark/advice.ts';
 import { type BenchmarkSettings, benchmark } from '../../src/studies/benchmark/benchmark.ts';
 import type { MeasuredRow } from '../../src/studies/benchmark/columns.ts';
+import { deploy } from '../../src/studies/benchmark/deploy.ts';
 import { type Figure, hasValue } from '../../src/studies/benchmark/figure.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
 import type { Quorums } from './quorums.ts';
@@ -36,6 +37,12 @@ export function rowOf(
   });
   if ('reason' in measurement) throw new Error(measurement.reason);
   return { system: name, verdict: 'holds', evidence: '', lacks: [], ...measurement };
+}
+
+export function testbedOf(system: AnySystem, set = {}) {
+  const seeds = [1, 2, 3, 4, 5, 6];
+  const settings = { deployment: deploymentFrom(set), given: {}, seeds, clientMs: 0 };
+  return deploy(system, {}, settings)[0].testbed;
 }
 
 export const said = (about: string, ...rows: MeasuredRow[]) =>

@@ -25,22 +25,24 @@ const maxRequests = 10;
 
 /**
  * The faults and settings that a preset adds to the run with these options. The length of an outage does not depend on
- * the system's timeouts, since a sweep of a timeout would then compare different outages.
+ * the system's timeouts, since a sweep of a timeout would then compare different outages. No fault is aimed at a
+ * `spared` node.
  */
 export function resolvePreset(
   system: AnySystem,
   name: string,
   options: RunOptions,
+  spared: readonly NodeId[] = [],
 ): PresetSettings & { readonly faults: Schedule } {
   const { seed } = options;
   const scenario = scenarioOf(system, options.scenario)?.scenario;
   const declared = prepareSystem(system, { ...scenario?.parameters, ...options.parameters });
   const prepared = preparedFor(declared, workloadOf(scenario, options));
   const { instance } = prepared;
-  let faults = presetSchedule(instance, name, seed);
+  let faults = presetSchedule(instance, name, seed, spared);
   // Each of its faults is optional, so it can draw none.
   for (let again = 1; name === 'chaos' && faults.length === 0; again++)
-    faults = presetSchedule(instance, name, `${seed}/${again}`);
+    faults = presetSchedule(instance, name, `${seed}/${again}`, spared);
   const [first = faults[0]] = faults
     .filter((fault) => !isBackground(fault))
     .sort((a, b) => (a.atMs ?? 0) - (b.atMs ?? 0));
@@ -55,7 +57,7 @@ export function resolvePreset(
   const rehearsal = rehearse(prepared, options, isInRequest ? index + 1 : maxRequests);
   const { requests } = rehearsal;
   const request = isInRequest ? requests[index % requests.length] : undefined;
-  const target = drawTarget(instance, first, rehearsal, request, random);
+  const target = drawTarget(instance, first, rehearsal, request, random, spared);
   if (target === undefined) return { faults };
   const aim = { instance, rehearsal, first, target, random };
   return { faults: retargeted(retimed(faults, aim), aim) };

@@ -2,6 +2,7 @@
 import { Digest } from '../../model/data/digest.ts';
 import { suggestion, UserError } from '../../model/data/errors.ts';
 import { shuffled } from '../../model/data/random-choice.ts';
+import type { NodeId } from '../../model/machine/effects.ts';
 import type { Fault, PartitionShape, Schedule, Span } from '../../model/situation/faults.ts';
 import type { Instance } from '../../model/system/instance.ts';
 import { createStreams, type Seed } from '../kernel/random.ts';
@@ -277,17 +278,23 @@ export const presets: Readonly<Record<string, Preset>> = {
 };
 
 /**
- * The preset's faults as they are drawn: at random nodes, at the start of a run. `optionsOfRun` moves them into the
- * system's work. Throws a {@link UserError} for an unknown name.
+ * The preset's faults as they are drawn: at random nodes that are not `spared`, at the start of a run. `optionsOfRun`
+ * moves them into the system's work. Throws a {@link UserError} for an unknown name.
  */
-export function presetSchedule(instance: Instance, name: string, seed: Seed): Schedule {
-  const schedule = presetOf(name).make(instance, seed);
-  const crashableNodes = failingNodes(instance);
-  if (crashableNodes.length === instance.nodes.length) return schedule;
+export function presetSchedule(
+  instance: Instance,
+  name: string,
+  seed: Seed,
+  spared: readonly NodeId[] = [],
+): Schedule {
+  const nodes = instance.nodes.filter(({ id }) => !spared.includes(id));
+  const schedule = presetOf(name).make(spared.length > 0 ? { ...instance, nodes } : instance, seed);
+  const crashableNodes = failingNodes(instance).filter((id) => !spared.includes(id));
+  if (crashableNodes.length === nodes.length) return schedule;
   // A crash of a node that cannot fail is moved to another node, if there is one.
   return schedule.flatMap((fault): Schedule => {
     if (fault.fault !== 'crash' || crashableNodes.includes(fault.node)) return [fault];
-    const index = instance.nodes.findIndex(({ id }) => id === fault.node);
+    const index = nodes.findIndex(({ id }) => id === fault.node);
     const node = crashableNodes[index % crashableNodes.length];
     return node === undefined ? [] : [{ ...fault, node }];
   });

@@ -3,7 +3,6 @@ import { UserError } from '../../model/data/errors.ts';
 import type { NodeId } from '../../model/machine/effects.ts';
 import type { Fault, Schedule } from '../../model/situation/faults.ts';
 import { resolvePreset } from '../../simulator/aiming/resolve-preset.ts';
-import { failingNodes } from '../../simulator/faults/failing-nodes.ts';
 import { validateSchedule } from '../../simulator/faults/schedule.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import type { RunOptions } from '../../simulator/options.ts';
@@ -15,6 +14,12 @@ import { hostsOf, optionsOf, readyMsOf, type Testbed } from './testbed.ts';
 export type AddedFaults = string | Schedule;
 
 export const hasFaults = (faults: AddedFaults): boolean => faults.length > 0 && faults !== 'none';
+
+/** Whether each run draws its own faults: those of a preset, or the nodes of a shape. */
+export const areDrawn = (faults: AddedFaults): boolean =>
+  typeof faults === 'string'
+    ? hasFaults(faults)
+    : faults.some((one) => 'shape' in one && one.shape !== 'primaries' && !one.nodes);
 
 export const ownFaultsOf = (testbed: Testbed): number =>
   optionsWith(testbed, 1, [], []).faults?.length ?? 0;
@@ -47,53 +52,36 @@ const delayed = (faults: Schedule, byMs: number): Schedule =>
 
 /** A preset aims at the first requests of a run. If those are of the warm-up, its faults wait for the measured ones. */
 function presetFaults(testbed: Testbed, name: string, options: RunOptions): Schedule {
-  const faults = inTurn(testbed, faultsOfServers(testbed, name, options), options.seed);
-  const startMs = Math.min(...faults.filter(isTimed).map(({ atMs = 0 }) => atMs));
+  // The warm-up would use up the crash points of a swarm, and its other faults end without its heal.
+  const faults = inTurn(testbed, name, options).filter(
+    (fault) => isTimed(fault) && fault.fault !== 'heal',
+  );
+  const startMs = Math.min(...faults.map(({ atMs = 0 }) => atMs));
   const firstMs = readyMsOf(testbed);
   return testbed.isOnce || startMs >= firstMs ? faults : delayed(faults, firstMs - startMs);
 }
 
-/** Ends the search in a system whose servers may not fail. */
-const maxDraws = 50;
+/** Ends the search for a site that the preset never strikes, as one without a disk. */
+const drawsPerSite = 10;
 
-const targetsOf = (fault: Fault): readonly NodeId[] | undefined =>
-  'node' in fault ? [fault.node] : 'groups' in fault ? fault.groups?.[0] : undefined;
+const victimsOf = (fault: Fault): readonly NodeId[] =>
+  'node' in fault ? [fault.node] : ('groups' in fault && fault.groups?.[0]) || [];
 
-/** A few runs that each draw their victim can all miss the leader. So the sites are rotated until the victim is the run's own. */
-function inTurn({ instance, sites, seeds }: Testbed, faults: Schedule, seed: Seed = ''): Schedule {
-  const siteOf = (node = '') => sites.findIndex((site) => site.includes(node));
-  const drawn = siteOf(faults.flatMap((fault) => targetsOf(fault) ?? [])[0]);
-  if (drawn < 0 || !seeds.includes(seed)) return faults;
-  const shift = (seeds.indexOf(seed) + sites.length - drawn) % sites.length;
-  const moved = (node: NodeId): NodeId => {
-    const next =
-      shift > 0 && siteOf(node) >= 0 && sites[(siteOf(node) + shift) % sites.length]?.at(-1);
-    return next && failingNodes(instance).includes(next) ? next : node;
-  };
-  return faults.map((fault) => {
-    if ('node' in fault) return { ...fault, node: moved(fault.node) };
-    const groups = 'groups' in fault ? fault.groups : undefined;
-    return groups
-      ? { ...fault, groups: groups.map((group) => [...new Set(group.map(moved))]) }
-      : fault;
-  });
-}
-
-/** Clients never fail and are not cut off alone, so a preset that strikes no other node is drawn again. */
-function faultsOfServers(
-  { system, clients }: Testbed,
-  name: string,
-  options: RunOptions,
-): Schedule {
-  // A preset prefers a declared leader, but all systems must meet the same faults.
+/** A few runs that each draw their victim can all miss the leader. So a run draws until the first victim is in its own site. */
+function inTurn(testbed: Testbed, name: string, options: RunOptions): Schedule {
+  const { system, clients, sites, seeds } = testbed;
+  // A preset prefers a declared leader, but the declaration must change no figure.
   const { primaries: _, ...leaderless } = system;
   const aimed = name === 'primaries' ? system : leaderless;
-  for (let draw = 0; ; draw++) {
-    const seed = draw === 0 ? options.seed : `${options.seed}/${draw}`;
-    const { faults } = resolvePreset(aimed, name, { ...options, seed });
-    const isClient = (node: NodeId): boolean => clients.includes(node);
-    const kept = faults.filter((fault) => !targetsOf(fault)?.every(isClient));
-    const strikesServer = kept.some((fault) => targetsOf(fault) !== undefined);
-    if (strikesServer || kept.length === faults.length || draw === maxDraws) return kept;
+  if (sites.length === 0)
+    return resolvePreset(aimed, name, options).faults.filter((one) => victimsOf(one).length === 0);
+  const drawWith = (seed: Seed) => resolvePreset(aimed, name, { ...options, seed }, clients).faults;
+  const site = sites[seeds.indexOf(options.seed) % sites.length];
+  const first = drawWith(options.seed);
+  if (site === undefined || first.flatMap(victimsOf).length === 0) return first;
+  for (let draw = 0; draw < drawsPerSite * sites.length; draw++) {
+    const faults = draw === 0 ? first : drawWith(`${options.seed}/${draw}`);
+    if (site.includes(faults.flatMap(victimsOf)[0] ?? '')) return faults;
   }
+  return first;
 }

@@ -2,6 +2,7 @@
 
 import { nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Fault } from '../../model/situation/faults.ts';
+import { presetSchedule } from '../../simulator/faults/presets.ts';
 import { normalQuantile } from '../../statistics/estimate.ts';
 import { binomialRange } from '../../statistics/order-statistics.ts';
 import type { AddedFaults } from './added-faults.ts';
@@ -85,11 +86,12 @@ export function auditFaults(
   requests: readonly TimedRequest[],
   faults: AddedFaults,
 ): string | undefined {
-  if (typeof faults === 'string') return undefined;
-  const limitsCpu = faults.some((fault) => 'handlingMs' in fault && fault.handlingMs);
+  const isPreset = typeof faults === 'string';
+  const drawn = isPreset ? presetSchedule(testbed.instance, faults, 1) : faults;
+  const limitsCpu = drawn.some((fault) => 'handlingMs' in fault && fault.handlingMs);
   if (limitsCpu && testbed.isOnce && testbed.deployment.perSecond > 0)
     return 'has one request per run, so its requests cannot queue for the handlingMs of a fault';
-  if (!faults.some(hasPoint)) return undefined;
+  if (isPreset || !faults.some(hasPoint)) return undefined;
   const strikesEarly = ({ rerun, readyMs, ownFaults }: TimedRequest): boolean => {
     if (readyMs === 0) return false;
     const { faults: all, inertFaults } = rerun(readyMs - 0.001);

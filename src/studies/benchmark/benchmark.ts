@@ -14,6 +14,7 @@ import { quantile } from '../../statistics/order-statistics.ts';
 import type { Deployment } from '../protocols/deployment.ts';
 import type { Values } from '../protocols/placement.ts';
 import { seedsOf } from '../run-until.ts';
+import { areDrawn } from './added-faults.ts';
 import { hasPoint } from './audit.ts';
 import { type Budget, benchmarkSizes, leastOf, withLeast } from './budget.ts';
 import { caveatsOf, clientTimersOf } from './caveats.ts';
@@ -219,6 +220,13 @@ function measure(
     () => medianWithFewerClients(mixed, latency),
     () => undefined,
   );
+  const faultless = () =>
+    measureRequests(
+      { ...verdicts.judging(mixed, 'p50Ms'), deployment },
+      withLeast(sizes.table, Math.max(least, leastOf(mixed))),
+      [],
+    ).percentile(0.5);
+  const faultlessP50Ms = areDrawn(faults) && attempt<Figure>(faultless, (reason) => ({ reason }));
   const percentilesOf = (operation: string) => ({
     p50Ms: latency.percentile(0.5, ({ type }) => type === operation),
     p99Ms: latency.percentile(0.99, ({ type }) => type === operation),
@@ -244,6 +252,7 @@ function measure(
     requests: latency.sortedMs.length,
     latencyRuns: latency.runs,
     ...(fewerClientsP50Ms !== undefined && { fewerClientsP50Ms }),
+    ...(faultlessP50Ms && { faultlessP50Ms }),
     ...(latency.trend && { trend: latency.trend }),
     unanswered: latency.unanswered,
     figures,

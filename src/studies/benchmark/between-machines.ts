@@ -39,22 +39,26 @@ export function betweenMachines(
     linksOfShape(instance, shape, order).flatMap(([from, to]) =>
       hostOf(from).flatMap((one) => hostOf(to).map((other) => [one, other] as const)),
     );
+  const random = randomOf(seed, 'shape');
   let shapes = 0;
   const cut = (fault: PartitionFault | HoldFault): Schedule => {
     const { shape, nodes, groups, ...rest } = fault;
     if (groups) return [{ ...rest, groups: groups.map((one) => withMachines(one, groups.flat())) }];
     if (shape === undefined || (nodes && !isPreset)) return [fault];
     if (shape === 'primaries') return [{ machines: hosts, ...fault }];
-    // A few runs that each draw a machine can all miss that of the clients, so runs and repetitions take turns.
-    const order = seeds.includes(seed) ? machines : shuffled(machines, randomOf(seed, 'shape'));
-    const first = Math.max(0, seeds.indexOf(seed)) + shapes++;
+    // A few runs that each draw a machine can all miss that of the clients. So runs and repetitions take turns in the
+    // first role, and draw the others.
     const { length } = machines;
+    const first = seeds.includes(seed)
+      ? seeds.indexOf(seed) + shapes++
+      : Math.floor(length * random());
     const { everyMs = 0, times = 1 } = fault.repeat ?? {};
     return Array.from({ length: Math.min(length, times) }, (_, at) => {
       const turn = (first + at) % length;
+      const others = shuffled(machines.toSpliced(turn, 1), random);
       return {
         ...rest,
-        links: linksOf(shape, [...order.slice(turn), ...order.slice(0, turn)]),
+        links: linksOf(shape, [machines[turn] as NodeId, ...others]),
         ...(fault.repeat && {
           atMs: (fault.atMs ?? 0) + at * everyMs,
           repeat: { everyMs: length * everyMs, times: Math.ceil((times - at) / length) },

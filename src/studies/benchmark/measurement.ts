@@ -43,6 +43,8 @@ export interface Measurement {
   };
   /** The median latency with fewer clients, if it is clearly lower. */
   readonly fewerClientsP50Ms?: number;
+  /** The median latency without the added faults, if each run draws its own. */
+  readonly faultlessP50Ms?: Figure;
   /** How the latency changes over those runs. */
   readonly trend?: Trend;
   readonly unanswered: number;

@@ -19,6 +19,9 @@ import { clearLead } from './steady-state.ts';
 import { losesRequests } from './survived-crashes.ts';
 import { longestText } from './time-to-settle.ts';
 
+/** The figures of systems that tie, and their longest times to settle, differ by at most this factor. */
+const tiedSpread = 3;
+
 export function lowest(
   rows: readonly MeasuredRow[],
   name: FigureName,
@@ -40,6 +43,7 @@ export function lowest(
   const isSplit =
     isLatency &&
     [best, last].some(({ row, low, high }) => (row.inTurn ?? row.mix).length > 1 && high > 2 * low);
+  if (!isSplit && last.value > tiedSpread * best.value) return unranked(uncertaintyOf([last]));
   const ends = isSplit
     ? [Math.min(best.low, last.low), Math.max(best.high, last.high)]
     : [best.value, last.value];
@@ -90,13 +94,13 @@ function whyFiguresMislead({ name, rows, entries, best, tied }: Standings): stri
   const stalling = name === 'crashSettledMs' ? stallingOf(entries, tied) : undefined;
   if (stalling) return `${stalling.row.system} takes ${longestText(longestMsOf(stalling))}`;
   const vague = tied.filter((entry, at) => entry !== entries[at]);
-  return vague.length > 0 ? `the figure of ${namesOf(rowsOf(vague))} is too uncertain` : undefined;
+  return vague.length > 0 ? uncertaintyOf(vague) : undefined;
 }
 
-const longestMsOf = ({ row, value }: Entry): number => row.longestSettledMs ?? value;
+const uncertaintyOf = (entries: readonly Entry[]): string =>
+  `the figure of ${namesOf(rowsOf(entries))} is too uncertain`;
 
-/** The longest times of systems that tie differ by at most this factor. */
-const tiedSpread = 3;
+const longestMsOf = ({ row, value }: Entry): number => row.longestSettledMs ?? value;
 
 /** Each median time to settle covers the moments of its own system, and an idle tail lowers it. So the longest times must agree with the order. */
 const stallingOf = (entries: readonly Entry[], tied: readonly Entry[]): Entry | undefined =>

@@ -2,7 +2,7 @@
 import { formatCount } from '../../reports/page/cells.ts';
 import { estimate, proportionEstimate } from '../../statistics/estimate.ts';
 import { arrivalsOf } from '../protocols/sample-requests.ts';
-import { type AddedFaults, hasFaults } from './added-faults.ts';
+import { type AddedFaults, areDrawn, hasFaults } from './added-faults.ts';
 import { overlapOf } from './audit.ts';
 import { longRunRequests } from './budget.ts';
 import { type Figure, hasValue } from './figure.ts';
@@ -74,9 +74,10 @@ export function measureUsage(latency: Latency, faults: AddedFaults, least = 0): 
   }
   const requests = runs.flatMap((run) => run.requests);
   const isMoved = hasFaults(lasting) && !keepsTimes(lasting, faults);
-  const hasAllFaults = !hasFaults(faults) || (!isMoved && lasting.length === faults.length);
+  const hasAllFaults =
+    !hasFaults(faults) || (!isMoved && !areDrawn(faults) && lasting.length === faults.length);
   const withFaults = hasFaults(lasting)
-    ? `, with the lasting faults${isMoved ? ' moved to its start' : ''}`
+    ? `, with ${areDrawn(lasting) ? 'one draw of ' : ''}the lasting faults${isMoved ? ' moved to its start' : ''}`
     : '';
   const failure = failureOf(requests, latency.abortRate());
   if (failure) {
