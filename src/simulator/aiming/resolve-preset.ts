@@ -8,7 +8,7 @@ import type { Instance } from '../../model/system/instance.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import { failingNodes } from '../faults/failing-nodes.ts';
 import { linksOfShape } from '../faults/partitions.ts';
-import { type PresetSettings, presetSchedule, presetSettings } from '../faults/presets.ts';
+import { drawPreset, type PresetSettings, presetSettings } from '../faults/presets.ts';
 import { createStreams } from '../kernel/random.ts';
 import { toMicroseconds } from '../kernel/sampling.ts';
 import type { RunOptions } from '../options.ts';
@@ -39,10 +39,10 @@ export function resolvePreset(
   const declared = prepareSystem(system, { ...scenario?.parameters, ...options.parameters });
   const prepared = preparedFor(declared, workloadOf(scenario, options));
   const { instance } = prepared;
-  let faults = presetSchedule(instance, name, seed, spared);
+  let faults = drawPreset(instance, name, seed, spared);
   // Each of its faults is optional, so it can draw none.
   for (let again = 1; name === 'chaos' && faults.length === 0; again++)
-    faults = presetSchedule(instance, name, `${seed}/${again}`, spared);
+    faults = drawPreset(instance, name, `${seed}/${again}`, spared);
   const [first = faults[0]] = faults
     .filter((fault) => !isBackground(fault))
     .sort((a, b) => (a.atMs ?? 0) - (b.atMs ?? 0));

@@ -278,14 +278,19 @@ export const presets: Readonly<Record<string, Preset>> = {
 };
 
 /**
- * The preset's faults as they are drawn: at random nodes that are not `spared`, at the start of a run. `optionsOfRun`
- * moves them into the system's work. Throws a {@link UserError} for an unknown name.
+ * The preset's faults as they are drawn: at random nodes, at the start of a run. `optionsOfRun` moves them into the
+ * system's work. Throws a {@link UserError} for an unknown name.
  */
-export function presetSchedule(
+export function presetSchedule(instance: Instance, name: string, seed: Seed): Schedule {
+  return drawPreset(instance, name, seed, []);
+}
+
+/** Draws the preset as if the system lacked the `spared` nodes. */
+export function drawPreset(
   instance: Instance,
   name: string,
   seed: Seed,
-  spared: readonly NodeId[] = [],
+  spared: readonly NodeId[],
 ): Schedule {
   const nodes = instance.nodes.filter(({ id }) => !spared.includes(id));
   const schedule = presetOf(name).make(spared.length > 0 ? { ...instance, nodes } : instance, seed);
