@@ -7,11 +7,12 @@ import { presets } from '../../src/simulator/faults/presets.ts';
 import { optionsWith } from '../../src/studies/benchmark/added-faults.ts';
 import { auditFaults } from '../../src/studies/benchmark/audit.ts';
 import { benchmarkSizes } from '../../src/studies/benchmark/budget.ts';
-import type { MeasuredRow } from '../../src/studies/benchmark/columns.ts';
-import { measureRequests } from '../../src/studies/benchmark/measure-requests.ts';
+import { figuresOf, measureRequests } from '../../src/studies/benchmark/measure-requests.ts';
+import { areDrawn } from '../../src/studies/benchmark/preset-faults.ts';
 import type { Testbed } from '../../src/studies/benchmark/testbed.ts';
+import { timeRequests } from '../../src/studies/benchmark/time-requests.ts';
 import { measureUsage } from '../../src/studies/benchmark/usage.ts';
-import { majority, numberOf, rowOf, said, testbedOf, winnerOf } from './comparisons.ts';
+import { majority, rowOf, said, testbedOf } from './comparisons.ts';
 import { quorums } from './quorums.ts';
 
 const fixed = { p50Ms: 1, p99Ms: 1 };
@@ -96,20 +97,35 @@ test('a ring cuts each direction of each link in some run', () => {
   );
 });
 
-test.each([0, 1])(
-  'a fault of a disk strikes the node that has one, at place %d of its site',
-  (place) => {
-    const system = quorums(majority);
-    const proxy = defineProcess({ machine: createMachine({ id: 'proxy' }) });
-    const withProxies: AnySystem = {
-      ...system,
-      nodes: (parameters) => ({ ...system.nodes(parameters), p1: proxy, p2: proxy, p3: proxy }),
-      benchmark: { sites: () => [1, 2, 3].map((at) => [`p${at}`].toSpliced(place, 0, `s${at}`)) },
-    };
-    const struck = faultsOfRuns(testbedOf(withProxies), 'slow-disk').flat();
-    expect(struck).toMatchObject([1, 2, 3, 1, 2, 3].map((at) => ({ node: `s${at}` })));
-  },
-);
+test.each([0, 1])('a preset strikes a whole machine, with the disk at place %d', (place) => {
+  const system = quorums(majority);
+  const proxy = defineProcess({ machine: createMachine({ id: 'proxy' }) });
+  const sites = [1, 2, 3].map((at) => [`p${at}`].toSpliced(place, 0, `s${at}`));
+  const withProxies: AnySystem = {
+    ...system,
+    nodes: (parameters) => ({ ...system.nodes(parameters), p1: proxy, p2: proxy, p3: proxy }),
+    benchmark: { sites: () => sites },
+  };
+  expect(faultsOfRuns(testbedOf(withProxies), 'slow-disk')).toMatchObject(
+    [...sites, ...sites].map((site) => site.map((node) => ({ node }))),
+  );
+});
+
+test('all systems meet the same faults of a preset, from the first measured request on', () => {
+  const [one, other] = [
+    { GET: 1, PUT: 1, isVolatile: true },
+    { GET: 3, PUT: 3 },
+  ].map((sizes) => testbedOf({ ...quorums(sizes), primaries: () => ['s1'] })) as [Testbed, Testbed];
+  for (const preset of Object.keys(presets)) {
+    const runs = faultsOfRuns(one, preset);
+    expect(faultsOfRuns(other, preset)).toEqual(runs);
+    for (const faults of runs.filter(({ length }) => length > 0)) {
+      const startsMs = faults.map(({ atMs = 0 }) => atMs);
+      expect(Math.min(...startsMs)).toBe(10_000);
+      expect(Math.max(...startsMs)).toBeLessThan(11_000);
+    }
+  }
+});
 
 test.each(['swizzle-clog', 'clocks', 'chaos', 'swarm'])(
   'the preset %s strikes no client, and is no longer with many of them',
@@ -124,15 +140,32 @@ test.each(['swizzle-clog', 'clocks', 'chaos', 'swarm'])(
   },
 );
 
-test('no preset ends the loss of the deployment, or strikes in the warm-up', () => {
-  const system = { ...quorums(majority), primaries: () => ['s1'] };
-  const testbed = testbedOf(system, { lossPercent: 1 });
-  for (const preset of Object.keys(presets))
-    for (const [loss, ...added] of faultsOfRuns(testbed, preset))
-      for (const fault of added) {
-        expect(fault.fault).not.toBe('heal');
-        expect(fault.atMs).toBeGreaterThanOrEqual((loss?.atMs ?? Infinity) - 0.001);
-      }
+test('a crash begins at any moment of a single request, and a delay covers all of it', () => {
+  const testbed = testbedOf({ ...quorums(majority), benchmark: { once: true } }, fixed);
+  const startsOf = (preset: string) =>
+    Array.from({ length: 200 }, (_, seed) => {
+      const [fault] = optionsWith(testbed, seed, [10_000], preset).faults ?? [];
+      return Math.floor((fault?.atMs ?? 0) - 10_000);
+    });
+  // The request takes a round trip of 2 ms and an fsync of 2 ms.
+  expect(new Set(startsOf('crash'))).toEqual(new Set([0, 1, 2, 3]));
+  expect(new Set(startsOf('delay'))).toEqual(new Set([0]));
+});
+
+test('a median that differs between the draws says so', () => {
+  const testbed = testbedOf(quorums({ GET: 1, PUT: 1 }), { ...fixed, perSecond: 100 });
+  const replications = [1, 100, 1, 1, 100].map((ms, at) =>
+    timeRequests(testbed, 100, at, []).map((one) => ({ ...one, ms: ms * one.ms })),
+  );
+  const sample = { replications, perRun: 100, clients: 1, isQueued: true, hasBursts: true };
+  expect(figuresOf(testbed, sample, 'slow-disk').percentile(0.5)).toEqual({
+    reason: 'depends on the faults that each run draws',
+  });
+});
+
+test('a swarm does not end the loss of the deployment', () => {
+  const runs = faultsOfRuns(testbedOf(quorums(majority), { lossPercent: 1 }), 'swarm');
+  expect(runs.flat().map(({ fault }) => fault)).not.toContain('heal');
 });
 
 test('the audit treats a preset like the faults that it draws', () => {
@@ -141,17 +174,30 @@ test('the audit treats a preset like the faults that it draws', () => {
   expect(auditFaults(single, [], 'pause')).toBeUndefined();
 });
 
-test('under drawn faults, a system loses only if it loses without them too', () => {
-  const [fast, slow] = [1, 3].map((PUT) =>
-    rowOf(`put${PUT}`, quorums({ GET: 3, PUT }), fixed, { faults: 'duplication' }),
-  ) as [MeasuredRow, MeasuredRow];
-  expect([fast, slow].map((row) => numberOf(row.faultlessP50Ms))).toEqual([2, 4]);
-  expect(winnerOf(fast, slow)).toBe('put1');
-  const unlucky = { ...fast, system: 'copy', figures: slow.figures };
-  expect(said('Latency', fast, unlucky)).toMatch(/not ranked, because copy may trail only by/);
+test('only presets and shapes that choose their victims are drawn', () => {
+  const testbed = testbedOf(quorums(majority));
+  const fixedPresets = Object.keys(presets).filter((name) => !areDrawn(testbed, name));
+  expect(fixedPresets).toEqual([
+    'none',
+    'loss',
+    'duplication',
+    'loss-and-duplication',
+    'delay',
+    'packet-loss',
+  ]);
+  const halves = { fault: 'hold', shape: 'halves' } as const;
+  expect(areDrawn(testbed, [delay, halves])).toBe(true);
+  expect(areDrawn(testbed, [{ ...halves, nodes: ['s1', 's2', 's3'] }])).toBe(false);
 });
 
-test('the run for the work under load has one draw, and so no median that could refute a lead', () => {
+test('drawn faults give no winner', () => {
+  const rows = [1, 3].map((PUT) =>
+    rowOf(`put${PUT}`, quorums({ GET: 3, PUT }), fixed, { faults: 'pause' }),
+  );
+  expect(said('Latency', ...rows)).toMatch(/not ranked, because each run draws its own faults/);
+});
+
+test('the run for the work under load says that it has one draw', () => {
   const repeat = { everyMs: 500, times: 1000 };
   const faults: Schedule = [{ fault: 'hold', shape: 'isolate-one', forMs: 10, repeat }];
   const latency = measureRequests(
@@ -161,7 +207,6 @@ test('the run for the work under load has one draw, and so no median that could 
   );
   const { usage } = measureUsage(latency, faults);
   expect(usage?.messages.note).toMatch(/one draw of the lasting faults/);
-  expect(usage?.p50Ms).toBeUndefined();
 });
 
 test('figures that are far apart do not tie because an interval is wide', () => {
@@ -173,4 +218,5 @@ test('figures that are far apart do not tie because an interval is wide', () => 
   });
   expect(said('Latency', row, withMedian(6))).toMatch(/No clear difference/);
   expect(said('Latency', row, withMedian(200))).toMatch(/figure of b is too uncertain/);
+  expect(said('Latency', row, withMedian(1.2))).toMatch(/figure of b is too uncertain/);
 });

@@ -95,6 +95,16 @@ deep.test.each([
   expect(plain?.trend).toBeUndefined();
 });
 
+test('an added fault does not make a cache lose for being cold', () => {
+  const mix = { ...reading(100), fields: { key: { kind: 'uniform', keys: 200 } } } as const;
+  const faults = [{ fault: 'duplication', probability: 0.1 }] as const;
+  const rows = [true, false].map((is) =>
+    rowOf(is ? 'cached' : 'plain', caching(is), {}, { mix, faults }),
+  );
+  expect(rows.map(({ trend }) => trend)).toEqual(['falls', undefined]);
+  expect(said('Latency', ...rows)).toMatch(/not ranked, because the latency of cached falls/);
+});
+
 deep.test('a cache that is only overloaded while it is cold is not called so', () => {
   const mix = { ...reading(100), fields: { key: { kind: 'uniform', keys: 500 } } } as const;
   const rows = [true, false].map((is) => rowOf('a', caching(is), { perSecond: 4000 }, { mix }));

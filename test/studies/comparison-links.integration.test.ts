@@ -1,6 +1,7 @@
 /** Added faults of the network act between machines, so a client beside its server is not affected on the way there. */
 import { expect, test } from 'vitest';
-import type { Schedule } from '../../src/model/situation/faults.ts';
+import type { LinkChoice, Schedule } from '../../src/model/situation/faults.ts';
+import { chosenLinks } from '../../src/simulator/faults/partitions.ts';
 import { optionsWith } from '../../src/studies/benchmark/added-faults.ts';
 import { lastingSchedules } from '../../src/studies/benchmark/lasting-faults.ts';
 import { timeRequests } from '../../src/studies/benchmark/time-requests.ts';
@@ -58,6 +59,32 @@ test.each([[[['s3']]], [[['s1', 's2'], ['s3']]]])(
     expect(medianOf(2, [{ fault: 'hold', groups, ...during }])).toBe(4);
   },
 );
+
+test('a cut has the same links as groups, as a shape with nodes, and as links', () => {
+  const testbed = testbedOf(quorums({ ...majority, clients: [['PUT'], ['PUT']] }));
+  const context = { draw: () => 0, view: () => expect.unreachable() };
+  const [cut, ...others] = (
+    [
+      { groups: [['s1'], ['s2', 's3']] },
+      { shape: 'isolate-one', nodes: ['s1', 's2', 's3'] },
+      {
+        links: [
+          ['s1', 's2'],
+          ['s2', 's1'],
+          ['s1', 's3'],
+          ['s3', 's1'],
+        ],
+      },
+    ] as const
+  ).map((choice) => {
+    const [fault] = optionsWith(testbed, 1, [10_000], [{ fault: 'hold', ...choice }]).faults ?? [];
+    return chosenLinks(testbed.instance, fault as LinkChoice, context)
+      .map(String)
+      .sort();
+  });
+  expect(cut).toContain('sClient1,s2');
+  expect(others).toEqual([cut, cut]);
+});
 
 const isolation = { fault: 'hold', shape: 'primaries', ...during } as const;
 

@@ -2,10 +2,12 @@
 import { expect, test } from 'vitest';
 import { type AnyEventObject, createMachine, emit, enqueueActions } from 'xstate';
 import { send, write } from '../../src/index.ts';
+import { placeClients } from '../../src/studies/benchmark/place-clients.ts';
 import { stormGuard } from '../../src/studies/benchmark/retry-storm.ts';
+import { timeRequests } from '../../src/studies/benchmark/time-requests.ts';
 import { deep } from '../sizes.ts';
 import { cluster } from './cluster.ts';
-import { numberOf, rowOf, said } from './comparisons.ts';
+import { numberOf, rowOf, said, testbedOf } from './comparisons.ts';
 
 test('a retry storm ends with its name in place of a figure', () => {
   const server = createMachine({
@@ -22,6 +24,10 @@ test('a retry storm ends with its name in place of a figure', () => {
   const { load } = rowOf('a', cluster({ server, retryMs: 20 }));
   expect(load.at(-1)?.p50Ms).toEqual({ reason: expect.stringMatching(/^retry storm/) });
   expect(numberOf(load[0]?.p50Ms)).toBe(2);
+  const faults = [{ fault: 'slow-disk', node: 's1', factor: 10 }] as const;
+  const testbed = testbedOf(cluster({ server, retryMs: 25 }), { perSecond: 100 });
+  const [placed = testbed] = placeClients(testbed, 20);
+  expect(() => timeRequests(placed, 50, 1, faults)).toThrow(/^retry storm/);
 });
 
 deep.test('a retry storm that only the long run reaches costs the rank', () => {

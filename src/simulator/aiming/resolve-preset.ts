@@ -8,7 +8,7 @@ import type { Instance } from '../../model/system/instance.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import { failingNodes } from '../faults/failing-nodes.ts';
 import { linksOfShape } from '../faults/partitions.ts';
-import { drawPreset, type PresetSettings, presetSettings } from '../faults/presets.ts';
+import { type PresetSettings, presetSchedule, presetSettings } from '../faults/presets.ts';
 import { createStreams } from '../kernel/random.ts';
 import { toMicroseconds } from '../kernel/sampling.ts';
 import type { RunOptions } from '../options.ts';
@@ -25,24 +25,22 @@ const maxRequests = 10;
 
 /**
  * The faults and settings that a preset adds to the run with these options. The length of an outage does not depend on
- * the system's timeouts, since a sweep of a timeout would then compare different outages. No fault is aimed at a
- * `spared` node.
+ * the system's timeouts, since a sweep of a timeout would then compare different outages.
  */
 export function resolvePreset(
   system: AnySystem,
   name: string,
   options: RunOptions,
-  spared: readonly NodeId[] = [],
 ): PresetSettings & { readonly faults: Schedule } {
   const { seed } = options;
   const scenario = scenarioOf(system, options.scenario)?.scenario;
   const declared = prepareSystem(system, { ...scenario?.parameters, ...options.parameters });
   const prepared = preparedFor(declared, workloadOf(scenario, options));
   const { instance } = prepared;
-  let faults = drawPreset(instance, name, seed, spared);
+  let faults = presetSchedule(instance, name, seed);
   // Each of its faults is optional, so it can draw none.
   for (let again = 1; name === 'chaos' && faults.length === 0; again++)
-    faults = drawPreset(instance, name, `${seed}/${again}`, spared);
+    faults = presetSchedule(instance, name, `${seed}/${again}`);
   const [first = faults[0]] = faults
     .filter((fault) => !isBackground(fault))
     .sort((a, b) => (a.atMs ?? 0) - (b.atMs ?? 0));
@@ -57,7 +55,7 @@ export function resolvePreset(
   const rehearsal = rehearse(prepared, options, isInRequest ? index + 1 : maxRequests);
   const { requests } = rehearsal;
   const request = isInRequest ? requests[index % requests.length] : undefined;
-  const target = drawTarget(instance, first, rehearsal, request, random, spared);
+  const target = drawTarget(instance, first, rehearsal, request, random);
   if (target === undefined) return { faults };
   const aim = { instance, rehearsal, first, target, random };
   return { faults: retargeted(retimed(faults, aim), aim) };

@@ -24,13 +24,12 @@ export function drawTarget(
   rehearsal: Rehearsal,
   request: RequestObservation | undefined,
   random: Random,
-  spared: readonly NodeId[],
 ): Target | undefined {
   const { events, requests } = rehearsal;
   const crashable = ['crash', 'lost-force'].includes(fault.fault) && failingNodes(instance);
   let targets: readonly Target[] = events
     .flatMap((event) => [event.node, event.from].map((node) => ({ event, node })))
-    .filter(({ node }) => !spared.includes(node) && (!crashable || crashable.includes(node)));
+    .filter(({ node }) => !crashable || crashable.includes(node));
   const prefer = (isPreferred: (target: Target) => boolean): void => {
     const preferred = targets.filter(isPreferred);
     if (preferred.length > 0) targets = preferred;

@@ -2,7 +2,6 @@
 import { Digest } from '../../model/data/digest.ts';
 import { suggestion, UserError } from '../../model/data/errors.ts';
 import { shuffled } from '../../model/data/random-choice.ts';
-import type { NodeId } from '../../model/machine/effects.ts';
 import type { Fault, PartitionShape, Schedule, Span } from '../../model/situation/faults.ts';
 import type { Instance } from '../../model/system/instance.ts';
 import { createStreams, type Seed } from '../kernel/random.ts';
@@ -282,24 +281,13 @@ export const presets: Readonly<Record<string, Preset>> = {
  * system's work. Throws a {@link UserError} for an unknown name.
  */
 export function presetSchedule(instance: Instance, name: string, seed: Seed): Schedule {
-  return drawPreset(instance, name, seed, []);
-}
-
-/** Draws the preset as if the system lacked the `spared` nodes. */
-export function drawPreset(
-  instance: Instance,
-  name: string,
-  seed: Seed,
-  spared: readonly NodeId[],
-): Schedule {
-  const nodes = instance.nodes.filter(({ id }) => !spared.includes(id));
-  const schedule = presetOf(name).make(spared.length > 0 ? { ...instance, nodes } : instance, seed);
-  const crashableNodes = failingNodes(instance).filter((id) => !spared.includes(id));
-  if (crashableNodes.length === nodes.length) return schedule;
+  const schedule = presetOf(name).make(instance, seed);
+  const crashableNodes = failingNodes(instance);
+  if (crashableNodes.length === instance.nodes.length) return schedule;
   // A crash of a node that cannot fail is moved to another node, if there is one.
   return schedule.flatMap((fault): Schedule => {
     if (fault.fault !== 'crash' || crashableNodes.includes(fault.node)) return [fault];
-    const index = nodes.findIndex(({ id }) => id === fault.node);
+    const index = instance.nodes.findIndex(({ id }) => id === fault.node);
     const node = crashableNodes[index % crashableNodes.length];
     return node === undefined ? [] : [{ ...fault, node }];
   });
@@ -310,7 +298,7 @@ export function presetSettings(instance: Instance, name: string, seed: Seed): Pr
   return presetOf(name).settings?.(instance, seed) ?? {};
 }
 
-function presetOf(name: string): Preset {
+export function presetOf(name: string): Preset {
   const preset = Object.hasOwn(presets, name) ? presets[name] : undefined;
   if (preset === undefined)
     throw new UserError(

@@ -2,11 +2,11 @@
 
 import { nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Fault } from '../../model/situation/faults.ts';
-import { presetSchedule } from '../../simulator/faults/presets.ts';
 import { normalQuantile } from '../../statistics/estimate.ts';
 import { binomialRange } from '../../statistics/order-statistics.ts';
 import type { AddedFaults } from './added-faults.ts';
 import { callersOf } from './callers.ts';
+import { presetFaults } from './preset-faults.ts';
 import type { LoadSample } from './sample-load.ts';
 import { meanOf } from './steady-state.ts';
 import { regionOf, type Testbed } from './testbed.ts';
@@ -86,12 +86,11 @@ export function auditFaults(
   requests: readonly TimedRequest[],
   faults: AddedFaults,
 ): string | undefined {
-  const isPreset = typeof faults === 'string';
-  const drawn = isPreset ? presetSchedule(testbed.instance, faults, 1) : faults;
+  const drawn = typeof faults === 'string' ? presetFaults(testbed, faults, 1) : faults;
   const limitsCpu = drawn.some((fault) => 'handlingMs' in fault && fault.handlingMs);
   if (limitsCpu && testbed.isOnce && testbed.deployment.perSecond > 0)
     return 'has one request per run, so its requests cannot queue for the handlingMs of a fault';
-  if (isPreset || !faults.some(hasPoint)) return undefined;
+  if (!drawn.some(hasPoint)) return undefined;
   const strikesEarly = ({ rerun, readyMs, ownFaults }: TimedRequest): boolean => {
     if (readyMs === 0) return false;
     const { faults: all, inertFaults } = rerun(readyMs - 0.001);

@@ -14,7 +14,6 @@ import { quantile } from '../../statistics/order-statistics.ts';
 import type { Deployment } from '../protocols/deployment.ts';
 import type { Values } from '../protocols/placement.ts';
 import { seedsOf } from '../run-until.ts';
-import { areDrawn } from './added-faults.ts';
 import { hasPoint } from './audit.ts';
 import { type Budget, benchmarkSizes, leastOf, withLeast } from './budget.ts';
 import { caveatsOf, clientTimersOf } from './caveats.ts';
@@ -31,6 +30,7 @@ import { type Latency, measureRequests } from './measure-requests.ts';
 import type { CellName, FigureName, Measurement } from './measurement.ts';
 import { type Mix, ofType, weightOf } from './mix.ts';
 import { withCallersAtHome } from './place-clients.ts';
+import { areDrawn } from './preset-faults.ts';
 import { serversOf } from './server-callers.ts';
 import { survivedCrashes } from './survived-crashes.ts';
 import { patienceMsOf, regionOf, type Testbed } from './testbed.ts';
@@ -220,13 +220,6 @@ function measure(
     () => medianWithFewerClients(mixed, latency),
     () => undefined,
   );
-  const faultless = () =>
-    measureRequests(
-      { ...verdicts.judging(mixed, 'p50Ms'), deployment },
-      withLeast(sizes.table, Math.max(least, leastOf(mixed))),
-      [],
-    ).percentile(0.5);
-  const faultlessP50Ms = areDrawn(faults) && attempt<Figure>(faultless, (reason) => ({ reason }));
   const percentilesOf = (operation: string) => ({
     p50Ms: latency.percentile(0.5, ({ type }) => type === operation),
     p99Ms: latency.percentile(0.99, ({ type }) => type === operation),
@@ -252,13 +245,13 @@ function measure(
     requests: latency.sortedMs.length,
     latencyRuns: latency.runs,
     ...(fewerClientsP50Ms !== undefined && { fewerClientsP50Ms }),
-    ...(faultlessP50Ms && { faultlessP50Ms }),
     ...(latency.trend && { trend: latency.trend }),
     unanswered: latency.unanswered,
     figures,
     isOverloaded: latency.isOverloaded,
     byRegion: latency.byRegion(),
     ...(latency.hasTimedFault && { hasTimedFault: true }),
+    ...(areDrawn(testbed, faults) && { hasDrawnFaults: true }),
     ...(latency.missedTimerMs && { missedTimerMs: latency.missedTimerMs }),
     ...(latency.mismatch && { mismatch: latency.mismatch }),
     mix: [...(mixed.mix?.shares ?? [])].map(([operation, share]) => ({

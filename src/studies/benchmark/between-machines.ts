@@ -1,9 +1,10 @@
-/** A client shares the machine of a server, so an added fault of the network acts between machines, unless it names clients or links. */
+/** A client shares the machine of a server, so an added fault of the network acts between machines, unless it names clients. */
 import { shuffled } from '../../model/data/random-choice.ts';
 import type { NodeId } from '../../model/machine/effects.ts';
 import type {
   Fault,
   HoldFault,
+  LinkList,
   PartitionFault,
   PartitionShape,
   Schedule,
@@ -14,13 +15,7 @@ import { linksBetween } from '../protocols/sample-requests.ts';
 import { hostsOf, type Testbed } from './testbed.ts';
 import { randomOf } from './turns.ts';
 
-/** The `nodes` of a preset's shape are only a random order, and are replaced too. */
-export function betweenMachines(
-  testbed: Testbed,
-  faults: Schedule,
-  seed: Seed,
-  isPreset: boolean,
-): Schedule {
+export function betweenMachines(testbed: Testbed, faults: Schedule, seed: Seed): Schedule {
   const hosts = hostsOf(testbed);
   // A single server is never ranked, and has no links but those to its clients.
   if (hosts.length < 2) return faults;
@@ -35,16 +30,24 @@ export function betweenMachines(
       return server && group.includes(server) ? host.filter((node) => !named.includes(node)) : [];
     }),
   ];
-  const linksOf = (shape: PartitionShape, order: readonly NodeId[]) =>
-    linksOfShape(instance, shape, order).flatMap(([from, to]) =>
-      hostOf(from).flatMap((one) => hostOf(to).map((other) => [one, other] as const)),
+  /** A link between the servers of two machines also carries the messages of their other nodes. */
+  const widened = (links: LinkList, named: readonly NodeId[] = links.flat()): LinkList =>
+    links.flatMap(([from, to]) =>
+      hostOf(from).includes(to) || clients.includes(from) || clients.includes(to)
+        ? [[from, to] as const]
+        : withMachines([from], named).flatMap((one) =>
+            withMachines([to], named).map((other) => [one, other] as const),
+          ),
     );
+  const linksOf = (shape: PartitionShape, order: readonly NodeId[]) =>
+    widened(linksOfShape(instance, shape, order), order);
   const random = randomOf(seed, 'shape');
   let shapes = 0;
   const cut = (fault: PartitionFault | HoldFault): Schedule => {
-    const { shape, nodes, groups, ...rest } = fault;
+    const { shape, nodes, groups, links = [], ...rest } = fault;
     if (groups) return [{ ...rest, groups: groups.map((one) => withMachines(one, groups.flat())) }];
-    if (shape === undefined || (nodes && !isPreset)) return [fault];
+    if (shape === undefined) return [{ ...rest, links: widened(links) }];
+    if (nodes) return [{ ...rest, links: linksOf(shape, nodes) }];
     if (shape === 'primaries') return [{ machines: hosts, ...fault }];
     // A few runs that each draw a machine can all miss that of the clients. So runs and repetitions take turns in the
     // first role, and draw the others.
@@ -72,7 +75,7 @@ export function betweenMachines(
       case 'loss':
       case 'duplication':
       case 'packet-loss':
-        return { ...fault, links: fault.links ?? linksBetween(hosts) };
+        return { ...fault, links: fault.links ? widened(fault.links) : linksBetween(hosts) };
       case 'partition':
       case 'hold':
         return cut(fault);

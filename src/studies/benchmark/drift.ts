@@ -40,6 +40,9 @@ export function driftsFrom(
 
 export type Trend = 'rises' | 'falls';
 
+/** The standard errors at which a trend is reported. The batches of a queue are correlated, so theirs is too small. */
+export const trendErrors = { idle: 3.5, queued: 5 } as const;
+
 /** The least change in the mean rank from one half of a run to the other, as when 4 % more requests hit a cache. */
 const leastShift = 0.02;
 

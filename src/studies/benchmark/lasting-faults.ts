@@ -1,7 +1,7 @@
 /** The added faults that decide whether a system keeps up with its load. */
 import type { Fault, Schedule } from '../../model/situation/faults.ts';
 import { failingNodes } from '../../simulator/faults/failing-nodes.ts';
-import { presetSchedule } from '../../simulator/faults/presets.ts';
+import { presetFaults } from './preset-faults.ts';
 import type { Testbed } from './testbed.ts';
 
 /**
@@ -9,16 +9,22 @@ import type { Testbed } from './testbed.ts';
  * must neither pass for overload nor hide one. The other faults begin at once, so that a backlog grows throughout a run.
  */
 export function lastingSchedules(
-  { instance, clients, seeds }: Testbed,
+  testbed: Testbed,
   faults: string | Schedule,
   runMs: number,
 ): readonly Schedule[] {
   if (typeof faults !== 'string') return overlapping(faults, runMs).map((all) => all.map(atStart));
-  const drawn = lastingFaults(presetSchedule(instance, faults, seeds[0] ?? 1), Infinity);
+  const { instance, sites, seeds } = testbed;
+  const drawn = seeds.flatMap((seed) =>
+    lastingFaults(presetFaults(testbed, faults, seed), Infinity),
+  );
   if (!drawn.some(({ fault }) => fault === 'crash')) return [[]];
-  // A preset draws its node anew in each run, and the loss of only one of them may overload the rest.
-  const servers = failingNodes(instance).filter((node) => !clients.includes(node));
-  return [[], ...servers.map((node): Schedule => [{ fault: 'crash', node }])];
+  // A preset strikes another site in each run, and the loss of only one of them may overload the rest.
+  const crashOf = (site: readonly string[]): Schedule =>
+    site
+      .filter((node) => failingNodes(instance).includes(node))
+      .map((node) => ({ fault: 'crash', node }));
+  return [[], ...sites.map(crashOf).filter(({ length }) => length > 0)];
 }
 
 /** The last time at which a fault can begin or end. */

@@ -45,10 +45,6 @@ export function whyMediansMislead({ rows, entries, tied, winners }: Standings): 
 
 export function otherCauseOfLatencyLead({ entries, best, winners }: Standings): string | undefined {
   const rivalMs = entries[winners.length]?.low ?? Infinity;
-  const losers = rowsOf(entries).filter((row) => !winners.includes(row));
-  const unlucky = losers.filter((row) => !losesWithoutDraws(row, winners));
-  if (unlucky.length > 0)
-    return `${namesOf(unlucky)} may trail only by the faults that its runs have drawn; give a file of faults that names their nodes`;
   const refusing = winners.filter((row) => mayWinByAborts(row, rivalMs));
   if (refusing.length > 0) return `${namesOf(refusing)} may lead only by requests that abort early`;
   // All clients meet the same queues, so no interval shows what another split of the keys does to the busiest server.
@@ -74,23 +70,6 @@ export function otherCauseOfLatencyLead({ entries, best, winners }: Standings): 
   return unproven.length > 0
     ? `the runs of ${namesOf(unproven)} may miss the backlog after a slow timer; raise --requests`
     : undefined;
-}
-
-/** A few draws of faults can spare a system and strike its copy, so a system must lose without them too. */
-function losesWithoutDraws(
-  { faultlessP50Ms: own }: MeasuredRow,
-  winners: readonly MeasuredRow[],
-): boolean {
-  return (
-    own === undefined ||
-    winners.some(
-      ({ faultlessP50Ms: best }) =>
-        hasValue(own) &&
-        hasValue(best) &&
-        own.low > best.high &&
-        own.value > clearLead * best.value,
-    )
-  );
 }
 
 /** A system can slow down only after as many requests as the runs for latency have. */

@@ -2,11 +2,13 @@
 
 import { type AddedFaults, hasFaults } from './added-faults.ts';
 import { type Budget, budgetFor, longRunRequests, withLeast } from './budget.ts';
-import { outpaces, trendOf } from './drift.ts';
+import { outpaces, type Trend, trendErrors, trendOf } from './drift.ts';
+import { hasValue } from './figure.ts';
 import { type Latency, measureRequests } from './measure-requests.ts';
 import { sampleIdle } from './sample-idle.ts';
+import { afterTransient } from './steady-state.ts';
 import type { Testbed } from './testbed.ts';
-import type { TimedRequest } from './time-requests.ts';
+import { type TimedRequest, timeRequests } from './time-requests.ts';
 import { failureOf, type LongRun, measureUsage, noUsage } from './usage.ts';
 
 /** Gives `failed` the reason if the experiment does not fit the system. */
@@ -19,7 +21,17 @@ export function measureLatency(
   settings: { readonly faults: AddedFaults; readonly least: number; readonly attempt: Attempt },
 ): { readonly latency: Latency; readonly underLoad: LongRun['usage']; readonly least: number } {
   const { faults, least, attempt } = settings;
-  const latency = measureRequests(testbed, withLeast(budgetFor(testbed, budget), least), faults);
+  const measured = measureRequests(testbed, withLeast(budgetFor(testbed, budget), least), faults);
+  const latency =
+    hasFaults(faults) && !testbed.isOnce
+      ? {
+          ...measured,
+          trend: attempt(
+            () => faultlessTrendOf(testbed, budget, measured),
+            () => undefined,
+          ),
+        }
+      : measured;
   const isLoaded = testbed.deployment.perSecond > 0 && !testbed.isOnce;
   // The weight of an added fault depends on the length of a run, which must be the same for all systems.
   const mayLengthen = !testbed.isOnce && !hasFaults(faults);
@@ -27,8 +39,8 @@ export function measureLatency(
     () =>
       isLoaded
         ? measureUsage(latency, faults, least)
-        : mayLengthen
-          ? idleRun(testbed, budget, latency)
+        : mayLengthen && latency.runs.requests < longRunRequests
+          ? idleRun(testbed, budget, latency, longRunRequests)
           : {},
     (reason) => (isLoaded ? { usage: noUsage(reason) } : {}),
   );
@@ -54,14 +66,26 @@ function refutes(
     : outpaces(longer, latency.servedPerSecond, deployment.perSecond);
 }
 
+/** An added fault would look like a trend, and hide that of a cache or a log. So a long run without it is tested. */
+function faultlessTrendOf(testbed: Testbed, budget: Budget, latency: Latency): Trend | undefined {
+  if (!hasValue(latency.percentile(0.5))) return undefined;
+  const count = Math.max(longRunRequests, latency.runs.requests);
+  if (testbed.deployment.perSecond === 0)
+    return trendOf(idleRun(testbed, budget, latency, count).requests ?? [], trendErrors.idle);
+  const requests = latency.placements.flatMap(({ judge: _, fired: __, ...placed }) =>
+    afterTransient(timeRequests(placed, count, placed.seeds[0] ?? 1, [])),
+  );
+  return trendOf(requests, trendErrors.queued);
+}
+
 /** It gives no figure, and a model whose bounds it exceeds keeps those of the short runs. */
 function idleRun(
   { judge: _, fired: __, ...testbed }: Testbed,
   budget: Budget,
   latency: Latency,
+  count: number,
 ): LongRun {
-  const count = longRunRequests;
-  if (latency.runs.requests >= count || latency.unanswered > 0) return {};
+  if (latency.unanswered > 0) return {};
   const requests = sampleIdle(
     testbed,
     { ...budget, runs: 1, least: count },

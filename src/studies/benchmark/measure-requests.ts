@@ -9,10 +9,11 @@ import { windDownMs } from '../protocols/sample-requests.ts';
 import { type AddedFaults, hasFaults } from './added-faults.ts';
 import { auditFaults, auditSample, originsOf } from './audit.ts';
 import { type Budget, longRunRequests } from './budget.ts';
-import { driftsFrom, trendOf } from './drift.ts';
+import { driftsFrom, trendErrors, trendOf } from './drift.ts';
 import { includesClientWait, isHeldUp, isMedianHeldUp } from './enough-clients.ts';
 import { type Figure, hasValue, type Shown } from './figure.ts';
 import { callerGroupsOf } from './own-keys.ts';
+import { areDrawn } from './preset-faults.ts';
 import { correlationOf } from './queueing.ts';
 import { type LoadSample, sampleLoad } from './sample-load.ts';
 import { hasFasterCaller } from './server-callers.ts';
@@ -76,8 +77,6 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
   };
   // In a short run, the turns of the regions would look like a drift.
   const showsDrift = !hasFaults(faults) && perRun >= longRunRequests;
-  // The batches of a queue are correlated, so their standard error is too small.
-  const trendErrors = isQueued ? 5 : 3.5;
   const percentile = (level: number, isIncluded = (_: TimedRequest) => true): Figure => {
     const figure = quantileOf(level, isIncluded);
     if (showsDrift && driftsFrom(figure, level, requests.filter(isIncluded)))
@@ -119,7 +118,9 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
     const ofKeys = groups.map((group) => group.filter(isIncluded).map(({ ms }) => ms));
     const figure = ofRuns && widened(ofRuns, replicatedQuantile(ofKeys, level, false));
     if (figure === undefined && unanswered === 0)
-      return { reason: `needs more than ${formatCount(runs.flat().length)} requests` };
+      return areDrawn(testbed, faults) && replicatedQuantile(runs, level, false, testbed.isHashed)
+        ? { reason: 'depends on the faults that each run draws' }
+        : { reason: `needs more than ${formatCount(runs.flat().length)} requests` };
     if (figure === undefined || figure.high === Infinity) return { reason: silence };
     if (abortShareOf(included.flat()) >= 0.5) return { ...figure, note: 'mostly aborts' };
     if (figure.value === 0) return { ...figure, note: 'answered locally' };
@@ -225,7 +226,7 @@ export function figuresOf(testbed: Testbed, sample: LoadSample, faults: AddedFau
     driftsIn,
     trend:
       showsDrift && hasValue(quantileOf(0.5, () => true))
-        ? trendOf(requests, trendErrors)
+        ? trendOf(requests, trendErrors[isQueued ? 'queued' : 'idle'])
         : undefined,
     percentile,
     shownPercentile,

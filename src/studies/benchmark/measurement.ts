@@ -43,8 +43,6 @@ export interface Measurement {
   };
   /** The median latency with fewer clients, if it is clearly lower. */
   readonly fewerClientsP50Ms?: number;
-  /** The median latency without the added faults, if each run draws its own. */
-  readonly faultlessP50Ms?: Figure;
   /** How the latency changes over those runs. */
   readonly trend?: Trend;
   readonly unanswered: number;
@@ -54,6 +52,8 @@ export interface Measurement {
   readonly mismatch?: string;
   /** Without load: whether an added fault begins or ends among the requests. */
   readonly hasTimedFault?: true;
+  /** Whether each run for latency has drawn its own added faults. */
+  readonly hasDrawnFaults?: true;
   /** A timer whose effect on the median latency the runs may have missed. */
   readonly missedTimerMs?: number;
   /** Empty unless the deployment has several regions. */

@@ -43,7 +43,8 @@ export function lowest(
   const isSplit =
     isLatency &&
     [best, last].some(({ row, low, high }) => (row.inTurn ?? row.mix).length > 1 && high > 2 * low);
-  if (!isSplit && last.value > tiedSpread * best.value) return unranked(uncertaintyOf([last]));
+  if (!isSplit && last.value > tiedSpread * best.value)
+    return unranked(uncertaintyOf([best.high - best.low > last.high - last.low ? best : last]));
   const ends = isSplit
     ? [Math.min(best.low, last.low), Math.max(best.high, last.high)]
     : [best.value, last.value];

@@ -13,7 +13,7 @@ import {
   windDownMs,
 } from '../protocols/sample-requests.ts';
 import { seedsOf } from '../run-until.ts';
-import { type AddedFaults, hasFaults, optionsWith, ownFaultsOf } from './added-faults.ts';
+import { type AddedFaults, onlySlowNodes, optionsWith, ownFaultsOf } from './added-faults.ts';
 import { clientWaits } from './client-waits.ts';
 import { watchJudged } from './judge.ts';
 import { endMsOf } from './lasting-faults.ts';
@@ -124,8 +124,7 @@ export function timeRequests(
   const freeMs = new Map<string, number>();
   const log = new RequestLog(0);
   const waitOf = clientWaits(testbed);
-  // An added fault causes retries without any backlog.
-  const mayStorm = isLoaded && !hasFaults(faults);
+  const mayStorm = isLoaded && onlySlowNodes(faults);
   const countMessage = stormGuard(warmUps, count);
   let answered = 0;
   let isPaced = true;

@@ -2,12 +2,13 @@
 import { formatCount } from '../../reports/page/cells.ts';
 import { estimate, proportionEstimate } from '../../statistics/estimate.ts';
 import { arrivalsOf } from '../protocols/sample-requests.ts';
-import { type AddedFaults, areDrawn, hasFaults } from './added-faults.ts';
+import { type AddedFaults, hasFaults } from './added-faults.ts';
 import { overlapOf } from './audit.ts';
 import { longRunRequests } from './budget.ts';
 import { type Figure, hasValue } from './figure.ts';
 import { isRepair, lastingSchedules, repairs } from './lasting-faults.ts';
 import type { Latency } from './measure-requests.ts';
+import { areDrawn } from './preset-faults.ts';
 import { RetryStorm } from './retry-storm.ts';
 import { meteredRun, type Sharing, sharingOf } from './shared-fsyncs.ts';
 import { meanOf, replicatedQuantile } from './steady-state.ts';
@@ -74,10 +75,9 @@ export function measureUsage(latency: Latency, faults: AddedFaults, least = 0): 
   }
   const requests = runs.flatMap((run) => run.requests);
   const isMoved = hasFaults(lasting) && !keepsTimes(lasting, faults);
-  const hasAllFaults =
-    !hasFaults(faults) || (!isMoved && !areDrawn(faults) && lasting.length === faults.length);
+  const hasAllFaults = !hasFaults(faults) || (!isMoved && lasting.length === faults.length);
   const withFaults = hasFaults(lasting)
-    ? `, with ${areDrawn(lasting) ? 'one draw of ' : ''}the lasting faults${isMoved ? ' moved to its start' : ''}`
+    ? `, with ${areDrawn(first, lasting) ? 'one draw of ' : ''}the lasting faults${isMoved ? ' moved to its start' : ''}`
     : '';
   const failure = failureOf(requests, latency.abortRate());
   if (failure) {
