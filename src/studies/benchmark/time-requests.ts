@@ -13,7 +13,13 @@ import {
   windDownMs,
 } from '../protocols/sample-requests.ts';
 import { seedsOf } from '../run-until.ts';
-import { type AddedFaults, onlySlowNodes, optionsWith, ownFaultsOf } from './added-faults.ts';
+import {
+  type AddedFaults,
+  hasFaults,
+  onlySlowNodes,
+  optionsWith,
+  ownFaultsOf,
+} from './added-faults.ts';
 import { clientWaits } from './client-waits.ts';
 import { watchJudged } from './judge.ts';
 import { endMsOf } from './lasting-faults.ts';
@@ -125,6 +131,8 @@ export function timeRequests(
   const log = new RequestLog(0);
   const waitOf = clientWaits(testbed);
   const mayStorm = isLoaded && onlySlowNodes(faults);
+  // Without load, a client's own pause is no latency. The wait at a server or for a fault is.
+  const mayBeBusy = hasFaults(faults) || areCallersServers(testbed);
   const countMessage = stormGuard(warmUps, count);
   let answered = 0;
   let isPaced = true;
@@ -156,7 +164,10 @@ export function timeRequests(
         isPaced &&=
           lossesMs.length === 0 || (freeMs.get(effect.process) ?? 0) <= next.arrivalUs / 1000;
         next.isMade = isPaced;
-        if (isLoaded) next.clientWaitMs = waitOf(effect.process, atMs - next.arrivalUs / 1000);
+        const arrivalMs = next.arrivalUs / 1000;
+        if (isLoaded) next.clientWaitMs = waitOf(effect.process, atMs - arrivalMs);
+        else if (mayBeBusy)
+          next.clientWaitMs = atMs - Math.max(arrivalMs, freeMs.get(effect.process) ?? 0);
       }
       const request = open.get(key);
       const overlapped = request ? undefined : displaced.get(key);
@@ -175,9 +186,12 @@ export function timeRequests(
     (atMs) => atMs >= doneMs || atMs > lastEventMs + patienceMsOf(testbed),
     meter,
   );
+  // A caller that a fault has stopped between two requests never takes the next, which thus gets no response.
+  for (const [caller, [next]] of hasFaults(faults) && isPaced ? waiting : [])
+    if (next && !open.values().some(({ process }) => process === caller)) next.isMade = true;
   // Without load, no request is made behind one that gets no response.
   const made = requests.filter(({ isWarmUp, isMade }) => !isWarmUp && (isLoaded || isMade));
-  if (!isLoaded) return made;
+  if (!isLoaded) return made.map((request) => ({ ...request, clientWaitMs: 0 }));
   const diskMs = Math.max(0, ...meter.read().diskMs.values()) / made.length;
   const leavesFsyncs = !meter.isDrained(doneMs - meter.drainMs);
   // A server that takes concurrent requests keeps them waiting only while it is busy.
