@@ -94,9 +94,9 @@ test.each(faultKinds)('%s is generated on request, as valid plain data', (kind) 
     expect(JSON.parse(JSON.stringify(faults))).toEqual(faults);
     run(twoPhaseCommit, { seed: 1, faults, horizonMs: 1 });
   }
-  // Every field in the catalogue is generated, except crash points (taken from a run), disk loss, and fields that wait
-  // for a process to emit a mark or to crash.
-  const notGenerated = ['point', 'loseDisk', 'nodes', 'mark', 'takesMs', 'untilCrash'];
+  // Every field in the catalogue is generated, except crash points (taken from a run), disk loss, the nodes and machines
+  // of a shape, and fields that wait for a process to emit a mark or to crash.
+  const notGenerated = ['point', 'loseDisk', 'nodes', 'machines', 'mark', 'takesMs', 'untilCrash'];
   const fields = Object.keys(catalogue[kind].fields).filter(
     (field) => !notGenerated.includes(field),
   );
