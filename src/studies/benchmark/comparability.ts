@@ -92,7 +92,7 @@ export function whyLatencyIsUnranked(rows: readonly MeasuredRow[]): string | und
   if (rows.length - missing.length < 2) return `there is no figure for ${namesOf(missing)}`;
   const unequal = whyPlacesDiffer(rows) ?? whyTimesDiffer(rows, 'onePhase');
   if (unequal) return unequal;
-  // So few draws can spare a system and strike its copy.
+  // A few draws can spare a system and strike its copy.
   if (rows.some((row) => row.hasDrawnFaults))
     return 'each run draws its own faults; for a ranking, give a file of faults that names their nodes';
   const runsMs = rows.map(({ latencyRuns }) => latencyRuns.ms);
