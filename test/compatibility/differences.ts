@@ -11,6 +11,7 @@ export const checks = [
   'released-854df3f7',
   'released-7743c562',
   'released-1ef48430',
+  'released-c3550601',
 ];
 
 export interface AlteredRow {

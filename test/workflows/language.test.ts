@@ -292,6 +292,19 @@ test('JSONata has the time and the random numbers of the execution', () => {
   expect(run()).toEqual(run());
 });
 
+test('a function of JSONata is no value, as in JSON', () => {
+  const run = (expression: string) => {
+    const states = { A: { Type: 'Pass', Output: `{% ${expression} %}`, End: true } };
+    const definition = machine(states, { QueryLanguage: 'JSONata' });
+    const { output, error } = execute(definition, { services: answering });
+    return error ?? output;
+  };
+  for (const expression of ['function($x) { $x }', '$sum', '$substring(?, 1)', '/a/']) {
+    expect(run(expression)).toBe('States.QueryEvaluationError');
+    expect(run(`{ "a": 1, "f": ${expression} }`)).toEqual({ a: 1 });
+  }
+});
+
 test('a path may have a dot before a bracket, and an invalid path ends the execution', () => {
   const run = (path: string) => {
     const states = { A: { Type: 'Pass', Parameters: { 'a.$': path }, End: true } };

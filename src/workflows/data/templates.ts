@@ -87,8 +87,11 @@ function queryValue(
   } catch (error) {
     return reject(`failed: ${(error as { readonly message?: string }).message ?? 'no reason'}`);
   }
-  if (value === undefined || typeof value === 'function')
-    return reject('returned nothing (undefined).');
   // A JSONata sequence has extra properties, which a JSON copy drops.
-  return JSON.parse(JSON.stringify(value)) as Json;
+  const json = JSON.stringify(value, (_, part) => (isFunction(part) ? undefined : part));
+  return json === undefined ? reject('returned nothing (undefined).') : (JSON.parse(json) as Json);
 }
+
+/** JSONata represents its functions as objects. JSON has no value for them, as for other functions. */
+const isFunction = (value: { _jsonata_lambda?: unknown; _jsonata_function?: unknown } | null) =>
+  value?._jsonata_lambda === true || value?._jsonata_function === true;
