@@ -27,7 +27,6 @@ import {
   describeRunVerdict,
   heldInRunsMessage,
   nothingEvaluatedMessage,
-  withReportedVerdict,
 } from '../../src/reports/verdict/run-verdict.ts';
 import { stageSummary } from '../../src/reports/verdict/stages.ts';
 import { warningsAndNotes } from '../../src/reports/verdict/warnings.ts';
@@ -106,7 +105,7 @@ const analysisFor = (system: AnySystem, report: Report): Analysis => ({
 });
 
 function runSystem(system: AnySystem, settings: Settings): Analysis {
-  const result = withReportedVerdict(run(system, { ...runOptions(settings), trace: true }));
+  const result = run(system, { ...runOptions(settings), trace: true });
   const [title, file] = [`The run with seed ${settings.seed}`, runFileOf(result)];
   return analysisFor(system, {
     verdict: result.verdict,
@@ -183,7 +182,7 @@ async function fuzzSystem(
     const { runs, of } = step.value;
     progress(() => `Fuzzing: ${runs} of ${of} runs`);
   }
-  const { verdict, properties, runs, violations } = withReportedVerdict(step.value);
+  const { verdict, properties, runs, violations } = step.value;
   const summaries = {
     holds: heldInRunsMessage(properties, runs),
     violated: `violated in ${describeRunCount(runs)}: ${pluralize(violations.length, 'violation')}`,

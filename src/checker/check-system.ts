@@ -40,6 +40,7 @@ import { symmetryOf } from './symmetry/check-symmetric.ts';
 import { unenteredStates } from './unentered-states.ts';
 import { unhandledMessages } from './unhandled-messages.ts';
 import { checkWithUnorderedLinks } from './unordered-links.ts';
+import { unusedSteps } from './unused-steps.ts';
 
 /**
  * Checks the system. If the default limit of one in-flight copy per message could hide a verdict, repeats the check
@@ -160,6 +161,9 @@ function resultOf(
   const remarks = isProof
     ? [...remarksOn(space.moves, timing), ...(isCut ? unenteredStates(space.moves) : [])]
     : [];
+  // The processes of a design are ours, and its coverage names the user's operations.
+  const hasOwnMachines = instance.system.meter === undefined;
+  const unused = isProof && hasOwnMachines ? unusedSteps(space.moves, symmetry !== undefined) : [];
   return {
     system: instance.system.name,
     parameters: instance.parameters,
@@ -188,6 +192,7 @@ function resultOf(
     ...(lostContexts.length === 0 ? {} : { lostContexts }),
     ...(unhandled.length === 0 ? {} : { unhandledMessages: unhandled, unheard: unhandled }),
     ...(remarks.length === 0 ? {} : { remarks }),
+    ...(unused.length === 0 ? {} : { neverHappened: unused }),
     ...(growth === undefined ? {} : { growth }),
     ...(applicable.some(isTemporal)
       ? { fairness: describeFairness(fairnessSettings(config)) }

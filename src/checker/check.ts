@@ -42,12 +42,8 @@ export function check(
       ? checkTransitionSystem(system, options)
       : checkSystem(system, options);
   if (options.safetyOnly === true) result = { ...result, safetyOnly: true };
-  // If every property was skipped, the search has shown nothing.
-  if (
-    result.properties.length === 0 &&
-    (result.skipped.length > 0 || options.properties !== undefined)
-  )
-    return { ...result, verdict: 'unknown' };
+  // A search that evaluates no property has only counted states.
+  if (result.properties.length === 0) return { ...result, verdict: 'unknown' };
   const checkExactly = () =>
     check(system, { ...withoutCheckpoint(options), symmetry: false, exactKeyOrder: true });
   return options.randomWalks === true

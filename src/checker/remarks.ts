@@ -33,8 +33,6 @@ export interface Remark {
   readonly scope?: Readonly<Record<string, number>>;
   /** Present if those bounds also include `startsWithinMs: 'any'`. */
   readonly startsWithinMs?: 'any';
-  /** Present if a property is violated when a job or worker starts later than another. */
-  readonly needsCommonStart?: true;
   /** The remark in whole sentences. */
   readonly message: string;
 }

@@ -6,6 +6,7 @@ import { memoize } from '../model/data/memoize.ts';
 import { definitionOf } from '../model/node/node.ts';
 import type { Remark } from './remarks.ts';
 import type { Moves } from './states/moves.ts';
+import { machineKey } from './unused-steps.ts';
 
 export function unenteredStates(moves: Moves): readonly Remark[] {
   /** For each machine: whether its process stays once it has ended, unlike an instance of a family. */
@@ -51,8 +52,4 @@ const isTransient = ({ type, always = [], transitions }: AnyStateNode): boolean 
   type === 'final' ||
   always.some(({ guard }) => guard === undefined || transitions.size === 0);
 
-/** Replicas may have a machine each, and different machines may lack an id, so a machine is known by its states and events. */
-const keyOf = memoize(
-  ({ id, machine }: AnyStateNode): string =>
-    `${id} ${Object.keys(machine.states)} ${machine.events}`,
-);
+const keyOf = memoize(({ id, machine }: AnyStateNode): string => `${id} ${machineKey(machine)}`);

@@ -1,5 +1,7 @@
 /** Implements `Io` with the standard streams, environment and signals of the Node process. */
 
+import { writeFileSync } from 'node:fs';
+import { Socket } from 'node:net';
 import { isCheckout } from '../files/installation.ts';
 import { readStandardInput } from '../files/reading.ts';
 import { calledAs } from '../reports/page/called-as.ts';
@@ -8,9 +10,7 @@ import type { Io } from './io.ts';
 export function processIo(): Io {
   const { env, stdout, stderr } = process;
   return {
-    out: (text) => {
-      stdout.write(escapeControlCharacters(text));
-    },
+    out: (text) => writeWhole(stdout, escapeControlCharacters(text)),
     err: (text) => {
       stderr.write(escapeControlCharacters(text));
     },
@@ -23,6 +23,16 @@ export function processIo(): Io {
     hasThreads: true,
     onInterrupt,
   };
+}
+
+/** Node's stream for a file ignores a partial write, as on a disk that fills up. `writeFileSync` goes on, and so meets the error. */
+function writeWhole(stdout: NodeJS.WritableStream, text: string): void {
+  try {
+    if (stdout instanceof Socket) stdout.write(text);
+    else writeFileSync(1, text);
+  } catch (error) {
+    stdout.emit('error', error);
+  }
 }
 
 /**

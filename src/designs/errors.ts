@@ -1,6 +1,7 @@
 /** The error of a failed call, and how any other exception in a design is reported. */
 import { isUserError, UserError } from '../model/data/errors.ts';
 import { formatValue } from '../model/data/fields.ts';
+import { SourceError } from '../model/data/state-error.ts';
 import { messageWithoutProbes } from './guards/markers.ts';
 
 /**
@@ -40,7 +41,7 @@ export function unexpected(owner: string, error: unknown): UserError {
     error instanceof Error
       ? `${error.name}: ${messageWithoutProbes(error.message)}`
       : formatValue(error);
-  return new UserError(`${owner} throws ${text}; to fail on purpose, call reject('some-code')`, {
+  return new SourceError(`${owner} throws ${text}; to fail on purpose, call reject('some-code')`, {
     cause: error,
   });
 }

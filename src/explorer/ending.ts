@@ -82,7 +82,7 @@ function clientsWithRequests(instance: Instance, state: State): readonly string[
     return definition.processes.flatMap(({ address, stepper }, position) => {
       const operation = nextOperation(definition, node, position);
       const running = node.running.find((process) => process.address === address);
-      return operation && running && stepper.handles(running.state, operation)
+      return operation && running && stepper.handles(running.state, operation, undefined)
         ? [isComponent(definition) ? definition.id : address]
         : [];
     });

@@ -5,7 +5,6 @@
 import { joinWithAnd } from '../model/data/join-with-and.ts';
 import { isUserError, type RunFile, UserError } from '../model/index.ts';
 import { summaryEntries } from '../reports/verdict/check-summary.ts';
-import { describeVerdict } from '../reports/verdict/check-verdict.ts';
 import { otherConfigurations } from '../reports/verdict/parameters-text.ts';
 import type { Entry } from '../reports/verdict/phrases.ts';
 import { warningsAndNotes } from '../reports/verdict/warnings.ts';
@@ -166,8 +165,6 @@ export class StageTask {
 
 function summaryOf(verification: Verification, place: string): string {
   const { verdict, result } = verification;
-  if (verdict === 'holds' && result.remarks?.some((remark) => remark.needsCommonStart))
-    return `It ${describeVerdict(verification)}.`;
   if (verdict === 'holds')
     return 'Every execution within the bounds below was checked from the initial state, and none violates a property.';
   if (verdict === 'unknown')

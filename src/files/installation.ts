@@ -8,9 +8,10 @@ const root = new URL('../../', import.meta.url);
 /** False in an installed package. It includes the sources too, for the links of the docs, but not this file. */
 export const isCheckout = existsSync(new URL('tsconfig.json', root));
 
-/** Every module that a worker thread starts with, relative to `dist`. */
+/** Every module that a worker thread or a process starts with, relative to `dist`. */
 const threadEntries = {
   command: 'cli/threads/command-worker.js',
+  designGuards: 'vitest/guard-process.js',
   explorer: 'cli/threads/explorer-worker.js',
   fuzz: 'cli/threads/fuzz-worker.js',
   grade: 'cli/threads/grade-worker.js',

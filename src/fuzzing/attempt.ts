@@ -2,7 +2,7 @@
 import type { Instance } from '../model/system/instance.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import type { Run } from '../simulator/options.ts';
-import { simulate } from '../simulator/run.ts';
+import { runUntilError } from '../simulator/run.ts';
 import { recoveryMs } from '../simulator/topology/topology.ts';
 import type { LookAheadOptions } from './look-ahead.ts';
 import type { GeneratedRun } from './scenarios.ts';
@@ -79,13 +79,10 @@ export function tracedAttempt(
   { generated, done, error }: Attempt,
 ): TracedAttempt {
   if (done !== undefined) return { generated, done };
-  const truncated = truncateBeforeError(system, generated, error);
+  const before = runUntilError(system, generated, error);
+  if (before.trace.length === 0 && before.virtualMs === 0) throw error;
   const message = error instanceof Error ? error.message : String(error);
-  return {
-    generated,
-    done: simulate(system, { ...truncated, trace: true }, false),
-    error: message,
-  };
+  return { generated, done: before, error: message };
 }
 
 export function violationsOf({ properties, outcome, verdict }: Run): readonly string[] {
@@ -94,38 +91,4 @@ export function violationsOf({ properties, outcome, verdict }: Run): readonly st
     .map(({ name }) => name);
   if (violated.length > 0 || verdict !== 'violated' || outcome !== 'stuck') return violated;
   return [stuckFailure];
-}
-
-/** Truncates the run to the latest horizon, in whole microseconds, at which it does not yet throw. */
-function truncateBeforeError(
-  system: AnySystem,
-  generated: GeneratedRun,
-  error: unknown,
-): GeneratedRun {
-  const truncateAt = (horizonUs: number): GeneratedRun => ({
-    ...generated,
-    horizonMs: horizonUs / 1000,
-  });
-  const throws = (horizonUs: number): boolean => {
-    try {
-      simulate(system, truncateAt(horizonUs), false);
-      return false;
-    } catch {
-      return true;
-    }
-  };
-  let passingUs = 1;
-  if (throws(passingUs)) throw error;
-  let throwingUs = 1000;
-  while (!throws(throwingUs)) {
-    passingUs = throwingUs;
-    throwingUs *= 2;
-    if (throwingUs > 1e12) throw error;
-  }
-  while (throwingUs - passingUs > 1) {
-    const middle = Math.floor((passingUs + throwingUs) / 2);
-    if (throws(middle)) throwingUs = middle;
-    else passingUs = middle;
-  }
-  return truncateAt(passingUs);
 }

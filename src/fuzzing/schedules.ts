@@ -14,6 +14,7 @@ import type { Instance } from '../model/system/instance.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import { allFaultKinds, faultKinds } from '../simulator/faults/catalogue.ts';
 import { faultModelOf } from '../simulator/faults/fault-model.ts';
+import { runUntilError } from '../simulator/run.ts';
 import { type Situation, situationOf } from '../simulator/run-settings.ts';
 import { anyFault, crashAtPoint, crashPointsIn } from './any-fault.ts';
 import { withExpiryStalls } from './expiry-stalls.ts';
@@ -208,7 +209,13 @@ function sampleTrace(
     ...(workload === undefined ? {} : { workload }),
     ...(operations === undefined ? {} : { operations }),
   };
-  return runUntilStorm(system, { seed: 1, ...runOptions, parameters, trace: true }).done.trace;
+  const sample = { seed: 1, ...runOptions, parameters, trace: true };
+  try {
+    return runUntilStorm(system, sample).done.trace;
+  } catch (error) {
+    // A generated run meets the exception again, and is then shrunk and saved.
+    return runUntilError(system, sample, error).trace;
+  }
 }
 
 /**

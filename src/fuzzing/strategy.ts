@@ -1,5 +1,6 @@
 /** The types shared by all fuzzing strategies. */
 
+import type { WaitingStep } from '../model/system/caveats.ts';
 import type { AuditResult } from '../model/system/opaque-execution.ts';
 import type { PropertyVerdict } from '../model/system/property.ts';
 import type { LastState } from '../simulator/verdicts/resumed-simulation.ts';
@@ -38,6 +39,9 @@ export interface RunResult {
   readonly isTruncated?: boolean;
   /** Whether the budget of the continuation ran out while work or a goal was pending. */
   readonly isUndecided?: boolean;
+  /** Why the run is undecided although it has come to a stop. */
+  readonly doubt?: string | undefined;
+  readonly waitingSteps?: readonly WaitingStep[] | undefined;
   /** The length of the longest fault that ended. A walk has no times. */
   readonly longestFaultMs?: number;
   readonly audit?: AuditResult | undefined;

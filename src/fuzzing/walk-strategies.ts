@@ -193,6 +193,10 @@ function takeWalk(
       failure: failureOf(verdicts, continued),
       stuck: stuckStateOf(verdicts.progress),
       isUndecided: verdicts.isUndecided,
+      doubt:
+        verdicts.progress?.continuation?.end === 'undecided'
+          ? verdicts.progress.ending.reason
+          : undefined,
     };
   } catch {
     const isRecorded = steps.at(-1)?.decisions === walk.lastDecisions;

@@ -24,6 +24,7 @@ import type { AnySystem } from '../model/system/system.ts';
 import { prepareSystem } from '../simulator/prepared.ts';
 import { originalOf } from '../simulator/replay/stored-decision.ts';
 import type { ContinuationBudget } from '../simulator/verdicts/continuation.ts';
+import { evaluatesNothing } from '../simulator/verdicts/evidence.ts';
 import type { Progress } from '../simulator/verdicts/progress.ts';
 import {
   createPropertyEvaluator,
@@ -58,7 +59,7 @@ type Assumptions = NonNullable<Property['claimedUnder']>;
 
 /** The result of {@link runWalk}. `holds` means: not violated in this walk. */
 export interface WalkResult {
-  /** `unknown` only if the budget of the continuation ran out. */
+  /** `unknown` if no property was evaluated, or the continuation is undecided. */
   readonly verdict: Verdict;
   /** What waits for what, if the continuation is stuck or undecided. */
   readonly reason?: string;
@@ -93,8 +94,9 @@ export function runWalk(system: AnySystem, walk: GeneratedWalk): WalkResult {
     walk,
     decisions,
   );
-  const verdict = broken.length > 0 ? 'violated' : isUndecided ? 'unknown' : 'holds';
-  const reason = verdict === 'holds' ? undefined : progress?.ending.reason;
+  const isOpen = isUndecided || evaluatesNothing(properties);
+  const verdict = broken.length > 0 ? 'violated' : isOpen ? 'unknown' : 'holds';
+  const reason = broken.length > 0 || isUndecided ? progress?.ending.reason : undefined;
   const [first] = skipped;
   return {
     verdict,
@@ -179,7 +181,8 @@ export function endWalk(
   ];
   const broken = violatedNames(properties);
   const isStuck = broken.length === 0 && progress?.ending.outcome === 'stuck';
-  const isUndecided = progress?.continuation?.end === 'budget' && progress.waits !== undefined;
+  const end = progress?.continuation?.end;
+  const isUndecided = end === 'undecided' || (end === 'budget' && progress?.waits !== undefined);
   return { properties, broken: isStuck ? [stuckFailure] : broken, isUndecided, progress };
 }
 

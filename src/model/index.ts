@@ -28,6 +28,7 @@ export {
   type ParameterValues,
   specificationOf,
 } from './data/parameters.ts';
+export type { Timed } from './machine/clock.ts';
 // The members of `Effect` are exported because the declaration file of a user's exported system refers to them.
 export type {
   Mark as MarkEffect,

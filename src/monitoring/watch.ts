@@ -1,9 +1,9 @@
 /** Evaluates alert rules on a run: which alerts would have fired, and when. */
 
 import type { AnySystem } from '../model/system/system.ts';
-import { run } from '../simulator/index.ts';
 import { combineListeners } from '../simulator/listeners.ts';
 import type { Run, RunOptions } from '../simulator/options.ts';
+import { measureRun } from '../simulator/run.ts';
 import { situationOf } from '../simulator/run-settings.ts';
 import { validateWatchOptions } from './known-options.ts';
 import { type Alert, RuleEvaluator, type RuleOptions } from './rules/evaluate-rules.ts';
@@ -65,7 +65,10 @@ export function watchRun(
     series,
     watch,
   );
-  const result = run(system, { ...options, listener: combineListeners(scraper, options.listener) });
+  const result = measureRun(system, {
+    ...options,
+    listener: combineListeners(scraper, options.listener),
+  });
   const endMs = options.horizonMs ?? result.virtualMs;
   scraper.scrapeUntil(endMs * 1000 + 1);
   const everyMs = watch.evaluateEveryMs ?? watch.everyMs ?? 15_000;

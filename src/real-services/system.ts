@@ -313,9 +313,12 @@ export function defineRealServices<
           isJudged ? unchangedConditions(conditions, run, deployment.changedServices(end)) : [],
         );
         const vacuity = hasFailed ? undefined : vacuityOf(activity, hasFaults);
-        const merged = hasFailed ? describeMergedDatabases(activity.databases) : undefined;
+        // Shared tables and locks can cause a failure, and can hide one.
+        const merged = describeMergedDatabases(activity.databases);
         const result = {
-          doubt: doubt ?? (merged && `a run fails, possibly only because ${merged}`),
+          doubt:
+            doubt ??
+            (merged && (hasFailed ? `a run fails, possibly only because ${merged}` : merged)),
           activity,
           vacuity,
         };

@@ -1,11 +1,9 @@
 /** The horizon (time limit) of a run, and what is planned after it. */
-import type { NodeId } from '../model/machine/effects.ts';
 import { findProcess, isNodeBlocked } from '../model/node/node.ts';
 import { nextOperation } from '../model/relation/node-step.ts';
 import type { Fault } from '../model/situation/faults.ts';
 import type { PlannedOperation } from '../model/situation/scenario.ts';
-import type { Instance } from '../model/system/instance.ts';
-import type { State } from '../model/system/state.ts';
+import type { Simulation } from './events/simulation.ts';
 import type { RunSettings } from './run-settings.ts';
 
 /** A fault or operation that was still pending at the horizon. */
@@ -39,9 +37,7 @@ export function extendHorizon(settings: RunSettings): RunSettings {
  */
 export function beyondHorizon(
   settings: RunSettings,
-  instance: Instance,
-  state: State,
-  paused: readonly NodeId[],
+  { instance, state, pausedNodes: paused, execution }: Simulation,
 ): PendingAtHorizon | undefined {
   const last = lastPlanned(settings);
   if (last !== undefined && last.atMs > settings.horizonMs)
@@ -54,7 +50,11 @@ export function beyondHorizon(
     for (const [position, { address, stepper }] of definition.processes.entries()) {
       const operation = nextOperation(definition, node, position);
       const running = findProcess(node, address);
-      if (operation === undefined || !running || !stepper.handles(running.state, operation))
+      if (
+        operation === undefined ||
+        !running ||
+        !stepper.handles(running.state, operation, execution.readingOf(index))
+      )
         continue;
       unstarted = { what: `the operation ${operation.type} of ${address} was started`, isPaused };
       if (!isPaused) return unstarted;

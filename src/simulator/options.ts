@@ -133,8 +133,16 @@ export interface Continuation {
    * - `budget`: the steps ran out first.
    * - `faults`: messages were still being lost, or writes failing.
    * - `failure`: a safety property was violated, or a machine threw; a run with the horizon `untilMs` shows it.
+   * - `undecided`: nothing progressed, but a new client, the passing of time or missing data might change that.
    */
-  readonly end: 'finished' | 'deadlock' | 'livelock' | 'budget' | 'faults' | 'failure';
+  readonly end:
+    | 'finished'
+    | 'deadlock'
+    | 'livelock'
+    | 'budget'
+    | 'faults'
+    | 'failure'
+    | 'undecided';
   /** The number of decisions after the end of the run. */
   readonly steps: number;
   /** The virtual time of the last of them. */

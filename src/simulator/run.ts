@@ -28,6 +28,7 @@ import type { RunProgress } from './run-progress.ts';
 import { scenarioOf, settingsOf } from './run-settings.ts';
 import type { ContinuationBudget } from './verdicts/continuation.ts';
 import { startsAllOperations } from './verdicts/dead-ends.ts';
+import { requireEvidence } from './verdicts/evidence.ts';
 import {
   type JudgedExecution,
   type LookAheadRequest,
@@ -37,9 +38,11 @@ import { classifyRunEnd, isWaiting, needsSlowNodes } from './verdicts/outcome.ts
 import { judgeProgress, type Progress } from './verdicts/progress.ts';
 import { createPropertyEvaluator } from './verdicts/property-evaluator.ts';
 import { settledVerdicts } from './verdicts/settled-sample.ts';
+import { waitingStepsOf } from './verdicts/waiting-steps.ts';
 
 /**
  * Simulates one run from a seed. Deterministic: the same arguments give the same run, on every version of Node.
+ * The verdict is `unknown` if no property was evaluated.
  *
  *     run(system, { seed: 1, scenario: 'coordinator-crash' }).outcome  // 'blocked'
  *
@@ -50,11 +53,14 @@ export function run<TSystem extends AnySystem>(
   options: RunOptions<GivenParameters<TSystem>>,
 ): Run;
 export function run(system: AnySystem, options: RunOptions): Run {
-  return runWithProgress(system, options);
+  return requireEvidence(measureRun(system, options));
 }
 
-/** Like {@link run}, and tells `onProgress` from time to time how far it has come. */
-export function runWithProgress(
+/**
+ * Like {@link run}, for a caller that measures: a run that evaluates no property holds. It tells `onProgress` from time to
+ * time how far it has come.
+ */
+export function measureRun(
   system: AnySystem,
   options: RunOptions,
   onProgress?: SimulationMode['onProgress'],
@@ -63,6 +69,28 @@ export function runWithProgress(
   const result = simulate(system, options, true, undefined, undefined, mode);
   if (result.verdict !== 'violated') rejectPartialRerun(system, options);
   return result;
+}
+
+/**
+ * Repeats a run that has thrown `error`, with its trace, up to the step that throws. An error without such a step, as in
+ * the system's definition, is thrown again.
+ */
+export function runUntilError(
+  system: AnySystem,
+  options: RunOptions,
+  error: unknown,
+  mode: SimulationMode = {},
+): Run {
+  let hasThrown = false;
+  const onError = (): void => {
+    hasThrown = true;
+  };
+  const done = simulate(system, { ...options, trace: true }, false, undefined, undefined, {
+    ...mode,
+    onError,
+  });
+  if (!hasThrown) throw error;
+  return done;
 }
 
 /** Lets the caller of a simulation decide how long it takes. */
@@ -80,6 +108,8 @@ interface SimulationMode {
   readonly onProgress?: ((progress: RunProgress) => void) | undefined;
   /** Whether the parameters are those of a stored run, to which the engine adds none. */
   readonly isStored?: boolean;
+  /** If given, it is called for an exception of a step, and the run ends before that step. */
+  readonly onError?: () => void;
 }
 
 /** The implementation of {@link run}. Without `continues`, the outcome of a run with pending work is unknown. */
@@ -136,10 +166,9 @@ export function simulate(
         horizon.run(newSimulation, evaluator.evaluateState, nextHorizon, mode.onProgress);
       evaluator.confirm();
     } catch (error) {
-      throw withPathToState(
-        error,
-        () => `this was at ${newSimulation.now / 1000} ms in the run with seed ${seed}`,
-      );
+      const where = () => `this was at ${newSimulation.now / 1000} ms in the run with seed ${seed}`;
+      if (mode.onError === undefined) throw withPathToState(error, where);
+      mode.onError();
     }
     return { simulation: newSimulation, evaluator, judged: evaluator.verdicts() };
   };
@@ -160,16 +189,12 @@ export function simulate(
   const unreached = simulation.unreachedCrashes();
   // Linearizability is checked when the run is over. Any other violation ends the run.
   const isCutShort = judged.some((result) => isViolated(result) && result.kind !== 'linearizable');
+  const waitingSteps = isCutShort ? [] : withoutClockOrRandom(() => waitingStepsOf(simulation));
   const isSuspended =
     simulation.isSuspended || needsSlowNodes(instance, state, simulation.slowNodes);
   const pastHorizon = isDrained
     ? undefined
-    : beyondHorizon(
-        { ...settings, horizonMs: horizon.reachedMs },
-        instance,
-        state,
-        simulation.pausedNodes,
-      );
+    : beyondHorizon({ ...settings, horizonMs: horizon.reachedMs }, simulation);
   const runEnd = {
     isDrained,
     isSuspended,
@@ -205,6 +230,7 @@ export function simulate(
     // An unreached `reachable` property does not make the verdict unknown, but any other that exhausts a budget does.
     const isInconclusive =
       (outcome === 'unknown' && isWaiting(instance, end)) ||
+      continuation?.end === 'undecided' ||
       properties.some(({ kind, verdict }) => kind !== 'reachable' && verdict === 'unknown');
     const verdict: Verdict =
       properties.some(isViolated) || outcome === 'stuck'
@@ -232,6 +258,7 @@ export function simulate(
       ...(waits && { waits }),
       ...(isCutShort && { stoppedAtViolation: true }),
       ...(cut && { cut }),
+      ...(waitingSteps.length > 0 && { waitingSteps }),
       ...(defaults.length > 0 && { defaults }),
       ...(isAsDeclared && splitBrainIn(instance, end)),
       suspended: isSuspended,

@@ -26,6 +26,8 @@ export interface Block extends LateWrites, Caveats {
   readonly outcomes: Counts<Outcome>;
   /** The number of blocked runs for each reason. */
   readonly reasons: Counts<string>;
+  /** The reason of the first run whose verdict and outcome are `unknown`. */
+  readonly doubt?: string;
   readonly unreached: number;
   /** Absent in the blocks of earlier versions. */
   readonly inertRuns?: InertRuns;
@@ -69,11 +71,13 @@ export function blockOf(slices: readonly Slice[], properties: readonly Named[]):
     digests[block].text(digest);
   }
   const blocked = runs.filter(({ outcome }) => outcome === 'blocked');
+  const doubt = runs.find((run) => run.verdict === 'unknown' && run.outcome === 'unknown')?.reason;
   return {
     runs: runs.length,
     verdicts: countsOf(runs.map(({ verdict }) => verdict)),
     outcomes: countsOf(runs.map(({ outcome }) => outcome)),
     reasons: countsOf(blocked.map(({ reason = 'for no reason given' }) => reason)),
+    ...(doubt !== undefined && { doubt }),
     unreached: runs.filter(({ unreached }) => unreached > 0).length,
     inertRuns: countInertRuns(runs.map(({ inert }) => inert)),
     ...mergeLateWrites(runs),

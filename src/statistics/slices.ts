@@ -11,7 +11,7 @@ import { resolvePreset } from '../simulator/aiming/resolve-preset.ts';
 import { type Inertness, inertnessOf } from '../simulator/faults/inert-faults.ts';
 import { type Seed, validateSeed } from '../simulator/kernel/random.ts';
 import type { Outcome, Run, RunOptions } from '../simulator/options.ts';
-import { run } from '../simulator/run.ts';
+import { measureRun } from '../simulator/run.ts';
 import { type Figures, figuresOf } from './figures.ts';
 import { type DistributionData, Distributions } from './histogram.ts';
 
@@ -74,7 +74,7 @@ export function runSlice(
   for (let index = from; index < from + count; index++) {
     const runOptions = optionsOfRun(system, options, seedOf(options.seed, index));
     const isTraced = index === from && onFirstRun !== undefined;
-    const result = run(system, {
+    const result = measureRun(system, {
       ...runOptions,
       histograms,
       ...(isTraced && { trace: 'decisions' }),

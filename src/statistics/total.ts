@@ -9,6 +9,7 @@ import type { InertRuns } from '../simulator/faults/inert-faults.ts';
 import type { Seed } from '../simulator/kernel/random.ts';
 import type { Durations } from '../simulator/metrics/durations.ts';
 import type { Outcome } from '../simulator/options.ts';
+import { requireEvidence } from '../simulator/verdicts/evidence.ts';
 import { type MergedVerdicts, mergeVerdicts } from '../simulator/verdicts/merge-verdicts.ts';
 import {
   type Block,
@@ -62,11 +63,13 @@ export interface ManyRuns extends ManyConfig, LateWrites, Caveats {
   readonly asked: number;
   /** The number of completed runs, which is less than requested if the batch was interrupted. */
   readonly runs: number;
-  /** `unknown` if the runs were stopped or a budget was exhausted, and no property was violated. */
+  /** `unknown` if no property was violated, but the runs were stopped, one is `unknown`, or none evaluated a property. */
   readonly verdict: Verdict;
   readonly outcomes: Readonly<Record<Outcome, Share>>;
   /** The number of blocked runs for each reason. */
   readonly reasons: Readonly<Record<string, number>>;
+  /** Why the first run with the verdict `unknown` has it, if that run gives a reason. */
+  readonly doubt?: string;
   /** The number of runs in which the crash point of a planned crash was never reached. */
   readonly unreached: number;
   /** The runs in which `all` faults touched nothing, and those in which `some` but not all did. Null for parts of earlier versions. */
@@ -87,6 +90,7 @@ export class Total {
   #unreached = 0;
   #inertRuns: InertRuns | null = { all: 0, some: 0 };
   #caveats: Caveats = {};
+  #doubt: string | undefined;
   #lateWrites: LateWrites = {};
   readonly #verdicts = new Map<Verdict, number>();
   readonly #outcomes = new Map<Outcome, number>();
@@ -107,6 +111,7 @@ export class Total {
     addCounts(this.#verdicts, block.verdicts);
     addCounts(this.#outcomes, block.outcomes);
     addCounts(this.#reasons, block.reasons);
+    this.#doubt ??= block.doubt;
     this.#unreached += block.unreached;
     const [sum, added] = [this.#inertRuns, block.inertRuns];
     this.#inertRuns =
@@ -135,7 +140,7 @@ export class Total {
       proportionEstimate(this.#outcomes.get(outcome) ?? 0, runs);
     const isComplete = runs >= asked && !this.#verdicts.has('unknown');
     const figures = this.#figures.sums();
-    return {
+    return requireEvidence({
       ...batchConfig,
       runs,
       requested: asked,
@@ -148,6 +153,7 @@ export class Total {
         unknown: shareOf('unknown'),
       },
       reasons: Object.fromEntries(this.#reasons),
+      ...(this.#doubt !== undefined && { doubt: this.#doubt }),
       unreached: this.#unreached,
       inertRuns: this.#inertRuns,
       ...this.#lateWrites,
@@ -166,7 +172,7 @@ export class Total {
       ),
       distributions: this.#distributions.durations(),
       digest: digestOf(this.#digests),
-    };
+    });
   }
 }
 

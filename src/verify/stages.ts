@@ -25,11 +25,22 @@ export function verifyInStages(
   const firstUnproved = results.findIndex(({ verdict }) => verdict !== 'holds');
   const isViolated = results.at(-1)?.verdict === 'violated';
   const stage = firstUnproved < 0 || isViolated ? results.length - 1 : firstUnproved;
-  const result = results[stage] as CheckResult;
+  const result = withUnusedInAll(results[stage] as CheckResult, results);
   const unchecked = selectProperties(system.name, system.properties, searcher.options)
     .map(({ name }) => name)
     .filter((name) => !summaries.some(({ properties }) => properties.includes(name)));
   return { result, stage, stages: summaries, ...(unchecked.length > 0 && { unchecked }) };
+}
+
+/** A step has happened if any stage has taken it. */
+function withUnusedInAll(
+  { neverHappened = [], ...result }: CheckResult,
+  all: readonly CheckResult[],
+): CheckResult {
+  const unused = neverHappened.filter((step) =>
+    all.every((other) => other.neverHappened?.some((one) => isEqualData(one, step))),
+  );
+  return unused.length === 0 ? result : { ...result, neverHappened: unused };
 }
 
 /** Whether the stage asks what the check of a protocol asks without stages. */

@@ -32,11 +32,11 @@ import {
   describeRunVerdict,
   nothingEvaluatedMessage,
   violatedNames,
-  withReportedVerdict,
 } from '../reports/verdict/run-verdict.ts';
 import { warningsAndNotes, warningsOf } from '../reports/verdict/warnings.ts';
 import { runFileOf } from '../simulator/replay/run-file.ts';
 import { fuzzUntilViolation } from './campaign.ts';
+import { guardDesign } from './design-guards.ts';
 import { exportingModule } from './exporting-module.ts';
 import { replayText } from './replay-file.ts';
 
@@ -115,6 +115,8 @@ export const matchers = {
     const system = isTransitionSystem(received) ? received : requireSystem(received, 'toHold');
     const verification = verify(system, options);
     const { verdict, result, unchecked } = verification;
+    if (verdict === 'holds' && system.kind === 'system')
+      guardDesign(system, { ask: 'verify', options }, this.testPath);
     const message = () => {
       const path = reportedProperty(result)?.counterexample;
       const isRun = system.kind === 'system' && path !== undefined && 'header' in path;
@@ -148,7 +150,8 @@ export const matchers = {
     options: FuzzOptions = {},
   ): Promise<MatcherResult> {
     const system = requireSystem(received, 'toHoldInFuzzing');
-    const result = withReportedVerdict(await fuzzUntilViolation(system, options));
+    const result = await fuzzUntilViolation(system, options);
+    if (result.verdict === 'holds') guardDesign(system, { ask: 'fuzz', options }, this.testPath);
     const message = () => {
       const { verdict, violations } = result;
       if (verdict === 'holds') return fuzzSummary(result, system, io);
@@ -167,7 +170,8 @@ export const matchers = {
   ): MatcherResult {
     const system = requireSystem(received, 'toHoldInRun');
     if (isWalk(options)) return walkResult(system, options, this);
-    const result = withReportedVerdict(run(system, options));
+    const result = run(system, options);
+    if (result.verdict === 'holds') guardDesign(system, { ask: 'run', options }, this.testPath);
     // The messages of real services are named by their code, so an edit can remove the point of a fault unnoticed.
     const [missed] = system.execution === undefined ? [] : result.unreached;
     if (missed !== undefined && result.verdict === 'holds')
@@ -212,7 +216,8 @@ function walkResult(
   walk: GeneratedWalk,
   context: MatcherContext,
 ): MatcherResult {
-  const { verdict, properties, reason, divergence } = withReportedVerdict(runWalk(system, walk));
+  const { verdict, properties, reason, divergence } = runWalk(system, walk);
+  if (verdict === 'holds') guardDesign(system, { ask: 'runWalk', options: walk }, context.testPath);
   return resultOf(
     verdict,
     context,

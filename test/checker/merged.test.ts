@@ -45,9 +45,13 @@ function twoEqualMessages(network: NetworkOptions) {
 
 test('a check reports that it dropped an identical message, unless the copy limit was sufficient', () => {
   const system = twoEqualMessages({ order: 'unordered', loss: true });
-  expect(check(system, { stopAtViolation: false })).toMatchObject({ merged: true });
-  const twoCopies = { stopAtViolation: false, scope: { copies: 2 } };
-  expect(check(system, twoCopies)).toMatchObject({ verdict: 'violated', merged: false });
+  expect(check(system, { stopAtViolation: false, scope: { copies: 1 } })).toMatchObject({
+    merged: true,
+  });
+  expect(check(system, { stopAtViolation: false })).toMatchObject({
+    verdict: 'violated',
+    merged: false,
+  });
 });
 
 test('on a reliable network, a check raises the copy limit as far as needed', () => {

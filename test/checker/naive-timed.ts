@@ -74,7 +74,7 @@ export function naiveTimed(
         for (const { id, distribution } of state.timers)
           slots.set(`timer ${address} ${id}`, range(distribution));
         for (const { event, immediate } of process?.process.choices ?? [])
-          if (immediate !== true && process?.stepper.handles(state, event))
+          if (immediate !== true && process?.stepper.handles(state, event, undefined))
             slots.set(`choice ${address}`, range(distributions.after));
       }
     }

@@ -196,9 +196,9 @@ describe('names are permuted', () => {
         },
       },
     });
-    const { distinct, verdict } = orbits(system, { crashes: 1 });
+    const { distinct, complete } = orbits(system, { crashes: 1 });
     const unreduced = check(system, { scope: { crashes: 1 }, reduce: false, maxStates: 200_000 });
-    expect([verdict, unreduced.complete]).toEqual(['holds', true]);
+    expect([complete, unreduced.complete]).toEqual([true, true]);
     expect(unreduced.distinct).toBeGreaterThan(3 * distinct);
     expect(unreduced.distinct).toBeLessThanOrEqual(6 * distinct);
   });

@@ -148,10 +148,10 @@ test('a cycle from an unfinished search has one fault if that suffices', async (
 
 test('a partial proof names its conditions', () => {
   const properties = ['p', 'q'].map((name) => ({ name, verdict: 'holds' }));
-  const calls = { isDesign: true, violatedWithLaterStarts: {} };
+  const calls = { isDesign: true };
   const result = { verdict: 'unknown', properties, skipped: ['r'], calls } as never;
   expect(describeProved(result, { orders: 1 })).toBe(
-    'only for orders=1, only if all start together: every checked property within the full bounds',
+    'only for orders=1: every checked property within the full bounds',
   );
 });
 

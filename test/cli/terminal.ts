@@ -14,7 +14,7 @@ export interface CommandResult {
 
 /** Matches progress lines, which a command prints or not depending on the speed of the computer. */
 const progressLines =
-  /^([\d,]+ (states, (.* to expand,|cross-check:) .*|of .* runs?, .* s left)|\[[#-]{10}\] \d+ %[^:\n]*: [\d,]+ runs|(At this rate, t|T)he run will end [^;]*;[^.]*\.|Simulated [\d.]+ s, .* events|(Searching|Proved with|Violated with a later start)\b.*)\n/gm;
+  /^([\d,]+ (states, (.* to expand,|cross-check:) .*|of .* runs?, .* s left)|\[[#-]{10}\] \d+ %[^:\n]*: [\d,]+ runs|(At this rate, t|T)he run will end [^;]*;[^.]*\.|Simulated [\d.]+ s, .* events|(Searching|Proved with)\b.*)\n/gm;
 
 /** Runs the command in this process, on the simulated terminal that `ioOverrides` describes. */
 export async function counterpoint(

@@ -188,8 +188,8 @@ function walk(machine: AnyStateMachine, choices: readonly number[]): void {
     if (next === undefined) continue;
     // An unhandled event has no effects. The converse does not hold: a guard that enqueueActions checks may count as a
     // transition for `can`.
-    if (!stepper.handles(before, event)) deepStrictEqual(next.step.effects, []);
-    expect(stepper.handles(before, event)).toBe(snapshot.can(event));
+    if (!stepper.handles(before, event, undefined)) deepStrictEqual(next.step.effects, []);
+    expect(stepper.handles(before, event, undefined)).toBe(snapshot.can(event));
     expect(next.step.state.snapshot === before.snapshot).toBe(next.reference.snapshot === snapshot);
     ({ step, reference } = next);
     recordTimerNames(step, reference);

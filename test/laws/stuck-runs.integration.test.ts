@@ -185,3 +185,59 @@ test('an operation also frees a run whose timers never stop', () => {
     fuzz(lockSystem({ clients: 2, ticks: true, capacity }), { runs: 12 }).verdict;
   expect([verdictWith(2), verdictWith(1)]).toEqual(['holds', 'violated']);
 });
+
+/** A server that answers in batches of `size` and has no timer, so a lone write waits for other clients. */
+function batcher(size: number, blocked?: () => string): AnySystem {
+  const server = createMachine({
+    id: 'server',
+    context: { batch: [] as string[] },
+    on: {
+      STORE: { actions: assign({ batch: ({ context, event }) => [...context.batch, event.from] }) },
+    },
+    always: {
+      guard: ({ context }) => context.batch.length >= size,
+      actions: [
+        emit(({ context }) => send(context.batch, { type: 'DONE' })),
+        assign({ batch: [] }),
+      ],
+    },
+  });
+  const client = createMachine({
+    id: 'client',
+    initial: 'idle',
+    states: {
+      idle: {
+        on: { WRITE: { target: 'waiting', actions: emit(send('server', { type: 'STORE' })) } },
+      },
+      waiting: { on: { DONE: 'idle' } },
+    },
+  });
+  return defineSystem({
+    name: 'batcher',
+    nodes: () => ({
+      server: defineProcess({ machine: server }),
+      ...replicate('c', size, () =>
+        defineProcess({ machine: client, operations: [{ type: 'WRITE' }] }),
+      ),
+    }),
+    fuzz: { excludedFaults: ['crash', 'partition'] },
+    properties: ({ invariant }) => [invariant('exists', () => true)],
+    settled: ({ all }) => !all.some((one) => one.in('waiting')),
+    ...(blocked && { blocked }),
+  }) as AnySystem;
+}
+
+test.for([2, 3])('a run that waits for a new client is unknown, with batches of %i', (size) => {
+  expect(fuzz(batcher(size), { runs: 100 })).toMatchObject({
+    verdict: 'unknown',
+    reason: expect.stringMatching(/new client.*WRITE of c\d.*`blocked`/),
+    violations: [],
+  });
+  expect(
+    fuzz(
+      batcher(size, () => 'the batch is not full'),
+      { runs: 100 },
+    ).verdict,
+  ).toBe('holds');
+  expect(fuzz(batcher(1), { runs: 100 }).verdict).toBe('holds');
+});

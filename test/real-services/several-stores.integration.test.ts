@@ -100,6 +100,18 @@ describe.runIf(hasTools)('several names for the database of one node', () => {
     if (verdict === 'unknown') expect(done.reason).toMatch(/databases "\w+" and "\w+" of db/);
   });
 
+  test('two names never hold, although no run fails', () => {
+    const verdictWith = (name: string) =>
+      run(
+        systemOf([
+          [`db/${name}`, 'select from items'],
+          ['db/b', insert],
+        ]),
+        { seed: 1 },
+      ).verdict;
+    expect(['a', 'b'].map(verdictWith)).toEqual(['unknown', 'holds']);
+  });
+
   test.each([
     ['select count(*) from ITEMS', 'unknown'],
     ['insert into "items" select 1 where false', 'unknown'],

@@ -34,7 +34,7 @@ test('the same choices are drawn and cancelled, in the same order', () => {
             else if (drawn[at]) scheduled.remove(drawn[at]);
           }
           const running = processes.filter((process) => process !== undefined);
-          for (const process of skips ? scheduled.takeDue(running, true) : running) {
+          for (const process of skips ? scheduled.takeDue(running, 'untimed') : running) {
             const next = scheduled.next(process.address, (process as Chooser).enabled, streams);
             if (next) drawn.push(next.choice);
           }

@@ -18,6 +18,7 @@ import {
 import { kvRaft, twoPhaseCommit } from 'counterpoint/protocols';
 import { describe, expect, test } from 'vitest';
 import { assign, emit, setup } from 'xstate';
+import { measureRun } from '../../src/simulator/run.ts';
 
 type Message = { readonly type: 'PAY' } | { readonly type: 'PAID' };
 
@@ -136,7 +137,7 @@ describe('a system that does not say when it is blocked', () => {
 
 describe('a system without `settled`', () => {
   test('has recovered when nothing more can happen and nothing went wrong', () => {
-    expect(run(shop, { seed: 1 })).toMatchObject({ verdict: 'holds', outcome: 'recovered' });
+    expect(measureRun(shop, { seed: 1 })).toMatchObject({ verdict: 'holds', outcome: 'recovered' });
   });
 
   test.each([
@@ -160,7 +161,7 @@ describe('a system without `settled`', () => {
     ],
     ['a node is paused', shop, { faults: [{ fault: 'pause', node: 'bank' }] }, /^a node is paused/],
   ] as const)('is not said to have recovered where %s', (_, system, options, reason) => {
-    const result = run(system as AnySystem, {
+    const result = measureRun(system as AnySystem, {
       seed: 1,
       parameters: { patient: system === shop },
       trace: true,

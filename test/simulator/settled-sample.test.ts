@@ -10,7 +10,6 @@ import {
   run,
 } from '../../src/index.ts';
 import { describeVerdict } from '../../src/reports/verdict/fuzz-verdict.ts';
-import { withReportedVerdict } from '../../src/reports/verdict/run-verdict.ts';
 import { runMany } from '../../src/statistics/index.ts';
 
 const machine = createMachine({
@@ -41,9 +40,7 @@ test.each<readonly [string, string, AnySystem]>([
     fuzz(sampled, { runs: 10 }),
     runWalk(sampled, { decisions: [], continuation: { seed: 1 } }),
   ];
-  expect(results.map((result) => withReportedVerdict(result).verdict)).toEqual(
-    Array(4).fill(verdict),
-  );
+  expect(results.map((result) => result.verdict)).toEqual(Array(4).fill(verdict));
 });
 
 test('the result claims nothing about the property itself', () => {

@@ -188,7 +188,7 @@ function createDriver(process: Process, provided: unknown) {
     sent,
     snapshot: () => state.snapshot,
     send(event: { readonly type: string } & Record<string, unknown>): boolean {
-      const isHandled = stepper.handles(state, event);
+      const isHandled = stepper.handles(state, event, undefined);
       if (isHandled) state = applyStep(stepper.step(state, event));
       return isHandled;
     },

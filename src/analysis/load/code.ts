@@ -97,7 +97,7 @@ export async function loadCode(
   const programOf = await frontEnd.load(module, name);
   const config =
     samplesFile === undefined
-      ? undefined
+      ? ownSamples(await evaluated)
       : await readSamples(samplesFile, name, cwd, await evaluated);
   try {
     const resolvedSamples = await resolveSamples(
@@ -112,7 +112,7 @@ export async function loadCode(
     );
     const missing = (await evaluated)?.missing ?? [];
     const hasDefaultBounds =
-      frontEnd.kind === 'machine' && (options.samples ?? samplesFile) === undefined;
+      frontEnd.kind === 'machine' && (options.samples ?? config) === undefined;
     const persister = hasDefaultBounds ? await fileThatPersists(path) : undefined;
     return {
       file,
@@ -125,7 +125,7 @@ export async function loadCode(
       samples,
       isTransient: hasDefaultBounds && persister === undefined,
       samplesFile,
-      hash: config === undefined ? hash : `${hash}+${config.hash.slice(0, 16)}`,
+      hash: config?.hash === undefined ? hash : `${hash}+${config.hash.slice(0, 16)}`,
       assumptions: [
         ...(persister === undefined
           ? []
@@ -183,6 +183,13 @@ async function selectExport(
     `${file} exports no ${kinds}${names.length > 0 ? `; name a top-level variable: ${file}#${names.at(-1)}` : '; if a function creates it, export the result of a call from another module'}`,
     'module-not-loaded',
   );
+}
+
+/** The module's export `samples`, as the playground has it. A list of that name is the application's own data. */
+function ownSamples(module: EvaluatedModule | undefined) {
+  const value = module?.exports.samples;
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return undefined;
+  return { value, hash: undefined, fastCheck: module?.fastCheck };
 }
 
 /** Reads a samples file: the export named like the code under check, or else the default export. */

@@ -1,4 +1,5 @@
 /** Whether a project persists the snapshots of its machines. */
+import { spawnSync } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { type AnyNode, parse } from 'acorn';
@@ -11,7 +12,8 @@ const actorCreators = /^(createActor|createActorContext|useActor|useActorRef|use
 
 /**
  * The first source file of the project around `path` that takes a persisted snapshot or starts an actor from one. The
- * project is the enclosing workspace, or else the nearest package. Tests and generated folders do not count.
+ * project is the enclosing workspace, or else the nearest package. Tests, generated files and those that git ignores do not
+ * count.
  */
 export async function fileThatPersists(path: string): Promise<string | undefined> {
   const manifests = filesAbove(path, 'package.json');
@@ -37,10 +39,26 @@ export async function fileThatPersists(path: string): Promise<string | undefined
     const mayPersist =
       text.includes('getPersistedSnapshot') ||
       (text.includes('snapshot') && text.includes('xstate'));
-    if (mayPersist && (await persists(file, text))) return file;
+    if (mayPersist && !isGenerated(file, text) && !isIgnored(file) && (await persists(file, text)))
+      return file;
   }
   return undefined;
 }
+
+/** The average length of a line above which GitHub's Linguist calls a script minified. */
+const minifiedLineLength = 110;
+
+/** A script that is minified, or is a bundle with XState's own class of actors, whose private field this is. */
+const isGenerated = (file: string, text: string): boolean =>
+  /\.[cm]?js$/.test(file) &&
+  (text.length / text.split('\n').length > minifiedLineLength ||
+    text.includes('_processingStatus'));
+
+/** False outside a repository, and without git. */
+const isIgnored = (file: string): boolean =>
+  spawnSync('git', ['-c', 'core.fsmonitor=false', 'check-ignore', '--quiet', '--', file], {
+    cwd: dirname(file),
+  }).status === 0;
 
 async function persists(file: string, text: string): Promise<boolean> {
   try {

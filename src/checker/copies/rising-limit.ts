@@ -87,7 +87,12 @@ function probeHigherLimits(
   search: SearchWith,
 ): CheckResult {
   const isLarge = baseline.distinct > smallCheckStates;
-  if (dropsOnlyLosable(baseline) && !isProvisional(baseline)) return baseline;
+  // A violation whose drops are losses is real, so more copies could only refute another property of safety.
+  const claimsSafety = baseline.properties.some(
+    ({ kind, verdict }) => isSafety(kind) && verdict === 'holds',
+  );
+  const isSettled = baseline.verdict === 'violated' && !isProvisional(baseline) && !claimsSafety;
+  if (isSettled && dropsOnlyLosable(baseline)) return baseline;
   if (
     isLarge &&
     (baseline.verdict === 'unknown' || !(baseline.complete || isProvisional(baseline)))

@@ -30,8 +30,6 @@ export interface Progress {
   readonly queued: number;
   /** Present after the search: the cross-check of its result that is running. */
   readonly phase?: 'key order' | 'random walks' | 'simulated runs';
-  /** Present once the result is sure to have `calls.violatedWithLaterStarts`, unless it is a violation. */
-  readonly needsCommonStart?: boolean;
   /** Present while a design is searched with fewer faults than its bounds allow. */
   readonly bounds?: {
     readonly timeouts: number;

@@ -5,7 +5,7 @@
 import { isUserError } from '../../model/data/errors.ts';
 import { isNodeBlocked, type NodeDefinition, type NodeState } from '../../model/node/node.ts';
 import { enabledChoices } from '../../model/relation/choices.ts';
-import type { ActingDecision } from '../../model/relation/decision.ts';
+import { type ActingDecision, atReading } from '../../model/relation/decision.ts';
 import { idleReason } from '../../model/relation/idle.ts';
 import { nodeStep } from '../../model/relation/node-step.ts';
 import { isCut } from '../../model/relation/relation.ts';
@@ -14,7 +14,7 @@ import type { SystemSpace } from './system-space.ts';
 
 /** Returns a function that lists the decisions blocked by a forced write, given a state's index. */
 export function blockedDecisions(space: SystemSpace): (index: number) => readonly ActingDecision[] {
-  const { instance, moves } = space.columns;
+  const { instance, moves, times, ages } = space.columns;
   const cache = new Map<string, readonly ActingDecision[]>();
   const cached = (key: string, list: () => readonly ActingDecision[]) => {
     if (!cache.has(key)) cache.set(key, ignoringErrors(list));
@@ -25,9 +25,10 @@ export function blockedDecisions(space: SystemSpace): (index: number) => readonl
     const stateId = space.value(index, target);
     const nodeState = moves.node(target, stateId);
     if (!isNodeBlocked(nodeState)) return [];
-    const choices = cached(`${target} ${stateId}`, () =>
+    const now = times?.reading(target, space.value(index, ages + target));
+    const choices = cached(`${target} ${stateId} ${now}`, () =>
       nodeState.running.flatMap((running) =>
-        enabledChoices(definition, running).map(({ event }) => ({
+        enabledChoices(definition, running, now).map(({ event }) => ({
           type: 'choose' as const,
           process: running.address,
           event,
@@ -39,12 +40,13 @@ export function blockedDecisions(space: SystemSpace): (index: number) => readonl
       .flatMap((lane) => deliverableEnvelopes(lane[target] ?? [], instance.network))
       .filter(({ source }) => !isCut(state, source, target))
       .flatMap((envelope) =>
-        cached(`${target} ${stateId} ${moves.numberOfEnvelope(envelope)}`, () => {
+        cached(`${target} ${stateId} ${now} ${moves.numberOfEnvelope(envelope)}`, () => {
           const { from, to, message } = envelope;
           const decision = { type: 'deliver', from, to, message } as const;
+          const timed = atReading(decision, now);
           const ready = unblockedNode(nodeState);
-          const run = () => nodeStep(instance, target, ready, decision);
-          return idleReason(instance, definition, ready, envelope, run) === undefined
+          const run = () => nodeStep(instance, target, ready, timed);
+          return idleReason(instance, definition, ready, timed, run) === undefined
             ? [decision]
             : [];
         }),

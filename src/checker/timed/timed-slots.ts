@@ -1,16 +1,17 @@
 /**
  * The slots of a node: its armed timers, its oldest forced write and its possible choices. Each slot has an age. The
- * list of slots depends only on the node's state, so the ages are a separate list of numbers.
+ * list of slots depends only on the node's state and its clock, so the ages are a separate list of numbers.
  */
 
 import { constant } from '../../model/data/distribution.ts';
 import { canonical } from '../../model/data/plain-data.ts';
 import type { Address } from '../../model/machine/effects.ts';
+import type { Choice } from '../../model/machine/process.ts';
 import {
   definitionOf,
+  isNodeBlocked,
   type NodeDefinition,
   type NodeState,
-  type RunningProcess,
 } from '../../model/node/node.ts';
 import { enabledChoices } from '../../model/relation/choices.ts';
 import type { Choose, Durable, Fire } from '../../model/relation/decision.ts';
@@ -37,13 +38,14 @@ export type Slot = {
 );
 
 /**
- * The timers, forced write and choices (slots) of a node's state. Throws a UserError if a delay is not a whole number
- * of ticks.
+ * The timers, forced write and choices (slots) of a node's state while its clock reads `now`. Throws a UserError if a
+ * delay is not a whole number of ticks.
  */
 export function slotsOf(
   definition: NodeDefinition,
   node: NodeState,
   { tickMs, forceLatency }: TimedBounds,
+  now: number | undefined,
 ): readonly Slot[] {
   const slots: Slot[] = [];
   for (const running of node.running) {
@@ -69,18 +71,24 @@ export function slotsOf(
       saturates: saturationAge(forceLatency),
       decision: { type: 'durable', node: definition.id },
     });
-  for (const running of node.running) slots.push(...choiceSlots(definition, running, tickMs));
+  for (const running of node.running) {
+    // An immediate choice is part of the step that enables it. If the passing of time does, it is an urgent choice.
+    const choices = enabledChoices(definition, running, now).filter(
+      ({ immediate }) => immediate !== true || (now !== undefined && !isNodeBlocked(node)),
+    );
+    slots.push(...choiceSlots(definition, running.address, choices, tickMs));
+  }
   return slots;
 }
 
-/**
- * The slots that track the ages of a process's enabled choices. Immediate choices have none: they are part of the
- * preceding step.
- */
-function choiceSlots(definition: NodeDefinition, running: RunningProcess, tickMs: number): Slot[] {
-  const { address: process } = running;
+/** The slots that track the ages of a process's enabled choices. */
+function choiceSlots(
+  definition: NodeDefinition,
+  process: Address,
+  choices: readonly Choice[],
+  tickMs: number,
+): Slot[] {
   const declared = definitionOf(definition, process).process.choices ?? [];
-  const choices = enabledChoices(definition, running).filter(({ immediate }) => immediate !== true);
   const ranges = choices.map(({ event, after = constant(0) }) =>
     toTickRange(after, tickMs, `the choice ${event.type} of ${process}`),
   );

@@ -11,17 +11,8 @@ export function withOrigin(result: CheckResult, { typed, module }: NamedSystem):
     'header' in counterexample
       ? { ...counterexample, header: { ...counterexample.header, system: typed, module } }
       : counterexample;
-  const { calls } = result;
-  const later = calls?.violatedWithLaterStarts;
   return {
     ...result,
-    ...(calls &&
-      later?.counterexample && {
-        calls: {
-          ...calls,
-          violatedWithLaterStarts: { ...later, counterexample: addOrigin(later.counterexample) },
-        },
-      }),
     properties: result.properties.map((property) => {
       const { counterexample, counterexamples } = property;
       if (counterexample === undefined) return property;
@@ -40,14 +31,12 @@ export function withOrigin(result: CheckResult, { typed, module }: NamedSystem):
  * The counterexamples that can be written as run files, ordered by property, which is the order in which they are
  * numbered.
  */
-export function runFilesOf({ properties, calls }: CheckResult): readonly RunFile[] {
-  return [properties, calls?.violatedWithLaterStarts ?? []]
-    .flat()
-    .flatMap(({ verdict, counterexample, counterexamples }) =>
-      verdict !== 'violated' || counterexample === undefined
-        ? []
-        : (counterexamples ?? [counterexample]).filter((candidate) => 'header' in candidate),
-    );
+export function runFilesOf({ properties }: CheckResult): readonly RunFile[] {
+  return properties.flatMap(({ verdict, counterexample, counterexamples }) =>
+    verdict !== 'violated' || counterexample === undefined
+      ? []
+      : (counterexamples ?? [counterexample]).filter((candidate) => 'header' in candidate),
+  );
 }
 
 export function explainCounterexample(

@@ -6,7 +6,6 @@ import type { FuzzOptions, FuzzProgress, FuzzResult, Violation } from '../../fuz
 import { type RunFile, type Schedule, UserError } from '../../index.ts';
 import { explain } from '../../reports/explanation/explain.ts';
 import { trafficWarning } from '../../reports/text/traffic-warning.ts';
-import { withReportedVerdict } from '../../reports/verdict/run-verdict.ts';
 import { shellCommand } from '../arguments/arguments.ts';
 import { faultsArgument } from '../arguments/faults-argument.ts';
 import {
@@ -65,9 +64,7 @@ export async function fuzzCommand(
       io.supervisor?.noteViolation(violation.property, `saved as ${file}`);
       files.push(file);
     };
-    const result = withReportedVerdict(
-      await runFuzzer({ system, typed: specifier, options, found }, flags, io),
-    );
+    const result = await runFuzzer({ system, typed: specifier, options, found }, flags, io);
     const saved = result.violations.map(
       (violation, index): SavedViolation => ({ ...violation, file: files[index] as string }),
     );

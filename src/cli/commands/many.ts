@@ -4,7 +4,6 @@ import { availableParallelism } from 'node:os';
 import { assertWritable, writeRunFile } from '../../files/index.ts';
 import { type AnySystem, type CrashFault, run, runFileOf } from '../../index.ts';
 import { trafficWarning } from '../../reports/text/traffic-warning.ts';
-import { withReportedVerdict } from '../../reports/verdict/run-verdict.ts';
 import {
   differencesOf,
   type ManyOptions,
@@ -70,13 +69,13 @@ export async function manyCommand(
   } finally {
     line.end();
   }
-  const summary = withReportedVerdict(summaryOf(system, options, slices));
+  const summary = summaryOf(system, options, slices);
   const comparison =
     second &&
     (otherSlices.length === 0
       ? null
       : {
-          many: withReportedVerdict(summaryOf(second.system, second.options, otherSlices)),
+          many: summaryOf(second.system, second.options, otherSlices),
           differences: differencesOf(slices, otherSlices),
           pairing: second.pairing,
         });

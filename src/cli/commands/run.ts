@@ -5,6 +5,7 @@ import {
   type AnySystem,
   type CrashFault,
   type Fault,
+  isUserError,
   type PresetSettings,
   type Run,
   type RunOptions,
@@ -15,12 +16,14 @@ import {
 } from '../../index.ts';
 import { explain } from '../../reports/explanation/explain.ts';
 import { unreachedSentence } from '../../reports/story/framing.ts';
+import { failureText } from '../../reports/text/trace-text.ts';
 import { trafficWarning } from '../../reports/text/traffic-warning.ts';
-import { withReportedVerdict } from '../../reports/verdict/run-verdict.ts';
 import { resolvePreset } from '../../simulator/aiming/resolve-preset.ts';
 import { crashPointsOf } from '../../simulator/faults/crash-points.ts';
 import { combineListeners } from '../../simulator/listeners.ts';
+import { runUntilError } from '../../simulator/run.ts';
 import { scenarioOf } from '../../simulator/run-settings.ts';
+import { requireEvidence } from '../../simulator/verdicts/evidence.ts';
 import { hdrHistograms } from '../../statistics/index.ts';
 import { againstArgument } from '../arguments/against-argument.ts';
 import { type CrashRequest, parseCrashRequest } from '../arguments/arguments.ts';
@@ -146,6 +149,21 @@ function validatePartsOptions({ runs = 0, parts, shard, trace }: RunArguments): 
 /** A failed run with more messages is not explained, since that keeps all its states in memory. */
 const maxExplainedMessages = 50_000;
 
+/** The steps that have led to an exception of the user's code; empty for another error. */
+function stepsBeforeError(
+  system: AnySystem,
+  options: RunOptions,
+  error: unknown,
+  showsAllSteps: boolean,
+  io: Io,
+): string {
+  if (!isUserError(error) || error.code !== 'user-code-failed') return '';
+  const before = runUntilError(system, options, error, { isAsDeclared: true });
+  if (before.trace.length === 0 || before.metrics.messages.sent > maxExplainedMessages) return '';
+  const heading = { title: 'Before the exception', name: 'error', locate: () => undefined };
+  return `${failureText(explain(system, runFileOf(before)), { ...heading, showsAllSteps }, io)}\n`;
+}
+
 async function singleRun(
   { subject, system, options: requested }: RunSide,
   command: string,
@@ -164,21 +182,19 @@ async function singleRun(
   const { listener: unhandledListener, unheard } = watchUnhandled(system, options);
   const { listener, alertsOf } = withAlertCollector(unhandledListener);
   const dashboards = dashboardWriter(flags);
-  const result = withReportedVerdict(
-    runWithStatus(
-      system,
-      {
-        ...settings,
-        ...options,
-        listener: dashboards ? combineListeners(listener, dashboards.listener) : listener,
-        faults,
-        trace: needsTrace ? 'full' : trace === undefined ? 'off' : 'decisions',
-        histograms: hdrHistograms(),
-      },
-      json,
-      io,
-    ),
-  );
+  const seeded = { ...settings, ...options, faults };
+  const observers = {
+    listener: dashboards ? combineListeners(listener, dashboards.listener) : listener,
+    trace: needsTrace ? 'full' : trace === undefined ? 'off' : 'decisions',
+    histograms: hdrHistograms(),
+  } as const;
+  let result: Run;
+  try {
+    result = requireEvidence(runWithStatus(system, { ...seeded, ...observers }, json, io));
+  } catch (error) {
+    if (!json) io.out(stepsBeforeError(system, seeded, error, flags.story === true, io));
+    throw error;
+  }
   // The second system may never send the message of a crash point of the first. Its output says so.
   if (flags.against === undefined)
     assertCrashPointsReached(system, result, { ...settings, ...options }, faults);
@@ -193,9 +209,7 @@ async function singleRun(
       ? explain(
           system,
           runFileOf(
-            result.traceLevel === 'off'
-              ? run(system, { ...settings, ...options, faults, trace: 'decisions' })
-              : result,
+            result.traceLevel === 'off' ? run(system, { ...seeded, trace: 'decisions' }) : result,
           ),
         )
       : undefined;

@@ -1,6 +1,5 @@
 /** Adds up the blocks of a parts folder, for one system or for the two of `--against`. */
 
-import { withReportedVerdict } from '../../reports/verdict/run-verdict.ts';
 import { FigureSums } from '../../statistics/figure-sums.ts';
 import { type ManyRuns, Total } from '../../statistics/index.ts';
 import { commonDifferences } from '../../statistics/summary.ts';
@@ -24,9 +23,9 @@ export async function totalOfParts(
     second?.add(block.against);
     sums.add(block.runs, block.against.differences);
   }
-  const summary = withReportedVerdict(first.summary());
+  const summary = first.summary();
   if (second === undefined || against === undefined || summary.runs === 0) return { summary };
-  const many = withReportedVerdict(second.summary());
+  const many = second.summary();
   const differences = commonDifferences(sums.sums(), [summary], [many]);
   return { summary, comparison: { many, differences, pairing: against.pairing } };
 }

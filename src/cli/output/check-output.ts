@@ -97,6 +97,7 @@ export function checkJson(
     ...(smallest && { smallest }),
     ...(omitted && { omitted }),
     ...(result.remarks && { remarks: result.remarks }),
+    ...(result.neverHappened && { neverHappened: result.neverHappened }),
     ...(result.schedules && { schedules: result.schedules }),
     ...(result.calls && { calls: result.calls }),
     ...(result.safetyOnly && { safetyOnly: true }),

@@ -18,7 +18,7 @@ export function checkProgress(
 ): (progress: Progress, seconds: number) => Status {
   const announced = new Set<string>();
   return (progress, seconds) => {
-    const { task, proved = [], needsCommonStart, growth } = progress;
+    const { task, proved = [], growth } = progress;
     const other = Object.entries(task?.parameters ?? {}).filter(
       ([name, value]) => value !== requested()[name],
     );
@@ -34,14 +34,12 @@ export function checkProgress(
       }
     const isNew = growth !== undefined && isNotable(growth) && !announced.has(growth.value);
     if (isNew) announced.add(growth.value);
-    const race = needsCommonStart ? 'Violated with a later start (Ctrl-C shows how). ' : '';
-    const condition = needsCommonStart ? ', if all start together' : '';
     return {
-      text: race + describeProgress(progress, seconds, budget) + suffix,
-      phase: [progress.phase, task?.purpose, progress.sets !== undefined, race, suffix].join(),
+      text: describeProgress(progress, seconds, budget) + suffix,
+      phase: [progress.phase, task?.purpose, progress.sets !== undefined, suffix].join(),
       results: Array.from(
         news,
-        ([bounds, names]) => `Proved with ${bounds}${condition}: ${joinWithAnd(names)}${suffix}`,
+        ([bounds, names]) => `Proved with ${bounds}: ${joinWithAnd(names)}${suffix}`,
       ).concat(isNew ? describeGrowth(growth) + suffix : []),
     };
   };

@@ -43,6 +43,7 @@ export function fuzzJson(result: FuzzResult, violations: readonly SavedViolation
     undecidedRuns: result.undecidedRuns,
     ...(result.longestFaultMs && { longestFaultMs: result.longestFaultMs }),
     ...(result.reason === undefined ? {} : { reason: result.reason }),
+    ...(result.waitingSteps && { waitingSteps: result.waitingSteps }),
     ...(result.activity && { activity: result.activity }),
     strategies: result.strategies,
     verdict,

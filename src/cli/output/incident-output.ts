@@ -6,6 +6,7 @@ import {
   describeCut,
   describeDefault,
   describeSplitBrain,
+  describeWaitingSteps,
 } from '../../model/system/caveats.ts';
 import type { Verdict } from '../../model/system/property.ts';
 import type { Entry } from '../../reports/verdict/phrases.ts';
@@ -125,7 +126,7 @@ export function incidentEntriesOfRuns(many: ManyRuns): readonly Entry[] {
 
 /** The line of a `holds` has the order of queues already. */
 export function caveatEntries(
-  { cut, defaults = [], splitBrain }: Caveats,
+  { cut, defaults = [], splitBrain, waitingSteps }: Caveats,
   verdict: Verdict,
   subject?: string,
 ): readonly Entry[] {
@@ -135,6 +136,7 @@ export function caveatEntries(
       .filter(({ option }) => option !== 'queueOrder' || verdict !== 'holds')
       .map((one, at): Entry => [at === 0 ? 'Defaults' : '', describeDefault(one), 'item']),
     ['Limits', cut && describeCut(cut, subject)],
+    ['Waiting', waitingSteps && `At the end, ${describeWaitingSteps(waitingSteps)}.`],
   ];
 }
 

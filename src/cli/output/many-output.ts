@@ -14,11 +14,11 @@ import { describeParameters } from '../../reports/verdict/parameters-text.ts';
 import { formatSettings } from '../../reports/verdict/phrases.ts';
 import {
   describeRunCount,
-  evaluatesNothing,
   heldInRunsMessage,
   nothingEvaluatedMessage,
   type RequestCounts,
 } from '../../reports/verdict/run-verdict.ts';
+import { evaluatesNothing } from '../../simulator/verdicts/evidence.ts';
 import { settledSample } from '../../simulator/verdicts/settled-sample.ts';
 import { proportionEstimate } from '../../statistics/estimate.ts';
 import type { Estimate, ManyRuns, Pairing, Share } from '../../statistics/index.ts';
@@ -232,10 +232,11 @@ function verdictText(many: ManyRuns): string {
         return 'unknown: stopped too early; runs are aggregated in batches, and no batch was complete';
       if (runs === asked && evaluatesNothing(properties))
         return nothingEvaluatedMessage(`in ${describeRunCount(runs)}`);
-      return runs < asked
-        ? `unknown: stopped after ${formatCount(runs)} of ${pluralize(asked, 'run')}, none of which violated a property`
-        : 'unknown: no violation was found, but a run ended too early to classify, or the budget for checking a ' +
-            'history was exhausted';
+      if (runs < asked)
+        return `unknown: stopped after ${formatCount(runs)} of ${pluralize(asked, 'run')}, none of which violated a property`;
+      return many.doubt === undefined
+        ? 'unknown: no violation was found, but not every property could be evaluated in every run'
+        : `unknown: no violation was found, but not every run is decided. In the first such run, ${many.doubt}`;
   }
 }
 

@@ -4,7 +4,7 @@ import type { AnySystem } from '../../model/system/system.ts';
 import { wrapText } from '../../reports/text/layout.ts';
 import { eventLimitText } from '../../simulator/default-horizon.ts';
 import type { Run, RunOptions } from '../../simulator/options.ts';
-import { runWithProgress } from '../../simulator/run.ts';
+import { measureRun } from '../../simulator/run.ts';
 import type { RunProgress } from '../../simulator/run-progress.ts';
 import type { Io } from '../io.ts';
 import { formatCount } from './formatting.ts';
@@ -24,7 +24,7 @@ export function runWithStatus(system: AnySystem, options: RunOptions, json: bool
     return { text: progressText(progress), results };
   };
   try {
-    return runWithProgress(system, options, (progress) => {
+    return measureRun(system, options, (progress) => {
       if (performance.now() >= showFromMs) line.show(() => statusOf(progress));
     });
   } finally {

@@ -2,7 +2,7 @@
 import { stuck } from '../../designs/calls/stuck.ts';
 import type { Verdict } from '../../index.ts';
 import { describeScope } from '../../model/system/scope.ts';
-import { describeUnknown, onlyWithCommonStart } from '../../reports/verdict/check-verdict.ts';
+import { describeUnknown } from '../../reports/verdict/check-verdict.ts';
 import { otherDesignBounds } from '../../reports/verdict/design-bounds.ts';
 import { stopReasonText } from '../../reports/verdict/evidence.ts';
 import { formatSettings } from '../../reports/verdict/phrases.ts';
@@ -100,19 +100,7 @@ export function verdictClauses({ variants, scopes, properties }: Guarantees) {
         ({ guarantees }, at) => scopes[at] && properties.some((name) => !guarantees.has(name)),
       ),
     );
-    const needsCommonStart = own.some(({ columns }) =>
-      columns.some(({ searches }) =>
-        searches.some(({ response }) =>
-          response.result.remarks?.some((one) => one.needsCommonStart),
-        ),
-      ),
-    );
-    const limits = [
-      needsCommonStart && `${own.length > 1 ? 'in part ' : ''}${onlyWithCommonStart}`,
-      isPartial && 'as far as it was checked',
-    ];
-    const extent =
-      wanted === 'holds' ? limits.map((limit) => (limit ? `, ${limit}` : '')).join('') : '';
+    const extent = wanted === 'holds' && isPartial ? ', as far as it was checked' : '';
     return own.length === 0
       ? []
       : { verdict: wanted, text: `${wanted}${labels && ` with ${labels}`}${extent}` };

@@ -38,7 +38,10 @@ export interface Actor extends Pick<AnyActorRef, 'id' | 'src' | 'send' | 'getPer
   _processingStatus: number;
   _parent?: Actor;
   readonly _deferred: unknown[];
-  readonly _actorScope: { actionExecutor: (action: Action) => void };
+  readonly _actorScope: {
+    actionExecutor: (action: Action) => void;
+    emit: (event: AnyEventObject) => void;
+  };
   readonly system: { readonly scheduler: object };
 }
 
@@ -91,6 +94,8 @@ const inertParent = { id: 'parent', sessionId: '', _send() {} } as unknown as Ac
 
 export class ActorTree {
   timers: readonly Timer[] = [];
+  /** Gets each event that an actor emits. */
+  onEmit: ((event: AnyEventObject) => void) | undefined;
   /** Whether XState failed to restore a history state in the last `start`, as versions before 5.19.3 do. */
   hasLostHistory = false;
   #actors: Actor[] = [];
@@ -237,7 +242,11 @@ export class ActorTree {
       actor._parent = inertParent;
     actor.logic =
       kind === 'machine' ? this.#hooks.machine(logic as AnyStateMachine) : inertLogic(logic, kind);
-    const execute = scope.actionExecutor;
+    const { actionExecutor: execute, emit } = scope;
+    scope.emit = (event) => {
+      this.onEmit?.(event);
+      emit(event);
+    };
     scope.actionExecutor = (action) => {
       if (action.type.startsWith('xstate.') || this.#hooks.runs(action.type, action.exec))
         execute(action);

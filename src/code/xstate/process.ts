@@ -10,9 +10,11 @@ import {
 } from 'xstate';
 import { suggestion, UserError } from '../../model/data/errors.ts';
 import { formatValue, validateOptions } from '../../model/data/fields.ts';
-import { mark, replaceRecords, send } from '../../model/machine/effects.ts';
+import { isEffect, validateEffect } from '../../model/machine/effect-rules.ts';
+import { type Effect, mark, replaceRecords, send } from '../../model/machine/effects.ts';
 import { defineProcess } from '../../model/machine/process.ts';
 import { isMachine } from '../../model/machine/process-rules.ts';
+import { hostedMachines } from '../../model/machine/state-paths.ts';
 import type { Services } from '../../patterns/services/services.ts';
 import { digest } from '../fingerprint.ts';
 import type { Checkpoint } from './actor-tree.ts';
@@ -61,9 +63,24 @@ const promisesOf = (checkpoint: Checkpoint | undefined) =>
     : [];
 const asJson = <T>(value: T): T => JSON.parse(JSON.stringify(value) ?? 'null');
 
+/** Other emitted events are notifications for a listener, which a model lacks. */
+function honoured(emitted: AnyEventObject): Effect {
+  const effect = validateEffect(emitted);
+  if (effect.type === 'send' || effect.type === 'mark') return effect;
+  const instead =
+    effect.type === 'start' || effect.type === 'stop'
+      ? 'invoke or spawn a child'
+      : 'keep the data in the context, which the host saves after each step';
+  throw new UserError(
+    `it emits the effect ${effect.type}, but machineProcess takes only send and mark; ${instead}, or use defineProcess`,
+    'invalid-machine',
+  );
+}
+
 /**
  * Wraps a machine as a process. The host forces the snapshot to disk after each step, before it sends that step's
- * calls, and restores the snapshot after a crash. A call's key consists of the actor's name and input.
+ * calls, and restores the snapshot after a crash. A call's key consists of the actor's name and input. The machine can
+ * emit `send` and `mark`, and properties can ask its process for the machine's states and tags.
  *
  *     nodes: () => ({ shop: machineProcess(checkout, { services, calls: { charge: 'payments' } }), ...services.nodes })
  */
@@ -121,6 +138,8 @@ export function machineProcess<TMachine extends AnyStateMachine>(
    */
   function step(before: Partial<HostedMachine>, action: (from: Checkpoint) => void, isNew = false) {
     const from = before.id === undefined ? undefined : checkpointAt(before.id);
+    const emitted: AnyEventObject[] = [];
+    tree.onEmit = (event) => emitted.push(deepCopy(event));
     const { result, gaps } = runtime.step(from, () => {
       action(from as Checkpoint);
       const checkpoint = tree.checkpoint();
@@ -184,6 +203,7 @@ export function machineProcess<TMachine extends AnyStateMachine>(
     const effects = [
       ...(isChanged ? [replaceRecords<SavedState>([{ id, started }])] : []),
       ...(status === 'error' ? [mark('stopped', messageOf(error))] : []),
+      ...emitted.filter(isEffect).map(honoured),
       ...requests,
     ];
     return { next, cancelled, raised, effects };
@@ -206,7 +226,7 @@ export function machineProcess<TMachine extends AnyStateMachine>(
       return step(context, ({ timers }) =>
         tree.fire(timers[context.timers.indexOf(event.id)] as never),
       );
-    if (event.type !== 'reply' && event.type !== 'failed')
+    if ((event.type !== 'reply' && event.type !== 'failed') || event.attempt === undefined)
       return step(context, ({ root }) => root.send(deepCopy({ ...event })));
     const index = context.calls.indexOf(Number(event.attempt));
     if (index < 0) return undefined;
@@ -245,6 +265,7 @@ export function machineProcess<TMachine extends AnyStateMachine>(
     entry: 'step',
     on: { '*': { actions: 'step' } },
   });
+  hostedMachines.set(host.config, machine);
   return defineProcess({
     machine: host,
     input: { id: '', started: 0 },

@@ -9,7 +9,10 @@ import { withRemark } from '../../checker/with-remark.ts';
 import { formatRoughly } from '../../model/data/format-duration.ts';
 import { withRealGlobals } from '../../model/machine/purity.ts';
 import type { Schedule } from '../../model/situation/faults.ts';
+import { hasDeadline } from '../../model/system/deadlines.ts';
 import type { Instance } from '../../model/system/instance.ts';
+import { unproved } from '../../patterns/calls/plan/beyond-defaults.ts';
+import { beyondDefaultsRemark } from '../../patterns/calls/plan/remarks.ts';
 import type { Run } from '../../simulator/options.ts';
 import { runFileOf } from '../../simulator/replay/run-file.ts';
 import { excessOf, printedBounds } from '../bounds/monitor.ts';
@@ -36,7 +39,10 @@ export function crossChecked(
   instance: Instance,
   parts: Parts,
   result: CheckResult,
-  onProgress: CheckOptions['onProgress'],
+  {
+    onProgress,
+    declaresTimeouts,
+  }: { readonly onProgress: CheckOptions['onProgress']; readonly declaresTimeouts: boolean },
 ): CheckResult {
   const { parameters } = instance;
   const { distinct, generated, depth } = result;
@@ -44,6 +50,11 @@ export function crossChecked(
   const isProved = ({ name }: { name: string }) => result.properties.some((p) => p.name === name);
   const properties = instance.system.properties.filter(isProved);
   const system = { ...instance.system, properties, scenarios: {} };
+  // Nobody has chosen the default bound on timeouts, so it excludes no violation. But enough timeouts miss nearly any deadline.
+  const timeoutsFor = ({ name }: Goal): number | undefined =>
+    declaresTimeouts || properties.some((one) => one.name === name && hasDeadline(one))
+      ? undefined
+      : Infinity;
   const speed = result.calls?.durations && speedWithin(result.calls.durations);
   const hasLateGoals = canGoalsAriseLate(system, parts);
   const sample = { count: 0, steps: 0 };
@@ -87,10 +98,14 @@ export function crossChecked(
       continue;
     }
     const bounds = boundsOfRun(result, system, faults, found);
-    const excess = excessOf(instance, parts, bounds, wholeRun.trace);
+    const excessWith = (timeouts = bounds.timeouts) =>
+      excessOf(instance, parts, { ...bounds, timeouts }, wholeRun.trace);
+    const excess = excessWith(timeoutsFor(found));
+    const refute = () =>
+      (excessWith() === undefined ? refuted : refutedByTimeouts)(result, found, run, sample);
     if (excess === undefined)
       return reachedAtMs === undefined
-        ? withDefaultLimits(refuted(result, found, run, sample), parts, [], wholeRun.trace)
+        ? withDefaultLimits(refute(), parts, [], wholeRun.trace)
         : unconfirmed(
             result,
             found,
@@ -190,4 +205,15 @@ function refuted(
     ? 'Look for a service whose time exceeds resendAfter, a backoff that outlasts a timeout, or a dependence on something outside the state. Otherwise this is a bug in Counterpoint: please report it.'
     : 'With the declared durations, what fairness assumes does not happen: look for work that outlasts its lease or timeout.';
   return withRemark(refutation, `The search found no violation, but a simulated run did. ${cause}`);
+}
+
+/** The result for a run that has more timeouts than the search had. */
+function refutedByTimeouts(
+  ...[result, found, run, sample]: Parameters<typeof refuted>
+): CheckResult {
+  const { timeouts: _, ...calls } = result.calls ?? { isDesign: true };
+  const properties = result.properties.map(unproved);
+  const wider = { ...result, verdict: 'unknown', complete: false, properties, calls } as const;
+  const remarks = [beyondDefaultsRemark(found.name, 'more timeouts')];
+  return refuted({ ...wider, remarks }, found, run, sample);
 }

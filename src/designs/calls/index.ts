@@ -8,10 +8,11 @@ import { hasDeadline } from '../../model/system/deadlines.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import type { Assumption } from '../../patterns/calls/assumptions.ts';
 import { longestOutage } from '../../patterns/calls/needs.ts';
+import { violationBeyondDefaults } from '../../patterns/calls/plan/beyond-defaults.ts';
 import { withLaterStarts } from '../../patterns/calls/plan/later-starts.ts';
 import { runSearches } from '../../patterns/calls/plan/run.ts';
 import type { Attempt } from '../../patterns/calls/plan/task.ts';
-import { withFindingsBeyondBounds } from '../../patterns/calls/plan/verdict.ts';
+import { type CallResult, withAnyTimeouts } from '../../patterns/calls/plan/verdict.ts';
 import {
   asksForMessages,
   type CallOutcome,
@@ -93,7 +94,6 @@ function checkDesign(system: AnySystem, design: Design, options: ValidatedOption
   const { model, coverage, graph } = observed;
   const { faults, config } = goal;
   const [{ durations }, { parameters }] = [faults, config.instance];
-  const decided = { ...found, searches: searchesOf(attempts) };
   const assumption = hasWorkflows ? orchestratorAssumption : callAssumption;
   const ofComponents = model.services.flatMap(({ id, assumptions = [] }) =>
     [...assumptions.values()]
@@ -109,22 +109,27 @@ function checkDesign(system: AnySystem, design: Design, options: ValidatedOption
         excludes: [excludes(service)],
       })),
     );
-  const assumptions = [...decided.assumptions, ...ofComponents, ...ofRetries];
-  if (
-    durations?.startsWithinMs === Infinity &&
-    goal.properties.some(hasDeadline) &&
-    Object.values(processes).some(({ kind }) => kind === 'worker')
-  )
-    assumptions.push({
-      text: 'no deadline runs before all workers have started',
-      excludes: ['a deadline that runs before all workers have started'],
-    });
-  if (!durations && check.commonStart) assumptions.push(check.commonStart);
   const callGraph = graph.edges();
-  const untimed = published({ ...decided, assumptions, callGraph }, config, true, assumption);
-  const result = coverage.annotate(
-    durations ? withDurationsStated(untimed, durations, processes) : untimed,
-  );
+  /** The result with its bounds and assumptions. */
+  const stated = (decided: CallResult, searches: readonly Attempt[], hasLaterStarts = false) => {
+    const timed =
+      durations && hasLaterStarts ? { ...durations, startsWithinMs: Infinity } : durations;
+    const assumptions = [...decided.assumptions, ...ofComponents, ...ofRetries];
+    if (
+      timed?.startsWithinMs === Infinity &&
+      goal.properties.some(hasDeadline) &&
+      Object.values(processes).some(({ kind }) => kind === 'worker')
+    )
+      assumptions.push({
+        text: 'no deadline runs before all workers have started',
+        excludes: ['a deadline that runs before all workers have started'],
+      });
+    if (!timed && !hasLaterStarts && check.commonStart) assumptions.push(check.commonStart);
+    const whole = { ...decided, searches: searchesOf(searches), assumptions, callGraph };
+    const untimed = published(whole, config, true, assumption);
+    return coverage.annotate(timed ? withDurationsStated(untimed, timed, processes) : untimed);
+  };
+  const result = stated(found, attempts);
   // A run can show what a replay has not, such as the real times of a rate limit.
   const isSuspect =
     result.verdict === 'unknown' &&
@@ -133,18 +138,28 @@ function checkDesign(system: AnySystem, design: Design, options: ValidatedOption
   const parts = design.build(parameters);
   const sampled =
     looksBeyondBounds && (result.verdict === 'holds' || isSuspect)
-      ? crossChecked(instanceWithin(durations?.startsWithinMs), parts, result, options.onProgress)
+      ? crossChecked(instanceWithin(durations?.startsWithinMs), parts, result, {
+          onProgress: options.onProgress,
+          declaresTimeouts: faults.timeouts !== undefined,
+        })
       : result;
   const tested = withDefaultLimits(withCutOffTimers(sampled, attempts), parts, attempts);
   const finished = (one: CheckResult, searches = attempts) =>
     withSlowCalls(one, graph.tooSlow, parts, searches);
-  if (tested.verdict !== 'holds') return finished(withLaterStarts(tested, goal, attempts));
+  if (tested.verdict === 'violated') return finished(tested);
   // These searches come last, since coverage and the call graph describe only what is within the bounds.
-  const all = runSearches({ ...goal, looksBeyondBounds, triesLaterStarts: true }, attempts);
+  const all =
+    tested.verdict === 'holds'
+      ? runSearches({ ...goal, looksBeyondBounds, triesLaterStarts: true }, attempts)
+      : attempts;
+  const beyond = violationBeyondDefaults(goal, found, all);
+  if (beyond !== undefined)
+    return withDefaultLimits(stated(beyond.result, all, beyond.hasLaterStarts), parts, all);
+  if (tested.verdict !== 'holds') return finished(tested);
   const qualified = { ...withLaterStarts(tested, goal, all), searches: searchesOf(all) };
   if (!looksBeyondBounds) return finished(qualified);
-  const beyond = withFindingsBeyondBounds(qualified, goal, all);
-  return finished(faults.timeouts === undefined ? withOutageRemark(beyond, attempts) : beyond, all);
+  const proved = withAnyTimeouts(qualified, goal, all);
+  return finished(faults.timeouts === undefined ? withOutageRemark(proved, attempts) : proved, all);
 }
 
 /** Says if the default bound keeps a loop from running out of attempts, unless more timeouts were tried with a result. */

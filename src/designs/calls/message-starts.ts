@@ -6,12 +6,11 @@ import {
   withoutCheckpoint,
 } from '../../checker/check-contract.ts';
 import { resolveConfig } from '../../checker/config.ts';
-import type { Remark } from '../../checker/remarks.ts';
 import { isUserError } from '../../model/data/errors.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import {
-  errorWithLaterStarts,
-  laterStartsRemark,
+  beyondDefaultsRemark,
+  errorBeyondDefaults,
   undecidedLaterStarts,
 } from '../../patterns/calls/plan/remarks.ts';
 import { thresholds } from '../../patterns/calls/plan/thresholds.ts';
@@ -57,20 +56,15 @@ export function checkWithStarts(
     validateCheckOptions(options).maxStates,
     Math.max(thresholds.laterStarts.first, 2 * result.distinct),
   );
-  const remark = remarkOnLaterStarts(() =>
-    search({ ...withoutCheckpoint(startingWithin(Infinity)), maxStates }),
-  );
-  return remark ? { ...result, remarks: [...(result.remarks ?? []), remark] } : result;
-}
-
-function remarkOnLaterStarts(search: () => CheckResult): Remark | undefined {
+  let later: CheckResult;
   try {
-    const { verdict, properties } = search();
-    const violated = properties.find((one) => one.verdict === 'violated' && one.counterexample);
-    if (violated !== undefined) return laterStartsRemark(violated.name);
-    return verdict === 'holds' ? undefined : undecidedLaterStarts;
+    later = search({ ...withoutCheckpoint(startingWithin(Infinity)), maxStates });
   } catch (error) {
-    if (isUserError(error)) return errorWithLaterStarts;
-    throw error;
+    throw isUserError(error) ? errorBeyondDefaults(error, 'later starts') : error;
   }
+  const violated = later.properties.find((one) => one.verdict === 'violated' && one.counterexample);
+  if (violated !== undefined)
+    return { ...later, parameters, remarks: [beyondDefaultsRemark(violated.name, 'later starts')] };
+  if (later.verdict === 'holds') return result;
+  return { ...result, remarks: [...(result.remarks ?? []), undecidedLaterStarts] };
 }

@@ -102,7 +102,9 @@ export function nextRequest(
   const operation =
     nextOperation(definition, node, position) ??
     (number > 1 ? session.instance.system.display?.request?.(process.address, number) : undefined);
-  return operation && process.stepper.handles(running.state, operation) ? operation : undefined;
+  return operation && process.stepper.handles(running.state, operation, undefined)
+    ? operation
+    : undefined;
 }
 
 const hasGeneratedWorkload = ({

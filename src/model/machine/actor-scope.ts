@@ -4,19 +4,20 @@
  */
 import type { AnyStateMachine } from 'xstate';
 import { UserError } from '../data/errors.ts';
+import { useHostHint } from './purity.ts';
 
 export type ActorScope = Parameters<AnyStateMachine['transition']>[2];
 
 export function rejectSpawn(): never {
   throw new UserError(
-    'it spawned an actor; declare a family on the node and emit(start(family, key, input))',
+    `it spawned an actor; declare a family on the node and emit(start(family, key, input))${useHostHint}`,
     'invalid-machine',
   );
 }
 
 function rejectSelf(): never {
   throw new UserError(
-    'it used `self`; emit(send(address, message)) can also send to the process itself',
+    `it used \`self\`; emit(send(address, message)) can also send to the process itself${useHostHint}`,
     'invalid-machine',
   );
 }

@@ -12,9 +12,11 @@ import type {
   EventObject,
 } from 'xstate';
 import { UserError } from '../data/errors.ts';
+import { mergeFields } from '../data/merge-fields.ts';
 import { type ActorScope, actorScope, rejectSpawn } from './actor-scope.ts';
 import { type Context, type ContextShape, ContextUpdater } from './context-update.ts';
 import { type GuardScope, type Instruction, instruction, paramsOf } from './instructions.ts';
+import { useHostHint } from './purity.ts';
 import {
   type Candidate,
   type Configuration,
@@ -54,6 +56,8 @@ export class Interpreter implements GuardScope {
   #configuration!: Configuration;
   #updater!: ContextUpdater;
   #event!: EventObject;
+  /** For a process with a clock: its reading, which the events that arise within the step carry too. */
+  #now: number | undefined;
   /** A counter of the changes for which XState would create a new snapshot. */
   #changeCount = 0;
   /** `#stateOutput` is the most recently evaluated output of a final state; `#output` is the output of the machine. */
@@ -81,11 +85,12 @@ export class Interpreter implements GuardScope {
   }
 
   /** The initial snapshot. */
-  start(input: unknown): AnyMachineSnapshot {
+  start(input: unknown, now?: number): AnyMachineSnapshot {
+    this.#now = now;
     this.#table ??= tableOf(this.#machine);
     const { from, microstep } = this.#table.start;
     const { context } = this.#machine.config;
-    const event = { type: 'xstate.init', input };
+    const event = this.#timed({ type: 'xstate.init', input } as EventObject);
     const initial =
       typeof context === 'function'
         ? Object.assign({}, context({ spawn: rejectSpawn, input, self: this.#scope.self } as never))
@@ -97,7 +102,8 @@ export class Interpreter implements GuardScope {
   }
 
   /** The snapshot after the event; the same object if nothing changed. */
-  transition(snapshot: AnyMachineSnapshot, event: EventObject): AnyMachineSnapshot {
+  transition(snapshot: AnyMachineSnapshot, event: EventObject, now?: number): AnyMachineSnapshot {
+    this.#now = now;
     this.#load(snapshot, event);
     if (event.type === 'xstate.stop')
       return { ...snapshot, status: 'stopped' } as AnyMachineSnapshot;
@@ -174,7 +180,7 @@ export class Interpreter implements GuardScope {
         mayTakeEventless = this.#changeCount !== changesBefore;
       } else {
         if (this.#internalQueue.length === 0) return;
-        this.#event = this.#internalQueue.shift() as EventObject;
+        this.#event = this.#timed(this.#internalQueue.shift() as EventObject);
         this.#microstep(this.#select(), false);
         mayTakeEventless = true;
       }
@@ -265,10 +271,10 @@ export class Interpreter implements GuardScope {
         this.#internalQueue.push(this.#doneEvent(name, option));
         return;
       case 'machine output':
-        this.#output = this.#resolveOutput(operand, this.#doneEvent(name, option));
+        this.#output = this.#resolveOutput(operand, this.#timed(this.#doneEvent(name, option)));
         return;
       case 'unsupported':
-        throw new UserError(unsupportedAction(String(name)), 'invalid-machine');
+        throw new UserError(unsupportedAction(String(name)) + useHostHint, 'invalid-machine');
     }
   }
 
@@ -346,6 +352,10 @@ export class Interpreter implements GuardScope {
         stopChild: unsupported('stopChild'),
       },
     );
+  }
+
+  #timed(event: EventObject): EventObject {
+    return this.#now === undefined ? event : mergeFields(event, { now: this.#now });
   }
 
   #doneEvent(type: string | undefined, hasOutput: unknown): EventObject {

@@ -9,11 +9,12 @@ import type {
   AnyTransitionDefinition,
   EventObject,
 } from 'xstate';
-import { copyForDelivery } from '../data/aliasing.ts';
+import { copyForDelivery, deepCopy } from '../data/aliasing.ts';
 import { isMutationError } from '../data/differences.ts';
 import type { Distribution } from '../data/distribution.ts';
 import { validateDistribution } from '../data/distribution.ts';
 import { SourceError, StateError } from '../data/state-error.ts';
+import { needsClock, withClock } from './clock.ts';
 import { validateEffect } from './effect-rules.ts';
 import type { Effect } from './effects.ts';
 import { Interpreter, type StepListener } from './interpreter.ts';
@@ -82,18 +83,21 @@ export function withCoverage<T>(callback: () => T): T {
 export interface Stepper {
   /** The machine with its delays replaced, for tools that read its structure. */
   readonly machine: AnyStateMachine;
-  /** The first state, with the effects of entering it. */
-  start(input: unknown): LocalStep;
+  /** The first state, with the effects of entering it. `now` is the reading of the node's clock, if there is one. */
+  start(input: unknown, now?: number): LocalStep;
+  /** Takes an event that {@link withClock} has completed. */
   step(state: ProcessState, event: EventObject): LocalStep;
   /** Fires an armed timer and removes it. */
   fire(state: ProcessState, timer: Timer, event: EventObject): LocalStep;
   /**
    * Whether this event enables a transition that has a target or actions, as a choice or an operation requires. A
-   * forbidden transition (`EVENT: {}`) does not count.
+   * forbidden transition (`EVENT: {}`) does not count. Without a reading, a guard that needs one may be true.
    */
-  handles(state: ProcessState, event: EventObject): boolean;
+  handles(state: ProcessState, event: EventObject, now: number | undefined): boolean;
   /** Whether the event enables a transition, even one that has no effect. */
-  takes(state: ProcessState, event: EventObject): boolean;
+  takes(state: ProcessState, event: EventObject, now: number | undefined): boolean;
+  /** Whether a guard for this event reads `now`, so that the passing of time can change its result. */
+  readsNow(state: ProcessState, event: EventObject, now: number): boolean;
 }
 
 const noTimers: readonly Timer[] = [];
@@ -145,7 +149,8 @@ export function createStepper(process: Process, address: string): Stepper {
 
   const compute = (snapshot: AnyMachineSnapshot, timers: readonly Timer[], event: EventObject) => {
     begin(timers);
-    return outcome.finish(interpreter.transition(snapshot, event));
+    const now = process.clock ? (event as { readonly now?: number }).now : undefined;
+    return outcome.finish(interpreter.transition(snapshot, event, now));
   };
 
   /**
@@ -187,10 +192,10 @@ export function createStepper(process: Process, address: string): Stepper {
     }
   };
 
-  const start = (input: unknown): LocalStep => {
+  const start = (input: unknown, now: number | undefined): LocalStep => {
     const computeOnce = (): LocalStep => {
       begin(noTimers);
-      return outcome.finish(interpreter.start(input));
+      return outcome.finish(interpreter.start(input, process.clock ? now : undefined));
     };
     const history = sampleStep(machine, 'start');
     return history === undefined
@@ -201,21 +206,44 @@ export function createStepper(process: Process, address: string): Stepper {
   const enabled = (snapshot: AnyMachineSnapshot, event: EventObject) =>
     interpreter.enabled(snapshot, copyForDelivery(event));
   const checkPureGuard = testPureGuards();
+  const readsNow = ({ snapshot }: ProcessState, event: EventObject, now: number): boolean => {
+    if (!process.clock || snapshot.status !== 'active') return false;
+    let isRead = false;
+    const get = (): number => {
+      isRead = true;
+      return now;
+    };
+    const probe = Object.defineProperty(deepCopy(event), 'now', { get, enumerable: true });
+    runGuarded(snapshot, event.type, () => interpreter.enabled(snapshot, probe));
+    return isRead;
+  };
+  /** The event to test; undefined if its guard needs a reading, and there is none. */
+  const eventToTest = (state: ProcessState, event: EventObject, now: number | undefined) => {
+    if (now !== undefined || !needsClock(process, state.snapshot, event))
+      return withClock(process, state.snapshot, event, now);
+    return readsNow(state, event, 0) ? undefined : event;
+  };
   return {
     machine,
-    start: (input) => runGuarded(undefined, 'its start', () => start(input)),
+    start: (input, now) => runGuarded(undefined, 'its start', () => start(input, now)),
     step: (state, event) => takeStep(state, state.timers, copyForDelivery(event)),
     fire: (state, timer, event) => takeStep(state, removeFiredTimer(state.timers, timer), event),
-    handles({ snapshot }, event) {
-      if (snapshot.status !== 'active' || !interpreter.mayHandle(snapshot, event.type))
+    readsNow,
+    handles(state, declared, now) {
+      const { snapshot } = state;
+      if (snapshot.status !== 'active' || !interpreter.mayHandle(snapshot, declared.type))
         return false;
+      const event = eventToTest(state, declared, now);
+      if (event === undefined) return true;
       return runGuarded(snapshot, event.type, () =>
         checkPureGuard(() => enabled(snapshot, event).some(hasEffect)),
       );
     },
-    takes(state, event) {
+    takes(state, received, now) {
       const { snapshot } = state;
       if (snapshot.status !== 'active') return false;
+      const event = eventToTest(state, received, now);
+      if (event === undefined) return true;
       const isTaken = () => enabled(snapshot, event).length > 0;
       if (interpreter.mayHandle(snapshot, event.type) && runGuarded(snapshot, event.type, isTaken))
         return true;

@@ -8,7 +8,7 @@ import { rejectMisspeltConfig } from './config-rules.ts';
 import { isEffect } from './effect-rules.ts';
 import type { Process } from './process.ts';
 import { isMachine, rejectPromise } from './process-rules.ts';
-import { useServiceHint } from './purity.ts';
+import { useHostHint, useServiceHint } from './purity.ts';
 import { statePaths } from './state-paths.ts';
 
 const useFamilyHint = 'declare a family on the node and emit(start(family, key, input))';
@@ -101,12 +101,12 @@ function rejectUnsupportedFeatures(process: Process): void {
     const description = name === undefined ? 'a plain function' : `the plain function "${name}"`;
     if (type !== undefined && type in unsupportedActions)
       throw new UserError(
-        `${locationOf(node)}: the action ${type.replace('xstate.', '')} reaches outside the machine; ${unsupportedActions[type]}`,
+        `${locationOf(node)}: the action ${type.replace('xstate.', '')} reaches outside the machine; ${unsupportedActions[type]}${useHostHint}`,
         'invalid-machine',
       );
     if (resolve === undefined)
       throw new UserError(
-        `${locationOf(node)}: ${description} is used as an action, which a pure step never runs; use assign(...) to change the context or emit(...) for an effect`,
+        `${locationOf(node)}: ${description} is used as an action, which a pure step never runs; use assign(...) to change the context or emit(...) for an effect${useHostHint}`,
         'invalid-machine',
       );
     if (type === 'xstate.raise') checkDelay(delay, node);
@@ -117,7 +117,7 @@ function rejectUnsupportedFeatures(process: Process): void {
     // An inline delay function is rejected: if it returned undefined, XState would silently raise the event at once.
     if (typeof delay === 'function')
       throw new UserError(
-        `${locationOf(node)}: raise has an inline delay function; give the delay a name, raise(event, { delay: 'name' }), and the duration in setup({ delays }) or in the delays of the process`,
+        `${locationOf(node)}: raise has an inline delay function; give the delay a name, raise(event, { delay: 'name' }), and the duration in setup({ delays }) or in the delays of the process${useHostHint}`,
         'invalid-machine',
       );
     if (typeof delay !== 'string') return;
@@ -181,7 +181,7 @@ function rejectUnsupportedFeatures(process: Process): void {
       const src = invoked?.src;
       const logic = typeof src === 'string' ? implementations.actors[src] : src;
       throw new UserError(
-        `${locationOf(node)}: invoke starts an actor, which cannot be replayed deterministically; ${isMachine(logic) ? useFamilyHint : useServiceHint}`,
+        `${locationOf(node)}: invoke starts an actor, which cannot be replayed deterministically; ${isMachine(logic) ? useFamilyHint : useServiceHint}${useHostHint}`,
         'invalid-machine',
       );
     }

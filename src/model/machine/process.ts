@@ -19,6 +19,14 @@ export type RecordOf<TMachine extends AnyStateMachine> =
         : never
     : never;
 
+/** An operation or a choice is declared without the `now` that its process gets with it. */
+type DeclaredEvent<TMachine extends AnyStateMachine> =
+  EventFrom<TMachine> | WithoutNow<EventFrom<TMachine>>;
+
+type WithoutNow<TEvent> = TEvent extends { readonly type: string; readonly now: number }
+  ? Omit<TEvent, 'now'> & { readonly type: string }
+  : never;
+
 /** The names of the machine's delays, as `setup` declares them; any string if it declares none. */
 type DelayName<TMachine extends AnyStateMachine> = keyof NonNullable<
   Parameters<TMachine['provide']>[0]['delays']
@@ -87,16 +95,16 @@ export interface ProcessOptions<TMachine extends AnyStateMachine> {
    */
   readonly recover?: Recovery<TMachine>;
   /** The events that the process can take spontaneously, such as a vote. Default: none. */
-  readonly choices?: readonly Choice<EventFrom<TMachine>>[];
+  readonly choices?: readonly Choice<DeclaredEvent<TMachine>>[];
   /**
    * Computes the choices that depend on the context and so cannot be listed in advance. They are never immediate. While
    * a choice stays enabled, return the same object for it in each state.
    */
   readonly dynamicChoices?: (args: {
     readonly context: ContextFrom<TMachine>;
-  }) => readonly Omit<Choice<EventFrom<TMachine>>, 'immediate'>[];
+  }) => readonly Omit<Choice<DeclaredEvent<TMachine>>, 'immediate'>[];
   /** The operations that the environment invokes on the process, in order: the requests of a client. */
-  readonly operations?: readonly EventFrom<TMachine>[];
+  readonly operations?: readonly DeclaredEvent<TMachine>[];
   /**
    * The types of further operations that the `operations` of a run may give to this process, such as the commands of an
    * operator. Unlike declared operations, they never start by themselves.
@@ -133,9 +141,11 @@ export interface ProcessOptions<TMachine extends AnyStateMachine> {
    */
   readonly work?: readonly DelayName<TMachine>[];
   /**
-   * If true, every event carries `now`, the node's clock in ms, and timer events also carry `waited`. With `in-runs`,
-   * events carry `now` only in simulated runs, so that the process can be checked under every timing. When `now` is
-   * absent, the machine must allow for any time. Default false.
+   * If true, every event carries `now`, the node's clock in ms, and timer events also carry `waited`; the type `Timed`
+   * adds both. A guard may read them. A run tests a waiting step again only after a step of its node, so use `after` to
+   * wake a process at a given time. With `in-runs`, events carry `now` only in simulated runs, so that the process can
+   * be checked under every timing. When `now` is absent, the machine must allow for any time. Default
+   * false.
    */
   readonly clock?: boolean | 'in-runs';
   /** @internal With `clock: true`: whether the step has the same effects at any time, so that a replay needs no clock for it. */

@@ -12,6 +12,9 @@ export type Impurity = 'clock' | 'randomness' | 'uniqueId' | 'timer' | 'network'
 /** Creates the error for a use of a forbidden global. `use` completes a sentence: `called Math.random()`. */
 export type ImpurityError = (use: string, kind: Impurity) => Error;
 
+/** The end of a message about a feature that only a hosted machine may use. */
+export const useHostHint = `. To keep the machine as it is, run it with machineProcess from 'counterpoint/code'`;
+
 /** The error hint for asynchronous work in a machine: send a request to a service, which is a separate process. */
 export const useServiceHint =
   "call a service instead: emit(send('service', request)), and handle its reply as an event";

@@ -49,6 +49,13 @@ export function taggedStates(
   return statesByTag;
 }
 
+/** The machine that a host runs, by the host's config, which its copies share. The host keeps that machine's state in `context.value`. */
+export const hostedMachines = new WeakMap<object, AnyStateMachine>();
+
+/** The machine whose states and tags a predicate asks for. */
+export const shownMachine = (machine: AnyStateMachine): AnyStateMachine =>
+  hostedMachines.get(machine.config) ?? machine;
+
 /** For each machine, the states and tags that a predicate may test for. */
 const knownStates = new WeakMap<AnyStateMachine, Set<string>>();
 const knownTags = new WeakMap<AnyStateMachine, Set<string>>();
@@ -67,7 +74,7 @@ function shareNames(
   machines: readonly AnyStateMachine[],
   namesOf: (machine: AnyStateMachine) => Iterable<string>,
 ): void {
-  const names = new Set(machines.flatMap((machine) => [...namesOf(machine)]));
+  const names = new Set(machines.flatMap((machine) => [...namesOf(shownMachine(machine))]));
   for (const machine of machines)
     namesByMachine.set(machine, new Set([...(namesByMachine.get(machine) ?? []), ...names]));
 }
@@ -82,7 +89,7 @@ export const optionalStates = new Set<string>();
 export function validateStatePath(machine: AnyStateMachine, path: string, address: string): void {
   const validNames = knownStates.get(machine);
   if (validNames === undefined || validNames.has(path) || optionalStates.has(path)) return;
-  const paths = [...statePaths(machine)];
+  const paths = [...statePaths(shownMachine(machine))];
   const nestedPath = paths.find((candidate) => candidate.endsWith(`.${path}`));
   const closest = nestedPath ?? closestName(String(path), paths);
   throw new UserError(

@@ -10,6 +10,7 @@ import type { Address, Durability, Effect, Message, NodeId, Received } from '../
 import type { ProcessState, StepCoverage, Stepper } from '../machine/local-step.ts';
 import type { Process } from '../machine/process.ts';
 import type { Timer } from '../machine/timers.ts';
+import type { Choose } from '../relation/decision.ts';
 import type { Demand } from '../situation/demand.ts';
 import { type Disk, withoutPendingWrites } from './storage.ts';
 
@@ -70,6 +71,8 @@ export interface NodeState {
   readonly agenda?: BlockedWork;
   /** The inputs that the processes got at the system's start. A restart uses them again. */
   readonly inputs?: Readonly<Record<Address, unknown>>;
+  /** The immediate choices that the last step has enabled. Present only where they can depend on that step's clock. */
+  readonly immediate?: readonly Choose[];
 }
 
 /**

@@ -1,11 +1,10 @@
 /** Steps the processes of a node, and queues the effects of each step. */
 
 import type { EventObject } from 'xstate';
-import { UserError } from '../data/errors.ts';
 import { mergeFields } from '../data/merge-fields.ts';
+import { withClock } from '../machine/clock.ts';
 import type { Address } from '../machine/effects.ts';
 import type { LocalStep } from '../machine/local-step.ts';
-import type { Process } from '../machine/process.ts';
 import type { Timer } from '../machine/timers.ts';
 import type { RunningProcess } from './node.ts';
 import { definitionOf, findProcess, indexOfProcess, placeOfInstance } from './node.ts';
@@ -16,7 +15,7 @@ export function handleEvent(draft: NodeDraft, address: Address, event: EventObje
   const running = findProcess(draft, address);
   if (running === undefined) return;
   const { stepper, process } = definitionOf(draft.definition, address);
-  const timedEvent = withClock(draft, process, running, event);
+  const timedEvent = withClock(process, running.state.snapshot, event, draft.now);
   applyStep(draft, running, timedEvent, stepper.step(running.state, timedEvent));
 }
 
@@ -32,28 +31,8 @@ export function fireTimer(
   const { stepper, process } = definitionOf(draft.definition, address);
   const copy =
     process.clock === true ? mergeFields(timer.event, { waited: waitedMs }) : { ...timer.event };
-  const event = withClock(draft, process, running, copy);
+  const event = withClock(process, running.state.snapshot, copy, draft.now);
   applyStep(draft, running, event, stepper.fire(running.state, timer, event));
-}
-
-/** A step depends on the time, and its decision has none. */
-export class MissingClock extends UserError {}
-
-function withClock(
-  draft: NodeDraft,
-  process: Process,
-  { state }: RunningProcess,
-  event: EventObject,
-): EventObject {
-  if (!process.clock || (process.clock === 'in-runs' && draft.now === undefined)) return event;
-  if (draft.now === undefined && process.ignoresClock?.(state.snapshot, event)) return event;
-  if (draft.now === undefined)
-    throw new MissingClock(
-      `machine "${process.machine.id}" reads its node's clock, which exists only in a run and under timed timing; run it, or check it with timed timing`,
-      'invalid-machine',
-    );
-  const timedEvent: EventObject & { readonly now: number } = mergeFields(event, { now: draft.now });
-  return timedEvent;
 }
 
 export function startProcess(
@@ -63,7 +42,7 @@ export function startProcess(
   parent?: Address,
 ): void {
   const { stepper } = definitionOf(draft.definition, address);
-  const step = stepper.start(input);
+  const step = stepper.start(input, draft.now);
   const running: RunningProcess =
     parent === undefined ? { address, state: step.state } : { address, state: step.state, parent };
   // Declared processes come first, in their order. Instances follow, sorted by address: the order in which they

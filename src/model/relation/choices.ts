@@ -11,6 +11,7 @@ import {
   type NodeState,
   type RunningProcess,
 } from '../node/node.ts';
+import type { NodeRun } from '../node/node-run.ts';
 import type { Instance } from '../system/instance.ts';
 import type { State } from '../system/state.ts';
 import type { Choose } from './decision.ts';
@@ -33,16 +34,17 @@ export function declaredChoices(process: Process, { state }: RunningProcess): re
   return [...choices, ...dynamicChoices({ context: state.snapshot.context })];
 }
 
-/** The choices of a running process for which its machine has an enabled transition. */
+/** The choices of a running process for which its machine has an enabled transition while its clock reads `now`. */
 export function enabledChoices(
   definition: NodeDefinition,
   running: RunningProcess,
+  now: number | undefined,
 ): readonly Choice[] {
   const { process, stepper } = definitionOf(definition, running.address);
   const declared = declaredChoices(process, running);
   if (declared.length === 0) return noChoices;
   return declared.filter(
-    ({ event, weight = 1 }) => weight > 0 && stepper.handles(running.state, event),
+    ({ event, weight = 1 }) => weight > 0 && stepper.handles(running.state, event, now),
   );
 }
 
@@ -66,13 +68,14 @@ const isImmediate = ({ immediate }: Choice): boolean => immediate === true;
 /** The enabled immediate choices of a node; none while it is down or blocked. */
 export function immediateChoices(definition: NodeDefinition, node: NodeState): readonly Choose[] {
   if (!node.up || isNodeBlocked(node)) return noChoices;
+  if (node.immediate !== undefined) return node.immediate;
   const cache = choiceCacheOf(definition);
   if (cache === null) return noChoices;
   if (cache.running === node.running) return cache.all;
   const choosers = cache.all.map(({ process }) => process);
   let allChoices: readonly Choose[] = noChoices;
   for (const running of changedProcesses(cache.running, node.running, choosers)) {
-    const choices = immediateChoicesOf(definition, running);
+    const choices = immediateChoicesOf(definition, running, undefined);
     if (choices.length > 0)
       allChoices = allChoices.length === 0 ? choices : [...allChoices, ...choices];
   }
@@ -81,11 +84,35 @@ export function immediateChoices(definition: NodeDefinition, node: NodeState): r
   return allChoices;
 }
 
+const hasTimedImmediate = memoize(({ processes, families }: NodeDefinition): boolean =>
+  [...processes, ...families.values()].some(
+    ({ process }) => process.clock && process.choices?.some(isImmediate),
+  ),
+);
+
+/**
+ * An immediate choice belongs to the step that enabled it, and has that step's reading of the clock. A state has no
+ * time, so a node whose choices can read the clock remembers which of them are open.
+ */
+export function withImmediateChoices(
+  definition: NodeDefinition,
+  run: NodeRun,
+  now: number | undefined,
+): NodeRun {
+  if (now === undefined || !hasTimedImmediate(definition)) return run;
+  const { node } = run;
+  if (!node.up || isNodeBlocked(node)) return run;
+  const immediate = node.running.flatMap((running) => immediateChoicesOf(definition, running, now));
+  if (immediate.length === 0 && node.immediate?.length === 0) return run;
+  return { ...run, node: { ...node, immediate } };
+}
+
 function immediateChoicesOf(
   definition: NodeDefinition,
   running: RunningProcess,
+  now: number | undefined,
 ): readonly Choose[] {
-  const enabled = enabledChoices(definition, running);
+  const enabled = enabledChoices(definition, running, now);
   if (enabled.length === 0) return noChoices;
   return enabled
     .filter(isImmediate)

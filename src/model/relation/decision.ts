@@ -3,6 +3,7 @@
  * decisions.
  */
 import type { EventObject } from 'xstate';
+import { mergeFields } from '../data/merge-fields.ts';
 import { withoutTraffic } from '../data/redaction.ts';
 import type { Address, Message, NodeId } from '../machine/effects.ts';
 
@@ -188,4 +189,9 @@ export function describeDecision(decision: Decision): string {
 export function describeMessage(message: Message): string {
   const { type, ...payload } = withoutTraffic(message);
   return Object.keys(payload).length === 0 ? type : `${type} ${JSON.stringify(payload)}`;
+}
+
+/** The decision with the reading of its node's clock, if the node has one. */
+export function atReading<D extends ActingDecision>(decision: D, now: number | undefined): D {
+  return now === undefined ? decision : mergeFields(decision, { now });
 }

@@ -26,7 +26,15 @@ import type { UntimedTiming } from '../system/property.ts';
 import type { FullScope } from '../system/scope.ts';
 import { nodeAt, type State } from '../system/state.ts';
 import { enabledChoices, openImmediateChoices } from './choices.ts';
-import type { ActingDecision, Choose, Decision, Durable, Invoke, Restart } from './decision.ts';
+import {
+  type ActingDecision,
+  atReading,
+  type Choose,
+  type Decision,
+  type Durable,
+  type Invoke,
+  type Restart,
+} from './decision.ts';
 import { idleReason } from './idle.ts';
 import { enabledOperations, nodeStep } from './node-step.ts';
 import { isCut } from './relation.ts';
@@ -37,13 +45,16 @@ import { dueExpirations, isDetectionPending } from './synchronous.ts';
 export interface DecisionLimits {
   readonly scope: FullScope;
   readonly timing: UntimedTiming;
+  /** In a run: the reading of a node's clock, by its index. */
+  readonly readingOf?: ((node: number) => number | undefined) | undefined;
 }
 
-/** The decisions that a node can take without a message. */
+/** The decisions that a node can take without a message, while its clock reads `now`. */
 export function localDecisions(
   instance: Instance,
   definition: NodeDefinition,
   node: NodeState,
+  now?: number,
 ): LocalDecisions {
   const isReady = node.up && !isNodeBlocked(node);
   const steps: (Durable | Choose)[] = [];
@@ -55,7 +66,7 @@ export function localDecisions(
   if (isReady) {
     for (const running of node.running) {
       const process = running.address;
-      for (const { event } of enabledChoices(definition, running))
+      for (const { event } of enabledChoices(definition, running, now))
         steps.push({ type: 'choose', process, event });
       for (const timer of running.state.timers) {
         const suspects = suspectsOf(instance, definition, running, timer);
@@ -66,7 +77,7 @@ export function localDecisions(
       const running = node.running.find((candidate) => candidate.address === address);
       if (running === undefined) continue;
       for (const operation of enabledOperations(definition, node, position))
-        if (stepper.handles(running.state, operation))
+        if (stepper.handles(running.state, operation, now))
           operations.push({ type: 'invoke', process: address, operation });
     }
   }
@@ -108,13 +119,18 @@ export function enabledDecisions(
   state: State,
   limits: DecisionLimits,
 ): readonly Decision[] {
-  const { scope, timing } = limits;
+  const { scope, timing, readingOf } = limits;
   const immediate = openImmediateChoices(instance, state);
   if (immediate.length > 0) return immediate;
   const locals = instance.nodes.map((definition) =>
-    localDecisions(instance, definition, nodeAt(state, definition.index)),
+    localDecisions(
+      instance,
+      definition,
+      nodeAt(state, definition.index),
+      readingOf?.(definition.index),
+    ),
   );
-  const steps: ActingDecision[] = deliveries(instance, state, scope, locals);
+  const steps: ActingDecision[] = deliveries(instance, state, limits, locals);
   for (const local of locals) steps.push(...local.steps);
   const decisions: Decision[] = [...steps];
   for (const local of locals) decisions.push(...local.operations);
@@ -141,7 +157,7 @@ function* lanes(state: State): Generator<{ target: number; link: readonly Routed
 function deliveries(
   instance: Instance,
   state: State,
-  scope: FullScope,
+  { scope, readingOf }: DecisionLimits,
   locals: readonly LocalDecisions[],
 ): ActingDecision[] {
   const decisions: ActingDecision[] = [];
@@ -153,9 +169,10 @@ function deliveries(
     for (const envelope of deliverableEnvelopes(link, network)) {
       if (isCut(state, envelope.source, target)) continue;
       const { from, to, message } = envelope;
-      const decision: ActingDecision = { type: 'deliver', from, to, message };
-      const run = () => nodeStep(instance, target, node, decision);
-      if (idleReason(instance, definition, node, envelope, run) !== undefined) continue;
+      const decision = { type: 'deliver', from, to, message } as const;
+      const timed = atReading(decision, readingOf?.(target));
+      const run = () => nodeStep(instance, target, node, timed);
+      if (idleReason(instance, definition, node, timed, run) !== undefined) continue;
       decisions.push(decision);
       if (scope.duplication && !keepsDelivered(network))
         decisions.push({ ...decision, duplicate: true });

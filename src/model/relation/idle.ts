@@ -9,19 +9,19 @@ import type { Instance } from '../system/instance.ts';
 import { nodeKey } from './state-key.ts';
 
 /**
- * Why the message has to wait in this state of the node, or undefined if it can be delivered. `run` computes the
- * delivery; it is called only if the result matters.
+ * Why the message has to wait in this state of the node, or undefined if it can be delivered. `envelope` can be
+ * the decision, with its reading of the clock. `run` computes the delivery; it is called only if the result matters.
  */
 export function idleReason(
   { network, observer, hasHistory }: Pick<Instance, 'network' | 'observer' | 'hasHistory'>,
   definition: NodeDefinition,
   before: NodeState,
-  envelope: Envelope,
+  envelope: Envelope & { readonly now?: number | undefined },
   run: () => NodeRun,
 ): string | undefined {
   if (network.idle === 'consume') return undefined;
   if (network.idle === 'wait')
-    return acceptsMessage(definition, before, envelope)
+    return acceptsMessage(definition, before, envelope, envelope.now)
       ? undefined
       : `${envelope.to} has no transition for it now, so it waits`;
   const { node, effects } = run();
@@ -45,9 +45,14 @@ function hasChanged(before: NodeState, after: NodeState): boolean {
   return nodeKey(before) !== nodeKey(after) || !haveSameKeyOrder(contexts(before), contexts(after));
 }
 
-function acceptsMessage(definition: NodeDefinition, node: NodeState, envelope: Envelope): boolean {
+function acceptsMessage(
+  definition: NodeDefinition,
+  node: NodeState,
+  envelope: Envelope,
+  now: number | undefined,
+): boolean {
   const running = findProcess(node, envelope.to);
   if (running === undefined) return false;
   const { stepper } = definitionOf(definition, envelope.to);
-  return stepper.takes(running.state, eventOf(definition, envelope));
+  return stepper.takes(running.state, eventOf(definition, envelope), now);
 }

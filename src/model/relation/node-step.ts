@@ -23,7 +23,7 @@ import { matchOperation, possibleOperations } from '../situation/demand.ts';
 import { injectedError, isFaultEvent } from '../situation/faults.ts';
 import type { Instance } from '../system/instance.ts';
 import { isPreparationEvent } from '../system/opaque-execution.ts';
-import { declaredChoices } from './choices.ts';
+import { declaredChoices, withImmediateChoices } from './choices.ts';
 import {
   type ActingDecision,
   type Choose,
@@ -44,6 +44,14 @@ export function nodeStep(
 ): NodeRun {
   const definition = instance.nodes[index];
   if (definition === undefined) throw new Error(`invariant broken: there is no node ${index}`);
+  return withImmediateChoices(definition, runDecision(definition, before, decision), decision.now);
+}
+
+function runDecision(
+  definition: NodeDefinition,
+  before: NodeState,
+  decision: ActingDecision,
+): NodeRun {
   if (decision.type === 'restart') {
     if (before.up) return rejectDecision(decision, `${definition.id} is up`);
     const tail = tailLength(before.disk);
@@ -153,7 +161,7 @@ function validateChoice(
       : declared.isExternal === true && (isFaultEvent(event) || isPreparationEvent(event));
   if (!isInjected && (choice === undefined || choice.weight === 0))
     rejectDecision(decision, `${process} declares no such choice`);
-  if (!stepper.handles(running.state, event))
+  if (!stepper.handles(running.state, event, decision.now))
     rejectDecision(decision, `${process} has no enabled transition for this event`);
 }
 
@@ -172,7 +180,7 @@ function invoke(
     ? 0
     : operationCountAfter(definition, node, processIndex, decision);
   const { state } = requireRunning(node, process, decision);
-  if (definition.processes[processIndex]?.stepper.handles(state, operation) !== true)
+  if (definition.processes[processIndex]?.stepper.handles(state, operation, now) !== true)
     return rejectDecision(decision, `${process} has no enabled transition for this event`);
   if (isAlert)
     return runNode(definition, node, { kind: 'event', process, event: operation, now }, crashAfter);

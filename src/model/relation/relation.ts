@@ -34,7 +34,7 @@ import {
   type StateDraft,
   stateWith,
 } from '../system/state.ts';
-import { openImmediateChoices } from './choices.ts';
+import { openImmediateChoices, withImmediateChoices } from './choices.ts';
 import type { ActingDecision, Decision } from './decision.ts';
 import { applyFault } from './fault-steps.ts';
 import { idleReason } from './idle.ts';
@@ -91,7 +91,8 @@ export function initialState(instance: Instance, options: StartOptions = {}): St
     const operations = Array.from(definition.processes, () => 0);
     const nodeInputs = inputEntries.length === 0 ? undefined : Object.fromEntries(inputEntries);
     const fresh = nodeState(false, [], operations, emptyDisk, undefined, nodeInputs);
-    const started = runNode(definition, fresh, { kind: 'start', now }, undefined);
+    const run = runNode(definition, fresh, { kind: 'start', now }, undefined);
+    const started = withImmediateChoices(definition, run, now);
     const { inputs: _, ...withoutInputs } = started.node;
     nodes.push(restarts === 0 ? withoutInputs : started.node);
     effects.push(...started.effects);

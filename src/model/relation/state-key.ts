@@ -52,7 +52,7 @@ export function nodeKey(node: NodeState): string {
   const cache = nodeKeys();
   let key = cache.get(node);
   if (key !== undefined) return key;
-  const { up, running, operations, disk, agenda, inputs } = node;
+  const { up, running, operations, disk, agenda, inputs, immediate } = node;
   const parts = [
     up ? 'up' : 'down',
     ...running.map(({ address, state, parent }) => processKey(address, state) + (parent ?? '')),
@@ -61,6 +61,7 @@ export function nodeKey(node: NodeState): string {
   ];
   if (agenda !== undefined) parts.push(canonical(agenda, 'held effects'));
   if (inputs !== undefined) parts.push(canonical(inputs, 'the inputs of an initial state'));
+  if (immediate?.length) parts.push(canonical(immediate, 'a choice'));
   key = parts.join('\n');
   cache.set(node, key);
   return key;

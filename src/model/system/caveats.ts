@@ -1,5 +1,6 @@
-/** What limits the figures of runs: a horizon that cuts their scenario, and the defaults that shape them. */
+/** What limits the results of runs: a horizon that cuts their scenario, steps that never happen, and defaults. */
 import { formatDuration } from '../data/format-duration.ts';
+import { joinWithAnd } from '../data/join-with-and.ts';
 
 /** A run has ended before its scenario did. */
 export interface Cut {
@@ -20,12 +21,23 @@ export interface DefaultInEffect {
   readonly leavesBacklog?: true;
 }
 
+/** A step that its machine did not take until the end of a run. */
+export interface WaitingStep {
+  readonly kind: 'operation' | 'choice' | 'message';
+  /** The type of its event. */
+  readonly type: string;
+  readonly process: string;
+  /** Whether its guard has read `now`, so that time alone might have made it possible. */
+  readonly readsClock: boolean;
+}
+
 export interface Caveats {
   /** Present if the figures cover only a part of the scenario. */
   readonly cut?: Cut;
   readonly defaults?: readonly DefaultInEffect[];
   /** Two orchestrators that have committed different logs. */
   readonly splitBrain?: readonly [string, string];
+  readonly waitingSteps?: readonly WaitingStep[];
 }
 
 /** The defaults of all runs, and the first cut. One that nobody has requested comes before the others. */
@@ -34,11 +46,35 @@ export function mergeCaveats(runs: readonly Caveats[]): Caveats {
   const cut = cuts.find(({ isRequested }) => !isRequested) ?? cuts[0];
   const byText = new Map(runs.flatMap(({ defaults = [] }) => defaults).map((it) => [it.text, it]));
   const splitBrain = runs.find((run) => run.splitBrain)?.splitBrain;
+  const waitingSteps = distinctSteps(runs.flatMap((run) => run.waitingSteps ?? []));
   return {
+    ...(waitingSteps.length > 0 && { waitingSteps }),
     ...(cut && { cut }),
     ...(splitBrain && { splitBrain }),
     ...(byText.size > 0 && { defaults: [...byText.values()] }),
   };
+}
+
+const nameOf = ({ kind, type, process }: WaitingStep): string =>
+  `the ${kind} ${type} ${kind === 'message' ? 'to' : 'of'} ${process}`;
+
+/** Each step once. It reads the clock if any of its occurrences does. */
+export function distinctSteps(steps: readonly WaitingStep[]): readonly WaitingStep[] {
+  return [...Map.groupBy(steps, nameOf).values()].map(
+    (alike) => alike.find(({ readsClock }) => readsClock) ?? (alike[0] as WaitingStep),
+  );
+}
+
+const maxNamedSteps = 4;
+
+/** `the choice VOTE of p1 still waited`, with advice if a guard has read the clock. */
+export function describeWaitingSteps(steps: readonly WaitingStep[]): string {
+  const names = steps.toSorted((a, b) => Number(b.readsClock) - Number(a.readsClock)).map(nameOf);
+  const more = names.length > maxNamedSteps ? [`${names.length - maxNamedSteps} more`] : [];
+  const waited = `${joinWithAnd([...names.slice(0, maxNamedSteps), ...more])} still waited`;
+  const timed = [...new Set(steps.flatMap(({ type, readsClock }) => (readsClock ? type : [])))];
+  if (timed.length === 0) return waited;
+  return `${waited}. The guard of ${joinWithAnd(timed)} reads \`now\`, but a run tests it again only after a step of its node; if time alone should enable it, wake the process with \`after\``;
 }
 
 export const describeCut = ({ atMs, before }: Cut, subject = 'The run', option = '--horizon') =>

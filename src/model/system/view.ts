@@ -2,7 +2,12 @@
 import type { AnyStateMachine, ContextFrom, StateValue } from 'xstate';
 import type { Address, NodeId } from '../machine/effects.ts';
 import type { Node, Process, RecordOf } from '../machine/process.ts';
-import { taggedStates, validateStatePath, validateTag } from '../machine/state-paths.ts';
+import {
+  shownMachine,
+  taggedStates,
+  validateStatePath,
+  validateTag,
+} from '../machine/state-paths.ts';
 import type { Envelope, RunningProcess } from '../node/node.ts';
 import type { ClientHistory } from './client-history.ts';
 import type { FaultCount } from './state.ts';
@@ -157,7 +162,7 @@ class LiveView implements LiveProcess {
 
   in(path: string): boolean {
     if (path === this.#path && path !== undefined) return this.#isIn;
-    const isIn = typeof path === 'string' && valueIncludes(this.value, splitPath(path));
+    const isIn = typeof path === 'string' && valueIncludes(this.#shownValue(), splitPath(path));
     if (!isIn) validateStatePath(this.#machine, path, this.address);
     this.#path = path;
     this.#isIn = isIn;
@@ -165,10 +170,14 @@ class LiveView implements LiveProcess {
   }
 
   hasTag(tag: string): boolean {
-    const paths = taggedStates(this.#machine).get(tag);
-    if (paths?.some((path) => valueIncludes(this.value, path)) === true) return true;
+    const paths = taggedStates(shownMachine(this.#machine)).get(tag);
+    if (paths?.some((path) => valueIncludes(this.#shownValue(), path)) === true) return true;
     validateTag(this.#machine, tag, this.address);
     return false;
+  }
+
+  #shownValue(): StateValue {
+    return shownMachine(this.#machine) === this.#machine ? this.value : this.context.value;
   }
 }
 

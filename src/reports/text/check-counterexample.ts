@@ -39,7 +39,7 @@ export function counterexampleText(
   const title =
     isShortest && ((result.complete && result.symbolic !== true) || isSafety(kind))
       ? 'Shortest counterexample'
-      : `Counterexample${property === result.calls?.violatedWithLaterStarts ? ' with a later start' : ''}`;
+      : 'Counterexample';
   if (explained !== undefined) return failureText(explained, { title, locate, showsAllSteps }, io);
   const declared = (system.properties ?? []) as readonly { name: string; description?: string }[];
   const meaning = declared.flatMap((each) => (each.name === name ? (each.description ?? []) : []));

@@ -3,6 +3,7 @@ import type { FuzzResult, ScopeExcess } from '../../fuzzing/index.ts';
 import type { AnySystem } from '../../index.ts';
 import { formatDuration, formatRoughly } from '../../model/data/format-duration.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
+import { describeWaitingSteps } from '../../model/system/caveats.ts';
 import { instantiate } from '../../model/system/instance.ts';
 import { topologyOf } from '../../simulator/topology/topology.ts';
 import {
@@ -53,6 +54,7 @@ export function fuzzSummary(result: FuzzResult, system: AnySystem, io: Terminal)
           : describeSubstitutions(result.activity),
       ],
       ['Cut short', describeTruncation(result)],
+      ['Waiting', verdict === 'holds' && describeWaiting(result)],
     ],
     io,
   );
@@ -64,7 +66,11 @@ export const fuzzCaveats = (result: FuzzResult, system: AnySystem): readonly unk
   describeSampleGaps(system, result),
   longTimerClause(system, result),
   describeTruncation(result),
+  describeWaiting(result),
 ];
+
+const describeWaiting = ({ waitingSteps }: FuzzResult): string | undefined =>
+  waitingSteps && `At the end of some runs, ${describeWaitingSteps(waitingSteps)}.`;
 
 const longestFaultClause = ({ verdict, longestFaultMs }: FuzzResult): string =>
   verdict === 'holds' && longestFaultMs !== undefined

@@ -1,12 +1,7 @@
 /** What runs of real services have left untested. */
 import type { FuzzResult } from '../../fuzzing/index.ts';
 import { formatMeasured } from '../../model/data/format-duration.ts';
-import {
-  type Activity,
-  describeMergedDatabases,
-  type LookAheadActivity,
-  type TimerActivity,
-} from '../../model/system/activity.ts';
+import type { Activity, LookAheadActivity, TimerActivity } from '../../model/system/activity.ts';
 import type { OpaqueExecution } from '../../model/system/opaque-execution.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import { pluralize } from './phrases.ts';
@@ -65,9 +60,7 @@ function describeUntestedRaces(activity: Activity): string | undefined {
 }
 
 export function describeSubstitutions(activity: Activity | undefined): string {
-  const programs = activity?.substitutions?.map((clause) => `The program ${clause}.`) ?? [];
-  const merged = describeMergedDatabases(activity?.databases);
-  return [...programs, ...(merged ? [`Unlike on a real server, ${merged}.`] : [])].join(' ');
+  return activity?.substitutions?.map((clause) => `The program ${clause}.`).join(' ') ?? '';
 }
 
 /** What a `holds` leaves open, including data that never changed and the code behind the timers that never fired. */

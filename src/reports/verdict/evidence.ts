@@ -33,11 +33,7 @@ export function ranOutOfBudget({ verdict, complete }: CheckResult): boolean {
 }
 
 /** The violated property whose counterexample is printed. */
-export function reportedProperty({ properties, calls }: CheckResult): CheckedProperty | undefined {
+export function reportedProperty({ properties }: CheckResult): CheckedProperty | undefined {
   const violated = properties.filter(({ verdict }) => verdict === 'violated');
-  return (
-    violated.find(({ counterexample }) => counterexample !== undefined) ??
-    violated[0] ??
-    calls?.violatedWithLaterStarts
-  );
+  return violated.find(({ counterexample }) => counterexample !== undefined) ?? violated[0];
 }

@@ -1,13 +1,9 @@
 /** The verdict of a fuzz campaign in one sentence. */
 import type { FuzzResult, Violation } from '../../fuzzing/index.ts';
 import { lateWritesClause } from '../../model/system/late-writes.ts';
+import { evaluatesNothing } from '../../simulator/verdicts/evidence.ts';
 import { formatCount, pluralize } from './phrases.ts';
-import {
-  describeRunCount,
-  evaluatesNothing,
-  heldInRunsMessage,
-  nothingEvaluatedMessage,
-} from './run-verdict.ts';
+import { describeRunCount, heldInRunsMessage, nothingEvaluatedMessage } from './run-verdict.ts';
 
 export function describeVerdict({
   verdict,

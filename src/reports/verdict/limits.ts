@@ -30,6 +30,7 @@ export function limitsOf(
         ? `never exercised: ${listed(vacuous)}`
         : `${listed(vacuous)} never applied`),
     ...unexercised(remarks),
+    describeNeverHappened(result),
     remarks.some(({ subjects }) => subjects === undefined) &&
       `see the ${remarks.length === 1 ? 'note' : 'notes'} above`,
     outside > 0 && `nothing checked beyond ${describeBounds(bounds)}`,
@@ -54,6 +55,16 @@ export function describeUnchecked(
   const declared = (system.properties ?? []) as readonly Property[];
   const unchecked = declared.filter(({ name }) => !properties.some((one) => one.name === name));
   return unchecked.length > 0 && `${listed(unchecked)} not checked`;
+}
+
+/** `never happened: the operation LOCK and the timer unlock of door; the choice VOTE of p1`. */
+function describeNeverHappened({ neverHappened }: CheckResult): string | false {
+  if (neverHappened === undefined) return false;
+  const clauses = [...Map.groupBy(neverHappened, ({ process }) => process)].map(
+    ([process, steps]) =>
+      `${joinWithAnd(steps.map(({ kind, name }) => `the ${kind} ${name}`))} of ${process}`,
+  );
+  return `never happened: ${clauses.join('; ')}`;
 }
 
 const omittedSearches = { stages: 'the stages', smallest: 'the smallest parameter values' };

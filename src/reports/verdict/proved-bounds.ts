@@ -2,7 +2,6 @@
 import type { CheckedProperty, FaultBounds } from '../../checker/check-contract.ts';
 import type { CheckResult } from '../../index.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
-import { onlyWithCommonStart } from './check-verdict.ts';
 import { formatCount, formatSettings, pluralize } from './phrases.ts';
 
 const describeCrashes = (count: number): string => (count === 1 ? '1 crash' : `${count} crashes`);
@@ -56,13 +55,8 @@ export function describeProved(
       : provedWithin.map((each) => `with ${describeUpTo(each)}`).join(', and '),
   );
   if (clauses.length === 0) return calls.largest ? 'nothing, not even without faults' : '';
-  const conditions = [
-    chosenParameters && `only for ${formatSettings(chosenParameters)}`,
-    calls.violatedWithLaterStarts && onlyWithCommonStart,
-  ]
-    .filter(Boolean)
-    .join(', ');
-  return (conditions && `${conditions}: `) + clauses.join('; ');
+  const condition = chosenParameters ? `only for ${formatSettings(chosenParameters)}: ` : '';
+  return condition + clauses.join('; ');
 }
 
 /** Whether the search has proved every property. Goals can be reached long before it ends. */

@@ -1,27 +1,12 @@
 /** The verdict line of simulated runs. It states what the runs did not exercise, so that `holds` is never vacuous. */
 
-import type { PropertyVerdict, Run, Verdict } from '../../index.ts';
+import type { PropertyVerdict, Run } from '../../index.ts';
 import { queueOrderClause } from '../../model/system/caveats.ts';
 import { lateWritesClause } from '../../model/system/late-writes.ts';
+import { evaluatesNothing } from '../../simulator/verdicts/evidence.ts';
 import { settledSample } from '../../simulator/verdicts/settled-sample.ts';
 import { noEffectClause } from '../story/inert-text.ts';
 import { formatCount, pluralize } from './phrases.ts';
-
-interface Verdicts {
-  readonly verdict: Verdict;
-  readonly properties: readonly PropertyVerdict[];
-}
-
-/** The result as the commands report it: `unknown` instead of `holds` if no property was evaluated. */
-export function withReportedVerdict<T extends Verdicts>(result: T): T {
-  const isVacuous = result.verdict === 'holds' && evaluatesNothing(result.properties);
-  return isVacuous ? { ...result, verdict: 'unknown' } : result;
-}
-
-/** Whether no property was evaluated. A `reachable` property whose goal was not reached counts as not evaluated. */
-export function evaluatesNothing(properties: readonly PropertyVerdict[]): boolean {
-  return properties.every(({ kind, verdict }) => kind === 'reachable' && verdict === 'unknown');
-}
 
 /** The verdict line for when no property was evaluated. `context` is `in this run` or `on this path`. */
 export function nothingEvaluatedMessage(context: string): string {

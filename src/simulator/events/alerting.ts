@@ -158,5 +158,8 @@ export class Alerting {
 
 function isNews({ node, process }: Monitor, change: AlertChange, execution: Execution): boolean {
   const running = findProcess(execution.node(node), process.address);
-  return running !== undefined && process.stepper.handles(running.state, change);
+  return (
+    running !== undefined &&
+    process.stepper.handles(running.state, change, execution.readingOf(node))
+  );
 }

@@ -18,6 +18,9 @@ export interface ScheduledChoice {
   alternatives: readonly EventObject[];
 }
 
+/** Whether the instances of a node's families have choices, and whether those can read the clock. */
+export type FamilyChoices = 'none' | 'untimed' | 'timed';
+
 /** The scheduled choices of one node. A crash clears them. */
 export class ScheduledChoices {
   readonly #scheduled = new Map<Address, ScheduledChoice[]>();
@@ -28,15 +31,16 @@ export class ScheduledChoices {
 
   /**
    * The processes for which {@link next} must be called, in their order. An instance needs no new draw while it keeps its
-   * state and its scheduled choices. Declared processes are always asked, since an external one changes by itself.
+   * state and its scheduled choices, unless it has a clock. Declared processes are always asked, since an external one changes by itself.
    */
-  takeDue(running: readonly RunningProcess[], instancesChoose: boolean): readonly RunningProcess[] {
+  takeDue(running: readonly RunningProcess[], families: FamilyChoices): readonly RunningProcess[] {
+    if (families === 'timed') return running;
     const due: RunningProcess[] = [];
     for (const process of running) {
       if (process.parent !== undefined) break;
       due.push(process);
     }
-    if (!instancesChoose) return due;
+    if (families === 'none') return due;
     for (const process of changedProcesses(this.#examined, running, this.#released))
       if (process.parent !== undefined) due.push(process);
     this.#examined = running;
@@ -46,6 +50,11 @@ export class ScheduledChoices {
 
   has(choice: ScheduledChoice): boolean {
     return this.#scheduled.get(choice.process)?.includes(choice) === true;
+  }
+
+  /** Whether this choice, or an alternative to it, is scheduled. */
+  covers(process: Address, event: EventObject): boolean {
+    return this.#scheduled.get(process)?.some((one) => one.alternatives.includes(event)) === true;
   }
 
   /** Removes a choice that has fired or was cancelled. */

@@ -1,7 +1,7 @@
 /** Handles arriving messages: each is delivered, duplicated, dropped, held, or deferred until its node is free. */
 import { mergeFields } from '../../model/data/merge-fields.ts';
 import type { NodeState, RoutedEnvelope } from '../../model/node/node.ts';
-import type { ActingDecision, DropCause } from '../../model/relation/decision.ts';
+import { type ActingDecision, atReading, type DropCause } from '../../model/relation/decision.ts';
 import { idleReason } from '../../model/relation/idle.ts';
 import { nodeStep } from '../../model/relation/node-step.ts';
 import { isCut } from '../../model/relation/relation.ts';
@@ -97,8 +97,9 @@ export class Deliveries {
   ): boolean {
     if (this.#instance.network.idle === 'consume') return false;
     const { definition } = this.#execution.scheduleOf(target);
-    const reason = idleReason(this.#instance, definition, node, decision, () =>
-      nodeStep(this.#instance, target, node, decision),
+    const timed = atReading(decision, this.#execution.readingOf(target));
+    const reason = idleReason(this.#instance, definition, node, timed, () =>
+      nodeStep(this.#instance, target, node, timed),
     );
     return reason !== undefined;
   }

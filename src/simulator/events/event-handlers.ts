@@ -155,7 +155,8 @@ export class EventHandlers {
         const { process, event } = pending.choice;
         choices.remove(pending.choice);
         const running = findProcess(execution.node(node), process);
-        const enabled = running === undefined ? [] : enabledChoices(definition, running);
+        const now = execution.readingOf(node);
+        const enabled = running === undefined ? [] : enabledChoices(definition, running, now);
         if (enabled.some((choice) => choice.event === event))
           execution.act(node, { type: 'choose', process, event });
         else this.#scheduler.scheduleChoices(node, schedule, execution.node(node));
@@ -239,7 +240,11 @@ export class EventHandlers {
     const execution = this.#execution;
     for (const { address, process, stepper } of execution.scheduleOf(node).definition.processes) {
       const running = findProcess(execution.node(node), address);
-      if (process.isExternal && running !== undefined && stepper.handles(running.state, event))
+      if (
+        process.isExternal &&
+        running !== undefined &&
+        stepper.handles(running.state, event, execution.readingOf(node))
+      )
         execution.act(node, { type: 'choose', process: address, event });
     }
   }
@@ -322,7 +327,11 @@ export class EventHandlers {
     const running = findProcess(execution.node(node), address);
     // The machine may have changed state since the operation was scheduled, and no longer accept it. The operation is
     // then scheduled again once the machine does.
-    if (running === undefined || !stepper.handles(running.state, operation)) return;
+    if (
+      running === undefined ||
+      !stepper.handles(running.state, operation, execution.readingOf(node))
+    )
+      return;
     const decision: ActingDecision = { type: 'invoke', process: address, operation };
     const begun = driver?.begin(address);
     if (driver === undefined || begun === undefined) {

@@ -19,6 +19,7 @@ import {
 } from '../../model/relation/choices.ts';
 import {
   type ActingDecision,
+  atReading,
   type Decision,
   isWriteResult,
 } from '../../model/relation/decision.ts';
@@ -38,7 +39,7 @@ import type { MetricsRecorder } from '../metrics/recorder.ts';
 import type { PreparedSystem } from '../prepared.ts';
 import type { WorkloadDriver } from '../workload/workload-driver.ts';
 import { drawByWeight } from './choices.ts';
-import { clearAfterCrash, type NodeSchedule, newSchedule } from './node-schedule.ts';
+import { clearAfterCrash, type NodeSchedule, newSchedule, readingOf } from './node-schedule.ts';
 import type { Scheduler } from './scheduler.ts';
 
 /** The parts of a simulation that an execution uses. */
@@ -92,6 +93,9 @@ export class Execution {
     return schedule;
   }
 
+  readonly readingOf = (node: number): number | undefined =>
+    readingOf(this.scheduleOf(node), this.#parts.timeline.now);
+
   isPaused({ definition }: NodeSchedule): boolean {
     return this.#parts.faults.at(definition.index).paused;
   }
@@ -129,10 +133,7 @@ export class Execution {
    */
   act(node: number, decision: ActingDecision): boolean {
     const schedule = this.scheduleOf(node);
-    const reading = schedule.clock?.reading ?? this.#parts.timeline.now;
-    const timed: ActingDecision = schedule.hasClock
-      ? mergeFields(decision, { now: reading / 1000 })
-      : decision;
+    const timed = atReading(decision, this.readingOf(node));
     const step = apply(this.#instance, this.state, timed);
     const due = schedule.crashes.length === 0 ? undefined : this.#dueCrash(node, timed, step);
     if (due !== undefined) return this.#actAndCrash(node, timed, step, due);
@@ -238,7 +239,7 @@ export class Execution {
   #chooseImmediate(node: number, runningProcess: RunningProcess): void {
     const { definition } = this.scheduleOf(node);
     const { address: process } = runningProcess;
-    const enabled = enabledChoices(definition, runningProcess).filter(
+    const enabled = enabledChoices(definition, runningProcess, this.readingOf(node)).filter(
       ({ immediate }) => immediate === true,
     );
     const { timeline, streams, injector } = this.#parts;

@@ -56,6 +56,11 @@ export function newSchedule(facts: NodeFacts): NodeSchedule {
   };
 }
 
+/** What the node's clock reads at a virtual time, in ms; undefined if none of its processes has a clock. */
+export function readingOf({ hasClock, clock }: NodeSchedule, nowUs: number): number | undefined {
+  return hasClock ? (clock?.reading ?? nowUs) / 1000 : undefined;
+}
+
 /**
  * Clears the node's volatile state after a crash, and returns the event that it was processing. Deferred messages stay
  * queued, so that they are dropped later.

@@ -45,6 +45,6 @@ export function servesCall(definition: NodeDefinition, node: NodeState, address:
   return (
     running !== undefined &&
     isWorker(declared) &&
-    declared.stepper.handles(running.state, injectedError)
+    declared.stepper.handles(running.state, injectedError, undefined)
   );
 }

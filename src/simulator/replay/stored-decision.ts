@@ -34,7 +34,9 @@ export function originalOf(
     state.nodes[index] as NodeState,
   ];
   if (stored.type === 'choose') {
-    const choices = node.running.filter(isActor).flatMap((one) => enabledChoices(definition, one));
+    const choices = node.running
+      .filter(isActor)
+      .flatMap((one) => enabledChoices(definition, one, stored.now));
     const event = withSameJson(
       choices.map((choice) => choice.event),
       stored.event,

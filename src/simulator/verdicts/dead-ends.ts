@@ -1,5 +1,5 @@
 /** Liveness violations that a single run can show: it deadlocks or terminates before a goal is reached. */
-import { enabledDecisions } from '../../model/relation/enabled.ts';
+import { type DecisionLimits, enabledDecisions } from '../../model/relation/enabled.ts';
 import { categoryOf, kindOf } from '../../model/relation/kinds.ts';
 import { declaredOperations } from '../../model/situation/workload.ts';
 import { hasDeadline } from '../../model/system/deadlines.ts';
@@ -18,9 +18,14 @@ import type { View } from '../../model/system/view.ts';
  * Whether the state is a deadlock: under any timing, only faults and repairs are enabled. If `countsInvocations` is false,
  * starting a new client operation does not count as progress.
  */
-export function isDeadEnd(instance: Instance, state: State, countsInvocations = true): boolean {
+export function isDeadEnd(
+  instance: Instance,
+  state: State,
+  countsInvocations = true,
+  readingOf?: DecisionLimits['readingOf'],
+): boolean {
   const scope = fullScope({}, {}, instance.network);
-  const moves = enabledDecisions(instance, state, { scope, timing: 'asynchronous' });
+  const moves = enabledDecisions(instance, state, { scope, timing: 'asynchronous', readingOf });
   return moves.every((move) => {
     const kind = kindOf(move);
     return categoryOf(kind) !== 'step' || (kind === 'invoke' && !countsInvocations);

@@ -34,13 +34,32 @@ const limits = {
 export const mayAwaitOperations = ({ meter, execution }: AnySystem): boolean =>
   meter === undefined && execution === undefined;
 
-/** `operation` is the last of a sequence that frees the run; it is missing if no trial has found one. */
-export function findFreeingOperation(
-  stuck: LastState,
-  allowed: AllowedOperations,
-): { readonly operation?: Invoke; readonly steps: number } {
+export interface Freeing {
+  /** The last of a sequence that frees the run; missing if no trial has found one. */
+  readonly operation?: Invoke;
+  /** Set if the clients that have begun their operations cannot free the run by themselves. */
+  readonly needsNewClient?: true;
+  readonly steps: number;
+}
+
+/**
+ * A client that has begun will go on, as the holder of a lock releases it. Whether a run may wait for a new client is a
+ * matter of intent: it is right for a barrier, and a bug in a batcher without a timer.
+ */
+export function findFreeingOperation(stuck: LastState, allowed: AllowedOperations): Freeing {
+  const byAny = tryOperations(stuck, allowed);
+  if (byAny.operation === undefined) return byAny;
+  const byBegun = tryOperations(stuck, { ...allowed, onlyBegun: true });
+  const steps = byAny.steps + byBegun.steps;
+  return byBegun.operation ? { ...byBegun, steps } : { ...byAny, needsNewClient: true, steps };
+}
+
+export const describeNewClient = ({ operation, process }: Invoke): string =>
+  `only a new client would end the wait, as by the operation ${operation.type} of ${process}. If the system may wait for that, let its \`blocked\` say so`;
+
+function tryOperations(stuck: LastState, allowed: AllowedOperations): Freeing {
   const { instance, startable } = remainingOperations(stuck.instance, stuck.state, allowed);
-  const first = startable(stuck.state, []);
+  const first = startable(stuck.state, stuck.atUs, []);
   let steps = 0;
 
   /** Lets the system run, and tells whether it has settled on the way. */
@@ -77,9 +96,9 @@ export function findFreeingOperation(
       started.push(next);
       if (settlesWithin(simulation, pause)) return next;
       const isSpent = started.length >= limits.operationsPerTrial || steps >= limits.steps;
-      const isLast = isSpent || startable(simulation.state, started).length === 0;
+      const isLast = isSpent || startable(simulation.state, simulation.now, started).length === 0;
       if (isLast && settlesWithin(simulation, limits.lastPause)) return next;
-      const all = startable(simulation.state, started);
+      const all = startable(simulation.state, simulation.now, started);
       if (isSpent || all.length === 0) return isExcused(simulation) ? next : undefined;
       const alike = all.filter(({ operation }) => keepsType && operation.type === type);
       next = pick(alike.length > 0 ? alike : all, random);

@@ -91,14 +91,18 @@ export class Novelty {
     return readers.size > 0 && readers.has(this.#instance.placeOf(effect.process).node);
   }
 
-  #noteChoice({ process, event }: Choose, before: State): void {
+  #noteChoice({ process, event, now }: Choose, before: State): void {
     const { node } = this.#instance.placeOf(process);
     const running = findProcess(nodeAt(before, node), process);
     if (running === undefined) return;
     const { machine, value } = running.state.snapshot;
     // Instances of a family come and go, so they share their alternatives.
     const place = `${running.parent === undefined ? process : machine.id} ${canonical(value)}`;
-    for (const choice of enabledChoices(this.#instance.nodes[node] as NodeDefinition, running)) {
+    for (const choice of enabledChoices(
+      this.#instance.nodes[node] as NodeDefinition,
+      running,
+      now,
+    )) {
       const key = `${place} ${canonical(choice.event)}`;
       this.#alternatives.set(key, this.#alternatives.get(key) ?? false);
     }

@@ -1,6 +1,7 @@
 /** Decides whether a run that ends with pending work or goals is stuck, by continuing it fairly. */
 import type { Decision } from '../../model/relation/decision.ts';
 import { viewOf } from '../../model/relation/state-view.ts';
+import { describeWaitingSteps } from '../../model/system/caveats.ts';
 import type { Instance } from '../../model/system/instance.ts';
 import { keepsDelivered } from '../../model/system/network.ts';
 import type { Property, PropertyVerdict } from '../../model/system/property.ts';
@@ -16,11 +17,16 @@ import {
   isPowerOfTwo,
 } from './continuation.ts';
 import { hasDemand, isDeadEnd, isRepaired, missedGoals } from './dead-ends.ts';
-import { findFreeingOperation, mayAwaitOperations } from './freeing-operations.ts';
+import {
+  describeNewClient,
+  findFreeingOperation,
+  mayAwaitOperations,
+} from './freeing-operations.ts';
 import { classifyFinalState, type Ending, isSettled, isWaiting } from './outcome.ts';
 import type { PropertyEvaluator } from './property-evaluator.ts';
 import type { PropertyMonitor } from './property-monitor.ts';
 import type { LastState } from './resumed-simulation.ts';
+import { waitingStepsOf } from './waiting-steps.ts';
 import { describeWaits, waitsOf } from './waits.ts';
 
 export interface ProgressOptions {
@@ -65,6 +71,12 @@ export function judgeProgress(
   options: ProgressOptions,
 ): Progress {
   const goals = new PendingGoals(simulation, evaluator, options);
+  if (options.ending.outcome === 'unknown' && lacksData(simulation))
+    return {
+      ending: options.ending,
+      liveness: goals.verdicts(undefined),
+      continuation: { end: 'undecided', steps: 0, untilMs: simulation.now / 1000 },
+    };
   if (!goals.arePending || !options.mayContinue)
     return {
       ending: goals.hasWork
@@ -99,13 +111,26 @@ export function judgeProgress(
     goals.hasWork && final.outcome !== 'stuck'
       ? final
       : endingOf(instance, continuation, final, waits);
+  const undecided = (why: string, verdicts = liveness): Progress => ({
+    ...evidence,
+    ending: { outcome: 'unknown', reason: `${ending.reason}; ${why}` },
+    continuation: { ...continuation, end: 'undecided' },
+    liveness: verdicts,
+    waits,
+  });
+  // A run tests a guard only after a step of its node, so it cannot tell whether time would have ended the wait.
+  const timed = waitingStepsOf(simulation).filter(({ readsClock }) => readsClock);
+  if (ending.outcome === 'stuck' && timed.length > 0)
+    return undecided(describeWaitingSteps(timed), goals.verdicts('undecided'));
   // Fairness does not force clients to start operations, so none of them excuses a violated property.
   const isOnlyStuck =
     ending.outcome === 'stuck' && liveness.every(({ verdict }) => verdict !== 'violated');
   if (isOnlyStuck && mayAwaitOperations(instance.system)) {
     const stuck = { instance, state, atUs: simulation.now };
     const allowed = { instance, mayRetry: simulation.driver === undefined };
-    const freeing = hasDemand(instance) && findFreeingOperation(stuck, allowed).operation;
+    const found = hasDemand(instance) ? findFreeingOperation(stuck, allowed) : undefined;
+    const freeing = found?.operation;
+    if (freeing && found.needsNewClient) return undecided(describeNewClient(freeing));
     if (freeing) {
       const reason = `${ending.reason}; the workload allows operations that would end the wait, such as ${freeing.operation.type} of ${freeing.process}, but this run has not started them`;
       return { ending: { outcome: 'unknown', reason }, liveness, waits, ...evidence };
@@ -114,6 +139,14 @@ export function judgeProgress(
   }
   const isExplained = goals.hasWork || options.ending.outcome !== 'blocked';
   return { ending: isExplained ? ending : options.ending, liveness, waits, ...evidence };
+}
+
+/** Whether the system has stopped for good in a state that it calls undecided, as user code does without a sample. */
+function lacksData({ instance, state, execution }: Simulation): boolean {
+  return (
+    instance.system.undecided?.(viewOf(instance, state)) !== undefined &&
+    isDeadEnd(instance, state, true, execution.readingOf)
+  );
 }
 
 function endingOf(
@@ -240,17 +273,18 @@ class PendingGoals implements Goals {
 
   /** The verdicts, given how the continuation ended; `end` is undefined if there was none. */
   verdicts(end: Continuation['end'] | undefined): readonly PropertyVerdict[] {
-    const { instance, state, isDrained } = this.#simulation;
+    const { instance, state, isDrained, execution } = this.#simulation;
     const hasStopped = end === 'deadlock' || end === 'livelock';
     // A network that keeps its messages could still deliver one that the run has lost. Fairness does not force clients
     // to start operations, so they count only for what is always possible.
     const isFinal = (countsInvocations: boolean): boolean =>
       this.#judgesLiveness &&
       (isDrained
-        ? isDeadEnd(instance, state, countsInvocations)
+        ? isDeadEnd(instance, state, countsInvocations, execution.readingOf)
         : end === 'deadlock' || !keepsDelivered(instance.network));
     const possible = end === 'deadlock' && isFinal(true) ? this.#possible : [];
-    const isOpen = this.#judgesLiveness && (end === 'budget' || end === 'failure');
+    const isOpen =
+      this.#judgesLiveness && (end === 'budget' || end === 'failure' || end === 'undecided');
     const pendingVerdict =
       hasStopped && this.#temporal.size > 0 && isFinal(false)
         ? 'violated'

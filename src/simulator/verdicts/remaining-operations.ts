@@ -3,10 +3,12 @@ import type { EventObject } from 'xstate';
 import { canonical } from '../../model/data/plain-data.ts';
 import { findProcess, isNodeBlocked, type ProcessDefinition } from '../../model/node/node.ts';
 import type { Invoke } from '../../model/relation/decision.ts';
+import { nodeKey } from '../../model/relation/state-key.ts';
 import { type Demand, demandOf, instancesOf } from '../../model/situation/demand.ts';
 import { declaredOperations, withProcesses } from '../../model/situation/workload.ts';
 import type { Instance } from '../../model/system/instance.ts';
 import { nodeAt, type State } from '../../model/system/state.ts';
+import { prepareSystem } from '../prepared.ts';
 
 export interface AllowedOperations {
   /** Its lists or demands are the allowed operations. */
@@ -14,6 +16,8 @@ export interface AllowedOperations {
   readonly isAnyOrder?: boolean;
   /** Whether the retries of a demand count. A timed run has made all attempts that its loops allow. */
   readonly mayRetry?: boolean;
+  /** Whether only the clients count that have begun their operations in the run. */
+  readonly onlyBegun?: boolean;
 }
 
 /** A workload can have millions of keys, so only this many variants of an operation are tried. */
@@ -33,19 +37,28 @@ export function remainingOperations(ofRun: Instance, end: State, allowed: Allowe
     ]);
     return allowed.isAnyOrder ? left : left.slice(0, 1);
   };
-  /** The operations that can start in a state, given those that have started since the end of the run. */
-  const startable = (state: State, since: readonly Invoke[]): readonly Invoke[] =>
+  /** An endless demand counts no operations. Its client is like a new one while it is in its first state. */
+  const hasBegun = (index: number, position: number): boolean => {
+    const node = nodeAt(end, index);
+    if (ofRun.nodes[index]?.processes[position]?.demand?.counts !== false)
+      return (node.operations[position] ?? 0) > 0;
+    const { first } = prepareSystem(ofRun.system, ofRun.parameters);
+    return nodeKey(node) !== nodeKey(nodeAt(first.state, index));
+  };
+  /** The operations that can start in a state at a time, given those that have started since the end of the run. */
+  const startable = (state: State, atUs: number, since: readonly Invoke[]): readonly Invoke[] =>
     allowed.instance.nodes.flatMap(({ index, processes }) =>
       processes.flatMap((definition, position) => {
         const { address, demand, stepper, process } = definition;
         const node = nodeAt(state, index);
         const running = findProcess(node, address);
         if (running === undefined || isNodeBlocked(node) || process.alerts) return [];
+        if (allowed.onlyBegun && !hasBegun(index, position)) return [];
         const next = demand
           ? nextOfDemand(demand, address, node.operations[position] ?? 0, allowed.mayRetry)
           : nextOfList(definition, nodeAt(end, index).operations[position] ?? 0, since);
         return next
-          .filter((operation) => stepper.handles(running.state, operation))
+          .filter((operation) => stepper.handles(running.state, operation, atUs / 1000))
           .map((operation): Invoke => ({ type: 'invoke', process: address, operation }));
       }),
     );

@@ -12,7 +12,7 @@ import type { ServiceMetrics } from '../../simulator/metrics/metrics.ts';
 import type { RequestMetrics } from '../../simulator/metrics/requests.ts';
 import { responseTimeOf } from '../../simulator/metrics/service-recorder.ts';
 import type { Run } from '../../simulator/options.ts';
-import { run } from '../../simulator/run.ts';
+import { measureRun } from '../../simulator/run.ts';
 import { scenarioOf } from '../../simulator/run-settings.ts';
 import { caveatsOf, type ManyOptions, optionsOfRun, seedOf } from '../slices.ts';
 
@@ -86,7 +86,7 @@ function sampleRun(system: AnySystem, options: ManyOptions, index: number): RunS
     latencyCounts: [...(latencies.get(name)?.values() ?? [])],
   });
   const runOptions = optionsOfRun(system, options, seedOf(options.seed, index));
-  const result = run(system, { ...runOptions, histograms });
+  const result = measureRun(system, { ...runOptions, histograms });
   const horizonMs =
     runOptions.horizonMs ??
     result.cut?.atMs ??

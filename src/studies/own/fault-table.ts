@@ -10,7 +10,6 @@ import {
 import { mergeAudits } from '../../model/system/opaque-execution.ts';
 import type { Verdict } from '../../model/system/property.ts';
 import { noEffectInRunsClause } from '../../reports/story/inert-text.ts';
-import { evaluatesNothing } from '../../reports/verdict/run-verdict.ts';
 import {
   countInertRuns,
   type InertRuns,
@@ -18,7 +17,8 @@ import {
 } from '../../simulator/faults/inert-faults.ts';
 import { presets } from '../../simulator/faults/presets.ts';
 import type { Run } from '../../simulator/options.ts';
-import { run } from '../../simulator/run.ts';
+import { measureRun } from '../../simulator/run.ts';
+import { evaluatesNothing } from '../../simulator/verdicts/evidence.ts';
 import { optionsOfRun, seedOf } from '../../statistics/slices.ts';
 import { countHangs, type HangCounts } from './count-hangs.ts';
 import type { FaultKinds } from './undeclared-faults.ts';
@@ -72,7 +72,7 @@ export function measureFaults(
   const options = { seed: 1, runs, preset, parameters };
   const results = Array.from({ length: runs }, (_, index) => {
     const seed = seedOf(1, index + 1);
-    return run(system, optionsOfRun(system, options, seed));
+    return measureRun(system, optionsOfRun(system, options, seed));
   });
   const instance = instantiate(system, results[0]?.parameters);
   const optionsOf = (result: Run) => optionsOfRun(system, options, String(result.seed));
@@ -118,7 +118,7 @@ export function measureFaults(
     ...mergeCaveats(results),
     properties: [...new Set(names)],
     seed,
-    shown: run(system, { ...optionsOfRun(system, options, seed), trace: true }),
+    shown: measureRun(system, { ...optionsOfRun(system, options, seed), trace: true }),
   };
 }
 

@@ -317,6 +317,7 @@ function stepperOf(machine: AnyStateMachine): Stepper {
     step: ({ snapshot }, event) => toLocalStep(transition(machine, snapshot, event)),
     fire: unsupported,
     handles: unsupported,
+    readsNow: unsupported,
     takes: unsupported,
   };
 }

@@ -3,7 +3,6 @@ import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import type { CheckResult, Verdict } from '../../../src/index.ts';
 import { suggestion } from '../../../src/model/data/errors.ts';
-import { onlyWithCommonStart } from '../../../src/reports/verdict/check-verdict.ts';
 import { describeFaults, describeProved } from '../../../src/reports/verdict/proved-bounds.ts';
 import { fileOf, type PublicBug, publicBugs } from './cases.ts';
 
@@ -58,8 +57,7 @@ function describeFinding(result: CheckResult): string {
       .join(', ');
   if (verdict === 'unknown') return `proved: ${describeProved(result) || 'no data'}`;
   const bounds = { crashes: scope?.crashes ?? 0, timeouts: calls?.timeouts ?? Infinity };
-  const condition = calls?.violatedWithLaterStarts ? `, ${onlyWithCommonStart}` : '';
-  return `proved: every property with ${describeFaults(bounds)}${condition}`;
+  return `proved: every property with ${describeFaults(bounds)}`;
 }
 
 function runCommand(argv: readonly string[]) {

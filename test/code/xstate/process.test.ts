@@ -1,8 +1,17 @@
 // An unchanged machine as a node whose promises call modelled services.
 import { expect, test } from 'vitest';
-import { assign } from 'xstate';
+import { assign, createMachine, emit } from 'xstate';
 import { machineProcess } from '../../../src/code/index.ts';
-import { check, constant, defineSystem, run } from '../../../src/index.ts';
+import {
+  check,
+  constant,
+  defineProcess,
+  defineSystem,
+  mark,
+  run,
+  send,
+  write,
+} from '../../../src/index.ts';
 import { defineServices } from '../../../src/patterns/index.ts';
 import { end, machineWith } from './machines.ts';
 
@@ -66,4 +75,56 @@ test('a restore repeats a pending call, which charges twice unless the service i
 
 test('a promise without a service is rejected', () => {
   expect(() => machineProcess(machine)).toThrow('there is no service "reserve"');
+});
+
+/** A shop that charges again after a timeout, hosted or as a plain process. The plain one is the oracle. */
+function resending(isHosted: boolean, effect: object = mark('asked')) {
+  const charge = [emit(send('bank', { type: 'CHARGE' })), emit(effect as never)];
+  const machine = createMachine({
+    initial: 'waiting',
+    on: { reply: '.paid' },
+    states: {
+      waiting: { entry: charge, after: { 100: 'retrying' } },
+      retrying: { entry: charge },
+      paid: { tags: 'settled' },
+    },
+  });
+  const bank = createMachine({
+    on: { CHARGE: { actions: emit(send('shop', { type: 'reply' })) } },
+  });
+  return defineSystem({
+    name: 'resending',
+    nodes: () => ({
+      shop: isHosted ? machineProcess(machine) : defineProcess({ machine }),
+      bank: defineProcess({ machine: bank }),
+    }),
+    observe: { initial: 0, on: (count, { name }) => count + Number(name === 'asked') },
+    properties: ({ invariant }) => [
+      invariant('asks once', ({ observed }) => observed < 2),
+      invariant('asks twice at most', ({ observed }) => observed < 3),
+      invariant('never paid', ({ processes }) => !processes.shop.in('paid')),
+      invariant('never settled', ({ processes }) => !processes.shop.hasTag('settled')),
+    ],
+  });
+}
+
+test('a hosted machine sends, marks and shows its states as a plain process does', () => {
+  const [hosted, plain] = [true, false].map((isHosted) =>
+    check(resending(isHosted), { stopAtViolation: false }).properties.map(({ verdict }) => verdict),
+  );
+  expect(hosted).toEqual(plain);
+  expect(plain).toEqual(['violated', 'holds', 'violated', 'violated']);
+});
+
+test('a hosted machine cannot write, but can notify', () => {
+  expect(() => check(resending(true, write('x', 'forced')))).toThrow(/write.*only send and mark/);
+  expect(check(resending(true, { type: 'notice', text: 'hello' })).verdict).toBe('violated');
+});
+
+test('the rejection of a machine with a promise names machineProcess', () => {
+  const system = defineSystem({
+    name: 'plain',
+    nodes: () => ({ shop: defineProcess({ machine }) }),
+  });
+  expect(() => check(system)).toThrow(/invoke.*machineProcess/);
 });

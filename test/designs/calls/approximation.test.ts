@@ -20,7 +20,7 @@ import { expectIfPinned } from '../../seeds.ts';
 import { full, sampled } from '../../sizes.ts';
 import { goalOf, searchWith } from './single-search.ts';
 
-const scope = { callsWithinMs: 50, crashes: 0, timeouts: 0 };
+const scope = { startsWithinMs: 0, callsWithinMs: 50, crashes: 0, timeouts: 0 };
 const cell = service({
   state: { n: 0 },
   operations: {

@@ -184,7 +184,7 @@ test('a sleep that the constraint cuts off is not covered by an earlier one of i
   expect(notesOf(result)).toContain('before a sleep of reminder');
 });
 
-test('a proof with durations notes the dead letter that one more timeout makes', () => {
+test('a check with durations finds the dead letter that one more timeout makes', () => {
   const system = defineDesign({
     name: 'dead-letter',
     services: { inbox: queue({ messages: [1], maxReceives: 2, visibilityMs: 5000 }), api: flag() },
@@ -198,7 +198,7 @@ test('a proof with durations notes the dead letter that one more timeout makes',
     properties: ({ eventually }) => [eventually('sent', ({ api }) => api.isSet)],
   });
   const result = checked(system, { callsWithinMs: 50, crashes: 0 }, true);
-  expect(notesOf(result)).toContain('"sent" is violated with 2 timeouts');
+  expect(result).toMatchObject({ verdict: 'violated', calls: { timeouts: 2 } });
 });
 
 describe('the simulated runs', () => {

@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { defineDesign, job, service } from '../../../src/designs/index.ts';
 import type { CheckOptions, RunFile, Verdict } from '../../../src/index.ts';
+import { violationBeyondDefaults } from '../../../src/patterns/calls/plan/beyond-defaults.ts';
 import { nextSearch } from '../../../src/patterns/calls/plan/next-search.ts';
 import {
   type Attempt,
@@ -10,7 +11,7 @@ import {
   keyOf,
   type Search,
 } from '../../../src/patterns/calls/plan/task.ts';
-import { verdictOf, withFindingsBeyondBounds } from '../../../src/patterns/calls/plan/verdict.ts';
+import { verdictOf, withAnyTimeouts } from '../../../src/patterns/calls/plan/verdict.ts';
 import type { Reduction } from '../../../src/patterns/calls/reduction.ts';
 import { sized } from '../../sizes.ts';
 import { goalOf } from './single-search.ts';
@@ -110,7 +111,8 @@ function planned(script: Scripted, options: CheckOptions = {}, looksBeyondBounds
       one.engine === 'symbolic' ? 'sets' : one.engine === 'hulls' ? 'hulls' : one.precision;
     return `${boundsOf(one)} ${one.task.isExact ? 'witness ' : ''}${method} ${one.budget.states / 1000}k`;
   });
-  return { ...result, ...withFindingsBeyondBounds(result, goal, attempts), attempts, searches };
+  const beyond = violationBeyondDefaults(goal, result, attempts);
+  return { ...result, ...withAnyTimeouts(result, goal, attempts), attempts, searches, beyond };
 }
 
 const huge = { states: 1e9 };
@@ -333,13 +335,13 @@ describe('beyond the default bound on timeouts', () => {
     expect([verdict, properties[0]?.anyTimeouts]).toEqual(['holds', expected]);
   });
 
-  test('a violation is only a remark', () => {
-    expect(
-      planned((_, bounds) => ({ violates: bounds !== 'full' && 'safe' }), {}, true),
-    ).toMatchObject({
-      verdict: 'holds',
-      remarks: [{ scope: { timeouts: 3 } }],
-    });
+  test('a violation is the verdict', () => {
+    const { beyond } = planned(
+      (_, bounds) => ({ violates: bounds !== 'full' && 'safe' }),
+      {},
+      true,
+    );
+    expect(beyond?.result).toMatchObject({ verdict: 'violated', timeouts: 3 });
   });
 });
 

@@ -167,11 +167,11 @@ full.test('an interrupted check keeps what it has proved, as its progress has sa
     expect(announced?.get(name)).toEqual(provedWithin);
 });
 
-test('a violation with more timeouts than the default is a remark, unless a bound is declared', () => {
+test('a violation with more timeouts than the default is the verdict, unless a bound is declared', () => {
   const { result } = verify(counter(3, 100, { crashes: 0 }));
-  expect(result).toMatchObject({ verdict: 'holds', calls: { timeouts: 2 } });
+  expect(result).toMatchObject({ verdict: 'violated', calls: { timeouts: 3 } });
   expect(result.properties.map(({ anyTimeouts }) => anyTimeouts)).toEqual([undefined, undefined]);
-  expect(remarksText({ result }, io, JSON.stringify)).toContain('{"scope":{"timeouts":3}}');
+  expect(remarksText({ result }, io, JSON.stringify)).toContain('needs more timeouts');
   expect(verify(counter(3, 100, { crashes: 0, timeouts: 3 })).verdict).toBe('violated');
   expect(verify(counter(3, 100, { crashes: 0, timeouts: 2 })).result.remarks).toBeUndefined();
 });

@@ -1,5 +1,5 @@
 /** Later starts with durations. The expected limits follow from the durations of each design. */
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { excessOf } from '../../../src/designs/bounds/monitor.ts';
 import type { Design } from '../../../src/designs/design.ts';
 import {
@@ -38,13 +38,11 @@ describe.for(
       ).toEqual(['kept']);
   });
 
-  test('show their race after a holds, unless a common start is declared', () => {
-    const { verdict, calls } = checked(system);
-    expect(verdict).toBe('holds');
-    expect(violatedIn(system, calls?.violatedWithLaterStarts?.counterexample)).toEqual(['kept']);
-    expect(checked(system, { startsWithinMs: 0 }).calls).not.toHaveProperty(
-      'violatedWithLaterStarts',
-    );
+  test('are violated by their race, unless a common start is declared', () => {
+    const { verdict, properties, calls } = checked(system);
+    expect([verdict, calls?.durations?.startsWithinMs]).toEqual(['violated', 'any']);
+    expect(violatedIn(system, properties[0]?.counterexample)).toEqual(['kept']);
+    expect(checked(system, { startsWithinMs: 0 }).verdict).toBe('holds');
   });
 
   test('need no stall without durations', () => {
@@ -111,18 +109,14 @@ test('an unfinished check shows the race too', () => {
       invariant('first', ({ nap, counter }) => nap.status !== 'running' || counter.count === 0),
     ],
   });
-  const { verdict, calls } = verify(system, { maxStates: 200 }).result;
-  expect([verdict, calls?.violatedWithLaterStarts?.name]).toEqual(['unknown', 'first']);
+  expect(verify(system, { maxStates: 200 }).verdict).toBe('violated');
 });
 
-test('toHold passes with a warning that has the race and both declarations', () => {
-  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
-  const { pass } = matchers.toHold.call({}, sweeper(timed));
-  const text = warn.mock.calls.join().replaceAll(/\s+/g, ' ');
-  warn.mockRestore();
-  expect(pass).toBe(true);
-  expect(text).toMatch(
-    /pay: starts.*startsWithinMs: 0.*startsWithinMs: 'any'.*Verdict holds only if all start together/,
+test('toHold fails with the race, and the declaration that excludes it', () => {
+  const { pass, message } = matchers.toHold.call({}, sweeper(timed));
+  expect(pass).toBe(false);
+  expect(message().replaceAll(/\s+/g, ' ')).toMatch(
+    /pay: starts.*startsWithinMs: 0.*Verdict violated/,
   );
 });
 
@@ -246,7 +240,7 @@ full.test('a workflow that waits forever after a later start is found', () => {
     }),
     properties: ({ reachable }) => [reachable('up', ({ guard }) => guard.isUp)],
   });
-  expect(checked(system).calls?.violatedWithLaterStarts?.name).toBe('stuck');
+  expect(checked(system).properties.at(-1)).toMatchObject({ name: 'stuck', verdict: 'violated' });
 });
 
 test.for([

@@ -1,9 +1,8 @@
 /** Later starts without declared durations. */
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { defineDesign, job, queue, service } from '../../../src/designs/index.ts';
 import { fuzz } from '../../../src/fuzzing/index.ts';
 import { type AnySystem, verify } from '../../../src/index.ts';
-import { matchers } from '../../../src/vitest/matchers.ts';
 import { full } from '../../sizes.ts';
 import { checked, type Scope, sweeper, violatedIn } from './start-designs.ts';
 
@@ -44,10 +43,10 @@ describe('deduplication in the memory of a node', () => {
 
   const system = deduplication({});
 
-  test('holds only if all start together, unless that is declared', () => {
-    const { verdict, calls } = checked(system);
-    expect(verdict).toBe('holds');
-    expect(violatedIn(system, calls?.violatedWithLaterStarts?.counterexample)).toEqual(['once']);
+  test('is violated by a later start, unless a common one is declared', () => {
+    const { verdict, properties } = checked(system);
+    expect(verdict).toBe('violated');
+    expect(violatedIn(system, properties[0]?.counterexample)).toEqual(['once']);
     const declared = checked(system, { startsWithinMs: 0 });
     expect([declared.verdict, declared.remarks?.filter((one) => one.startsWithinMs)]).toEqual([
       'holds',
@@ -87,21 +86,19 @@ describe('deduplication in the memory of a node', () => {
   // The queue gives the design a reduction, which must have the later starts too.
   full.test('is found in a design that needs sets', () => {
     const large = deduplication({ timeouts: 1 }, 4);
-    const { calls, searches = [] } = checked(large);
-    expect(violatedIn(large, calls?.violatedWithLaterStarts?.counterexample)).toEqual(['once']);
+    const { properties, searches = [] } = checked(large);
+    expect(violatedIn(large, properties[0]?.counterexample)).toEqual(['once']);
     expect(searches.at(-1)).toMatchObject({ engine: 'symbolic', precision: 'coarse' });
   });
 
   full.describe.for([{ reduce: false, scope: {} }, { scope: { crashes: 2, restarts: 1 } }])(
     'at the message level, with %j',
     (options) => {
-      test('holds only if all start together', () => {
-        const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
-        const { pass } = matchers.toHold.call({}, system, options);
-        const text = warn.mock.calls.join().replaceAll(/\s+/g, ' ');
-        warn.mockRestore();
-        expect(pass).toBe(true);
-        expect(text).toMatch(/"once" is violated.*holds only if all start together/);
+      test('is violated by a later start', () => {
+        const { verdict, result } = verify(system, options);
+        expect(verdict).toBe('violated');
+        expect(violatedIn(system, result.properties[0]?.counterexample)).toEqual(['once']);
+        expect(result.remarks?.[0]?.message).toContain('startsWithinMs: 0');
       });
 
       test.for([

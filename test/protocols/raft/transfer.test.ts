@@ -140,7 +140,7 @@ describe('TimeoutNow', () => {
     const stepper = createStepper(process, 's4');
     const { state } = stepper.start(process.input);
     const event = { type: 'TimeoutNow', from: 's1', term: 0 };
-    expect(stepper.handles(state, event as never)).toBe(false);
+    expect(stepper.handles(state, event as never, undefined)).toBe(false);
   });
 });
 

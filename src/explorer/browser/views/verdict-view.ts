@@ -163,7 +163,6 @@ function counterexampleOf(system: Checked, result: CheckResult, options: SpaceTi
   }
   const source = (isDesign(system) ? explain : replay)(system as AnySystem, path);
   return el('div', {}, [
-    property === result.calls?.violatedWithLaterStarts && el('p', {}, ['With a later start:']),
     // A diagram cannot show that something never happens.
     source.about && !isDesign(system) && el('p', {}, [replaySentence(source)]),
     runView(source, { ...options, title }),

@@ -4,23 +4,23 @@ import { isSafety } from '../../../checker/config.ts';
 import { hasDeadline } from '../../../model/system/deadlines.ts';
 import { isViolated } from '../engines/engine.ts';
 import type { Turn } from './engine-choice.ts';
-import { errorWithLaterStarts, laterStartsRemark, undecidedLaterStarts } from './remarks.ts';
+import { undecidedLaterStarts } from './remarks.ts';
 import type { Attempt, Goal, Properties, Task } from './task.ts';
 import { resultOf } from './task-result.ts';
 import { thresholds } from './thresholds.ts';
 
-/** Safety comes first, then liveness, and then `stuck`. */
+/** Safety comes first, then liveness, and then `stuck`. Returns true at a violation, which decides the check. */
 export function* turnsWithLaterStarts(
   goal: Goal,
   timeouts: number,
   attempts: readonly Attempt[],
-): Generator<Turn, void> {
+): Generator<Turn, boolean> {
   const {
     design,
     options,
     faults: { durations },
   } = goal;
-  if (design?.laterStarts === undefined) return;
+  if (design?.laterStarts === undefined) return false;
   // The default bound on timeouts can grow after these searches.
   const faults = attempts.find(({ task }) => task.purpose === 'later starts')?.task.faults ?? {
     ...goal.faults,
@@ -35,16 +35,17 @@ export function* turnsWithLaterStarts(
   for (const [at, properties] of [...groups, design.termination]
     .filter(({ length }) => length > 0)
     .entries()) {
-    if (properties === design.termination && (!mayWaitForever || options.safetyOnly)) return;
+    if (properties === design.termination && (!mayWaitForever || options.safetyOnly)) break;
     const task: Task = { purpose: 'later starts', properties, faults };
     yield { task, states: thresholds.laterStarts[at === 0 ? 'first' : 'others'] };
     // Sets that give up are not used again, so they are tried only after the proof.
     if (goal.triesLaterStarts && durations === undefined)
       yield { task, states: thresholds.laterStarts.untimed, allowsSets: true };
     const result = resultOf(goal, task, attempts);
-    if (result.properties.some(isViolated)) return;
+    if (result.properties.some(isViolated)) return true;
     mayWaitForever ||= result.summary?.mayWaitForever === true;
   }
+  return false;
 }
 
 /** A goal stays reachable, and a deadline from time 0 is about a common start by its definition. */
@@ -52,32 +53,14 @@ const mayDependOnStarts = (property: Properties[number]): boolean =>
   property.kind !== 'reachable' &&
   !(property.kind === 'eventually' && hasDeadline(property) && !property.running);
 
-/** Adds the violation that these searches have found. The verdict stays, since it is about a common start. */
+/** Qualifies a `holds` if these searches have not proved it for later starts too. */
 export function withLaterStarts(
   result: CheckResult,
   goal: Goal,
   attempts: readonly Attempt[],
 ): CheckResult {
-  if (result.verdict === 'violated') return result;
   const { calls, remarks = [] } = result;
   const own = attempts.filter(({ task }) => task.purpose === 'later starts' && !task.isExact);
-  for (const { task } of own) {
-    const found = resultOf(goal, task, attempts).properties.find(isViolated);
-    if (found === undefined || calls === undefined || goal.design === undefined) continue;
-    const isDeclared = task.properties.some((one) => goal.properties.includes(one));
-    const { timeouts = 0, crashes } = task.faults;
-    const violation = {
-      ...(isDeclared ? found : goal.design.asStuck(found)),
-      foundWithin: found.foundWithin ?? { timeouts, crashes },
-    };
-    return {
-      ...result,
-      calls: { ...calls, violatedWithLaterStarts: violation },
-      remarks: [...remarks, laterStartsRemark(violation.name)],
-    };
-  }
-  const hasThrown = own.some(({ ending }) => ending === 'failed');
-  if (hasThrown) return { ...result, remarks: [...remarks, errorWithLaterStarts] };
   const isProved = ({ task }: Attempt) => {
     const { summary, properties } = resultOf(goal, task, attempts);
     const hasAllTimeouts = (task.faults.timeouts ?? 0) >= (calls?.timeouts ?? 0);

@@ -57,8 +57,8 @@ function* turnsOfCheck(goal: Goal, attempts: readonly Attempt[]): Turns {
     // A long search may be interrupted, so the race is looked for before it.
     if (turn.states > thresholds.turns[0] && goal.design.laterStarts) {
       const result = resultWithStages(goal, task, attempts);
-      if (result.properties.some(isUnfinished))
-        yield* turnsWithLaterStarts(goal, timeoutsOf(result), attempts);
+      const isOpen = result.properties.some(isUnfinished);
+      if (isOpen && (yield* turnsWithLaterStarts(goal, timeoutsOf(result), attempts))) return;
     }
     yield turn;
   }
@@ -79,7 +79,8 @@ function* turnsOfCheck(goal: Goal, attempts: readonly Attempt[]): Turns {
     const tighter = withTighterStall(goal, main, property, attempts);
     if (tighter !== undefined) yield* turnsWithoutStall(goal, main, tighter, attempts);
   }
-  if (goal.triesLaterStarts) yield* turnsWithLaterStarts(goal, timeoutsOf(main), attempts);
+  if (goal.triesLaterStarts && (yield* turnsWithLaterStarts(goal, timeoutsOf(main), attempts)))
+    return;
   if (goal.looksBeyondBounds) yield* turnsBeyondBounds(goal, main, attempts);
 }
 

@@ -3,6 +3,7 @@
 import type { CheckedProperty } from '../../../checker/check-contract.ts';
 import type { Growth } from '../../../checker/growth.ts';
 import type { Remark } from '../../../checker/remarks.ts';
+import { UserError } from '../../../model/data/errors.ts';
 import { formatRoughly } from '../../../model/data/format-duration.ts';
 import { joinWithAnd } from '../../../model/data/join-with-and.ts';
 import { historyPrefix } from '../engines/explicit/space.ts';
@@ -98,16 +99,19 @@ const withAnyStart = (message: string, scope?: Remark['scope']): Remark => ({
   startsWithinMs: 'any',
 });
 
-export const laterStartsRemark = (name: string): Remark => ({
-  ...withAnyStart(
-    `"${name}" is violated if a job or worker starts later than another. If they do start together, declare scope: { startsWithinMs: 0 }. If a request can come at any moment, declare scope: { startsWithinMs: 'any' }.`,
-  ),
-  needsCommonStart: true,
-});
+/** How to exclude a violation or an exception that only a search beyond the default bounds has met. */
+export const beyondDefaults = {
+  'later starts':
+    'needs a job or worker that starts later than another. If they do start together, declare scope: { startsWithinMs: 0 }',
+  'more timeouts':
+    'needs more timeouts than the default bound allows. If so many cannot happen, declare a bound in the scope, as `timeouts`',
+} as const;
 
-export const errorWithLaterStarts: Remark = withAnyStart(
-  'The code of the design throws an error if a job or worker starts later than another, which is beyond the bounds.',
-);
+export const beyondDefaultsRemark = (name: string, why: keyof typeof beyondDefaults): Remark =>
+  remark(`The counterexample to "${name}" ${beyondDefaults[why]}.`);
+
+export const errorBeyondDefaults = (error: UserError, why: keyof typeof beyondDefaults) =>
+  new UserError(`${error.message}\nThis error ${beyondDefaults[why]}.`, error.code);
 
 export const undecidedLaterStarts: Remark = withAnyStart(
   'This verdict is for jobs and workers that start together. A short search of later starts found no violation, but was not conclusive. If they do start together, declare scope: { startsWithinMs: 0 }. Otherwise:',
@@ -116,15 +120,4 @@ export const undecidedLaterStarts: Remark = withAnyStart(
 export const cutWaitRemark = (wait: string): Remark =>
   remark(
     `Where the constraint ends the search, ${wait}, and no continuation was found that ends this wait. It may be a deadlock: check without the process that the constraint bounds.`,
-  );
-
-export const violationBeyondBounds = (name: string, timeouts: number): Remark =>
-  remark(`"${name}" is violated with ${timeouts} timeouts, which is beyond the bounds.`, {
-    timeouts,
-  });
-
-export const errorBeyondBounds = (timeouts: number): Remark =>
-  remark(
-    `The code of the design throws an error with up to ${timeouts} timeouts, which is beyond the bounds.`,
-    { timeouts },
   );

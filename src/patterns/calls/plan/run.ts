@@ -3,12 +3,13 @@ import type { SearchReport } from '../../../checker/check-contract.ts';
 import { type Progress, withAnyPath } from '../../../checker/search/search.ts';
 import { isUserError } from '../../../model/data/errors.ts';
 import { cacheSize } from '../caches.ts';
-import { isViolated, type Outcome, type ResumableSearch } from '../engines/engine.ts';
+import type { Outcome, ResumableSearch } from '../engines/engine.ts';
 import { engines } from '../engines/index.ts';
 import { Unsupported } from '../semantics/routes.ts';
 import { findingOf } from './findings.ts';
 import { nextSearch } from './next-search.ts';
 import { ProgressOfCheck } from './progress.ts';
+import { errorBeyondDefaults } from './remarks.ts';
 import {
   type Attempt,
   type Goal,
@@ -19,7 +20,6 @@ import {
   type Search,
   withFaults,
 } from './task.ts';
-import { resultOf } from './task-result.ts';
 
 /** All attempts of the check, beginning with the `earlier` ones. */
 export function runSearches(
@@ -29,11 +29,8 @@ export function runSearches(
 ): readonly Attempt[] {
   const runner = new Runner(goal);
   const attempts = [...earlier];
-  for (let next = choose(goal, attempts); next; next = choose(goal, attempts)) {
+  for (let next = choose(goal, attempts); next; next = choose(goal, attempts))
     attempts.push(runner.attempt(next));
-    if (next.task.purpose === 'later starts')
-      runner.needsCommonStart ||= resultOf(goal, next.task, attempts).properties.some(isViolated);
-  }
   return attempts;
 }
 
@@ -59,8 +56,6 @@ export function reportOf(attempt: Attempt): SearchReport {
 }
 
 class Runner {
-  /** Whether a later start is known to violate a property. */
-  needsCommonStart = false;
   readonly #goal: Goal;
   /** By task, engine and precision. */
   readonly #paused = new Map<string, ResumableSearch>();
@@ -89,6 +84,9 @@ class Runner {
       this.#progress.record(attempt);
       return attempt;
     } catch (error) {
+      const { purpose } = search.task;
+      if (isUserError(error) && (purpose === 'later starts' || purpose === 'more timeouts'))
+        throw errorBeyondDefaults(error, purpose);
       if (!isOptional(search.task) || !(isUserError(error) || error instanceof Unsupported))
         throw error;
       const ending = isUserError(error) ? 'failed' : 'unsupported';
@@ -129,11 +127,7 @@ class Runner {
   #start({ task, engine, precision }: Search): ResumableSearch {
     const { options } = this.#goal;
     const onProgress = (progress: Progress): boolean => {
-      const shown = {
-        ...this.#progress.of(task, progress),
-        ...(this.needsCommonStart && { needsCommonStart: true }),
-      };
-      this.#isInterrupted ||= options.onProgress?.(shown) === false;
+      this.#isInterrupted ||= options.onProgress?.(this.#progress.of(task, progress)) === false;
       return !this.#isInterrupted;
     };
     const problem = { ...problemOf(this.#goal, task), options: { ...options, onProgress } };

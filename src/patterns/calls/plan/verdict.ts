@@ -12,7 +12,6 @@ import { needsCycles } from '../engines/zones/deadlines.ts';
 import { fairnessDescription } from '../semantics/fairness.ts';
 import { whyNoSets } from './engine-choice.ts';
 import {
-  moreTimeoutsTask,
   provedForAnyTimeouts,
   stuckTask,
   tasksWithoutStall,
@@ -22,17 +21,15 @@ import {
 import { growthOf, seemsEndless } from './growth.ts';
 import {
   cutWaitRemark,
-  errorBeyondBounds,
   loopRemark,
   lostRequestRemark,
   quickResendRemark,
   quickRestartRemark,
   stallRemark,
-  violationBeyondBounds,
 } from './remarks.ts';
 import { resultWithStages } from './stages.ts';
 import { type Attempt, attemptsOn, type Goal, mainTask } from './task.ts';
-import { replayedFinding, resultOf, type TaskResult, timeoutsOf } from './task-result.ts';
+import { resultOf, type TaskResult, timeoutsOf } from './task-result.ts';
 
 export type CallResult = Omit<CheckResult, 'calls' | 'skipped' | 'notAsked' | 'assumptions'> & {
   readonly assumptions: readonly Assumption[];
@@ -146,14 +143,13 @@ function withTimingExplained(
   return { property, remark: stallRemark(property.name, stall, steps, isNeeded) };
 }
 
-/** Adds what the searches with more timeouts have shown. It changes no verdict. */
-export function withFindingsBeyondBounds(
+/** Marks the invariants that hold for any number of timeouts. */
+export function withAnyTimeouts(
   result: CheckResult,
   goal: Goal,
   attempts: readonly Attempt[],
 ): CheckResult {
   const proved = provedForAnyTimeouts(goal, attempts);
-  const remark = remarkBeyondBounds(goal, attempts);
   return {
     ...result,
     properties: result.properties.map((property) =>
@@ -161,19 +157,5 @@ export function withFindingsBeyondBounds(
         ? { ...property, anyTimeouts: true }
         : property,
     ),
-    ...(remark && { remarks: [...(result.remarks ?? []), remark] }),
   };
-}
-
-function remarkBeyondBounds(goal: Goal, attempts: readonly Attempt[]): Remark | undefined {
-  const main = resultOf(goal, mainTask(goal), attempts);
-  const task = moreTimeoutsTask(goal, main, attempts);
-  if (attemptsOn(task, attempts).some(({ ending }) => ending === 'failed'))
-    return errorBeyondBounds(task.faults.timeouts as number);
-  for (const property of task.properties) {
-    const { witness } = replayedFinding(task, property, attempts) ?? {};
-    if (witness)
-      return violationBeyondBounds(property.name, Math.max(timeoutsOf(main) + 1, witness.timeouts));
-  }
-  return undefined;
 }

@@ -3,9 +3,9 @@
  * has, such as the arrival of a request, followed by all the internal decisions that it enables.
  */
 
+import { MissingClock } from '../../../model/machine/clock.ts';
 import { findTimer, type Timer } from '../../../model/machine/timers.ts';
 import { type Executed, findProcess } from '../../../model/node/node.ts';
-import { MissingClock } from '../../../model/node/process-steps.ts';
 import { tailLength } from '../../../model/node/storage.ts';
 import { openImmediateChoices } from '../../../model/relation/choices.ts';
 import { type Decision, type Fire, isActing } from '../../../model/relation/decision.ts';
