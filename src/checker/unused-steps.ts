@@ -1,6 +1,8 @@
 /** Names the declared operations, choices and timers that never happened in a proof, which then says nothing about them. */
 
 import type { AnyStateNode } from 'xstate';
+import { shownMachine } from '../model/machine/state-paths.ts';
+import { eventName } from '../model/machine/timers.ts';
 import type { ProcessDefinition } from '../model/node/node.ts';
 import { type DeclaredStep, stepKey } from './states/coverage.ts';
 import type { Moves } from './states/moves.ts';
@@ -33,7 +35,8 @@ export function unusedSteps({ instance, coverage }: Moves, isSymmetric: boolean)
 export const machineKey = ({ id, states, events }: AnyStateNode['machine']): string =>
   `${id} ${Object.keys(states)} ${events}`;
 
-const machineOf = ({ process }: ProcessDefinition): string => machineKey(process.machine);
+const machineOf = ({ process }: ProcessDefinition): string =>
+  machineKey(shownMachine(process.machine));
 
 /** `id` is what the coverage records of the step. */
 function declaredSteps({ address, process, demand, stepper }: ProcessDefinition) {
@@ -43,25 +46,46 @@ function declaredSteps({ address, process, demand, stepper }: ProcessDefinition)
     id,
     process: address,
   });
-  const afters = (node: AnyStateNode): AnyStateNode['after'] => [
-    ...node.after,
-    ...Object.values(node.states).flatMap(afters),
-  ];
+  const machine = shownMachine(stepper.machine);
+  const isHosted = machine !== stepper.machine;
+  const nodes = nodesBelow(machine.root as AnyStateNode);
+  const afters = nodes.flatMap(({ after }) => after);
+  const raises = [
+    ...Object.values(machine.implementations.actions),
+    ...nodes.flatMap(({ entry, exit, always = [], transitions }) => [
+      ...entry,
+      ...exit,
+      ...[...always, ...[...transitions.values()].flat()].flatMap(({ actions }) => actions),
+    ]),
+  ] as readonly { readonly delay?: unknown; readonly event?: { readonly type?: string } }[];
+  const lengthOf = (delay: unknown) => `${delay}${typeof delay === 'number' ? ' ms' : ''}`;
   return [
     ...(demand?.anyOf.map(({ operation }) => step('operation', operation.type)) ??
       (process.operations ?? []).map(({ type }, at) => step('operation', type, `${at}`))),
     ...(process.choices ?? [])
       .filter(({ weight }) => weight !== 0)
-      .map(({ event }) => step('choice', event.type)),
-    ...afters(process.machine.root as AnyStateNode)
-      .filter(({ delay }) => typeof delay === 'number')
-      .map(({ delay, eventType, source }) =>
-        step(
-          'timer',
-          `${delay} ms${source.parent ? ` in ${source.path.join('.')}` : ''}`,
-          eventType,
-        ),
-      ),
-    ...Object.keys(stepper.machine.implementations.delays).map((name) => step('timer', name)),
+      .map(({ event }) => step('choice', eventName(event))),
+    // A host arms timers of its own, whose ids are the names that its stories give them.
+    ...afters.map(({ delay, eventType, source: { path, key } }) => {
+      const place = `in ${path.join('.') || key}`;
+      return step(
+        'timer',
+        `${lengthOf(delay)} ${place}`,
+        isHosted ? `after ${delay} ${place}` : eventType,
+      );
+    }),
+    ...raises.flatMap(({ delay, event: { type } = {} }) =>
+      typeof delay === 'number' && type && !type.startsWith('xstate.')
+        ? step('timer', type, isHosted ? `${type} after ${delay}` : type)
+        : [],
+    ),
+    ...Object.keys(stepper.machine.implementations.delays)
+      .filter((name) => !afters.some(({ delay }) => delay === name))
+      .map((name) => step('timer', name)),
   ];
 }
+
+const nodesBelow = (node: AnyStateNode): AnyStateNode[] => [
+  node,
+  ...Object.values(node.states).flatMap(nodesBelow),
+];

@@ -9,3 +9,13 @@ export function withNote(result: CheckResult, kind: Remark['kind'], message: str
 /** The result with a remark on what the call level did. */
 export const withRemark = (result: CheckResult, message: string): CheckResult =>
   withNote(result, 'call-level', message);
+
+/** The result if further executions were not searched. A goal that was reached stays reachable. */
+export function withoutProof<T extends Pick<CheckResult, 'properties'>>(result: T): T {
+  const properties = result.properties.map(({ name, kind, exercised, verdict }, at) =>
+    kind === 'reachable' && verdict === 'holds'
+      ? result.properties[at]
+      : { name, kind, exercised, verdict: 'unknown', reason: 'unfinished' },
+  );
+  return { ...result, verdict: 'unknown', complete: false, properties };
+}

@@ -1,8 +1,9 @@
 /** Runs the searches of one verification with its options, and keeps track of why they must stop. */
 import { check } from '../checker/check.ts';
-import type { CheckedProperty, CheckOptions, CheckResult } from '../checker/check-contract.ts';
+import type { CheckOptions, CheckResult } from '../checker/check-contract.ts';
 import { searchOf } from '../checker/own-search.ts';
 import type { Progress } from '../checker/search/search.ts';
+import { withoutProof } from '../checker/with-remark.ts';
 import { canCopyStates } from '../model/system/opaque-execution.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import type { AnyTransitionSystem } from '../model/system/transition-system.ts';
@@ -66,13 +67,7 @@ export class Searcher {
         ? searchOf(system, polled).run(system, polled, () => this.#stop !== undefined)
         : check(system, polled);
     const lacksCopies = isEnded || (result.needsBudgetForCopies === true && isCallersBudget);
-    if (result.verdict === 'holds' && lacksCopies)
-      return {
-        ...result,
-        verdict: 'unknown',
-        complete: false,
-        properties: result.properties.map(withoutProof),
-      };
+    if (result.verdict === 'holds' && lacksCopies) return withoutProof(result);
     return unknownIfNoProperty(result);
   }
 
@@ -94,8 +89,3 @@ export class Searcher {
     }
   }
 }
-
-const withoutProof = (property: CheckedProperty): CheckedProperty =>
-  property.kind === 'reachable'
-    ? property
-    : { ...property, verdict: 'unknown', reason: 'unfinished' };

@@ -1,6 +1,6 @@
 /** What the command and the matchers make of the files of a user's project. */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { buildSync } from 'esbuild';
 import { expect, onTestFinished, test } from 'vitest';
@@ -66,7 +66,7 @@ export const transfer = setup({ actors: { balance: fromPromise(async () => JSON.
 });`;
   const { command } = project({
     'bare.js': machine,
-    'sampled.js': `${machine}\nexport const samples = { outputs: { balance: [{ amount: 50 }] } };`,
+    'sampled.js': `${machine}\nexport const samples = { outputs: { balance: [{ amount: 50 }] }, bounds: { crashes: 0 } };`,
   });
   expect(command('fuzz bare.js --runs 50')).toMatchObject({
     status: 3,
@@ -88,14 +88,18 @@ export const system = defineDesign({
 });`;
 
 test('an exception shows the steps before it, and fuzz saves them', () => {
-  const { command, file } = project({ 'throws.js': design('yield* undo(bank);') });
+  const { command } = project({ 'throws.js': design('yield* undo(bank);') });
   expect(command('run throws.js --seed 1')).toMatchObject({
     status: 2,
     stdout: expect.stringContaining('order: bank.charge()'),
     stderr: expect.stringMatching(/^bank.refund\(\) throws TypeError/),
   });
   expect(command('fuzz throws.js --runs 20').status).toBe(1);
-  expect(readdirSync(file('violations'))).toContain('refund-error-1.jsonl');
+  expect(command('replay violations/refund-error-1.jsonl --story')).toMatchObject({
+    status: 3,
+    stdout: expect.stringContaining('bank.charge()'),
+  });
+  expect(command('run throws.js --seed 1 --runs 3').stdout).toContain('order: bank.charge()');
 });
 
 test('each matcher rejects a forgotten yield*, or warns that it cannot load the module', () => {

@@ -69,7 +69,9 @@ test('every function says unknown without a property, and a proof names what nev
         for (const { verdict } of results) expect(verdict).toBe(hasProperty ? 'holds' : 'unknown');
         // The timer at the end fires, although its guard is false.
         const unused = kinds.flatMap((kind, at) =>
-          hasProperty && at >= endsAt + Number(kind === 'timer') ? `${kind} step${at}` : [],
+          hasProperty && at >= endsAt + Number(kind === 'timer')
+            ? `${kind} step${at}${kind === 'timer' ? ` in s${at}` : ''}`
+            : [],
         );
         const named = (checked.neverHappened ?? []).map(({ kind, name }) => `${kind} ${name}`);
         expect(named.toSorted()).toEqual(unused.toSorted());

@@ -135,13 +135,14 @@ test('the first event has the time too', () => {
 });
 
 test('a run that only time could free is not stuck, and advises `after`', () => {
-  const recipe = { way: 'choice', fromMs: 50, untilMs: 90, wakeMs: 20 } as const;
-  const system = windowSystem(recipe, false, {
-    properties: [invariant('exists', () => true)],
-    settled: hasGone,
-    fuzz: { excludedFaults: ['crash', 'pause', 'clock-jump', 'clock-drift'] },
-  });
+  const systemUntil = (untilMs: number) =>
+    windowSystem({ way: 'choice', fromMs: 50, untilMs, wakeMs: 20 }, false, {
+      properties: [invariant('exists', () => true)],
+      settled: hasGone,
+      fuzz: { excludedFaults: ['crash', 'pause', 'clock-jump', 'clock-drift'] },
+    });
   const advice = { verdict: 'unknown', reason: expect.stringMatching(/GO.*`after`/) };
-  expect(run(system, { seed: 1 })).toMatchObject(advice);
-  expect(fuzz(system, { runs: 5, faults: [] })).toMatchObject(advice);
+  expect(run(systemUntil(90), { seed: 1 })).toMatchObject(advice);
+  expect(fuzz(systemUntil(90), { runs: 5, faults: [] })).toMatchObject(advice);
+  expect(run(systemUntil(10), { seed: 1 }).outcome).toBe('stuck');
 });

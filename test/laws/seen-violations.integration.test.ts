@@ -113,3 +113,10 @@ test('an exception beyond the default bound is thrown, with the bound that exclu
   expect(() => verify(system)).toThrow(/it has changed.*startsWithinMs: 0/s);
   expect(verify(system, { scope: { startsWithinMs: 0 } }).verdict).toBe('holds');
 });
+
+test('a budget that ends those searches withholds the verdict', () => {
+  const verdicts = [20, 40, 60, 100, 200, 400].map(
+    (maxStates) => verify(deposit(1000), { maxStates }).verdict,
+  );
+  expect(new Set(verdicts)).toEqual(new Set(['unknown', 'violated']));
+});

@@ -33,13 +33,15 @@ export async function fileThatPersists(path: string): Promise<string | undefined
       ],
     },
   );
+  // If git ignores the module itself, its repository says nothing about this project.
+  const isLeftOut = (file: string): boolean => isIgnored(file) && !isIgnored(path);
   for (const file of files.sort()) {
     const text = await readFile(file, 'utf8').catch(() => '');
     // Only the few files that could match are parsed.
     const mayPersist =
       text.includes('getPersistedSnapshot') ||
       (text.includes('snapshot') && text.includes('xstate'));
-    if (mayPersist && !isGenerated(file, text) && !isIgnored(file) && (await persists(file, text)))
+    if (mayPersist && !isGenerated(file, text) && !isLeftOut(file) && (await persists(file, text)))
       return file;
   }
   return undefined;

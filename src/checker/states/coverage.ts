@@ -1,7 +1,7 @@
 /** What a search has exercised, for the remarks on a `holds`. It is plain data, so that a checkpoint can keep it. */
 import { canonical } from '../../model/data/plain-data.ts';
 import type { Address } from '../../model/machine/effects.ts';
-import { findTimer, type Timer } from '../../model/machine/timers.ts';
+import { eventName, findTimer, type Timer } from '../../model/machine/timers.ts';
 import {
   definitionOf,
   findProcess,
@@ -28,7 +28,7 @@ export interface Coverage {
 /** An operation, a choice or a timer of a process. */
 export interface DeclaredStep {
   readonly kind: 'operation' | 'choice' | 'timer';
-  /** The type of its event, or the name or length of its delay. */
+  /** Its event, or its delay and the state that has it. */
   readonly name: string;
   readonly process: Address;
 }
@@ -50,7 +50,7 @@ export function coverTaken(
   const cover = (kind: DeclaredStep['kind'], ...ids: readonly unknown[]): void => {
     for (const id of ids) taken[stepKey(kind, `${id}`, declared.address)] = true;
   };
-  if (decision.type === 'choose') cover('choice', decision.event.type);
+  if (decision.type === 'choose') cover('choice', eventName(decision.event));
   else if (decision.type === 'invoke')
     cover(
       'operation',
@@ -62,7 +62,7 @@ export function coverTaken(
       findProcess(node, decision.process)?.state.timers ?? [],
       decision.timer,
     );
-    cover('timer', timer?.delay, timer?.event.type);
+    cover('timer', timer?.delay, timer?.event.type, timer?.raisedAs);
   }
 }
 

@@ -35,6 +35,7 @@ import { jsonDocument } from '../output/json-document.ts';
 import { manyJson, manyText } from '../output/many-output.ts';
 import { worseOf } from '../output/pairing-output.ts';
 import { progressBar, statusLine } from '../output/progress.ts';
+import { stepsBeforeError } from '../output/steps-before-error.ts';
 import { findUnhandledMessages, unhandledField, unhandledWarning } from '../output/unhandled.ts';
 import { collectSlices } from '../threads/run-pool.ts';
 import type { RunSide } from './run-pair.ts';
@@ -66,6 +67,12 @@ export async function manyCommand(
     // If Ctrl-C interrupted the runs of the first system, the system to compare with is not run.
     const isComplete = slices.reduce((sum, slice) => sum + slice.runs.length, 0) === runs;
     if (isComplete && second) otherSlices = await collectSlices(request, io, second);
+  } catch (error) {
+    // The error may come from a thread, so only its message has the seed.
+    const [, seed] = /in the run with seed (.+)$/.exec(String(error)) ?? [];
+    if (seed !== undefined && !json)
+      io.out(stepsBeforeError(system, optionsOfRun(system, options, seed), error, false, io));
+    throw error;
   } finally {
     line.end();
   }

@@ -5,7 +5,6 @@ import {
   type AnySystem,
   type CrashFault,
   type Fault,
-  isUserError,
   type PresetSettings,
   type Run,
   type RunOptions,
@@ -16,12 +15,10 @@ import {
 } from '../../index.ts';
 import { explain } from '../../reports/explanation/explain.ts';
 import { unreachedSentence } from '../../reports/story/framing.ts';
-import { failureText } from '../../reports/text/trace-text.ts';
 import { trafficWarning } from '../../reports/text/traffic-warning.ts';
 import { resolvePreset } from '../../simulator/aiming/resolve-preset.ts';
 import { crashPointsOf } from '../../simulator/faults/crash-points.ts';
 import { combineListeners } from '../../simulator/listeners.ts';
-import { runUntilError } from '../../simulator/run.ts';
 import { scenarioOf } from '../../simulator/run-settings.ts';
 import { requireEvidence } from '../../simulator/verdicts/evidence.ts';
 import { hdrHistograms } from '../../statistics/index.ts';
@@ -39,6 +36,7 @@ import { propertyLocator } from '../output/property-locator.ts';
 import { dashboardWriter } from '../output/run-dashboard.ts';
 import { runJson, runText } from '../output/run-output.ts';
 import { runWithStatus } from '../output/run-status.ts';
+import { maxExplainedMessages, stepsBeforeError } from '../output/steps-before-error.ts';
 import { traceExport, writeExport } from '../output/trace-export.ts';
 import { unhandledField, unhandledWarning, watchUnhandled } from '../output/unhandled.ts';
 import { manyCommand, optionsOf } from './many.ts';
@@ -144,24 +142,6 @@ function validatePartsOptions({ runs = 0, parts, shard, trace }: RunArguments): 
       '--trace writes the run file of one run; with --parts, take a seed that `merge` prints and run it alone',
       'invalid-usage',
     );
-}
-
-/** A failed run with more messages is not explained, since that keeps all its states in memory. */
-const maxExplainedMessages = 50_000;
-
-/** The steps that have led to an exception of the user's code; empty for another error. */
-function stepsBeforeError(
-  system: AnySystem,
-  options: RunOptions,
-  error: unknown,
-  showsAllSteps: boolean,
-  io: Io,
-): string {
-  if (!isUserError(error) || error.code !== 'user-code-failed') return '';
-  const before = runUntilError(system, options, error, { isAsDeclared: true });
-  if (before.trace.length === 0 || before.metrics.messages.sent > maxExplainedMessages) return '';
-  const heading = { title: 'Before the exception', name: 'error', locate: () => undefined };
-  return `${failureText(explain(system, runFileOf(before)), { ...heading, showsAllSteps }, io)}\n`;
 }
 
 async function singleRun(

@@ -43,6 +43,11 @@ export function replayVerdict(
   const { property: name } = header;
   const properties = (system.properties ?? []) as readonly Property[];
   const property = properties.find((candidate) => candidate.name === name);
+  if (name === 'error' && property === undefined)
+    return verdictWith(
+      'unknown',
+      'the file ends before a step that threw; its regression test takes that step',
+    );
   const isEvaluated = (candidate: Property) =>
     safetyKinds.includes(candidate.kind) && isEvaluatedInReplay(candidate, header);
   // A repeated simulation can find a liveness violation that the file does not name.

@@ -1,6 +1,7 @@
 /** An unchanged machine as one process of a larger system: its promises call modelled services. */
 import {
   type AnyEventObject,
+  type AnyMachineSnapshot,
   type AnyStateMachine,
   type ContextFrom,
   enqueueActions,
@@ -22,7 +23,7 @@ import { deepCopy } from './heap.ts';
 import { messageOf } from './restore.ts';
 import { Runtime } from './runtime.ts';
 import { requestOf, timerName } from './steps.ts';
-import { structureOf } from './structure.ts';
+import { sendsToParent, structureOf } from './structure.ts';
 
 export interface MachineProcessOptions<TMachine extends AnyStateMachine> {
   /** The input of the machine. */
@@ -57,11 +58,19 @@ export interface HostedMachine<TContext = unknown> {
 type SavedState = Pick<HostedMachine, 'id' | 'started'>;
 
 const timerEvent = 'machine.timer';
+const isResponse = ({ type, attempt }: AnyEventObject): boolean =>
+  (type === 'reply' || type === 'failed') && attempt !== undefined;
 const promisesOf = (checkpoint: Checkpoint | undefined) =>
   checkpoint?.snapshot.status === 'active'
     ? checkpoint.live.filter(({ kind }) => kind === 'promise')
     : [];
 const asJson = <T>(value: T): T => JSON.parse(JSON.stringify(value) ?? 'null');
+
+const unreachableActor = (actor: string) =>
+  new UserError(
+    `a machine of machineProcess sends to ${actor}, which is not among its actors; emit(send(address, message)) sends to another process`,
+    'invalid-machine',
+  );
 
 /** Other emitted events are notifications for a listener, which a model lacks. */
 function honoured(emitted: AnyEventObject): Effect {
@@ -101,6 +110,7 @@ export function machineProcess<TMachine extends AnyStateMachine>(
     actions: true,
     restoreTimers: true,
   });
+  if (sendsToParent(machine)) throw unreachableActor('its parent');
   const { input, services, calls = {}, operations = [], actions = {}, restoreTimers } = options;
   const serviceOf = (name: string): string => {
     const id = Object.hasOwn(calls, name) ? (calls[name] as string) : name;
@@ -190,6 +200,8 @@ export function machineProcess<TMachine extends AnyStateMachine>(
       return [{ id: name, delay: Math.max(0, delay) }];
     });
     const { status, value = {}, error } = at.snapshot;
+    const [, actor] = /^Unable to send event to actor ('.*?')/.exec(messageOf(error)) ?? [];
+    if (actor !== undefined) throw unreachableActor(actor);
     const next = {
       status,
       value: asJson(value),
@@ -226,8 +238,7 @@ export function machineProcess<TMachine extends AnyStateMachine>(
       return step(context, ({ timers }) =>
         tree.fire(timers[context.timers.indexOf(event.id)] as never),
       );
-    if ((event.type !== 'reply' && event.type !== 'failed') || event.attempt === undefined)
-      return step(context, ({ root }) => root.send(deepCopy({ ...event })));
+    if (!isResponse(event)) return step(context, ({ root }) => root.send(deepCopy({ ...event })));
     const index = context.calls.indexOf(Number(event.attempt));
     if (index < 0) return undefined;
     const response =
@@ -235,6 +246,18 @@ export function machineProcess<TMachine extends AnyStateMachine>(
         ? { type: 'xstate.promise.resolve', data: structuredClone(event.output) }
         : { type: 'xstate.promise.reject', data: new Error(event.error) };
     return step(context, (from) => promisesOf(from)[index]?.actor.send(response));
+  }
+
+  /** The host takes an event only if the machine does, so that operations and messages can wait for it. */
+  function takes(context: HostedMachine, event: AnyEventObject): boolean {
+    if (event.type === timerEvent || isResponse(event)) return true;
+    if (context.status !== 'active') return false;
+    // An `always` transition, or a guard that throws, can change the machine although no transition is enabled.
+    if (stepOn(context, event)?.next.id !== context.id) return true;
+    const from = checkpointAt(context.id);
+    const snapshot = from.snapshot as unknown as AnyMachineSnapshot;
+    const enabled = () => snapshot.machine.getTransitionData(snapshot, deepCopy(event));
+    return runtime.step(from, enabled).result.length > 0;
   }
 
   type Context = HostedMachine<ContextFrom<TMachine>>;
@@ -263,7 +286,7 @@ export function machineProcess<TMachine extends AnyStateMachine>(
       started,
     }),
     entry: 'step',
-    on: { '*': { actions: 'step' } },
+    on: { '*': { guard: ({ context, event }) => takes(context, event), actions: 'step' } },
   });
   hostedMachines.set(host.config, machine);
   return defineProcess({

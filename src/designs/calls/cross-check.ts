@@ -5,13 +5,12 @@
 
 import type { CheckedProperty, CheckOptions, CheckResult } from '../../checker/check-contract.ts';
 import { isSafety } from '../../checker/config.ts';
-import { withRemark } from '../../checker/with-remark.ts';
+import { withoutProof, withRemark } from '../../checker/with-remark.ts';
 import { formatRoughly } from '../../model/data/format-duration.ts';
 import { withRealGlobals } from '../../model/machine/purity.ts';
 import type { Schedule } from '../../model/situation/faults.ts';
 import { hasDeadline } from '../../model/system/deadlines.ts';
 import type { Instance } from '../../model/system/instance.ts';
-import { unproved } from '../../patterns/calls/plan/beyond-defaults.ts';
 import { beyondDefaultsRemark } from '../../patterns/calls/plan/remarks.ts';
 import type { Run } from '../../simulator/options.ts';
 import { runFileOf } from '../../simulator/replay/run-file.ts';
@@ -212,8 +211,6 @@ function refutedByTimeouts(
   ...[result, found, run, sample]: Parameters<typeof refuted>
 ): CheckResult {
   const { timeouts: _, ...calls } = result.calls ?? { isDesign: true };
-  const properties = result.properties.map(unproved);
-  const wider = { ...result, verdict: 'unknown', complete: false, properties, calls } as const;
   const remarks = [beyondDefaultsRemark(found.name, 'more timeouts')];
-  return refuted({ ...wider, remarks }, found, run, sample);
+  return refuted({ ...withoutProof(result), calls, remarks }, found, run, sample);
 }

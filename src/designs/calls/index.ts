@@ -3,12 +3,16 @@
 import { validateCheckOptions } from '../../checker/check.ts';
 import type { CheckOptions, CheckResult, ValidatedOptions } from '../../checker/check-contract.ts';
 import type { Search } from '../../checker/own-search.ts';
+import { withoutProof } from '../../checker/with-remark.ts';
 import type { HasCallReader } from '../../model/calls/reader.ts';
 import { hasDeadline } from '../../model/system/deadlines.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import type { Assumption } from '../../patterns/calls/assumptions.ts';
 import { longestOutage } from '../../patterns/calls/needs.ts';
-import { violationBeyondDefaults } from '../../patterns/calls/plan/beyond-defaults.ts';
+import {
+  lacksBudgetBeyondDefaults,
+  violationBeyondDefaults,
+} from '../../patterns/calls/plan/beyond-defaults.ts';
 import { withLaterStarts } from '../../patterns/calls/plan/later-starts.ts';
 import { runSearches } from '../../patterns/calls/plan/run.ts';
 import type { Attempt } from '../../patterns/calls/plan/task.ts';
@@ -156,6 +160,7 @@ function checkDesign(system: AnySystem, design: Design, options: ValidatedOption
   if (beyond !== undefined)
     return withDefaultLimits(stated(beyond.result, all, beyond.hasLaterStarts), parts, all);
   if (tested.verdict !== 'holds') return finished(tested);
+  if (lacksBudgetBeyondDefaults(goal, all)) return finished(withoutProof(tested));
   const qualified = { ...withLaterStarts(tested, goal, all), searches: searchesOf(all) };
   if (!looksBeyondBounds) return finished(qualified);
   const proved = withAnyTimeouts(qualified, goal, all);

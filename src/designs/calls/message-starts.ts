@@ -6,6 +6,7 @@ import {
   withoutCheckpoint,
 } from '../../checker/check-contract.ts';
 import { resolveConfig } from '../../checker/config.ts';
+import { withoutProof } from '../../checker/with-remark.ts';
 import { isUserError } from '../../model/data/errors.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import {
@@ -66,5 +67,6 @@ export function checkWithStarts(
   if (violated !== undefined)
     return { ...later, parameters, remarks: [beyondDefaultsRemark(violated.name, 'later starts')] };
   if (later.verdict === 'holds') return result;
+  if (!later.complete && maxStates === options.maxStates) return withoutProof(result);
   return { ...result, remarks: [...(result.remarks ?? []), undecidedLaterStarts] };
 }

@@ -274,7 +274,10 @@ export class Interpreter implements GuardScope {
         this.#output = this.#resolveOutput(operand, this.#timed(this.#doneEvent(name, option)));
         return;
       case 'unsupported':
-        throw new UserError(unsupportedAction(String(name)) + useHostHint, 'invalid-machine');
+        throw new UserError(
+          unsupportedAction(String(name)) + (name === 'xstate.sendTo' ? '' : useHostHint),
+          'invalid-machine',
+        );
     }
   }
 

@@ -101,7 +101,7 @@ function rejectUnsupportedFeatures(process: Process): void {
     const description = name === undefined ? 'a plain function' : `the plain function "${name}"`;
     if (type !== undefined && type in unsupportedActions)
       throw new UserError(
-        `${locationOf(node)}: the action ${type.replace('xstate.', '')} reaches outside the machine; ${unsupportedActions[type]}${useHostHint}`,
+        `${locationOf(node)}: the action ${type.replace('xstate.', '')} reaches outside the machine; ${unsupportedActions[type]}${/send|forward/.test(type) ? '' : useHostHint}`,
         'invalid-machine',
       );
     if (resolve === undefined)

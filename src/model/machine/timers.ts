@@ -54,7 +54,7 @@ export function addTimer(
  * The default name of a timer: its event as a string, with the fields. Names must not depend on the order in which
  * timers were armed, or a check would count the same state several times.
  */
-function eventName({ type, ...fields }: EventObject): string {
+export function eventName({ type, ...fields }: EventObject): string {
   return Object.keys(fields).length === 0 ? type : `${type} ${fieldsText(fields)}`;
 }
 

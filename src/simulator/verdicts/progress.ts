@@ -119,7 +119,7 @@ export function judgeProgress(
     waits,
   });
   // A run tests a guard only after a step of its node, so it cannot tell whether time would have ended the wait.
-  const timed = waitingStepsOf(simulation).filter(({ readsClock }) => readsClock);
+  const timed = waitingStepsOf(simulation, 'enabled later');
   if (ending.outcome === 'stuck' && timed.length > 0)
     return undecided(describeWaitingSteps(timed), goals.verdicts('undecided'));
   // Fairness does not force clients to start operations, so none of them excuses a violated property.

@@ -6,11 +6,17 @@ import { nextOperation } from '../../model/relation/node-step.ts';
 import { distinctSteps, type WaitingStep } from '../../model/system/caveats.ts';
 import type { Simulation } from '../events/simulation.ts';
 
+/** The times after the end at which a guard is tried: 1 ms, 2 ms, 4 ms and so on, for a year. */
+const laterMs = Array.from({ length: 36 }, (_, power) => 2 ** power);
+
 /**
  * Operations and messages are due, so they wait whenever they cannot be taken. A choice is optional: it waits only if its
  * guard reads the clock, since a timed check takes it as soon as time makes that guard true.
  */
-export function waitingStepsOf({ execution, driver }: Simulation): readonly WaitingStep[] {
+export function waitingStepsOf(
+  { execution, driver }: Simulation,
+  which: 'all' | 'enabled later' = 'all',
+): readonly WaitingStep[] {
   const steps: WaitingStep[] = [];
   for (const schedule of execution.schedules) {
     const { definition, waiting, operating, choices, handling } = schedule;
@@ -25,7 +31,12 @@ export function waitingStepsOf({ execution, driver }: Simulation): readonly Wait
       const note = (kind: WaitingStep['kind'], event: EventObject | undefined): void => {
         if (event === undefined) return;
         const readsClock = now !== undefined && stepper.readsNow(state, event, now);
-        if (kind !== 'choice' || readsClock)
+        const isEnabledIn = (ms: number) => stepper.handles(state, event, (now as number) + ms);
+        if (
+          which === 'all'
+            ? kind !== 'choice' || readsClock
+            : readsClock && laterMs.some(isEnabledIn)
+        )
           steps.push({ kind, type: event.type, process: declared.address, readsClock });
       };
       const position = definition.processes.indexOf(declared);

@@ -1,6 +1,6 @@
 // An unchanged machine as a node whose promises call modelled services.
 import { expect, test } from 'vitest';
-import { assign, createMachine, emit } from 'xstate';
+import { assign, createMachine, emit, raise, sendParent, sendTo } from 'xstate';
 import { machineProcess } from '../../../src/code/index.ts';
 import {
   check,
@@ -8,6 +8,7 @@ import {
   defineProcess,
   defineSystem,
   mark,
+  type Process,
   run,
   send,
   write,
@@ -128,3 +129,43 @@ test('the rejection of a machine with a promise names machineProcess', () => {
   });
   expect(() => check(system)).toThrow(/invoke.*machineProcess/);
 });
+
+test('a hosted machine lets an operation wait, and names what never happened, as a plain process does', () => {
+  const machine = createMachine({
+    initial: 'starting',
+    states: {
+      starting: { after: { 50: 'shut' } },
+      shut: { on: { OPEN: 'open' } },
+      open: { on: { LOCK: { guard: () => false, target: 'locked' } } },
+      locked: { after: { 100: 'shut' }, entry: raise({ type: 'BEEP' }, { delay: 5 }) },
+    },
+  });
+  const operations = [{ type: 'OPEN' }, { type: 'LOCK' }];
+  for (const door of [
+    machineProcess(machine, { operations }),
+    defineProcess({ machine, operations }),
+  ]) {
+    const system = defineSystem({
+      name: 'door',
+      nodes: () => ({ door: door as Process }),
+      properties: ({ reachable, invariant }) => [
+        reachable('opens', ({ processes }) => processes.door.in('open')),
+        invariant('unlocked', ({ processes }) => !processes.door.in('locked')),
+      ],
+    });
+    expect(run(system, { seed: 1 }).properties[0]?.verdict).toBe('holds');
+    expect(check(system).neverHappened?.map(({ name }) => name)).toEqual([
+      'LOCK',
+      '100 ms in locked',
+      'BEEP',
+    ]);
+  }
+});
+
+test.for([sendTo('bank', { type: 'PAY' }), sendParent({ type: 'PAY' })])(
+  'a hosted machine cannot send beyond its own actors',
+  (entry) => {
+    const nodes = () => ({ shop: machineProcess(createMachine({ entry: entry as never })) });
+    expect(() => check(defineSystem({ name: 'lost', nodes }))).toThrow(/not among its actors/);
+  },
+);

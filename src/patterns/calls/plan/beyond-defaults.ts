@@ -1,5 +1,5 @@
 /** A violation that a search beyond the default bounds has seen is the verdict, since the user has not chosen those bounds. */
-import type { CheckedProperty } from '../../../checker/check-contract.ts';
+import { withoutProof } from '../../../checker/with-remark.ts';
 import { isViolated } from '../engines/engine.ts';
 import { beyondDefaultsRemark } from './remarks.ts';
 import type { Attempt, Goal } from './task.ts';
@@ -25,7 +25,7 @@ export function violationBeyondDefaults(
       foundWithin: { timeouts, crashes: task.faults.crashes },
       ...(goal.properties.includes(property) ? found : goal.design.asStuck(found)),
     };
-    const properties = within.properties.map(unproved);
+    const { properties } = withoutProof(within);
     const at = properties.findIndex(({ name }) => name === violation.name);
     const result: CallResult = {
       ...within,
@@ -40,10 +40,14 @@ export function violationBeyondDefaults(
   return undefined;
 }
 
-/** A proof within the defaults says nothing about wider bounds. A goal that was reached stays reachable. */
-export function unproved(property: CheckedProperty): CheckedProperty {
-  const { name, kind, exercised, verdict } = property;
-  return kind === 'reachable' && verdict === 'holds'
-    ? property
-    : { name, kind, exercised, verdict: 'unknown', reason: 'unfinished' };
-}
+/** Whether the caller's budget has ended such a search before its own did, so that a higher one may find a violation. */
+export const lacksBudgetBeyondDefaults = (
+  { options }: Goal,
+  attempts: readonly Attempt[],
+): boolean =>
+  attempts.some(
+    ({ task: { purpose }, ending, budget }) =>
+      (purpose === 'later starts' || purpose === 'more timeouts') &&
+      ending === 'paused' &&
+      budget.states >= options.maxStates,
+  );
