@@ -1,12 +1,12 @@
 /** Remarks on a `holds` that may mean less than it seems: a log that stayed empty, or a timeout that never fired. */
 
 import { joinWithAnd } from '../model/data/join-with-and.ts';
+import { canonical } from '../model/data/plain-data.ts';
 import type { Address } from '../model/machine/effects.ts';
-import { definitionOf, type NodeDefinition } from '../model/node/node.ts';
+import { definitionOf, type NodeDefinition, readsClock } from '../model/node/node.ts';
 import type { Timing } from '../model/system/property.ts';
-import { coverArmed } from './states/coverage.ts';
+import { stepKey } from './states/coverage.ts';
 import type { Moves } from './states/moves.ts';
-import { readsClock } from './timed/timed-nodes.ts';
 
 /** Something that a search never exercised, although its verdict may depend on it, or what the call level did. */
 export interface Remark {
@@ -95,11 +95,23 @@ function writersOf(moves: Moves, node: number): ReadonlySet<Address> {
 function unfiredTimeouts(moves: Moves, timing: Timing): readonly Remark[] {
   if (timing === 'asynchronous') return [];
   const { instance, coverage } = moves;
-  for (const definition of instance.nodes)
-    for (let state = 0; state < moves.stateCountOf(definition.index); state++)
-      if (moves.cachedMoves(definition.index, state).local !== undefined)
-        coverArmed(coverage, definition, moves.node(definition.index, state));
-  const unfired = Object.values(coverage.timers).filter(({ hasFired }) => !hasFired);
+  // Replicas and the members of a family share their kinds of timers.
+  const kinds = new Map<string, { process: Address; delay: string; hasFired: boolean }>();
+  for (const node of instance.nodes)
+    for (let state = 0; state < moves.stateCountOf(node.index); state++) {
+      if (timing !== 'timed' && moves.cachedMoves(node.index, state).local === undefined) continue;
+      for (const running of moves.node(node.index, state).running)
+        for (const { delay, event, distribution } of running.state.timers) {
+          const { address, process } = definitionOf(node, running.address);
+          const key = canonical([process.machine.id, event.type, delay, distribution]);
+          const kind = kinds.get(key) ?? { process: address, delay, hasFired: false };
+          kinds.set(key, kind);
+          kind.hasFired ||= [delay, event.type].every(
+            (id) => coverage.taken[stepKey('timer', id, address)],
+          );
+        }
+    }
+  const unfired = [...kinds.values()].filter(({ hasFired }) => !hasFired);
   if (unfired.length === 0) return [];
   const names = [
     ...new Set(unfired.map(({ process, delay }) => `"${delay}" of ${process}`)),

@@ -1,6 +1,5 @@
 /** Offers: the enabled decisions, each with its effects. */
 
-import { readsClock } from '../checker/timed/timed-nodes.ts';
 import {
   type ActingDecision,
   type Decision,
@@ -9,6 +8,7 @@ import {
   type FullScope,
   type State,
 } from '../model/index.ts';
+import { readsClock } from '../model/node/node.ts';
 import { openImmediateChoices } from '../model/relation/choices.ts';
 import { isActing } from '../model/relation/decision.ts';
 import { partitions } from '../model/relation/enabled.ts';

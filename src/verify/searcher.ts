@@ -7,12 +7,7 @@ import { withoutProof } from '../checker/with-remark.ts';
 import { canCopyStates } from '../model/system/opaque-execution.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import type { AnyTransitionSystem } from '../model/system/transition-system.ts';
-import {
-  type StageResult,
-  unknownIfNoProperty,
-  type Verification,
-  type VerifyOptions,
-} from './verification.ts';
+import type { StageResult, Verification, VerifyOptions } from './verification.ts';
 
 export class Searcher {
   /** The caller's options for a single search. */
@@ -68,7 +63,7 @@ export class Searcher {
         : check(system, polled);
     const lacksCopies = isEnded || (result.needsBudgetForCopies === true && isCallersBudget);
     if (result.verdict === 'holds' && lacksCopies) return withoutProof(result);
-    return unknownIfNoProperty(result);
+    return result.properties.length === 0 ? { ...result, verdict: 'unknown' } : result;
   }
 
   /** Work that can interrupt a search and follow it too is done only once. Undefined if the check was stopped before. */

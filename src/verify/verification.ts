@@ -88,7 +88,3 @@ export function questionOf(options: VerifyOptions): Pick<Verification, 'question
   );
   return given.length === 0 ? {} : { question: Object.fromEntries(given) };
 }
-
-/** A search that evaluates no property has only counted states. */
-export const unknownIfNoProperty = (result: CheckResult): CheckResult =>
-  result.properties.length === 0 ? { ...result, verdict: 'unknown' } : result;

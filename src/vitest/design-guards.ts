@@ -10,7 +10,12 @@ import { threadEntry } from '../files/installation.ts';
 import { UserError } from '../model/data/errors.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import { exportingModule } from './exporting-module.ts';
-import { type Question, rejectedCode } from './guard-question.ts';
+
+export interface Question {
+  readonly module: string;
+  readonly ask: 'verify' | 'fuzz' | 'run' | 'runWalk';
+  readonly options: object;
+}
 
 const warned = new WeakSet<object>();
 
@@ -36,7 +41,7 @@ export function guardDesign(
     );
     if (status === 0) return;
     cause = error?.message ?? String(stderr).trim();
-    if (status === rejectedCode) throw new UserError(cause, 'user-code-failed');
+    if (status === 2) throw new UserError(cause, 'user-code-failed');
   }
   if (warned.has(system)) return;
   warned.add(system);

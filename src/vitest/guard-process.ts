@@ -1,10 +1,10 @@
-/** The process that repeats the question of a matcher with the command's loader; see `design-guards.ts`. */
+/** The process that repeats the question of a matcher with the command's loader. As the command, it exits with 2 for a mistake. */
 import { readFileSync } from 'node:fs';
 import { deserialize } from 'node:v8';
 import { loadExports } from '../analysis/load/import-module.ts';
 import { fuzz, type GeneratedWalk, runWalk } from '../fuzzing/index.ts';
 import { type AnySystem, isUserError, type RunOptions, run, UserError, verify } from '../index.ts';
-import { type Question, rejectedCode } from './guard-question.ts';
+import type { Question } from './design-guards.ts';
 
 const { module, ask, options } = deserialize(readFileSync(0)) as Question;
 let isLoaded = false;
@@ -22,7 +22,7 @@ try {
   console.error((error as Error).message);
   // The loader wraps a mistake that it has seen in the source.
   const isMistake = isUserError(isLoaded ? error : (error as Error).cause);
-  process.exitCode = isMistake ? rejectedCode : 1;
+  process.exitCode = isMistake ? 2 : 1;
 }
 // The module may have left a timer or a socket open.
 process.exit();

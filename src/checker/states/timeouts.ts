@@ -3,7 +3,7 @@
 import type { NodeDefinition, RoutedEnvelope } from '../../model/node/node.ts';
 import type { Fire } from '../../model/relation/decision.ts';
 import type { Columns } from './columns.ts';
-import { coverFired } from './coverage.ts';
+import { coverTaken } from './coverage.ts';
 import { timerKey } from './ended-timers.ts';
 import type { ActingMove, LocalMoves, Move } from './move.ts';
 
@@ -39,12 +39,8 @@ export class Timeouts {
       if (this.#covered.has(move)) continue;
       this.#covered.add(move);
       const before = moves.node(node, state.now[node] as number);
-      coverFired(
-        moves.coverage,
-        instance.nodes[node] as NodeDefinition,
-        before,
-        move.uninterrupted.label[0] as Fire,
-      );
+      const [fire] = move.uninterrupted.label;
+      coverTaken(moves.coverage, instance.nodes[node] as NodeDefinition, before, fire);
     }
     return due;
   }

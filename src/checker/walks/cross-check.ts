@@ -1,13 +1,13 @@
 /** Cross-checks a `holds` with real executions, which share no cache and no comparison of states with the search. */
 import seedrandom from 'seedrandom';
 import { isUserError } from '../../model/data/errors.ts';
+import { readsClock } from '../../model/node/node.ts';
 import type { Property } from '../../model/system/property.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import type { AnyTransitionSystem } from '../../model/system/transition-system.ts';
 import type { CheckOptions, CheckResult } from '../check-contract.ts';
 import { resolveConfig } from '../config.ts';
 import { withBudget } from '../search/budget.ts';
-import { readsClock } from '../timed/timed-nodes.ts';
 import { abstractWalkable, systemWalkable, type Walkable } from './walkable.ts';
 import { type WalkBudget, walk, withViolation } from './walks.ts';
 

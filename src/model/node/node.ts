@@ -40,6 +40,10 @@ export interface NodeDefinition {
   readonly locate: (to: Address, sender: Address) => ResolvedAddress;
 }
 
+/** Whether a process or a family of the node reads its clock, in checks too. */
+export const readsClock = ({ processes, families }: NodeDefinition): boolean =>
+  [...processes, ...families.values()].some(({ process }) => process.clock === true);
+
 /** A resolved address: the node's index and the full address. */
 export interface ResolvedAddress {
   readonly node: number;

@@ -6,7 +6,7 @@
 import { Digest, type DigestVersion } from '../../model/data/digest.ts';
 import { UserError } from '../../model/data/errors.ts';
 import type { NodeId } from '../../model/machine/effects.ts';
-import type { Envelope, Executed, NodeDefinition } from '../../model/node/node.ts';
+import { type Envelope, type Executed, readsClock } from '../../model/node/node.ts';
 import type { TraceEntry, TraceLevel } from '../../model/relation/trace.ts';
 import type { CrashFault, ProcessFault, Schedule } from '../../model/situation/faults.ts';
 import type { Instance } from '../../model/system/instance.ts';
@@ -410,9 +410,6 @@ const isDroppedInContinuation = (instance: Instance, pending: PendingEvent): boo
   pending.moment === 'begin' &&
   (['crash', 'kill', 'terminate', 'reset', 'error'].includes(pending.occurrence.fault.fault) ||
     targetsLeader(instance, pending.occurrence.fault));
-
-const readsClock = ({ processes, families }: NodeDefinition): boolean =>
-  [...processes, ...families.values()].some(({ process }) => process.clock === true);
 
 /**
  * A name for a timer or choice event, made of the process address and the timer id or event type; undefined for other

@@ -32,7 +32,7 @@ import { propertyNote, withConstantData } from '../../../reports/verdict/propert
 import { provesWholeScope, stageSummary, stagesTitle } from '../../../reports/verdict/stages.ts';
 import { warningsAndNotes } from '../../../reports/verdict/warnings.ts';
 import { replay } from '../../../simulator/replay/replay.ts';
-import { unknownIfNoProperty, type Verification } from '../../../verify/verification.ts';
+import type { Verification } from '../../../verify/verification.ts';
 import { type Child, el } from '../dom.ts';
 import { runView, validateDiagramOptions } from './run-view.ts';
 import { requireDocument, styled } from './style.ts';
@@ -81,7 +81,7 @@ function evidenceOf({ name }: Checked, checked: Verification | CheckResult): Che
     throw invalid(`got the system "${name}" with a result of "${result.system}"; ${usage}`);
   if (result.schedules)
     throw invalid(`cannot show the real services "${name}"; use npx counterpoint check`);
-  return 'result' in checked ? checked : { result: unknownIfNoProperty(result) };
+  return 'result' in checked ? checked : { result };
 }
 
 function propertyTable(system: Checked, result: CheckResult): Child {
