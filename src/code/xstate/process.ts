@@ -3,6 +3,7 @@ import {
   type AnyEventObject,
   type AnyMachineSnapshot,
   type AnyStateMachine,
+  type AnyTransitionDefinition,
   type ContextFrom,
   enqueueActions,
   type InputFrom,
@@ -257,7 +258,10 @@ export function machineProcess<TMachine extends AnyStateMachine>(
     const from = checkpointAt(context.id);
     const snapshot = from.snapshot as unknown as AnyMachineSnapshot;
     const enabled = () => snapshot.machine.getTransitionData(snapshot, deepCopy(event));
-    return runtime.step(from, enabled).result.length > 0;
+    // A forbidden transition consumes a message, and lets an operation wait.
+    const isTaken = ({ target, actions }: AnyTransitionDefinition) =>
+      'from' in event || target !== undefined || actions.length > 0;
+    return runtime.step(from, enabled).result.some(isTaken);
   }
 
   type Context = HostedMachine<ContextFrom<TMachine>>;

@@ -6,8 +6,8 @@ import { nextOperation } from '../../model/relation/node-step.ts';
 import { distinctSteps, type WaitingStep } from '../../model/system/caveats.ts';
 import type { Simulation } from '../events/simulation.ts';
 
-/** The times after the end at which a guard is tried: 1 ms, 2 ms, 4 ms and so on, for a year. */
-const laterMs = Array.from({ length: 36 }, (_, power) => 2 ** power);
+/** The times after the end at which a guard is tried: from 1 ms to a year, each 2 % after the one before. */
+const laterMs = Array.from({ length: 1221 }, (_, power) => 1.02 ** power);
 
 /**
  * Operations and messages are due, so they wait whenever they cannot be taken. A choice is optional: it waits only if its

@@ -134,7 +134,7 @@ test('a hosted machine lets an operation wait, and names what never happened, as
   const machine = createMachine({
     initial: 'starting',
     states: {
-      starting: { after: { 50: 'shut' } },
+      starting: { on: { OPEN: {} }, after: { 50: 'shut' } },
       shut: { on: { OPEN: 'open' } },
       open: { on: { LOCK: { guard: () => false, target: 'locked' } } },
       locked: { after: { 100: 'shut' }, entry: raise({ type: 'BEEP' }, { delay: 5 }) },
