@@ -84,7 +84,7 @@ describe('counts of the same models under other rules', () => {
         distinct: row.distinct,
         generated: row.generated,
         depth: row.depth ?? depth,
-        verdict: 'holds',
+        verdict: system.properties.length === 0 ? 'unknown' : 'holds',
       });
     });
   }

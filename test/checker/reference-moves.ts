@@ -233,7 +233,7 @@ function invocations(config: CheckConfig, world: World, index: number): readonly
   if (isBlocked(node)) return [];
   return processes.flatMap((process, to) =>
     nextOperations(process, node.operations[to] ?? 0).flatMap(([event, isCounted]) => {
-      if (!canHandle(node, to, event)) return [];
+      if (!canHandle(node, to, process, event)) return [];
       const started = isCounted
         ? processes.map((_, at) => (node.operations[at] ?? 0) + (at === to ? 1 : 0))
         : node.operations;

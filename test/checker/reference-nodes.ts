@@ -137,10 +137,19 @@ export function crashed({ running: _, agenda: __, ...node }: Node): Node {
   return { ...node, up: false, running: [], writes: [], writeAge: 0, draws: [] };
 }
 
+/** The event as a process gets it, in a test of its guard and in its step. */
+export const timed = ({ reading }: Node, { clock }: Pick<Process, 'clock'>, event: Any): Any =>
+  clock ? { ...event, now: reading } : event;
+
 /** Whether a process can take the event: a choice or an operation. */
-export function canHandle({ running }: Node, process: number, event: Any): boolean {
-  const snapshot = running[process]?.snapshot;
-  return snapshot?.status === 'active' && snapshot.can(event);
+export function canHandle(
+  node: Node,
+  process: number,
+  definition: Pick<Process, 'clock'>,
+  event: Any,
+): boolean {
+  const snapshot = node.running[process]?.snapshot;
+  return snapshot?.status === 'active' && snapshot.can(timed(node, definition, event));
 }
 
 /** Applies the result of an XState transition of one process. Returns the updated node and the effects. */
@@ -219,7 +228,7 @@ export function runNode(
       const { snapshot } = node.running[to] as Node['running'][number];
       if (snapshot.status !== 'active') continue;
       const { machine, clock } = processes[to] as Process;
-      const timedEvent = clock ? { ...event, now: node.reading } : event;
+      const timedEvent = timed(node, { clock }, event);
       const next = applyTransition(node, to, transition(machine, snapshot, timedEvent), rangeOf);
       const afterEnd = removeIfEnded(next.node, to, processes[to] as Process);
       ({ node } = afterEnd);

@@ -121,7 +121,9 @@ export function exploreReference(config: CheckConfig, limit: number) {
       outOfBounds++;
       from.cut = true;
     } else
-      for (const afterTick of tickSuccessors(config, world))
+      for (const afterTick of tickSuccessors(config, world).flatMap((later) =>
+        groupChoices(config, later),
+      ))
         addEdge(add(afterTick, from.depth + 1), ['tick']);
   }
   const depth = Math.max(...states.map((state) => state.depth)) + 1;

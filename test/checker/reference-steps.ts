@@ -10,6 +10,7 @@ import {
   type ProcessEvent,
   type Range,
   runNode,
+  timed,
 } from './reference-nodes.ts';
 import {
   type CheckConfig,
@@ -102,9 +103,9 @@ const cartesianProduct = <T>(lists: readonly (readonly T[])[]): readonly (readon
 
 function choiceGroupsOf({ processes }: NodeDefinition, node: Node): readonly Node['draws'][] {
   if (!node.up) return [[]];
-  const variants = processes.map(({ choices }, process) => {
+  const variants = processes.map(({ choices, clock }, process) => {
     const enabled = choices.flatMap(({ event, immediate }, choiceIndex) =>
-      immediate !== true && canHandle(node, process, event) ? [choiceIndex] : [],
+      immediate !== true && canHandle(node, process, { clock }, event) ? [choiceIndex] : [],
     );
     const groupOptions = (node.draws[process] ?? []).map(
       (group): readonly (ChoiceGroup | undefined)[] => {
@@ -162,10 +163,11 @@ export const delayOf = (choices: Process['choices'], choiceIndex: number): Range
 
 function choicesOf(config: CheckConfig, node: Node, index: number, isImmediate: boolean) {
   if (isBlocked(node)) return [];
-  return definitionAt(config, index).processes.flatMap(({ address, choices }, to) =>
+  return definitionAt(config, index).processes.flatMap(({ address, choices, clock }, to) =>
     choices.flatMap(
       ({ event, immediate, after: distribution = [0, 0] as const }, choiceIndex): OpenChoice[] => {
-        if ((immediate === true) !== isImmediate || !canHandle(node, to, event)) return [];
+        if ((immediate === true) !== isImmediate || !canHandle(node, to, { clock }, event))
+          return [];
         const open = {
           index,
           begun: node,
@@ -228,7 +230,10 @@ export function isDeliverable(
   const snapshot = node.running[to]?.snapshot;
   const isHandled =
     snapshot.status === 'active' &&
-    definition.processes[to]?.machine.getTransitionData(snapshot, event).length !== 0;
+    definition.processes[to]?.machine.getTransitionData(
+      snapshot,
+      timed(node, definition.processes[to], event),
+    ).length !== 0;
   if (config.idle === 'wait' && isHandled) return true;
   const todo = { effects: [], events: [input] };
   const run = runNode(definition, node, todo, -1, config.rangeOf);

@@ -84,7 +84,7 @@ describe('philosophers who each hold a fork', () => {
 
   test('are left to the checker where a node crashed', () => {
     const faults = [{ fault: 'crash', node: 'a', atMs: 1 }] as const;
-    expect(run(dinner, { seed: 1, faults }).verdict).toBe('holds');
+    expect(run(dinner, { seed: 1, faults })).toMatchObject({ verdict: 'unknown', properties: [] });
   });
 });
 

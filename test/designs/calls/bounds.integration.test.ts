@@ -263,7 +263,7 @@ test.each([
   [12, true],
   [12, false],
 ])(
-  'a loop of %d attempts that the default bound cuts has a remark (numbered: %s)',
+  'a loop of %d attempts that the default bound cuts is violated or has a remark (numbered: %s)',
   (attempts, isNumbered) => {
     const system = defineDesign({
       name: 'attempts',
@@ -282,7 +282,10 @@ test.each([
       ],
     });
     const scope = { timeouts: attempts };
-    expect(verify(system).result.remarks).toContainEqual(expect.objectContaining({ scope }));
+    const { verdict, remarks } = verify(system).result;
+    // The search beyond the default bound gets to the end of the short loop.
+    if (attempts === 5) expect(verdict).toBe('violated');
+    else expect(remarks).toContainEqual(expect.objectContaining({ scope }));
     expect(verify(system, { scope }).verdict).toBe('violated');
   },
 );

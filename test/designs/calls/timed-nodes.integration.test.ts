@@ -59,9 +59,11 @@ describe('on a shared node', () => {
     });
 
   test('a watchdog must outwait the start, the sleep and the call of another task', () => {
-    expect(verdictOf(watched(121), { callsWithinMs: 10 })).toBe('holds');
-    expect(verdictOf(watched(120), { callsWithinMs: 10 })).toBe('violated');
-    expect(verdictOf(watched(121), { callsWithinMs: 10, pauses: 1 })).toBe('violated');
+    expect(verdictOf(watched(121), { callsWithinMs: 10, startsWithinMs: 0 })).toBe('holds');
+    expect(verdictOf(watched(120), { callsWithinMs: 10, startsWithinMs: 0 })).toBe('violated');
+    expect(verdictOf(watched(121), { callsWithinMs: 10, startsWithinMs: 0, pauses: 1 })).toBe(
+      'violated',
+    );
   });
 
   test('a stall names the task, and not its node', () => {

@@ -277,8 +277,8 @@ describe('a fault of the leader', () => {
 });
 
 test.each(engines)('one map of regions places %s', (engine) => {
-  const { verdict, metrics } = runOn(engine, { latency: world, horizonMs: 8000 });
-  expect([verdict, metrics.operations.returned]).toEqual(['holds', 3]);
+  const { outcome, metrics } = runOn(engine, { latency: world, horizonMs: 8000 });
+  expect([outcome, metrics.operations.returned]).toEqual(['recovered', 3]);
 });
 
 test('orchestrator1 stands for the central orchestrator, and a misspelt node is rejected', () => {

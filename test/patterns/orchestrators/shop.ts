@@ -2,13 +2,7 @@
  * Runs one request for the workflow `order` under any orchestrator, and reports which services had effects and what the
  * client received.
  */
-import {
-  type AnySystem,
-  constant,
-  defineSystem,
-  type RunOptions,
-  run,
-} from '../../../src/index.ts';
+import { type AnySystem, constant, defineSystem, type RunOptions } from '../../../src/index.ts';
 import {
   defineClient,
   type OrchestratorOptions,
@@ -17,6 +11,7 @@ import {
   withOrchestrator,
   withOrchestrators,
 } from '../../../src/patterns/index.ts';
+import { measureRun } from '../../../src/simulator/run.ts';
 
 export const engines = ['central', 'raft', 'paxos', '2pc', '3pc'] as const;
 export type Engine = (typeof engines)[number];
@@ -57,7 +52,7 @@ export function shop(
 }
 
 export function runOrder(system: AnySystem, options: Partial<RunOptions> = {}) {
-  const result = run(system, {
+  const result = measureRun(system, {
     seed: 1,
     latency: constant(5),
     horizonMs: 3000,
