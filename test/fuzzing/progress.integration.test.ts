@@ -74,7 +74,9 @@ describe.each(['eventually', 'alwaysPossible'] as const)('a goal that is %s reac
     (strategy) => {
       for (const system of [withGoal(false), withGoal(true)]) {
         const { verdict, violations } = fuzz(system, { runs: 60, strategies: [strategy] });
-        expect(verdict).toBe(check(system).verdict);
+        // A run can refute an always-possible goal, but is no evidence for it.
+        const unrefuted = kind === 'eventually' ? 'holds' : 'unknown';
+        expect(verdict).toBe(check(system).verdict === 'violated' ? 'violated' : unrefuted);
         for (const { reason, runFile } of violations) {
           expect(reason).toBe('shop waits in waiting for CHARGED');
           expect(replay(system, runFile)).toMatchObject({

@@ -79,9 +79,9 @@ test('a run whose traffic is multiplied by duplicates ends early, although it ha
 
 test('fuzz counts the runs that were cut short without a violation, and no others', () => {
   const truncated = fuzz(duplicatingSystem, { runs: 2, faults: duplication });
-  expect(truncated).toMatchObject({ verdict: 'holds', runs: 2, truncatedRuns: 2 });
+  expect(truncated).toMatchObject({ violations: [], undecidedRuns: 0, runs: 2, truncatedRuns: 2 });
   const complete = fuzz(duplicatingSystem, { runs: 2, faults: [] });
-  expect(complete).toMatchObject({ verdict: 'holds', runs: 2, truncatedRuns: 0 });
+  expect(complete).toMatchObject({ violations: [], undecidedRuns: 0, runs: 2, truncatedRuns: 0 });
   const stuck = fuzz(retrySystem(true, 50), { runs: 1, faults: [] });
   expect(stuck).toMatchObject({ verdict: 'violated', runs: 1, truncatedRuns: 0 });
 });

@@ -93,7 +93,6 @@ describe('work that outlasts the horizon', () => {
     ['a race that is rarely won', systemOf(race, {}, { delays: { slow: exponential(300_000) } })],
   ])('is not stuck: %s', (_, system) => {
     expect(run(system, { seed: 1 })).toMatchObject({
-      verdict: 'holds',
       outcome: 'recovered',
       continuation: { end: 'finished' },
     });

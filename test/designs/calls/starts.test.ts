@@ -252,7 +252,7 @@ test.for([
   expect(() => checked(sweeper({}), scope)).toThrow(message);
 });
 
-test('a holds says if the search of later starts was not conclusive', () => {
+test('a budget that ends the search of later starts withholds the verdict', () => {
   const system = defineDesign({
     name: 'naps',
     services: {},
@@ -263,10 +263,7 @@ test('a holds says if the search of later starts was not conclusive', () => {
       eventually('ends', ({ nap4 }) => nap4?.status === 'completed'),
     ],
   });
-  const { verdict, remarks } = verify(system, { maxStates: 50 }).result;
-  expect([verdict, remarks?.[0]?.message]).toEqual([
-    'holds',
-    expect.stringContaining('not conclusive'),
-  ]);
+  expect(verify(system, { maxStates: 50, scope: { startsWithinMs: 0 } }).verdict).toBe('holds');
+  expect(verify(system, { maxStates: 50 }).verdict).toBe('unknown');
   expect(checked(system).remarks).toBeUndefined();
 });
