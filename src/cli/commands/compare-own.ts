@@ -5,11 +5,16 @@ import { dirname, join } from 'node:path';
 import { writeText } from '../../files/index.ts';
 import { UserError } from '../../index.ts';
 import { exactJson } from '../../model/relation/exact-json.ts';
+import { instantiate } from '../../model/system/instance.ts';
 import { paint, paintVerdict, table, wrapText } from '../../reports/text/layout.ts';
-import type { BenchmarkResult } from '../../studies/benchmark/benchmark.ts';
-import { benchmarkBlocks } from '../../studies/benchmark/benchmark-blocks.ts';
-import { benchmarkFiles } from '../../studies/benchmark/benchmark-files.ts';
-import { type BenchmarkData, isMeasured } from '../../studies/benchmark/columns.ts';
+import {
+  type BenchmarkResult,
+  benchmarkBlocks,
+  benchmarkFiles,
+  type Comparison,
+  isMeasured,
+  withRatios,
+} from '../../studies/benchmark/index.ts';
 import { hangBoundNotes } from '../../studies/own/count-hangs.ts';
 import {
   cellSummary,
@@ -20,6 +25,7 @@ import {
   measureFaults,
   presetDescription,
 } from '../../studies/own/fault-table.ts';
+import { undeclaredFaults } from '../../studies/own/undeclared-faults.ts';
 import {
   type CheckedSystem,
   comparisonSizes,
@@ -44,7 +50,7 @@ import {
 } from '../arguments/system-argument.ts';
 import { makeFolder, prepareReport, reportFolder } from '../files/report-folder.ts';
 import type { ExitCode, Io } from '../io.ts';
-import { figuresText, rankingText } from '../output/benchmark-output.ts';
+import { figuresText, findingsText } from '../output/benchmark-output.ts';
 import { otherReportNote, unfinishedReport } from '../output/compare-output.ts';
 import { exitCodeByVerdict, formatCount } from '../output/formatting.ts';
 import { jsonDocument } from '../output/json-document.ts';
@@ -52,6 +58,8 @@ import { progressBar, statusLine } from '../output/progress.ts';
 import { isDesign } from '../review/value-lists.ts';
 import { reportPool } from '../threads/report-pool.ts';
 import { writeExplorers } from './explorer-pages.ts';
+
+const latencyRunsFile = 'latency-runs.json';
 
 /** `isDeployed` asks for the benchmark, which several protocols get anyway. */
 export async function compareOwn(
@@ -80,7 +88,8 @@ export async function compareOwn(
   const data = join(out, 'data.json');
   const design = subjects.length === 1 && !hasBenchmark ? subjects.find(isDesign) : undefined;
   const markdown = design || hasBenchmark ? join(out, 'index.md') : undefined;
-  await prepareReport(out, data, markdown ? [page, markdown] : [page], { version: 1 }, io);
+  const pages = [page, markdown ?? [], hasBenchmark ? join(out, latencyRunsFile) : []].flat();
+  await prepareReport(out, data, pages, { version: 1 }, io);
   io.setPartialResult?.(unfinishedReport(out, json, io));
   const command = `${io.commandName} ${shellCommand(argumentsOf(specifiers, flags, hasBenchmark))}`;
   const explored = await writeExplorers(subjects, out, io);
@@ -111,7 +120,7 @@ export async function compareOwn(
     const isVerbose = flags.verbose === true || !benchmark?.rows.some(isMeasured);
     io.out(
       benchmark
-        ? (isVerbose ? faults : '') + rankingText(benchmark, files, isVerbose, io)
+        ? (isVerbose ? faults : '') + findingsText(benchmark, files, isVerbose, io)
         : commandText(command, io) + faults + wrapText(`The page: ${files}`, io.width),
     );
   }
@@ -153,7 +162,7 @@ interface Context {
 interface Findings {
   readonly cells: readonly FaultCell[];
   readonly checks: readonly CheckedSystem[];
-  readonly benchmark?: BenchmarkData | undefined;
+  readonly benchmark?: Comparison | undefined;
 }
 
 async function compareSystems(
@@ -169,18 +178,21 @@ async function compareSystems(
     ...row,
     ...conclude(reports[at] as SystemReport, results[at] as BenchmarkResult),
   }));
-  const benchmark = figures && {
-    ...figures,
-    rows: concluded.map(({ links: _, ...row }) => row).sort(worstFirst),
-  };
+  const rows = concluded.map(({ links: _, ...row }) => row).sort(worstFirst);
+  const benchmark = figures && withRatios({ ...figures, rows });
   const linksOf = (system: string) =>
     (explored.includes(system) && concluded[systems.indexOf(system)]?.links) || {};
   const blocks = benchmark && (await benchmarkBlocks(benchmark, linksOf));
   const html = userSystemsPage({ systems, sections: reports, benchmark: blocks, command });
   await writeText(join(out, 'index.html'), html, io);
-  for (const { file, text } of blocks
-    ? benchmarkFiles(systems, blocks, command, figures?.rows)
-    : []) {
+  const latencyRuns = results.flatMap((result, at) =>
+    result.latencyRuns.map((run) => ({ system: systems[at], ...run })),
+  );
+  const files = blocks && [
+    ...benchmarkFiles(systems, blocks, command, figures?.rows),
+    { file: latencyRunsFile, text: `${JSON.stringify(latencyRuns)}\n` },
+  ];
+  for (const { file, text } of files ?? []) {
     await makeFolder(dirname(join(out, file)), io);
     await writeText(join(out, file), text, io);
   }
@@ -205,17 +217,24 @@ async function measureAndVerify(
     workload,
     workers = availableParallelism(),
   } = flags;
-  const deployment = settings[0]?.deployment;
-  const areDeployed = deployment && settings.every(({ obstacle }) => !obstacle);
+  const [conditions] = settings;
+  const areDeployed = conditions && settings.every(({ obstacle }) => !obstacle);
   const pool = reportPool(subjects, areDeployed ? Math.min(workers, subjects.length) : 1, json, io);
   try {
-    const results = deployment ? await pool.measure(settings) : [];
+    const results = conditions ? await pool.measure(settings) : [];
     const rows = results.map(({ measurement }, at) => ({
       system: subjects[at]?.typed ?? '',
       lacks: settings[at]?.lacks ?? [],
       ...measurement,
     }));
-    const figures = deployment && { deployment, faults, workload, rows };
+    const figures = conditions && {
+      deployment: conditions.deployment,
+      rates: conditions.rates,
+      seed: conditions.seed,
+      faults,
+      workload,
+      rows,
+    };
     if (figures && !json)
       io.out(
         (flags.verbose ? commandText(command, io) : '') +
@@ -227,13 +246,19 @@ async function measureAndVerify(
       hasExplorer: explored.includes(subject.typed),
       ...(settings[at] && results[at]
         ? verifiedParameters(requireMachines(subject), settings[at], results[at])
-        : { checked: {} }),
+        : { checked: {}, ...undeclaredOf(subject) }),
     }));
     return { figures, results, reports: await pool.verify(requests) };
   } finally {
     await pool.close();
   }
 }
+
+/** Without a deployment, hangs under undeclared faults count as they do in one. */
+const undeclaredOf = (subject: NamedSystem) =>
+  obstacleOf(subject) === undefined && {
+    undeclared: undeclaredFaults(instantiate(requireMachines(subject))),
+  };
 
 async function reviewDesign(design: NamedSystem, context: Context, io: Io): Promise<Findings> {
   const { quick, json = false } = context.flags;

@@ -31,6 +31,9 @@ export interface ComparePageArguments extends SweepArguments {
   readonly full?: boolean;
 }
 
+/** The settings of a deployment whose lists are no sweep. */
+const listSettings = ['regions', 'clientsAt', 'perSecond'];
+
 const deploymentHint = 'add --set nodes=3 to measure these systems in one deployment';
 
 export async function compareCommand(
@@ -50,7 +53,7 @@ export async function compareCommand(
     const { compareSweep } = await import('./compare-sweep.ts');
     return compareSweep(await namedSystem(swept, io.cwd), flags, io);
   }
-  if (deployed || systems.some((name) => isModule(name) || isWorkflowFile(name))) {
+  if (deployed || systems.some(isFile)) {
     if (full)
       throw new UserError(
         '--full applies only to the built-in studies; leave it out for modules and other systems',
@@ -134,7 +137,7 @@ function deployedSystems(
   const systems = names.filter((name) => name !== 'deployment');
   const options = sweepOptions.filter((name) => flags[name] !== undefined);
   const hasList = Object.entries(flags.set ?? {}).some(
-    ([name, value]) => name !== 'regions' && value.includes(','),
+    ([name, value]) => !listSettings.includes(name) && value.includes(','),
   );
   const isSweep =
     hasList || options.some((name) => !['faults', 'workload', 'seed', 'workers'].includes(name));
@@ -149,10 +152,12 @@ function deployedSystems(
   return !hasStudy && asksForDeployment(flags) ? systems : undefined;
 }
 
+const isFile = (name: string): boolean => isModule(name) || isWorkflowFile(name);
+
 const asksForDeployment = ({ set, faults, workload, seed, requests }: ComparePageArguments) =>
   (set ?? faults ?? workload ?? seed ?? requests) !== undefined;
 
-/** The system to sweep, if an option asks for a sweep. With a study, or without a system, `--set` does not. */
+/** The system to sweep, if an option asks for a sweep. With a study, or without a system, `--set` does not, and with a file `--workers` does not. */
 function sweptSystem(
   systems: readonly string[],
   flags: ComparePageArguments,
@@ -161,7 +166,8 @@ function sweptSystem(
   const [system, ...others] = systems;
   const study = systems.find((name) => standaloneStudies.includes(name));
   const setsParameters = flags.set !== undefined && system !== undefined && study === undefined;
-  const option = setsParameters ? 'set' : sweepOptions.find((name) => flags[name] !== undefined);
+  const options = sweepOptions.filter((name) => name !== 'workers' || !systems.some(isFile));
+  const option = setsParameters ? 'set' : options.find((name) => flags[name] !== undefined);
   if (option === undefined) return undefined;
   if (flags.full === true)
     throw new UserError(

@@ -1,5 +1,6 @@
 /** Measures and verifies the compared systems, in this thread or each in a worker. The results are the same. */
 
+import { MessageChannel } from 'node:worker_threads';
 import { Tinypool } from 'tinypool';
 import { threadEntry } from '../../files/installation.ts';
 import { wrapText } from '../../reports/text/layout.ts';
@@ -40,11 +41,11 @@ export function reportPool(subjects: readonly NamedSystem[], size: number, json:
   ): Promise<T> {
     try {
       if (pool === undefined) return here();
-      const response: T | SerializedError = await pool.run({
-        ...task,
-        typed: subject.typed,
-        cwd: io.cwd,
-      });
+      const response: T | SerializedError = await pool.run(
+        { ...task, typed: subject.typed, cwd: io.cwd },
+        // Tinypool passes on a list, although its types take those of another overload of `postMessage`.
+        { transferList: ('port' in task ? [task.port] : []) as never },
+      );
       if ('kind' in response) throw deserializeError(response);
       return response;
     } catch (error) {
@@ -94,16 +95,36 @@ export function reportPool(subjects: readonly NamedSystem[], size: number, json:
     return report;
   }
 
+  /** What each system that is being measured has last reported. */
+  const tasks = new Map<NamedSystem, string>();
+  const measuring = (): string => {
+    const names = [...open].map(
+      (one) => one.typed + (tasks.has(one) ? ` (${tasks.get(one)})` : ''),
+    );
+    return `measuring ${names.join(', ')}`;
+  };
+
+  async function measure(subject: NamedSystem, settings: SystemSettings) {
+    const onProgress = (task: string): void => {
+      tasks.set(subject, task);
+      if (open.has(subject)) line.show(measuring);
+    };
+    const { port1, port2: port } = new MessageChannel();
+    port1.on('message', onProgress);
+    try {
+      return await execute(subject, { settings, port }, () =>
+        measureSystem(requireMachines(subject), settings, onProgress),
+      );
+    } finally {
+      port1.close();
+    }
+  }
+
   return {
     measure: (all: readonly SystemSettings[]) =>
       forAll(
-        (names) => line.show(() => `measuring ${names}`, true),
-        (subject, index) => {
-          const settings = all[index] as SystemSettings;
-          return execute(subject, { settings }, () =>
-            measureSystem(requireMachines(subject), settings),
-          );
-        },
+        () => line.show(measuring, true),
+        (subject, index) => measure(subject, all[index] as SystemSettings),
       ),
     verify: (requests: readonly ReportRequest[]) =>
       forAll(

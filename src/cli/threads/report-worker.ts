@@ -1,4 +1,5 @@
 /** The worker that report-pool.ts starts. It measures or verifies one system. */
+import type { MessagePort } from 'node:worker_threads';
 import {
   measureSystem,
   type ReportRequest,
@@ -8,8 +9,10 @@ import {
 import { namedSystem, requireMachines } from '../arguments/system-argument.ts';
 import { serializeError } from './serialized-error.ts';
 
+/** A measurement posts its progress to `port`. */
 export type ReportTask =
-  { readonly settings: SystemSettings } | { readonly request: ReportRequest };
+  | { readonly settings: SystemSettings; readonly port: MessagePort }
+  | { readonly request: ReportRequest };
 
 export async function executeReport({
   typed,
@@ -19,7 +22,7 @@ export async function executeReport({
   try {
     const system = requireMachines(await namedSystem(typed, cwd));
     return 'settings' in task
-      ? measureSystem(system, task.settings)
+      ? measureSystem(system, task.settings, (text) => task.port.postMessage(text))
       : reportOn(system, task.request);
   } catch (error) {
     return serializeError(error);

@@ -23,14 +23,14 @@ export interface Benchmark<TParameters = Readonly<Record<string, unknown>>> {
   readonly sites?: (parameters: TParameters) => readonly (readonly NodeId[])[];
   /** The groups of nodes that a single fault can hit. Default: the sites. */
   readonly faultDomains?: (parameters: TParameters) => readonly (readonly NodeId[])[];
-  /** The request with this number, which is unique in a run. Default: the costliest declared one is repeated. */
-  readonly operation?: (nth: number) => Operation;
   /**
-   * Whether a run has one request, as in a model of one transaction. Default: a trial run decides.
-   *
-   * The request comes at a random time if the system has a periodic timer, no deadline that counts from the start, and
-   * the same latency for a later request. Otherwise it comes at the start.
+   * The request with this number, which is unique in a run. The operations of a list are made one after another, and
+   * count as one request. Default: the costliest declared operation.
    */
+  readonly operation?: (nth: number) => Operation | readonly Operation[];
+  /** The server that a client belongs to. With `clientsAt=all`, it shares that server's machine. Default: clients are dealt in order. */
+  readonly home?: (client: NodeId, parameters: TParameters) => NodeId | undefined;
+  /** Whether a run has one request, as in a model of one transaction. Default: it has if a trial cannot repeat the request. */
   readonly once?: boolean;
 }
 
@@ -40,6 +40,7 @@ const fields: FieldsOf<Benchmark> = {
   sites: true,
   faultDomains: true,
   operation: true,
+  home: true,
   once: true,
 };
 

@@ -1,80 +1,39 @@
-/** Measures one system in a deployment. The result depends on no other system of the comparison. */
-
+/** Measures one system: makes its experiment, runs it and computes the figures. No other system affects the result. */
 import { isUserError, UserError } from '../../model/data/errors.ts';
 import { memoize } from '../../model/data/memoize.ts';
-import { nodeOfAddress } from '../../model/machine/effects.ts';
 import type { RunFile } from '../../model/relation/trace.ts';
-import type { Schedule } from '../../model/situation/faults.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import { ZeroDelayLoop } from '../../simulator/events/simulation.ts';
-import type { Seed } from '../../simulator/kernel/random.ts';
 import type { Run } from '../../simulator/options.ts';
 import { runFileOf } from '../../simulator/replay/run-file.ts';
-import { quantile } from '../../statistics/order-statistics.ts';
-import type { Deployment } from '../protocols/deployment.ts';
-import type { Values } from '../protocols/placement.ts';
-import { seedsOf } from '../run-until.ts';
-import { hasPoint } from './audit.ts';
-import { type Budget, benchmarkSizes, leastOf, withLeast } from './budget.ts';
-import { caveatsOf, clientTimersOf } from './caveats.ts';
-import { deploy, type Requests } from './deploy.ts';
-import { deployedParameters } from './deployed-parameters.ts';
-import { medianWithFewerClients } from './fewer-clients.ts';
-import { type Figure, hasValue, type Shown, violatedIn } from './figure.ts';
-import { isDefect, RunVerdicts } from './judge.ts';
-import { loadCurve } from './load-curve.ts';
-import { measureWork } from './lone-work.ts';
-import { measureLatency } from './measure-latency.ts';
-import { measureOutages, noOutages, type Outages } from './measure-outages.ts';
-import { type Latency, measureRequests } from './measure-requests.ts';
-import type { CellName, FigureName, Measurement } from './measurement.ts';
-import { type Mix, ofType, weightOf } from './mix.ts';
-import { withCallersAtHome } from './place-clients.ts';
-import { areDrawn } from './preset-faults.ts';
-import { serversOf } from './server-callers.ts';
-import { survivedCrashes } from './survived-crashes.ts';
-import { patienceMsOf, regionOf, type Testbed } from './testbed.ts';
-import { keysOf, withWorkload } from './with-keys.ts';
-
-export interface BenchmarkSettings {
-  readonly deployment: Deployment;
-  /** The parameters that the user has set. */
-  readonly parameters: Values;
-  readonly faults?: string | Schedule | undefined;
-  readonly mix?: Mix | undefined;
-  readonly seed: Seed;
-  readonly quick: boolean;
-  /** The least number of requests in a run for latency or for the work under load. */
-  readonly requests?: number | undefined;
-}
+import { measureCost } from './cost.ts';
+import { type BenchmarkSettings, type Experiment, patienceMsOf } from './experiment.ts';
+import { measureFaults } from './fault-figures.ts';
+import type { Figure, Shown } from './figure.ts';
+import { isDefect, Judge } from './judge.ts';
+import { measureLatency } from './latency.ts';
+import type { Replayable } from './latency-runs.ts';
+import { experimentOf } from './make-experiment.ts';
+import type { FigureName, LoadPoint, Measured } from './measurement.ts';
+import { callersOf, testbedOf } from './testbed.ts';
 
 export interface BenchmarkResult {
-  readonly measurement: Measurement | { readonly reason: string };
-  readonly runs: Readonly<Partial<Record<CellName | 'verdict', RunFile>>>;
+  readonly measurement: Measured;
+  /** The run that each cell opens. */
+  readonly runs: Readonly<Partial<Record<FigureName | 'verdict', RunFile>>>;
+  readonly latencyRuns: readonly Replayable[];
 }
 
-/** For a client that asks again at once, which would stop time on a link without latency. */
-const nearbyClientMs = 0.25;
-const needsClientLatency = (error: Error, clientMs: number): boolean =>
-  clientMs === 0 && error instanceof ZeroDelayLoop;
-
+/** `onProgress` is told of each run, as in `latency, run 3`. */
 export function benchmark(
-  system: AnySystem,
+  { scenarios: _, ...system }: AnySystem,
   settings: BenchmarkSettings,
-  clientMs = 0,
+  onProgress: (task: string) => void = () => {},
 ): BenchmarkResult {
-  const { deployment, seed, quick } = settings;
+  const judge = new Judge(onProgress);
+  let result: BenchmarkResult;
   try {
-    const parameters = { ...deployedParameters(system, deployment.nodes), ...settings.parameters };
-    const seeds = seedsOf(seed, benchmarkSizes[quick ? 'quick' : 'usual'].seeds);
-    const countsEvents = typeof settings.faults === 'object' && settings.faults.some(hasPoint);
-    const [main, ...others] = deploy(
-      system,
-      parameters,
-      { deployment, seeds, clientMs, given: settings.parameters, countsEvents },
-      settings.mix,
-    );
-    return measure(main, others, settings);
+    result = measure(system, experimentOf(system, settings), judge);
   } catch (error) {
     if (!isUserError(error)) throw error;
     if (isDefect(error))
@@ -82,212 +41,73 @@ export function benchmark(
         `"${system.name}" fails while it is measured: ${error.message}`,
         error.code,
       );
-    if (needsClientLatency(error, clientMs)) return benchmark(system, settings, nearbyClientMs);
-    return { measurement: { reason: error.message }, runs: {} };
+    result = { measurement: { reason: refusalOf(error, settings) }, runs: {}, latencyRuns: [] };
   }
+  return {
+    ...result,
+    measurement: { ...result.measurement, ...judge.findings },
+    runs: { ...result.runs, ...(judge.rerun && { verdict: runFileOf(judge.rerun()) }) },
+  };
 }
 
-function measure(
-  main: Requests,
-  others: readonly Requests[],
-  settings: BenchmarkSettings,
-): BenchmarkResult {
-  const [fired, firedInCrash] = [new Set<string>(), new Set<string>()];
-  const { testbed } = main;
-  const { deployment, faults = [], quick } = settings;
-  const sizes = benchmarkSizes[quick ? 'quick' : 'usual'];
-  /** An experiment that does not fit the system leaves the figures of the others. */
-  const attempt = <T>(experiment: () => T, failed: (reason: string) => T): T => {
-    try {
-      return experiment();
-    } catch (error) {
-      if (!isUserError(error) || isDefect(error) || needsClientLatency(error, testbed.clientMs))
-        throw error;
-      return failed(error.message);
-    }
-  };
-  const verdicts = new RunVerdicts<CellName>();
-  // A deadline is made for the system's own timers, and is not scaled with them.
-  const owesDeadlines = testbed.clockRate === 1;
-  const declared = { ...testbed, ...keysOf(testbed, attempt) };
-  const mixed = settings.mix ? withWorkload(testbed, settings.mix, attempt) : declared;
-  // The runs for costs and faults have no load, and their callers need no phases.
-  const unloaded = { ...declared, callerPeriod: 1 };
-  const { latency, underLoad, least } = measureLatency(
-    { ...verdicts.judging({ ...mixed, owesDeadlines }, 'p50Ms'), fired, deployment },
-    sizes.table,
-    { faults, least: Math.max(settings.requests ?? 0, leastOf(mixed)), attempt },
-  );
-  const requestsAt = (base: Testbed, name: CellName, perSecond: number, budget: Budget) =>
-    measureRequests(
-      { ...verdicts.judging(base, name), deployment: { ...deployment, perSecond } },
-      withLeast(budget, Math.max(least, leastOf(base))),
-      faults,
-    );
-  const local = withCallersAtHome(unloaded);
-  const outages = (kind: 'crash' | 'partition'): Outages => {
-    const name = `${kind}${testbed.isOnce ? 'Settled' : 'Outage'}Ms` as const;
-    const watched = { ...local, fired: kind === 'crash' ? firedInCrash : fired };
-    return attempt(() => measureOutages(verdicts.judging(watched, name), kind), noOutages);
-  };
-  const orReason = (experiment: () => Shown): Shown =>
-    attempt(experiment, (reason) => ({ reason }));
-  const { messages, fsyncs, work } = measureWork(
-    verdicts.judging(local, 'messages'),
-    sizes.costRuns,
-  );
-  const [crash, partition] = [outages('crash'), outages('partition')];
-  const askedServers = serversOf(testbed).map(nodeOfAddress);
-  const costRun = work.run();
-  const idle = Number(work.idlePerSecond.toPrecision(2));
-  const shown: Record<FigureName, Shown> = {
-    p50Ms: latency.shownPercentile(0.5),
-    p99Ms: latency.shownPercentile(0.99),
-    messages: {
-      ...messages,
-      run: costRun,
-      ...(idle > 0 && { note: `and about ${idle}/s when idle` }),
-    },
-    fsyncs: { ...fsyncs, run: costRun },
-    abortRate: latency.aborts(),
-    survivedCrashes: orReason(() =>
-      survivedCrashes(verdicts.judging(unloaded, 'survivedCrashes'), crash.fatal, others),
-    ),
-    crashFailoverMs: crash.failover,
-    crashOutageMs: crash.outage,
-    crashSettledMs: crash.settled,
-    partitionFailoverMs: partition.failover,
-    partitionOutageMs: partition.outage,
-    partitionSettledMs: partition.settled,
-  };
-  const runs: Partial<Record<CellName | 'verdict', RunFile>> = {};
-  const fileOf = memoize((run: Run) => runFileOf(run));
-  const record = (name: CellName, { run, ...figure }: Shown, source: Testbed): Figure => {
-    if (run === undefined) return figure;
-    runs[name] = fileOf(run);
-    // The run that is shown lasts a little longer than the one that was measured.
-    verdicts.judging(source, name).judge?.(run.properties, () => run);
-    const property = violatedIn(run);
-    return property === undefined ? figure : { reason: `violates ${property}` };
-  };
-  const figures = {} as Record<FigureName, Figure>;
-  for (const name of Object.keys(shown) as FigureName[])
-    figures[name] = record(
-      name,
-      shown[name],
-      ['p50Ms', 'p99Ms', 'abortRate'].includes(name) ? mixed : testbed,
-    );
-  const otherOperations = others.map(({ name: operation, obstacle, testbed: other }) => {
-    const none = (reason: string): Measurement['otherOperations'][number] => ({
-      operation,
-      byRegion: [],
-      p50Ms: { reason },
-      messages: { reason },
-      fsyncs: { reason },
-    });
-    if (obstacle) return none(`a repeated one ${obstacle}`);
-    return attempt(() => {
-      const keyed = { ...other, ...keysOf(other, attempt), callerPeriod: 1 };
-      const cost = measureWork(
-        verdicts.judging(withCallersAtHome(keyed), `${operation} messages`),
-        1,
-      );
-      const run = cost.work.run();
-      const timed = requestsAt({ ...keyed, owesDeadlines }, `${operation} p50Ms`, 0, sizes.point);
-      const cell = (name: FigureName, shown: Shown) => record(`${operation} ${name}`, shown, other);
-      return {
-        operation,
-        byRegion: timed.byRegion(),
-        p50Ms: cell('p50Ms', timed.shownPercentile(0.5)),
-        messages: cell('messages', { ...cost.messages, run }),
-        fsyncs: cell('fsyncs', { ...cost.fsyncs, run }),
-      };
-    }, none);
+function measure(system: AnySystem, experiment: Experiment, judge: Judge): BenchmarkResult {
+  const { loads, request, machines, isOnce, clockRate } = experiment;
+  const byLoad = loads.map((load, at) => {
+    const { perSecond } = load;
+    // A deadline is made for the system's own timers, and further rates may exceed its capacity on purpose.
+    if (at === 0) judge.begin('p50Ms', 'latency', { owesDeadlines: clockRate === 1 });
+    else judge.begin(`${perSecond}/s p50Ms`, `latency at ${perSecond}/s`);
+    return { ...load, ...measureLatency(testbedOf(system, experiment, load, judge), load) };
   });
-  const load = loadCurve(mixed, latency, (perSecond, isLong) =>
-    attempt<Latency | string>(
-      () =>
-        requestsAt(
-          mixed,
-          `${perSecond}/s p50Ms`,
-          perSecond,
-          isLong ? { ...sizes.point, long: 2 * sizes.point.long } : sizes.point,
-        ),
-      (reason) => reason,
-    ),
+  const first = byLoad[0] as (typeof byLoad)[number];
+  const testbed = testbedOf(system, experiment, undefined, judge);
+  judge.begin('messages', 'cost');
+  const cost = measureCost(testbed);
+  const { figures: ofFaults, ...faults } = measureFaults(testbed);
+
+  const shown = Object.entries<Shown>({ ...first.figures, ...cost, ...ofFaults });
+  const fileOf = memoize((rerun: () => Run) => runFileOf(rerun()));
+  const points = byLoad.map(
+    ({ perSecond, figures, latency: { servedPerSecond } }): LoadPoint => ({
+      perSecond,
+      p50Ms: withoutRun(figures.p50Ms),
+      p99Ms: withoutRun(figures.p99Ms),
+      abortRate: withoutRun(figures.abortRate),
+      ...(servedPerSecond !== undefined && { servedPerSecond }),
+    }),
   );
-  const fewerClientsP50Ms = attempt(
-    () => medianWithFewerClients(mixed, latency),
-    () => undefined,
-  );
-  const percentilesOf = (operation: string) => ({
-    p50Ms: latency.percentile(0.5, ({ type }) => type === operation),
-    p99Ms: latency.percentile(0.99, ({ type }) => type === operation),
-  });
-  const inTurn = [...new Set(mixed.mix ? [] : testbed.cycle)].map((operation) => ({
-    operation,
-    ...percentilesOf(operation),
-  }));
-  const { violation, undecided, rerun } = verdicts;
-  if (rerun) runs.verdict = fileOf(rerun());
-  const measurement: Measurement = {
-    operation: main.name,
-    ...(testbed.cycle && { cycle: testbed.cycle }),
-    ...(main.isTied && { isTied: true }),
-    parameters: testbed.instance.parameters,
-    sites: testbed.sites.map((nodes) => ({
-      nodes,
-      region: regionOf(testbed, nodes[0] ?? '') ?? null,
-    })),
-    caller: nodeOfAddress(testbed.callers[0] ?? ''),
-    isOnce: testbed.isOnce,
-    ...(testbed.startUpMs === 0 && { isAtStart: true }),
-    requests: latency.sortedMs.length,
-    latencyRuns: latency.runs,
-    ...(fewerClientsP50Ms !== undefined && { fewerClientsP50Ms }),
-    ...(latency.trend && { trend: latency.trend }),
-    unanswered: latency.unanswered,
-    figures,
-    isOverloaded: latency.isOverloaded,
-    byRegion: latency.byRegion(),
-    ...(latency.hasTimedFault && { hasTimedFault: true }),
-    ...(areDrawn(testbed, faults) && { hasDrawnFaults: true }),
-    ...(latency.missedTimerMs && { missedTimerMs: latency.missedTimerMs }),
-    ...(latency.mismatch && { mismatch: latency.mismatch }),
-    mix: [...(mixed.mix?.shares ?? [])].map(([operation, share]) => ({
-      operation,
-      percent: Number((100 * share).toPrecision(3)),
-      ...(settings.mix?.mix && { weight: weightOf(ofType(settings.mix.mix, operation)) }),
-      ...percentilesOf(operation),
-      byRegion: latency.byRegion(operation),
-    })),
-    ...(inTurn.length > 0 && { inTurn }),
-    ...(underLoad && { underLoad }),
-    crashTimers: {
-      any: firedInCrash.size > 0,
-      client: local.clients.some((client) => firedInCrash.has(client)),
+  return {
+    measurement: {
+      experiment,
+      operation: request.join('+'),
+      ...(request.length > 1 && { cycle: request }),
+      parameters: first.parameters,
+      sites: machines,
+      caller: callersOf(testbed.layouts[0], request)[0]?.node ?? '',
+      isOnce,
+      patienceMs: patienceMsOf(experiment),
+      figures: Object.fromEntries(
+        shown.map(([name, figure]) => [name, withoutRun(figure)]),
+      ) as Record<FigureName, Figure>,
+      ...first.latency,
+      load: points.some(({ perSecond }) => perSecond > 0) ? points : [],
+      ...faults,
+      claims: testbed.instance.properties
+        .filter(({ kind }) => kind !== 'reachable')
+        .map(({ name }) => name),
     },
-    patienceMs: patienceMsOf(testbed),
-    ...(askedServers.length > 0 && { askedServers }),
-    ...(crash.sparseMs !== undefined && { sparseOutageMs: crash.sparseMs }),
-    ...(crash.longestMs !== undefined && { longestSettledMs: crash.longestMs }),
-    claims: testbed.instance.properties
-      .filter(({ kind }) => kind !== 'reachable')
-      .map(({ name }) => name),
-    clientTimersMs: clientTimersOf(testbed).map(({ ms }) => ms),
-    ...(undecided && { undecided }),
-    caveats: caveatsOf(main, work, latency, [crash, partition], [...fired, ...firedInCrash]),
-    ...(violation && { violation }),
-    distribution: hasValue(figures.p50Ms) ? distributionOf(latency.sortedMs) : [],
-    load,
-    waits: { crash: crash.waits, partition: partition.waits },
-    otherOperations,
+    runs: Object.fromEntries(
+      shown.flatMap(([name, { rerun }]) => (rerun ? [[name, fileOf(rerun)]] : [])),
+    ),
+    latencyRuns: byLoad.flatMap(({ replayable }) => replayable),
   };
-  return { measurement, runs };
 }
 
-const distributionOf = (sortedMs: readonly number[]): Measurement['distribution'] =>
-  Array.from({ length: 101 }, (_, percent) => ({
-    percent,
-    ms: quantile(sortedMs, percent / 100),
-  })).filter(({ ms }) => ms < Infinity);
+const withoutRun = ({ rerun: _, ...figure }: Shown): Figure => figure;
+
+function refusalOf(error: UserError, { deployment: { clientsAt } }: BenchmarkSettings): string {
+  const sharesMachine = clientsAt === 'first' || clientsAt === 'all';
+  return error instanceof ZeroDelayLoop && sharesMachine
+    ? 'it retries without end while no time passes, since a message within a machine takes none; set clientsAt=own'
+    : error.message;
+}

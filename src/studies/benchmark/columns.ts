@@ -1,16 +1,16 @@
-/** The table of a benchmark as plain text, for the page and the terminal. */
+/** The rows and columns of a comparison, and their cells as plain text, for the page and the terminal. */
 import type { Verdict } from '../../model/system/property.ts';
-import type { Deployment } from '../protocols/deployment.ts';
 import { quantileCell, type TableCell } from '../protocols/protocol-cells.ts';
+import type { Conditions } from './experiment.ts';
 import { type Figure, hasValue } from './figure.ts';
-import type { FigureName, Measurement } from './measurement.ts';
+import type { FigureName, LoadPoint, Measured, Measurement, Percentiles } from './measurement.ts';
 
 /** What is known of a system before it is verified. */
 export type FigureRow = {
   readonly system: string;
   /** The parameters of `--set` that the system does not have. */
   readonly lacks: readonly string[];
-} & (Measurement | { readonly reason: string });
+} & Measured;
 
 export type BenchmarkRow = FigureRow & {
   /** The worst verdict of the checker, the fuzzer and the runs. */
@@ -31,7 +31,9 @@ export type BenchmarkRow = FigureRow & {
 export type MeasuredRow = BenchmarkRow & Measurement;
 
 export interface BenchmarkData<TRow = BenchmarkRow> {
-  readonly deployment: Deployment;
+  readonly deployment: Conditions['deployment'];
+  readonly rates: readonly number[];
+  readonly seed: Conditions['seed'];
   /** The argument of `--faults`. */
   readonly faults: string | null;
   /** The argument of `--workload`. */
@@ -43,12 +45,10 @@ export interface BenchmarkData<TRow = BenchmarkRow> {
 export const isMeasured = <TRow extends FigureRow>(row: TRow): row is TRow & Measurement =>
   'figures' in row;
 
-export interface FigureColumn {
+interface FigureColumn {
   readonly name: FigureName;
   readonly group: string;
   readonly head: string;
-  /** The name where no group is shown. */
-  readonly label: string;
 }
 
 /** Systems with one request have a column of their own, since an outage needs further requests. */
@@ -61,57 +61,73 @@ export function columnsOf(rows: readonly FigureRow[]): readonly FigureColumn[] {
     ...(measured.some(({ isOnce }) => isOnce) ? (['Settled'] as const) : []),
   ];
   return [
-    { name: 'p50Ms', group: 'latency and aborts', head: 'p50', label: 'latency p50' },
-    { name: 'p99Ms', group: 'latency and aborts', head: 'p99', label: 'latency p99' },
-    { name: 'abortRate', group: 'latency and aborts', head: 'aborts', label: 'aborts' },
-    { name: 'messages', group: cost, head: 'messages with acks', label: 'messages with acks' },
-    { name: 'fsyncs', group: cost, head: 'all fsyncs', label: 'all fsyncs' },
+    { name: 'p50Ms', group: 'latency and aborts', head: 'p50' },
+    { name: 'p99Ms', group: 'latency and aborts', head: 'p99' },
+    { name: 'abortRate', group: 'latency and aborts', head: 'aborts' },
+    { name: 'messages', group: cost, head: 'messages with acks' },
+    { name: 'fsyncs', group: cost, head: 'all fsyncs' },
     ...(['crash', 'partition'] as const).flatMap((fault) =>
       afterFault.map((time) => ({
         name: `${fault}${time}Ms` as const,
         group: `worst ${fault}`,
         head: time.toLowerCase(),
-        label: `${fault} ${time.toLowerCase()}`,
       })),
     ),
-    { name: 'survivedCrashes', group: 'crashes', head: 'survived', label: 'crashes survived' },
+    { name: 'survivedCrashes', group: 'crashes', head: 'survived' },
   ];
 }
 
-/** The latencies of parts of the requests, such as `p50 from eu-west-1`, with a cell for each row. */
+/** A percentile of all requests or of a part of them. */
+export interface Part {
+  /** Such as `p50`, `p50 from eu-west-1` or `GET p99 in the mix`. */
+  readonly label: string;
+  readonly figure: Figure;
+  readonly operation?: string;
+  readonly region?: string;
+  /** Only for a rate after the first. */
+  readonly load?: LoadPoint;
+}
+
+/** The latencies of a system, p50 and p99 of all its requests first. */
+export function latenciesOf(row: Measurement): readonly Part[] {
+  const both = ({ p50Ms, p99Ms }: Percentiles, labelOf = (name: string) => name, more = {}) => [
+    { label: labelOf('p50'), figure: p50Ms, ...more },
+    { label: labelOf('p99'), figure: p99Ms, ...more },
+  ];
+  const regional = (byRegion: Measurement['byRegion'], operation?: string) =>
+    byRegion.map(({ region, p50Ms }) => ({
+      label: `${operation ? `${operation} ` : ''}p50 from ${region}`,
+      figure: p50Ms,
+      region,
+      ...(operation && { operation }),
+    }));
+  return [
+    ...both(row.figures),
+    ...regional(row.byRegion),
+    ...row.mix.flatMap(({ operation, ...own }) => [
+      ...both(own, (name) => `${operation} ${name} in the mix`, { operation }),
+      ...regional(own.byRegion, operation),
+    ]),
+    ...(row.inTurn ?? []).flatMap(({ operation, ...own }) =>
+      both(own, (name) => `${operation} ${name} in turn`, { operation }),
+    ),
+    ...row.load
+      .slice(1)
+      .flatMap((load) => both(load, (name) => `${name} at ${load.perSecond}/s`, { load })),
+  ];
+}
+
+/** Each latency that some system has, with that of each row. */
 export function partsOf(rows: readonly FigureRow[]) {
-  const regional = (prefix: string, byRegion: Measurement['byRegion'], suffix = '') =>
-    byRegion.map(({ region, p50Ms }) => [`${prefix} from ${region}${suffix}`, p50Ms] as const);
-  const parts = rows.map(
-    (row) =>
-      new Map<string, Figure>(
-        isMeasured(row)
-          ? [
-              ...regional('p50', row.byRegion),
-              ...row.mix.flatMap(({ operation, p50Ms, p99Ms, byRegion }) => [
-                [`${operation} p50 in the mix`, p50Ms] as const,
-                [`${operation} p99 in the mix`, p99Ms] as const,
-                ...regional(`${operation} p50`, byRegion),
-              ]),
-              ...(row.inTurn ?? []).flatMap(({ operation, p50Ms, p99Ms }) => [
-                [`${operation} p50 in turn`, p50Ms] as const,
-                [`${operation} p99 in turn`, p99Ms] as const,
-              ]),
-              ...(row.mix.length > 0 ? [] : row.otherOperations).flatMap(
-                ({ operation, p50Ms, byRegion }) => [
-                  [`${operation} p50 without load`, p50Ms] as const,
-                  ...regional(`${operation} p50`, byRegion, ' without load'),
-                ],
-              ),
-            ]
-          : [],
-      ),
-  );
-  return [...new Set(parts.flatMap((part) => [...part.keys()]))].map((label) => ({
-    label,
-    cells: parts.map((part) => figureCell(part.get(label) ?? { reason: 'no data' }, 'p50Ms')),
+  const byRow = rows.map((row) => (isMeasured(row) ? latenciesOf(row) : []));
+  return Array.from(Map.groupBy(byRow.flat(), ({ label }) => label).values(), ([part]) => ({
+    ...(part as Part),
+    byRow: byRow.map((own) => own.find(({ label }) => label === part?.label)),
   }));
 }
+
+export const isOverall = ({ operation, region, load }: Part): boolean =>
+  (operation ?? region ?? load) === undefined;
 
 export const loadColumns = (
   [

@@ -1,90 +1,94 @@
-/** The conditions of a comparison in words, and what is not equal between the systems. */
-import { nodeOfAddress } from '../../model/machine/effects.ts';
+/** The experiment in words: what all systems share, and what each has of its own. */
+import { formatDuration } from '../../model/data/format-duration.ts';
+import { formatCount } from '../../reports/page/cells.ts';
+import { pluralize } from '../../reports/verdict/phrases.ts';
 import { describeDeployment } from '../protocols/deployment.ts';
-import type { Caveat } from './caveats.ts';
 import { type BenchmarkData, type FigureRow, isMeasured } from './columns.ts';
+import type { ClientPlace } from './experiment.ts';
 import type { Measurement } from './measurement.ts';
 
-export function situationOf({
-  deployment,
-  faults,
-  workload,
-  rows,
-}: BenchmarkData<FigureRow>): string {
-  const [mix, ...others] = new Set(rows.filter(isMeasured).map(mixText));
+export const listOf = (items: Iterable<string>): string =>
+  new Intl.ListFormat('en-GB').format(items);
+
+export function situationOf(data: BenchmarkData<FigureRow>): string {
+  const { deployment, rates, seed, faults, workload, rows } = data;
+  const { clientsAt, timeoutMs } = deployment;
+  const load = rates.some((rate) => rate > 0)
+    ? `${listOf(rates.map(String))} requests per second`
+    : rows.some((row) => isMeasured(row) && !row.isOnce)
+      ? `requests about ${formatDuration(timeoutMs)} apart`
+      : 'no load';
   const added = [
     faults && `the faults ${faults}`,
-    workload &&
-      `the mix of ${workload}${mix && others.length === 0 ? ` (${mix})` : ''}, but not its timing`,
-  ].filter(Boolean);
-  // Papers usually count a round trip from the client to the leader, which takes no time here.
-  const isBeside =
-    deployment.regions.length < 2 &&
-    rows
-      .filter(isMeasured)
-      .some(
-        ({ sites, caller }) => !sites.some(({ nodes }) => nodes.includes(nodeOfAddress(caller))),
-      );
-  const isMoved = rows
-    .filter(isMeasured)
-    .some(({ caveats }) => caveats.some(({ kind }) => kind === 'mixEntry'));
-  // Servers of one role can differ, as by their votes, and no trial tells which region each should have.
-  const order =
-    new Set(deployment.regions).size > 1 ? ' Regions follow declared order, leader first.' : '';
-  const host = isMoved ? 'the server that they ask most' : 'the leader or first node';
-  return `${describeDeployment(deployment)}${added.length === 0 ? '' : `; latency with ${added.join(' and ')}`}.${isBeside ? ` Clients share the machine of ${host}.` : ''}${order}`;
+    workload && `the requests of ${workload}`,
+  ].filter((text) => typeof text === 'string');
+  return [
+    `${describeDeployment(deployment, load)}, seed ${seed}.`,
+    `Clients are ${placeOf(clientsAt)} (clientsAt=${clientsAt}).`,
+    ...(rates.length > 1 ? [`Figures without a rate are those at ${rates[0]}/s.`] : []),
+    ...(added.length > 0 ? [`The latency runs have ${listOf(added)}.`] : []),
+  ].join(' ');
 }
 
-const mixText = ({ mix }: Measurement): string =>
-  mix.map(({ percent, operation }) => `${percent}\u00a0% ${operation}`).join(', ');
+const places = {
+  first: 'on the first machine',
+  all: 'on all machines',
+  own: 'on their own machines',
+} as const;
 
-export const namesOf = (rows: readonly FigureRow[]): string =>
-  new Intl.ListFormat('en-GB').format(rows.map(({ system }) => system));
+export const placeOf = (clientsAt: ClientPlace): string =>
+  typeof clientsAt === 'string' ? places[clientsAt] : `in ${listOf(new Set(clientsAt))}`;
 
-/** The caveats which say that a setting of the user may not have had its effect, or that a figure holds for one time only. */
-const urgentKinds: readonly Caveat['kind'][] = [
-  'size',
-  'resized',
-  'guessedSize',
-  'layout',
-  'mixEntry',
-  'inStep',
-  'ownKeys',
-  'intermittentCrash',
-  'unevenHomes',
-  'oneServer',
-  'inertFaults',
-  'reliable',
-  'onePhase',
-  'settlesAtOnePhase',
-  'startUp',
+/** The parts of a system's experiment. A brief summary omits those that are `isUsual` for all systems. */
+export const experimentLines: readonly {
+  readonly label: string;
+  readonly textOf: (row: Measurement) => string;
+  readonly isUsual?: (row: Measurement) => boolean;
+}[] = [
+  { label: 'machines', textOf: machinesOf },
+  { label: 'request', textOf: requestOf },
+  { label: 'runs', textOf: runsOf },
+  {
+    label: 'timers',
+    textOf: ({ experiment }) =>
+      experiment.clockRate === 1 ? 'as written' : 'scaled to the timeout',
+    isUsual: ({ experiment }) => experiment.clockRate === 1,
+  },
+  {
+    label: 'parameters',
+    textOf: ({ parameters }) =>
+      Object.entries(parameters)
+        .map(([name, value]) => `${name}=${value}`)
+        .join(' '),
+    isUsual: () => true,
+  },
 ];
 
-/** `isBrief` keeps only the urgent caveats. */
-export function inequalitiesOf(
-  { rows }: BenchmarkData<FigureRow>,
-  isBrief = false,
-): readonly string[] {
-  const measured = rows.filter(isMeasured);
-  const operations = [...new Set(measured.map(({ operation }) => operation))].map(
-    (name) => `${name} in ${namesOf(measured.filter(({ operation }) => operation === name))}`,
-  );
-  const mixes = new Set(measured.map(mixText));
-  const textsOf = (row: FigureRow): readonly string[] => [
-    ...(isMeasured(row) && mixes.size > 1 ? [`takes ${mixText(row) || row.operation}.`] : []),
-    ...row.lacks.map((name) => `has no parameter ${name}.`),
-    ...(isMeasured(row)
-      ? row.caveats
-          .filter(({ kind }) => !isBrief || urgentKinds.includes(kind))
-          .map(({ text }) => text)
-      : isBrief
-        ? []
-        : [`is not measured: ${row.reason}.`]),
-  ];
-  return [
-    ...(operations.length > 1 ? [`The operations differ: ${operations.join('; ')}.`] : []),
-    ...grouped(rows, textsOf),
-  ];
+/** The name of the measured requests in a sentence or a legend. */
+export const requestNameOf = ({ mix, operation }: Measurement): string =>
+  mix.length > 1 ? 'the mix' : (mix[0]?.operation ?? operation);
+
+function machinesOf({ sites, experiment: { leader } }: Measurement): string {
+  const texts = sites.map(({ nodes, region }) => {
+    const leads = leader !== undefined && nodes.includes(leader) ? ' (leads)' : '';
+    return `${nodes.join('+')}${leads}${region === null ? '' : ` in ${region}`}`;
+  });
+  return texts.join(sites[0]?.region ? ', ' : ' ');
+}
+
+function requestOf({ mix, operation, experiment }: Measurement): string {
+  const { isRequestDeclared, request, operations } = experiment;
+  const isChosen = !isRequestDeclared && request.length === 1 && operations.length > 1;
+  const own = `${operation}${isChosen ? ' (the costliest)' : ''}`;
+  if (mix.length === 0) return own;
+  const shares = mix.map((one) => `${one.percent}\u00a0% ${one.operation}`).join(', ');
+  return experiment.workload?.mix ? `${shares}; idle cost and faults: ${own}` : shares;
+}
+
+function runsOf({ latencyRuns: { count, requests, clients }, experiment }: Measurement): string {
+  if (count === 0) return 'none';
+  const runs = `${formatCount(count)}\u00a0×\u00a0${pluralize(requests, 'request')}`;
+  return `${runs}${experiment.comesAtStart ? ' at the start' : ''}, ${pluralize(clients, 'caller')}`;
 }
 
 /** Gives each predicate the systems that share it as its subject. */
@@ -93,7 +97,7 @@ export function grouped<TRow extends FigureRow>(
   textsOf: (row: TRow) => readonly string[],
 ): readonly string[] {
   return [...new Set(rows.flatMap(textsOf))].map((text) => {
-    const subjects = rows.filter((row) => textsOf(row).includes(text));
-    return `${subjects.length > 1 ? 'Each of ' : ''}${namesOf(subjects)} ${text}`;
+    const subjects = rows.filter((row) => textsOf(row).includes(text)).map(({ system }) => system);
+    return `${subjects.length > 1 ? 'Each of ' : ''}${listOf(subjects)} ${text}`;
   });
 }

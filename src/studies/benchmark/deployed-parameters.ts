@@ -22,7 +22,7 @@ export function deployedParameters(system: AnySystem, nodes: number): Values {
   return { ...scaled, ...Object.fromEntries(kept) };
 }
 
-export function variantParameters(system: AnySystem): readonly (readonly [string, unknown])[] {
+function variantParameters(system: AnySystem): readonly (readonly [string, unknown])[] {
   return Object.entries(instantiate(system).parameters).filter(([name]) =>
     system.variations.some(({ parameters = {} }) => Object.hasOwn(parameters, name)),
   );

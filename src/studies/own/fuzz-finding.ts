@@ -11,7 +11,7 @@ import type { Verdict } from '../../model/system/property.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import { formatCount } from '../../reports/page/cells.ts';
 import { excessText } from '../../reports/text/fuzz-text.ts';
-import { isDefect } from '../benchmark/judge.ts';
+import { isDefect } from '../benchmark/index.ts';
 import type { Values } from '../protocols/placement.ts';
 import { type FaultKinds, withoutFaults } from './undeclared-faults.ts';
 

@@ -11,7 +11,7 @@ import { run } from '../../simulator/run.ts';
 import { scenarioOf } from '../../simulator/run-settings.ts';
 import { highQuantileMs } from '../../simulator/topology/declared-timers.ts';
 import { topologyOf } from '../../simulator/topology/topology.ts';
-import type { BenchmarkSettings } from '../benchmark/benchmark.ts';
+import type { Conditions } from '../benchmark/index.ts';
 import { seedsOf } from '../run-until.ts';
 
 export type FaultKinds = readonly Fault['fault'][];
@@ -22,7 +22,7 @@ const presetDraws = 50;
 /** The kinds that neither the system nor the command declares. Delays and pauses need no declaration. */
 export function undeclaredFaults(
   instance: Instance,
-  { faults = [], deployment }: Pick<BenchmarkSettings, 'faults' | 'deployment'>,
+  { faults = [], deployment }: Partial<Conditions> = {},
 ): FaultKinds {
   const { network, system } = instance;
   const scopes = [system.scope, ...(system.stages ?? []).map(({ scope }) => scope)];
@@ -32,7 +32,7 @@ export function undeclaredFaults(
       ? seedsOf(1, presetDraws).flatMap((seed) => presetSchedule(instance, faults, seed))
       : faults;
   const isDeclared = {
-    loss: deployment.lossPercent > 0 || [network, ...scopes].some((one) => one?.loss),
+    loss: Boolean(deployment?.lossPercent) || [network, ...scopes].some((one) => one?.loss),
     duplication: [network, ...scopes].some((one) => one?.duplication),
     crash: limits.some((one) => one?.crashes),
     partition: limits.some((one) => one?.partitions),

@@ -1,14 +1,20 @@
 /** All that a comparison finds about one system, as plain data, so that a worker thread can make it. */
 
+import { isUserError } from '../../model/data/errors.ts';
 import { type Instance, instantiate } from '../../model/system/instance.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import { formatCount } from '../../reports/page/cells.ts';
 import { explorerAddress } from '../../reports/page/explorer-link.ts';
 import { runFileOf } from '../../simulator/replay/run-file.ts';
-import { type BenchmarkResult, type BenchmarkSettings, benchmark } from '../benchmark/benchmark.ts';
-import type { CellLinks } from '../benchmark/benchmark-blocks.ts';
-import type { BenchmarkRow } from '../benchmark/columns.ts';
-import { deployedParameters } from '../benchmark/deployed-parameters.ts';
+import {
+  type BenchmarkResult,
+  type BenchmarkRow,
+  type BenchmarkSettings,
+  benchmark,
+  type CellLinks,
+  deployedParameters,
+} from '../benchmark/index.ts';
+import type { Deployment } from '../protocols/deployment.ts';
 import type { Values } from '../protocols/placement.ts';
 import {
   comparedPresets,
@@ -49,10 +55,14 @@ export interface SystemReport extends SystemSections {
   readonly findings: readonly Finding[];
 }
 
-export const measureSystem = (system: AnySystem, settings: SystemSettings): BenchmarkResult =>
+export const measureSystem = (
+  system: AnySystem,
+  settings: SystemSettings,
+  onProgress: (task: string) => void,
+): BenchmarkResult =>
   settings.obstacle === undefined
-    ? benchmark(system, settings)
-    : { measurement: { reason: settings.obstacle }, runs: {} };
+    ? benchmark(system, settings, onProgress)
+    : { measurement: { reason: settings.obstacle }, runs: {}, latencyRuns: [] };
 
 export function verifiedParameters(
   system: AnySystem,
@@ -101,7 +111,7 @@ export function reportOn(
 /** The verdict of a system in the table, and the links of its cells. */
 export function conclude(
   report: SystemReport,
-  result: BenchmarkResult,
+  result: Pick<BenchmarkResult, 'measurement' | 'runs'>,
 ): Pick<BenchmarkRow, 'verdict' | 'evidence' | 'hangs'> & { readonly links: CellLinks } {
   const findings = [...report.findings, ...runFindings(result)];
   const [{ verdict, text, run }] = findings.toSorted(worstFirst) as [Finding];
@@ -122,7 +132,11 @@ export function conclude(
 /** A number that the user has set, such as a quorum, may be right only at the deployed size. */
 export function checkedParameters(
   system: AnySystem,
-  { parameters, deployment, obstacle }: SystemSettings,
+  {
+    parameters,
+    deployment,
+    obstacle,
+  }: Pick<SystemSettings, 'parameters' | 'obstacle'> & { readonly deployment: Deployment },
 ): Values {
   const defaults = instantiate(system).parameters;
   const hasNumber = Object.keys(parameters).some((name) => typeof defaults[name] === 'number');
@@ -164,8 +178,10 @@ function cellFindings(cell: FaultCellWithRun): readonly Finding[] {
   ];
 }
 
-function runFindings({ measurement, runs }: BenchmarkResult): readonly Finding[] {
-  if ('reason' in measurement) return [];
+function runFindings({
+  measurement,
+  runs,
+}: Pick<BenchmarkResult, 'measurement' | 'runs'>): readonly Finding[] {
   const { violation, undecided } = measurement;
   if (violation === undefined)
     return undecided === undefined
@@ -174,9 +190,14 @@ function runFindings({ measurement, runs }: BenchmarkResult): readonly Finding[]
   const { property, figure, isCertain } = violation;
   const rate = /^\S+\/s/.exec(figure);
   const text = `a run in this deployment${rate ? ` at ${rate[0]}` : ''} violates "${property}"`;
+  const experiment = 'experiment' in measurement ? measurement.experiment : undefined;
   const fix =
-    measurement.mix.length > 0 ? 'give the mix a serial field' : 'declare benchmark.operation';
-  const doubt = `, perhaps because its requests repeat; ${fix}`;
+    experiment?.workload?.mix && figure.endsWith('p50Ms')
+      ? '; give the mix a serial field'
+      : experiment?.isRequestDeclared
+        ? ''
+        : '; declare benchmark.operation';
+  const doubt = `, perhaps because its requests repeat${fix}`;
   return [
     {
       verdict: isCertain ? 'violated' : 'unknown',
@@ -189,9 +210,14 @@ function runFindings({ measurement, runs }: BenchmarkResult): readonly Finding[]
 /** The fuzzer gets the deployed size, at which a fixed quorum may no longer be safe, and varies the other parameters. */
 function changedParameters(system: AnySystem, deployed: Values): Values {
   const defaults = instantiate(system).parameters;
-  return Object.fromEntries(
-    Object.entries(deployed).filter(
-      ([name, value]) => typeof value !== 'string' && value !== defaults[name],
-    ),
-  );
+  const changed = Object.entries(deployed).filter(([name, value]) => value !== defaults[name]);
+  const size = Object.fromEntries(changed.filter(([, value]) => typeof value !== 'string'));
+  try {
+    instantiate(system, size);
+    return size;
+  } catch (error) {
+    // A text can depend on the size, as a list of membership changes names servers.
+    if (isUserError(error)) return Object.fromEntries(changed);
+    throw error;
+  }
 }

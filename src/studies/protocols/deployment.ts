@@ -112,7 +112,7 @@ function numberFrom(name: NumberName, value: unknown): number {
   );
 }
 
-function regionsFrom(value: unknown): readonly string[] {
+export function regionsFrom(value: unknown): readonly string[] {
   if (value === undefined) return [];
   const names = String(value)
     .split(/[\s,]+/)
@@ -171,8 +171,8 @@ export function regionWarning({ nodes, regions: names }: Deployment): string | u
   return `${criticalRegion} has ${countIn(criticalRegion)} of the ${nodes} nodes. If that region fails, the others have no majority, and the protocols that need one block too. The faults in the table hit single sites.`;
 }
 
-/** Describes a deployment, such as `3 nodes, one-way latency 0.5 ms (p99 2 ms), fsync 2 ms, ...`. */
-export function describeDeployment(deployment: Deployment): string {
+/** Describes a deployment, such as `3 nodes, one-way latency 0.5 ms (p99 2 ms), fsync 2 ms, ...`. `load` replaces the words for its rate. */
+export function describeDeployment(deployment: Deployment, load?: string): string {
   const { nodes, regions: names, p50Ms, p99Ms, lossPercent, perSecond } = deployment;
   return [
     names.length === 0
@@ -181,6 +181,6 @@ export function describeDeployment(deployment: Deployment): string {
     `fsync ${deployment.fsyncMs} ms`,
     `timeout ${deployment.timeoutMs} ms`,
     lossPercent === 0 ? 'no message loss' : `${lossPercent} % message loss`,
-    perSecond === 0 ? 'one request at a time' : `${perSecond} requests per second`,
+    load ?? (perSecond === 0 ? 'one request at a time' : `${perSecond} requests per second`),
   ].join(', ');
 }

@@ -136,7 +136,8 @@ export function optionsOf(
     ...(operation && {
       operations: [warmUpMs, ...arrivalsMs].flatMap((atMs, nth) => {
         const process = clients[nth % clients.length] as string;
-        return atMs === undefined ? [] : [{ process, operation: operation(nth), atMs }];
+        if (atMs === undefined) return [];
+        return [operation(nth)].flat().map((one) => ({ process, operation: one, atMs }));
       }),
     }),
   };

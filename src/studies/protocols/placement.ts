@@ -11,17 +11,15 @@ import { byRole, isCaller, roleOf } from '../../simulator/topology/roles.ts';
 export type Sites = readonly (readonly NodeId[])[];
 export type Values = Readonly<Record<string, unknown>>;
 
-export interface Placement {
+interface Placement {
   readonly sites: Sites;
-  /** The position of each site in the round of regions. */
-  readonly positions: readonly number[];
   /** The nodes that make requests and are in no site. */
   readonly clients: readonly NodeId[];
 }
 
 /**
  * The declared sites, and one for each other server. If there are more sites than `nodes` and one role has that many,
- * each role starts again in the first region, so that a separate master does not shift the replicas.
+ * the larger roles come first, so that a separate master does not shift the replicas.
  */
 export function placementOf(instance: Instance, nodes: number): Placement {
   const declared = declaredGroups(instance, 'sites') ?? [];
@@ -29,17 +27,12 @@ export function placementOf(instance: Instance, nodes: number): Placement {
   const clients = unplaced.filter((node) => isCaller(instance, node));
   const servers = unplaced.filter((node) => !clients.includes(node));
   const roles = byRole(servers);
-  const sitesOf = (role: Readonly<typeof servers>) => role.map(({ id }) => [id]);
   const isOneRound =
     declared.length + servers.length <= nodes ||
     Math.max(declared.length, roles[0]?.length ?? 0) < nodes ||
     (declared.length === 0 && roles[0]?.length === 1);
-  const rounds = isOneRound
-    ? [[...declared, ...sitesOf(servers)]]
-    : [declared, ...roles.map(sitesOf)];
   return {
-    sites: rounds.flat(),
-    positions: rounds.flatMap((round) => [...round.keys()]),
+    sites: [...declared, ...(isOneRound ? servers : roles.flat()).map(({ id }) => [id])],
     clients: clients.map(({ id }) => id),
   };
 }
@@ -87,16 +80,27 @@ export function scalingOf(system: AnySystem): (nodes: number) => Values {
   return (nodes) => ({ [name]: value + Math.floor((nodes - count) / step) });
 }
 
-/** The parameters that raise the number of clients to `count`, or as near to it as the system allows. */
-export function moreClients(instance: Instance, count: number): Values {
-  const growths = growthsOf(instance).filter(({ isClient }) => isClient);
-  return Object.fromEntries(
-    growths.map(({ name, value }) => {
-      let most = count;
-      while (most > value && changed(instance, name, most) === undefined) most--;
-      return [name, Math.max(most, value)];
-    }),
-  );
+/** The names of the parameters that add clients. */
+export const clientParametersOf = (instance: Instance): readonly string[] =>
+  growthsOf(instance).flatMap(({ name, isClient }) => (isClient ? name : []));
+
+/** The parameters in which each of `names` is the first of `counts` that the system allows, or else the nearest to the last. */
+export function withClients(
+  instance: Instance,
+  names: readonly string[],
+  counts: readonly number[],
+): Values {
+  const distanceOf = (count: number): number => Math.abs(count - (counts.at(-1) ?? 0));
+  const others = Array.from({ length: 100 }, (_, at) => at + 1);
+  const wanted = [...counts, ...others.sort((a, b) => distanceOf(a) - distanceOf(b))];
+  return names.reduce(
+    (sized, name) =>
+      wanted
+        .values()
+        .map((count) => changed(sized, name, count))
+        .find((one) => one !== undefined) ?? sized,
+    instance,
+  ).parameters;
 }
 
 /** The parameters that add nodes: by how many a step enlarges their role, and how many it has now. */

@@ -152,6 +152,11 @@ export const raftMembers = defineSystem({
   display: raftDisplay,
   rules: raftRules,
   stages: raftMembersStages,
+  benchmark: {
+    parameters: (servers) => ({ servers, members: servers, orders: '', administrators: 0 }),
+    timeoutMs: ({ electionMinMs }) => electionMinMs,
+    operation: (nth) => ({ type: 'SUBMIT', command: `x${nth}` }),
+  },
 });
 
 /** The variant for model checking, bounded like `raft/set`. */

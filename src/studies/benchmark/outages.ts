@@ -1,0 +1,55 @@
+/** The faults of a system that repeats its request: the outage, the failover, and whether a set of crashes is survived. */
+import { formatDuration } from '../../model/data/format-duration.ts';
+import { quantileEstimate } from '../../statistics/order-statistics.ts';
+import { type Domain, type Fatal, type FaultTrials, namesOf } from './domains.ts';
+import { patienceMsOf } from './experiment.ts';
+import { ascending, highest, type Shown } from './figure.ts';
+import { type ServiceRun, serviceRuns } from './service.ts';
+import type { Testbed } from './testbed.ts';
+
+export function outageTrials(testbed: Testbed, domains: readonly Domain[]): FaultTrials {
+  const { leader, samples } = testbed.experiment;
+  const runWith = serviceRuns(testbed);
+  const within = `within ${formatDuration(patienceMsOf(testbed.experiment)).replace(' ', '\u00a0')}`;
+  const fatalOf = ({ domains, stopped, rerun }: ServiceRun): Fatal | undefined =>
+    stopped === undefined ? undefined : { domains, rerun };
+
+  function medianOf(runs: readonly ServiceRun[], msOf: (run: ServiceRun) => number): Shown {
+    const median = quantileEstimate(runs.map(msOf).sort(ascending), 0.5, 0.95);
+    if (median.high === Infinity) return { reason: `none ${within}`, rerun: runs[0]?.rerun };
+    return { ...median, rerun: runs.find((run) => msOf(run) === median.value)?.rerun };
+  }
+
+  return {
+    single(kind) {
+      const firsts = domains.map((domain) => runWith(kind, [domain], 0));
+      const allRunsOf = (first: ServiceRun): readonly ServiceRun[] => [
+        first,
+        ...Array.from({ length: samples - 1 }, (_, at) => runWith(kind, first.domains, at + 1)),
+      ];
+      const worst = allRunsOf(highest(firsts, ({ outageMs }) => outageMs));
+      const led = firsts.find((run) => leader !== undefined && run.domains.flat().includes(leader));
+      const ofLeader = led && (led === worst[0] ? worst : allRunsOf(led));
+      const failed = [...worst, ...(ofLeader ?? [])].find(({ stopped }) => stopped !== undefined);
+      const fatal = failed && fatalOf(failed);
+      return {
+        recovery: failed
+          ? {
+              reason: `no ${failed.stopped} ${within}`,
+              note: namesOf(failed.domains),
+              rerun: failed.rerun,
+            }
+          : medianOf(worst, ({ outageMs }) => outageMs),
+        failover: ofLeader
+          ? medianOf(ofLeader, ({ failoverMs }) => failoverMs)
+          : { reason: leader === undefined ? 'no leader' : 'the leader cannot fail' },
+        waits: worst.map(({ fromMs, outageMs }) => [
+          [fromMs, outageMs < Infinity ? fromMs + outageMs : null],
+        ]),
+        ...(fatal && { fatal }),
+      };
+    },
+    crash: (set) =>
+      fatalOf(runWith('crash', set, 0)) ?? fatalOf(runWith('crash', set.toReversed(), 0)),
+  };
+}
