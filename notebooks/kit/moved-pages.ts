@@ -15,6 +15,7 @@ export const redirects: Readonly<Record<string, string>> = {
   'manual/src/patterns/calls/symbolic/README.html': '../engines/symbolic/README.html',
   'manual/src/patterns/calls/timed/README.html': '../engines/zones/README.html',
   'manual/src/simulator/look-ahead/README.html': '../../real-services/judge/README.html',
+  'manual/src/studies/benchmark/README.html': '../../../docs/compare-experiment.html',
   'source/src/cli/output/layout.ts.html': '../../reports/text/layout.ts.html',
   'source/src/explorer/browser/embed.ts.html': 'views/cluster-view.ts.html',
   'source/src/real-services/run-log.ts.html': 'journal/journal.ts.html',
@@ -38,5 +39,6 @@ export const formerlyLinked = [
   'src/model/relation/causality.ts',
   'src/checker/search/verdicts.ts',
   'src/designs/calls',
+  'src/studies/benchmark/benchmark.ts',
   'src/studies/own/user-systems.ts',
 ];

@@ -16,7 +16,7 @@ import {
 } from '../../src/index.ts';
 import { run } from '../../src/simulator/run.ts';
 import { optionsOfRun, seedOf } from '../../src/statistics/slices.ts';
-import { adviceOf } from '../../src/studies/benchmark/advice.ts';
+import { findingsOf } from '../../src/studies/benchmark/index.ts';
 import { cellSummary, comparedPresets, measureFaults } from '../../src/studies/own/fault-table.ts';
 import { conclude, reportOn } from '../../src/studies/own/user-systems-report.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
@@ -115,7 +115,9 @@ test('the terminal says that it counts open requests, and lists stuck runs apart
     const measurement = { reason: 'not deployed' };
     const report = reportOf(system);
     const row = { system: 'a', ...measurement, ...conclude(report, { measurement, runs: {} }) };
-    return adviceOf({ deployment: deploymentFrom({}), faults: null, rows: [{ ...row, lacks: [] }] })
+    const deployment = { ...deploymentFrom({}), clientsAt: 'first' as const };
+    const rows = [{ ...row, lacks: [] }];
+    return findingsOf({ deployment, rates: [0], seed: 1, faults: null, rows, ratios: [] })
       .filter(({ topic }) => topic === 'Hangs')
       .map(({ text }) => text);
   });

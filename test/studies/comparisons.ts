@@ -1,20 +1,24 @@
+/** Measures systems as `compare A B --quick` does, without their check and fuzzing. */
 import type { AnySystem } from '../../src/index.ts';
-import { adviceOf } from '../../src/studies/benchmark/advice.ts';
-import { type BenchmarkSettings, benchmark } from '../../src/studies/benchmark/benchmark.ts';
 import type { MeasuredRow } from '../../src/studies/benchmark/columns.ts';
-import { deploy } from '../../src/studies/benchmark/deploy.ts';
 import { type Figure, hasValue } from '../../src/studies/benchmark/figure.ts';
+import {
+  type BenchmarkSettings,
+  benchmark,
+  type ClientPlace,
+  defaultClientPlace,
+  findingsOf,
+  withRatios,
+} from '../../src/studies/benchmark/index.ts';
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
-import type { Quorums } from './quorums.ts';
+
+export type Settings = { readonly clientsAt?: ClientPlace } & Readonly<Record<string, unknown>>;
+export type More = Partial<BenchmarkSettings>;
 
 export const west = ['us-west-1', 'us-east-1', 'eu-west-1'];
-export const majority = { GET: 2, PUT: 2 };
-export const roles: NonNullable<Quorums['clients']>[] = [
-  [['PUT'], ['GET']],
-  [['GET'], ['GET'], ['PUT'], ['GET']],
-  [['GET'], ['PUT', 'GET']],
-  [['PUT'], ['GET'], ['PUT'], ['GET'], ['PUT'], ['GET']],
-];
+/** A message between machines takes 5 ms. An fsync takes 2 ms by default. */
+export const fixed = { p50Ms: 5, p99Ms: 5 };
+
 export const reading = (percent: number) => ({
   mix: [
     { operation: { type: 'GET' }, weight: percent },
@@ -22,34 +26,47 @@ export const reading = (percent: number) => ({
   ],
 });
 
-export function rowOf(
-  name: string,
-  system: AnySystem,
-  set = {},
-  more: Partial<BenchmarkSettings> = {},
-): MeasuredRow {
-  const { measurement } = benchmark(system, {
-    deployment: deploymentFrom(set),
-    parameters: {},
+export function resultOf(system: AnySystem, { clientsAt, ...set }: Settings = {}, more: More = {}) {
+  const deployment = deploymentFrom(set);
+  const { parameters = {} } = more;
+  const place = clientsAt ?? defaultClientPlace(deployment, [{ system, parameters }]);
+  return benchmark(system, {
+    deployment: { ...deployment, clientsAt: place },
+    rates: [deployment.perSecond],
+    parameters,
     seed: 1,
     quick: true,
     ...more,
   });
+}
+
+export function rowOf(name: string, system: AnySystem, set: Settings = {}, more: More = {}) {
+  const { measurement, ...files } = resultOf(system, set, more);
   if ('reason' in measurement) throw new Error(measurement.reason);
-  return { system: name, verdict: 'holds', evidence: '', lacks: [], ...measurement };
+  const row: MeasuredRow = {
+    system: name,
+    verdict: 'holds',
+    evidence: '',
+    lacks: [],
+    ...measurement,
+  };
+  return { ...row, ...files };
 }
 
-export function testbedOf(system: AnySystem, set = {}) {
-  const seeds = [1, 2, 3, 4, 5, 6];
-  const settings = { deployment: deploymentFrom(set), given: {}, seeds, clientMs: 0 };
-  return deploy(system, {}, settings)[0].testbed;
+export function comparisonOf(...rows: readonly MeasuredRow[]) {
+  const { deployment, rates, seed } = (rows[0] as MeasuredRow).experiment;
+  return withRatios({ deployment, rates, seed, faults: null, rows });
 }
 
-export const said = (about: string, ...rows: MeasuredRow[]) =>
-  adviceOf({ deployment: deploymentFrom({}), faults: null, rows }).find(
-    ({ topic }) => topic === about,
-  )?.text ?? '';
-export const winnerOf = (...rows: MeasuredRow[]) =>
-  /^Lowest[^:]*: (\w+)/.exec(said('Latency', ...rows))?.[1];
+/** What the line `Latency` says. */
+export const said = (...rows: readonly MeasuredRow[]): readonly string[] =>
+  findingsOf(comparisonOf(...rows))
+    .filter(({ topic }) => topic === 'Latency')
+    .map(({ text }) => text.replaceAll('\u00a0', ' '));
+
 export const numberOf = (figure: Figure | undefined) =>
   hasValue(figure) ? figure.value : Number.NaN;
+
+/** A withheld figure as `reason (note)`. */
+export const reasonOf = (figure: Figure | undefined): string =>
+  `${Object(figure).reason}${figure?.note ? ` (${figure.note})` : ''}`.replaceAll('\u00a0', ' ');

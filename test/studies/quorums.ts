@@ -1,4 +1,4 @@
-/** Weighted voting (Gifford 1979) on three copies, in several spellings, and the formula of its latency. */
+/** Weighted voting (Gifford 1979) with a number of copies. */
 import { assign, emit, setup } from 'xstate';
 import {
   type AnySystem,
@@ -6,23 +6,17 @@ import {
   defineSystem,
   invariant,
   mark,
-  needsAllNodes,
   send,
   write,
 } from '../../src/index.ts';
 import { regionalDistribution, regions } from '../../src/model/situation/latency.ts';
 
-export interface Quorums {
+interface Quorums {
   readonly GET: number;
   readonly PUT: number;
-  readonly prefix?: string;
+  readonly copies?: number;
   /** The operations of each client. */
   readonly clients?: readonly (readonly ('GET' | 'PUT')[])[];
-  readonly hasSettled?: boolean;
-  /** Whether the copies treat a write like a read, without an fsync. */
-  readonly isVolatile?: boolean;
-  /** A timer of the client that does nothing. */
-  readonly timerMs?: number;
 }
 
 const copy = setup({
@@ -34,8 +28,8 @@ const copy = setup({
 });
 
 export function quorums(options: Quorums): AnySystem {
-  const { prefix = 's', clients = [['PUT', 'GET']], hasSettled, timerMs } = options;
-  const copies = [1, 2, 3].map((at) => `${prefix}${at}`);
+  const { copies: length = 3, clients = [['PUT', 'GET']] } = options;
+  const copies = Array.from({ length }, (_, at) => `s${at + 1}`);
   const client = setup({
     types: {
       context: {} as { serial: number; missing: number },
@@ -48,15 +42,12 @@ export function quorums(options: Quorums): AnySystem {
     states: {
       idle: { on: { GET: 'waiting', PUT: 'waiting' } },
       waiting: {
-        after: timerMs === undefined ? {} : { [timerMs]: {} },
         entry: [
           assign(({ context, event }) => ({
             serial: context.serial + 1,
             missing: event.type === 'GET' ? options.GET : options.PUT,
           })),
-          emit(({ context: { serial }, event: { type } }) =>
-            send(copies, { type: options.isVolatile ? 'GET' : type, serial }),
-          ),
+          emit(({ context: { serial }, event: { type } }) => send(copies, { type, serial })),
         ],
         on: {
           OK: {
@@ -72,24 +63,18 @@ export function quorums(options: Quorums): AnySystem {
       },
     },
   });
-  const system: AnySystem = defineSystem({
+  return defineSystem({
     name: 'quorums',
     nodes: () =>
       Object.fromEntries([
         ...copies.map((id) => [id, defineProcess({ machine: copy })]),
         ...clients.map((types, at) => [
-          `${prefix}Client${at}`,
+          `c${at}`,
           defineProcess({ machine: client, operations: types.map((type) => ({ type })) }),
         ]),
       ]),
     properties: [invariant('true', () => true)],
   });
-  if (!hasSettled) return system;
-  return {
-    ...system,
-    settled: ({ all }) => all.every((one) => !one.in('waiting')),
-    blocked: needsAllNodes,
-  };
 }
 
 export function roundTripMs(a: string, b: string): number {
@@ -97,15 +82,4 @@ export function roundTripMs(a: string, b: string): number {
   const oneWay = (from: string, to: string) =>
     (regionalDistribution(latency, from, to) as { ms: number }).ms;
   return a === b ? 0 : oneWay('a', 'b') + oneWay('b', 'a');
-}
-
-/** A request waits for the farthest copy of its quorum, and a write for an fsync of 2 ms. Each region sends as many. */
-export function medianMs(sizes: Quorums, names: readonly string[], readPercent: number): number {
-  const all = names.flatMap((from) => {
-    const tripsMs = names.map((to) => roundTripMs(from, to)).sort((a, b) => a - b);
-    return Array.from({ length: 100 }, (_, at) =>
-      at < readPercent ? Number(tripsMs[sizes.GET - 1]) : 2 + Number(tripsMs[sizes.PUT - 1]),
-    );
-  });
-  return Number(all.sort((a, b) => a - b)[all.length / 2]);
 }

@@ -11,13 +11,7 @@ import {
   write,
 } from '../../src/index.ts';
 
-/** `freeAt` gives the time at which a request that is due can begin. */
-export function queueLatencies(
-  perSecond: number,
-  length: number,
-  seed: number,
-  freeAt = (ms: number) => ms,
-): number[] {
+export function queueRequests(perSecond: number, length: number, seed: number) {
   let state = Math.imul(seed + 1, 0x85ebca6b);
   // SplitMix32
   const random = (): number => {
@@ -29,13 +23,15 @@ export function queueLatencies(
   let [arrivalMs, endMs] = [0, 0];
   return Array.from({ length }, () => {
     arrivalMs -= (1000 / perSecond) * Math.log(1 - random());
-    endMs = freeAt(Math.max(arrivalMs, endMs)) + 2;
-    return Math.round(1000 * (endMs - arrivalMs)) / 1000;
+    endMs = Math.max(arrivalMs, endMs) + 2;
+    return { atMs: arrivalMs, ms: Math.round(1000 * (endMs - arrivalMs)) / 1000 };
   });
 }
 
 export const trueQuantile = (perSecond: number, level: number): number =>
-  Float64Array.from(queueLatencies(perSecond, 2e6, -7)).sort()[level * 2e6] as number;
+  Float64Array.from(queueRequests(perSecond, 2e6, -7), ({ ms }) => ms).sort()[
+    level * 2e6
+  ] as number;
 
 const client = setup({}).createMachine({
   id: 'client',
@@ -87,61 +83,3 @@ export function singleServer({ maxClients = 100, throwsAt = Infinity } = {}): An
     }),
   });
 }
-
-const hedgingClient = setup({ types: { context: {} as { serial: number } } }).createMachine({
-  id: 'client',
-  context: { serial: 0 },
-  initial: 'idle',
-  states: {
-    idle: { on: { WRITE: 'waiting' } },
-    waiting: {
-      entry: emit(({ context }) => send(['s1', 's2'], { type: 'STORE', ...context })),
-      on: {
-        DONE: {
-          guard: ({ context, event }) => event.serial === context.serial,
-          target: 'idle',
-          actions: [
-            assign({ serial: ({ context }) => context.serial + 1 }),
-            emit(mark('returned')),
-          ],
-        },
-      },
-    },
-  },
-});
-
-const replica = (isDurable: boolean) =>
-  defineProcess({
-    machine: setup({
-      types: { events: {} as { type: 'STORE'; from: string; serial: number } },
-      actions: {
-        store: emit(write('x', 'forced')),
-        reply: emit(({ event }) => send(event.from, { type: 'DONE', serial: event.serial })),
-      },
-    }).createMachine({ on: { STORE: { actions: isDurable ? ['store', 'reply'] : ['reply'] } } }),
-  });
-
-/** The clients also ask s2, which has no disk. They wait for the queue of s1 only once s2 is down. */
-export const hedgedServer: AnySystem = defineSystem({
-  name: 'hedged',
-  parameters: { clients: integer(1, { min: 1, max: 100 }) },
-  nodes: ({ clients }) => ({
-    s1: replica(true),
-    s2: replica(false),
-    ...replicate('c', clients, () =>
-      defineProcess({ machine: hedgingClient, operations: [{ type: 'WRITE' }] }),
-    ),
-  }),
-  benchmark: { sites: () => [['s1'], ['s2']] },
-});
-
-/** Of its three servers, only s0 takes requests. */
-export const oneWriter: AnySystem = defineSystem({
-  name: 'one-writer',
-  nodes: () => ({
-    s0: defineProcess({ machine: hedgingClient, operations: [{ type: 'WRITE' }] }),
-    s1: replica(true),
-    s2: replica(true),
-  }),
-  benchmark: { sites: () => [['s0'], ['s1'], ['s2']] },
-});

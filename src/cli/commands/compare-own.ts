@@ -186,7 +186,7 @@ async function compareSystems(
   const html = userSystemsPage({ systems, sections: reports, benchmark: blocks, command });
   await writeText(join(out, 'index.html'), html, io);
   const latencyRuns = results.flatMap((result, at) =>
-    result.latencyRuns.map((run) => ({ system: systems[at], ...run })),
+    result.replayable.map((run) => ({ system: systems[at], ...run })),
   );
   const files = blocks && [
     ...benchmarkFiles(systems, blocks, command, figures?.rows),

@@ -161,7 +161,10 @@ function latencyByPart(rows: readonly MeasuredRow[]): readonly Block[] {
 /** It repeats the shared conditions, so that its CSV file has the whole experiment. */
 function experimentTable(comparison: Comparison, rows: readonly MeasuredRow[]): readonly Block[] {
   const lines = [
-    { label: 'conditions', textOf: (row: MeasuredRow) => (row === rows[0] ? situationOf(comparison) : 'the same') },
+    {
+      label: 'conditions',
+      textOf: (row: MeasuredRow) => (row === rows[0] ? situationOf(comparison) : 'the same'),
+    },
     ...experimentLines,
   ];
   return section('The experiment', rows.length === 0 ? [] : lines, [

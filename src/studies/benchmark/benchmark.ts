@@ -21,7 +21,8 @@ export interface BenchmarkResult {
   readonly measurement: Measured;
   /** The run that each cell opens. */
   readonly runs: Readonly<Partial<Record<FigureName | 'verdict', RunFile>>>;
-  readonly latencyRuns: readonly Replayable[];
+  /** The entries of `latency-runs.json`. */
+  readonly replayable: readonly Replayable[];
 }
 
 /** `onProgress` is told of each run, as in `latency, run 3`. */
@@ -41,7 +42,7 @@ export function benchmark(
         `"${system.name}" fails while it is measured: ${error.message}`,
         error.code,
       );
-    result = { measurement: { reason: refusalOf(error, settings) }, runs: {}, latencyRuns: [] };
+    result = { measurement: { reason: refusalOf(error, settings) }, runs: {}, replayable: [] };
   }
   return {
     ...result,
@@ -99,7 +100,7 @@ function measure(system: AnySystem, experiment: Experiment, judge: Judge): Bench
     runs: Object.fromEntries(
       shown.flatMap(([name, { rerun }]) => (rerun ? [[name, fileOf(rerun)]] : [])),
     ),
-    latencyRuns: byLoad.flatMap(({ replayable }) => replayable),
+    replayable: byLoad.flatMap(({ replayable }) => replayable),
   };
 }
 

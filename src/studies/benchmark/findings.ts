@@ -69,7 +69,9 @@ export function variationsOf({
   );
   const mix =
     workload === undefined && others.size > 0 ? ` --workload adds ${listOf(others)}.` : '';
-  return about('Vary', [`--set ${new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(settings)}.${mix}`]);
+  return about('Vary', [
+    `--set ${new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(settings)}.${mix}`,
+  ]);
 }
 
 function hangsOf({ hangs = [] }: BenchmarkRow): readonly string[] {

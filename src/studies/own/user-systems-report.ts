@@ -62,7 +62,7 @@ export const measureSystem = (
 ): BenchmarkResult =>
   settings.obstacle === undefined
     ? benchmark(system, settings, onProgress)
-    : { measurement: { reason: settings.obstacle }, runs: {}, latencyRuns: [] };
+    : { measurement: { reason: settings.obstacle }, runs: {}, replayable: [] };
 
 export function verifiedParameters(
   system: AnySystem,

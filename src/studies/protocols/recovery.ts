@@ -1,4 +1,4 @@
-/** Times the recovery of any system from a fault during a request: for the protocol table, and for `compare A B`. */
+/** Times the recovery of any system from a fault during a request, for the protocol table. */
 import type { NodeId } from '../../model/machine/effects.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import type { View } from '../../model/system/view.ts';

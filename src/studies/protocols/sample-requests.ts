@@ -1,4 +1,4 @@
-/** Times the requests of any system under a deployment's load: for the protocol table, and for `compare A B`. */
+/** Times the requests of any system under a deployment's load, for the protocol table. */
 import { Digest } from '../../model/data/digest.ts';
 import { exponential, uniform } from '../../model/data/distribution.ts';
 import type { Executed } from '../../model/node/node.ts';

@@ -1,4 +1,4 @@
-/** Follows the states of a run: for the protocol table, and for `compare A B`. */
+/** Follows the states of a run, for the protocol table. */
 import { withoutClockOrRandom } from '../../model/machine/purity.ts';
 import { viewOf } from '../../model/relation/state-view.ts';
 import type { AnySystem } from '../../model/system/system.ts';

@@ -95,10 +95,10 @@ deep.test('the comparison with Raft has the figures of the text', () => {
   fix();
   const output = npx('counterpoint compare draft.ts kv-raft --quick');
   for (const row of [
-    /draft.ts is not ranked.* kv-raft is unknown.* draft.ts holds/,
+    /draft.ts has no ratio: its clients sit on the only machine.* kv-raft is unknown.* draft.ts holds/,
     /latency p50 4\.0 ms (2\.[5-9]|3\.[0-4]) ms/,
-    /messages \/ fsyncs .*no more than when idle \/ 2 4 \/ 3 /,
-    /crash outage no service .* \d,\d{3} ms .* crashes survived/,
+    /messages \/ fsyncs, idle 0 \/ 2 4 \/ 3 /,
+    /crash outage no \w+ within .* \d,\d{3} ms .* crashes survived/,
     /report.index\.html.*exit code 3$/,
   ])
     expect(output).toMatch(row);
