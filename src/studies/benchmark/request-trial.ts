@@ -27,7 +27,6 @@ export function withRequest(system: AnySystem, experiment: Experiment): Experime
       `${candidates.map((types) => types.join('+')).join(' or ')} gets no response; end it with mark('returned')`,
       'invalid-system',
     );
-  rejectOverlap(best.played);
   const lists = operation || best.caller.types.length < 2 ? [] : [best.caller.types];
   const repeated = once
     ? undefined
@@ -48,9 +47,10 @@ function tryAlone(testbed: Testbed, types: Types) {
     );
   const tryAt = (atMs: number) => {
     const { plan, played } = trial(testbed, types, [caller], atMs);
+    rejectOverlap(played);
     const hasResponse = played.outcomes.every(isAnswered);
     const isSuccess = played.outcomes.every(succeeds);
-    return { types, caller, plan, played, hasResponse, isSuccess, isAtStart: atMs === 0 };
+    return { types, caller, plan, hasResponse, isSuccess, isAtStart: atMs === 0 };
   };
   const late = tryAt(4.5 * testbed.experiment.deployment.timeoutMs);
   if (late.isSuccess) return late;

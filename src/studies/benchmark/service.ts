@@ -73,7 +73,15 @@ export function serviceRuns(testbed: Testbed) {
     const rounds = playRounds(testbed, course, paced);
     const lost = rounds.lastRound.find((outcome, at) => expected[at] && !succeeds(outcome));
     if (lost === undefined) return result;
-    const stopped = lost.request.operations.map(({ type }) => type).join('+');
+    // A request that never began has waited behind the one that its caller is stuck in.
+    const culprit =
+      lost.startedMs < Infinity
+        ? lost
+        : rounds.outcomes.findLast(
+            ({ request, startedMs }) =>
+              request.caller === lost.request.caller && startedMs < Infinity,
+          );
+    const stopped = (culprit ?? lost).request.operations.map(({ type }) => type).join('+');
     return { ...result, stopped, outageMs: Infinity, rerun: rounds.rerun };
   };
 }
@@ -205,5 +213,9 @@ function playRounds(testbed: Testbed, course: Course, paced: ReturnType<typeof p
       },
     },
   );
-  return { lastRound: outcomes.slice(outcomes.length - turns.length), rerun: () => rerun(untilMs) };
+  return {
+    outcomes,
+    lastRound: outcomes.slice(outcomes.length - turns.length),
+    rerun: () => rerun(untilMs),
+  };
 }
