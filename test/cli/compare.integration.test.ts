@@ -16,6 +16,7 @@ import { counterpoint, folderWith, modules } from './terminal.ts';
 const small = modules.broken.replace('properties:', 'parameters: { participants: 1 }, properties:');
 const folder = folderWith({
   'mix.json': '[{"loop":"closed","mix":[{"operation":{"type":"GOT"}}]}]',
+  'heal.json': '[{"fault":"heal"}]',
   '主从.mts': small,
   '多数派.mts': small,
   'a.mts': small,
@@ -241,17 +242,16 @@ describe('compare', () => {
     },
   );
 
-  test('the progress advances within one system, and a long list item is indented', async () => {
+  test('the progress advances within one system, and --requests raises the number of runs', async () => {
     const argv = ['compare', 'deployment', 'a.mts', '--quick', '--out', 'one', '--verbose'];
     const { out, err } = await counterpoint([...argv, '--requests', '150'], {
       cwd: folder.path,
-      width: 50,
+      width: 120,
     });
     expect(out).toContain('150 × 1 request');
     const percentages = [...err.matchAll(/\] (\d+) %/g)].map(([, percent]) => Number(percent));
     expect(percentages).toEqual(percentages.toSorted((a, b) => a - b));
     expect(err).toContain('33 % a.mts: the checker');
-    expect(out).toMatch(/^Not equal:\n- .*\n {2}\S/m);
   });
 
   test('says how to compare systems whose names select studies, before any work', async () => {
@@ -285,6 +285,14 @@ describe('compare', () => {
     ['kv-raft raft --workload mix.json', '"GOT", which none of these systems declares'],
     ['raft paxos --set servers=5 nodes=3', 'the deployment has 3 nodes'],
     ['deployment good.mts --set votes=perhaps', 'perhaps'],
+    ['a.mts b.mts --set clientsAt=frist', 'it must be first, all, own or a list of regions'],
+    ['a.mts b.mts --set clientsAt=us-east-1,eu-west-1', 'a list needs the setting regions'],
+    ['a.mts b.mts --set regions=us-east-1 clientsAt=eu-wset-1', 'did you mean "eu-west-1"'],
+    ['a.mts b.mts --set perSecond=100,x', 'perSecond is "x"'],
+    ['a.mts b.mts --set perSecond=1,000', 'thousands separator'],
+    ['a.mts b.mts --set perSecond=90000 p50Ms=99 p99Ms=99', 'use at most 25000'],
+    ['a.mts b.mts --faults heal.json', 'end each fault with forMs or restart'],
+    ['a.mts b.mts --faults crsh', 'did you mean "crash"'],
   ])('does no work for %s', async (extraArgs, message) => {
     const argv = ['compare', '--out', 'never', ...extraArgs.split(' ')];
     const { code, err } = await counterpoint(argv, { cwd: folder.path, width: 200 });

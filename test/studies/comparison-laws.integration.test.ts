@@ -115,7 +115,7 @@ const cases: readonly Case[] = [
   ...fc.sample(generated, { seed: soakSeed(1), numRuns: deepSized(200, 30) }),
   named('kv-raft', { regions: west, lossPercent: 1 }, { faults: 'primaries' }),
   named('two-phase-commit', { lossPercent: 5 }),
-  named('central-orchestrator', { perSecond: 20 }),
+  named('distributed-orchestrator'),
   { name: 'primary copy', system: primaryCopy('copy'), set: { perSecond: 50 }, more: {} },
 ];
 
@@ -149,7 +149,9 @@ function replayed(system: AnySystem, fromMs: number, options: RunOptions) {
 const expectShare = (count: number, of: number, share: number) =>
   expect(Math.abs(count - of * share)).toBeLessThanOrEqual(5 * Math.sqrt(of * share * (1 - share)));
 
-describe.each(cases)('$name', ({ name, system, set, more }) => {
+const titled = (all: readonly Case[]) => all.map((one) => [one.name, one] as const);
+
+describe.each(titled(cases))('%s', (name, { system, set, more }) => {
   let made: { row: ReturnType<typeof rowOf>; runs: ReturnType<typeof replayed>[] } | undefined;
   function measured() {
     if (made !== undefined) return made;
@@ -174,6 +176,7 @@ describe.each(cases)('$name', ({ name, system, set, more }) => {
     const all = runs.flat();
     const { isOnce, deployment, operations } = row.experiment;
     const { perSecond, timeoutMs } = deployment;
+    if (isOnce && perSecond > 0) return expect(all).toEqual([]);
     expect([row.requests, all.length]).toEqual(
       Array(2).fill(isOnce ? 120 : perSecond ? 6000 : 600),
     );
@@ -225,26 +228,29 @@ describe('law 2', () => {
     },
   ];
 
-  test.each(plain)('declaring the defaults changes no figure of $name', ({ system, set, more }) => {
-    const row = rowOf('a', system, set, more);
-    const { machines, request, isOnce, parameters, deployment } = row.experiment;
-    const declared = [...declaredOperations(instantiate(system, parameters)).values()].flat();
-    const operations = request.flatMap((type) => declared.find((one) => one.type === type) ?? []);
-    const benchmark = {
-      operation: () => operations,
-      ...system.benchmark,
-      sites: () => machines.map(({ nodes }) => nodes),
-      once: isOnce,
-    };
-    const again = rowOf(
-      'a',
-      { ...system, benchmark },
-      { ...set, clientsAt: deployment.clientsAt },
-      more,
-    );
-    for (const key of ['figures', 'sites', 'byRegion', 'mix', 'load', 'waits'] as const)
-      expect(again[key], key).toEqual(row[key]);
-  });
+  test.each(titled(plain))(
+    'declaring the defaults changes no figure of %s',
+    (_, { system, set, more }) => {
+      const row = rowOf('a', system, set, more);
+      const { machines, request, isOnce, parameters, deployment } = row.experiment;
+      const declared = [...declaredOperations(instantiate(system, parameters)).values()].flat();
+      const operations = request.flatMap((type) => declared.find((one) => one.type === type) ?? []);
+      const benchmark = {
+        operation: () => operations,
+        ...system.benchmark,
+        sites: () => machines.map(({ nodes }) => nodes),
+        once: isOnce,
+      };
+      const again = rowOf(
+        'a',
+        { ...system, benchmark },
+        { ...set, clientsAt: deployment.clientsAt },
+        more,
+      );
+      for (const key of ['figures', 'sites', 'byRegion', 'mix', 'load', 'waits'] as const)
+        expect(again[key], key).toEqual(row[key]);
+    },
+  );
 });
 
 test('the generated cases have aborts, unanswered requests, lists and rotation', () => {

@@ -339,6 +339,14 @@ describe('every run is judged', () => {
   });
 });
 
+test('the progress names each task and run', () => {
+  const tasks: string[] = [];
+  resultOf(majority, { perSecond: 5 }, { rates: [5, 9], onProgress: (task) => tasks.push(task) });
+  expect(
+    tasks.filter((task) => task.endsWith(', run 1')).map((task) => task.split(',')[0]),
+  ).toEqual(['latency', 'latency at 9/s', 'cost', 'a crash', 'a partition', 'several crashes']);
+});
+
 describe('ratios', () => {
   const copy = (name: string, batchMs: number) =>
     rowOf(name, primaryCopy(name, { batchMs }), fixed);

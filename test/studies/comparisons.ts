@@ -13,7 +13,7 @@ import {
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
 
 export type Settings = { readonly clientsAt?: ClientPlace } & Readonly<Record<string, unknown>>;
-export type More = Partial<BenchmarkSettings>;
+export type More = Partial<BenchmarkSettings> & { readonly onProgress?: (task: string) => void };
 
 export const west = ['us-west-1', 'us-east-1', 'eu-west-1'];
 /** A message between machines takes 5 ms. An fsync takes 2 ms by default. */
@@ -28,16 +28,18 @@ export const reading = (percent: number) => ({
 
 export function resultOf(system: AnySystem, { clientsAt, ...set }: Settings = {}, more: More = {}) {
   const deployment = deploymentFrom(set);
-  const { parameters = {} } = more;
+  const { onProgress, ...given } = more;
+  const { parameters = {} } = given;
   const place = clientsAt ?? defaultClientPlace(deployment, [{ system, parameters }]);
-  return benchmark(system, {
+  const settings = {
     deployment: { ...deployment, clientsAt: place },
     rates: [deployment.perSecond],
     parameters,
     seed: 1,
     quick: true,
-    ...more,
-  });
+    ...given,
+  };
+  return benchmark(system, settings, onProgress);
 }
 
 export function rowOf(name: string, system: AnySystem, set: Settings = {}, more: More = {}) {
