@@ -116,6 +116,7 @@ const cases: readonly Case[] = [
   named('kv-raft', { regions: west, lossPercent: 1 }, { faults: 'primaries' }),
   named('two-phase-commit', { lossPercent: 5 }),
   named('distributed-orchestrator'),
+  { name: 'a retry storm', system: cluster({ retryMs: 100 }), set: { perSecond: 700 }, more: {} },
   { name: 'primary copy', system: primaryCopy('copy'), set: { perSecond: 50 }, more: {} },
 ];
 

@@ -189,6 +189,16 @@ describe('latency', () => {
     expect([low < 820, high > 820, high < 1000]).toEqual([true, true, true]);
   });
 
+  test('has the whole backlog of a run that falls behind, unless the system is overloaded', () => {
+    // Each run has 20 s of arrivals on average, so the pause holds up the last arrivals of only some runs.
+    const faults: Schedule = [{ fault: 'pause', node: 's1', atMs: 19_400, forMs: 5000 }];
+    const paused = rowOf('a', cluster({}), { perSecond: 50 }, { faults });
+    expect([paused.isOverloaded, paused.unanswered]).toEqual([false, 0]);
+    // Of 1,200 arrivals at twice the capacity, half are open at the end.
+    const { isOverloaded, unanswered } = rowOf('a', cluster({}), { perSecond: 1000 });
+    expect([isOverloaded, unanswered / 6000]).toEqual([true, expect.closeTo(0.6, 1)]);
+  });
+
   test.each(Object.keys(presets))('can be measured under the preset %s', (faults) => {
     const system = { ...stateless({ timeoutMs: 100 }), primaries: () => ['s1'] };
     expect(rowOf('a', system, own, { faults }).requests).toBe(600);

@@ -2,10 +2,12 @@
 import type { Run, RunOptions } from '../../simulator/options.ts';
 import { addedFaults } from './between-machines.ts';
 import type { Load } from './experiment.ts';
-import { allAnswered, play, type Work } from './play.ts';
-import { isAnswered, type Outcome, roundedMs } from './request-log.ts';
+import { sumOf } from './figure.ts';
+import { isOverloaded } from './percentiles.ts';
+import { play, type Work } from './play.ts';
+import { type Outcome, roundedMs } from './request-log.ts';
 import { workloadKindsOf } from './requests.ts';
-import { drawsOf, scheduleOf } from './schedule.ts';
+import { drawsOf, type Scheduled, scheduleOf } from './schedule.ts';
 import type { Testbed } from './testbed.ts';
 
 /** An entry of `latency-runs.json`. */
@@ -20,7 +22,6 @@ export interface LatencyRun extends Replayable {
   readonly requests: readonly TimedRequest[];
   /** The time from the first to the last measured arrival. The other counts are those of this time. */
   readonly ms: number;
-  readonly arrivals: number;
   readonly responses: number;
   readonly work: Work;
 }
@@ -42,53 +43,84 @@ export interface TimedRequest {
 }
 
 /** A sample is one run. It has several if the clients rotate, and one for each request of a one-shot system. */
+export type Samples = readonly (readonly LatencyRun[])[];
+
+/**
+ * Retries can feed the backlog of an overloaded system, which then takes very long to simulate, and gives no figure.
+ * So a run that has fallen behind stops at its last arrival, and is repeated in full only if the system is not overloaded.
+ */
 export function latencySamplesOf(
   testbed: Testbed,
   { perSecond, requests }: Load,
-): readonly (readonly LatencyRun[])[] {
+): { readonly samples: Samples; readonly isOverloaded: boolean } {
   const { experiment, layouts } = testbed;
-  const { isOnce, samples } = experiment;
   const kinds = workloadKindsOf(testbed);
-  const runs = isOnce ? requests : samples * layouts.length;
-  const before = (run: number): number => Math.floor((run * requests) / runs);
-  const all = Array.from({ length: runs }, (_, run): LatencyRun => {
-    const count = before(run + 1) - before(run);
-    const plan = scheduleOf(testbed, run, { kinds, count, perSecond });
-    const { fromMs, untilMs, unmeasured, horizonMs } = plan;
-    const faults = addedFaults(testbed, plan, drawsOf(testbed, run));
-    const { options, outcomes, work, rerun } = play(
-      testbed,
-      { ...plan, faults },
-      { isDone: allAnswered, window: [fromMs, untilMs] },
-    );
-    const isWithin = (atMs: number): boolean => atMs >= fromMs && atMs < untilMs;
+  const count = experiment.isOnce ? requests : experiment.samples * layouts.length;
+  const before = (run: number): number => Math.floor((run * requests) / count);
+  const pooled = <T>(runs: readonly T[]): T[][] => [
+    ...Map.groupBy(runs, (_, run) => Math.floor((run * experiment.samples) / count)).values(),
+  ];
+  const tried = Array.from({ length: count }, (_, run) => {
+    const planned = scheduleOf(testbed, run, {
+      kinds,
+      count: before(run + 1) - before(run),
+      perSecond,
+    });
+    const plan = { ...planned, faults: addedFaults(testbed, planned, drawsOf(testbed, run)) };
+    return { plan, ...playLatencyRun(testbed, plan, perSecond > 0) };
+  });
+  const shareOf = (runs: typeof tried): number =>
+    sumOf(runs, ({ responses }) => responses) / sumOf(runs, ({ arrivals }) => arrivals);
+  const isBehind = perSecond > 0 && isOverloaded(pooled(tried).map(shareOf));
+  const runs = tried.map(({ plan, ...first }): LatencyRun => {
+    const { played, responses } =
+      first.isStopped && !isBehind ? playLatencyRun(testbed, plan, false) : first;
+    const { fromMs, untilMs, unmeasured } = plan;
+    const horizonMs = isBehind ? untilMs : plan.horizonMs;
     return {
       perSecond,
       fromMs,
-      options,
-      requests: outcomes.slice(unmeasured).map((one) => timed(one, horizonMs, rerun)),
+      options: { ...played.options, horizonMs },
+      requests: played.outcomes.slice(unmeasured).map((one) => timed(one, horizonMs, played.rerun)),
       ms: untilMs - fromMs,
-      arrivals: outcomes.filter(({ request }) => isWithin(request.atMs ?? 0)).length,
-      responses: outcomes.filter(({ endedMs }) => isWithin(endedMs)).length,
-      work,
+      responses,
+      work: played.work,
     };
   });
-  return [...Map.groupBy(all, (_, run) => Math.floor((run * samples) / runs)).values()];
+  return { samples: pooled(runs), isOverloaded: isBehind };
 }
 
+function playLatencyRun(testbed: Testbed, plan: Scheduled, mayStop: boolean) {
+  const { fromMs, untilMs } = plan;
+  const isWithin = (atMs: number): boolean => atMs >= fromMs && atMs < untilMs;
+  const arrivals = plan.requests.filter(({ atMs = 0 }) => isWithin(atMs)).length;
+  const responsesOf = (outcomes: readonly Outcome[]): number =>
+    outcomes.filter(({ endedMs }) => isWithin(endedMs)).length;
+  let isStopped: boolean | undefined;
+  const played = play(testbed, plan, {
+    window: [fromMs, untilMs],
+    isDone(atMs, _view, { open, outcomes }) {
+      if (mayStop && atMs > untilMs) isStopped ??= isOverloaded([responsesOf(outcomes) / arrivals]);
+      return open === 0 || isStopped === true;
+    },
+  });
+  return { played, arrivals, responses: responsesOf(played.outcomes), isStopped };
+}
+
+/** What happens after `horizonMs` does not count. */
 function timed(outcome: Outcome, horizonMs: number, rerun: TimedRequest['rerun']): TimedRequest {
   const { request, startedMs, responsesMs, endedMs, hasAbort } = outcome;
   const { caller, operations, atMs = 0 } = request;
+  const between = (fromMs: number, untilMs = Infinity): number =>
+    untilMs > horizonMs ? Infinity : roundedMs(untilMs - fromMs);
   return {
     caller: caller.address,
     region: caller.region,
     types: operations.map(({ type }) => type),
-    ms: roundedMs(endedMs - atMs),
-    waitMs: roundedMs(startedMs - atMs),
-    partsMs: operations.map((_, at) =>
-      roundedMs((responsesMs[at] ?? Infinity) - (responsesMs[at - 1] ?? atMs)),
-    ),
-    isAborted: hasAbort && isAnswered(outcome),
+    ms: between(atMs, endedMs),
+    waitMs: between(atMs, startedMs),
+    partsMs: operations.map((_, at) => between(responsesMs[at - 1] ?? atMs, responsesMs[at])),
+    isAborted: hasAbort && endedMs <= horizonMs,
     endMs: Math.min(endedMs, horizonMs),
     rerun,
   };

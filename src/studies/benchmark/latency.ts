@@ -5,24 +5,33 @@ import { quantile } from '../../statistics/order-statistics.ts';
 import { faultsPass } from './between-machines.ts';
 import type { Experiment, Load } from './experiment.ts';
 import { ascending, type Figure, hasValue, highest, meanOf, type Shown, sumOf } from './figure.ts';
-import { type LatencyRun, latencySamplesOf, type TimedRequest } from './latency-runs.ts';
+import {
+  type LatencyRun,
+  latencySamplesOf,
+  type Samples,
+  type TimedRequest,
+} from './latency-runs.ts';
 import type { Latency, Percentiles } from './measurement.ts';
-import { isOverloaded, type Level, percentileOf } from './percentiles.ts';
+import { type Level, percentileOf } from './percentiles.ts';
 import { workloadKindsOf } from './requests.ts';
 import type { Testbed } from './testbed.ts';
 
-type Samples = readonly (readonly LatencyRun[])[];
 type Selection = (request: TimedRequest) => boolean;
 
 export function measureLatency(testbed: Testbed, load: Load) {
   const { experiment } = testbed;
   const isLoaded = load.perSecond > 0;
-  const samples = experiment.isOnce && isLoaded ? [] : latencySamplesOf(testbed, load);
+  const { samples, isOverloaded } =
+    experiment.isOnce && isLoaded
+      ? { samples: [], isOverloaded: false }
+      : latencySamplesOf(testbed, load);
   const runs = samples.flat();
   const bySample = samples.map((sample) => sample.flatMap(({ requests }) => requests));
   const all = bySample.flat();
   const callers = new Set(all.map(({ caller }) => caller)).size;
-  const servedPerSecond = isLoaded && samples.length > 0 ? overloadOf(samples) : undefined;
+  const servedPerSecond = isOverloaded
+    ? (1000 * sumOf(runs, ({ responses }) => responses)) / sumOf(runs, ({ ms }) => ms)
+    : undefined;
   const withheld: Figure | undefined =
     samples.length === 0
       ? { reason: 'one request per run', note: 'omit perSecond' }
@@ -79,7 +88,7 @@ export function measureLatency(testbed: Testbed, load: Load) {
     },
     unanswered: all.filter(({ ms }) => ms === Infinity).length,
     waited: all.filter(({ waitMs }) => waitMs > 0).length / all.length || 0,
-    isOverloaded: servedPerSecond !== undefined,
+    isOverloaded,
     ...(servedPerSecond !== undefined && { servedPerSecond }),
     byRegion: byRegion(),
     mix,
@@ -109,14 +118,6 @@ const quotientsOf = (
   above: (run: LatencyRun) => number,
   below: (run: LatencyRun) => number,
 ): readonly number[] => samples.map((runs) => sumOf(runs, above) / sumOf(runs, below));
-
-/** The rate that an overloaded system serves. */
-function overloadOf(samples: Samples): number | undefined {
-  const responsesOf = ({ responses }: LatencyRun): number => responses;
-  if (!isOverloaded(quotientsOf(samples, responsesOf, ({ arrivals }) => arrivals)))
-    return undefined;
-  return (1000 * sumOf(samples.flat(), responsesOf)) / sumOf(samples.flat(), ({ ms }) => ms);
-}
 
 function costUnderLoad(samples: Samples): NonNullable<Latency['underLoad']> {
   const perResponse = (amountOf: (run: LatencyRun) => number): Figure =>

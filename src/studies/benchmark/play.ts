@@ -5,10 +5,12 @@ import type { Executed } from '../../model/node/node.ts';
 import type { Fault, Schedule } from '../../model/situation/faults.ts';
 import { regions } from '../../model/situation/latency.ts';
 import type { View } from '../../model/system/view.ts';
+import { fittedParameters } from '../../simulator/engines.ts';
 import type { PendingEvent } from '../../simulator/kernel/pending.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import { Timeline } from '../../simulator/kernel/timeline.ts';
 import type { Run, RunOptions } from '../../simulator/options.ts';
+import { settingsOf } from '../../simulator/run-settings.ts';
 import { latencyOf } from '../protocols/deployment.ts';
 import { traced, watchJudged } from './judge.ts';
 import { type Outcome, RequestLog } from './request-log.ts';
@@ -96,7 +98,7 @@ function optionsOf({ instance, experiment }: Testbed, plan: Plan): RunOptions {
   const { seed, layout, requests, faults = [], horizonMs } = plan;
   const places = Array.from(layout.hostOf, ([node, { region }]) => [node, region as string]);
   const clocks = instance.nodes.map(({ id }): Fault => ({ fault: 'clock-drift', node: id, rate }));
-  return {
+  const options: RunOptions = {
     seed,
     parameters: instance.parameters,
     latency:
@@ -117,6 +119,9 @@ function optionsOf({ instance, experiment }: Testbed, plan: Plan): RunOptions {
     ),
     horizonMs,
   };
+  // `run` adds these parameters to a system with a workflow engine, and must repeat this run.
+  const fitted = fittedParameters(instance, settingsOf(undefined, options), seed);
+  return fitted ? { ...options, parameters: fitted } : options;
 }
 
 /** Tells what the effects of a run do not: several forced writes can share an fsync, and a machine may emit `invoked` too. */
