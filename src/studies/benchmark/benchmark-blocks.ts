@@ -3,7 +3,6 @@
 import {
   type Block,
   type Column,
-  code,
   dataFile,
   details,
   heading,
@@ -23,16 +22,14 @@ import {
   figureCell,
   isMeasured,
   isOverall,
-  loadColumns,
   type MeasuredRow,
   partsOf,
 } from './columns.ts';
-import { experimentLines, grouped, situationOf } from './conditions.ts';
+import { experimentLines, situationOf } from './conditions.ts';
 import { ratioCell } from './differences.ts';
 import { findingsOf } from './findings.ts';
 import type { FigureName } from './measurement.ts';
 import type { Comparison } from './ratios.ts';
-import { unansweredOf, waitedOf } from './summary.ts';
 
 export type CellLinks = Readonly<Partial<Record<FigureName | 'verdict', string>>>;
 
@@ -43,47 +40,28 @@ export async function benchmarkBlocks(
   const { rows, deployment } = comparison;
   const measured = rows.filter(isMeasured);
   const warning = regionWarning(deployment);
-  const findings = findingsOf(comparison);
+  const findings = findingsOf(comparison).map(({ text, isViolation }) =>
+    isViolation ? withTone('violated', text) : text,
+  );
+  const loaded = measured.filter(({ underLoad }) => underLoad);
   return [
     paragraph(situationOf(comparison)),
-    ...(findings.length === 0
-      ? []
-      : [
-          list(
-            findings.map(({ text, isViolation }) =>
-              isViolation ? withTone('violated', text) : text,
-            ),
-          ),
-        ]),
+    ...(findings.length === 0 ? [] : [list(findings)]),
     mainTable(rows, linksOf),
     paragraph(
-      [
-        'Ranges are 95\u00a0% confidence intervals, and in the HTML page a cell opens its run.',
-        ...grouped(measured, (row) => [
-          ...(row.unanswered > 0
-            ? [`leaves ${unansweredOf(row)} of its requests unanswered.`]
-            : []),
-          ...(row.waited > 0.01
-            ? [`lets ${waitedOf(row)} of its requests wait for their caller.`]
-            : []),
-        ]),
-      ].join(' '),
+      'Ranges are 95\u00a0% confidence intervals. In the HTML page, a cell opens its run.',
       'note',
     ),
     ...(warning === undefined ? [] : [paragraph(withTone('unknown', warning))]),
     ...(await benchmarkCharts(comparison)),
     ...latencyByPart(measured),
-    ...section(
-      'Work per request under load',
-      measured.some(({ underLoad }) => underLoad) ? measured : [],
-      [
-        systemColumn,
-        ...loadColumns.map(({ head, cellOf }) => ({
-          head,
-          cell: (row: MeasuredRow) => cellText(cellOf(row)),
-        })),
-      ],
-    ),
+    ...section('Work per request under load', loaded, [
+      systemColumn,
+      ...loadColumns.map(([name, head]) => ({
+        head,
+        cell: ({ underLoad }: MeasuredRow) => cellText(figureCell(underLoad?.[name], name)),
+      })),
+    ]),
     ...section('Ratios of latency', comparison.ratios, [
       { head: 'latency', cell: ({ figure }) => figure },
       systemColumn,
@@ -98,16 +76,16 @@ export async function benchmarkBlocks(
     ...experimentTable(comparison, measured),
     details('Method', [
       ...method.map((text) => paragraph(text)),
-      paragraph([
-        'The manual’s page “The experiment of a comparison” has the rules. ',
-        code('latency-runs.json'),
-        ' has the options of each latency run, and ',
-        dataFile('benchmark.json', comparison),
-        ' all figures.',
-      ]),
+      paragraph(dataFile('benchmark.json', comparison)),
     ]),
   ];
 }
+
+const loadColumns = [
+  ['messages', 'messages under load'],
+  ['fsyncs', 'fsyncs under load'],
+  ['diskUtilisation', 'busiest disk'],
+] as const;
 
 const systemColumn = { head: 'system', cell: ({ system }: { readonly system: string }) => system };
 
@@ -116,21 +94,16 @@ const section = <T>(title: string, rows: readonly T[], columns: readonly Column<
   rows.length === 0 ? [] : [heading(title), table(title, rows, columns)];
 
 function mainTable(rows: readonly BenchmarkRow[], linksOf: (system: string) => CellLinks): Block {
-  const requestOf = ({ mix, operation }: MeasuredRow): string =>
-    mix.length > 0 ? `mix; costs and outages of ${operation}` : operation;
+  const nameOf = (row: BenchmarkRow) => {
+    const mix = isMeasured(row) && row.mix.length > 0 ? 'mix; costs and outages of ' : '';
+    const notes = [isMeasured(row) && mix + row.operation];
+    return cellText({ value: row.system, tone: 'neutral', notes });
+  };
   return table(
     'Systems compared',
     rows,
     [
-      {
-        head: 'system',
-        cell: (row) =>
-          cellText({
-            value: row.system,
-            tone: 'neutral',
-            notes: [isMeasured(row) && requestOf(row)],
-          }),
-      },
+      { head: 'system', cell: nameOf },
       {
         head: 'verdict',
         cell: ({ system, verdict, evidence }) =>
@@ -152,21 +125,15 @@ function latencyByPart(rows: readonly MeasuredRow[]): readonly Block[] {
     { head: 'requests', cell: ({ label }) => label },
     ...rows.map(({ system, verdict }, at) => ({
       head: verdict === 'violated' ? `${system} (violated)` : system,
-      cell: ({ byRow }: (typeof parts)[number]) =>
-        cellText(figureCell(byRow[at]?.figure ?? { reason: 'no data' }, 'p50Ms')),
+      cell: ({ byRow }: (typeof parts)[number]) => cellText(figureCell(byRow[at]?.figure)),
     })),
   ]);
 }
 
 /** It repeats the shared conditions, so that its CSV file has the whole experiment. */
 function experimentTable(comparison: Comparison, rows: readonly MeasuredRow[]): readonly Block[] {
-  const lines = [
-    {
-      label: 'conditions',
-      textOf: (row: MeasuredRow) => (row === rows[0] ? situationOf(comparison) : 'the same'),
-    },
-    ...experimentLines,
-  ];
+  const textOf = (row: MeasuredRow) => (row === rows[0] ? situationOf(comparison) : 'the same');
+  const lines = [{ label: 'conditions', textOf }, ...experimentLines];
   return section('The experiment', rows.length === 0 ? [] : lines, [
     { head: 'part', cell: ({ label }) => label },
     ...rows.map((row) => ({
@@ -180,4 +147,5 @@ const method = [
   'Latency lasts from the arrival of a request to its last response, even if that is an abort. A message within a machine takes no time and is not counted. Load, loss, a workload and added faults apply only to the latency runs.',
   'The idle cost is what a request adds to the same run without requests, deferred work included. The cost under load has all messages and fsyncs, heartbeats included.',
   'For the other figures, a machine crashes or is cut off for good. Failover is the time until another node leads. The outage is a client’s longest wait for a success, with the fault at the worst machine. A one-shot system has the time until it is settled instead. All three are medians. The crashes survived are an observation, and no proof.',
+  'The manual’s page “The experiment of a comparison” has the rules, and latency-runs.json the options of each latency run.',
 ];

@@ -2,7 +2,7 @@
 import type { Verdict } from '../../model/system/property.ts';
 import { quantileCell, type TableCell } from '../protocols/protocol-cells.ts';
 import type { Conditions } from './experiment.ts';
-import { type Figure, hasValue } from './figure.ts';
+import { exactly, type Figure, hasValue } from './figure.ts';
 import type { FigureName, LoadPoint, Measured, Measurement, Percentiles } from './measurement.ts';
 
 /** What is known of a system before it is verified. */
@@ -30,10 +30,8 @@ export type BenchmarkRow = FigureRow & {
 
 export type MeasuredRow = BenchmarkRow & Measurement;
 
-export interface BenchmarkData<TRow = BenchmarkRow> {
-  readonly deployment: Conditions['deployment'];
-  readonly rates: readonly number[];
-  readonly seed: Conditions['seed'];
+export interface BenchmarkData<TRow = BenchmarkRow>
+  extends Omit<Conditions, 'faults' | 'workload'> {
   /** The argument of `--faults`. */
   readonly faults: string | null;
   /** The argument of `--workload`. */
@@ -45,14 +43,8 @@ export interface BenchmarkData<TRow = BenchmarkRow> {
 export const isMeasured = <TRow extends FigureRow>(row: TRow): row is TRow & Measurement =>
   'figures' in row;
 
-interface FigureColumn {
-  readonly name: FigureName;
-  readonly group: string;
-  readonly head: string;
-}
-
 /** Systems with one request have a column of their own, since an outage needs further requests. */
-export function columnsOf(rows: readonly FigureRow[]): readonly FigureColumn[] {
+export function columnsOf(rows: readonly FigureRow[]) {
   const measured = rows.filter(isMeasured);
   if (measured.length === 0) return [];
   const cost = 'per operation, without load';
@@ -74,7 +66,7 @@ export function columnsOf(rows: readonly FigureRow[]): readonly FigureColumn[] {
       })),
     ),
     { name: 'survivedCrashes', group: 'crashes', head: 'survived' },
-  ];
+  ] as const;
 }
 
 /** A percentile of all requests or of a part of them. */
@@ -89,7 +81,7 @@ export interface Part {
 }
 
 /** The latencies of a system, p50 and p99 of all its requests first. */
-export function latenciesOf(row: Measurement): readonly Part[] {
+function latenciesOf(row: Measurement): readonly Part[] {
   const both = ({ p50Ms, p99Ms }: Percentiles, labelOf = (name: string) => name, more = {}) => [
     { label: labelOf('p50'), figure: p50Ms, ...more },
     { label: labelOf('p99'), figure: p99Ms, ...more },
@@ -129,22 +121,24 @@ export function partsOf(rows: readonly FigureRow[]) {
 export const isOverall = ({ operation, region, load }: Part): boolean =>
   (operation ?? region ?? load) === undefined;
 
-export const loadColumns = (
-  [
-    ['messages', 'messages under load'],
-    ['fsyncs', 'fsyncs under load'],
-    ['diskUtilisation', 'busiest disk'],
-  ] as const
-).map(([name, head]) => ({
-  head,
-  cellOf: (row: FigureRow) =>
-    figureCell((isMeasured(row) && row.underLoad?.[name]) || { reason: 'no data' }, name),
-}));
+export const percentOf = (share: number): string => figureCell(exactly(share), 'abortRate').value;
 
-export const cellOf = (row: FigureRow, name: FigureName): TableCell =>
-  isMeasured(row) ? figureCell(row.figures[name], name) : { value: 'not measured', tone: 'note' };
+/** The cell of the aborts also has the other requests that did not go as planned. */
+export function cellOf(row: FigureRow, name: FigureName): TableCell {
+  if (!isMeasured(row)) return { value: 'not measured', tone: 'note' };
+  const cell = figureCell(row.figures[name], name);
+  const { unanswered, requests, waited } = row;
+  const others = [
+    unanswered > 0 && `${percentOf(unanswered / requests)} unanswered`,
+    waited > 0.01 && `${percentOf(waited)} waited for a caller`,
+  ];
+  return name === 'abortRate' && requests > 0 ? { ...cell, notes: others } : cell;
+}
 
-export function figureCell(figure: Figure, name: FigureName | 'diskUtilisation'): TableCell {
+export function figureCell(
+  figure: Figure = { reason: 'no data' },
+  name: FigureName | 'diskUtilisation' = 'p50Ms',
+): TableCell {
   const notes = [figure.note];
   if (!hasValue(figure))
     return { value: figure.reason, notes, tone: figure.note ? 'unknown' : 'note' };

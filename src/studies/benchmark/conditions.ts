@@ -19,7 +19,7 @@ export function situationOf(data: BenchmarkData<FigureRow>): string {
       ? `requests about ${formatDuration(timeoutMs)} apart`
       : 'no load';
   const added = [
-    faults && `the faults ${faults}`,
+    faults && faults !== 'none' && `the faults ${faults}`,
     workload && `the requests of ${workload}`,
   ].filter((text) => typeof text === 'string');
   return [

@@ -2,7 +2,6 @@
 import { formatMs } from '../protocols/protocol-cells.ts';
 import { isMeasured, type MeasuredRow } from './columns.ts';
 import { listOf, placeOf, requestNameOf } from './conditions.ts';
-import { hasValue } from './figure.ts';
 import { abortsOften, type Comparison, type Ratio, unequalShareOf, whyLeftOut } from './ratios.ts';
 
 const isOfAll = ({ figure }: Ratio): boolean => figure === 'p50' || figure === 'p99';
@@ -81,11 +80,9 @@ export function omissionsOf({ rows }: Comparison): readonly string[] {
   const measured = rows.filter(isMeasured);
   const compared = measured.filter((row) => whyLeftOut(row) === undefined);
   return [
-    ...measured.flatMap((row) => {
-      const reason =
-        whyLeftOut(row) ?? (hasValue(row.figures.p50Ms) ? undefined : 'its latency is withheld');
-      return reason === undefined ? [] : `${row.system} has no ratio: ${reason}.`;
-    }),
+    ...measured.flatMap((row) =>
+      compared.includes(row) ? [] : `${row.system} has no ratio: ${whyLeftOut(row)}.`,
+    ),
     ...compared.flatMap(({ system, load }) => {
       const rates = load.filter(({ abortRate }) => abortsOften(abortRate));
       const names = listOf(rates.map(({ perSecond }) => `${perSecond}/s`));

@@ -23,10 +23,10 @@ export interface SingleFaults {
   readonly failover?: Shown;
   readonly longestMs?: number;
   readonly waits: Waits;
-  readonly fatal?: Fatal;
+  readonly fatal?: Fatal | undefined;
 }
 
-/** The runs with faults. Both functions throw {@link FailsWithoutFault}. */
+/** The runs with faults. Any of them can throw {@link FailsWithoutFault}. */
 export interface FaultTrials {
   single(kind: FaultKind): SingleFaults;
   /** Undefined if the system survives the crashes of these domains. */

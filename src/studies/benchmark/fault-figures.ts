@@ -51,13 +51,14 @@ function resultsOf(
   if (domains.length === 0) return withheld({ reason: 'no server can fail' });
   if (isOnce && system.settled === undefined)
     return withheld({ reason: 'unknown', note: 'declare settled' });
-  const trials = (isOnce ? settlingTrials : outageTrials)(testbed, domains);
-  const single = (kind: FaultKind): SingleFaults => {
+  const begin = (kind: FaultKind) =>
     judge?.begin(`${kind}${isOnce ? 'Settled' : 'Outage'}Ms`, `a ${kind}`);
-    return trials.single(kind);
-  };
   try {
-    const [crash, partition] = [single('crash'), single('partition')];
+    begin('crash');
+    const trials = (isOnce ? settlingTrials : outageTrials)(testbed, domains);
+    const crash = trials.single('crash');
+    begin('partition');
+    const partition = trials.single('partition');
     judge?.begin('survivedCrashes', 'several crashes');
     return { crash, partition, survivedCrashes: survivedOf(trials, domains, crash.fatal) };
   } catch (error) {

@@ -7,7 +7,7 @@ import type { Comparison } from './ratios.ts';
 export interface Statement {
   readonly topic: string;
   readonly text: string;
-  readonly isViolation?: true;
+  readonly isViolation?: boolean;
 }
 
 const about = (topic: string, texts: readonly string[]): readonly Statement[] =>
@@ -18,6 +18,9 @@ export function findingsOf(comparison: Comparison): readonly Statement[] {
   const compared = rows
     .filter(isMeasured)
     .filter(({ system }) => ratios.some((one) => one.system === system || one.against === system));
+  const violations = rows.flatMap(({ system, verdict, evidence }) =>
+    verdict === 'violated' ? `${system} is violated: ${evidence}.` : [],
+  );
   return [
     ...about('Latency', [...differencesOf(comparison), ...omissionsOf(comparison)]),
     ...about(
@@ -35,43 +38,24 @@ export function findingsOf(comparison: Comparison): readonly Statement[] {
         `claims${claims.length === 0 ? ' no property' : `: ${claims.join('; ')}`}.`,
       ]),
     ),
-    ...rows
-      .filter(({ verdict }) => verdict === 'violated')
-      .map(
-        ({ system, evidence }): Statement => ({
-          topic: 'Verdict',
-          text: `${system} is violated: ${evidence}.`,
-          isViolation: true,
-        }),
-      ),
+    ...about('Verdict', violations).map((statement) => ({ ...statement, isViolation: true })),
   ];
 }
 
 /** How to change the defaults of the experiment. */
-export function variationsOf({
-  deployment,
-  rates,
-  workload,
-  rows,
-}: Comparison): readonly Statement[] {
-  const measured = rows.filter(isMeasured);
-  if (measured.length === 0) return [];
-  const repeating = measured.filter(({ isOnce }) => !isOnce);
-  const settings = [
+export function variationsOf(comparison: Comparison): readonly Statement[] {
+  const { deployment, rates, workload } = comparison;
+  const rows = comparison.rows.filter(isMeasured);
+  const settings = new Intl.ListFormat('en-GB', { type: 'disjunction' }).format([
     `clientsAt=${deployment.clientsAt === 'first' ? 'own' : 'first'}`,
     ...(deployment.regions.length === 0 ? ['regions=A,B,C'] : []),
-    ...(rates.length === 1 && repeating.length > 0 ? ['perSecond=100,200,400'] : []),
-  ];
-  const others = new Set(
-    measured.flatMap(({ experiment: { operations, request } }) =>
-      operations.filter((type) => !request.includes(type)),
-    ),
-  );
-  const mix =
-    workload === undefined && others.size > 0 ? ` --workload adds ${listOf(others)}.` : '';
-  return about('Vary', [
-    `--set ${new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(settings)}.${mix}`,
+    ...(rates.length === 1 && rows.some(({ isOnce }) => !isOnce) ? ['perSecond=100,200,400'] : []),
   ]);
+  const others = rows.flatMap(({ experiment: { operations, request } }) =>
+    operations.filter((type) => !workload && !request.includes(type)),
+  );
+  const mix = others.length > 0 ? ` --workload adds ${listOf(new Set(others))}.` : '';
+  return about('Vary', rows.length === 0 ? [] : [`--set ${settings}.${mix}`]);
 }
 
 function hangsOf({ hangs = [] }: BenchmarkRow): readonly string[] {

@@ -42,17 +42,13 @@ export interface TimedRequest {
   readonly rerun: (untilMs: number) => Run;
 }
 
-/** A sample is one run. It has several if the clients rotate, and one for each request of a one-shot system. */
-export type Samples = readonly (readonly LatencyRun[])[];
-
 /**
+ * A sample is one run. It has several if the clients rotate, and one for each request of a one-shot system.
+ *
  * Retries can feed the backlog of an overloaded system, which then takes very long to simulate, and gives no figure.
  * So a run that has fallen behind stops at its last arrival, and is repeated in full only if the system is not overloaded.
  */
-export function latencySamplesOf(
-  testbed: Testbed,
-  { perSecond, requests }: Load,
-): { readonly samples: Samples; readonly isOverloaded: boolean } {
+export function latencySamplesOf(testbed: Testbed, { perSecond, requests }: Load) {
   const { experiment, layouts } = testbed;
   const kinds = workloadKindsOf(testbed);
   const count = experiment.isOnce ? requests : experiment.samples * layouts.length;

@@ -5,18 +5,16 @@ import { quantile } from '../../statistics/order-statistics.ts';
 import { faultsPass } from './between-machines.ts';
 import type { Experiment, Load } from './experiment.ts';
 import { ascending, type Figure, hasValue, highest, meanOf, type Shown, sumOf } from './figure.ts';
-import {
-  type LatencyRun,
-  latencySamplesOf,
-  type Samples,
-  type TimedRequest,
-} from './latency-runs.ts';
+import { type LatencyRun, latencySamplesOf, type TimedRequest } from './latency-runs.ts';
 import type { Latency, Percentiles } from './measurement.ts';
 import { type Level, percentileOf } from './percentiles.ts';
 import { workloadKindsOf } from './requests.ts';
 import type { Testbed } from './testbed.ts';
 
+type Samples = readonly (readonly LatencyRun[])[];
 type Selection = (request: TimedRequest) => boolean;
+
+const takesNoLoad = { reason: 'one request per run', note: 'omit perSecond' };
 
 export function measureLatency(testbed: Testbed, load: Load) {
   const { experiment } = testbed;
@@ -29,23 +27,15 @@ export function measureLatency(testbed: Testbed, load: Load) {
   const bySample = samples.map((sample) => sample.flatMap(({ requests }) => requests));
   const all = bySample.flat();
   const callers = new Set(all.map(({ caller }) => caller)).size;
-  const servedPerSecond = isOverloaded
-    ? (1000 * sumOf(runs, ({ responses }) => responses)) / sumOf(runs, ({ ms }) => ms)
-    : undefined;
-  const withheld: Figure | undefined =
-    samples.length === 0
-      ? { reason: 'one request per run', note: 'omit perSecond' }
-      : servedPerSecond === undefined
-        ? undefined
-        : {
-            reason: 'overloaded',
-            note: `serves ${formatCount(Math.round(servedPerSecond))}/s with ${pluralize(callers, 'caller')}`,
-          };
+  const totalMs = sumOf(runs, ({ ms }) => ms);
+  const servedPerSecond = (1000 * sumOf(runs, ({ responses }) => responses)) / totalMs;
+  const served = `serves ${formatCount(Math.round(servedPerSecond))}/s with ${pluralize(callers, 'caller')}`;
   const isQueued = isLoaded && !faultsPass(experiment);
 
   /** `part` selects one operation of a list. Only the first can wait for its caller. */
   function percentile(level: Level, selects: Selection = () => true, part?: number): Figure {
-    if (withheld) return withheld;
+    if (runs.length === 0) return takesNoLoad;
+    if (isOverloaded) return { reason: 'overloaded', note: served };
     const selected = bySample.map((sample) => sample.filter(selects));
     const msOf = ({ ms, partsMs }: TimedRequest) =>
       part === undefined ? ms : (partsMs[part] ?? ms);
@@ -66,10 +56,6 @@ export function measureLatency(testbed: Testbed, load: Load) {
       region,
       p50Ms: percentile(0.5, (one) => selects(one) && one.region === region),
     }));
-  const shareOf = (selects: Selection): Figure =>
-    samples.length === 0
-      ? (withheld as Figure)
-      : meanOf(bySample.map((sample) => sample.filter(selects).length / sample.length));
 
   const mix = mixOf(testbed, all).map((share) => {
     const selects: Selection = ({ types }) => types.join('+') === share.operation;
@@ -84,12 +70,12 @@ export function measureLatency(testbed: Testbed, load: Load) {
       count: runs.length,
       requests: Math.round(all.length / runs.length) || 0,
       clients: callers,
-      ms: sumOf(runs, ({ ms }) => ms) / runs.length || 0,
+      ms: totalMs / runs.length || 0,
     },
     unanswered: all.filter(({ ms }) => ms === Infinity).length,
     waited: all.filter(({ waitMs }) => waitMs > 0).length / all.length || 0,
     isOverloaded,
-    ...(servedPerSecond !== undefined && { servedPerSecond }),
+    ...(isOverloaded && { servedPerSecond }),
     byRegion: byRegion(),
     mix,
     ...(mix.length === 0 &&
@@ -102,11 +88,12 @@ export function measureLatency(testbed: Testbed, load: Load) {
       ms: quantile(sortedMs, percent / 100),
     })).filter(({ ms }) => ms < Infinity),
   };
-  const isAborted: Selection = (one) => one.isAborted;
+  const abortedOf = (sample: readonly TimedRequest[]) => sample.filter((one) => one.isAborted);
+  const abortRate = meanOf(bySample.map((sample) => abortedOf(sample).length / sample.length));
   const figures = {
     p50Ms: shownBy(p50Ms, all.filter(isWithin(p50Ms))),
     p99Ms: shownBy(p99Ms, all.filter(isWithin(p99Ms))),
-    abortRate: shownBy(shareOf(isAborted), all.filter(isAborted)),
+    abortRate: shownBy(runs.length === 0 ? takesNoLoad : abortRate, abortedOf(all)),
   };
   const replayable = runs.map(({ perSecond, fromMs, options }) => ({ perSecond, fromMs, options }));
   return { latency, figures, replayable };

@@ -35,10 +35,9 @@ const maxClients = 100;
 
 /** Throws a {@link UserError} that names what to add, if the system cannot be measured. */
 export function experimentOf(system: AnySystem, settings: BenchmarkSettings): Experiment {
-  const { parameters: given, quick, requests: least = 0, ...conditions } = settings;
-  const { deployment, rates, seed } = conditions;
+  const { deployment, rates, faults, workload, seed, quick, requests: least = 0 } = settings;
   const size = sizes[quick ? 'quick' : 'usual'];
-  const { sized, parametersWith } = sizeOf(system, deployment, given);
+  const { sized, parametersWith } = sizeOf(system, deployment, settings.parameters);
   const groups = groupCountOf(deployment);
   const instance = instantiate(system, parametersWith([groups]));
   const operations = [...declaredOperations(instance).values()].flat().map(({ type }) => type);
@@ -50,7 +49,11 @@ export function experimentOf(system: AnySystem, settings: BenchmarkSettings): Ex
   rejectUnmovable(instance, deployment);
 
   const draft: Experiment = {
-    ...conditions,
+    deployment,
+    rates,
+    ...(faults && { faults }),
+    ...(workload && { workload }),
+    seed,
     parameters: instance.parameters,
     clientParameters: clientParametersOf(sized),
     machines: placementOf(instance, deployment.nodes).sites.map((nodes, index) => ({

@@ -62,13 +62,13 @@ export interface LoadPoint extends Percentiles {
 /** What the properties have shown in the runs. */
 export interface RunFindings {
   /** A property that a run of a figure violates. It is not certain if a repeated request may be the cause. */
-  readonly violation?: {
+  violation?: {
     readonly property: string;
     readonly figure: CellName;
     readonly isCertain: boolean;
   };
   /** A property whose check has exhausted its budget in some run. */
-  readonly undecided?: string;
+  undecided?: string;
 }
 
 export interface Measurement extends Latency {

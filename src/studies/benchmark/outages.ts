@@ -1,7 +1,7 @@
 /** The faults of a system that repeats its request: the outage, the failover, and whether a set of crashes is survived. */
 import { formatDuration } from '../../model/data/format-duration.ts';
 import { quantileEstimate } from '../../statistics/order-statistics.ts';
-import { type Domain, type Fatal, type FaultTrials, namesOf } from './domains.ts';
+import { type Domain, type FaultTrials, namesOf } from './domains.ts';
 import { patienceMsOf } from './experiment.ts';
 import { ascending, highest, type Shown } from './figure.ts';
 import { type ServiceRun, serviceRuns } from './service.ts';
@@ -11,8 +11,7 @@ export function outageTrials(testbed: Testbed, domains: readonly Domain[]): Faul
   const { leader, samples } = testbed.experiment;
   const runWith = serviceRuns(testbed);
   const within = `within ${formatDuration(patienceMsOf(testbed.experiment)).replace(' ', '\u00a0')}`;
-  const fatalOf = ({ domains, stopped, rerun }: ServiceRun): Fatal | undefined =>
-    stopped === undefined ? undefined : { domains, rerun };
+  const hasStopped = ({ stopped }: ServiceRun): boolean => stopped !== undefined;
 
   function medianOf(runs: readonly ServiceRun[], msOf: (run: ServiceRun) => number): Shown {
     const median = quantileEstimate(runs.map(msOf).sort(ascending), 0.5, 0.95);
@@ -30,15 +29,11 @@ export function outageTrials(testbed: Testbed, domains: readonly Domain[]): Faul
       const worst = allRunsOf(highest(firsts, ({ outageMs }) => outageMs));
       const led = firsts.find((run) => leader !== undefined && run.domains.flat().includes(leader));
       const ofLeader = led && (led === worst[0] ? worst : allRunsOf(led));
-      const failed = [...worst, ...(ofLeader ?? [])].find(({ stopped }) => stopped !== undefined);
-      const fatal = failed && fatalOf(failed);
+      const fatal = [...worst, ...(ofLeader ?? [])].find(hasStopped);
+      const reason = `no ${fatal?.stopped} ${within}`;
       return {
-        recovery: failed
-          ? {
-              reason: `no ${failed.stopped} ${within}`,
-              note: namesOf(failed.domains),
-              rerun: failed.rerun,
-            }
+        recovery: fatal
+          ? { reason, note: namesOf(fatal.domains), rerun: fatal.rerun }
           : medianOf(worst, ({ outageMs }) => outageMs),
         failover: ofLeader
           ? medianOf(ofLeader, ({ failoverMs }) => failoverMs)
@@ -46,10 +41,12 @@ export function outageTrials(testbed: Testbed, domains: readonly Domain[]): Faul
         waits: worst.map(({ fromMs, outageMs }) => [
           [fromMs, outageMs < Infinity ? fromMs + outageMs : null],
         ]),
-        ...(fatal && { fatal }),
+        fatal,
       };
     },
     crash: (set) =>
-      fatalOf(runWith('crash', set, 0)) ?? fatalOf(runWith('crash', set.toReversed(), 0)),
+      Iterator.from([set, set.toReversed()])
+        .map((order) => runWith('crash', order, 0))
+        .find(hasStopped),
   };
 }

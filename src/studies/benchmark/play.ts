@@ -1,7 +1,10 @@
 /** Simulates one run of an experiment, and records its requests and its work. */
 import { constant } from '../../model/data/distribution.ts';
+import { withPathToState } from '../../model/data/state-error.ts';
 import type { NodeId } from '../../model/machine/effects.ts';
+import { withoutClockOrRandom } from '../../model/machine/purity.ts';
 import type { Executed } from '../../model/node/node.ts';
+import { viewOf } from '../../model/relation/state-view.ts';
 import type { Fault, Schedule } from '../../model/situation/faults.ts';
 import { regions } from '../../model/situation/latency.ts';
 import type { View } from '../../model/system/view.ts';
@@ -10,9 +13,10 @@ import type { PendingEvent } from '../../simulator/kernel/pending.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import { Timeline } from '../../simulator/kernel/timeline.ts';
 import type { Run, RunOptions } from '../../simulator/options.ts';
+import { simulate } from '../../simulator/run.ts';
 import { settingsOf } from '../../simulator/run-settings.ts';
 import { latencyOf } from '../protocols/deployment.ts';
-import { traced, watchJudged } from './judge.ts';
+import { simulationOf } from '../protocols/shared-disks.ts';
 import { type Outcome, RequestLog } from './request-log.ts';
 import type { Request } from './requests.ts';
 import type { Layout, Testbed } from './testbed.ts';
@@ -41,6 +45,7 @@ export interface Played {
   readonly outcomes: readonly Outcome[];
   readonly work: Work;
   readonly end: View;
+  readonly endMs: number;
   /** Repeats the run up to a time, with a trace. */
   readonly rerun: (untilMs: number) => Run;
 }
@@ -54,8 +59,6 @@ export interface Work {
   /** A client that has sent a message to another one, and that one. */
   talkingClients?: readonly [NodeId, NodeId];
 }
-
-export const allAnswered: NonNullable<Watch['isDone']> = (_atMs, _view, log) => log.open === 0;
 
 export function play(testbed: Testbed, plan: Plan, watch: Watch = {}): Played {
   const { system, instance, judge } = testbed;
@@ -82,15 +85,29 @@ export function play(testbed: Testbed, plan: Plan, watch: Watch = {}): Played {
     const withinMs = Math.min(endMs, untilMs) - Math.max(startMs, fromMs);
     work.busyMs[node] = (work.busyMs[node] ?? 0) + Math.max(0, withinMs);
   });
-  const end = watchJudged(system, options, {
-    judge,
-    isCertain: plan.areDistinct === true,
-    timeline,
-    observe,
-    isDone: (atMs, view) => isDone?.(atMs, view, log) ?? false,
+  function rerun(endMs: number): Run {
+    const operations = (options.operations ?? []).filter(({ atMs = 0 }) => atMs <= endMs);
+    const traced = { ...options, operations, horizonMs: endMs + 0.001, trace: true };
+    return simulate(system, traced, false);
+  }
+
+  const end = withoutClockOrRandom(() => {
+    const simulation = simulationOf(system, options, timeline, observe);
+    const view = (): View => viewOf(simulation.instance, simulation.state);
+    try {
+      const judged = judge?.watch(simulation, plan.areDistinct === true);
+      simulation.run(plan.horizonMs, () => {
+        judged?.step();
+        return !isDone?.(timeline.now / 1000, view, log);
+      });
+      judged?.end(() => rerun(timeline.now / 1000));
+    } catch (error) {
+      throw withPathToState(error, () => `this was at ${timeline.now / 1000} ms`);
+    }
+    return view();
   });
-  const rerun = (ms: number): Run => traced(system, options, ms);
-  return { options, outcomes: log.outcomes, work, end, rerun };
+  judge?.countRun();
+  return { options, outcomes: log.outcomes, work, end, endMs: timeline.now / 1000, rerun };
 }
 
 function optionsOf({ instance, experiment }: Testbed, plan: Plan): RunOptions {

@@ -1,12 +1,5 @@
 /** How many times as long each system takes as the fastest, and which systems such a ratio would misrepresent. */
-import {
-  type BenchmarkData,
-  type BenchmarkRow,
-  isMeasured,
-  type MeasuredRow,
-  type Part,
-  partsOf,
-} from './columns.ts';
+import { type BenchmarkData, isMeasured, type MeasuredRow, type Part, partsOf } from './columns.ts';
 import { type Figure, hasValue, highest } from './figure.ts';
 
 /** The latency of `system` divided by that of `against`. A quotient is null if its divisor is zero. */
@@ -60,8 +53,7 @@ const quotientOf = (above: number, below: number): number | null =>
 export const abortsOften = (abortRate: Figure | undefined): boolean =>
   hasValue(abortRate) && abortRate.value > 0.05;
 
-export function whyLeftOut(row: BenchmarkRow): string | undefined {
-  if (!isMeasured(row)) return undefined;
+export function whyLeftOut(row: MeasuredRow): string | undefined {
   const { abortRate, messages } = row.figures;
   if (row.verdict === 'violated') return 'it is violated';
   if (abortsOften(abortRate)) return 'more than 5\u00a0% of its requests abort';

@@ -4,7 +4,7 @@ import type { AnySystem } from '../../model/system/system.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import { addedWork, costOf } from './cost.ts';
 import { type Experiment, patienceMsOf, startUpMsOf } from './experiment.ts';
-import { allAnswered, type Plan, type Played, play } from './play.ts';
+import { type Plan, type Played, play } from './play.ts';
 import { isAnswered, succeeds } from './request-log.ts';
 import { requestMaker } from './requests.ts';
 import { type Caller, callersOf, type Testbed, testbedOf } from './testbed.ts';
@@ -96,7 +96,7 @@ function trial(testbed: Testbed, types: Types, callers: readonly Caller[], fromM
     requests: callers.map((caller, at) => ({ ...make(caller, kind), atMs: timeOf(at) })),
     horizonMs: timeOf(callers.length - 1) + patienceMsOf(experiment),
   };
-  const played = play(testbed, plan, { isDone: allAnswered });
+  const played = play(testbed, plan, { isDone: (_atMs, _view, { open }) => open === 0 });
   if (played.work.talkingClients)
     throw new UserError(
       `${played.work.talkingClients.join(' and ')} have operations like clients, but send messages to each other; list the servers in benchmark.sites`,

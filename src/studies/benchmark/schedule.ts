@@ -8,7 +8,6 @@ import type { Plan } from './play.ts';
 import { roundedMs } from './request-log.ts';
 import {
   areDistinct,
-  type Kind,
   type Request,
   randomOf,
   requestMaker,
@@ -40,11 +39,8 @@ export function scheduleOf(testbed: Testbed, run: number, arrivals: Arrivals): S
   const { isOnce, comesAtStart, deployment } = experiment;
   const layout = layouts[run % layouts.length] as Layout;
   const name = drawsOf(testbed, run);
-  const [gaps, kindDraws, groupDraws] = [
-    randomOf(name, 'gaps'),
-    randomOf(name, 'kinds'),
-    randomOf(name, 'groups'),
-  ];
+  const gaps = randomOf(name, 'gaps');
+  const [kindDraws, groupDraws] = [randomOf(name, 'kinds'), randomOf(name, 'groups')];
   const choices = kinds.map((kind) => {
     const callers = callersOf(layout, kind.types);
     const groups = [...Map.groupBy(callers, ({ group }) => group).values()];
@@ -54,8 +50,10 @@ export function scheduleOf(testbed: Testbed, run: number, arrivals: Arrivals): S
   // Rotation can shorten a run by one request, so the numbers of the runs leave a gap.
   const numbers = 2 * (sumOf(choices, ({ callers }) => callers.length) + count);
   const make = requestMaker(name, isOnce ? 0 : run * numbers);
-  const turns = choices.flatMap(({ kind, callers }) => callers.map((caller) => ({ caller, kind })));
-  const { requests, endMs } = warmUpOf(testbed, isOnce ? [] : turns, make);
+  const warmUp = (isOnce ? [] : choices).flatMap(({ kind, callers }) =>
+    callers.map((caller) => make(caller, kind)),
+  );
+  const { requests, endMs } = warmUpOf(testbed, warmUp);
   const unmeasured = requests.length + early;
 
   const idleGapMs = (): number => deployment.timeoutMs * (0.5 + gaps());
@@ -90,16 +88,10 @@ export function scheduleOf(testbed: Testbed, run: number, arrivals: Arrivals): S
 export const drawsOf = ({ experiment }: Testbed, run: number): string =>
   `${experiment.seed}/${run + 1}`;
 
-/** After the start-up, the callers make their requests three slow round trips apart. */
-export function warmUpOf(
-  { experiment }: Testbed,
-  turns: readonly { readonly caller: Caller; readonly kind: Kind }[],
-  make: ReturnType<typeof requestMaker>,
-): { readonly requests: Request[]; readonly endMs: number } {
+/** After the start-up, the requests come three slow round trips apart. */
+export function warmUpOf({ experiment }: Testbed, untimed: readonly Request[]) {
   const timeOf = (at: number): number =>
     roundedMs(startUpMsOf(experiment) + 3 * at * slowRoundMs(experiment.deployment));
-  return {
-    requests: turns.map(({ caller, kind }, at) => ({ ...make(caller, kind), atMs: timeOf(at) })),
-    endMs: timeOf(turns.length),
-  };
+  const requests = untimed.map((request, at) => ({ ...request, atMs: timeOf(at) }));
+  return { requests, endMs: timeOf(requests.length) };
 }

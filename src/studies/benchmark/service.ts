@@ -9,14 +9,7 @@ import { highest } from './figure.ts';
 import type { FaultKind } from './measurement.ts';
 import { type Plan, play } from './play.ts';
 import { isAnswered, type Outcome, roundedMs, succeeds } from './request-log.ts';
-import {
-  areDistinct,
-  type Kind,
-  type Request,
-  randomOf,
-  requestKindOf,
-  requestMaker,
-} from './requests.ts';
+import { areDistinct, type Kind, randomOf, requestKindOf, requestMaker } from './requests.ts';
 import { drawsOf, warmUpOf } from './schedule.ts';
 import { type Caller, callersOf, type Testbed } from './testbed.ts';
 
@@ -74,14 +67,10 @@ export function serviceRuns(testbed: Testbed) {
     const lost = rounds.lastRound.find((outcome, at) => expected[at] && !succeeds(outcome));
     if (lost === undefined) return result;
     // A request that never began has waited behind the one that its caller is stuck in.
-    const culprit =
-      lost.startedMs < Infinity
-        ? lost
-        : rounds.outcomes.findLast(
-            ({ request, startedMs }) =>
-              request.caller === lost.request.caller && startedMs < Infinity,
-          );
-    const stopped = (culprit ?? lost).request.operations.map(({ type }) => type).join('+');
+    const begun = rounds.outcomes.filter(({ startedMs }) => startedMs < Infinity);
+    const last = begun.findLast(({ request }) => request.caller === lost.request.caller);
+    const culprit = begun.includes(lost) ? lost : (last ?? lost);
+    const stopped = culprit.request.operations.map(({ type }) => type).join('+');
     return { ...result, stopped, outageMs: Infinity, rerun: rounds.rerun };
   };
 }
@@ -98,8 +87,7 @@ function courseOf(testbed: Testbed, run: number, caller: Caller, domains: readon
   const warmed = [...new Set([...callersOf(layouts[0], kind.types), caller])];
   const warmUp = warmUpOf(
     testbed,
-    warmed.map((one) => ({ caller: one, kind })),
-    make,
+    warmed.map((one) => make(one, kind)),
   );
   const firstFaultMs = warmUp.endMs + timeoutMs * (1 + randomOf(draws, 'fault')());
   const faultTimeOf = (at: number) => roundedMs(firstFaultMs + at * faultGap * timeoutMs);
@@ -194,7 +182,7 @@ function playRounds(testbed: Testbed, course: Course, paced: ReturnType<typeof p
   const slowestMs = Math.max(...paced.late.map(({ startedMs, endedMs }) => endedMs - startedMs));
   const timeOf = (at: number): number =>
     roundedMs(endMs + (at + 1) * (slowestMs + pause * experiment.deployment.timeoutMs));
-  const requests: readonly Request[] = [
+  const requests = [
     ...recorded,
     ...rounds.map((request, at) => ({ ...request, atMs: timeOf(at) })),
   ];
@@ -202,20 +190,17 @@ function playRounds(testbed: Testbed, course: Course, paced: ReturnType<typeof p
   const patienceMs = patienceMsOf(experiment);
   const lastMs = timeOf(rounds.length - 1);
   const horizonMs = lastMs + rounds.length * patienceMs;
-  let untilMs = lastMs;
-  const { outcomes, rerun } = play(
+  const {
+    outcomes,
+    rerun,
+    endMs: untilMs,
+  } = play(
     testbed,
     { ...paced.plan, requests, horizonMs, areDistinct: areDistinct(testbed, kinds) },
     {
-      isDone(atMs, _view, { open, lastResponseMs }) {
-        untilMs = Math.max(lastMs, lastResponseMs) + patienceMs;
-        return open === 0 || atMs > untilMs;
-      },
+      isDone: (atMs, _, log) =>
+        log.open === 0 || atMs > Math.max(lastMs, log.lastResponseMs) + patienceMs,
     },
   );
-  return {
-    outcomes,
-    lastRound: outcomes.slice(outcomes.length - turns.length),
-    rerun: () => rerun(untilMs),
-  };
+  return { outcomes, lastRound: outcomes.slice(-turns.length), rerun: () => rerun(untilMs) };
 }

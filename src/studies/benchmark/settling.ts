@@ -1,6 +1,4 @@
 /** The faults of a one-shot system: at the arrival of its request and at every crash point, until it has settled. */
-import { memoize } from '../../model/data/memoize.ts';
-import type { NodeId } from '../../model/machine/effects.ts';
 import type { CrashFault, Schedule } from '../../model/situation/faults.ts';
 import { crashPointsOf } from '../../simulator/faults/crash-points.ts';
 import type { Run } from '../../simulator/options.ts';
@@ -9,7 +7,6 @@ import { formatMs } from '../protocols/protocol-cells.ts';
 import { type Domain, FailsWithoutFault, type FaultTrials, faultsOf, namesOf } from './domains.ts';
 import { patienceMsOf } from './experiment.ts';
 import { ascending, exactly, highest, sumOf } from './figure.ts';
-import type { FaultKind } from './measurement.ts';
 import { type Played, play } from './play.ts';
 import { roundedMs } from './request-log.ts';
 import { requestKindOf } from './requests.ts';
@@ -24,10 +21,11 @@ interface Trial {
   readonly rerun: () => Run;
 }
 
-/** A crash point, and the time of the step that has it. */
+/** A crash point, the time of the step that has it, and that of the crash, which can be later, as after a forced write. */
 interface Point {
   readonly crash: CrashFault;
   readonly stepMs: number;
+  readonly crashMs: number;
 }
 
 /** A fault at the time of a step would precede it. */
@@ -35,58 +33,32 @@ const justAfter = (ms: number): number => roundedMs(ms + 0.001);
 
 export function settlingTrials(testbed: Testbed, domains: readonly Domain[]): FaultTrials {
   const plan = scheduleOf(testbed, 0, { kinds: [requestKindOf(testbed)], count: 1, firstGroup: 0 });
-  const traceOf = memoize((planned: Scheduled) => traceWithoutFaults(testbed, planned));
-  const pointsOf = memoize((domain: Domain) =>
-    domain.flatMap((node) => pointsIn(traceOf(plan), node, plan.fromMs)),
-  );
+  const points = pointsOf(testbed, plan, domains.flat());
+  const pointsIn = (nodes: Domain) => points.filter(({ crash }) => nodes.includes(crash.node));
 
-  /** The time of a crash can be later than its step, as after a forced write. So a run finds it. */
-  const crashTimeOf = memoize(({ crash }: Point): number => {
-    let crashMs = plan.fromMs;
-    const isDone = (atMs: number, view: () => Run['end']): boolean => {
-      crashMs = atMs;
-      return atMs >= plan.fromMs && !view().isUp(crash.node);
-    };
-    play({ ...testbed, judge: undefined }, { ...plan, faults: [crash] }, { isDone });
-    return crashMs;
-  });
-
-  function* crashes(set: readonly Domain[]): Generator<Trial> {
-    const nodes = set.flat();
-    const points = set.flatMap(pointsOf);
+  function* crashes(nodes: Domain): Generator<Trial> {
     yield trialOf(testbed, plan, faultsOf('crash', nodes, plan.fromMs), plan.fromMs);
-    for (const point of points) {
-      const atMs = crashTimeOf(point);
-      const others = nodes.filter((node) => node !== point.crash.node);
-      yield trialOf(
-        testbed,
-        plan,
-        [point.crash, ...faultsOf('crash', others, justAfter(atMs))],
-        atMs,
-      );
+    for (const { crash, crashMs } of pointsIn(nodes)) {
+      const others = nodes.filter((node) => node !== crash.node);
+      const faults = [crash, ...faultsOf('crash', others, justAfter(crashMs))];
+      yield trialOf(testbed, plan, faults, crashMs);
     }
   }
 
-  function partitions(domain: Domain): readonly Trial[] {
-    const stepsMs = new Set(pointsOf(domain).map(({ stepMs }) => justAfter(stepMs)));
-    return [plan.fromMs, ...stepsMs].map((atMs) =>
-      trialOf(testbed, plan, faultsOf('partition', domain, atMs), atMs, domain),
-    );
+  function* partitions(nodes: Domain): Generator<Trial> {
+    const stepsMs = new Set(pointsIn(nodes).map(({ stepMs }) => justAfter(stepMs)));
+    for (const atMs of [plan.fromMs, ...stepsMs])
+      yield trialOf(testbed, plan, faultsOf('partition', nodes, atMs), atMs, nodes);
   }
 
   return {
-    single(kind: FaultKind) {
-      const results = domains.map((domain) => ({
-        domain,
-        trials: kind === 'crash' ? [...crashes([domain])] : partitions(domain),
-      }));
-      const all = results.flatMap(({ domain, trials }) =>
-        trials.map((one) => ({ ...one, domain })),
+    single(kind) {
+      const trialsOf = kind === 'crash' ? crashes : partitions;
+      const byDomain = domains.map((domain) =>
+        Array.from(trialsOf(domain), (trial) => ({ ...trial, domain })),
       );
-      const { trials } = highest(
-        results,
-        (one) => sumOf(one.trials, ({ ms }) => ms) / one.trials.length,
-      );
+      const all = byDomain.flat();
+      const trials = highest(byDomain, (own) => sumOf(own, ({ ms }) => ms) / own.length);
       const waits = trials.map(({ ms }) => [[0, ms < Infinity ? ms : null] as const]);
       const blocked = all.find((one) => !one.endsSettled) ?? all.find(({ ms }) => ms === Infinity);
       if (blocked !== undefined) {
@@ -102,7 +74,7 @@ export function settlingTrials(testbed: Testbed, domains: readonly Domain[]): Fa
       return { recovery: { ...exactly(medianMs), note, rerun }, waits, longestMs };
     },
     crash(set) {
-      const blocked = crashes(set).find(({ ms }) => ms === Infinity);
+      const blocked = crashes(set.flat()).find(({ ms }) => ms === Infinity);
       return blocked && { domains: set, rerun: blocked.rerun };
     },
   };
@@ -138,25 +110,26 @@ function trialOf(
   };
 }
 
-/** The steps of the run without faults, until it has responded and settled. */
-function traceWithoutFaults(testbed: Testbed, plan: Scheduled): Run['trace'] {
+/** The points of the run without faults, from the arrival until it has responded and settled. */
+function pointsOf(testbed: Testbed, plan: Scheduled, nodes: Domain): readonly Point[] {
   const { ms, played } = trialOf(testbed, plan, [], plan.fromMs);
-  const horizonMs = roundedMs(
-    Math.max(plan.fromMs + ms, ...played.outcomes.map(({ endedMs }) => endedMs)),
-  );
-  if (horizonMs === Infinity)
+  const untilMs = Math.max(plan.fromMs + ms, played.outcomes[0]?.endedMs ?? Infinity);
+  if (untilMs === Infinity)
     throw new FailsWithoutFault(ms === Infinity ? 'does not settle' : 'no response');
-  return played.rerun(horizonMs).trace;
-}
-
-/** The points count from the start of the run, but only those from `fromMs` on are used. */
-function pointsIn(trace: Run['trace'], node: NodeId, fromMs: number): readonly Point[] {
-  const stepsMs = trace.flatMap((step) =>
-    crashPointsOf([step], node).map(() => (step.atUs ?? 0) / 1000),
-  );
-  return crashPointsOf(trace, node)
-    .map(
-      (point, at): Point => ({ crash: { fault: 'crash', node, point }, stepMs: stepsMs[at] ?? 0 }),
-    )
-    .filter(({ stepMs }) => stepMs >= fromMs);
+  const { trace } = played.rerun(untilMs);
+  return nodes.flatMap((node) => {
+    // A point counts from the start of the run, so only the whole trace gives it, and each step its time.
+    const steps = trace.flatMap((step) => crashPointsOf([step], node).map(() => step));
+    return crashPointsOf(trace, node).flatMap((point, at): Point | [] => {
+      const stepMs = (steps[at]?.atUs ?? 0) / 1000;
+      if (stepMs < plan.fromMs) return [];
+      const crash: CrashFault = { fault: 'crash', node, point };
+      const { endMs: crashMs } = play(
+        { ...testbed, judge: undefined },
+        { ...plan, faults: [crash] },
+        { isDone: (atMs, view) => atMs >= stepMs && !view().isUp(node) },
+      );
+      return { crash, stepMs, crashMs };
+    });
+  });
 }

@@ -1,12 +1,16 @@
 /** The table of a comparison with a column for each system: its experiment, then its figures. The terminal and the Markdown begin with it. */
-import { formatCount } from '../../reports/page/cells.ts';
 import { noteOf } from '../protocols/protocol-cells.ts';
-import { type FigureRow, figureCell, isMeasured, isOverall, partsOf } from './columns.ts';
+import {
+  type FigureRow,
+  figureCell,
+  isMeasured,
+  isOverall,
+  partsOf,
+  percentOf,
+} from './columns.ts';
 import { experimentLines } from './conditions.ts';
-import { exactly, type Figure, hasValue } from './figure.ts';
+import { type Figure, hasValue } from './figure.ts';
 import type { FaultKind, Measurement } from './measurement.ts';
-
-type Name = Parameters<typeof figureCell>[1];
 
 /** Each line is a label, and a cell for each system. A line that applies to no system is left out. */
 export function summaryOf(
@@ -29,11 +33,8 @@ export function summaryOf(
       ({ isOnce, figures }) => !isOnce && plain(figures[`${fault}FailoverMs`]),
       ({ experiment }) => experiment.leader !== undefined,
     ),
-    line(`${fault} outage`, ({ isOnce, figures }) => !isOnce && plain(figures[`${fault}OutageMs`])),
-    line(
-      `${fault} settled`,
-      ({ isOnce, figures }) => isOnce && plain(figures[`${fault}SettledMs`]),
-    ),
+    line(`${fault} outage`, (row) => !row.isOnce && plain(row.figures[`${fault}OutageMs`])),
+    line(`${fault} settled`, (row) => row.isOnce && plain(row.figures[`${fault}SettledMs`])),
   ];
   return [
     ...experimentLines.map(({ label, textOf, isUsual }) =>
@@ -51,8 +52,16 @@ export function summaryOf(
       ({ figures }) => plain(figures.abortRate, 'abortRate'),
       ({ figures: { abortRate } }) => hasValue(abortRate) && abortRate.value > 0,
     ),
-    line('unanswered', unansweredOf, ({ unanswered }) => unanswered > 0),
-    line('waited for a caller', waitedOf, ({ waited }) => waited > 0.01),
+    line(
+      'unanswered',
+      (row) => percentOf(row.unanswered / row.requests || 0),
+      ({ unanswered }) => unanswered > 0,
+    ),
+    line(
+      'waited for a caller',
+      (row) => percentOf(row.waited),
+      ({ waited }) => waited > 0.01,
+    ),
     line('messages / fsyncs, idle', ({ figures }) => costOf(figures, isFull)),
     line('messages / fsyncs under load', ({ underLoad }) => underLoad && costOf(underLoad, isFull)),
     line('busiest disk', ({ underLoad }) => plain(underLoad?.diskUtilisation, 'diskUtilisation')),
@@ -62,15 +71,8 @@ export function summaryOf(
   ].flat();
 }
 
-const percentOf = (share: number): string => figureCell(exactly(share), 'abortRate').value;
-
-export const unansweredOf = ({ unanswered, requests }: Measurement): string =>
-  unanswered === 0 ? '0' : `${percentOf(unanswered / requests)} (${formatCount(unanswered)})`;
-
-export const waitedOf = ({ waited }: Measurement): string => percentOf(waited);
-
 /** A figure with its interval and its note, as in `9.7 ms (9.6–9.8)` or `blocks (s1)`. */
-function plain(figure: Figure | undefined, name: Name = 'p50Ms'): string | undefined {
+function plain(...[figure, name]: Parameters<typeof figureCell>): string | undefined {
   if (figure === undefined) return undefined;
   const cell = figureCell(figure, name);
   const notes = [cell.interval, noteOf(cell)].filter(Boolean).join('; ');
