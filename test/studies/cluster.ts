@@ -1,11 +1,4 @@
-import {
-  type AnyEventObject,
-  type AnyStateMachine,
-  assign,
-  createMachine,
-  emit,
-  enqueueActions,
-} from 'xstate';
+import { type AnyEventObject, assign, createMachine, emit, enqueueActions } from 'xstate';
 import {
   defineProcess,
   defineSystem,
@@ -32,7 +25,6 @@ const disk = createMachine({
 });
 
 export interface Cluster {
-  readonly server?: AnyStateMachine;
   readonly operations?: (client: number) => AnyEventObject[];
   /** The number of the server for a client's request. */
   readonly route?: (
@@ -40,27 +32,17 @@ export interface Cluster {
       previous: string;
     },
   ) => number;
-  /** A server to which every request also sends a message. */
-  readonly informs?: string;
-  /** A server to which the first request of each client also sends a message. */
-  readonly greets?: string;
   readonly retryMs?: number;
   /** The time after which a request fails. */
   readonly failMs?: number;
-  readonly clients?: number;
-  /** The key in the message for a client's nth request. Default: that of the operation. */
-  readonly keyOf?: (count: number, client: number, key: number) => number;
 }
 
 export function cluster(options: Cluster) {
-  const { server = disk, operations = () => [{ type: 'PUT' }], route = () => 0 } = options;
+  const { operations = () => [{ type: 'PUT' }], route = () => 0 } = options;
   const { retryMs, failMs } = options;
   const start = {
     target: 'waiting',
     actions: enqueueActions(({ context, event, enqueue }) => {
-      if (options.greets && context.count === 0)
-        enqueue.emit(send(options.greets, { type: 'HELLO' }));
-      if (options.informs) enqueue.emit(send(options.informs, { type: 'HELLO' }));
       enqueue.assign({
         count: context.count + 1,
         retries: 0,
@@ -96,7 +78,7 @@ export function cluster(options: Cluster) {
           send(`s${1 + route({ key: request.key, count, client, retries, failures, previous })}`, {
             type: request.type === 'PUT' ? 'ASK' : request.type,
             count,
-            key: options.keyOf?.(count, client, request.key) ?? request.key ?? 0,
+            key: request.key ?? 0,
           }),
         ),
         after: {
@@ -118,9 +100,9 @@ export function cluster(options: Cluster) {
   });
   return defineSystem({
     name: 'cluster',
-    parameters: { servers: 3, clients: integer(options.clients ?? 1, { min: 1, max: 100 }) },
+    parameters: { servers: 3, clients: integer(1, { min: 1, max: 100 }) },
     nodes: ({ servers, clients }) => ({
-      ...replicate('s', servers, (self) => defineProcess({ machine: server, input: { self } })),
+      ...replicate('s', servers, (self) => defineProcess({ machine: disk, input: { self } })),
       ...Object.fromEntries(
         Array.from({ length: clients }, (_, client) => [
           `c${client}`,

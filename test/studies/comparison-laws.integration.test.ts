@@ -35,6 +35,12 @@ interface Case {
 }
 
 const size = fc.integer({ min: 1, max: 3 });
+const timer = fc.constantFrom(300, 2000);
+/** A record that may lack all keys but these. */
+const some = <T, TKey extends keyof T = never>(
+  model: { [K in keyof T]: fc.Arbitrary<T[K]> },
+  ...requiredKeys: TKey[]
+) => fc.record(model, { requiredKeys });
 const family = <T>(name: string, options: fc.Arbitrary<T>, make: (options: T) => AnySystem) =>
   options.map((drawn) => ({ name: `${name} ${JSON.stringify(drawn)}`, system: make(drawn) }));
 
@@ -51,7 +57,13 @@ const stores = fc.oneof(
   ),
   family(
     'stateless',
-    fc.record({ timeoutMs: fc.constantFrom(50, 400), failsFast: fc.boolean() }),
+    some({
+      timeoutMs: fc.constantFrom(50, 400),
+      failsFast: fc.boolean(),
+      sleepMs: timer,
+      refuses: fc.boolean(),
+      idleTimerMs: timer,
+    }),
     stateless,
   ),
   family('cluster', fc.constantFrom({ retryMs: 100 }, { failMs: 200 }), (options) =>
@@ -60,8 +72,20 @@ const stores = fc.oneof(
   family('write-behind', fc.record({ ticks: size, beats: fc.boolean() }), writeBehind),
 );
 const others = fc.oneof(
-  family('lock', fc.record({ quorum: size, disks: size, givesUp: fc.boolean() }), (options) =>
-    store(['INSERT', 'DELETE'], options),
+  family(
+    'lock',
+    some(
+      {
+        quorum: size,
+        disks: size,
+        givesUp: fc.boolean(),
+        leaseMs: timer,
+        checkpointMs: timer,
+        formats: fc.boolean(),
+      },
+      'quorum',
+    ),
+    (options) => store(['INSERT', 'DELETE'], options),
   ),
   family('one-shot', fc.record({ quorum: size, isOnce: fc.constant(true) }), stateless),
 );
@@ -121,7 +145,7 @@ const cases: readonly Case[] = [
 ];
 
 /** The measured requests of one run, by the metrics of the public `run`. The operations of a list arrive together. */
-function replayed(system: AnySystem, fromMs: number, options: RunOptions) {
+function replayed(system: AnySystem, fromMs: number, options: RunOptions, length: number) {
   const observed: RequestObservation[] = [];
   const { scenarios: _, ...bare } = system;
   run(bare, { ...options, listener: { request: (one) => observed.push(one) } });
@@ -133,8 +157,12 @@ function replayed(system: AnySystem, fromMs: number, options: RunOptions) {
     (options.operations ?? []).filter(({ atMs = 0 }) => atMs >= fromMs),
     ({ process, atMs = 0 }) => `${process.split('/')[0]} ${Math.round(1000 * atMs)}`,
   );
-  return Array.from(planned, ([key, operations]) => {
-    const own = ends.get(key) ?? [];
+  // Two requests can arrive in the same microsecond too.
+  const requests = [...planned].flatMap(([key, all]) =>
+    Array.from({ length: all.length / length }, () => [key, all.splice(0, length)] as const),
+  );
+  return requests.map(([key, operations]) => {
+    const own = ends.get(key)?.splice(0, length) ?? [];
     const isAnswered = own.length === operations.length;
     return {
       ms: isAnswered ? Math.max(...own.map((one) => one.atUs - one.startedUs)) / 1000 : Infinity,
@@ -158,7 +186,12 @@ describe.each(titled(cases))('%s', (name, { system, set, more }) => {
     if (made !== undefined) return made;
     const row = rowOf('a', system, set, more);
     const stored: typeof row.replayable = JSON.parse(JSON.stringify(row.replayable));
-    made = { row, runs: stored.map(({ fromMs, options }) => replayed(system, fromMs, options)) };
+    made = {
+      row,
+      runs: stored.map(({ fromMs, options }) =>
+        replayed(system, fromMs, options, row.cycle?.length ?? 1),
+      ),
+    };
     return made;
   }
 
@@ -258,11 +291,11 @@ test('the generated cases have aborts, unanswered requests, lists and rotation',
   const rows = cases
     .slice(0, 30)
     .map(({ system, set, more }) => resultOf(system, { ...set, perSecond: 0 }, more).measurement);
-  const some = (has: (row: ReturnType<typeof rowOf>) => unknown) =>
+  const expectSome = (has: (row: ReturnType<typeof rowOf>) => unknown) =>
     expectIfPinned(rows.some((row) => has(row as never))).toBe(true);
-  some(({ figures }) => numberOf(figures.abortRate) > 0);
-  some(({ unanswered }) => unanswered > 0);
-  some(({ cycle }) => cycle);
-  some(({ isOnce }) => isOnce);
-  some(({ isOnce, latencyRuns }) => !isOnce && latencyRuns.count > 6);
+  expectSome(({ figures }) => numberOf(figures.abortRate) > 0);
+  expectSome(({ unanswered }) => unanswered > 0);
+  expectSome(({ cycle }) => cycle);
+  expectSome(({ isOnce }) => isOnce);
+  expectSome(({ isOnce, latencyRuns }) => !isOnce && latencyRuns.count > 6);
 });

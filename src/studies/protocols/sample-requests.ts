@@ -1,6 +1,6 @@
 /** Times the requests of any system under a deployment's load, for the protocol table. */
 import { Digest } from '../../model/data/digest.ts';
-import { exponential, uniform } from '../../model/data/distribution.ts';
+import { exponential } from '../../model/data/distribution.ts';
 import type { Executed } from '../../model/node/node.ts';
 import type { Fault, LinkList } from '../../model/situation/faults.ts';
 import { callOf } from '../../model/situation/loops.ts';
@@ -77,44 +77,31 @@ export class RequestLog {
 /** The time after a response in which the other nodes learn the outcome, and write it to their disks. */
 export const windDownMs = (deployment: Deployment): number => 2 * slowRoundMs(deployment);
 
-/**
- * A run for each request. Transactions and sagas are independent of each other: they share the disks, and no rows.
- * With `spreadMs`, a request comes up to that much later in its own run, so that requests meet every phase of a timer.
- */
+/** A run for each request. Transactions and sagas are independent of each other: they share the disks, and no rows. */
 export function runSeparately(
   target: Omit<LoadTarget, 'gapMs' | 'trace'>,
   requests: number,
   seed: Seed,
-  spreadMs = 0,
-): Load & { readonly reruns: readonly Sample['rerun'][]; readonly offsetsMs: readonly number[] } {
+): Load {
   const { system, deployment, readyMs } = target;
   const { horizonMs = 0 } = target.options(seed, [readyMs]);
   const offsetsMs = arrivalsOf(deployment, requests, seed, horizonMs);
   const samples: Sample[] = [];
   const runs = seedsOf(seed, requests).map((runSeed, index) => {
-    const lateMs = spreadMs && delayOf(runSeed, spreadMs);
-    const startMs = readyMs + lateMs;
-    const log = new RequestLog(startMs);
+    const log = new RequestLog(readyMs);
     const endOf = (effect: Executed, endMs: number): number | undefined => {
       const response = log.add(effect, endMs);
       if (response === undefined) return undefined;
       const rerun = (untilMs: number): Run => reruns[index]?.(untilMs) as Run;
-      samples.push({ ...response, ms: endMs - startMs, seed: runSeed, rerun });
+      samples.push({ ...response, ms: endMs - readyMs, seed: runSeed, rerun });
       return deployment.perSecond === 0 ? 0 : endMs + windDownMs(deployment);
     };
-    const offsetMs = (offsetsMs[index] ?? 0) + spreadMs - lateMs;
-    return { options: target.options(runSeed, [startMs]), offsetMs, sharedFromMs: startMs, endOf };
+    const offsetMs = offsetsMs[index] ?? 0;
+    return { options: target.options(runSeed, [readyMs]), offsetMs, sharedFromMs: readyMs, endOf };
   });
   const reruns = runOnSharedDisks(system, runs);
   // With group commit and no CPU limit, a write waits for one other fsync at most, at any load.
-  return { samples, requests, reruns, offsetsMs, sustainedPerSecond: null };
-}
-
-/** One uniform draw favours some phases unless it spans whole periods. The sum of two is even for any much shorter period. */
-export function delayOf(seed: Seed, spreadMs: number): number {
-  const streams = createStreams(seed, new Digest());
-  const halfUs = (): number => streams.duration('arrival', 'load', uniform(0, spreadMs / 2));
-  return (halfUs() + halfUs()) / 1000;
+  return { samples, requests, sustainedPerSecond: null };
 }
 
 /** Many requests in each run. The commands of a log depend on each other, and its model does its own group commit. */
@@ -151,22 +138,12 @@ export function runTogether(target: LoadTarget, perRun: number, seeds: readonly 
 const interquartileRange = (sorted: readonly number[]): number =>
   sorted.length === 0 ? 0 : quantile(sorted, 0.75) - quantile(sorted, 0.25);
 
-/**
- * Poisson arrivals from time 0. Without load they are `withoutLoadMs` apart, so that they do not overlap,
- * plus up to `jitterMs`, so that they meet every phase of a periodic timer.
- */
-export function arrivalsOf(
-  { perSecond }: Deployment,
-  count: number,
-  seed: Seed,
-  withoutLoadMs: number,
-  jitterMs = 0,
-) {
+/** Poisson arrivals from time 0. Without load they are `withoutLoadMs` apart, so that they do not overlap. */
+function arrivalsOf({ perSecond }: Deployment, count: number, seed: Seed, withoutLoadMs: number) {
   const streams = createStreams(seed, new Digest());
   const gapMs = (): number =>
     perSecond === 0
-      ? withoutLoadMs +
-        (jitterMs && streams.duration('arrival', 'load', uniform(0, jitterMs)) / 1000)
+      ? withoutLoadMs
       : streams.duration('arrival', 'load', exponential(1000 / perSecond)) / 1000;
   const arrivalsMs = [0];
   while (arrivalsMs.length < count) arrivalsMs.push((arrivalsMs.at(-1) as number) + gapMs());
