@@ -1,158 +1,301 @@
-/** The winner of a comparison depends on the protocols alone, and a hang under an undeclared fault costs no rank. */
-import fc from 'fast-check';
+/** The laws of replay, defaults and accounting in docs/compare-experiment.md, on generated systems and settings. */
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { fuzz } from '../../src/fuzzing/fuzz.ts';
-import { type AnySystem, instantiate, invariant } from '../../src/index.ts';
-import { situationOf } from '../../src/studies/benchmark/conditions.ts';
-import { summaryOf } from '../../src/studies/benchmark/summary.ts';
-import { undeclaredFaults } from '../../src/studies/own/undeclared-faults.ts';
-import { conclude, reportOn } from '../../src/studies/own/user-systems-report.ts';
-import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
-import { deepSampled } from '../sizes.ts';
-import { majority, numberOf, reading, roles, rowOf, said, west, winnerOf } from './comparisons.ts';
-import { medianMs, type Quorums, quorums, roundTripMs } from './quorums.ts';
+import { type AnySystem, run, type Schedule } from '../../src/index.ts';
+import { declaredOperations } from '../../src/model/situation/workload.ts';
+import { instantiate } from '../../src/model/system/instance.ts';
+import { builtInSystem } from '../../src/patterns/registry.ts';
+import type { RequestObservation } from '../../src/simulator/metrics/requests.ts';
+import type { RunOptions } from '../../src/simulator/options.ts';
+import { hasValue } from '../../src/studies/benchmark/figure.ts';
+import { expectIfPinned, soakSeed } from '../seeds.ts';
+import { deepSized } from '../sizes.ts';
+import { broadcast } from './broadcast.ts';
+import { cluster } from './cluster.ts';
+import {
+  type More,
+  numberOf,
+  reading,
+  resultOf,
+  rowOf,
+  type Settings,
+  west,
+} from './comparisons.ts';
+import { store } from './key-store.ts';
+import { primaryCopy } from './primary-copy.ts';
+import { quorums } from './quorums.ts';
+import { stateless } from './stateless.ts';
+import { writeBehind } from './write-behind.ts';
 
-test('the winner is that of the formula in every spelling, and no protocol beats its copy', () => {
-  const cases = fc.record({
-    reads: fc.shuffledSubarray([1, 2, 3], { minLength: 2, maxLength: 2 }),
-    names: fc.shuffledSubarray([...west, 'ap-northeast-1'], { minLength: 3, maxLength: 3 }),
-    percent: fc.constantFrom(5, 10, 90, 95),
-    clients: fc.constantFrom(...roles),
-    seed: fc.nat(1000),
-  });
-  const law = fc.property(cases, ({ reads, names, percent, clients, seed }) => {
-    const [a, b] = reads.map((GET) => ({ GET, PUT: 4 - GET })) as [Quorums, Quorums];
-    const measure = (name: string, options: Quorums) =>
-      rowOf(name, quorums(options), { regions: names.join() }, { mix: reading(percent), seed });
-    const [first, second] = [measure('a', a), measure('b', b)];
-    const respelled = measure('z', { ...a, prefix: 'x', clients, hasSettled: true });
-    const [aMs, bMs] = [medianMs(a, names, percent), medianMs(b, names, percent)];
-    const isTwofold = Math.max(aMs, bMs) >= 2 * Math.min(aMs, bMs);
-    const winner = winnerOf(first, second);
-    expect([aMs < bMs ? 'a' : 'b', ...(isTwofold ? [] : [undefined])]).toContain(winner);
-    expect(winnerOf(second, first)).toBe(winner);
-    expect(winnerOf(second, respelled)?.replace('z', 'a')).toBe(winner);
-    expect(said('Latency', first, respelled)).toMatch(/^No clear difference/);
-    expect(Math.abs(numberOf(respelled.figures.p50Ms) - aMs)).toBeLessThanOrEqual(0.05 * aMs);
-  });
-  fc.assert(law, { seed: 1, numRuns: 5, endOnFailure: true });
-});
+interface Case {
+  readonly name: string;
+  readonly system: AnySystem;
+  readonly set: Settings;
+  readonly more: More;
+}
 
-test('a protocol does not beat its copy by taking writes only at its best server', () => {
-  const sites = () => [0, 1, 2].map((at) => [`s${at + 1}`, `sClient${at}`]);
-  const measure = (name: string, others: readonly ('GET' | 'PUT')[]) =>
-    rowOf(
-      name,
+const size = fc.integer({ min: 1, max: 3 });
+const timer = fc.constantFrom(300, 2000);
+/** A record that may lack all keys but these. */
+const some = <T, TKey extends keyof T = never>(
+  model: { [K in keyof T]: fc.Arbitrary<T[K]> },
+  ...requiredKeys: TKey[]
+) => fc.record(model, { requiredKeys });
+const family = <T>(name: string, options: fc.Arbitrary<T>, make: (options: T) => AnySystem) =>
+  options.map((drawn) => ({ name: `${name} ${JSON.stringify(drawn)}`, system: make(drawn) }));
+
+/** All of these have the servers s1 to s3, clients, and the operation PUT. */
+const stores = fc.oneof(
+  family(
+    'quorums',
+    fc.record({
+      GET: size,
+      PUT: size,
+      clients: fc.constantFrom<('GET' | 'PUT')[][]>([['PUT', 'GET']], [['GET'], ['PUT'], ['GET']]),
+    }),
+    quorums,
+  ),
+  family(
+    'stateless',
+    some({
+      timeoutMs: fc.constantFrom(50, 400),
+      failsFast: fc.boolean(),
+      sleepMs: timer,
+      refuses: fc.boolean(),
+      idleTimerMs: timer,
+    }),
+    stateless,
+  ),
+  family('cluster', fc.constantFrom({ retryMs: 100 }, { failMs: 200 }), (options) =>
+    cluster({ ...options, operations: () => [{ type: 'GET' }, { type: 'PUT' }] }),
+  ),
+  family('write-behind', fc.record({ ticks: size, beats: fc.boolean() }), writeBehind),
+);
+const others = fc.oneof(
+  family(
+    'lock',
+    some(
       {
-        ...quorums({ GET: 1, PUT: 3, clients: [others, ['PUT', 'GET'], others] }),
-        benchmark: { sites },
+        quorum: size,
+        disks: size,
+        givesUp: fc.boolean(),
+        leaseMs: timer,
+        checkpointMs: timer,
+        formats: fc.boolean(),
       },
-      { regions: west.join() },
-      { mix: reading(10) },
-    );
-  const [all, one] = [measure('all', ['PUT', 'GET']), measure('one', ['GET'])];
-  expect(said('Latency', all, one)).toMatch(/not ranked.*different regions/);
-  expect(summaryOf([all, one])).toContainEqual([
-    'PUT p50 / p99',
-    expect.not.stringContaining('only'),
-    expect.stringContaining('only from us-east-1'),
-  ]);
-});
-
-test.each(deepSampled([1, 2, 3, 4], 4))(
-  'far from the capacity, a write in twenty gets a p99 (seed %d)',
-  (seed) => {
-    const system = quorums({ GET: 1, PUT: 3, clients: Array(60).fill(['PUT', 'GET']) });
-    const set = { regions: west.join(), perSecond: 100 };
-    const { mix } = rowOf('a', system, set, { mix: reading(95), seed });
-    const slowestMs = roundTripMs('us-west-1', 'eu-west-1') + 2;
-    expect(numberOf(mix[1]?.p99Ms) / slowestMs).toBeCloseTo(1, 1);
-  },
+      'quorum',
+    ),
+    (options) => store(['INSERT', 'DELETE'], options),
+  ),
+  family('one-shot', fc.record({ quorum: size, isOnce: fc.constant(true) }), stateless),
 );
 
-test('the setup says where the clients are, unless every region has some', () => {
-  const rows = [rowOf('a', quorums(majority))];
-  const textOf = (set = {}) => situationOf({ deployment: deploymentFrom(set), faults: null, rows });
-  expect(textOf()).toContain('Clients share');
-  expect(textOf({ regions: west.join() })).not.toContain('Clients share');
-  expect(textOf({ regions: west.join() })).toContain('declared order');
+const places = fc.constantFrom<Settings>(
+  { clientsAt: 'first' },
+  { clientsAt: 'all' },
+  { clientsAt: 'own' },
+  { clientsAt: 'all', regions: west },
+  { clientsAt: 'own', regions: west.slice(0, 2), nodes: 3 },
+  { clientsAt: ['eu-west-1', 'us-west-2'], regions: west },
+);
+const faults = fc.constantFrom<string | Schedule | undefined>(
+  undefined,
+  undefined,
+  'halves',
+  'crash',
+  'chaos',
+  [{ fault: 'pause', node: 's1', atMs: 3000, forMs: 1500 }],
+  [{ fault: 'delay', by: { kind: 'constant', ms: 7 } }],
+);
+const settings = fc.record({
+  place: places,
+  perSecond: fc.constantFrom(0, 0, 3, 40),
+  lossPercent: fc.constantFrom(0, 0, 2),
+  faults,
+  seed: fc.integer({ min: 1, max: 1000 }),
+});
+const generated = fc
+  .tuple(
+    fc.oneof(
+      fc.tuple(stores, fc.constantFrom(undefined, reading(70))),
+      fc.tuple(others, fc.constant(undefined)),
+    ),
+    settings,
+  )
+  .map(([[{ name, system }, workload], { place, faults, seed, ...load }]): Case => {
+    const isOnce = name.startsWith('one-shot');
+    const set = { ...place, ...load, ...(isOnce && { perSecond: 0 }) };
+    const more = { seed, ...(faults && { faults }), ...(workload && { workload }) };
+    return { name: `${name} with ${JSON.stringify({ ...set, ...more })}`, system, set, more };
+  });
+
+const named = (name: string, set: Settings = {}, more: More = {}): Case => ({
+  name,
+  system: builtInSystem(name) as AnySystem,
+  set,
+  more,
+});
+const cases: readonly Case[] = [
+  ...fc.sample(generated, { seed: soakSeed(1), numRuns: deepSized(200, 30) }),
+  named('kv-raft', { regions: west, lossPercent: 1 }, { faults: 'primaries' }),
+  named('two-phase-commit', { lossPercent: 5 }),
+  named('distributed-orchestrator'),
+  { name: 'a retry storm', system: cluster({ retryMs: 100 }), set: { perSecond: 700 }, more: {} },
+  { name: 'primary copy', system: primaryCopy('copy'), set: { perSecond: 50 }, more: {} },
+];
+
+/** The measured requests of one run, by the metrics of the public `run`. The operations of a list arrive together. */
+function replayed(system: AnySystem, fromMs: number, options: RunOptions, length: number) {
+  const observed: RequestObservation[] = [];
+  const { scenarios: _, ...bare } = system;
+  run(bare, { ...options, listener: { request: (one) => observed.push(one) } });
+  const ends = Map.groupBy(
+    observed.filter(({ service, code }) => service === undefined && code !== 'no-response'),
+    ({ caller, startedUs }) => `${caller} ${startedUs}`,
+  );
+  const planned = Map.groupBy(
+    (options.operations ?? []).filter(({ atMs = 0 }) => atMs >= fromMs),
+    ({ process, atMs = 0 }) => `${process.split('/')[0]} ${Math.round(1000 * atMs)}`,
+  );
+  // Two requests can arrive in the same microsecond too.
+  const requests = [...planned].flatMap(([key, all]) =>
+    Array.from({ length: all.length / length }, () => [key, all.splice(0, length)] as const),
+  );
+  return requests.map(([key, operations]) => {
+    const own = ends.get(key)?.splice(0, length) ?? [];
+    const isAnswered = own.length === operations.length;
+    return {
+      ms: isAnswered ? Math.max(...own.map((one) => one.atUs - one.startedUs)) / 1000 : Infinity,
+      hasFailed: isAnswered && own.some(({ outcome }) => outcome === 'failed'),
+      type: operations[0]?.operation.type,
+      atMs: operations[0]?.atMs ?? 0,
+      region: Object(options.latency).places?.[key.split(' ')[0] as string],
+    };
+  });
+}
+
+/** Within five standard deviations of a binomial count. */
+const expectShare = (count: number, of: number, share: number) =>
+  expect(Math.abs(count - of * share)).toBeLessThanOrEqual(5 * Math.sqrt(of * share * (1 - share)));
+
+const titled = (all: readonly Case[]) => all.map((one) => [one.name, one] as const);
+
+describe.each(titled(cases))('%s', (name, { system, set, more }) => {
+  let made: { row: ReturnType<typeof rowOf>; runs: ReturnType<typeof replayed>[] } | undefined;
+  function measured() {
+    if (made !== undefined) return made;
+    const row = rowOf('a', system, set, more);
+    const stored: typeof row.replayable = JSON.parse(JSON.stringify(row.replayable));
+    made = {
+      row,
+      runs: stored.map(({ fromMs, options }) =>
+        replayed(system, fromMs, options, row.cycle?.length ?? 1),
+      ),
+    };
+    return made;
+  }
+
+  test('law 1: the public run gives the same latencies', () => {
+    const { row, runs } = measured();
+    const sorted = Float64Array.from(runs.flat(), ({ ms }) => ms).sort();
+    const rank = (level: number) => sorted[Math.max(0, Math.ceil(level * sorted.length) - 1)];
+    for (const { percent, ms } of row.distribution) expect(ms).toBe(rank(percent / 100));
+    if (hasValue(row.figures.p50Ms)) expect(row.figures.p50Ms.value).toBe(rank(0.5));
+    if (hasValue(row.figures.p99Ms)) expect(row.figures.p99Ms.value).toBe(rank(0.99));
+    expect(row.unanswered).toBe(sorted.filter((ms) => ms === Infinity).length);
+  });
+
+  test('law 4: each request ends once, and the rate and the shares are as declared', () => {
+    const { row, runs } = measured();
+    const all = runs.flat();
+    const { isOnce, deployment, operations } = row.experiment;
+    const { perSecond, timeoutMs } = deployment;
+    if (isOnce && perSecond > 0) return expect(all).toEqual([]);
+    expect([row.requests, all.length]).toEqual(
+      Array(2).fill(isOnce ? 120 : perSecond ? 6000 : 600),
+    );
+    // A decision to abort is a response to `run`.
+    if (name !== 'two-phase-commit')
+      expect(numberOf(row.figures.abortRate) * all.length).toBeCloseTo(
+        all.filter(({ hasFailed }) => hasFailed).length,
+      );
+    const gapsMs = runs.flatMap((own) =>
+      own.slice(1).map(({ atMs }, at) => atMs - (own[at]?.atMs ?? 0)),
+    );
+    if (!isOnce) {
+      const meanMs = gapsMs.reduce((sum, ms) => sum + ms) / gapsMs.length;
+      const deviation = (perSecond ? 1 : Math.sqrt(1 / 12)) / Math.sqrt(gapsMs.length);
+      const expectedMs = perSecond ? 1000 / perSecond : timeoutMs;
+      expect(Math.abs(meanMs / expectedMs - 1)).toBeLessThan(5 * deviation);
+    }
+    if (more.workload && operations.includes('GET'))
+      expectShare(all.filter(({ type }) => type === 'GET').length, all.length, 0.7);
+    const { clientsAt, regions } = deployment;
+    const groups =
+      typeof clientsAt === 'string'
+        ? [0, 1, 2].map((at) => regions[at % regions.length])
+        : clientsAt;
+    for (const region of regions.length > 0 ? groups : [])
+      expectShare(
+        all.filter((one) => one.region === region).length,
+        all.length,
+        groups.filter((one) => one === region).length / groups.length,
+      );
+  });
 });
 
-describe('a hang', () => {
-  const settled = quorums({ ...majority, hasSettled: true });
-  const undeclaredIn = (system: AnySystem, set = {}, faults?: string) =>
-    undeclaredFaults(instantiate(system), { deployment: deploymentFrom(set), faults });
-  const reportOf = (system: AnySystem, set = {}) =>
-    reportOn(system, {
-      typed: 'mine',
-      quick: true,
-      hasExplorer: false,
-      checked: {},
-      fuzzed: {},
-      undeclared: undeclaredIn(system, set),
-    });
-  const verdictOf = (system: AnySystem, set = {}) =>
-    conclude(reportOf(system, set), { measurement: { reason: '' }, runs: {} });
+describe('law 2', () => {
+  /** A declared request is the same for all callers, so a store whose clients have their own keys gets only one. */
+  const plain: readonly Case[] = [
+    ...cases.slice(0, deepSized(200, 15)).map((one) => ({
+      ...one,
+      more: one.name.startsWith('lock') ? { ...one.more, parameters: { clients: 1 } } : one.more,
+    })),
+    named('primary-backup', { regions: west.slice(0, 2) }),
+    named('three-phase-commit'),
+    { name: 'broadcast', system: broadcast('lazy'), set: { nodes: 4 }, more: {} },
+    {
+      name: 'a leader that is declared last',
+      system: { ...cluster({ route: () => 2 }), primaries: () => ['s3'] },
+      set: { regions: west },
+      more: {},
+    },
+  ];
 
-  test('under an undeclared fault is the same fact with and without settled', () => {
-    const { verdict, hangs } = verdictOf(settled);
-    expect([verdict, hangs?.[0]?.preset]).toEqual(['holds', 'loss']);
-    expect(verdictOf(quorums(majority))).toMatchObject({ verdict, hangs });
-  });
-
-  test.each<[string, Partial<AnySystem>, object?, string?]>([
-    ['loss', { network: { loss: true } }],
-    ['duplication', { scope: { duplication: true } }],
-    ['crash', { scope: { crashes: 1 } }],
-    ['partition', { fuzz: { limits: { crashes: 0, partitions: 1 } } }],
-    ['loss', {}, { lossPercent: 1 }],
-    ['partition', {}, {}, 'halves'],
-  ])('counts under %s after %j %j %j', (kind, fields, set = {}, faults = undefined) => {
-    expect(undeclaredIn({ ...settled, ...fields }, set, faults)).toEqual(
-      ['loss', 'duplication', 'crash', 'partition'].filter((other) => other !== kind),
-    );
-  });
-
-  test('under a declared fault is a violation, in the presets and in the fuzzer', () => {
-    expect(verdictOf(settled, { lossPercent: 1 })).toMatchObject({
-      verdict: 'violated',
-      evidence: expect.stringContaining('loss'),
-    });
-    expect(verdictOf({ ...settled, scope: { crashes: 2 } })).toMatchObject({
-      verdict: 'violated',
-      evidence: expect.stringMatching(/^fuzz/),
-    });
-  });
-
-  test('that needs more faults than the scope allows says so, as in fuzz', () => {
-    const system = { ...settled, scope: { crashes: 1 } };
-    const [excess] = fuzz(system).violations[0]?.beyondScope ?? [];
-    expect(verdictOf(system).evidence).toContain(`crashes = ${excess?.used} (declared: at most 1)`);
-  });
-
-  test('under an undeclared fault does not end the fuzzing', () => {
-    const fragile = quorums({ GET: 3, PUT: 3, hasSettled: true });
-    const [first] = fuzz(fragile, { runs: 500 }).violations;
-    const [, runs] = /fuzz: no violation in ([\d,]+) runs/.exec(verdictOf(fragile).evidence) ?? [];
-    expect(Number(runs?.replace(',', ''))).toBeGreaterThan(Number(first?.foundInRun));
-  });
-
-  test('that needs no fault is a violation under undeclared ones too', () => {
-    const { cells } = reportOf(quorums({ GET: 4, PUT: 4, hasSettled: true }));
-    expect(cells.find(({ preset }) => preset === 'loss')).toMatchObject({ violated: 5 });
-  });
-
-  test('hides no violation of safety under an undeclared fault', () => {
-    const properties = [invariant('connected', ({ isConnected }) => isConnected('s1', 's2'))];
-    const { cells, findings } = reportOf({ ...settled, properties });
-    expect(findings[1]?.text).toBe(
-      'fuzz finds a violation of "connected", which needs crashes = 1 (declared: at most 0)',
-    );
-    expect(cells.find(({ preset }) => preset === 'partition')?.violated).toBeGreaterThan(0);
-  });
+  test.each(titled(plain))(
+    'declaring the defaults changes no figure of %s',
+    (_, { system, set, more }) => {
+      const row = rowOf('a', system, set, more);
+      const { machines, request, isOnce, parameters, deployment } = row.experiment;
+      const declared = [...declaredOperations(instantiate(system, parameters)).values()].flat();
+      const operations = request.flatMap((type) => declared.find((one) => one.type === type) ?? []);
+      const benchmark = {
+        operation: () => operations,
+        ...system.benchmark,
+        sites: () => machines.map(({ nodes }) => nodes),
+        once: isOnce,
+      };
+      const again = rowOf(
+        'a',
+        { ...system, benchmark },
+        { ...set, clientsAt: deployment.clientsAt },
+        more,
+      );
+      for (const key of ['figures', 'sites', 'byRegion', 'mix', 'load', 'waits'] as const)
+        expect(again[key], key).toEqual(row[key]);
+    },
+  );
 });
 
-test('a tie of a mix whose median can be in either half gives both', () => {
-  const row = rowOf('a', quorums({ GET: 1, PUT: 3 }), { regions: west }, { mix: reading(50) });
-  expect(said('Latency', row, { ...row, system: 'b' })).toMatch(/about 0.00\sms to \d{2,}/);
+test('the generated cases have aborts, unanswered requests, lists and rotation', () => {
+  const rows = cases
+    .slice(0, 30)
+    .map(({ system, set, more }) => resultOf(system, { ...set, perSecond: 0 }, more).measurement);
+  const expectSome = (has: (row: ReturnType<typeof rowOf>) => unknown) =>
+    expectIfPinned(rows.some((row) => has(row as never))).toBe(true);
+  expectSome(({ figures }) => numberOf(figures.abortRate) > 0);
+  expectSome(({ unanswered }) => unanswered > 0);
+  expectSome(({ cycle }) => cycle);
+  expectSome(({ isOnce }) => isOnce);
+  expectSome(({ isOnce, latencyRuns }) => !isOnce && latencyRuns.count > 6);
 });
