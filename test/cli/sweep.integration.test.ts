@@ -167,7 +167,7 @@ test.each(
     ['service --set calls=1,2 --faults nonsense', 'nonsense'],
     ['service --shard 1/2', 'needs --parts'],
     ['service --quick --runs 9', 'give one of them'],
-    ['page.mts --full', '--runs'],
+    ['page.mts --seed 1 --full', '--runs'],
     ['service --set calls=1,2 --runs 600000', 'at most --runs 500000'],
     [`service --set queue=${Array.from({ length: 1001 }, (_, n) => n + 1).join()}`, 'at most 1000'],
     ['page.mts queue.mts --set attempts=1,2', 'but 2 are named'],
