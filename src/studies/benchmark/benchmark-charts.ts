@@ -1,4 +1,4 @@
-/** The charts of a benchmark: the latency distribution, latency against load, and service around a fault. */
+/** The charts of a benchmark: the latency distribution, latency against load, and service after a fault. */
 import { type ChartSize, chart } from '../../reports/diagrams/charts.ts';
 import { type Block, figure, heading } from '../../reports/page/document.ts';
 import { breakIntoLines } from '../../reports/page/markup.ts';
@@ -7,8 +7,8 @@ import { type Series, type SeriesChart, seriesChart } from '../series-chart.ts';
 import { isMeasured, type MeasuredRow } from './columns.ts';
 import { requestNameOf, situationOf } from './conditions.ts';
 import { differencesOf, omissionsOf } from './differences.ts';
-import { hasValue } from './figure.ts';
-import type { FaultKind, Waits } from './measurement.ts';
+import { ascending, hasValue } from './figure.ts';
+import type { FaultKind } from './measurement.ts';
 import type { Comparison } from './ratios.ts';
 
 interface Section extends Pick<SeriesChart, 'x' | 'y'> {
@@ -28,8 +28,8 @@ export async function benchmarkCharts(comparison: Comparison): Promise<readonly 
   const sections = [
     { ...distributionOf(rows), remarks },
     ...percentiles.map((name) => ({ ...againstLoad(rows, name), remarks })),
-    serviceAround(rows, 'crash'),
-    serviceAround(rows, 'partition'),
+    serviceAfter(rows, 'crash'),
+    serviceAfter(rows, 'partition'),
   ];
   const situation = situationOf(comparison);
   return (await Promise.all(sections.map((one) => blocksOf(one, rows, situation)))).flat();
@@ -114,34 +114,26 @@ function latencyAxis(name: string, valuesMs: readonly number[]): SeriesChart['y'
   };
 }
 
-function serviceAround(rows: readonly MeasuredRow[], fault: FaultKind): Section {
-  const timesMs = rows.flatMap(({ waits }) => waits[fault].flat(2).map((ms) => ms ?? 0));
-  const endMs = 1.15 * Math.max(1000, ...timesMs);
-  const oneShot = rows.some(({ isOnce }) => isOnce)
-    ? ' A one-shot system counts as served once it has settled.'
-    : '';
-  return {
-    title: `Service around the worst ${fault}`,
-    x: { title: `time since the ${fault} (ms)` },
-    y: { title: 'runs in which the client is served (%)', domain: [0, 100] },
-    seriesOf: ({ waits }) => ({ line: serviceLine(waits[fault], -endMs / 10, endMs) }),
-    requestOf: ({ operation }) => operation,
-    caption: `A client is not served during its outage, its longest wait for a success.${oneShot} The fault is never repaired, and these runs have no load, loss or other fault.`,
+/** A masked fault leaves an ordinary request as the longest wait, at any time. So each outage counts from its own start. */
+function serviceAfter(rows: readonly MeasuredRow[], fault: FaultKind): Section {
+  const lengthsOf = ({ waits }: MeasuredRow): readonly number[] =>
+    waits[fault].flat().map(([fromMs, untilMs]) => (untilMs ?? Infinity) - fromMs);
+  const endMs = 1.15 * Math.max(1, ...rows.flatMap(lengthsOf).filter(Number.isFinite));
+  const lineOf = (lengthsMs: readonly number[]) => {
+    if (lengthsMs.length === 0) return [];
+    const timesMs = [0, ...lengthsMs.filter(Number.isFinite).sort(ascending), endMs];
+    return timesMs.slice(1).flatMap((untilMs, at) => {
+      const y = (100 * at) / lengthsMs.length;
+      return [timesMs[at] ?? 0, untilMs].map((x) => ({ x, y }));
+    });
   };
-}
-
-function serviceLine(waits: Waits, fromMs: number, endMs: number) {
-  if (waits.length === 0) return [];
-  const changesMs = waits.flat(2).flatMap((ms) => (ms !== null && ms > fromMs ? ms : []));
-  const timesMs = [fromMs, ...changesMs, endMs].sort((a, b) => a - b);
-  return timesMs.flatMap((x, index) => {
-    const served = waits.filter((stalls) =>
-      stalls.every(([from, until]) => x < from || x >= (until ?? Infinity)),
-    );
-    const y = (100 * served.length) / waits.length;
-    return [
-      { x, y },
-      { x: timesMs[index + 1] ?? x, y },
-    ];
-  });
+  return {
+    title: `Service after the worst ${fault}`,
+    x: { title: 'time since the outage began (ms)' },
+    y: { title: 'runs in which service is back (%)', domain: [0, 100] },
+    seriesOf: (row) => ({ line: lineOf(lengthsOf(row)) }),
+    requestOf: ({ operation }) => operation,
+    caption:
+      'An outage is a client’s longest wait for a success, or the time until a one-shot system has settled. The fault is never repaired, and these runs have no load, loss or other fault.',
+  };
 }
